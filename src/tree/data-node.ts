@@ -29,17 +29,22 @@ export class DataNode {
     this.data = data
     this.aclId = aclId
     this.czxid = stat.czxid
-    this.mzxid = stat.mzxid
+    this.mzxid = shared(stat.mzxid, stat.czxid)
     this.ctime = stat.ctime
-    this.mtime = stat.mtime
+    this.mtime = shared(stat.mtime, stat.ctime)
     this.version = stat.version
     this.cversion = stat.cversion
     this.aversion = stat.aversion
-    this.ephemeralOwner = stat.ephemeralOwner
-    this.pzxid = stat.pzxid
+    this.ephemeralOwner = shared(stat.ephemeralOwner, 0n)
+    this.pzxid = shared(stat.pzxid, stat.czxid)
     this.children = null
     this.digest = 0
   }
+}
+
+/** Each bigint that is read from a snapshot is an object of its own. If an equal one is kept anyway, the node needs only that one. */
+function shared(value: bigint, kept: bigint): bigint {
+  return value === kept ? kept : value
 }
 
 /** The stat of a node that a transaction creates. Source: `DataTree.createStat`. */
