@@ -6,6 +6,7 @@ import { execFileSync } from 'node:child_process'
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { Command } from 'commander'
 import {
+  ADMINISTRATION_KINDS,
   addRun,
   type Block,
   FAULT_KINDS,
@@ -49,7 +50,7 @@ function main(): void {
     .option('--minutes <n>', 'virtual time with faults, per seed (1)')
     .option(
       '--faults <kinds>',
-      `all, none, or some of ${[...FAULT_KINDS, ...WORSE_FAULT_KINDS].join(',')} (all but the last ${WORSE_FAULT_KINDS.length})`,
+      `all, none, or some of ${FAULT_KINDS.join(',')} (all); on request also ${[...WORSE_FAULT_KINDS, ...ADMINISTRATION_KINDS].join(',')}, as in: all,reconfig`,
     )
     .option('--worse', `worlds as bad as the real one: besides, ${WORSE_FAULT_KINDS.join(' and ')}, holes, large trees, work that takes time`)
     .option('--interval <ms>', 'time between two faults, on average (4000)')

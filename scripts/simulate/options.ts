@@ -63,9 +63,8 @@ export function commandOf(options: Options, seed: bigint): string {
 }
 
 function faultKinds(text: string, context: z.RefinementCtx): readonly FaultKind[] {
-  if (text === 'all') return FAULT_KINDS
   if (text === 'none') return []
-  const kinds = text.split(',')
+  const kinds = text.split(',').flatMap((kind) => (kind === 'all' ? FAULT_KINDS : kind))
   const all: readonly string[] = [...FAULT_KINDS, ...WORSE_FAULT_KINDS, ...ADMINISTRATION_KINDS]
   for (const kind of kinds) {
     if (!all.includes(kind)) context.addIssue({ code: 'custom', message: `there is no fault ‘${kind}’; there are ${all.join(', ')}` })

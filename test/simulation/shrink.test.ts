@@ -85,6 +85,13 @@ describe('a block of seeds', () => {
     expect(tellBlock(whole).join('\n')).toMatch(/crash {2,}\d+\n/)
   })
 
+  it('counts the changes that an administrator has asked for', () => {
+    const block = newBlock(1n)
+    const result = runEnsemble(variedOptions(1n, { duration: 6000, faults: { kinds: ['reconfig'], interval: 1000 } }), createPeer)
+    addRun(block, result, 'abc')
+    expect(tellBlock(block).join('\n')).toMatch(new RegExp(`reconfig {2,}${result.faults.length}\n`))
+  })
+
   it('names the seeds with violations and the faults that took part', () => {
     const block = newBlock(1n)
     const verdict = { checker: 'durability', outcome: 'violated', sentence: '', evidence: [] } as const
