@@ -1,7 +1,7 @@
 /** Frames: a 4-byte length and as many bytes. */
 
-import { type Codec, JuteError, JuteWriter } from '../jute/index.ts'
-import { ArrivedBytes } from '../kernel/index.ts'
+import { bytesWritten, type Codec, JuteError } from '../jute/index.ts'
+import { ArrivedBytes, putInt } from '../kernel/index.ts'
 import { RequestHeader } from '../wire/index.ts'
 
 /** What a server has sent. Of a frame that is longer than the limit there is only the beginning. */
@@ -57,32 +57,32 @@ export class FrameReader {
 
 /** The frame of one record without a header: the handshake. */
 export function bareFrame<T>(codec: Codec<T>, value: T): Uint8Array {
-  const writer = new JuteWriter(64)
-  writer.int(0)
-  codec.write(writer, value)
-  writer.patchInt(0, writer.length - 4)
-  return writer.finish()
+  return bytesWritten((writer) => {
+    writer.int(0)
+    codec.write(writer, value)
+    writer.patchInt(0, writer.length - 4)
+  })
 }
 
 /** The frame of one request. */
 export function requestFrame<T>(xid: number, type: number, codec: Codec<T>, value: T): Uint8Array {
-  const writer = new JuteWriter(128)
-  writer.int(0)
-  RequestHeader.write(writer, { xid, type })
-  codec.write(writer, value)
-  writer.patchInt(0, writer.length - 4)
-  return writer.finish()
+  return bytesWritten((writer) => {
+    writer.int(0)
+    RequestHeader.write(writer, { xid, type })
+    codec.write(writer, value)
+    writer.patchInt(0, writer.length - 4)
+  })
 }
 
 /** Gives a frame that was made earlier its number. */
 export function numberFrame(frame: Uint8Array, xid: number): void {
-  new DataView(frame.buffer, frame.byteOffset).setInt32(4, xid)
+  putInt(frame, 4, xid)
 }
 
 /** The frame of a request that is nothing but its header. */
 export function headerFrame(xid: number, type: number): Uint8Array {
-  const writer = new JuteWriter(12)
-  writer.int(8)
-  RequestHeader.write(writer, { xid, type })
-  return writer.finish()
+  return bytesWritten((writer) => {
+    writer.int(8)
+    RequestHeader.write(writer, { xid, type })
+  })
 }

@@ -64,17 +64,21 @@ export function record<F extends Record<string, Codec<unknown>>>(fields: F): Cod
   }
 }
 
-/** The writer that {@link encode} uses again and again; null while a value is being written, which may hold encoded values itself. */
-let spare: JuteWriter | null = null
+/** Writers that are not in use. A new one costs more than a short message does. There are several because a value may hold encoded values. */
+const spare: JuteWriter[] = []
+
+/** The bytes that `write` puts into an empty writer. */
+export function bytesWritten(write: (writer: JuteWriter) => void): Uint8Array {
+  const writer = spare.pop() ?? new JuteWriter()
+  writer.reset()
+  write(writer)
+  spare.push(writer)
+  return writer.finish()
+}
 
 /** The bytes of one value. */
 export function encode<T>(codec: Pick<Codec<T>, 'write'>, value: T): Uint8Array {
-  const writer = spare ?? new JuteWriter()
-  spare = null
-  writer.reset()
-  codec.write(writer, value)
-  spare = writer
-  return writer.finish()
+  return bytesWritten((writer) => codec.write(writer, value))
 }
 
 /** The value at the start of the bytes; bytes after it are ignored, as Java does. Throws `JuteError`. */

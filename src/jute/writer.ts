@@ -104,7 +104,7 @@ export class JuteWriter {
 
   /** A copy of what was written. */
   finish(): Uint8Array {
-    return copyBytes(this.written(0))
+    return copyBytes(this.bytes, 0, this.length)
   }
 
   /** Forgets what was written and keeps the room for it. */

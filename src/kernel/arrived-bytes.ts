@@ -1,4 +1,4 @@
-import { intAt, newBytes } from './bytes.ts'
+import { copyBytes, intAt, newBytes } from './bytes.ts'
 
 const NOTHING = new Uint8Array(0)
 
@@ -19,7 +19,8 @@ export class ArrivedBytes {
 
   /** All bytes that are waiting, as a view. */
   get waiting(): Uint8Array {
-    return this.memory.subarray(this.at, this.end)
+    if (this.length === 0) return NOTHING
+    return this.length === this.memory.length ? this.memory : this.memory.subarray(this.at, this.end)
   }
 
   /** Takes in what has arrived, as a copy: the host may use its buffer again. */
@@ -40,6 +41,12 @@ export class ArrivedBytes {
     return this.memory.subarray(this.at - count, this.at)
   }
 
+  /** Takes this many bytes, which must have arrived, as a copy. */
+  takeCopy(count: number): Uint8Array {
+    this.at += count
+    return copyBytes(this.memory, this.at - count, this.at)
+  }
+
   /** Takes this many bytes and drops them. */
   skip(count: number): void {
     this.at += count
@@ -48,7 +55,7 @@ export class ArrivedBytes {
   private makeRoom(count: number): void {
     const { waiting } = this
     this.memory = newBytes(Math.max(waiting.length + count, 2 * waiting.length))
-    this.memory.set(waiting)
+    if (waiting.length > 0) this.memory.set(waiting)
     this.at = 0
     this.end = waiting.length
   }

@@ -18,24 +18,30 @@ export function fromUtf8(bytes: Uint8Array): string {
 
 /** Small arrays are cut from pieces of this many bytes: an ArrayBuffer of its own costs many times what it holds. */
 const PIECE_LENGTH = 16_384
-let piece = new Uint8Array(PIECE_LENGTH)
+let piece = new ArrayBuffer(PIECE_LENGTH)
 let used = 0
 
 /** A new array of this many zeros. */
 export function newBytes(length: number): Uint8Array {
   if (length > PIECE_LENGTH >> 2) return new Uint8Array(length)
   if (used + length > PIECE_LENGTH) {
-    piece = new Uint8Array(PIECE_LENGTH)
+    piece = new ArrayBuffer(PIECE_LENGTH)
     used = 0
   }
   used += length
-  return piece.subarray(used - length, used)
+  return new Uint8Array(piece, used - length, length)
 }
 
-/** A new array with the same bytes. */
-export function copyBytes(bytes: Uint8Array): Uint8Array {
-  const copy = newBytes(bytes.length)
-  copy.set(bytes)
+/** Up to this many bytes, a loop has copied them before the engine has made a view of them. */
+const FEW_BYTES = 48
+
+/** A new array with the same bytes, or with those from `start` up to `end`. */
+export function copyBytes(bytes: Uint8Array, start = 0, end = bytes.length): Uint8Array {
+  const length = end - start
+  const copy = newBytes(length)
+  if (length === bytes.length) copy.set(bytes)
+  else if (length > FEW_BYTES) copy.set(bytes.subarray(start, end))
+  else for (let i = 0; i < length; i++) copy[i] = bytes[start + i] as number
   return copy
 }
 
@@ -55,6 +61,7 @@ export function concatBytes(parts: readonly Uint8Array[]): Uint8Array {
 
 /** Whether both arrays hold the same bytes. */
 export function equalBytes(a: Uint8Array, b: Uint8Array): boolean {
+  if (a === b) return true
   if (a.length !== b.length) return false
   for (let i = 0; i < a.length; i++) if (a[i] !== b[i]) return false
   return true
@@ -63,6 +70,23 @@ export function equalBytes(a: Uint8Array, b: Uint8Array): boolean {
 /** The big-endian 32-bit integer at `at`, which must be there: a single one is not worth a DataView. */
 export function intAt(bytes: Uint8Array, at: number): number {
   return ((bytes[at] as number) << 24) | ((bytes[at + 1] as number) << 16) | ((bytes[at + 2] as number) << 8) | (bytes[at + 3] as number)
+}
+
+const eightBytes = new DataView(new ArrayBuffer(8))
+
+/** The big-endian 64-bit integer at `at`, which must be there. */
+export function longAt(bytes: Uint8Array, at: number): bigint {
+  eightBytes.setInt32(0, intAt(bytes, at))
+  eightBytes.setInt32(4, intAt(bytes, at + 4))
+  return eightBytes.getBigInt64(0)
+}
+
+/** Writes a big-endian 32-bit integer at `at`. The array must have room for it. */
+export function putInt(bytes: Uint8Array, at: number, value: number): void {
+  bytes[at] = value >> 24
+  bytes[at + 1] = value >> 16
+  bytes[at + 2] = value >> 8
+  bytes[at + 3] = value
 }
 
 const DIGITS = utf8('0123456789abcdef')

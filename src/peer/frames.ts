@@ -1,5 +1,5 @@
 import { JuteError, JuteReader, longestTransaction } from '../jute/index.ts'
-import { ArrivedBytes, copyBytes } from '../kernel/index.ts'
+import { ArrivedBytes, newBytes, putInt } from '../kernel/index.ts'
 import { QuorumPacket, quorumPacketLength } from '../wire/index.ts'
 
 /** Bytes that have arrived on one connection, and how each port cuts them into messages. */
@@ -24,7 +24,7 @@ export class Incoming extends ArrivedBytes {
   packet(maxFrame: number): QuorumPacket | null {
     const length = quorumPacketLength(this.waiting, 0, longestTransaction(maxFrame))
     if (length === -1) return null
-    return QuorumPacket.read(new JuteReader(copyBytes(this.take(length))))
+    return QuorumPacket.read(new JuteReader(this.takeCopy(length)))
   }
 
   /**
@@ -46,8 +46,8 @@ export class Incoming extends ArrivedBytes {
 
 /** A frame: the length of the body and the body. */
 export function framed(body: Uint8Array): Uint8Array {
-  const frame = new Uint8Array(4 + body.length)
-  new DataView(frame.buffer).setInt32(0, body.length)
+  const frame = newBytes(4 + body.length)
+  putInt(frame, 0, body.length)
   frame.set(body, 4)
   return frame
 }

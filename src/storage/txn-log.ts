@@ -4,7 +4,7 @@
  */
 
 import { DEFAULT_MAX_LENGTH } from '../jute/index.ts'
-import { adler32, concatBytes, formatId, type Zxid } from '../kernel/index.ts'
+import { adler32, concatBytes, copyBytes, formatId, type Zxid } from '../kernel/index.ts'
 import { holeIn, TornTail } from './torn-tail.ts'
 
 /** Length of the file header in bytes. */
@@ -125,7 +125,7 @@ export class LogReader {
     if (!this.has(RECORD_OVERHEAD + length)) return this.breakOff()
     const end = this.at + RECORD_OVERHEAD + length
     if (this.bytes[end - 1] !== END_MARK) return this.end()
-    const bytes = this.bytes.slice(this.at + 12, end - 1)
+    const bytes = copyBytes(this.bytes, this.at + 12, end - 1)
     if (this.view.getUint32(this.at) !== 0 || this.view.getUint32(this.at + 4) !== adler32(bytes)) return this.damage(offset, 'CRC check failed')
     if (length < 32) return this.damage(offset, `a record of ${length} bytes, which is too short for a transaction`)
     const zxid = this.view.getBigInt64(this.at + 12 + 12)

@@ -125,7 +125,9 @@ export class ZKDatabase {
     const failure = entries.findIndex(({ kind }) => kind === 'error')
     const results = failure === -1 ? entries.map((entry) => this.applyTxn(header, entry, wantStat)) : failedMulti(entries, failure)
     const err = results.find((result) => result.err !== OK)?.err ?? OK
-    return { kind: 'multi', err, path: null, stat: null, results, changes: results.flatMap(({ changes }) => changes) }
+    const changes: TreeChange[] = []
+    for (const result of results) for (const change of result.changes) changes.push(change)
+    return { kind: 'multi', err, path: null, stat: null, results, changes }
   }
 
   private deleteNode(path: string, zxid: bigint, changes: TreeChange[]): ChangeOutcome {

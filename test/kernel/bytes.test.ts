@@ -1,6 +1,31 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { fromHex, hexOf } from '../../src/kernel/index.ts'
+import { copyBytes, fromHex, hexOf, intAt, longAt, putInt } from '../../src/kernel/index.ts'
+
+describe('bytes', () => {
+  const seeded = { seed: 1 }
+
+  it('hold integers as a DataView reads them', () => {
+    const agrees = fc.property(fc.uint8Array({ minLength: 16, maxLength: 16 }), fc.nat(8), fc.integer(), (bytes, at, value) => {
+      const view = new DataView(bytes.buffer)
+      expect(longAt(bytes, at)).toBe(view.getBigInt64(at))
+      putInt(bytes, at, value)
+      expect([view.getInt32(at), intAt(bytes, at)]).toEqual([value, value])
+    })
+    fc.assert(agrees, seeded)
+  })
+
+  it('are copied in any part, and the copy does not change with the original', () => {
+    for (const start of [0, 1, 7]) {
+      for (let end = start; end <= 100; end++) {
+        const bytes = Uint8Array.from({ length: 100 }, (_, i) => i + 1)
+        const [copy, wanted] = [copyBytes(bytes, start, end), bytes.slice(start, end)]
+        bytes.fill(0)
+        expect(copy).toEqual(wanted)
+      }
+    }
+  })
+})
 
 describe('hexadecimal', () => {
   it('is what Node writes, and reads back, in either case and with blanks', () => {

@@ -19,6 +19,9 @@ describe('checksums', () => {
     }
     expect(adler32(utf8('Wikipedia'))).toBe(0x11e60398)
     expect(adler32(new Uint8Array(100_000).fill(255))).toBe(slow(new Uint8Array(100_000).fill(255)))
+    // The worst start: both sums are as large as they can be.
+    const full = new Uint8Array(20_000).fill(255)
+    expect(adler32(full, 0xfff0fff0)).toBe(full.reduce((sum, byte) => adler32(Uint8Array.of(byte), sum), 0xfff0fff0))
     fc.assert(fc.property(bytes, (input) => adler32(input) === slow(input)))
   })
 

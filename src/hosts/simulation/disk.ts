@@ -97,10 +97,9 @@ export class SimulatedDisk {
 
   /** Carries out the operation with this token that is due at this time, the oldest first. */
   finish(token: number, at: number): DiskResult {
-    const due = LANES.map((lane) => this.pending[lane])
-      .find(([next]) => isDue(next, token, at))
-      ?.shift()
-    assert(due, `no operation ${token} is due`)
+    const lane = LANES.find((each) => isDue(this.pending[each][0], token, at))
+    const due = lane && this.pending[lane].shift()
+    assert(due, () => `no operation ${token} is due`)
     const { operation } = due
     this.finished++
     this.settleLies(at)

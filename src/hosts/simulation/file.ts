@@ -1,5 +1,5 @@
 /** One file of a simulated disk: its contents as everybody sees them, and how to take back what is not durable yet. */
-import type { Prng } from '../../kernel/index.ts'
+import { newBytes, type Prng } from '../../kernel/index.ts'
 
 /** A disk writes blocks of this many bytes as a whole, so a write is torn at a multiple of it. */
 const SECTOR = 512
@@ -41,7 +41,7 @@ export class SimulatedFile {
 
   read(offset: number, length: number): Uint8Array {
     const end = Math.min(this.size, offset + length)
-    const bytes = new Uint8Array(Math.max(0, end - offset))
+    const bytes = newBytes(Math.max(0, end - offset))
     bytes.set(this.data.subarray(offset, Math.min(end, this.data.length)))
     return bytes
   }

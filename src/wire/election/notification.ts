@@ -4,7 +4,7 @@
  * Source: `QuorumCnxManager.InitialMessage`, `FastLeaderElection.buildMsg`, `FastLeaderElection.Messenger.WorkerReceiver`.
  */
 
-import { JuteError, JuteReader, JuteWriter } from '../../jute/index.ts'
+import { bytesWritten, JuteError, JuteReader } from '../../jute/index.ts'
 import { fromUtf8, utf8 } from '../../kernel/index.ts'
 
 /** Roles of a server; the index is its number on the wire. Source: `QuorumPeer.ServerState`. */
@@ -30,15 +30,15 @@ export const MAX_NOTIFICATION_LENGTH = 524288
 
 /** The body of a notification, version 2, without its length. */
 export function encodeNotification(notification: Notification): Uint8Array {
-  const writer = new JuteWriter(256)
-  writer.int(serverStates.indexOf(notification.state))
-  writer.long(notification.leader)
-  writer.long(notification.zxid)
-  writer.long(notification.electionEpoch)
-  writer.long(notification.peerEpoch)
-  writer.int(2)
-  writer.buffer(utf8(notification.config ?? ''))
-  return writer.finish()
+  return bytesWritten((writer) => {
+    writer.int(serverStates.indexOf(notification.state))
+    writer.long(notification.leader)
+    writer.long(notification.zxid)
+    writer.long(notification.electionEpoch)
+    writer.long(notification.peerEpoch)
+    writer.int(2)
+    writer.buffer(utf8(notification.config ?? ''))
+  })
 }
 
 /** Reads every form that is in use. Returns null for a body to be skipped: too short, or with a state that is none. */
@@ -49,13 +49,13 @@ export function decodeNotification(body: Uint8Array): Notification | null {
     const state = serverStates[reader.int()]
     if (state === undefined) return null
     const vote = { state, leader: reader.long(), zxid: reader.long(), electionEpoch: reader.long() }
-    if (body.length === 28) return { ...vote, peerEpoch: vote.zxid >> 32n, version: 0, config: null }
+    if (body.length === 28) return { peerEpoch: vote.zxid >> 32n, version: 0, config: null, ...vote }
     const peerEpoch = reader.long()
-    if (body.length === 40) return { ...vote, peerEpoch, version: 0, config: null }
+    if (body.length === 40) return { peerEpoch, version: 0, config: null, ...vote }
     const version = reader.int()
-    if (version < 2) return { ...vote, peerEpoch, version, config: null }
+    if (version < 2) return { peerEpoch, version, config: null, ...vote }
     const config = reader.buffer()
-    return config === null ? null : { ...vote, peerEpoch, version, config: fromUtf8(config) }
+    return config === null ? null : { peerEpoch, version, config: fromUtf8(config), ...vote }
   } catch (error) {
     if (error instanceof JuteError) return null
     throw error
@@ -77,11 +77,11 @@ const MAX_ADDRESS_LENGTH = 2048
  * where all understand V2 (`multiAddress.enabled`). Must be sent in one write.
  */
 export function encodeInitialMessage({ sid, addresses }: InitialMessage): Uint8Array {
-  const writer = new JuteWriter(64)
-  writer.long(addresses.length > 1 ? PROTOCOL_V2 : PROTOCOL_V1)
-  writer.long(sid)
-  writer.buffer(utf8(addresses.join('|')))
-  return writer.finish()
+  return bytesWritten((writer) => {
+    writer.long(addresses.length > 1 ? PROTOCOL_V2 : PROTOCOL_V1)
+    writer.long(sid)
+    writer.buffer(utf8(addresses.join('|')))
+  })
 }
 
 /** Reads V1, V2 and the bare sid of servers before 3.5. Throws `JuteError`, `incomplete` when more bytes are needed. */

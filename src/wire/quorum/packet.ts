@@ -5,13 +5,13 @@
  */
 import {
   boolean,
+  bytesWritten,
   type Codec,
   decode,
   type Infer,
   int,
   JuteError,
   type JuteReader,
-  JuteWriter,
   long,
   nullableVector,
   record,
@@ -126,15 +126,16 @@ const LearnerRequestHeader = record({ sessionId: long, cxid: int, type: int })
 
 /** Source: `Learner.request`. */
 export function encodeLearnerRequest(request: LearnerRequest): Uint8Array {
-  const writer = new JuteWriter(16 + request.payload.length)
-  LearnerRequestHeader.write(writer, request)
-  writer.raw(request.payload)
-  return writer.finish()
+  return bytesWritten((writer) => {
+    LearnerRequestHeader.write(writer, request)
+    writer.raw(request.payload)
+  })
 }
 
 /** Throws `JuteError`. */
 export function decodeLearnerRequest(data: Uint8Array): LearnerRequest {
-  return { ...decode(LearnerRequestHeader, data), payload: data.subarray(16) }
+  const { sessionId, cxid, type } = decode(LearnerRequestHeader, data)
+  return { sessionId, cxid, type, payload: data.subarray(16) }
 }
 
 /** One entry of the answer to a PING: a session that its client has kept alive, with its timeout in milliseconds. */
@@ -145,12 +146,12 @@ export interface SessionTouch {
 
 /** Data of a learner's PING. Source: `Learner.ping`. */
 export function encodeTouches(touches: Iterable<readonly [bigint, number]>): Uint8Array {
-  const writer = new JuteWriter(64)
-  for (const [sessionId, timeout] of touches) {
-    writer.long(sessionId)
-    writer.int(timeout)
-  }
-  return writer.finish()
+  return bytesWritten((writer) => {
+    for (const [sessionId, timeout] of touches) {
+      writer.long(sessionId)
+      writer.int(timeout)
+    }
+  })
 }
 
 /** Throws `JuteError`. */

@@ -45,26 +45,26 @@ export const SetACLTxn = record({ path: ustring, acl: vector(ACL), version: int 
 export const CheckVersionTxn = record({ path: ustring, version: int })
 /** A session begins, whose id is the header's `clientId`; `timeOut` is in milliseconds. */
 export const CreateSessionTxn = record({ timeOut: int })
+const Paths = vector(ustring)
 /** `paths2Delete` is null when the writer was older than 3.6: then all the ephemerals that the tree knows go. */
 export const CloseSessionTxn: Codec<{ paths2Delete: readonly string[] | null }> = {
-  write: (writer, { paths2Delete }) => paths2Delete !== null && vector(ustring).write(writer, paths2Delete),
-  read: (reader) => ({ paths2Delete: reader.remaining > 0 ? vector(ustring).read(reader) : null }),
+  write: (writer, { paths2Delete }) => paths2Delete !== null && Paths.write(writer, paths2Delete),
+  read: (reader) => ({ paths2Delete: reader.remaining > 0 ? Paths.read(reader) : null }),
 }
 /** A request that was refused with this `KeeperErrorCode`: it takes a zxid and changes nothing. */
 export const ErrorTxn = record({ err: int })
 /** One entry of a multi as bytes: the type and the encoded record of a transaction. */
 const SubTxn = record({ type: int, data: buffer })
+const SubTxns = vector(SubTxn)
 /** All or nothing; an entry of kind `error` says that the whole multi was refused. */
 export interface MultiTxn {
   txns: readonly Txn[]
 }
 /** The bytes of a {@link MultiTxn}. */
 export const MultiTxn: Codec<MultiTxn> = {
-  write: (writer, { txns }) => vector(SubTxn).write(writer, txns.map(encodeSubTxn)),
+  write: (writer, { txns }) => SubTxns.write(writer, txns.map(encodeSubTxn)),
   read: (reader) => ({
-    txns: vector(SubTxn)
-      .read(reader)
-      .map(({ type, data }) => decodeSubTxn(type, data ?? new Uint8Array(0))),
+    txns: SubTxns.read(reader).map(({ type, data }) => decodeSubTxn(type, data ?? new Uint8Array(0))),
   }),
 }
 
@@ -144,5 +144,7 @@ function decodeSubTxn(type: number, data: Uint8Array): Txn {
 function readTxn(type: number, reader: JuteReader): Txn {
   const kind = txnKind(type)
   if (kind === undefined) throw new JuteError(`unsupported transaction type ${type}`)
-  return Object.assign(txnCodecs[kind].read(reader), { kind }) as Txn
+  const txn = txnCodecs[kind].read(reader) as { kind?: TxnKind }
+  txn.kind = kind
+  return txn as Txn
 }
