@@ -37,6 +37,16 @@ export class LocalSessions implements LocalRule {
     return this.tracker.touchSession(id, timeout, now)
   }
 
+  /** Its client has asked to close the session. That request may still wait behind earlier ones. */
+  setClosing(id: SessionId): void {
+    this.tracker.setSessionClosing(id)
+  }
+
+  /** Whether the end of the session is decided, by its client or by its timeout. */
+  isClosing(id: SessionId): boolean {
+    return this.tracker.isClosing(id)
+  }
+
   /** The session is over, or no longer local: its timeout, or undefined when it was none of these. */
   remove(id: SessionId): Millis | undefined {
     const timeout = this.timeouts.get(id)

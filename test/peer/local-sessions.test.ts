@@ -1,10 +1,11 @@
 import { describe, expect, it } from 'vitest'
 import { MultiRequest } from '../../src/client/multi.ts'
 import type { Ensemble, Member } from '../../src/hosts/simulation/index.ts'
+import { concatBytes } from '../../src/kernel/index.ts'
 import type { Peer } from '../../src/peer/index.ts'
 import { CreateRequest, KeeperErrorCode, OpCode, PathWatchRequest, XID_PING } from '../../src/wire/index.ts'
 import { follower, HandClient, wholeEnsemble } from '../support/hand-client.ts'
-import { createRequest } from '../support/lone-server.ts'
+import { createRequest, requestFrame } from '../support/lone-server.ts'
 
 const local = { localSessionsEnabled: true }
 const upgrading = { ...local, localSessionsUpgradingEnabled: true }
@@ -83,6 +84,23 @@ describe.each(['leader', 'follower'] as const)('a local session at a %s', (kind)
     client.request(connection, 1, OpCode.multi, MultiRequest, [op('/p', 0), op('/e', 1)])
     expect(peer(at(ensemble)).database.tree.getNode('/e')?.ephemeralOwner).toBe(response?.sessionId)
     expect(peer(at(ensemble)).database.sessions.has(response?.sessionId as bigint)).toBe(true)
+  })
+
+  it('creates no ephemeral behind its own closeSession', () => {
+    const ensemble = wholeEnsemble(7n, upgrading)
+    const client = new HandClient(ensemble)
+    const { connection } = client.connect(at(ensemble))
+    // The closeSession has to wait for the first write, and the last request arrives meanwhile.
+    const first = requestFrame(1, OpCode.create, CreateRequest, createRequest('/first', 0))
+    const late = requestFrame(3, OpCode.create, CreateRequest, createRequest('/late', 1))
+    client.send(connection, concatBytes([first, requestFrame(2, OpCode.closeSession), late]))
+    ensemble.world.runUntil(ensemble.world.now + 1000)
+    expect(client.isClosed(connection)).toBe(true)
+    for (const { database } of ensemble.members.map(peer)) {
+      expect(database.tree.getNode('/first')).toBeDefined()
+      expect(database.tree.getNode('/late')).toBeUndefined()
+      expect(database.sessions.size).toBe(0)
+    }
   })
 
   it('ends where it is: by its client without a transaction, or by silence', () => {

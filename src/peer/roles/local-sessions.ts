@@ -28,8 +28,10 @@ export class LocalSessionGate {
       request.isLocal = true
       this.sessions.open(sessionId, timeoutIn(payload), now.elapsed)
     } else if (this.sessions.has(sessionId)) {
-      if (type === OpCode.closeSession) request.isLocal = true
-      else if (createsEphemeral(type, payload)) return this.upgrade(request, now)
+      if (type === OpCode.closeSession) {
+        request.isLocal = true
+        this.sessions.setClosing(sessionId)
+      } else if (createsEphemeral(type, payload)) return this.upgrade(request, now)
     }
     return null
   }
@@ -53,6 +55,11 @@ export class LocalSessionGate {
       return null
     }
     const { sessionId } = request
+    // The ensemble will not hear of the local closeSession that is on its way, so the ephemeral would outlive its session.
+    if (this.sessions.isClosing(sessionId)) {
+      request.error = KeeperErrorCode.SESSIONEXPIRED
+      return null
+    }
     const payload = new Uint8Array(4)
     new DataView(payload.buffer).setInt32(0, this.sessions.remove(sessionId) as Millis)
     return newRequest(sessionId, 0, OpCode.createSession, payload, [], 0, now.elapsed)
