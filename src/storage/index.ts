@@ -30,7 +30,7 @@
  * Nothing here touches a file. Five machines ask for {@link DiskOperation}s and get {@link DiskResult}s: {@link txnLog},
  * {@link snapshotWriter}, {@link recovery}, {@link truncate}, {@link logRange}. Each numbers its requests from 1, and a
  * program that runs several of them keeps these numbers apart. `txn-log.ts` and `snapshot-*.ts` convert to and from bytes.
- * The SNAP stream between servers uses them too. {@link purgeable} decides what may be deleted.
+ * The SNAP stream between servers uses them too. {@link purgeable} and {@link replacedLongAgo} decide what may be deleted.
  *
  * ## Differences from Java (the bytes are always the same)
  *
@@ -60,6 +60,7 @@ export * from './file-names.ts'
 export * from './log-range.ts'
 export * from './log-writer.ts'
 export * from './purge.ts'
+export * from './purge-replaced.ts'
 export * from './reading.ts'
 export * from './recovery.ts'
 export { newRecovery, type Recovered, type RecoveryEffect, type RecoveryEvent, type RecoveryState } from './recovery-state.ts'

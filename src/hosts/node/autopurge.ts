@@ -1,5 +1,13 @@
 /** Deletes snapshots and logs that nobody needs any more. Source: `DatadirCleanupManager`, `PurgeTxnLog`. */
-import { type DiskOperation, type DiskResult, looksValid, purgeable, SNAPSHOT_TAIL_LENGTH, snapshotFiles } from '../../storage/index.ts'
+import {
+  type DiskOperation,
+  type DiskResult,
+  looksValid,
+  purgeable,
+  replacedLongAgo,
+  SNAPSHOT_TAIL_LENGTH,
+  snapshotFiles,
+} from '../../storage/index.ts'
 import { NodeDisk } from './disk.ts'
 import type { Log } from './log.ts'
 
@@ -20,8 +28,9 @@ export async function purge(disk: NodeDisk, retain: number, log: Log): Promise<v
     const tail = await perform(disk, { kind: 'read', file: snapshot.name, offset })
     if (tail.kind === 'content' && looksValid(snapshot, tail.bytes)) whole.add(snapshot.name)
   }
+  const isWhole = (name: string) => whole.has(name)
   let deleted = 0
-  for (const file of purgeable(listing.files, (name) => whole.has(name), retain)) {
+  for (const file of new Set([...purgeable(listing.files, isWhole, retain), ...replacedLongAgo(listing.files, isWhole, retain)])) {
     const result = await new Promise<DiskResult>((resolve) => disk.purge(file, resolve))
     if (result.kind === 'failed') log('warn', `Purge: ${file} could not be deleted: ${result.message}`)
     else deleted++
