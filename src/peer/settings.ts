@@ -40,6 +40,8 @@ export interface PeerSettings extends ClientSettings {
   readonly snapCount: number
   /** Bytes of log between two snapshots, drawn likewise; 0 for any number, 4 GiB when left out. */
   readonly snapSizeLimit?: number
+  /** Whether the log that is replayed at the start counts towards these two limits. It does on every server with a zoo.cfg. */
+  readonly countsReplayed?: boolean
   /** By how many bytes a log file grows at a time. */
   readonly preAllocSize: number
   /** Committed transactions kept in memory to bring learners up to date. */

@@ -27,6 +27,8 @@ export interface Recovered {
   readonly logFrom: Zxid
   /** The last replayed transactions as they were logged, oldest first, for the leader's committedLog. */
   readonly recent: readonly { readonly zxid: Zxid; readonly bytes: Uint8Array }[]
+  /** How many transactions the log holds after the snapshot, and their size in bytes. */
+  readonly replayed: { readonly count: number; readonly size: number }
   /** The content of the epoch files; null where there is none. The last one is the remains of an interrupted write. */
   readonly currentEpoch: Epoch | null
   readonly acceptedEpoch: Epoch | null
@@ -60,6 +62,7 @@ export interface RecoveryState {
   unbrokenFrom: Zxid | null
   lastRecord: Zxid
   recent: { zxid: Zxid; bytes: Uint8Array }[]
+  readonly replayed: { count: number; size: number }
   token: number
 }
 
@@ -102,6 +105,7 @@ export function newRecovery(database: ZKDatabase, commitLogCount: number, maxLen
     unbrokenFrom: null,
     lastRecord: 0n,
     recent: [],
+    replayed: { count: 0, size: 0 },
     token: 0,
   }
 }

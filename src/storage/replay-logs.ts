@@ -118,6 +118,8 @@ function replay(state: RecoveryState, zxid: Zxid, bytes: Uint8Array): string | n
     if (error instanceof JuteError) return `transaction ${formatId(zxid)} cannot be understood: ${error.message}`
     throw error
   }
+  state.replayed.count++
+  state.replayed.size += bytes.length
   state.recent.push({ zxid, bytes })
   if (state.recent.length >= 2 * state.commitLogCount) state.recent = newest(state)
   return null
@@ -143,6 +145,7 @@ export function finish(state: RecoveryState): RecoveryEffect[] {
     lastZxid: database.lastProcessedZxid,
     logFrom: logFrom(state),
     recent: newest(state),
+    replayed: state.replayed,
     currentEpoch: epochs.get('currentEpoch') ?? null,
     acceptedEpoch: epochs.get('acceptedEpoch') ?? null,
     currentEpochTmp: epochs.get('currentEpoch.tmp') ?? null,

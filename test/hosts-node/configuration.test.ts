@@ -62,6 +62,7 @@ describe('a standalone zoo.cfg', () => {
       maxClientCnxns: 60,
       snapCount: 100_000,
       snapSizeLimit: 4 * 1024 ** 3,
+      countsReplayed: true,
       preAllocSize: 64 << 20,
       commitLogCount: 500,
       snapshotSizeFactor: 0.33,

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { Prng } from '../../src/kernel/index.ts'
 import { type Activity, type Job, mayBegin } from '../../src/peer/disk/may-begin.ts'
 import { Store, type StoreListener } from '../../src/peer/disk/store.ts'
-import type { PeerEffect } from '../../src/peer/index.ts'
+import type { PeerEffect, PeerSettings } from '../../src/peer/index.ts'
 import { Metrics } from '../../src/peer/report/metrics.ts'
 import { type DiskEffect, type Lane, laneOf, type Recovered, SnapshotSerializer } from '../../src/storage/index.ts'
 import { ZKDatabase } from '../../src/tree/index.ts'
@@ -15,14 +15,15 @@ const now = { elapsed: 1000, wall: 0 }
 
 /** A store on a disk of which the test says which lane moves. */
 class SlowStore {
-  readonly disk = new MemoryDisk()
+  readonly disk: MemoryDisk
   readonly database = new ZKDatabase()
   readonly store: Store
   recovered: Recovered | null = null
   private readonly out: PeerEffect[] = []
   private readonly lanes: Record<Lane, DiskEffect[]> = { log: [], snapshot: [], epoch: [], reading: [] }
 
-  constructor(snapCount: number) {
+  constructor(snapCount: number, more: Partial<PeerSettings> = {}, disk = new MemoryDisk()) {
+    this.disk = disk
     const ignore = () => undefined
     const listener: StoreListener = {
       observe: ignore,
@@ -37,7 +38,7 @@ class SlowStore {
       truncateFailed: fail,
       diskFailed: fail,
     }
-    this.store = new Store({ ...settings, snapCount, preAllocSize: 0 }, this.database, listener, new Prng(1n), new Metrics(), this.out)
+    this.store = new Store({ ...settings, snapCount, preAllocSize: 0, ...more }, this.database, listener, new Prng(1n), new Metrics(), this.out)
   }
 
   /** Lets the next operation of a lane happen; false when there is none. */
@@ -94,6 +95,25 @@ describe('the store', () => {
       expect(slow.recovered, `seed ${seed}`).toMatchObject({ lastZxid: 8n })
       expect(slow.database.tree.getNode('/n9'), `seed ${seed}`).toBeUndefined()
     }
+  })
+
+  it.each([
+    ['snapCount', 10, 0],
+    ['snapSizeLimit', 1000, Array.from({ length: 30 }, (_, i) => numbered(BigInt(i + 1)).length).reduce((a, b) => a + b) / 3],
+  ])('counts the log of earlier starts towards %s', (_, snapCount, snapSizeLimit) => {
+    const disk = new MemoryDisk()
+    let snapshots = 0
+    for (let zxid = 1n; zxid <= 30n; zxid++) {
+      const slow = new SlowStore(snapCount, { snapSizeLimit, countsReplayed: true }, disk)
+      slow.store.recover(now)
+      slow.settle('log', 'snapshot', 'reading')
+      expect(slow.store.lastSnapshot).toBeNull()
+      slow.logAndApply(zxid)
+      slow.settle('log', 'snapshot')
+      if (slow.store.lastSnapshot !== null) snapshots++
+    }
+    expect(snapshots).toBeGreaterThanOrEqual(3)
+    expect(snapshots).toBeLessThanOrEqual(6)
   })
 
   it('logs and writes epochs while a snapshot hangs, and a role may begin', () => {

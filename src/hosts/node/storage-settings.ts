@@ -5,7 +5,15 @@ import { decimalProperty, numberProperty, type SystemProperties } from './system
 /** What the settings say about the disk. */
 export type StorageSettings = Pick<
   PeerSettings,
-  'snapCount' | 'snapSizeLimit' | 'preAllocSize' | 'commitLogCount' | 'snapshotSizeFactor' | 'juteMaxBuffer' | 'forceSync' | 'fsyncWarningThreshold'
+  | 'snapCount'
+  | 'snapSizeLimit'
+  | 'countsReplayed'
+  | 'preAllocSize'
+  | 'commitLogCount'
+  | 'snapshotSizeFactor'
+  | 'juteMaxBuffer'
+  | 'forceSync'
+  | 'fsyncWarningThreshold'
 >
 
 /** Names without `zookeeper.` can be set in JVMFLAGS only, as in Java. */
@@ -14,6 +22,7 @@ export function storageSettings(properties: SystemProperties, warn: (message: st
   return {
     snapCount: Math.max(2, number('zookeeper.snapCount', 100_000)),
     snapSizeLimit: 1024 * Math.max(0, number('zookeeper.snapSizeLimitInKb', 4 << 20)),
+    countsReplayed: true,
     preAllocSize: 1024 * Math.max(0, number('zookeeper.preAllocSize', 65_536)),
     commitLogCount: Math.max(500, number('zookeeper.commitLogCount', 500)),
     snapshotSizeFactor: decimalProperty(properties, 'zookeeper.snapshotSizeFactor', 0.33, warn),

@@ -11,6 +11,8 @@ export class SnapshotSchedule {
   private due: number
   /** Bytes logged since the last snapshot was begun. */
   private size = 0
+  /** Nothing has been logged since the recovery, so a leader may still cut off what was replayed: a snapshot would be premature. */
+  private isJustRecovered = false
 
   /**
    * @param snapCount how many transactions come between two snapshots at most
@@ -24,10 +26,19 @@ export class SnapshotSchedule {
   }
 
   get isDue(): boolean {
+    if (this.isJustRecovered) return false
     return this.logged > this.due || (this.sizeLimit > 0 && this.size > (this.sizeLimit * this.due) / this.snapCount)
   }
 
+  /** The log holds `count` transactions after the last snapshot. If they did not count, a server that restarts often would never take another. */
+  recovered(count: number, bytes: number): void {
+    this.logged = count
+    this.size = bytes
+    this.isJustRecovered = true
+  }
+
   countLogged(bytes: number): void {
+    this.isJustRecovered = false
     this.logged++
     this.size += bytes
   }

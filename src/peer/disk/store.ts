@@ -318,6 +318,7 @@ export class Store {
     this.doing = { kind: 'idle' }
     this.startLog(result.lastZxid)
     this.unbrokenFrom = result.logFrom
+    if (this.settings.countsReplayed) this.schedule.recovered(result.replayed.count, result.replayed.size)
     this.listener.observe({ kind: 'restored', from: 'disk', zxid: result.lastZxid })
     this.listener.recovered(result, now)
   }
