@@ -116,7 +116,7 @@ function onHeard(state: LeaderState, connection: LearnerConnection): void {
 /** Only silence counts: a voter that is getting a long history, or writes it to its disk, is waited for as long as it goes on. */
 function onInitLimit(state: LeaderState, out: LeaderEffect[]): void {
   if (state.zabState === 'BROADCAST') return
-  if ([...state.learners.values()].some((learner) => isBrought(state, learner))) return restartInitLimit(state, out)
+  if ([...state.learners.values()].some((learner) => isBrought(state, learner)) && isQuorumInReach(state)) return restartInitLimit(state, out)
   const missing = !state.epochDecided ? 'epochs' : !state.historiesChecked ? 'promises of the new epoch' : 'acknowledgements of NEWLEADER'
   abdicate(state, out, `no quorum of ${missing} within initLimit`)
 }
@@ -126,6 +126,13 @@ function isBrought({ settings, next }: LeaderState, learner: LearnerHandler): bo
   const sid = voterSid(learner)
   const isVoter = sid !== null && [settings.configuration, next].some((one) => one?.verifier.votingMembers.has(sid))
   return isVoter && (learner.transfer !== null || (learner.phase === 'SYNCHRONIZING' && learner.transferTime > 0))
+}
+
+/** Whether NEWLEADER would have a quorum if this server and every connected voter acked it. If not, waiting for a transfer does not help. */
+function isQuorumInReach({ newLeaderAcks, learners, settings }: LeaderState): boolean {
+  const possible = newLeaderAcks.clone()
+  for (const sid of [settings.myid, ...[...learners.values()].map(voterSid)]) if (sid !== null) possible.ack(sid)
+  return possible.hasAllQuorums()
 }
 
 /** Every half tick: learners that fell silent, pings; every tick: is there still a quorum? Source: the loop in `Leader.lead`. */

@@ -110,8 +110,8 @@ describe('a snapshot that takes long', () => {
     leader.written('currentEpoch')
     leader.elapsed += 500
     leader.on(sent)
-    leader.on({ kind: 'learnerClosed', connection: 2 })
     expect(leader.on(initLimit)).toEqual(['initLimit in 1000'])
+    leader.on({ kind: 'learnerClosed', connection: 2 })
     leader.from(3, packet('ACK', 0x200000000n))
     expect(leader.on(initLimit).at(-1)).toBe('abdicate []: no quorum of acknowledgements of NEWLEADER within initLimit')
 
@@ -126,6 +126,23 @@ describe('a snapshot that takes long', () => {
     expect(two.from(3, ackEpoch(0n, 0))).toContain('sendSnapshot')
     two.on({ kind: 'learnerClosed', connection: 2 })
     expect(two.on(initLimit).at(-1)).toBe('abdicate []: no quorum of acknowledgements of NEWLEADER within initLimit')
+  })
+
+  test.each([
+    ['does not keep a leader that has no quorum even with this learner', false],
+    ['keeps a leader whose other follower has acked NEWLEADER before it left', true],
+  ])('%s', (_, hasAcked) => {
+    const leader = new LeaderBench(5, [E1 + 7n], { accepted: 1n, current: 1n })
+    leader.isQuick = false
+    leader.on(leader.lead)
+    for (const sid of [2, 3]) leader.connect(sid, BigInt(sid), 1n)
+    leader.written('acceptedEpoch')
+    leader.from(2, ackEpoch(E1 + 7n, 1))
+    expect(leader.from(3, ackEpoch(0n, 0))).toContain('sendSnapshot')
+    leader.written('currentEpoch')
+    if (hasAcked) leader.from(2, packet('ACK', 0x200000000n))
+    leader.on({ kind: 'learnerClosed', connection: 2 })
+    expect(leader.on({ kind: 'timeout', timer: 'initLimit' }).at(-1)).toMatch(hasAcked ? /^initLimit in/ : /^abdicate/)
   })
 
   test('keeps a leader that needs the learner for its quorum', () => {
