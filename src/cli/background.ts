@@ -2,7 +2,7 @@
 import { execFileSync, spawn } from 'node:child_process'
 import fs from 'node:fs'
 import path from 'node:path'
-import { dataDirOf } from '../hosts/node/index.ts'
+import { dataDirOf, withJavaEnv } from '../hosts/node/index.ts'
 import { serverArguments } from './server-command.ts'
 
 /** A server that lives this long after its first words, in ms, counts as started; zkServer.sh counts from the beginning. */
@@ -22,9 +22,10 @@ export class UnusablePidFile extends Error {
   }
 }
 
-/** Where the pid of the server of a data folder stands. */
-export function pidFileOf(dataDir: string): string {
-  return process.env['ZOOPIDFILE'] ?? path.join(dataDir, 'zookeeper_server.pid')
+/** Where a server's pid and output go: into its data folder, unless the environment or the files beside `zooCfg` name other places. */
+export function filesOf(zooCfg: string, dataDir: string): { readonly pidFile: string; readonly outputFolder: string } {
+  const { environment } = withJavaEnv(zooCfg, process.env)
+  return { pidFile: environment['ZOOPIDFILE'] || path.join(dataDir, 'zookeeper_server.pid'), outputFolder: environment['ZOO_LOG_DIR'] || dataDir }
 }
 
 /** The pid in a file; null when there is no such file, or nothing like a pid in it. Throws {@link UnusablePidFile}. */

@@ -21,7 +21,7 @@ import {
   versionLine,
 } from '../hosts/node/index.ts'
 import { createPeer } from '../peer/index.ts'
-import { askToEnd, isJavaServer, isServerOf, pidFileOf, readPid, startInBackground, UnusablePidFile, waitForEnd } from './background.ts'
+import { askToEnd, filesOf, isJavaServer, isServerOf, readPid, startInBackground, UnusablePidFile, waitForEnd } from './background.ts'
 import { serverArguments } from './server-command.ts'
 import { printStatus } from './server-status.ts'
 
@@ -119,13 +119,14 @@ async function start(file: string): Promise<number> {
   process.stdout.write('Starting zookeeper ... ')
   try {
     const { dataDir } = loadConfiguration(file)
-    const running = readPid(pidFileOf(dataDir))
+    const { pidFile, outputFolder } = filesOf(file, dataDir)
+    const running = readPid(pidFile)
     if (running !== null && (isServerOf(running, dataDir) || isJavaServer(running))) {
       console.log(`already running as process ${running}.`)
       return 1
     }
-    const output = path.join(process.env['ZOO_LOG_DIR'] ?? dataDir, `zookeeper-${os.userInfo().username}-server-${os.hostname()}.out`)
-    const failure = await startInBackground(file, pidFileOf(dataDir), output)
+    const output = path.join(outputFolder, `zookeeper-${os.userInfo().username}-server-${os.hostname()}.out`)
+    const failure = await startInBackground(file, pidFile, output)
     console.log(failure === null ? 'STARTED' : 'FAILED TO START')
     if (failure !== null) console.error(failure)
     return failure === null ? 0 : 1
@@ -140,7 +141,7 @@ async function stop(file: string): Promise<number> {
   process.stdout.write('Stopping zookeeper ... ')
   try {
     const dataDir = dataDirOf(file)
-    const pidFile = pidFileOf(dataDir)
+    const { pidFile } = filesOf(file, dataDir)
     const pid = readPid(pidFile)
     if (pid === null) {
       console.log(`no zookeeper to stop (could not find file ${pidFile})`)

@@ -210,6 +210,15 @@ describe('zk-server', { timeout: 300_000 }, () => {
     pids.push(readPid(pidFile) as number)
   })
 
+  it('takes ZOO_LOG_DIR and ZOOPIDFILE from zookeeper-env.sh', async () => {
+    const { cfg, folder, pidFile } = await setUp()
+    fs.writeFileSync(path.join(folder, 'zookeeper-env.sh'), `ZOO_LOG_DIR="${folder}/logs"\nexport ZOOPIDFILE="$ZOO_LOG_DIR/pid"\n`)
+    expect(await zkServer('start', cfg)).toMatchObject({ code: 0 })
+    pids.push((readPid(path.join(folder, 'logs', 'pid')) ?? readPid(pidFile)) as number)
+    expect(fs.readdirSync(path.join(folder, 'logs'))).toEqual(expect.arrayContaining(['pid', expect.stringMatching(/^zookeeper-.*\.out$/)]))
+    expect(await zkServer('stop', cfg)).toMatchObject({ code: 0, stdout: 'Stopping zookeeper ... STOPPED\n' })
+  })
+
   it('leaves no server behind when its pid cannot be written down', async () => {
     const { cfg, folder, pidFile } = await setUp()
     const link = path.join(folder, 'link')
