@@ -49,7 +49,9 @@ export function worldOf({ servers, observers, clients, minutes, faults, interval
   const options = worse ? worseOptions(seed, fixed) : variedOptions(seed, fixed)
   // Most trees are small: snapshots are cut small as well, or each would be a single piece. Each piece takes its time on the way.
   const snapshotPiece = options.planted === null ? new Prng(seed ^ 0x0b17_5n).pick([100, 1000, 100_000]) : 100_000
-  return { ...options, disk: { ...options.disk, lieFor: lie }, settings: { snapshotPiece, ...options.settings } }
+  // As on a real server, a snapshot may be due right after a start. The ordinary worlds leave this out: the chapters quote their runs.
+  const settings = { snapshotPiece, ...(worse && { countsReplayed: true }), ...options.settings }
+  return { ...options, disk: { ...options.disk, lieFor: lie }, settings }
 }
 
 /** The command that runs this seed again: only what is not as usual is said. */
