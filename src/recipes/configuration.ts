@@ -23,8 +23,8 @@ export interface Revision<T> {
  *     const config = new JsonNode(zk, '/app/config', { limit: 10 })
  *     for await (const { value, version } of config.revisions()) console.log(version, value.limit)
  *
- * The node is created when it is missing. If there is something else than JSON in it, `read` and `update` reject with a SyntaxError that names the
- * node. For settings that are not JSON, take {@link watchedNode}.
+ * A missing node is created empty, and an empty node stands for the initial value, here `{ limit: 10 }`. If the node holds text that is not JSON,
+ * `read` and `update` reject with a SyntaxError that names the node. For settings that are not JSON, take {@link watchedNode}.
  */
 export class JsonNode<T> {
   private readonly zk: ZooKeeper
@@ -33,7 +33,7 @@ export class JsonNode<T> {
   private readonly marks: string
 
   /**
-   * @param initial what it says as long as nobody has written
+   * @param initial the value while the node is empty. It is not stored in the node, so give every program the same one
    * @param marks the node below which changes leave a mark for a moment, so that each happens once; the node itself when left out
    */
   constructor(zk: ZooKeeper, path: string, initial: T, marks = path) {
@@ -117,7 +117,7 @@ function jsonOf(value: unknown): string {
  * programs take a {@link JsonNode}, which reads the very node that it is given.
  */
 export class Configuration<T> extends JsonNode<T> {
-  /** @param initial what it says as long as nobody has written */
+  /** @param initial the value while the node is empty. It is not stored in the node, so give every program the same one */
   constructor(zk: ZooKeeper, path: string, initial: T) {
     super(zk, `${path}/current`, initial, `${path}/marks`)
   }

@@ -21,7 +21,7 @@ export interface TestEnsembleOptions {
   readonly servers?: number
   /** How many follow without a vote (0). */
   readonly observers?: number
-  /** Length of a tick in ms (200): a server that is cut off is given up after 5 ticks, a session after 2 at the earliest. */
+  /** Length of a tick in ms (200): a server that is cut off is given up after 5 ticks. A session's timeout may be from 2 ticks to 60 s. */
   readonly tickTime?: number
   /** The ports for clients, one for each server, when they must be known before; free ones when left out. */
   readonly ports?: readonly number[]
@@ -198,7 +198,7 @@ export class TestEnsemble implements AsyncDisposable {
   /** The server of this number, counted from 1. Throws a RangeError when there is none. */
   server(id: number): TestServer {
     const server = this.servers.find((candidate) => candidate.id === id)
-    if (server === undefined) throw new RangeError(`there is no server ${id}`)
+    if (server === undefined) throw new RangeError(`there is no server ${id}: the servers are numbered from 1 to ${this.servers.length}`)
     return server
   }
 
