@@ -79,7 +79,7 @@ class Evening {
   private async fenced(): Promise<void> {
     const { theatre } = this
     await theatre.open()
-    theatre.say('heading', 'fenced', 'THE RULE: the printer checks the token')
+    theatre.say('heading', 'fenced', 'THE RULE: the gate checks the token')
     const printed: string[][] = []
     const fence = new Fence()
     await this.twoPrinters(
