@@ -111,7 +111,7 @@ export const checks: Checks = {
     outcomes([{ set: '/a/' }, { set: 'a' }, { delete: 'a' }], ['BADARGUMENTS', 'BADARGUMENTS', 'BADARGUMENTS'], because)
   },
 
-  'the znodes that every server has from the start cannot be deleted'() {
+  'the built-in znodes cannot be deleted'() {
     for (const path of ['/', '/zookeeper', '/zookeeper/config', '/zookeeper/quota'])
       outcomes([{ delete: path }], ['BADARGUMENTS'], 'UNDELETABLE contains this path')
   },

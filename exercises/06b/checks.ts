@@ -135,7 +135,7 @@ export const checks: Checks = {
     same(queue.poll(10), ['ada', 'ben'], {
       given:
         'ada’s timeout is set to 1 ms, ben’s to 2 ms, and then ada’s to 3 ms; all three deadlines are rounded up to 10 ms; poll is called at 10 ms',
-      because: 'if the element stays in its bucket, an update has nothing to do, which makes pings cheap',
+      because: 'pings are cheap because an update does no work if the element stays in the same bucket',
     })
   },
 

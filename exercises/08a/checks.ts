@@ -15,7 +15,7 @@ const UNTOLD = 'this record was still being written when the power failed, so th
 const PROMISED = 'this record was once complete, and a client may have been told that its write succeeded, so the server must refuse to start'
 
 export const checks: Checks = {
-  'a complete log is read to its end'() {
+  'an intact log is read all the way to the end'() {
     reads(WHOLE, SOUND, 'three records, and then the file ends')
     reads(
       concatBytes([WHOLE, new Uint8Array(500)]),

@@ -41,7 +41,7 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'padding-is-damage',
     tempts: 'No transaction has length 0, so a record of length 0 seems to be damaged. But these zeros are only padding (ZOOKEEPER-1489).',
-    caughtBy: 'a complete log is read to its end',
+    caughtBy: 'an intact log is read all the way to the end',
     edits: [[ZERO, "if (length === 0) return this.damage(offset, 'CRC check failed')"]],
     visibleWithin: 1,
   },
