@@ -98,7 +98,7 @@ export const GUIDE: readonly { readonly title: string; readonly settings: readon
         commitLogCount:
           'how many committed transactions the server keeps in memory, so that it can send them to servers that were down or disconnected',
         snapshotSizeFactor:
-          'a server that was down or disconnected gets the missing part of the log. If that part is larger than this fraction of the size of a snapshot, the leader sends a snapshot instead',
+          'a server that was down or disconnected gets the missing part of the log. If that part exceeds the snapshot size multiplied by this factor, the leader sends a snapshot instead',
         forceSync: '`no`: the server acknowledges a write before it is safely on disk. A power failure can then lose confirmed writes',
         'fsync.warningthresholdms': 'the server warns you if writing the log to disk takes more than this many ms',
         'autopurge.snapRetainCount': 'how many snapshots the server keeps when it deletes old ones; at least 3',
@@ -106,7 +106,7 @@ export const GUIDE: readonly { readonly title: string; readonly settings: readon
       }),
       ...idle('the server starts a new log file with each snapshot; set `snapSizeLimitInKb` to get smaller log files', 'txnLogSizeLimitInKb'),
       ...idle('this server writes snapshots without compression, but it can read compressed ones', 'snapshot.compression.method'),
-      ...idle('a record in the log may always be up to 2 MiB long, or twice as long as `jute.maxbuffer` if that is more', 'jute.maxbuffer.extrasize'),
+      ...idle('the maximum size of a log record is always 2 MiB or twice `jute.maxbuffer`, whichever is larger', 'jute.maxbuffer.extrasize'),
       ...idle('only ZooKeeper’s own tests need this setting', 'forceSnapshotSync'),
       ...idle('this server always writes all waiting transactions to disk together', 'flushDelay', 'maxWriteQueuePollTime', 'maxBatchSize'),
       ...idle(
@@ -131,16 +131,16 @@ export const GUIDE: readonly { readonly title: string; readonly settings: readon
         minSessionTimeout: 'the shortest session timeout, in ms; the default is two ticks',
         maxSessionTimeout: 'the longest session timeout, in ms; the default is twenty ticks',
         maxClientCnxns: 'how many connections clients may open from one IP address; 0 means no limit',
-        maxCnxns: 'how many connections there may be in total; 0 means no limit',
+        maxCnxns: 'the maximum total number of connections; 0 means no limit',
         clientTcpKeepAlive:
           '`true`: the operating system probes idle connections to clients. This finds dead connections, and stops firewalls from closing live ones',
         globalOutstandingLimit: 'how many requests may be under way before clients have to wait',
         largeRequestThreshold: 'a request counts as large if it has more bytes than this',
         largeRequestMaxBytes:
-          'the maximum total size, in bytes, of the large requests that the server handles at the same time, from all clients together. A client whose request would exceed this is disconnected',
+          'the maximum total size, in bytes, of the large requests in progress on the server, across all clients. A client whose request would exceed this is disconnected',
         enforceQuota: '`true`: the server refuses a write that would exceed a hard quota',
         extendedTypesEnabled: '`true`: clients may create znodes with a time to live (TTL)',
-        localSessionsEnabled: '`true`: a new session is local, which means that only the server to which the client is connected knows about it',
+        localSessionsEnabled: '`true`: a new session is local, which means that only the client’s own server knows about it',
         localSessionsUpgradingEnabled: '`true`: a local session becomes a global one when its client creates an ephemeral znode',
         '4lw.commands.whitelist': 'the four-letter words that the server answers, separated by commas; `*` means all of them',
         enableEagerACLCheck: '`true`: each server checks access lists itself, and refuses a forbidden write without asking the leader',
@@ -163,7 +163,7 @@ export const GUIDE: readonly { readonly title: string; readonly settings: readon
         'znode.container.maxNeverUsedIntervalMs': 'how long the server keeps a container that has never had a child, in ms; 0 means for ever',
       }),
       ...idle('the server always handles a waiting request as soon as it can', 'request_throttle_stall_time'),
-      ...idle('a server that stops does not handle the requests that are still waiting', 'request_throttler.shutdownTimeout'),
+      ...idle('when the server shuts down, it does not handle the requests that are still waiting', 'request_throttler.shutdownTimeout'),
       ...idle('this server does not count requests by path', 'pathStats.*'),
       ...idle('TTL znodes created by ZooKeeper 3.5.3 count as ephemeral here, so create them again', 'emulate353TTLNodes'),
       ...idle(ANSWERS, 'maxResponseCacheSize', 'maxGetChildrenResponseCacheSize'),
@@ -187,7 +187,7 @@ export const GUIDE: readonly { readonly title: string; readonly settings: readon
         electionAlg: 'the number of the election algorithm; only algorithm 3 still exists',
         peerType: '`participant` or `observer`. If the `server` line says something different, the `server` line wins',
         standaloneEnabled: '`false`: a single server runs as an ensemble of one, which can grow',
-        reconfigEnabled: '`true`: clients with the necessary rights may add and remove servers while the ensemble is running',
+        reconfigEnabled: '`true`: clients with the necessary permissions can add and remove servers while the ensemble is running',
         quorumListenOnAllIPs: '`true`: the server listens for other servers on all addresses of this machine',
         'multiAddress.enabled': '`true`: a `server` line may contain several addresses',
         electionPortBindRetry: 'how many times the server tries to open its election port if the port is taken; 0 means no limit',
@@ -203,9 +203,10 @@ export const GUIDE: readonly { readonly title: string; readonly settings: readon
         connectToLearnerMasterLimit: 'how many ticks a server may take to connect to the leader; the default is `initLimit`',
         leaderConnectDelayDuringRetryMs: 'the time between two attempts to connect to the leader, in ms',
         'observer.election.DelayMs': 'an observer waits for a random time, up to this many ms, before it looks for a new leader',
-        'observer.reconnectDelayMs': 'another random delay of up to this many ms, added to the one that `observer.election.DelayMs` sets',
-        'messageTracker.Enabled': '`true`: when a leader loses a follower or an observer, it logs a warning with the last packets of the connection',
-        'messageTracker.BufferSize': 'how many packets the warning of `messageTracker.Enabled` lists; the default is 10',
+        'observer.reconnectDelayMs': 'another random delay of up to this many ms, on top of the delay from `observer.election.DelayMs`',
+        'messageTracker.Enabled':
+          '`true`: when a leader loses a follower or an observer, it logs a warning that lists the last packets they exchanged',
+        'messageTracker.BufferSize': 'the number of packets to include in the warning (see `messageTracker.Enabled`); the default is 10',
       }),
       ...idle('an ensemble of two always needs both servers: if one server is down, the other one does not serve clients', 'oraclePath'),
       ...idle('an observer always keeps a log and snapshots', 'syncEnabled', 'observer.syncEnabled'),
@@ -305,7 +306,7 @@ export const GUIDE: readonly { readonly title: string; readonly settings: readon
         'admin.commandURL': 'the path at which the AdminServer offers its commands; the default is `/commands`',
         'admin.snapshot.enabled': '`false`: the AdminServer does not make backups',
         'admin.restore.enabled':
-          '`true`: a client with all rights on the root znode may restore a backup over HTTP. In ZooKeeper 3.9 this is the default',
+          '`true`: a client with all permissions on the root znode can restore a backup over HTTP. In ZooKeeper 3.9 this is the default',
         'admin.rateLimiterIntervalInMS': 'the minimum time between two backups, and between two restores, in ms',
         'metricsProvider.className':
           'with the class `org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider`, the server opens a port for Prometheus',
