@@ -6,9 +6,9 @@ import { execFileSync } from 'node:child_process'
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { Command } from 'commander'
 import {
-  ADMINISTRATION_KINDS,
   addRun,
   type Block,
+  EXTRA_FAULT_KINDS,
   FAULT_KINDS,
   newBlock,
   type RunResult,
@@ -50,7 +50,7 @@ function main(): void {
     .option('--minutes <n>', 'virtual time with faults, per seed (1)')
     .option(
       '--faults <kinds>',
-      `all, none, or some of ${FAULT_KINDS.join(',')} (all); on request also ${[...WORSE_FAULT_KINDS, ...ADMINISTRATION_KINDS].join(',')}, as in: all,reconfig`,
+      `all, none, or some of ${FAULT_KINDS.join(',')} (all); on request also ${EXTRA_FAULT_KINDS.join(',')}, as in: all,reconfig`,
     )
     .option('--worse', `worlds as bad as the real one: besides, ${WORSE_FAULT_KINDS.join(' and ')}, holes, large trees, work that takes time`)
     .option('--interval <ms>', 'time between two faults, on average (4000)')

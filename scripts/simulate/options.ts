@@ -1,12 +1,11 @@
 /** What `npm run simulate` can be told. */
 import { z } from 'zod'
 import {
-  ADMINISTRATION_KINDS,
   type EnsembleOptions,
+  EXTRA_FAULT_KINDS,
   FAULT_KINDS,
   type FaultKind,
   variedOptions,
-  WORSE_FAULT_KINDS,
   worseOptions,
 } from '../../src/hosts/simulation/index.ts'
 import { Prng } from '../../src/kernel/index.ts'
@@ -67,7 +66,7 @@ export function commandOf(options: Options, seed: bigint): string {
 function faultKinds(text: string, context: z.RefinementCtx): readonly FaultKind[] {
   if (text === 'none') return []
   const kinds = text.split(',').flatMap((kind) => (kind === 'all' ? FAULT_KINDS : kind))
-  const all: readonly string[] = [...FAULT_KINDS, ...WORSE_FAULT_KINDS, ...ADMINISTRATION_KINDS]
+  const all: readonly string[] = [...FAULT_KINDS, ...EXTRA_FAULT_KINDS]
   for (const kind of kinds) {
     if (!all.includes(kind)) context.addIssue({ code: 'custom', message: `there is no fault ‘${kind}’; there are ${all.join(', ')}` })
   }

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { allCheckers, type Finding, MUSEUM, replay } from '../../src/hosts/simulation/index.ts'
+import { allCheckers, type Finding, huntingGround, MUSEUM, replay, runEnsemble, violations } from '../../src/hosts/simulation/index.ts'
 import { createPeer } from '../../src/peer/index.ts'
 
 /** Written by `npm run museum -- --record`. */
@@ -41,6 +41,14 @@ describe('the museum', { timeout: 120_000 }, () => {
     expect(replay(exhibit, finding, 'seed').checker).toBe(checker)
     expect(replay(exhibit, finding, 'small')).toEqual({ checker, events: small.events })
   })
+
+  it.each(['all-answers-at-once', 'cut-to-the-start-of-an-epoch', 'unknown-transaction-is-fatal', 'election-overrules-stop'])(
+    'finds nothing in the server as it is, in the whole run that shows %s',
+    (wanted) => {
+      const [, exhibit, { seed }] = found.find(([name]) => name === wanted) as (typeof found)[number]
+      expect(violations(runEnsemble(huntingGround(exhibit, BigInt(seed)), createPeer))).toEqual([])
+    },
+  )
 
   it('finds nothing in the server as it is, where the first ten bugs were found', () => {
     for (const [name, exhibit, finding] of found.slice(0, 10)) expect(replay(exhibit, finding, 'small', createPeer).checker, name).toBeNull()

@@ -1,5 +1,5 @@
 /** The sum of many runs. It is plain data, so that a block of seeds can be broken off and taken up again. */
-import { ADMINISTRATION_KINDS, FAULT_KINDS, type FaultKind, WORSE_FAULT_KINDS } from './fault.ts'
+import { EXTRA_FAULT_KINDS, FAULT_KINDS, type FaultKind } from './fault.ts'
 import { type RunResult, violations } from './run.ts'
 
 /** What some seeds in a row have shown. */
@@ -62,7 +62,7 @@ export function addRun(block: Block, result: RunResult, commit: string): void {
 /** The block in plain text, a line each. */
 export function tellBlock(block: Block): string[] {
   const { from, next, commits, runs, time, least, steps, requests, acknowledged, violated, undecided, faults, marks } = block
-  const kinds = [...FAULT_KINDS, ...WORSE_FAULT_KINDS, ...ADMINISTRATION_KINDS]
+  const kinds = [...FAULT_KINDS, ...EXTRA_FAULT_KINDS]
   const total = kinds.reduce((sum, kind) => sum + (faults[kind]?.count ?? 0), 0)
   return [
     `Seeds ${from} to ${BigInt(next) - 1n}: ${violated.length} with violations, ${undecided} undecided.`,

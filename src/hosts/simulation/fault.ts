@@ -57,6 +57,10 @@ export type Fault = Span &
         readonly cutOff?: readonly Victim[]
         readonly part: Part
       }
+    /** A client sends this many reads at once, and takes no answer. */
+    | { readonly kind: 'flood'; readonly server: Victim; readonly reads: number }
+    /** The followers get a proposal of a type that they do not know. */
+    | { readonly kind: 'unknownProposal' }
     /** Somebody sets a server's time of day. */
     | { readonly kind: 'stepWall'; readonly server: Victim; readonly by: Millis }
   )
@@ -86,6 +90,9 @@ export const WORSE_FAULT_KINDS: readonly FaultKind[] = ['hang', 'stop']
 
 /** Those of an ensemble whose members change: no fault, but a good moment for one. */
 export const ADMINISTRATION_KINDS: readonly FaultKind[] = ['reconfig']
+
+/** All the kinds that an ordinary world has only if they are asked for by name. */
+export const EXTRA_FAULT_KINDS: readonly FaultKind[] = [...WORSE_FAULT_KINDS, ...ADMINISTRATION_KINDS, 'flood', 'unknownProposal']
 
 /** How often faults happen, and which. */
 export interface FaultOptions {

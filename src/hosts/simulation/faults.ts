@@ -4,6 +4,7 @@ import type { Outage } from './disk.ts'
 import type { Ensemble, Member } from './ensemble.ts'
 import type { Fault, FaultKind, Victim } from './fault.ts'
 import { drawGentle, FOLLOWER } from './gentle.ts'
+import { flood, proposeUnknown } from './mischief.ts'
 
 const LEADER = 'leader'
 
@@ -130,6 +131,10 @@ function draw(kind: FaultKind, at: Millis, names: readonly string[], others: rea
       return { kind, ...span, server: victim(), held: random.below(600) }
     case 'reconfig':
       return drawChange(at, names, victim(), random)
+    case 'flood':
+      return { kind, ...span, server: victim(), reads: 1 + random.below(600) }
+    case 'unknownProposal':
+      return { kind, at, lasts: 0 }
     case 'stepWall':
       return { kind, ...span, server: victim(), by: random.below(7_200_000) - 3_600_000 }
   }
@@ -147,13 +152,8 @@ function begin(ensemble: Ensemble, fault: Fault): (() => void) | null {
     case 'crashAtDisk':
       world.crashAtDisk(server, fault.operations, fault.outage, () => world.plan(world.now + fault.lasts, () => world.start(server)))
       return null
-    case 'blackout': {
-      const up = ensemble.members.filter(({ name }) => world.isUp(name))
-      for (const { name } of up) world.crash(name, fault.outage)
-      return () => {
-        for (const { name } of up) world.start(name)
-      }
-    }
+    case 'blackout':
+      return blackout(ensemble, fault.outage)
     case 'partition':
       return partition(ensemble, fault)
     case 'break':
@@ -199,9 +199,22 @@ function begin(ensemble: Ensemble, fault: Fault): (() => void) | null {
     case 'reconfig':
       reconfigure(ensemble, server, fault)
       return null
+    case 'flood':
+      return flood(ensemble, ensemble.member(server) as Member, fault.reads)
+    case 'unknownProposal':
+      proposeUnknown(ensemble)
+      return null
     case 'stepWall':
       world.clockOf(server).stepWall(fault.by)
       return null
+  }
+}
+
+function blackout({ world, members }: Ensemble, outage: Outage): () => void {
+  const up = members.filter(({ name }) => world.isUp(name))
+  for (const { name } of up) world.crash(name, outage)
+  return () => {
+    for (const { name } of up) world.start(name)
   }
 }
 

@@ -29,8 +29,16 @@ export const SNAPSHOTTING = {
   settings: { commitLogCount: 2, snapshotSizeFactor: 0, snapCount: 8 },
 } as const
 
+/** Clients ask for a large znode hundreds of times and read nothing, and each answer takes its time. */
+export const FLOODED = {
+  faults: { kinds: ['flood'], interval: 6000 },
+  effort: { perEffect: 0.02, perKilobyte: 0.08 },
+  planted: { znodes: 1, size: 100_000, sessions: 0, ephemerals: 0, sessionTimeout: 6000 },
+} as const
+
 /** Whether a fault must disturb nobody but its victim. */
 export function isGentle(fault: Fault): boolean {
+  if (fault.kind === 'flood') return true
   if (fault.kind === 'hang') return fault.work === 'snapshot' || fault.work === 'reading'
   return (fault.kind === 'crash' || fault.kind === 'stop') && fault.server === FOLLOWER
 }

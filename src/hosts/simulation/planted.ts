@@ -27,6 +27,11 @@ const FOLDER = '/zookeeper/planted'
 /** Snapshots take longer to make than to copy, and the servers of a block of seeds have the same ones. */
 const made = new Map<string, Uint8Array>()
 
+/** The path of a planted znode. They are numbered from 0. */
+export function plantedPath(number: number): string {
+  return `${FOLDER}/${number}`
+}
+
 /** Puts the snapshot and its epoch files on a disk. */
 export function plantTree(disk: SimulatedDisk, planted: Planted): void {
   const key = Object.values(planted).join()
@@ -44,7 +49,7 @@ function snapshotOf({ znodes, size, sessions, ephemerals, sessionTimeout }: Plan
   const create = (clientId: bigint, path: string, data: Uint8Array | null) =>
     apply(clientId, OpCode.create, { kind: 'create', path, data, acl: OPEN_ACL_UNSAFE, ephemeral: clientId !== 0n, parentCVersion: -1 })
   create(0n, FOLDER, null)
-  for (let i = 0; i < znodes; i++) create(0n, `${FOLDER}/${i}`, new Uint8Array(size).fill(1 + (i % 250)))
+  for (let i = 0; i < znodes; i++) create(0n, plantedPath(i), new Uint8Array(size).fill(1 + (i % 250)))
   for (let i = 1; i <= sessions; i++) {
     const id = (1n << 56n) + BigInt(i)
     apply(id, OpCode.createSession, { kind: 'createSession', timeOut: sessionTimeout })

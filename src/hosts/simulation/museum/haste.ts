@@ -5,7 +5,7 @@
 import { concatBytes, type Now, type Zxid } from '../../../kernel/index.ts'
 import type { Peer } from '../../../peer/index.ts'
 import { type DiskEffect, type DiskResult, type RecoveryEffect, SnapshotSerializer, snapshotFile } from '../../../storage/index.ts'
-import { EXPIRING, JOINING, SNAPSHOTTING } from '../gentle.ts'
+import { EXPIRING, FLOODED, JOINING, SNAPSHOTTING } from '../gentle.ts'
 import { type Exhibit, LEADERS_LOST, POWER_CUTS } from './exhibit.ts'
 import { type OpenRole, onRole, onServing, replaceMethod } from './surgery.ts'
 
@@ -58,6 +58,14 @@ export const hastyExhibits: readonly Exhibit[] = [
           }
         })
       }),
+  },
+  {
+    name: 'all-answers-at-once',
+    story: 'A server makes all the answers that a client has asked for in one step, although the client reads none of them.',
+    ticket: null,
+    world: { ...THREE, ...FLOODED },
+    checkers: ['steadiness'],
+    operate: ({ clients }) => replaceMethod<[], boolean>(clients, 'mustWait', () => () => false),
   },
   {
     name: 'a-hole-is-damage',

@@ -5,6 +5,7 @@ import { durabilityExhibits } from './durability.ts'
 import type { Exhibit } from './exhibit.ts'
 import { hastyExhibits } from './haste.ts'
 import { membershipExhibits } from './membership.ts'
+import { survivalExhibits } from './survival.ts'
 import { synchronizationExhibits } from './synchronization.ts'
 
 export * from './exhibit.ts'
@@ -17,5 +18,6 @@ export const MUSEUM: readonly Exhibit[] = [
   ...broadcastExhibits,
   ...clientExhibits,
   ...hastyExhibits,
+  ...survivalExhibits,
   ...membershipExhibits,
 ]
