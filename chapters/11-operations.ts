@@ -99,7 +99,7 @@ class NightShift {
     theatre.say('aside', 'split', `The leader ${old} can reach only ${mate}, and does not know it yet. The app sells seat 1 to Ada there.`)
     const sold = theatre.begun(app.create('/seat-1', { data: 'Ada' }))
     await theatre.until('the others have a leader', () => rest.includes(theatre.leader))
-    theatre.say('aside', 'split', `Now ${theatre.leader} leads the other three servers. The web shop connects there, and sells seat 1 to Ben.`)
+    theatre.say('aside', 'split', `Now ${theatre.leader} leads the group of three. The web shop connects there, and sells seat 1 to Ben.`)
     const web = await theatre.client('web', rest, { timeout: 20_000 })
     const other = await theatre.outcome(web.create('/seat-1', { data: 'Ben' }))
     await theatre.until('the old leader is none', () => theatre.ensemble.member(old)?.serving == null)
