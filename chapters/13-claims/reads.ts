@@ -13,7 +13,8 @@ const noStrongConsistency: Claim = {
   claim: 'Updates take time, so there is no strong consistency: add a clock',
   verdict: 'half',
   truth:
-    'Writes are strongly consistent, but a read may return old data. If you call sync before a read, the read returns current data, unless the leader has been replaced and does not know it yet. If you write first, the read always returns current data.',
+    'Writes are strongly consistent, but a read may return old data. If you call sync before a read, the read returns current data, ' +
+    'unless the leader has been replaced and does not know it yet. If you do a write before the read, the read always returns current data.',
   evidence: async (run) => {
     const { leader, behind, reader, app } = await laggard(run)
     const old = await run.answer(reader.getData('/seat-1'))

@@ -14,7 +14,8 @@ const nameNodes: Claim = {
   claim: 'Hadoop uses ZooKeeper for the NameNode and the SecondaryNameNode',
   verdict: 'false',
   truth:
-    'Hadoop uses ZooKeeper for two NameNodes: one is active, and the other stands by to take over. A SecondaryNameNode only merges files and never takes over.',
+    'Hadoop uses ZooKeeper to coordinate two NameNodes: one is active, and the other stands by to take over. ' +
+    'A SecondaryNameNode only merges files and never takes over.',
   evidence: async (run) => {
     await run.open()
     const rows: string[][] = []

@@ -15,7 +15,7 @@ export const checks: Checks = {
 
   'if even one acceptor reports a value, the proposer must not choose its own'() {
     for (const reports of permutations([null, null, proposal(1, 1n, 'Ada')])) {
-      finds(reports, 'Ada under 1.1', 'if there are five acceptors, and the two that did not report have also accepted Ada, then Ada has been chosen')
+      finds(reports, 'Ada under 1.1', 'Ada may have been chosen: there could be five acceptors, and the other two may also have accepted Ada')
     }
   },
 
@@ -24,7 +24,7 @@ export const checks: Checks = {
       finds(
         reports,
         'Ben under 2.1',
-        'the proposer of ballot 2.1 asked a quorum first, so if Ada had been chosen, it would have had to propose Ada, not Ben',
+        'Ada cannot have been chosen: otherwise, the proposer of ballot 2.1 would have heard about Ada from its quorum and proposed Ada, not Ben',
       )
     }
     for (const reports of permutations([proposal(2, 1n, 'Ben'), proposal(1, 1n, 'Ada'), null]))

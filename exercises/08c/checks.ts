@@ -47,13 +47,13 @@ export const checks: Checks = {
         [1, 5, 8],
         2,
         ['snap/snapshot.1', 'log/log.1', former],
-        `snapshots 5 and 8 are kept, and both are newer than snapshot 1, which replaced ${former}`,
+        `${former} can be deleted: snapshot 1 replaced it, and two newer snapshots (5 and 8) are kept`,
       ],
       [
         [1, 5, 8],
         1,
         ['snap/snapshot.1', 'snap/snapshot.5', 'log/log.1', 'log/log.4', former, later],
-        `snapshot 8 is kept, and it is newer than snapshots 1 and 5, which replaced ${former} and ${later}`,
+        `${former} and ${later} can be deleted: snapshots 1 and 5 replaced them, and a newer snapshot (8) is kept`,
       ],
       [[1, 5, 8], 3, [], 'the replaced files are kept: only two snapshots are newer than snapshot 1, and only one is newer than snapshot 5'],
       [[5, 8], 3, ['log/log.1'], 'there are only two snapshots, and `retain` is 3, so no snapshot or replaced file may be deleted'],
@@ -86,7 +86,7 @@ export const checks: Checks = {
           needed.filter((one) => doomed.has(one)),
           [],
           {
-            given: [...draw(files, retain, []), `${name} is kept, and a server needs some logs to start from it: which of these files are deleted?`],
+            given: [...draw(files, retain, []), `a server must be able to start from ${name}: which of the files that it needs are deleted?`],
             because: 'to start from a snapshot, a server also needs the part of the log that comes after it',
           },
         )
