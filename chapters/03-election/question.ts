@@ -34,7 +34,7 @@ function whoLeads(random: Prng): Question {
       latest.length === 1
         ? `s${best.leader} is the only running server that has entered epoch ${best.peerEpoch}. The vote with the latest epoch wins, whatever the logs contain.`
         : longest.length === 1
-          ? `${listed(latest)} are the running servers with the latest epoch, ${best.peerEpoch}. Of their logs, the one on s${best.leader} ends with the highest zxid.`
+          ? `${listed(latest)} are the running servers with the latest epoch, ${best.peerEpoch}. Among them, s${best.leader} has the highest zxid.`
           : `${listed(longest)} are tied: they have entered the same epoch, and their logs end with the same zxid. In a tie, the largest server number wins.`,
   }
 }

@@ -35,7 +35,7 @@ export const checks: Checks = {
       EQUAL,
       [1, 4, 7],
       false,
-      'only one server in each data centre agrees, and one of three servers is not enough to win a data centre',
+      'only one server in each data centre agrees, and one server out of three is not enough to win a data centre',
     )
   },
 

@@ -46,7 +46,7 @@ export const checks: Checks = {
     for (const sid of [6n, 7n, 0n]) same(tracker.ack(sid), false, { given: `${CHANGE}; observer ${sid} agrees` }, told)
     same([...tracker.acks], [], {
       given: `${CHANGE}; observers 6, 7 and 0 have agreed; which servers are in acks?`,
-      because: 'acks is shown to operators, and other code counts the servers in it',
+      because: 'operators can see the acks set, and other code counts the servers in it',
     })
   },
 

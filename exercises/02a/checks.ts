@@ -96,7 +96,7 @@ export const checks: Checks = {
       given: `${given}; the disk reports that the first record has been written`,
     })
     same(flushed(state, 2), ['to server 8: accepts Ada as decree 1 under 1.1', 'to server 9: accepts Ada as decree 1 under 1.1'], {
-      given: `${given}; the first record was already on the disk, and now both are`,
+      given: `${given}; the first record was already on the disk, and now the second is too`,
       because: 'both learners, servers 8 and 9, are told what was accepted',
     })
     same(flushed(state, 2), [], {

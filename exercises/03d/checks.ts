@@ -80,7 +80,7 @@ export const checks: Checks = {
     accuses(
       'it compares the epochs, then the zxids; in a tie, server 2 beats server 1, server 3 beats server 2, and server 1 beats server 3',
       byHistory((a, b) => a.leader === next(b.leader)),
-      'servers that receive the votes in different orders may end up with different votes',
+      'servers may end up with different votes, depending on which votes reach them first',
     )
   },
 

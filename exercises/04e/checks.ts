@@ -25,7 +25,7 @@ export const checks: Checks = {
   },
 
   'the second series makes a hasty leader lose a confirmed sale'() {
-    finds(againstTheHastyLeader, 'leader-counts-itself-at-once', 'a hasty leader, which counts itself before the sale is on its disk')
+    finds(againstTheHastyLeader, 'leader-counts-itself-at-once', 'a hasty leader, which counts its own ACK before the sale is on its disk')
   },
 }
 
