@@ -40,7 +40,7 @@ export const checks: Checks = {
     }
   },
 
-  'containsQuorum always gives the same answer for the same set, and does not modify it'() {
+  'containsQuorum always gives the same answer for the same set, and does not modify the set'() {
     const verifier = majority([1n, 2n, 3n])
     const agreed = new Set([1n, 2n, 7n])
     const answers = [1, 2, 3].map(() => verifier.containsQuorum(agreed))

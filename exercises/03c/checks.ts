@@ -21,7 +21,7 @@ export const checks: Checks = {
     }
   },
 
-  'another server does not count as the leader if only its followers say that it is leading'() {
+  'another server does not count as the leader just because its followers say so'() {
     for (const round of [4n, 5n, 6n])
       believes(
         { 2: 'FOLLOWING', 4: 'FOLLOWING', 5: 'FOLLOWING' },

@@ -7,7 +7,7 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'a-quorum-is-enough',
     tempts: 'Decisions rest on quorums, and a quorum says so (ZOOKEEPER-569).',
-    caughtBy: 'another server does not count as the leader if only its followers say that it is leading',
+    caughtBy: 'another server does not count as the leader just because its followers say so',
     edits: [[OTHER, 'return votes.size > 0']],
   },
   {

@@ -33,7 +33,7 @@ export const checks: Checks = {
           [1n, theirs],
         ],
         (mine > theirs ? mine : theirs) + 1n,
-        'a server must never promise the same epoch to two leaders',
+        'a server must never promise to follow two leaders in the same epoch',
       )
     }
     decides(
@@ -61,7 +61,7 @@ export const checks: Checks = {
   },
 
   'the epoch is not decided without a quorum'() {
-    decides([[LEADER, 4n]], null, 'the leader is only one of three voters, and one is not a quorum')
+    decides([[LEADER, 4n]], null, 'the leader is just one of three voters, so it is not a quorum on its own')
     decides([], null, 'no server has reported')
     decides(
       [
@@ -80,7 +80,7 @@ export const checks: Checks = {
         [2n, 4n],
       ],
       null,
-      'this quorum does not include the leader, which may have promised a higher epoch to another server',
+      'this quorum does not include the leader, which may have promised to follow another server in a higher epoch',
     )
     decides(
       [

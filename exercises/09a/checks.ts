@@ -48,7 +48,7 @@ export const checks: Checks = {
     })
   },
 
-  'with a normal lock, each client waits for the client just before it'() {
+  'with a normal lock, each client waits for the client directly ahead of it'() {
     for (let length = 0; length <= 4; length++) {
       const before = Array.from({ length }, (_, i) => waiter('lock', i))
       waits(
@@ -69,12 +69,12 @@ export const checks: Checks = {
         before,
         waiter('read', kinds.length),
         kinds.lastIndexOf('write'),
-        'the last writer gets its turn only after all the clients before it have left, and a reader does not have to wait for other readers',
+        'the last writer gets its turn only after all the clients ahead of it have left, and a reader does not have to wait for other readers',
       )
     }
   },
 
-  'a writer waits for the client just before it'() {
+  'a writer waits for the client directly ahead of it'() {
     for (const kinds of lines()) {
       const before = kinds.map(waiter)
       waits(
@@ -82,7 +82,7 @@ export const checks: Checks = {
         before,
         waiter('write', kinds.length),
         kinds.length - 1,
-        'a writer must hold the lock alone, so it waits until all the clients before it have left',
+        'a writer must hold the lock alone, so it waits until all the clients ahead of it have left',
       )
     }
   },
@@ -96,7 +96,7 @@ export const checks: Checks = {
       const expected = writer === 0 ? 1 : writer < 0 ? kinds.length : writer
       same(names(holders), names(line.slice(0, expected)), {
         given,
-        because: 'if a writer is first in line, it has the lock to itself; if not, all the readers before the first writer share the lock',
+        because: 'if a writer is first in line, it has the lock to itself; if not, all the readers ahead of the first writer share the lock',
       })
     }
   },
@@ -129,7 +129,7 @@ function reads(name: string, expected: Omit<Waiter, 'name'>, because?: string): 
 
 /** `expected`: the place of the one who is waited for; null or below 0: nobody. */
 function waits(rule: Rule, before: readonly Waiter[], me: Waiter, expected: number | null, because: string): void {
-  const given = [`clients before me: ${before.map(({ name }) => name).join(', ') || 'none'}`, `my znode is ${me.name}: which znode do I wait for?`]
+  const given = [`clients ahead of me: ${before.map(({ name }) => name).join(', ') || 'none'}`, `my znode is ${me.name}: which znode do I wait for?`]
   same(rule(before, me)?.name, expected === null ? undefined : before[expected]?.name, { given, because }, (name) => name ?? 'none: it is my turn')
 }
 

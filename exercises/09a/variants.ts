@@ -11,7 +11,7 @@ export const wrong: readonly WrongSolution[] = [
     name: 'the-herd',
     tempts:
       'Each client waits for the holder. When the holder leaves, every client checks whether it is next. With a hundred clients, that means thousands of reads for a hundred turns.',
-    caughtBy: 'with a normal lock, each client waits for the client just before it',
+    caughtBy: 'with a normal lock, each client waits for the client directly ahead of it',
     edits: [[EXCLUSIVE, EXCLUSIVE.replace('before.at(-1)', 'before[0]')]],
   },
   {
@@ -69,7 +69,7 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'writers-wait-for-writers',
     tempts: 'Two writers must not have the lock at the same time. But a writer must not share the lock with a reader either.',
-    caughtBy: 'a writer waits for the client just before it',
+    caughtBy: 'a writer waits for the client directly ahead of it',
     edits: [[READERS, "before.findLast(({ kind }) => kind === 'write')"]],
   },
 ]

@@ -13,16 +13,16 @@ function ruleOf({ reader = readersTogether, writer = readersTogether }: { reader
 export const checks: Checks = {
   'the test accepts every correct rule'() {
     accepts('a reader waits for the last writer before it', readersTogether)
-    accepts('a reader waits for the first of the writers before it', ruleOf({ reader: (before) => before.find(isWriter) }))
+    accepts('a reader waits for the first of the writers ahead of it', ruleOf({ reader: (before) => before.find(isWriter) }))
     accepts(
-      'of all the writers before it, a reader waits for the middle one',
+      'a reader looks at all the writers ahead of it, and waits for the middle one',
       ruleOf({ reader: (before) => before.filter(isWriter)[Math.floor(before.filter(isWriter).length / 2)] }),
     )
   },
 
   'the test catches a writer that does not wait for readers'() {
     accuses(
-      'a writer waits for the last writer before it',
+      'a writer waits for the last writer ahead of it',
       ruleOf({ writer: (before) => before.findLast(isWriter) }),
       'with this rule, a writer can write while others read',
     )
@@ -33,7 +33,7 @@ export const checks: Checks = {
   },
 
   'the test catches readers that do not share the lock'() {
-    accuses('every client waits for the one just before it', exclusive, 'two readers could hold the lock together, but one has to wait for the other')
+    accuses('every client waits for the one ahead of it', exclusive, 'two readers could hold the lock together, but one has to wait for the other')
   },
 
   'the test catches readers that overtake writers'() {
@@ -41,9 +41,9 @@ export const checks: Checks = {
     accuses('a reader waits only for a writer that has the lock', ruleOf({ reader }), 'if new readers keep coming, a writer waits for ever')
   },
 
-  'the test catches a reader that looks only at the two clients before it'() {
+  'the test catches a reader that looks only at the two clients ahead of it'() {
     accuses(
-      'a reader waits for a writer only if that writer is one of the two clients just before the reader',
+      'a reader waits for a writer only if that writer is at most two places ahead of it',
       ruleOf({ reader: (before) => before.slice(-2).findLast(isWriter) }),
       'a writer that is three places ahead may still be writing',
     )
@@ -52,7 +52,7 @@ export const checks: Checks = {
   'the test catches a reader that waits for another reader'() {
     const reader: Rule = (before) => (before.some(isWriter) ? before.at(-1) : undefined)
     accuses(
-      'a reader waits for the client just before it, unless all the clients before it are readers',
+      'a reader waits for the client directly ahead of it, unless there are only readers ahead',
       ruleOf({ reader }),
       'when the writer leaves, a reader that is waiting behind another reader is not woken up',
     )
@@ -61,7 +61,7 @@ export const checks: Checks = {
   'the test catches a reader that waits for the first client in the line'() {
     const reader: Rule = (before) => (before.some(isWriter) ? before[0] : undefined)
     accuses(
-      'if there is any writer before a reader, the reader waits for the first client in the line',
+      'if any writer is ahead of a reader, the reader waits for the first client in the line',
       ruleOf({ reader }),
       'suppose that readers hold the lock, and the writer behind them dies. The reader behind this writer could share the lock now, but it is not woken up',
     )

@@ -10,7 +10,7 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'lines-of-three',
     tempts: 'Lines of three clients seem to be long enough. But in such a line, no client is three places ahead of another one.',
-    caughtBy: 'the test catches a reader that looks only at the two clients before it',
+    caughtBy: 'the test catches a reader that looks only at the two clients ahead of it',
     edits: [[LINES, '[...combinations(kinds, kinds, kinds)]']],
   },
   {
