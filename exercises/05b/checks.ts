@@ -98,12 +98,12 @@ export const checks: Checks = {
       thrown = error instanceof JuteError ? 'a JuteError that was not caught' : String(error)
     }
     same(thrown, 'create /b', {
-      given: 'a multi tries to create /b and a TTL znode without a time to live; then another request creates /b',
+      given: 'a multi tries to create /b and a TTL znode whose time to live is missing; then another request creates /b',
       because: 'the multi is malformed, so none of its changes may remain',
     })
     const txn = leader.ask({ multi: [{ create: '/d' }, { create: '/e', mode: 'PERSISTENT_WITH_TTL' }] })
     same(txn === null ? '' : tellTxn(txn), 'MARSHALLINGERROR', {
-      given: 'a multi tries to create /d and a TTL znode without a time to live',
+      given: 'a multi tries to create /d and a TTL znode whose time to live is missing',
     })
   },
 }

@@ -82,10 +82,10 @@ export const checks: Checks = {
       'these modes are not sequential, so the name stays as it is',
     )
     same(ttl('/t-', CreateMode.PERSISTENT_SEQUENTIAL_WITH_TTL).txn, 'createTTL /t-0000000000, parentCVersion 1, ttl 500', {
-      given: 'a sequential znode /t- with a time to live of 500 ms is created',
+      given: 'a sequential znode /t- is created with a time to live of 500 ms',
     })
     same(ttl('/t', CreateMode.PERSISTENT_WITH_TTL).txn, 'createTTL /t, parentCVersion 1, ttl 500', {
-      given: 'a znode /t with a time to live of 500 ms is created',
+      given: 'a znode /t is created with a time to live of 500 ms',
     })
   },
 
@@ -134,7 +134,7 @@ export const checks: Checks = {
         ['ben', { create: '/t', mode: 'PERSISTENT_WITH_TTL' }],
       ],
       ['the session ends, deleting nothing', 'BADARGUMENTS'],
-      'flags that do not fit the operation are refused before anything else is checked',
+      'flags that are not valid for the operation are refused before anything else is checked',
     )
     outcomes([{ create: '/a', acl: noCreate }, { create: '/a/' }, { create: '/a/..' }], ['create /a', 'NOAUTH', 'NOAUTH'], because)
     outcomes([{ create: '/a' }, { create: '/a/' }, { create: '/a/..' }], ['create /a', 'BADARGUMENTS', 'BADARGUMENTS'], because)

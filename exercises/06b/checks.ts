@@ -58,7 +58,7 @@ export const checks: Checks = {
     earlier.update('ada', 5, 0)
     same(earlier.poll(10), ['ada'], {
       given: 'ada’s timeout is set to 100 ms, then to 5 ms; poll is called at 10 ms',
-      because: 'the last update counts, even if it makes the deadline earlier',
+      because: 'the most recent update wins, even if it makes the deadline earlier',
     })
     same(earlier.poll(200), [], { given: 'ada expired at 10 ms; poll is called again at 200 ms', because: 'poll has already returned ada' })
   },

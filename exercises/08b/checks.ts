@@ -151,7 +151,7 @@ export const checks: Checks = {
     const before = tellNode(tree, '/a')
     const outcome = tree.createNode('/a', utf8('new'), READ_ACL_UNSAFE, 0n, 1, 1n, TIME)
     same([name(outcome), tellNode(tree, '/a')], ['NODEEXISTS', before], {
-      given: '/a was created, its data was changed, and it got a child; then the transaction that created /a is applied again',
+      given: '/a was created, its data was changed, and a child was added; then the transaction that created /a is applied again',
       because: 'the snapshot already contains the later changes to /a, and they must be kept',
     })
     same(tree.getAcl(tree.getNode('/a') as never), READ_ACL_UNSAFE, {
@@ -166,7 +166,7 @@ export const checks: Checks = {
     tree.createNode('/a/b', utf8('new'), OPEN_ACL_UNSAFE, 0n, 1, 2n, TIME)
     tree.createNode('/a/c', utf8('new'), OPEN_ACL_UNSAFE, 0n, 2, 3n, TIME)
     same(tellNode(tree, '/a').replace('[b, c]', '[b]'), before, {
-      given: '/a/b and /a/c are created, and /a/c is deleted; then the transactions that created them are applied again: what does /a look like?',
+      given: '/a/b and /a/c are created, and /a/c is deleted; then both create transactions are applied again: what does /a look like?',
     })
     const { tree: other } = after([create('/a', 1), create('/a/b', 1), create('/a/c', 2), remove('/a/b'), remove('/a/c')])
     const then = tellNode(other, '/a')
