@@ -11,7 +11,7 @@ const chosenLeader: Claim = {
   claim: 'The leader should be a machine that an operator has chosen',
   verdict: 'false',
   truth:
-    'Any server with a vote may lead. The server with the latest epoch wins. If the epochs are equal, the longest log wins. If the logs are equally long too, the largest server number wins. You cannot choose the leader in the configuration.',
+    'Any voting server can lead. The server with the latest epoch wins. If the epochs are equal, the longest log wins. If the logs are equally long too, the largest server number wins. You cannot choose the leader in the configuration.',
   evidence: async (run) => {
     await run.open()
     const rows: string[][] = []

@@ -60,7 +60,7 @@ export const checks: Checks = {
       weights,
       [2, 3],
       false,
-      'in group 1, server 2 has a weight of only 1 out of 6, so this set wins only one of the two groups that count',
+      'server 2 (weight 1) cannot win group 1 (total weight 6), so this set wins only one of the two groups that count',
     )
   },
 

@@ -99,7 +99,7 @@ export const checks: Checks = {
     }
     same(thrown, 'create /b', {
       given: 'a multi tries to create /b and a TTL znode whose time to live is missing; then another request creates /b',
-      because: 'the multi is malformed, so none of its changes may remain',
+      because: 'the multi is malformed, so all of its changes must be rolled back',
     })
     const txn = leader.ask({ multi: [{ create: '/d' }, { create: '/e', mode: 'PERSISTENT_WITH_TTL' }] })
     same(txn === null ? '' : tellTxn(txn), 'MARSHALLINGERROR', {

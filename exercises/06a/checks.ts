@@ -33,7 +33,7 @@ export const checks: Checks = {
   'if the time needs more than forty bits, the extra bits are dropped, so they do not change the server’s byte'() {
     for (const [sid, elapsed] of combinations([1n, 3n, 200n], [2 ** 40, 2 ** 40 + 5, 2 ** 41 + 7, 2 ** 45])) {
       same(show(initialSessionId(sid, elapsed)), show(idOf(sid, elapsed)), {
-        given: `server ${sid} starts when its clock shows ${elapsed} ms, which needs more than forty bits`,
+        given: `server ${sid} starts when its clock shows ${elapsed} ms, a value that does not fit in forty bits`,
       })
     }
   },
