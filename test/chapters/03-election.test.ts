@@ -46,7 +46,7 @@ describe('the question of chapter 03', () => {
 
   it('is about the epoch, the log and the number', () => {
     const reasons = Array.from({ length: 100 }, (_, seed) => ask(BigInt(seed)).because).join('\n')
-    for (const reason of ['is the only running server that has entered epoch', 'ends with the highest zxid', 'the largest server number wins'])
+    for (const reason of ['is the only running server that has entered epoch', 'has the highest zxid', 'the largest server number wins'])
       expect(reasons).toContain(reason)
   })
 })
