@@ -1,4 +1,5 @@
 import { JuteReader } from './reader.ts'
+import { unrolled } from './unrolled.ts'
 import { JuteWriter } from './writer.ts'
 
 /** How values of one type become bytes and back. Reading throws a `JuteError` on bytes that are no such value. */
@@ -49,8 +50,7 @@ type RecordOf<F> = { -readonly [K in keyof F]: Infer<F[K]> }
 export function record<F extends Record<string, Codec<unknown>>>(fields: F): Codec<RecordOf<F>> {
   const names = Object.keys(fields) as (keyof F & string)[]
   const codecs = names.map((name) => fields[name] as Codec<unknown>)
-  // Records are made from one shape so that every use of a field stays monomorphic in the engine.
-  return {
+  const looping: Codec<RecordOf<F>> = {
     write(writer, value) {
       for (let i = 0; i < names.length; i++) {
         ;(codecs[i] as Codec<unknown>).write(writer, value[names[i] as keyof F & string])
@@ -62,6 +62,7 @@ export function record<F extends Record<string, Codec<unknown>>>(fields: F): Cod
       return value as RecordOf<F>
     },
   }
+  return unrolled<typeof looping>(names, codecs) ?? looping
 }
 
 /** Writers that are not in use. A new one costs more than a short message does. There are several because a value may hold encoded values. */

@@ -1,4 +1,4 @@
-import { copyBytes, utf8 } from '../kernel/index.ts'
+import { copyBytes, putLong, utf8 } from '../kernel/index.ts'
 
 /**
  * Writes jute values one after the other into a buffer that grows.
@@ -16,15 +16,16 @@ export class JuteWriter {
 
   private reserve(count: number): number {
     const at = this.length
-    const needed = at + count
-    if (needed > this.bytes.length) {
-      const grown = new Uint8Array(Math.max(needed, 2 * this.bytes.length))
-      grown.set(this.bytes.subarray(0, at))
-      this.bytes = grown
-      this.view = new DataView(grown.buffer)
-    }
-    this.length = needed
+    if (at + count > this.bytes.length) this.grow(at + count)
+    this.length = at + count
     return at
+  }
+
+  private grow(needed: number): void {
+    const grown = new Uint8Array(Math.max(needed, 2 * this.bytes.length))
+    grown.set(this.bytes.subarray(0, this.length))
+    this.bytes = grown
+    this.view = new DataView(grown.buffer)
   }
 
   /** A signed byte. */
@@ -47,7 +48,7 @@ export class JuteWriter {
   /** Eight bytes, signed, the highest one first. */
   long(value: bigint): void {
     const at = this.reserve(8)
-    this.view.setBigInt64(at, value)
+    putLong(this.view, at, value)
   }
 
   /** Bytes as they are, without a length: for what is encoded already. */
@@ -73,13 +74,14 @@ export class JuteWriter {
   private ascii(value: string): boolean {
     const start = this.length
     const at = this.reserve(4 + value.length)
+    const { bytes } = this
     for (let i = 0; i < value.length; i++) {
       const code = value.charCodeAt(i)
       if (code > 127) {
         this.length = start
         return false
       }
-      this.bytes[at + 4 + i] = code
+      bytes[at + 4 + i] = code
     }
     this.view.setInt32(at, value.length)
     return true

@@ -72,13 +72,17 @@ export function intAt(bytes: Uint8Array, at: number): number {
   return ((bytes[at] as number) << 24) | ((bytes[at + 1] as number) << 16) | ((bytes[at + 2] as number) << 8) | (bytes[at + 3] as number)
 }
 
-const eightBytes = new DataView(new ArrayBuffer(8))
+/** One 64-bit integer, and the same memory as two halves. The engine converts through these arrays twice as fast as through a DataView. */
+const oneLong = BigInt64Array.of(1n)
+const halves = new Int32Array(oneLong.buffer)
+const LOW = halves.indexOf(1)
+const HIGH = 1 - LOW
 
 /** The big-endian 64-bit integer at `at`, which must be there. */
 export function longAt(bytes: Uint8Array, at: number): bigint {
-  eightBytes.setInt32(0, intAt(bytes, at))
-  eightBytes.setInt32(4, intAt(bytes, at + 4))
-  return eightBytes.getBigInt64(0)
+  halves[HIGH] = intAt(bytes, at)
+  halves[LOW] = intAt(bytes, at + 4)
+  return oneLong[0] as bigint
 }
 
 /** Writes a big-endian 32-bit integer at `at`. The array must have room for it. */
@@ -87,6 +91,13 @@ export function putInt(bytes: Uint8Array, at: number, value: number): void {
   bytes[at + 1] = value >> 16
   bytes[at + 2] = value >> 8
   bytes[at + 3] = value
+}
+
+/** Writes a big-endian 64-bit integer at `at`. The view must have room for it. */
+export function putLong(view: DataView, at: number, value: bigint): void {
+  oneLong[0] = value
+  view.setInt32(at, halves[HIGH] as number)
+  view.setInt32(at + 4, halves[LOW] as number)
 }
 
 const DIGITS = utf8('0123456789abcdef')

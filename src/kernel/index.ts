@@ -23,7 +23,8 @@
  *   ZooKeeper's bytes. Node has the first five. A browser has some of them, but only as promises, and a machine cannot wait
  *   for a promise.
  * - {@link Prng}: random numbers with a seed. Two runs with the same seed are identical.
- * - {@link Queue}, and the names of znodes ({@link parentPath}, {@link nameOf}, {@link validatePath}), which several layers share.
+ * - {@link Queue}, {@link ShortLivedMap}, and the names of znodes ({@link parentPath}, {@link nameOf}, {@link validatePath}), which
+ *   several layers share.
  * - {@link Trace}: what happened, step by step. It contains everything about a run. Stories, diagrams and checkers read only
  *   the trace.
  *
@@ -39,4 +40,5 @@ export * from './machine.ts'
 export * from './paths.ts'
 export * from './prng.ts'
 export * from './queue.ts'
+export * from './short-lived-map.ts'
 export * from './trace.ts'

@@ -40,6 +40,11 @@ export class Queue<T> {
     return item
   }
 
+  /** Removes and returns the newest element. */
+  pop(): T | undefined {
+    return this.size === 0 ? undefined : this.items.pop()
+  }
+
   /** Removes all elements. */
   clear(): void {
     this.items = []

@@ -18,13 +18,15 @@ export class Incoming extends ArrivedBytes {
   }
 
   /**
-   * The next packet of the quorum port, or null while it has not arrived whole. Its data are a copy. Throws `JuteError`.
+   * The next packet of the quorum port, or null while it has not arrived whole. Its data is a view. Throws `JuteError`.
    * @param maxFrame `jute.maxbuffer`, in bytes
    */
   packet(maxFrame: number): QuorumPacket | null {
-    const length = quorumPacketLength(this.waiting, 0, longestTransaction(maxFrame))
+    const { arrived, position } = this
+    const length = quorumPacketLength(arrived, position, longestTransaction(maxFrame))
     if (length === -1) return null
-    return QuorumPacket.read(new JuteReader(this.takeCopy(length)))
+    this.skip(length)
+    return QuorumPacket.read(new JuteReader(arrived, position))
   }
 
   /**

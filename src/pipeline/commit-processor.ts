@@ -1,4 +1,4 @@
-import type { SessionId, Zxid } from '../kernel/index.ts'
+import { type SessionId, ShortLivedMap, type Zxid } from '../kernel/index.ts'
 import { OpCode, type Transaction } from '../wire/index.ts'
 import type { FinalRequestProcessor } from './final-processor.ts'
 import { needsQuorum, type Request } from './request.ts'
@@ -16,7 +16,7 @@ export class CommitProcessor {
   /** Whether sync waits for the leader (on learners), or passes like a read. */
   private readonly syncWaits: boolean
   /** Per session, its requests from its oldest uncommitted write on. */
-  private readonly waiting = new Map<SessionId, Request[]>()
+  private readonly waiting = new ShortLivedMap<SessionId, Request[]>()
   /** Syncs of this server's clients that the leader has not answered, oldest first. */
   private readonly pendingSyncs: Request[] = []
 

@@ -1,4 +1,4 @@
-import type { Zxid } from '../kernel/index.ts'
+import { Queue, ShortLivedMap, type Zxid } from '../kernel/index.ts'
 import type { DataTree } from '../tree/index.ts'
 import type { ACL } from '../wire/index.ts'
 
@@ -34,11 +34,10 @@ interface Entry {
  */
 export class OutstandingChanges {
   private readonly tree: DataTree
-  private readonly byPath = new Map<string, ChangeRecord>()
+  private readonly byPath = new ShortLivedMap<string, ChangeRecord>()
   /** The records of znodes that a session owns, by session. Few writes concern any, and the end of a session asks for its own. */
-  private readonly byOwner = new Map<bigint, Set<ChangeRecord>>()
-  private queue: Entry[] = []
-  private head = 0
+  private readonly byOwner = new ShortLivedMap<bigint, Set<ChangeRecord>>()
+  private readonly queue = new Queue<Entry>()
 
   constructor(tree: DataTree) {
     this.tree = tree
@@ -46,7 +45,7 @@ export class OutstandingChanges {
 
   /** How many records wait for their transaction to be applied. */
   get size(): number {
-    return this.queue.length - this.head
+    return this.queue.size
   }
 
   /** The znode as it will be, or undefined when it will not exist. Source: `PrepRequestProcessor.getRecordForPath`. */
@@ -94,7 +93,7 @@ export class OutstandingChanges {
 
   /** The records in the order in which they were added. */
   *records(): Iterable<ChangeRecord> {
-    for (let i = this.head; i < this.queue.length; i++) yield (this.queue[i] as Entry).record
+    for (const { record } of this.queue.toArray()) yield record
   }
 
   /** Those of the znodes that a session owns, found without a look at any other, in the same order. */
@@ -119,19 +118,12 @@ export class OutstandingChanges {
 
   /** The transaction is in the tree now: its records, and all before, have done their duty. */
   applied(zxid: Zxid): void {
-    while (this.head < this.queue.length) {
-      const { record } = this.queue[this.head] as Entry
+    while (this.size > 0) {
+      const { record } = this.queue.peek() as Entry
       if (record.zxid > zxid) break
       if (this.byPath.get(record.path) === record) this.byPath.delete(record.path)
       this.disown(record)
-      this.head++
-    }
-    if (this.head === this.queue.length) {
-      this.queue = []
-      this.head = 0
-    } else if (this.head > 4096) {
-      this.queue = this.queue.slice(this.head)
-      this.head = 0
+      this.queue.shift()
     }
   }
 

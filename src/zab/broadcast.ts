@@ -21,7 +21,7 @@ const EXHAUSTED = 0xffffffffn
 export function onPropose(state: LeaderState, out: LeaderEffect[], txn: EncodedTxn, configuration: EnsembleConfiguration | null = null): void {
   if (state.handedOverAt !== null) return
   assert(state.zabState === 'BROADCAST', `propose in ${state.zabState}`)
-  assert(txn.zxid === state.lastProposed + 1n, `propose ${formatId(txn.zxid)} after ${formatId(state.lastProposed)}`)
+  assert(txn.zxid === state.lastProposed + 1n, () => `propose ${formatId(txn.zxid)} after ${formatId(state.lastProposed)}`)
   if (counterOf(txn.zxid) === EXHAUSTED) {
     out.push(
       note(

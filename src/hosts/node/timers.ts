@@ -21,6 +21,8 @@ export class Timers<Timer extends string> {
   readonly #deadlines = new Map<Timer, Deadline>()
   readonly #elapsed: () => number
   readonly #wake: () => void
+  /** Whether any deadline has come since the last {@link takeDue}. In most turns, none has. */
+  #hasNews = false
 
   /** `wake` is called when a deadline may have come: then {@link takeDue} tells which. */
   constructor(elapsed: () => number, wake: () => void) {
@@ -48,6 +50,8 @@ export class Timers<Timer extends string> {
 
   /** The timers whose deadlines have come, earliest first; they are no longer set. To be called when the sockets have been read. */
   takeDue(): Timer[] {
+    if (!this.#hasNews) return []
+    this.#hasNews = false
     const due: { timer: Timer; at: number }[] = []
     for (const [timer, deadline] of this.#deadlines) {
       if (deadline.due === null || !deadline.hasCome) continue
@@ -74,6 +78,7 @@ export class Timers<Timer extends string> {
     if (deadline.due === null) return
     if (deadline.due > this.#elapsed()) return this.#arm(deadline, deadline.due)
     deadline.hasCome = true
+    this.#hasNews = true
     this.#wake()
   }
 }

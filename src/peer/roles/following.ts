@@ -1,5 +1,5 @@
 import { encode, JuteError } from '../../jute/index.ts'
-import { type Epoch, formatId, type Millis, type Now, type SessionId, type Sid, type Zxid } from '../../kernel/index.ts'
+import { type Epoch, formatId, type Millis, type Now, type SessionId, ShortLivedMap, type Sid, type Zxid } from '../../kernel/index.ts'
 import { LearnerPipeline, type Request } from '../../pipeline/index.ts'
 import { LearnerSessionTracker } from '../../sessions/index.ts'
 import { decodeTransaction, encodeTouches, OpCode, QuorumPacket, quorumPacket, type Transaction } from '../../wire/index.ts'
@@ -40,7 +40,7 @@ export class Following extends Role implements PipelineRouter {
   /** Whether the raw stream after a SNAP packet is being read. */
   private readingSnapshot = false
   /** Logged transactions that are not committed, decoded when they came. */
-  private readonly decoded = new Map<Zxid, Transaction>()
+  private readonly decoded = new ShortLivedMap<Zxid, Transaction>()
   /** What the packet that is being handled carries. */
   private transaction: Transaction | null = null
   private readonly sessions: LearnerSessionTracker
