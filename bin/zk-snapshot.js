@@ -1,7 +1,5 @@
 #!/usr/bin/env node
-// Runs the TypeScript source as it stands: tsx strips the types while Node loads it, so a fresh clone needs no build.
-import { register } from 'tsx/esm/api'
+// Runs the TypeScript source as it stands, so a fresh clone needs no build.
+import { runProgram } from '../src/cli/one-file.js'
 
-register()
-const { asOneFile } = await import('../src/cli/one-file.ts')
-await import(await asOneFile(new URL('../src/cli/zk-snapshot.ts', import.meta.url)))
+await runProgram(new URL('../src/cli/zk-snapshot.ts', import.meta.url))

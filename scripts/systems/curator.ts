@@ -5,7 +5,7 @@
 import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { asOneFile } from '../../src/cli/one-file.ts'
+import { asOneFile } from '../../src/cli/one-file.js'
 import type { Stage, System } from './stage.ts'
 
 /** A selection: all tests of the recipes take half an hour. */

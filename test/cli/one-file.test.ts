@@ -4,7 +4,7 @@ import os from 'node:os'
 import path from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
-import { asOneFile } from '../../src/cli/one-file.ts'
+import { asOneFile } from '../../src/cli/one-file.js'
 
 let root = ''
 let entry: URL
