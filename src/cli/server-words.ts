@@ -8,6 +8,7 @@ import os from 'node:os'
 import path from 'node:path'
 import {
   AdminServerFailed,
+  collectSmallHeapRarely,
   dataDirOf,
   FolderInUse,
   InvalidConfiguration,
@@ -79,6 +80,7 @@ async function startForeground(file: string): Promise<number> {
     const configuration = loadConfiguration(file)
     const log = lineLog(configuration.peer.ensemble === null ? '' : String(configuration.peer.myid), (line) => process.stdout.write(line))
     const server = await runServer(configuration, createPeer, log)
+    collectSmallHeapRarely()
     // `disconnect`: whoever started us with a channel, such as `npm start`, is gone.
     for (const signal of ['SIGTERM', 'SIGINT', 'disconnect'] as const) process.once(signal, () => server.stop())
     // It may have gone while we were loading, and that event has passed.

@@ -55,7 +55,7 @@ export interface PeerSettings extends ClientSettings {
   readonly mayBeginEmpty?: boolean
   /** The longest frame of a client, in bytes (`jute.maxbuffer`). */
   readonly juteMaxBuffer: number
-  /** How much of a snapshot is made in one step, for the disk or for a learner, in bytes; 64 KiB when left out. */
+  /** How much of a snapshot is made in one step at most, for the disk or for a learner, in bytes; 64 KiB when left out. */
   readonly snapshotPiece?: number
   /** `forceSync=no` leaves out the fsync: fast and unsafe. */
   readonly forceSync: boolean

@@ -9,12 +9,19 @@ import { SnapshotSerializer } from './snapshot-serializer.ts'
  * How much is written between two syncs, in bytes. A file system takes what it has to write in the order in which it has come: after a
  * sync of hundreds of megabytes the log and the epoch files would wait a second, if they are on the same device.
  */
-const SYNC_LENGTH = 4 << 20
+const SYNC_LENGTH = 1 << 20
+
+/** Beside a server that serves, a piece has this many bytes, and this many more for each transaction since the last piece. */
+const SHORTEST_PIECE = 16 << 10
+const PER_TRANSACTION = 256
 
 /** Plain data: the snapshot, and how much of it is on disk. */
 export interface SnapshotWriterState {
   readonly zxid: Zxid
+  readonly database: ZKDatabase
   readonly serializer: SnapshotSerializer
+  /** The transaction that was applied last when the last piece was made. */
+  lastPieceAt: Zxid
   /** See {@link newSnapshotWriter}. */
   readonly replacesHistory: boolean
   phase: 'writing' | 'syncing' | 'renaming' | 'listing' | 'settingAside' | 'over'
@@ -54,7 +61,9 @@ export type SnapshotWriterEffect =
 export function newSnapshotWriter(database: ZKDatabase, replacesHistory: boolean, pieceLength?: number): SnapshotWriterState {
   return {
     zxid: database.lastProcessedZxid,
+    database,
     serializer: new SnapshotSerializer(database, 'file', pieceLength),
+    lastPieceAt: database.lastProcessedZxid,
     replacesHistory,
     phase: 'writing',
     position: 0,
@@ -120,7 +129,7 @@ function writeNext(state: SnapshotWriterState): SnapshotWriterEffect[] {
     state.unsynced = 0
     return [ask(state, { kind: 'sync', file })]
   }
-  const bytes = state.serializer.next()
+  const bytes = state.replacesHistory ? state.serializer.next() : nextBesideRequests(state)
   if (bytes === null) {
     state.phase = 'syncing'
     return [ask(state, { kind: 'sync', file })]
@@ -129,6 +138,17 @@ function writeNext(state: SnapshotWriterState): SnapshotWriterEffect[] {
   state.position += bytes.length
   state.unsynced += bytes.length
   return [ask(state, { kind: 'write', file, position, bytes })]
+}
+
+/**
+ * Requests wait while a piece is made, so the pieces are short. But the longer a snapshot takes, the more of the log a restart has to
+ * replay. So when many writes come between two pieces, the pieces grow to their full length.
+ */
+function nextBesideRequests(state: SnapshotWriterState): Uint8Array | null {
+  const transactions = Number(state.database.lastProcessedZxid - state.lastPieceAt)
+  state.lastPieceAt = state.database.lastProcessedZxid
+  const { serializer } = state
+  return serializer.next(Math.min(SHORTEST_PIECE + PER_TRANSACTION * Math.max(0, transactions), serializer.pieceLength))
 }
 
 /** The former history may have a snapshot of the same zxid, and be worth nothing without it. */

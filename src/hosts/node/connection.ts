@@ -1,8 +1,7 @@
 /** One TCP connection: what is sent during a turn goes out as one write. */
 import type { Socket } from 'node:net'
+import { writeJoined } from './joined-write.ts'
 
-/** Up to this many bytes, the pieces of a turn are copied into one; above, they are handed over as they are. */
-const COPY_LIMIT = 256 << 10
 /** How long a connection that the peer has closed may take to swallow what was sent before. */
 const LINGER = 5_000
 
@@ -58,10 +57,7 @@ export class Connection {
     this.#pieces = []
     const bytes = this.#bytes
     this.#bytes = 0
-    if (!this.socket.writable) return
-    if (pieces.length === 1) this.socket.write(pieces[0] as Uint8Array)
-    else if (bytes <= COPY_LIMIT) this.socket.write(Buffer.concat(pieces, bytes))
-    else this.#writeEach(pieces)
+    if (this.socket.writable) writeJoined(this.socket, pieces, bytes)
   }
 
   async #logIn(login: Login): Promise<void> {
@@ -113,12 +109,6 @@ export class Connection {
     if (this.#login !== null) return
     if (this.#pausedByPeer || this.#held) this.socket.pause()
     else this.socket.resume()
-  }
-
-  #writeEach(pieces: readonly Uint8Array[]): void {
-    this.socket.cork()
-    for (const piece of pieces) this.socket.write(piece)
-    this.socket.uncork()
   }
 }
 

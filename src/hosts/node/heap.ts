@@ -6,3 +6,24 @@ export function heap(): { readonly used: number; readonly limit: number } {
   const { used_heap_size: used, heap_size_limit: limit } = v8.getHeapStatistics()
   return { used, limit }
 }
+
+/** A heap below this size counts as small, in bytes. */
+const SMALL_HEAP = 128 << 20
+/** How often the size is checked, in ms. */
+const CHECK_INTERVAL = 1000
+
+/**
+ * Lets a small heap grow to four times its size between two full garbage collections. V8 allows that much only if it finds collections
+ * slow. Otherwise it allows a few megabytes, and it counts the bytes of requests and replies against them. So a busy server with a small
+ * tree would pause several times a second. V8's own rule applies again once the heap is large. Only for a process that is a server and
+ * nothing else, since the setting holds for the whole process.
+ */
+export function collectSmallHeapRarely(): void {
+  let wasSmall = false
+  const check = () => {
+    const isSmall = heap().used < SMALL_HEAP
+    if (isSmall !== wasSmall) v8.setFlagsFromString(`--heap-growing-percent=${isSmall ? 300 : 0}`)
+    wasSmall = isSmall
+  }
+  setInterval(check, CHECK_INTERVAL).unref()
+}
