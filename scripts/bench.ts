@@ -56,7 +56,7 @@ async function main(): Promise<void> {
   if (fault !== undefined) return command.error(`error: ${fault}`)
   const files = [options.json, options.chart].filter((file) => file !== undefined)
   // A file that cannot be written is better known before the long wait.
-  withFiles(() => {
+  await withFiles(() => {
     for (const file of files) appendFileSync(file, '')
   })
   if (process.exitCode !== undefined) return
@@ -64,7 +64,7 @@ async function main(): Promise<void> {
   for (const failure of failures) console.log(`✗ ${failure}`)
   if (failures.length > 0) process.exitCode = 1
   const machine = { date: new Date().toISOString(), node: process.version, processor: cpus()[0]?.model, cores: cpus().length }
-  withFiles(() => {
+  await withFiles(() => {
     if (options.json !== undefined) writeFileSync(options.json, `${JSON.stringify({ ...machine, ...options, parts, failures }, null, 2)}\n`)
     if (options.chart !== undefined) writeFileSync(options.chart, chartOf(parts, otherOf(options.vs).name))
   })

@@ -16,9 +16,9 @@ export function checkedOptions<T>(command: Command, schema: z.ZodType<T>): T {
 }
 
 /** Runs a command's work. A file that cannot be read or written ends it with a sentence instead of a stack. */
-export function withFiles(work: () => void): void {
+export async function withFiles(work: () => void | Promise<void>): Promise<void> {
   try {
-    work()
+    await work()
   } catch (error) {
     const { path, message } = error as NodeJS.ErrnoException
     if (path === undefined) throw error

@@ -12,20 +12,17 @@ import {
   FAULT_KINDS,
   newBlock,
   type RunResult,
-  runEnsemble,
   tellBlock,
   violations,
   WORSE_FAULT_KINDS,
 } from '../src/hosts/simulation/index.ts'
-import { createPeer } from '../src/peer/index.ts'
 import { checkedOptions, withFiles } from './command-line.ts'
+import { runSeeds } from './simulate/jobs.ts'
 import { explain, type Run, readRun, runOnce, tellRun } from './simulate/one-run.ts'
-import { commandOf, hasSwaps, Options, worldOf } from './simulate/options.ts'
+import { allowanceOf, commandOf, hasSwaps, Options, worldOf } from './simulate/options.ts'
 import { Watchdog } from './simulate/watchdog.ts'
 
 const PROGRESS_INTERVAL = 5000
-/** The most work that one run of a virtual minute may take, in ms: ten times what it does take. */
-const MINUTE_OF_WORK = 20_000
 const ROOT = new URL('..', import.meta.url)
 /** What a learner reads whose code has broken nothing. */
 const ALL_KEPT = `The servers have kept all their promises in these runs. That does not prove your
@@ -33,13 +30,14 @@ code right: npm run learn -- check looks at each case.`
 
 // Whoever reads the output may have read enough.
 process.stdout.on('error', () => process.exit(0))
-withFiles(main)
+await withFiles(main)
 
-function main(): void {
+async function main(): Promise<void> {
   const command = new Command('simulate')
     .description('runs whole ensembles from seeds, lets things go wrong, and checks what ZooKeeper promises')
     .option('--seeds <n>', 'how many seeds (1000)')
     .option('--for <minutes>', 'as many seeds as there is time for, by the clock on the wall')
+    .option('--jobs <n>', 'how many seeds run at the same time (one for each core, at most 8; for fewer than 50 seeds, 1)')
     .option('--from <n>', 'the first seed (1; with --for a fresh one)')
     .option('--state <file>', 'keep the sum of the block in this file, and take it up again where it was broken off')
     .option('--seed <n>', 'this seed alone')
@@ -63,12 +61,11 @@ function main(): void {
     .option('--diagram <file>', 'with one run: write a Mermaid sequence diagram')
     .parse()
   const options = checkedOptions(command, Options)
-  const { minutes, servers, observers } = options
-  const watchdog = new Watchdog(MINUTE_OF_WORK * Math.max(1, minutes) * Math.max(1, (servers + observers) / 3))
+  const watchdog = new Watchdog(allowanceOf(options))
   if (options.seeds !== undefined && options.for !== undefined) return command.error('error: say --seeds or --for, not both')
   if (options.replay !== undefined) process.exitCode = one(runOf(options.replay), options, watchdog)
   else if (options.seed !== undefined) process.exitCode = one({ options: worldOf(options, options.seed), faults: null }, options, watchdog)
-  else process.exitCode = many(options, watchdog)
+  else process.exitCode = await many(options, watchdog)
 }
 
 function one(run: Run, options: Options, watchdog: Watchdog): number {
@@ -86,24 +83,22 @@ function runOf(file: string): Run {
 }
 
 /** A block of seeds: its progress on one line, its sum at the end, and then what explains the violation that has ended it. */
-function many(options: Options, watchdog: Watchdog): number {
+async function many(options: Options, watchdog: Watchdog): Promise<number> {
   const block = openBlock(options)
   const commit = commitOfSource()
   const begun = performance.now()
-  const isOver = ends(options, block, begun)
   let lastLine = begun
   let runs = 0
   let found: { readonly seed: bigint; readonly result: RunResult } | null = null
   if (options.for !== undefined) console.log(`Seeds from ${block.next} on, for ${options.for} minutes.`)
-  while (!isOver() && (options.keepGoing || found === null)) {
-    const seed = BigInt(block.next)
-    watchdog.begin(seed)
-    const result = runEnsemble(worldOf(options, seed), createPeer)
+  for await (const result of runSeeds(options, seedsOf(options, block, begun), watchdog)) {
+    const { seed } = result.options
     addRun(block, result, commit)
     runs++
     if (violations(result).length > 0) {
       found = { seed, result }
-      if (options.keepGoing && options.picture) explain(result, commandOf(options, seed), options.out, watchdog)
+      if (!options.keepGoing) break
+      if (options.picture) explain(result, commandOf(options, seed), options.out, watchdog)
     }
     if (performance.now() - lastLine > PROGRESS_INTERVAL) {
       lastLine = performance.now()
@@ -123,11 +118,10 @@ function many(options: Options, watchdog: Watchdog): number {
   return block.violated.length > 0 ? 1 : 0
 }
 
-/** When a block has all its seeds, or its time is over. */
-function ends({ seeds = 1000, for: minutes }: Options, block: Block, begun: number): () => boolean {
-  if (minutes !== undefined) return () => performance.now() - begun > minutes * 60_000
-  const end = BigInt(block.from) + BigInt(seeds)
-  return () => BigInt(block.next) >= end
+/** The seeds that are still to run, until the block has them all or its time is over. */
+function* seedsOf({ seeds = 1000, for: minutes }: Options, { from, next }: Block, begun: number): Iterable<bigint> {
+  const end = BigInt(from) + BigInt(seeds)
+  for (let seed = BigInt(next); minutes === undefined ? seed < end : performance.now() - begun <= minutes * 60_000; seed++) yield seed
 }
 
 function progress({ runs, next, violated }: Block, rate: string): string {

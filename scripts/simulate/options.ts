@@ -15,12 +15,16 @@ export const CALLED = process.env['ZK_CALLED'] ?? 'npm run simulate --'
 /** Whether a learner's files have taken the place of some of the servers' own. */
 export const hasSwaps = process.env['ZK_CALLED'] !== undefined
 
+/** Each job is a process with a few hundred megabytes. */
+const MOST_JOBS = 256
+
 const count = z.coerce.number().int().min(0)
 const atLeastOne = z.coerce.number().int().min(1)
 
 export const Options = z.object({
   seeds: atLeastOne.optional(),
   for: z.coerce.number().positive().optional(),
+  jobs: atLeastOne.max(MOST_JOBS).optional(),
   from: z.coerce.bigint().optional(),
   seed: z.coerce.bigint().optional(),
   replay: z.string().optional(),
@@ -41,6 +45,11 @@ export const Options = z.object({
   picture: z.boolean().default(true),
 })
 export type Options = z.infer<typeof Options>
+
+/** The most work that one run may take, in ms: for a virtual minute of three servers, ten times what it does take. */
+export function allowanceOf({ minutes, servers, observers }: Options): number {
+  return 20_000 * Math.max(1, minutes) * Math.max(1, (servers + observers) / 3)
+}
 
 /** The world of one seed. */
 export function worldOf({ servers, observers, clients, minutes, faults, interval, lie, worse }: Options, seed: bigint): EnsembleOptions {
