@@ -3,8 +3,8 @@ import { Prng } from '../../src/kernel/index.ts'
 import { majority } from '../../src/quorum/index.ts'
 import type { Question } from '../support/question.ts'
 
-/** Numbers in words: "2 in data centre 1, 1 in data centre 2" is hard to read. */
-const COUNTS = ['none', 'one', 'two', 'three', 'four', 'five', 'six', 'seven']
+/** Numbers in words: "Data centre 1 has 2 running servers" is hard to read. */
+const COUNTS = ['no', 'one', 'two', 'three', 'four', 'five', 'six', 'seven']
 
 /** "s1, s2 and s3" */
 const LIST = new Intl.ListFormat('en-GB')
@@ -21,16 +21,18 @@ export function ask(seed: bigint): Question {
   const alive = groups.map((group) => group.filter((server) => !down.includes(server)))
   const winner = alive.findIndex((group) => verifier.containsQuorum(new Set(group.map(BigInt))))
   const named = (group: readonly number[]) => LIST.format(group.map((server) => `s${server}`))
-  const running = alive.map((group, place) => `${COUNTS[group.length]} in data centre ${place + 1}`)
+  const placed = groups.map((group, place) => `Data centre ${place + 1} contains ${named(group) || 'no voters'}.`)
+  const running = alive.map(({ length }, place) => `Data centre ${place + 1} has ${COUNTS[length]} running ${length === 1 ? 'server' : 'servers'}.`)
+  const failed = down.length === 1 ? `Server ${named(down)} is down.` : `Servers ${named(down)} are down.`
   return {
     situation:
-      `The theatre has ${COUNTS[size]} voters and ${COUNTS[places]} data centres: ${groups.map((group, place) => `data centre ${place + 1} has ${named(group) || 'no voters'}`).join('; ')}. ` +
-      `${down.length === 0 ? 'All the servers are running.' : `${named(down)} ${down.length === 1 ? 'is' : 'are'} down.`} The data centres cannot reach each other.`,
+      `The theatre has ${COUNTS[size]} voters and ${COUNTS[places]} data centres. ${placed.join(' ')} ` +
+      `${down.length === 0 ? 'All the servers are running.' : failed} The data centres cannot reach each other.`,
     question: 'In which data centre can the theatre still sell tickets?',
     choices: [...groups.map((_, place) => `data centre ${place + 1}`), 'in none of them'],
     answer: winner < 0 ? 'in none of them' : `data centre ${winner + 1}`,
     because:
       `A quorum needs ${COUNTS[Math.floor(size / 2) + 1]} of the ${COUNTS[size]} voters. Voters that are down still count towards the total. ` +
-      `Running servers: ${LIST.format(running)}.`,
+      running.join(' '),
   }
 }

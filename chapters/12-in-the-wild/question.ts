@@ -28,7 +28,9 @@ function whomToStop(random: Prng): Question {
     question: `Now nn${count + 1} starts. Before nn${count + 1} becomes active, which NameNode does it stop?`,
     choices: [...names, 'all of them', 'none'],
     answer: breadcrumb,
-    because: `The breadcrumb names ${breadcrumb}. A NameNode that never left a breadcrumb was never active. NameNodes that left earlier breadcrumbs have already been stopped.`,
+    because:
+      `The name in the breadcrumb is ${breadcrumb}. A NameNode cannot become active without writing its name there. ` +
+      `Any NameNode that was active before ${breadcrumb} has already been stopped.`,
   }
 }
 
@@ -45,7 +47,9 @@ function whomToRecover(random: Prng): Question {
     choices,
     answer: listed(answer),
     because:
-      'A server that has a log but no znode is dead, so the new master recovers its log. It does not matter when the server died, or whether the old master knew about that server. A server without a log has nothing to recover.',
+      'If a server has a log but no znode, the server is dead. The new master recovers the log of every such server. ' +
+      'It does not matter when the server died, or whether the old master knew about it. ' +
+      'If a server has no log, there is nothing to recover.',
   }
 }
 
@@ -58,6 +62,6 @@ function whomToBelieve(random: Prng): Question {
     question: 'After these orders, which broker does b4 regard as the leader?',
     choices: ['b1', 'b2', 'b3'],
     answer: broker.leader,
-    because: `b4 refuses an order if it has already seen a higher epoch. Here, b4 refuses ${broker.refused || 'none'} of the ${orders.length} orders. In the end, b4 follows the leader of epoch ${broker.epoch}.`,
+    because: `b4 refuses an order if it has already seen a higher epoch. Here, b4 refuses ${broker.refused || 'none'} of the ${orders.length} orders. The last order that b4 accepts has epoch ${broker.epoch}.`,
   }
 }
