@@ -15,7 +15,7 @@ function howMany(random: Prng): Question {
   const { survives, smallest } = factsOf(majority(range(1, servers)), range(1, servers))
   return {
     situation: `An ensemble has ${servers} voting servers and uses majority quorums.`,
-    question: 'How many servers can the ensemble afford to lose, no matter which ones, and still accept writes?',
+    question: 'How many servers can fail, no matter which ones, without stopping the ensemble from accepting writes?',
     choices: range(0, servers - 1).map(String),
     answer: String(survives),
     because: `A quorum needs ${smallest} of the ${servers} servers, so ${servers} − ${smallest} = ${survives} of them may fail.`,
@@ -47,7 +47,7 @@ function isQuorum(random: Prng): Question {
   const won = weighty.filter((members) => members.filter((sid) => set.includes(sid)).length > 1)
   const groups = weightless.length > 0 ? 'groups with a non-zero weight' : 'groups'
   return {
-    situation: `There are three data centres, each of which is a group: servers 1, 2 and 3; servers 4, 5 and 6; servers 7, 8 and 9.${weightless.length > 0 ? ' Servers 7, 8 and 9 have weight 0, and all the others have weight 1.' : ''}`,
+    situation: `Each of the three data centres is a group. The groups contain servers 1 to 3, servers 4 to 6, and servers 7 to 9.${weightless.length > 0 ? ' Servers 7, 8 and 9 have weight 0, and all the others have weight 1.' : ''}`,
     question: `With hierarchical quorums, ${set.length === 1 ? 'does server' : 'do servers'} ${listed(set)} form a quorum?`,
     choices: ['yes', 'no'],
     answer: verifier.containsQuorum(new Set(set)) ? 'yes' : 'no',

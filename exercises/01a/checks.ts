@@ -45,10 +45,10 @@ export const checks: Checks = {
     const agreed = new Set([1n, 2n, 7n])
     const answers = [1, 2, 3].map(() => verifier.containsQuorum(agreed))
     same(answers, [true, true, true], {
-      given: 'servers 1, 2 and 3 have a vote; servers 1, 2 and 7 agree, but server 7 is unknown; containsQuorum is called three times',
+      given: 'the voters are servers 1, 2 and 3; containsQuorum is called three times with two voters (1 and 2) and an unknown server (7)',
     })
     same([...agreed], [1n, 2n, 7n], {
-      given: 'containsQuorum was given the set of servers 1, 2 and 7; which servers are in the set now?',
+      given: 'containsQuorum was called with the set {1, 2, 7}; which servers are in this set after the call?',
     })
   },
 }

@@ -16,30 +16,30 @@ export const checks: Checks = {
       EQUAL,
       [1, 2, 4, 5],
       true,
-      'servers 1 and 2 win the first data centre, servers 4 and 5 win the second, and two of the three data centres are enough',
+      'this set has a majority in the first two data centres, and two data centres out of three are enough',
     )
     decides(CENTRES, EQUAL, [2, 3, 7, 9], true, 'this set wins the first and third data centres, and any two data centres are enough')
   },
 
-  'servers that win fewer than two of the three data centres are not a quorum'() {
+  'a set of servers is not a quorum if it wins fewer than two of the three data centres'() {
     decides(CENTRES, EQUAL, [1, 2, 3], false, 'these servers win only one of the three data centres')
     decides(
       CENTRES,
       EQUAL,
       [1, 2, 3, 4, 7],
       false,
-      'five of nine servers agree, but they win only one data centre, and the remaining four servers could win the other two',
+      'these five servers win only one data centre, so the remaining four servers could win the other two data centres',
     )
     decides(
       CENTRES,
       EQUAL,
       [1, 4, 7],
       false,
-      'only one server in each data centre agrees, and one server out of three is not enough to win a data centre',
+      'this set has only one of the three servers in each data centre, so it does not win any data centre',
     )
   },
 
-  'a set needs more than half of a group to win it, and more than half of the groups to be a quorum'() {
+  'exactly half is not enough, either to win a group or to form a quorum'() {
     const four = groups([1, 2, 3, 4], [5, 6, 7, 8])
     decides(four, EQUAL, [1, 2, 5, 6], false, 'only half of the servers in each group agree, and the other half could decide something else')
     decides(four, EQUAL, [1, 2, 3, 4], false, 'this set wins only one of the two groups, and half of the groups is not enough')
@@ -60,7 +60,7 @@ export const checks: Checks = {
       weights,
       [2, 3],
       false,
-      'server 2 (weight 1) cannot win group 1 (total weight 6), so this set wins only one of the two groups that count',
+      'server 2 has too little weight to win group 1 (only 1 out of 6), so this set wins just one of the two groups that count',
     )
   },
 
@@ -74,7 +74,7 @@ export const checks: Checks = {
       weights,
       [1, 2],
       true,
-      'groups 2 and 3 have a total weight of 0, so only group 1 counts, and servers 1 and 2 win it',
+      'this set wins group 1, and the other two groups do not count because their weight is 0',
     )
     decides(groups([1, 2, 3], [4], [5]), weights, [1, 4, 5], false, 'servers 4 and 5 have a weight of 0, and server 1 cannot win group 1 alone')
   },
@@ -110,7 +110,7 @@ export const checks: Checks = {
     }
   },
 
-  'the set of all servers is a quorum, and a quorum stays a quorum when one more server agrees'() {
+  'all the servers together form a quorum, and a quorum is still a quorum if you add a server'() {
     for (const [grouped, weights] of SMALL) {
       const verifier = hierarchical(grouped, weights)
       const all = [...verifier.votingMembers]

@@ -6,7 +6,7 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'majority-of-all-weight',
     tempts: 'Adding up all weights is simpler, and with equal groups it often gives the same answer.',
-    caughtBy: 'servers that win fewer than two of the three data centres are not a quorum',
+    caughtBy: 'a set of servers is not a quorum if it wins fewer than two of the three data centres',
     bodies: {
       'hierarchical.containsQuorum': `
         let all = 0
@@ -21,13 +21,13 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'half-wins-a-group',
     tempts: 'In a group of three, one half rounded up is the same as more than half.',
-    caughtBy: 'a set needs more than half of a group to win it, and more than half of the groups to be a quorum',
+    caughtBy: 'exactly half is not enough, either to win a group or to form a quorum',
     edits: [['if (weight > half) won++', 'if (weight >= half && weight > 0) won++']],
   },
   {
     name: 'half-of-the-groups',
     tempts: 'Two data centres are two groups, and one should be able to go on without the other; but so should the other.',
-    caughtBy: 'a set needs more than half of a group to win it, and more than half of the groups to be a quorum',
+    caughtBy: 'exactly half is not enough, either to win a group or to form a quorum',
     edits: [['return won > halfOfGroups', 'return won >= halfOfGroups && won > 0']],
   },
   {
@@ -57,7 +57,7 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'one-of-each-group',
     tempts: 'A group counted as won when anybody of it agrees: one copy in each of most data centres.',
-    caughtBy: 'servers that win fewer than two of the three data centres are not a quorum',
+    caughtBy: 'a set of servers is not a quorum if it wins fewer than two of the three data centres',
     edits: [['if (weight > half) won++', 'if (weight > 0) won++']],
   },
 ]

@@ -23,7 +23,7 @@ export const checks: Checks = {
       for (const sid of agreed) tracker.ack(sid)
       const count = (voters: readonly bigint[]) => voters.filter((sid) => agreed.includes(sid)).length
       const [old, next] = [count([1n, 2n, 3n]), count([3n, 4n, 5n])]
-      const because = `votes in the old configuration: ${old} of 3; votes in the new one: ${next} of 3; each configuration needs 2`
+      const because = `each configuration needs 2 of its 3 votes; the old configuration has ${old}, and the new one has ${next}`
       same(tracker.hasAllQuorums(), old >= 2 && next >= 2, { given: `${CHANGE}; ${listed(agreed)}`, because }, tell)
     }
   },
@@ -46,7 +46,7 @@ export const checks: Checks = {
     for (const sid of [6n, 7n, 0n]) same(tracker.ack(sid), false, { given: `${CHANGE}; observer ${sid} agrees` }, told)
     same([...tracker.acks], [], {
       given: `${CHANGE}; observers 6, 7 and 0 have agreed; which servers are in acks?`,
-      because: 'operators can see the acks set, and other code counts the servers in it',
+      because: 'acks must contain only voters, because operators can see this set and other code counts its members',
     })
   },
 

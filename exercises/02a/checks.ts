@@ -19,19 +19,19 @@ export const checks: Checks = {
         compareBallots(second, first) > 0
           ? `has promised ${formatBallot(second)}; has accepted nothing`
           : `refuses, because it has promised ${formatBallot(first)}`
-      const because = 'once an acceptor has given a promise, only a promise for a higher ballot can replace it'
+      const because = 'after an acceptor has promised a ballot, it may promise only higher ballots'
       answers([['prepare', first]], ['prepare', second], expected, because)
     }
     answers([], ['prepare', ballot(1, 1n)], 'has promised 1.1; has accepted nothing', 'this acceptor has not promised anything yet')
   },
 
-  'an acceptor accepts a proposal under the ballot that it has promised, or under a higher one'() {
+  'an acceptor accepts any proposal whose ballot is at least as high as the promised ballot'() {
     for (const [promised, proposed] of combinations(BALLOTS, BALLOTS)) {
       if (compareBallots(proposed, promised) < 0) continue
       const because =
         compareBallots(proposed, promised) === 0
           ? 'this is the usual case: the acceptors promise a ballot, and then the proposer uses that ballot for its proposal'
-          : 'this acceptor missed the request to promise this ballot, but a quorum of the others has promised it'
+          : 'a quorum of other acceptors has promised this ballot, even though this acceptor missed the prepare message'
       answers([['prepare', promised]], ['accept', proposed, 1, 'Ada'], `accepts Ada as decree 1 under ${formatBallot(proposed)}`, because)
     }
     answers([], ['accept', ballot(1, 1n), 1, 'Ada'], 'accepts Ada as decree 1 under 1.1', 'this acceptor has not promised anything yet')
@@ -40,7 +40,7 @@ export const checks: Checks = {
   'an acceptor refuses a proposal if it has promised a higher ballot'() {
     for (const [promised, proposed] of combinations(BALLOTS, BALLOTS)) {
       if (compareBallots(proposed, promised) >= 0) continue
-      const because = 'the proposer with the higher ballot was told that this acceptor had accepted nothing, and chose its value on that basis'
+      const because = 'this acceptor told another proposer that it had accepted nothing, and that proposer relies on this answer'
       answers([['prepare', promised]], ['accept', proposed, 1, 'Ada'], `refuses, because it has promised ${formatBallot(promised)}`, because)
     }
   },
@@ -51,13 +51,13 @@ export const checks: Checks = {
       before,
       ['prepare', ballot(1, 2n)],
       'refuses, because it has promised 2.1',
-      'this acceptor has accepted a value under a higher ballot than 1.2',
+      'this acceptor has already accepted a value under ballot 2.1, which is higher than 1.2',
     )
     answers(before, ['accept', ballot(1, 2n), 1, 'Ben'], 'refuses, because it has promised 2.1', 'Ada may already have been chosen under 2.1')
     answers(before, ['accept', ballot(1, 2n), 2, 'Ben'], 'refuses, because it has promised 2.1', 'a promise holds for all decrees')
   },
 
-  'with its promise, an acceptor reports the last proposal that it has accepted for each decree'() {
+  'when an acceptor makes a promise, it reports its last accepted proposal for each decree'() {
     const ada: Told = ['accept', ballot(1, 1n), 1, 'Ada']
     const ben: Told = ['accept', ballot(2, 1n), 1, 'Ben']
     const cleo: Told = ['accept', ballot(1, 2n), 2, 'Cleo']
@@ -67,7 +67,7 @@ export const checks: Checks = {
       [ada, ben],
       next,
       'has promised 3.1; has accepted Ben as decree 1 under 2.1',
-      'if Ada had been chosen under 1.1, the proposer of ballot 2.1 would have had to propose Ada, not Ben',
+      'Ben was proposed under ballot 2.1, which proves that Ada was not chosen under ballot 1.1',
     )
     answers(
       [ada, cleo],
@@ -83,9 +83,9 @@ export const checks: Checks = {
     )
   },
 
-  'an acceptor sends an answer only when everything that the answer depends on is on disk'() {
+  'an acceptor holds back each answer until the necessary records are on disk'() {
     const state = acceptor()
-    const given = 'an acceptor is asked to promise 1.1, and then to accept Ada under 1.1, so it writes two records'
+    const given = 'an acceptor writes two records: one to promise ballot 1.1, and one to accept Ada under that ballot'
     const sent = [...tell(state, ['prepare', ballot(1, 1n)]), ...tell(state, ['accept', ballot(1, 1n), 1, 'Ada'])]
     same(sends(sent), [], {
       given: `${given}; nothing is on the disk yet`,
@@ -97,7 +97,7 @@ export const checks: Checks = {
     })
     same(flushed(state, 2), ['to server 8: accepts Ada as decree 1 under 1.1', 'to server 9: accepts Ada as decree 1 under 1.1'], {
       given: `${given}; the first record was already on the disk, and now the second is too`,
-      because: 'both learners, servers 8 and 9, are told what was accepted',
+      because: 'the acceptor must tell both learners (servers 8 and 9) what it has accepted',
     })
     same(flushed(state, 2), [], {
       given: `${given}; the disk reports again that both records have been written`,

@@ -21,13 +21,13 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'accepts-only-what-it-promised',
     tempts: 'It has promised ballot 1 and nothing else. But a quorum of others may have promised 2, and needs this one for its own quorum.',
-    caughtBy: 'an acceptor accepts a proposal under the ballot that it has promised, or under a higher one',
+    caughtBy: 'an acceptor accepts any proposal whose ballot is at least as high as the promised ballot',
     edits: [[ACCEPT, 'return promised === null || compareBallots(ballot, promised) === 0']],
   },
   {
     name: 'accepts-above-only',
     tempts: 'The rule of the promise, once more. Then the very ballot that was promised is refused.',
-    caughtBy: 'an acceptor accepts a proposal under the ballot that it has promised, or under a higher one',
+    caughtBy: 'an acceptor accepts any proposal whose ballot is at least as high as the promised ballot',
     edits: [[ACCEPT, PROMISE]],
   },
   {
@@ -51,25 +51,25 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'the-first-acceptance-stays',
     tempts: 'Accepted sounds final. What was accepted is not yet chosen, and a higher ballot was bound to whatever is.',
-    caughtBy: 'with its promise, an acceptor reports the last proposal that it has accepted for each decree',
+    caughtBy: 'when an acceptor makes a promise, it reports its last accepted proposal for each decree',
     edits: [[STORE, STORE.replace("'accepted')", "'accepted' && !state.accepted.has(record.slot))")]],
   },
   {
     name: 'one-decree-at-a-time',
     tempts: 'The last acceptance is all that single-decree Paxos asks for. A log has many decrees.',
-    caughtBy: 'with its promise, an acceptor reports the last proposal that it has accepted for each decree',
+    caughtBy: 'when an acceptor makes a promise, it reports its last accepted proposal for each decree',
     edits: [[STORE, `if (record.kind === 'accepted') state.accepted.clear()\n  ${STORE}`]],
   },
   {
     name: 'a-promise-wipes-the-slate',
     tempts: 'A new ballot begins anew.',
-    caughtBy: 'with its promise, an acceptor reports the last proposal that it has accepted for each decree',
+    caughtBy: 'when an acceptor makes a promise, it reports its last accepted proposal for each decree',
     edits: [[STORE, `if (record.kind === 'promised') state.accepted.clear()\n  ${STORE}`]],
   },
   {
     name: 'one-flush-frees-all',
     tempts: 'The disk has reported, so everything is there; with one record at a time it is.',
-    caughtBy: 'an acceptor sends an answer only when everything that the answer depends on is on disk',
+    caughtBy: 'an acceptor holds back each answer until the necessary records are on disk',
     edits: [
       ['const ready = unsaid.splice(0, unsaid.filter(({ after }) => after <= count).length)', 'const ready = count > 0 ? unsaid.splice(0) : []'],
     ],
@@ -77,7 +77,7 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'says-it-again',
     tempts: 'What is ready is looked for and not taken out; it is said again after each flush.',
-    caughtBy: 'an acceptor sends an answer only when everything that the answer depends on is on disk',
+    caughtBy: 'an acceptor holds back each answer until the necessary records are on disk',
     edits: [
       [
         'const ready = unsaid.splice(0, unsaid.filter(({ after }) => after <= count).length)',

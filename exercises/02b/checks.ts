@@ -15,7 +15,7 @@ export const checks: Checks = {
 
   'if even one acceptor reports a value, the proposer must not choose its own'() {
     for (const reports of permutations([null, null, proposal(1, 1n, 'Ada')])) {
-      finds(reports, 'Ada under 1.1', 'Ada may have been chosen: there could be five acceptors, and the other two may also have accepted Ada')
+      finds(reports, 'Ada under 1.1', 'Ada may have been chosen: with five acceptors, the two that did not report may also have accepted Ada')
     }
   },
 
@@ -24,7 +24,7 @@ export const checks: Checks = {
       finds(
         reports,
         'Ben under 2.1',
-        'Ada cannot have been chosen: otherwise, the proposer of ballot 2.1 would have heard about Ada from its quorum and proposed Ada, not Ben',
+        'if Ada had been chosen, the later proposer would have heard about her from its quorum and could not have proposed Ben',
       )
     }
     for (const reports of permutations([proposal(2, 1n, 'Ben'), proposal(1, 1n, 'Ada'), null]))
@@ -33,13 +33,13 @@ export const checks: Checks = {
 
   'in the same round, the ballot with the higher proposer number wins'() {
     for (const reports of permutations([proposal(1, 1n, 'Ada'), proposal(1, 3n, 'Cleo'), proposal(1, 2n, 'Ben')])) {
-      finds(reports, 'Cleo under 1.3', 'a ballot consists of a round and a proposer, and 1.1 < 1.2 < 1.3')
+      finds(reports, 'Cleo under 1.3', 'all three ballots are in round 1, so the proposer number decides: 1.1 < 1.2 < 1.3')
     }
     for (const reports of permutations([proposal(1, 3n, 'Cleo'), proposal(2, 1n, 'Ada')]))
       finds(reports, 'Ada under 2.1', 'the rounds are compared first, and then the proposers')
   },
 
-  'a chosen value stays chosen in every run with three proposers'() {
+  'when three proposers compete, a chosen value is never replaced'() {
     for (const schedule of combinations(ATTEMPTS, ATTEMPTS, ATTEMPTS)) play(schedule)
   },
 }
