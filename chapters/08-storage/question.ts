@@ -34,14 +34,14 @@ export function ask(seed: bigint): Question {
   const together = unsaved + 1 === count ? `only record ${formatId(BigInt(count))}` : `record ${formatId(BigInt(unsaved + 1))} and all later ones`
   return {
     situation:
-      `A server wrote records 0x1 to ${formatId(BigInt(count))} to its log. Its last write to the disk contained ${together}, but the power failed before ` +
+      `A server wrote records 0x1 to ${formatId(BigInt(count))} to its log. Its last disk write contained ${together}. The power failed before ` +
       `the disk confirmed that write. ${situation}`,
     question: 'What happens when the server starts?',
     choices: [...new Set([...others, answer, REFUSES])].sort((a, b) => a.localeCompare(b)),
     answer,
     because:
       damage === null
-        ? 'If a record has no end mark, it was still being written when the power failed. The server had not yet told any client that this record or any later one was saved, so it can safely ignore all of these records.'
+        ? 'If a record has no end mark, it was still being written when the power failed. The server had not yet confirmed this record or any later one, so it can safely ignore them all.'
         : `The server reports "${damage}". The record has its end mark, so it was once complete, and a client may have been told that its write succeeded. The server must not silently drop this record.`,
   }
 }

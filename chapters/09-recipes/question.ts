@@ -22,7 +22,7 @@ export function ask(seed: bigint): Question {
     answer,
     because:
       me.kind === 'write'
-        ? 'A writer watches the znode just before its own, whether that znode belongs to a reader or to another writer. When that znode is gone, the writer looks at the line again. It has the lock only once it is first in line.'
+        ? 'A writer watches the znode just before its own, whether that znode belongs to a reader or to another writer. When that znode is gone, the writer looks at the line again. The writer does not get the lock until it is first in line.'
         : other === undefined
           ? 'There is no writer ahead of this reader, so it already has the lock: several readers may hold it at the same time.'
           : 'A reader watches the znode of the nearest writer ahead of it. That writer in turn waits for everyone ahead of it, so one watch is enough.',

@@ -12,11 +12,11 @@ const WHOLE = concatBytes([HEADER, ...RECORDS])
 const ENDS = SIZES.map((_, i) => LOG_HEADER_LENGTH + SIZES.slice(0, i + 1).reduce((sum, size) => sum + size + RECORD_OVERHEAD, 0))
 const SOUND = ['record 0x1', 'record 0x2', 'record 0x3', 'end']
 const UNTOLD = 'this record was still being written when the power failed, so the server had not yet confirmed it'
-const PROMISED = 'this record was once complete, and a client may have been told that its write succeeded, so the server must refuse to start'
+const PROMISED = 'the server must refuse to start: this record was once complete, so the write may have been confirmed to a client'
 
 export const checks: Checks = {
   'an intact log is read all the way to the end'() {
-    reads(WHOLE, SOUND, 'three records, and then the file ends')
+    reads(WHOLE, SOUND, 'the file ends right after its third record')
     reads(
       concatBytes([WHOLE, new Uint8Array(500)]),
       SOUND,
@@ -29,8 +29,8 @@ export const checks: Checks = {
     reads(
       concatBytes([WHOLE, old]),
       SOUND,
-      'three records, then a length of 0, then the end mark of an older record',
-      'a length of 0 ends the log, whatever follows',
+      'three records are followed by a length field of 0, and then by a leftover end mark',
+      'a length of 0 means the end of the log, no matter what comes after it',
     )
   },
 
@@ -57,7 +57,7 @@ export const checks: Checks = {
       reads(
         WHOLE.slice(0, length),
         [...SOUND.slice(0, whole), 'end'],
-        `the records of a file end at offsets ${ENDS.join(', ')}, and the file is cut off after ${length} bytes`,
+        `a file is cut off after ${length} bytes; its records originally ended at offsets ${ENDS.join(', ')}`,
         UNTOLD,
       )
     }
@@ -106,7 +106,7 @@ export const checks: Checks = {
     reads(
       concatBytes([WHOLE, torn]),
       [...SOUND.slice(0, 3), told],
-      'three records, then a length of -1, then the end of the file',
+      'three records are followed by a length field of -1, and then the file ends',
       'an interrupted write cannot produce a length like this',
     )
     const largest = encodeLogRecord(txn(9n, MAX))
@@ -151,7 +151,7 @@ export const checks: Checks = {
       for (let item = reader.next(); item.kind === 'record'; item = reader.next());
       reader.push(RECORDS[0] as Uint8Array)
       same([reader.next(), reader.next()].map(tell), ['end', 'end'], {
-        given: `${what} is read until \`next\` stops returning records; then \`next\` is called twice more`,
+        given: `\`next\` has read as far as it can in ${what}, and is then called twice more`,
       })
     }
   },

@@ -22,49 +22,35 @@ export const checks: Checks = {
     const { tree, outcomes } = after([create('/a', 1), create('/a/b', 1)])
     const given = ['1. create /a', '2. create /a/b']
     same(outcomes, ['OK', 'OK'], { given: [...given, 'what do the functions return?'] })
-    same(
-      tellNode(tree, '/a'),
-      'created by transaction 1; data: ‘new’, version 0, last changed by transaction 1; children: [b], 1 created in total, list last changed by transaction 2',
-      {
-        given: [...given, 'what does /a look like?'],
-      },
-    )
-    same(
-      tellNode(tree, '/a/b'),
-      'created by transaction 2; data: ‘new’, version 0, last changed by transaction 2; children: none now, 0 created in total, list last changed by transaction 2',
-      {
-        given: [...given, 'what does /a/b look like?'],
-      },
-    )
+    same(tellNode(tree, '/a'), 'created by transaction 1; data: ‘new’ (version 0, mzxid 1); children: [b] (cversion 1, pzxid 2)', {
+      given: [...given, 'what does /a look like?'],
+    })
+    same(tellNode(tree, '/a/b'), 'created by transaction 2; data: ‘new’ (version 0, mzxid 2); children: none (cversion 0, pzxid 2)', {
+      given: [...given, 'what does /a/b look like?'],
+    })
     const counted = new DataTree()
     apply(counted, create('/a', -1), 1n)
     apply(counted, create('/a/b', -1), 2n)
     apply(counted, create('/a/c', -1), 3n)
-    same(
-      tellNode(counted, '/a'),
-      'created by transaction 1; data: ‘new’, version 0, last changed by transaction 1; children: [b, c], 2 created in total, list last changed by transaction 3',
-      {
-        given: [
-          'a leader running an older version of ZooKeeper creates /a, /a/b and /a/c. Such a leader always sets parentCversion to -1, which means “one more than before”. What does /a look like?',
-        ],
-      },
-    )
+    same(tellNode(counted, '/a'), 'created by transaction 1; data: ‘new’ (version 0, mzxid 1); children: [b, c] (cversion 2, pzxid 3)', {
+      given: [
+        'a leader running an older version of ZooKeeper creates /a, /a/b and /a/c',
+        'such a leader always sets parentCversion to -1, which means “add one to the parent’s cversion”',
+        'what does /a look like?',
+      ],
+    })
   },
 
   'setData takes the version, the zxid and the time from the transaction'() {
     const { tree, outcomes } = after([create('/a', 1), set('/a', 'sold', 1), set('/a', 'free', 2)])
     const given = ['1. create /a', '2. set /a to ‘sold’ (new version: 1)', '3. set /a to ‘free’ (new version: 2)']
     same(outcomes, ['OK', 'OK', 'OK'], { given: [...given, 'what do the functions return?'] })
-    same(
-      tellNode(tree, '/a'),
-      'created by transaction 1; data: ‘free’, version 2, last changed by transaction 3; children: none now, 0 created in total, list last changed by transaction 1',
-      {
-        given: [...given, 'what does /a look like?'],
-      },
-    )
+    same(tellNode(tree, '/a'), 'created by transaction 1; data: ‘free’ (version 2, mzxid 3); children: none (cversion 0, pzxid 1)', {
+      given: [...given, 'what does /a look like?'],
+    })
     same(tree.getNode('/a')?.mtime, TIME + 3n, { given: [...given, `the third change was made at ${TIME + 3n} ms: what is the mtime of /a?`] })
     same(after([create('/b', 1), set('/a', 'sold', 1)]).outcomes, ['OK', 'NONODE'], {
-      given: ['1. create /b', '2. write to /a, which does not exist', 'what do the functions return?'],
+      given: ['1. create /b', '2. set the data of /a, which does not exist', 'what do the functions return?'],
     })
   },
 
@@ -72,13 +58,9 @@ export const checks: Checks = {
     const { tree, outcomes } = after([create('/a', 1), create('/a/b', 1), remove('/a/b')])
     const given = ['1. create /a', '2. create /a/b', '3. delete /a/b']
     same(outcomes, ['OK', 'OK', 'OK'], { given: [...given, 'what do the functions return?'] })
-    same(
-      tellNode(tree, '/a'),
-      'created by transaction 1; data: ‘new’, version 0, last changed by transaction 1; children: none now, 1 created in total, list last changed by transaction 3',
-      {
-        given: [...given, 'what does /a look like?'],
-      },
-    )
+    same(tellNode(tree, '/a'), 'created by transaction 1; data: ‘new’ (version 0, mzxid 1); children: none (cversion 1, pzxid 3)', {
+      given: [...given, 'what does /a look like?'],
+    })
     same([tree.getNode('/a/b'), tree.getNode('/a')?.children], [undefined, null], {
       given: [...given, 'does /a/b exist, and what are the `children` of /a?'],
       because: '`children` is null whenever a znode has no children, even if it once had some',
@@ -111,7 +93,8 @@ export const checks: Checks = {
       ],
       {
         given: [
-          'a tree has a quota on /a: after each of these changes, what is the total size of all paths and data, what usage is recorded for the quota, and which ephemeral znodes does session 7 own?',
+          '/a has a quota',
+          'after each change below, this check reads the total size of all paths and data, the quota usage, and session 7’s ephemeral znodes',
           ...changes.map(tell),
         ],
       },
@@ -125,11 +108,11 @@ export const checks: Checks = {
       for (let entry = cursor.next(); entry !== undefined; entry = cursor.next()) again.restoreNode(entry.path, entry.data, entry.aclId, entry.stat)
       again.finishRestore()
       const given = [
-        `a tree with a digest; changes made so far: ${changes
+        `the tree keeps a digest, and these changes have been applied: ${changes
           .slice(0, i + 1)
           .map(tell)
           .join(', ')}`,
-        'does this tree have the same digest as a new tree with the same znodes?',
+        'if the znodes are copied into a new tree, do both trees have the same digest?',
       ]
       same(other.digest === again.digest, true, { given, because: 'servers compare their digests to find out whether their trees differ' })
     }
@@ -139,7 +122,7 @@ export const checks: Checks = {
     const { tree, outcomes } = after([create('/a/b', 1), remove('/a/b')])
     same(outcomes, ['NONODE', 'NONODE'], {
       given: ['1. create /a/b', '2. delete /a/b', '/a does not exist: what do createNode and deleteNode return?'],
-      because: 'a later transaction had already deleted /a when the snapshot was written',
+      because: '/a is missing from the snapshot because a later transaction deleted it',
     })
     same(tree.nodeCount, new DataTree().nodeCount, {
       given: 'createNode and deleteNode are called for /a/b, but /a does not exist: how many znodes does the tree have?',
@@ -151,12 +134,12 @@ export const checks: Checks = {
     const before = tellNode(tree, '/a')
     const outcome = tree.createNode('/a', utf8('new'), READ_ACL_UNSAFE, 0n, 1, 1n, TIME)
     same([name(outcome), tellNode(tree, '/a')], ['NODEEXISTS', before], {
-      given: '/a was created, its data was changed, and a child was added; then the transaction that created /a is applied again',
+      given: '/a is created, its data is changed, and it gets a child. Then the create transaction for /a is replayed',
       because: 'the snapshot already contains the later changes to /a, and they must be kept',
     })
     same(tree.getAcl(tree.getNode('/a') as never), READ_ACL_UNSAFE, {
-      given: '/a exists, and a transaction that creates /a with a different access list is applied again: which access list does /a have now?',
-      because: 'a snapshot refers to access lists by number, and its table of access lists may have been written before this list was added',
+      given: '/a already exists. A create transaction for /a is replayed, and it has a different access list. Which list does /a have now?',
+      because: 'a snapshot stores access lists in a separate table. This list may have been added after that table was written',
     })
   },
 
@@ -166,48 +149,55 @@ export const checks: Checks = {
     tree.createNode('/a/b', utf8('new'), OPEN_ACL_UNSAFE, 0n, 1, 2n, TIME)
     tree.createNode('/a/c', utf8('new'), OPEN_ACL_UNSAFE, 0n, 2, 3n, TIME)
     same(tellNode(tree, '/a').replace('[b, c]', '[b]'), before, {
-      given: '/a/b and /a/c are created, and /a/c is deleted; then both create transactions are applied again: what does /a look like?',
+      given: '/a/b and /a/c are created, and /a/c is deleted. Then both create transactions are replayed. What does /a look like?',
     })
     const { tree: other } = after([create('/a', 1), create('/a/b', 1), create('/a/c', 2), remove('/a/b'), remove('/a/c')])
     const then = tellNode(other, '/a')
     other.deleteNode('/a/b', 4n)
     same(tellNode(other, '/a'), then, {
-      given: '/a/b and /a/c are created, and transactions 4 and 5 delete them; then transaction 4 is applied again: what does /a look like?',
+      given: 'transaction 4 deletes /a/b, and transaction 5 deletes /a/c. Then transaction 4 is replayed. What does /a look like?',
     })
   },
 
   'deleteNode updates the parent even if the znode is already gone'() {
     const { tree } = after([create('/a', 1), create('/a/b', 1), remove('/a/b')])
     same([name(tree.deleteNode('/a/b', 9n)), tree.getNode('/a')?.pzxid], ['NONODE', 9n], {
-      given:
-        'transaction 9 deletes /a/b. The snapshot shows /a as it was before this transaction, but no longer contains /a/b. Transaction 9 is applied again: what does deleteNode return, and what is the pzxid of /a?',
-      because: 'otherwise, a client that reconnects would not hear about the change (ZOOKEEPER-3125, 3145)',
+      given: [
+        'transaction 9 deletes /a/b',
+        'the snapshot captured /a before this transaction, but /a/b is already missing from the snapshot',
+        'transaction 9 is replayed',
+        'what does deleteNode return, and what is the pzxid of /a?',
+      ],
+      because: 'otherwise, a client that reconnects would not be notified of the change (ZOOKEEPER-3125, 3145)',
     })
   },
 
   'createNode updates the parent even if the znode already exists'() {
     const { tree } = after([create('/a', 1), create('/a/b', 1)])
     tree.createNode('/a/b', utf8('new'), OPEN_ACL_UNSAFE, 0n, 5, 9n, TIME)
-    same(
-      tellNode(tree, '/a'),
-      'created by transaction 1; data: ‘new’, version 0, last changed by transaction 1; children: [b], 5 created in total, list last changed by transaction 9',
-      {
-        given:
-          'transaction 9 creates /a/b, the fifth child ever created below /a. The snapshot shows /a as it was before this transaction, but already contains /a/b. Transaction 9 is applied again: what does /a look like?',
-      },
-    )
+    same(tellNode(tree, '/a'), 'created by transaction 1; data: ‘new’ (version 0, mzxid 1); children: [b] (cversion 5, pzxid 9)', {
+      given: [
+        'transaction 9 creates /a/b, the fifth child ever created below /a',
+        'the snapshot captured /a before this transaction, but /a/b is already in the snapshot',
+        'transaction 9 is replayed',
+        'what does /a look like?',
+      ],
+    })
   },
 
   'deleteNode also removes everything below the znode'() {
     const { tree } = after([create('/a', 1), create('/a/b', 1), create('/a/b/d', 1)])
     same([name(tree.deleteNode('/a/b', 1n)), tree.getNode('/a/b/d') !== undefined], ['OK', false], {
-      given:
-        'the snapshot contains a newer /a/b with a child /a/b/d; an older transaction that deletes /a/b is applied again: what does deleteNode return, and does /a/b/d still exist?',
+      given: [
+        '/a/b was deleted and later recreated',
+        'the snapshot contains the new /a/b and its child /a/b/d',
+        'now the old delete is replayed',
+        'what does deleteNode return, and does /a/b/d still exist?',
+      ],
       because: 'later transactions in the log will create the newer znodes again',
     })
     same(tree.getNode('/a')?.pzxid, 2n, {
-      given:
-        'transaction 2 created a child of /a; then the older transaction 1, which deletes a child of /a, is applied again: what is the pzxid of /a?',
+      given: 'transaction 1 deleted a child of /a, and transaction 2 created one. Now transaction 1 is replayed. What is the pzxid of /a?',
     })
   },
 
@@ -224,9 +214,10 @@ export const checks: Checks = {
       throw new WrongAnswer(fault?.expected ?? '', fault?.seen ?? '', {
         given: [
           ...least.map((change, i) => `${i + 1}. ${tell(change)}`),
-          `the server starts writing a snapshot after ${Math.min(from, least.length)} of these changes, and the rest happen while it is writing; after a restart, the server applies the rest again`,
+          `the server starts a snapshot after ${Math.min(from, least.length)} of these changes`,
+          'the remaining changes happen during the snapshot, and the server replays them after a restart',
         ],
-        because: 'after the restart, clients must find the same tree',
+        because: 'clients must see the same tree before and after the restart',
       })
     }
   },
@@ -408,8 +399,9 @@ function describe(
   children: readonly string[],
 ): string {
   const { data, version, czxid, mzxid, created, pzxid } = node
-  const told = children.length === 0 ? 'none now' : `[${children.join(', ')}]`
-  const text = `created by transaction ${czxid}; data: ‘${data}’, version ${version}, last changed by transaction ${mzxid}; children: ${told}, ${created} created in total, list last changed by transaction ${pzxid}`
+  const told = children.length === 0 ? 'none' : `[${children.join(', ')}]`
+  const content = `‘${data}’ (version ${version}, mzxid ${mzxid})`
+  const text = `created by transaction ${czxid}; data: ${content}; children: ${told} (cversion ${created}, pzxid ${pzxid})`
   return path === '' ? text : `${path}: ${text}`
 }
 

@@ -7,26 +7,26 @@ const hex = (zxid: number) => zxid.toString(16)
 
 export const checks: Checks = {
   'the newest snapshots are kept, along with all the logs that they need'() {
-    goes([1, 5, 8], [1, 4, 6], 2, ['snap/snapshot.1', 'log/log.1'], 'snapshot 5 is the oldest one that is kept, and log.4 may contain record 5')
+    goes([1, 5, 8], [1, 4, 6], 2, ['snap/snapshot.1', 'log/log.1'], 'the oldest snapshot to keep is snapshot 5, and record 5 may be in log.4')
     goes(
       [1, 5, 8],
       [1, 4, 6],
       1,
       ['snap/snapshot.1', 'snap/snapshot.5', 'log/log.1', 'log/log.4'],
-      'only snapshot 8 is kept, and log.6 may contain record 8',
+      'only snapshot 8 is kept, and record 8 may be in log.6',
     )
     goes([9], [1, 2, 3], 1, ['log/log.1', 'log/log.2'], 'the server may still be writing log.3')
   },
 
-  'if a log begins at the zxid of the oldest snapshot that is kept, all older logs are deleted'() {
+  'if a log begins exactly at the oldest remaining snapshot, all earlier logs are deleted'() {
     goes([1, 5], [1, 5], 1, ['snap/snapshot.1', 'log/log.1'], 'log.5 contains record 5 and everything after it')
     goes([1, 5], [1, 6], 1, ['snap/snapshot.1'], 'log.1 may contain record 5, because the next log begins with record 6')
   },
 
-  'if there are no more than `retain` snapshots, all of them are kept'() {
+  'if there are `retain` snapshots or fewer, all of them are kept'() {
     goes([5], [3], 3, [], 'there is only one snapshot, and `retain` is 3, so this snapshot must not be deleted')
     goes([5, 6, 7], [3, 5], 3, ['log/log.3'], 'all three snapshots are kept, but none of them needs log.3')
-    goes([], [1, 2], 3, [], 'there are no snapshots, so the logs are all that the server has')
+    goes([], [1, 2], 3, [], 'there are no snapshots, so the logs are the server’s only copy of the data')
   },
 
   'an incomplete snapshot does not count towards `retain`'() {
@@ -39,7 +39,7 @@ export const checks: Checks = {
     goes([1, 5, 8], [1, 4], 1, ['snap/snapshot.1', 'snap/snapshot.5', 'log/log.1'], 'snapshot 5 is incomplete, and no server will ever read it', [5])
   },
 
-  'a replaced file is kept until at least `retain` snapshots are newer than the snapshot that replaced it'() {
+  'after a snapshot replaces a file, the file is kept until there are `retain` newer snapshots'() {
     const replaced = [1, 5].map((by) => ({ name: replacedFile(`log/log.${by}f`, BigInt(by), 0), size: 1 }))
     const [former = '', later = ''] = replaced.map(({ name }) => name)
     for (const [snapshots, retain, expected, because] of [
@@ -55,7 +55,7 @@ export const checks: Checks = {
         ['snap/snapshot.1', 'snap/snapshot.5', 'log/log.1', 'log/log.4', former, later],
         `${former} and ${later} can be deleted: snapshots 1 and 5 replaced them, and a newer snapshot (8) is kept`,
       ],
-      [[1, 5, 8], 3, [], 'the replaced files are kept: only two snapshots are newer than snapshot 1, and only one is newer than snapshot 5'],
+      [[1, 5, 8], 3, [], 'both replaced files are kept, because there are not yet three snapshots newer than snapshot 1 or snapshot 5'],
       [[5, 8], 3, ['log/log.1'], 'there are only two snapshots, and `retain` is 3, so no snapshot or replaced file may be deleted'],
     ] as const) {
       const files = [...listing(snapshots, [1, 4, 6]), ...replaced]
@@ -86,7 +86,7 @@ export const checks: Checks = {
           needed.filter((one) => doomed.has(one)),
           [],
           {
-            given: [...draw(files, retain, []), `a server must be able to start from ${name}: which of the files that it needs are deleted?`],
+            given: [...draw(files, retain, []), `a server must be able to start from ${name}. Which of the necessary files were deleted?`],
             because: 'to start from a snapshot, a server also needs the part of the log that comes after it',
           },
         )

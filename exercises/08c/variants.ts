@@ -61,19 +61,19 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'begins-before',
     tempts: 'The log that is still needed usually begins before the snapshot. But it may also begin with the last record that the snapshot contains.',
-    caughtBy: 'if a log begins at the zxid of the oldest snapshot that is kept, all older logs are deleted',
+    caughtBy: 'if a log begins exactly at the oldest remaining snapshot, all earlier logs are deleted',
     edits: [[FOUND, FOUND.replace('<=', '<')]],
   },
   {
     name: 'replaced-files-stay',
     tempts: 'Files with other names stay, and a replaced file has another name. But in the end, the replaced files would fill the disk.',
-    caughtBy: 'a replaced file is kept until at least `retain` snapshots are newer than the snapshot that replaced it',
+    caughtBy: 'after a snapshot replaces a file, the file is kept until there are `retain` newer snapshots',
     edits: [[' && kept.length >= retain', ' && kept.length > retain']],
   },
   {
     name: 'nothing-to-keep',
     tempts: 'If there is no complete snapshot, all the logs seem to be old. But they are all that the server has.',
-    caughtBy: 'if there are no more than `retain` snapshots, all of them are kept',
+    caughtBy: 'if there are `retain` snapshots or fewer, all of them are kept',
     edits: [['if (oldest === undefined) return []', 'if (oldest === undefined) return logFiles(files).slice(0, -1).map(({ name }) => name)']],
   },
 ]

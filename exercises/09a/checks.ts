@@ -5,7 +5,7 @@ import type { Checks } from '../support/exercise.ts'
 export const checks: Checks = {
   'lineOf reads a client’s kind and number from the name of its znode'() {
     reads('lock-0000000012', { kind: 'lock', sequence: 12 })
-    reads('_c_64n1-lock-0000000012', { kind: 'lock', sequence: 12 }, 'the client has put the prefix _c_64n1- before the kind')
+    reads('_c_64n1-lock-0000000012', { kind: 'lock', sequence: 12 }, '_c_64n1- is just a prefix that the client added to the name')
     reads('_c_a-b-read-0000000000', { kind: 'read', sequence: 0 })
     reads('write-2147483647', { kind: 'write', sequence: 2147483647 })
     reads('write--2147483648', { kind: 'write', sequence: -2147483648 }, 'the counter jumps from 2147483647 to -2147483648')
@@ -16,7 +16,7 @@ export const checks: Checks = {
     for (const name of ['leader', 'lock', 'lock-', 'lock-12', 'lock-00000000012', 'lock-000000001x', '0000000012', ''])
       same(lineOf([name]), [], {
         given: `the only znode is called ‘${name}’: which clients are in line?`,
-        because: 'the name of a waiting client’s znode ends with a word, a dash, and a number that the server has padded to ten characters',
+        because: 'a valid name ends with a word, a dash, and a number padded to ten characters',
       })
   },
 
@@ -61,7 +61,7 @@ export const checks: Checks = {
     }
   },
 
-  'a reader waits for the last writer before it'() {
+  'a reader waits for the nearest writer ahead of it'() {
     for (const kinds of lines()) {
       const before = kinds.map(waiter)
       waits(
@@ -69,7 +69,7 @@ export const checks: Checks = {
         before,
         waiter('read', kinds.length),
         kinds.lastIndexOf('write'),
-        'the last writer gets its turn only after all the clients ahead of it have left, and a reader does not have to wait for other readers',
+        'readers do not block each other. The nearest writer waits for everyone ahead of it, so a reader needs to watch only that writer',
       )
     }
   },
@@ -96,7 +96,7 @@ export const checks: Checks = {
       const expected = writer === 0 ? 1 : writer < 0 ? kinds.length : writer
       same(names(holders), names(line.slice(0, expected)), {
         given,
-        because: 'if a writer is first in line, it has the lock to itself; if not, all the readers ahead of the first writer share the lock',
+        because: 'a writer at the front of the line holds the lock alone. Readers share the lock if no writer is ahead of them',
       })
     }
   },

@@ -17,7 +17,7 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'sorted-by-name',
     tempts:
-      'The numbers have leading zeros, so it seems enough to sort the names. But each name begins with the mark of its client, or with the kind.',
+      'The numbers have leading zeros, so it seems enough to sort the names. But each name begins with its client’s unique ID, or with the kind.',
     caughtBy: 'lineOf puts the waiting clients in order of arrival',
     edits: [[SORT, `${SORT}.sort((a, b) => (a.name < b.name ? -1 : 1))`]],
   },
@@ -42,28 +42,28 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'the-kind-is-the-beginning',
     tempts:
-      'A name consists of a kind and a number, so the kind seems to be at the beginning. But a client may put a mark in front of the kind, to find its own znode again.',
+      'A name consists of a kind and a number, so the kind seems to be at the beginning. But a client may put a unique ID in front of the kind, so that it can recognize its own znode.',
     caughtBy: 'lineOf reads a client’s kind and number from the name of its znode',
     edits: [["kind: label.slice(label.lastIndexOf('-') + 1)", "kind: label.slice(0, label.includes('-') ? label.indexOf('-') : label.length)"]],
   },
   {
     name: 'readers-wait-for-the-one-before',
     tempts: 'This rule is right for a normal lock. But here, a reader would have to wait for the reader before it.',
-    caughtBy: 'a reader waits for the last writer before it',
+    caughtBy: 'a reader waits for the nearest writer ahead of it',
     edits: [[READERS, 'before.at(-1)']],
   },
   {
     name: 'readers-wait-for-the-first-writer',
     tempts:
       'The first writer gets the lock next, so it seems right to wait for that writer. But when the first writer leaves, there may be another one.',
-    caughtBy: 'a reader waits for the last writer before it',
+    caughtBy: 'a reader waits for the nearest writer ahead of it',
     edits: [[READERS, READERS.replace('findLast', 'find')]],
   },
   {
     name: 'readers-overtake',
     tempts:
       'Only a writer that has the lock seems to be in a reader’s way. But then a waiting writer never gets the lock as long as new readers keep coming.',
-    caughtBy: 'a reader waits for the last writer before it',
+    caughtBy: 'a reader waits for the nearest writer ahead of it',
     edits: [[READERS, READERS.replace("before.findLast(({ kind }) => kind === 'write')", "before.slice(0, 1).find(({ kind }) => kind === 'write')")]],
   },
   {

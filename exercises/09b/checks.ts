@@ -21,7 +21,7 @@ export const checks: Checks = {
     }
   },
 
-  'leaving() returns done when all the members’ znodes are gone'() {
+  '`leaving` returns `done` when all the znodes are gone'() {
     leaves([], 'ada', { kind: 'done' }, 'all the znodes are gone, so all the members have finished')
   },
 
@@ -72,7 +72,7 @@ export const checks: Checks = {
     }
   },
 
-  'leaving() eventually returns done to every member, but never while another member’s znode exists'() {
+  'every member eventually leaves, but not until all the other znodes are gone'() {
     for (let seed = 1; seed <= 120; seed++) play(seed, false)
   },
 

@@ -47,7 +47,7 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'keeps-its-node',
     tempts: 'It seems natural to wait first, and to delete the znode afterwards. But then the members wait for each other for ever.',
-    caughtBy: 'leaving() eventually returns done to every member, but never while another member’s znode exists',
+    caughtBy: 'every member eventually leaves, but not until all the other znodes are gone',
     edits: [[OTHERS, OTHERS.replace('deleteMine: true', 'deleteMine: false')]],
   },
   {

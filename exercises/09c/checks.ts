@@ -12,7 +12,7 @@ function ruleOf({ reader = readersTogether, writer = readersTogether }: { reader
 
 export const checks: Checks = {
   'the test accepts every correct rule'() {
-    accepts('a reader waits for the last writer before it', readersTogether)
+    accepts('a reader waits for the nearest writer ahead of it', readersTogether)
     accepts('a reader waits for the first of the writers ahead of it', ruleOf({ reader: (before) => before.find(isWriter) }))
     accepts(
       'a reader looks at all the writers ahead of it, and waits for the middle one',
@@ -22,7 +22,7 @@ export const checks: Checks = {
 
   'the test catches a writer that does not wait for readers'() {
     accuses(
-      'a writer waits for the last writer ahead of it',
+      'a writer waits for the nearest writer ahead of it',
       ruleOf({ writer: (before) => before.findLast(isWriter) }),
       'with this rule, a writer can write while others read',
     )
@@ -43,7 +43,7 @@ export const checks: Checks = {
 
   'the test catches a reader that looks only at the two clients ahead of it'() {
     accuses(
-      'a reader waits for a writer only if that writer is at most two places ahead of it',
+      'a reader ignores any writer that is more than two places ahead of it',
       ruleOf({ reader: (before) => before.slice(-2).findLast(isWriter) }),
       'a writer that is three places ahead may still be writing',
     )
@@ -52,9 +52,9 @@ export const checks: Checks = {
   'the test catches a reader that waits for another reader'() {
     const reader: Rule = (before) => (before.some(isWriter) ? before.at(-1) : undefined)
     accuses(
-      'a reader waits for the client directly ahead of it, unless there are only readers ahead',
+      'if any writer is ahead of a reader, the reader waits for the client directly ahead of it',
       ruleOf({ reader }),
-      'when the writer leaves, a reader that is waiting behind another reader is not woken up',
+      'if two readers are waiting behind a writer and the writer leaves, only the first reader wakes up',
     )
   },
 
@@ -69,7 +69,7 @@ export const checks: Checks = {
 
   'the test catches a writer that waits for itself'() {
     accuses(
-      'a writer that is not first in line waits for its own znode',
+      'unless it is first in line, a writer waits for its own znode to disappear',
       ruleOf({ writer: (before, me) => (before.length > 0 ? me : undefined) }),
       'the znode of a waiting writer does not disappear by itself, so the writer waits for ever',
     )
