@@ -38,7 +38,8 @@ export function ask(seed: bigint): Question {
     choices,
     answer,
     because:
-      `The number in the name says how many children have been created in /queue so far: ${creations}. Every child counts, whatever its name. ` +
+      `The number in the name says how many children have been created in /queue so far: ${creations}. ` +
+      'Every child is counted, even if its name has no number. ' +
       'Deletions, writes and refused requests do not change this counter.',
   }
 }

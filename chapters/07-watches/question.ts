@@ -26,8 +26,8 @@ export function ask(seed: bigint): Question {
     answer: String(events.length),
     because:
       events.length === 0
-        ? 'Nothing changed while the board had a matching watch.'
-        : `The board gets: ${events.join(', ')}. A normal watch fires only once.`,
+        ? 'The board gets no events, because it had no matching watch at the time of any change.'
+        : `The board gets: ${events.join(', ')}. A watch fires only once, unless it is persistent.`,
   }
 }
 

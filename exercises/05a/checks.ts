@@ -52,7 +52,7 @@ export const checks: Checks = {
   },
 
   'a znode with children cannot be deleted'() {
-    const because = 'what matters is whether /a will have children once all earlier transactions have been applied'
+    const because = '/a can be deleted only if it will have no children after all earlier transactions have been applied'
     outcomes([{ create: '/a' }, { create: '/a/b' }, { delete: '/a' }], ['create /a', 'create /a/b', 'NOTEMPTY'], because)
     outcomes([{ create: '/a' }, { create: '/a/b' }, 'apply', { delete: '/a' }], ['create /a', 'create /a/b', 'NOTEMPTY'], because)
     outcomes(
@@ -67,16 +67,16 @@ export const checks: Checks = {
     )
   },
 
-  'the parent’s access list decides who may delete a znode, and the znode’s own list decides who may write to it'() {
+  'deleting a znode requires permission on its parent, but writing requires permission on the znode itself'() {
     outcomes(
       [{ create: '/a', acl: without(Perms.DELETE) }, { create: '/a/b' }, { delete: '/a/b' }],
       ['create /a', 'create /a/b', 'NOAUTH'],
-      'the access list of /a does not let any client delete the children of /a',
+      'the access list of /a does not allow any client to delete children',
     )
     outcomes(
       [{ create: '/a', acl: without(Perms.DELETE) }, { delete: '/a' }],
       ['create /a', 'delete /a'],
-      'the access list of /a decides who may delete its children, but the root’s list decides who may delete /a itself',
+      'permission to delete /a comes from the access list of the root, not from the list of /a',
     )
     outcomes(
       [{ create: '/a', acl: without(Perms.WRITE) }, { set: '/a' }],
@@ -90,7 +90,7 @@ export const checks: Checks = {
     )
   },
 
-  'if several checks fail, the first one decides which error the client gets'() {
+  'if a request fails several checks, the client gets the error from the first one'() {
     const because = 'clients expect this order of checks (see “What your code must guarantee”)'
     outcomes([{ delete: '/a' }, { delete: '/a/b' }, { set: '/a', version: 3 }], ['NONODE', 'NONODE', 'NONODE'], because)
     outcomes([{ create: '/a', acl: without(Perms.DELETE) }, { delete: '/a/b' }], ['create /a', 'NOAUTH'], because)
@@ -138,7 +138,7 @@ export const checks: Checks = {
       'apply',
     ] as const
     const made = ['create /a', 'create /zookeeper/quota/a', `create ${limits}`, 'create /zookeeper/quota/a/zookeeper_stats']
-    const because = '/a starts with 8 bytes of data, and its quota is 10 bytes and one znode'
+    const because = '/a starts with 8 bytes of data, and its quota allows at most 10 bytes and one znode'
     outcomes([...limited, { set: '/a', data: '1234567890' }], [...made, 'set /a to version 1'], because)
     outcomes([...limited, { set: '/a', data: '12345678901' }], [...made, 'QUOTAEXCEEDED'], because)
     const first = 'the data is too long and the version is wrong, but the quota is checked first'
@@ -151,7 +151,7 @@ export const checks: Checks = {
     )
   },
 
-  'the transaction contains the new data, and the next request sees the new length'() {
+  'the transaction contains the new data, and the next request sees the updated dataLength'() {
     const leader = new PreparingLeader()
     leader.ask({ create: '/a', data: '12' })
     const txn = leader.ask({ set: '/a', data: '1234' })
@@ -159,19 +159,19 @@ export const checks: Checks = {
       given: 'Ada creates /a with 2 bytes of data and then writes 4 bytes: how many bytes of data does the second transaction contain?',
     })
     same(leader.willBe('/a')?.dataLength, 4, {
-      given: 'Ada creates /a with 2 bytes of data and then writes 4 bytes: what dataLength does the next request see for /a?',
+      given: 'Ada creates /a with 2 bytes of data and then writes 4 bytes: what is the dataLength in the record of /a now?',
     })
     same(leader.willBe('/a')?.zxid, 2n, {
-      given: 'transaction 1 creates /a, and transaction 2 writes to /a: what zxid does the next request see for /a?',
+      given: 'transaction 1 creates /a, and transaction 2 writes to it: what is the zxid in the record of /a now?',
     })
     leader.ask({ set: '/a' })
     same(leader.willBe('/a')?.dataLength, 0, {
-      given: 'Ada creates /a, writes 4 bytes, and then sets the data to null: what dataLength does the next request see for /a?',
+      given: 'Ada creates /a, writes 4 bytes, and then sets the data to null: what is the dataLength in the record of /a now?',
     })
     leader.ask({ delete: '/a' })
     const root = leader.willBe('/')
     same([root?.childCount, root?.zxid], [1, 4n], {
-      given: 'transaction 4 deletes /a: what childCount and zxid does the next request see for the root?',
+      given: 'transaction 4 deletes /a: what are the childCount and zxid in the root’s record now?',
       because: 'the root still has the child /zookeeper',
     })
   },

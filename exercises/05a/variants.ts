@@ -39,7 +39,7 @@ export const wrong: readonly WrongSolution[] = [
     name: 'only-the-version-is-noted',
     tempts:
       'The version is what the next request asks for. It may ask for the length as well, for a quota, and the zxid tells when the record has had its time.',
-    caughtBy: 'the transaction contains the new data, and the next request sees the new length',
+    caughtBy: 'the transaction contains the new data, and the next request sees the updated dataLength',
     edits: [[SET, 'context.changes.add({ ...node, version: newVersion })']],
     visibleWithin: 2,
   },
@@ -52,7 +52,7 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'rights-on-the-node',
     tempts: 'To delete a node seems to need a right on the node, as everything else does.',
-    caughtBy: 'the parent’s access list decides who may delete a znode, and the znode’s own list decides who may write to it',
+    caughtBy: 'deleting a znode requires permission on its parent, but writing requires permission on the znode itself',
     edits: [
       [
         'requirePermission(context, parent.acl, Perms.DELETE)\n  const node = requireNode(context, path)',
@@ -63,7 +63,7 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'children-before-version',
     tempts: 'Whether there are children is the more important question, so it is asked first.',
-    caughtBy: 'if several checks fail, the first one decides which error the client gets',
+    caughtBy: 'if a request fails several checks, the client gets the error from the first one',
     edits: [
       [
         "nextVersion(node.version, version)\n  if (node.childCount > 0) refuse('NOTEMPTY')\n  return removal(context, 'delete', parent, node)",

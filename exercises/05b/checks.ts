@@ -23,7 +23,7 @@ export const checks: Checks = {
     outcomes(
       [{ multi: [{ create: '/a' }, { create: '/a/b' }, { set: '/a', version: 0 }, { set: '/a', version: 1 }, { delete: '/a/b' }, { delete: '/a' }] }],
       ['multi: create /a; create /a/b; set /a to version 1; set /a to version 2; delete /a/b; delete /a'],
-      'the later operations are only possible because of the earlier ones',
+      'the later operations depend on the results of the earlier ones',
     )
     outcomes([{ multi: [{ create: '/a' }, { create: '/a' }] }], ['multi: create /a; NODEEXISTS'], 'the first operation has already created /a')
   },
@@ -46,7 +46,7 @@ export const checks: Checks = {
     outcomes(
       [{ create: '/a' }, { set: '/a' }, { multi: [{ set: '/a' }, { delete: '/c' }] }, { set: '/a', version: 1 }],
       ['create /a', 'set /a to version 1', 'multi: set /a to version 2; NONODE', 'set /a to version 2'],
-      'version 1 of /a comes from an earlier request, which is still under way',
+      'an earlier request set /a to version 1, and that change must be kept even though it has not been applied yet',
     )
     outcomes(
       [{ multi: [{ create: '/a' }] }, { multi: [{ create: '/b' }, { delete: '/c' }] }, { create: '/b' }, { create: '/a' }],
@@ -55,7 +55,7 @@ export const checks: Checks = {
     )
   },
 
-  'operations after the refused one are not tried'() {
+  'once an operation is refused, the remaining operations are not tried'() {
     outcomes(
       [{ multi: [{ delete: '/c' }, { create: '/a' }, { delete: '/d' }] }, { create: '/a' }],
       ['multi: NONODE; RUNTIMEINCONSISTENCY; RUNTIMEINCONSISTENCY', 'create /a'],
@@ -89,7 +89,7 @@ export const checks: Checks = {
     const leader = new PreparingLeader()
     leader.ask({ create: '/a' })
     const request = newRequest(1n, 0, OpCode.multi, new Uint8Array([0, 0, 0, 5, 0]), [], 0, 0)
-    same(tellTxn(leader.prepare(request)), 'MARSHALLINGERROR', { given: 'a multi that ends in the middle of its first header' })
+    same(tellTxn(leader.prepare(request)), 'MARSHALLINGERROR', { given: 'the multi request is cut off in the middle of its first header' })
     let thrown = 'nothing'
     try {
       leader.ask({ multi: [{ create: '/b' }, { create: '/c', mode: 'PERSISTENT_WITH_TTL' }] })
@@ -98,12 +98,12 @@ export const checks: Checks = {
       thrown = error instanceof JuteError ? 'a JuteError that was not caught' : String(error)
     }
     same(thrown, 'create /b', {
-      given: 'a multi tries to create /b and a TTL znode whose time to live is missing; then another request creates /b',
+      given: 'a multi tries to create /b and a TTL znode, but the time to live is missing; a second request then creates /b',
       because: 'the multi is malformed, so all of its changes must be rolled back',
     })
     const txn = leader.ask({ multi: [{ create: '/d' }, { create: '/e', mode: 'PERSISTENT_WITH_TTL' }] })
     same(txn === null ? '' : tellTxn(txn), 'MARSHALLINGERROR', {
-      given: 'a multi tries to create /d and a TTL znode whose time to live is missing',
+      given: 'a multi tries to create /d and a TTL znode, but the time to live is missing',
     })
   },
 }

@@ -41,19 +41,19 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'ends-at-the-refusal',
     tempts: 'Once it has failed there is nothing more to say. The client has asked for five things and gets three answers.',
-    caughtBy: 'operations after the refused one are not tried',
+    caughtBy: 'once an operation is refused, the remaining operations are not tried',
     edits: [[SKIP, 'break']],
   },
   {
     name: 'each-has-its-own-code',
     tempts: 'The client may like to know what else is wrong. It is checked against a state that will never be.',
-    caughtBy: 'operations after the refused one are not tried',
+    caughtBy: 'once an operation is refused, the remaining operations are not tried',
     edits: [['if (failure !== 0) {', 'if (failure === 1) {']],
   },
   {
     name: 'one-code-for-all',
     tempts: 'The multi has failed, for this reason; so each part of it has. Then nobody knows which one was refused.',
-    caughtBy: 'operations after the refused one are not tried',
+    caughtBy: 'once an operation is refused, the remaining operations are not tried',
     edits: [["txns.push({ kind: 'error', err: KeeperErrorCode.RUNTIMEINCONSISTENCY })", "txns.push({ kind: 'error', err: failure })"]],
   },
   {

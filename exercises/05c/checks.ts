@@ -15,7 +15,7 @@ export const checks: Checks = {
     outcomes(
       [{ create: '/a' }, { create: '/a/b' }, 'apply', { create: '/a/c' }],
       ['create /a', 'create /a/b', 'create /a/c'],
-      'an earlier request creates the parent, and it does not matter whether that request has been applied yet',
+      'an earlier request creates the parent, and that is enough even if the request has not been applied yet',
     )
     outcomes(
       [{ create: '/a/b' }, { create: '/a' }, { delete: '/a' }, { create: '/a/b' }],
@@ -24,7 +24,7 @@ export const checks: Checks = {
     )
   },
 
-  'a znode that already exists cannot be created again'() {
+  'a create request is refused if the znode already exists'() {
     outcomes(
       [{ create: '/a' }, ['ben', { create: '/a' }]],
       ['create /a', 'NODEEXISTS'],
@@ -38,8 +38,8 @@ export const checks: Checks = {
     )
   },
 
-  'each sequential znode gets its parent’s next number, even if earlier create requests have not been applied yet'() {
-    const because = 'the counter includes create requests that are still under way, so no two znodes get the same name'
+  'sequential znodes are numbered in order, even while earlier requests are still waiting to be applied'() {
+    const because = 'the counter must include the requests that are still under way, or two znodes would get the same name'
     outcomes(
       [number('/n-'), number('/n-'), ['ben', number('/n-')]],
       ['create /n-0000000000', 'create /n-0000000001', 'create /n-0000000002'],
@@ -66,7 +66,7 @@ export const checks: Checks = {
     outcomes(
       [{ create: '/q' }, { create: '/q/x' }, { delete: '/q/x' }, 'apply', number('/q/n-')],
       ['create /q', 'create /q/x', 'delete /q/x', 'create /q/n-0000000001'],
-      'creating a child without a number in its name also increments the counter',
+      'the counter goes up for every new child, even if the child is not sequential',
     )
   },
 
@@ -90,7 +90,7 @@ export const checks: Checks = {
   },
 
   'an ephemeral znode cannot have children'() {
-    const because = 'an ephemeral znode disappears with its session, which would leave its children without a parent'
+    const because = 'an ephemeral znode is deleted when its session ends, so any children would be left without a parent'
     outcomes(
       [{ create: '/a', mode: 'EPHEMERAL' }, { create: '/a/b' }, 'apply', { create: '/a/b' }],
       ['create /a', 'NOCHILDRENFOREPHEMERALS', 'NOCHILDRENFOREPHEMERALS'],
@@ -112,7 +112,7 @@ export const checks: Checks = {
     outcomes([{ create: '/a', acl: noCreate }, { create: '/b' }], ['create /a', 'create /b'], 'the access list of /a does not apply to /b')
   },
 
-  'if several checks fail, the first one decides which error the client gets'() {
+  'if a request fails several checks, the client gets the error from the first one'() {
     const because = 'clients expect this order of checks (see “What your code must guarantee”)'
     outcomes(
       [
@@ -134,13 +134,13 @@ export const checks: Checks = {
         ['ben', { create: '/t', mode: 'PERSISTENT_WITH_TTL' }],
       ],
       ['the session ends, deleting nothing', 'BADARGUMENTS'],
-      'flags that are not valid for the operation are refused before anything else is checked',
+      'the flags are not valid for this operation, and the flags are checked first',
     )
     outcomes([{ create: '/a', acl: noCreate }, { create: '/a/' }, { create: '/a/..' }], ['create /a', 'NOAUTH', 'NOAUTH'], because)
     outcomes([{ create: '/a' }, { create: '/a/' }, { create: '/a/..' }], ['create /a', 'BADARGUMENTS', 'BADARGUMENTS'], because)
   },
 
-  'a session that has moved cannot create znodes, and a local session cannot create ephemeral znodes'() {
+  'a create request is refused if its session has moved, or if a local session asks for an ephemeral znode'() {
     const leader = new PreparingLeader()
     leader.sessions.setOwner(sessionOf('ben'), 5)
     outcomes(
@@ -166,7 +166,7 @@ export const checks: Checks = {
     )
   },
 
-  'requireQuota is called with the number of new znodes and the length of their data'() {
+  'a new znode and its data both count towards the quota'() {
     const limits = '/zookeeper/quota/a/zookeeper_limits'
     const limited = [
       { create: '/a' },
@@ -195,12 +195,12 @@ export const checks: Checks = {
     }
   },
 
-  'the next request already sees the new znode and its parent’s new child count'() {
+  'the next request can already see the new znode and the parent’s updated childCount'() {
     const { leader } = made(OpCode.create2, '/a', CreateMode.PERSISTENT, 'data')
     const root = leader.willBe('/')
     same([root?.childCount, root?.cversion, root?.zxid], [2, 1, 1n], {
-      given: 'transaction 1 creates /a: what does the next request see as the root’s childCount, cversion and zxid?',
-      because: 'the root’s childCount includes /zookeeper, but its cversion does not',
+      given: 'transaction 1 creates /a: what are the childCount, cversion and zxid in the root’s record now?',
+      because: 'the built-in znode /zookeeper is counted in the root’s childCount, but not in the root’s cversion',
     })
     const { zxid, exists, version, cversion, aversion, childCount, dataLength, ephemeralOwner } = leader.willBe('/a') ?? {}
     same(

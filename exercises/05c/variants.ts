@@ -16,14 +16,14 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'the-counter-in-the-tree',
     tempts: 'The counter is a field of the node, and the node is in the tree. Ten requests at once read the same number there.',
-    caughtBy: 'each sequential znode gets its parent’s next number, even if earlier create requests have not been applied yet',
+    caughtBy: 'sequential znodes are numbered in order, even while earlier requests are still waiting to be applied',
     edits: [[NAME, 'sequencePath(wish.path, context.database.tree.getNode(parentPath)?.cversion ?? parent.cversion)']],
     visibleWithin: 3,
   },
   {
     name: 'counted-before',
     tempts: 'The counter is raised and then used: the first one gets number 1. It is used and then raised.',
-    caughtBy: 'each sequential znode gets its parent’s next number, even if earlier create requests have not been applied yet',
+    caughtBy: 'sequential znodes are numbered in order, even while earlier requests are still waiting to be applied',
     edits: [[NAME, 'sequencePath(wish.path, parent.cversion + 1)']],
   },
   {
@@ -35,14 +35,14 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'the-parent-is-not-noted',
     tempts: 'The parent is not what is created. Its counter is what the next name is made of.',
-    caughtBy: 'each sequential znode gets its parent’s next number, even if earlier create requests have not been applied yet',
+    caughtBy: 'sequential znodes are numbered in order, even while earlier requests are still waiting to be applied',
     edits: [[PARENT, '']],
     visibleWithin: 3,
   },
   {
     name: 'is-it-in-the-tree',
     tempts: 'Whether a node exists the tree knows. What is on its way it does not.',
-    caughtBy: 'a znode that already exists cannot be created again',
+    caughtBy: 'a create request is refused if the znode already exists',
     edits: [[THERE, "if (context.database.tree.getNode(path) !== undefined) refuse('NODEEXISTS')"]],
   },
   {
@@ -74,7 +74,7 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'everybody-may-own',
     tempts: 'A session that may write may create, ephemeral nodes too. A session that only one server knows cannot be ended by the others.',
-    caughtBy: 'a session that has moved cannot create znodes, and a local session cannot create ephemeral znodes',
+    caughtBy: 'a create request is refused if its session has moved, or if a local session asks for an ephemeral znode',
     edits: [['if (isEphemeral(flags)) requireGlobalSession(context)\n  else requireSession(context)', 'requireSession(context)']],
   },
 ]

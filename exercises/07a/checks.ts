@@ -22,12 +22,7 @@ export const checks: Checks = {
   'a data watch reports nothing if the client has already seen the latest data'() {
     for (const node of NODES)
       if (node !== undefined && node.mzxid <= SEEN)
-        tells(
-          'dataWatches',
-          node,
-          [],
-          'the client has already seen the last change to the data, and a data watch ignores changes to the list of children',
-        )
+        tells('dataWatches', node, [], 'the client has already seen the latest data, and changes to the children do not fire a data watch')
   },
 
   'data watches and child watches report NodeDeleted if the znode is gone'() {
@@ -35,7 +30,7 @@ export const checks: Checks = {
     tells('childWatches', undefined, ['NodeDeleted'], 'the znode existed when the watch was set')
   },
 
-  'an exists watch reports NodeCreated if the znode exists now, no matter when it was created'() {
+  'a watch in `existWatches` reports NodeCreated if the znode now exists, regardless of when the znode was created'() {
     for (const node of NODES) if (node !== undefined) tells('existWatches', node, ['NodeCreated'], 'the znode did not exist when the watch was set')
     tells('existWatches', undefined, [], 'the znode still does not exist')
   },
@@ -49,10 +44,10 @@ export const checks: Checks = {
   'a child watch reports nothing if the client has already seen the latest list of children'() {
     for (const node of NODES)
       if (node !== undefined && node.pzxid <= SEEN)
-        tells('childWatches', node, [], 'the client has already seen the last change to the list, and a child watch ignores changes to the data')
+        tells('childWatches', node, [], 'the client has already seen the latest list of children, and changes to the data do not fire a child watch')
   },
 
-  'a watch that has nothing to report is set again, and one that has reported something is used up'() {
+  'a standard watch is set again only if it has no missed change to report'() {
     const here = { mzxid: 4n, pzxid: 4n }
     const later = { mzxid: 11n, pzxid: 11n }
     stands('dataWatches', here, WatcherType.Data, true)
@@ -68,7 +63,7 @@ export const checks: Checks = {
     stands('existWatches', undefined, WatcherType.Children, false)
   },
 
-  'a standard watch that has been set again fires only once'() {
+  'after a standard watch is set again, it fires only once'() {
     for (const [list, node] of [
       ['dataWatches', { mzxid: 4n, pzxid: 4n }],
       ['existWatches', undefined],
@@ -79,7 +74,7 @@ export const checks: Checks = {
         watches.fire(change).length,
         1,
         {
-          given: `the watch on ${PATH} in ${list} is set again, and then ${PATH} changes once (${change.type}): how many events does this change cause?`,
+          given: `${list} contains ${PATH}, which changes (${change.type}) after setWatches: how many events does this change cause?`,
         },
         (count) => `${count} events`,
       )
@@ -87,7 +82,7 @@ export const checks: Checks = {
         watches.fire(change).length,
         0,
         {
-          given: `the watch on ${PATH} in ${list} is set again, and then ${PATH} changes twice (${change.type}): how many events does the second change cause?`,
+          given: `${list} contains ${PATH}, which changes twice (${change.type}) after setWatches: how many events does the second change cause?`,
           because: 'a standard watch is used up when it fires',
         },
         (count) => `${count} events`,
@@ -103,7 +98,7 @@ export const checks: Checks = {
         same(
           watches.fire({ type: 'NodeDataChanged', path: PATH }).length,
           1,
-          { given: `the watch on ${PATH} in ${list} is set again, and then ${PATH} is written twice: how many events does the ${time} write cause?` },
+          { given: `${list} contains ${PATH}, which is written twice after setWatches: how many events does the ${time} write cause?` },
           (count) => `${count} events`,
         )
       }
@@ -112,7 +107,7 @@ export const checks: Checks = {
         below,
         list === 'persistentWatches' ? 0 : 1,
         {
-          given: `the watch on ${PATH} in ${list} is set again, and then ${PATH}/row is written: how many events does this write cause?`,
+          given: `${list} contains ${PATH}, and ${PATH}/row is written after setWatches: how many events does this write cause?`,
           because: 'only a recursive watch reports changes below its znode',
         },
         (count) => `${count} events`,
@@ -126,7 +121,7 @@ export const checks: Checks = {
     same(
       events.map(({ type, path }) => `${type} ${path}`),
       expected,
-      { given: 'data watches on /a and /b, an exists watch on /e, and child watches on /c and /d; all of these znodes have changed' },
+      { given: 'all the watched znodes have changed: /a and /b (dataWatches), /e (existWatches), /c and /d (childWatches)' },
     )
     same(
       events.every(({ watcher }) => watcher === ME),

@@ -32,7 +32,7 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'exists-compares-too',
     tempts: 'All three lists look alike, so mzxid is compared here too. A node created and seen by another read before the cut is then never told.',
-    caughtBy: 'an exists watch reports NodeCreated if the znode exists now, no matter when it was created',
+    caughtBy: 'a watch in `existWatches` reports NodeCreated if the znode now exists, regardless of when the znode was created',
     edits: [
       [
         'if (lookup(path) === undefined) this.addData(path, watcher)',
@@ -49,7 +49,7 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'told-and-set-again',
     tempts: 'Registering first and looking then avoids a gap. But a standard watch that was told is used up.',
-    caughtBy: 'a watch that has nothing to report is set again, and one that has reported something is used up',
+    caughtBy: 'a standard watch is set again only if it has no missed change to report',
     edits: [
       [
         'if (missed === null) this.addData(path, watcher)\n      else events.push',
@@ -61,7 +61,7 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'exists-in-the-child-table',
     tempts: 'Creating a node changes a list of children, so the watch for it seems to belong there.',
-    caughtBy: 'a watch that has nothing to report is set again, and one that has reported something is used up',
+    caughtBy: 'a standard watch is set again only if it has no missed change to report',
     edits: [['if (lookup(path) === undefined) this.addData(path, watcher)', 'if (lookup(path) === undefined) this.addChild(path, watcher)']],
     visibleWithin: 1,
   },

@@ -60,7 +60,7 @@ export const checks: Checks = {
     )
   },
 
-  'one of a client’s watches on a path can be removed while the others stay in place'() {
+  'a client can remove one watch and keep its other watches on the same path'() {
     for (const [removed, rest] of [
       ['PERSISTENT', [[ADA], [ADA]]],
       ['PERSISTENT_RECURSIVE', [[ADA], []]],
@@ -71,7 +71,7 @@ export const checks: Checks = {
       ])
       const given = [`Ada has a PERSISTENT watch and a PERSISTENT_RECURSIVE watch on /a`, `Ada’s ${removed} watch is removed`]
       same(manager.remove('/a', ADA, 'STANDARD'), false, {
-        given: [given[0] as string, '`remove` is called for Ada’s STANDARD watch on /a, but she has none: what does it return?'],
+        given: [given[0] as string, 'Ada has no STANDARD watch on /a: what does `remove` return if you try to remove one?'],
       })
       same(manager.remove('/a', ADA, removed), true, { given: [...given, 'what does `remove` return?'] })
       same(manager.remove('/a', ADA, removed), false, { given: [...given, '`remove` is called again: what does it return?'] })
@@ -86,12 +86,12 @@ export const checks: Checks = {
     const given = ['Ada has two watches on /a, and Ben has one', 'all of Ada’s watches on /a are removed, whatever their mode']
     same(manager.remove('/a', ADA), true, { given: [...given, 'what does `remove` return?'] })
     told(manager.trigger('/a/b'), [BEN], { given: [...given, '/a/b changes'] })
-    same(manager.remove('/c', ADA), false, { given: ['no client watches /c', '`remove` is called for Ada’s watches on /c: what does it return?'] })
+    same(manager.remove('/c', ADA), false, { given: ['no client watches /c', 'what does `remove` return if you call it for Ada and /c?'] })
     same(manager.remove('/a', CLEO, 'PERSISTENT'), false, {
-      given: [...given, '`remove` is called for Cleo’s PERSISTENT watch on /a, but she has none: what does it return?'],
+      given: [...given, 'Cleo has no PERSISTENT watch on /a: what does `remove` return if you try to remove one?'],
     })
     same(manager.remove('/a', CLEO), false, {
-      given: [...given, '`remove` is called for all of Cleo’s watches on /a, but she has none: what does it return?'],
+      given: [...given, 'Cleo has no watches on /a: what does `remove` return if you call it for her without a mode?'],
     })
   },
 
@@ -100,7 +100,7 @@ export const checks: Checks = {
       [['/seat', ADA, 'PERSISTENT_RECURSIVE']],
       ['/seats', '/seats/7', '/'],
       [[], [], []],
-      '/seats is not below /seat: its name just begins with the same letters',
+      '/seats is not below /seat, even though the two paths begin with the same letters',
     )
     tells([['/a/b', ADA, 'PERSISTENT_RECURSIVE']], ['/a', '/a/c', '/a/b/c'], [[], [], [ADA]], '/a and /a/c are not below /a/b')
   },
@@ -124,12 +124,12 @@ export const checks: Checks = {
       ],
       ['/a/b/c'],
       [[CLEO, BEN, ADA]],
-      'every recursive watch above the changed znode reports the change, not just the nearest one',
+      'the recursive watches on all ancestors must fire, not just the nearest one',
       true,
     )
   },
 
-  'each client hears of a change only once'() {
+  'each client is notified only once per change'() {
     tells(
       [
         ['/a/b', ADA, 'STANDARD'],
@@ -142,12 +142,12 @@ export const checks: Checks = {
         [ADA, BEN],
         [ADA, BEN],
       ],
-      'Ada watches the znode itself and two znodes above it, but one change must give her only one event',
+      'Ada watches the znode and two of its ancestors, but she must get only one event per change',
       true,
     )
   },
 
-  'a client that has already heard of the change gets no second event, but its standard watch is used up anyway'() {
+  'a client in `suppress` is not notified again, but its standard watch is still used up'() {
     const manager = managerOf([
       ['/a', ADA, 'STANDARD'],
       ['/a', BEN, 'STANDARD'],
@@ -157,17 +157,17 @@ export const checks: Checks = {
       'Ada and Ben have standard watches on /a, and Cleo has a persistent one',
       '/a changes, and Ada and Cleo have already been told about it',
     ]
-    told(manager.trigger('/a', new Set([ADA, CLEO])), [BEN], { given, because: 'a client must not hear of the same change twice' })
+    told(manager.trigger('/a', new Set([ADA, CLEO])), [BEN], { given, because: 'a client must not be notified twice about the same change' })
     told(manager.trigger('/a'), [CLEO], {
       given: [...given, '/a changes once more'],
       because: 'Ada was told about the first change, so her standard watch is used up',
     })
     told(manager.trigger('/a', new Set()), [CLEO], {
-      given: [...given, '/a changes two more times, and no client has been told about the last change yet'],
+      given: [...given, '/a changes two more times, and `suppress` is empty for the last change'],
     })
   },
 
-  'a watch that was used up leaves nothing behind'() {
+  'once a watch is used up, it is removed from all the tables'() {
     const watches: Watch[] = [
       ['/a', ADA, 'STANDARD'],
       ['/a', BEN, 'STANDARD'],
@@ -178,7 +178,7 @@ export const checks: Checks = {
     const given = [...watches.map(tellWatch), '/a has changed']
     manager.trigger('/a')
     same([manager.watchCount, manager.pathCount, manager.watcherCount], [2, 2, 2], {
-      given: [...given, 'how many watches, watched paths and clients with watches are left?'],
+      given: [...given, 'how many watches are left, on how many paths, and for how many clients?'],
       because: 'operators see these numbers in the output of mntr and wchs',
     })
     same(
@@ -277,7 +277,7 @@ function play(ops: readonly Op[]): Deviation | null {
 
 function tellOp(op: Op): string {
   if (op.kind === 'watch') return tellWatch(op.watch)
-  if (op.kind === 'remove') return `if ${tellWatch(op.watch)}, it is removed`
+  if (op.kind === 'remove') return `if ${tellWatch(op.watch)}, this watch is removed`
   return `${op.path} changes: who is told?${op.suppress === null ? '' : ` (${nameOf(op.suppress)} has already been told)`}`
 }
 

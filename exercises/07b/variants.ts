@@ -32,7 +32,7 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'removed-with-all-modes',
     tempts: 'removeWatches took the path’s watch away whatever its mode, until there could be several.',
-    caughtBy: 'one of a client’s watches on a path can be removed while the others stay in place',
+    caughtBy: 'a client can remove one watch and keep its other watches on the same path',
     edits: [[LEFT, 'const left = mode === undefined || (before & FLAG[mode]) !== 0 ? 0 : before']],
   },
   {
@@ -80,7 +80,7 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'told-twice',
     tempts: 'Those from here and those from above are put into one list. Some are in both.',
-    caughtBy: 'each client hears of a change only once',
+    caughtBy: 'each client is notified only once per change',
     edits: [
       ['const told = new Set(this.triggerHere(path))', 'const told = [...this.triggerHere(path)]'],
       ['told.add(watcher)', 'told.push(watcher)'],
@@ -90,7 +90,7 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'suppressed-and-spared',
     tempts: 'Whoever is not to be told is left out of the whole, and its watch stays for an event that has happened already.',
-    caughtBy: 'a client that has already heard of the change gets no second event, but its standard watch is used up anyway',
+    caughtBy: 'a client in `suppress` is not notified again, but its standard watch is still used up',
     edits: [
       [
         'const told = this.recursiveCount === 0',
@@ -102,13 +102,13 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'an-empty-place-stays',
     tempts: 'The watcher is taken out, and the empty map of its path does no harm: with a million paths it does.',
-    caughtBy: 'a watch that was used up leaves nothing behind',
+    caughtBy: 'once a watch is used up, it is removed from all the tables',
     edits: [[EMPTY, '']],
   },
   {
     name: 'remembered-elsewhere',
     tempts: 'The other table, of paths by watcher, is for connections that end; that it names the watch as well is forgotten.',
-    caughtBy: 'a watch that was used up leaves nothing behind',
+    caughtBy: 'once a watch is used up, it is removed from all the tables',
     edits: [[`${EMPTY}this.forget(path, watcher)`, EMPTY]],
   },
 ]
