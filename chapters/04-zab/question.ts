@@ -43,7 +43,7 @@ function whoLeads(disks: Disks): Question {
     choices: SERVERS.map((sid) => `s${sid}`),
     answer: `s${winner}`,
     because:
-      `s${disks.down} is down, so it cannot vote. Of the other two servers, the one with the longer log wins the election. If both logs are equally long, the server with the larger number wins. ` +
+      `s${disks.down} is down, so it cannot vote. Of the other two servers, the one with the longer log wins the election. If both logs are equally long, the server with the higher number wins. ` +
       `s${winner}'s log ends with ${formatId(lastOf(disks, winner))}.`,
   }
 }
@@ -55,7 +55,7 @@ function whatSurvives(disks: Disks, random: Prng): Question {
   const survives = lengthOf(disks, winner) >= asked
   return {
     situation: situationOf(disks),
-    question: `Does seat-${asked} belong to ${BUYERS[asked - 1]} once the other two servers are serving clients again?`,
+    question: `When the other two servers are serving clients again, will seat-${asked} belong to ${BUYERS[asked - 1]}?`,
     choices: ['yes', 'no'],
     answer: survives ? 'yes' : 'no',
     because: survives
@@ -75,7 +75,7 @@ function howItReturns(disks: Disks): Question {
     ? `s${winner} sells one more seat (zxid ${formatId(makeZxid(NEXT, 1n))}), and then s${down} returns.`
     : `s${down} returns before s${winner} sells another seat.`
   const reasons = {
-    DIFF: `s${down}'s log ends with ${formatId(last)}. The leader finds this transaction in its list of recent transactions, so it sends only the later transactions, if there are any.`,
+    DIFF: `s${down}'s log ends with ${formatId(last)}. The leader finds this zxid in its list of recent transactions. So it only has to send any transactions that came later.`,
     TRUNC: `s${down}'s log ends with ${formatId(last)}, which is beyond the leader's last transaction, ${formatId(zxid)}. So s${down} must cut off everything after ${formatId(zxid)}.`,
     SNAP: `s${down}'s log ends with ${formatId(last)}. The leader's log contains a later transaction, but not ${formatId(last)}. The leader cannot tell where the two histories begin to differ, so it sends a copy of the whole database.`,
   }

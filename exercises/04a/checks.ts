@@ -13,7 +13,7 @@ type Report = readonly [sid: bigint | null, acceptedEpoch: bigint]
 const LEADER = 3n
 
 export const checks: Checks = {
-  'a history is more recent if its epoch is later, or if the epochs are equal and its last zxid is higher'() {
+  'histories are compared by epoch first, and then by last zxid'() {
     const summaries = Array.from(combinations([0n, 1n, 2n], [0n, makeZxid(1n, 2n), makeZxid(1n, 3n)]), ([currentEpoch, lastZxid]) => ({
       currentEpoch,
       lastZxid,
@@ -25,7 +25,7 @@ export const checks: Checks = {
     }
   },
 
-  'the new epoch is one higher than the highest epoch that any server has promised to follow'() {
+  'the new epoch is the highest reported epoch plus one'() {
     for (const [mine, theirs] of combinations([0n, 1n, 4n, 5n], [0n, 1n, 4n, 5n])) {
       decides(
         [
@@ -57,7 +57,7 @@ export const checks: Checks = {
       [LEADER, 2n],
       [1n, 7n],
     ]))
-      decides(order, 8n, 'the highest epoch reported is 7, whatever order the reports arrive in')
+      decides(order, 8n, 'the order of the reports does not matter: the highest reported epoch is always 7')
   },
 
   'the epoch is not decided without a quorum'() {
@@ -80,7 +80,7 @@ export const checks: Checks = {
         [2n, 4n],
       ],
       null,
-      'this quorum does not include the leader, which may have promised to follow another server in a higher epoch',
+      'the leader itself has not reported yet, and it may have promised to follow a higher epoch',
     )
     decides(
       [
@@ -89,11 +89,11 @@ export const checks: Checks = {
         [LEADER, 9n],
       ],
       10n,
-      'now the leader has reported too, and the epoch that it reported is the highest',
+      'now the leader has reported too, and its epoch is the highest of the three',
     )
   },
 
-  'observers do not count towards the quorum, but the new epoch must be higher than any epoch that they have promised to follow'() {
+  'a report from an observer can raise the new epoch, but does not count towards the quorum'() {
     decides(
       [
         [LEADER, 1n],
@@ -141,9 +141,9 @@ export const checks: Checks = {
       [1n, 2n],
     ])
     same(effects, ['write acceptedEpoch 5', 'restart the initLimit timer'], {
-      given: 'the leader receives four reports, the last two of them after the decision; what does your function push to `out`?',
+      given: 'the leader receives two reports before the epoch is decided, and two more afterwards; what does your function push to `out`?',
       because:
-        'the epoch must be on the leader’s disk before any other server hears of it (ZOOKEEPER-1291), and the initLimit timer must be restarted for the next phase',
+        'the leader must write the epoch to disk before announcing it (ZOOKEEPER-1291); it must also restart the initLimit timer for the next phase',
     })
     same(play([[LEADER, 4n]]).effects, [], { given: 'only the leader has reported; what does your function push to `out`?' })
   },

@@ -9,21 +9,21 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'greater-than',
     tempts: 'The candidate is raised when somebody has promised more. Somebody who has promised just the candidate is overlooked (ZOOKEEPER-1343).',
-    caughtBy: 'the new epoch is one higher than the highest epoch that any server has promised to follow',
+    caughtBy: 'the new epoch is the highest reported epoch plus one',
     edits: [[RAISE, RAISE.replace('>=', '>')]],
     visibleWithin: 1,
   },
   {
     name: 'the-highest-itself',
     tempts: 'The highest promise is taken as the epoch: it was promised to another leader.',
-    caughtBy: 'the new epoch is one higher than the highest epoch that any server has promised to follow',
+    caughtBy: 'the new epoch is the highest reported epoch plus one',
     edits: [[RAISE, 'if (acceptedEpoch >= state.epoch) state.epoch = acceptedEpoch']],
     visibleWithin: 1,
   },
   {
     name: 'counts-the-reports',
     tempts: 'The leader knows its own promise, so adding one to it seems to be enough.',
-    caughtBy: 'the new epoch is one higher than the highest epoch that any server has promised to follow',
+    caughtBy: 'the new epoch is the highest reported epoch plus one',
     edits: [[RAISE, 'if (voter === settings.myid) state.epoch = acceptedEpoch + 1n']],
   },
   {
@@ -35,13 +35,13 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'observers-vote',
     tempts: 'Whoever reports is counted (ZOOKEEPER-2959).',
-    caughtBy: 'observers do not count towards the quorum, but the new epoch must be higher than any epoch that they have promised to follow',
+    caughtBy: 'a report from an observer can raise the new epoch, but does not count towards the quorum',
     edits: [[COUNT, 'connectingFollowers.ack(voter ?? 2n)']],
   },
   {
     name: 'observers-ignored',
     tempts: 'Observers have no vote, so they are left out altogether; an observer that has promised more can then never join.',
-    caughtBy: 'observers do not count towards the quorum, but the new epoch must be higher than any epoch that they have promised to follow',
+    caughtBy: 'a report from an observer can raise the new epoch, but does not count towards the quorum',
     edits: [[RAISE, RAISE.replace('if (acceptedEpoch', 'if (voter !== null && acceptedEpoch')]],
   },
   {
@@ -71,7 +71,7 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'recent-by-either',
     tempts: '"A later epoch or a higher zxid": a longer log of an older epoch then beats the newer one.',
-    caughtBy: 'a history is more recent if its epoch is later, or if the epochs are equal and its last zxid is higher',
+    caughtBy: 'histories are compared by epoch first, and then by last zxid',
     bodies: { isMoreRecent: 'return a.currentEpoch > b.currentEpoch || a.lastZxid > b.lastZxid' },
   },
 ]

@@ -36,7 +36,7 @@ export const checks: Checks = {
     )
   },
 
-  'a learner that lacks only the latest transactions gets exactly those'() {
+  'a learner that is slightly behind gets exactly the transactions that it is missing'() {
     for (const kept of [2, 4, 6]) {
       for (let length = COMMITTED.length - kept + 1; length < COMMITTED.length; length++) {
         decides({ kept, learner: COMMITTED.slice(0, length) }, 'DIFF', { first: COMMITTED[length] as Zxid, after: z(2, 3) })
@@ -44,7 +44,7 @@ export const checks: Checks = {
     }
   },
 
-  'if committedLog does not go back far enough and the log files cannot be used, the learner gets a snapshot'() {
+  'the learner gets a snapshot if neither committedLog nor the log files can supply the missing transactions'() {
     for (const kept of [0, 1, 3]) {
       for (let length = 0; length < COMMITTED.length - Math.max(kept, 1); length++) {
         decides({ kept, learner: COMMITTED.slice(0, length) }, 'SNAP', { first: null, after: z(2, 3) })
@@ -64,7 +64,7 @@ export const checks: Checks = {
     })
   },
 
-  'the learner keeps a proposal from the current epoch, even if it has not been committed yet'() {
+  'the learner keeps an uncommitted proposal from the current epoch'() {
     const outstanding = [z(2, 4), z(2, 5)]
     for (const kept of [1, 6]) {
       for (const count of [1, 2]) {
@@ -77,25 +77,25 @@ export const checks: Checks = {
     decides({ ...early, learner: [...COMMITTED.slice(0, 3), z(2, 1)] }, 'DIFF', { first: null, after: z(2, 1) })
   },
 
-  'if the zxid of the learner’s last transaction lies between two neighbouring zxids in committedLog, the learner gets a snapshot'() {
+  'the learner gets a snapshot if its last transaction falls between two entries in committedLog'() {
     for (const foreign of [z(1, 4), z(1, 9)]) {
       decides({ kept: 6, learner: [...COMMITTED.slice(0, 3), foreign] }, 'SNAP', { first: null, after: z(2, 3) })
     }
   },
 
-  'a learner whose last zxid only marks the start of an epoch gets everything from the first transaction of that epoch onwards'() {
+  'if a learner is at the start of an epoch, it gets all the transactions from that epoch onwards'() {
     for (const kept of [4, 6]) {
       decides({ kept, learner: COMMITTED.slice(0, 3), position: z(2, 0) }, 'DIFF', { first: z(2, 1), after: z(2, 3) })
     }
   },
 
-  'if the learner’s last zxid only marks the start of an epoch, the leader does not send TRUNC'() {
+  'if a learner is at the start of an epoch, the leader does not send TRUNC'() {
     const situation = { committed: COMMITTED.slice(0, 3), kept: 3, leaderEpoch: 4n, learner: COMMITTED.slice(0, 3) }
     decides({ ...situation, position: z(2, 0) }, 'SNAP', { first: null, after: z(1, 3) })
     decides({ ...situation, position: z(3, 0) }, 'SNAP', { first: null, after: z(1, 3) })
   },
 
-  'the decision is still correct if the leader’s epoch has just begun and has no transactions yet'() {
+  'the decision is also correct in a new epoch that has no transactions yet'() {
     const situation = { committed: COMMITTED.slice(0, 3), leaderEpoch: 2n }
     const position = z(2, 0)
     for (const kept of [1, 3]) decides({ ...situation, kept, learner: COMMITTED.slice(0, 3) }, 'DIFF', { first: null, after: z(1, 3) }, position)
@@ -103,7 +103,7 @@ export const checks: Checks = {
     decides({ ...situation, kept: 3, learner: [...COMMITTED.slice(0, 3), z(1, 4)] }, 'TRUNC', { first: null, after: z(1, 3) }, position)
   },
 
-  'if committedLog does not go back far enough, but the log files do, the learner gets the missing transactions from the log files'() {
+  'the leader uses its log files for transactions that are too old to be in committedLog'() {
     for (const kept of [1, 3]) {
       const min = COMMITTED[COMMITTED.length - kept] as Zxid
       for (let length = 1; length < COMMITTED.length - kept; length++) {
@@ -125,7 +125,7 @@ export const checks: Checks = {
     decides({ kept: 0, learner: [...COMMITTED, z(2, 9)], leaderEpoch: 3n }, 'TRUNC', { first: null, after: z(2, 3) })
   },
 
-  'in every small example, the learner ends up with the leader’s history'() {
+  'in every small test case, the learner ends up with the leader’s history'() {
     for (const situation of worlds()) {
       const decision = decide(situation)
       const result = historyAfter(situation, decision)
@@ -139,9 +139,9 @@ export const checks: Checks = {
 }
 
 const WHY = {
-  DIFF: 'the learner has nothing to undo, and everything that it lacks is in committedLog',
-  TRUNC: 'the transactions after this zxid in the learner’s log were never committed',
-  SNAP: 'committedLog does not show which transactions the learner lacks or must remove',
+  DIFF: 'the learner has nothing to undo, and committedLog contains all the missing transactions',
+  TRUNC: 'the learner has transactions after this zxid, but they were never committed',
+  SNAP: 'the leader cannot tell from committedLog how the learner’s history differs from its own',
 } as const
 
 /** Demands this decision for a situation; what is not said is a leader of epoch 2 with two epochs of history. */
@@ -180,7 +180,7 @@ function readsLog(given: Partial<Situation> & { readonly learner: readonly Zxid[
     logFrom: null,
     ...given,
   }
-  const because = 'the log files contain everything that the learner lacks, so it does not need a snapshot'
+  const because = 'the log files contain all the missing transactions, so the learner does not need a snapshot'
   same<SyncDecision>(decide(situation), { kind: 'LOG', upTo }, { given: draw(situation), because }, (answer) => tell(answer, situation))
 }
 
@@ -219,7 +219,7 @@ function historyAfter(situation: Situation, decision: SyncDecision): string[] {
   const isStart = (one: Zxid) => one % 0x100000000n === 0n
   if (position !== continueAfter && !isStart(continueAfter)) {
     throw new WrongAnswer(
-      `the learner continues after ${formatId(position)}, where its log now ends`,
+      `the learner continues after ${formatId(position)}, the last zxid in its log`,
       `it continues after ${formatId(continueAfter)}`,
       { given: draw(situation) },
     )
@@ -274,7 +274,9 @@ function draw(situation: Situation): string[] {
   const window = new Set(committed.slice(committed.length - kept))
   const ofLeader = (zxid: Zxid) => (window.has(zxid) ? '■' : committed.includes(zxid) ? '□' : outstanding.includes(zxid) ? 'proposed' : '·')
   return [
-    `the leader is in epoch ${situation.leaderEpoch}; in the leader’s row, ■ is a transaction in committedLog, and □ is an older one; the leader’s log files ${situation.logFrom === null ? 'cannot be used' : `go back to ${formatId(situation.logFrom)}`}`,
+    `the leader is in epoch ${situation.leaderEpoch}`,
+    `the leader’s log files ${situation.logFrom === null ? 'cannot be used' : `go back to ${formatId(situation.logFrom)}`}`,
+    'in the leader’s row, ■ is a transaction in committedLog, and □ is an older transaction',
     `          ${columns.map((zxid) => formatId(zxid).padEnd(12)).join('')}`.trimEnd(),
     `leader    ${cells(ofLeader)}`.trimEnd(),
     `learner   ${cells((zxid) => (learner.includes(zxid) ? '■' : '·'))} ends at ${formatId(position)}`,

@@ -21,13 +21,13 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'unknown-inside-the-window',
     tempts: 'P lies between min and max, so it seems to be in the log. It may be a transaction that another epoch has ended (ZOOKEEPER-1154).',
-    caughtBy: 'if the zxid of the learner’s last transaction lies between two neighbouring zxids in committedLog, the learner gets a snapshot',
+    caughtBy: 'the learner gets a snapshot if its last transaction falls between two entries in committedLog',
     edits: [[`${KNOWN} ${SEND_AFTER}`, SEND_AFTER.replace('from + 1', 'committedLog.at(from).zxid === peerLastZxid ? from + 1 : from')]],
   },
   {
     name: 'own-proposal-cut-off',
     tempts: 'Java does it: what is not committed looks like what never will be. The leader still counts the follower’s earlier ack.',
-    caughtBy: 'the learner keeps a proposal from the current epoch, even if it has not been committed yet',
+    caughtBy: 'the learner keeps an uncommitted proposal from the current epoch',
     edits: [
       [
         'if (peerLastZxid > max && isProposalOfThisEpoch(peerLastZxid, lastProposed)) {',
@@ -38,20 +38,20 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'sends-the-last-one-again',
     tempts: '"From P on" is easily written with P included.',
-    caughtBy: 'a learner that lacks only the latest transactions gets exactly those',
+    caughtBy: 'a learner that is slightly behind gets exactly the transactions that it is missing',
     edits: [[SEND_AFTER, SEND_AFTER.replace('from + 1', 'from')]],
     visibleWithin: 10,
   },
   {
     name: 'epoch-start-is-cut-off',
     tempts: 'The position is larger than max, so it looks like an uncommitted transaction. There is nothing to cut.',
-    caughtBy: 'if the learner’s last zxid only marks the start of an epoch, the leader does not send TRUNC',
+    caughtBy: 'if a learner is at the start of an epoch, the leader does not send TRUNC',
     edits: [[TRUNC, TRUNC.replace(' && !isEpochStart', '')]],
   },
   {
     name: 'epoch-start-skips-one',
     tempts: 'An epoch’s start is treated like any other position: send what comes after the place where it was found.',
-    caughtBy: 'a learner whose last zxid only marks the start of an epoch gets everything from the first transaction of that epoch onwards',
+    caughtBy: 'if a learner is at the start of an epoch, it gets all the transactions from that epoch onwards',
     edits: [
       [
         "if (isEpochStart) return { kind: 'DIFF', zxid: max, from, continueAfter: max }",
@@ -62,7 +62,7 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'always-a-snapshot',
     tempts: 'It is right every time, and in every test it is quick. With gigabytes of data a restart takes an hour.',
-    caughtBy: 'a learner that lacks only the latest transactions gets exactly those',
+    caughtBy: 'a learner that is slightly behind gets exactly the transactions that it is missing',
     edits: [
       [
         'if (min <= peerLastZxid && peerLastZxid <= max && committedLog.size > 0) {',
@@ -75,7 +75,7 @@ export const wrong: readonly WrongSolution[] = [
     name: 'old-learner-gets-a-diff',
     tempts:
       'indexFrom gives a place for every zxid, also for one below min: the place 0. The transactions before are missing for ever (ZOOKEEPER-2418).',
-    caughtBy: 'if committedLog does not go back far enough and the log files cannot be used, the learner gets a snapshot',
+    caughtBy: 'the learner gets a snapshot if neither committedLog nor the log files can supply the missing transactions',
     edits: [
       ['if (min <= peerLastZxid && peerLastZxid <= max && committedLog.size > 0) {', 'if (peerLastZxid <= max && committedLog.size > 0) {'],
       ['if (isEpochStart) return', 'if (isEpochStart || peerLastZxid < min) return'],
@@ -85,13 +85,13 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'log-files-believed-to-be-whole',
     tempts: 'The files are there, so they are read. What was purged before their first record is then missing on the learner (ZOOKEEPER-2418).',
-    caughtBy: 'if committedLog does not go back far enough, but the log files do, the learner gets the missing transactions from the log files',
+    caughtBy: 'the leader uses its log files for transactions that are too old to be in committedLog',
     edits: [['logFrom !== null && logFrom <= peerLastZxid && ', 'logFrom !== null && ']],
   },
   {
     name: 'continues-after-the-learner',
     tempts: 'The broadcast seems to go on from where the learner was; it is then sent twice what the DIFF contained.',
-    caughtBy: 'a learner that lacks only the latest transactions gets exactly those',
+    caughtBy: 'a learner that is slightly behind gets exactly the transactions that it is missing',
     edits: [[SEND_AFTER, SEND_AFTER.replace('continueAfter: max', 'continueAfter: peerLastZxid')]],
   },
 ]

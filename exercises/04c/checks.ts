@@ -52,7 +52,7 @@ export const checks: Checks = {
       'server 3 has a vote, so its disk counts; server 4 is only an observer',
     )
     ends([propose(1), flush(1), ack(1, 9)], [], 'server 9 is not in the ensemble')
-    ends([propose(1), flush(1), ack(1, 10)], [], '“server 10” is really server 2, which has connected as an observer, so its disk does not count')
+    ends([propose(1), flush(1), ack(1, 10)], [], '“server 10” is really server 2; it has connected as an observer, so its disk does not count')
   },
 
   'the same disk counts only once'() {
@@ -65,7 +65,7 @@ export const checks: Checks = {
     )
   },
 
-  'an acknowledgement counts only for the transaction that it names'() {
+  'an acknowledgement applies only to the transaction with the same zxid'() {
     ends([propose(1), propose(2), flush(2), ack(1, 2)], ['COMMIT 1', 'commit 1'], 'server 2 has acknowledged only the first transaction')
     ends([propose(1), propose(2), ack(1, 2), ack(1, 3)], ['COMMIT 1', 'commit 1'], 'no server has acknowledged the second transaction')
     ends(
@@ -77,7 +77,7 @@ export const checks: Checks = {
     ends(
       [propose(1), flush(1), ack(1, 2), propose(2), propose(3), flush(3), ack(2, 3)],
       ['COMMIT 1', 'commit 1', 'COMMIT 2', 'commit 2'],
-      'the first transaction has left the queue, so the second is now the oldest proposal in it',
+      'the first transaction has left the queue, so the second one is now at the front',
     )
   },
 
@@ -95,7 +95,7 @@ export const checks: Checks = {
     ends(
       [propose(1), propose(2), { kind: 'acked up to', number: 2, sid: 2 }, flush(2)],
       ['COMMIT 1', 'COMMIT 2', 'commit 1', 'commit 2'],
-      'server 2 already had both transactions on its disk when it joined, and now the leader’s disk has them too',
+      'both transactions are now on the leader’s disk, and server 2 already had them on disk when it joined',
     )
   },
 
@@ -103,7 +103,7 @@ export const checks: Checks = {
     ends(
       [propose(1), propose(2), ack(1, 2), ack(2, 2), flush(2)],
       ['COMMIT 1', 'COMMIT 2', 'commit 1', 'commit 2'],
-      'applying the first transaction may make the leader send a SYNC, and both COMMITs must be sent before that SYNC',
+      'the leader may send a SYNC while it applies the first transaction, and both COMMITs must go out first',
     )
   },
 
@@ -122,21 +122,28 @@ export const checks: Checks = {
       learner?.syncLimitCheck.start()
       onPropose(state, [], txn(1))
       if (sid === 4) learner?.syncLimitCheck.sent(zxid(1), 0)
-      const given = `the leader sends proposal 1 to server ${sid}${sid === 4 ? ' (an observer)' : ''}, which acknowledges it at once; 500 ms later, how long has the leader been waiting for this server, according to syncLimitCheck?`
+      const given = [
+        `the leader sends proposal 1 to server ${sid}${sid === 4 ? ' (an observer)' : ''}`,
+        'the server acknowledges the proposal at once, and then 500 ms pass',
+        'according to syncLimitCheck, how long has the leader been waiting for this server?',
+      ]
       step(state, ack(1, sid))
       same(learner?.syncLimitCheck.waited(500), 0, { given, because: 'without this report, the leader would drop the server for being too slow' })
     }
   },
 
-  'if an old report from the disk arrives late, it does not undo a newer one'() {
+  'if an old report from the disk arrives late, it does not override a newer report'() {
     const state = leader(3)
     for (const op of [propose(1), propose(2), flush(2), flush(1)]) step(state, op)
     same(
       state.lastFlushed,
       zxid(2),
       {
-        given:
-          'the leader’s disk reports that it has everything up to proposal 2; then an older report arrives, which covers only proposal 1; what is the last proposal on the disk?',
+        given: [
+          'the leader’s disk reports that it has everything up to proposal 2',
+          'then an older report arrives, which covers only proposal 1',
+          'what is the last proposal on the disk?',
+        ],
       },
       (one) => String(one & 0xffffn),
     )

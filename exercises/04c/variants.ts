@@ -42,20 +42,20 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'all-that-is-outstanding',
     tempts: 'One acknowledgement is taken for "I am with you", and counted for everything that is on its way.',
-    caughtBy: 'an acknowledgement counts only for the transaction that it names',
+    caughtBy: 'an acknowledgement applies only to the transaction with the same zxid',
     edits: [['if (proposal === undefined || proposal.txn.zxid > upTo) return', 'if (proposal === undefined) return']],
   },
   {
     name: 'counter-as-place',
     tempts: 'The counter of the zxid is the place in the queue, until something has been committed.',
-    caughtBy: 'an acknowledgement counts only for the transaction that it names',
+    caughtBy: 'an acknowledgement applies only to the transaction with the same zxid',
     edits: [[START, 'for (let index = Number(after & 0xffffffffn); ; index++) {']],
     visibleWithin: 1,
   },
   {
     name: 'late-is-for-the-oldest',
     tempts: 'What comes for something older than the oldest is counted for the oldest, since some proposal must be meant.',
-    caughtBy: 'an acknowledgement counts only for the transaction that it names',
+    caughtBy: 'an acknowledgement applies only to the transaction with the same zxid',
     edits: [['if (oldest === undefined) return', 'if (oldest === undefined) return\n  if (upTo < oldest.txn.zxid) oldest.acks.ack(sid)']],
   },
   {

@@ -47,7 +47,7 @@ export const checks: Checks = {
     does(
       [...PROPOSED.slice(0, 2), ['COMMIT', z(1)]],
       ['append 1.1', 'append 1.2', 'commit 1.1'],
-      'a quorum has the transaction on disk, with or without this server',
+      'a quorum has the transaction on disk, and this server does not have to be part of that quorum',
     )
     does(
       [...PROPOSED.slice(0, 2), ['durable', z(2)], ['COMMIT', z(1)], ['COMMIT', z(2)]],
@@ -56,7 +56,7 @@ export const checks: Checks = {
     )
   },
 
-  'a follower acknowledges a transaction even if it has already been committed'() {
+  'even if a transaction is already committed, the follower still acknowledges it'() {
     does(
       [...PROPOSED.slice(0, 1), ['COMMIT', z(1)], ['durable', z(1)]],
       ['append 1.1', 'commit 1.1', 'ACK 1.1'],
@@ -64,7 +64,7 @@ export const checks: Checks = {
     )
   },
 
-  'a follower abandons its leader if a COMMIT is not for the oldest uncommitted transaction'() {
+  'a follower abandons its leader if a COMMIT does not match the oldest uncommitted transaction'() {
     does(
       [...PROPOSED, ['COMMIT', z(2)]],
       ['append 1.1', 'append 1.2', 'append 1.3', 'abandon'],
@@ -106,14 +106,16 @@ export const checks: Checks = {
     same(out.flatMap(describe), expected, { given, because: 'like a follower, an observer must not miss any transactions' })
   },
 
-  'when a follower abandons its leader, it reports the transactions that it has logged but not committed'() {
+  'when a follower abandons its leader, it reports the uncommitted transactions in its log'() {
     const state = follower()
     const out: LearnerEffect[] = []
     for (const [kind, zxid] of [...PROPOSED, ['COMMIT', z(1)], ['durable', z(3)], ['PROPOSAL', z(9)]] as readonly Op[]) feed(state, out, kind, zxid)
     const logged = out.flatMap((effect) => (effect.kind === 'abandon' ? effect.logged.map(({ zxid }) => tellZxid(zxid)) : []))
     same(logged, ['1.2', '1.3'], {
       given: [
-        'the follower receives PROPOSALs for transactions 1.1, 1.2 and 1.3 and a COMMIT for 1.1; all three transactions reach the disk; then a PROPOSAL for 1.9 arrives',
+        'the follower receives PROPOSALs for transactions 1.1, 1.2 and 1.3',
+        'transaction 1.1 is committed, and all three transactions reach the disk',
+        'then a PROPOSAL for transaction 1.9 arrives',
         'the follower abandons its leader: which transactions does it report as uncommitted?',
       ],
       because: 'the follower’s vote in the next election depends on everything that is on its disk (ZOOKEEPER-2845)',

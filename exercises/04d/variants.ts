@@ -54,13 +54,13 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'committed-needs-no-ack',
     tempts: 'It is committed: nobody waits for this acknowledgement any more. The leader watches who falls behind.',
-    caughtBy: 'a follower acknowledges a transaction even if it has already been committed',
+    caughtBy: 'even if a transaction is already committed, the follower still acknowledges it',
     edits: [['state.pendingTxns.shift()', 'state.pendingTxns.shift()\n  if (state.unacked.peek() === zxid) state.unacked.shift()']],
   },
   {
     name: 'commits-what-is-named',
     tempts: 'The COMMIT names its transaction, so that one is looked for. If an earlier COMMIT was lost, the history has a hole.',
-    caughtBy: 'a follower abandons its leader if a COMMIT is not for the oldest uncommitted transaction',
+    caughtBy: 'a follower abandons its leader if a COMMIT does not match the oldest uncommitted transaction',
     bodies: {
       onCommit: `
         const all = state.pendingTxns.toArray()
@@ -74,7 +74,7 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'commits-up-to',
     tempts: 'A COMMIT of the third is taken for the first and second too, as with acknowledgements of TCP. Then a lost packet is never noticed.',
-    caughtBy: 'a follower abandons its leader if a COMMIT is not for the oldest uncommitted transaction',
+    caughtBy: 'a follower abandons its leader if a COMMIT does not match the oldest uncommitted transaction',
     bodies: {
       onCommit: `
         if (zxid > state.received) return abandon(state, out, 'COMMIT of what is not known')

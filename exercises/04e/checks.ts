@@ -11,20 +11,20 @@ export const checks: Checks = {
   'with correct servers, the first series does no harm'() {
     const { broken, transcript } = play(againstTheHastyFollower, createPeer)
     if (broken.length > 0)
-      throw new WrongAnswer('all promises are kept', transcript, { given: 'the series that exposes a hasty follower, run with correct servers' })
+      throw new WrongAnswer('all promises are kept', transcript, { given: 'correct servers run the series that you wrote for hasty followers' })
   },
 
   'with correct servers, the second series does no harm'() {
     const { broken, transcript } = play(againstTheHastyLeader, createPeer)
     if (broken.length > 0)
-      throw new WrongAnswer('all promises are kept', transcript, { given: 'the series that exposes a hasty leader, run with correct servers' })
+      throw new WrongAnswer('all promises are kept', transcript, { given: 'correct servers run the series that you wrote for a hasty leader' })
   },
 
-  'the first series makes hasty followers lose a confirmed sale'() {
+  'with hasty followers, a confirmed sale is lost in the first series'() {
     finds(againstTheHastyFollower, 'follower-acks-at-once', 'hasty followers, which acknowledge a sale while it is only in memory')
   },
 
-  'the second series makes a hasty leader lose a confirmed sale'() {
+  'with a hasty leader, a confirmed sale is lost in the second series'() {
     finds(againstTheHastyLeader, 'leader-counts-itself-at-once', 'a hasty leader, which counts its own ACK before the sale is on its disk')
   },
 }
@@ -34,7 +34,7 @@ function finds(schedule: (say: Say) => void, bug: string, story: string): void {
   if (exhibit === undefined) throw new Error(`the museum does not contain the bug ${bug}`)
   const { broken, transcript } = play(schedule, withBug(exhibit))
   if (broken.includes('durability')) return
-  throw new WrongAnswer('a client was told "sold", but the sale is gone (durability)', transcript, { given: `the series, run with ${story}` })
+  throw new WrongAnswer('a client was told "sold", but the sale is gone (durability)', transcript, { given: `your series runs with ${story}` })
 }
 
 function play(

@@ -4,8 +4,8 @@ const FOLLOWER =
   "say('slow B 100000')\n  say('send c /seat-1 Ada')\n  say('run 300')\n  say('crash B power')\n  say('crash A kill')\n  say('join C')\n  say('slow B 1')\n  say('start B')\n  say('await leader')"
 const LEADER =
   "say('slow A 100000')\n  say('send c /seat-1 Ada')\n  say('run 300')\n  say('crash B kill')\n  say('crash A power')\n  say('join C')\n  say('slow A 1')\n  say('start A')\n  say('await leader')"
-const FIRST = 'the first series makes hasty followers lose a confirmed sale'
-const SECOND = 'the second series makes a hasty leader lose a confirmed sale'
+const FIRST = 'with hasty followers, a confirmed sale is lost in the first series'
+const SECOND = 'with a hasty leader, a confirmed sale is lost in the second series'
 
 export const wrong: readonly WrongSolution[] = [
   {
