@@ -11,7 +11,7 @@ const chosenLeader: Claim = {
   claim: 'The leader should be a machine that an operator has chosen',
   verdict: 'false',
   truth:
-    'Any voting server can lead. The server with the latest epoch wins. If the epochs are equal, the longest log wins. If the logs are equally long too, the largest server number wins. You cannot choose the leader in the configuration.',
+    'Any voting server can lead. The server with the latest epoch wins. If the epochs are equal, the server with the longest log wins. If the logs are also equally long, the server with the highest number wins. You cannot choose the leader in the configuration.',
   evidence: async (run) => {
     await run.open()
     const rows: string[][] = []
@@ -63,7 +63,7 @@ const clientModes: Claim = {
   claim: 'Clients run in standalone mode or in follower mode',
   verdict: 'false',
   truth:
-    'Standalone and follower are modes of a server, not of a client. A client has a connection and a session, and keeps its session even when servers change their modes.',
+    'Only a server can run in standalone mode or follower mode. A client has a connection and a session. The session continues even when a server changes its mode.',
   evidence: async (run) => {
     await run.open()
     const at = run.followers.at(-1) as string
@@ -86,7 +86,8 @@ const onlyTheLeader: Claim = {
   number: 43,
   claim: 'Followers do not serve clients, and take no part in votes and updates',
   verdict: 'false',
-  truth: 'Followers answer reads and pass writes on to the leader. They also log and acknowledge what the leader proposes, and vote in elections.',
+  truth:
+    'Followers answer reads and pass writes on to the leader. Followers also log and acknowledge the leader’s proposals, and they vote in elections.',
   evidence: async (run) => {
     await run.open()
     const names = run.ensemble.members.map(({ name }) => name)
@@ -119,7 +120,7 @@ const storms: Claim = {
   claim: 'Elections cause storms of messages, and packets are resent',
   verdict: 'half',
   truth:
-    'A server sends its vote whenever the vote changes, and then repeats it less and less often. Servers ignore votes from earlier rounds. Lost packets are resent by TCP, not by ZooKeeper.',
+    'A server sends its vote whenever the vote changes. After that, it resends the vote at longer and longer intervals. Servers ignore votes from earlier rounds. Lost packets are resent by TCP, not by ZooKeeper.',
   evidence: async (run) => {
     const rows: string[][] = []
     for (const servers of [3, 5, 7, 9]) {

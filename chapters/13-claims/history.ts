@@ -7,7 +7,7 @@ import type { Run } from './run.ts'
 
 export const uniqueZxid: Claim = {
   number: 16,
-  claim: 'Every transaction has a unique number of 64 bits, the zxid',
+  claim: 'Every transaction has a unique 64-bit number, the zxid',
   verdict: 'true',
   truth: 'The upper half of the zxid is the epoch of the leader, and the lower half is a counter. Before the counter overflows, a new epoch begins.',
   evidence: async (run) => {
@@ -50,7 +50,7 @@ export const twoLeaders: Claim = {
   claim: 'The majority rule makes two leaders at the same time impossible',
   verdict: 'half',
   truth:
-    'For a while, two servers may both believe that they are the leader. But only one of them can commit, because a commit needs a quorum, and no server follows two leaders at once.',
+    'For a while, two servers may both believe that they are the leader. But only one of them can commit. A commit needs a quorum, and no server follows two leaders at once.',
   evidence: async (run) => {
     await run.open({ servers: 5 })
     const old = run.leader
@@ -123,7 +123,7 @@ export const allOrNone: Claim = {
   claim: 'An update is applied by all servers or by none',
   verdict: 'half',
   truth:
-    'All running servers apply the same updates in the same order. A server that was down catches up before it serves clients again. If a leader logs a write and fails before any other server has it, the write is deleted when the old leader comes back and follows a new one.',
+    'All running servers apply the same updates in the same order. A server that was down catches up before it serves clients again. Suppose a leader logs a write, but fails before any other server receives it. When the old leader comes back as a follower, it deletes that write.',
   evidence: async (run) => {
     await run.open()
     const [away = ''] = run.followers

@@ -12,7 +12,7 @@ const imok: Claim = {
   claim: 'If a server answers ruok with imok, the cluster works',
   verdict: 'false',
   truth:
-    'The answer imok only means that this one server’s process is running. Send srvr or mntr instead. Also, a server answers ruok only if 4lw.commands.whitelist allows it.',
+    'The answer "imok" only means that the server’s process is running. Use the command "srvr" or "mntr" instead. Also, a server answers "ruok" only if this command is listed in 4lw.commands.whitelist.',
   evidence: async (run) => {
     await run.open()
     const [last = '', ...others] = run.ensemble.members.map(({ name }) => name)

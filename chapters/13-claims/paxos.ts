@@ -16,7 +16,7 @@ const zabIsPaxos: Claim = {
   claim: 'ZooKeeper uses Paxos to agree on changes and to elect a leader',
   verdict: 'false',
   truth:
-    'Zab preserves the order in which a leader makes its changes, so a change is never applied without the earlier changes that it depends on. Multi-Paxos decides on each log entry separately.',
+    'Zab keeps a leader’s changes in order. So if one change depends on an earlier change, the earlier change is always applied first. Multi-Paxos decides on each log entry separately.',
   evidence: (run) => {
     const paxos = twoLeaders(new Stage(1n, {}), 1n, 10)
     run.aside(
@@ -67,7 +67,8 @@ const mostReported: Claim = {
   number: 44,
   claim: 'The proposer takes the value that most acceptors have reported',
   verdict: 'false',
-  truth: 'The proposer takes the reported value with the highest ballot. If a value has already been chosen, this rule always finds it.',
+  truth:
+    'The proposer takes the value that was reported with the highest ballot number. If a value has already been chosen, this rule always picks that value.',
   evidence: (run) => {
     const rows = [null, 'most-frequent' as const].map((name) => {
       const world = fiveServers(name)
@@ -90,10 +91,10 @@ const mostReported: Claim = {
 
 const onlyGreater: Claim = {
   number: 45,
-  claim: 'An acceptor accepts only numbers greater than any it has promised',
+  claim: 'An acceptor accepts only numbers higher than its last promise',
   verdict: 'false',
   truth:
-    'After a promise, an acceptor rejects only lower numbers. If it also rejected the promised number itself, it could never accept the proposal for which it made the promise.',
+    'Once an acceptor has made a promise for a number, it rejects only lower numbers. It must still accept the promised number itself. Otherwise, it would reject the very proposal that the promise was for.',
   evidence: (run) => {
     for (const mistake of ['strictly-greater', null] as const) {
       const { last, chosen } = insist(mistake)

@@ -31,7 +31,8 @@ const evenNumbers: Claim = {
   number: 30,
   claim: '2n and 2n − 1 servers survive the same number of failures',
   verdict: 'true',
-  truth: 'If you add one server to an odd number of servers, the quorum also grows by one, so the ensemble survives no more failures than before.',
+  truth:
+    'If an ensemble has an odd number of servers and you add one more, the quorum also grows by one. So the extra server does not let the ensemble survive an extra failure.',
   evidence: (run) => {
     for (const n of [1, 2, 3, 4, 5]) {
       const [odd, even] = [survivedBy(2 * n - 1), survivedBy(2 * n)]

@@ -13,8 +13,8 @@ const noStrongConsistency: Claim = {
   claim: 'Updates take time, so there is no strong consistency: add a clock',
   verdict: 'half',
   truth:
-    'Writes are strongly consistent, but a read may return old data. If you call sync before a read, the read returns current data, ' +
-    'unless the leader has been replaced and does not know it yet. If you do a write before the read, the read always returns current data.',
+    'Writes are strongly consistent, but a read may return old data. If you call sync first, the read normally returns current data. ' +
+    'The exception is when an old leader does not know yet that it has been replaced. If you complete a write first, the read always returns current data.',
   evidence: async (run) => {
     const { leader, behind, reader, app } = await laggard(run)
     const old = await run.answer(reader.getData('/seat-1'))
@@ -75,7 +75,7 @@ const knownToAll: Claim = {
   claim: 'When a znode changes, all clients know about it immediately',
   verdict: 'half',
   truth:
-    'The writer hears "ok" only after a quorum has logged the change. The other servers get the change within syncLimit, or stop serving clients.',
+    'The client that made the change gets "ok" only after a quorum has logged it. Each of the other servers either receives the change within syncLimit ticks or stops serving clients.',
   evidence: async (run) => {
     const { behind, logged } = await laggard(run)
     const having = run.ensemble.members.filter(({ name }) => run.dataAt(name, '/seat-1') === 'Ada').map(({ name }) => name)
@@ -94,7 +94,7 @@ const oneImage: Claim = {
   claim: 'Every server shows the same data',
   verdict: 'half',
   truth:
-    'At any one moment, the servers may show different data. But a client never goes back in time: a server refuses a client that has already seen newer data than the server has.',
+    'At any one moment, the servers may show different data. But a client never goes back in time. If the client has already seen newer data elsewhere, the server refuses the connection.',
   evidence: async (run) => {
     const cast = await beginning(run)
     const { leader, behind } = cast
@@ -129,7 +129,7 @@ const loadBalancing: Claim = {
   claim: 'The servers that do not lead are there for load balancing',
   verdict: 'half',
   truth:
-    'The clients are spread over all servers, including the leader, and so are their reads. But each client stays with one server, and all writes go through the leader.',
+    'The clients are spread over all servers, including the leader, so every server answers some of the reads. But each client stays with one server, and all writes go through the leader.',
   evidence: async (run) => {
     await run.open()
     const names = run.ensemble.members.map(({ name }) => name)

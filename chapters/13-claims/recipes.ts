@@ -62,7 +62,7 @@ const noLivelock: Claim = {
   claim: 'Locks built from sequential znodes never cause deadlock or livelock',
   verdict: 'half',
   truth:
-    'Clients get the lock in order of arrival, and if the holder dies, the next client gets it. But each client must watch only the znode just before its own. If all clients watch the whole list, each change wakes all of them.',
+    'Clients get the lock in order of arrival, and if the holder dies, the next client gets it. But each client should watch only one znode: the one just ahead of it in the queue. If all clients watch the whole list, every change wakes up every client.',
   evidence: async (run) => {
     await run.open({ servers: 1 })
     // What a crowd says is counted, and not written down.
@@ -87,9 +87,10 @@ const noLivelock: Claim = {
 
 const queue: Claim = {
   number: 42,
-  claim: 'Sequential znodes, taken in order, are a queue',
+  claim: 'To get a queue, just process sequential znodes in order',
   verdict: 'half',
-  truth: 'Such a queue works only if each consumer claims an item before working on it, and if the list of all items fits into one packet.',
+  truth:
+    'Such a queue works under two conditions. Each consumer must claim an item before working on it, and the list of all items must fit into one packet.',
   evidence: async (run) => {
     await run.open()
     const app = await run.client('app', SERVERS, { timeout: 8000 })
@@ -119,7 +120,8 @@ const toldElection: Claim = {
   number: 47,
   claim: 'Elect a leader: create a sequential znode, watch the smallest, repeat',
   verdict: 'false',
-  truth: 'Each candidate creates one znode, keeps it, and watches the one just before its own. The candidate with the smallest number leads.',
+  truth:
+    'Each candidate creates one znode and keeps it. The candidate then watches the znode with the next lower number. The candidate with the smallest number leads.',
   evidence: async (run) => {
     await run.open()
     const app = await run.client('app', SERVERS, { timeout: 8000 })

@@ -9,7 +9,8 @@ const sessionId: Claim = {
   number: 10,
   claim: 'To stay in its session, a client has to keep the session id',
   verdict: 'half',
-  truth: 'The client has to keep both the session id and the 16-byte password. A wrong password gets the same answer as an expired session.',
+  truth:
+    'The client has to keep both the session id and the 16-byte password. If the password is wrong, the server answers as if the session had expired.',
   evidence: async (run) => {
     await run.open()
     const app = await run.client('app', [run.leader], { timeout: 10_000 })
@@ -34,7 +35,7 @@ const connectionLost: Claim = {
   claim: 'When the connection breaks, the session is over',
   verdict: 'false',
   truth:
-    'The session survives a broken connection. The leader ends a session only when the servers have heard nothing from the client for the whole session timeout. The client does not find out that its session is over until it reconnects.',
+    'The session survives a broken connection. The leader ends a session only when the servers have heard nothing from the client for the whole session timeout. If the session does end, the client only finds out when it reconnects.',
   evidence: async (run) => {
     await run.open()
     const app = await run.client('app', run.followers, { timeout: 4000 })
@@ -68,7 +69,7 @@ const uniqueIds: Claim = {
   claim: 'Session ids are unique across all servers',
   verdict: 'half',
   truth:
-    'Session ids are unique as long as the server numbers differ in their last byte, and no server ever starts twice with the same clock reading.',
+    'Session ids are unique under two conditions. The lowest byte of the server number must be different for each server. And a server’s clock must show a different time whenever the server starts.',
   evidence: async (run) => {
     await run.open()
     const given: bigint[] = []
@@ -89,10 +90,10 @@ const uniqueIds: Claim = {
 
 const everyChange: Claim = {
   number: 14,
-  claim: 'A watcher is told of every change',
+  claim: 'A watcher is notified of every change',
   verdict: 'half',
   truth:
-    'A normal watch fires only once. When the client then reads again, it sees the current state and sets the next watch. A persistent watch stays in place, but does not report what happened while the connection was broken.',
+    'A normal watch fires only once. When the client reads the znode again, it gets the current state and sets a new watch. A persistent watch stays in place, but does not report what happened while the connection was broken.',
   evidence: async (run) => {
     await run.open()
     const app = await run.client('app', [run.leader], { timeout: 10_000 })

@@ -14,7 +14,7 @@ const logAndTransfer: Claim = {
   claim: 'A write-ahead log and state transfer keep the data safe',
   verdict: 'true',
   truth:
-    'A confirmed write is on disk, in the logs of a quorum. When a server that was down comes back, the leader uses DIFF, SNAP or TRUNC to make that server’s history match its own.',
+    'A confirmed write is on disk, in the logs of a quorum. When a server comes back after a failure, the leader synchronises it using DIFF, SNAP or TRUNC.',
   evidence: async (run) => {
     const { operations } = oneSale(1n, true, 'told')
     const cuts = [
@@ -44,7 +44,7 @@ const leaderSnapshots: Claim = {
   claim: 'The leader takes the snapshots',
   verdict: 'false',
   truth:
-    'Each server decides when to take its snapshots, and keeps working while it does so. The snapshots of two servers may differ, but combined with the logs, they produce the same tree.',
+    'Each server decides when to take its snapshots, and keeps working while it does so. Two servers may have different snapshots. But once each server has replayed its log, both have the same tree.',
   evidence: async (run) => {
     await run.open({ settings: { snapCount: 40 } })
     const app = await run.client('app', [run.leader])
@@ -92,7 +92,7 @@ const dataSize: Claim = {
   claim: 'A znode may hold 1 MB',
   verdict: 'half',
   truth:
-    'The limit is 0xfffff bytes for a whole packet: data, path, access list and header. So a znode can hold a little less than 1 MiB. You can change the limit.',
+    'The limit of 0xfffff bytes applies to the whole packet, including the data, path, access list and header. So a znode can hold a little less than 1 MiB. You can change the limit.',
   evidence: async (run) => {
     const app = await alone(run)
     const million = await run.outcome(app.create('/million', { data: new Uint8Array(1_000_000) }))

@@ -48,7 +48,7 @@ const kafka: Claim = {
   claim: 'Kafka keeps its brokers, topics and partitions in ZooKeeper',
   verdict: 'half',
   truth:
-    'This was true before Kafka 4. But even then, ZooKeeper held only metadata, such as the list of running brokers, and the leader and epoch of each partition. The messages themselves were never in ZooKeeper.',
+    'This was true before Kafka 4. But even then, ZooKeeper held only metadata. For example, it stored the list of running brokers and each partition’s leader and epoch. The messages themselves were never in ZooKeeper.',
   evidence: async (run) => {
     await run.open()
     const brokers: ZooKeeper[] = []
@@ -101,7 +101,7 @@ const dubbo: Claim = {
   claim: 'Dubbo registers its services in ZooKeeper',
   verdict: 'true',
   truth:
-    'Each provider has an ephemeral znode below its service, and consumers watch the list of these znodes. Soon after a provider dies, the consumers stop calling it.',
+    'Each provider creates an ephemeral znode under the path of its service. Consumers watch the list of these znodes. Soon after a provider dies, the consumers stop calling it.',
   evidence: async (run) => {
     await run.open()
     const consumer = await run.client('consumer', SERVERS, { timeout: 8000 })

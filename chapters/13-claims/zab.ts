@@ -76,7 +76,7 @@ const phases: Claim = {
   claim: 'Zab has four phases: election, discovery, synchronisation, broadcast',
   verdict: 'true',
   truth:
-    'ZooKeeper’s implementation of Zab has these four phases. The Zab paper counts only three phases, because it assumes an oracle that names a leader. In the implementation, the election usually finds the server with the best log. The discovery phase checks the result of the election, and chooses a new epoch.',
+    'ZooKeeper’s implementation of Zab has these four phases. The Zab paper describes only three phases, because it assumes that an oracle picks the leader. In the implementation, the election usually finds the server with the best log. The discovery phase checks the result of the election, and chooses a new epoch.',
   evidence: async (run) => {
     await run.open()
     const app = await run.client('app', [run.leader])
@@ -97,7 +97,7 @@ const twoPhases: Claim = {
   claim: 'Zab consists of two phases, propagation and atomic broadcast',
   verdict: 'half',
   truth:
-    'Propagation and atomic broadcast together make up only the last phase of Zab. Without the recovery that comes before this phase, a new leader can lose confirmed writes.',
+    'Propagation and atomic broadcast together make up only the last phase of Zab. Recovery comes first. If a new leader skips recovery, it can lose confirmed writes.',
   evidence: async (run) => {
     await run.open()
     const app = await run.client('app', [run.leader])

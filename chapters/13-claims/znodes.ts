@@ -62,7 +62,7 @@ const sequence: Claim = {
   claim: 'The names of sequential znodes are unique and increasing',
   verdict: 'half',
   truth:
-    'The names are unique and increasing only among children of the same parent, only as long as that parent exists, and only up to the number 2147483647. The number in a znode’s name says how many siblings were created before it. When the numbers run out, a request is refused, or its znode gets a negative number.',
+    'The names are unique and increasing, but only among children of the same parent. The numbering starts over if the parent is deleted and created again. The highest possible number is 2147483647. The number in a znode’s name says how many siblings were created before it. When the numbers run out, the server either refuses the request or gives the znode a negative number.',
   evidence: async (run) => {
     await run.open({ servers: 1 })
     const app = await run.client('app', ['s1'])
@@ -118,7 +118,7 @@ const versions: Claim = {
   number: 35,
   claim: 'A znode has version numbers for its data, its children and its ACL',
   verdict: 'true',
-  truth: 'The three versions are called version, cversion and aversion. They count the changes to the data, the children and the ACL, in that order.',
+  truth: 'The three versions are called version, cversion and aversion. They count changes to the data, the children and the ACL, respectively.',
   evidence: async (run) => {
     await run.open({ servers: 1 })
     const app = await run.client('app', ['s1'])
@@ -198,9 +198,9 @@ const noChildren: Claim = {
 
 const ephemeralIsPersistent: Claim = {
   number: 40,
-  claim: 'create with the flag EPHEMERAL makes a persistent znode',
+  claim: 'A znode created with the EPHEMERAL flag is persistent',
   verdict: 'false',
-  truth: 'The flag makes the znode ephemeral. The znode’s Stat names the session as its owner, and the znode disappears when that session ends.',
+  truth: 'The flag makes the znode ephemeral. The znode’s Stat records which session owns the znode. When that session ends, the znode disappears.',
   evidence: async (run) => {
     await run.open({ servers: 1 })
     const app = await run.client('app', ['s1'])

@@ -14,10 +14,10 @@ export function settingsPage(): string {
 
 const INTRODUCTION = `# Settings
 
-This page lists the settings in the ZooKeeper Administrator's Guide, and says what each of them does in this server. A \`zoo.cfg\` that worked
+This page lists every setting from the ZooKeeper Administrator's Guide, and says what it does in this server. A \`zoo.cfg\` that worked
 with ZooKeeper works here too, except for two kinds of lines:
 
-- A setting marked *no effect* is ignored. The server says so in its log when it starts.
+- A setting marked *no effect* is ignored. At startup, the server logs a warning about it.
 - A setting marked *refused* asks for protection that this server does not provide. The server does not start until you remove the line.
 
 Some rules for the files:
@@ -25,10 +25,11 @@ Some rules for the files:
 - Save \`zoo.cfg\` as UTF-8, UTF-16 or Latin-1, with any line endings. Everything after the \`=\` is part of the value, so do not quote
   the value or add a comment after it.
 - As in ZooKeeper, settings marked ¹ do not work in \`zoo.cfg\`. Put them in the file \`java.env\` beside \`zoo.cfg\`:
-  \`JVMFLAGS="-Djute.maxbuffer=4000000"\`. You can also put many other settings in \`java.env\`,
-  with \`zookeeper.\` in front of the name.
-- If the name of a setting begins with \`ssl.\`, there is a second setting for the connections between servers. Its name begins with \`ssl.quorum.\`.
-- A name that ends with \`*\` stands for all the settings whose names begin with the part before the star.
+  \`JVMFLAGS="-Djute.maxbuffer=4000000"\`. Many other settings also work in \`java.env\`,
+  if you add the prefix \`zookeeper.\` to their names.
+- Each setting with the prefix \`ssl.\` has a counterpart for the connections between servers.
+  The counterpart has the prefix \`ssl.quorum.\` instead.
+- A \`*\` at the end of a name is a wildcard: the row covers all settings with that prefix.
 
 <!-- The tables are made from src/hosts/node/guide.ts by \`npm run settings\`. -->
 `

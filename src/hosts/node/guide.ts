@@ -90,15 +90,14 @@ export const GUIDE: readonly { readonly title: string; readonly settings: readon
         'datadir.autocreate':
           '`false`: the server does not start if the folder `dataDir` or `dataLogDir` does not exist. The environment variable `ZOO_DATADIR_AUTOCREATE_DISABLE=1` does the same',
         'db.autocreate':
-          '`false`: a server without data does not vote until a leader has sent it the data. A file called `initialize` in `dataDir` lets it vote at once',
+          '`false`: a server that starts empty does not vote until it has received the data from a leader. To let the server vote at once, create a file called `initialize` in `dataDir`',
         preAllocSize: 'a log file grows in steps of this size, in KiB',
         snapCount: 'the server takes a snapshot after at most this many transactions',
         snapSizeLimitInKb: 'the server also takes a snapshot when the log has grown by this many KiB; the default is 4 GiB, and 0 means no limit',
-        'snapshot.trust.empty': '`true`: the server starts even if it has a log but no snapshot, as can happen after an upgrade from ZooKeeper 3.4',
-        commitLogCount:
-          'how many committed transactions the server keeps in memory, so that it can send them to servers that were down or disconnected',
+        'snapshot.trust.empty': '`true`: the server starts even if it has a log but no snapshot. This can happen after an upgrade from ZooKeeper 3.4',
+        commitLogCount: 'how many committed transactions the server keeps in memory. It sends these to servers that need to catch up',
         snapshotSizeFactor:
-          'a server that was down or disconnected gets the missing part of the log. If that part exceeds the snapshot size multiplied by this factor, the leader sends a snapshot instead',
+          'the leader sends the missing part of the log to a server that has fallen behind. This factor limits the size of that part, relative to the size of a snapshot. Above the limit, the leader sends a snapshot instead',
         forceSync: '`no`: the server acknowledges a write before it is safely on disk. A power failure can then lose confirmed writes',
         'fsync.warningthresholdms': 'the server warns you if writing the log to disk takes more than this many ms',
         'autopurge.snapRetainCount': 'how many snapshots the server keeps when it deletes old ones; at least 3',
@@ -110,11 +109,11 @@ export const GUIDE: readonly { readonly title: string; readonly settings: readon
       ...idle('only ZooKeeper’s own tests need this setting', 'forceSnapshotSync'),
       ...idle('this server always writes all waiting transactions to disk together', 'flushDelay', 'maxWriteQueuePollTime', 'maxBatchSize'),
       ...idle(
-        'snapshots have the format of ZooKeeper 3.8 without the digest, which is optional',
+        'this server writes snapshots in the format of ZooKeeper 3.8, but leaves out the optional digest',
         'digest.enabled',
         'serializeLastProcessedZxid.enabled',
       ),
-      ...idle('the transaction that ends a session lists the znodes that it deletes, unless the list would be too long', 'closeSessionTxn.enabled'),
+      ...idle('when a session ends, its last transaction lists the znodes to delete, unless the list would be too long', 'closeSessionTxn.enabled'),
     ],
   },
   {
@@ -133,11 +132,11 @@ export const GUIDE: readonly { readonly title: string; readonly settings: readon
         maxClientCnxns: 'how many connections clients may open from one IP address; 0 means no limit',
         maxCnxns: 'the maximum total number of connections; 0 means no limit',
         clientTcpKeepAlive:
-          '`true`: the operating system probes idle connections to clients. This finds dead connections, and stops firewalls from closing live ones',
+          '`true`: the operating system probes idle connections to clients. The probes detect dead connections, and keep firewalls from closing healthy connections',
         globalOutstandingLimit: 'how many requests may be under way before clients have to wait',
         largeRequestThreshold: 'a request counts as large if it has more bytes than this',
         largeRequestMaxBytes:
-          'the maximum total size, in bytes, of the large requests in progress on the server, across all clients. A client whose request would exceed this is disconnected',
+          'how many bytes all large requests in progress may take up together. If a request would exceed this limit, the server disconnects the client',
         enforceQuota: '`true`: the server refuses a write that would exceed a hard quota',
         extendedTypesEnabled: '`true`: clients may create znodes with a time to live (TTL)',
         localSessionsEnabled: '`true`: a new session is local, which means that only the client’s own server knows about it',
@@ -146,26 +145,27 @@ export const GUIDE: readonly { readonly title: string; readonly settings: readon
         enableEagerACLCheck: '`true`: each server checks access lists itself, and refuses a forbidden write without asking the leader',
         'connection_throttle_*':
           'these settings limit how many clients may begin or resume a session in a given time; `connection_throttle_tokens` turns the limit on',
-        request_throttle_max_requests: 'how many requests the server handles at the same time. Further requests have to wait; 0 means no limit',
+        request_throttle_max_requests:
+          'how many requests the server handles at the same time. Further requests have to wait. A value of 0 means no limit',
         request_throttle_drop_stale:
-          '`false`: the server also carries out waiting requests that are stale. The next two settings say which requests are stale',
+          '`false`: the server carries out a waiting request even if it has become stale. The next two settings define when a request is stale',
         request_stale_latency_check: '`true`: a request is stale when it has waited for longer than the session timeout',
         request_stale_connection_check: '`false`: when a client disconnects, its waiting requests do not become stale',
         throttled_op_wait_time:
-          'the longest time that a request may wait, in ms. After that, the server refuses it with `THROTTLEDOP`; 0 means no limit',
+          'the longest time that a request may wait, in ms. If a request waits longer, the server refuses it with `THROTTLEDOP`. A value of 0 means no limit',
       }),
       ...properties({
         'jute.maxbuffer': 'the maximum length of a request, in bytes',
         'readonlymode.enabled':
-          '`true`: without a quorum, the server still answers reads from clients that accept old data. This also needs `localSessionsEnabled=true`',
+          '`true`: a server that has no quorum still answers reads, but only for clients that accept old data. You must also set `localSessionsEnabled=true`',
         'znode.container.checkIntervalMs': 'how often the server looks for containers and TTL znodes that it can delete, in ms',
         'znode.container.maxPerMinute': 'the maximum number of containers and TTL znodes that the server deletes per minute',
-        'znode.container.maxNeverUsedIntervalMs': 'how long the server keeps a container that has never had a child, in ms; 0 means for ever',
+        'znode.container.maxNeverUsedIntervalMs': 'how many ms the server keeps a container that has never had a child; 0 means forever',
       }),
       ...idle('the server always handles a waiting request as soon as it can', 'request_throttle_stall_time'),
       ...idle('when the server shuts down, it does not handle the requests that are still waiting', 'request_throttler.shutdownTimeout'),
       ...idle('this server does not count requests by path', 'pathStats.*'),
-      ...idle('TTL znodes created by ZooKeeper 3.5.3 count as ephemeral here, so create them again', 'emulate353TTLNodes'),
+      ...idle('this server treats TTL znodes from ZooKeeper 3.5.3 as ephemeral, so you need to recreate them', 'emulate353TTLNodes'),
       ...idle(ANSWERS, 'maxResponseCacheSize', 'maxGetChildrenResponseCacheSize'),
       ...idle(WATCHES, 'watchManagerName', 'watcherCleanThreadsNum', 'watcherCleanThreshold', 'watcherCleanIntervalInSeconds'),
       ...idle(WATCHES, 'maxInProcessingDeadWatchers', 'bitHashCacheSize'),
@@ -177,42 +177,43 @@ export const GUIDE: readonly { readonly title: string; readonly settings: readon
     title: 'Ensemble',
     settings: [
       ...works({
-        'server.N': 'a server of the ensemble: its address, its ports, and `participant` or `observer`',
+        'server.N': 'the address, ports and role (`participant` or `observer`) of server N',
         'group.N': 'the numbers of the servers in voting group N, separated by colons',
-        'weight.N': 'how much server N’s vote counts',
+        'weight.N': 'the weight of server N’s vote',
         dynamicConfigFile: 'a separate file for the `server`, `group` and `weight` lines',
         initLimit: 'how many ticks a server may take to connect to the leader and get its data',
         syncLimit:
           'how many ticks may pass without contact between the leader and a server. After that, the leader drops the server, and the server looks for a new leader',
         electionAlg: 'the number of the election algorithm; only algorithm 3 still exists',
-        peerType: '`participant` or `observer`. If the `server` line says something different, the `server` line wins',
-        standaloneEnabled: '`false`: a single server runs as an ensemble of one, which can grow',
+        peerType: '`participant` or `observer`. If this setting conflicts with the `server` line, that line takes precedence',
+        standaloneEnabled: '`false`: a single server runs as an ensemble of one, so you can add more servers later',
         reconfigEnabled: '`true`: clients with the necessary permissions can add and remove servers while the ensemble is running',
         quorumListenOnAllIPs: '`true`: the server listens for other servers on all addresses of this machine',
         'multiAddress.enabled': '`true`: a `server` line may contain several addresses',
         electionPortBindRetry: 'how many times the server tries to open its election port if the port is taken; 0 means no limit',
         tcpKeepAlive: '`true`: the operating system probes idle connections between servers',
-        observerMasterPort: 'the port on which followers accept observers, so that the leader has fewer connections',
+        observerMasterPort: 'the port on which followers accept connections from observers. This reduces the number of connections to the leader',
         leaderServes: '`no`: the leader does not accept clients',
         cnxTimeout: 'how long this server may take to connect to the election port of another server, in ms',
-        quorumCnxnTimeoutMs: 'how long another server may take to send its number after it has connected, in ms; the default is `syncLimit`',
+        quorumCnxnTimeoutMs: 'how many ms this server waits for a newly connected server to send its id; the default is `syncLimit`',
         'fastleader.minNotificationInterval':
-          'how long a server without a leader waits before it asks the other servers again, in ms. The time doubles with each attempt',
-        'fastleader.maxNotificationInterval': 'the longest time that a server without a leader waits before it asks the other servers again, in ms',
+          'during an election, how many ms a server waits before it asks the other servers again. The wait doubles with each attempt',
+        'fastleader.maxNotificationInterval': 'the upper limit for the wait that starts at `fastleader.minNotificationInterval`, in ms',
         'leader.maxTimeToWaitForEpoch': 'how long a new leader waits for a quorum to follow it, in ms; the default is `initLimit`',
         connectToLearnerMasterLimit: 'how many ticks a server may take to connect to the leader; the default is `initLimit`',
         leaderConnectDelayDuringRetryMs: 'the time between two attempts to connect to the leader, in ms',
-        'observer.election.DelayMs': 'an observer waits for a random time, up to this many ms, before it looks for a new leader',
-        'observer.reconnectDelayMs': 'another random delay of up to this many ms, on top of the delay from `observer.election.DelayMs`',
+        'observer.election.DelayMs': 'before it looks for a new leader, an observer waits for a random time of up to this many ms',
+        'observer.reconnectDelayMs':
+          'the maximum length of a second random delay, in ms. This delay is added to the one from `observer.election.DelayMs`',
         'messageTracker.Enabled':
-          '`true`: when a leader loses a follower or an observer, it logs a warning that lists the last packets they exchanged',
+          '`true`: when the leader loses a follower or an observer, it logs a warning. The warning lists the last packets exchanged with that server',
         'messageTracker.BufferSize': 'the number of packets to include in the warning (see `messageTracker.Enabled`); the default is 10',
       }),
       ...idle('an ensemble of two always needs both servers: if one server is down, the other one does not serve clients', 'oraclePath'),
       ...idle('an observer always keeps a log and snapshots', 'syncEnabled', 'observer.syncEnabled'),
       ...idle('the leader sends snapshots to at most ten observers at a time, and the others have to wait', 'leader.maxConcurrentSnapSyncs'),
       ...idle(
-        'the leader sends missing transactions in small pieces, so any number of servers can join at the same time',
+        'the leader sends missing transactions in small batches, so any number of servers can join at the same time',
         'leader.maxConcurrentDiffSyncs',
       ),
       ...idle(
@@ -229,19 +230,20 @@ export const GUIDE: readonly { readonly title: string; readonly settings: readon
     settings: [
       ...works({
         skipACL: '`yes`: the server ignores access lists, and every client may do anything',
-        superUser: 'a SASL user who may do anything',
-        'superUser.*': 'another SASL user who may do anything',
+        superUser: 'a SASL user who has all permissions (a superuser)',
+        'superUser.*': 'an additional SASL superuser',
         'authProvider.*':
           'the classes that check the identity of clients. You can use only the classes that come with ZooKeeper: SASL, X509, Digest, IP and Ensemble',
-        ensembleAuthName: 'the names of this ensemble. If a client uses the scheme `ensemble` and gives a different name, the server disconnects it',
-        'DigestAuthenticationProvider.enabled': '`false`: clients cannot use the scheme `digest`',
-        'DigestAuthenticationProvider.digestAlg': 'the hash for passwords in the scheme `digest`: SHA1 or SHA-256',
-        'DigestAuthenticationProvider.superDigest': 'the name and the password digest of a user who may do anything, written as `user:digest`',
-        'X509AuthenticationProvider.superUser': 'the subject of a certificate whose owner may do anything',
+        ensembleAuthName:
+          'the names of this ensemble. If a client gives a different name with the `ensemble` scheme, the server disconnects the client',
+        'DigestAuthenticationProvider.enabled': '`false`: clients cannot use the `digest` scheme',
+        'DigestAuthenticationProvider.digestAlg': 'the hash algorithm for passwords in the `digest` scheme: SHA1 or SHA-256',
+        'DigestAuthenticationProvider.superDigest': 'the name and password digest of a superuser, written as `user:digest`',
+        'X509AuthenticationProvider.superUser': 'a client whose certificate has this subject name is a superuser',
         'SASLAuthenticationProvider.superPassword': 'the password of the SASL user `super`',
         sessionRequireClientSASLAuth: '`true`: clients have to identify themselves with SASL',
         'enforce.auth.enabled': '`true`: clients have to identify themselves',
-        'enforce.auth.schemes': 'the schemes with which clients may identify themselves, separated by commas',
+        'enforce.auth.schemes': 'a comma-separated list of the authentication schemes that clients may use',
         allowSaslFailedClients: '`true`: a client stays connected even if its SASL login fails',
         letAnySaslUserDoX: 'in access lists, this id stands for every SASL user',
         'sasl.serverconfig': 'the section of the JAAS file that lists the users; the default is `Server`',
@@ -250,8 +252,8 @@ export const GUIDE: readonly { readonly title: string; readonly settings: readon
         'quorum.auth.learnerRequireSasl': '`true`: this server logs in when it connects to another server',
         'quorum.auth.serverRequireSasl': '`true`: this server refuses other servers that do not log in',
         'quorum.auth.learner.saslLoginContext':
-          'the section of the JAAS file with the name and password of this server; the default is `QuorumLearner`',
-        'quorum.auth.server.saslLoginContext': 'the section of the JAAS file that lists the servers that may log in; the default is `QuorumServer`',
+          'the section of the JAAS file that holds this server’s name and password; the default is `QuorumLearner`',
+        'quorum.auth.server.saslLoginContext': 'the section of the JAAS file that says which servers may log in; the default is `QuorumServer`',
       }),
       ...idle(
         'this server does not support Kerberos, and refuses a JAAS file that asks for it',
@@ -269,15 +271,15 @@ export const GUIDE: readonly { readonly title: string; readonly settings: readon
     settings: [
       ...works({
         sslQuorum: '`true`: the connections between the servers use TLS',
-        portUnification: '`true`: the server accepts connections from other servers with and without TLS',
+        portUnification: '`true`: other servers may connect with or without TLS',
         'ssl.keyStore.*': "the location, type and password of the file (PEM or PKCS12) that contains this server's key and certificate",
         'ssl.trustStore.*': 'the PEM file with the certificates that this server trusts',
         'ssl.protocol': 'the version of TLS: TLSv1.2 or TLSv1.3',
         'ssl.enabledProtocols': 'the versions of TLS that may be used: TLSv1.2, TLSv1.3 or both',
         'ssl.clientAuth': 'whether a client needs a certificate: `need`, `want` or `none`',
         'ssl.hostnameVerification': '`false`: the server does not check whether a certificate belongs to the host that presents it',
-        'client.certReload': '`true`: the server reads new certificates for the client port without a restart',
-        sslQuorumReloadCertFiles: '`true`: the server reads new certificates for the connections between servers without a restart',
+        'client.certReload': '`true`: the server picks up new certificates for the client port without being restarted',
+        sslQuorumReloadCertFiles: '`true`: the server picks up new certificates for server-to-server connections without being restarted',
         'netty.server.outstandingHandshake.limit':
           'how many TLS handshakes may be under way at the same time. The server disconnects any further clients',
         'ssl.handshakeDetectionTimeoutMillis': 'how long a new connection may take to begin its TLS handshake, in ms',
@@ -299,17 +301,17 @@ export const GUIDE: readonly { readonly title: string; readonly settings: readon
     title: 'Monitoring',
     settings: [
       ...works({
-        'admin.enableServer': '`false`: the server starts without the AdminServer, which answers questions and makes backups over HTTP',
+        'admin.enableServer': '`false`: the server starts without the AdminServer, its HTTP interface for queries and backups',
         'admin.serverAddress': 'the address of the AdminServer; the default is all addresses of the machine',
-        'admin.serverPort': 'the port of the AdminServer. If it is not set, the server uses 8080, or starts without the AdminServer if 8080 is taken',
+        'admin.serverPort':
+          'the port of the AdminServer. The default is 8080. If you have not set a port and 8080 is taken, the server starts without the AdminServer',
         'admin.idleTimeout': 'how long a connection to the AdminServer may be idle, in ms',
         'admin.commandURL': 'the path at which the AdminServer offers its commands; the default is `/commands`',
         'admin.snapshot.enabled': '`false`: the AdminServer does not make backups',
         'admin.restore.enabled':
           '`true`: a client with all permissions on the root znode can restore a backup over HTTP. In ZooKeeper 3.9 this is the default',
-        'admin.rateLimiterIntervalInMS': 'the minimum time between two backups, and between two restores, in ms',
-        'metricsProvider.className':
-          'with the class `org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider`, the server opens a port for Prometheus',
+        'admin.rateLimiterIntervalInMS': 'the minimum time between two backups, in ms. The same limit applies to restores',
+        'metricsProvider.className': 'set this to `org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider` to open a port for Prometheus',
         'metricsProvider.httpHost': 'the address on which the server opens the port for Prometheus',
         'metricsProvider.httpPort': 'the port number for Prometheus; the default is 7000',
         'metricsProvider.exportJvmInfo': '`false`: the server leaves out the metrics about its own process',
