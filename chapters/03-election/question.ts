@@ -26,7 +26,9 @@ function whoLeads(random: Prng): Question {
   const latest = here.filter(({ peerEpoch }) => peerEpoch === best.peerEpoch)
   const longest = latest.filter(({ zxid }) => zxid === best.zxid)
   return {
-    situation: `There are five servers. The servers marked † are down. The other servers start at the same time and can hear each other. This is what the disks of all five servers contain:\n\n${rows.join('\n')}`,
+    situation:
+      `There are five servers. The servers marked † are down. The other servers start at the same time and can reach each other. ` +
+      `Here is what each server has on its disk:\n\n${rows.join('\n')}`,
     question: 'Which server is elected?',
     choices: here.map(({ leader }) => `s${leader}`),
     answer: `s${best.leader}`,
@@ -53,7 +55,7 @@ const REASONS: Readonly<Record<string, string>> = {
   'later-round-joined': 'The vote belongs to a later round, so the votes from the earlier round no longer count.',
   'vote-adopted': 'The vote belongs to the same round, and is better than s2’s own vote.',
   'better-vote-told':
-    'The vote belongs to the same round, and is worse than s2’s own vote. (In Java, s2 would count the vote and wait. In this project, s2 sends its own, better vote to the sender at once.)',
+    'The vote belongs to the same round, and is worse than s2’s own vote. (In Java, s2 would count the vote and wait. In this project, s2 replies at once with its own vote.)',
 }
 
 function whatNext(random: Prng): Question {
@@ -68,7 +70,9 @@ function whatNext(random: Prng): Question {
   const effects: readonly ElectionEffect[] = stepElection(state, { kind: 'notification', from: 4n, notification }, NOW)
   const seen = effects.flatMap((effect) => (effect.kind === 'note' && OUTCOMES.has(effect.name) ? [effect.name] : []))[0]
   return {
-    situation: `There are five servers. s2 is LOOKING in round ${round}, and votes for ${told(own)}. No other server has sent a vote to s2 yet. Now a vote for ${told(heard)} arrives from s4, which is LOOKING in round ${heard.round}.`,
+    situation:
+      `There are five servers. Server s2 is LOOKING in round ${round}. Its current vote is for ${told(own)}. No other server has sent a vote to s2 yet. ` +
+      `Now a vote arrives from s4, which is LOOKING in round ${heard.round}. This vote is for ${told(heard)}.`,
     question: 'What does s2 do with this vote?',
     choices: [...OUTCOMES.values(), COUNTED],
     answer: OUTCOMES.get(seen ?? '') ?? COUNTED,

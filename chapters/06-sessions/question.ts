@@ -18,14 +18,14 @@ export function ask(seed: bigint): Question {
   const choices = [...new Set([deadline, last + timeout, deadline - tick, deadline + tick])].sort((a, b) => a - b).map((time) => `${time}`)
   return {
     situation:
-      `A tick is ${tick} ms, and the session timeout is ${timeout} ms. The leader hears from the client at ` +
-      `${touches.join(', then at ')} (in ms, by the leader’s clock), and then never again.`,
+      `A tick is ${tick} ms, and the session timeout is ${timeout} ms. By its own clock, the leader hears from the client at ` +
+      `${touches.slice(0, -1).join(' ms, ')} ms and ${last} ms. After that, the client stays silent.`,
     question: 'What is the session’s deadline?',
     choices,
     answer: `${deadline}`,
     because:
-      `Only the last sign of life counts: ${last} + ${timeout} = ${last + timeout}. The leader rounds this up to the next multiple of a tick, ` +
-      `${deadline}. The leader never rounds down, so that no session ends too early.`,
+      `The timeout runs from the last message: ${last} + ${timeout} = ${last + timeout}. The leader rounds this up to the next tick, ` +
+      `which is at ${deadline} ms. Rounding down could end a session too early.`,
   }
 }
 

@@ -29,7 +29,7 @@ export const checks: Checks = {
   'a vote with a later epoch wins, even against a vote with a longer log'() {
     for (const [a, b] of pairs)
       if (a.peerEpoch !== b.peerEpoch)
-        wins(a, b, a.peerEpoch > b.peerEpoch, 'a log from an older epoch may end with transactions that were dropped in the newer epoch')
+        wins(a, b, a.peerEpoch > b.peerEpoch, 'a log from an older epoch may end with transactions that a newer leader has discarded')
   },
 
   'in the same epoch, the vote with the longer log wins'() {
@@ -46,7 +46,7 @@ export const checks: Checks = {
     }
   },
 
-  'a vote is not better than an equal vote'() {
+  'if two votes are equal, neither is better'() {
     for (const one of proposals)
       wins(one, { ...one }, false, 'if an equal vote counted as better, the servers would keep sending each other votes for ever')
   },
@@ -55,10 +55,10 @@ export const checks: Checks = {
     for (const [a, b] of pairs) wins({ ...a, leader: 4n }, b, false, 'server 4 has weight 0, so it must not lead', weighted)
     for (const [a, b] of pairs)
       if (a.peerEpoch > b.peerEpoch)
-        wins(a, { ...b, leader: 4n }, true, 'the current vote names server 4, which must not lead, and the candidate has a later epoch', weighted)
+        wins(a, { ...b, leader: 4n }, true, 'the candidate has a later epoch, and only the candidate’s weight matters', weighted)
   },
 
-  'all servers end up with the same vote, whatever order the votes arrive in'() {
+  'all servers end up with the same vote, even if the votes arrive in different orders'() {
     for (let i = 0; i + 3 < proposals.length; i += 3) {
       const votes = [0, 1, 2, 3].map((k) => proposals[(i * 7 + k * 5) % proposals.length] as Proposal)
       const ends = permutations(votes).map((order) => order.reduce((best, vote) => (supersedes(vote, best, everybody) ? vote : best)))

@@ -45,7 +45,7 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'equal-is-better',
     tempts: '"At least as good" sounds harmless. Each equal vote is then adopted and sent to everybody again, for ever.',
-    caughtBy: 'a vote is not better than an equal vote',
+    caughtBy: 'if two votes are equal, neither is better',
     edits: [[BY_SID, 'return candidate.leader >= current.leader']],
     visibleWithin: 1,
   },

@@ -15,7 +15,7 @@ export const checks: Checks = {
     }
   },
 
-  'if one of the voters is LOOKING, votes are the same only if they have the same leader, zxid, round and epoch'() {
+  'if either voter is LOOKING, the leader, zxid, round and epoch must all match'() {
     for (const [a, b] of combinations(['LOOKING', 'FOLLOWING'] as const, ['LOOKING', 'LEADING'] as const)) {
       if (a !== 'LOOKING' && b !== 'LOOKING') continue
       const one: Vote = { ...BASE, state: a }
@@ -32,17 +32,12 @@ export const checks: Checks = {
     for (const [a, b, version] of combinations(SETTLED, SETTLED, [0, 1, 2])) {
       const one: Vote = { ...BASE, state: a, version }
       const joinedLater: Vote = { ...one, state: b, electionEpoch: 9n, zxid: makeZxid(1n, 200n) }
-      compares(one, joinedLater, true, 'both votes name the same leader in the same epoch; one of the voters joined this leader in a later round')
-      compares(
-        one,
-        { ...joinedLater, peerEpoch: 2n },
-        false,
-        'both votes name the same leader, but in different epochs, so one of the votes is out of date',
-      )
+      compares(one, joinedLater, true, 'the leader and the epoch match, so it does not matter that one voter joined in a later round')
+      compares(one, { ...joinedLater, peerEpoch: 2n }, false, 'the leader is the same, but the epochs differ, so one of the votes is out of date')
     }
   },
 
-  'if both voters have a leader, but exactly one of the votes has version 0, only the leaders are compared'() {
+  'the epochs are ignored if both voters have a leader and exactly one vote has version 0'() {
     for (const [a, b, version] of combinations(SETTLED, SETTLED, [1, 2])) {
       const old: Vote = { ...BASE, state: a, version: 0 }
       const newer: Vote = { ...BASE, state: b, version, peerEpoch: 2n, electionEpoch: 9n }
@@ -50,7 +45,7 @@ export const checks: Checks = {
         old,
         newer,
         true,
-        'a server that sends version 0 reports the epoch from before the election, but newer versions report the epoch of the elected leader',
+        'a version 0 vote contains the epoch from before the election, whereas later versions contain the new leader’s epoch',
       )
       compares(newer, old, true, 'the order of the two votes does not matter')
     }
@@ -105,10 +100,10 @@ export const checks: Checks = {
   'if there are two configurations, each of them needs a quorum'() {
     const votes = new Map([1n, 3n, 4n].map((sid) => [sid, BASE]))
     const one = countVotes(votes, BASE, [majority([1n, 2n, 3n])]).hasAllQuorums()
-    same(one, true, { given: 'servers 1, 3 and 4 agree; the configuration consists of servers 1, 2 and 3' })
+    same(one, true, { given: 'servers 1, 3 and 4 agree; the configuration is {1, 2, 3}' })
     const two = countVotes(votes, BASE, [majority([1n, 2n, 3n]), majority([4n, 5n, 6n])]).hasAllQuorums()
     same(two, false, {
-      given: 'servers 1, 3 and 4 agree; one configuration consists of servers 1, 2 and 3, and the other of servers 4, 5 and 6',
+      given: 'servers 1, 3 and 4 agree; the two configurations are {1, 2, 3} and {4, 5, 6}',
       because: 'in the second configuration, only server 4 agrees, and one server out of three is not a quorum',
     })
   },

@@ -7,7 +7,7 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'the-leader-alone',
     tempts: 'A vote is for somebody. That it was cast for an earlier leadership of the same server shows only after a restart (ZOOKEEPER-975).',
-    caughtBy: 'if one of the voters is LOOKING, votes are the same only if they have the same leader, zxid, round and epoch',
+    caughtBy: 'if either voter is LOOKING, the leader, zxid, round and epoch must all match',
     bodies: { sameVote: 'return a.leader === b.leader' },
   },
   {
@@ -20,31 +20,31 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'both-looking',
     tempts: 'LOOKING and settled votes are kept in two sets, so it seems enough to be strict when both are LOOKING.',
-    caughtBy: 'if one of the voters is LOOKING, votes are the same only if they have the same leader, zxid, round and epoch',
+    caughtBy: 'if either voter is LOOKING, the leader, zxid, round and epoch must all match',
     edits: [["if (a.state === 'LOOKING' || b.state === 'LOOKING') {", "if (a.state === 'LOOKING' && b.state === 'LOOKING') {"]],
   },
   {
     name: 'round-forgotten',
     tempts: 'Votes of older rounds have been dropped before, so the round seems to be equal anyway.',
-    caughtBy: 'if one of the voters is LOOKING, votes are the same only if they have the same leader, zxid, round and epoch',
+    caughtBy: 'if either voter is LOOKING, the leader, zxid, round and epoch must all match',
     edits: [[LOOKING, 'return a.zxid === b.zxid && a.peerEpoch === b.peerEpoch']],
   },
   {
     name: 'epoch-forgotten',
     tempts: 'The zxid has the epoch in it. That of the vote is the one the server has entered, which may be later.',
-    caughtBy: 'if one of the voters is LOOKING, votes are the same only if they have the same leader, zxid, round and epoch',
+    caughtBy: 'if either voter is LOOKING, the leader, zxid, round and epoch must all match',
     edits: [[LOOKING, 'return a.zxid === b.zxid && a.electionEpoch === b.electionEpoch']],
   },
   {
     name: 'versions-must-be-equal',
     tempts: 'Comparing versions for equality is the first thing that comes to mind; what matters is whether there is one.',
-    caughtBy: 'if both voters have a leader, but exactly one of the votes has version 0, only the leaders are compared',
+    caughtBy: 'the epochs are ignored if both voters have a leader and exactly one vote has version 0',
     edits: [[VERSIONS, 'return a.version === b.version && a.peerEpoch === b.peerEpoch']],
   },
   {
     name: 'old-servers-taken-at-their-word',
     tempts: 'The epoch is in both votes, so it is compared. During a rolling upgrade old and new servers then never agree (ZOOKEEPER-1805).',
-    caughtBy: 'if both voters have a leader, but exactly one of the votes has version 0, only the leaders are compared',
+    caughtBy: 'the epochs are ignored if both voters have a leader and exactly one vote has version 0',
     edits: [[VERSIONS, 'return a.peerEpoch === b.peerEpoch']],
   },
   {

@@ -8,7 +8,7 @@ type State = Vote['state']
 const ME: Checker = { myid: 1n, logicalclock: 5n, mayLead: true }
 
 export const checks: Checks = {
-  'another server counts as the leader if it says that it is leading'() {
+  'another server is accepted as the leader if it reports that it is LEADING'() {
     for (const [round, clock] of combinations([3n, 5n, 9n], [3n, 5n, 9n])) {
       believes(
         { 2: 'FOLLOWING', 3: 'LEADING' },
@@ -21,7 +21,7 @@ export const checks: Checks = {
     }
   },
 
-  'another server does not count as the leader just because its followers say so'() {
+  'reports from followers are not enough to prove that another server is the leader'() {
     for (const round of [4n, 5n, 6n])
       believes(
         { 2: 'FOLLOWING', 4: 'FOLLOWING', 5: 'FOLLOWING' },
@@ -33,13 +33,13 @@ export const checks: Checks = {
       )
   },
 
-  'a server does not count as the leader if it reports a role other than LEADING'() {
+  'a server is not accepted as the leader if it reports a role other than LEADING'() {
     for (const state of ['LOOKING', 'FOLLOWING', 'OBSERVING'] as const) {
       believes({ 2: 'FOLLOWING', 3: state, 4: 'FOLLOWING' }, 3n, 5n, ME, false, `server 3 itself says that it is ${state}`)
     }
   },
 
-  'if a server says that it is leading, that proves nothing about any other server'() {
+  'the LEADING vote must come from the proposed leader, not from some other server'() {
     believes({ 2: 'LEADING', 4: 'FOLLOWING' }, 3n, 5n, ME, false, 'server 2 says that it is leading, but the question is about server 3')
     believes({ 1: 'LEADING', 4: 'FOLLOWING' }, 3n, 5n, ME, false, 'server 1 says that it is leading, but the question is about server 3')
   },
@@ -49,7 +49,7 @@ export const checks: Checks = {
     believes({ 2: 'FOLLOWING', 3: 'FOLLOWING' }, 1n, 0n, { ...ME, logicalclock: 0n }, true, 'round 0 counts like any other round')
   },
 
-  'this server does not lead if the others elected it in another round'() {
+  'this server does not lead if it was elected in a round other than its current one'() {
     for (const round of [0n, 4n, 6n]) {
       believes(
         { 2: 'FOLLOWING', 3: 'FOLLOWING' },
@@ -57,13 +57,13 @@ export const checks: Checks = {
         round,
         ME,
         false,
-        `the others elected this server in round ${round}; it has restarted since then, and is now in round 5`,
+        `this server was elected in round ${round}, but it has since restarted and is now in round 5`,
       )
       believes({ 1: 'LEADING', 2: 'FOLLOWING' }, 1n, round, ME, false, 'this server’s own vote is from another round, so it proves nothing')
     }
   },
 
-  'a server that must not lead does not accept itself as the leader'() {
+  'if a server is not allowed to lead, it never accepts itself as the leader'() {
     for (const round of [4n, 5n])
       believes(
         { 1: 'LEADING', 2: 'FOLLOWING', 3: 'FOLLOWING' },
@@ -73,7 +73,7 @@ export const checks: Checks = {
         false,
         'this server must not lead, for example because it has lost its data',
       )
-    believes({ 2: 'FOLLOWING', 3: 'LEADING' }, 3n, 5n, { ...ME, mayLead: false }, true, 'a server that must not lead may still follow another server')
+    believes({ 2: 'FOLLOWING', 3: 'LEADING' }, 3n, 5n, { ...ME, mayLead: false }, true, 'this server must not lead, but it can still be a follower')
   },
 }
 
@@ -91,7 +91,7 @@ function believes(
     ),
   )
   const given = [
-    `server ${checker.myid}, which is in round ${checker.logicalclock} and ${checker.mayLead ? 'is allowed to lead' : 'must not lead'}, asks which server is leading`,
+    `server ${checker.myid} is in round ${checker.logicalclock} and is ${checker.mayLead ? '' : 'not '}allowed to lead; it asks who the leader is`,
     ...Object.entries(states).map(([sid, state]) => `  server ${sid} is ${state}, and names server ${leader} as the leader in round ${round}`),
   ]
   same(leaderCheck(votes, leader, round, checker), expected, { given, because }, (answer) =>

@@ -22,14 +22,14 @@ function weighed(order: Order): Order {
 const counterOf = ({ zxid }: Proposal) => zxid & 0xffffffffn
 
 export const checks: Checks = {
-  'your test accepts every correct order'() {
+  'your test accepts every correct comparison function'() {
     accepts('it compares the epochs, then the zxids; in a tie, the higher server number wins', byHistory(LARGER))
     accepts(
       'it compares the epochs, then the zxids; in a tie, the lower server number wins',
       byHistory((a, b) => a.leader < b.leader),
     )
     accepts(
-      'it compares the epochs, then the zxids; in a tie, server 2 beats servers 1 and 3, and server 3 beats server 1',
+      'it compares the epochs, then the zxids; in a tie, server 2 ranks first, server 3 second, and server 1 last',
       byHistory((a, b) => rank(a) < rank(b)),
     )
   },
@@ -39,9 +39,9 @@ export const checks: Checks = {
     accuses('it compares the zxids, then the epochs, then the server numbers', order, 'a vote with an older epoch can win')
   },
 
-  'your test catches an order in which the longest log wins, whatever its epoch'() {
+  'your test catches a comparison that prefers the longer log, regardless of the epoch'() {
     const longest = weighed((a, b) => (counterOf(a) === counterOf(b) ? byHistory(LARGER)(a, b, ALL) : counterOf(a) > counterOf(b)))
-    accuses('it compares the counters in the zxids, then the epochs, then the server numbers', longest, 'a vote with an older epoch can win')
+    accuses('it compares the counter part of the zxids, then the epochs, then the server numbers', longest, 'a vote with an older epoch can win')
   },
 
   'your test catches a comparison that looks at the server number before the zxid'() {
@@ -50,41 +50,41 @@ export const checks: Checks = {
     accuses('it compares the epochs, then the server numbers, then the zxids', order, 'in the same epoch, the vote with the shorter log can win')
   },
 
-  'your test catches an order in which any single advantage is enough to win'() {
+  'your test catches a comparison that lets a vote win if any one of its fields is higher'() {
     const order = weighed((a, b) => a.peerEpoch > b.peerEpoch || a.zxid > b.zxid || a.leader > b.leader)
     accuses(
       'a vote wins if it has a later epoch, a higher zxid or a higher server number',
       order,
-      'two votes can each be better than the other, so the servers never stop changing their votes',
+      'two votes can beat each other, so the servers never stop changing their votes',
     )
   },
 
-  'your test catches an order that does not break ties'() {
+  'your test catches a comparison that does not break ties'() {
     accuses(
-      'it compares the epochs, then the zxids; a tie has no winner',
+      'it compares the epochs, then the zxids; if both are equal, neither vote wins',
       byHistory(() => false),
       'if the logs are equal, each server keeps voting for itself',
     )
   },
 
-  'your test catches an order in which an equal vote counts as better'() {
+  'your test catches a comparison that lets a vote beat an identical vote'() {
     accuses(
-      'it compares the epochs, then the zxids; in a tie, the candidate wins unless its server number is lower',
+      'it compares the epochs, then the zxids; in a tie, the candidate wins if its server number is higher or equal',
       byHistory((a, b) => a.leader >= b.leader),
-      'a server adopts an equal vote and sends it to all the others, again and again',
+      'the servers keep adopting and resending a vote that they already have',
     )
   },
 
-  'your test catches an order in which three votes with equal logs form a cycle: a beats b, b beats c, and c beats a'() {
+  'your test catches a comparison whose tie-breaking rule is circular (a beats b, b beats c, and c beats a)'() {
     const next = (sid: bigint) => (sid % 3n) + 1n
     accuses(
-      'it compares the epochs, then the zxids; in a tie, server 2 beats server 1, server 3 beats server 2, and server 1 beats server 3',
+      'it compares the epochs, then the zxids; ties are broken in a circle (server 3 beats 2, 2 beats 1, and 1 beats 3)',
       byHistory((a, b) => a.leader === next(b.leader)),
       'servers may end up with different votes, depending on which votes reach them first',
     )
   },
 
-  'your test catches an order that ignores the weights'() {
+  'your test catches a comparison that ignores the weights'() {
     const order: Order = (a, b) => byHistory(LARGER)(a, b, ALL)
     accuses(
       'it compares the epochs, then the zxids, then the server numbers, and ignores the weights',
@@ -106,12 +106,12 @@ function accepts(story: string, order: Order): void {
   if (fault === null) return
   const because = 'if the logs are equal, it does not matter which server wins, as long as all servers agree'
   throw new WrongAnswer('your test finds no fault', fault === undefined ? 'undefined' : fault, {
-    given: `this order is correct: ${story}`,
+    given: `this comparison function is correct: ${story}`,
     because,
   })
 }
 
 function accuses(story: string, order: Order, because: string): void {
   if (typeof faultIn(order) === 'string') return
-  throw new WrongAnswer('your test finds a fault', 'your test finds no fault', { given: `this order is wrong: ${story}`, because })
+  throw new WrongAnswer('your test finds a fault', 'your test finds no fault', { given: `this comparison function is wrong: ${story}`, because })
 }

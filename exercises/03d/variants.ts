@@ -19,7 +19,7 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'only-that-the-better-one-wins',
     tempts: 'That the right one wins is what the rule says. That the other one must lose at the same time goes without saying, and untested.',
-    caughtBy: 'your test catches an order in which any single advantage is enough to win',
+    caughtBy: 'your test catches a comparison that lets a vote win if any one of its fields is higher',
     edits: [
       [TOTAL, "if (a !== b && !beats(a, b) && !beats(b, a)) return 'none supersedes the other'"],
       [CIRCLE, 'false'],
@@ -30,31 +30,31 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'only-that-not-both-win',
     tempts: 'Two votes that supersede each other are the danger that comes to mind; two that let each other be are as bad.',
-    caughtBy: 'your test catches an order that does not break ties',
+    caughtBy: 'your test catches a comparison that does not break ties',
     edits: [[TOTAL, "if (a !== b && beats(a, b) && beats(b, a)) return 'both supersede'"]],
   },
   {
     name: 'never-asked-about-itself',
     tempts: 'Comparing a vote with an equal one seems to be a case that does not occur. It is the most frequent one.',
-    caughtBy: 'your test catches an order in which an equal vote counts as better',
+    caughtBy: 'your test catches a comparison that lets a vote beat an identical vote',
     edits: [[CIRCLE, `a !== b && b !== c && c !== a && ${CIRCLE}`]],
   },
   {
     name: 'pairs-are-enough',
     tempts: 'If each pair has one winner there seems to be one winner in all. Rock, paper and scissors have one for each pair too.',
-    caughtBy: 'your test catches an order in which three votes with equal logs form a cycle: a beats b, b beats c, and c beats a',
+    caughtBy: 'your test catches a comparison whose tie-breaking rule is circular (a beats b, b beats c, and c beats a)',
     edits: [[CIRCLE, 'false']],
   },
   {
     name: 'everybody-has-weight',
     tempts: 'The majority is what one has in mind; weights are for a test of hierarchical quorums.',
-    caughtBy: 'your test catches an order that ignores the weights',
+    caughtBy: 'your test catches a comparison that ignores the weights',
     edits: [["if (order({ ...a, leader: 4n }, b, WEIGHTED)) return 'a server of weight 0 wins'", '']],
   },
   {
     name: 'the-larger-sid-must-win',
     tempts: 'That is how ZooKeeper has it, and how one solved 03a. Nothing depends on it.',
-    caughtBy: 'your test accepts every correct order',
+    caughtBy: 'your test accepts every correct comparison function',
     edits: [
       [
         PAIRS,
@@ -65,7 +65,7 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'one-example-each',
     tempts: 'Three examples, one for each sentence of the rule, and the test is done.',
-    caughtBy: 'your test catches an order in which three votes with equal logs form a cycle: a beats b, b beats c, and c beats a',
+    caughtBy: 'your test catches a comparison whose tie-breaking rule is circular (a beats b, b beats c, and c beats a)',
     bodies: {
       faultIn: `
         const [old, late] = [makeZxid(1n, 5n), makeZxid(2n, 1n)]

@@ -12,7 +12,7 @@ export const checks: Checks = {
       const id = initialSessionId(sid, elapsed)
       same(BigInt.asUintN(64, id) >> 56n, sid, {
         given: `server ${sid} starts when its clock shows ${elapsed} ms, and its first id is ${show(id)}: what is the top byte?`,
-        because: 'this byte keeps the ids of different servers apart',
+        because: 'this byte ensures that different servers generate different ids',
       })
     }
   },
@@ -30,7 +30,7 @@ export const checks: Checks = {
     }
   },
 
-  'if the time needs more than forty bits, the extra bits are dropped, so they do not change the server’s byte'() {
+  'the time is truncated to forty bits, so it cannot overwrite the server’s number'() {
     for (const [sid, elapsed] of combinations([1n, 3n, 200n], [2 ** 40, 2 ** 40 + 5, 2 ** 41 + 7, 2 ** 45])) {
       same(show(initialSessionId(sid, elapsed)), show(idOf(sid, elapsed)), {
         given: `server ${sid} starts when its clock shows ${elapsed} ms, a value that does not fit in forty bits`,
@@ -66,10 +66,10 @@ export const checks: Checks = {
     }
   },
 
-  'the number that marks a container is never used as a session id'() {
+  'the value reserved for containers is never used as a session id'() {
     same(show(initialSessionId(128n, 0)), show(-(1n << 63n) + 1n), {
       given: 'server 128 starts when its clock shows 0 ms',
-      because: 'the number 0x8000000000000000 marks a container, so the first id is one higher',
+      because: 'the value 0x8000000000000000 is reserved for containers, so the server starts with the next number',
     })
     same(show(initialSessionId(128n, 1)), show(idOf(128n, 1)), { given: 'server 128 starts when its clock shows 1 ms' })
   },

@@ -7,7 +7,7 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'clock-into-the-top-byte',
     tempts: 'The clock fits into forty bits for 34 years, so nobody masks it. A clock that starts in 1970 does not (ZOOKEEPER-1622).',
-    caughtBy: 'if the time needs more than forty bits, the extra bits are dropped, so they do not change the server’s byte',
+    caughtBy: 'the time is truncated to forty bits, so it cannot overwrite the server’s number',
     edits: [[TIME, 'BigInt(Math.floor(elapsed)) << 16n']],
   },
   {
@@ -31,7 +31,7 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'container-mark-given',
     tempts: 'One number in 2^64 will never come up. Server 128 in the first millisecond gives it.',
-    caughtBy: 'the number that marks a container is never used as a session id',
+    caughtBy: 'the value reserved for containers is never used as a session id',
     edits: [['return id === CONTAINER_OWNER ? id + 1n : id', 'return id']],
   },
   {

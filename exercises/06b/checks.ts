@@ -15,7 +15,7 @@ export const checks: Checks = {
         queue.update('ada', timeout, now)
         for (let time = now; time < now + timeout; time++) {
           same(queue.poll(time), [], {
-            given: `the interval is ${TICK} ms; at ${now} ms, ada’s timeout is set to ${timeout} ms; poll is called at ${time} ms`,
+            given: `the interval is ${TICK} ms; ada gets a ${timeout} ms timeout at time ${now}; poll is called at time ${time}`,
             because: NEVER_EARLY,
           })
         }
@@ -23,25 +23,25 @@ export const checks: Checks = {
     }
   },
 
-  'no element expires more than one interval late'() {
+  'an element expires at most one interval late'() {
     for (const now of [0, 1, 9, 10, 15]) {
       for (const timeout of [1, 5, 10, 20, 35]) {
         const queue = new ExpiryQueue<string>(TICK, now)
         queue.update('ada', timeout, now)
-        const given = `the interval is ${TICK} ms; at ${now} ms, ada’s timeout is set to ${timeout} ms; poll is called at ${now + timeout + TICK} ms`
+        const given = `the interval is ${TICK} ms; ada gets a ${timeout} ms timeout at time ${now}; poll is called at time ${now + timeout + TICK}`
         same(queue.poll(now + timeout + TICK), ['ada'], { given, because: 'rounding up delays a deadline by at most one interval' })
       }
     }
   },
 
-  'a deadline exactly at the end of an interval is rounded up to the end of the next one'() {
+  'a deadline that falls exactly on an interval boundary is rounded up to the next boundary'() {
     const queue = new ExpiryQueue<string>(TICK, 0)
     queue.update('ada', 20, 0)
     same(queue.poll(20), [], {
-      given: 'at 0 ms, ada’s timeout is set to 20 ms; poll is called at 20 ms',
+      given: 'ada gets a 20 ms timeout at time 0; poll is called at time 20',
       because: 'a deadline of 20 ms is rounded up to 30 ms, as in Apache ZooKeeper',
     })
-    same(queue.poll(30), ['ada'], { given: 'at 0 ms, ada’s timeout is set to 20 ms; poll is called at 20 ms and at 30 ms' })
+    same(queue.poll(30), ['ada'], { given: 'ada gets a 20 ms timeout at time 0; poll is called at time 20, and again at time 30' })
   },
 
   'an update can make the deadline later or earlier'() {
@@ -49,18 +49,18 @@ export const checks: Checks = {
     later.update('ada', 15, 0)
     later.update('ada', 15, 14)
     same(later.poll(28), [], {
-      given: 'at 0 ms and again at 14 ms, ada’s timeout is set to 15 ms; poll is called at 28 ms',
-      because: 'ada’s deadline is now 29 ms',
+      given: 'ada gets a 15 ms timeout at time 0, and again at time 14; poll is called at time 28',
+      because: 'ada’s timeout now runs until time 29',
     })
-    same(later.poll(40), ['ada'], { given: 'at 0 ms and again at 14 ms, ada’s timeout is set to 15 ms; poll is called at 40 ms' })
+    same(later.poll(40), ['ada'], { given: 'ada gets a 15 ms timeout at time 0, and again at time 14; poll is called at time 40' })
     const earlier = new ExpiryQueue<string>(TICK, 0)
     earlier.update('ada', 100, 0)
     earlier.update('ada', 5, 0)
     same(earlier.poll(10), ['ada'], {
-      given: 'ada’s timeout is set to 100 ms, then to 5 ms; poll is called at 10 ms',
+      given: 'ada’s timeout is set to 100 ms, then changed to 5 ms; poll is called at time 10',
       because: 'the most recent update wins, even if it makes the deadline earlier',
     })
-    same(earlier.poll(200), [], { given: 'ada expired at 10 ms; poll is called again at 200 ms', because: 'poll has already returned ada' })
+    same(earlier.poll(200), [], { given: 'ada expired at time 10; poll is called again at time 200', because: 'poll has already returned ada' })
   },
 
   'a removed element does not expire'() {
@@ -70,19 +70,19 @@ export const checks: Checks = {
     queue.remove('ada')
     queue.remove('cleo')
     same(queue.poll(100), ['ben'], {
-      given: 'ada’s and ben’s timeouts are set to 15 ms; ada and cleo are removed (cleo was never added); poll is called at 100 ms',
+      given: 'ada and ben each get a 15 ms timeout; remove is called for ada, and for cleo, who was never added; poll is called at time 100',
     })
     queue.update('ada', 15, 100)
-    same(queue.poll(130), ['ada'], { given: 'ada was removed; at 100 ms, her timeout is set to 15 ms; poll is called at 130 ms' })
+    same(queue.poll(130), ['ada'], { given: 'after being removed, ada gets a new 15 ms timeout at time 100; poll is called at time 130' })
   },
 
   'an expired element can be added again'() {
     const queue = new ExpiryQueue<string>(TICK, 0)
     queue.update('ada', 15, 0)
-    same(queue.poll(20), ['ada'], { given: 'ada’s timeout is set to 15 ms; poll is called at 20 ms' })
+    same(queue.poll(20), ['ada'], { given: 'ada gets a 15 ms timeout; poll is called at time 20' })
     queue.update('ada', 15, 20)
     same(queue.poll(40), ['ada'], {
-      given: 'ada expired at 20 ms, and her timeout is then set to 15 ms; poll is called at 40 ms',
+      given: 'ada expires at time 20, and then gets a new 15 ms timeout; poll is called at time 40',
       because: 'an update puts an expired element back into the queue',
     })
   },
@@ -97,9 +97,9 @@ export const checks: Checks = {
       ['eve', 500],
     ] as const)
       queue.update(name, timeout, 0)
-    const given = 'dan’s timeout is set to 42 ms, ada’s to 5, cleo’s to 31, ben’s to 6 and eve’s to 500; after a long pause, poll is called at 100 ms'
+    const given = 'five timeouts are set (dan: 42 ms, ada: 5 ms, cleo: 31 ms, ben: 6 ms, eve: 500 ms); poll is first called at time 100'
     same(queue.poll(100), ['ada', 'ben', 'cleo', 'dan'], { given })
-    same(queue.poll(110), [], { given: `${given}, and again at 110 ms` })
+    same(queue.poll(110), [], { given: `${given}, and again at time 110` })
   },
 
   'the listing shows exactly the elements that are still in the queue'() {
@@ -109,22 +109,27 @@ export const checks: Checks = {
     queue.update('ada', 35, 0)
     queue.update('cleo', 5, 0)
     queue.poll(10)
+    const given = [
+      'ada and ben each get a 15 ms timeout',
+      'then ada’s timeout is changed to 35 ms, and cleo gets a 5 ms timeout',
+      'poll is called at time 10',
+    ]
     same(
       queue.listing(),
       [
         [20, ['ben']],
         [40, ['ada']],
       ],
-      { given: 'ada’s and ben’s timeouts are set to 15 ms, then ada’s to 35 ms and cleo’s to 5 ms; poll is called at 10 ms' },
+      { given },
     )
     queue.remove('ben')
     same(queue.listing(), [[40, ['ada']]], {
-      given: 'ada’s and ben’s timeouts are set to 15 ms, then ada’s to 35 ms and cleo’s to 5 ms; poll is called at 10 ms; ben is removed',
+      given: [...given, 'then ben is removed'],
       because: 'the listing shows every bucket, so empty buckets must be removed',
     })
   },
 
-  'an element that stays in its bucket after an update keeps its place in the order'() {
+  'if an update leaves an element in the same bucket, its position does not change'() {
     const queue = new ExpiryQueue<string>(TICK, 0)
     for (const [name, timeout] of [
       ['ada', 1],
@@ -133,8 +138,11 @@ export const checks: Checks = {
     ] as const)
       queue.update(name, timeout, 0)
     same(queue.poll(10), ['ada', 'ben'], {
-      given:
-        'ada’s timeout is set to 1 ms, ben’s to 2 ms, and then ada’s to 3 ms; all three deadlines are rounded up to 10 ms; poll is called at 10 ms',
+      given: [
+        'ada gets a 1 ms timeout, and ben gets a 2 ms timeout',
+        'then ada’s timeout is changed to 3 ms, which leaves her in the same bucket as ben',
+        'poll is called at time 10, when this bucket is due',
+      ],
       because: 'pings are cheap because an update does no work if the element stays in the same bucket',
     })
   },

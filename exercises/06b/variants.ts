@@ -19,7 +19,7 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'ceil-on-the-edge',
     tempts: 'Math.ceil rounds up, and differs only when the deadline lies exactly between two intervals.',
-    caughtBy: 'a deadline exactly at the end of an interval is rounded up to the end of the next one',
+    caughtBy: 'a deadline that falls exactly on an interval boundary is rounded up to the next boundary',
     edits: [[ROUND_UP, 'return Math.ceil(time / this.interval) * this.interval']],
   },
   {
@@ -75,7 +75,7 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'strictly-before-now',
     tempts: '"Has come" taken for "has passed": each expiry waits for one more tick.',
-    caughtBy: 'no element expires more than one interval late',
+    caughtBy: 'an element expires at most one interval late',
     edits: [[POLL_LOOP, 'for (; this.nextDeadline < now; this.nextDeadline += this.interval) {']],
   },
 ]

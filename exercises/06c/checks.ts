@@ -4,7 +4,7 @@ import type { Checks } from '../support/exercise.ts'
 const LOCK: Asked = { create: '/lock', mode: 'EPHEMERAL' }
 
 export const checks: Checks = {
-  'the session’s ephemeral znodes in the tree are deleted'() {
+  'the session’s existing ephemeral znodes are deleted'() {
     outcomes(
       [LOCK, { create: '/seat' }, { create: '/seat/ada', mode: 'EPHEMERAL_SEQUENTIAL' }, 'apply', 'close'],
       ['create /lock', 'create /seat', 'create /seat/ada0000000000', 'the session ends, deleting /lock /seat/ada0000000000'],
@@ -41,7 +41,7 @@ export const checks: Checks = {
     )
   },
 
-  '`paths2Delete` does not list znodes that an earlier request deletes'() {
+  '`paths2Delete` omits a znode if an earlier request will delete it'() {
     const because = 'the znode will already be gone when the session ends'
     outcomes([LOCK, 'apply', { delete: '/lock' }, 'close'], ['create /lock', 'delete /lock', 'the session ends, deleting nothing'], because)
     outcomes([LOCK, { delete: '/lock' }, 'close'], ['create /lock', 'delete /lock', 'the session ends, deleting nothing'], because)
@@ -66,11 +66,11 @@ export const checks: Checks = {
     )
   },
 
-  'for the next request, the session’s ephemeral znodes are already gone'() {
+  'the next request is handled as if the session’s ephemeral znodes were already gone'() {
     outcomes(
       [LOCK, 'apply', 'close', ['ben', { set: '/lock' }], ['ben', LOCK]],
       ['create /lock', 'the session ends, deleting /lock', 'NONODE', 'create /lock'],
-      'as soon as the leader has prepared the end of the session, another client may create the lock',
+      'another client may create the lock as soon as the leader has prepared the closeSession transaction',
     )
     outcomes(
       [LOCK, 'close', ['ben', LOCK]],
@@ -80,7 +80,7 @@ export const checks: Checks = {
     outcomes(
       [LOCK, 'close', ['ben', LOCK], 'apply', ['ben', { set: '/lock' }]],
       ['create /lock', 'the session ends, deleting /lock', 'create /lock', 'set /lock to version 1'],
-      'Ben creates his lock after Ada’s session has ended, so it is not deleted',
+      'Ben’s lock is not deleted, because he creates it after Ada’s session has ended',
     )
   },
 
@@ -88,7 +88,7 @@ export const checks: Checks = {
     outcomes(
       ['close', LOCK, 'apply', LOCK],
       ['the session ends, deleting nothing', 'SESSIONEXPIRED', 'SESSIONEXPIRED'],
-      'the list of znodes to delete has already been made, so a new ephemeral znode would never be deleted',
+      'the leader has already listed the znodes to delete, so a new ephemeral znode would stay for ever',
     )
     outcomes(['close', ['ben', LOCK]], ['the session ends, deleting nothing', 'create /lock'], 'Ben’s session continues')
   },

@@ -15,14 +15,14 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'the-changes-alone',
     tempts: 'Outstanding changes are checked before the tree everywhere else, so they seem to hold everything.',
-    caughtBy: 'the session’s ephemeral znodes in the tree are deleted',
+    caughtBy: 'the session’s existing ephemeral znodes are deleted',
     edits: [[TREE, 'new Set<string>()']],
     visibleWithin: 1,
   },
   {
     name: 'deleted-and-named',
     tempts: 'Deleting what is gone does no harm, so only what is added is looked for. It does harm when somebody else has made it anew.',
-    caughtBy: '`paths2Delete` does not list znodes that an earlier request deletes',
+    caughtBy: '`paths2Delete` omits a znode if an earlier request will delete it',
     edits: [[CORRECTED, 'if (record.exists) paths.add(record.path)']],
   },
   {
@@ -57,7 +57,7 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'nothing-is-noted',
     tempts: 'The transaction names them, and will be applied in a moment. Until then the lock is still held in the eyes of all who ask.',
-    caughtBy: 'for the next request, the session’s ephemeral znodes are already gone',
+    caughtBy: 'the next request is handled as if the session’s ephemeral znodes were already gone',
     edits: [[NOTED, 'void [node, zxid]']],
   },
   {
