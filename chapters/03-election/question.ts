@@ -27,7 +27,7 @@ function whoLeads(random: Prng): Question {
   const longest = latest.filter(({ zxid }) => zxid === best.zxid)
   return {
     situation:
-      `There are five servers. The servers marked † are down. The other servers start at the same time and can reach each other. ` +
+      'There are five servers. The servers marked † are down. The other servers start at the same time and can reach each other. ' +
       `Here is what each server has on its disk:\n\n${rows.join('\n')}`,
     question: 'Which server is elected?',
     choices: here.map(({ leader }) => `s${leader}`),
@@ -71,8 +71,9 @@ function whatNext(random: Prng): Question {
   const seen = effects.flatMap((effect) => (effect.kind === 'note' && OUTCOMES.has(effect.name) ? [effect.name] : []))[0]
   return {
     situation:
-      `There are five servers. Server s2 is LOOKING in round ${round}. Its current vote is for ${told(own)}. No other server has sent a vote to s2 yet. ` +
-      `Now a vote arrives from s4, which is LOOKING in round ${heard.round}. This vote is for ${told(heard)}.`,
+      `There are five servers. Server s2 is LOOKING in round ${round}. Its current vote is for ${told(own)}. ` +
+      `No other server has sent a vote to s2 yet. Now a vote arrives from s4, which is LOOKING in round ${heard.round}. ` +
+      `This vote is for ${told(heard)}.`,
     question: 'What does s2 do with this vote?',
     choices: [...OUTCOMES.values(), COUNTED],
     answer: OUTCOMES.get(seen ?? '') ?? COUNTED,
