@@ -11,13 +11,7 @@ const EQUAL: Weights = new Map()
 
 export const checks: Checks = {
   'two servers from one data centre and two from another are a quorum'() {
-    decides(
-      CENTRES,
-      EQUAL,
-      [1, 2, 4, 5],
-      true,
-      'this set has a majority in the first two data centres, and two data centres out of three are enough',
-    )
+    decides(CENTRES, EQUAL, [1, 2, 4, 5], true, 'this set has a majority in the first two data centres, and two data centres out of three are enough')
     decides(CENTRES, EQUAL, [2, 3, 7, 9], true, 'this set wins the first and third data centres, and any two data centres are enough')
   },
 
@@ -30,13 +24,7 @@ export const checks: Checks = {
       false,
       'these five servers win only one data centre, so the remaining four servers could win the other two data centres',
     )
-    decides(
-      CENTRES,
-      EQUAL,
-      [1, 4, 7],
-      false,
-      'this set has only one of the three servers in each data centre, so it does not win any data centre',
-    )
+    decides(CENTRES, EQUAL, [1, 4, 7], false, 'this set has only one of the three servers in each data centre, so it does not win any data centre')
   },
 
   'exactly half is not enough, either to win a group or to form a quorum'() {
