@@ -78,12 +78,12 @@ class NightShift {
     await this.open({ servers: 4 })
     theatre.say('heading', 'even', 'FOUR SERVERS, split into two and two')
     await this.split(['s1', 's2'], ['s3', 's4'])
-    await theatre.until('no server serves', () => this.serving().length === 0)
+    await theatre.until('all servers stop serving', () => this.serving().length === 0)
     theatre.show(this.roles())
     theatre.say(
       'aside',
       'verdict',
-      'Every server runs and every disk works, but no client is served: two of four are not a majority. With three servers, one side would have had two of them.',
+      'All servers and disks work, but no client is served: two out of four is not a majority. With three servers, one side would have had a majority.',
     )
   }
 
@@ -96,10 +96,14 @@ class NightShift {
     await theatre.wait(500)
     theatre.say('heading', 'split', 'SPLIT BRAIN: two leaders, one history')
     await this.split(['app', old, mate], ['web', ...rest])
-    theatre.say('aside', 'split', `The leader ${old} can reach only ${mate}, and does not know it yet. The app sells seat 1 to Ada there.`)
+    theatre.say(
+      'aside',
+      'split',
+      `The leader, ${old}, can reach only ${mate}, but has not noticed yet. The app is connected to ${old}, and sells seat 1 to Ada.`,
+    )
     const sold = theatre.begun(app.create('/seat-1', { data: 'Ada' }))
     await theatre.until('the others have a leader', () => rest.includes(theatre.leader))
-    theatre.say('aside', 'split', `Now ${theatre.leader} leads the group of three. The web shop connects there, and sells seat 1 to Ben.`)
+    theatre.say('aside', 'split', `Now ${theatre.leader} leads the group of three. The web shop connects to this group, and sells seat 1 to Ben.`)
     const web = await theatre.client('web', rest, { timeout: 20_000 })
     const other = await theatre.outcome(web.create('/seat-1', { data: 'Ben' }))
     await theatre.until('the old leader is none', () => theatre.ensemble.member(old)?.serving == null)
@@ -112,7 +116,7 @@ class NightShift {
     theatre.say(
       'aside',
       'verdict',
-      `The app was told ${sold.outcome}: it does not know, and has to look. The web shop was told ${other}. On all servers, seat 1 belongs to ${text(data)}.`,
+      `The app was told ${sold.outcome}, so it has to check whether its sale succeeded. The web shop was told ${other}. On all servers, seat 1 belongs to ${text(data)}.`,
     )
   }
 
@@ -184,7 +188,7 @@ class NightShift {
     const app = await theatre.client('app', stays, { timeout: 20_000 })
     const operator = await theatre.client('operator', stays, { timeout: 20_000 })
     theatre.say('heading', 'members', 'A NEW SERVER REPLACES THE LEADER')
-    theatre.say('aside', 'newcomer', 's4 is a new server. It knows the other three, but it is not a member yet.')
+    theatre.say('aside', 'newcomer', 's4 is a new server. It can reach the other three, but it is not a member yet.')
     await this.join('s4')
     theatre.say('aside', 'newcomer', 's4 now has all the data, and follows the leader without a vote. The operator types:')
     const change = theatre.begun(this.replace(operator, former))
@@ -216,7 +220,7 @@ class NightShift {
     await theatre.wait(500)
     theatre.say('heading', 'members', 'THE NETWORK BREAKS while the members change')
     await this.split(['app', 'operator', leader, 's4'], ['web', ...others])
-    theatre.say('aside', 'change', `${leader} can reach only s4, and does not know it yet. The operator types:`)
+    theatre.say('aside', 'change', `${leader} can reach only s4, but has not noticed yet. The operator types:`)
     const change = theatre.begun(this.replace(operator, leaving))
     await theatre.until('the change is proposed', () => theatre.peer(leader).membership?.next != null)
     theatre.say('aside', 'change', 'Before the change is complete, the app sells seat 1 to Ada.')
@@ -232,13 +236,13 @@ class NightShift {
     theatre.say(
       'aside',
       'change',
-      `${listed(having)} are a quorum of the new members, but not of the old ones. ${listed(others)} have not heard of the change.`,
+      `${listed(having)} are a quorum of the new members, but not of the old ones. ${listed(others)} do not know about the change.`,
     )
     await theatre.until('the others have a leader', () => others.includes(theatre.leader))
     theatre.say(
       'aside',
       'change',
-      `${listed(others)} are a quorum of the old members, and elect ${theatre.leader} as their leader. The web shop connects there, and sells seat 1 to Ben.`,
+      `${listed(others)} are a quorum of the old members, and elect ${theatre.leader} as their leader. The web shop connects to their side, and sells seat 1 to Ben.`,
     )
     const web = await theatre.client('web', others, { timeout: 20_000 })
     const other = await theatre.outcome(web.create('/seat-1', { data: 'Ben' }))
@@ -320,8 +324,8 @@ function listed(names: readonly string[]): string {
 
 const options = chapterOptions(
   '11-operations',
-  'Operations: even numbers, split brain, restarts, a server without a quorum, and a change of the members.',
-  { live: 'start three real servers, kill two, and ask the last one how it is' },
+  'Operations: even numbers, split brain, restarts, a server without a quorum, and membership changes.',
+  { live: 'start three real servers, kill two, and ask the last one for its status' },
   [],
   null,
   broken,

@@ -41,8 +41,8 @@ class Visit {
   /** Returns the trace. */
   async play(): Promise<readonly string[]> {
     this.aside(
-      'The theatre keeps its films in HDFS and its bookings in HBase, sends its news through Kafka, and its services find each other ' +
-        'with Dubbo. All four use the same ZooKeeper ensemble. Their session timeout is 2 seconds.',
+      'The theatre keeps its films in HDFS and its bookings in HBase. It sends out news through Kafka, and its services find each other ' +
+        'with Dubbo. All four systems use the same ZooKeeper ensemble, with a session timeout of 2 seconds.',
     )
     await this.failover()
     await this.tried('HDFS', 'the NameNode that takes over fails after one of its steps', hdfs.STEPS, hdfs.failover(), [
@@ -126,14 +126,14 @@ class Visit {
     const { world, members } = theatre.ensemble
     const fail = () => {
       for (const { name } of members) world.crash(name, 'power')
-      theatre.say('fault', 'fault', 'The power of s1, s2 and s3 fails.')
+      theatre.say('fault', 'fault', 'Servers s1, s2 and s3 lose power.')
     }
     const mend = () => {
       for (const { name } of members) world.start(name)
     }
     const played = new Trial(theatre, 'registry', null).play(dubbo.registryFails(fail, mend))
     await theatre.until('it is over', () => played.outcome !== null)
-    this.aside(`In the end the consumer knows ${played.outcome?.text}.`)
+    this.aside(`In the end, the consumer's list is ${played.outcome?.text}.`)
   }
 
   private aside(text: string): void {
@@ -144,7 +144,7 @@ class Visit {
 const options = chapterOptions(
   '12-in-the-wild',
   'In the wild: HDFS, HBase, Kafka and Dubbo, with a failure after each step.',
-  { live: 'play the failover of HDFS with processes on three real servers' },
+  { live: 'run the HDFS failover with real processes and three servers' },
   [],
   null,
   broken,

@@ -13,7 +13,7 @@ export interface Rules {
 
 export const RULES: Rules = { renames: true, looksBack: true }
 
-export const STEPS = ['sees that it is gone', 'has renamed its log', 'has split its log', 'has opened the region', 'has moved the region']
+export const STEPS = ['finds a dead server', 'has renamed its log', 'has split its log', 'has opened the region', 'has moved the region']
 
 /** The file system below: a write-ahead log for each RegionServer, and what was recovered from logs. */
 export class FileSystem {
@@ -59,7 +59,7 @@ export async function watchOver(
     for (const dead of gone) {
       // Without an heir the log stays where it is, until a server comes.
       if (heir === undefined) break
-      await step('sees that it is gone')
+      await step('finds a dead server')
       if (rules.renames) files.renamed.add(dead)
       await step('has renamed its log')
       files.split(dead)
@@ -131,7 +131,7 @@ export function regionServerFails(rules: Rules = RULES): Direct {
     const home = fromUtf8(data ?? new Uint8Array(0))
     const found = memories.get(home) ?? new Set()
     const missing = confirmed.filter((booking) => !found.has(booking))
-    if (home === 'rs1') return { text: 'NOWHERE: no master recovers rs1', holds: false }
+    if (home === 'rs1') return { text: 'NOT MOVED: no master recovers rs1', holds: false }
     if (missing.length > 0) return { text: `CONFIRMED AND LOST: ${missing.join(', ')}`, holds: false }
     return { text: `${home} has ${confirmed.join(', ')}; refused at rs1: ${refused}`, holds: true }
   }

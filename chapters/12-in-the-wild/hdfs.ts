@@ -101,7 +101,7 @@ export function failover(rules: Rules = RULES): Direct {
     await trial.wait(300)
     for (const name of ['nn1', 'nn2']) trial.resume(name)
     await trial.wait(1000)
-    if (edits.strangers.size > 0) return { text: `TWO WRITE: ${edits.active}, and ${[...edits.strangers].join()}`, holds: false }
+    if (edits.strangers.size > 0) return { text: `TWO WRITERS: ${edits.active} and ${[...edits.strangers].join()}`, holds: false }
     return { text: `${edits.active} writes; stopped: ${stopped.join(', ')}`, holds: true }
   }
 }

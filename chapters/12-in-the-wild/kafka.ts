@@ -11,7 +11,7 @@ export interface Rules {
 
 export const RULES: Rules = { looksAtEpoch: true }
 
-export const STEPS = ['is the controller', 'has read who is there', 'has written the new leader', 'has told one broker']
+export const STEPS = ['is the controller', 'has read the broker list', 'has written the new leader', 'has told one broker']
 
 /** In which order brokers are asked to lead: all of them are in sync. */
 const IN_SYNC = ['b1', 'b2', 'b3', 'b4']
@@ -66,7 +66,7 @@ async function control(
   await step('is the controller')
   for (;;) {
     const { children: there, watch } = await zk.getChildren(`${root}/ids`, { watch: true })
-    await step('has read who is there')
+    await step('has read the broker list')
     const state = await zk.getData(`${root}/state`)
     let leader = fromUtf8(state.data ?? new Uint8Array(0))
     if (!there.includes(leader)) {
@@ -117,8 +117,8 @@ export function controllerFails(rules: Rules = RULES): Direct {
     const wrong = others.filter((name) => brokers.get(name)?.leader !== leader)
     const refused = others.reduce((sum, name) => sum + (brokers.get(name)?.refused ?? 0), 0)
     const believed = brokers.get(wrong[0] ?? '')?.leader
-    if (wrong.length > 0) return { text: `TWO LEADERS: ${leader}, and ${believed} for ${wrong.join(' and ')}`, holds: false }
-    return { text: `${leader} leads for all; orders refused: ${refused}`, holds: true }
+    if (wrong.length > 0) return { text: `TWO LEADERS: znode says ${leader}, brokers say ${believed}`, holds: false }
+    return { text: `all agree on ${leader}; orders refused: ${refused}`, holds: true }
   }
 }
 

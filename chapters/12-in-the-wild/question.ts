@@ -30,7 +30,7 @@ function whomToStop(random: Prng): Question {
     answer: breadcrumb,
     because:
       `The name in the breadcrumb is ${breadcrumb}. A NameNode cannot become active without writing its name there. ` +
-      `Any NameNode that was active before ${breadcrumb} has already been stopped.`,
+      'It writes its name only after stopping the previous NameNode, so no other NameNode can still be active.',
   }
 }
 
@@ -42,7 +42,7 @@ function whomToRecover(random: Prng): Question {
   const listed = (names: readonly string[]) => (names.length === 0 ? 'none' : names.join(', '))
   const choices = [...new Set([answer, leftBehind(seen, there), leftBehind(all, there), logs].map(listed))].sort((a, b) => (a < b ? -1 : 1))
   return {
-    situation: `A master fails, and another one takes over. This is what the new master finds:\n\n  logs in the file system   ${listed(logs)}\n  children of rs            ${listed(there)}\n  the old master knew of    ${listed(seen)}`,
+    situation: `A master fails, and another one takes over. This is what the new master finds:\n\n  logs in the file system   ${listed(logs)}\n  children of rs            ${listed(there)}\n  known to the old master   ${listed(seen)}`,
     question: 'Which servers’ logs does the new master recover?',
     choices,
     answer: listed(answer),

@@ -18,12 +18,12 @@ describe('the demo of chapter 12', { timeout: PATIENCE }, () => {
         const scene = scenes.find((text) => text.includes(`── ${name}: `) && text.includes('With one line changed:')) ?? ''
         const [right = '', wrong = ''] = scene.split('With one line changed:')
         expect(rows(right)).toHaveLength(1 + runs)
-        expect(right).not.toMatch(/TWO|LOST|NOWHERE|WRONG|IN VAIN/)
-        for (const row of rows(wrong).slice(1)) expect(row).toMatch(new RegExp(`[1-9]\\d* of ${runs} +(TWO|CONFIRMED AND LOST|NOWHERE|WRONG)`))
+        expect(right).not.toMatch(/TWO|LOST|NOT MOVED|WRONG|IN VAIN/)
+        for (const row of rows(wrong).slice(1)) expect(row).toMatch(new RegExp(`[1-9]\\d* of ${runs} +(TWO|CONFIRMED AND LOST|NOT MOVED|WRONG)`))
         expect(rows(wrong).length).toBeGreaterThan(1)
       }
       expect(scenes[1]).toContain('In the end: nn2 writes; stopped: nn1.')
-      expect(scenes.at(-1)).toMatch(/knows p1, p2, p3; retries: 0, failed: 0\./)
+      expect(scenes.at(-1)).toMatch(/list is p1, p2, p3; retries: 0, failed: 0\./)
     },
   )
 
