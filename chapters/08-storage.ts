@@ -47,8 +47,8 @@ class Night {
   /** Returns the trace. */
   async play(): Promise<readonly string[]> {
     this.aside('The app was told "sold". Now the power fails in the whole theatre. What is on the disks?')
-    this.powerCuts('first', 'A FIRST VERSION: write, answer, and let the system save it later', false)
-    this.powerCuts('rule', 'THE RULE: first on the disk, then the answer', true)
+    this.powerCuts('first', 'A FIRST VERSION: write, answer, and save later', false)
+    this.powerCuts('rule', 'THE RULE: write, sync to disk, and only then answer', true)
     await this.group()
     this.bytes()
     this.damage()
@@ -69,14 +69,14 @@ class Night {
     )
     let lost = 0
     for (let i = 1; i <= WORLDS; i++) if (!oneSale(seed + BigInt(1000 * i), forceSync, 'told').kept) lost++
-    this.aside(`In ${WORLDS} other runs the power fails right after the answer: ${lost} sales are lost.`)
+    this.aside(`In ${WORLDS} other runs, the power fails right after the answer: ${lost} sales are lost.`)
   }
 
   private async group(): Promise<void> {
     const { theatre } = this
     await theatre.open({ servers: 1 })
     const app = await theatre.client('app', ['s1'])
-    theatre.say('heading', 'group', 'MANY SALES AT ONCE: one sync for all that are waiting')
+    theatre.say('heading', 'group', 'MANY SALES AT ONCE: one sync for all the waiting writes')
     const rows: string[][] = []
     for (const count of [1, 10, 100, 1000]) {
       const syncs = this.countSyncs()
@@ -102,7 +102,7 @@ class Night {
       ]
     }
     const parts: [number, string][] = [[4, 'ZKLG'], [4, 'version 2'], [8, 'dbid'], ...record(0), ...record(1), ...record(2)]
-    theatre.show(columns(drawn(bytes, [...parts, [bytes.length - (starts[3] as number), 'zeros, up to the size of the file']])))
+    theatre.show(columns(drawn(bytes, [...parts, [bytes.length - (starts[3] as number), 'zeros, up to the end of the file']])))
   }
 
   private damage(): void {
@@ -113,13 +113,13 @@ class Night {
     const flipped = (at: number) => withBytes(bytes, at, [(bytes[at] as number) ^ 1])
     const cases: readonly (readonly [string, Uint8Array])[] = [
       ['nothing is wrong', bytes],
-      ['the file ends within record 3', bytes.slice(0, third + 30)],
+      ['the file ends in the middle of record 3', bytes.slice(0, third + 30)],
       ['record 3: second half and end mark are zeros', withBytes(bytes, third + 40, new Array(end - third - 40).fill(0))],
       ['record 3: one bit is wrong', flipped(third + 44)],
       ['record 2: one bit is wrong', flipped(second + 44)],
       ['record 1: its length is negative', withBytes(bytes, first + 8, [0xff, 0xff, 0xff, 0xf0])],
       ['the first 16 bytes are not a header', flipped(0)],
-      ['there is nothing but zeros', new Uint8Array(bytes.length)],
+      ['the file contains only zeros', new Uint8Array(bytes.length)],
     ]
     const rows = cases.map(([what, content]) => {
       const { last, damage } = verdictOn(content)
@@ -145,7 +145,7 @@ class Night {
     theatre.show(columns([['', 'snapshots', 'hash of the database'], ...rows]))
     const [victim = ''] = theatre.followers
     theatre.ensemble.world.crash(victim, 'power')
-    theatre.say('fault', 'fault', `The power of ${victim} fails, and comes back.`)
+    theatre.say('fault', 'fault', `${victim} loses power, and then restarts.`)
     theatre.ensemble.world.start(victim)
     await theatre.until('it serves', () => theatre.ensemble.isWhole())
   }

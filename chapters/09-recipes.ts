@@ -73,7 +73,7 @@ class Evening {
       (printer, ticket) => printed.push([`${seconds(theatre.now)}`, printer, ticket]),
     )
     theatre.show(columns([['time', 'printer', 'ticket'], ...printed]))
-    this.aside('Both have printed ticket 2. p1 did have the lock, and its program is correct. It only froze at the wrong moment.')
+    this.aside('Both have printed ticket 2. p1 did have the lock, and its program is correct. It just froze at the wrong moment.')
   }
 
   private async fenced(): Promise<void> {
@@ -144,11 +144,11 @@ class Evening {
       ['/lock', held.path],
     ] as const) {
       const { children } = await theatre.answer(app.getChildren(path))
-      for (const { name } of lineOf(children)) rows.push([path, name, `${path}/${name}` === mine ? 'its client knows it' : 'no client knows it'])
+      for (const { name } of lineOf(children)) rows.push([path, name, `${path}/${name}` === mine ? 'known to its client' : 'unknown to its client'])
     }
-    theatre.show(columns([['below', 'znode', ''], ...rows]))
+    theatre.show(columns([['parent', 'znode', ''], ...rows]))
     this.aside(
-      'The stubborn client waits behind a znode of its own, until its own session ends. The lock puts a mark in the name, and so finds its znode again.',
+      'The stubborn client is stuck behind its own znode until its session ends. The lock recipe puts a unique ID in the name, so the client can recognize its znode.',
     )
   }
 
@@ -184,7 +184,7 @@ class Evening {
       ['each watches one', '/line'],
     ] as const) {
       const { wakeUps, reads, inOrder } = await theatre.answer(crowdAt(app, path, CROWD, way))
-      rows.push([way, String(wakeUps), String(reads), inOrder ? 'in order' : 'in another order'])
+      rows.push([way, String(wakeUps), String(reads), inOrder ? 'in order' : 'out of order'])
     }
     theatre.show(columns([['', 'woken up', 'lists read', 'served'], ...rows]))
   }
@@ -192,13 +192,13 @@ class Evening {
   private async barrier(): Promise<void> {
     const { theatre } = this
     await theatre.open()
-    theatre.say('heading', 'barrier', 'A BARRIER: all begin together')
+    theatre.say('heading', 'barrier', 'A BARRIER: everyone starts together')
     this.aside('Two stagehands, ada and ben, lift the curtain together: both enter, both pull, both leave.')
     const [ada, ben] = [await theatre.client('ada', SERVERS, { timeout: 8000 }), await theatre.client('ben', SERVERS, { timeout: 8000 })]
     const rows: string[][] = []
     const pairs = [
-      ['counts the members that are there', (zk: ZooKeeper, name: string) => new CountingBarrier(zk, '/counting', 2, name)],
-      ['a znode says: all were there', (zk: ZooKeeper, name: string) => new DoubleBarrier(zk, '/double', 2, name)],
+      ['count the members', (zk: ZooKeeper, name: string) => new CountingBarrier(zk, '/counting', 2, name)],
+      ['use an extra znode', (zk: ZooKeeper, name: string) => new DoubleBarrier(zk, '/double', 2, name)],
     ] as const
     await theatre.answer(ensurePath(ada, '/counting'))
     for (const [what, barrierFor] of pairs) {
@@ -241,8 +241,8 @@ class Evening {
     theatre.show(
       columns([
         ['', 'c1 sells', 'c2 sells'],
-        ['deletes, and does not check', ...naive.map((sold) => sold.join(', '))],
-        ['claims, then deletes', ...right.map((sold) => sold.join(', '))],
+        ['delete without checking', ...naive.map((sold) => sold.join(', '))],
+        ['claim, then delete', ...right.map((sold) => sold.join(', '))],
       ]),
     )
   }
@@ -264,11 +264,11 @@ class Evening {
       void electAsTold(client, '/leader-election', name, election).catch((error: unknown) => ignoreEnd(error))
       await theatre.wait(200)
     }
-    await this.afterTold('Three candidates, each with its first znode:', zk, told)
+    await this.afterTold('Each of the three candidates has created its first znode:', zk, told)
     await theatre.answer((clients[0] as ZooKeeper).close())
     await theatre.wait(1000)
     told.delete('p1')
-    await this.afterTold('p1 closes its session. The others were waiting for its znode, and start again:', zk, told)
+    await this.afterTold('p1 closes its session. The others were watching its znode, so they start again:', zk, told)
     const leads: string[] = []
     for (const [i, name] of names.slice(1).entries())
       void new Election(clients[i + 1] as ZooKeeper, '/lead').lead({ data: name }).then(() => leads.push(name), ignoreEnd)
@@ -276,7 +276,7 @@ class Evening {
     const [before = ''] = leads
     await theatre.answer((clients[names.indexOf(before)] as ZooKeeper).close())
     await theatre.wait(500)
-    this.aside(`The recipe of this chapter, with the remaining two: ${before} leads. ${before} closes its session, and ${leads.at(-1)} leads.`)
+    this.aside(`Now p2 and p3 use the right recipe. ${before} becomes the leader. When ${before} closes its session, ${leads.at(-1)} takes over.`)
   }
 
   private async afterTold(what: string, zk: ZooKeeper, told: ReadonlyMap<string, ToldElection>): Promise<void> {
@@ -284,7 +284,7 @@ class Evening {
     this.aside(what)
     this.theatre.show(
       columns([
-        ['', 'rounds', 'znodes', 'thinks it leads'],
+        ['', 'rounds', 'znodes', 'thinks it is the leader'],
         ...[...told].map(([name, { rounds, leader }]) => [
           name,
           String(rounds),
@@ -298,7 +298,7 @@ class Evening {
   private async others(): Promise<void> {
     const { theatre } = this
     await theatre.open()
-    theatre.say('heading', 'others', 'THE OTHER RECIPES, each with a small job')
+    theatre.say('heading', 'others', 'THE OTHER RECIPES: one small example of each')
     const zk = await theatre.client('app', SERVERS, { timeout: 8000 })
     const rows: string[][] = []
     for (const [name, job, run] of OTHERS) rows.push([name, job, await theatre.answer(run(zk))])

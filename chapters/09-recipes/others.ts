@@ -23,29 +23,29 @@ type Job = readonly [name: string, job: string, run: (zk: ZooKeeper) => Promise<
 
 export const OTHERS: readonly Job[] = [
   ['read-write lock', 'two readers, then a writer', readersAndWriter],
-  ['semaphore', 'three want one of two desks', desks],
+  ['semaphore', 'three clients, two desks', desks],
   ['barrier', 'the doors open', doors],
   ['priority queue', 'put 900, 100, 500', priorities],
   ['group', 'ben goes off duty', duty],
   ['discovery', 'where does "tickets" run?', discover],
   ['names', 'two unique names', names],
-  ['numbers', 'three ids, in blocks of two', numbers],
-  ['counter', 'ten add one at the same time', count],
+  ['numbers', 'three IDs, in blocks of two', numbers],
+  ['counter', 'ten clients add 1 at once', count],
   ['configuration', 'the price changes', price],
-  ['two-phase commit', 'seat yes, payment no', agree],
-  ['node cache', 'follows one node', follow],
-  ['tree cache', 'follows all seats', followAll],
+  ['two-phase commit', 'votes: seat yes, payment no', agree],
+  ['node cache', 'track one znode', follow],
+  ['tree cache', 'track all the seats', followAll],
 ]
 
 async function readersAndWriter(zk: ZooKeeper): Promise<string> {
   const lock = new ReadWriteLock(zk, '/plan')
   const readers = [await lock.read(), await lock.read()]
-  let order = 'both read'
+  let order = 'two reads'
   const writing = lock.write().then((held) => {
-    order += ', written'
+    order += ', one write'
     return held.leave()
   })
-  order += ', both leave'
+  order += ', unlock'
   for (const reader of readers) await reader.leave()
   await writing
   return order
@@ -55,7 +55,7 @@ async function desks(zk: ZooKeeper): Promise<string> {
   const two = new Semaphore(zk, '/desks', 2)
   const [first] = [await two.acquire(), await two.acquire()]
   let third = 'waits'
-  const waiting = two.acquire().then(() => (third = 'has one'))
+  const waiting = two.acquire().then(() => (third = 'gets one'))
   await zk.sleep(100)
   const before = third
   await first?.leave()
@@ -84,7 +84,7 @@ async function priorities(zk: ZooKeeper): Promise<string> {
     taken.push(fromUtf8(item.data ?? new Uint8Array(0)))
     await item.done()
   }
-  return `taken ${taken.join(', ')}`
+  return `take ${taken.join(', ')}`
 }
 
 async function duty(zk: ZooKeeper): Promise<string> {
@@ -132,14 +132,14 @@ async function price(zk: ZooKeeper): Promise<string> {
     if (seen.length === 2) break
     await settings.update((before) => ({ price: before.price + 5 }))
   }
-  return `seen ${seen.join(', then ')}`
+  return `price: ${seen.join(', then ')}`
 }
 
 async function agree(zk: ZooKeeper): Promise<string> {
   const sale = new TwoPhaseCommit(zk, '/sale-1', ['seat', 'payment'])
   await sale.vote('seat', 'yes')
   await sale.vote('payment', 'no')
-  return `${await sale.decide(false)}; the seat hears ${await sale.decision()}`
+  return `${await sale.decide(false)}; the seat sees ${await sale.decision()}`
 }
 
 async function follow(zk: ZooKeeper): Promise<string> {

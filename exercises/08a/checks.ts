@@ -151,7 +151,7 @@ export const checks: Checks = {
       for (let item = reader.next(); item.kind === 'record'; item = reader.next());
       reader.push(RECORDS[0] as Uint8Array)
       same([reader.next(), reader.next()].map(tell), ['end', 'end'], {
-        given: `\`next\` has read as far as it can in ${what}, and is then called twice more`,
+        given: `\`next\` has stopped returning records from ${what}. Now it is called twice more`,
       })
     }
   },

@@ -8,8 +8,7 @@ const MARK = 'if (this.bytes[end - 1] !== END_MARK) return this.end()'
 export const wrong: readonly WrongSolution[] = [
   {
     name: 'damage-is-the-end',
-    tempts:
-      'The server should always start, so it ignores a record that is wrong. But then a committed transaction may be lost, and no client hears about it.',
+    tempts: 'The server should always start, so it ignores a damaged record. But then a committed transaction may be silently lost.',
     caughtBy: 'a record is damaged if it has its end mark but its checksum is wrong',
     edits: [[CRC, CRC.replace("this.damage(offset, 'CRC check failed')", 'this.end()')]],
   },
@@ -22,7 +21,7 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'end-mark-not-looked-at',
     tempts:
-      'The checksum already shows whether the record is complete, so the end mark seems unnecessary. But only the end mark tells a torn record from a damaged one.',
+      'The checksum already shows whether the record is complete, so the end mark seems unnecessary. But only the end mark distinguishes a torn record from a damaged one.',
     caughtBy: 'if a record has no end mark, the log ends just before that record',
     edits: [[MARK, '']],
   },
@@ -53,13 +52,13 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'offset-of-the-piece',
-    tempts: 'The offset in the piece is the same as the offset in the file, as long as the whole file is read in one piece.',
+    tempts: 'The offset in the chunk seems to be the offset in the file. But that is true only in the first chunk.',
     caughtBy: 'the result does not depend on how the file is split into chunks',
     edits: [['end: this.base + end }', 'end }']],
   },
   {
     name: 'ends-with-the-piece',
-    tempts: 'It is easy to forget that the file may continue after the piece that is in memory.',
+    tempts: 'It is easy to forget that the file may continue after the chunk that is in memory.',
     caughtBy: 'the result does not depend on how the file is split into chunks',
     edits: [['if (!this.has(RECORD_OVERHEAD + length)) return this.breakOff()', 'if (!this.has(RECORD_OVERHEAD + length)) return this.end()']],
   },
@@ -91,7 +90,7 @@ export const right: readonly RightSolution[] = [
   },
   {
     name: 'reads-ahead',
-    how: 'It first cuts the record out, and then examines it separately. Its messages about damage are different.',
+    how: 'It first extracts the record, and then examines it separately. Its messages about damage are different.',
     bodies: {
       'LogReader.next': `
         if (this.over) return this.end()

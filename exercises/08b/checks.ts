@@ -94,7 +94,7 @@ export const checks: Checks = {
       {
         given: [
           '/a has a quota',
-          'after each change below, this check reads the total size of all paths and data, the quota usage, and session 7’s ephemeral znodes',
+          'after each change below, three things are checked: the total size (paths and data), the quota usage, and session 7’s ephemeral znodes',
           ...changes.map(tell),
         ],
       },
@@ -155,7 +155,7 @@ export const checks: Checks = {
     const then = tellNode(other, '/a')
     other.deleteNode('/a/b', 4n)
     same(tellNode(other, '/a'), then, {
-      given: 'transaction 4 deletes /a/b, and transaction 5 deletes /a/c. Then transaction 4 is replayed. What does /a look like?',
+      given: 'transactions 4 and 5 delete /a/b and /a/c, the two children of /a. Then transaction 4 is replayed. What does /a look like?',
     })
   },
 

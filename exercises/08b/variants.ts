@@ -9,7 +9,7 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'counts-again',
     tempts:
-      'A creation adds one to the parent’s counter. But if the snapshot already contains a newer state of the parent, the counter becomes too large.',
+      'Creating a znode adds one to the parent’s counter. But if the snapshot already contains a newer state of the parent, the counter becomes too large.',
     caughtBy: 'a fuzzy snapshot and the log together restore the tree exactly',
     edits: [
       [
@@ -35,7 +35,7 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'created-anew',
     tempts:
-      'A creation makes a new znode, so it seems right to reset a znode that already exists. But the snapshot may already contain later changes to this znode.',
+      'A create transaction makes a new znode, so it seems right to reset a znode that already exists. But the snapshot may already contain later changes to this znode.',
     caughtBy: 'createNode leaves an existing znode as it is, except for its access list',
     edits: [[EXISTS, 'this.changeAcl(existing, acl)\n      existing.data = ownCopy(data)\n      existing.version = 0\n      return NODEEXISTS']],
   },
@@ -54,7 +54,8 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'the-last-to-speak',
-    tempts: 'A deletion changes the parent, so its zxid is written there. But the parent may already have the zxid of a later transaction.',
+    tempts:
+      'A delete changes the parent, so the solution writes the delete’s zxid to the parent. But the parent may already have the zxid of a later transaction.',
     caughtBy: 'a parent’s cversion and pzxid never go down',
     edits: [[LATER, '{']],
   },
@@ -100,7 +101,7 @@ export const wrong: readonly WrongSolution[] = [
 export const right: readonly RightSolution[] = [
   {
     name: 'larger-of-two',
-    how: 'The parent’s numbers are the larger of the old and the new ones. The znodes below are removed one by one.',
+    how: 'For each of the parent’s numbers, it keeps the old or the new value, whichever is larger. It removes a znode’s descendants one by one.',
     bodies: {
       'DataTree.createNode': `
         const parent = this.parentOf(path)

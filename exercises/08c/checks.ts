@@ -18,7 +18,7 @@ export const checks: Checks = {
     goes([9], [1, 2, 3], 1, ['log/log.1', 'log/log.2'], 'the server may still be writing log.3')
   },
 
-  'if a log begins exactly at the oldest remaining snapshot, all earlier logs are deleted'() {
+  'if a log has the same zxid as the oldest remaining snapshot, all earlier logs are deleted'() {
     goes([1, 5], [1, 5], 1, ['snap/snapshot.1', 'log/log.1'], 'log.5 contains record 5 and everything after it')
     goes([1, 5], [1, 6], 1, ['snap/snapshot.1'], 'log.1 may contain record 5, because the next log begins with record 6')
   },
@@ -55,7 +55,7 @@ export const checks: Checks = {
         ['snap/snapshot.1', 'snap/snapshot.5', 'log/log.1', 'log/log.4', former, later],
         `${former} and ${later} can be deleted: snapshots 1 and 5 replaced them, and a newer snapshot (8) is kept`,
       ],
-      [[1, 5, 8], 3, [], 'both replaced files are kept, because there are not yet three snapshots newer than snapshot 1 or snapshot 5'],
+      [[1, 5, 8], 3, [], 'both replaced files are kept: `retain` is 3, but only two snapshots are newer than snapshot 1'],
       [[5, 8], 3, ['log/log.1'], 'there are only two snapshots, and `retain` is 3, so no snapshot or replaced file may be deleted'],
     ] as const) {
       const files = [...listing(snapshots, [1, 4, 6]), ...replaced]

@@ -19,7 +19,8 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'as-many-logs-as-snapshots',
-    tempts: 'Snapshots and logs look like pairs, so the same number of each stays. But the logs do not begin at the same points as the snapshots.',
+    tempts:
+      'Snapshots and logs look like pairs, so the solution keeps the same number of each. But the logs do not begin at the same points as the snapshots.',
     caughtBy: 'a server can start from every snapshot that is kept',
     bodies: {
       purgeable: `
@@ -61,18 +62,18 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'begins-before',
     tempts: 'The log that is still needed usually begins before the snapshot. But it may also begin with the last record that the snapshot contains.',
-    caughtBy: 'if a log begins exactly at the oldest remaining snapshot, all earlier logs are deleted',
+    caughtBy: 'if a log has the same zxid as the oldest remaining snapshot, all earlier logs are deleted',
     edits: [[FOUND, FOUND.replace('<=', '<')]],
   },
   {
     name: 'replaced-files-stay',
-    tempts: 'Files with other names stay, and a replaced file has another name. But in the end, the replaced files would fill the disk.',
+    tempts: 'Files with other names are never deleted, and that seems to include replaced files. But then these files eventually fill the disk.',
     caughtBy: 'after a snapshot replaces a file, the file is kept until there are `retain` newer snapshots',
     edits: [[' && kept.length >= retain', ' && kept.length > retain']],
   },
   {
     name: 'nothing-to-keep',
-    tempts: 'If there is no complete snapshot, all the logs seem to be old. But they are all that the server has.',
+    tempts: 'If there is no complete snapshot, all the logs seem to be old. But they are the server’s only copy of the data.',
     caughtBy: 'if there are `retain` snapshots or fewer, all of them are kept',
     edits: [['if (oldest === undefined) return []', 'if (oldest === undefined) return logFiles(files).slice(0, -1).map(({ name }) => name)']],
   },
@@ -81,7 +82,7 @@ export const wrong: readonly WrongSolution[] = [
 export const right: readonly RightSolution[] = [
   {
     name: 'what-is-needed',
-    how: 'It collects what a start from the oldest remaining snapshot needs, and returns all other old files.',
+    how: 'It collects the files that a server needs to start from the oldest remaining snapshot, and returns all other old files.',
     bodies: {
       purgeable: `
         const snapshots = snapshotFiles(files)
@@ -98,7 +99,7 @@ export const right: readonly RightSolution[] = [
   },
   {
     name: 'by-the-next-one',
-    how: 'It looks at each log alone: a log is no longer needed if the next one begins early enough.',
+    how: 'It looks at each log separately: a log is no longer needed if the next one begins early enough.',
     bodies: {
       purgeable: `
         const whole = snapshotFiles(files).filter(({ name }) => looksValid(name)).map(({ zxid }) => zxid)

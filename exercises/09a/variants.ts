@@ -77,7 +77,7 @@ export const wrong: readonly WrongSolution[] = [
 export const right: readonly RightSolution[] = [
   {
     name: 'by-distance',
-    how: 'It treats the numbers as a circle: of two numbers, the first one is less than half a circle before the other. It goes through the line backwards.',
+    how: 'It arranges the numbers in a circle: a comes before b if b is less than half a circle ahead of a. It goes through the line backwards.',
     bodies: {
       inOrder: `
         const distance = (b.sequence - a.sequence) >>> 0
@@ -94,7 +94,7 @@ export const right: readonly RightSolution[] = [
   },
   {
     name: 'in-the-way',
-    how: 'One function says for both kinds of clients whether another client is in the way. The client waits for the last one of these.',
+    how: 'Readers and writers use the same function to decide whether another client blocks them. Each client waits for the nearest one that does.',
     bodies: {
       exclusive: 'return before[before.length - 1]',
       readersTogether: `

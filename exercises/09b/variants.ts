@@ -7,7 +7,7 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'exactly-as-many',
     tempts:
-      'The play begins when all the members are there, and that seems to be an exact number. But a member that arrives late may make one too many.',
+      'The play begins when all the members are there, and that seems to be an exact number. But if another member arrives late, there is one member too many.',
     caughtBy: 'the play may begin when enough members are present',
     edits: [['members.length >= size', 'members.length === size']],
   },
@@ -33,7 +33,7 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'the-one-before',
     tempts:
-      'As with a lock, each member waits for the member just before it. But then the members hear only one after the other that all have finished.',
+      'As with a lock, each member waits for the member just before it. But then the members find out one by one that everyone has finished, instead of all at once.',
     caughtBy: 'each member except the first deletes its znode and then waits for the first member',
     edits: [[OTHERS, "if (first !== mine) return { kind: 'waitFor', other: members[members.indexOf(mine) - 1] ?? first, deleteMine: true }"]],
   },
@@ -61,7 +61,7 @@ export const wrong: readonly WrongSolution[] = [
 export const right: readonly RightSolution[] = [
   {
     name: 'by-place',
-    how: 'It looks at the member’s own place in the list: at the beginning, somewhere else, or not there.',
+    how: 'It checks whether the member is first in the list, elsewhere in the list, or missing from it.',
     bodies: {
       opens: 'return !(members.length < size)',
       leaving: `

@@ -15,14 +15,14 @@ export function faultIn(rule: Rule): string | null {
     for (const [i, me] of line.entries()) {
       const mayHold = line.slice(0, i).every(({ kind }) => kind === 'read' && me.kind === 'read')
       if (mayHold !== (waitsFor(me) === undefined))
-        return mayHold ? 'it waits where it should hold the lock' : 'it holds the lock where it should wait'
+        return mayHold ? 'a client waits when it should hold the lock' : 'a client holds the lock when it should wait'
     }
     for (const gone of line) {
       const rest = line.filter((one) => one !== gone)
       const watching = rest.filter((me) => waitsFor(me) === gone)
       if (rest.some((me) => waitsFor(me) !== undefined && waitsFor(me, rest) === undefined && !watching.includes(me)))
-        return 'nobody wakes the next one'
-      if (watching.filter(({ kind }) => kind === 'write').length > 1) return 'two writers are woken, of whom one can only wait again'
+        return 'a client could get the lock, but is not woken up'
+      if (watching.filter(({ kind }) => kind === 'write').length > 1) return 'two writers wake up, but at most one of them can get the lock'
     }
   }
   return null

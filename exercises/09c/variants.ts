@@ -32,7 +32,7 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'only-that-nobody-holds-too-early',
-    tempts: 'A client that gets the lock too early does harm. A client that waits for no reason seems to lose only time.',
+    tempts: 'A client that gets the lock too early does harm. A client that waits for no reason seems only to waste time.',
     caughtBy: 'the test catches readers that do not share the lock',
     edits: [[HOLDS, '!mayHold && waitsFor(me) === undefined']],
   },
@@ -44,13 +44,13 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'only-the-first-one-goes',
-    tempts: 'Only the holder of the lock seems to leave. But a waiting client may die, and another client may have been waiting for it.',
+    tempts: 'It seems that only the holder of the lock can leave. But a waiting client may die, and another client may have been waiting for it.',
     caughtBy: 'the test catches a reader that waits for the first client in the line',
     edits: [[GONE, 'for (const gone of line.slice(0, 1)) {']],
   },
   {
     name: 'the-herd-is-only-slow',
-    tempts: 'A rule that wakes up all the clients seems to be slow, but not wrong. But with a hundred writers, this can make everything stand still.',
+    tempts: 'A rule that wakes up all the clients seems merely slow, not wrong. But with a hundred writers, it can bring everything to a halt.',
     caughtBy: 'the test catches a rule that wakes up several writers at once',
     edits: [[HERD, 'false']],
   },
@@ -70,7 +70,7 @@ export const wrong: readonly WrongSolution[] = [
           for (const [i, me] of line.entries()) {
             const before = line.slice(0, i)
             const mine = me.kind === 'write' ? before.at(-1) : before.findLast(({ kind }) => kind === 'write')
-            if (rule(before, me) !== mine) return 'it is not as I would do it'
+            if (rule(before, me) !== mine) return 'the rule differs from mine'
           }
         }
         return null`,
@@ -78,14 +78,13 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'somebody-holds-it',
-    tempts:
-      'The lock stands still when no client holds it, so the test looks for a holder in each line. But a waiting client may still never wake up.',
+    tempts: 'The lock is stuck when no client holds it, so the test looks for a holder in each line. But a waiting client may still never wake up.',
     caughtBy: 'the test catches a reader that waits for another reader',
     bodies: {
       faultIn: `
         for (const line of lines()) {
           const holders = line.filter((me, i) => rule(line.slice(0, i), me) === undefined)
-          if (holders.length === 0) return 'nobody holds it'
+          if (holders.length === 0) return 'no client holds the lock'
           if (holders.length > 1 && holders.some(({ kind }) => kind === 'write')) return 'a writer is not alone'
         }
         return null`,
@@ -96,19 +95,19 @@ export const wrong: readonly WrongSolution[] = [
 export const right: readonly RightSolution[] = [
   {
     name: 'plays-it',
-    how: 'It plays the lock: each client remembers which znode it watches, and looks again only when this znode is gone. In every order of leaving, exactly the right clients must believe that they have the lock.',
+    how: 'It simulates the lock: each client remembers which znode it watches, and looks again only when this znode is gone. Whatever order the clients leave in, exactly the right clients must believe that they have the lock.',
     bodies: {
       faultIn: `
         const play = (line: readonly Waiter[], watched: ReadonlyMap<Waiter, Waiter | undefined>): string | null => {
           for (const [i, me] of line.entries()) {
             const should = line.slice(0, i).every(({ kind }) => kind === 'read' && me.kind === 'read')
-            if (should && watched.get(me) !== undefined) return 'it waits for ever'
-            if (!should && watched.get(me) === undefined) return 'it holds the lock too early'
+            if (should && watched.get(me) !== undefined) return 'a client waits for ever'
+            if (!should && watched.get(me) === undefined) return 'a client gets the lock too early'
           }
           for (const gone of line) {
             const rest = line.filter((one) => one !== gone)
             const woken = rest.filter((one) => watched.get(one) === gone)
-            if (woken.filter(({ kind }) => kind === 'write').length > 1) return 'a herd'
+            if (woken.filter(({ kind }) => kind === 'write').length > 1) return 'several writers wake up'
             const next = new Map(rest.map((one, i) => [one, woken.includes(one) ? rule(rest.slice(0, i), one) : watched.get(one)]))
             const fault = play(rest, next)
             if (fault !== null) return fault
@@ -142,13 +141,13 @@ export const right: readonly RightSolution[] = [
           return line.slice(0, writer === -1 ? line.length : Math.max(writer, 1)).map(({ name }) => name).join()
         }
         for (const line of lines()) {
-          if (held(line) !== ought(line)) return 'the wrong ones hold it'
+          if (held(line) !== ought(line)) return 'the wrong clients hold the lock'
           for (const gone of line) {
             const rest = line.filter((one) => one !== gone)
             const woken = rest.filter((one) => turnOf(line, one) === gone)
             const asleep = rest.filter((one) => !woken.includes(one) && turnOf(line, one) !== undefined)
-            if (asleep.some((one) => ought(rest).split(',').includes(one.name))) return 'somebody sleeps on'
-            if (woken.filter(({ kind }) => kind === 'write').length >= 2) return 'a herd'
+            if (asleep.some((one) => ought(rest).split(',').includes(one.name))) return 'a client is not woken up'
+            if (woken.filter(({ kind }) => kind === 'write').length >= 2) return 'several writers wake up'
           }
         }
         return null`,

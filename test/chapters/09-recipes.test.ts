@@ -20,13 +20,13 @@ describe('chapter 09', () => {
     expect(lost.match(/^ {2}\/lock .*$/gm)).toHaveLength(1)
     expect(herd).toMatch(/all watch the list +5050 +5050 /)
     expect(herd).toMatch(/each watches one +99 +199 /)
-    expect(barrier).toMatch(/counts the members that are there +ada waits to leave +ben waits to enter$/m)
-    expect(barrier).toMatch(/a znode says: all were there +ada has left +ben has left$/m)
+    expect(barrier).toMatch(/count the members +ada waits to leave +ben waits to enter$/m)
+    expect(barrier).toMatch(/use an extra znode +ada has left +ben has left$/m)
     const [naive = 0, right = 0] = [...queue.matchAll(/^ {2}\w.*seat.*$/gm)].map(([row]) => new Set(row.match(/seat \d/g)).size)
     expect(naive).toBeLessThan(4)
     expect(right).toBe(4)
     expect(told.match(/^ {2}p\d +\d +\d +no$/gm)).toHaveLength(5)
-    expect(told.replace(/\s+/g, ' ')).toMatch(/: (p2 leads\. p2 closes its session, and p3|p3 leads\. p3 closes its session, and p2) leads\.$/)
+    expect(told.replace(/\s+/g, ' ')).toMatch(/(p[23]) becomes the leader\. When \1 closes its session, (?!\1)p[23] takes over\.$/)
   })
 
   it('asks of readers and writers, some of whom wait and some do not', () => {
