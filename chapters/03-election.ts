@@ -52,9 +52,9 @@ class Polls extends Stage {
   /** Returns the trace. */
   async play(): Promise<readonly string[]> {
     this.aside(
-      'A theatre sells its seats, with an ensemble of three or five servers. Each message leaves at ● and arrives at ▶; a ● alone is a server that ' +
-        'does something. Times are in seconds. A vote such as "LOOKING: 3 (epoch 1, 0x100000002), round 1" means: I am looking for a leader, and I ' +
-        'vote for server 3, whose log ends with change 2 of epoch 1.',
+      'A theatre uses an ensemble of three or five servers to sell its seats. Each message leaves at ● and arrives at ▶. A ● without an arrow ' +
+        'marks something that a server does. Times are in seconds. A vote such as "LOOKING: 3 (epoch 1, 0x100000002), round 1" means: ' +
+        'I am looking for a leader, and I vote for server 3, whose log ends with change 2 of epoch 1.',
     )
     await this.firstVersion()
     this.poll()
@@ -71,7 +71,8 @@ class Polls extends Stage {
   private async firstVersion(): Promise<void> {
     this.say('heading', 'first', '"THE HIGHEST NUMBER LEADS"')
     this.aside(
-      's3 is down. s2 leads, and sells seat-2 to Ben: s1 and s2 have the sale, and it is confirmed. Then the power of s2 fails, and s3 comes back. Twenty seconds later:',
+      's3 is down. s2 is the leader, and sells seat-2 to Ben. Both s1 and s2 store the sale, so it is confirmed. ' +
+        'Then s2 loses power, and s3 comes back. Twenty seconds later:',
     )
     const rows: string[][] = []
     for (const [name, rules] of [
@@ -86,7 +87,7 @@ class Polls extends Stage {
 
   private poll(): void {
     this.say('heading', 'poll', 'AN ELECTION in which the best server starts last')
-    this.aside('The whole theatre had a power cut. s1 has one change more than the other servers, and takes a little longer to start.')
+    this.aside('The whole theatre had a power cut. s1 has one more change than the other servers, and takes a little longer to start.')
     const world = this.begin({ configuration: voters(3), delay: [2, 12] })
     for (const sid of [1n, 2n, 3n]) Object.assign(world.server(sid), { currentEpoch: 1n, zxid: makeZxid(1n, sid === 1n ? 3n : 2n) })
     world.start(2n)
@@ -106,11 +107,11 @@ class Polls extends Stage {
     this.say('fault', 'restart', 's3 is restarted. It has the largest number and the same history as the others.')
     world.run(world.now + 20)
     world.start(3n)
-    this.until('it has decided', () => world.role(3n) !== 'LOOKING')
+    this.until('s3 has found a leader', () => world.role(3n) !== 'LOOKING')
   }
 
   private lastWait(): void {
-    this.say('heading', 'wait', `THE LAST WAIT: five servers start within ${SPREAD} ms, ${MANY} times`)
+    this.say('heading', 'wait', `THE FINAL WAIT: ${MANY} elections, with five servers starting within ${SPREAD} ms`)
     const rows = [0, 50, 200, 1000].map((wait) => {
       const { best, time } = withFinalizeWait(wait, MANY)
       return [`${wait} ms`, `${Math.round((100 * best) / MANY)} %`, `${time} ms`]
@@ -141,12 +142,9 @@ class Polls extends Stage {
 
   /** Everybody remembers the leader that has just died, and tells so whoever asks. */
   private ghost(): void {
-    this.say('heading', 'ghost', 'A GHOST: "the server that a quorum calls leader is the leader"')
-    this.afterTheLeader(
-      { mistake: hearsay },
-      'The power of the leader s5 fails, and the other servers have not noticed yet. At this moment s1 is restarted.',
-    )
-    this.aside('The same again, but now the leader must say so itself:')
+    this.say('heading', 'ghost', 'A GHOST: "if a quorum says that a server leads, it must be the leader"')
+    this.afterTheLeader({ mistake: hearsay }, 'The leader, s5, loses power. Before the other servers notice, s1 is restarted.')
+    this.aside('The same again, but now the leader itself must confirm that it is leading:')
     this.afterTheLeader({}, null)
   }
 
@@ -181,8 +179,8 @@ class Polls extends Stage {
     const times = askingTimes(60_000, 3_600_000)
     const waits = times.slice(0, 4).map((time, i) => inSeconds(time - (times[i - 1] ?? 0)))
     this.aside(
-      `A server that hears nothing asks again after ${waits.join(' s, ')} s and so on. The server doubles this time up to a ` +
-        `minute, so it asks ${times.length} times in an hour. Without back-off it would ask ${askingTimes(200, 3_600_000).length} times.`,
+      `If a server gets no answer, it asks again after ${waits.join(' s, ')} s and so on. The wait doubles until it reaches one ` +
+        `minute, so the server asks ${times.length} times in an hour. Without back-off, it would ask ${askingTimes(200, 3_600_000).length} times.`,
     )
   }
 

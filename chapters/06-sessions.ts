@@ -65,18 +65,18 @@ class Evening {
     const app = await this.begin('first', 'A FIRST VERSION: the connection is the session', sessionIsConnection)
     this.breakConnection(app, 'The phone moves to another cell, and the connection breaks.')
     await theatre.until('the app knows', () => app.state().session === 'LOST')
-    this.aside(`A moment later the app is back, but its session is gone: ${this.whoHolds()}, and bob may take it.`)
+    this.aside(`A moment later, the app reconnects, but its session is gone: ${this.whoHolds()}, and bob can take it.`)
   }
 
   private async secondVersion(): Promise<void> {
     const { theatre } = this
-    const app = await this.begin('second', 'A SECOND VERSION: each server ends the sessions it has not heard from', everyServerExpires)
+    const app = await this.begin('second', 'A SECOND VERSION: each server ends the sessions of its own silent clients', everyServerExpires)
     const before = theatre.serverOf(app)
-    this.breakConnection(app, 'The connection breaks. The app goes to another server within its timeout.')
+    this.breakConnection(app, 'The connection breaks. The app moves to another server within its timeout.')
     await this.back(app, before)
     this.aside(`All is well: ${this.whoHolds()}. The app stays in touch with ${theatre.serverOf(app)}. But ${before} has not heard from it since.`)
     await theatre.until('somebody ends the session', () => !this.isHeld())
-    this.aside(`So ${before} has ended the session of a client that was there all the time: ${this.whoHolds()}.`)
+    this.aside(`So ${before} has ended the session, even though the app never left: ${this.whoHolds()}.`)
   }
 
   private async moves(app: ZooKeeper): Promise<void> {
@@ -93,8 +93,8 @@ class Evening {
     const { theatre } = this
     theatre.say('heading', 'alive', 'ALIVE: the leader has a deadline for each session')
     this.aside(
-      `The app has nothing to ask. When it has been silent for a third of the timeout, its library sends a ping to ${theatre.serverOf(app)}. ` +
-        `This is the deadline that the leader ${theatre.leader} has for the session, every 400 ms:`,
+      `The app has no requests to send. When it has been silent for a third of the timeout, its library pings ${theatre.serverOf(app)}. ` +
+        `Here is the session's deadline on the leader, ${theatre.leader}, sampled every 400 ms:`,
     )
     const rows: string[][] = []
     for (let i = 0; i < 10; i++) {
@@ -122,14 +122,15 @@ class Evening {
       ]),
     )
     this.aside(
-      `${seconds(expiredAt - lastWord)} s after the last message from the app, /hold-7 is gone on all servers, through a single transaction. Now bob may take the seat.`,
+      `${seconds(expiredAt - lastWord)} s after the last message from the app, a single transaction has deleted /hold-7 on all servers. ` +
+        'Now bob can take the seat.',
     )
     const bob = await theatre.client('bob', [theatre.leader], { timeout: TIMEOUT })
     await theatre.outcome(bob.create(HOLD, { mode: 'EPHEMERAL', data: 'bob' }))
     theatre.mend('mend', 'The phone comes out of the tunnel.')
     theatre.say('heading', 'late', 'TOO LATE: the client hears of it when it comes back')
     await theatre.until('the app knows', () => app.state().session === 'LOST')
-    this.aside(`Now the app knows too that its session ${formatId(sessionId)} is ${app.state().session}, and ${this.whoHolds()}.`)
+    this.aside(`Only now does the app learn that its session ${formatId(sessionId)} is ${app.state().session}. Meanwhile, ${this.whoHolds()}.`)
     theatre.say('heading', 'closed', 'A PROPER GOODBYE: no waiting for a timeout')
     await theatre.outcome(bob.close())
     this.aside(`At once, ${this.whoHolds()}.`)
@@ -141,7 +142,7 @@ class Evening {
     const app = await this.hold()
     theatre.say('heading', 'forged', 'ID AND PASSWORD: the id alone is not enough')
     const { sessionId } = app.session()
-    this.aside('Any administrator can read the ids of sessions. bob tries the id of the app, with a password that he made up.')
+    this.aside("Any administrator can read session ids. bob tries to use the app's session id with a made-up password.")
     const bob = await theatre.newClient('bob', theatre.followers, { session: { sessionId, passwd: new Uint8Array(16).fill(7) } })
     await theatre.until('bob knows', () => bob.state().session === 'LOST')
     this.aside(`The app has not noticed anything. It is ${app.state().session}, and ${this.whoHolds()}.`)
@@ -152,7 +153,7 @@ class Evening {
     theatre.say('heading', 'ids', 'IDS: each server makes its own')
     const elapsed = 0x1_2345_6789
     const rows = [1n, 2n, 3n, 257n].map((sid) => [`${sid}`, formatId(initialSessionId(sid, elapsed))])
-    this.aside('The first session id of four servers whose clocks show the same time:')
+    this.aside('Four servers start at the same clock time. Here is the first id from each one:')
     theatre.show(columns([['myid', 'session'], ...rows]))
   }
 
@@ -163,7 +164,7 @@ class Evening {
     const [home = ''] = theatre.followers
     const app = await theatre.client('app', [home], { timeout: TIMEOUT })
     await theatre.outcome(app.exists(HOLD))
-    this.aside('No REQUEST and no PROPOSAL: only its own server knows this session. Now the app wants to create an ephemeral znode:')
+    this.aside('No REQUEST or PROPOSAL was sent, so only one server knows about this session. Now the app creates an ephemeral znode:')
     await theatre.outcome(app.create(HOLD, { mode: 'EPHEMERAL' }))
   }
 
@@ -242,5 +243,5 @@ function seconds(time: Millis): string {
 
 perform(
   { play, telling, drawing, ask },
-  chapterOptions('06-sessions', 'Sessions: which clients are still there, and which server decides it.', {}, [], null, broken),
+  chapterOptions('06-sessions', 'Sessions: which clients are still there, and which server decides.', {}, [], null, broken),
 )

@@ -55,7 +55,7 @@ export const checks: Checks = {
     for (const [a, b] of pairs) wins({ ...a, leader: 4n }, b, false, 'server 4 has weight 0, so it must not lead', weighted)
     for (const [a, b] of pairs)
       if (a.peerEpoch > b.peerEpoch)
-        wins(a, { ...b, leader: 4n }, true, 'the candidate has a later epoch, and only the candidate’s weight matters', weighted)
+        wins(a, { ...b, leader: 4n }, true, 'the candidate has a later epoch, and the current vote is for server 4, which must not lead', weighted)
   },
 
   'all servers end up with the same vote, even if the votes arrive in different orders'() {

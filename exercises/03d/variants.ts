@@ -1,7 +1,7 @@
 import type { RightSolution, WrongSolution } from '../support/exercise.ts'
 
 const PAIRS = 'for (const [a, b] of combinations(all, all)) {'
-const TOTAL = "if (a !== b && beats(a, b) === beats(b, a)) return 'of two different votes, both or none supersedes the other'"
+const TOTAL = "if (a !== b && beats(a, b) === beats(b, a)) return 'two different votes beat each other, or neither of them wins'"
 const CIRCLE = 'beats(a, b) && beats(b, c) && beats(c, a)'
 
 export const wrong: readonly WrongSolution[] = [
@@ -49,7 +49,7 @@ export const wrong: readonly WrongSolution[] = [
     name: 'everybody-has-weight',
     tempts: 'The majority is what one has in mind; weights are for a test of hierarchical quorums.',
     caughtBy: 'your test catches a comparison that ignores the weights',
-    edits: [["if (order({ ...a, leader: 4n }, b, WEIGHTED)) return 'a server of weight 0 wins'", '']],
+    edits: [["if (order({ ...a, leader: 4n }, b, WEIGHTED)) return 'a server with weight 0 wins'", '']],
   },
   {
     name: 'the-larger-sid-must-win',

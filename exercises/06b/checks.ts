@@ -70,7 +70,7 @@ export const checks: Checks = {
     queue.remove('ada')
     queue.remove('cleo')
     same(queue.poll(100), ['ben'], {
-      given: 'ada and ben each get a 15 ms timeout; remove is called for ada, and for cleo, who was never added; poll is called at time 100',
+      given: ['ada and ben each get a 15 ms timeout', 'then ada and cleo are removed, although cleo was never added', 'poll is called at time 100'],
     })
     queue.update('ada', 15, 100)
     same(queue.poll(130), ['ada'], { given: 'after being removed, ada gets a new 15 ms timeout at time 100; poll is called at time 130' })

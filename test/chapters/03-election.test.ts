@@ -17,7 +17,7 @@ describe('the demo of chapter 03', { timeout: PATIENCE }, () => {
     expect(roles(late)).toEqual({ 3: 'FOLLOWING' })
     expect(roles(noRounds)).toEqual({ 1: 'FOLLOWING', 2: 'FOLLOWING' })
     expect(roles(rounds)).toEqual({ 1: 'FOLLOWING', 2: 'LEADING' })
-    const [hearsay = '', checked = ''] = (ghost ?? '').split('must say so itself:')
+    const [hearsay = '', checked = ''] = (ghost ?? '').split('must confirm that it is leading:')
     expect([roles(hearsay), roles(checked)]).toEqual([{ 1: 'FOLLOWING' }, {}])
     expect(checked).toContain('Server 1 does not follow server 5')
     expect(connections).toMatch(/Server 1 waits for the larger server 2[\s\S]*Server 2 calls the smaller server 1 back/)
