@@ -18,7 +18,7 @@ async function play({ seed }: ChapterOptions): Promise<readonly string[]> {
   theatre.say(
     'aside',
     'introduction',
-    'An application (app) is connected to one of three servers. Each line is one message: it leaves at ● and arrives at ▶. Times are in seconds.',
+    'An application (app) is connected to one of three servers. Each line shows one message, which travels from ● to ▶. Times are in seconds.',
   )
   await theatre.open()
   theatre.ensemble.onObserved = ({ host, fact }) => {
@@ -30,18 +30,18 @@ async function play({ seed }: ChapterOptions): Promise<readonly string[]> {
   await theatre.answer(app.create('/seat-1', { data: 'Ada' }))
   await settled(theatre)
   const old = theatre.leader
-  theatre.say('heading', 'failure', 'THE LEADER FAILS, and the others go on')
+  theatre.say('heading', 'failure', 'THE LEADER FAILS, and the other servers carry on')
   theatre.ensemble.world.crash(old, 'power')
-  theatre.say('fault', 'fault', `The power of the leader ${old} fails.`)
+  theatre.say('fault', 'fault', `The leader, ${old}, loses power.`)
   const failedAt = theatre.now
   await theatre.until('the application is back', () => theatre.leader !== '' && theatre.leader !== old && app.state().connection === 'CONNECTED')
   await settled(theatre)
   const silence = ((theatre.now - failedAt) / 1000).toFixed(1)
-  theatre.say('aside', 'again', `${silence} seconds later ${theatre.leader} leads, and the application sells the next seat.`)
+  theatre.say('aside', 'again', `${silence} seconds later, ${theatre.leader} is the leader, and the application sells the next seat.`)
   await theatre.answer(app.create('/seat-2', { data: 'Ben' }))
   await settled(theatre)
   const { children } = await theatre.answer(app.getChildren('/'))
-  theatre.say('aside', 'end', `The servers that are left have: ${children.filter((name) => name !== 'zookeeper').join(', ')}.`)
+  theatre.say('aside', 'end', `The remaining servers have: ${children.filter((name) => name !== 'zookeeper').join(', ')}.`)
   return theatre.lines
 }
 

@@ -52,7 +52,7 @@ class Lesson {
       'introduction',
       'A theatre sells its seats. Its application (app) asks one server to sell a seat, and that server asks the others to note the sale. ' +
         'When enough servers have noted it, the application is told that the seat is sold. ' +
-        'Each line is one message: it leaves at ● and arrives at ▶, or is lost at ✗. A ● alone is a server that decides something.',
+        'Each line shows one message, which travels from ● to ▶ or is lost at ✗. A ● without an arrow marks a decision by a server.',
     )
     this.twoAreEnough()
     this.halfIsEnough()
@@ -78,7 +78,7 @@ class Lesson {
   private moreThanHalf(): void {
     this.stage.say('heading', 'majority', '"MORE THAN HALF": the same two stories')
     this.loseBoth(majority(NAMES.map(sidOf)))
-    this.stage.say('aside', 'again', 'And four servers, split into two and two:')
+    this.stage.say('aside', 'again', 'Now four servers are split into two pairs:')
     this.splitEvenly(majority(NAMES.slice(0, 4).map(sidOf)))
   }
 
@@ -127,7 +127,7 @@ class Lesson {
   /** A vote that is going on has three answers. */
   private outcomes(): void {
     const verifier = majority(range(1, SERVERS))
-    this.stage.say('heading', 'outcomes', 'WON, LOST, PENDING: a vote of five servers while the answers come in')
+    this.stage.say('heading', 'outcomes', 'WON, LOST, PENDING: a vote among five servers, answer by answer')
     const steps = shuffled(NAMES, new Prng(BigInt(this.cast.indexOf('s1')))).map((name, i) => ({ name, noted: i !== 1 && i !== 3 }))
     const [yes, no] = [new Set<Sid>(), new Set<Sid>()]
     const rows = steps.map(({ name, noted }) => {
@@ -139,7 +139,7 @@ class Lesson {
 
   /** Every ensemble of up to nine servers, and every set of its servers. */
   private allSizes(): void {
-    this.stage.say('heading', 'table', 'MAJORITIES: every set of servers of every ensemble, tried one by one')
+    this.stage.say('heading', 'table', 'MAJORITIES: trying every set of servers, for each ensemble size')
     const head = ['servers', 'quorum', 'survives', 'N/2+1', 'sets tried', 'disjoint quorums', 'minutes a year']
     const rows = range(1, LARGEST).map((last) => {
       const sids = range(1, Number(last))
@@ -160,9 +160,9 @@ class Lesson {
     this.stage.say(
       'aside',
       'up',
-      'The last column: minutes a year without a quorum, if each server is up 99 % of the time and they fail independently.',
+      'The last column shows the minutes per year without a quorum, if each server is up 99% of the time and servers fail independently.',
     )
-    this.stage.say('aside', 'half', `For comparison, half of four: ${a} and ${b} are both quorums, and have no server in common.`)
+    this.stage.say('aside', 'half', `If two of four servers were enough, ${a} and ${b} would both be quorums, with no server in common.`)
   }
 
   /** Three data centres of three servers. */
@@ -208,15 +208,15 @@ class Lesson {
         ['s1', 's4', 's5'],
         ['s2', 's3'],
       ],
-      'A switch fails: s1 hears the observers, and s2 hears s3.',
+      'A switch fails: s1 can reach only the observers, and s2 can reach only s3.',
     )
     office.sell('s1', 'seat-1', 'Ada')
-    this.stage.say('aside', 'votes', 'On the other side are two of the three voters:')
+    this.stage.say('aside', 'votes', 'Two of the three voters are on the other side:')
     const other = majority(voters)
     const both = new Set(['s2', 's3'].map(sidOf))
     this.stage.show([`  s2 and s3 are ${other.containsQuorum(both) ? 'a quorum' : 'not a quorum'}: ${other.describe()}`])
     const told = office.confirmed.length > 0
-    this.stage.say('aside', 'verdict', `They may sell seat-1${told ? ' as well, and Ada was already told that it is hers' : ', and s1 may not'}.`)
+    this.stage.say('aside', 'verdict', `They may sell seat-1${told ? ' too, but Ada has already been told that it is hers' : ', but s1 may not'}.`)
   }
 }
 
@@ -233,7 +233,7 @@ perform(
   { play, telling, drawing, ask },
   chapterOptions(
     '01-quorums',
-    'Quorums: how many servers must know of a sale before it counts.',
+    'Quorums: how many servers must know about a sale before it is confirmed.',
     { 'count-observers': 'the leader counts observers as if they voted' },
     [],
     null,

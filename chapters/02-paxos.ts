@@ -42,8 +42,9 @@ function play({ seed }: ChapterOptions): readonly string[] {
   stage.say(
     'aside',
     'introduction',
-    'The application (app) tells one of the servers s1, s2 … who gets a seat. "1 = Ada" means: the value of decision 1 is Ada. ' +
-      '"Ballot 2.3" is round 2 of server 3. Each message leaves at ● and arrives at ▶, or is lost at ✗. A ● alone is a server that does something.',
+    'The application (app) tells one of the servers s1, s2 … who gets a seat. "1 = Ada" means that the value of decision 1 is Ada. ' +
+      '"Ballot 2.3" is round 2 of server 3. Each message travels from ● to ▶ or is lost at ✗. ' +
+      'A ● without an arrow marks something that happens on a server.',
   )
   firstComes(stage)
   secondProposer(stage, twoPhases(stage, seed))
@@ -55,15 +56,15 @@ function play({ seed }: ChapterOptions): readonly string[] {
   const many = twoLeaders(stage, seed, 10)
   stage.say('aside', 'logs', 'What is on the disks now:')
   stage.show(tableOf(many))
-  stage.say('aside', 'applied', 's1 knows what was chosen, and carries out one decree after the other:')
+  stage.say('aside', 'applied', 's1 knows what was chosen, and carries out the decrees in order:')
   stage.show(applied(many))
   stage.mend('fault', 'Everything works again.')
-  stage.say('heading', 'again', 'ONE AT A TIME: the same schedule, but each decree waits for its predecessor')
+  stage.say('heading', 'again', 'ONE AT A TIME: the same failures, but each decree waits for the one before')
   const one = twoLeaders(new Stage(seed, {}), seed, 1)
   stage.show(tableOf(one))
   stage.show(applied(one))
   const zab = zabOnTheSameSchedule(stage, seed)
-  stage.say('aside', 'end', `So in the end there are ${zab}. The balcony was never opened, and no customer has a seat in it.`)
+  stage.say('aside', 'end', `In the end, these znodes exist: ${zab}. The balcony was never opened, and no customer has a seat in it.`)
   return stage.lines
 }
 
@@ -90,5 +91,5 @@ function drawing(): Telling {
 
 perform(
   { play, telling, drawing, ask },
-  chapterOptions('02-paxos', 'Paxos: one value, a log of values, and Zab on the same schedule.', {}, [], null, broken),
+  chapterOptions('02-paxos', 'Paxos: one value, a log of values, and Zab with the same failures.', {}, [], null, broken),
 )

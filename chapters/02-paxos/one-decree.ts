@@ -63,7 +63,7 @@ export function firstComes(stage: Stage): void {
   stage.say(
     'aside',
     'stuck',
-    'One server for each name. No name has two of the three servers, and no server may change its mind: seat 1 is sold to nobody, for ever.',
+    'Each server has taken a different name, so no name has a majority. No server may change its mind, so seat 1 will never be sold.',
   )
 }
 
@@ -86,13 +86,13 @@ export function secondProposer(stage: Stage, world: PaxosWorld): void {
   want(stage, world, 's3', 'Ben')
   world.exchange()
   const chosen = whatIsChosen(world)
-  stage.say('aside', 'chosen', `Chosen: ${chosen}.${chosen === 'Ada' ? ' No server refused Ben. His own proposer gave him up.' : ''}`)
-  stage.mend('fault', 'All hear each other again.')
+  stage.say('aside', 'chosen', `Chosen: ${chosen}.${chosen === 'Ada' ? ' No server refused Ben. His proposer switched to Ada.' : ''}`)
+  stage.mend('fault', 'All the servers can reach each other again.')
 }
 
 /** Each of two proposers comes in between the two phases of the other. */
 export function duel(stage: Stage, seed: bigint): void {
-  stage.say('heading', 'duel', 'TWO AT ONCE: each outbids the other')
+  stage.say('heading', 'duel', 'TWO PROPOSERS AT ONCE: each outbids the other')
   const world = staged(stage, { seed, servers: 3, window: 'one decree' })
   world.ask('s1', { kind: 'propose', value: 'Ada' })
   world.exchange(({ message }) => message.kind === 'prepare' || message.kind === 'promise')
@@ -105,14 +105,14 @@ export function duel(stage: Stage, seed: bigint): void {
     )
     world.ask(loser, { kind: 'timeout', timer: 'retry' })
   }
-  stage.say('aside', 'patience', 'This can go on for ever, but no wrong value is ever chosen. It ends when one of the two waits a little longer:')
+  stage.say('aside', 'patience', 'This can go on for ever, but no wrong value is ever chosen. It ends when one proposer waits a little longer:')
   world.exchange(({ message }) => message.kind === 'prepare' || message.kind === 'promise')
   world.exchange()
 }
 
 /** All orders of what two proposers send, with the rules as they are and with some of them broken. */
 export function everyOrder(stage: Stage): void {
-  stage.say('heading', 'orders', 'EVERY ORDER of the messages of two proposers, three servers')
+  stage.say('heading', 'orders', 'EVERY ORDER OF MESSAGES, with two proposers and three servers')
   const rows = ([null, 'own-value'] as const).map((name) => {
     const world = new PaxosWorld({ seed: 1n, servers: 3, window: 'one decree', ...(name ? { mistake: MISTAKES[name] } : {}) })
     world.ask('s1', { kind: 'propose', value: 'Ada' })
@@ -131,7 +131,7 @@ export function mostReported(stage: Stage, seed: bigint): void {
       'heading',
       name ?? 'highest',
       name
-        ? 'THE SAME, but the proposer takes the value that most servers report'
+        ? 'THE SAME STORY, but the proposer takes the most frequently reported value'
         : 'THE HIGHEST BALLOT WINS, not the value that most servers report',
     )
     const quiet = new PaxosWorld({ seed, servers: 5, window: 'one decree', ...(name ? { mistake: MISTAKES[name] } : {}) })
@@ -140,20 +140,20 @@ export function mostReported(stage: Stage, seed: bigint): void {
     stage.say(
       'aside',
       'before',
-      `s1 and s2 have accepted Ada in ballot 1.1. Then s3, s4 and s5 accepted Ben in ballot 1.5, so ${whatIsChosen(quiet)} is chosen. Now s1 tries again.`,
+      `s1 and s2 accepted Ada under ballot 1.1. Then s3, s4 and s5 accepted Ben under 1.5, so ${whatIsChosen(quiet)} is chosen. Now s1 tries again.`,
     )
     quiet.onStep = ({ host, machine, event, effects }) => stage.step(host, machine, event, effects)
     cutOff(stage, quiet, 's4', 's5')
     attempt(quiet, 's1', 'Ada', ['s1', 's2', 's3'], ['s1', 's2', 's3'])
     const counted = mostFrequent(quiet.server('s1'))
     stage.say('aside', 'outcome', `Most servers reported ${counted}. Chosen in the whole story: ${whatIsChosen(quiet)}.`)
-    stage.mend('fault', 'All hear each other again.')
+    stage.mend('fault', 'All the servers can reach each other again.')
   }
 }
 
 /** With "only greater" an acceptor refuses the very ballot that it has promised. */
 export function strictlyGreater(stage: Stage): void {
-  stage.say('heading', 'strict', '"AN ACCEPTOR ACCEPTS ONLY WHAT IS GREATER THAN ITS PROMISE"')
+  stage.say('heading', 'strict', '"AN ACCEPTOR ACCEPTS ONLY BALLOTS GREATER THAN THE ONE IT PROMISED"')
   const rows = ([null, 'strictly-greater'] as const).map((mistake) => {
     const { last, chosen } = insist(mistake)
     return [mistake ? 'only greater' : 'greater or equal', `${last} of up to ${ATTEMPTS}`, chosen]

@@ -31,7 +31,7 @@ function whatToPropose(random: Prng): Question {
     ({ name, proposal }) => `  ${name}: ${proposal ? `${proposal.value} under ballot ${formatBallot(proposal.ballot)}` : 'nothing'}`,
   )
   return {
-    situation: `A proposer wants to sell the seat to ${WISH} under ballot 9.5. Three of the five servers, a quorum, have given their promises for this ballot. These three servers report what they have accepted:\n\n${lines.join('\n')}`,
+    situation: `A proposer wants to sell the seat to ${WISH} under ballot 9.5. Three of the five servers, a quorum, have promised this ballot. These three servers report what they have accepted:\n\n${lines.join('\n')}`,
     question: 'Which value must the proposer propose?',
     choices: [...values, WISH],
     answer: valueToPropose(proposals, WISH),
@@ -47,7 +47,7 @@ function whetherToAccept(random: Prng): Question {
   const order = compareBallots(ballot, promised)
   const words = order === 0 ? 'is equal to' : order > 0 ? 'is higher than' : 'is lower than'
   return {
-    situation: `An acceptor has given its promise for ballot ${formatBallot(promised)}. Now a proposer asks this acceptor to accept Ada under ballot ${formatBallot(ballot)}.`,
+    situation: `An acceptor has promised ballot ${formatBallot(promised)}. Now a proposer asks this acceptor to accept Ada under ballot ${formatBallot(ballot)}.`,
     question: 'Does the acceptor accept Ada?',
     choices: ['yes', 'no'],
     answer: mayAccept({ promised, accepted: new Map() }, ballot) ? 'yes' : 'no',

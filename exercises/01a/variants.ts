@@ -28,13 +28,13 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'counts-everybody',
-    tempts: 'The size of the set is at hand, and in every test without observers it is the same number (ZOOKEEPER-769).',
+    tempts: 'The size of the set is easy to get, and without observers it equals the number of votes (ZOOKEEPER-769).',
     caughtBy: 'servers without a vote do not count',
     bodies: { 'majority.containsQuorum': 'return sids.size > half' },
   },
   {
     name: 'strangers-shrink-the-ensemble',
-    tempts: 'Comparing voters with non-voters among those who agree looks like a majority of them.',
+    tempts: 'If most of the servers that agree are voters, that looks like a majority.',
     caughtBy: 'a set of fewer than half of the servers is not a quorum',
     bodies: {
       'majority.containsQuorum': `
@@ -46,13 +46,13 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'one-more-than-needed',
-    tempts: 'N/2 + 1, taken for the number that has to be exceeded.',
+    tempts: 'It is easy to read N/2 + 1 as the number that must be exceeded.',
     caughtBy: 'a set of more than half of the servers is a quorum',
     edits: [[FAST_NO, 'if (sids.size <= half + 1) return false']],
   },
   {
     name: 'all-have-to-agree',
-    tempts: 'That is how a two-phase commit counts. It is safe, and it stops with the first server that fails.',
+    tempts: 'That is how a two-phase commit counts. It is safe, but it stops as soon as one server fails.',
     caughtBy: 'a set of more than half of the servers is a quorum',
     bodies: { 'majority.containsQuorum': 'for (const member of votingMembers) if (!sids.has(member)) return false\nreturn true' },
   },
@@ -76,7 +76,7 @@ export const right: readonly RightSolution[] = [
   },
 ]
 
-const SHORTCUT = 'It is a shortcut: counting says no as well.'
+const SHORTCUT = 'This is only a shortcut: counting the votes gives the same answer.'
 
 export const equivalent = {
   'sids.size <= half → false': SHORTCUT,

@@ -5,7 +5,7 @@ const ALL = 'for (const verifier of this.verifiers) if (!verifier.containsQuorum
 export const wrong: readonly WrongSolution[] = [
   {
     name: 'any-configuration-will-do',
-    tempts: '"A quorum has agreed" is true as soon as one of the two has one. Servers of the other may then decide otherwise (ZOOKEEPER-1699).',
+    tempts: '"A quorum has agreed" seems true once one configuration has a quorum. The other may then decide differently (ZOOKEEPER-1699).',
     caughtBy: 'during a change, a decision needs a majority in both configurations',
     edits: [[ALL, 'return this.verifiers.some((verifier) => verifier.containsQuorum(this.acks))']],
   },
@@ -23,7 +23,7 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'majority-of-the-union',
-    tempts: 'Five servers are concerned, so three of them are a majority.',
+    tempts: 'Five servers are involved, so three of them are a majority.',
     caughtBy: 'during a change, a decision needs a majority in both configurations',
     edits: [
       [ALL, 'const all = new Set(this.verifiers.flatMap((verifier) => [...verifier.votingMembers]))\n    return 2 * this.acks.size > all.size'],
@@ -31,7 +31,7 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'must-vote-in-both',
-    tempts: '"Both configurations" carried over from the question who decides to the question who counts.',
+    tempts: 'A decision needs both configurations, so it seems that a server needs a vote in both.',
     caughtBy: 'if a server has a vote in at least one configuration, ack counts it and returns true',
     edits: [
       ['!this.verifiers.some((verifier) => verifier.votingMembers.has(sid))', '!this.verifiers.every((verifier) => verifier.votingMembers.has(sid))'],
@@ -39,13 +39,13 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'strangers-are-remembered',
-    tempts: 'containsQuorum ignores strangers anyway, so it does no harm to the decision; but others read the set (ZOOKEEPER-2959).',
+    tempts: 'containsQuorum ignores servers without a vote, so the decision stays right. But other code reads the set (ZOOKEEPER-2959).',
     caughtBy: 'if a server has no vote in any configuration, ack ignores it and returns false',
     bodies: { 'SyncedLearnerTracker.ack': 'this.acks.add(sid)\nreturn this.verifiers.some((verifier) => verifier.votingMembers.has(sid))' },
   },
   {
     name: 'twice-is-refused',
-    tempts: 'The answer is taken for "was new", as Set implementations in other languages have it.',
+    tempts: 'The result seems to mean "was new", as it does when you add to a set in other languages.',
     caughtBy: 'if a server agrees more than once, ack returns true each time, but counts the server only once',
     edits: [['this.acks.add(sid)\n    return true', 'const isNew = !this.acks.has(sid)\n    this.acks.add(sid)\n    return isNew']],
   },

@@ -8,25 +8,25 @@ const STORE = "if (record.kind === 'accepted') state.accepted.set(record.slot, {
 export const wrong: readonly WrongSolution[] = [
   {
     name: 'promises-by-round',
-    tempts: 'The round is what is called the number. Two proposers of one round then both believe that they have its word.',
+    tempts: 'The round looks like the whole ballot number. But two proposers can use the same round.',
     caughtBy: 'an acceptor promises a ballot only if that ballot is higher than any it has promised before',
     edits: [[PROMISE, 'return promised === null || ballot.round > promised.round']],
   },
   {
     name: 'promises-the-same-again',
-    tempts: 'Not below sounds like the same rule for both questions.',
+    tempts: '"Not lower" sounds like the right rule for both promising and accepting.',
     caughtBy: 'an acceptor promises a ballot only if that ballot is higher than any it has promised before',
     edits: [[PROMISE, ACCEPT]],
   },
   {
     name: 'accepts-only-what-it-promised',
-    tempts: 'It has promised ballot 1 and nothing else. But a quorum of others may have promised 2, and needs this one for its own quorum.',
+    tempts: 'The acceptor has promised only ballot 1. But a quorum of others may have promised ballot 2, and the proposer may need this acceptor.',
     caughtBy: 'an acceptor accepts any proposal whose ballot is at least as high as the promised ballot',
     edits: [[ACCEPT, 'return promised === null || compareBallots(ballot, promised) === 0']],
   },
   {
     name: 'accepts-above-only',
-    tempts: 'The rule of the promise, once more. Then the very ballot that was promised is refused.',
+    tempts: 'It is tempting to reuse the rule for promises. But then the acceptor refuses the ballot that it has promised.',
     caughtBy: 'an acceptor accepts any proposal whose ballot is at least as high as the promised ballot',
     edits: [[ACCEPT, PROMISE]],
   },
@@ -50,7 +50,7 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'the-first-acceptance-stays',
-    tempts: 'Accepted sounds final. What was accepted is not yet chosen, and a higher ballot was bound to whatever is.',
+    tempts: '"Accepted" sounds final. But an accepted value may not have been chosen, and a higher ballot always carries any chosen value.',
     caughtBy: 'when an acceptor makes a promise, it reports its last accepted proposal for each decree',
     edits: [[STORE, STORE.replace("'accepted')", "'accepted' && !state.accepted.has(record.slot))")]],
   },
@@ -62,13 +62,13 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'a-promise-wipes-the-slate',
-    tempts: 'A new ballot begins anew.',
+    tempts: 'A new ballot looks like a fresh start.',
     caughtBy: 'when an acceptor makes a promise, it reports its last accepted proposal for each decree',
     edits: [[STORE, `if (record.kind === 'promised') state.accepted.clear()\n  ${STORE}`]],
   },
   {
     name: 'one-flush-frees-all',
-    tempts: 'The disk has reported, so everything is there; with one record at a time it is.',
+    tempts: 'A report from the disk seems to cover all the records. That is true only if one record is written at a time.',
     caughtBy: 'an acceptor holds back each answer until the necessary records are on disk',
     edits: [
       ['const ready = unsaid.splice(0, unsaid.filter(({ after }) => after <= count).length)', 'const ready = count > 0 ? unsaid.splice(0) : []'],
@@ -76,7 +76,7 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'says-it-again',
-    tempts: 'What is ready is looked for and not taken out; it is said again after each flush.',
+    tempts: 'It is easy to find the ready answers but forget to remove them. They are then sent again after each flush.',
     caughtBy: 'an acceptor holds back each answer until the necessary records are on disk',
     edits: [
       [
@@ -124,5 +124,5 @@ export const right: readonly RightSolution[] = [
 ]
 
 export const equivalent = {
-  "record.kind === 'accepted' → true": 'A promise has no decree, and what stands under no decree is never reported.',
+  "record.kind === 'accepted' → true": 'A promise has no decree, and an entry without a decree is never reported.',
 }

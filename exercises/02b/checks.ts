@@ -15,7 +15,7 @@ export const checks: Checks = {
 
   'if even one acceptor reports a value, the proposer must not choose its own'() {
     for (const reports of permutations([null, null, proposal(1, 1n, 'Ada')])) {
-      finds(reports, 'Ada under 1.1', 'Ada may have been chosen: with five acceptors, the two that did not report may also have accepted Ada')
+      finds(reports, 'Ada under 1.1', 'Ada may have been chosen: if there are five acceptors, the other two may also have accepted Ada')
     }
   },
 

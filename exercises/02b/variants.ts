@@ -16,7 +16,7 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'only-what-a-majority-says',
-    tempts: 'Chosen is what a majority has accepted, so what only one reports seems not to be chosen. The others that have it may be down.',
+    tempts: 'A chosen value needs a majority, so a single report seems too little. But the other acceptors with that value may be down.',
     caughtBy: 'if even one acceptor reports a value, the proposer must not choose its own',
     bodies: {
       highestAccepted: `
@@ -27,7 +27,7 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'one-nothing-is-freedom',
-    tempts: 'If one of the quorum has accepted nothing, no quorum can have accepted anything: as if all three had been asked.',
+    tempts: 'If one acceptor has accepted nothing, it seems that nothing was chosen. But a quorum does not need every acceptor.',
     caughtBy: 'if even one acceptor reports a value, the proposer must not choose its own',
     edits: [['let highest: Proposal | null = null', 'let highest: Proposal | null = null\n  if ([...reports].includes(null)) return null']],
   },
@@ -45,13 +45,13 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'the-oldest-proposal',
-    tempts: 'First come, first served: who was accepted first should win.',
+    tempts: 'First come, first served: the value that was accepted first should win.',
     caughtBy: 'the report with the highest ballot wins, even if another value is reported more often',
     edits: [[COMPARED, '(highest === null || compareBallots(report.ballot, highest.ballot) < 0)']],
   },
   {
     name: 'by-round-alone',
-    tempts: 'The round is what is called the number; that two proposers can use the same round is forgotten.',
+    tempts: 'The round looks like the whole ballot number. But two proposers can use the same round.',
     caughtBy: 'in the same round, the ballot with the higher proposer number wins',
     edits: [[COMPARED, 'report.ballot.round > (highest?.ballot.round ?? 0)']],
   },

@@ -15,7 +15,7 @@ function scenes(seed: number): string[] {
 describe('the demo of chapter 02', () => {
   it.each([1, 2])('chooses one value by the rules, two by mistakes, and parts from Zab where it should: seed %i', (seed) => {
     const [, stuck, , second, , orders, highest, most, strict, , , multi, one, , , zab] = scenes(seed)
-    expect(stuck).toContain('sold to nobody')
+    expect(stuck).toContain('seat 1 will never be sold')
     expect(second).toContain('Chosen: Ada.')
     expect(orders).toMatch(/as they are +\d+ +no: at most one value\n.*TWO VALUES/)
     expect(highest).toContain('Chosen in the whole story: Ben.')
@@ -23,7 +23,7 @@ describe('the demo of chapter 02', () => {
     expect(strict).toMatch(/only greater +20 of up to 20 +nothing/)
     expect(multi).toContain('/balcony/seat-1 Ben  IMPOSSIBLE: there is no /balcony')
     expect(one).not.toContain('IMPOSSIBLE')
-    expect(zab).toContain('So in the end there are /seat-1, /seat-2.')
+    expect(zab).toContain('In the end, these znodes exist: /seat-1, /seat-2.')
   })
 })
 
