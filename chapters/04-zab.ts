@@ -110,15 +110,15 @@ class Sale {
     const early = names.filter((name) => !late.includes(name))
     recording.say('heading', 'phase', 'ELECTION: which server should lead?')
     for (const name of early) ensemble.world.plan(random.below(50), () => ensemble.world.start(name))
-    recording.until('a leader serves', () => early.every((name) => ensemble.member(name)?.serving != null))
-    recording.say('heading', 'latecomer', 'A LATE SERVER goes through the same phases alone')
+    recording.until('a leader serves clients', () => early.every((name) => ensemble.member(name)?.serving != null))
+    recording.say('heading', 'latecomer', 'A LATE SERVER goes through the same phases on its own')
     for (const name of late) ensemble.world.start(name)
-    recording.until('all serve', () => ensemble.isWhole())
+    recording.until('all servers serve clients', () => ensemble.isWhole())
     recording.say('heading', 'session', 'BROADCAST: the application opens its session')
     const leader = this.leader()
     this.addresses.push(this.addressOf(leader))
     ensemble.addClient(APP, this.clerk, this.addresses, 2)
-    recording.until('the session is everywhere', () => this.logs.last(leader) > 0n && this.isSettled())
+    recording.until('all servers have the session', () => this.logs.last(leader) > 0n && this.isSettled())
     this.addresses.push(
       ...shuffled(names, random)
         .filter((name) => name !== leader)
@@ -131,7 +131,7 @@ class Sale {
     this.recording.say('aside', 'sale', `The application sells ${path.slice(1)} to ${owner}.`)
     this.request({ kind: 'create', path, data: utf8(owner), mode: CreateMode.PERSISTENT })
     this.recording.until('the seat is sold', () => this.clerk.waiting === 0)
-    this.recording.until('all have it', () => this.isSettled())
+    this.recording.until('all servers have the sale', () => this.isSettled())
   }
 
   /** The first transaction of the new epoch. */
@@ -161,12 +161,12 @@ class Sale {
     const second = logs.last(old) + 1n
     recording.say('aside', 'sale', 'The application sells seat-2 to Ben.')
     this.request({ kind: 'create', path: '/seat-2', data: utf8('Ben'), mode: CreateMode.PERSISTENT })
-    recording.until('one follower has it', () => logs.has(heir, second) && logs.has(old, second))
+    recording.until('one follower has the sale', () => logs.has(heir, second) && logs.has(old, second))
     recording.wait(4)
     recording.cut([[old, heir]], 'fault', `Now ${old} no longer reaches ${heir} either.`)
     recording.say('aside', 'sale', 'The application sells seat-3 to Cleo.')
     this.request({ kind: 'create', path: '/seat-3', data: utf8('Cleo'), mode: CreateMode.PERSISTENT })
-    recording.until('the leader has it', () => logs.has(old, second + 1n))
+    recording.until('the leader has the sale', () => logs.has(old, second + 1n))
     ensemble.world.crash(old, 'power')
     recording.say('fault', 'fault', `The power of ${old} fails.`)
     recording.say('aside', 'disks', 'What is on the disks now:')
@@ -184,11 +184,12 @@ class Sale {
       recording.say(
         'aside',
         'silence',
-        'The other servers are not told. Two seconds pass without a word from the leader. That is the limit in this run (syncLimit).',
+        'The other servers are not told about the failure. ' +
+          'They hear nothing from the leader for two seconds, which is the time limit in this run (syncLimit).',
       )
       recording.say('heading', 'phase', 'ELECTION: the longest log wins')
     })
-    recording.until('the survivors serve', () => this.isSettled())
+    recording.until('the survivors serve clients', () => this.isSettled())
   }
 
   /** The application was told nothing about two of its sales. It has to look. */
@@ -211,7 +212,7 @@ class Sale {
     recording.say('heading', 'phase', `THE OLD LEADER ${old} RETURNS`)
     recording.mend('fault', `Power and network are back. The last transaction in the log of ${old} is ${formatId(logs.last(old))}.`)
     ensemble.world.start(old)
-    recording.until('all serve and have the same', () => this.isSettled())
+    recording.until('all histories are the same', () => this.isSettled())
     recording.say('aside', 'disks', 'What is on the disks now:')
     recording.show(logs.table())
   }
@@ -270,8 +271,8 @@ perform(
   { play, telling, drawing, ask },
   chapterOptions(
     '04-zab',
-    'Zab: a leader crashes with two proposals on the way, and comes back.',
-    { late: 'the old leader comes back only after the new one has made a transaction' },
+    'Zab: a leader crashes in the middle of two writes, and comes back.',
+    { late: 'the old leader comes back only after the new leader has sold a seat' },
     [3, 5],
     null,
     broken,

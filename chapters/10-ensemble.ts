@@ -107,7 +107,7 @@ class Evening {
   private async readBehindWrite(app: ZooKeeper): Promise<void> {
     const { theatre } = this
     theatre.say('heading', 'read', 'A READ RIGHT AFTER A WRITE')
-    theatre.say('aside', 'read', 'The app sells seat 2, and asks for it without waiting for the answer.')
+    theatre.say('aside', 'read', 'The app sells seat 2. Without waiting for the answer, it asks whether /seat-2 exists.')
     const sold = app.create('/seat-2', { data: 'Ben' })
     const seen = app.exists('/seat-2')
     const outcomes = [await theatre.outcome(sold), await theatre.outcome(seen)]
@@ -129,20 +129,22 @@ class Evening {
     theatre.say(
       'aside',
       'race',
-      '/sold is the number of sold seats: 2, version 0. Both shops have read this. Each writes 3, if the version is still 0.',
+      'The znode /sold counts the seats that have been sold. Both shops have read the number 2 from it, at version 0. ' +
+        'Now each shop writes 3, on condition that the version is still 0.',
     )
     const writes = [app, web].map((zk) => zk.setData('/sold', '3', { version: 0 }))
     const outcomes: string[] = []
     for (const write of writes) outcomes.push(await theatre.outcome(write))
     await this.settled()
     const { data, stat } = await theatre.answer(web.getData('/sold'))
-    const told = `app was told ${outcomes[0]}, web ${outcomes[1]}; /sold is ${fromUtf8(data ?? new Uint8Array(0))}, version ${stat.version}.`
+    const sold = fromUtf8(data ?? new Uint8Array(0))
+    const told = `The app gets the answer ${outcomes[0]}, and the web shop gets ${outcomes[1]}. Now /sold is ${sold}, at version ${stat.version}.`
     const wins = outcomes.filter((outcome) => outcome === 'ok').length
     theatre.say(
       'aside',
       'verdict',
       wins === 1
-        ? `${told} ${outcomes[0] === 'ok' ? 'The web shop' : 'The app'} has to read again.`
+        ? `${told} ${outcomes[0] === 'ok' ? 'The web shop' : 'The app'} has to read /sold again.`
         : `${told} BOTH SALES WERE COUNTED AS ONE: a sale is lost.`,
     )
   }
@@ -155,13 +157,13 @@ class Evening {
     const { sessionId } = app.state()
     theatre.ensemble.world.crash(before, 'kill')
     theatre.say('fault', 'fault', `The app is connected to ${before} and owns /desk, an ephemeral znode. Now ${before} is killed (kill -9).`)
-    await theatre.until('it is connected elsewhere', () => theatre.serverOf(app) !== before && app.state().connection === 'CONNECTED')
+    await theatre.until('the app has a new server', () => theatre.serverOf(app) !== before && app.state().connection === 'CONNECTED')
     const { stat } = await theatre.answer(app.exists('/desk'))
     const same = stat?.ephemeralOwner === sessionId && app.state().sessionId === sessionId
     theatre.say(
       'aside',
       'verdict',
-      `The app is now connected to ${theatre.serverOf(app)}. ${same ? 'It has the same session' : 'IT HAS ANOTHER SESSION'}, and /desk ${stat ? 'is still there' : 'IS GONE'}.`,
+      `The app is now connected to ${theatre.serverOf(app)}. ${same ? 'It has the same session' : 'IT HAS A DIFFERENT SESSION'}, and /desk ${stat ? 'is still there' : 'IS GONE'}.`,
     )
   }
 
@@ -193,7 +195,7 @@ class Evening {
   private async settled(): Promise<void> {
     const { theatre } = this
     const last = () => theatre.ensemble.members.filter(({ serving }) => serving !== null).map(({ lastZxid }) => lastZxid)
-    await theatre.until('all have applied the same', () => new Set(last()).size === 1)
+    await theatre.until('all servers have caught up', () => new Set(last()).size === 1)
     await theatre.wait(50)
   }
 }
@@ -202,10 +204,10 @@ perform(
   { play, telling, drawing, ask },
   chapterOptions(
     '10-ensemble',
-    'The ensemble: one write followed through all layers of all servers.',
+    'The ensemble: follow one write through all layers of all servers.',
     {
-      overtaking: 'a read does not wait behind the writes of its own session',
-      forgetful: 'the leader checks a write against its tree alone, not against what is under way',
+      overtaking: 'a read does not wait for earlier writes from its session',
+      forgetful: 'the leader checks a write against its tree, but not against unfinished writes',
     },
     [],
     null,

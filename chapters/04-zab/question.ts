@@ -75,7 +75,7 @@ function howItReturns(disks: Disks): Question {
     ? `s${winner} sells one more seat (zxid ${formatId(makeZxid(NEXT, 1n))}), and then s${down} returns.`
     : `s${down} returns before s${winner} sells another seat.`
   const reasons = {
-    DIFF: `s${down}'s log ends with ${formatId(last)}. The leader finds this zxid in its list of recent transactions. So it only has to send any transactions that came later.`,
+    DIFF: `s${down}'s log ends with ${formatId(last)}. The leader finds this zxid in its list of recent transactions. So it sends only the later transactions, if there are any.`,
     TRUNC: `s${down}'s log ends with ${formatId(last)}, which is beyond the leader's last transaction, ${formatId(zxid)}. So s${down} must cut off everything after ${formatId(zxid)}.`,
     SNAP: `s${down}'s log ends with ${formatId(last)}. The leader's log contains a later transaction, but not ${formatId(last)}. The leader cannot tell where the two histories begin to differ, so it sends a copy of the whole database.`,
   }

@@ -219,7 +219,7 @@ function historyAfter(situation: Situation, decision: SyncDecision): string[] {
   const isStart = (one: Zxid) => one % 0x100000000n === 0n
   if (position !== continueAfter && !isStart(continueAfter)) {
     throw new WrongAnswer(
-      `the learner continues after ${formatId(position)}, the last zxid in its log`,
+      `the learner continues after ${formatId(position)}, which is now the last zxid in its log`,
       `it continues after ${formatId(continueAfter)}`,
       { given: draw(situation) },
     )

@@ -103,7 +103,7 @@ export const checks: Checks = {
     ends(
       [propose(1), propose(2), ack(1, 2), ack(2, 2), flush(2)],
       ['COMMIT 1', 'COMMIT 2', 'commit 1', 'commit 2'],
-      'the leader may send a SYNC while it applies the first transaction, and both COMMITs must go out first',
+      'the leader may send a SYNC while it applies the first transaction, and both COMMITs must go out before that SYNC',
     )
   },
 

@@ -1,9 +1,9 @@
-/** Schedules that find out who acknowledges too early: told line by line, played on three servers. */
+/** Two series of events that expose a server that acknowledges too early. The simulator plays them line by line on three servers. */
 
-/** Says a line of the schedule, in the language of `test/scenarios`. */
+/** Adds one line to the series, in the language of `test/scenarios`. */
 export type Say = (line: string) => void
 
-/** On this schedule a follower that acknowledges before its disk has the transaction loses what a client was told. */
+/** A hasty follower acknowledges a sale before the sale is on its disk. With such followers, a confirmed sale is lost in this series. */
 export function againstTheHastyFollower(say: Say): void {
   say('start all')
   say('await whole')
@@ -23,7 +23,7 @@ export function againstTheHastyFollower(say: Say): void {
   say('await leader')
 }
 
-/** On this schedule a leader that counts itself before its disk has the transaction loses what a client was told. */
+/** A hasty leader counts its own ACK before the sale is on its disk. With such a leader, a confirmed sale is lost in this series. */
 export function againstTheHastyLeader(say: Say): void {
   say('start all')
   say('await whole')
