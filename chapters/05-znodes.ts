@@ -68,7 +68,7 @@ class Lesson {
   /** Returns the trace. */
   play(): readonly string[] {
     this.aside(
-      'A theatre sells its seats. /free says how many are left. Customers who wait for returned tickets take a number in /queue. ' +
+      'A theatre sells its seats. /free says how many are left. Customers who are waiting for returned tickets take a number in /queue. ' +
         'Three servers keep the znodes, and all of them get the same requests in the same order.',
     )
     this.firstVersion()
@@ -94,7 +94,7 @@ class Lesson {
     this.stage.show(comparison(trees))
     const again = this.preparer(this.skews[2], this.restart(snapshot))
     for (const wish of ORDER.slice(SNAPSHOT_AFTER)) this.carryOut(again, wish)
-    this.aside(`s3 starts from the snapshot and carries out requests ${SNAPSHOT_AFTER + 1} to ${ORDER.length} again. Now it has:`)
+    this.aside(`s3 starts from the snapshot and carries out requests ${SNAPSHOT_AFTER + 1} to ${ORDER.length} again. The result:`)
     this.stage.show(comparison([...trees.slice(0, 2), again.database.tree]))
   }
 
@@ -115,7 +115,7 @@ class Lesson {
     })
     const restarted = this.restart(snapshot)
     for (const txn of txns.slice(SNAPSHOT_AFTER)) restarted.apply(txn)
-    this.aside(`s3 starts from the snapshot and applies transactions ${SNAPSHOT_AFTER + 1} to ${ORDER.length} again. Now it has:`)
+    this.aside(`s3 starts from the snapshot and applies transactions ${SNAPSHOT_AFTER + 1} to ${ORDER.length} again. The result:`)
     stage.show(comparison([leader.database.tree, s2.tree, restarted.tree]))
   }
 
@@ -197,7 +197,7 @@ class Lesson {
       then(`leader deletes ${candidates.join(' ')}`)
     }
     this.stage.show(
-      log.flatMap(([at, what, outcome, there]) => [`  ${at}  ${what}${outcome === '' ? '' : ` → ${outcome}`}`, `            there is ${there}`]),
+      log.flatMap(([at, what, outcome, there]) => [`  ${at}  ${what}${outcome === '' ? '' : ` → ${outcome}`}`, `            znodes: ${there}`]),
     )
   }
 
@@ -220,9 +220,9 @@ class Lesson {
     this.stage.show(columns([['request', 'outcome', 'creations', 'children'], ...rows]))
     const queue = server.database.tree.getNode('/queue')
     if (queue !== undefined) queue.cversion = 0x7fff_fffe
-    this.aside('Some 2147 million creations later:')
+    this.aside('About 2.1 billion creations later:')
     this.stage.show(columns([next, next, next].map((wish) => this.numberRow(server, wish))))
-    this.aside('The same, but three requests arrive before the first of them is applied:')
+    this.aside('This time, three requests arrive before the first of them is applied:')
     if (queue !== undefined) for (const name of queue.children ?? []) server.database.tree.deleteNode(`/queue/${name}`, 0n)
     if (queue !== undefined) queue.cversion = 0x7fff_ffff
     const prepared = [next, next, next].map((wish) => server.prepare(APP, wish))
@@ -247,7 +247,7 @@ class Lesson {
     ]
     this.aside('/free is "40" and has version 0. Four requests arrive before the first of them is committed:')
     this.stage.show(this.allAtOnce(this.preparer(), wishes))
-    this.aside('The same requests, at a leader that looks only at its tree:')
+    this.aside('The same requests, sent to a leader that looks only at its tree:')
     const forgetful = this.preparer()
     forgetful.forgetWhatIsUnderWay()
     this.stage.show(this.allAtOnce(forgetful, wishes))
@@ -267,12 +267,12 @@ class Lesson {
   }
 
   private rights(): void {
-    this.heading('rights', 'RIGHTS AND LIMITS: each znode has its own access list')
+    this.heading('rights', 'PERMISSIONS AND LIMITS: each znode has its own access list')
     const server = this.preparer()
     const office: Id = { scheme: 'digest', id: digestId(utf8('office:secret')) }
     const acl: readonly ACL[] = [...readOnly, { perms: Perms.ALL, id: { scheme: 'auth', id: '' } }]
     const row = (who: string, wish: Wish, ids: readonly Id[] = []) => [who, tellWish(wish), tellCode(server.commit(server.prepare(APP, wish, ids)))]
-    this.aside('The box office creates /free. Every client may read it, but only the box office may write it.')
+    this.aside('The box office creates /free. Every client may read it, but only the box office may write to it.')
     this.stage.show(
       columns([
         row('anyone', { op: 'create', path: '/free', data: '40', acl }),
@@ -287,7 +287,7 @@ class Lesson {
     for (const path of ['/queue', quota]) this.carryOut(server, { op: 'create', path, data: null })
     this.carryOut(server, { op: 'create', path: `${quota}/zookeeper_limits`, data: 'count=-1,bytes=-1=;byteHardLimit=5' })
     this.carryOut(server, { op: 'create', path: `${quota}/zookeeper_stats`, data: null })
-    this.aside('An operator allows five bytes for /queue and everything below it.')
+    this.aside('An operator sets a quota of five bytes for /queue and everything below it.')
     this.stage.show(columns(['Ada', 'Ben'].map((data) => row('anyone', { op: 'create', path: `/queue/${data}`, data }))))
     this.stage.show([`  ${quota}/zookeeper_stats: ${dataOf(server.database.tree, `${quota}/zookeeper_stats`)}`])
   }
@@ -323,7 +323,7 @@ function comparison(trees: readonly DataTree[]): string[] {
   return columns([
     ['', ...SERVERS],
     ['/free', ...trees.map((tree) => `"${dataOf(tree, '/free')}" version ${tree.getNode('/free')?.version}`)],
-    ['  made at', ...trees.map((tree) => timeOfDay(Number(tree.getNode('/free')?.ctime)))],
+    ['  created at', ...trees.map((tree) => timeOfDay(Number(tree.getNode('/free')?.ctime)))],
     ...[...queue].sort((a, b) => a.localeCompare(b)).map((name) => [`/queue/${name}`, ...trees.map((tree) => dataOf(tree, `/queue/${name}`) ?? '·')]),
   ])
 }

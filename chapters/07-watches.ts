@@ -50,7 +50,7 @@ class Foyer {
   /** Returns the trace. */
   async play(): Promise<readonly string[]> {
     this.aside(
-      'A board in the foyer shows who sits in seat 1, and how many seats are free. To sell a seat, the app first writes a name into /seat-1, ' +
+      'A board in the foyer shows who has seat 1, and how many seats are free. To sell a seat, the app first writes a name into /seat-1, ' +
         'and then lowers the number in /free. The board shows what it last read.',
     )
     await this.polling()
@@ -79,21 +79,22 @@ class Foyer {
       shown = fromUtf8(data as Uint8Array)
     }
     this.aside(
-      `${reads} questions, and only ${news} of the answers were new, each up to half a second late. The board never saw that Ada gave her seat back.`,
+      `The board asked ${reads} times. Only ${news} of the answers were new, and they were up to half a second late. ` +
+        'The board never saw that Ada gave her seat back.',
     )
   }
 
   private async late(): Promise<void> {
-    const cast = await this.open('late', 'A SECOND VERSION: the server tells the board, when it has time', eventsAfterAnswers)
+    const cast = await this.open('late', 'A SECOND VERSION: the server sends events only when it has time', eventsAfterAnswers)
     const board = await this.sellWhileWatched(cast)
     await this.theatre.outcome(cast.board.exists('/free'))
-    this.aside(`After this answer, the board showed: ${board}. That was never true: each seat is sold first and counted afterwards.`)
+    this.aside(`After reading /free, the board showed "${board}". That was never true: the app sells a seat first and lowers /free afterwards.`)
   }
 
   private async rule(): Promise<Cast> {
     const cast = await this.open('rule', 'THE RULE: first the event, then anything that shows the change')
     const board = await this.sellWhileWatched(cast)
-    this.aside(`After this answer, the board showed: ${board}. It knows that its old answer for seat 1 is out of date.`)
+    this.aside(`After reading /free, the board showed "${board}". The board knew that its copy of seat 1 was out of date.`)
     return cast
   }
 
@@ -122,7 +123,8 @@ class Foyer {
     await theatre.wait(A_MOMENT)
     await theatre.answer(board.getData('/seat-1', { watch: true }))
     this.aside(
-      'The event only says that something has changed. The next read says what. Ben never appears on the board, and that is fine: the board shows the present state.',
+      'The event only says that something has changed. The next read returns the new value. ' +
+        'Ben never appears on the board, and that is fine: the board shows the current state.',
     )
   }
 
@@ -134,7 +136,8 @@ class Foyer {
     await theatre.answer(board.exists('/free', { watch: true }))
     await theatre.wait(1000)
     this.aside(
-      `A second later the board still shows ${fromUtf8(data as Uint8Array)} free seats, and its watch waits for the next sale. If the read itself sets the watch, there is no gap.`,
+      `A second later the board still shows ${fromUtf8(data as Uint8Array)} free seats, and its watch will not fire until the next sale. ` +
+        'If the read itself sets the watch, there is no gap.',
     )
   }
 
@@ -152,7 +155,7 @@ class Foyer {
 
   private async recursive({ app, board }: Cast): Promise<void> {
     const { theatre } = this
-    theatre.say('heading', 'recursive', 'A WATCH THAT STAYS, on /hall and everything below it')
+    theatre.say('heading', 'recursive', 'A PERSISTENT WATCH on /hall and everything below it')
     const watch = await theatre.answer(board.addWatch('/hall', { mode: 'PERSISTENT_RECURSIVE' }))
     for (const path of ['/hall', '/hall/1', '/hall/2']) await theatre.answer(app.create(path))
     await this.write(app, '/hall/1', 'Ada')
@@ -164,12 +167,12 @@ class Foyer {
 
   private async acl({ app, board }: Cast): Promise<void> {
     const { theatre } = this
-    theatre.say('heading', 'acl', 'A SECRET ZNODE: no event for a client that may not read it')
+    theatre.say('heading', 'acl', 'A SECRET ZNODE: a client without read permission gets no event')
     await theatre.answer(app.addAuth('digest', 'office:secret'))
     await theatre.answer(board.exists('/party', { watch: true }))
     await theatre.answer(app.create('/party', { acl: [{ perms: Perms.ALL, id: { scheme: 'auth', id: '' } }] }))
     await theatre.wait(A_MOMENT)
-    this.aside('The watch has fired, but the server did not send the event, because the board may not read this znode.')
+    this.aside('The watch has fired, but the server did not send the event, because the board is not allowed to read this znode.')
   }
 
   /** A new ensemble with seats: the app at its leader, the board at one of the others. */

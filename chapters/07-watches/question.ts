@@ -26,7 +26,7 @@ export function ask(seed: bigint): Question {
     answer: String(events.length),
     because:
       events.length === 0
-        ? 'The board gets no events, because it had no matching watch at the time of any change.'
+        ? 'The board gets no events, because none of the changes fired a watch.'
         : `The board gets: ${events.join(', ')}. A watch fires only once, unless it is persistent.`,
   }
 }

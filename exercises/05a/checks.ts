@@ -141,7 +141,7 @@ export const checks: Checks = {
     const because = '/a starts with 8 bytes of data, and its quota allows at most 10 bytes and one znode'
     outcomes([...limited, { set: '/a', data: '1234567890' }], [...made, 'set /a to version 1'], because)
     outcomes([...limited, { set: '/a', data: '12345678901' }], [...made, 'QUOTAEXCEEDED'], because)
-    const first = 'the data is too long and the version is wrong, but the quota is checked first'
+    const first = 'the request exceeds the quota and also has the wrong version, but the quota is checked first'
     outcomes([...limited, { set: '/a', data: '12345678901', version: 9 }], [...made, 'QUOTAEXCEEDED'], first)
     outcomes([...limited, { set: '/a' }, { set: '/a', data: '12' }], [...made, 'set /a to version 1', 'set /a to version 2'], because)
     outcomes(

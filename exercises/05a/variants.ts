@@ -5,7 +5,7 @@ const SET = 'context.changes.change(node, context.zxid, { version: newVersion, d
 export const wrong: readonly WrongSolution[] = [
   {
     name: 'against-the-tree',
-    tempts: 'The tree holds the versions. What is prepared and not applied is not in it yet, so Ada and Ben both get the seat.',
+    tempts: 'The versions are in the tree. But prepared writes are not in the tree yet, so Ada and Ben both get the seat.',
     caughtBy: 'a write is checked against the results of all earlier writes',
     edits: [
       [
@@ -17,41 +17,40 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'nothing-is-noted',
-    tempts: 'The transaction says it all, and will be applied soon. Until then the next request sees the old version.',
+    tempts: 'The transaction contains the whole change, and will be applied soon. But until then, the next request sees the old version.',
     caughtBy: 'a write is checked against the results of all earlier writes',
     edits: [[SET, '']],
     visibleWithin: 1,
   },
   {
     name: 'deleted-and-still-there',
-    tempts: 'The parent is corrected; that the node itself has to be noted as gone is forgotten.',
+    tempts: 'You update the parent’s record, but forget to record that the znode itself is gone.',
     caughtBy: 'a write is checked against the results of all earlier writes',
     edits: [['changes.change(node, zxid, { exists: false })', '']],
   },
   {
     name: 'the-wish-and-one',
-    tempts: 'The client says which version it has seen, so the next one is that plus one. With -1 it is 0, again and again.',
+    tempts: 'The client says which version it has seen, so you add 1 to that version. But if the client sends -1, the result is always 0.',
     caughtBy: 'the transaction contains the znode’s new version number',
     edits: [["return { kind: 'setData', path, data, version: newVersion }", "return { kind: 'setData', path, data, version: version + 1 }"]],
     visibleWithin: 1,
   },
   {
     name: 'only-the-version-is-noted',
-    tempts:
-      'The version is what the next request asks for. It may ask for the length as well, for a quota, and the zxid tells when the record has had its time.',
+    tempts: 'The next request needs the version. But a quota also needs the length, and the zxid says when the record can be dropped.',
     caughtBy: 'the transaction contains the new data, and the next request sees the updated dataLength',
     edits: [[SET, 'context.changes.add({ ...node, version: newVersion })']],
     visibleWithin: 2,
   },
   {
     name: 'the-parent-keeps-the-child',
-    tempts: 'Only the node is deleted. The count of its parent’s children is part of the parent, and the next delete asks for it.',
+    tempts: 'Only the child is deleted. But the parent’s record holds the number of children, and the next delete needs that number.',
     caughtBy: 'a znode with children cannot be deleted',
     edits: [['changes.change(parent, zxid, { childCount: parent.childCount - 1 })', '']],
   },
   {
     name: 'rights-on-the-node',
-    tempts: 'To delete a node seems to need a right on the node, as everything else does.',
+    tempts: 'Other operations need a permission on the znode itself, so deleting seems to need one too.',
     caughtBy: 'deleting a znode requires permission on its parent, but writing requires permission on the znode itself',
     edits: [
       [
@@ -62,7 +61,7 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'children-before-version',
-    tempts: 'Whether there are children is the more important question, so it is asked first.',
+    tempts: 'The check for children seems more important than the check of the version, so you put it first.',
     caughtBy: 'if a request fails several checks, the client gets the error from the first one',
     edits: [
       [
@@ -73,13 +72,13 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'quota-of-the-whole',
-    tempts: 'The limit is on bytes, so the bytes of the data are asked about; those that are replaced are counted twice.',
+    tempts: 'The quota limits bytes, so you pass the length of the new data. But then the replaced bytes are counted twice.',
     caughtBy: 'when data is replaced, only the increase in bytes counts towards the quota',
     edits: [['requireQuota(context, path, 0, dataLength - node.dataLength)', 'requireQuota(context, path, 0, dataLength)']],
   },
   {
     name: 'quota-of-a-node',
-    tempts: 'A write counts as one, as a create does; it adds none.',
+    tempts: 'You count a write as one znode, like a create. But a write does not add a znode.',
     caughtBy: 'when data is replaced, only the increase in bytes counts towards the quota',
     edits: [['requireQuota(context, path, 0, dataLength - node.dataLength)', 'requireQuota(context, path, 1, dataLength - node.dataLength)']],
   },

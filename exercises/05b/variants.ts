@@ -7,7 +7,7 @@ const SKIP = "txns.push({ kind: 'error', err: KeeperErrorCode.RUNTIMEINCONSISTEN
 export const wrong: readonly WrongSolution[] = [
   {
     name: 'what-could-be-done',
-    tempts: 'Each operation that can be carried out is. That is a batch, and what a pipeline of requests does anyway.',
+    tempts: 'You carry out every operation that is possible. But that is only a batch, which separate requests already give you.',
     caughtBy: 'if one operation is refused, the whole multi is undone',
     edits: [
       [ROLL_BACK, ''],
@@ -16,55 +16,55 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'no-roll-back',
-    tempts: 'The transaction says error, so nothing of it is applied. But the changes that were noted are still believed.',
+    tempts: 'The transaction contains an error, so none of it is applied. But the leader still relies on the changes that it recorded.',
     caughtBy: 'if one operation is refused, the whole multi is undone',
     edits: [[ROLL_BACK, '']],
   },
   {
     name: 'back-to-the-tree',
-    tempts: 'Taking back seems to mean: to what is applied. With it goes what others have asked for and what is on its way.',
+    tempts: 'Rolling back seems to mean returning to the tree. But that also discards the outstanding changes of other requests.',
     caughtBy: 'a refused multi does not undo earlier requests',
     edits: [[ROLL_BACK, 'context.changes.rollBack(0)']],
   },
   {
     name: 'back-to-the-last-one',
-    tempts: 'Only the operation that was refused is taken back, as a savepoint would do. It has changed nothing.',
+    tempts: 'You roll back only the refused operation, as with a savepoint. But that operation has not changed anything.',
     caughtBy: 'if one operation is refused, the whole multi is undone',
     edits: [[ROLL_BACK, 'context.changes.rollBack(context.changes.mark())']],
   },
   {
     name: 'each-against-the-same-state',
-    tempts: 'All of them happen at one moment, so all are checked against the state before it.',
+    tempts: 'All the operations happen at the same moment, so you check each one against the state before the multi.',
     caughtBy: 'each operation is checked as if the operations before it had already taken effect',
     edits: [['txns.push(prepareOne(context, operation))', 'txns.push(prepareOne(context, operation))\n      context.changes.rollBack(mark)']],
   },
   {
     name: 'ends-at-the-refusal',
-    tempts: 'Once it has failed there is nothing more to say. The client has asked for five things and gets three answers.',
+    tempts: 'After a refusal, there seems to be nothing more to say. But then a client sends five operations and gets three results.',
     caughtBy: 'once an operation is refused, the remaining operations are not tried',
     edits: [[SKIP, 'break']],
   },
   {
     name: 'each-has-its-own-code',
-    tempts: 'The client may like to know what else is wrong. It is checked against a state that will never be.',
+    tempts: 'The client may want to know what else is wrong. But later operations are checked against a state that will never exist.',
     caughtBy: 'once an operation is refused, the remaining operations are not tried',
     edits: [['if (failure !== 0) {', 'if (failure === 1) {']],
   },
   {
     name: 'one-code-for-all',
-    tempts: 'The multi has failed, for this reason; so each part of it has. Then nobody knows which one was refused.',
+    tempts: 'The multi failed for one reason, so every operation gets that code. But then the client cannot tell which one was refused.',
     caughtBy: 'once an operation is refused, the remaining operations are not tried',
     edits: [["txns.push({ kind: 'error', err: KeeperErrorCode.RUNTIMEINCONSISTENCY })", "txns.push({ kind: 'error', err: failure })"]],
   },
   {
     name: 'refused-as-a-whole',
-    tempts: 'A refused request becomes an error transaction, so the refusal is let through. Then the client does not learn which operation it was.',
+    tempts: 'A refused request becomes an error transaction, so you do not catch the refusal. The client never learns which operation failed.',
     caughtBy: 'if one operation is refused, the whole multi is undone',
     edits: [["txns.push({ kind: 'error', err: failure })", 'throw error']],
   },
   {
     name: 'everything-is-a-refusal',
-    tempts: 'An error is an error. One that is none of the protocol’s has no code, and hides a fault of the client, or of ours.',
+    tempts: 'All errors look alike. But only a refusal has an error code, and catching other errors hides a bug in the client or the server.',
     caughtBy: 'an error that is not a Refusal is rethrown',
     edits: [
       [RETHROW, ''],

@@ -15,7 +15,7 @@ export const checks: Checks = {
     outcomes(
       [{ create: '/a' }, { create: '/a/b' }, 'apply', { create: '/a/c' }],
       ['create /a', 'create /a/b', 'create /a/c'],
-      'an earlier request creates the parent, and that is enough even if the request has not been applied yet',
+      'an earlier request creates the parent, so the parent will exist by the time its children are created',
     )
     outcomes(
       [{ create: '/a/b' }, { create: '/a' }, { delete: '/a' }, { create: '/a/b' }],

@@ -74,7 +74,10 @@ export const checks: Checks = {
         watches.fire(change).length,
         1,
         {
-          given: `${list} contains ${PATH}, which changes (${change.type}) after setWatches: how many events does this change cause?`,
+          given: [
+            `setWatches restores the watch on ${PATH} (in ${list})`,
+            `then ${PATH} changes (${change.type}): how many events does this change cause?`,
+          ],
         },
         (count) => `${count} events`,
       )
@@ -82,7 +85,10 @@ export const checks: Checks = {
         watches.fire(change).length,
         0,
         {
-          given: `${list} contains ${PATH}, which changes twice (${change.type}) after setWatches: how many events does the second change cause?`,
+          given: [
+            `setWatches restores the watch on ${PATH} (in ${list})`,
+            `then ${PATH} changes twice (${change.type}): how many events does the second change cause?`,
+          ],
           because: 'a standard watch is used up when it fires',
         },
         (count) => `${count} events`,
@@ -98,7 +104,7 @@ export const checks: Checks = {
         same(
           watches.fire({ type: 'NodeDataChanged', path: PATH }).length,
           1,
-          { given: `${list} contains ${PATH}, which is written twice after setWatches: how many events does the ${time} write cause?` },
+          { given: `the watch in ${list} is restored, and then ${PATH} is written twice: how many events does the ${time} write cause?` },
           (count) => `${count} events`,
         )
       }
@@ -107,7 +113,7 @@ export const checks: Checks = {
         below,
         list === 'persistentWatches' ? 0 : 1,
         {
-          given: `${list} contains ${PATH}, and ${PATH}/row is written after setWatches: how many events does this write cause?`,
+          given: [`setWatches restores the watch on ${PATH} (in ${list})`, `then ${PATH}/row is written: how many events does this write cause?`],
           because: 'only a recursive watch reports changes below its znode',
         },
         (count) => `${count} events`,

@@ -12,14 +12,14 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'pzxid-for-data',
-    tempts: 'pzxid is the last change of the node in any way, one may think.',
+    tempts: 'You might think that pzxid records the last change of any kind to the znode.',
     caughtBy: 'a data watch reports NodeDataChanged if data was written while the client was disconnected',
     edits: [[DATA, DATA.replace('mzxid', 'pzxid')]],
     visibleWithin: 2,
   },
   {
     name: 'at-or-after',
-    tempts: 'The zxid that was seen last is taken for the first one missed: an event is told twice (ZOOKEEPER-1667).',
+    tempts: 'You treat the last zxid that the client saw as the first one that it missed. So an event is sent twice (ZOOKEEPER-1667).',
     caughtBy: 'a data watch reports nothing if the client has already seen the latest data',
     edits: [[DATA, DATA.replace('>', '>=')]],
   },
@@ -31,7 +31,7 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'exists-compares-too',
-    tempts: 'All three lists look alike, so mzxid is compared here too. A node created and seen by another read before the cut is then never told.',
+    tempts: 'The lists look alike, so you compare mzxid here too. If the client has seen a later zxid, it never hears of the creation.',
     caughtBy: 'a watch in `existWatches` reports NodeCreated if the znode now exists, regardless of when the znode was created',
     edits: [
       [
@@ -42,13 +42,13 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'deletion-not-told',
-    tempts: 'There is nothing to compare with, so nothing is told. The client waits for ever for a seat that is free.',
+    tempts: 'A deleted znode has no zxid to compare, so you send no event. The client waits forever for a seat that is free.',
     caughtBy: 'data watches and child watches report NodeDeleted if the znode is gone',
     edits: [[`if (node === undefined) return 'NodeDeleted'\n  ${DATA}`, `if (node === undefined) return null\n  ${DATA}`]],
   },
   {
     name: 'told-and-set-again',
-    tempts: 'Registering first and looking then avoids a gap. But a standard watch that was told is used up.',
+    tempts: 'Setting the watch before you check the znode avoids a gap. But a standard watch is used up when it reports a change.',
     caughtBy: 'a standard watch is set again only if it has no missed change to report',
     edits: [
       [
@@ -67,13 +67,13 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'persistent-forgotten',
-    tempts: 'They came with 3.6, and everything works without them until the first reconnect.',
+    tempts: 'Persistent watches were added in 3.6. If you forget them here, everything works until the first reconnect.',
     caughtBy: 'persistent watches are set again, but they do not report missed changes',
     edits: [["for (const path of lists.persistentWatches) this.addWatch(path, watcher, 'PERSISTENT')\n", '']],
   },
   {
     name: 'recursive-like-the-others',
-    tempts: 'Both kinds are persistent; that one of them hears of the nodes below is forgotten.',
+    tempts: 'Both kinds are persistent, so it is easy to forget that one of them also covers the znodes below.',
     caughtBy: 'persistent watches are set again, but they do not report missed changes',
     edits: [["this.addWatch(path, watcher, 'PERSISTENT_RECURSIVE')", "this.addWatch(path, watcher, 'PERSISTENT')"]],
   },

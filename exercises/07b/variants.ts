@@ -11,46 +11,45 @@ const ABOVE = `if (${RECURSIVE}) told.add(watcher)`
 export const wrong: readonly WrongSolution[] = [
   {
     name: 'standard-stays',
-    tempts: 'Who watches wants to be told of every change; that is what watching means elsewhere.',
+    tempts: 'In other systems, a client that watches something is told about every change.',
     caughtBy: 'a standard watch fires once',
     edits: [[`for (const watcher of told) ${USED_UP}\n`, '']],
     visibleWithin: 1,
   },
   {
     name: 'everything-is-used-up',
-    tempts: 'A watch fires once: that is what everybody knows of ZooKeeper, and was so until 3.6.',
+    tempts: 'Everyone knows that a ZooKeeper watch fires once. Before 3.6, that was true of every watch.',
     caughtBy: 'a persistent watch stays in place after it fires',
     edits: [[USED_UP, 'this.remove(path, watcher)']],
   },
   {
     name: 'the-whole-entry',
-    tempts:
-      'A watcher is told of a path, so its entry for the path is done with. Until 3.9 one getData with a watch ended a persistent one (ZOOKEEPER-4466).',
+    tempts: 'A notified watcher seems to be done with the path. Before 3.9, getData with a watch ended a persistent watch (ZOOKEEPER-4466).',
     caughtBy: 'one client can watch the same path in several modes',
     edits: [[USED_UP, "if (this.has(path, watcher, 'STANDARD')) this.remove(path, watcher)"]],
   },
   {
     name: 'removed-with-all-modes',
-    tempts: 'removeWatches took the path’s watch away whatever its mode, until there could be several.',
+    tempts: 'When a client could have only one watch on a path, removeWatches removed that watch regardless of its mode.',
     caughtBy: 'a client can remove one watch and keep its other watches on the same path',
     edits: [[LEFT, 'const left = mode === undefined || (before & FLAG[mode]) !== 0 ? 0 : before']],
   },
   {
     name: 'the-other-modes',
-    tempts: 'A bit is masked out, and one masks with the wrong half: kept is what was to be removed.',
+    tempts: 'You use the wrong mask, so you keep the mode that you meant to remove.',
     caughtBy: 'a standard watch fires once',
     edits: [[LEFT, 'const left = mode === undefined ? 0 : before & FLAG[mode]']],
     visibleWithin: 1,
   },
   {
     name: 'still-counted',
-    tempts: 'The count of recursive watches only saves time, one may think. It goes below what is there, and then they are not looked for.',
+    tempts: 'The count of recursive watches seems only to save time. But if it drops too low, the server stops looking for them.',
     caughtBy: 'every random sequence of watches and changes is handled correctly',
     edits: [['((before ^ left) & FLAG.PERSISTENT_RECURSIVE) !== 0', 'left === 0']],
   },
   {
     name: 'one-level-up',
-    tempts: 'A parent watches its children, and they theirs.',
+    tempts: 'You assume that a watch on a parent covers only its children, and that other watches cover the grandchildren.',
     caughtBy: 'a recursive watch reports every change to its znode and to everything below it',
     edits: [[UP, 'for (let above = parentOf(path); above !== null; above = null) {']],
   },
@@ -73,13 +72,13 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'all-above-are-told',
-    tempts: 'Who watches the node above for good wants to hear of what is in it.',
+    tempts: 'A persistent watch on an ancestor seems to cover everything below that ancestor.',
     caughtBy: 'only recursive watches report changes below their znode',
     edits: [[RECURSIVE, 'modes !== FLAG.STANDARD']],
   },
   {
     name: 'told-twice',
-    tempts: 'Those from here and those from above are put into one list. Some are in both.',
+    tempts: 'You put the watchers of the path and of its ancestors into one list. But some watchers are in both groups.',
     caughtBy: 'each client is notified only once per change',
     edits: [
       ['const told = new Set(this.triggerHere(path))', 'const told = [...this.triggerHere(path)]'],
@@ -89,7 +88,7 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'suppressed-and-spared',
-    tempts: 'Whoever is not to be told is left out of the whole, and its watch stays for an event that has happened already.',
+    tempts: 'You skip the suppressed clients entirely. So their watches stay in place, waiting for a change that has already happened.',
     caughtBy: 'a client in `suppress` is not notified again, but its standard watch is still used up',
     edits: [
       [
@@ -101,13 +100,13 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'an-empty-place-stays',
-    tempts: 'The watcher is taken out, and the empty map of its path does no harm: with a million paths it does.',
+    tempts: 'You remove the watcher, and the path’s empty map seems harmless. But a million empty maps are not harmless.',
     caughtBy: 'once a watch is used up, it is removed from all the tables',
     edits: [[EMPTY, '']],
   },
   {
     name: 'remembered-elsewhere',
-    tempts: 'The other table, of paths by watcher, is for connections that end; that it names the watch as well is forgotten.',
+    tempts: '`pathsByWatcher` is needed only when a connection ends, so it is easy to forget that it also lists the watch.',
     caughtBy: 'once a watch is used up, it is removed from all the tables',
     edits: [[`${EMPTY}this.forget(path, watcher)`, EMPTY]],
   },

@@ -17,7 +17,7 @@ function servers(scene: string | undefined): string[][] {
   const rows = table
     .split('\n')
     .slice(1)
-    .filter((row) => !row.includes('made at'))
+    .filter((row) => !row.includes('created at'))
     .map((row) => row.trim().split(/ {2,}/).slice(1))
   return [0, 1, 2].map((column) => rows.map((row) => row[column] as string))
 }
@@ -36,7 +36,7 @@ describe('chapter 05', () => {
 
   it('counts a sale twice over only where nobody looks at what is under way', () => {
     const underWay = scenes(1)[6] ?? ''
-    const [careful = '', forgetful = ''] = underWay.split('at a leader that looks only at its tree')
+    const [careful = '', forgetful = ''] = underWay.split('sent to a leader that looks only at its tree')
     expect(careful.match(/error BADVERSION/g)).toHaveLength(2)
     expect(careful).toContain('then /free is "38", version 2')
     expect(forgetful.match(/→ setData \/free "39", version 1/g)).toHaveLength(2)
