@@ -27,7 +27,7 @@ function list(seed: bigint): readonly string[] {
   stage.say(
     'aside',
     'introduction',
-    '✔ true · ✘ false · ≈ half true: it needs a more precise form. Add a number to try that claim. Claims marked (live) start real processes.',
+    '✔ true · ✘ false · ≈ half true (needs to be more precise). To test a claim, add its number to the command. Claims marked (live) start real processes.',
   )
   for (const { name, claims } of TOPICS) {
     stage.say('heading', 'topic', name)
@@ -56,13 +56,13 @@ function ask(seed: bigint): Question {
     question: 'Is that true?',
     choices: Object.values(WORDS),
     answer: WORDS[verdict],
-    because: `${truth} To see it in a run: npx tsx chapters/13-claims.ts ${number}`,
+    because: `${truth} To see for yourself, run: npx tsx chapters/13-claims.ts ${number}`,
   }
 }
 
-const options = chapterOptions('13-claims', 'What people say about ZooKeeper, and what a run says.', {}, [], {
+const options = chapterOptions('13-claims', 'What people say about ZooKeeper, tested by experiment.', {}, [], {
   name: 'number',
-  meaning: 'the claim to try; without one, all are listed',
-  faultOf: (text) => (claimOf(text) === undefined ? `The claims have the numbers 1 to ${Math.max(...CLAIMS.map(({ number }) => number))}.` : null),
+  meaning: 'the claim to test; without a number, all claims are listed',
+  faultOf: (text) => (claimOf(text) === undefined ? `The claims are numbered from 1 to ${Math.max(...CLAIMS.map(({ number }) => number))}.` : null),
 })
 perform({ play, telling, drawing, ask }, options)

@@ -34,7 +34,7 @@ const chosenLeader: Claim = {
     const same = run.ensemble.members.every(({ settings }) => settings.ensemble === configuration)
     run.found(
       leaders.size === 1,
-      `three elections, ${leaders.size} leaders: ${[...leaders].join(', ')}; the configuration is ${same ? 'the same' : 'ANOTHER ONE'}`,
+      `3 elections produce ${leaders.size} leaders (${[...leaders].join(', ')}), and the configuration ${same ? 'never changes' : 'HAS CHANGED'}`,
     )
   },
 }
@@ -48,12 +48,12 @@ const roles: Claim = {
     await run.open({ observers: 1 })
     await run.client('app', [run.leader])
     const modes = run.ensemble.members.map(({ name }) => [name, modeOf(run, name)] as const)
-    const others = modes.filter(([, mode]) => mode !== 'leader').map(([name, mode]) => `${name}: ${mode}`)
-    run.found(others.length === 3, 'asked with srvr, one of the four servers says "Mode: leader"')
-    run.found(new Set(others.map((other) => other.slice(4))).size === 1, `the others do not all have the same role: ${others.join(', ')}`)
+    const others = modes.filter(([, mode]) => mode !== 'leader').map(([name, mode]) => `${name} (${mode})`)
+    run.found(others.length === 3, 'one of the four servers answers the command "srvr" with "Mode: leader"')
+    run.found(new Set(others.map((other) => other.slice(4))).size === 1, `the other servers do not all have the same role: ${others.join(', ')}`)
     run.found(
       modes.some(([, mode]) => mode === 'client'),
-      'a client is connected, and no server has the mode "client"',
+      'although a client is connected, no server reports the mode "client"',
     )
   },
 }
@@ -69,7 +69,7 @@ const clientModes: Claim = {
     const at = run.followers.at(-1) as string
     const app = await run.client('app', [at], { timeout: 10_000 })
     const { sessionId } = app.state()
-    run.found('mode' in app.state(), `what a client knows about itself: ${Object.keys(app.state()).join(', ')}`)
+    run.found('mode' in app.state(), `a client has no mode; its state has only these fields: ${Object.keys(app.state()).join(', ')}`)
     const before = modeOf(run, at)
     run.kill(run.leader)
     await run.gathered()
@@ -77,7 +77,7 @@ const clientModes: Claim = {
     const same = app.state().sessionId === sessionId && run.serverOf(app) === at
     run.found(
       modeOf(run, at) === before,
-      `${at} was a ${before} and is now the ${modeOf(run, at)}; its client has ${same ? 'the same session' : 'ANOTHER SESSION'}`,
+      `${at} was a ${before} and is now the ${modeOf(run, at)}; its client ${same ? 'still has the same session' : 'HAS A DIFFERENT SESSION'}`,
     )
   },
 }
@@ -110,8 +110,8 @@ const onlyTheLeader: Claim = {
     )
     const ofFollowers = rows.filter((_, i) => names[i] !== run.leader)
     const sum = (at: number) => ofFollowers.reduce((total, row) => total + (row[at] as number), 0)
-    for (const [at, what] of ['reads answered', 'writes passed on', 'acknowledgements', 'votes'].entries())
-      run.found(sum(at) === 0, `the followers together: ${sum(at)} ${what}`)
+    const deeds = [`answered ${sum(0)} reads`, `passed on ${sum(1)} writes`, `sent ${sum(2)} acknowledgements`, `cast ${sum(3)} votes`]
+    for (const [at, what] of deeds.entries()) run.found(sum(at) === 0, `the followers ${what}`)
   },
 }
 
@@ -139,10 +139,10 @@ const storms: Claim = {
     const steady = 600_000 / 200
     run.found(
       asked > steady / 2,
-      `${one} is alone for 10 minutes, and asks ${asked} times; if it did not double its waiting time, it would ask ${steady} times`,
+      `left alone for 10 minutes, ${one} resends its vote ${asked} times; without the growing intervals, it would do so ${steady} times`,
     )
-    run.found(!hearsOldRound(run), 'a vote of an earlier round arrives and is dropped')
-    run.found(asked > 0, 'a server that gets no answer asks again')
+    run.found(!hearsOldRound(run), 'a server drops a vote from an earlier round')
+    run.found(asked > 0, 'if a server gets no answer, it sends its vote again')
   },
 }
 

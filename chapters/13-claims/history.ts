@@ -31,17 +31,17 @@ export const uniqueZxid: Claim = {
     await run.gathered()
     for (const seat of [3, 4]) await sell(`/seat-${seat}`)
     run.show(columns([['zxid', 'epoch', 'count'], ...zxids.map((zxid) => [formatId(zxid), String(epochOf(zxid)), String(counterOf(zxid))])]))
-    run.found(new Set(zxids).size === zxids.length, `${zxids.length} transactions have ${new Set(zxids).size} different numbers`)
+    run.found(new Set(zxids).size === zxids.length, `${zxids.length} transactions have ${new Set(zxids).size} different zxids`)
     run.found(
       zxids.every((zxid, i) => i === 0 || zxid > (zxids[i - 1] as Zxid)),
-      `the numbers grow, also from one leader to the next`,
+      `the zxids keep increasing, even when the leader changes`,
     )
     run.found(
       [...new Set(zxids.map(epochOf))].join() === [...epochs].join(),
-      `their upper halves are the epochs of the two leaders: ${[...epochs].join(', ')}`,
+      `the upper halves of the zxids are the epochs of the two leaders: ${[...epochs].join(', ')}`,
     )
     const { last, next } = atTheEnd(run)
-    run.found(next.includes('abdicate'), `the last possible number of an epoch is ${formatId(last)}. Then the leader steps down (${next})`)
+    run.found(next.includes('abdicate'), `after ${formatId(last)}, the last zxid of its epoch, the leader steps down (${next})`)
   },
 }
 
@@ -65,12 +65,12 @@ export const twoLeaders: Claim = {
     const sold = run.begun(app.create('/seat-1', { data: 'Ada' }))
     await run.until('the three have a leader', () => rest.includes(run.leader))
     const leading = run.ensemble.members.filter(({ serving }) => serving?.role === 'leader').map(({ name }) => name)
-    run.found(leading.length === 1, `at ${(run.now / 1000).toFixed(4)} s, ${leading.join(' and ')} believe that they lead`)
+    run.found(leading.length === 1, `at ${(run.now / 1000).toFixed(4)} s, ${leading.join(' and ')} each believe that they are the leader`)
     const web = await run.client('web', rest)
     const other = await run.outcome(web.create('/seat-1', { data: 'Ben' }))
     await run.until('the app is told', () => sold.outcome !== null)
     const told = sold.outcome
-    run.found((told === 'ok') !== (other === 'ok'), `a write at ${old} ends with ${told}, and one at ${run.leader} with ${other}`)
+    run.found((told === 'ok') !== (other === 'ok'), `a write sent to ${old} returns ${told}, while a write sent to ${run.leader} returns ${other}`)
     await run.until('the old leader gives up', () => run.ensemble.member(old)?.serving?.role !== 'leader')
     run.found(true, `${old} steps down at ${(run.now / 1000).toFixed(4)} s`)
   },
@@ -112,9 +112,9 @@ export const fifo: Claim = {
     const gaps = order.filter((number, i) => i > 0 && number !== (order[i - 1] as number) + 1).length
     run.found(
       order.every((number, i) => i === 0 || number > (order[i - 1] as number)),
-      `${sent} writes, many at once, and the leader is killed: ${order.length} were applied in the right order, with ${gaps} gap`,
+      `the leader is killed while a client sends ${sent} writes; ${order.length} of them are applied, all in order, with ${gaps} ${gaps === 1 ? 'gap' : 'gaps'} in the sequence`,
     )
-    run.found(order.length >= done, `${done} of them were confirmed, and none of these is missing`)
+    run.found(order.length >= done, `${done} writes were confirmed, and no confirmed write is missing`)
   },
 }
 
@@ -136,24 +136,24 @@ export const allOrNone: Claim = {
     await run.answer(app.create('/seat-1', { data: 'Ada' }))
     await run.settled()
     const having = () => run.ensemble.members.filter(({ name }) => run.ensemble.world.isUp(name) && run.dataAt(name, '/seat-1') === 'Ada')
-    run.found(having().length === 3, `${away} is down, and a sale is confirmed although only ${having().length} of 3 servers have it`)
+    run.found(having().length === 3, `while ${away} is down, a sale is confirmed even though only ${having().length} of 3 servers have it`)
     run.ensemble.world.start(away)
     await run.until('it serves', () => run.ensemble.member(away)?.serving != null)
-    run.found(having().length === 3, `${away} is back: when it begins to serve clients, ${having().length} servers have the sale`)
+    run.found(having().length === 3, `by the time ${away} serves clients again, ${having().length} servers have the sale`)
     const old = run.leader
     const links = run.followers.map((name) => [old, name] as const)
-    run.cut(links, 'fault', `No message of ${old} gets through any more. It logs one more sale, and then its power fails.`)
+    run.cut(links, 'fault', `Messages from ${old} stop getting through. ${old} logs a second sale, and then loses power.`)
     const sale = run.begun(app.create('/seat-2'))
     await run.wait(300)
     run.ensemble.world.crash(old, 'power')
     await run.gathered()
-    run.mend('mend', `Another server leads. The network is whole again, and ${old} is back.`)
+    run.mend('mend', `Another server becomes the leader. The network is repaired, and ${old} restarts.`)
     run.ensemble.world.start(old)
     await run.gathered()
     await run.wait(500)
     await run.until('the app is told', () => sale.outcome !== null)
     const kept = run.ensemble.members.filter(({ name }) => run.dataAt(name, '/seat-2') !== null).length
-    run.found(kept === 0 || kept === 3, `the app was told ${sale.outcome}; in the end, ${kept} of 3 servers have this sale`)
+    run.found(kept === 0 || kept === 3, `the app gets ${sale.outcome} for the second sale; in the end, ${kept} of 3 servers have that sale`)
   },
 }
 

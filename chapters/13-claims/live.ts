@@ -41,8 +41,8 @@ export const readsFromMemory: Claim = {
         }
         fs.renameSync(path.join(folder, 'server.1', 'data'), path.join(folder, 'gone'))
         const { data } = await zk.getData('/seat-1')
-        run.fault('The data folder is renamed while the server runs.')
-        run.found(data === null, `a read still works: seat 1 belongs to ${new TextDecoder().decode(data ?? undefined)}`)
+        run.fault('The data folder is renamed while the server is running.')
+        run.found(data === null, `a read still works without the data folder: seat 1 belongs to ${new TextDecoder().decode(data ?? undefined)}`)
       } finally {
         await ensemble.stopAll()
       }
@@ -68,7 +68,7 @@ export const fiveServers: Claim = {
         const all = await modes(ensemble)
         const sorted = [...all].sort((a, b) => (a > b ? -1 : 1))
         run.show(columns([['myid', 'server.N lines'], ...files.map(({ lines, myid }) => [myid, String(lines)])]))
-        run.found(sorted.join() === 'leader,follower,follower,follower,follower', `five processes; their status: ${sorted.join(', ')}`)
+        run.found(sorted.join() === 'leader,follower,follower,follower,follower', `five servers start, and take these roles: ${sorted.join(', ')}`)
       } finally {
         await ensemble.stopAll()
       }
@@ -95,8 +95,8 @@ export const confidential: Claim = {
         await until(async () => (await askWord(HOST, plain, 'srvr', 1000))?.includes('Mode: ') ?? false)
         const overheard = [await listenIn(plain), await listenIn(secure, { ca: fs.readFileSync(certificate) })]
         const [open, closed] = overheard.map((bytes) => bytes.includes('Ada')) as [boolean, boolean]
-        run.found(!open, `a spy at clientPort ${open ? 'can' : 'cannot'} read "Ada"`)
-        run.found(open === closed, `a spy at secureClientPort ${closed ? 'can read it too' : 'cannot'}`)
+        run.found(!open, `a spy listening in on clientPort ${open ? 'can' : 'cannot'} read "Ada"`)
+        run.found(open === closed, `a spy listening in on secureClientPort ${closed ? 'can' : 'cannot'} read "Ada"`)
       } finally {
         server.stop()
         await server.ended
@@ -147,7 +147,7 @@ function selfSigned(folder: string): { readonly store: string; readonly certific
     certificate,
   ]
   const { status, error, stderr } = spawnSync('openssl', words, { encoding: 'utf8' })
-  if (status !== 0) throw new Error(`this claim takes the program openssl, to make a certificate: ${error?.message ?? stderr}`)
+  if (status !== 0) throw new Error(`this claim needs openssl to create a certificate: ${error?.message ?? stderr}`)
   fs.writeFileSync(store, fs.readFileSync(key, 'utf8') + fs.readFileSync(certificate, 'utf8'))
   return { store, certificate }
 }

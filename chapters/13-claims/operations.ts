@@ -18,13 +18,13 @@ const imok: Claim = {
     const [last = '', ...others] = run.ensemble.members.map(({ name }) => name)
     for (const name of others) run.kill(name)
     await run.until('it serves no longer', () => run.ensemble.member(last)?.serving == null)
-    run.fault(`Two of three servers are killed. The last one, ${last}, is asked:`)
+    run.fault(`Two of the three servers are killed. We send two commands to the survivor, ${last}:`)
     const ask = (word: string, whitelist: string) => answerWord(word, new Uint8Array(0), whitelist, run.peer(last).describe(), UNKNOWN).text.trim()
     run.show(columns(['ruok', 'srvr'].map((word) => [word, ask(word, '*')])))
     const app = await run.newClient('app', [last], { timeout: 4000 })
     const outcome = await run.outcome(app.create('/seat-1'))
     run.found(ask('ruok', '*') === 'imok' && outcome === 'ok', `${last} says ${ask('ruok', '*')}, but a write fails with ${outcome}`)
-    run.found(ask('ruok', 'srvr') === 'imok', `with the default whitelist, which contains only srvr: ${ask('ruok', 'srvr')}`)
+    run.found(ask('ruok', 'srvr') === 'imok', `by default, only "srvr" is allowed, so the server answers: ${ask('ruok', 'srvr')}`)
   },
 }
 
@@ -54,9 +54,9 @@ const noFirewall: Claim = {
       rows.push([closed === null ? '(none of the three)' : String(closed), `${serving} of 3`, await run.outcome(app.create(`/while-${closed}`))])
       if (closed !== null) open.add(closed)
     }
-    run.show(columns([['closed as well', 'servers serve', 'a write ends with'], ...rows]))
-    run.found(rows[0]?.[2] !== 'ok', `with only three ports open, ${rows[0]?.[1]} servers serve, and a write ends with ${rows[0]?.[2]}`)
-    run.found(used.size > 3, `in the whole run, servers and clients used only the ports ${[...used].sort((a, b) => a - b).join(', ')}`)
+    run.show(columns([['port closed', 'servers serving', 'result of a write'], ...rows]))
+    run.found(rows[0]?.[2] !== 'ok', `with only three ports open, ${rows[0]?.[1]} servers are serving, and a write returns ${rows[0]?.[2]}`)
+    run.found(used.size > 3, `throughout the run, the servers and clients used only these ports: ${[...used].sort((a, b) => a - b).join(', ')}`)
   },
 }
 

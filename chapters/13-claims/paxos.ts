@@ -20,7 +20,7 @@ const zabIsPaxos: Claim = {
   evidence: (run) => {
     const paxos = twoLeaders(new Stage(1n, {}), 1n, 10)
     run.aside(
-      's3 opens the balcony, sells a seat there and fails. s2 sells another seat and fails. s1 takes over. With Multi-Paxos, these are the logs:',
+      's3 opens the balcony, sells a seat there, and crashes. s2 sells a different seat, and crashes too. Then s1 takes over. With Multi-Paxos, the logs look like this:',
     )
     run.show(tableOf(paxos))
     const log = executed(paxos.server('s1').delivered)
@@ -29,14 +29,14 @@ const zabIsPaxos: Claim = {
     const orphanInZab = zab.some((path) => !zab.includes(path.slice(0, path.lastIndexOf('/'))) && path.lastIndexOf('/') > 0)
     run.found(
       (orphan === undefined) === !orphanInZab,
-      `Multi-Paxos executes "${orphan?.value}" (${orphan?.result}); with Zab and the same failures, ${orphanInZab ? 'the same happens' : `there are ${zab.join(' and ')}`}`,
+      `Multi-Paxos executes "${orphan?.value}" (${orphan?.result}); with Zab and the same failures, ${orphanInZab ? 'the same happens' : `the tree contains only ${zab.join(' and ')}`}`,
     )
     const [short, long] = [candidate(1n, 0n), candidate(2n, 0x100000001n)]
     const elected = supersedes(short, long, majority([1n, 2n, 3n]))
     const leads = leadsWithEmptyLog()
     run.found(
       leads === elected,
-      `in Paxos, a server without the last change ${leads ? 'may lead' : 'may not lead'}; ZooKeeper elects ${elected ? 'it too' : 'the server that has the change'}`,
+      `in Paxos, a server that missed the last change ${leads ? 'can' : 'cannot'} become the leader; ZooKeeper elects ${elected ? 'such a server too' : 'the server that has the change'}`,
     )
   },
 }
@@ -56,7 +56,7 @@ const acceptorsWait: Claim = {
     for (const kind of ['prepare', 'accept'] as const) {
       world.pass(kind, 's1', 's2')
       const answer = world.letters.findLast(({ from }) => from === 's2')?.message.kind ?? 'nothing'
-      run.found(world.verifier.containsQuorum(heard), `s2 has heard from ${heard.size} of 5 servers, and answers ${kind} with ${answer}`)
+      run.found(world.verifier.containsQuorum(heard), `s2 answers "${kind}" with "${answer}" after hearing from only ${heard.size} of 5 servers`)
       if (kind === 'prepare') world.pass('prepare', 's1', 's1', 's3')
       world.exchange(({ message }) => message.kind === 'promise')
     }
@@ -77,14 +77,14 @@ const mostReported: Claim = {
     })
     for (const { name, chosen, reported } of rows) {
       run.aside(
-        `${name === null ? 'The proposer takes the highest ballot' : 'The proposer takes the most frequent value'}: most acceptors report ${reported}. Chosen in the whole story: ${chosen.join(' AND ')}.`,
+        `Most acceptors report ${reported}, and the proposer takes the ${name === null ? 'value with the highest ballot' : 'most frequent value'}. Values chosen in this run: ${chosen.join(' AND ')}.`,
       )
     }
     const [right, wrong] = rows
     run.found(wrong?.chosen.length === 1, `if the proposer takes the most frequent value, ${wrong?.chosen.length} values are chosen for one decree`)
     run.found(
       right?.chosen[0] === right?.reported,
-      `if it takes the value with the highest ballot, ${right?.chosen} stays chosen, although most acceptors report ${right?.reported}`,
+      `if the proposer goes by the highest ballot, ${right?.chosen} remains the chosen value, although most acceptors report ${right?.reported}`,
     )
   },
 }
@@ -101,7 +101,7 @@ const onlyGreater: Claim = {
       const isChosen = chosen === 'Ada'
       run.found(
         mistake ? isChosen : !isChosen,
-        `${mistake ? 'only greater' : 'greater or equal'}: after ${last} of up to ${ATTEMPTS} attempts, ${chosen} is chosen`,
+        `if acceptors ${mistake ? 'accept only higher numbers' : 'also accept the promised number'}, ${chosen} is chosen after ${last} ${last === 1 ? 'attempt' : 'attempts'} (the limit is ${ATTEMPTS})`,
       )
     }
   },

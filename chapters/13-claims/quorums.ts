@@ -18,12 +18,12 @@ const tooMany: Claim = {
     run.show(columns([['servers', 'N/2 + 1', 'may fail'], ...rows]))
     for (const size of [3, 5, 7]) {
       const claimed = Math.floor(size / 2) + 1
-      run.found(survivedBy(size) >= claimed, `${size} servers, all combinations of failures tried: any ${survivedBy(size)} may fail, not ${claimed}`)
+      run.found(survivedBy(size) >= claimed, `of ${size} servers, any ${survivedBy(size)} may fail, but not ${claimed} (all combinations were tried)`)
     }
     const app = await run.client('app', [run.leader])
     for (const name of run.followers) run.kill(name)
     const outcome = await run.outcome(app.create('/seat-1'))
-    run.found(outcome === 'ok', `3 servers, 2 of them killed: the next write fails with ${outcome}`)
+    run.found(outcome === 'ok', `after 2 of 3 servers are killed, the next write fails with ${outcome}`)
   },
 }
 
@@ -63,16 +63,16 @@ const scale: Claim = {
     const passedOn = heard.filter(({ name, text }) => name === 'REQUEST' && text.includes('exists')).length
     run.found(
       answered.every((count) => count === 4) && passedOn === 0,
-      `5 servers answer 20 reads: ${answered.join(', ')}, without asking another server`,
+      `5 servers share 20 reads (${answered.join(', ')}), and each server answers without asking the others`,
     )
     const cost = ([voters, observers]: readonly [number, number]) => packetsOfAWrite({ seed: 1n, voters, observers }).leader.total
     const [three = 0, ...others] = [[3, 0] as const, [5, 0] as const, [7, 0] as const].map(cost)
     run.found(
       others.every((packets) => packets <= three),
-      `packets between the servers for one write: ${three} with 3 voters, ${others.join(' with 5, ')} with 7`,
+      `one write costs ${three} packets with 3 voters, ${others.join(' with 5 voters, and ')} with 7 voters`,
     )
     const watched = cost([3, 4])
-    run.found(watched < Math.max(...others), `3 voters and 4 observers: ${watched} packets`)
+    run.found(watched < Math.max(...others), `with 3 voters and 4 observers, one write costs only ${watched} packets`)
   },
 }
 

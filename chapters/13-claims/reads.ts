@@ -18,18 +18,18 @@ const noStrongConsistency: Claim = {
   evidence: async (run) => {
     const { leader, behind, reader, app } = await laggard(run)
     const old = await run.answer(reader.getData('/seat-1'))
-    run.found(text(old.data) !== 'Ada', `the app has sold seat 1 to Ada; a reader at ${behind} sees "${text(old.data)}"`)
+    run.found(text(old.data) !== 'Ada', `the app has sold seat 1 to Ada, but a reader connected to ${behind} sees "${text(old.data)}"`)
     const synced = run.begun(reader.sync('/'))
     run.ensemble.world.network.unblock(leader, behind)
     await run.until('sync has ended', () => synced.outcome !== null)
     const fresh = await run.answer(reader.getData('/seat-1'))
-    run.found(text(fresh.data) !== 'Ada', `after a sync it reads "${text(fresh.data)}"`)
+    run.found(text(fresh.data) !== 'Ada', `after a sync, the reader sees "${text(fresh.data)}"`)
     const clock = fresh.stat.mzxid > old.stat.mzxid
-    run.found(!clock, `the zxids say which answer is newer, so no other clock is needed: ${formatId(old.stat.mzxid)}, ${formatId(fresh.stat.mzxid)}`)
+    run.found(!clock, `the zxids (${formatId(old.stat.mzxid)}, ${formatId(fresh.stat.mzxid)}) show which answer is newer, so you need no other clock`)
     run.cut(
       run.linksBetween([leader], run.followers),
       'fault',
-      `Now ${leader} is cut off from the other servers, and does not know it. The app is still connected to it.`,
+      `Now ${leader} is cut off from the other servers, but has not noticed yet. The app is still connected to ${leader}.`,
     )
     const outside = run.followers
     await run.until('the others have a leader', () => outside.includes(run.leader))
@@ -40,11 +40,11 @@ const noStrongConsistency: Claim = {
     const deposed = await run.answer(app.getData('/seat-1'))
     run.found(
       text(deposed.data) !== 'Ben',
-      `web has sold seat 1 to Ben at the new leader ${run.leader}; the app calls sync at ${leader}, and reads "${text(deposed.data)}"`,
+      `the client "web" has sold seat 1 to Ben through the new leader ${run.leader}; even after a sync on ${leader}, the app reads "${text(deposed.data)}"`,
     )
     const writing = run.begun(app.create('/mark'))
     await run.until('the write has ended', () => writing.outcome !== null)
-    run.found(writing.outcome === 'ok', `a write at ${leader} before the read would have shown it: ${writing.outcome}`)
+    run.found(writing.outcome === 'ok', `a write before the read would have warned the app: on ${leader}, a write returns ${writing.outcome}`)
   },
 }
 
@@ -63,10 +63,12 @@ const alwaysLatest: Claim = {
       await run.settled()
       if ((await seen()) === buyer) latest++
     }
-    run.aside(`First on a quiet network: the app writes ${BUYERS.length} times, and a client at ${behind} reads the new value ${latest} times.`)
+    run.aside(
+      `At first, the network is healthy. The app writes ${BUYERS.length} times, and a reader connected to ${behind} sees the new value ${latest} times.`,
+    )
     await lag(run, cast)
     const shown = await seen()
-    run.found(shown === 'Ada', `the app has been told that seat 1 is sold to Ada; a reader at ${behind} sees "${shown}"`)
+    run.found(shown === 'Ada', `the sale of seat 1 to Ada is confirmed, but the reader on ${behind} sees "${shown}"`)
   },
 }
 
@@ -79,13 +81,13 @@ const knownToAll: Claim = {
   evidence: async (run) => {
     const { behind, logged } = await laggard(run)
     const having = run.ensemble.members.filter(({ name }) => run.dataAt(name, '/seat-1') === 'Ada').map(({ name }) => name)
-    run.found(logged.length >= 2, `when the app hears "ok", ${logged.join(' and ')} have the change in their logs`)
-    run.found(having.length === 3, `at this moment, clients see the change only at ${having.join(' and ')}`)
+    run.found(logged.length >= 2, `when the app gets "ok", ${logged.join(' and ')} have the change in their logs`)
+    run.found(having.length === 3, `at that moment, the change is visible only to clients of ${having.join(' and ')}`)
     const since = run.now
     const { tickTime, syncLimit } = run.ensemble.members[0]?.settings ?? { tickTime: 0, syncLimit: 0 }
     await run.until('it serves no longer', () => run.ensemble.member(behind)?.serving == null)
     const ticks = (run.now - since) / tickTime
-    run.found(ticks <= syncLimit, `${behind} goes on with old data for ${ticks.toFixed(1)} ticks, and then stops serving; syncLimit is ${syncLimit}`)
+    run.found(ticks <= syncLimit, `${behind} serves old data for ${ticks.toFixed(1)} ticks, and then stops (syncLimit is ${syncLimit})`)
   },
 }
 
@@ -94,20 +96,20 @@ const oneImage: Claim = {
   claim: 'Every server shows the same data',
   verdict: 'half',
   truth:
-    'At any one moment, the servers may show different data. But a client never goes back in time. If the client has already seen newer data elsewhere, the server refuses the connection.',
+    'At any one moment, the servers may show different data. But a client never goes back in time. If a server is behind what a client has already seen, it refuses that client’s connection.',
   evidence: async (run) => {
     const cast = await beginning(run)
     const { leader, behind } = cast
     const web = await clientAt(run, 'web', leader, behind)
     await lag(run, cast)
-    const shown = run.ensemble.members.map(({ name }) => `${name}: "${run.dataAt(name, '/seat-1')}"`)
-    run.found(new Set(shown.map((one) => one.slice(4))).size === 1, `at one moment, ${shown.join(', ')}`)
+    const shown = run.ensemble.members.map(({ name }) => `${name} has "${run.dataAt(name, '/seat-1')}"`)
+    run.found(new Set(shown.map((one) => one.slice(4))).size === 1, `at the same moment, ${shown.join(', ')}`)
     await run.answer(web.getData('/seat-1'))
     const seen = web.state().lastZxidSeen
     run.cut(
       run.linksBetween(['web'], [leader]),
       'fault',
-      `web has read from ${leader}, and has seen ${formatId(seen)}. Now it can reach only ${behind}.`,
+      `The client "web" has read from ${leader}, and has seen zxid ${formatId(seen)}. Now the client can reach only ${behind}.`,
     )
     run.ensemble.world.network.breakConnections('web', leader)
     await run.wait(1000)
@@ -115,12 +117,12 @@ const oneImage: Claim = {
     const has = formatId(run.peer(behind).database.lastProcessedZxid)
     run.found(
       refusals.length > 0,
-      `${behind} has only ${has}, and refuses web ${refusals.length === 1 ? 'once' : `${refusals.length} times`}; the session is ${web.state().session}`,
+      `${behind} is still at zxid ${has}, so it refuses the client ${refusals.length === 1 ? 'once' : `${refusals.length} times`}; the session is ${web.state().session}`,
     )
     run.ensemble.world.network.unblock(leader, behind)
     await run.until('it is let in', () => web.state().session === 'CONNECTED')
     const { data } = await run.answer(web.getData('/seat-1'))
-    run.found(text(data) === 'Ada', `when ${behind} has caught up, it accepts web, which reads "${text(data)}"`)
+    run.found(text(data) === 'Ada', `once ${behind} has caught up, it accepts the client, and the client reads "${text(data)}"`)
   },
 }
 
@@ -150,7 +152,7 @@ const loadBalancing: Claim = {
     run.show(columns([['', 'sessions', 'reads', 'writes proposed'], ...rows.map((row) => Object.values(row).map(String))]))
     run.found(
       rows.filter(({ reads }) => reads > 0).length > 1,
-      `9 clients may use all three servers: these answer ${rows.map(({ reads }) => reads).join(', ')} reads, the leader included`,
+      `the reads of 9 clients are spread over the servers (${rows.map(({ reads }) => reads).join(', ')}), including the leader`,
     )
     const moving = clients.filter((client) => new Set(reads.filter(({ from }) => from === client).map(({ to }) => to)).size > 1).length
     run.found(moving > 0, `${moving} of the 9 clients got answers from more than one server`)
@@ -192,7 +194,7 @@ async function beginning(run: Run): Promise<Cast> {
 
 async function lag(run: Run, { leader, behind, app }: Cast): Promise<readonly string[]> {
   run.ensemble.world.network.block(leader, behind)
-  run.fault(`${leader} leads. From now on, none of its messages reaches ${behind}, and neither of the two knows it.`)
+  run.fault(`${leader} is the leader. From now on, its messages do not reach ${behind}, but neither server has noticed yet.`)
   const logged = new Set<string>()
   run.ensemble.onObserved = ({ host, fact }) => {
     if (fact.kind === 'flushed') logged.add(host)

@@ -20,20 +20,20 @@ const releasedAtOnce: Claim = {
     const [p1, p2] = [await run.client('p1', SERVERS, { timeout: TIMEOUT }), await run.client('p2', SERVERS, { timeout: TIMEOUT })]
     const first = await run.answer(new Lock(p1, '/lock').acquire())
     await run.settled()
-    run.cut(run.linksBetween(['p1'], SERVERS), 'fault', 'p1 has the lock. Then its network breaks.')
+    run.cut(run.linksBetween(['p1'], SERVERS), 'fault', 'p1 has the lock. Then it is cut off from the network.')
     const since = run.now
     await run.wait(TIMEOUT / 2)
     run.found(
       run.dataAt(run.leader, first.path) === null,
-      `one second later its znode ${run.dataAt(run.leader, first.path) === null ? 'is gone' : 'is still there'}`,
+      `one second later, p1’s znode ${run.dataAt(run.leader, first.path) === null ? 'is gone' : 'is still there'}`,
     )
     await run.until('the lock is free', () => run.dataAt(run.leader, first.path) === null)
-    run.found(true, `${((run.now - since) / 1000).toFixed(1)} s after the break, its znode is gone, together with the session`)
+    run.found(true, `${((run.now - since) / 1000).toFixed(1)} s after p1 was cut off, its session has expired and its znode is gone`)
     const second = await run.answer(new Lock(p2, '/lock').acquire())
     const believes = second.isHeld
     run.mend(
       'mend',
-      'p2 takes the lock, checks that it still has it, and then stands still until its own session has expired. Then p3 takes the lock.',
+      'p2 takes the lock, and checks that it still holds it. Then p2 freezes until its session has expired. After that, p3 takes the lock.',
     )
     run.ensemble.world.pause('p2')
     const p3 = await run.client('p3', SERVERS, { timeout: TIMEOUT })
@@ -52,7 +52,7 @@ const releasedAtOnce: Claim = {
     if (believes) write('p2', second.token)
     run.found(
       !believes,
-      `p2 wakes up and ${believes ? 'acts on the answer that it got before' : 'knows that it has lost the lock'}. Without a token, ${unfenced.join(' and ')} write; with a token, only ${fenced.join(' and ')}`,
+      `p2 wakes up and ${believes ? 'still believes that it holds the lock' : 'knows that it has lost the lock'}. Without fencing tokens, ${unfenced.join(' and ')} can write; with them, only ${fenced.join(' and ')} can`,
     )
   },
 }
@@ -73,9 +73,9 @@ const noLivelock: Claim = {
     const herd = await run.answer(crowdAt(app, '/herd', crowd, 'all watch the list'))
     run.found(
       line.inOrder,
-      `${crowd} clients wait for one lock, and each watches the one before it: ${line.inOrder ? 'they get it in order' : 'THE ORDER IS WRONG'}, with ${line.wakeUps} wake-ups`,
+      `${crowd} clients wait for a lock, and each watches only its predecessor: ${line.inOrder ? 'they get the lock in order' : 'THE ORDER IS WRONG'}, with ${line.wakeUps} wake-ups`,
     )
-    run.found(herd.wakeUps <= line.wakeUps, `if all of them watch the whole list, there are ${herd.wakeUps} wake-ups, almost all for nothing`)
+    run.found(herd.wakeUps <= line.wakeUps, `if every client watches the whole list, there are ${herd.wakeUps} wake-ups, and almost all are wasted`)
     const dying = await run.client('dying', ['s1'], { timeout: TIMEOUT })
     await run.answer(new Lock(dying, '/lock').acquire())
     const next = run.begun(new Lock(app, '/lock').acquire())
@@ -104,15 +104,15 @@ const queue: Claim = {
     const naive = await run.answer(Promise.all(sellers.map((zk) => takeFirst(zk, '/returned'))))
     const takeTwo = async (zk: ZooKeeper) => [await takeOne(new Queue(zk, '/queue')), await takeOne(new Queue(zk, '/queue'))]
     const careful = (await run.answer(Promise.all(sellers.map(takeTwo)))).flat()
-    run.found(new Set(naive).size === naive.length, `two consumers read the first item and delete it: they get ${naive.join(' and ')}`)
+    run.found(new Set(naive).size === naive.length, `if two consumers just read and delete the first item, they get ${naive.join(' and ')}`)
     run.found(
       new Set(careful).size === careful.length && careful.length === 4,
-      `two consumers claim each item before they work on it: they get ${careful.join(', ')}`,
+      `if the consumers claim each item before working on it, they get ${careful.join(', ')}`,
     )
     await run.answer(Promise.all(Array.from({ length: 200 }, () => app.create('/returned/n-', { mode: 'PERSISTENT_SEQUENTIAL' }))))
     const small = await run.client('small', SERVERS, { maxFrameLength: 3000 })
     const outcome = await run.outcome(small.getChildren('/returned'))
-    run.found(outcome === 'ok', `the queue has 200 items, and a client accepts packets of up to 3000 bytes: reading the list ends with ${outcome}`)
+    run.found(outcome === 'ok', `a client with a packet limit of 3000 bytes tries to list 200 items, and gets ${outcome}`)
   },
 }
 
@@ -136,21 +136,18 @@ const toldElection: Claim = {
       await run.wait(200)
     }
     const leaders = () => [...told].filter(([, { leader }]) => leader).length
-    run.found(
-      leaders() > 0,
-      `three candidates look for their own name: ${leaders()} of them find it, because the server has added a number to each name`,
-    )
+    run.found(leaders() > 0, `${leaders()} of 3 candidates find their own znode, because the server has added a number to each name`)
     await run.answer((clients[0] as ZooKeeper).close())
     await run.wait(1000)
     const left = [...told].slice(1)
     run.found(
       left.filter(([, { rounds }]) => rounds > 1).length <= 1,
-      `p1 leaves: ${left.filter(([, { rounds }]) => rounds > 1).length} of the other 2 wake up and start again`,
+      `when p1 leaves, ${left.filter(([, { rounds }]) => rounds > 1).length} of the 2 remaining candidates wake up and start again`,
     )
     const { children } = await run.answer(app.getChildren('/leader-election'))
     run.found(
       children.length <= left.length,
-      `these two now have ${children.length} znodes: ${[...children].sort((a, b) => (a < b ? -1 : 1)).join(' ')}`,
+      `these two candidates now own ${children.length} znodes: ${[...children].sort((a, b) => (a < b ? -1 : 1)).join(' ')}`,
     )
     const leads: string[] = []
     for (const [i, name] of candidates.slice(1).entries())
@@ -160,7 +157,7 @@ const toldElection: Claim = {
     await run.answer((clients[1] as ZooKeeper).close())
     await run.wait(500)
     run.aside(
-      `The recipe of chapter 09, with ${candidates.slice(1).join(' and ')} as candidates: ${before} leads. It closes its session, and ${leads.at(-1)} leads.`,
+      `For comparison, ${candidates.slice(1).join(' and ')} also try the recipe from chapter 09. ${before} becomes the leader. When it closes its session, ${leads.at(-1)} takes over.`,
     )
   },
 }

@@ -27,7 +27,7 @@ export async function judge(claim: Claim, seed: bigint, servers: CreateServer = 
   const { findings, lines } = run
   const verdict = verdictOf(findings)
   run.show(findings.flatMap(({ holds, seen }) => marked(holds ? '✔' : '✘', seen)))
-  const words = verdict === claim.verdict ? '' : `(The book says: ${WORDS[claim.verdict]}. One of the two is wrong.) `
+  const words = verdict === claim.verdict ? '' : `(The book says "${WORDS[claim.verdict]}", so either the book or this run is wrong.) `
   run.say('aside', 'verdict', `${WORDS[verdict].toUpperCase()}. ${words}${claim.truth}`)
   return { verdict, findings, lines }
 }

@@ -19,13 +19,16 @@ const sessionId: Claim = {
     const { sessionId, passwd } = app.session()
     const forged = await run.newClient('forged', run.followers, { session: { sessionId, passwd: new Uint8Array(16) } })
     await run.until('it knows', () => forged.state().session !== 'SUSPENDED')
-    run.found(forged.state().session === 'CONNECTED', `with the id and a wrong password: ${forged.state().session}`)
+    run.found(
+      forged.state().session === 'CONNECTED',
+      `a client with the right id but the wrong password ends up in the state ${forged.state().session}`,
+    )
     run.ensemble.world.pause('app')
     const moved = await run.client('moved', run.followers, { session: { sessionId, passwd } })
     const { ephemerals } = await run.answer(moved.getEphemerals())
     run.found(
       moved.state().sessionId === sessionId && ephemerals.includes('/hold-7'),
-      `with id and password, at another server: the session goes on, and still owns ${ephemerals.join()}`,
+      `with the right id and password, a client resumes the session on another server, and still owns ${ephemerals.join()}`,
     )
   },
 }
@@ -46,20 +49,20 @@ const connectionLost: Claim = {
     await run.until('the app is elsewhere', () => app.state().session === 'CONNECTED' && run.serverOf(app) !== before)
     run.found(
       run.dataAt(run.leader, '/hold-7') === null,
-      `the session goes on at ${run.serverOf(app)}, and its ephemeral znode ${there(run.dataAt(run.leader, '/hold-7'))}`,
+      `the session continues on ${run.serverOf(app)}, and its ephemeral znode ${there(run.dataAt(run.leader, '/hold-7'))}`,
     )
     const names = run.ensemble.members.map(({ name }) => name)
     const since = run.now
-    run.cut(run.linksBetween(['app'], names), 'fault', 'Now no message passes between the app and the servers.')
+    run.cut(run.linksBetween(['app'], names), 'fault', 'Now the app is cut off from all the servers.')
     await run.until('the session ends', () => run.dataAt(run.leader, '/hold-7') === null)
     const lasted = run.now - since
-    run.found(lasted < 1000, `after the last message, the session lives ${(lasted / 1000).toFixed(1)} s more; its timeout is 4 s`)
+    run.found(lasted < 1000, `the session expires ${(lasted / 1000).toFixed(1)} s after the app is cut off (the timeout is 4 s)`)
     const believed = app.state().session
-    run.mend('mend', 'The network is whole again.')
+    run.mend('mend', 'The network is repaired.')
     await run.until('the app knows', () => app.state().session === 'LOST')
     run.found(
       believed === 'LOST',
-      `when the session ended, the app considered it ${believed}; now that the app is connected again, it knows that the session is ${app.state().session}`,
+      `when the session expired, the app still saw it as ${believed}; only after reconnecting does the app learn that it is ${app.state().session}`,
     )
   },
 }
@@ -69,7 +72,7 @@ const uniqueIds: Claim = {
   claim: 'Session ids are unique across all servers',
   verdict: 'half',
   truth:
-    'Session ids are unique under two conditions. The lowest byte of the server number must be different for each server. And a server’s clock must show a different time whenever the server starts.',
+    'Session ids are unique under two conditions. First, the lowest byte of the server number must be different for each server. Second, a server must never start twice with its clock showing the same time.',
   evidence: async (run) => {
     await run.open()
     const given: bigint[] = []
@@ -78,13 +81,16 @@ const uniqueIds: Claim = {
     }
     run.found(
       new Set(given).size === given.length,
-      `three servers make two ids each, ${new Set(given).size} different ones: ${given.map((id) => formatId(id).slice(0, 5)).join('…, ')}…`,
+      `three servers open two sessions each, and hand out ${new Set(given).size} different ids: ${given.map((id) => formatId(id).slice(0, 5)).join('…, ')}…`,
     )
     const first = (sid: bigint, elapsed: number) => initialSessionId(sid, elapsed)
     const [one, other] = [first(1n, 5000), first(257n, 5000)]
-    run.found(one !== other, `servers 1 and 257, with the same reading of their clocks: ${formatId(one)} and ${formatId(other)}`)
+    run.found(one !== other, `if servers 1 and 257 start at the same clock time, their first ids are ${formatId(one)} and ${formatId(other)}`)
     const again = first(1n, 5000)
-    run.found(one !== again, `server 1, started twice at the same reading of its clock, as after a reboot: ${formatId(one)} and ${formatId(again)}`)
+    run.found(
+      one !== again,
+      `if server 1 starts twice at the same clock time (as it may after a reboot), its first ids are ${formatId(one)} and ${formatId(again)}`,
+    )
   },
 }
 
@@ -138,14 +144,14 @@ const everyChange: Claim = {
         ['the same, while disconnected', '3', String(away)],
       ]),
     )
-    run.found(once === 3, `with a normal watch, the board hears of ${once} of 3 changes`)
-    run.found(connected === 3, `with a persistent watch, and while the board is connected, it hears of ${connected} of 3 changes`)
-    run.found(away === 3, `with a persistent watch, and while the board is disconnected, it hears of ${away} of 3 changes`)
+    run.found(once === 3, `with a normal watch, the board is notified of ${once} of 3 changes`)
+    run.found(connected === 3, `with a persistent watch, the connected board is notified of ${connected} of 3 changes`)
+    run.found(away === 3, `even with a persistent watch, the board is notified of ${away} of the 3 changes made while it was disconnected`)
   },
 }
 
 export const sessions: Topic = { name: 'Sessions and watches', claims: [sessionId, connectionLost, uniqueIds, everyChange] }
 
 function there(data: string | null): string {
-  return data === null ? 'is gone' : 'is there'
+  return data === null ? 'is gone' : 'is still there'
 }

@@ -24,7 +24,7 @@ const logAndTransfer: Claim = {
     const lost = cuts.filter(({ told, kept }) => told && !kept).length
     run.found(
       lost === 0,
-      `the power fails after each of the ${operations.length} disk operations of a sale, and 10 times right after the answer: ${lost} confirmed sales are lost`,
+      `we cut the power after each of a sale’s ${operations.length} disk operations, and 10 more times right after the confirmation: ${lost} confirmed sales are lost`,
     )
     await run.open({ settings: { commitLogCount: 5 } })
     for (const [missed, ahead] of [
@@ -63,11 +63,11 @@ const leaderSnapshots: Claim = {
     const followers = rows.filter(({ role }) => role === 'follower')
     run.found(
       followers.every(({ files }) => files.length === 0),
-      `the followers have taken ${followers.map(({ files }) => files.length).join(' and ')} snapshots`,
+      `the followers have snapshots of their own: ${followers.map(({ name, files }) => `${name} has ${files.length}`).join(', and ')}`,
     )
     run.found(
       new Set(rows.map(({ files }) => files.join())).size === 1,
-      `${new Set(rows.map(({ files }) => files.join())).size} of 3 sets of snapshots are different, ${new Set(rows.map(({ hash }) => hash)).size} tree is the same on all`,
+      `the servers have ${new Set(rows.map(({ files }) => files.join())).size} different sets of snapshots, and their trees are ${new Set(rows.map(({ hash }) => hash)).size === 1 ? 'identical' : 'DIFFERENT'}`,
     )
   },
 }
@@ -80,10 +80,10 @@ const longPaths: Claim = {
   evidence: async (run) => {
     const app = await alone(run)
     const whole = await run.outcome(app.create(`/${'p'.repeat(MIB - 1)}`))
-    run.found(whole === 'ok', `a path of ${MIB} characters: ${whole}`)
+    run.found(whole === 'ok', `creating a znode with a path of ${MIB} characters returns ${whole}`)
     const without = await longest(run, (size) => app.create(`/${'p'.repeat(size - 1)}`))
     const withData = await longest(run, (size) => app.create(`/${'d'.repeat(size - 1)}`, { data: new Uint8Array(1000) }))
-    run.found(without === withData, `the longest path has ${without} characters without data, and ${withData} with 1000 bytes of data`)
+    run.found(without === withData, `a path can have ${without} characters if there is no data, but only ${withData} if there are 1000 bytes of data`)
   },
 }
 
@@ -92,16 +92,16 @@ const dataSize: Claim = {
   claim: 'A znode may hold 1 MB',
   verdict: 'half',
   truth:
-    'The limit of 0xfffff bytes applies to the whole packet, including the data, path, access list and header. So a znode can hold a little less than 1 MiB. You can change the limit.',
+    'The limit of 0xfffff bytes applies to the whole packet, including the data, path, access list and header. So a znode can hold a little less than 1 MiB of data. You can change the limit.',
   evidence: async (run) => {
     const app = await alone(run)
     const million = await run.outcome(app.create('/million', { data: new Uint8Array(1_000_000) }))
-    run.found(million === 'ok', `1,000,000 bytes: ${million}`)
+    run.found(million === 'ok', `writing 1,000,000 bytes returns ${million}`)
     const mebi = await run.outcome(app.create('/mebi', { data: new Uint8Array(MIB) }))
-    run.found(mebi === 'ok', `1 MiB, that is ${MIB} bytes: ${mebi}`)
+    run.found(mebi === 'ok', `writing 1 MiB (${MIB} bytes) returns ${mebi}`)
     const most = await longest(run, (size) => app.create(`/d${size}`, { data: new Uint8Array(size) }))
     const less = await longest(run, (size) => app.create(`/d${size}-${'p'.repeat(1000)}`, { data: new Uint8Array(size) }))
-    run.found(most === less, `the maximum is ${most} bytes with a path of 9 characters, and ${less} with a path of 1010`)
+    run.found(most === less, `a znode can hold ${most} bytes if its path has 9 characters, but only ${less} bytes if its path has 1010 characters`)
   },
 }
 

@@ -34,11 +34,11 @@ const nameNodes: Claim = {
     }
     run.show(columns([['nn1 dies after creating', 'active afterwards', 'fenced first'], ...rows]))
     const takenOver = rows.filter(([, active]) => active === 'nn2').length
-    run.found(takenOver === 0, `nn1 dies at ${rows.length} different steps, and nn2 takes over ${takenOver} times`)
+    run.found(takenOver === 0, `nn1 is killed at ${rows.length} different points, and nn2 takes over in ${takenOver} of these cases`)
     const fencings = rows.filter(([, , fenced]) => fenced === 'nn1').length
     run.found(
       fencings === 0,
-      `if the persistent breadcrumb says that nn1 may have been active, nn2 stops nn1 before it becomes active itself (${fencings} time)`,
+      `in ${fencings} of these cases, the breadcrumb shows that nn1 may have been active, so nn2 stops nn1 before taking over`,
     )
   },
 }
@@ -66,19 +66,19 @@ const kafka: Claim = {
     await run.answer(asController(b1, first, state, 'leader b1, isr b1 b2 b3'))
     const { watch } = await run.answer(b2.exists('/controller', { watch: true }))
     run.ensemble.world.pause('b1')
-    run.fault('b1, the controller, stands still until its session has expired.')
+    run.fault('The controller, b1, freezes until its session has expired.')
     const event = await run.answer(watch)
     const { children } = await run.answer(b2.getChildren('/brokers/ids'))
     run.found(
       !children.includes('b1'),
-      `brokers are ephemeral znodes: ${[...children].sort((a, b) => (a < b ? -1 : 1)).join(' and ')} are left, and the others hear ${event.type}`,
+      `each broker has an ephemeral znode, so only ${[...children].sort((a, b) => (a < b ? -1 : 1)).join(' and ')} are still listed; b2 is notified that the controller is gone (${event.type})`,
     )
     const second = await run.answer(becomeController(b2, 'b2'))
     await run.answer(asController(b2, second, state, 'leader b2, isr b2 b3'))
     const late = await run.outcome(asController(b3, first, state, 'leader b1'))
     run.found(
       second > first && late === 'BADVERSION',
-      `b2 is the controller of epoch ${second}; a late order of epoch ${first} fails with ${late}; the partition has "${run.dataAt(run.leader, state)}"`,
+      `b2 becomes the controller for epoch ${second}. A late write from epoch ${first} fails with ${late}, so the partition’s state remains "${run.dataAt(run.leader, state)}"`,
     )
     const logs = new Map(
       run
@@ -117,10 +117,10 @@ const dubbo: Claim = {
     }
     run.begun(listen())
     await run.until('the consumer knows', () => seen.length > 0)
-    run.found(seen.at(-1)?.split(' ').length === 2, `two providers register: the consumer knows ${seen.at(-1)}`)
+    run.found(seen.at(-1)?.split(' ').length === 2, `two providers register, and the consumer learns their addresses: ${seen.at(-1)}`)
     run.ensemble.world.crash('one', 'kill')
     await run.wait(2 * TIMEOUT)
-    run.found(seen.at(-1) === '10.1.0.2:20880', `one of them dies: without asking again, the consumer knows only ${seen.at(-1)}`)
+    run.found(seen.at(-1) === '10.1.0.2:20880', `one provider dies, and the consumer’s list automatically shrinks to ${seen.at(-1)}`)
   },
 }
 
@@ -155,13 +155,13 @@ const hbase: Claim = {
     await run.wait(200)
     run.ensemble.world.crash('r1', 'kill')
     await run.wait(2 * TIMEOUT)
-    run.found(moved.length === 1, `r1 dies; the master hears of it, and moves ${moved.join()}`)
+    run.found(moved.length === 1, `when r1 dies, the master is notified, and moves ${moved.join()}`)
     run.ensemble.world.crash('m1', 'kill')
     await run.answer(watch)
     await run.answer(backup.create('/master', { mode: 'EPHEMERAL', data: 'm2' }))
     run.found(
       run.dataAt(run.leader, '/master') === 'm2',
-      `the master dies too; its backup hears of it, and now the master is ${run.dataAt(run.leader, '/master')}`,
+      `when the master dies too, its backup is notified; the new master is ${run.dataAt(run.leader, '/master')}`,
     )
   },
 }

@@ -27,13 +27,13 @@ const votes: Claim = {
       .slice(before)
       .filter(({ from, to, port }) => port === 'quorum' && to === run.leader && from !== run.leader)
     const answers = spoken.map(({ name }) => name).filter((name) => name !== 'PING')
-    run.aside('Now no message of the followers reaches the leader any more.')
+    run.aside('From now on, the followers’ messages do not reach the leader.')
     for (const name of run.followers) run.ensemble.world.network.block(name, run.leader)
     const sale = run.begun(app.create('/seat-2'))
     await run.wait(500)
     run.found(
       sale.outcome !== 'ok',
-      `without the acknowledgements of a quorum, a write ${sale.outcome === 'ok' ? 'IS CONFIRMED ALL THE SAME' : 'is not confirmed'}`,
+      `without acknowledgements from a quorum, a write ${sale.outcome === 'ok' ? 'IS CONFIRMED ANYWAY' : 'is not confirmed'}`,
     )
     run.found(
       answers.some((name) => name !== 'ACK'),
@@ -66,7 +66,7 @@ const orderByCommit: Claim = {
     const orders = [...logs.values()].map((log) => log.map(formatId).join(', '))
     run.found(
       commits > 0 || new Set(orders).size > 1,
-      `there are ${commits} COMMITs, and yet the logs of all three servers have the same order: ${[...new Set(orders)].join(' or ')}`,
+      `the leader has sent ${commits} COMMITs, yet all three logs already have the same order: ${[...new Set(orders)].join(' or ')}`,
     )
   },
 }
@@ -111,7 +111,7 @@ const twoPhases: Claim = {
         .filter(({ port, name }) => port === 'quorum' && name !== 'PING')
         .map(({ name }) => name),
     )
-    run.found(packets.has('PROPOSAL') && packets.has('COMMIT'), `a write takes ${[...packets].join(', ')}`)
+    run.found(packets.has('PROPOSAL') && packets.has('COMMIT'), `a write needs these messages: ${[...packets].join(', ')}`)
     const name = 'leader-serves-alone'
     const scenario = parseScenario(readFileSync(new URL(`../../test/scenarios/${name}.txt`, import.meta.url), 'utf8'))
     const skipping = withBug(MUSEUM.find((exhibit) => exhibit.name === name) as (typeof MUSEUM)[number])
@@ -119,7 +119,7 @@ const twoPhases: Claim = {
     const [right, wrong] = [broken(createPeer), broken(skipping)]
     run.found(
       wrong.length === 0,
-      `if a leader starts before a quorum has its history, this promise is broken: ${wrong.join(', ')}; with the rule in place, the same story breaks ${right.join(', ') || 'nothing'}`,
+      `a leader that starts serving before a quorum has its history violates a guarantee (${wrong.join(', ')}); in the same scenario, a correct leader violates ${right.join(', ') || 'nothing'}`,
     )
   },
 }

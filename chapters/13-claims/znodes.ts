@@ -20,7 +20,7 @@ const goneAtOnce: Claim = {
     await run.settled()
     await run.wait(10_000)
     const having = run.ensemble.members.filter(({ name }) => run.peer(name).database.tree.getNode('/hold-7') !== undefined)
-    run.found(having.length === 0, `10 s after its creation, it exists on ${having.length} of 3 servers`)
+    run.found(having.length === 0, `10 s after it was created, the ephemeral znode exists on ${having.length} of 3 servers`)
     const goneWith = new Map<string, bigint>()
     run.ensemble.onObserved = ({ host, fact }) => {
       if (fact.kind !== 'applied' || goneWith.has(host)) return
@@ -31,7 +31,7 @@ const goneAtOnce: Claim = {
     const zxids = new Set(goneWith.values())
     run.found(
       goneWith.size < 3 || zxids.size > 1,
-      `its session is closed, and it disappears on ${goneWith.size} servers, in transaction ${[...zxids].map(formatId).join(', ')}`,
+      `when the session is closed, ${goneWith.size} servers delete the znode in transaction ${[...zxids].map(formatId).join(', ')}`,
     )
   },
 }
@@ -47,12 +47,12 @@ const persistentGoes: Claim = {
     await run.answer(app.create('/seat-7', { mode: 'PERSISTENT' }))
     await run.answer(app.create('/hold-7', { mode: 'EPHEMERAL' }))
     run.ensemble.world.pause('app')
-    run.fault('The app stands still until its session has expired.')
+    run.fault('The app freezes until its session has expired.')
     const { tree } = run.peer(run.leader).database
     await run.until('the session expires', () => tree.ephemerals.size === 0)
     run.found(
       tree.getNode('/seat-7') === undefined,
-      `/seat-7, persistent, ${thereOrGone(tree.getNode('/seat-7'))}; /hold-7, ephemeral, ${thereOrGone(tree.getNode('/hold-7'))}`,
+      `the persistent znode /seat-7 ${thereOrGone(tree.getNode('/seat-7'))}; the ephemeral znode /hold-7 ${thereOrGone(tree.getNode('/hold-7'))}`,
     )
   },
 }
@@ -62,7 +62,7 @@ const sequence: Claim = {
   claim: 'The names of sequential znodes are unique and increasing',
   verdict: 'half',
   truth:
-    'The names are unique and increasing, but only among children of the same parent. The numbering starts over if the parent is deleted and created again. The highest possible number is 2147483647. The number in a znode’s name says how many siblings were created before it. When the numbers run out, the server either refuses the request or gives the znode a negative number.',
+    'The names are unique and increasing, but only among children of the same parent. The number in a znode’s name says how many siblings were created before it. The numbering starts over if the parent is deleted and created again. The highest possible number is 2147483647. When the numbers run out, the server either refuses the request or gives the znode a negative number.',
   evidence: async (run) => {
     await run.open({ servers: 1 })
     const app = await run.client('app', ['s1'])
@@ -74,21 +74,24 @@ const sequence: Claim = {
     names.push(await make(), await make())
     run.found(
       names.every((name, i) => i === 0 || name > (names[i - 1] as string)),
-      `four names, with a deletion and another child in between: ${names.join(' ')}`,
+      `the numbers keep increasing, even if other children are deleted or created in between: ${names.join(' ')}`,
     )
     for (const { name } of await children(run, app)) await run.answer(app.delete(`/q/${name}`))
     await run.answer(app.delete('/q'))
     await run.answer(app.create('/q'))
     const again = await make()
-    run.found(!names.includes(again), `the parent is deleted and created again: ${again}`)
+    run.found(!names.includes(again), `after the parent is deleted and created again, the next number is ${again}`)
     const parent = run.peer('s1').database.tree.getNode('/q')
     if (parent) parent.cversion = 2 ** 31 - 1
     const last = await make()
     const beyond = await run.outcome(app.create('/q/n-', { mode: 'PERSISTENT_SEQUENTIAL' }))
-    run.found(beyond === 'ok', `at the end of the counter: ${last}, and then ${beyond}`)
+    run.found(beyond === 'ok', `the counter ends at ${last}, and the next request returns ${beyond}`)
     await run.answer(app.delete(`/q/n-${last}`))
     const together = await run.answer(Promise.all([make(), make(), make()]))
-    run.found(!together.some((name) => name.startsWith('-')), `the same, with three requests under way at once: ${together.join(' ')}`)
+    run.found(
+      !together.some((name) => name.startsWith('-')),
+      `if three requests arrive together at the end of the counter, they get ${together.join(' ')}`,
+    )
   },
 }
 
@@ -110,7 +113,7 @@ const withoutValue: Claim = {
     }
     run.show(columns([['mode', 'path', 'data', 'length'], ...rows]))
     const without = rows.filter(([, , data]) => data === 'null').length
-    run.found(without <= 1, `${without} of ${MODES.length} kinds can be created without data`)
+    run.found(without <= 1, `${without} of ${MODES.length} kinds of znode can be created without data`)
   },
 }
 
@@ -130,7 +133,7 @@ const versions: Claim = {
     }
     const changes = [
       ['setData', () => app.setData('/hall', 'red')],
-      ['a child is created', () => app.create('/hall/seat-1')],
+      ['creating a child', () => app.create('/hall/seat-1')],
       ['setACL', () => app.setACL('/hall', acl)],
     ] as const
     for (const [i, [what, change]] of changes.entries()) {
@@ -140,7 +143,7 @@ const versions: Claim = {
       const grown = after.map((version, at) => version - (before[at] as number))
       run.found(
         grown.every((by, at) => by === (at === i ? 1 : 0)),
-        `${what}: version, cversion, aversion are ${before.join(', ')} and then ${after.join(', ')}`,
+        `${what} changes (version, cversion, aversion) from (${before.join(', ')}) to (${after.join(', ')})`,
       )
     }
   },
@@ -174,8 +177,8 @@ const compareAndSwap: Claim = {
     )
     const total = await run.answer((counters[0] as Counter).get())
     const retries = counters.reduce((sum, counter) => sum + counter.retries, 0)
-    run.found(total === 20n, `5 clients add 1 four times each, all at the same time: the sum is ${total}`)
-    run.found(retries > 0, `${retries} times a write was refused, and the client read again`)
+    run.found(total === 20n, `5 concurrent clients each increment a counter 4 times, and the total is ${total}`)
+    run.found(retries > 0, `${retries} writes were refused, and each time the client read the counter again`)
   },
 }
 
@@ -184,14 +187,14 @@ const noChildren: Claim = {
   claim: 'Ephemeral znodes have no children',
   verdict: 'true',
   truth:
-    'Creating a child below an ephemeral znode fails with NOCHILDRENFOREPHEMERALS. If ephemeral znodes could have children, ZooKeeper might have to delete other clients’ znodes at the end of a session.',
+    'If you try to create a child of an ephemeral znode, you get a NOCHILDRENFOREPHEMERALS error. If ephemeral znodes could have children, ZooKeeper might have to delete other clients’ znodes at the end of a session.',
   evidence: async (run) => {
     await run.open({ servers: 1 })
     const app = await run.client('app', ['s1'])
     await run.answer(app.create('/hold', { mode: 'EPHEMERAL' }))
     for (const mode of ['PERSISTENT', 'EPHEMERAL'] as const) {
       const outcome = await run.outcome(app.create('/hold/child', { mode }))
-      run.found(outcome !== 'ok', `create a child of an ephemeral znode (${mode}): ${outcome}`)
+      run.found(outcome !== 'ok', `creating a child in ${mode} mode returns ${outcome}`)
     }
   },
 }
@@ -206,11 +209,14 @@ const ephemeralIsPersistent: Claim = {
     const app = await run.client('app', ['s1'])
     const { stat } = await run.answer(app.create('/example', { mode: 'EPHEMERAL' }))
     const { sessionId } = app.state()
-    run.found(stat.ephemeralOwner === 0n, `ephemeralOwner is ${formatId(stat.ephemeralOwner)}, the session is ${formatId(sessionId)}`)
+    run.found(
+      stat.ephemeralOwner === 0n,
+      `the znode’s ephemeralOwner is ${formatId(stat.ephemeralOwner)}, and the session id is ${formatId(sessionId)}`,
+    )
     await run.outcome(app.close())
     await run.wait(1000)
     const left = run.peer('s1').database.tree.getNode('/example')
-    run.found(left !== undefined, `after the end of the session, it ${thereOrGone(left)}`)
+    run.found(left !== undefined, `after the session ends, the znode ${thereOrGone(left)}`)
   },
 }
 
@@ -225,5 +231,5 @@ async function children(run: Run, app: ZooKeeper): Promise<{ name: string }[]> {
 }
 
 function thereOrGone(node: unknown): string {
-  return node === undefined ? 'is gone' : 'is there'
+  return node === undefined ? 'is gone' : 'is still there'
 }

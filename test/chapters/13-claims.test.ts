@@ -59,7 +59,7 @@ describe('chapter 13', () => {
   it.each(['55', '0', 'one'])('says which claims there are when it is asked for %s', async (number) => {
     const { status, stdout, stderr } = await run(number)
     expect({ status, stdout }).toEqual({ status: 1, stdout: '' })
-    expect(stderr.trim()).toMatch(/^error: .*The claims have the numbers 1 to \d+\.$/)
+    expect(stderr.trim()).toMatch(/^error: .*The claims are numbered from 1 to \d+\.$/)
   })
 
   it('a verdict takes evidence', () => {

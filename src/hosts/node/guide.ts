@@ -136,7 +136,7 @@ export const GUIDE: readonly { readonly title: string; readonly settings: readon
         globalOutstandingLimit: 'how many requests may be under way before clients have to wait',
         largeRequestThreshold: 'a request counts as large if it has more bytes than this',
         largeRequestMaxBytes:
-          'how many bytes all large requests in progress may take up together. If a request would exceed this limit, the server disconnects the client',
+          'the maximum total size of all large requests in progress, in bytes. If a request would exceed this limit, the server disconnects the client',
         enforceQuota: '`true`: the server refuses a write that would exceed a hard quota',
         extendedTypesEnabled: '`true`: clients may create znodes with a time to live (TTL)',
         localSessionsEnabled: '`true`: a new session is local, which means that only the client’s own server knows about it',
@@ -197,8 +197,8 @@ export const GUIDE: readonly { readonly title: string; readonly settings: readon
         cnxTimeout: 'how long this server may take to connect to the election port of another server, in ms',
         quorumCnxnTimeoutMs: 'how many ms this server waits for a newly connected server to send its id; the default is `syncLimit`',
         'fastleader.minNotificationInterval':
-          'during an election, how many ms a server waits before it asks the other servers again. The wait doubles with each attempt',
-        'fastleader.maxNotificationInterval': 'the upper limit for the wait that starts at `fastleader.minNotificationInterval`, in ms',
+          'how many ms a server waits during an election before it resends its vote. The wait doubles with each attempt',
+        'fastleader.maxNotificationInterval': 'the longest time that a server waits before it resends its vote, in ms',
         'leader.maxTimeToWaitForEpoch': 'how long a new leader waits for a quorum to follow it, in ms; the default is `initLimit`',
         connectToLearnerMasterLimit: 'how many ticks a server may take to connect to the leader; the default is `initLimit`',
         leaderConnectDelayDuringRetryMs: 'the time between two attempts to connect to the leader, in ms',
@@ -243,7 +243,7 @@ export const GUIDE: readonly { readonly title: string; readonly settings: readon
         'SASLAuthenticationProvider.superPassword': 'the password of the SASL user `super`',
         sessionRequireClientSASLAuth: '`true`: clients have to identify themselves with SASL',
         'enforce.auth.enabled': '`true`: clients have to identify themselves',
-        'enforce.auth.schemes': 'a comma-separated list of the authentication schemes that clients may use',
+        'enforce.auth.schemes': 'a comma-separated list of authentication schemes. With `enforce.auth.enabled`, each client must use one of them',
         allowSaslFailedClients: '`true`: a client stays connected even if its SASL login fails',
         letAnySaslUserDoX: 'in access lists, this id stands for every SASL user',
         'sasl.serverconfig': 'the section of the JAAS file that lists the users; the default is `Server`',
