@@ -11,7 +11,7 @@ const chosenLeader: Claim = {
   claim: 'The leader should be a machine that an operator has chosen',
   verdict: 'false',
   truth:
-    'Any voting server can lead. The server with the latest epoch wins. If the epochs are equal, the longest log wins. If the logs are equally long too, the largest server number wins. You cannot choose the leader in the configuration.',
+    'Any voting server can lead. The server with the latest epoch wins. If the epochs are equal, the server with the longest log wins. If the logs are also equally long, the server with the highest number wins. You cannot choose the leader in the configuration.',
   evidence: async (run) => {
     await run.open()
     const rows: string[][] = []
@@ -34,7 +34,7 @@ const chosenLeader: Claim = {
     const same = run.ensemble.members.every(({ settings }) => settings.ensemble === configuration)
     run.found(
       leaders.size === 1,
-      `three elections, ${leaders.size} leaders: ${[...leaders].join(', ')}; the configuration is ${same ? 'the same' : 'ANOTHER ONE'}`,
+      `3 elections produce ${leaders.size} leaders (${[...leaders].join(', ')}), and the configuration ${same ? 'never changes' : 'HAS CHANGED'}`,
     )
   },
 }
@@ -48,12 +48,12 @@ const roles: Claim = {
     await run.open({ observers: 1 })
     await run.client('app', [run.leader])
     const modes = run.ensemble.members.map(({ name }) => [name, modeOf(run, name)] as const)
-    const others = modes.filter(([, mode]) => mode !== 'leader').map(([name, mode]) => `${name}: ${mode}`)
-    run.found(others.length === 3, 'asked with srvr, one of the four servers says "Mode: leader"')
-    run.found(new Set(others.map((other) => other.slice(4))).size === 1, `the others do not all have the same role: ${others.join(', ')}`)
+    const others = modes.filter(([, mode]) => mode !== 'leader').map(([name, mode]) => `${name} (${mode})`)
+    run.found(others.length === 3, 'one of the four servers answers the command "srvr" with "Mode: leader"')
+    run.found(new Set(others.map((other) => other.slice(4))).size === 1, `the other servers do not all have the same role: ${others.join(', ')}`)
     run.found(
       modes.some(([, mode]) => mode === 'client'),
-      'a client is connected, and no server has the mode "client"',
+      'although a client is connected, no server reports the mode "client"',
     )
   },
 }
@@ -63,13 +63,13 @@ const clientModes: Claim = {
   claim: 'Clients run in standalone mode or in follower mode',
   verdict: 'false',
   truth:
-    'Standalone and follower are modes of a server, not of a client. A client has a connection and a session, and keeps its session even when servers change their modes.',
+    'Only a server can run in standalone mode or follower mode. A client has a connection and a session. The session continues even when a server changes its mode.',
   evidence: async (run) => {
     await run.open()
     const at = run.followers.at(-1) as string
     const app = await run.client('app', [at], { timeout: 10_000 })
     const { sessionId } = app.state()
-    run.found('mode' in app.state(), `what a client knows about itself: ${Object.keys(app.state()).join(', ')}`)
+    run.found('mode' in app.state(), `a client has no mode; its state has only these fields: ${Object.keys(app.state()).join(', ')}`)
     const before = modeOf(run, at)
     run.kill(run.leader)
     await run.gathered()
@@ -77,7 +77,7 @@ const clientModes: Claim = {
     const same = app.state().sessionId === sessionId && run.serverOf(app) === at
     run.found(
       modeOf(run, at) === before,
-      `${at} was a ${before} and is now the ${modeOf(run, at)}; its client has ${same ? 'the same session' : 'ANOTHER SESSION'}`,
+      `${at} was a ${before} and is now the ${modeOf(run, at)}; its client ${same ? 'still has the same session' : 'HAS A DIFFERENT SESSION'}`,
     )
   },
 }
@@ -86,7 +86,8 @@ const onlyTheLeader: Claim = {
   number: 43,
   claim: 'Followers do not serve clients, and take no part in votes and updates',
   verdict: 'false',
-  truth: 'Followers answer reads and pass writes on to the leader. They also log and acknowledge what the leader proposes, and vote in elections.',
+  truth:
+    'Followers answer reads and pass writes on to the leader. Followers also log and acknowledge the leader’s proposals, and they vote in elections.',
   evidence: async (run) => {
     await run.open()
     const names = run.ensemble.members.map(({ name }) => name)
@@ -109,8 +110,8 @@ const onlyTheLeader: Claim = {
     )
     const ofFollowers = rows.filter((_, i) => names[i] !== run.leader)
     const sum = (at: number) => ofFollowers.reduce((total, row) => total + (row[at] as number), 0)
-    for (const [at, what] of ['reads answered', 'writes passed on', 'acknowledgements', 'votes'].entries())
-      run.found(sum(at) === 0, `the followers together: ${sum(at)} ${what}`)
+    const deeds = [`answered ${sum(0)} reads`, `passed on ${sum(1)} writes`, `sent ${sum(2)} acknowledgements`, `cast ${sum(3)} votes`]
+    for (const [at, what] of deeds.entries()) run.found(sum(at) === 0, `the followers ${what}`)
   },
 }
 
@@ -119,7 +120,7 @@ const storms: Claim = {
   claim: 'Elections cause storms of messages, and packets are resent',
   verdict: 'half',
   truth:
-    'A server sends its vote whenever the vote changes, and then repeats it less and less often. Servers ignore votes from earlier rounds. Lost packets are resent by TCP, not by ZooKeeper.',
+    'A server sends its vote whenever the vote changes. After that, it resends the vote at longer and longer intervals. Servers ignore votes from earlier rounds. Lost packets are resent by TCP, not by ZooKeeper.',
   evidence: async (run) => {
     const rows: string[][] = []
     for (const servers of [3, 5, 7, 9]) {
@@ -138,10 +139,10 @@ const storms: Claim = {
     const steady = 600_000 / 200
     run.found(
       asked > steady / 2,
-      `${one} is alone for 10 minutes, and asks ${asked} times; if it did not double its waiting time, it would ask ${steady} times`,
+      `left alone for 10 minutes, ${one} resends its vote ${asked} times; without the growing intervals, it would do so ${steady} times`,
     )
-    run.found(!hearsOldRound(run), 'a vote of an earlier round arrives and is dropped')
-    run.found(asked > 0, 'a server that gets no answer asks again')
+    run.found(!hearsOldRound(run), 'a server drops a vote from an earlier round')
+    run.found(asked > 0, 'if a server gets no answer, it sends its vote again')
   },
 }
 

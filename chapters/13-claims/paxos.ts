@@ -16,11 +16,11 @@ const zabIsPaxos: Claim = {
   claim: 'ZooKeeper uses Paxos to agree on changes and to elect a leader',
   verdict: 'false',
   truth:
-    'Zab preserves the order in which a leader makes its changes, so a change is never applied without the earlier changes that it depends on. Multi-Paxos decides on each log entry separately.',
+    'Zab keeps a leader’s changes in order. So if one change depends on an earlier change, the earlier change is always applied first. Multi-Paxos decides on each log entry separately.',
   evidence: (run) => {
     const paxos = twoLeaders(new Stage(1n, {}), 1n, 10)
     run.aside(
-      's3 opens the balcony, sells a seat there and fails. s2 sells another seat and fails. s1 takes over. With Multi-Paxos, these are the logs:',
+      's3 opens the balcony, sells a seat there, and crashes. s2 sells a different seat, and crashes too. Then s1 takes over. With Multi-Paxos, the logs look like this:',
     )
     run.show(tableOf(paxos))
     const log = executed(paxos.server('s1').delivered)
@@ -29,14 +29,14 @@ const zabIsPaxos: Claim = {
     const orphanInZab = zab.some((path) => !zab.includes(path.slice(0, path.lastIndexOf('/'))) && path.lastIndexOf('/') > 0)
     run.found(
       (orphan === undefined) === !orphanInZab,
-      `Multi-Paxos executes "${orphan?.value}" (${orphan?.result}); with Zab and the same failures, ${orphanInZab ? 'the same happens' : `there are ${zab.join(' and ')}`}`,
+      `Multi-Paxos executes "${orphan?.value}" (${orphan?.result}); with Zab and the same failures, ${orphanInZab ? 'the same happens' : `the tree contains only ${zab.join(' and ')}`}`,
     )
     const [short, long] = [candidate(1n, 0n), candidate(2n, 0x100000001n)]
     const elected = supersedes(short, long, majority([1n, 2n, 3n]))
     const leads = leadsWithEmptyLog()
     run.found(
       leads === elected,
-      `in Paxos, a server without the last change ${leads ? 'may lead' : 'may not lead'}; ZooKeeper elects ${elected ? 'it too' : 'the server that has the change'}`,
+      `in Paxos, a server that missed the last change ${leads ? 'can' : 'cannot'} become the leader; ZooKeeper elects ${elected ? 'such a server too' : 'the server that has the change'}`,
     )
   },
 }
@@ -56,7 +56,7 @@ const acceptorsWait: Claim = {
     for (const kind of ['prepare', 'accept'] as const) {
       world.pass(kind, 's1', 's2')
       const answer = world.letters.findLast(({ from }) => from === 's2')?.message.kind ?? 'nothing'
-      run.found(world.verifier.containsQuorum(heard), `s2 has heard from ${heard.size} of 5 servers, and answers ${kind} with ${answer}`)
+      run.found(world.verifier.containsQuorum(heard), `s2 answers "${kind}" with "${answer}" after hearing from only ${heard.size} of 5 servers`)
       if (kind === 'prepare') world.pass('prepare', 's1', 's1', 's3')
       world.exchange(({ message }) => message.kind === 'promise')
     }
@@ -67,7 +67,8 @@ const mostReported: Claim = {
   number: 44,
   claim: 'The proposer takes the value that most acceptors have reported',
   verdict: 'false',
-  truth: 'The proposer takes the reported value with the highest ballot. If a value has already been chosen, this rule always finds it.',
+  truth:
+    'The proposer takes the value that was reported with the highest ballot number. If a value has already been chosen, this rule always picks that value.',
   evidence: (run) => {
     const rows = [null, 'most-frequent' as const].map((name) => {
       const world = fiveServers(name)
@@ -76,31 +77,31 @@ const mostReported: Claim = {
     })
     for (const { name, chosen, reported } of rows) {
       run.aside(
-        `${name === null ? 'The proposer takes the highest ballot' : 'The proposer takes the most frequent value'}: most acceptors report ${reported}. Chosen in the whole story: ${chosen.join(' AND ')}.`,
+        `Most acceptors report ${reported}, and the proposer takes the ${name === null ? 'value with the highest ballot' : 'most frequent value'}. Values chosen in this run: ${chosen.join(' AND ')}.`,
       )
     }
     const [right, wrong] = rows
     run.found(wrong?.chosen.length === 1, `if the proposer takes the most frequent value, ${wrong?.chosen.length} values are chosen for one decree`)
     run.found(
       right?.chosen[0] === right?.reported,
-      `if it takes the value with the highest ballot, ${right?.chosen} stays chosen, although most acceptors report ${right?.reported}`,
+      `if the proposer goes by the highest ballot, ${right?.chosen} remains the chosen value, although most acceptors report ${right?.reported}`,
     )
   },
 }
 
 const onlyGreater: Claim = {
   number: 45,
-  claim: 'An acceptor accepts only numbers greater than any it has promised',
+  claim: 'An acceptor accepts only numbers higher than its last promise',
   verdict: 'false',
   truth:
-    'After a promise, an acceptor rejects only lower numbers. If it also rejected the promised number itself, it could never accept the proposal for which it made the promise.',
+    'Once an acceptor has made a promise for a number, it rejects only lower numbers. It must still accept the promised number itself. Otherwise, it would reject the very proposal that the promise was for.',
   evidence: (run) => {
     for (const mistake of ['strictly-greater', null] as const) {
       const { last, chosen } = insist(mistake)
       const isChosen = chosen === 'Ada'
       run.found(
         mistake ? isChosen : !isChosen,
-        `${mistake ? 'only greater' : 'greater or equal'}: after ${last} of up to ${ATTEMPTS} attempts, ${chosen} is chosen`,
+        `if acceptors ${mistake ? 'accept only higher numbers' : 'also accept the promised number'}, ${chosen} is chosen after ${last} ${last === 1 ? 'attempt' : 'attempts'} (the limit is ${ATTEMPTS})`,
       )
     }
   },

@@ -6,7 +6,7 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'majority-of-all-weight',
     tempts: 'Adding up all weights is simpler, and with equal groups it often gives the same answer.',
-    caughtBy: 'servers that win fewer than two of the three data centres are not a quorum',
+    caughtBy: 'a set of servers is not a quorum if it wins fewer than two of the three data centres',
     bodies: {
       'hierarchical.containsQuorum': `
         let all = 0
@@ -20,44 +20,44 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'half-wins-a-group',
-    tempts: 'In a group of three, one half rounded up is the same as more than half.',
-    caughtBy: 'a set needs more than half of a group to win it, and more than half of the groups to be a quorum',
+    tempts: 'In a group of three, half rounded up is the same as more than half.',
+    caughtBy: 'exactly half is not enough, either to win a group or to form a quorum',
     edits: [['if (weight > half) won++', 'if (weight >= half && weight > 0) won++']],
   },
   {
     name: 'half-of-the-groups',
-    tempts: 'Two data centres are two groups, and one should be able to go on without the other; but so should the other.',
-    caughtBy: 'a set needs more than half of a group to win it, and more than half of the groups to be a quorum',
+    tempts: 'With two data centres, it seems that one should carry on without the other. But then both could carry on separately.',
+    caughtBy: 'exactly half is not enough, either to win a group or to form a quorum',
     edits: [['return won > halfOfGroups', 'return won >= halfOfGroups && won > 0']],
   },
   {
     name: 'heads-instead-of-weights',
-    tempts: 'Every weight is 1 unless somebody says otherwise.',
+    tempts: 'Every weight is 1 unless the configuration says otherwise.',
     caughtBy: 'a group is won by weight, not by the number of servers',
     edits: [[OWN, 'if (votingMembers.has(sid) && sids.has(sid)) weight++']],
   },
   {
     name: 'observers-vote',
-    tempts: 'Whoever is in a group seems to be a voter. Observers may be listed too.',
+    tempts: 'Every server in a group seems to be a voter, but a group may also list observers.',
     caughtBy: 'a server without a vote does not help to win a group',
     edits: [[OWN, 'if (sids.has(sid)) weight += weightOf(sid)']],
   },
   {
     name: 'empty-groups-count',
-    tempts: 'groups is at hand and has all of them; counted looks like the same with a filter.',
+    tempts: '`groups` holds all the groups, and `counted` looks like much the same list.',
     caughtBy: 'a group whose total weight is 0 does not count',
     edits: [['return won > halfOfGroups', 'return won > Math.floor(groups.size / 2)']],
   },
   {
     name: 'all-groups-have-to-agree',
-    tempts: '"Every data centre must have it" sounds like the safest way. It stops with the first data centre that fails.',
+    tempts: '"Every data centre must have it" sounds like the safest way. But it stops as soon as one data centre fails.',
     caughtBy: 'two servers from one data centre and two from another are a quorum',
     edits: [['return won > halfOfGroups', 'return won === counted.length']],
   },
   {
     name: 'one-of-each-group',
-    tempts: 'A group counted as won when anybody of it agrees: one copy in each of most data centres.',
-    caughtBy: 'servers that win fewer than two of the three data centres are not a quorum',
+    tempts: 'One copy in most of the data centres sounds safe, so one server seems enough to win a group.',
+    caughtBy: 'a set of servers is not a quorum if it wins fewer than two of the three data centres',
     edits: [['if (weight > half) won++', 'if (weight > 0) won++']],
   },
 ]
