@@ -92,14 +92,14 @@ class Lesson {
         [first, second],
         [third, ...others],
       ],
-      `A switch fails: ${first} and ${second} hear only each other.`,
+      `A switch fails: ${first} and ${second} can reach only each other.`,
     )
     office.sell(first, 'seat-1', 'Ada')
     if (office.confirmed.length === 0) {
       office.mend('The switch works again. The application has had no answer, so it asks again.')
       office.sell(first, 'seat-1', 'Ada')
     }
-    office.split([[third, ...others]], `The power of ${first} and ${second} fails.`)
+    office.split([[third, ...others]], `${first} and ${second} lose power.`)
     office.sell(third, 'seat-1', 'Ben')
     this.judge(office)
     office.mend('Everything works again.')

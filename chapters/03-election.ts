@@ -209,7 +209,7 @@ class Polls extends Stage {
 
   private until(what: string, condition: () => boolean): void {
     const world = this.world as ElectionWorld
-    if (!world.run(world.now + 60_000, condition)) throw new Error(`seed ${this.seed}: waited in vain until ${what}`)
+    if (!world.run(world.now + 60_000, condition)) throw new Error(`seed ${this.seed}: gave up waiting until ${what}`)
   }
 
   private aside(text: string): void {

@@ -156,19 +156,19 @@ class Sale {
     recording.cut(
       [...others.map((name) => [old, name] as const), [heir, old]],
       'fault',
-      `A switch fails: ${old} no longer reaches ${listed(others)}, and ${heir} no longer reaches ${old}. The servers do not know it.`,
+      `A switch fails: ${old} can no longer reach ${listed(others)}, and ${heir} can no longer reach ${old}. The servers do not know it.`,
     )
     const second = logs.last(old) + 1n
     recording.say('aside', 'sale', 'The application sells seat-2 to Ben.')
     this.request({ kind: 'create', path: '/seat-2', data: utf8('Ben'), mode: CreateMode.PERSISTENT })
     recording.until('one follower has the sale', () => logs.has(heir, second) && logs.has(old, second))
     recording.wait(4)
-    recording.cut([[old, heir]], 'fault', `Now ${old} no longer reaches ${heir} either.`)
+    recording.cut([[old, heir]], 'fault', `Now ${old} can no longer reach ${heir} either.`)
     recording.say('aside', 'sale', 'The application sells seat-3 to Cleo.')
     this.request({ kind: 'create', path: '/seat-3', data: utf8('Cleo'), mode: CreateMode.PERSISTENT })
     recording.until('the leader has the sale', () => logs.has(old, second + 1n))
     ensemble.world.crash(old, 'power')
-    recording.say('fault', 'fault', `The power of ${old} fails.`)
+    recording.say('fault', 'fault', `${old} loses power.`)
     recording.say('aside', 'disks', 'What is on the disks now:')
     recording.show(logs.table())
     return old

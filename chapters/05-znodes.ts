@@ -138,7 +138,7 @@ class Lesson {
     this.stage.say(
       'fault',
       'restart',
-      `s3 loses its power. It has a snapshot on disk, which it began after request ${SNAPSHOT_AFTER}. While the snapshot was being written, ` +
+      `s3 loses power. Its disk has a snapshot that was started after request ${SNAPSHOT_AFTER}. While the snapshot was being written, ` +
         `${meanwhile === 1 ? 'one more request was' : `${meanwhile} more requests were`} carried out, and their results are in it too.`,
     )
     return loaded(snapshot, BigInt(SNAPSHOT_AFTER))

@@ -81,7 +81,7 @@ class Evening {
 
   private async moves(app: ZooKeeper): Promise<void> {
     const { theatre } = this
-    theatre.say('heading', 'moves', 'THE CONNECTION BREAKS, and the client goes on at another server')
+    theatre.say('heading', 'moves', 'THE CONNECTION BREAKS, and the client moves to another server')
     const before = theatre.serverOf(app)
     this.breakConnection(app, 'The connection breaks again.')
     await this.back(app, before)
@@ -128,7 +128,7 @@ class Evening {
     const bob = await theatre.client('bob', [theatre.leader], { timeout: TIMEOUT })
     await theatre.outcome(bob.create(HOLD, { mode: 'EPHEMERAL', data: 'bob' }))
     theatre.mend('mend', 'The phone comes out of the tunnel.')
-    theatre.say('heading', 'late', 'TOO LATE: the client hears of it when it comes back')
+    theatre.say('heading', 'late', 'TOO LATE: the client finds out when it comes back')
     await theatre.until('the app knows', () => app.state().session === 'LOST')
     this.aside(`Only now does the app learn that its session ${formatId(sessionId)} is ${app.state().session}. Meanwhile, ${this.whoHolds()}.`)
     theatre.say('heading', 'closed', 'A PROPER GOODBYE: no waiting for a timeout')

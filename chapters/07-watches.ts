@@ -145,7 +145,7 @@ class Foyer {
     const { theatre } = this
     theatre.say('heading', 'away', 'A BROKEN CONNECTION: what has the board missed?')
     const before = theatre.serverOf(board)
-    theatre.say('fault', 'fault', 'The connection of the board breaks. Before the board is back, seat 1 is sold again.')
+    theatre.say('fault', 'fault', 'The board’s connection breaks. Before the board is back, seat 1 is sold again.')
     theatre.ensemble.world.network.breakConnections('board', before)
     await this.write(app, '/seat-1', 'Dan')
     await theatre.until('the board is back', () => board.state().session === 'CONNECTED' && theatre.serverOf(board) !== before)

@@ -121,12 +121,12 @@ class Evening {
     })
     await theatre.wait(50)
     world.pause('p1')
-    theatre.say('fault', 'pause', 'p1 stands still, because its computer is out of memory and swaps.')
+    theatre.say('fault', 'pause', 'p1 freezes, because its computer has run out of memory.')
     await theatre.until('p2 has the lock', () => second !== undefined)
     this.aside('The ensemble has ended the session of p1, so its znode is gone. Now p2 has the lock and prints.')
     await theatre.wait(500)
     world.resume('p1')
-    theatre.say('fault', 'resume', 'p1 goes on where it was.')
+    theatre.say('fault', 'resume', 'p1 wakes up and continues.')
     await theatre.until('p1 has tried to print', () => done)
   }
 

@@ -108,7 +108,7 @@ class NightShift {
     const other = await theatre.outcome(web.create('/seat-1', { data: 'Ben' }))
     await theatre.until('the old leader is none', () => theatre.ensemble.member(old)?.serving == null)
     theatre.say('heading', 'heals', 'THE NETWORK HEALS')
-    theatre.mend('fault', 'The network is whole again.')
+    theatre.mend('fault', 'The network is repaired.')
     await theatre.until('all serve', () => theatre.ensemble.isWhole())
     await theatre.until('the app has its answer', () => sold.outcome !== null)
     const { data } = await theatre.answer(web.getData('/seat-1'))
@@ -283,7 +283,7 @@ class NightShift {
   /** Another ensemble, on a network that is whole. */
   private async open(changes: Parameters<Theatre['open']>[0]): Promise<void> {
     this.theatre.say('heading', 'quiet', 'MEANWHILE')
-    if (this.broken) this.theatre.mend('fault', 'The network is whole again.')
+    if (this.broken) this.theatre.mend('fault', 'The network is repaired.')
     this.broken = false
     await this.theatre.open(changes)
   }

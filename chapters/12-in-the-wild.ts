@@ -69,7 +69,7 @@ class Visit {
   private async failover(): Promise<void> {
     const { theatre } = this
     await theatre.open()
-    theatre.say('heading', 'failover', 'HDFS: the active NameNode stands still')
+    theatre.say('heading', 'failover', 'HDFS: the active NameNode freezes')
     const trial = new Trial(theatre, '', null)
     const played = trial.play(hdfs.failover())
     await theatre.until('it is over', () => played.outcome !== null)

@@ -23,7 +23,7 @@ export function twoLeaders(stage: Stage, seed: bigint, window: number): PaxosWor
   want(stage, world, 's2', STALLS)
   world.exchange()
   fail(stage, world, 's2', window === 1 ? 'again' : 'leader3')
-  stage.mend('fault', 'The network is whole again, and s3 is back with what it has on its disk.')
+  stage.mend('fault', 'The network is repaired, and s3 is back with what it has on its disk.')
   world.mend()
   world.start('s3')
   stage.cut(linksTo('s2'), 'fault', 's2 is still without power.')
@@ -71,7 +71,7 @@ function lead(world: PaxosWorld, name: string): void {
 function isolate(stage: Stage, world: PaxosWorld): void {
   const links = ['s1', 's2'].map((to) => ['s3', to] as const)
   world.cut(links)
-  stage.cut(links, 'fault', 'A switch fails: nothing that s3 says is heard any more.')
+  stage.cut(links, 'fault', 'A switch fails: no message from s3 arrives any more.')
 }
 
 function linksTo(name: string): Link[] {
@@ -82,7 +82,7 @@ function fail(stage: Stage, world: PaxosWorld, name: string, next: string): void
   world.crash(name)
   const links = linksTo(name)
   world.cut(links)
-  stage.cut(links, 'fault', `The power of ${name} fails.`)
+  stage.cut(links, 'fault', `${name} loses power.`)
   const leader = name === 's3' ? 's2' : 's1'
   if (next !== 'again') stage.say('heading', next, `MULTI-PAXOS: ${leader} leads`)
 }

@@ -48,7 +48,7 @@ class Run {
       ['s3', 's1'],
       ['s3', 's2'],
     ] as const
-    recording.cut(links, 'fault', 'A switch fails: nothing that s3 says is heard any more.')
+    recording.cut(links, 'fault', 'A switch fails: no message from s3 arrives any more.')
     const last = logs.last('s3')
     for (const change of BALCONY) this.create(change)
     recording.until('s3 has both changes', () => logs.has('s3', last + 2n))
@@ -76,10 +76,10 @@ class Run {
   private powerFails(name: string, next: string, scene: string, starting?: string): void {
     const { recording, ensemble } = this
     ensemble.world.crash(name, 'power')
-    recording.say('fault', 'fault', `The power of ${name} fails.`)
+    recording.say('fault', 'fault', `${name} loses power.`)
     recording.say('heading', scene, `ZAB ON THE SAME SCHEDULE: ${next} leads`)
     if (starting) {
-      recording.mend('fault', `The network is whole again, and ${starting} is back with what it has on its disk.`)
+      recording.mend('fault', `The network is repaired, and ${starting} is back with what it has on its disk.`)
       ensemble.world.start(starting)
     }
     recording.until('the others serve', () => ensemble.leader()?.name === next && this.isSettled())

@@ -92,14 +92,14 @@ export class Trial {
 
   /** Ends a process in this moment, as `kill -9` does. */
   crash(name: string): void {
-    this.tell(`${name} is ended: kill -9.`)
+    this.tell(`${name} is killed with kill -9.`)
     this.standing.delete(name)
     this.theatre.ensemble.world.crash(this.hostOf(name), 'kill')
   }
 
   /** Holds a process: it does not notice. */
   pause(name: string): void {
-    this.tell(`${name} stands still.`)
+    this.tell(`${name} freezes.`)
     this.standing.add(name)
     this.theatre.ensemble.world.pause(this.hostOf(name))
   }

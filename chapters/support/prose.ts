@@ -211,7 +211,7 @@ function picture({ source, body }: Quotation, { fileAt }: Sources): string {
 
 /** How a reader begins the first exercise of a chapter. */
 export function wayIn(id: string): string {
-  return `Type \`npm run learn -- ${id}\` to begin the first exercise. You get a file in the folder \`my/\`, and each time you save it, you are told what is still wrong. This chapter shows much of the code: try to write it without looking back.`
+  return `Type \`npm run learn -- ${id}\` to begin the first exercise. You get a file in the folder \`my/\`, and each time you save it, you are told what is still wrong. This chapter shows much of the code, but try to write your solution without looking at the chapter.`
 }
 
 function listed(exercises: readonly Exercise[]): string {

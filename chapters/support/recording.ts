@@ -43,7 +43,7 @@ export class Recording extends Stage {
     const { world, options } = this.ensemble
     if (world.runWhile(() => !condition(), PATIENCE)) return
     const endings = world.endings.map(({ host, message }) => `\n${host} ended: ${message}`)
-    throw new Error(`seed ${options.seed}: waited in vain until ${what}${endings.join('')}`)
+    throw new Error(`seed ${options.seed}: gave up waiting until ${what}${endings.join('')}`)
   }
 
   /** Lets some time pass, in milliseconds. */

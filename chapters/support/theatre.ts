@@ -110,7 +110,7 @@ export class Theatre extends Stage {
     const { programs, ensemble } = this.stead as Stead
     if (await programs.runWhile(() => !condition(), PATIENCE)) return
     const endings = ensemble.world.endings.map(({ host, message }) => `\n${host} ended: ${message}`)
-    throw new Error(`seed ${this.seed}: waited in vain until ${what}${endings.join('')}`)
+    throw new Error(`seed ${this.seed}: gave up waiting until ${what}${endings.join('')}`)
   }
 
   /** Lets some time pass. */

@@ -57,7 +57,7 @@ export const LESSONS: readonly Lesson[] = [
         'Seat 1 is sold to Ada. Now the network fails in one direction: nothing that the leader s3 sends arrives any more. No server has noticed yet.',
       ],
       [1210, 'The theatre tries to sell seat 2 to Ben. The leader will write the sale into its own log, but cannot send it to the other servers.'],
-      [1300, 'Now s3 loses its power. Seat 2 is on one disk of three, which is not a majority. The theatre was never told that the seat is sold.'],
+      [1300, 'Now s3 loses power. Seat 2 is on one disk of three, which is not a majority. The theatre was never told that the seat is sold.'],
       [5600, 'The other two servers go on without s3. Seat 2 is still free, so the theatre sells it to Cleo.'],
       [5800, 'The network works again, and s3 comes back. Its log has a sale that no other server knows.'],
       [
@@ -84,7 +84,7 @@ export const LESSONS: readonly Lesson[] = [
       [1210, 'The theatre tries to sell seat 2 to Ben. The leader’s proposal reaches s2, but not s1. Is that enough for a commit?'],
       [
         1300,
-        'It was enough: s3 and s2 had the sale on disk, and two of three are a majority. The theatre was told that seat 2 is sold. Now the leader loses its power. Of the two servers that are left, s1 has never heard of the sale.',
+        'It was enough: s3 and s2 had the sale on disk, and two of three are a majority. The theatre was told that seat 2 is sold. Now the leader loses power. Of the two servers that are left, s1 has never heard of the sale.',
       ],
       [5600, 'The theatre asks: who has seat 2?'],
       [

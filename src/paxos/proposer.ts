@@ -70,6 +70,6 @@ function proposeValue(state: ProposerState): PaxosEffect[] {
   const reports = reportsFor(state, THE_DECREE)
   const value = valueToPropose(reports, wish)
   const why = reports.some((report) => report !== null) ? 'the value accepted under the highest ballot' : 'its own choice: nothing was accepted'
-  const text = `Server ${options.myid} has promises of servers ${[...promises.keys()].join(', ')} for ballot ${formatBallot(ballot)} and proposes ${value}, ${why}.`
+  const text = `Server ${options.myid} has promises from servers ${[...promises.keys()].join(', ')} for ballot ${formatBallot(ballot)} and proposes ${value}, ${why}.`
   return [note('value-proposed', text, 'PMS 2.2, phase 2a'), ...toAcceptors(state, { kind: 'accept', ballot, slot: THE_DECREE, value })]
 }

@@ -1,6 +1,7 @@
 import fs from 'node:fs'
 import os from 'node:os'
 import path from 'node:path'
+import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { NodeDisk } from '../../src/hosts/node/index.ts'
 import type { DiskOperation, DiskResult } from '../../src/storage/index.ts'
@@ -39,6 +40,36 @@ describe('a disk over folders', () => {
     expect(failure).toMatchObject({ kind: 'failed', message: expect.stringContaining('EISDIR') as string })
     expect(success).toEqual({ kind: 'done' })
     disk.dispose()
+  })
+
+  it('never fills anything with zeros that was written, in whatever order the log is written, grown, cut and opened again', async () => {
+    const [offset, file] = [fc.nat(1 << 20), 'log/log.1']
+    const operation = fc.oneof(
+      fc.record({ kind: fc.constant('write' as const), file: fc.constant(file), position: offset, bytes: fc.uint8Array({ min: 1, minLength: 1 }) }),
+      fc.record({ kind: fc.constant('resize' as const), file: fc.constant(file), size: offset }),
+      // A lane has one open file, so this closes the other one.
+      fc.constant({ kind: 'write' as const, file: 'log/log.2', position: 0, bytes: Uint8Array.of(1) }),
+    )
+    const staysTheSame = fc.asyncProperty(fc.array(operation, { minLength: 8, maxLength: 20 }), async (operations) => {
+      const [disk, model] = [diskIn(false), new MemoryDisk()]
+      for (const each of operations) expect(await disk.perform(each)).toEqual(model.perform(each))
+      const contents = [await disk.perform({ kind: 'read', file }), model.perform({ kind: 'read', file })]
+      const [real, expected] = contents.map((result) => (result.kind === 'content' ? Buffer.from(result.bytes ?? []) : null))
+      disk.dispose()
+      expect(real?.equals(expected as Buffer)).toBe(true)
+    })
+    await fc.assert(staysTheSame, { seed: 1, numRuns: 40 })
+  })
+
+  it('gives the log its blocks ahead of a small write, so that the next syncs need none', async () => {
+    const disk = diskIn(false)
+    const file = 'log/log.1'
+    await disk.perform({ kind: 'resize', file, size: 64 << 20 })
+    await disk.perform({ kind: 'write', file, position: 0, bytes: Uint8Array.of(1) })
+    const { size, blocks } = fs.statSync(path.join(disk.root, file))
+    disk.dispose()
+    expect(size).toBe(64 << 20)
+    expect(512 * blocks).toBeGreaterThan(256 << 10)
   })
 
   it('does not hold up the log while a snapshot is written', async () => {

@@ -55,7 +55,7 @@ export class ClientTalk {
       if (!this.greeted) {
         this.greeted = true
         const { sessionId } = ConnectRequest.read(reader)
-        return ['CONNECT', sessionId === 0n ? 'opens a session' : `comes with session ${formatId(sessionId)}`]
+        return ['CONNECT', sessionId === 0n ? 'opens a session' : `returns with session ${formatId(sessionId)}`]
       }
       const { xid, type } = RequestHeader.read(reader)
       this.asked.set(xid, type)
