@@ -17,6 +17,9 @@ const ROOT = fileURLToPath(new URL('../..', import.meta.url))
 /** What npm writes at each installation: the packages are part of the one file. */
 const INSTALLED = 'node_modules/.package-lock.json'
 
+/** How many builds are under way. After the last one we stop esbuild's process, which would otherwise stay as long as the server does. */
+let building = 0
+
 /**
  * Runs `entry`, a TypeScript file of ours, in a process that has no tsx yet.
  * @param {URL} entry
@@ -69,6 +72,7 @@ async function oneFileOf(entry, root) {
 async function put(entry, file) {
   const { build, stop } = await import('esbuild')
   const draft = `${file}.${randomUUID()}`
+  building++
   await build({
     entryPoints: [entry],
     outfile: draft,
@@ -79,10 +83,8 @@ async function put(entry, file) {
     sourcemap: 'inline',
     sourcesContent: false,
     logLevel: 'silent',
-  })
+  }).finally(() => --building === 0 && stop())
   fs.renameSync(draft, file)
-  // esbuild is a process of its own, which would stay as long as the server does.
-  await stop()
 }
 
 /** @param {string} root */
