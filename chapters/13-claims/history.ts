@@ -81,7 +81,7 @@ export const fifo: Claim = {
   claim: 'Updates from one client are applied in the order in which it sent them',
   verdict: 'true',
   truth:
-    'The order is preserved even if thousands of updates are under way when the leader fails. Some of the last updates may be lost, but no update overtakes another.',
+    'The order is preserved even if thousands of updates are under way when the leader fails. Some of these updates may be lost, which leaves a gap. But no update overtakes another.',
   evidence: async (run) => {
     await run.open()
     // So many steps nobody would read.

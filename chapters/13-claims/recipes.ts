@@ -121,7 +121,7 @@ const toldElection: Claim = {
   claim: 'Elect a leader: create a sequential znode, watch the smallest, repeat',
   verdict: 'false',
   truth:
-    'Each candidate creates one znode and keeps it. The candidate then watches the znode with the next lower number. The candidate with the smallest number leads.',
+    'In the correct recipe, each candidate creates one znode and keeps it. The candidate then watches the znode with the next lower number. The candidate with the smallest number leads.',
   evidence: async (run) => {
     await run.open()
     const app = await run.client('app', SERVERS, { timeout: 8000 })

@@ -100,7 +100,7 @@ const withoutValue: Claim = {
   claim: 'There is a fourth kind of znode: the one without a value',
   verdict: 'false',
   truth:
-    'A znode of any kind can be created without data. A znode’s kind determines when ZooKeeper deletes it, and whether its name ends with a number.',
+    'A znode of any kind can be created without data. The create mode determines when ZooKeeper deletes the znode, and whether its name ends with a number.',
   evidence: async (run) => {
     await run.open({ servers: 1 })
     const app = await run.client('app', ['s1'])
@@ -113,7 +113,7 @@ const withoutValue: Claim = {
     }
     run.show(columns([['mode', 'path', 'data', 'length'], ...rows]))
     const without = rows.filter(([, , data]) => data === 'null').length
-    run.found(without <= 1, `${without} of ${MODES.length} kinds of znode can be created without data`)
+    run.found(without <= 1, `${without} of ${MODES.length} create modes allow a znode without data`)
   },
 }
 

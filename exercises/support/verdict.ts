@@ -28,7 +28,7 @@ export function tellVerdict(entry: Entry, verdict: Verdict): string[] {
   const unsolved = results.some(({ outcome }) => outcome.kind === 'unsolved') ? `, not solved yet: ${entry.mine}` : ''
   if (results.at(-1)?.outcome.kind === 'endless') return [...lines, '  The promises after this one were not checked.']
   if (lines.at(-1) !== '') lines.push('')
-  return [...lines, `  ${passed} of ${results.length} promises are kept${unsolved} (${Math.round(duration)} ms)`]
+  return [...lines, `  ${passed} of ${results.length} checks pass${unsolved} (${Math.round(duration)} ms)`]
 }
 
 /** What does not belong into the reader's file. */

@@ -89,11 +89,11 @@ class Session {
 /** Says what comes after a pass, if the compiler agrees, and records it. */
 export function tellPass(entry: Entry): boolean {
   const progress = new Progress(process.stdout)
-  progress.tell('  All promises are kept. Now the compiler checks your types …')
+  progress.tell('  All checks pass. Now the compiler checks your types …')
   const errors = judgeTypes(entry)
   progress.clear()
   if (errors.length > 0) {
-    say(['', '  All promises are kept. The compiler still objects:', ...errors])
+    say(['', '  All checks pass. The compiler still objects:', ...errors])
     return false
   }
   recordProgress(entry.id, { state: 'passed' })

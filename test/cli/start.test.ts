@@ -54,7 +54,7 @@ describe('npm start', () => {
     run.child.kill('SIGINT')
     await until('the end', () => run.code !== null)
     expect(run.code).toBe(0)
-    expect(run.output).toContain(`stopped; the data stay in ${data}/3-servers`)
+    expect(run.output).toContain(`stopped; the data stays in ${data}/3-servers`)
     expect(pids.filter(isAlive)).toEqual([])
   })
 

@@ -247,5 +247,5 @@ it('a reader who leaves need not wait for a check that never ends', async () => 
     if (seen.includes('you write in')) reader.stdin.write('hq')
   })
   const [code] = await once(reader, 'exit')
-  expect([code, seen.includes('A hint.'), seen.includes('promises are kept')]).toEqual([0, true, false])
+  expect([code, seen.includes('A hint.'), seen.includes('checks pass')]).toEqual([0, true, false])
 })
