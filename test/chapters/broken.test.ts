@@ -27,7 +27,7 @@ describe('breaking a rule', { timeout: PATIENCE }, () => {
     const output = await printed('--broken counts-everybody')
     expect(output).toMatch(/^src\/quorum\/majority\.ts\n- for .*\n\+ for .*\n\n── OBSERVERS/)
     expect(output.match(/^── /gm)).toHaveLength(1)
-    expect(output).toContain('Ada was already told that it is hers')
+    expect(output).toContain('Ada has already been told that it is hers')
   })
 
   it('says so when nothing does', async () => {

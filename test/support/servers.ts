@@ -267,7 +267,7 @@ process.once('exit', () => {
 })
 
 function commandOf(kind: Kind, configFile: string, flags: readonly string[], checkout: string): [string, ...string[]] {
-  if (kind === 'ours') return [process.execPath, '--import', 'tsx', join(checkout, 'src/cli/zk-server.ts'), 'start-foreground', configFile]
+  if (kind === 'ours') return [process.execPath, join(checkout, 'bin/zk-server.js'), 'start-foreground', configFile]
   return ['java', ...javaArguments(configFile, flags)]
 }
 

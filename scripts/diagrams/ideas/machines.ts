@@ -22,7 +22,7 @@ export function acceptors(): Picture {
     ['s1 asks all three for a promise', () => tell(1n, { kind: 'prepare', ballot: first, from: 1 }, 0, 1, 2)],
     ['s1 proposes Ada, but only s1 hears it', () => tell(1n, { kind: 'accept', ballot: first, slot: 1, value: 'Ada' }, 0)],
     ['s2 asks s1 and s2 for a promise', () => tell(2n, { kind: 'prepare', ballot: second, from: 1 }, 0, 1)],
-    ['s1 has told it of Ada, so s2 proposes Ada', () => tell(2n, { kind: 'accept', ballot: second, slot: 1, value: 'Ada' }, 0, 1)],
+    ['s1 reports Ada, so s2 proposes Ada', () => tell(2n, { kind: 'accept', ballot: second, slot: 1, value: 'Ada' }, 0, 1)],
   ]
   for (const [i, { options }] of memories.entries()) {
     picture.text(421 + 140 * i, 62, `s${options.myid}`, { size: 'title' })

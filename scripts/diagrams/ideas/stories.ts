@@ -50,7 +50,7 @@ export function threeLogs(printed: Printed): Picture {
   if (!before || !after) throw new Error('chapter 04 shows no logs')
   const names = before.names.filter((name) => name !== 'session')
   const picture = new Picture(200 + 150 * names.length, 292, 'Three logs after the crash of the leader, and what becomes of them')
-  picture.text(100 + 75 * names.length, 28, 'A sale that a quorum has is kept; what only the old leader has is cut off', { size: 'title' })
+  picture.text(100 + 75 * names.length, 28, 'Seat 2 reached a quorum and stays. Seat 3 did not, and is cut off', { size: 'title' })
   for (const [row, [server, had]] of [...before.logs].entries()) {
     const y = 60 + 62 * row
     picture.text(30, y + 26, server, { anchor: 'start', size: 'title' })
@@ -63,7 +63,7 @@ export function threeLogs(printed: Printed): Picture {
       if (note !== '') picture.text(x + 70, y + 51, note, { tone: tone === 'gone' ? 'bad' : tone, size: 'small' })
     }
   }
-  return picture.text(100 + 75 * names.length, 272, 'Green: in the log when the leader s3 lost its power', { tone: 'faint', size: 'small' })
+  return picture.text(100 + 75 * names.length, 272, 'Green: in the log when the leader s3 lost power', { tone: 'faint', size: 'small' })
 }
 
 /** The tables of logs in a story: a row of names, and a row for each server. */
