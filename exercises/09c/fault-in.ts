@@ -1,14 +1,14 @@
-/** A property test of the rule of a read-write lock: what must hold of every right one, whoever wrote it. */
+/** A property test for the rule of a read-write lock: it checks what every correct rule must guarantee, however it is written. */
 import type { Rule, Waiter } from '../../src/recipes/rules/turn.ts'
 import { combinations } from '../support/check.ts'
 
-/** The lines to try a rule on: who stands there, in order. */
+/** The lines of waiting clients to test a rule with. Each line lists its clients in order. */
 export function lines(): Waiter[][] {
   const kinds = ['read', 'write']
   return [...combinations(kinds, kinds, kinds, kinds)].map((line) => line.map((kind, i) => ({ name: `${kind}-${i}`, kind, sequence: i })))
 }
 
-/** Why the rule cannot be that of a read-write lock, in a sentence; null: nothing is wrong with it. */
+/** Returns a sentence that says why `rule` is wrong for a read-write lock, or null if `rule` is correct. */
 export function faultIn(rule: Rule): string | null {
   for (const line of lines()) {
     const waitsFor = (me: Waiter, there = line) => rule(there.slice(0, there.indexOf(me)), me)

@@ -1,8 +1,8 @@
-/** A guard against electing a ghost, `checkLeader` in Java. */
+/** A guard against electing a leader that is gone. In Java it is `checkLeader`. */
 import type { Sid } from '../kernel/index.ts'
 import type { Vote } from './events.ts'
 
-/** What the check needs to know of the server that makes it. */
+/** What the check needs to know about the server that runs it. */
 export interface Checker {
   readonly myid: Sid
   readonly logicalclock: bigint
@@ -11,17 +11,17 @@ export interface Checker {
 }
 
 /**
- * Whether the leader that a quorum names can be believed in. After a crash the survivors go on quoting the dead leader for a
- * while, and a server that looks around would follow it again and again. So another server is believed to lead only when it
- * says so itself. What others say of *this* server counts only in its own present round: otherwise a leader that was
- * restarted would resume a leadership which its former followers are about to give up.
+ * Whether this server can trust that the leader named by a quorum really leads. After a crash, the surviving servers keep naming the
+ * dead leader for a while, and a server that is looking for a leader would follow the dead one again and again. So this server
+ * believes that another server leads only when that server says so itself. When other servers name *this* server, that counts only in
+ * this server's current round. Otherwise a restarted leader would lead again just as its former followers are about to give up on it.
  *
- * A server that may not lead is never persuaded to; Java lacks this condition, so that a wiped leader whose round happens to
- * be the same as before could be talked into leading with an empty log.
+ * Other servers can never persuade a server to lead if it must not lead. Java lacks this condition. There, a leader whose data was
+ * wiped could be persuaded to lead with an empty log, if its round happens to be the same as before.
  * Source: `FastLeaderElection.checkLeader`; ZOOKEEPER-569, ZOOKEEPER-975, ZOOKEEPER-1514.
  *
- * @param votes the set in which `leader` has its quorum
- * @param electionEpoch the round of the notification that completed it
+ * @param votes the set of votes in which `leader` has its quorum
+ * @param electionEpoch the round of the notification that completed the quorum
  */
 export function leaderCheck(votes: ReadonlyMap<Sid, Vote>, leader: Sid, electionEpoch: bigint, checker: Checker): boolean {
   if (leader === checker.myid) return checker.mayLead && checker.logicalclock === electionEpoch

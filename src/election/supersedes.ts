@@ -2,7 +2,7 @@
 import type { Epoch, Sid, Zxid } from '../kernel/index.ts'
 import type { QuorumVerifier } from '../quorum/index.ts'
 
-/** A candidate and how far its log reaches. Every vote is one. */
+/** A candidate and how far its log reaches. Every vote is also a `Proposal`. */
 export interface Proposal {
   readonly leader: Sid
   readonly zxid: Zxid
@@ -10,9 +10,9 @@ export interface Proposal {
 }
 
 /**
- * Whether `candidate` is to be voted for rather than `current`: the later epoch wins, then the longer log, then, so that there
- * is always a winner, the larger sid. The epoch comes first because a long log of an older epoch may end in transactions
- * that the newer epoch has abandoned. A server of weight 0 could never gather a quorum, so it never wins.
+ * Whether `candidate` is a better vote than `current`. The later epoch wins, then the longer log, then the larger sid, so that there
+ * is always a winner. The epoch comes first because a long log of an older epoch may end in transactions that the newer epoch has
+ * abandoned. A server of weight 0 could never gather a quorum, so it never wins.
  * Source: `FastLeaderElection.totalOrderPredicate`.
  */
 export function supersedes(candidate: Proposal, current: Proposal, verifier: QuorumVerifier): boolean {

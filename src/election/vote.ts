@@ -8,10 +8,10 @@ import type { Vote } from './events.ts'
 import type { Proposal } from './supersedes.ts'
 
 /**
- * Whether two votes are for the same leadership. While one of the voters is LOOKING, everything must agree: candidate, log,
- * round and epoch. Members of an established ensemble may have joined it through different elections, so of them only the
- * leader and its epoch are compared, and only the leader when one of them is too old to know about versions and may name
- * another epoch. Source: `Vote.equals`.
+ * Whether two votes are for the same leadership. If either voter is LOOKING, everything must agree: candidate, log, round and epoch.
+ * Members of an established ensemble may have joined it through different elections, so for their votes only the leader and its epoch
+ * are compared. If just one of the two voters is too old to know about versions, it may name a different epoch, so only the leader is
+ * compared. Source: `Vote.equals`.
  */
 export function sameVote(a: Vote, b: Vote): boolean {
   if (a.leader !== b.leader) return false
@@ -22,7 +22,7 @@ export function sameVote(a: Vote, b: Vote): boolean {
 }
 
 /**
- * Who among `votes` agrees with `vote`: the tracker tells whether they are a quorum of every verifier.
+ * Collects the servers in `votes` that agree with `vote`. The returned tracker tells whether they form a quorum of every verifier.
  * Source: `FastLeaderElection.getVoteTracker`.
  */
 export function countVotes(votes: ReadonlyMap<Sid, Vote>, vote: Vote, verifiers: readonly QuorumVerifier[]): SyncedLearnerTracker {
@@ -41,7 +41,7 @@ export function voteOf({ leader, zxid, electionEpoch, peerEpoch, state, version 
   return { leader, zxid, electionEpoch, peerEpoch, state, version }
 }
 
-/** One phrase for notes. */
+/** Describes a vote in one phrase, for use in notes. */
 export function describeVote({ leader, zxid, peerEpoch }: Proposal): string {
   return leader < 0n ? 'nobody' : `server ${leader} (epoch ${peerEpoch}, zxid ${formatId(zxid)})`
 }

@@ -1,13 +1,16 @@
-/** The acceptor, which remembers. It answers each message by itself, and knows neither quorums nor what is chosen. */
+/**
+ * The acceptor remembers what it has promised and accepted. It answers each message on its own, and knows neither the quorums nor
+ * which value is chosen.
+ */
 import { type Machine, type Now, note, type Sid, unreachable } from '../kernel/index.ts'
 import { type Ballot, compareBallots, formatBallot } from './ballot.ts'
 import type { PaxosEffect, PaxosEvent, PaxosMessage, PaxosRecord, Proposal, Slot } from './events.ts'
 
 /** What an acceptor must never forget. */
 export interface AcceptorMemory {
-  /** The highest ballot that it has promised. Whatever comes under a smaller one is refused. */
+  /** The highest ballot that the acceptor has promised. It refuses every message with a lower ballot. */
   promised: Ballot | null
-  /** For each decree the last proposal that it has accepted, which is the highest. */
+  /** For each decree, the last proposal that the acceptor has accepted. That is also the one with the highest ballot. */
   readonly accepted: Map<Slot, Proposal>
 }
 
@@ -21,30 +24,30 @@ export interface AcceptorOptions {
 /** Plain data; {@link stepAcceptor} changes it. */
 export interface AcceptorState extends AcceptorMemory {
   readonly options: AcceptorOptions
-  /** Records of this role's log, on their way to the disk or there. */
+  /** The number of records in the acceptor's log, including those that are still on their way to the disk. */
   written: number
-  /** Answers, oldest first: each may be sent once `after` records are on the disk. */
+  /** Answers that are not sent yet, oldest first. Each may be sent once `after` records are on the disk. */
   readonly unsaid: { readonly after: number; readonly to: readonly Sid[]; readonly message: PaxosMessage }[]
 }
 
 /** The machine of {@link stepAcceptor}. */
 export const acceptorMachine: Machine<AcceptorState, PaxosEvent, PaxosEffect> = { step: stepAcceptor }
 
-/** An acceptor that remembers what its log holds: nothing at first. */
+/** Creates an acceptor that remembers what its log holds. At the first start the log is empty. */
 export function createAcceptor(options: AcceptorOptions, log: readonly PaxosRecord[] = []): AcceptorState {
   const state: AcceptorState = { options, promised: null, accepted: new Map(), written: log.length, unsaid: [] }
   for (const record of log) remember(state, record)
   return state
 }
 
-/** Whether an acceptor with this memory may promise `ballot`: it is above all that it has promised. Source: PMS 2.2, P1a. */
+/** Whether an acceptor with this memory may promise `ballot`: it must be higher than every ballot promised so far. Source: PMS 2.2, P1a. */
 export function mayPromise({ promised }: AcceptorMemory, ballot: Ballot): boolean {
   return compareBallots(ballot, promised) > 0
 }
 
 /**
- * Whether an acceptor with this memory may accept a proposal under `ballot`: it has not promised a higher one. *Equal* is
- * the usual case, the very ballot that it has promised. Source: PMS 2.2, P1a.
+ * Whether an acceptor with this memory may accept a proposal under `ballot`. It may, unless it has promised a higher ballot. An
+ * *equal* ballot is the usual case: the proposal has exactly the ballot that the acceptor has promised. Source: PMS 2.2, P1a.
  */
 export function mayAccept({ promised }: AcceptorMemory, ballot: Ballot): boolean {
   return compareBallots(ballot, promised) >= 0
@@ -98,7 +101,7 @@ function remember(state: AcceptorMemory, record: PaxosRecord): void {
   if (record.kind === 'accepted') state.accepted.set(record.slot, { ballot: record.ballot, value: record.value })
 }
 
-/** A refusal rests on nothing that could be forgotten: it is said at once. Source: PMS 2.4 (an optimisation). */
+/** A refusal depends on nothing that a crash could erase, so the acceptor sends it at once. Source: PMS 2.4 (an optimisation). */
 function refusal({ promised }: AcceptorMemory, to: Sid, ballot: Ballot): PaxosEffect {
   return { kind: 'send', to, message: { kind: 'reject', ballot, promised: promised ?? ballot } }
 }
@@ -107,7 +110,7 @@ function describeAccepted(accepted: ReadonlyMap<Slot, Proposal>): string {
   return accepted.size === 0 ? 'nothing' : [...accepted].map(([slot, proposal]) => describeProposal(slot, proposal)).join(' and ')
 }
 
-/** As notes name it: decree, value, ballot. */
+/** Describes a proposal for a note: decree, value, ballot. */
 function describeProposal(slot: Slot, { ballot, value }: Proposal): string {
   return `${slot} = ${value} (ballot ${formatBallot(ballot)})`
 }

@@ -2,13 +2,13 @@ import type { Sid } from '../kernel/index.ts'
 import type { QuorumVerifier } from './verifier.ts'
 
 /**
- * Collects who has agreed to one thing until the quorums are complete. With two verifiers, that is while the ensemble
- * changes from one configuration to the next, both must have their quorum, each counting its own voters.
+ * Collects the servers that have agreed to one thing, until they form all the required quorums. While the ensemble changes from one
+ * configuration to the next, there are two verifiers. Then both must have a quorum, and each counts only its own voters.
  * Source: `SyncedLearnerTracker`.
  */
 export class SyncedLearnerTracker {
   readonly verifiers: readonly QuorumVerifier[]
-  /** Who has agreed, in the order in which they did. */
+  /** The servers that have agreed, in the order in which they agreed. */
   readonly acks: Set<Sid>
 
   constructor(verifiers: readonly QuorumVerifier[], acks: Iterable<Sid> = []) {
@@ -16,7 +16,7 @@ export class SyncedLearnerTracker {
     this.acks = new Set(acks)
   }
 
-  /** Counts the agreement of `sid`. Returns false, and forgets it, when that server votes nowhere. Source: `addAck`. */
+  /** Counts the agreement of `sid`. If that server is not a voter of any verifier, records nothing and returns false. Source: `addAck`. */
   ack(sid: Sid): boolean {
     if (!this.verifiers.some((verifier) => verifier.votingMembers.has(sid))) return false
     this.acks.add(sid)
@@ -34,7 +34,7 @@ export class SyncedLearnerTracker {
     return true
   }
 
-  /** A copy that goes on counting for itself. */
+  /** A copy that continues to count independently of this tracker. */
   clone(): SyncedLearnerTracker {
     return new SyncedLearnerTracker(this.verifiers, this.acks)
   }

@@ -1,9 +1,9 @@
 import type { Millis } from '../kernel/index.ts'
 
 /**
- * Deadlines that move all the time, kept in buckets of one interval. A deadline is rounded up to the end of its interval, so
- * most touches leave the element in its bucket and cost two comparisons, and expiring means taking a whole bucket. Rounding
- * up makes expiry late by at most one interval, and never early. Source: `ExpiryQueue`.
+ * Holds deadlines that change all the time, in buckets that are one interval wide. A deadline is rounded up to the end of its
+ * interval. So most updates leave the element in its bucket and cost only two comparisons, and a whole bucket expires at once. Because
+ * of the rounding, an element expires up to one interval late, but never early. Source: `ExpiryQueue`.
  */
 export class ExpiryQueue<E> {
   private readonly interval: Millis
@@ -17,7 +17,7 @@ export class ExpiryQueue<E> {
     this.nextDeadline = this.roundUp(now)
   }
 
-  /** The element expires `timeout` from now, rounded up, instead of whenever it would have. */
+  /** Sets the element's deadline to `timeout` from now, rounded up. This replaces any deadline that it had before. */
   update(element: E, timeout: Millis, now: Millis): void {
     const deadline = this.roundUp(now + timeout)
     const former = this.deadlines.get(element)
@@ -29,7 +29,7 @@ export class ExpiryQueue<E> {
     else bucket.add(element)
   }
 
-  /** The element does not expire any more. */
+  /** Removes the element from the queue, so that it will not expire. */
   remove(element: E): void {
     const deadline = this.deadlines.get(element)
     if (deadline === undefined) return
@@ -37,7 +37,10 @@ export class ExpiryQueue<E> {
     this.leave(element, deadline)
   }
 
-  /** Takes out all elements whose deadline has come, the earliest bucket first, within one in the order of arrival there. */
+  /**
+   * Removes and returns all elements whose deadline has come: the earliest bucket first, and within a bucket in the order in which
+   * they entered it.
+   */
   poll(now: Millis): E[] {
     const expired: E[] = []
     for (; this.nextDeadline <= now; this.nextDeadline += this.interval) {

@@ -1,6 +1,6 @@
 /**
- * The bytes of a txn log file: a header, then one record after the other, then zeros up to the size to which the file was
- * grown in advance. The rule that decides is {@link LogReader.next}: what is the end of the log, and what is damage.
+ * The format of a txn log file: a header, then the records one after another, then zeros up to the size to which the file was grown in
+ * advance. The key rule is in {@link LogReader.next}, which tells the end of the log from damage.
  */
 
 import { DEFAULT_MAX_LENGTH } from '../jute/index.ts'
@@ -12,7 +12,7 @@ export const LOG_HEADER_LENGTH = 16
 /** What a record adds to its transaction: checksum, length, end mark. */
 export const RECORD_OVERHEAD = 13
 
-/** Where the transaction begins in its record, and the length of what every transaction begins with. Source: `TxnHeader`. */
+/** The offset of the transaction in its record, and the length of the header that starts every transaction. Source: `TxnHeader`. */
 const TXN_OFFSET = 12
 const TXN_HEADER_LENGTH = 32
 
@@ -30,8 +30,8 @@ const HEADER = new Uint8Array(LOG_HEADER_LENGTH)
 putLogHeader(new DataView(HEADER.buffer))
 
 /**
- * Puts the record of one encoded transaction at `at`: Adler-32 of the transaction as a long, its length, itself, the end mark.
- * Gives the position after it. Source: `FileTxnLog.append`.
+ * Writes the record of one encoded transaction at `at`: the transaction's Adler-32 checksum as a long, the transaction's length, the
+ * transaction itself, and the end mark. Returns the position after the record. Source: `FileTxnLog.append`.
  */
 export function putLogRecord(into: Uint8Array, view: DataView, at: number, txn: Uint8Array): number {
   view.setUint32(at, 0)
@@ -52,13 +52,13 @@ export function encodeLogRecord(txn: Uint8Array): Uint8Array {
 
 /** What {@link LogReader.next} finds. */
 export type LogItem =
-  /** A sound record. `end` is the offset right after its end mark; `bytes` the encoded transaction, a copy. */
+  /** A valid record. `end` is the offset right after its end mark. `bytes` is a copy of the encoded transaction. */
   | { readonly kind: 'record'; readonly zxid: Zxid; readonly bytes: Uint8Array; readonly end: number }
-  /** Nothing to tell before more of the file is pushed. */
+  /** The reader needs more of the file before it can answer: push the next piece. */
   | { readonly kind: 'more' }
   /** The records of this file end here. */
   | { readonly kind: 'end' }
-  /** The server died while it made this file. It holds nothing, and once it is no more the newest it would count as damaged. */
+  /** The server died while it was creating this file. The file holds nothing, and would count as damaged once a newer log file exists. */
   | { readonly kind: 'unwritten' }
   /** The file must not be used; `message` names the file and the offset. */
   | { readonly kind: 'damaged'; readonly message: string }
@@ -68,8 +68,8 @@ const END: LogItem = { kind: 'end' }
 const UNWRITTEN: LogItem = { kind: 'unwritten' }
 
 /**
- * Reads the records of one log file, whose bytes are pushed in pieces: `push` a piece, `next` until it wants more, `push` …,
- * and `finish` when the file has no more.
+ * Reads the records of one log file, which you feed to it in pieces. Call `push` with a piece, call `next` until it asks for more, and
+ * repeat. Call `finish` when you have pushed the whole file.
  */
 export class LogReader {
   private readonly file: string
@@ -84,9 +84,9 @@ export class LogReader {
   private over = false
 
   /**
-   * @param file the name, for messages
-   * @param newest whether no log file comes after this one: then it may be a file that a crash left without its header
-   * @param maxLength the longest transaction to believe in, in bytes
+   * @param file the file's name, for messages
+   * @param newest whether this is the last log file; if so, a crash may have left it without its header
+   * @param maxLength the longest transaction to accept, in bytes; a greater length counts as damage
    */
   constructor(file: string, newest: boolean, maxLength = DEFAULT_MAX_LENGTH) {
     this.file = file
@@ -109,9 +109,11 @@ export class LogReader {
   }
 
   /**
-   * The next thing in the file. A record that breaks off, by the end of the file, a length of 0 or a missing end mark, was
-   * being written when the server died: nobody has been told of it, and the file ends before it. A record with its end mark
-   * but a wrong checksum was once whole and may have been acknowledged: that is damage, and no server may go on without it.
+   * Returns the next item in the file. A record is incomplete if the file ends inside it, its length is 0, or its end mark is missing.
+   * Such a record was being written when the server died. The server never acknowledged it, so the log ends before it.
+   *
+   * A record with an end mark but a wrong checksum was once complete and may have been acknowledged. That is damage, and a server must
+   * not continue without that record.
    * Source: `FileTxnLog.FileTxnIterator.next`, `Util.readTxnBytes`.
    */
   next(): LogItem {
@@ -134,8 +136,9 @@ export class LogReader {
   }
 
   /**
-   * After damage: if parts of the record never reached the disk, the reader goes on behind it, and what it finds there belongs to the
-   * torn tail. Null when the record was whole once. `torn-tail.ts` says how one tells.
+   * Call this after `next` has reported damage. If parts of the record never reached the disk, the reader continues after the record,
+   * and everything it finds there belongs to the torn tail. Returns null if the record was once complete. `torn-tail.ts` explains how
+   * to tell the two cases apart.
    */
   passTorn(damage: string): TornTail | null {
     const length = this.has(12) ? RECORD_OVERHEAD + this.view.getInt32(this.at + 8) : 0
@@ -152,8 +155,9 @@ export class LogReader {
   }
 
   /**
-   * After `unwritten`: a hole may have swallowed only the beginning of the file. Then the reader goes on at the first sound record behind
-   * it, and all that it finds belongs to the torn tail. Null when there is none.
+   * Call this after `next` has returned `unwritten`. It may be that only the beginning of the file never reached the disk. Then the
+   * reader continues at the first valid record after that hole, and everything it finds belongs to the torn tail. Returns null if
+   * there is no such record.
    */
   passTornBeginning(): TornTail | null {
     for (let at = LOG_HEADER_LENGTH; at + RECORD_OVERHEAD < this.bytes.length; at++) {
@@ -181,9 +185,10 @@ export class LogReader {
   }
 
   /**
-   * Header and first records are written together and synced before anybody is told of a record. So a file with nothing, a
-   * part of the header, or only zeros where both belong was being made when the server died.
-   * Source: ZOOKEEPER-2332, which knows the file of length 0 only.
+   * The server writes the header and the first records together, and syncs them before it acknowledges any record. So the server died
+   * while creating the file if the file is empty, holds only a part of the header, or has only zeros where the header and the first
+   * record belong.
+   * Source: ZOOKEEPER-2332, which covers only the file of length 0.
    */
   private headerWasNeverWritten(): boolean {
     const start = this.bytes.subarray(0, LOG_HEADER_LENGTH + 12)

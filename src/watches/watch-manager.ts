@@ -9,21 +9,21 @@ export type WatchEventType = 'NodeCreated' | 'NodeDeleted' | 'NodeDataChanged' |
 
 const NOBODY: readonly Watcher[] = []
 
-/** The modes of one watcher on one path, as bits: a set that a hundred thousand watches can afford. Source: `WatchStats` (3.9). */
+/** The modes of one watcher on one path, as bits. Such a set is cheap enough for a hundred thousand watches. Source: `WatchStats` (3.9). */
 const FLAG = { STANDARD: 1, PERSISTENT: 2, PERSISTENT_RECURSIVE: 4 } as const satisfies Record<WatcherMode, number>
 
 /**
- * One table of watches. A watcher has at most one entry for a path, with one or several modes side by side: using up its
- * standard watch leaves a persistent one where it was. Source: `WatchManager` (3.9).
+ * One table of watches. A watcher has at most one entry for a path, and that entry holds one or more modes. When the watcher's
+ * standard watch fires and is used up, a persistent watch on the same path stays. Source: `WatchManager` (3.9).
  */
 export class WatchManager {
   private readonly watchersByPath = new Map<string, Map<Watcher, number>>()
   private readonly pathsByWatcher = new Map<Watcher, Set<string>>()
-  /** While it is 0, nobody above a path can be interested and only the path itself is looked up. */
+  /** The number of recursive watches. While it is 0, no watch on an ancestor can fire, so only the path itself is looked up. */
   private recursiveCount = 0
   private total = 0
 
-  /** How many entries there are: one for a watcher and a path, whatever its modes. Source: `size`. */
+  /** The number of entries. Each pair of a watcher and a path counts once, however many modes it has. Source: `size`. */
   get watchCount(): number {
     return this.total
   }
@@ -33,12 +33,12 @@ export class WatchManager {
     return this.watchersByPath.size
   }
 
-  /** How many connections watch. */
+  /** How many connections have at least one watch. */
   get watcherCount(): number {
     return this.pathsByWatcher.size
   }
 
-  /** Registers a watch, beside those in other modes; the path need not exist. Source: `addWatch`. */
+  /** Registers a watch, and keeps the watcher's watches in other modes. The path need not exist. Source: `addWatch`. */
   add(path: string, watcher: Watcher, mode: WatcherMode): void {
     const watchers = this.watchersOf(path)
     const before = watchers.get(watcher) ?? 0
@@ -53,18 +53,18 @@ export class WatchManager {
     else paths.add(path)
   }
 
-  /** Whether the watcher has a watch on the path, in this mode or, without one, in any. Source: `containsWatcher`. */
+  /** Whether the watcher has a watch on the path in this mode, or in any mode if `mode` is left out. Source: `containsWatcher`. */
   has(path: string, watcher: Watcher, mode?: WatcherMode): boolean {
     const modes = this.watchersByPath.get(path)?.get(watcher) ?? 0
     return mode === undefined ? modes !== 0 : (modes & FLAG[mode]) !== 0
   }
 
   /**
-   * Takes the watcher's watch on the path away, in this mode or, without one, in all.
+   * Removes the watcher's watch on the path in this mode, or in all modes if `mode` is left out.
    *
    * Source: `removeWatcher(path, watcher, mode)`.
    *
-   * @returns whether there was one
+   * @returns whether there was such a watch
    */
   remove(path: string, watcher: Watcher, mode?: WatcherMode): boolean {
     const watchers = this.watchersByPath.get(path)
@@ -82,16 +82,16 @@ export class WatchManager {
     return true
   }
 
-  /** The connection is gone, and its watches with it. Source: `removeWatcher(watcher)`. */
+  /** Removes all watches of a connection that has closed. Source: `removeWatcher(watcher)`. */
   removeWatcher(watcher: Watcher): void {
     for (const path of this.pathsByWatcher.get(watcher) ?? []) this.remove(path, watcher)
   }
 
   /**
-   * Something has happened to the path: says who is to be told, each watcher once, and uses up the standard watches on it. A
-   * recursive watch hears of what happens to its path and below. Source: `triggerWatch`.
+   * Called when something has happened to the path. Returns the watchers to notify, each only once, and uses up the standard watches
+   * on the path. A recursive watch fires for its own path and for every path below it. Source: `triggerWatch`.
    *
-   * @param suppress watchers that have been told by other means; their watches are used up all the same
+   * @param suppress watchers that have already been notified in another way; they are not returned, but their watches are still used up
    */
   trigger(path: string, suppress?: ReadonlySet<Watcher>): readonly Watcher[] {
     const told = this.recursiveCount === 0 ? this.triggerHere(path) : this.triggerWithAncestors(path)
@@ -123,7 +123,7 @@ export class WatchManager {
     return copy
   }
 
-  /** A text that two tables share only if they hold the same watches. */
+  /** A text that is equal for two tables only if they hold the same watches. */
   hash(): string {
     const lines: string[] = []
     for (const [path, watchers] of this.watchersByPath) for (const [watcher, modes] of watchers) lines.push(`${path} ${watcher} ${modes}`)
@@ -162,7 +162,7 @@ export class WatchManager {
   }
 }
 
-/** The path above; null above the root. */
+/** The parent's path, or null for the root. */
 function parentOf(path: string): string | null {
   if (path.length <= 1) return null
   const slash = path.lastIndexOf('/')

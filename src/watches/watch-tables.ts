@@ -15,11 +15,11 @@ export interface WatchEvent {
   readonly path: string
 }
 
-/** What a node's stat says to someone who was away. */
+/** The parts of a node's stat that show whether a disconnected client has missed a change. */
 export interface LastChanges {
-  /** When it was created, or its data last changed. */
+  /** The zxid that created the node or last changed its data. */
   readonly mzxid: bigint
-  /** When its list of children last changed. */
+  /** The zxid that last changed the node's list of children. */
   readonly pzxid: bigint
 }
 
@@ -35,8 +35,9 @@ const modeOf: ReadonlyMap<number, WatcherMode> = new Map([
 ])
 
 /**
- * The watches of a server: one table for nodes and their data, one for lists of children. Which operation registers where is
- * in the methods, what fires where in {@link fire}. Source: `DataTree.dataWatches`, `DataTree.childWatches`.
+ * The watches of a server, in two tables: one for nodes and their data, and one for lists of children. The methods show which
+ * operation registers a watch in which table. {@link fire} shows which change fires the watches of which table.
+ * Source: `DataTree.dataWatches`, `DataTree.childWatches`.
  */
 export class Watches {
   private readonly data: WatchManager
@@ -47,19 +48,19 @@ export class Watches {
     this.child = child
   }
 
-  /** exists and getData with a watch. */
+  /** Registers the watch of an exists or getData request. */
   addData(path: string, watcher: Watcher): void {
     this.data.add(path, watcher, 'STANDARD')
   }
 
-  /** getChildren and getChildren2 with a watch. */
+  /** Registers the watch of a getChildren or getChildren2 request. */
   addChild(path: string, watcher: Watcher): void {
     this.child.add(path, watcher, 'STANDARD')
   }
 
   /**
-   * addWatch. A recursive watch stands in the table of data alone: it hears of created and deleted children themselves, not of
-   * changed lists. Source: `DataTree.addWatch`.
+   * Registers the watch of an addWatch request. A recursive watch goes only into the data table: it gets an event for each child that
+   * is created or deleted, but no event for the changed list of children. Source: `DataTree.addWatch`.
    */
   addWatch(path: string, watcher: Watcher, mode: WatcherMode): void {
     this.data.add(path, watcher, mode)
@@ -77,10 +78,10 @@ export class Watches {
   }
 
   /**
-   * Takes the connection's watches of the type on the path out, and leaves the others. Source: `DataTree.removeWatch`.
+   * Removes the connection's watches of this type on the path, and keeps its other watches. Source: `DataTree.removeWatch`.
    *
    * @param type one of {@link WatcherType}
-   * @returns whether there was one
+   * @returns whether there was such a watch
    */
   removeWatches(path: string, watcher: Watcher, type: number): boolean {
     const mode = modeOf.get(type)
@@ -89,15 +90,15 @@ export class Watches {
     return fromChild || fromData
   }
 
-  /** The connection is gone. Source: `DataTree.removeCnxn`. */
+  /** Removes all watches of a connection that has closed. Source: `DataTree.removeCnxn`. */
   removeWatcher(watcher: Watcher): void {
     this.data.removeWatcher(watcher)
     this.child.removeWatcher(watcher)
   }
 
   /**
-   * Who is to be told of a change, in this order. A deleted node is news to those who watch its children too, but nobody is
-   * told twice. Source: `DataTree.createNode`, `deleteNode`, `setData`.
+   * Returns the events that a change causes, in the order in which to send them. When a node is deleted, the connections that watch
+   * its children are notified too, but no connection gets that event twice. Source: `DataTree.createNode`, `deleteNode`, `setData`.
    */
   fire({ type, path }: WatchedChange): readonly WatchEvent[] {
     const events: WatchEvent[] = []
@@ -113,9 +114,9 @@ export class Watches {
   }
 
   /**
-   * A client has reconnected and says which watches it had and the last zxid it has seen. What it has missed is told at once,
-   * one event for each list; the rest is registered for its new connection. Which number of the node is compared decides
-   * whether an event is lost or invented: see `index.ts`. Source: `DataTree.setWatches`.
+   * A client has reconnected, and sends lists of the watches that it had and the last zxid that it has seen. A watch that has missed a
+   * change fires at once, with one event for each list that the path is in. The other watches are registered for the new connection.
+   * Comparing the wrong zxid of the node would lose an event or invent one: see `index.ts`. Source: `DataTree.setWatches`.
    *
    * @param lookup the node at a path, `undefined` when there is none
    */
@@ -145,9 +146,7 @@ export class Watches {
     return this.data.watchCount + this.child.watchCount
   }
 
-  /**
-   * The data table, which is all that `wchs`, `wchc` and `wchp` tell of. Source: `DataTree.dumpWatches`, `dumpWatchesSummary`.
-   */
+  /** Describes the data table, the only table that `wchs`, `wchc` and `wchp` report on. Source: `DataTree.dumpWatches`, `dumpWatchesSummary`. */
   describe(): WatchesDescription {
     const { watchCount, pathCount, watcherCount } = this.data
     return { connections: watcherCount, paths: pathCount, watches: watchCount, byPath: this.data.byPath(), byWatcher: this.data.byWatcher() }
@@ -158,7 +157,7 @@ export class Watches {
     return new Watches(this.data.clone(), this.child.clone())
   }
 
-  /** A text that two servers share only if they hold the same watches. */
+  /** A text that is equal for two servers only if they hold the same watches. */
   hash(): string {
     return `${this.data.hash()}\n\n${this.child.hash()}`
   }

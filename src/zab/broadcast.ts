@@ -11,12 +11,13 @@ import type { LearnerHandler } from './learner-handler.ts'
 import { activating, quorumPacket } from './packets.ts'
 import { beginChange, commitChange, quorumsOf } from './reconfiguration.ts'
 
-/** The counter that is never proposed: after it the next epoch's zxids would begin without an epoch (ZOOKEEPER-1277). */
+/** The leader never proposes this counter value. After it, the zxids would run into the next epoch, which no leader has started (ZOOKEEPER-1277). */
 const EXHAUSTED = 0xffffffffn
 
 /**
- * Proposes the next transaction: to all forwarding followers, voting or not, and to the own log. The leader's disk has no
- * privilege; followers may commit a proposal before it. Source: `Leader.propose`.
+ * Proposes the next transaction: sends it to all forwarding followers, whether they vote or not, and appends it to the leader's own
+ * log. The leader's disk counts no more than any other: a quorum of followers may get a proposal committed before the leader has it on
+ * disk. Source: `Leader.propose`.
  */
 export function onPropose(state: LeaderState, out: LeaderEffect[], txn: EncodedTxn, configuration: EnsembleConfiguration | null = null): void {
   if (state.handedOverAt !== null) return
@@ -52,26 +53,32 @@ export function onAck(state: LeaderState, out: LeaderEffect[], learner: LearnerH
   commitInOrder(state, out)
 }
 
-/** A server has everything up to here on disk. */
+/** A server has every proposal up to `upTo` on disk. */
 export function onAckUpTo(state: LeaderState, out: LeaderEffect[], sid: Sid, upTo: Zxid): void {
   countAcks(state, sid, 0n, upTo)
   commitInOrder(state, out)
 }
 
-/** The own log is durable up to here. Only what this server has not acked yet is looked at. Source: `AckRequestProcessor`. */
+/** The leader's own log is durable up to `upTo`. Counts only the proposals that the leader has not acked yet. Source: `AckRequestProcessor`. */
 export function onFlushed(state: LeaderState, out: LeaderEffect[], upTo: Zxid): void {
   countAcks(state, state.settings.myid, state.lastFlushed, upTo)
   if (upTo > state.lastFlushed) state.lastFlushed = upTo
   commitInOrder(state, out)
 }
 
-/** The pipeline has applied a transaction: it need not be kept once committedLog has it. Source: `Leader.ToBeAppliedRequestProcessor`. */
+/**
+ * The pipeline has applied a transaction. Once committedLog has the transaction, toBeApplied need not keep it.
+ * Source: `Leader.ToBeAppliedRequestProcessor`.
+ */
 export function onApplied(state: LeaderState, zxid: Zxid): void {
   state.lastProcessed = zxid
   forgetApplied(state)
 }
 
-/** Drops from toBeApplied what is in committedLog, whichever the peer did first: fill that, or report `applied`. */
+/**
+ * Drops from toBeApplied the transactions that are in committedLog. It does not matter whether the peer first fills committedLog or
+ * first reports `applied`.
+ */
 export function forgetApplied(state: LeaderState): void {
   const max = state.settings.committedLog.max
   if (max === null) return
@@ -80,8 +87,8 @@ export function forgetApplied(state: LeaderState): void {
 }
 
 /**
- * A learner's sync request: answered when everything proposed so far is committed. SYNC goes down the same stream as the
- * COMMITs, behind them, so the learner has applied them when it reads it. Source: `Leader.processSync`.
+ * The leader answers a learner's sync request when everything proposed so far is committed. SYNC travels in the same stream as the
+ * COMMITs, after them. So the learner has applied those commits by the time it reads SYNC. Source: `Leader.processSync`.
  */
 export function onSync(state: LeaderState, out: LeaderEffect[], connection: LearnerConnection): void {
   if (state.learners.get(connection)?.phase !== 'SERVING') return
@@ -92,8 +99,8 @@ export function onSync(state: LeaderState, out: LeaderEffect[], connection: Lear
 }
 
 /**
- * UPTODATE to every learner that has acked NEWLEADER, once all that its history holds is committed: with its first clients
- * it would otherwise show them a proposal that may still be lost.
+ * Sends UPTODATE to every learner that has acked NEWLEADER, once everything in that learner's history is committed. If UPTODATE came
+ * earlier, the learner could show its first clients a proposal that may still be lost.
  */
 export function bringUpToDate(state: LeaderState, out: LeaderEffect[]): void {
   for (const learner of state.learners.values()) {
@@ -105,7 +112,7 @@ export function bringUpToDate(state: LeaderState, out: LeaderEffect[]): void {
   }
 }
 
-/** Counts a server for the outstanding proposals above `after`, up to and including `upTo`; what is committed or unknown is ignored. */
+/** Counts a server's ack for the outstanding proposals above `after`, up to and including `upTo`. Ignores zxids that are committed or unknown. */
 function countAcks({ outstandingProposals }: LeaderState, sid: Sid, after: Zxid, upTo: Zxid): void {
   const oldest = outstandingProposals.peek()
   if (oldest === undefined) return
@@ -119,7 +126,7 @@ function countAcks({ outstandingProposals }: LeaderState, sid: Sid, after: Zxid,
 function commitInOrder(state: LeaderState, out: LeaderEffect[]): void {
   const first = state.toBeApplied.size
   for (let head = state.outstandingProposals.peek(); head?.acks.hasAllQuorums(); head = state.outstandingProposals.peek()) commit(state, out, head)
-  // The own pipeline comes last: what it asks for while it applies, such as SYNC, must find all these COMMITs in the streams.
+  // The leader's own pipeline comes last. Anything it sends while it applies, such as SYNC, must follow all these COMMITs in the streams.
   for (let index = first; index < state.toBeApplied.size; index++) out.push({ kind: 'commit', txn: state.toBeApplied.at(index) as EncodedTxn })
 }
 
@@ -145,7 +152,7 @@ function commit(state: LeaderState, out: LeaderEffect[], proposal: Proposal): vo
   }
 }
 
-/** Those of `connections` whose history did not already hold `zxid` when they joined. */
+/** The `connections` of the learners whose history did not already hold `zxid` when they joined. */
 function receivers(state: LeaderState, connections: readonly LearnerConnection[], zxid: Zxid): readonly LearnerConnection[] {
   if (zxid > state.furthestPosition) return connections
   return connections.filter((connection) => (state.learners.get(connection)?.position ?? zxid) < zxid)

@@ -23,7 +23,8 @@ export function isMoreRecent(a: StateSummary, b: StateSummary): boolean {
 
 /**
  * A server reports the epoch that it has promised. Every report may raise the proposed epoch, even an observer's, but only voters
- * count. The epoch is decided when a quorum has reported, and the leader is in it. Source: `Leader.getEpochToPropose`.
+ * count towards the quorum. The epoch is decided when a quorum that includes the leader has reported.
+ * Source: `Leader.getEpochToPropose`.
  */
 export function reportAcceptedEpoch(state: LeaderState, out: LeaderEffect[], acceptedEpoch: Epoch, voter: Sid | null): void {
   if (state.epochDecided) return
@@ -41,10 +42,11 @@ export function reportAcceptedEpoch(state: LeaderState, out: LeaderEffect[], acc
 }
 
 /**
- * A voter joins late and has already promised a later epoch, to a server that then failed to lead. It can never follow this
- * leader. If it is still outside after a tick, the leader makes the same promise and steps down: the next epoch is above it,
- * and every voter can follow. A single message is not enough, because any program may have sent it.
- * Java's leader goes on, and the voter stays outside until the next election.
+ * A voter joins late and has already promised a later epoch, to a server that then failed to lead. That voter can never follow this
+ * leader. If the voter is still shut out after a tick, the leader promises the same epoch and steps down. The next epoch will then be
+ * higher than that promise, and every voter can follow. The leader does not step down after a single message, because any program may
+ * have sent it.
+ * In Java the leader continues, and the voter stays shut out until the next election.
  */
 export function onLaterPromise(state: LeaderState, out: LeaderEffect[], learner: LearnerHandler, sid: Sid, promised: Epoch): void {
   const { outsiders, elapsed, settings } = state
@@ -73,7 +75,7 @@ export function onLeaderEpochWritten(state: LeaderState, out: LeaderEffect[], fi
   }
 }
 
-/** Tells a learner the epoch, as soon as the leader has promised it itself. */
+/** Tells a learner the new epoch, but only if the leader has already promised that epoch itself. */
 export function sendLeaderInfo(state: LeaderState, out: LeaderEffect[], learner: LearnerHandler): void {
   if (!state.epochPromised) return
   out.push({ kind: 'send', connection: learner.connection, packet: leaderInfo(state.epoch) })
@@ -82,9 +84,9 @@ export function sendLeaderInfo(state: LeaderState, out: LeaderEffect[], learner:
 }
 
 /**
- * A learner has promised the epoch. Until a quorum has done so, one that is ahead of the leader is turned away: the
- * leader's history would not be the best of its quorum. An epoch of -1 means that it had promised this epoch before,
- * perhaps to somebody else, so it is not counted. Source: `Leader.waitForEpochAck`.
+ * A learner has promised the epoch. Until a quorum has promised, the leader turns away any learner that is ahead of it. Otherwise the
+ * leader's history would not be the most recent one in its quorum. An epoch of -1 means that the learner had already promised this
+ * epoch, perhaps to another leader, so the learner is not counted. Source: `Leader.waitForEpochAck`.
  */
 export function onAckEpoch(state: LeaderState, out: LeaderEffect[], learner: LearnerHandler, summary: StateSummary): void {
   learner.lastZxid = summary.lastZxid
@@ -120,7 +122,7 @@ function countHistory(state: LeaderState, out: LeaderEffect[], sid: Sid): void {
   for (const learner of [...state.learners.values()]) if (learner.phase === 'PROMISED') synchronize(state, out, learner)
 }
 
-/** Each of the leader's waits has initLimit ticks of its own, or less when it is told so. */
+/** Restarts the timer: each of the leader's waits gets its own initLimit ticks, or `longest` if that is shorter. */
 export function restartInitLimit({ settings }: LeaderState, out: LeaderEffect[], longest: Millis = Number.POSITIVE_INFINITY): void {
   out.push({ kind: 'setTimer', timer: 'initLimit', delay: Math.min(longest, settings.initLimit * settings.tickTime) })
 }

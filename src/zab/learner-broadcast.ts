@@ -9,7 +9,7 @@ import type { EncodedTxn, LearnerEffect } from './events.ts'
 import { abandon, type LearnerState } from './learner-state.ts'
 import { quorumPacket, readRevalidateReply } from './packets.ts'
 
-/** A packet has come while this learner serves. What a learner of its kind does not expect is ignored, as in Java. */
+/** Handles a packet that arrives while this learner is serving. As in Java, a learner ignores packets that its kind of learner does not expect. */
 export function onServingPacket(state: LearnerState, out: LearnerEffect[], packet: QuorumPacket): void {
   const isFollower = state.settings.learnerType === 'participant'
   switch (packet.kind) {
@@ -58,7 +58,7 @@ export function onCommit(state: LearnerState, out: LearnerEffect[], zxid: Zxid):
   out.push({ kind: 'commit', txn })
 }
 
-/** The log is durable up to here: one ACK for each transaction, in order, because the leader commits each one separately. */
+/** The log is durable up to `upTo`. Sends one ACK for each transaction, in order, because the leader commits each one separately. */
 export function ackFlushed(state: LearnerState, out: LearnerEffect[], upTo: Zxid): void {
   for (let zxid = state.unacked.peek(); zxid !== undefined && zxid <= upTo; zxid = state.unacked.peek()) {
     state.unacked.shift()
@@ -66,7 +66,7 @@ export function ackFlushed(state: LearnerState, out: LearnerEffect[], upTo: Zxid
   }
 }
 
-/** The transaction in a PROPOSAL or INFORM; null when there is none. INFORMANDACTIVATE names a designated leader first. */
+/** The transaction in a PROPOSAL or INFORM, or null if there is none. In INFORMANDACTIVATE, the id of a designated leader comes before it. */
 export function transactionOf({ kind, zxid, data }: QuorumPacket): EncodedTxn | null {
   if (data === null) return null
   return { zxid, bytes: kind === 'INFORMANDACTIVATE' ? data.subarray(8) : data }

@@ -1,7 +1,10 @@
 import type { Txn } from '../../wire/index.ts'
 import type { PrepContext } from './context.ts'
 
-/** The leader watches over a session from the moment at which it prepares it; the database knows it once it is applied. */
+/**
+ * The leader tracks a session as soon as it prepares the createSession. The database learns of the session only when that transaction
+ * is applied.
+ */
 export function prepareCreateSession(context: PrepContext, timeOut: number): Txn {
   context.sessions.trackSession(context.sessionId, timeOut, context.elapsed)
   context.sessions.setOwner(context.sessionId, context.owner)
@@ -9,9 +12,9 @@ export function prepareCreateSession(context: PrepContext, timeOut: number): Txn
 }
 
 /**
- * The end of a session names all the ephemerals that go with it: those in the tree, without the ones that are about to be
- * deleted and with the ones that are about to be created. From here on the session is closing and nothing more is taken from
- * it, else an ephemeral prepared after this list would outlive its session (ZOOKEEPER-1208).
+ * The transaction that closes a session lists all the ephemeral nodes to delete with it: those in the tree, minus those that are about
+ * to be deleted, plus those that are about to be created. From here on the session is closing, and the leader accepts no more requests
+ * from it. Otherwise an ephemeral node prepared after this list was made would outlive its session (ZOOKEEPER-1208).
  * Source: `PrepRequestProcessor.pRequest2Txn`, case closeSession.
  */
 export function prepareCloseSession(context: PrepContext): Txn {

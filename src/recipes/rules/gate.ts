@@ -1,22 +1,26 @@
 /** What to do at a double barrier. Source: "Double Barriers" in ZooKeeper's recipes. */
-/** Whether the gate opens: everybody is there. It stays open, or who is late to look would find that others have left already. */
+/**
+ * Whether the gate opens: it opens when all members have arrived. Once open, it stays open. Otherwise a client that looks late would
+ * find that other members have already left, and would keep waiting.
+ */
 export function opens(members: readonly string[], size: number): boolean {
   return members.length >= size
 }
 
-/** The next step of one who leaves. */
+/** The next step of a client that is leaving the barrier. */
 export type Leaving =
-  /** Everybody has left. */
+  /** All members have left. */
   | { readonly kind: 'done' }
-  /** Delete one's own node, if it is there, and wait for this one. */
+  /** Wait until the node `other` is gone. If `deleteMine` is true, first delete your own node, if it still exists. */
   | { readonly kind: 'waitFor'; readonly other: string; readonly deleteMine: boolean }
-  /** Delete one's own node: it is the last. */
+  /** Delete your own node: it is the last one left. */
   | { readonly kind: 'deleteMine' }
 
 /**
- * All wait for the first, and the first for the last of the others: each deletion wakes one, and the first's wakes all.
- * @param members their names, in an order that is the same for all
- * @param mine one's own name, which may be gone already
+ * The first member waits for the last member, and all other members wait for the first. So each deletion wakes at most one client,
+ * except the deletion of the first member's node, which wakes them all.
+ * @param members the members' names, in an order that is the same for every client
+ * @param mine this client's name; its node may already be gone
  */
 export function leaving(members: readonly string[], mine: string): Leaving {
   const [first] = members
