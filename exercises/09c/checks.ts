@@ -58,10 +58,10 @@ export const checks: Checks = {
     )
   },
 
-  'the test catches a reader that waits for the first client in the line'() {
+  'the test catches a reader that waits for the first client in the queue'() {
     const reader: Rule = (before) => (before.some(isWriter) ? before[0] : undefined)
     accuses(
-      'if any writer is ahead of a reader, the reader waits for the first client in the line',
+      'if any writer is ahead of a reader, the reader waits for the first client in the queue',
       ruleOf({ reader }),
       'suppose that readers hold the lock, and the writer behind them dies. The reader behind this writer could share the lock now, but it is not woken up',
     )
@@ -77,7 +77,7 @@ export const checks: Checks = {
 
   'the test catches a rule that wakes up several writers at once'() {
     accuses(
-      'a writer waits for the first client in the line',
+      'a writer waits for the first client in the queue',
       ruleOf({ writer: (before) => before[0] }),
       'when the first client leaves, all the waiting writers wake up, but at most one of them can get the lock',
     )

@@ -45,7 +45,7 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'only-the-first-one-goes',
     tempts: 'It seems that only the holder of the lock can leave. But a waiting client may die, and another client may have been waiting for it.',
-    caughtBy: 'the test catches a reader that waits for the first client in the line',
+    caughtBy: 'the test catches a reader that waits for the first client in the queue',
     edits: [[GONE, 'for (const gone of line.slice(0, 1)) {']],
   },
   {
