@@ -10,17 +10,17 @@ import { Ensemble, type Kind, until } from '../support/servers.ts'
 
 /** What comes of the little jobs of chapter 09; the demo says the same of the simulated servers. */
 const ANSWERS: Record<string, RegExp> = {
-  'read-write lock': /^both read, both leave, written$/,
-  semaphore: /^the third waits, then has one$/,
+  'read-write lock': /^two reads, unlock, one write$/,
+  semaphore: /^the third waits, then gets one$/,
   barrier: /^0 inside, then 3$/,
-  'priority queue': /^taken 100, 500, 900$/,
+  'priority queue': /^take 100, 500, 900$/,
   group: /^ada and ben, then ada$/,
   discovery: /^10.1.0.1:80, 10.1.0.2:80$/,
   names: /^row-0000000000, row-0000000001$/,
   numbers: /^0, 1, 2$/,
   counter: /^10, after \d+ retries$/,
-  configuration: /^seen 20, then 25$/,
-  'two-phase commit': /^abort; the seat hears abort$/,
+  configuration: /^price: 20, then 25$/,
+  'two-phase commit': /^abort; the seat sees abort$/,
   'node cache': /^Hamlet$/,
   'tree cache': /^added \/seats\/1, added \/seats\/2$/,
 }
