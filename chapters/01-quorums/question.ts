@@ -68,7 +68,7 @@ function whatOutcome(random: Prng): Question {
   const answer = outcome(verifier, yes, no)
   const needed = Math.floor(servers / 2) + 1
   const reasons = {
-    won: `${yes.size} servers have recorded the sale, so the vote is won.`,
+    won: `${yes.size} servers have recorded the sale, so the vote passes.`,
     lost: `Even if all the remaining servers recorded the sale, only ${servers - no.size} of the ${servers} servers would have it.`,
     pending: `So far, the sale has been recorded by ${yes.size} of the ${servers} servers, and that number could still rise to ${servers - no.size}.`,
   }

@@ -22,7 +22,7 @@ export const checks: Checks = {
       EQUAL,
       [1, 2, 3, 4, 7],
       false,
-      'these five servers win only one data centre, so the remaining four servers could win the other two data centres',
+      'these five servers have a majority in only one data centre, so the remaining four could form a majority in each of the other two',
     )
     decides(CENTRES, EQUAL, [1, 4, 7], false, 'this set has only one of the three servers in each data centre, so it does not win any data centre')
   },

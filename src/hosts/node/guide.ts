@@ -235,7 +235,7 @@ export const GUIDE: readonly { readonly title: string; readonly settings: readon
         'authProvider.*':
           'the classes that check the identity of clients. You can use only the classes that come with ZooKeeper: SASL, X509, Digest, IP and Ensemble',
         ensembleAuthName:
-          'the names of this ensemble. If a client gives a different name with the `ensemble` scheme, the server disconnects the client',
+          'the names of this ensemble. If a client uses the `ensemble` scheme and supplies another name, the server disconnects the client',
         'DigestAuthenticationProvider.enabled': '`false`: clients cannot use the `digest` scheme',
         'DigestAuthenticationProvider.digestAlg': 'the hash algorithm for passwords in the `digest` scheme: SHA1 or SHA-256',
         'DigestAuthenticationProvider.superDigest': 'the name and password digest of a superuser, written as `user:digest`',
