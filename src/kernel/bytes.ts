@@ -78,11 +78,19 @@ const halves = new Int32Array(oneLong.buffer)
 const LOW = halves.indexOf(1)
 const HIGH = 1 - LOW
 
+/** Each bigint is an object, and the same few come again and again: a session's id, the time, 0. So the last ones are kept for reuse. */
+const recentLongs = Array.from({ length: 64 }, () => ({ high: 0, low: 0, value: 0n }))
+
 /** The big-endian 64-bit integer at `at`, which must be there. */
 export function longAt(bytes: Uint8Array, at: number): bigint {
-  halves[HIGH] = intAt(bytes, at)
-  halves[LOW] = intAt(bytes, at + 4)
-  return oneLong[0] as bigint
+  const high = intAt(bytes, at)
+  const low = intAt(bytes, at + 4)
+  const recent = recentLongs[low & 63] as (typeof recentLongs)[number]
+  if (recent.high === high && recent.low === low) return recent.value
+  halves[HIGH] = recent.high = high
+  halves[LOW] = recent.low = low
+  recent.value = oneLong[0] as bigint
+  return recent.value
 }
 
 /** Writes a big-endian 32-bit integer at `at`. The array must have room for it. */

@@ -45,13 +45,20 @@ function isRelative(path: string, at: number): boolean {
 
 /** The path of the parent: `/` for a top-level node. The root has no parent. */
 export function parentPath(path: string): string {
-  const slash = path.lastIndexOf('/')
+  const slash = lastSlash(path)
   return slash <= 0 ? '/' : path.slice(0, slash)
 }
 
 /** The last name of a path: `b` for `/a/b`. */
 export function nameOf(path: string): string {
-  return path.slice(path.lastIndexOf('/') + 1)
+  return path.slice(lastSlash(path) + 1)
+}
+
+/** The same as `lastIndexOf('/')`, for which the engine would leave its compiled code. */
+function lastSlash(path: string): number {
+  let at = path.length - 1
+  while (at >= 0 && path.charCodeAt(at) !== SLASH) at--
+  return at
 }
 
 /**

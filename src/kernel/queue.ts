@@ -56,3 +56,10 @@ export class Queue<T> {
     return this.items.slice(this.head) as T[]
   }
 }
+
+/** Moves all elements into a new array. Unlike after `splice(0)`, the emptied array keeps its room for the next ones. */
+export function takeAll<T>(items: T[]): T[] {
+  const taken = items.slice()
+  while (items.length > 0) items.pop()
+  return taken
+}

@@ -1,6 +1,6 @@
 import type { Vote } from '../election/index.ts'
 import { longestTransaction } from '../jute/index.ts'
-import { type Epoch, hexOf, type Millis, type Now, Prng, type SessionId, sha256, unreachable, utf8, type Zxid } from '../kernel/index.ts'
+import { type Epoch, hexOf, type Millis, type Now, Prng, type SessionId, sha256, takeAll, unreachable, utf8, type Zxid } from '../kernel/index.ts'
 import { newRequest, permitsEagerly, type Request, type RequestRules } from '../pipeline/index.ts'
 import type { EnsembleConfiguration } from '../quorum/index.ts'
 import { initialSessionId } from '../sessions/index.ts'
@@ -85,7 +85,7 @@ export class Peer implements Actor, ClientService, ElectionService, StoreListene
     if (this.life.phase === 'ended') return NOTHING
     this.dispatch(event, now)
     if (this.out.length === 0) return NOTHING
-    const effects = this.out.splice(0)
+    const effects = takeAll(this.out)
     this.ports.forget(effects)
     return effects
   }
@@ -217,6 +217,7 @@ export class Peer implements Actor, ClientService, ElectionService, StoreListene
   }
 
   private onTurn(now: Now): void {
+    this.store.tellFlushed(now)
     this.clients.turn(now)
     this.role?.turn(now)
     this.store.turn(now)

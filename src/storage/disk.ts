@@ -41,7 +41,7 @@ export function laneOf(operation: DiskOperation): Lane {
   if (operation.kind === 'list') return operation.behind ?? 'reading'
   if (operation.kind === 'read') return 'reading'
   if (operation.file.startsWith('log/')) return 'log'
-  return /^snap\/(currentEpoch|acceptedEpoch)/.test(operation.file) ? 'epoch' : 'snapshot'
+  return operation.file.startsWith('snap/currentEpoch') || operation.file.startsWith('snap/acceptedEpoch') ? 'epoch' : 'snapshot'
 }
 
 /** How an operation ended. After `failed` the disk is not to be trusted: the server stops. */

@@ -24,6 +24,10 @@ export class DataNode {
   children: Set<string> | null
   /** The node's part of the tree's digest; 0 when digests are off. */
   digest: number
+  /** Where it is in the tree; set when it is added. */
+  path: string
+  /** How many nodes had been added to the tree before this one; null while it is not in the tree. */
+  serial: number | null
 
   constructor(data: Uint8Array | null, aclId: bigint, stat: StatPersisted) {
     this.data = data
@@ -39,6 +43,8 @@ export class DataNode {
     this.pzxid = shared(stat.pzxid, stat.czxid)
     this.children = null
     this.digest = 0
+    this.path = ''
+    this.serial = null
   }
 }
 

@@ -1,12 +1,13 @@
 import type { DataNode } from './data-node.ts'
 import { nodeDigest, updateDigest } from './digest.ts'
 import { ephemeralType } from './ephemeral-type.ts'
+import { NodesByPath } from './nodes-by-path.ts'
 import { nameOf } from './paths.ts'
 import { cloneNodes } from './whole-tree.ts'
 
 /** All nodes by path, and what is known of them as a whole: which of them go by themselves, their size, their digest. */
 export class NodeTable {
-  readonly nodes: Map<string, DataNode>
+  readonly nodes: NodesByPath
   /** Paths of the ephemeral nodes of each session that has any. */
   readonly ephemerals = new Map<bigint, Set<string>>()
   /** Paths of the container nodes. */
@@ -20,7 +21,7 @@ export class NodeTable {
   readonly digesting: boolean
 
   /** @param digesting whether to keep the digest; off, it costs nothing */
-  constructor(digesting: boolean, nodes = new Map<string, DataNode>()) {
+  constructor(digesting: boolean, nodes = new NodesByPath()) {
     this.digesting = digesting
     this.nodes = nodes
   }

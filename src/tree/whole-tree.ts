@@ -2,6 +2,7 @@ import { hexOf, sha1, toHex, utf8 } from '../kernel/index.ts'
 import type { StatPersisted } from '../wire/index.ts'
 import { type AclTable, aclKey } from './acl-table.ts'
 import { DataNode, persistedStat } from './data-node.ts'
+import { NodesByPath } from './nodes-by-path.ts'
 import { isQuotaStats } from './quota.ts'
 
 /** One node as a snapshot stores it; the root's path is empty. */
@@ -14,9 +15,7 @@ export interface TreeEntry {
 
 /** The children of one node that are still to be visited. */
 interface Level {
-  /** What goes before a name: `/` or `/a/`. */
-  readonly prefix: string
-  readonly names: readonly string[]
+  readonly children: readonly DataNode[]
   next: number
 }
 
@@ -26,27 +25,34 @@ interface Level {
  * state that the tree ever had, but replaying the transactions since its start makes it one. Source: `DataTree.serializeNode`.
  */
 export class TreeCursor {
-  private readonly nodes: ReadonlyMap<string, DataNode>
+  private readonly nodes: NodesByPath
   private readonly levels: Level[] = []
+  private readonly horizon: number
 
-  /** @param top path of the node to begin with, `/` for the root */
-  constructor(nodes: ReadonlyMap<string, DataNode>, top: string) {
+  /**
+   * @param top path of the node to begin with, `/` for the root
+   * @param horizon nodes with this serial number or a higher one are left out
+   */
+  constructor(nodes: NodesByPath, top: string, horizon = Number.POSITIVE_INFINITY) {
     this.nodes = nodes
-    this.levels.push({ prefix: '', names: [top], next: 0 })
+    this.horizon = horizon
+    const node = nodes.get(top)
+    if (node !== undefined) this.levels.push({ children: [node], next: 0 })
   }
 
   /** The next node; `undefined` when all have been visited. */
   next(): TreeEntry | undefined {
     for (let level = this.levels.at(-1); level !== undefined; level = this.levels.at(-1)) {
-      const name = level.names[level.next++]
-      if (name === undefined) {
+      const listed = level.children[level.next++]
+      if (listed === undefined) {
         this.levels.pop()
         continue
       }
-      const path = level.prefix + name
-      const node = this.nodes.get(path)
-      if (node === undefined) continue
-      if (node.children !== null) this.levels.push({ prefix: path === '/' ? '/' : `${path}/`, names: [...node.children], next: 0 })
+      const { path } = listed
+      // If the node has left the tree since it was listed, a newer one may have taken its path.
+      const node = listed.serial === null ? this.nodes.get(path) : listed
+      if (node === undefined || (node.serial as number) >= this.horizon) continue
+      if (node.children !== null) this.levels.push({ children: this.nodes.childrenOf(path), next: 0 })
       return { path: path === '/' ? '' : path, data: node.data, aclId: node.aclId, stat: persistedStat(node) }
     }
     return undefined
@@ -54,8 +60,8 @@ export class TreeCursor {
 }
 
 /** A copy of all nodes. Data, which never change in place, are shared. */
-export function cloneNodes(nodes: ReadonlyMap<string, DataNode>): Map<string, DataNode> {
-  const copies = new Map<string, DataNode>()
+export function cloneNodes(nodes: NodesByPath): NodesByPath {
+  const copies = new NodesByPath()
   for (const [path, node] of nodes) {
     const copy = new DataNode(node.data, node.aclId, node)
     copy.children = node.children === null ? null : new Set(node.children)
@@ -69,7 +75,7 @@ export function cloneNodes(nodes: ReadonlyMap<string, DataNode>): Map<string, Da
  * SHA-1 over everything that servers with the same history must have in common: paths, data, stats, access control lists.
  * Left out are what each server writes for itself, the node `local` and the counts of quotas, and the numbers of the lists.
  */
-export function hashNodes(nodes: ReadonlyMap<string, DataNode>, acls: AclTable, local: string): string {
+export function hashNodes(nodes: NodesByPath, acls: AclTable, local: string): string {
   const lines: string[] = []
   for (const [path, node] of nodes) {
     if (path === local) continue

@@ -32,6 +32,17 @@ describeDisk('the disk in memory', () => {
 })
 
 describe('a disk over folders', () => {
+  it('writes the pieces of a snapshot in their order while they give way to a busy log', async () => {
+    const disk = diskIn(false)
+    const asked = [1, 2, 3, 4].flatMap((byte) => [
+      disk.perform({ kind: 'sync', file: 'log/log.1' }),
+      disk.perform({ kind: 'write', file: 'snap/unfinished.1', position: 0, bytes: new Uint8Array(5 - byte).fill(byte) }),
+    ])
+    await Promise.all([...asked, disk.perform({ kind: 'rename', file: 'snap/unfinished.1', to: 'snap/snapshot.1' })])
+    expect([...fs.readFileSync(path.join(disk.root, 'snap', 'snapshot.1'))]).toEqual([4, 3, 2, 1])
+    disk.dispose()
+  })
+
   it('tells why an operation failed and goes on with the next', async () => {
     const disk = diskIn(false)
     fs.mkdirSync(path.join(disk.root, 'log', 'log.1'))

@@ -19,6 +19,8 @@ class SlowStore {
   readonly database = new ZKDatabase()
   readonly store: Store
   recovered: Recovered | null = null
+  /** What the listener has been told is durable. */
+  readonly flushed: bigint[] = []
   private readonly out: PeerEffect[] = []
   private readonly lanes: Record<Lane, DiskEffect[]> = { log: [], snapshot: [], epoch: [], reading: [] }
 
@@ -27,7 +29,7 @@ class SlowStore {
     const ignore = () => undefined
     const listener: StoreListener = {
       observe: ignore,
-      flushed: ignore,
+      flushed: (upTo) => void this.flushed.push(upTo),
       epochWritten: ignore,
       snapshotTaken: ignore,
       logReadOver: ignore,
@@ -159,5 +161,37 @@ describe('the store', () => {
     const busy: readonly Activity[] = ['recovering', 'cutting']
     const jobs: readonly Job[] = ['recover', 'cut', 'receive', 'install', 'snapshot']
     for (const activity of busy) for (const job of jobs) expect(['never', 'later']).toContain(mayBegin(job, activity))
+  })
+})
+
+describe('a batch of the log that has become durable', () => {
+  function withBatches(count: bigint): SlowStore {
+    const slow = new SlowStore(1000)
+    slow.store.recover(now)
+    slow.settle('reading', 'snapshot', 'epoch', 'log')
+    for (let zxid = 1n; zxid <= count; zxid++) slow.logAndApply(zxid)
+    // The first batch: delete, write, sync.
+    for (let i = 0; i < 3; i++) slow.advance('log')
+    return slow
+  }
+
+  it('is told at once when no other batch waits', () => {
+    expect(withBatches(1n).flushed).toEqual([1n])
+  })
+
+  it('is told once, in a later step, when the next batch can go to the disk first', () => {
+    const { store, flushed } = withBatches(2n)
+    expect(flushed).toEqual([])
+    expect(store.settled).toBe(false)
+    store.tellFlushed(now)
+    store.tellFlushed(now)
+    expect(flushed).toEqual([1n])
+  })
+
+  it('is never told after a later one', () => {
+    const slow = withBatches(2n)
+    slow.settle('log')
+    slow.store.tellFlushed(now)
+    expect(slow.flushed).toEqual([2n])
   })
 })

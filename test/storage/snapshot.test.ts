@@ -218,3 +218,17 @@ describe('snapshots', () => {
     expect(new SnapshotReader(newDatabase(), 'stream').push(orphan.finish()).kind).toBe('failed')
   })
 })
+
+describe('a snapshot of a tree that grows fast', () => {
+  it('has every znode that was there at its start, whatever its zxid, and only the first 1000 of the later ones', () => {
+    const [database, copy] = [newDatabase(), newDatabase()]
+    const create = (path: string, zxid: bigint) => database.tree.createNode(path, null, OPEN_ACL_UNSAFE, 0n, -1, zxid, 0n)
+    create('/a', 1n << 40n)
+    const serializer = new SnapshotSerializer(database, 'stream', 1)
+    const reader = new SnapshotReader(copy, 'stream')
+    for (let i = 0; i < 2; i++) reader.push(serializer.next() as Uint8Array)
+    for (let i = 0; i < 3000; i++) create(`/a/${i}`, BigInt(i))
+    for (let piece = serializer.next(); piece !== null; piece = serializer.next()) reader.push(piece)
+    expect(copy.tree.getNode('/a')?.children?.size).toBe(1000)
+  })
+})

@@ -7,13 +7,13 @@ import { Leader, transaction, type Wish, wish } from './history.ts'
 const history = fc.array(wish, { minLength: 20, maxLength: 60, size: 'max' })
 
 /** A database that is put together from a walk during which `steps[i]` nodes were visited after the i-th transaction. */
-function fuzzyCopy(leader: Leader, wishes: readonly Wish[], steps: readonly number[]): ZKDatabase {
+function fuzzyCopy(leader: Leader, wishes: readonly Wish[], steps: readonly number[], newcomers?: number): ZKDatabase {
   const { database } = leader
   const copy = new ZKDatabase(new DataTree({ digest: true }))
   const zxid = database.lastProcessedZxid
   const sessions = [...database.sessions]
   const acls = database.tree.acls.entries()
-  const cursor = database.tree.cursor()
+  const cursor = database.tree.cursor(newcomers)
   const entries: TreeEntry[] = []
   wishes.forEach((wanted, i) => {
     for (let step = steps[i % steps.length] ?? 0; step > 0; step--) {
@@ -39,6 +39,19 @@ describe('replay', () => {
         const leader = new Leader()
         for (const wanted of before) leader.propose(wanted)
         const copy = fuzzyCopy(leader, during, steps)
+        for (const transaction of leader.transactions) if (transaction.header.zxid > copy.lastProcessedZxid) copy.apply(transaction)
+        expectSame(copy, leader.database)
+      }),
+      { numRuns: 1000 },
+    )
+  })
+
+  it('does so too when the snapshot leaves out znodes that were created while it was written', () => {
+    fc.assert(
+      fc.property(history, history, fc.array(fc.nat(3), { minLength: 1, maxLength: 5 }), fc.nat(4), (before, during, steps, newcomers) => {
+        const leader = new Leader()
+        for (const wanted of before) leader.propose(wanted)
+        const copy = fuzzyCopy(leader, during, steps, newcomers)
         for (const transaction of leader.transactions) if (transaction.header.zxid > copy.lastProcessedZxid) copy.apply(transaction)
         expectSame(copy, leader.database)
       }),

@@ -3,11 +3,19 @@ import { type DiskOperation, type Lane as LaneName, laneOf } from '../../storage
 import { type DataFolders, type DiskCallback, Lane } from './disk-lane.ts'
 
 /**
+ * While the log is being written, the pieces of a snapshot are at least this many ms apart. The server makes the next piece as soon as
+ * one is written. Without a pause, it would make one in every turn, and a large snapshot would take a fifth of the time from the writes.
+ */
+const PIECE_INTERVAL = 4
+
+/**
  * A disk over two folders (`version-2` of `dataLogDir` and of `dataDir`), which must exist and may be the same. Then files
  * that are called as those of the log are in `log/`, and all others in `snap/`.
  */
 export class NodeDisk {
   readonly #lanes: Readonly<Record<LaneName, Lane>>
+  /** When the last piece of a snapshot could begin to be written, on the clock of `performance.now`. */
+  #lastPieceAt = 0
 
   constructor(folders: DataFolders) {
     const lane = () => new Lane(folders, false)
@@ -16,7 +24,16 @@ export class NodeDisk {
 
   /** Carries out an operation after all earlier ones of its lane, and tells how it ended. Never throws. */
   perform(operation: DiskOperation, done: DiskCallback): void {
-    this.#lanes[laneOf(operation)].add(operation, done)
+    const lane = laneOf(operation)
+    if (lane === 'snapshot' && operation.kind === 'write') this.#giveWayToLog()
+    this.#lanes[lane].add(operation, done)
+  }
+
+  #giveWayToLog(): void {
+    const now = performance.now()
+    const pause = this.#lanes.log.isBusy ? Math.max(0, Math.floor(this.#lastPieceAt + PIECE_INTERVAL - now)) : 0
+    this.#lastPieceAt = now + pause
+    if (pause > 0) this.#lanes.snapshot.rest(pause)
   }
 
   /** Removes a file that the server is done with. No log and no snapshot waits for it, as they would for a `delete`. */

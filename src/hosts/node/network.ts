@@ -1,6 +1,7 @@
 /** The ports and connections of a server, over `node:net`. */
 import net from 'node:net'
 import tls from 'node:tls'
+import { ShortLivedMap } from '../../kernel/index.ts'
 import type { ConnectionId, PeerEvent, Place, Port } from '../../peer/index.ts'
 import { Call } from './call.ts'
 import { Connection, type Login } from './connection.ts'
@@ -32,7 +33,7 @@ export class Network {
   readonly #auth: QuorumAuth | null
   readonly #saslDoor: SaslDoor | null
   readonly #doors = new Map<TlsDoor, Port>()
-  readonly #connections = new Map<ConnectionId, Connection>()
+  readonly #connections = new ShortLivedMap<ConnectionId, Connection>()
   /** Connections that are being made. */
   readonly #calls = new Map<ConnectionId, Call>()
   /** The connections that have something to send, in the order of their first piece. */
@@ -157,7 +158,7 @@ export class Network {
    */
   setPartitioned(partitioned: boolean): void {
     this.#partitioned = partitioned
-    for (const connection of this.#connections.values()) if (!connection.isClient) connection.setHeld(partitioned)
+    for (const [, connection] of this.#connections.toArray()) if (!connection.isClient) connection.setHeld(partitioned)
   }
 
   /** From now on connections are made and taken with these certificates. */
@@ -172,15 +173,16 @@ export class Network {
   /** Closes everything at once; nothing more is sent. */
   destroyAll(): void {
     this.#closePorts()
-    const connections = [...this.#connections.values()]
-    this.#connections.clear()
-    for (const { socket } of connections) socket.destroy()
+    for (const [id, { socket }] of this.#connections.toArray()) {
+      this.#connections.delete(id)
+      socket.destroy()
+    }
   }
 
   /** Closes all ports, and all connections after sending what is waiting. */
   closeAll(): void {
     this.#closePorts()
-    for (const id of this.#connections.keys()) this.close(id)
+    for (const [id] of this.#connections.toArray()) this.close(id)
   }
 
   #closePorts(): void {

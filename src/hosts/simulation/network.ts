@@ -60,6 +60,7 @@ const SYN_RETRY = 1000
 export class SimulatedNetwork {
   private readonly stations = new Map<string, Station>()
   private readonly names = new Map<string, string>()
+  private readonly addresses = new Map<string, string>()
   private readonly ways = new Ways()
   private readonly random: Prng
   private readonly options: NetworkOptions
@@ -74,6 +75,7 @@ export class SimulatedNetwork {
   /** Makes a host known under its address. */
   attach(host: string, address: string): void {
     this.names.set(address, host)
+    this.addresses.set(host, address)
     this.stations.set(host, { name: host, state: 'down', nextAccepted: 1, hasWritten: false, listeners: new Map(), ends: new Map(), orphans: [] })
   }
 
@@ -252,7 +254,7 @@ export class SimulatedNetwork {
     far.other = end
     end.other = far
     station.ends.set(far.id, far)
-    const remoteAddress = [...this.names].find(([, host]) => host === end.host)?.[0] ?? end.host
+    const remoteAddress = this.addresses.get(end.host) ?? end.host
     this.world.deliver(station.name, { kind: 'accepted', connection: far.id, port, remoteAddress, remotePort: 40_000 + (-end.id % 20_000) })
     this.dispatch(end, { kind: 'connected', at: 0 }, end.delay)
   }

@@ -29,7 +29,7 @@ export class Ways {
 
   /** How many times as long things take on a way. */
   slowness(from: string, to: string): number {
-    return this.factors.get(`${from}>${to}`) ?? 1
+    return this.factors.size === 0 ? 1 : (this.factors.get(`${from}>${to}`) ?? 1)
   }
 
   /** Makes every way free and quick. Returns those that were blocked, each as from and to. */

@@ -93,6 +93,8 @@ export class Store {
   private syncBegan: Millis = 0
   /** Transactions logged since the last sync was asked for. */
   private unsynced = 0
+  /** The end of a batch that is durable, while the listener has not heard of it yet. See {@link tellFlushed}. */
+  private untold: Zxid | null = null
   /** Syncs that took longer than `fsync.warningthresholdms`. */
   slowSyncs = 0
 
@@ -137,6 +139,16 @@ export class Store {
   turn(now: Now): void {
     this.onLog(txnLog.step(this.log, { kind: 'turn' }, now), now)
     if (this.schedule.isDue && mayBegin('snapshot', this.doing.kind) === 'now') this.takeSnapshot(now)
+  }
+
+  /**
+   * Tells the listener what has become durable. If another batch was waiting, this is put off until the end of the turn. So the host
+   * starts that batch first, and the disk works while the server applies the finished one.
+   */
+  tellFlushed(now: Now): void {
+    const upTo = this.untold
+    this.untold = null
+    if (upTo !== null) this.listener.flushed(upTo, now)
   }
 
   /** Begins a snapshot of the database as it is, beside everything else. */
@@ -279,7 +291,8 @@ export class Store {
       else {
         this.onSynced(now)
         this.listener.observe({ kind: 'flushed', zxid: effect.upTo })
-        this.listener.flushed(effect.upTo, now)
+        this.untold = effect.upTo
+        if (isLogIdle(this.log)) this.tellFlushed(now)
       }
     }
   }

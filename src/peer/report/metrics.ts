@@ -106,7 +106,9 @@ export class Metrics {
   readonly updateLatency = this.distribution('updatelatency')
   /** Operations of clients, in total and each by itself. Pings are left out. The names are those of ZooKeeper 3.10. */
   private readonly operations = this.counter('op_count_total')
-  private readonly byOperation = new Map<number, Counter>(countedOperations().map((name) => [OpCode[name], this.operationCounter(name)]))
+  private readonly byOperation = new Map<number, Counter>(
+    COUNTED_OPERATIONS.map(({ type, name }) => [type, this.counters.get(name) ?? this.counter(name)]),
+  )
   /** Watches that one change fired. */
   readonly nodeCreatedWatches = this.summary('node_created_watch_count')
   readonly nodeDeletedWatches = this.summary('node_deleted_watch_count')
@@ -167,15 +169,6 @@ export class Metrics {
     for (const metrics of [this.counters, this.summaries, this.distributions]) for (const metric of metrics.values()) metric.reset()
   }
 
-  /** `getChildren2` counts as `op_count_get_children`: to users both are one operation. */
-  private operationCounter(operation: OpCodeName): Counter {
-    const name = `op_count_${operation
-      .replace(/2$/, '')
-      .replace(/([a-z])([A-Z])/g, '$1_$2')
-      .toLowerCase()}`
-    return this.counters.get(name) ?? this.counter(name)
-  }
-
   private counter(name: string): Counter {
     const counter = new Counter()
     this.counters.set(name, counter)
@@ -193,6 +186,14 @@ export class Metrics {
     this.distributions.set(name, distribution)
     return distribution
   }
+}
+
+const COUNTED_OPERATIONS = countedOperations().map((operation) => ({ type: OpCode[operation], name: counterName(operation) }))
+
+/** `getChildren2` counts as `op_count_get_children`: to users both are one operation. */
+function counterName(operation: OpCodeName): string {
+  const words = operation.replace(/2$/, '').replace(/([a-z])([A-Z])/g, '$1_$2')
+  return `op_count_${words.toLowerCase()}`
 }
 
 /** What clients ask for, without what is a part of a connection or of another request. */

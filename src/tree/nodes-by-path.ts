@@ -1,0 +1,76 @@
+import type { DataNode } from './data-node.ts'
+import { parentPath } from './paths.ts'
+
+/**
+ * A map from paths to znodes. You can read it as one `Map`: it is split only for speed.
+ *
+ * In one `Map` with a million entries, every look-up waits for the main memory several times. But znodes are mostly created, saved and
+ * loaded together with their siblings. So each family has a small `Map`, which stays in the processor's cache meanwhile.
+ */
+export class NodesByPath {
+  /** How many znodes there are. */
+  size = 0
+  /** How many znodes have ever been added. */
+  added = 0
+  /** By the path of the parent. The root has no parent, and is filed under the empty path. */
+  private readonly families = new Map<string, Map<string, DataNode>>()
+  /** The answer to the last {@link get}: one request asks for the same path several times. */
+  private lastPath = ''
+  private lastNode: DataNode | undefined = undefined
+
+  /** The znode at a path; undefined when there is none. */
+  get(path: string): DataNode | undefined {
+    if (path !== this.lastPath) this.remember(path, this.families.get(familyOf(path))?.get(path))
+    return this.lastNode
+  }
+
+  /** Whether there is a znode at a path. */
+  has(path: string): boolean {
+    return this.get(path) !== undefined
+  }
+
+  /** Puts a znode at a path. */
+  set(path: string, node: DataNode): void {
+    const parent = familyOf(path)
+    const family = this.families.get(parent) ?? new Map<string, DataNode>()
+    const before = family.size
+    if (before === 0) this.families.set(parent, family)
+    family.set(path, node)
+    this.size += family.size - before
+    node.path = path
+    node.serial = this.added++
+    this.remember(path, node)
+  }
+
+  /** Removes the znode at a path, if there is one. */
+  delete(path: string): void {
+    const node = this.get(path)
+    if (node === undefined) return
+    const parent = familyOf(path)
+    const family = this.families.get(parent) as Map<string, DataNode>
+    family.delete(path)
+    if (family.size === 0) this.families.delete(parent)
+    this.size--
+    node.serial = null
+    this.remember(path, undefined)
+  }
+
+  /** The children of the znode at a path, oldest first, in a new array. */
+  childrenOf(path: string): DataNode[] {
+    return [...(this.families.get(path)?.values() ?? [])]
+  }
+
+  /** All paths with their znodes, family by family. */
+  *[Symbol.iterator](): Iterator<[string, DataNode]> {
+    for (const family of this.families.values()) yield* family
+  }
+
+  private remember(path: string, node: DataNode | undefined): void {
+    this.lastPath = path
+    this.lastNode = node
+  }
+}
+
+function familyOf(path: string): string {
+  return path === '/' ? '' : parentPath(path)
+}
