@@ -22,11 +22,6 @@ export class ShortLivedMap<K, V> {
     return this.entries.get(key)
   }
 
-  /** Whether there is an entry for a key. */
-  has(key: K): boolean {
-    return this.entries.has(key)
-  }
-
   /** The entries as they are now, in the order in which they were added. */
   toArray(): [K, V][] {
     return [...this.entries]

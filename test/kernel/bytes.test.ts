@@ -3,6 +3,14 @@ import { describe, expect, it } from 'vitest'
 import { copyBytes, fromHex, hexOf, intAt, longAt, putInt } from '../../src/kernel/index.ts'
 
 describe('bytes', () => {
+  it('longAt does not mix up numbers that share a half', () => {
+    const bytes = new Uint8Array(8)
+    for (const value of [0n, 1n << 32n, 0n, 64n, -1n, 0xffffffffn, -1n, 63n, (1n << 32n) + 63n, 63n]) {
+      new DataView(bytes.buffer).setBigInt64(0, value)
+      expect(longAt(bytes, 0)).toBe(value)
+    }
+  })
+
   const seeded = { seed: 1 }
 
   it('hold integers as a DataView reads them', () => {

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { Prng, Queue, ShortLivedMap } from '../../src/kernel/index.ts'
+import { Prng, Queue, ShortLivedMap, takeAll } from '../../src/kernel/index.ts'
 
 it('a short-lived map holds what a Map holds, across many renewals', () => {
   const random = new Prng(1n)
@@ -25,4 +25,11 @@ it('a queue gives its oldest and its newest element as an array does', () => {
     expect(ours.toArray()).toEqual(plain)
   })
   fc.assert(agrees, { seed: 1 })
+})
+
+it('takeAll moves the elements into a new array, and the old one can be filled again', () => {
+  const items = [1, 2, 3]
+  const taken = takeAll(items)
+  items.push(4)
+  expect([taken, items]).toEqual([[1, 2, 3], [4]])
 })

@@ -2,7 +2,7 @@ import fs from 'node:fs'
 
 /** How many zeros are written at a time. Copying them into the page cache takes a fraction of a millisecond. */
 const ZEROS_LENGTH = 512 << 10
-/** From this many bytes on, a write gains too little to be worth writing its blocks twice. */
+/** If the writes have this many bytes on average, they gain too little to be worth writing their blocks twice. */
 const LARGE_WRITE = 32 << 10
 
 let zeros: Uint8Array | undefined
@@ -18,6 +18,8 @@ export class Hole {
   #start: number
   /** The size to which the file has been grown. */
   #end: number
+  /** The average length of the last few writes. Under load, short and long ones take turns, so one write alone says little. */
+  #usualLength = 0
 
   /** @param fd a file that has just been opened; everything in it counts as data */
   constructor(fd: number) {
@@ -34,9 +36,10 @@ export class Hole {
 
   /** `length` bytes are about to be written at `position`. If they reach into the hole, the part behind them is filled. */
   beforeWrite(position: number, length: number): void {
+    this.#usualLength += (length - this.#usualLength) / 8
     if (position + length <= this.#start) return
     this.#start = position + length
-    if (length >= LARGE_WRITE || this.#start >= this.#end) return
+    if (Math.max(length, this.#usualLength) >= LARGE_WRITE || this.#start >= this.#end) return
     zeros ??= new Uint8Array(ZEROS_LENGTH)
     try {
       this.#start += fs.writeSync(this.#fd, zeros, 0, Math.min(ZEROS_LENGTH, this.#end - this.#start), this.#start)
