@@ -87,8 +87,10 @@ export function longAt(bytes: Uint8Array, at: number): bigint {
   const low = intAt(bytes, at + 4)
   const recent = recentLongs[low & 63] as (typeof recentLongs)[number]
   if (recent.high === high && recent.low === low) return recent.value
-  halves[HIGH] = recent.high = high
-  halves[LOW] = recent.low = low
+  halves[HIGH] = high
+  halves[LOW] = low
+  recent.high = high
+  recent.low = low
   recent.value = oneLong[0] as bigint
   return recent.value
 }

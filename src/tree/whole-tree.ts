@@ -44,18 +44,23 @@ export class TreeCursor {
   next(): TreeEntry | undefined {
     for (let level = this.levels.at(-1); level !== undefined; level = this.levels.at(-1)) {
       const listed = level.children[level.next++]
-      if (listed === undefined) {
+      // Children are listed oldest first, so after one that is too new, all others are too.
+      if (listed === undefined || this.isTooNew(listed)) {
         this.levels.pop()
         continue
       }
       const { path } = listed
       // If the node has left the tree since it was listed, a newer one may have taken its path.
       const node = listed.serial === null ? this.nodes.get(path) : listed
-      if (node === undefined || (node.serial as number) >= this.horizon) continue
+      if (node === undefined || this.isTooNew(node)) continue
       if (node.children !== null) this.levels.push({ children: this.nodes.childrenOf(path), next: 0 })
       return { path: path === '/' ? '' : path, data: node.data, aclId: node.aclId, stat: persistedStat(node) }
     }
     return undefined
+  }
+
+  private isTooNew({ serial }: DataNode): boolean {
+    return serial !== null && serial >= this.horizon
   }
 }
 

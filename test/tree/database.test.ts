@@ -151,6 +151,17 @@ describe('the tree as a whole', () => {
     expect(node('/a').data?.buffer.byteLength).toBe(4)
   })
 
+  it('ends a walk at the first znode that is too new, without a look at its younger siblings', () => {
+    const { tree } = database
+    apply(create('/a', 1))
+    const cursor = tree.cursor(1)
+    for (const [i, name] of ['met', 'too-new', 'younger'].entries()) apply(create(`/a/${name}`, i + 1))
+    Object.defineProperty(node('/a/younger'), 'serial', { get: () => expect.unreachable('the walk has gone on') })
+    const paths: string[] = []
+    for (let entry = cursor.next(); entry !== undefined; entry = cursor.next()) paths.push(entry.path)
+    expect(paths.filter((path) => path.startsWith('/a'))).toEqual(['/a', '/a/met'])
+  })
+
   it('clones are independent', () => {
     apply(create('/a', 1))
     const copy = database.clone()

@@ -4,7 +4,7 @@ import { type DataFolders, type DiskCallback, Lane } from './disk-lane.ts'
 
 /**
  * While the log is being written, the pieces of a snapshot are at least this many ms apart. The server makes the next piece as soon as
- * one is written. Without a pause, it would make one in every turn, and a large snapshot would take a fifth of the time from the writes.
+ * one is written. Without a pause, it would make one in every turn, and a large snapshot would slow down the writes.
  */
 const PIECE_INTERVAL = 4
 

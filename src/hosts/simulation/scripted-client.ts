@@ -140,7 +140,7 @@ export class ScriptedClient implements HostedMachine {
       case 'connect':
         return this.perform({ ...effect, connection: this.numberOf(effect.connection), timeout: CONNECT_TIMEOUT })
       case 'send':
-        return this.perform({ kind: 'send', connection: this.numberOf(effect.connection), bytes: effect.bytes })
+        return this.perform({ ...effect, connection: this.numberOf(effect.connection) })
       case 'close':
         return this.perform({ ...effect, connection: this.numberOf(effect.connection), reason: 'the client leaves' })
       case 'setTimer':
