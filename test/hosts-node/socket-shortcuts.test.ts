@@ -1,90 +1,84 @@
 /** A socket behaves the same with the shortcuts as without them. */
 import { once } from 'node:events'
 import net from 'node:net'
+import { constants } from 'node:os'
 import { setImmediate as nextRound } from 'node:timers/promises'
 import { afterEach, describe, expect, it, vi } from 'vitest'
-import { withSharedReadBuffer, writeDirectly } from '../../src/hosts/node/socket-shortcuts.ts'
+import { shareReadBuffer, writeDirectly } from '../../src/hosts/node/socket-shortcuts.ts'
 import { until } from '../support/servers.ts'
 
 const sockets: net.Socket[] = []
 afterEach(() => {
+  vi.restoreAllMocks()
   for (const socket of sockets.splice(0)) socket.destroy()
 })
 
-async function connected() {
-  const server = net.createServer({ pauseOnConnect: true }).listen(0, '127.0.0.1')
+async function listening() {
+  const server = net.createServer().listen(0, '127.0.0.1')
   await once(server, 'listening')
-  const client = net.connect((server.address() as net.AddressInfo).port, '127.0.0.1')
-  const [[accepted]] = await Promise.all([once(server, 'connection'), once(client, 'connect')])
-  server.close()
-  sockets.push(client, accepted)
-  return { client, accepted: accepted as net.Socket }
+  shareReadBuffer(server, { noDelay: true, keepAlive: true })
+  return server
 }
 
-function readFrom(accepted: net.Socket) {
-  const socket = withSharedReadBuffer(accepted)
-  sockets.push(socket)
+async function connected() {
+  const server = await listening()
+  const client = net.connect((server.address() as net.AddressInfo).port, '127.0.0.1')
+  const [[accepted]] = (await Promise.all([once(server, 'connection'), once(client, 'connect')])) as [[net.Socket], unknown]
+  server.close()
+  sockets.push(client, accepted)
   const copies: Buffer[] = []
   const memories = new Set<ArrayBufferLike>()
-  socket.on('data', (bytes) => {
+  accepted.on('data', (bytes) => {
     copies.push(Buffer.from(bytes))
     memories.add(bytes.buffer)
   })
-  return { socket, memories, received: () => Buffer.concat(copies) }
+  return { client, accepted, memories, received: () => Buffer.concat(copies) }
 }
 
-/** As on Windows. */
-function hideDescriptor(socket: net.Socket) {
-  Object.defineProperty(Reflect.get(socket, '_handle'), 'fd', { value: -1 })
-}
-
-describe('withSharedReadBuffer', () => {
-  it.skipIf(process.platform === 'win32')('passes on all bytes of several connections through one buffer', async () => {
+describe('shareReadBuffer', () => {
+  it('passes on all bytes of several connections through one buffer', async () => {
     const pairs = await Promise.all([1, 2, 3].map(connected))
-    const sent = pairs.map((_, i) => Buffer.alloc(1_000_003, `client ${i},`))
-    for (const [i, { client }] of pairs.entries()) client.end(sent[i] as Buffer)
-    const readers = pairs.map(({ accepted }) => readFrom(accepted))
-    await Promise.all(readers.map(({ socket }) => once(socket, 'end')))
-    expect(readers.map(({ received }, i) => received().equals(sent[i] as Buffer))).toEqual([true, true, true])
-    expect(new Set(readers.flatMap(({ memories }) => [...memories])).size).toBe(1)
+    const sentBy = (i: number) => Buffer.alloc(1_000_003, `client ${i},`)
+    for (const [i, { client }] of pairs.entries()) client.end(sentBy(i))
+    await Promise.all(pairs.map(({ accepted }) => once(accepted, 'end')))
+    expect(pairs.map(({ received }, i) => received().equals(sentBy(i)))).toEqual([true, true, true])
+    expect(new Set(pairs.flatMap(({ memories }) => [...memories])).size).toBe(1)
   })
 
-  it('knows the other end, and closes the connection', async () => {
+  it('makes sockets that have the options, know the other end, and can be closed', async () => {
+    const setters = [vi.spyOn(net.Socket.prototype, 'setNoDelay'), vi.spyOn(net.Socket.prototype, 'setKeepAlive')]
     const { client, accepted } = await connected()
-    const { socket } = readFrom(accepted)
-    expect([socket.remoteAddress, socket.remotePort]).toEqual(['127.0.0.1', client.localPort])
-    socket.end('bye')
+    for (const setter of setters) expect(setter).toHaveBeenCalledExactlyOnceWith(true)
+    expect([accepted.remoteAddress, accepted.remotePort]).toEqual(['127.0.0.1', client.localPort])
+    accepted.end('bye')
     expect(Buffer.concat(await client.toArray()).toString()).toBe('bye')
   })
 
   it('reads nothing during a pause, even if the pause follows a resume at once', async () => {
-    const [paused, other] = await Promise.all([connected(), connected()])
-    const [reader, witness] = [readFrom(paused.accepted), readFrom(other.accepted)]
-    reader.socket.pause().resume().pause()
+    const [paused, witness] = await Promise.all([connected(), connected()])
+    paused.accepted.pause().resume().pause()
     await new Promise((written) => paused.client.write('early', written))
     await nextRound()
-    other.client.write('late')
-    await once(witness.socket, 'data')
+    witness.client.write('late')
+    await once(witness.accepted, 'data')
     await nextRound()
-    expect(reader.received().toString()).toBe('')
-    reader.socket.resume()
-    await until('the bytes', () => reader.received().toString() === 'early')
+    expect(paused.received().toString()).toBe('')
+    paused.accepted.resume()
+    await until('the bytes', () => paused.received().toString() === 'early')
   })
 
   it('reports a connection that is reset', async () => {
     const { client, accepted } = await connected()
-    const { socket } = readFrom(accepted)
     client.resetAndDestroy()
-    expect(await once(socket, 'error')).toMatchObject([{ code: 'ECONNRESET' }])
+    expect(await once(accepted, 'error')).toMatchObject([{ code: 'ECONNRESET' }])
   })
 
-  it('leaves a socket without a file descriptor to its stream', async () => {
-    const { client, accepted } = await connected()
-    hideDescriptor(accepted)
-    const { socket, received } = readFrom(accepted)
-    client.end('hello')
-    await once(socket, 'end')
-    expect([socket === accepted, received().toString()]).toEqual([true, 'hello'])
+  it.skipIf(process.platform === 'win32')('lets the server report a connection that it cannot accept', async () => {
+    const server = await listening()
+    const failure = once(server, 'error')
+    Reflect.get(server, '_handle').onconnection(-constants.errno.EMFILE)
+    server.close()
+    expect(await failure).toMatchObject([{ code: 'EMFILE' }])
   })
 })
 
@@ -134,7 +128,7 @@ describe('writeDirectly', () => {
 
   it('leaves a socket without a file descriptor to its stream', async () => {
     const { client, accepted } = await connected()
-    hideDescriptor(accepted)
+    Object.defineProperty(Reflect.get(accepted, '_handle'), 'fd', { value: -1 })
     writeDirectly(accepted, Buffer.from('hello'))
     expect(String(await once(client, 'data'))).toBe('hello')
   })

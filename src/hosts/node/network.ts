@@ -11,7 +11,7 @@ import { Names } from './names.ts'
 import { PortListener, type SocketSettings, warnOfLoopback } from './port-listener.ts'
 import { logInAtServer, type QuorumAuth } from './quorum-auth.ts'
 import { SaslDoor } from './sasl-door.ts'
-import { withSharedReadBuffer } from './socket-shortcuts.ts'
+import { shareReadBuffer } from './socket-shortcuts.ts'
 import { plainAddress, type ServerTls, TlsDoor } from './tls.ts'
 
 /** How long one of several addresses of a name may take to answer before Node gives it up for the next, in ms. */
@@ -66,12 +66,9 @@ export class Network {
     const door = this.#door(port)
     const { tcpKeepAlive, clientTcpKeepAlive, electionPortBindRetry } = this.#sockets
     const clients = isClient(port)
-    const keepAlive = clients ? clientTcpKeepAlive : tcpKeepAlive
-    const sharesReadBuffer = clients && door === null
-    const server = net.createServer({ noDelay: true, keepAlive, pauseOnConnect: sharesReadBuffer }, (socket) => {
-      if (door === null) this.#onPlain(port, sharesReadBuffer ? withSharedReadBuffer(socket) : socket)
-      else door.admit(socket)
-    })
+    const options = { noDelay: true, keepAlive: clients ? clientTcpKeepAlive : tcpKeepAlive }
+    const server = net.createServer(options, (socket) => (door === null ? this.#onPlain(port, socket) : door.admit(socket)))
+    if (clients && door === null) server.once('listening', () => shareReadBuffer(server, options))
     server.on('error', (error) => server.listening && this.#log('warn', `${port} port: ${error.message}`))
     const retries = clients ? 0 : electionPortBindRetry || Number.POSITIVE_INFINITY
     const where = { host, number, backlog: clients ? this.#clientBacklog : -1, retries }

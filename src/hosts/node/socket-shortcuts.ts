@@ -1,30 +1,40 @@
 /**
  * Two shortcuts past Node's streams, for TCP without TLS. They matter when many clients send one request each.
  *
- * Both need the handle behind a socket, which Node does not document. This is the only file that touches it. If a socket has no handle
- * with a file descriptor, as on Windows, both functions leave the work to the stream.
+ * Both need the handles behind Node's servers and sockets, which Node does not document. This is the only file that touches them. If a
+ * handle lacks what is needed, the work is left to the stream. On Windows, for example, a socket has no file descriptor.
  */
 import fs from 'node:fs'
 import net from 'node:net'
 
+type ServerWithHandle = net.Server & { _handle?: { onconnection?: (error: number, handle: unknown) => void } | null }
 type SocketWithHandle = net.Socket & { _handle?: { readonly fd?: number } | null; readonly encrypted?: boolean }
 
 /** Every read of this thread lands here. A stream would take this much new memory for each read. */
 const landing = new Uint8Array(64 << 10)
 
 /**
- * Returns a socket that replaces `accepted`. The bytes of its `data` events are valid only until the listeners return, and they are lost
- * if there is no listener. So add one at once.
+ * Makes a listening server hand out sockets that read into one buffer. The bytes of their `data` events are valid only until the listeners
+ * return, and they are lost if there is no listener. So add one at once.
  *
- * Node lets a socket read into a given buffer, but a server cannot pass that option on. So the connection moves to a new socket.
- *
- * @param accepted comes from a server with `pauseOnConnect`, so it has read nothing yet
+ * Node lets a socket read into a given buffer, but a server cannot pass that option on. So we make the sockets in the server's place.
  */
-export function withSharedReadBuffer(accepted: SocketWithHandle): net.Socket {
-  if (descriptorOf(accepted) === null) return accepted.resume()
-  const handle = accepted._handle
-  accepted._handle = null
-  accepted.destroy()
+export function shareReadBuffer(server: ServerWithHandle, { noDelay, keepAlive }: net.ServerOpts): void {
+  const listening = server._handle
+  const usual = listening?.onconnection
+  if (!listening || usual === undefined) return
+  listening.onconnection = (error, handle) => {
+    if (error !== 0) return usual.call(listening, error, handle)
+    server.emit(
+      'connection',
+      socketOn(handle)
+        .setNoDelay(noDelay === true)
+        .setKeepAlive(keepAlive === true),
+    )
+  }
+}
+
+function socketOn(handle: unknown): net.Socket {
   const callback = (length: number) => {
     socket.emit('data', landing.subarray(0, length))
     return true
