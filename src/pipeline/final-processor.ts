@@ -17,6 +17,7 @@ import {
   type Stat,
   type Transaction,
 } from '../wire/index.ts'
+import { ChildListCache } from './child-list-cache.ts'
 import type { PipelineEffect } from './effects.ts'
 import type { OutstandingChanges } from './outstanding-changes.ts'
 import type { ReadService } from './read-service.ts'
@@ -34,6 +35,7 @@ export class FinalRequestProcessor implements ReadService {
   readonly database: ZKDatabase
   readonly watches: Watches
   readonly access: AccessControl
+  readonly childLists: ChildListCache
   private readonly identities: Identities
   private readonly out: PipelineEffect[]
   /** Where this server prepares: what was outstanding is now in the tree. Null on learners. */
@@ -51,6 +53,7 @@ export class FinalRequestProcessor implements ReadService {
     this.database = database
     this.watches = watches
     this.access = rules.access
+    this.childLists = new ChildListCache(rules.cachedChildLists)
     this.identities = identities
     this.changes = changes
     this.out = out
@@ -140,8 +143,7 @@ export class FinalRequestProcessor implements ReadService {
     }
     if (request.type === OpCode.multi) {
       if (result.results?.some(({ err }) => err === KeeperErrorCode.SESSIONMOVED)) return this.refuse(request, KeeperErrorCode.SESSIONMOVED)
-      const body = multiResponse(result)
-      this.reply(request, replyFrame(cxid, zxid, 0, body.codec, body.results))
+      this.reply(request, replyFrame(cxid, zxid, 0, MultiResponse, result.results ?? []))
       return
     }
     if (result.err !== 0) return this.refuse(request, result.err)
@@ -169,11 +171,7 @@ function writeReply(type: number, cxid: number, zxid: Zxid, { path, stat }: TxnR
 }
 
 /** The answer to a multi: per operation its header and result. Source: `MultiResponse.serialize`. */
-function multiResponse(result: TxnResult): { codec: Codec<readonly TxnResult[]>; results: readonly TxnResult[] } {
-  return { codec: multiCodec, results: result.results ?? [] }
-}
-
-const multiCodec: Codec<readonly TxnResult[]> = {
+const MultiResponse: Pick<Codec<readonly TxnResult[]>, 'write'> = {
   write(writer, results) {
     // One failure makes errors of all: those before it carry 0, those after it RUNTIMEINCONSISTENCY.
     const failed = results.some((result) => result.err !== 0)
@@ -190,8 +188,5 @@ const multiCodec: Codec<readonly TxnResult[]> = {
       else if (type === OpCode.setData) SetDataResponse.write(writer, { stat: result.stat as Stat })
     }
     MultiHeader.write(writer, { type: -1, done: true, err: -1 })
-  },
-  read() {
-    throw new JuteError('a server reads no multi response')
   },
 }

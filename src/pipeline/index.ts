@@ -38,6 +38,7 @@
  *
  * @packageDocumentation
  */
+export { DEFAULT_CACHED_CHILD_LISTS } from './child-list-cache.ts'
 export * from './eager-acl.ts'
 export * from './effects.ts'
 export { createsEphemeral } from './ephemeral-requests.ts'

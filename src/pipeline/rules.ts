@@ -10,6 +10,8 @@ export interface RequestRules {
   readonly enforceQuota: boolean
   /** Whether clients may change the members of the ensemble; they may not when this is left out. */
   readonly reconfigEnabled?: boolean
+  /** For how many znodes the encoded list of children is kept; 400 when this is left out. */
+  readonly cachedChildLists?: number
   readonly access: AccessControl
 }
 

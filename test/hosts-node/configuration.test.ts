@@ -3,6 +3,7 @@ import os from 'node:os'
 import path from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
 import { InvalidConfiguration, loadConfiguration, type ServerConfiguration } from '../../src/hosts/node/index.ts'
+import { requestRules } from '../../src/peer/clients/client-settings.ts'
 import { formatConfiguration } from '../../src/quorum/index.ts'
 
 const root = fs.mkdtempSync(path.join(os.tmpdir(), 'zk-cfg-'))
@@ -116,6 +117,11 @@ describe('a standalone zoo.cfg', () => {
 
   it('is for clients of this machine alone when clientPortAddress is empty', () => {
     expect(load({ cfg: 'dataDir=$\nclientPort=2181\nclientPortAddress=\n' }).peer.clientPortAddress).toBe('127.0.0.1')
+  })
+
+  it('may change how many lists of children are cached', () => {
+    const cached = (line: string) => requestRules(load({ cfg: `dataDir=$\n${line}\n` }).peer).cachedChildLists
+    expect(['', 'maxGetChildrenResponseCacheSize=7', 'maxGetChildrenResponseCacheSize=-1'].map(cached)).toEqual([400, 7, 0])
   })
 
   it('may protect the server: each of these settings works or is named as one that does not', () => {

@@ -75,7 +75,6 @@ function refused(text: string, ...names: readonly string[]): readonly Setting[] 
 }
 
 const ONE_THREAD = 'this server does all its work in one thread'
-const ANSWERS = 'this server does not cache answers'
 const WATCHES = 'this server has only one way to store watches'
 const PROTECTION = 'this server does not have this protection: if you can do without it, remove the line'
 
@@ -143,6 +142,8 @@ export const GUIDE: readonly { readonly title: string; readonly settings: readon
         localSessionsUpgradingEnabled: '`true`: a local session becomes a global one when its client creates an ephemeral znode',
         '4lw.commands.whitelist': 'the four-letter words that the server answers, separated by commas; `*` means all of them',
         enableEagerACLCheck: '`true`: each server checks access lists itself, and refuses a forbidden write without asking the leader',
+        maxGetChildrenResponseCacheSize:
+          'for how many znodes the server caches its answer to `getChildren`; 0 means none. The cache holds at most 16 MiB',
         'connection_throttle_*':
           'these settings limit how many clients may begin or resume a session in a given time; `connection_throttle_tokens` turns the limit on',
         request_throttle_max_requests:
@@ -166,7 +167,7 @@ export const GUIDE: readonly { readonly title: string; readonly settings: readon
       ...idle('when the server shuts down, it does not handle the requests that are still waiting', 'request_throttler.shutdownTimeout'),
       ...idle('this server does not count requests by path', 'pathStats.*'),
       ...idle('this server treats TTL znodes from ZooKeeper 3.5.3 as ephemeral, so you need to recreate them', 'emulate353TTLNodes'),
-      ...idle(ANSWERS, 'maxResponseCacheSize', 'maxGetChildrenResponseCacheSize'),
+      ...idle('this server does not cache its answers to `getData`', 'maxResponseCacheSize'),
       ...idle(WATCHES, 'watchManagerName', 'watcherCleanThreadsNum', 'watcherCleanThreshold', 'watcherCleanIntervalInSeconds'),
       ...idle(WATCHES, 'maxInProcessingDeadWatchers', 'bitHashCacheSize'),
       ...idle('this server has only one way to handle connections', 'serverCnxnFactory', 'nio.*', 'netty.*', 'intBufferStartingSizeBytes'),

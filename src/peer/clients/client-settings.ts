@@ -1,6 +1,6 @@
 /** What an operator may set about clients: limits, access, kinds of session. Plain data; the defaults are ZooKeeper's. */
 import type { Millis } from '../../kernel/index.ts'
-import type { RequestRules } from '../../pipeline/index.ts'
+import { DEFAULT_CACHED_CHILD_LISTS, type RequestRules } from '../../pipeline/index.ts'
 import { AccessControl, type DigestAlgorithm } from '../../tree/index.ts'
 import { type ConnectionThrottleSettings, NO_CONNECTION_THROTTLE, NO_REQUEST_THROTTLE, type RequestThrottleSettings } from './throttle-settings.ts'
 
@@ -63,6 +63,8 @@ export interface ClientSettings {
   readonly requestThrottle: RequestThrottleSettings
   /** `enableEagerACLCheck`: a learner refuses writes that the ACL forbids by itself, before it asks the leader. */
   readonly eagerAclCheck: boolean
+  /** `maxGetChildrenResponseCacheSize`: for how many znodes the encoded list of children is kept; 400 when this is left out. */
+  readonly cachedChildLists?: number
   /** `leaderServes=no`: a server takes no clients while it leads. */
   readonly leaderServes: boolean
   /** `audit.enable`: the user of this process, in whose name the audit log tells what the server does by itself; null for no audit log. */
@@ -106,7 +108,7 @@ export const DEFAULT_CLIENT_SETTINGS: ClientSettings = {
 
 /** What the settings say to the pipeline. */
 export function requestRules(settings: ClientSettings & { readonly extendedTypesEnabled: boolean; readonly reconfiguration?: object }): RequestRules {
-  const { extendedTypesEnabled, enforceQuota, reconfiguration } = settings
+  const { extendedTypesEnabled, enforceQuota, reconfiguration, cachedChildLists = DEFAULT_CACHED_CHILD_LISTS } = settings
   const reconfigEnabled = reconfiguration !== undefined
-  return { extendedTypes: extendedTypesEnabled, enforceQuota, reconfigEnabled, access: new AccessControl(settings) }
+  return { extendedTypes: extendedTypesEnabled, enforceQuota, reconfigEnabled, cachedChildLists, access: new AccessControl(settings) }
 }
