@@ -102,6 +102,7 @@ export const DEFAULT_CLIENT_SETTINGS: ClientSettings = {
   connectionThrottle: NO_CONNECTION_THROTTLE,
   requestThrottle: NO_REQUEST_THROTTLE,
   eagerAclCheck: false,
+  cachedChildLists: DEFAULT_CACHED_CHILD_LISTS,
   leaderServes: true,
   auditUser: null,
 }
