@@ -9,11 +9,11 @@ afterEach(() => {
 })
 
 it('listens at the IPv4 address of a name that has both kinds, as localhost often has: clients come to 127.0.0.1', async () => {
-  // What a machine answers whose /etc/hosts says `::1 localhost` too. Node looks up an address as well, without options.
+  // What a machine answers whose /etc/hosts says `::1 localhost` too. Node looks up an address as well; since version 22 it asks for a list.
   const lookup = (host: string, ...rest: readonly unknown[]) => {
-    const answer = rest.at(-1) as (error: null, address: string, family: number) => void
-    const { order } = (rest.length > 1 ? rest[0] : {}) as dns.LookupOptions
-    if (net.isIP(host) !== 0) answer(null, host, net.isIP(host))
+    const answer = rest.at(-1) as (error: null, address: string | dns.LookupAddress[], family?: number) => void
+    const { order, all } = (rest.length > 1 ? rest[0] : {}) as dns.LookupOptions
+    if (net.isIP(host) !== 0) answer(null, all ? [{ address: host, family: net.isIP(host) }] : host, net.isIP(host))
     else if (order === 'ipv4first') answer(null, '127.0.0.1', 4)
     else answer(null, '::1', 6)
   }
