@@ -1,6 +1,5 @@
 /** The settings about clients: from the keys of zoo.cfg and from properties. */
 import { type ClientSettings, DEFAULT_CLIENT_SETTINGS as USUAL } from '../../peer/index.ts'
-import { DEFAULT_CACHED_CHILD_LISTS } from '../../pipeline/index.ts'
 import type { StaticKeys } from './configuration-keys.ts'
 import type { Faults } from './faults.ts'
 import { saslUsers } from './jaas.ts'
@@ -51,7 +50,7 @@ export function clientSettings(keys: StaticKeys, properties: SystemProperties, f
     connectionThrottle: connectionThrottle(properties, warn),
     requestThrottle: requestThrottle(properties, warn),
     eagerAclCheck: isTrue(properties.get('zookeeper.enableEagerACLCheck')),
-    cachedChildLists: Math.max(0, number('zookeeper.maxGetChildrenResponseCacheSize', DEFAULT_CACHED_CHILD_LISTS)),
+    cachedChildLists: Math.max(0, number('zookeeper.maxGetChildrenResponseCacheSize', USUAL.cachedChildLists)),
     leaderServes: properties.get('zookeeper.leaderServes') !== 'no',
     auditUser: isTrue(properties.get('zookeeper.audit.enable')) ? userName() : null,
   }
