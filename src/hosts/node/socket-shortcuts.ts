@@ -19,18 +19,13 @@ const landing = new Uint8Array(64 << 10)
  *
  * Node lets a socket read into a given buffer, but a server cannot pass that option on. So we make the sockets in the server's place.
  */
-export function shareReadBuffer(server: ServerWithHandle, { noDelay, keepAlive }: net.ServerOpts): void {
+export function shareReadBuffer(server: ServerWithHandle, { noDelay = false, keepAlive = false }: net.ServerOpts): void {
   const listening = server._handle
   const usual = listening?.onconnection
   if (!listening || usual === undefined) return
   listening.onconnection = (error, handle) => {
     if (error !== 0) return usual.call(listening, error, handle)
-    server.emit(
-      'connection',
-      socketOn(handle)
-        .setNoDelay(noDelay === true)
-        .setKeepAlive(keepAlive === true),
-    )
+    server.emit('connection', socketOn(handle).setNoDelay(noDelay).setKeepAlive(keepAlive))
   }
 }
 
