@@ -1,4 +1,4 @@
-/** A cached list of children has the same bytes as one that is encoded anew. */
+/** A cached list of children has the same bytes as one that is encoded without the cache. */
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { encode } from '../../src/jute/index.ts'

@@ -68,6 +68,7 @@ export class Network {
     const clients = isClient(port)
     const options = { noDelay: true, keepAlive: clients ? clientTcpKeepAlive : tcpKeepAlive }
     const server = net.createServer(options, (socket) => (door === null ? this.#onPlain(port, socket) : door.admit(socket)))
+    // Not on other ports: a TLS handshake and a server's login read from the stream.
     if (clients && door === null) server.once('listening', () => shareReadBuffer(server, options))
     server.on('error', (error) => server.listening && this.#log('warn', `${port} port: ${error.message}`))
     const retries = clients ? 0 : electionPortBindRetry || Number.POSITIVE_INFINITY

@@ -15,7 +15,7 @@ const landing = new Uint8Array(64 << 10)
 
 /**
  * Makes a listening server hand out sockets that read into one buffer. The bytes of their `data` events are valid only until the listeners
- * return, and they are lost if there is no listener. So add one at once.
+ * return, and they are lost if nobody listens. So add a listener at once.
  *
  * Node lets a socket read into a given buffer, but a server cannot pass that option on. So we make the sockets in the server's place.
  */
@@ -55,7 +55,7 @@ function tryToWrite(descriptor: number | null, bytes: Uint8Array): number {
   }
 }
 
-/** Null for a socket with TLS too: its descriptor is that of the connection below, which must carry no plain text. */
+/** Null if the socket does not have one. Also null with TLS: bytes written to that descriptor would not be encrypted. */
 function descriptorOf(socket: SocketWithHandle): number | null {
   const descriptor = socket.encrypted ? undefined : socket._handle?.fd
   return descriptor !== undefined && descriptor >= 0 ? descriptor : null

@@ -63,8 +63,8 @@ export interface ClientSettings {
   readonly requestThrottle: RequestThrottleSettings
   /** `enableEagerACLCheck`: a learner refuses writes that the ACL forbids by itself, before it asks the leader. */
   readonly eagerAclCheck: boolean
-  /** `maxGetChildrenResponseCacheSize`: for how many znodes the encoded list of children is kept; 0 for none. */
-  readonly cachedChildLists: number
+  /** `maxGetChildrenResponseCacheSize`: for how many znodes the encoded list of children is kept; 400 when this is left out. */
+  readonly cachedChildLists?: number
   /** `leaderServes=no`: a server takes no clients while it leads. */
   readonly leaderServes: boolean
   /** `audit.enable`: the user of this process, in whose name the audit log tells what the server does by itself; null for no audit log. */
@@ -72,7 +72,7 @@ export interface ClientSettings {
 }
 
 /** ZooKeeper's defaults. */
-export const DEFAULT_CLIENT_SETTINGS: ClientSettings = {
+export const DEFAULT_CLIENT_SETTINGS: Required<ClientSettings> = {
   maxCnxns: 0,
   globalOutstandingLimit: 1000,
   largeRequestThreshold: -1,
@@ -109,7 +109,7 @@ export const DEFAULT_CLIENT_SETTINGS: ClientSettings = {
 
 /** What the settings say to the pipeline. */
 export function requestRules(settings: ClientSettings & { readonly extendedTypesEnabled: boolean; readonly reconfiguration?: object }): RequestRules {
-  const { extendedTypesEnabled, enforceQuota, reconfiguration, cachedChildLists } = settings
+  const { extendedTypesEnabled, enforceQuota, reconfiguration, cachedChildLists = DEFAULT_CACHED_CHILD_LISTS } = settings
   const reconfigEnabled = reconfiguration !== undefined
   return { extendedTypes: extendedTypesEnabled, enforceQuota, reconfigEnabled, cachedChildLists, access: new AccessControl(settings) }
 }
