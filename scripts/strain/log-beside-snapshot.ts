@@ -42,7 +42,7 @@ async function main(): Promise<void> {
     .parse()
   const options = checkedOptions(command, Options)
   const folders = { log: mkdtempSync(join(options.log, 'zk-log-')), snap: mkdtempSync(join(options.snapshots, 'zk-snapshots-')) }
-  const disk = new NodeDisk(folders)
+  const disk = new NodeDisk(folders, true)
   try {
     await measure(disk, databaseOf(options.megabytes), options.megabytes)
   } finally {

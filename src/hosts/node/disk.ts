@@ -1,6 +1,8 @@
 /** The files of a server in two folders: what a peer asks of its disk, done with `node:fs`. */
 import { type DiskOperation, type Lane as LaneName, laneOf } from '../../storage/index.ts'
 import { type DataFolders, type DiskCallback, Lane } from './disk-lane.ts'
+import { OpenFile } from './open-file.ts'
+import { OpenLog } from './open-log.ts'
 
 /**
  * While the log is being written, the pieces of a snapshot are at least this many ms apart. The server makes the next piece as soon as
@@ -17,9 +19,10 @@ export class NodeDisk {
   /** When the last piece of a snapshot could begin to be written, on the clock of `performance.now`. */
   #lastPieceAt = 0
 
-  constructor(folders: DataFolders) {
-    const lane = () => new Lane(folders, false)
-    this.#lanes = { log: new Lane(folders, true), snapshot: lane(), epoch: lane(), reading: lane() }
+  /** @param forceSync true if a `sync` follows every write to the log. The disk may then do both in one step, which is faster. */
+  constructor(folders: DataFolders, forceSync = false) {
+    const lane = () => new Lane(folders, (path) => new OpenFile(path))
+    this.#lanes = { log: new Lane(folders, (path) => new OpenLog(path, forceSync)), snapshot: lane(), epoch: lane(), reading: lane() }
   }
 
   /** Carries out an operation after all earlier ones of its lane, and tells how it ended. Never throws. */

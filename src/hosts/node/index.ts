@@ -9,14 +9,14 @@
  * **One thread, one turn.** The peer gets one event at a time, so nothing in it needs a lock. The {@link NodeHost | turn} makes
  * this fast. First, every socket with data is read. Then the peer is told that the batch is over. Only then does each
  * socket get everything that was sent to it as *one* write, and the log gets everything that was appended to it as *one* write
- * and *one* fdatasync. Under load, the batches grow by themselves, and each request costs less. A single request does not wait
+ * and *one* sync. Under load, the batches grow by themselves, and each request costs less. A single request does not wait
  * for others. Java gets the same effect from queues between threads.
  *
  * **The disk makes a promise true.** A server that has said "I have it" must still have it after a power failure. So a sync is a
- * real fdatasync. The *name* of a new file is made durable by syncing its folder. A small file is replaced by writing another
- * one and renaming it. If the disk reports an error, the server stops, because after a failed fsync it is not known what the
- * page cache still contains ({@link NodeDisk}). Log and snapshots are written independently: a snapshot of a gigabyte does not
- * hold up a write of a hundred bytes.
+ * real fdatasync, or a write that includes one (`open-log.ts`). The *name* of a new file is made durable by syncing its folder. A
+ * small file is replaced by writing another one and renaming it. If the disk reports an error, the server stops, because after a
+ * failed fsync it is not known what the page cache still contains ({@link NodeDisk}). Log and snapshots are written
+ * independently: a snapshot of a gigabyte does not hold up a write of a hundred bytes.
  *
  * **Memory is bounded.** If a client does not read its answers, the server stops reading from this client, and TCP passes that
  * on. Connections between servers are not slowed down in this way: if both sides stopped reading, both would wait for ever.

@@ -66,7 +66,7 @@ export async function runServer(
   log('info', startingLine(configuration))
   for (const warning of configuration.warnings) log('warn', warning)
   await makeReadable(snap, logs, configuration.properties.get('zookeeper.snapshot.trust.empty')?.toLowerCase() === 'true', log)
-  const disk = new NodeDisk({ log: logs, snap })
+  const disk = new NodeDisk({ log: logs, snap }, configuration.peer.forceSync)
   const isNew = takeInitializeFile(configuration)
   const machine = createMachine({ ...configuration.peer, mayBeginEmpty: isNew || configuration.dbAutocreate || configuration.peer.ensemble === null })
   const facts = (now: Now) => gatherFacts(configuration, snap, logs, now)
