@@ -17,7 +17,9 @@ interface ChildList {
 }
 
 /**
- * Keeps the names of a znode's children in the form in which they are sent. When a child watch fires, many clients ask for the same list at once, and
+ * Keeps the names of a znode's children in the form in which they are sent.
+ *
+ * When a child watch fires, many clients ask for the same list at once, and
  * it is encoded only for the first.
  *
  * A deleted child changes its parent's `pzxid`, and a new child raises the number of children. So a list is valid while both stay the

@@ -3,7 +3,6 @@ import os from 'node:os'
 import path from 'node:path'
 import fc from 'fast-check'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
-import { DirectWriter } from '../../src/hosts/node/direct-writer.ts'
 import { NodeDisk } from '../../src/hosts/node/index.ts'
 import type { DiskOperation, DiskResult } from '../../src/storage/index.ts'
 import { MemoryDisk } from '../support/memory-disk.ts'
@@ -34,14 +33,8 @@ async function begin(size = 8 << 20) {
   await Promise.all([write(0, 100, 1), perform({ kind: 'resize', file, size }), sync()])
 }
 
-function systemHasDirectWrites() {
-  const probe = fs.mkdtempSync(path.join(os.tmpdir(), 'zk-direct-'))
-  fs.writeFileSync(path.join(probe, 'file'), '')
-  const writer = DirectWriter.open(path.join(probe, 'file'), -1)
-  writer?.close()
-  fs.rmSync(probe, { recursive: true })
-  return writer !== null
-}
+/** Asks the system, and not the code under test: a writer that never opens must fail these tests. The numbers are ext4 and XFS. */
+const hasDirectWrites = process.platform === 'linux' && [0xef53, 0x58465342].includes(fs.statfsSync(os.tmpdir()).type)
 
 function nextWriteEnds(error: Error | null, written = 0) {
   const standIn = (...args: unknown[]) => setImmediate(args.at(-1) as (error: Error | null, written: number) => void, error, written)
@@ -83,7 +76,7 @@ describe('a log that is synced after every write', () => {
     ['a write that makes the file longer', () => write((8 << 20) - 10, 20, 2)],
     ['a write over data', () => write(50, 10, 2)],
     ['a change of size', () => perform({ kind: 'resize', file, size: 16 << 20 })],
-    ['a usual write, even if a direct one came after it', () => Promise.all([write(50, 10, 2), write(100, 10, 2)])],
+    ['a cached write, even if a direct one came after it', () => Promise.all([write(50, 10, 2), write(100, 10, 2)])],
   ])('calls fdatasync after %s', async (_, change) => {
     await begin()
     const fdatasync = vi.spyOn(fs, 'fdatasync')
@@ -93,7 +86,7 @@ describe('a log that is synced after every write', () => {
   })
 })
 
-describe.runIf(systemHasDirectWrites())('a direct write', () => {
+describe.runIf(hasDirectWrites)('a direct write', () => {
   it('goes to a descriptor that syncs by itself, and needs no fdatasync', async () => {
     await begin()
     const [writes, fdatasync] = [vi.spyOn(fs, 'write'), vi.spyOn(fs, 'fdatasync')]
@@ -125,7 +118,7 @@ describe.runIf(systemHasDirectWrites())('a direct write', () => {
     ['wants other blocks', errorOf('EINVAL')],
     ['has no room for the zeros', errorOf('ENOSPC')],
     ['takes only a part', null],
-  ])('is done in the usual way from the moment the disk %s', async (_, error) => {
+  ])('goes through the cache from the moment the disk %s', async (_, error) => {
     await begin()
     const [writes, fdatasync] = [nextWriteEnds(error), vi.spyOn(fs, 'fdatasync')]
     expect(await Promise.all([write(100, 10, 2), sync(), write(110, 10, 3), sync()])).toEqual([DONE, DONE, DONE, DONE])

@@ -1,33 +1,33 @@
 /**
  * Appends to a log file past the page cache (`O_DIRECT`). Each write is durable when it returns (`O_DSYNC`), just as after an fdatasync.
  *
- * A log is rarely read. Yet the usual way takes new pages of the cache for every batch, and the event loop waits while the system finds
+ * A log is rarely read. Yet a cached write takes new pages of the cache for every batch, and the event loop waits while the system finds
  * them. A direct write takes none. In return it must consist of whole blocks: it repeats the beginning of the file's last block, and it
- * ends with zeros. So the file gets the same bytes as on the usual way.
+ * ends with zeros. So the file gets the same bytes as from a cached write.
  */
 import fs from 'node:fs'
 
 /** Position and length of a direct write must be multiples of this, in bytes. So must the address of its memory. */
 const BLOCK = 4096
-/** The longest direct write, in bytes. Longer batches take the usual way. */
+/** The longest direct write, in bytes. A longer batch goes through the cache. */
 const LONGEST = 4 << 20
 
 /** Linux's numbers for ext4 and XFS. With these, a program that reads the file through the cache sees what was written past it. */
 const FILE_SYSTEMS = [0xef53, 0x58465342]
-/** The device wants other blocks, or there is no room for the zeros. The usual way may still work. */
+/** The device needs another block size, or the zeros do not fit on the disk. A cached write may still work. */
 const REFUSALS = ['EINVAL', 'ENOSPC', 'EDQUOT', 'EFBIG']
 
 export class DirectWriter {
   readonly #fd: number
   readonly #cachedFd: number
   readonly #memory = alignedBytes(LONGEST)
-  /** Where the last write ended. The memory begins with what the file has in this block. Null if that must be read first. */
+  /** Where the last write ended. The memory begins with the data of the file's last block. Null if that data must be read first. */
   #end: number | null = null
 
   /**
    * Returns null if the system does not offer direct writes to this file.
    *
-   * @param cachedFd the same file, opened for reading in the usual way
+   * @param cachedFd the same file, opened for reading through the cache
    */
   static open(path: string, cachedFd: number): DirectWriter | null {
     const { O_WRONLY, O_DIRECT, O_DSYNC } = fs.constants

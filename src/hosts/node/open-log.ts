@@ -1,7 +1,7 @@
 /**
  * A log file that is being written. Clients wait for it, so each batch gets only one job in the thread pool. There are two ways:
  *
- * - The usual way copies the batch into the page cache in the event loop. That takes less time than handing it to a thread and back.
+ * - A cached write copies the batch into the page cache in the event loop. That takes less time than handing it to a thread and back.
  *   Then a thread waits for the sync.
  * - A direct write (`direct-writer.ts`) writes and syncs in one call. The sync that follows has nothing left to do.
  */
@@ -12,7 +12,7 @@ import { type NodeCallback, OpenFile } from './open-file.ts'
 
 export class OpenLog extends OpenFile {
   readonly #hole: Hole
-  /** Null if only the usual way is used. */
+  /** Null if all writes go through the cache. */
   #direct: DirectWriter | null
   /** Whether everything that was done to the file is durable. */
   #isSynced = false
@@ -85,6 +85,6 @@ function tryToWriteZeros(fd: number, position: number, length: number): void {
   try {
     fs.writeSync(fd, manyZeros, 0, length, position)
   } catch {
-    // A disk without room for the zeros may still have room for the next transactions. If it has none, their own write reports that.
+    // The next transactions may still fit on the disk. If they do not, their own write reports the error.
   }
 }
