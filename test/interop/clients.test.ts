@@ -4,6 +4,7 @@ import { kazooSession } from '../support/kazoo.ts'
 import { cliMt, java, zkCli } from '../support/oracle.ts'
 import { Ensemble, type Kind } from '../support/servers.ts'
 import { Shell } from '../support/shell.ts'
+import { greeted } from '../support/zk-cli.ts'
 
 /**
  * ZooKeeper's own clients in a scripted session through every server of an ensemble. What the user sees is recorded from Java
@@ -51,7 +52,7 @@ const zkCliSteps: readonly Step[] = [
 async function zkCliSession(address: string, path: string): Promise<string> {
   const steps = async (lines: readonly Step[]) => {
     await using shell = new Shell(zkCli, '-server', address)
-    await shell.heard(/state:SyncConnected type:None .*\n/)
+    await greeted(shell)
     let transcript = ''
     for (const [i, step] of lines.entries()) {
       const { line, event } = typeof step === 'string' ? { line: step, event: '' } : step

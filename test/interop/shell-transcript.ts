@@ -2,7 +2,9 @@
  * A session of every command of ZooKeeper's shell, good and bad, and what a shell answers. Masked is what no two runs share
  * (zxids, times, the session's path); left out is what differs on purpose, listed in `src/cli/zk.ts`.
  */
+import { expect } from 'vitest'
 import { Shell } from '../support/shell.ts'
+import { answered, eventsLast, greeted } from '../support/zk-cli.ts'
 
 /** `@` is the path that a run has to itself. A line that causes a watch event names it, so that the run waits for it. */
 export const lines: readonly (string | readonly [line: string, event: string])[] = [
@@ -104,7 +106,7 @@ export const lines: readonly (string | readonly [line: string, event: string])[]
   'printwatches off',
   'printwatches on',
   'history',
-  'redo 24',
+  'redo 25',
   'redo 10000',
   'version x',
   'version',
@@ -167,15 +169,13 @@ export const lines: readonly (string | readonly [line: string, event: string])[]
 /** What a shell answers to each of the {@link lines}, on one server. */
 export async function transcript(address: string, path: string, program: string, ...args: readonly string[]): Promise<string[]> {
   await using shell = new Shell(program, ...args, '-server', address)
-  await shell.heard(/state:SyncConnected type:None .*\n/)
+  await greeted(shell)
   const steps: string[] = []
   for (const step of lines) {
     const [line, event] = typeof step === 'string' ? [step] : step
     shell.say(line.replaceAll('@', path))
     const seen = event === undefined ? '' : await shell.heard(new RegExp(`type:${event} .*\\n`))
-    // An answer of its own that only a shell that is done with the line before can give.
-    shell.say('printwatches')
-    const rest = await shell.heard(/printwatches is (on|off)\n/)
+    const rest = await answered(shell)
     steps.push(
       `${line}\n${withoutDifferences(eventsLast(seen + rest))
         .replaceAll(path, '@')
@@ -186,11 +186,10 @@ export async function transcript(address: string, path: string, program: string,
   return steps
 }
 
-/** zkCli.sh prints events from a thread of its own, so where they stand among the other lines is chance; two sessions have two threads. */
-function eventsLast(text: string): string {
-  const events = text.match(/\nWATCHER::\n\nWatchedEvent .*\n/g) ?? []
-  const inOrder = events.toSorted((a, b) => (a < b ? -1 : 1))
-  return [text.replace(/\nWATCHER::\n\nWatchedEvent .*\n/g, ''), ...inOrder].join('')
+/** Compares two transcripts line by line, so that the summary of a failed run shows the answers that differ. */
+export function expectSameAnswers(actual: readonly string[], expected: readonly string[]): void {
+  expect(actual).toHaveLength(expected.length)
+  for (const [i, step] of actual.entries()) expect.soft(step, `${JSON.stringify(step)} against ${JSON.stringify(expected[i])}`).toBe(expected[i])
 }
 
 /** Where our shell says more than that of 3.8.0, and where that says more of its build than of ZooKeeper. */

@@ -1,12 +1,13 @@
 /** Our shell beside zkCli.sh, on one Java server: the same lines, the same text; one command, the same text and the same code. */
 import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
-import { afterAll, beforeAll, expect, it } from 'vitest'
+import { afterAll, beforeAll, it } from 'vitest'
 import { describeWith } from '../support/describe-with.ts'
 import { java, zkCli } from '../support/oracle.ts'
 import { Ensemble } from '../support/servers.ts'
 import { root } from '../support/source.ts'
-import { transcript } from './shell-transcript.ts'
+import { withoutEvents } from '../support/zk-cli.ts'
+import { expectSameAnswers, transcript } from './shell-transcript.ts'
 
 const zk = [process.execPath, join(root, 'bin/zk.js')] as const
 
@@ -20,7 +21,7 @@ describeWith([java, 'the package zookeeper (zkCli.sh)'], 'zk beside zkCli.sh', (
   it('every line has the same answer', async () => {
     const { address } = ensemble.server(1)
     const expected = await transcript(address, '/run1', zkCli)
-    expect(await transcript(address, '/run2', ...zk)).toEqual(expected)
+    expectSameAnswers(await transcript(address, '/run2', ...zk), expected)
   })
 
   it('one command has the same answer and the same code', () => {
@@ -32,7 +33,7 @@ describeWith([java, 'the package zookeeper (zkCli.sh)'], 'zk beside zkCli.sh', (
         return `${command}\n${masked(`${stdout}${stderr}`).replaceAll(path, '@')}${status}`
       })
     const expected = run('/one1', zkCli)
-    expect(run('/one2', ...zk)).toEqual(expected)
+    expectSameAnswers(run('/one2', ...zk), expected)
   })
 })
 
@@ -76,9 +77,8 @@ const commands = [
 
 /** Words of the session and of the logging library stand where chance puts them; the list of commands is compared elsewhere. */
 function masked(text: string): string {
-  return text
+  return withoutEvents(text)
     .replace(/^SLF4J: .*\n/gm, '')
-    .replace(/\nWATCHER::\n\nWatchedEvent .*\n/g, '')
     .replace(/^\t.*\n/gm, '')
     .replace(/^Not connected\n/gm, '')
     .replace(/(CLI version: [\d.]+).*/, '$1')
