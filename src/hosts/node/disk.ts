@@ -3,12 +3,7 @@ import { type DiskOperation, type Lane as LaneName, laneOf } from '../../storage
 import { type DataFolders, type DiskCallback, Lane } from './disk-lane.ts'
 import { OpenFile } from './open-file.ts'
 import { OpenLog } from './open-log.ts'
-
-/**
- * While the log is being written, the pieces of a snapshot are at least this many ms apart. The server makes the next piece as soon as
- * one is written. Without a pause, it would make one in every turn, and a large snapshot would slow down the writes.
- */
-const PIECE_INTERVAL = 4
+import { SnapshotPace } from './snapshot-pace.ts'
 
 /**
  * A disk over two folders (`version-2` of `dataLogDir` and of `dataDir`), which must exist and may be the same. Then files
@@ -16,8 +11,7 @@ const PIECE_INTERVAL = 4
  */
 export class NodeDisk {
   readonly #lanes: Readonly<Record<LaneName, Lane>>
-  /** When the last piece of a snapshot could begin to be written, on the clock of `performance.now`. */
-  #lastPieceAt = 0
+  readonly #pace = new SnapshotPace()
 
   /** @param forceSync true if a `sync` follows every write to the log. The disk may then do both in one step, which is faster. */
   constructor(folders: DataFolders, forceSync = false) {
@@ -28,14 +22,13 @@ export class NodeDisk {
   /** Carries out an operation after all earlier ones of its lane, and tells how it ended. Never throws. */
   perform(operation: DiskOperation, done: DiskCallback): void {
     const lane = laneOf(operation)
-    if (lane === 'snapshot' && operation.kind === 'write') this.#giveWayToLog()
+    if (lane === 'log' && operation.kind === 'write') this.#pace.countLogged(operation.bytes.length)
+    if (lane === 'snapshot' && operation.kind === 'write') this.#giveWayToLog(operation.bytes.length)
     this.#lanes[lane].add(operation, done)
   }
 
-  #giveWayToLog(): void {
-    const now = performance.now()
-    const pause = this.#lanes.log.isBusy ? Math.max(0, Math.floor(this.#lastPieceAt + PIECE_INTERVAL - now)) : 0
-    this.#lastPieceAt = now + pause
+  #giveWayToLog(length: number): void {
+    const pause = this.#pace.pauseBefore(length, this.#lanes.log.isBusy, performance.now())
     if (pause > 0) this.#lanes.snapshot.rest(pause)
   }
 

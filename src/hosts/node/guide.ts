@@ -91,7 +91,7 @@ export const GUIDE: readonly { readonly title: string; readonly settings: readon
         'db.autocreate':
           '`false`: a server that starts empty does not vote until it has received the data from a leader. To let the server vote at once, create a file called `initialize` in `dataDir`',
         preAllocSize: 'a log file grows in steps of this size, in KiB',
-        snapCount: 'the server takes a snapshot after at most this many transactions',
+        snapCount: 'the server begins a snapshot after at most this many transactions. If it is still writing the last one, it finishes that first',
         snapSizeLimitInKb: 'the server also takes a snapshot when the log has grown by this many KiB; the default is 4 GiB, and 0 means no limit',
         'snapshot.trust.empty': '`true`: the server starts even if it has a log but no snapshot. This can happen after an upgrade from ZooKeeper 3.4',
         commitLogCount: 'how many committed transactions the server keeps in memory. It sends these to servers that need to catch up',
