@@ -34,7 +34,10 @@ function socketOn(handle: unknown): net.Socket {
     socket.emit('data', landing.subarray(0, length))
     return true
   }
-  const socket: net.Socket = new net.Socket({ handle, onread: { buffer: landing, callback } } as net.SocketConstructorOpts)
+  const onread = { buffer: landing, callback }
+  // Node copies the options and sets the last four to these values. If it has to add them, each copy gets a hidden class of its own.
+  const options = { handle, onread, allowHalfOpen: false, emitClose: false, autoDestroy: true, decodeStrings: false }
+  const socket: net.Socket = new net.Socket(options)
   return socket
 }
 
