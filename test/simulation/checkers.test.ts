@@ -451,6 +451,24 @@ describe('what clients see', () => {
     expect(verdict([9900], { servers: ['s1', 's2'], faults: [{ ...slowLink, other: 'c1' }] })).toBe('violated')
   })
 
+  it('expiry: a leader that has been replaced cannot end a session', () => {
+    const end = { kind: 'closeSession', paths2Delete: [] } as const
+    const verdict = (...ends: (readonly [session: bigint, zxid: bigint])[]) => {
+      const history = new History()
+      history.sessions.set(1n, { client: 'c1', sessionId: 1n, openedAt: 0, timeout: 6000, heard: [9900], state: 'open', endedAt: 0, moves: 0 })
+      const checker = new Expiry()
+      for (const [clientId, zxid] of ends) {
+        const bytes = encodeTransaction({ header: { clientId, cxid: 0, zxid, time: 0n, type: -11 }, txn: end, digest: null })
+        checker.observe({ at: 10_000, host: 's1', fact: { kind: 'appended', zxid, bytes } })
+      }
+      return checker.judge(run(history)).outcome
+    }
+    // Seed 1798280406969992: the leader of epoch 6 was cut off, and had not noticed it yet.
+    expect(verdict([2n, 0x700000001n], [1n, 0x600000018n])).toBe('holds')
+    expect(verdict([1n, 0x600000018n], [2n, 0x700000001n])).toBe('violated')
+    expect(verdict([2n, 0x700000001n], [1n, 0x600000018n], [1n, 0x700000002n])).toBe('violated')
+  })
+
   it('expiry: nobody is told that a session has ended which nobody has ended', () => {
     const history = new History()
     history.sessions.set(1n, { client: 'c1', sessionId: 1n, openedAt: 0, timeout: 6000, heard: [], state: 'expired', endedAt: 5, moves: 0 })

@@ -4,7 +4,7 @@
  * clocks that drift, a process that was paused, which finds its clock ahead and what clients sent still unread, and a slow link between
  * two servers, on which the news of a client takes seconds to reach the leader. Source: `SessionTrackerImpl`, `LearnerSessionTracker`.
  */
-import type { Millis, SessionId, Zxid } from '../../../kernel/index.ts'
+import { epochOf, type Millis, type SessionId, type Zxid } from '../../../kernel/index.ts'
 import { decodeTxnHeader, OpCode } from '../../../wire/index.ts'
 import type { Observed } from '../ensemble.ts'
 import { type Checker, type FinishedRun, holds, type Verdict, violated } from './verdict.ts'
@@ -20,10 +20,15 @@ export class Expiry implements Checker {
   /** When the end of a session was first put into anybody's log: close to the moment at which it was decided. */
   private readonly ended = new Map<SessionId, Millis>()
   private readonly seen = new Set<Zxid>()
+  /** The highest zxid in anybody's log so far. */
+  private newest: Zxid = 0n
 
   observe({ at, fact }: Observed): void {
     if (fact.kind !== 'appended' || this.seen.has(fact.zxid)) return
     this.seen.add(fact.zxid)
+    // A leader that is cut off may still propose after a later epoch has begun. No quorum will accept that, so it ends no session.
+    if (epochOf(fact.zxid) < epochOf(this.newest)) return
+    if (fact.zxid > this.newest) this.newest = fact.zxid
     if (fact.bytes.length < TXN_HEADER_LENGTH) return
     const { type, clientId } = decodeTxnHeader(fact.bytes)
     if (type === OpCode.closeSession && !this.ended.has(clientId)) this.ended.set(clientId, at)
