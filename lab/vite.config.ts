@@ -28,6 +28,6 @@ export default defineConfig({
   plugins: [someServers(), swapped(), standIns(), places(at('..'))],
   oxc: { jsx: { runtime: 'automatic', importSource: 'preact' } },
   worker: { format: 'es', plugins: () => [someServers(), swapped(), standIns()] },
-  build: { outDir: at('../docs/lab'), emptyOutDir: true, target: 'es2023', chunkSizeWarningLimit: 2000 },
+  build: { outDir: at('../docs/lab'), emptyOutDir: true, target: 'es2023', modulePreload: { polyfill: false }, chunkSizeWarningLimit: 2000 },
   server: { host: '127.0.0.1', fs: { allow: [at('..')] } },
 })
