@@ -57,7 +57,9 @@ async function oneFileOf(entry, root) {
   const name = path.basename(entry, '.ts')
   const file = path.join(cache, `${name}-${fingerprint(root)}.mjs`)
   if (!fs.existsSync(file)) {
-    const outdated = fs.existsSync(cache) ? fs.readdirSync(cache).filter((other) => other.startsWith(`${name}-`) && other.endsWith('.mjs')) : []
+    // Another process may have made this very file a moment ago, so it can be in the list.
+    const isOutdated = (/** @type {string} */ other) => other.startsWith(`${name}-`) && other.endsWith('.mjs') && other !== path.basename(file)
+    const outdated = fs.existsSync(cache) ? fs.readdirSync(cache).filter(isOutdated) : []
     await put(entry, file)
     for (const other of outdated) fs.rmSync(path.join(cache, other), { force: true })
   }

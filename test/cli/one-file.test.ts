@@ -18,6 +18,7 @@ beforeEach(() => {
 
 afterEach(() => {
   vi.unstubAllEnvs()
+  vi.restoreAllMocks()
   fs.rmSync(root, { recursive: true })
 })
 
@@ -50,6 +51,13 @@ describe('asOneFile', () => {
     expect(after).not.toBe(before)
     expect(await import(after)).toMatchObject({ said: 'said good evening' })
     expect(made()).toEqual([path.basename(after)])
+  })
+
+  it('keeps the file that another process makes just as this one has found none', async () => {
+    const file = await asOneFile(entry, root)
+    vi.spyOn(fs, 'existsSync').mockReturnValueOnce(false)
+    expect(await asOneFile(entry, root)).toBe(file)
+    expect(made()).toEqual([path.basename(file)])
   })
 
   it('leaves the program as it is where a file cannot be made, or is not wanted', async () => {
