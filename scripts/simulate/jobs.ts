@@ -11,6 +11,16 @@ const FEW_SEEDS = 50
 const USUAL_JOBS = Math.min(availableParallelism(), 8)
 /** For each job, this many seeds may be under way: the others go on while one of them has a long run. */
 const AHEAD = 16
+/**
+ * V8 expects a spare core on which it can collect garbage and compile, but here each core has a job. So a job collects its young
+ * objects without helper threads, makes full collections more rarely, and compiles smaller pieces of code.
+ */
+const FLAGS_OF_A_JOB = [
+  '--no-parallel-scavenge',
+  '--no-concurrent-array-buffer-sweeping',
+  '--heap-growing-percent=300',
+  '--max-inlined-bytecode-size-cumulative=400',
+]
 
 /** What a job is asked to do. */
 export interface Order {
@@ -64,7 +74,10 @@ async function oldest(underWay: Promise<RunResult | Ended>[]): Promise<RunResult
 
 /** A process that runs one seed after the other. */
 class Job {
-  readonly #process: ChildProcess = fork(new URL('./job.ts', import.meta.url), { serialization: 'advanced' })
+  readonly #process: ChildProcess = fork(new URL('./job.ts', import.meta.url), {
+    serialization: 'advanced',
+    execArgv: [...FLAGS_OF_A_JOB, ...process.execArgv],
+  })
   readonly #waiting: ((answer: RunResult | Ended) => void)[] = []
   #ended: Ended | null = null
 

@@ -47,6 +47,13 @@ interface Pending {
   readonly doneAt: number
 }
 
+/** The operations of one lane that are not finished, oldest first, and the times before which it begins no new one. */
+interface Backlog {
+  pending: Pending[]
+  busyUntil: number
+  hangsUntil: number
+}
+
 const LANES: readonly Lane[] = ['log', 'snapshot', 'epoch', 'reading']
 
 /** The files of one server. The caller asks with {@link submit}, and at the time that it is told calls {@link finish}. */
@@ -60,10 +67,7 @@ export class SimulatedDisk {
   /** How many operations were finished, ever. */
   finished = 0
   private readonly files = new Map<string, SimulatedFile>()
-  private readonly pending: Record<Lane, Pending[]> = { log: [], snapshot: [], epoch: [], reading: [] }
-  private readonly busyUntil: Record<Lane, number> = { log: 0, snapshot: 0, epoch: 0, reading: 0 }
-  /** Until when each lane hangs. */
-  private readonly hangs: Record<Lane, number> = { log: 0, snapshot: 0, epoch: 0, reading: 0 }
+  private readonly backlogs = LANES.map((): Backlog => ({ pending: [], busyUntil: 0, hangsUntil: 0 }))
   private lies: { readonly file: SimulatedFile; readonly mark: number; readonly trueAt: number }[] = []
   /** What {@link corruptTail} has damaged last. */
   private damage: { readonly file: SimulatedFile; readonly from: number } | null = null
@@ -77,7 +81,7 @@ export class SimulatedDisk {
 
   /** Operations of this lane that are asked for from now on are not begun before this time; 0 ends it. */
   hang(lane: Lane, until: number): void {
-    this.hangs[lane] = until
+    this.backlogOf(lane).hangsUntil = until
   }
 
   /** Nothing is wrong any more: neither slow nor full, and nothing hangs or fails. */
@@ -88,17 +92,16 @@ export class SimulatedDisk {
 
   /** Queues an operation. Returns the time at which it will be done. */
   submit(operation: DiskOperation, token: number, at: number): number {
-    const lane = laneOf(operation)
-    const doneAt = Math.max(at, this.busyUntil[lane], this.hangs[lane]) + this.duration(operation) * this.slowness
-    this.busyUntil[lane] = doneAt
-    this.pending[lane].push({ operation, token, doneAt })
+    const backlog = this.backlogOf(laneOf(operation))
+    const doneAt = Math.max(at, backlog.busyUntil, backlog.hangsUntil) + this.duration(operation) * this.slowness
+    backlog.busyUntil = doneAt
+    backlog.pending.push({ operation, token, doneAt })
     return doneAt
   }
 
   /** Carries out the operation with this token that is due at this time, the oldest first. */
   finish(token: number, at: number): DiskResult {
-    const lane = LANES.find((each) => isDue(this.pending[each][0], token, at))
-    const due = lane && this.pending[lane].shift()
+    const due = this.backlogs.find(({ pending }) => isDue(pending[0], token, at))?.pending.shift()
     assert(due, () => `no operation ${token} is due`)
     const { operation } = due
     this.finished++
@@ -114,11 +117,11 @@ export class SimulatedDisk {
   /** The machine goes down at this moment. What was asked and not finished happens not at all, or in part. */
   crash(outage: Outage, at: number): void {
     this.settleLies(at)
-    for (const lane of LANES) {
-      const [next] = this.pending[lane]
+    for (const backlog of this.backlogs) {
+      const [next] = backlog.pending
       if (next !== undefined) this.interrupt(next.operation)
-      this.pending[lane] = []
-      this.busyUntil[lane] = at
+      backlog.pending = []
+      backlog.busyUntil = at
     }
     this.lies = []
     for (const [name, file] of [...this.files]) {
@@ -162,6 +165,10 @@ export class SimulatedDisk {
   /** Puts a file there, durably, as an administrator would. */
   plant(name: string, bytes: Uint8Array): void {
     this.files.set(name, SimulatedFile.of(bytes))
+  }
+
+  private backlogOf(lane: Lane): Backlog {
+    return this.backlogs[LANES.indexOf(lane)] as Backlog
   }
 
   private carryOut(operation: DiskOperation, at: number): DiskResult {

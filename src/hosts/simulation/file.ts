@@ -1,5 +1,5 @@
 /** One file of a simulated disk: its contents as everybody sees them, and how to take back what is not durable yet. */
-import { newBytes, type Prng } from '../../kernel/index.ts'
+import { copyBytes, newBytes, type Prng } from '../../kernel/index.ts'
 
 /** A disk writes blocks of this many bytes as a whole, so a write is torn at a multiple of it. */
 const SECTOR = 512
@@ -17,8 +17,9 @@ interface Undo {
 
 export class SimulatedFile {
   size = 0
-  /** The bytes up to `data.length`; the file is zeros from there to `size`. */
-  private data = new Uint8Array(0)
+  /** The bytes up to `written`, and zeros as room for more; the file is zeros from there to `size`. */
+  private data: Uint8Array = new Uint8Array(0)
+  private written = 0
   /** Whether the file's name survives a power cut. */
   private named = false
   /** The changes that are not durable, oldest first, and how many there were before them. */
@@ -28,7 +29,8 @@ export class SimulatedFile {
   /** A durable file with these bytes. */
   static of(bytes: Uint8Array): SimulatedFile {
     const file = new SimulatedFile()
-    file.data = bytes.slice()
+    file.data = copyBytes(bytes)
+    file.written = bytes.length
     file.size = bytes.length
     file.named = true
     return file
@@ -36,13 +38,13 @@ export class SimulatedFile {
 
   /** Where what was written ends: after the last byte that is not zero. */
   end(): number {
-    return this.data.subarray(0, this.size).findLastIndex((byte) => byte !== 0) + 1
+    return this.data.subarray(0, this.written).findLastIndex((byte) => byte !== 0) + 1
   }
 
   read(offset: number, length: number): Uint8Array {
     const end = Math.min(this.size, offset + length)
     const bytes = newBytes(Math.max(0, end - offset))
-    bytes.set(this.data.subarray(offset, Math.min(end, this.data.length)))
+    if (offset < this.written) bytes.set(this.data.subarray(offset, Math.min(end, this.written)))
     return bytes
   }
 
@@ -110,16 +112,18 @@ export class SimulatedFile {
     if (bytes.length === 0) return
     const end = position + bytes.length
     if (end > this.data.length) {
-      const grown = new Uint8Array(Math.max(end, 2 * this.data.length))
-      grown.set(this.data.subarray(0, Math.min(this.data.length, this.size)))
+      const grown = newBytes(Math.max(end, 2 * this.data.length, PAGE))
+      grown.set(this.data)
       this.data = grown
     }
     this.data.set(bytes, position)
+    this.written = Math.max(this.written, end)
     this.size = Math.max(this.size, end)
   }
 
   private cut(size: number): void {
-    if (size < this.size) this.data.fill(0, size)
+    if (size < this.written) this.data.fill(0, size, this.written)
+    this.written = Math.min(this.written, size)
     this.size = size
   }
 }

@@ -137,12 +137,14 @@ export class ScriptedClient implements HostedMachine {
 
   private carryOut(effect: ClientEffect): void {
     switch (effect.kind) {
-      case 'connect':
-        return this.perform({ ...effect, connection: this.numberOf(effect.connection), timeout: CONNECT_TIMEOUT })
+      case 'connect': {
+        const { host, port } = effect
+        return this.perform({ kind: 'connect', connection: this.numberOf(effect.connection), host, port, timeout: CONNECT_TIMEOUT })
+      }
       case 'send':
-        return this.perform({ ...effect, connection: this.numberOf(effect.connection) })
+        return this.perform({ kind: 'send', connection: this.numberOf(effect.connection), bytes: effect.bytes })
       case 'close':
-        return this.perform({ ...effect, connection: this.numberOf(effect.connection), reason: 'the client leaves' })
+        return this.perform({ kind: 'close', connection: this.numberOf(effect.connection), reason: 'the client leaves' })
       case 'setTimer':
       case 'cancelTimer':
         return this.perform(effect)

@@ -65,7 +65,7 @@ export class RequestThrottle {
       this.letIn(next, now)
       if (wasConnected && !this.isConnected(next.cnxn)) waiting = this.countWaiting(done)
     }
-    this.waiting.splice(0, done)
+    if (done > 0) this.waiting.splice(0, done)
   }
 
   /** How many unanswered requests wait here, from this place in the queue on. Requests of a client that has gone do not count as unanswered. */

@@ -32,11 +32,14 @@ export class CommittedOrder implements Checker {
   readonly committed: Zxid[] = []
   private readonly contents = new Map<Zxid, Uint8Array>()
   private readonly copies = new Map<string, Copy>()
+  /** What {@link transactions} has returned, until more is observed. Several checkers ask for it. */
+  private decoded: readonly Transaction[] | null = null
   violation: Verdict | null = null
 
   observe({ at, host, fact }: Observed): void {
     const copy = this.copyOf(host)
     const place = { at, host }
+    this.decoded = null
     switch (fact.kind) {
       case 'elected':
         copy.leader = `s${fact.leader}`
@@ -74,8 +77,8 @@ export class CommittedOrder implements Checker {
   }
 
   /** What was committed, in order, without what cannot be read. */
-  transactions(): Transaction[] {
-    return this.committed.flatMap((zxid) => {
+  transactions(): readonly Transaction[] {
+    this.decoded ??= this.committed.flatMap((zxid) => {
       try {
         return decodeTransaction(this.contents.get(zxid) ?? NO_BYTES)
       } catch (error) {
@@ -83,6 +86,7 @@ export class CommittedOrder implements Checker {
         throw error
       }
     })
+    return this.decoded
   }
 
   private append(copy: Copy, zxid: Zxid, place: Place): void {

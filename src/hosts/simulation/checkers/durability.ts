@@ -96,10 +96,11 @@ function differences(audits: ReadonlyMap<string, readonly Operation[]>): string[
   const [first, ...rest] = audits
   if (first === undefined) return []
   const found: string[] = []
+  const told = first[1].map(tellAnswer)
   for (const [server, answers] of rest) {
     answers.forEach((answer, i) => {
       const other = first[1][i]
-      if (other !== undefined && tellAnswer(answer) !== tellAnswer(other) && !hasExpired(other, answer))
+      if (other !== undefined && tellAnswer(answer) !== told[i] && !hasExpired(other, answer))
         found.push(`${first[0]}: ${tellAnswer(other)} – ${server}: ${tellAnswer(answer)}`)
     })
   }

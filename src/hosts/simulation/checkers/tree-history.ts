@@ -26,6 +26,8 @@ interface Change {
 /** Every znode's life, from the committed transactions. */
 export class TreeHistory {
   private readonly changes = new Map<string, Change[]>()
+  /** The paths that have ever been below each path. */
+  private readonly families = new Map<string, string[]>()
 
   /** @param transactions the committed ones, in order */
   constructor(transactions: readonly Transaction[]) {
@@ -52,8 +54,8 @@ export class TreeHistory {
   /** The names below a path after exactly the transactions up to `zxid`. */
   childrenAt(path: string, zxid: Zxid): Set<string> {
     const names = new Set<string>()
-    for (const child of this.changes.keys()) {
-      if (child !== '/' && parentOf(child) === path && this.stateAt(child, zxid) !== null) names.add(child.slice(child.lastIndexOf('/') + 1))
+    for (const child of this.families.get(path) ?? []) {
+      if (child !== '/' && this.stateAt(child, zxid) !== null) names.add(child.slice(child.lastIndexOf('/') + 1))
     }
     return names
   }
@@ -104,10 +106,15 @@ export class TreeHistory {
   }
 
   private add(path: string, change: Change): void {
-    const changes = this.changes.get(path)
-    if (changes === undefined) this.changes.set(path, [change])
-    else changes.push(change)
+    if (!this.changes.has(path)) append(this.families, parentOf(path), path)
+    append(this.changes, path, change)
   }
+}
+
+function append<T>(lists: Map<string, T[]>, key: string, item: T): void {
+  const list = lists.get(key)
+  if (list === undefined) lists.set(key, [item])
+  else list.push(item)
 }
 
 /** How many of the changes, which are in order, come up to and including `zxid`. */

@@ -29,7 +29,11 @@ export function isDecided({ request, outcome, error }: Operation): boolean {
  * @param unanswered those of which nobody knows
  */
 export function explain(answered: readonly Operation[], unanswered: readonly Operation[]): Explanation {
-  if (answered.some(({ endedAt }, i) => answered.slice(0, i).some(({ invokedAt }) => endedAt < invokedAt))) return 'unexplained'
+  let lastAsked = Number.NEGATIVE_INFINITY
+  for (const { invokedAt, endedAt } of answered) {
+    if (endedAt < lastAsked) return 'unexplained'
+    lastAsked = Math.max(lastAsked, invokedAt)
+  }
   const groups = groupsOf(answered, unanswered)
   const seen = new Set<string>()
   const open: { readonly next: number; readonly znode: Znode; readonly used: readonly number[] }[] = []
