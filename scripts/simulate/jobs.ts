@@ -13,7 +13,7 @@ const USUAL_JOBS = Math.min(availableParallelism(), 8)
 const AHEAD = 16
 /**
  * V8 expects a spare core on which it can collect garbage and compile, but here each core has a job. So a job collects its young
- * objects without helper threads, makes full collections more rarely, and compiles smaller pieces of code.
+ * objects without helper threads, makes full collections more rarely, and compiles smaller pieces of code. The results are the same.
  */
 const FLAGS_OF_A_JOB = [
   '--no-parallel-scavenge',
