@@ -77,7 +77,7 @@ export class CommittedOrder implements Checker {
   }
 
   /** What was committed, in order, without what cannot be read. */
-  transactions(): readonly Transaction[] {
+  transactions(): Transaction[] {
     this.decoded ??= this.committed.flatMap((zxid) => {
       try {
         return decodeTransaction(this.contents.get(zxid) ?? NO_BYTES)
@@ -86,7 +86,7 @@ export class CommittedOrder implements Checker {
         throw error
       }
     })
-    return this.decoded
+    return [...this.decoded]
   }
 
   private append(copy: Copy, zxid: Zxid, place: Place): void {
