@@ -4,6 +4,9 @@ import { swapped } from './test/support/swap-plugin.ts'
 /** Where each run leaves a file of its results, for `scripts/features.ts`. */
 const results = process.env['ZK_RESULTS']
 
+/** For each suite that has property tests. */
+const setupFiles = ['./test/support/seed-properties.ts']
+
 /**
  * The suites: `unit` and `chapters`, which plays the book from its first page to its last, need nothing but Node; `museum` finds planted bugs
  * again; `lab` looks at the page in a browser; `package` installs and uses the package as other projects do; `versions` compares this version of Node with another one; `exercises` has wrong solutions caught; `interop` sets real ZooKeeper servers and clients beside ours.
@@ -31,6 +34,7 @@ export default defineConfig({
         },
         test: {
           name: 'unit',
+          setupFiles,
           include: ['test/**/*.test.ts'],
           exclude: [
             'test/interop/**',
@@ -47,7 +51,7 @@ export default defineConfig({
           hookTimeout: 180_000,
         },
       },
-      { test: { name: 'chapters', include: ['test/chapters/**/*.test.ts'], testTimeout: 180_000 } },
+      { test: { name: 'chapters', setupFiles, include: ['test/chapters/**/*.test.ts'], testTimeout: 180_000 } },
       { test: { name: 'museum', include: ['test/museum/**/*.test.ts'], testTimeout: 300_000 } },
       { test: { name: 'package', include: ['test/package/**/*.test.ts'], testTimeout: 300_000, hookTimeout: 600_000 } },
       { test: { name: 'lab', include: ['test/lab/**/*.test.ts'], testTimeout: 180_000, hookTimeout: 120_000 } },
@@ -56,6 +60,7 @@ export default defineConfig({
       {
         test: {
           name: 'interop',
+          setupFiles,
           include: ['test/interop/**/*.test.ts'],
           // Each file runs ensembles of up to five processes: one file after the other.
           fileParallelism: false,
