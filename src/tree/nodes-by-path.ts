@@ -1,6 +1,9 @@
 import type { DataNode } from './data-node.ts'
 import { parentPath } from './paths.ts'
 
+/** The children of one znode, by their paths. */
+type Family = Map<string, DataNode>
+
 /**
  * A map from paths to znodes. You can read it as one `Map`: it is split only for speed.
  *
@@ -13,15 +16,19 @@ export class NodesByPath {
   /** How many znodes have ever been added. */
   added = 0
   /** By the path of the parent. The root has no parent, and is filed under the empty path. */
-  private readonly families = new Map<string, Map<string, DataNode>>()
-  /** The answer to the last {@link get}: one request asks for the same path several times. */
-  private lastPath = ''
+  private readonly families = new Map<string, Family>()
+  /** The znode that was found last. One request asks for the same path several times, and siblings ask for the same parent. */
   private lastNode: DataNode | undefined = undefined
+  /** The family that was asked for last, and the path of its parent. */
+  private lastFamily: Family | undefined = undefined
+  private lastParent = ''
 
   /** The znode at a path; undefined when there is none. */
   get(path: string): DataNode | undefined {
-    if (path !== this.lastPath) this.remember(path, this.families.get(familyOf(path))?.get(path))
-    return this.lastNode
+    if (path === this.lastNode?.path) return this.lastNode
+    const node = this.familyAt(familyOf(path))?.get(path)
+    if (node !== undefined) this.lastNode = node
+    return node
   }
 
   /** Whether there is a znode at a path. */
@@ -32,14 +39,14 @@ export class NodesByPath {
   /** Puts a znode at a path. */
   set(path: string, node: DataNode): void {
     const parent = familyOf(path)
-    const family = this.families.get(parent) ?? new Map<string, DataNode>()
+    const family = this.familyAt(parent) ?? new Map<string, DataNode>()
     const before = family.size
     if (before === 0) this.families.set(parent, family)
     family.set(path, node)
     this.size += family.size - before
+    if (path === this.lastNode?.path) this.lastNode = undefined
     node.path = path
     node.serial = this.added++
-    this.remember(path, node)
   }
 
   /** Removes the znode at a path, if there is one. */
@@ -47,12 +54,13 @@ export class NodesByPath {
     const node = this.get(path)
     if (node === undefined) return
     const parent = familyOf(path)
-    const family = this.families.get(parent) as Map<string, DataNode>
+    const family = this.familyAt(parent) as Family
     family.delete(path)
     if (family.size === 0) this.families.delete(parent)
     this.size--
     node.serial = null
-    this.remember(path, undefined)
+    this.lastNode = undefined
+    this.lastFamily = undefined
   }
 
   /** The children of the znode at a path, oldest first, in a new array. */
@@ -65,9 +73,12 @@ export class NodesByPath {
     for (const family of this.families.values()) yield* family
   }
 
-  private remember(path: string, node: DataNode | undefined): void {
-    this.lastPath = path
-    this.lastNode = node
+  private familyAt(parent: string): Family | undefined {
+    if (this.lastFamily === undefined || parent !== this.lastParent) {
+      this.lastFamily = this.families.get(parent)
+      this.lastParent = parent
+    }
+    return this.lastFamily
   }
 }
 

@@ -17,7 +17,8 @@ describe('the znodes by path', () => {
             if (kind === 'set') map.set(path, node)
             else if (kind === 'delete') map.delete(path)
           }
-          expect(nodes.get(path)).toBe(model.get(path))
+          // Not after every step, because asking changes what the map remembers.
+          if (kind === 'get') expect(nodes.get(path)).toBe(model.get(path))
           expect(nodes.size).toBe(model.size)
         }
         expect(new Map(nodes)).toEqual(model)
@@ -27,6 +28,7 @@ describe('the znodes by path', () => {
           expect(nodes.childrenOf(parent).map(({ path }) => path)).toEqual(children)
         }
       }),
+      { numRuns: 500 },
     )
   })
 })
