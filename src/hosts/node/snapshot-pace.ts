@@ -8,7 +8,7 @@ const LOG_PER_SNAPSHOT = 4
 
 /** The least and the most time from one piece to the next, in ms. Between these limits, the speed of the log decides. */
 const SHORTEST_INTERVAL = 4
-const LONGEST_INTERVAL = 16
+const LONGEST_INTERVAL = 48
 
 /**
  * The server makes the next piece as soon as one is written. Without a pause, it would make one in every turn. And a busy server with a
