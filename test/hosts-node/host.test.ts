@@ -126,6 +126,21 @@ describe('the Node host', () => {
     expect(kinds.slice(kinds.indexOf('data')).slice(0, 2)).toEqual(['data', 'turn'])
   })
 
+  it('answers a crowd over several turns while the log is busy, although nothing else happens', async () => {
+    const busy = vi.spyOn(NodeDisk.prototype, 'isLogBusy', 'get').mockReturnValue(true)
+    cleanups.push(() => busy.mockRestore())
+    const crowd = Array.from({ length: 180 }, (_, at) => at + 1)
+    const { events, port } = await hostOf((event) =>
+      event.kind === 'accepted' && event.connection === crowd.length
+        ? crowd.map((connection) => ({ kind: 'send', connection, bytes: utf8('x') }))
+        : [],
+    )
+    const clients = crowd.map(() => clientOf(port))
+    await until('all replies', () => clients.every(({ received }) => received === 'x'))
+    const kinds = events.map(({ kind }) => kind)
+    expect(kinds.slice(kinds.lastIndexOf('accepted') + 1)).toEqual(['turn', 'turn', 'turn'])
+  })
+
   it('reads what has come before it tells that a deadline has, however long a step was', async () => {
     const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'zk-late-'))
     const [go, done] = [path.join(folder, 'go'), path.join(folder, 'done')]

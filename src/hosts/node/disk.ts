@@ -27,8 +27,13 @@ export class NodeDisk {
     this.#lanes[lane].add(operation, done)
   }
 
+  /** Whether an operation on the log is under way. */
+  get isLogBusy(): boolean {
+    return this.#lanes.log.isBusy
+  }
+
   #giveWayToLog(length: number): void {
-    const pause = this.#pace.pauseBefore(length, this.#lanes.log.isBusy, performance.now())
+    const pause = this.#pace.pauseBefore(length, this.isLogBusy, performance.now())
     if (pause > 0) this.#lanes.snapshot.rest(pause)
   }
 

@@ -42,6 +42,7 @@ export interface NodeHostOptions {
  * what `setImmediate` was given runs after them. So the first event of a round asks for the end of the turn, and there the
  * machine is told that everything ready has been delivered (`turn`: it writes its log in one go), and each socket gets all
  * that was sent to it as one write. Timers come last: what has arrived goes before the conclusion that nothing has.
+ * With a crowd of clients, some sockets get their write a few turns later; see `outbox.ts`.
  *
  * Effects are carried out at once and in order, and whatever they cause comes back as a later event, never within the step.
  */
@@ -144,7 +145,8 @@ export class NodeHost {
     for (const timer of this.#timers.takeDue()) this.#deliver({ kind: 'timeout', timer })
     this.#turnAsked = false
     this.#deliver({ kind: 'turn' })
-    this.#network.flush()
+    this.#network.flush(this.#options.disk.isLogBusy)
+    if (this.#network.hasUnflushed) this.#askForTurn()
   }
 
   #carryOut(effect: PeerEffect, now: Now): void {

@@ -8,6 +8,7 @@ import { Connection, type Login } from './connection.ts'
 import { type Log, type News, newsOnly, Troubles } from './log.ts'
 import { Misunderstandings } from './misunderstandings.ts'
 import { Names } from './names.ts'
+import { Outbox } from './outbox.ts'
 import { PortListener, type SocketSettings, warnOfLoopback } from './port-listener.ts'
 import { logInAtServer, type QuorumAuth } from './quorum-auth.ts'
 import { SaslDoor } from './sasl-door.ts'
@@ -37,8 +38,8 @@ export class Network {
   readonly #connections = new ShortLivedMap<ConnectionId, Connection>()
   /** Connections that are being made. */
   readonly #calls = new Map<ConnectionId, Call>()
-  /** The connections that have something to send, in the order of their first piece. */
-  #unflushed: Connection[] = []
+  /** The connections that have something to send. */
+  readonly #outbox = new Outbox()
   #lastAccepted = 0
   #partitioned = false
 
@@ -123,7 +124,7 @@ export class Network {
 
   send(id: ConnectionId, bytes: Uint8Array): void {
     const connection = this.#connections.get(id)
-    if (connection?.queue(bytes)) this.#unflushed.push(connection)
+    if (connection?.queue(bytes)) this.#outbox.add(connection)
   }
 
   /** Says `drained` when the socket wants more: after the turn, or when the other side has read on. */
@@ -133,7 +134,7 @@ export class Network {
     connection.whenDrained(() => {
       if (this.#connections.get(id) === connection) this.#deliver({ kind: 'drained', connection: id })
     })
-    this.#unflushed.push(connection)
+    this.#outbox.add(connection)
   }
 
   setPaused(id: ConnectionId, paused: boolean): void {
@@ -148,11 +149,14 @@ export class Network {
     connection?.close()
   }
 
-  /** Ends a turn: everything that was sent goes out. */
-  flush(): void {
-    const connections = this.#unflushed
-    this.#unflushed = []
-    for (const connection of connections) connection.flush()
+  /** Ends a turn: what was sent goes out, as far as the outbox allows. */
+  flush(isLogBusy: boolean): void {
+    this.#outbox.flush(isLogBusy)
+  }
+
+  /** Whether some connections still wait for a {@link flush}. */
+  get hasUnflushed(): boolean {
+    return !this.#outbox.isEmpty
   }
 
   /**
