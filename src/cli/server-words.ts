@@ -12,6 +12,7 @@ import {
   dataDirOf,
   FolderInUse,
   InvalidConfiguration,
+  keepNewObjectsYoung,
   lineLog,
   loadConfiguration,
   loseWhatCannotBeWritten,
@@ -81,6 +82,7 @@ async function startForeground(file: string): Promise<number> {
     const log = lineLog(configuration.peer.ensemble === null ? '' : String(configuration.peer.myid), (line) => process.stdout.write(line))
     const server = await runServer(configuration, createPeer, log)
     collectSmallHeapRarely()
+    keepNewObjectsYoung()
     // `disconnect`: whoever started us with a channel, such as `npm start`, is gone.
     for (const signal of ['SIGTERM', 'SIGINT', 'disconnect'] as const) process.once(signal, () => server.stop())
     // It may have gone while we were loading, and that event has passed.

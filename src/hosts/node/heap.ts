@@ -27,3 +27,12 @@ export function collectSmallHeapRarely(): void {
   }
   setInterval(check, CHECK_INTERVAL).unref()
 }
+
+/**
+ * Makes every object begin in the young generation. If most objects from one line of code survive a collection, V8 normally creates all
+ * later ones as old objects ("pretenuring"). One burst of requests can cause that for a line that every request passes. From then on, only
+ * a full collection frees those requests, and a server with a large tree needs one every second. This too holds for the whole process.
+ */
+export function keepNewObjectsYoung(): void {
+  v8.setFlagsFromString('--no-allocation-site-pretenuring')
+}
