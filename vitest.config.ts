@@ -43,7 +43,7 @@ export default defineConfig({
             'test/package/**',
             'test/exercises/{table,visible}.test.ts',
             'test/lab/**',
-            'test/simulation/other-node.test.ts',
+            'test/simulator/other-node.test.ts',
           ],
           // One import of the source for all files of a worker, instead of one for each: half the processor time.
           isolate: false,
@@ -55,7 +55,7 @@ export default defineConfig({
       { test: { name: 'museum', include: ['test/museum/**/*.test.ts'], testTimeout: 300_000 } },
       { test: { name: 'package', include: ['test/package/**/*.test.ts'], testTimeout: 300_000, hookTimeout: 600_000 } },
       { test: { name: 'lab', include: ['test/lab/**/*.test.ts'], testTimeout: 180_000, hookTimeout: 120_000 } },
-      { test: { name: 'versions', include: ['test/simulation/other-node.test.ts'] } },
+      { test: { name: 'versions', include: ['test/simulator/other-node.test.ts'] } },
       { test: { name: 'exercises', include: ['test/exercises/{table,visible}.test.ts'], testTimeout: 300_000 } },
       {
         test: {

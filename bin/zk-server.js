@@ -2,4 +2,4 @@
 // Runs the TypeScript source as it stands, so a fresh clone needs no build.
 import { runProgram } from '../src/cli/one-file.js'
 
-await runProgram(new URL('../src/cli/server-words.ts', import.meta.url))
+await runProgram(new URL('../src/cli/zk-server-main.ts', import.meta.url))

@@ -2,13 +2,14 @@
  * The demo of chapter 00: one write on its way through three servers, and another one after the leader has failed.
  * `npx tsx chapters/00-first-steps.ts --help`; with `--live` it types into two real shells.
  */
-import type { Message } from '../src/hosts/simulation/index.ts'
+
 import { formatId } from '../src/kernel/index.ts'
+import type { Message } from '../src/simulator/index.ts'
 import { ask } from './00-first-steps/question.ts'
+import { Theatre } from './support/async-demo.ts'
 import { type ChapterOptions, chapterOptions } from './support/options.ts'
-import { perform } from './support/perform.ts'
-import type { Telling } from './support/story.ts'
-import { Theatre } from './support/theatre.ts'
+import type { Telling } from './support/render.ts'
+import { perform } from './support/run-demo.ts'
 
 /** The client's packets and those that carry a write; what keeps connections alive is left out. */
 const TOLD = new Set(['create2', 'reply', 'REQUEST', 'PROPOSAL', 'ACK', 'COMMIT'])

@@ -6,14 +6,14 @@ import { Prng, type Sid } from '../src/kernel/index.ts'
 import { hierarchical, majority, type QuorumVerifier } from '../src/quorum/index.ts'
 import { broken } from './01-quorums/broken.ts'
 import { factsOf, outcome } from './01-quorums/counting.ts'
-import { Office, sidOf } from './01-quorums/office.ts'
 import { ask } from './01-quorums/question.ts'
+import { Office, sidOf } from './01-quorums/toy-replicas.ts'
 import { columns } from './support/columns.ts'
+import { Stage } from './support/demo.ts'
 import { naiveQuorum } from './support/naive-quorums.ts'
 import { type ChapterOptions, chapterOptions } from './support/options.ts'
-import { perform } from './support/perform.ts'
-import { Stage } from './support/stage.ts'
-import type { Telling } from './support/story.ts'
+import type { Telling } from './support/render.ts'
+import { perform } from './support/run-demo.ts'
 
 const SERVERS = 5
 const NAMES = Array.from({ length: SERVERS }, (_, i) => `s${i + 1}`)

@@ -8,11 +8,11 @@ import { duel, everyOrder, firstComes, mostReported, secondProposer, strictlyGre
 import { ask } from './02-paxos/question.ts'
 import { zabOnTheSameSchedule } from './02-paxos/zab.ts'
 import { columns } from './support/columns.ts'
+import { Stage } from './support/demo.ts'
 import { type ChapterOptions, chapterOptions } from './support/options.ts'
 import type { PaxosWorld } from './support/paxos-world.ts'
-import { perform } from './support/perform.ts'
-import { Stage } from './support/stage.ts'
-import type { Telling } from './support/story.ts'
+import type { Telling } from './support/render.ts'
+import { perform } from './support/run-demo.ts'
 
 const HOSTS = ['app', 's1', 's2', 's3', 's4', 's5']
 

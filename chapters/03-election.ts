@@ -5,15 +5,15 @@
 import { makeZxid } from '../src/kernel/index.ts'
 import { broken } from './03-election/broken.ts'
 import { askingTimes, ofAMinority, SPREAD, untilDecided, voters, withFinalizeWait } from './03-election/counting.ts'
-import { saleAfterElection } from './03-election/house.ts'
+import { saleAfterElection } from './03-election/full-ensemble.ts'
 import { hearsay, withoutRounds } from './03-election/mistakes.ts'
 import { ask } from './03-election/question.ts'
 import { columns } from './support/columns.ts'
+import { Stage } from './support/demo.ts'
 import { ElectionWorld, type WorldOptions } from './support/election-world.ts'
 import { type ChapterOptions, chapterOptions } from './support/options.ts'
-import { perform } from './support/perform.ts'
-import { Stage } from './support/stage.ts'
-import type { Telling } from './support/story.ts'
+import type { Telling } from './support/render.ts'
+import { perform } from './support/run-demo.ts'
 
 const HOSTS = ['s1', 's2', 's3', 's4', 's5']
 const TOLD = new Set([

@@ -2,18 +2,19 @@
  * The demo of chapter 04: an ensemble sells seats, loses its leader in the middle of two sales, and the leader comes back.
  * `npx tsx chapters/04-zab.ts --help`
  */
-import { Ensemble, ensembleOptions, type Message, type Operation, type ServerAddress } from '../src/hosts/simulation/index.ts'
+
 import { formatId, Prng, utf8, type Zxid } from '../src/kernel/index.ts'
 import { createPeer } from '../src/peer/index.ts'
+import { Ensemble, ensembleOptions, type Message, type Operation, type ServerAddress } from '../src/simulator/index.ts'
 import { CreateMode } from '../src/wire/index.ts'
 import { broken } from './04-zab/broken.ts'
 import { ask } from './04-zab/question.ts'
-import { Clerk } from './support/clerk.ts'
+import { Recording } from './support/ensemble-demo.ts'
 import { Logs } from './support/logs.ts'
 import { type ChapterOptions, chapterOptions } from './support/options.ts'
-import { perform } from './support/perform.ts'
-import { Recording } from './support/recording.ts'
-import type { Telling } from './support/story.ts'
+import { Clerk } from './support/queued-client.ts'
+import type { Telling } from './support/render.ts'
+import { perform } from './support/run-demo.ts'
 
 const APP = 'app'
 /** What the demo draws is its own, so that it does not change what the world draws. */

@@ -8,13 +8,13 @@ import { type ACL, decodeTransaction, type Id, Perms, type Transaction } from '.
 import { broken } from './05-znodes/broken.ts'
 import { Preparer } from './05-znodes/preparer.ts'
 import { ask } from './05-znodes/question.ts'
-import { tellCode, tellTxn, tellWish, textOf, type Wish } from './05-znodes/wishes.ts'
+import { tellCode, tellTxn, tellWish, textOf, type Wish } from './05-znodes/requests.ts'
 import { columns } from './support/columns.ts'
+import { Stage } from './support/demo.ts'
 import { fuzzySnapshot, loaded } from './support/fuzzy.ts'
 import { type ChapterOptions, chapterOptions } from './support/options.ts'
-import { perform } from './support/perform.ts'
-import { Stage } from './support/stage.ts'
-import type { Telling } from './support/story.ts'
+import type { Telling } from './support/render.ts'
+import { perform } from './support/run-demo.ts'
 
 const APP: SessionId = 0x1000a57e0000n
 /** The server itself, which asks for what nobody else may. */

@@ -3,17 +3,17 @@
  * `npx tsx chapters/06-sessions.ts --help`
  */
 import type { ZooKeeper } from '../src/client/index.ts'
-import type { CreateServer, Message } from '../src/hosts/simulation/index.ts'
 import { formatId, type Millis, type SessionId } from '../src/kernel/index.ts'
 import { initialSessionId, type SessionTracker } from '../src/sessions/index.ts'
+import type { CreateServer, Message } from '../src/simulator/index.ts'
 import { broken } from './06-sessions/broken.ts'
 import { everyServerExpires, sessionIsConnection } from './06-sessions/first-versions.ts'
 import { ask } from './06-sessions/question.ts'
+import { Theatre } from './support/async-demo.ts'
 import { columns } from './support/columns.ts'
 import { type ChapterOptions, chapterOptions } from './support/options.ts'
-import { perform } from './support/perform.ts'
-import type { Telling } from './support/story.ts'
-import { Theatre } from './support/theatre.ts'
+import type { Telling } from './support/render.ts'
+import { perform } from './support/run-demo.ts'
 
 const HOLD = '/hold-7'
 const TIMEOUT: Millis = 4000

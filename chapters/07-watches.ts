@@ -3,16 +3,16 @@
  * `npx tsx chapters/07-watches.ts --help`
  */
 import type { ZooKeeper } from '../src/client/index.ts'
-import type { CreateServer, Message } from '../src/hosts/simulation/index.ts'
 import { fromUtf8, type Millis } from '../src/kernel/index.ts'
+import type { CreateServer, Message } from '../src/simulator/index.ts'
 import { Perms } from '../src/wire/index.ts'
 import { broken } from './07-watches/broken.ts'
 import { eventsAfterAnswers } from './07-watches/first-versions.ts'
 import { ask } from './07-watches/question.ts'
+import { Theatre } from './support/async-demo.ts'
 import { type ChapterOptions, chapterOptions } from './support/options.ts'
-import { perform } from './support/perform.ts'
-import type { Telling } from './support/story.ts'
-import { Theatre } from './support/theatre.ts'
+import type { Telling } from './support/render.ts'
+import { perform } from './support/run-demo.ts'
 
 /** All of it is said between clients and their servers. */
 const TOLD = new Set([

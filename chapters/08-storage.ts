@@ -3,18 +3,18 @@
  * `npx tsx chapters/08-storage.ts --help`
  */
 import type { ZooKeeper } from '../src/client/index.ts'
-import type { Message } from '../src/hosts/simulation/index.ts'
 import { formatId } from '../src/kernel/index.ts'
+import type { Message } from '../src/simulator/index.ts'
 import { type DiskOperation, snapshotFiles } from '../src/storage/index.ts'
 import { broken } from './08-storage/broken.ts'
 import { drawn, logOf, verdictOn, withBytes } from './08-storage/log-file.ts'
 import { oneSale, type Sale } from './08-storage/one-sale.ts'
 import { ask } from './08-storage/question.ts'
+import { Theatre } from './support/async-demo.ts'
 import { columns } from './support/columns.ts'
 import { type ChapterOptions, chapterOptions } from './support/options.ts'
-import { perform } from './support/perform.ts'
-import type { Telling } from './support/story.ts'
-import { Theatre } from './support/theatre.ts'
+import type { Telling } from './support/render.ts'
+import { perform } from './support/run-demo.ts'
 
 /** So many worlds in which the power fails in the moment of the answer. */
 const WORLDS = 20

@@ -10,11 +10,11 @@ import { crowdAt } from './09-recipes/counting.ts'
 import { CountingBarrier, createStubbornly, electAsTold, lockByCreating, type ToldElection, takeFirst } from './09-recipes/first-versions.ts'
 import { OTHERS } from './09-recipes/others.ts'
 import { ask } from './09-recipes/question.ts'
+import { Theatre } from './support/async-demo.ts'
 import { columns } from './support/columns.ts'
 import { type ChapterOptions, chapterOptions } from './support/options.ts'
-import { perform } from './support/perform.ts'
-import type { Telling } from './support/story.ts'
-import { Theatre } from './support/theatre.ts'
+import type { Telling } from './support/render.ts'
+import { perform } from './support/run-demo.ts'
 
 const SERVERS = ['s1', 's2', 's3']
 const TIMEOUT = 2000

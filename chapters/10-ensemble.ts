@@ -3,17 +3,17 @@
  * `npx tsx chapters/10-ensemble.ts --help`
  */
 import type { ZooKeeper } from '../src/client/index.ts'
-import { type CreateServer, MUSEUM, type Observed, withBug } from '../src/hosts/simulation/index.ts'
 import { formatId, fromUtf8 } from '../src/kernel/index.ts'
 import { createPeer } from '../src/peer/index.ts'
+import { type CreateServer, MUSEUM, type Observed, withBug } from '../src/simulator/index.ts'
 import { broken } from './10-ensemble/broken.ts'
 import { packetsOfAWrite } from './10-ensemble/packets.ts'
 import { ask } from './10-ensemble/question.ts'
+import { Theatre } from './support/async-demo.ts'
 import { columns } from './support/columns.ts'
 import { type ChapterOptions, chapterOptions } from './support/options.ts'
-import { perform } from './support/perform.ts'
-import type { Telling } from './support/story.ts'
-import { Theatre } from './support/theatre.ts'
+import type { Telling } from './support/render.ts'
+import { perform } from './support/run-demo.ts'
 
 /** What is said about the theatre's business; what only keeps things alive is left out. */
 const TOLD = new Set([

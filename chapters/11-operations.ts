@@ -8,12 +8,12 @@ import { majority } from '../src/quorum/index.ts'
 import type { LeaderState } from '../src/zab/index.ts'
 import { broken } from './11-operations/broken.ts'
 import { ask } from './11-operations/question.ts'
+import { Theatre } from './support/async-demo.ts'
 import { columns } from './support/columns.ts'
+import type { Link } from './support/demo.ts'
 import { type ChapterOptions, chapterOptions } from './support/options.ts'
-import { perform } from './support/perform.ts'
-import type { Link } from './support/stage.ts'
-import type { Telling } from './support/story.ts'
-import { Theatre } from './support/theatre.ts'
+import type { Telling } from './support/render.ts'
+import { perform } from './support/run-demo.ts'
 
 const TOLD = new Set([
   'create2',

@@ -9,11 +9,11 @@ import * as hdfs from './12-in-the-wild/hdfs.ts'
 import * as kafka from './12-in-the-wild/kafka.ts'
 import { ask } from './12-in-the-wild/question.ts'
 import { type Direct, everyMishap, Trial } from './12-in-the-wild/trial.ts'
+import { Theatre } from './support/async-demo.ts'
 import { columns } from './support/columns.ts'
 import { type ChapterOptions, chapterOptions } from './support/options.ts'
-import { perform } from './support/perform.ts'
-import type { Telling } from './support/story.ts'
-import { Theatre } from './support/theatre.ts'
+import type { Telling } from './support/render.ts'
+import { perform } from './support/run-demo.ts'
 
 function play({ seed }: ChapterOptions): Promise<readonly string[]> {
   return new Visit(seed).play()

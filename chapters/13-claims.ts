@@ -7,11 +7,11 @@ import { CLAIMS, claimOf, TOPICS } from './13-claims/catalogue.ts'
 import { type Claim, type Verdict, WORDS } from './13-claims/claim.ts'
 import { judge } from './13-claims/run.ts'
 import { columns } from './support/columns.ts'
+import { Stage } from './support/demo.ts'
 import { type ChapterOptions, chapterOptions } from './support/options.ts'
-import { perform } from './support/perform.ts'
 import type { Question } from './support/question.ts'
-import { Stage } from './support/stage.ts'
-import type { Telling } from './support/story.ts'
+import type { Telling } from './support/render.ts'
+import { perform } from './support/run-demo.ts'
 
 const HOSTS = ['app', 's1', 's2', 's3']
 const MARKS: Readonly<Record<Verdict, string>> = { true: '✔', false: '✘', half: '≈' }

@@ -9,7 +9,7 @@ const at = (path: string) => fileURLToPath(new URL(path, import.meta.url))
 
 /** What a chapter has for the terminal is not for the page. */
 const STAND_INS: readonly (readonly [RegExp, string])[] = [
-  [/\/support\/perform\.ts$/, at('stand-ins/perform.ts')],
+  [/\/support\/run-demo\.ts$/, at('stand-ins/run-demo.ts')],
   [/\/support\/options\.ts$/, at('stand-ins/options.ts')],
   [/\/live\.ts$/, at('stand-ins/live.ts')],
 ]
@@ -28,6 +28,6 @@ export default defineConfig({
   plugins: [someServers(), swapped(), standIns(), places(at('..'))],
   oxc: { jsx: { runtime: 'automatic', importSource: 'preact' } },
   worker: { format: 'es', plugins: () => [someServers(), swapped(), standIns()] },
-  build: { outDir: at('../docs/lab'), emptyOutDir: true, target: 'es2023', modulePreload: { polyfill: false }, chunkSizeWarningLimit: 2000 },
+  build: { outDir: at('../site/dist/lab'), emptyOutDir: true, target: 'es2023', modulePreload: { polyfill: false }, chunkSizeWarningLimit: 2000 },
   server: { host: '127.0.0.1', fs: { allow: [at('..')] } },
 })

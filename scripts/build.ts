@@ -13,7 +13,7 @@ const ENTRIES = { index: 'src/index.ts', recipes: 'src/recipes/index.ts', testin
 const PROGRAMS = {
   zk: 'src/cli/zk.ts',
   'zk-log': 'src/cli/zk-log.ts',
-  'zk-server': 'src/cli/server-words.ts',
+  'zk-server': 'src/cli/zk-server-main.ts',
   'zk-snapshot': 'src/cli/zk-snapshot.ts',
 }
 

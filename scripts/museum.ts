@@ -6,7 +6,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { Command } from 'commander'
 import { z } from 'zod'
-import { type Exhibit, type Finding, hunt, MUSEUM, replay } from '../src/hosts/simulation/index.ts'
+import { type Exhibit, type Finding, hunt, MUSEUM, replay } from '../src/simulator/index.ts'
 import { checkedOptions } from './command-line.ts'
 
 const FOUND = new URL('../test/museum/found.json', import.meta.url)

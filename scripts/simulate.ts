@@ -15,7 +15,7 @@ import {
   tellBlock,
   violations,
   WORSE_FAULT_KINDS,
-} from '../src/hosts/simulation/index.ts'
+} from '../src/simulator/index.ts'
 import { checkedOptions, withFiles } from './command-line.ts'
 import { runSeeds } from './simulate/jobs.ts'
 import { explain, type Run, readRun, runOnce, tellRun } from './simulate/one-run.ts'

@@ -32,7 +32,7 @@
  * @module zookeeper-from-scratch
  */
 import { type ClientOptions, createClient as createClientOn, type ZooKeeper } from './client/index.ts'
-import { nodeClientHost, type TlsOptions } from './hosts/node/client.ts'
+import { nodeClientHost, type TlsOptions } from './node/client.ts'
 
 export interface NodeClientOptions extends ClientOptions {
   /** Connect over TLS, to a secure client port or one that takes both; plain TCP when left out. */
@@ -108,4 +108,4 @@ export {
   untilAnswered,
   WatchOverflowError,
 } from './client/index.ts'
-export { CLIENT_CHANNEL, type TlsOptions } from './hosts/node/client.ts'
+export { CLIENT_CHANNEL, type TlsOptions } from './node/client.ts'

@@ -24,4 +24,4 @@
  *
  * @module zookeeper-from-scratch/testing
  */
-export { startEnsemble, TestEnsemble, type TestEnsembleOptions, TestServer } from './hosts/node/test-ensemble.ts'
+export { startEnsemble, TestEnsemble, type TestEnsembleOptions, TestServer } from './node/test-ensemble.ts'

@@ -1,9 +1,9 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { MUSEUM } from '../src/hosts/simulation/index.ts'
+import { MUSEUM } from '../src/simulator/index.ts'
 
 const root = new URL('../', import.meta.url)
-const page = readFileSync(new URL('test/known-bugs.md', root), 'utf8')
+const page = readFileSync(new URL('docs/known-bugs.md', root), 'utf8')
 const rows = [...page.matchAll(/^\| (\d+) \| ([^|]*) \| ([^|]*) \| (.*) \|$/gm)].map(([, number, tickets, , how]) => ({
   number: Number(number),
   tickets: [...(tickets ?? '').matchAll(/\d+/g)].map(([ticket]) => ticket),

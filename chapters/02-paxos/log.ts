@@ -1,8 +1,8 @@
 /** The scenes of chapter 02 about a log: two leaders, three places, and a change without the one that it rests on. */
 import type { Ballot, Slot, Value } from '../../src/paxos/index.ts'
 import { columns } from '../support/columns.ts'
+import type { Link, Stage } from '../support/demo.ts'
 import type { PaxosWorld } from '../support/paxos-world.ts'
-import type { Link, Stage } from '../support/stage.ts'
 import { staged, want } from './one-decree.ts'
 
 /** What the theatre does; the second change rests on the first. */

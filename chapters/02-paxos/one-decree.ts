@@ -1,10 +1,10 @@
 /** The scenes of chapter 02 about one decree: who gets seat 1? */
 import { type Slot, THE_DECREE } from '../../src/paxos/index.ts'
 import { columns } from '../support/columns.ts'
+import type { Link, Stage } from '../support/demo.ts'
 import { MISTAKES, type MistakeName, mostFrequent } from '../support/paxos-mistakes.ts'
 import { searchAllOrders } from '../support/paxos-search.ts'
 import { PaxosWorld, type PaxosWorldOptions } from '../support/paxos-world.ts'
-import type { Link, Stage } from '../support/stage.ts'
 
 const APP = 'app'
 /** How often a proposer may try. */

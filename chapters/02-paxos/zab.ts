@@ -1,12 +1,13 @@
 /** The same schedule on whole servers: leaders fail at the same moments, with the same things on their disks. */
-import { Ensemble, ensembleOptions, type ServerAddress } from '../../src/hosts/simulation/index.ts'
+
 import { parseTrace, utf8 } from '../../src/kernel/index.ts'
 import { createPeer } from '../../src/peer/index.ts'
+import { Ensemble, ensembleOptions, type ServerAddress } from '../../src/simulator/index.ts'
 import { CreateMode } from '../../src/wire/index.ts'
-import { Clerk } from '../support/clerk.ts'
+import type { Stage } from '../support/demo.ts'
+import { Recording } from '../support/ensemble-demo.ts'
 import { Logs } from '../support/logs.ts'
-import { Recording } from '../support/recording.ts'
-import type { Stage } from '../support/stage.ts'
+import { Clerk } from '../support/queued-client.ts'
 import { BALCONY, STALLS } from './log.ts'
 
 const NAMES = ['s1', 's2', 's3'] as const

@@ -2,16 +2,17 @@
  * The znodes of one server without network, disk and clients: a real pipeline turns requests into transactions and applies
  * them. Chapter 05 lets one of these prepare for all servers (the rule), or each for itself (the first version).
  */
-import { replaceMethod } from '../../src/hosts/simulation/museum/surgery.ts'
+
 import { JuteReader } from '../../src/jute/index.ts'
 import type { SessionId, Zxid } from '../../src/kernel/index.ts'
 import { DEFAULT_CLIENT_SETTINGS } from '../../src/peer/index.ts'
 import { newRequest, type PipelineEffect, PreparingPipeline } from '../../src/pipeline/index.ts'
 import { SessionTracker } from '../../src/sessions/index.ts'
+import { replaceMethod } from '../../src/simulator/museum/patch.ts'
 import { AccessControl, ZKDatabase } from '../../src/tree/index.ts'
 import { Watches } from '../../src/watches/index.ts'
 import { decodeTransaction, type Id, ReplyHeader, type Txn } from '../../src/wire/index.ts'
-import { encodeWish, type Wish } from './wishes.ts'
+import { encodeWish, type Wish } from './requests.ts'
 
 /** What was made of a request. */
 export interface Prepared {

@@ -3,7 +3,7 @@ import { Prng, type SessionId } from '../../src/kernel/index.ts'
 import { sequencePath } from '../../src/tree/index.ts'
 import type { Question } from '../support/question.ts'
 import { Preparer } from './preparer.ts'
-import { tellWish, type Wish } from './wishes.ts'
+import { tellWish, type Wish } from './requests.ts'
 
 const APP: SessionId = 1n
 const TAKE: Wish = { op: 'create', path: '/queue/n-', data: null, mode: 'PERSISTENT_SEQUENTIAL' }

@@ -1,9 +1,10 @@
 /** Two servers that look right and are not: each is the real one with its idea of a session replaced. */
-import type { CreateServer } from '../../src/hosts/simulation/index.ts'
-import { Afterwards, replaceMethod } from '../../src/hosts/simulation/museum/surgery.ts'
+
 import type { Millis, Now, SessionId } from '../../src/kernel/index.ts'
 import { createPeer, type Peer } from '../../src/peer/index.ts'
 import { newRequest } from '../../src/pipeline/index.ts'
+import type { CreateServer } from '../../src/simulator/index.ts'
+import { Afterwards, replaceMethod } from '../../src/simulator/museum/patch.ts'
 import { OpCode } from '../../src/wire/index.ts'
 
 /** When a client's connection breaks, its session ends. */

@@ -1,7 +1,8 @@
 /** A server that tells its clients of changes and is not careful when: the real one, with its events held back. */
-import type { CreateServer } from '../../src/hosts/simulation/index.ts'
-import { onServing, replaceMethod } from '../../src/hosts/simulation/museum/surgery.ts'
+
 import { createPeer } from '../../src/peer/index.ts'
+import type { CreateServer } from '../../src/simulator/index.ts'
+import { onServing, replaceMethod } from '../../src/simulator/museum/patch.ts'
 
 /** An event waits until its server has given two more answers, to whomever. */
 export const eventsAfterAnswers: CreateServer = (settings) => {

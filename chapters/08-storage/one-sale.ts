@@ -1,7 +1,8 @@
 /** A server that stands alone sells one seat, and the power fails. What was the app told, and what is there afterwards? */
-import { Ensemble, ensembleOptions, type Operation, type Workload } from '../../src/hosts/simulation/index.ts'
+
 import { type Millis, utf8 } from '../../src/kernel/index.ts'
 import { createPeer, Peer } from '../../src/peer/index.ts'
+import { Ensemble, ensembleOptions, type Operation, type Workload } from '../../src/simulator/index.ts'
 import type { DiskOperation } from '../../src/storage/index.ts'
 import { CreateMode } from '../../src/wire/index.ts'
 

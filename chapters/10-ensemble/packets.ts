@@ -1,7 +1,8 @@
 /** Counts what servers say to each other about one write. */
-import { Conversation, Ensemble, ensembleOptions, type Operation, type Workload } from '../../src/hosts/simulation/index.ts'
+
 import { utf8 } from '../../src/kernel/index.ts'
 import { createPeer } from '../../src/peer/index.ts'
+import { Conversation, Ensemble, ensembleOptions, type Operation, type Workload } from '../../src/simulator/index.ts'
 import { CreateMode } from '../../src/wire/index.ts'
 
 /** The packets of a write, in the order in which they are sent. */

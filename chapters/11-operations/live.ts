@@ -4,7 +4,7 @@ import os from 'node:os'
 import path from 'node:path'
 import { Ensemble, type Member } from '../../src/cli/ensemble.ts'
 import { askWord, valueOf } from '../../src/cli/four-letter-word.ts'
-import { InvalidConfiguration, loadConfiguration } from '../../src/hosts/node/index.ts'
+import { InvalidConfiguration, loadConfiguration } from '../../src/node/index.ts'
 
 /** Where real servers of this book run. */
 export const HOST = '127.0.0.1'

@@ -5,7 +5,7 @@
 import type { ZooKeeper } from '../../src/client/index.ts'
 import type { Millis } from '../../src/kernel/index.ts'
 import { ensurePath } from '../../src/recipes/index.ts'
-import type { Theatre } from '../support/theatre.ts'
+import type { Theatre } from '../support/async-demo.ts'
 
 /** How somebody fails: for good, or so that it does not notice and comes back. */
 export type Failure = 'crash' | 'pause'

@@ -1,8 +1,8 @@
 /** Claims about running servers. */
 
-import { replaceMethod } from '../../src/hosts/simulation/museum/surgery.ts'
 import type { HostFacts } from '../../src/operations/index.ts'
 import { answerWord } from '../../src/operations/index.ts'
+import { replaceMethod } from '../../src/simulator/museum/patch.ts'
 import { columns } from '../support/columns.ts'
 import type { Claim, Topic } from './claim.ts'
 import { confidential, fiveServers } from './live.ts'

@@ -6,9 +6,9 @@ import { majority } from '../../src/quorum/index.ts'
 import { executed, tableOf, twoLeaders } from '../02-paxos/log.ts'
 import { ATTEMPTS, attempt, insist } from '../02-paxos/one-decree.ts'
 import { zabOnTheSameSchedule } from '../02-paxos/zab.ts'
+import { Stage } from '../support/demo.ts'
 import { MISTAKES, type MistakeName, mostFrequent } from '../support/paxos-mistakes.ts'
 import { PaxosWorld } from '../support/paxos-world.ts'
-import { Stage } from '../support/stage.ts'
 import type { Claim, Topic } from './claim.ts'
 
 const zabIsPaxos: Claim = {

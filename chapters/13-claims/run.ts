@@ -1,10 +1,11 @@
 /** The stage on which a claim is tried: it collects what is found, and knows what was said. */
-import { Conversation, type CreateServer, type EnsembleOptions, type Message } from '../../src/hosts/simulation/index.ts'
+
 import { fromUtf8, parseTrace, type TraceRecord } from '../../src/kernel/index.ts'
 import { createPeer } from '../../src/peer/index.ts'
-import { type Link, STAGE } from '../support/stage.ts'
-import { wrapped } from '../support/story.ts'
-import { Theatre } from '../support/theatre.ts'
+import { Conversation, type CreateServer, type EnsembleOptions, type Message } from '../../src/simulator/index.ts'
+import { Theatre } from '../support/async-demo.ts'
+import { type Link, STAGE } from '../support/demo.ts'
+import { wrapped } from '../support/render.ts'
 import { type Claim, type Finding, type Verdict, verdictOf, WORDS } from './claim.ts'
 
 /** How long it takes, on a quiet network, until everybody has heard of something, in ms. */

@@ -1,8 +1,8 @@
 /** Claims about how a write becomes one, and what survives a leader. */
 import { readFileSync } from 'node:fs'
-import { type CreateServer, MUSEUM, parseScenario, playScenario, withBug } from '../../src/hosts/simulation/index.ts'
 import { formatId, type Zxid } from '../../src/kernel/index.ts'
 import { createPeer } from '../../src/peer/index.ts'
+import { type CreateServer, MUSEUM, parseScenario, playScenario, withBug } from '../../src/simulator/index.ts'
 import type { Claim, Topic } from './claim.ts'
 import { allOrNone, fifo, twoLeaders, uniqueZxid } from './history.ts'
 

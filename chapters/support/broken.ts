@@ -13,7 +13,7 @@ import { root } from '../../exercises/support/catalogue.ts'
 import { variantOf } from '../../exercises/support/cut.ts'
 import { fromWorkspace, Scratch } from '../../exercises/support/scratch.ts'
 import { type Swap, swapEnvironment } from '../../src/cli/swap.ts'
-import { scenesOf } from './prose.ts'
+import { scenesOf } from './quotations.ts'
 
 /** A rule of the code, broken. */
 export interface Broken {

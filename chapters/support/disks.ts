@@ -1,9 +1,10 @@
 /** What is on the disks at each step of a story, for a reader who goes through it event by event. */
-import type { Ensemble } from '../../src/hosts/simulation/index.ts'
+
 import type { TraceRecord } from '../../src/kernel/index.ts'
-import type { StageCamera } from './camera.ts'
+import type { Ensemble } from '../../src/simulator/index.ts'
+import { STAGE } from './demo.ts'
 import { Logs } from './logs.ts'
-import { STAGE } from './stage.ts'
+import type { StageCamera } from './trace-hook.ts'
 
 const TITLE = 'on the disks; (in brackets): written, but not safe yet'
 

@@ -2,7 +2,7 @@
 import type { CnxEffect, CnxEvent, ElectionConnection, ElectionEffect, ElectionEvent } from '../../src/election/index.ts'
 import { formatId, type Sid } from '../../src/kernel/index.ts'
 import type { Notification } from '../../src/wire/index.ts'
-import type { StageMessage } from './stage.ts'
+import type { StageMessage } from './demo.ts'
 
 /** One step of one machine: what it says to another server is there as a message. */
 export interface ElectionStep {

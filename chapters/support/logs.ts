@@ -1,6 +1,7 @@
 /** Which server has which transaction in its log: a table, kept from what the servers let be observed. */
-import type { Observed } from '../../src/hosts/simulation/index.ts'
+
 import { formatId, type Zxid } from '../../src/kernel/index.ts'
+import type { Observed } from '../../src/simulator/index.ts'
 import { decodeTransaction } from '../../src/wire/index.ts'
 
 interface Log {

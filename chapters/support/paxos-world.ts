@@ -26,8 +26,8 @@ import {
   type Value,
 } from '../../src/paxos/index.ts'
 import { majority, type QuorumVerifier } from '../../src/quorum/index.ts'
+import type { Link, StageMessage } from './demo.ts'
 import type { Mistake } from './paxos-mistakes.ts'
-import type { Link, StageMessage } from './stage.ts'
 
 export interface PaxosWorldOptions {
   readonly seed: bigint

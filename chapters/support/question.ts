@@ -1,5 +1,5 @@
 /** Questions for the reader. Each one is computed from a seed, so there is always a new one. */
-import { wrapped } from './story.ts'
+import { wrapped } from './render.ts'
 
 export interface Question {
   /** What the reader has to know, in paragraphs. Lines that begin with a blank, such as those of a table, are not wrapped. */

@@ -4,7 +4,7 @@
  */
 import { createInterface } from 'node:readline'
 import type { DisksFilm } from './disks.ts'
-import { type Told, WIDTH } from './story.ts'
+import { type Told, WIDTH } from './render.ts'
 
 const HELP = 'n, space, Enter: next · b, p: back · g: first · G: last · h: help · q: quit'
 /** The same beside the place in the story: in 80 columns, and in fewer. */

@@ -1,5 +1,5 @@
-import { type CreateServer, MUSEUM, parseScenario, playScenario, ScenarioError, withBug } from '../../src/hosts/simulation/index.ts'
 import { createPeer } from '../../src/peer/index.ts'
+import { type CreateServer, MUSEUM, parseScenario, playScenario, ScenarioError, withBug } from '../../src/simulator/index.ts'
 import { WrongAnswer } from '../support/check.ts'
 import type { Checks } from '../support/exercise.ts'
 import { againstTheHastyFollower, againstTheHastyLeader, type Say } from './schedules.ts'

@@ -1,12 +1,12 @@
 /** What was chosen on the stage: what is known of it, and what one can do to it. */
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
-import type { Action, Packet, Picture } from '../../src/hosts/simulation/index.ts'
+import type { Action, Packet, Picture } from '../../src/simulator/index.ts'
 import type { Inspection } from '../world/inspect.ts'
+import type { Troubles } from './branches.ts'
 import { numberOf, phaseOf, plainNumbers, roleOf } from './labels.ts'
+import type { Show } from './playback.ts'
 import { reveal } from './reveal.ts'
-import type { Show } from './show.ts'
 import type { Choice } from './stage.tsx'
-import type { Troubles } from './takes.ts'
 import type { Lab } from './use-lab.ts'
 import { meaningOf, Words } from './words.tsx'
 

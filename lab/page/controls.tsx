@@ -1,7 +1,7 @@
 /** Play, pause, and event by event. */
 import type { Deed } from './card.tsx'
 import type { Clock } from './clock.ts'
-import type { Show } from './show.ts'
+import type { Show } from './playback.ts'
 import { timeOf } from './timeline.tsx'
 
 const SPEEDS = [0.5, 1, 2, 4, 16]

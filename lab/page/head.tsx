@@ -5,7 +5,7 @@ import { useState } from 'preact/hooks'
 import { CHAPTERS, type Entry, FIRST_STEPS, STAGE_OF_ONES_OWN, STORM, usualVariant } from '../world/catalogue.ts'
 import { addressOf, OPENING, type Scene } from '../world/scene.ts'
 import { listed } from './labels.ts'
-import type { Show } from './show.ts'
+import type { Show } from './playback.ts'
 import { ask } from './world.ts'
 
 export interface HeadProps {

@@ -1,7 +1,7 @@
 /** Short names for what is seen on the stage. */
 
-import type { Packet, Picture } from '../../src/hosts/simulation/index.ts'
 import { counterOf, epochOf, type Zxid } from '../../src/kernel/index.ts'
+import type { Packet, Picture } from '../../src/simulator/index.ts'
 
 /** What a message is about, which decides its colour. */
 export type Family = 'proposal' | 'ack' | 'commit' | 'vote' | 'client' | 'sync'

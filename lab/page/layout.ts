@@ -1,6 +1,7 @@
 /** Where everything stands on the stage: servers in a ring, clients in a row below. All lengths are in px. */
+
+import type { Show } from './playback.ts'
 import type { Body, Point } from './routes.ts'
-import type { Show } from './show.ts'
 
 export type Places = ReadonlyMap<string, Point>
 

@@ -2,7 +2,7 @@
 import { useMemo } from 'preact/hooks'
 import { epochOf, type Zxid } from '../../src/kernel/index.ts'
 import { numberOf } from './labels.ts'
-import type { Show, View } from './show.ts'
+import type { Show, View } from './playback.ts'
 import { Words } from './words.tsx'
 
 /** How a transaction fares on one server. */

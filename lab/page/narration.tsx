@@ -3,7 +3,7 @@ import { places } from 'virtual:places'
 import { useEffect, useRef } from 'preact/hooks'
 import type { Told } from '../world/story.ts'
 import { inPlainWords, plainTable } from './labels.ts'
-import type { Show } from './show.ts'
+import type { Show } from './playback.ts'
 import { Words } from './words.tsx'
 
 /** How many paragraphs stay. */

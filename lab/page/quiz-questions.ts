@@ -3,7 +3,7 @@
  */
 import { counterOf } from '../../src/kernel/index.ts'
 import { listed, numberOf } from './labels.ts'
-import type { Reign, Show, View } from './show.ts'
+import type { Reign, Show, View } from './playback.ts'
 
 export interface Question {
   /** When it is asked, when it is too late to ask because the servers have voted, and when the answer is certain, in beats. */

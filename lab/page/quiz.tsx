@@ -1,9 +1,9 @@
 /** Asks what will happen, and tells when it has. */
 import { useEffect, useRef, useState } from 'preact/hooks'
 import type { Clock } from './clock.ts'
+import type { Show } from './playback.ts'
 import { type Question, questionsOf } from './quiz-questions.ts'
 import { reveal } from './reveal.ts'
-import type { Show } from './show.ts'
 
 export interface QuizProps {
   readonly show: Show

@@ -1,7 +1,7 @@
 /** What the reader has done, and the runs that this led to: each action can be undone, and two runs can be compared. */
 import { useMemo, useState } from 'preact/hooks'
+import { deedOf, nameOf } from './branches.ts'
 import { Books } from './logs.tsx'
-import { deedOf, nameOf } from './takes.ts'
 import type { Lab } from './use-lab.ts'
 
 export function Runs({ lab, at, width }: { readonly lab: Lab; readonly at: number; readonly width: number }) {

@@ -1,11 +1,11 @@
 /** Servers, clients, the connections between them, and what is on its way. */
-import type { Picture } from '../../src/hosts/simulation/index.ts'
-import { apart } from './apart.ts'
+import type { Picture } from '../../src/simulator/index.ts'
+import { apart } from './avoid-overlap.ts'
 import { familyOf, labelOf, plainNumbers, roleOf } from './labels.ts'
 import { bodiesOf, CLIENT_HEIGHT, halfOf, heightOf, type Places, placesOf, radiusOf } from './layout.ts'
+import type { Flight, Show } from './playback.ts'
 import { isCalm } from './reveal.ts'
 import { type Point, type Route, routeOf } from './routes.ts'
-import type { Flight, Show } from './show.ts'
 
 /** What one can choose on the stage. */
 export type Choice =

@@ -1,8 +1,8 @@
 /** The time line: who led when, what went wrong, and where one stands. */
 import { useMemo, useRef } from 'preact/hooks'
-import type { Action } from '../../src/hosts/simulation/index.ts'
-import { formatAction } from '../../src/hosts/simulation/lab/action.ts'
-import type { Show } from './show.ts'
+import type { Action } from '../../src/simulator/index.ts'
+import { formatAction } from '../../src/simulator/replay/action.ts'
+import type { Show } from './playback.ts'
 
 export interface TimelineProps {
   readonly show: Show

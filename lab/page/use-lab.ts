@@ -1,11 +1,11 @@
 /** The runs that there are, which of them is shown, and how another one comes about. */
 import { useEffect, useState } from 'preact/hooks'
 import { addressOf, OPENING, type Scene, sceneAt } from '../world/scene.ts'
+import { type Take, withActions } from './branches.ts'
 import type { Deed } from './card.tsx'
 import { type Clock, useClock } from './clock.ts'
+import { Show } from './playback.ts'
 import { isCalm } from './reveal.ts'
-import { Show } from './show.ts'
-import { type Take, withActions } from './takes.ts'
 import { ask } from './world.ts'
 
 /** How much of an endless scene is played at a time, in ms. */

@@ -2,7 +2,7 @@
  * The first steps: three short scenes for a reader who has never heard of ZooKeeper. Each is data: what is done when, and what is
  * said to it. What comes of it the servers decide.
  */
-import { type Action, parseAction } from '../../src/hosts/simulation/index.ts'
+import { type Action, parseAction } from '../../src/simulator/index.ts'
 
 export interface Lesson {
   /** As it stands in the address. */

@@ -1,5 +1,7 @@
 /** Plays a scene from its seed and records it: a chapter's story, an exhibit of the museum, or the stage of one's own. */
-import { filming } from '../../chapters/support/camera.ts'
+import { filming } from '../../chapters/support/trace-hook.ts'
+import { type Millis, type TraceRecord, traceHeaderToJson, traceRecordToJson, type Zxid } from '../../src/kernel/index.ts'
+import { createPeer } from '../../src/peer/index.ts'
 import {
   type Action,
   allCheckers,
@@ -21,11 +23,9 @@ import {
   tellFault,
   variedOptions,
   withBug,
-} from '../../src/hosts/simulation/index.ts'
-import { type Millis, type TraceRecord, traceHeaderToJson, traceRecordToJson, type Zxid } from '../../src/kernel/index.ts'
-import { createPeer } from '../../src/peer/index.ts'
+} from '../../src/simulator/index.ts'
 import type { ChapterOptions } from '../stand-ins/options.ts'
-import { performed } from '../stand-ins/perform.ts'
+import { performed } from '../stand-ins/run-demo.ts'
 import { LESSON_DOORS, LESSON_SERVERS, LESSONS, type Lesson } from './lessons.ts'
 import { Recorder, TakenOver } from './recorder.ts'
 import { AddressError, type Scene } from './scene.ts'

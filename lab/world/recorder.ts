@@ -1,8 +1,9 @@
 /** Records a run for the page: its film, its narration and the lines of its trace. */
-import type { StageCamera } from '../../chapters/support/camera.ts'
-import { STAGE, type StageEvent, type StageMessage } from '../../chapters/support/stage.ts'
-import { type Action, Camera, type Checker, type Ensemble, type Packet, Player } from '../../src/hosts/simulation/index.ts'
+
+import { STAGE, type StageEvent, type StageMessage } from '../../chapters/support/demo.ts'
+import type { StageCamera } from '../../chapters/support/trace-hook.ts'
 import type { Millis, TraceRecord } from '../../src/kernel/index.ts'
+import { type Action, Camera, type Checker, type Ensemble, type Packet, Player } from '../../src/simulator/index.ts'
 import { type Notes, type Told, tellDeed, toldBy } from './story.ts'
 
 /** Thrown out of a director's work when the reader takes over. */

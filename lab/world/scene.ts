@@ -1,5 +1,5 @@
 /** What is played, as plain data and as an address: everybody who opens the address sees the same run. */
-import { type Action, formatAction, parseAction } from '../../src/hosts/simulation/index.ts'
+import { type Action, formatAction, parseAction } from '../../src/simulator/index.ts'
 import { usualVariant } from './catalogue.ts'
 
 export interface Scene {

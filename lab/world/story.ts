@@ -1,8 +1,8 @@
 /** What is told beside the stage, in the order in which it happened. */
-import { STAGE, type StageEvent } from '../../chapters/support/stage.ts'
-import type { Telling } from '../../chapters/support/story.ts'
-import { type Action, formatAction } from '../../src/hosts/simulation/index.ts'
+import { STAGE, type StageEvent } from '../../chapters/support/demo.ts'
+import type { Telling } from '../../chapters/support/render.ts'
 import type { TraceRecord } from '../../src/kernel/index.ts'
+import { type Action, formatAction } from '../../src/simulator/index.ts'
 
 /** One paragraph of the narration. */
 export interface Told {

@@ -1,6 +1,6 @@
 /** What is wrong with a text without running anything: blocks that come from nowhere, links, paths and commands that lead nowhere. */
 import { posix } from 'node:path'
-import { type Quotation, quotationsOf } from '../../chapters/support/prose.ts'
+import { type Quotation, quotationsOf } from '../../chapters/support/quotations.ts'
 import { anchorOf } from './anchors.ts'
 
 /** What there is. Paths are relative to the checkout. */

@@ -1,5 +1,5 @@
 /** The chapters as a whole: renewed, and checked against what they quote. */
-import { type Quotation, quotationsOf, quoted, renewed, type Sources } from '../../chapters/support/prose.ts'
+import { type Quotation, quotationsOf, quoted, renewed, type Sources } from '../../chapters/support/quotations.ts'
 import { Progress } from '../progress.ts'
 import { linesInSight, tally } from './audit.ts'
 import { appendices, chapters, exercisesOf, fileAt } from './library.ts'

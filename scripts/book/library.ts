@@ -2,7 +2,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import type { Exercise } from '../../chapters/support/prose.ts'
+import type { Exercise } from '../../chapters/support/quotations.ts'
 
 /** The folder of the checkout. */
 export const root = fileURLToPath(new URL('../..', import.meta.url))

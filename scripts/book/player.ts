@@ -4,7 +4,7 @@
  */
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { performed } from '../../chapters/support/perform.ts'
+import { performed } from '../../chapters/support/run-demo.ts'
 
 /** What is to be played. */
 export interface Request {

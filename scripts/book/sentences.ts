@@ -27,7 +27,7 @@ export function coursePages(): string[] {
 
 /** The folders' doors, which open with a page of theory. */
 export function theoryPages(): string[] {
-  return ['src', 'src/hosts'].flatMap((folder) =>
+  return ['src'].flatMap((folder) =>
     readdirSync(join(root, folder), { withFileTypes: true })
       .filter((entry) => entry.isDirectory() && existsSync(join(root, folder, entry.name, 'index.ts')))
       .map(({ name }) => `${folder}/${name}/index.ts`),

@@ -6,20 +6,11 @@
 import { dirname } from 'node:path'
 import ts from 'typescript'
 import { createClient, type ZooKeeper } from '../../src/client/index.ts'
-import {
-  drawFaults,
-  Ensemble,
-  type EnsembleOptions,
-  ensembleOptions,
-  FAULT_KINDS,
-  heal,
-  Programs,
-  planFaults,
-} from '../../src/hosts/simulation/index.ts'
 import { createPeer, type Peer, type PeerSettings } from '../../src/peer/index.ts'
 import { Following } from '../../src/peer/roles/following.ts'
 import { Leading } from '../../src/peer/roles/leading.ts'
 import type { Role } from '../../src/peer/roles/role.ts'
+import { drawFaults, Ensemble, type EnsembleOptions, ensembleOptions, FAULT_KINDS, heal, Programs, planFaults } from '../../src/simulator/index.ts'
 import { SnapshotSerializer } from '../../src/storage/index.ts'
 import { ZKDatabase } from '../../src/tree/index.ts'
 import { nodesOf, type Source, sources } from '../../test/support/source.ts'
@@ -37,7 +28,7 @@ export async function stateDiagrams(): Promise<Drawing[]> {
   const servers = watchServers()
   const clients = await watchClients()
   return [
-    drawing('states-server', 'src/peer/life.ts', servers.life, 'phase'),
+    drawing('states-server', 'src/peer/lifecycle.ts', servers.life, 'phase'),
     drawing('states-leader', 'src/zab/leader-state.ts', servers.leader, 'zabState'),
     drawing('states-learner', 'src/zab/learner-state.ts', servers.learner, 'stage'),
     drawing('states-connection', 'src/client/state.ts', clients.connection, 'connection'),

@@ -1,9 +1,9 @@
 /** The page of all settings, made from the table that the server itself reads. */
-import { type Fate, GUIDE } from '../../src/hosts/node/guide.ts'
+import { type Fate, GUIDE } from '../../src/node/config/known-settings.ts'
 
 const FATES: Readonly<Record<Fate, string>> = { works: 'works', idle: 'no effect', refused: 'refused' }
 
-/** `chapters/settings.md` as Markdown. */
+/** `docs/settings.md` as Markdown. */
 export function settingsPage(): string {
   const parts = GUIDE.map(({ title, settings }) => {
     const rows = settings.map(({ name, fate, text, property }) => `| \`${name}\`${property === undefined ? '' : ' ¹'} | ${FATES[fate]} | ${text} |`)
@@ -31,5 +31,5 @@ Some rules for the files:
   The counterpart has the prefix \`ssl.quorum.\` instead.
 - A \`*\` at the end of a name is a wildcard: the row covers all settings with that prefix.
 
-<!-- The tables are made from src/hosts/node/guide.ts by \`npm run settings\`. -->
+<!-- The tables are made from src/node/config/known-settings.ts by \`npm run settings\`. -->
 `

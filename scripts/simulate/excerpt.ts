@@ -3,10 +3,10 @@
  * sessions and znodes in it, wherever they occur, up to the last moment it speaks of; and between them who led and what a
  * learner was sent, since whatever goes wrong goes wrong around that.
  */
-import { Stage } from '../../chapters/support/stage.ts'
-import type { Telling } from '../../chapters/support/story.ts'
-import { Conversation, type Fault, tellFault, type Verdict } from '../../src/hosts/simulation/index.ts'
+import { Stage } from '../../chapters/support/demo.ts'
+import type { Telling } from '../../chapters/support/render.ts'
 import { type Millis, parseTrace, type Trace, type TraceRecord } from '../../src/kernel/index.ts'
+import { Conversation, type Fault, tellFault, type Verdict } from '../../src/simulator/index.ts'
 
 /** Notes that are told whatever they name: the turns of every history. */
 const TURNS = new Set(['elected', 'recovered', 'epoch-proposed', 'leader-serves', 'quorum-lost', 'sync-decided', 'learner-serves'])

@@ -1,7 +1,7 @@
 /** The process of one job of `jobs.ts`: it runs the seeds that it is sent, and answers with their results. */
 import { on } from 'node:events'
-import { runEnsemble } from '../../src/hosts/simulation/index.ts'
 import { createPeer } from '../../src/peer/index.ts'
+import { runEnsemble } from '../../src/simulator/index.ts'
 import type { Order } from './jobs.ts'
 import { allowanceOf, worldOf } from './options.ts'
 import { Watchdog } from './watchdog.ts'

@@ -1,8 +1,8 @@
 /** Seeds do not depend on each other, so each core can run some of them. The results are the same as with one core, and in the same order. */
 import { type ChildProcess, fork } from 'node:child_process'
 import { availableParallelism } from 'node:os'
-import { type RunResult, runEnsemble } from '../../src/hosts/simulation/index.ts'
 import { createPeer } from '../../src/peer/index.ts'
+import { type RunResult, runEnsemble } from '../../src/simulator/index.ts'
 import { type Options, worldOf } from './options.ts'
 import type { Watchdog } from './watchdog.ts'
 

@@ -1,6 +1,8 @@
 /** One run: recorded, told, made smaller, kept in a file and taken from there. */
 import { closeSync, mkdirSync, openSync, readFileSync, writeFileSync, writeSync } from 'node:fs'
 import { join } from 'node:path'
+import type { TraceRecord } from '../../src/kernel/index.ts'
+import { createPeer } from '../../src/peer/index.ts'
 import {
   type EnsembleOptions,
   eventsOf,
@@ -14,9 +16,7 @@ import {
   tellFault,
   type Verdict,
   violations,
-} from '../../src/hosts/simulation/index.ts'
-import type { TraceRecord } from '../../src/kernel/index.ts'
-import { createPeer } from '../../src/peer/index.ts'
+} from '../../src/simulator/index.ts'
 import { Progress } from '../progress.ts'
 import { CALLED } from './options.ts'
 import { pictureOf } from './picture.ts'

@@ -1,14 +1,7 @@
 /** What `npm run simulate` can be told. */
 import { z } from 'zod'
-import {
-  type EnsembleOptions,
-  EXTRA_FAULT_KINDS,
-  FAULT_KINDS,
-  type FaultKind,
-  variedOptions,
-  worseOptions,
-} from '../../src/hosts/simulation/index.ts'
 import { Prng } from '../../src/kernel/index.ts'
+import { type EnsembleOptions, EXTRA_FAULT_KINDS, FAULT_KINDS, type FaultKind, variedOptions, worseOptions } from '../../src/simulator/index.ts'
 
 /** How this program was called: by itself, or by one that has files swapped. */
 export const CALLED = process.env['ZK_CALLED'] ?? 'npm run simulate --'

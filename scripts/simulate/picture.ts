@@ -1,8 +1,8 @@
 /** A broken promise as a picture: what was promised and what was seen, the faults that it takes, and the part of the story that leads to it. */
 import { relative } from 'node:path'
-import { diagram, story, WIDTH, wrapped } from '../../chapters/support/story.ts'
-import { type EnsembleOptions, type Fault, runEnsemble, tellFault, type Verdict } from '../../src/hosts/simulation/index.ts'
+import { diagram, story, WIDTH, wrapped } from '../../chapters/support/render.ts'
 import { createPeer } from '../../src/peer/index.ts'
+import { type EnsembleOptions, type Fault, runEnsemble, tellFault, type Verdict } from '../../src/simulator/index.ts'
 import { Excerpt } from './excerpt.ts'
 import { promiseOf } from './promises.ts'
 

@@ -2,7 +2,7 @@
 import { execFileSync, spawn } from 'node:child_process'
 import fs from 'node:fs'
 import path from 'node:path'
-import { dataDirOf, withJavaEnv } from '../hosts/node/index.ts'
+import { dataDirOf, withJavaEnv } from '../node/index.ts'
 import { serverArguments } from './server-command.ts'
 
 /** A server that lives this long after its first words, in ms, counts as started; zkServer.sh counts from the beginning. */

@@ -1,7 +1,7 @@
 /** How a command starts `zk-server` as another process. */
 import fs from 'node:fs'
 import path from 'node:path'
-import { packageRoot } from '../hosts/node/index.ts'
+import { packageRoot } from '../node/index.ts'
 
 /**
  * Node's arguments that run one server in the foreground with the configuration `file`. A clone runs its source, and an

@@ -1,6 +1,6 @@
 /** `zk-server status`: asks a server for its mode where its clients would connect. */
 import type tls from 'node:tls'
-import { loadConfiguration } from '../hosts/node/index.ts'
+import { loadConfiguration } from '../node/index.ts'
 import { askWord, valueOf } from './four-letter-word.ts'
 
 /** How long an answer may take, in ms. */

@@ -2,7 +2,7 @@
 import fs from 'node:fs'
 import path from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { packageRoot } from '../hosts/node/index.ts'
+import { packageRoot } from '../node/index.ts'
 
 /** One file in the place of another. */
 export interface Swap {

@@ -13,8 +13,8 @@
  */
 import { createInterface, type Interface } from 'node:readline'
 import type { TlsOptions } from '../index.ts'
+import { Subject } from './live/backend.ts'
 import { LivePage } from './live/server.ts'
-import { Subject } from './live/subject.ts'
 import { readClientConfiguration } from './shell/client-configuration.ts'
 import { usageText } from './shell/commands.ts'
 import { EXIT_FAILED, EXIT_OK, Shell } from './shell/shell.ts'

@@ -3,14 +3,14 @@
 import { JuteError } from '../jute/index.ts'
 import { type Machine, type Now, unreachable } from '../kernel/index.ts'
 import type { ClientEffect, ClientEvent, ConnectionNumber } from './boundary.ts'
-import { endSession } from './ending.ts'
 import { onConnected, onHandshake } from './handshake.ts'
-import { loseConnection, onSetServers, rejectServer, tryNextServer } from './link.ts'
 import { onTimeout } from './liveness.ts'
 import { onProbeAnswer, onProbeConnected } from './probe.ts'
+import { loseConnection, onSetServers, rejectServer, tryNextServer } from './reconnect.ts'
 import { onReply } from './replies.ts'
 import { onAbandon, onAddAuth, onClose, onForgetWatches, onRequest, onUnwatch } from './requests.ts'
 import { type Cnxn, isConnected, isOver, type Out } from './state.ts'
+import { endSession } from './teardown.ts'
 
 /** The client's machine; its state is made by `newCnxn`. */
 export const clientCnxn: Machine<Cnxn, ClientEvent, ClientEffect> = { step }

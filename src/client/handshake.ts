@@ -2,12 +2,12 @@
 import { decode } from '../jute/index.ts'
 import { equalBytes, formatId, type Now, note } from '../kernel/index.ts'
 import { AuthPacket, ConnectRequest, ConnectResponse, OpCode, type SetWatches2, XID_AUTH } from '../wire/index.ts'
-import { endSession, sessionEvent } from './ending.ts'
 import { bareFrame, requestFrame } from './frames.ts'
 import { startLiveness } from './liveness.ts'
 import { startProbing } from './probe.ts'
 import { beginLogin, onSaslReply } from './sasl.ts'
 import type { Cnxn, Out } from './state.ts'
+import { endSession, sessionEvent } from './teardown.ts'
 import { encodeRequest, transmit } from './transmit.ts'
 
 /** Introduces the client: which session it wants to go on with, and which state it must not fall behind. */

@@ -7,11 +7,11 @@
 import { type Millis, type Now, note, unreachable } from '../kernel/index.ts'
 import { OpCode, XID_PING } from '../wire/index.ts'
 import type { ClientTimer } from './boundary.ts'
-import { endSession } from './ending.ts'
 import { headerFrame } from './frames.ts'
-import { loseConnection, tryNextServer } from './link.ts'
 import { onProbeTime } from './probe.ts'
+import { loseConnection, tryNextServer } from './reconnect.ts'
 import { type Cnxn, isConnected, isOver, type Out } from './state.ts'
+import { endSession } from './teardown.ts'
 
 /** However long the timeout, a ping goes out at least this often. Source: `ClientCnxn.SendThread.MAX_SEND_PING_INTERVAL`. */
 const LONGEST_PING_INTERVAL: Millis = 10_000

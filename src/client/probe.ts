@@ -5,9 +5,9 @@
  */
 import { type Millis, note, utf8 } from '../kernel/index.ts'
 import type { ConnectionNumber } from './boundary.ts'
-import { dropProbe } from './ending.ts'
-import { switchServer } from './link.ts'
+import { switchServer } from './reconnect.ts'
 import type { Cnxn, Out, Probe } from './state.ts'
+import { dropProbe } from './teardown.ts'
 
 /** The pause before a question: doubles from the first to the longest. */
 const FIRST_PAUSE: Millis = 100

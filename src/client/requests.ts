@@ -2,10 +2,10 @@
 import { type Now, note } from '../kernel/index.ts'
 import { AuthPacket, KeeperErrorCode, type KeeperErrorName, OpCode, XID_AUTH } from '../wire/index.ts'
 import type { ClientEvent, Token } from './boundary.ts'
-import { endSession } from './ending.ts'
 import { requestFrame } from './frames.ts'
 import type { ClientRequest } from './operations.ts'
 import { type Cnxn, isConnected, isOver, type Out } from './state.ts'
+import { endSession } from './teardown.ts'
 import { encodeRequest, transmit } from './transmit.ts'
 import { WatcherType } from './watch-registry.ts'
 

@@ -6,9 +6,9 @@
 import { JuteReader } from '../jute/index.ts'
 import { type Now, note } from '../kernel/index.ts'
 import { CLIENT_LOGIN, type DigestExchange, digestProof, directives, proofToken, ReplyHeader, SaslToken } from '../wire/index.ts'
-import { endSession } from './ending.ts'
-import { rejectServer } from './link.ts'
+import { rejectServer } from './reconnect.ts'
 import type { Cnxn, Out, SaslExchange, SaslLogin } from './state.ts'
+import { endSession } from './teardown.ts'
 import { encodeRequest, transmit } from './transmit.ts'
 
 /** The server has taken the session: the login begins. */

@@ -32,7 +32,7 @@
  *
  * @packageDocumentation
  */
-export * from './arrived-bytes.ts'
+
 export * from './bytes.ts'
 export * from './checksums.ts'
 export * from './ids.ts'
@@ -40,5 +40,6 @@ export * from './machine.ts'
 export * from './paths.ts'
 export * from './prng.ts'
 export * from './queue.ts'
+export * from './receive-buffer.ts'
 export * from './short-lived-map.ts'
 export * from './trace.ts'

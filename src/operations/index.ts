@@ -45,5 +45,5 @@
  */
 export { type AdminResponse, adminCommandLinks, failedCommand, finishedCommand, runAdminCommand } from './admin-commands.ts'
 export * from './facts.ts'
+export * from './four-letter-words.ts'
 export { prometheusReport } from './prometheus-report.ts'
-export * from './words.ts'

@@ -26,7 +26,7 @@ import {
 import type { ConnectionId, PeerEffect, Place } from './boundary.ts'
 import { framed, Incoming } from './frames.ts'
 import { NoLeader } from './report/no-leader.ts'
-import { OutOfReach } from './report/out-of-reach.ts'
+import { OutOfReach } from './report/unreachable-warnings.ts'
 import type { PeerSettings } from './settings.ts'
 import { DEFAULT_TIMINGS, type EnsembleTimings } from './timings.ts'
 

@@ -1,4 +1,4 @@
-/** What a server is told when it starts. Parsed from zoo.cfg by `hosts/node/configuration.ts`; made up by the simulator. */
+/** What a server is told when it starts. Parsed from zoo.cfg by `node/config/load.ts`; made up by the simulator. */
 import type { Millis, Sid } from '../kernel/index.ts'
 import type { EnsembleConfiguration, QuorumServer } from '../quorum/index.ts'
 import type { ClientSettings } from './clients/client-settings.ts'

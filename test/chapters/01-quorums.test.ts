@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest'
 import { factsOf, outcome, setsOf } from '../../chapters/01-quorums/counting.ts'
 import { ask } from '../../chapters/01-quorums/question.ts'
 import { naiveQuorum } from '../../chapters/support/naive-quorums.ts'
-import { scenesOf } from '../../chapters/support/prose.ts'
+import { scenesOf } from '../../chapters/support/quotations.ts'
 import { majority } from '../../src/quorum/index.ts'
 import { root } from '../support/source.ts'
 

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process'
 import { describe, expect, it } from 'vitest'
 import { executed } from '../../chapters/02-paxos/log.ts'
 import { ask } from '../../chapters/02-paxos/question.ts'
-import { scenesOf } from '../../chapters/support/prose.ts'
+import { scenesOf } from '../../chapters/support/quotations.ts'
 import { root } from '../support/source.ts'
 
 function scenes(seed: number): string[] {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { ask } from '../../chapters/03-election/question.ts'
-import { quotedScenes, scenesOf } from '../../chapters/support/prose.ts'
+import { quotedScenes, scenesOf } from '../../chapters/support/quotations.ts'
 import { fileAt } from '../../scripts/book/library.ts'
 import { demoOf, PATIENCE } from './demo.ts'
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { quotedScenes, scenesOf } from '../../chapters/support/prose.ts'
+import { quotedScenes, scenesOf } from '../../chapters/support/quotations.ts'
 import { fileAt } from '../../scripts/book/library.ts'
 import { parseTrace } from '../../src/kernel/index.ts'
 import { demoOf, PATIENCE } from './demo.ts'

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process'
 import { describe, expect, it } from 'vitest'
 import { ask } from '../../chapters/05-znodes/question.ts'
-import { scenesOf } from '../../chapters/support/prose.ts'
+import { scenesOf } from '../../chapters/support/quotations.ts'
 import { root } from '../support/source.ts'
 
 function scenes(seed: number): string[] {

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process'
 import { describe, expect, it } from 'vitest'
 import { packetsOfAWrite } from '../../chapters/10-ensemble/packets.ts'
 import { ask } from '../../chapters/10-ensemble/question.ts'
-import { scenesOf } from '../../chapters/support/prose.ts'
+import { scenesOf } from '../../chapters/support/quotations.ts'
 import { root } from '../support/source.ts'
 
 function scenes(...options: string[]): string[] {

@@ -3,7 +3,7 @@ import { CLAIMS, claimOf, TOPICS } from '../../chapters/13-claims/catalogue.ts'
 import { type Claim, verdictOf } from '../../chapters/13-claims/claim.ts'
 import { judge } from '../../chapters/13-claims/run.ts'
 import { fileAt } from '../../scripts/book/library.ts'
-import { type Exhibit, MUSEUM, withBug } from '../../src/hosts/simulation/index.ts'
+import { type Exhibit, MUSEUM, withBug } from '../../src/simulator/index.ts'
 import { demoOf } from './demo.ts'
 
 const { run, printed } = demoOf('13-claims')

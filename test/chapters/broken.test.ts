@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { describe, expect, it } from 'vitest'
 import { type BrokenRules, playBroken } from '../../chapters/support/broken.ts'
-import { quotationsOf } from '../../chapters/support/prose.ts'
+import { quotationsOf } from '../../chapters/support/quotations.ts'
 import { fileAt, root } from '../../scripts/book/library.ts'
 import { demoOf, PATIENCE } from './demo.ts'
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { excerpt } from '../../chapters/support/excerpt.ts'
 import { normalised } from '../../chapters/support/live.ts'
-import { quotedScenes, renewed, type Sources, wayIn } from '../../chapters/support/prose.ts'
+import { quotedScenes, renewed, type Sources, wayIn } from '../../chapters/support/quotations.ts'
 
 const OUTPUT = 'intro\n\n── A ──\none\n\n── B ──\ntwo\n'
 const CODE = 'const a = 1\nfunction f() {\n  g()\n}\nf()\n'

@@ -2,8 +2,8 @@
 import http from 'node:http'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import type { Ensemble } from '../../src/cli/ensemble.ts'
+import type { ServerState } from '../../src/cli/live/backend.ts'
 import type { LivePage } from '../../src/cli/live/server.ts'
-import type { ServerState } from '../../src/cli/live/subject.ts'
 import { type LiveEnsemble, openLiveEnsemble } from '../support/live-page.ts'
 import { until } from '../support/servers.ts'
 

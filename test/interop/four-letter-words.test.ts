@@ -155,7 +155,7 @@ describeWith([java, jetty], 'four-letter words and AdminServer beside Java', () 
   })
 })
 
-/** Metrics of queues between Java's threads, and of what this server does not have: see test/differences.md. */
+/** Metrics of queues between Java's threads, and of what this server does not have: see docs/differences.md. */
 const ABSENT = new RegExp(
   `^zk_((avg|min|max|cnt|sum|p50|p95|p99|p999)_)?(${[
     'outstanding_changes_(queued|removed)',

@@ -1,7 +1,7 @@
 /**
  * Ours and Java's 3.8.0 in lock step: random sessions of raw requests go to both, step by step, and everything that their clients
  * see has to be the same: replies, error codes, Stat fields, events and their order, closed connections. What is meant to differ
- * (test/differences.md) and what damages 3.8.0 is not sent. A difference is shrunk and printed as a transcript.
+ * (docs/differences.md) and what damages 3.8.0 is not sent. A difference is shrunk and printed as a transcript.
  *
  * `ZK_LOCKSTEP_OPERATIONS` says how many operations to send in all, `ZK_LOCKSTEP_SEED` where to begin.
  */

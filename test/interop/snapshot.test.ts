@@ -1,6 +1,6 @@
 /** A server with an empty disk gets the whole tree from a leader of the other kind, while clients go on changing it. */
 import { expect, it } from 'vitest'
-import { fill } from '../../scripts/strain/fill.ts'
+import { fill } from '../../bench/strain/fill.ts'
 import { createClient } from '../../src/index.ts'
 import { describeWith } from '../support/describe-with.ts'
 import { java } from '../support/oracle.ts'

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { CHAPTERS } from '../../lab/world/catalogue.ts'
-import { traceHash } from '../simulation/trace-hash.ts'
+import { traceHash } from '../simulator/trace-hash.ts'
 import { drag, LabInBrowser, playOn, seen } from './page.ts'
 
 let lab: LabInBrowser

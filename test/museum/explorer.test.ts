@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { type Bounds, explore, MUSEUM, SmallWorld } from '../../src/hosts/simulation/index.ts'
+import { type Bounds, explore, MUSEUM, SmallWorld } from '../../src/simulator/index.ts'
 import { EXPLORED } from './explored.ts'
 
 const BOUNDS: Bounds = { writes: 2, crashes: 1, cuts: 0, elections: 1 }

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { allCheckers, type Finding, huntingGround, MUSEUM, replay, runEnsemble, violations } from '../../src/hosts/simulation/index.ts'
 import { createPeer } from '../../src/peer/index.ts'
+import { allCheckers, type Finding, huntingGround, MUSEUM, replay, runEnsemble, violations } from '../../src/simulator/index.ts'
 
 /** Written by `npm run museum -- --record`. */
 const findings: Record<string, Finding> = JSON.parse(readFileSync(new URL('./found.json', import.meta.url), 'utf8'))

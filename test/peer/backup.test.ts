@@ -1,7 +1,7 @@
 /** What a server keeps for a backup, and what ends one. */
 import { expect, it } from 'vitest'
-import type { Member } from '../../src/hosts/simulation/index.ts'
 import type { Backup, Peer } from '../../src/peer/index.ts'
+import type { Member } from '../../src/simulator/index.ts'
 import { wholeEnsemble } from '../support/hand-client.ts'
 import { LoneServer } from '../support/lone-server.ts'
 

@@ -3,8 +3,8 @@
  * server has, the others go on without it, and when it comes back it is told to cut them off.
  */
 import { describe, expect, it } from 'vitest'
-import type { Member } from '../../src/hosts/simulation/index.ts'
 import type { Peer } from '../../src/peer/index.ts'
+import type { Member } from '../../src/simulator/index.ts'
 import type { DiskOperation } from '../../src/storage/index.ts'
 import { CreateRequest, OpCode } from '../../src/wire/index.ts'
 import { HandClient, wholeEnsemble } from '../support/hand-client.ts'

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import type { Ensemble, Member } from '../../src/hosts/simulation/index.ts'
 import type { Peer } from '../../src/peer/index.ts'
+import type { Ensemble, Member } from '../../src/simulator/index.ts'
 import { CreateRequest, KeeperErrorCode, OpCode, PathWatchRequest, XID_PING } from '../../src/wire/index.ts'
 import { follower, HandClient, wholeEnsemble } from '../support/hand-client.ts'
 import { createRequest } from '../support/lone-server.ts'

@@ -3,10 +3,10 @@
  * ensemble, in `/zookeeper/config`. But these servers must stay in their own ensemble.
  */
 import { expect, it } from 'vitest'
-import { Ensemble, ensembleOptions } from '../../src/hosts/simulation/index.ts'
 import { fromUtf8, utf8 } from '../../src/kernel/index.ts'
 import { createPeer, type Peer } from '../../src/peer/index.ts'
 import { parseConfiguration } from '../../src/quorum/index.ts'
+import { Ensemble, ensembleOptions } from '../../src/simulator/index.ts'
 import { SnapshotSerializer } from '../../src/storage/index.ts'
 import type { ZKDatabase } from '../../src/tree/index.ts'
 import { databaseAt, wholeSnapshot } from '../storage/support.ts'

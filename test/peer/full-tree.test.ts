@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { decode, encode } from '../../src/jute/index.ts'
 import type { PeerEffect } from '../../src/peer/index.ts'
-import { RoomForZnodes } from '../../src/peer/report/room-for-znodes.ts'
+import { RoomForZnodes } from '../../src/peer/report/znode-limit-warnings.ts'
 import { newRequest, PreparingPipeline } from '../../src/pipeline/index.ts'
 import { SessionTracker } from '../../src/sessions/index.ts'
 import { AccessControl, DataTree, MAX_ZNODES, ZKDatabase } from '../../src/tree/index.ts'

@@ -1,9 +1,9 @@
 /** What happens in the very turn in which a role ends, or a connection has to. */
 import { describe, expect, it } from 'vitest'
-import type { Ensemble, Member } from '../../src/hosts/simulation/index.ts'
 import { encode } from '../../src/jute/index.ts'
 import { concatBytes, makeZxid } from '../../src/kernel/index.ts'
 import type { Peer } from '../../src/peer/index.ts'
+import type { Ensemble, Member } from '../../src/simulator/index.ts'
 import { ConnectRequest, CreateRequest, encodeTransaction, OpCode, QuorumPacket, quorumPacket } from '../../src/wire/index.ts'
 import { follower, HandClient, wholeEnsemble } from '../support/hand-client.ts'
 import { createRequest, frame, requestFrame } from '../support/lone-server.ts'

@@ -1,8 +1,8 @@
 /** The log and the snapshots go their own ways to the disk: a write of the log takes hardly longer beside a snapshot. */
 import { expect, test } from 'vitest'
-import { Ensemble, ensembleOptions } from '../../src/hosts/simulation/index.ts'
 import { concatBytes, utf8 } from '../../src/kernel/index.ts'
 import { createPeer } from '../../src/peer/index.ts'
+import { Ensemble, ensembleOptions } from '../../src/simulator/index.ts'
 import { laneOf, SnapshotSerializer } from '../../src/storage/index.ts'
 import { ZKDatabase } from '../../src/tree/index.ts'
 import { OPEN_ACL_UNSAFE } from '../../src/wire/index.ts'

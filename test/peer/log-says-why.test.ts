@@ -1,8 +1,8 @@
 /** The questions that people ask a server's log at night. */
 import { expect, it } from 'vitest'
-import type { Member } from '../../src/hosts/simulation/index.ts'
 import { formatId } from '../../src/kernel/index.ts'
 import type { PeerEffect } from '../../src/peer/index.ts'
+import type { Member } from '../../src/simulator/index.ts'
 import { follower, wholeEnsemble } from '../support/hand-client.ts'
 import { LoneServer } from '../support/lone-server.ts'
 

@@ -1,8 +1,8 @@
 /** A server with an empty disk joins others that have a large tree: it disturbs nobody, and the length of the transfer does not count against it. */
 import { describe, expect, it } from 'vitest'
-import { Ensemble, ensembleOptions, type Member } from '../../src/hosts/simulation/index.ts'
 import { concatBytes, utf8 } from '../../src/kernel/index.ts'
 import { createPeer, type Peer } from '../../src/peer/index.ts'
+import { Ensemble, ensembleOptions, type Member } from '../../src/simulator/index.ts'
 import { SnapshotSerializer } from '../../src/storage/index.ts'
 import { ZKDatabase } from '../../src/tree/index.ts'
 import { CreateRequest, KeeperErrorCode, OPEN_ACL_UNSAFE, OpCode, ReconfigRequest } from '../../src/wire/index.ts'

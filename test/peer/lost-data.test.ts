@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { Ensemble, ensembleOptions, type Member, type SimulatedDisk } from '../../src/hosts/simulation/index.ts'
 import { createPeer } from '../../src/peer/index.ts'
+import { Ensemble, ensembleOptions, type Member, type SimulatedDisk } from '../../src/simulator/index.ts'
 import type { ZKDatabase } from '../../src/tree/index.ts'
 import { CreateRequest, OpCode } from '../../src/wire/index.ts'
 import { HandClient, wholeEnsemble } from '../support/hand-client.ts'

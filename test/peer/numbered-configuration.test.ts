@@ -1,7 +1,7 @@
 /** Where the members cannot change, some servers may still have a number for their configuration: Java servers do, and write it down. */
 import { expect, test } from 'vitest'
-import { Ensemble, ensembleOptions, type Member } from '../../src/hosts/simulation/index.ts'
 import { createPeer, type PeerSettings } from '../../src/peer/index.ts'
+import { Ensemble, ensembleOptions, type Member } from '../../src/simulator/index.ts'
 
 /** Server 5 has `reconfigEnabled=true`, and a number for the configuration that the others know without one. */
 function numbered(settings: PeerSettings): PeerSettings {

@@ -1,10 +1,10 @@
 /** The members of an ensemble change while it works: what an administrator is answered, and what becomes of the servers. */
 import { describe, expect, it, test } from 'vitest'
-import { Ensemble, ensembleOptions, type Member } from '../../src/hosts/simulation/index.ts'
 import { decode } from '../../src/jute/index.ts'
 import { fromUtf8, utf8 } from '../../src/kernel/index.ts'
 import { createPeer, type PeerSettings } from '../../src/peer/index.ts'
 import { parseConfiguration } from '../../src/quorum/index.ts'
+import { Ensemble, ensembleOptions, type Member } from '../../src/simulator/index.ts'
 import { GetDataResponse, KeeperErrorCode, keeperErrorName, OpCode, PathWatchRequest, ReconfigRequest, SetDataRequest } from '../../src/wire/index.ts'
 import { HandClient, wholeEnsemble } from '../support/hand-client.ts'
 import { LoneServer, settings as lone, requestFrame } from '../support/lone-server.ts'

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { Ensemble, ensembleOptions, type Member } from '../../src/hosts/simulation/index.ts'
 import { utf8 } from '../../src/kernel/index.ts'
 import { createPeer } from '../../src/peer/index.ts'
+import { Ensemble, ensembleOptions, type Member } from '../../src/simulator/index.ts'
 import type { ZKDatabase } from '../../src/tree/index.ts'
 import { databaseAt, logUp, wholeSnapshot } from '../storage/support.ts'
 import { MemoryDisk } from '../support/memory-disk.ts'

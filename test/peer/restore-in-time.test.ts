@@ -1,7 +1,7 @@
 /** An operator restores a backup on one server after the other, and the first one already brings its data to the others. */
 import { expect, test } from 'vitest'
-import { Ensemble, ensembleOptions, type Member } from '../../src/hosts/simulation/index.ts'
 import { createPeer, type Peer } from '../../src/peer/index.ts'
+import { Ensemble, ensembleOptions, type Member } from '../../src/simulator/index.ts'
 import { SnapshotSerializer } from '../../src/storage/index.ts'
 import { databaseAt } from '../storage/support.ts'
 

@@ -1,9 +1,9 @@
 /** An observer acks nothing. If its line carries less than the clients write, what waits for it must not take the leader's memory. */
 import { expect, it } from 'vitest'
-import { Ensemble, ensembleOptions, type Member } from '../../src/hosts/simulation/index.ts'
 import { concatBytes } from '../../src/kernel/index.ts'
 import { createPeer, type Peer } from '../../src/peer/index.ts'
 import type { Leading } from '../../src/peer/roles/leading.ts'
+import { Ensemble, ensembleOptions, type Member } from '../../src/simulator/index.ts'
 import { CreateRequest, OpCode, SetDataRequest } from '../../src/wire/index.ts'
 import { HandClient } from '../support/hand-client.ts'
 import { createRequest, requestFrame } from '../support/lone-server.ts'

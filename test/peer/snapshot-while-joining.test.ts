@@ -3,8 +3,8 @@
  * snapshot must not carry it through a power failure: the log need not have it, and no later leader would know that it is there.
  */
 import { expect, it } from 'vitest'
-import type { Member } from '../../src/hosts/simulation/index.ts'
 import type { Peer } from '../../src/peer/index.ts'
+import type { Member } from '../../src/simulator/index.ts'
 import type { DiskOperation } from '../../src/storage/index.ts'
 import { CreateRequest, OpCode } from '../../src/wire/index.ts'
 import { HandClient, wholeEnsemble } from '../support/hand-client.ts'

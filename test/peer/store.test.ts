@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { Prng } from '../../src/kernel/index.ts'
-import { type Activity, type Job, mayBegin } from '../../src/peer/disk/may-begin.ts'
 import { Store, type StoreListener } from '../../src/peer/disk/store.ts'
+import { type Activity, type Job, mayBegin } from '../../src/peer/disk/store-transitions.ts'
 import type { PeerEffect, PeerSettings } from '../../src/peer/index.ts'
 import { Metrics } from '../../src/peer/report/metrics.ts'
 import { type DiskEffect, type Lane, laneOf, type Recovered, SnapshotSerializer } from '../../src/storage/index.ts'

@@ -4,14 +4,14 @@
  * servers 3, 4 and 5 may have gone on without them, and servers 1 and 2 must not elect a leader among themselves.
  */
 import { expect, it } from 'vitest'
-import { Ensemble, ensembleOptions } from '../../src/hosts/simulation/index.ts'
 import { utf8 } from '../../src/kernel/index.ts'
 import { ElectionPort } from '../../src/peer/election-port.ts'
 import { createPeer, type PeerEffect, type PeerSettings } from '../../src/peer/index.ts'
 import { Membership } from '../../src/peer/membership.ts'
-import { ConfigurationNews } from '../../src/peer/roles/configuration-news.ts'
 import type { Ensemble as Fellows } from '../../src/peer/roles/ensemble.ts'
+import { ConfigurationNews } from '../../src/peer/roles/learner-reconfig.ts'
 import { type EnsembleConfiguration, parseConfiguration } from '../../src/quorum/index.ts'
+import { Ensemble, ensembleOptions } from '../../src/simulator/index.ts'
 import { OpCode, quorumPacket } from '../../src/wire/index.ts'
 import { databaseAt, wholeSnapshot } from '../storage/support.ts'
 import { settings } from '../support/lone-server.ts'

@@ -3,10 +3,10 @@
  * Two things must hold: whoever has given up has left nothing behind in its session, and nobody who is patient waits for ever.
  */
 import { createClient, isKeeperError, untilAnswered, type ZooKeeper } from '../../src/client/index.ts'
-import { Ensemble, ensembleOptions, Programs } from '../../src/hosts/simulation/index.ts'
 import { type Millis, Prng } from '../../src/kernel/index.ts'
 import { createPeer } from '../../src/peer/index.ts'
 import * as r from '../../src/recipes/index.ts'
+import { Ensemble, ensembleOptions, Programs } from '../../src/simulator/index.ts'
 import type { Outcome } from './stage.ts'
 
 /** What is called with a signal. What it resolves with is given back after a while, if that can be done. */

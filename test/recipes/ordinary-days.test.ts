@@ -1,8 +1,8 @@
 /** Recipes on real connections: nodes that come and go, that may not be read or are too long, slow readers, sessions that end. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { createClient as createClientOn } from '../../src/client/index.ts'
-import { nodeClientHost } from '../../src/hosts/node/client.ts'
 import { CREATOR_ALL_ACL, createClient, deleteSubTree, OPEN_ACL_UNSAFE, type ZooKeeper } from '../../src/index.ts'
+import { nodeClientHost } from '../../src/node/client.ts'
 import {
   Configuration,
   type Content,

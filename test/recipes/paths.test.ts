@@ -1,9 +1,9 @@
 /** What becomes of the nodes that recipes make above their own, when everybody has left. The ensemble looks for empty containers once a minute. */
 import { expect, it } from 'vitest'
 import { createClient, type ZooKeeper } from '../../src/client/index.ts'
-import { Ensemble, ensembleOptions, Programs } from '../../src/hosts/simulation/index.ts'
 import { createPeer } from '../../src/peer/index.ts'
 import { Election, ensurePath, Group, Lock, ReadWriteLock, Semaphore, ServiceRegistry } from '../../src/recipes/index.ts'
+import { Ensemble, ensembleOptions, Programs } from '../../src/simulator/index.ts'
 
 /** Runs a program in a simulated world, in which minutes cost nothing. */
 async function play<T>(program: (zk: ZooKeeper) => Promise<T>): Promise<T> {

@@ -1,8 +1,8 @@
 /** The stage on which recipes are tried: an ensemble of the simulated world, programs with clients, and everything that goes wrong. */
 import { createClient, isKeeperError, untilAnswered, type ZooKeeper } from '../../src/client/index.ts'
-import { Ensemble, ensembleOptions, Programs } from '../../src/hosts/simulation/index.ts'
 import { type Millis, Prng } from '../../src/kernel/index.ts'
 import { createPeer } from '../../src/peer/index.ts'
+import { Ensemble, ensembleOptions, Programs } from '../../src/simulator/index.ts'
 
 /** How long things go wrong, and how long everybody may then take to finish. */
 const TROUBLE: Millis = 6000

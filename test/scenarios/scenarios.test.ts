@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { MUSEUM, type Played, parseScenario, playScenario, ScenarioError, withBug } from '../../src/hosts/simulation/index.ts'
 import { createPeer } from '../../src/peer/index.ts'
+import { MUSEUM, type Played, parseScenario, playScenario, ScenarioError, withBug } from '../../src/simulator/index.ts'
 
 /** `UPDATE_GOLDEN=1 npx vitest run test/scenarios` writes the transcripts anew; read the difference before it is committed. */
 const UPDATE = process.env['UPDATE_GOLDEN'] === '1'

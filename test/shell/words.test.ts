@@ -5,7 +5,7 @@ import type { CommandContext } from '../../src/cli/shell/command.ts'
 import { commandNames, explain, usageText } from '../../src/cli/shell/commands.ts'
 import { reconfig } from '../../src/cli/shell/commands-config.ts'
 import { ls } from '../../src/cli/shell/commands-read.ts'
-import { parseInt32, parseOptions, splitWords } from '../../src/cli/shell/words.ts'
+import { parseInt32, parseOptions, splitWords } from '../../src/cli/shell/parse.ts'
 import { InvalidPathError, KeeperError, KeeperErrorCode } from '../../src/index.ts'
 
 test.each([

@@ -3,8 +3,8 @@ import fs from 'node:fs'
 import os from 'node:os'
 import path from 'node:path'
 import { Ensemble } from '../../src/cli/ensemble.ts'
+import { Subject } from '../../src/cli/live/backend.ts'
 import { LivePage } from '../../src/cli/live/server.ts'
-import { Subject } from '../../src/cli/live/subject.ts'
 
 export interface LiveEnsemble {
   readonly ensemble: Ensemble

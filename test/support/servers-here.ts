@@ -3,7 +3,7 @@ import fs from 'node:fs'
 import os from 'node:os'
 import path from 'node:path'
 import { askWord } from '../../src/cli/four-letter-word.ts'
-import { loadConfiguration, type RunningServer, runServer } from '../../src/hosts/node/index.ts'
+import { loadConfiguration, type RunningServer, runServer } from '../../src/node/index.ts'
 import { createPeer } from '../../src/peer/index.ts'
 import { until } from './servers.ts'
 

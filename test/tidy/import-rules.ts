@@ -29,11 +29,10 @@ export const mayImport: Readonly<Record<string, string>> = {
   recipes: 'client',
   operations: 'types:peer',
   // Hosts read configurations, which are the quorum's.
-  'hosts/simulation': 'peer client recipes jute wire quorum zab storage tree',
-  'hosts/node': 'peer client wire quorum storage operations',
-  'hosts/browser': 'peer client wire storage operations',
+  simulator: 'peer client recipes jute wire quorum zab storage tree',
+  node: 'peer client wire quorum storage operations',
   // The package's main entry: the client, bound to Node.
-  '': 'client hosts/node',
+  '': 'client node',
   cli: '*',
 }
 
@@ -41,11 +40,9 @@ export const mayImport: Readonly<Record<string, string>> = {
 const numberTables = /^(OpCode|KeeperErrorCode|CreateMode|EventType|KeeperState|[A-Z]+_[A-Z0-9_]+)$/
 
 /** Where Node and other packages may be used. */
-const outside = ['hosts/node', 'cli']
+const outside = ['node', 'cli']
 /** Where promises may be used besides: public APIs, and the world that drives them. */
-const promising = [...outside, 'client', 'recipes', 'hosts/simulation', 'hosts/browser', '']
-/** Where the surroundings of a browser may be used. */
-const surrounded = [...outside, 'hosts/browser']
+const promising = [...outside, 'client', 'recipes', 'simulator', '']
 
 const surroundings = new Set(
   `Buffer process Date performance crypto console globalThis window self fetch WebSocket Worker MessageChannel navigator require
@@ -77,14 +74,13 @@ export function importsBetween(files: readonly Source[]): Map<string, Map<string
   return folders
 }
 
-/** The folder that a file of `src/` belongs to: the first name of its path, or two below `hosts/`; '' for `src/index.ts`. */
+/** The folder that a file of `src/` belongs to: the first name of its path; '' for `src/index.ts`. */
 export function folderOf(path: string): string {
-  const names = posix.dirname(path).split('/').slice(1)
-  return names.slice(0, names[0] === 'hosts' ? 2 : 1).join('/')
+  return posix.dirname(path).split('/')[1] ?? ''
 }
 
 /** The client's host must not bring the whole server along, nor an ensemble for tests what reads zoo.cfg. */
-const sideDoors: Readonly<Record<string, readonly string[]>> = { 'hosts/node': ['src/hosts/node/client.ts', 'src/hosts/node/test-ensemble.ts'] }
+const sideDoors: Readonly<Record<string, readonly string[]>> = { node: ['src/node/client.ts', 'src/node/test-ensemble.ts'] }
 
 function doorOf(folder: string): string {
   return posix.join('src', folder, 'index.ts')
@@ -160,8 +156,8 @@ function forbiddenNames(file: Source): string[] {
   const found: string[] = []
   for (const node of nodes) {
     const name = ts.isIdentifier(node) && isFreeName(node) && !declared.has(node.text) && !isDateOfATime(node) ? node.text : undefined
-    if (name && surroundings.has(name) && !surrounded.includes(folder)) found.push(`${place(file, node)}: ${folder} touches ${name}`)
-    if (node.getText(file.tree) === 'Math.random' && !surrounded.includes(folder)) found.push(`${place(file, node)}: ${folder} touches Math.random`)
+    if (name && surroundings.has(name) && !outside.includes(folder)) found.push(`${place(file, node)}: ${folder} touches ${name}`)
+    if (node.getText(file.tree) === 'Math.random' && !outside.includes(folder)) found.push(`${place(file, node)}: ${folder} touches Math.random`)
     const promise = name === 'Promise' || node.kind === ts.SyntaxKind.AsyncKeyword || node.kind === ts.SyntaxKind.AwaitKeyword
     if (promise && !promising.includes(folder)) found.push(`${place(file, node)}: ${folder} uses a promise`)
   }

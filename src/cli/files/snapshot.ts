@@ -2,7 +2,7 @@
 import fs from 'node:fs'
 import path from 'node:path'
 import { createGunzip } from 'node:zlib'
-import { decompressSnappy } from '../../hosts/node/index.ts'
+import { decompressSnappy } from '../../node/index.ts'
 import { SnapshotReader } from '../../storage/index.ts'
 import { type TreeEntry, ZKDatabase } from '../../tree/index.ts'
 import { UnusableFile } from './pieces.ts'

@@ -9,8 +9,8 @@
 import { randomBytes, timingSafeEqual } from 'node:crypto'
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
 import { isKeeperError } from '../../index.ts'
+import type { Subject, Wish } from './backend.ts'
 import { pageOf } from './page.ts'
-import type { Subject, Wish } from './subject.ts'
 
 const HOST = '127.0.0.1'
 /** The longest wish, in characters: a znode's data and a little more. */

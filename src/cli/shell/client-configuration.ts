@@ -1,6 +1,6 @@
 /** The file that `-client-configuration` names: the client's settings as Java properties. Source: `ZKClientConfig`. */
 import fs from 'node:fs'
-import { clientTls, type TlsOptions } from '../../hosts/node/client.ts'
+import { clientTls, type TlsOptions } from '../../node/client.ts'
 import { parseProperties } from '../../quorum/index.ts'
 
 /** What of it this shell heeds; as in zkCli.sh, other keys are nobody's business here. */

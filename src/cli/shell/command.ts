@@ -1,6 +1,6 @@
 /** What a command of the shell is, and what it may use. */
 import type { WatchedEvent, ZooKeeper } from '../../index.ts'
-import type { Options } from './words.ts'
+import type { Options } from './parse.ts'
 
 /** What a command works with. */
 export interface CommandContext {

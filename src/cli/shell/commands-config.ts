@@ -4,7 +4,7 @@ import type { Stat, WatchedEvent, ZooKeeper } from '../../index.ts'
 import { formatConfiguration, parseConfiguration, parseProperties, parseServerLine } from '../../quorum/index.ts'
 import type { Command } from './command.ts'
 import { statLines } from './commands-read.ts'
-import { UsageError } from './words.ts'
+import { UsageError } from './parse.ts'
 
 export const config: Command = {
   usage: '[-c] [-w] [-s]',

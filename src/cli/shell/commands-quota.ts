@@ -5,7 +5,7 @@
 import { isKeeperError, type ZooKeeper } from '../../index.ts'
 import type { Command, CommandContext } from './command.ts'
 import { pathsBelow } from './commands-read.ts'
-import { UsageError } from './words.ts'
+import { UsageError } from './parse.ts'
 
 const ROOT = '/zookeeper/quota'
 const LIMITS = 'zookeeper_limits'

@@ -1,7 +1,7 @@
 /** Commands about the session and its watches: addauth, whoami, sync, addWatch, removewatches, version. */
 import { isKeeperError } from '../../index.ts'
 import type { Command } from './command.ts'
-import { UsageError } from './words.ts'
+import { UsageError } from './parse.ts'
 
 /** What `version` prints: the release whose protocol and output the shell follows. */
 const VERSION = '3.8.0'

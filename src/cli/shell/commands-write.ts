@@ -3,7 +3,7 @@ import { type CreateModeName, deleteSubTree, isKeeperError, listSubTree, MultiEr
 import { parseAcl } from './acl.ts'
 import type { Command } from './command.ts'
 import { statLines } from './commands-read.ts'
-import { parseInt32, UsageError } from './words.ts'
+import { parseInt32, UsageError } from './parse.ts'
 
 /** The longest TTL: 40 bits. Source: `EphemeralType.TTL`. */
 const LONGEST_TTL = 2 ** 40 - 1

@@ -11,7 +11,7 @@ import {
 import type { Command, CommandContext } from './command.ts'
 import { commands, explain, shellCommands, usageText } from './commands.ts'
 import { toJson } from './json.ts'
-import { parseOptions, splitWords, UsageError } from './words.ts'
+import { parseOptions, splitWords, UsageError } from './parse.ts'
 
 /** Exit codes. Source: `ExitCode`, `CliException`. */
 export const EXIT_OK = 0

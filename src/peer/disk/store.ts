@@ -34,8 +34,8 @@ import type { Observation } from '../report/observation.ts'
 import type { PeerSettings } from '../settings.ts'
 import { DiskTokens, type Task } from './disk-tokens.ts'
 import { LogRanges, type LogReader } from './log-ranges.ts'
-import { type Job, mayBegin } from './may-begin.ts'
 import { SnapshotSchedule } from './snapshot-schedule.ts'
+import { type Job, mayBegin } from './store-transitions.ts'
 
 /** What the store tells the server. Each call may come at any event of the disk. */
 export interface StoreListener extends LogReader {

@@ -6,7 +6,7 @@ import type { ConnectionId } from '../boundary.ts'
 import type { ClientPort } from '../clients/client-port.ts'
 import { Role, type Server } from './role.ts'
 import type { PipelineRouter, ServingPipeline } from './serving-pipeline.ts'
-import { SessionWatch } from './session-watch.ts'
+import { SessionWatch } from './session-expirer.ts'
 
 /** A server on its own: what its disk has is committed. Source: `ZooKeeperServer` as `ZooKeeperServerMain` runs it. */
 export class Standalone extends Role implements PipelineRouter {

@@ -1,0 +1,118 @@
+/** The znodes that one session alone reads and writes. So the session knows what each of them must hold, and notices every wrong answer. */
+import {
+  CreateRequest,
+  CreateResponse,
+  GetChildrenResponse,
+  GetDataResponse,
+  OPEN_ACL_UNSAFE,
+  OpCode,
+  PathWatchRequest,
+  SetDataRequest,
+  SetDataResponse,
+} from '../src/wire/index.ts'
+import { expectSame, type Reply, type Request, request } from './session.ts'
+
+/** Children that are there from the beginning. */
+const SIZE = 100
+/** The length of a znode's data, in bytes. It begins with the znode's version. */
+const LENGTH = 100
+
+export class Family {
+  private readonly parent: string
+  private readonly versions = new Array<number>(SIZE).fill(0)
+  private born = 0
+  private turn = 0
+  private fired = 0
+
+  /** @param parent the path of the znode above them all; no other session may use it */
+  constructor(parent: string) {
+    this.parent = parent
+  }
+
+  /** The requests that make the parent and its first children, one after the other. */
+  *birth(): Generator<Request, undefined> {
+    yield createRequest(this.parent)
+    while (this.born < SIZE) yield this.create()
+    return undefined
+  }
+
+  /** One more child. */
+  create(): Request {
+    return createRequest(this.child(this.born++))
+  }
+
+  /** The next child in turn gets new data. */
+  set(): Request {
+    const index = this.nextInTurn()
+    return this.change(index, () => {})
+  }
+
+  /** Reads the next child in turn. */
+  get(): Request {
+    return this.read(this.nextInTurn(), false)
+  }
+
+  /** Reads the next child in turn, and leaves a watch there. */
+  watch(): Request {
+    return this.read(this.nextInTurn(), true)
+  }
+
+  /** Changes the child that {@link watch} has read last. Its event has to arrive before the reply. */
+  fire(): Request {
+    const events = ++this.fired
+    return this.change(this.turn, (reply) => expectSame('the number of events', reply.events, events))
+  }
+
+  /** The names of all children. */
+  list(): Request {
+    return request(OpCode.getChildren, PathWatchRequest, { path: this.parent, watch: false }, ({ body }) => {
+      expectSame('the number of children', GetChildrenResponse.read(body).children.length, this.born)
+    })
+  }
+
+  private change(index: number, check: (reply: Reply) => void): Request {
+    const before = this.versions[index] as number
+    const version = before + 1
+    this.versions[index] = version
+    return request(OpCode.setData, SetDataRequest, { path: this.child(index), data: dataOf(version), version: before }, (reply) => {
+      expectSame('the version after a write', SetDataResponse.read(reply.body).stat.version, version)
+      check(reply)
+    })
+  }
+
+  private read(index: number, watch: boolean): Request {
+    const version = this.versions[index] as number
+    return request(OpCode.getData, PathWatchRequest, { path: this.child(index), watch }, ({ body }) => {
+      const { data, stat } = GetDataResponse.read(body)
+      expectSame('the version of a znode', stat.version, version)
+      expectSame('the length of the data', data?.length, LENGTH)
+      expectSame('the version that the data names', data && versionIn(data), version)
+    })
+  }
+
+  private child(index: number): string {
+    return `${this.parent}/${index}`
+  }
+
+  private nextInTurn(): number {
+    this.turn = (this.turn + 1) % SIZE
+    return this.turn
+  }
+}
+
+/** Creates a znode with data. */
+export function createRequest(path: string): Request {
+  return request(OpCode.create, CreateRequest, { path, data: dataOf(0), acl: OPEN_ACL_UNSAFE, flags: 0 }, ({ body }) => {
+    expectSame('the path of a new znode', CreateResponse.read(body).path, path)
+  })
+}
+
+function dataOf(version: number): Uint8Array {
+  const data = new Uint8Array(LENGTH)
+  new DataView(data.buffer).setInt32(0, version)
+  return data
+}
+
+function versionIn(data: Uint8Array): number {
+  return new DataView(data.buffer, data.byteOffset).getInt32(0)
+}

@@ -1,0 +1,120 @@
+/**
+ * How fast the servers are: `npm run bench` measures this checkout, `-- --vs java` compares it with Apache ZooKeeper, and `-- --vs <folder>` with
+ * another checkout. `-- --inside` measures parts of the server without sockets and disks.
+ */
+import { appendFileSync, existsSync, writeFileSync } from 'node:fs'
+import { cpus } from 'node:os'
+import { basename, join, resolve } from 'node:path'
+import { Command } from 'commander'
+import { z } from 'zod'
+import { checkedOptions, withFiles } from '../scripts/command-line.ts'
+import { Progress } from '../scripts/progress.ts'
+import { java, missing } from '../test/support/oracle.ts'
+import { chartOf, type Part } from './chart.ts'
+import { Comparison, type Contestant, type Plan } from './comparison.ts'
+import { doubtsAbout, type Row } from './figures.ts'
+import { tableOfFigures, tableOfRatios } from './table.ts'
+import { WORKLOADS } from './workloads.ts'
+
+/** How many servers there are of each kind. */
+const SIZES = [1, 3]
+const FULL = { rounds: 5, period: { warming: 1500, counted: 2500 }, znodes: 50_000 }
+const QUICK = { rounds: 2, period: { warming: 50, counted: 200 }, znodes: 1000 }
+
+const Options = z.object({
+  vs: z.string().optional(),
+  inside: z.boolean().default(false),
+  quick: z.boolean().default(false),
+  only: z.string().optional(),
+  json: z.string().optional(),
+  chart: z.string().optional(),
+})
+
+type Options = z.infer<typeof Options>
+
+interface Result {
+  readonly parts: readonly Part[]
+  readonly failures: readonly string[]
+}
+
+const progress = new Progress()
+process.once('SIGINT', () => process.exit(130))
+await main()
+
+async function main(): Promise<void> {
+  const command = new Command('bench')
+    .description('measures how fast the servers are')
+    .option('--vs <other>', 'what to compare with: java (Apache ZooKeeper), or the folder of another checkout')
+    .option('--inside', 'measure only the codec, the tree, the watches and the simulator')
+    .option('--quick', 'take less than a minute; the figures are rough')
+    .option('--only <loads>', `measure only some of these loads, separated by commas: ${Object.keys(WORKLOADS).join(', ')}`)
+    .option('--json <file>', 'write all measurements to this file')
+    .option('--chart <file>', 'draw the ratios, and write the picture to this SVG file')
+    .parse()
+  const options = checkedOptions(command, Options)
+  const fault = faultOf(options)
+  if (fault !== undefined) return command.error(`error: ${fault}`)
+  const files = [options.json, options.chart].filter((file) => file !== undefined)
+  // A file that cannot be written is better known before the long wait.
+  await withFiles(() => {
+    for (const file of files) appendFileSync(file, '')
+  })
+  if (process.exitCode !== undefined) return
+  const { parts, failures } = options.inside ? await inside(options) : await outside(options)
+  for (const failure of failures) console.log(`✗ ${failure}`)
+  if (failures.length > 0) process.exitCode = 1
+  const machine = { date: new Date().toISOString(), node: process.version, processor: cpus()[0]?.model, cores: cpus().length }
+  await withFiles(() => {
+    if (options.json !== undefined) writeFileSync(options.json, `${JSON.stringify({ ...machine, ...options, parts, failures }, null, 2)}\n`)
+    if (options.chart !== undefined) writeFileSync(options.chart, chartOf(parts, otherOf(options.vs).name))
+  })
+}
+
+/** Why these options make no sense together, or cannot be had here. */
+function faultOf({ vs, inside, only, chart }: Options): string | undefined {
+  const unknown = only?.split(',').find((name) => !Object.hasOwn(WORKLOADS, name))
+  if (unknown !== undefined) return `there is no load called ${unknown}. Choose from ${Object.keys(WORKLOADS).join(', ')}`
+  if (inside && vs !== undefined) return '--inside measures only this checkout, so it cannot be combined with --vs'
+  if (chart !== undefined && vs === undefined) return '--chart draws ratios, so it needs --vs'
+  if (vs === 'java') return missing([java]) === '' ? undefined : `--vs java needs ${missing([java])}`
+  if (vs === undefined) return undefined
+  if (!existsSync(join(vs, 'src/cli/zk-server.ts'))) return `--vs ${vs}: this folder is not a checkout of this project`
+  return existsSync(join(vs, 'node_modules')) ? undefined : `--vs ${vs}: type npm ci in this folder first`
+}
+
+async function inside({ quick }: Options): Promise<Result> {
+  const { measureInside } = await import('./inside.ts')
+  const rows = await measureInside(quick ? 3 : 10, quick ? 500 : 1000, (what) => progress.tell(what))
+  tell('inside the server', rows)
+  return { parts: [{ title: 'inside the server', rows }], failures: [] }
+}
+
+async function outside({ quick, only, vs }: Options): Promise<Result> {
+  const names = only?.split(',') ?? Object.keys(WORKLOADS)
+  const plan: Plan = { ...(quick ? QUICK : FULL), workloads: Object.fromEntries(Object.entries(WORKLOADS).filter(([name]) => names.includes(name))) }
+  const contestants: Contestant[] = [{ name: 'this', kind: 'ours' }, ...(vs === undefined ? [] : [otherOf(vs)])]
+  const comparison = new Comparison(contestants, plan, (what) => progress.tell(what))
+  await comparison.rehearse()
+  const parts: Part[] = []
+  for (const size of SIZES) {
+    const part = { title: size === 1 ? '1 server' : `${size} servers`, rows: await comparison.measure(size) }
+    parts.push(part)
+    tell(part.title, part.rows, contestants[1]?.name)
+  }
+  if (vs !== undefined)
+    console.log(
+      'If a ratio is above 1, this server is better. The lowest and the highest ratio are in parentheses. If 1 lies between them, the difference may be chance.',
+    )
+  return { parts, failures: comparison.failures }
+}
+
+function otherOf(vs = ''): Contestant {
+  return vs === 'java' ? { name: 'Java', kind: 'java' } : { name: basename(resolve(vs)), kind: 'ours', checkout: resolve(vs) }
+}
+
+function tell(title: string, rows: readonly Row[], other?: string): void {
+  progress.clear()
+  for (const line of other === undefined ? tableOfFigures(title, rows) : tableOfRatios(title, ['this', other], rows)) console.log(line)
+  for (const doubt of doubtsAbout(rows)) console.log(doubt)
+  console.log()
+}

@@ -1,0 +1,133 @@
+/** Measures servers from outside: how fast they answer, the processor time and the memory that they take, and who else used the machine. */
+import { readFileSync } from 'node:fs'
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { Ensemble, Server } from '../test/support/servers.ts'
+import { createRequest } from './family.ts'
+import { type Figures, quantile } from './figures.ts'
+import { once, Session } from './session.ts'
+import type { Workload } from './workloads.ts'
+
+/** How long servers may take to start, in ms. */
+const START_PATIENCE = 60_000
+/** How often a client tries to write while they start, in ms. */
+const BETWEEN_TRIES = 20
+
+/** In ms: how long a load runs before it counts, and how long it counts. */
+export interface Period {
+  readonly warming: number
+  readonly counted: number
+}
+
+/** What was measured, and how many cores the load itself and all other processes kept busy meanwhile. */
+export interface Measurement {
+  readonly figures: Figures
+  readonly load: number
+  readonly others: number
+}
+
+/**
+ * Puts a load on servers.
+ * @param all every server that runs: what the idle ones take is not the work of other processes
+ */
+export async function underLoad(servers: readonly Server[], all: readonly Server[], workload: Workload, period: Period): Promise<Measurement> {
+  const times: number[] = []
+  let phase: 'warming' | 'counted' | 'over' = 'warming'
+  let hasBegun = () => {}
+  const begun = new Promise<void>((resolve) => {
+    hasBegun = resolve
+  })
+  const working = workload(servers, (took) => {
+    hasBegun()
+    if (phase === 'counted') times.push(took)
+    return phase !== 'over'
+  })
+  // A wrong answer ends the measurement at once.
+  const goesOn = (time: number) => Promise.race([sleep(time), working])
+  try {
+    await Promise.race([begun, working])
+    await goesOn(period.warming)
+    phase = 'counted'
+    const usage = usageOf(all)
+    const before = processorTimeOf(servers)
+    await goesOn(period.counted)
+    const { elapsed, load, others } = usage()
+    const processor = processorTimeOf(servers) - before
+    phase = 'over'
+    await working
+    if (times.length === 0) throw new Error(`no request was answered in ${Math.round(elapsed)} ms`)
+    const [rate, p50, p99] = [(times.length / elapsed) * 1000, quantile(times, 0.5), quantile(times, 0.99)]
+    return { figures: { rate, p50, p99, processor: (processor / times.length) * 1000 }, load, others }
+  } finally {
+    phase = 'over'
+  }
+}
+
+/** Starts servers in their empty folders, and measures how long it takes until a client has written something. */
+export async function start({ servers }: Ensemble, all: readonly Server[]): Promise<Measurement> {
+  const usage = usageOf(all)
+  const time = await startToFirstWrite(servers)
+  const { load, others } = usage()
+  return { figures: { time }, load, others }
+}
+
+/** What one server holds of the machine's memory, on average. */
+export function memoryOf(servers: readonly Server[]): Measurement {
+  return { figures: { memory: servers.reduce((sum, { memory }) => sum + memory, 0) / servers.length }, load: 0, others: 0 }
+}
+
+function startToFirstWrite(servers: readonly Server[]): Promise<number> {
+  const begun = performance.now()
+  for (const server of servers) server.start()
+  return new Promise((resolve, reject) => {
+    let tries = 0
+    // A server that is about to serve may leave a client without an answer. So the next client does not wait for the one before.
+    const trying = setInterval(() => {
+      const server = servers[tries % servers.length] as Server
+      const took = performance.now() - begun
+      if (!server.running || took > START_PATIENCE) {
+        clearInterval(trying)
+        return reject(new Error(`a server does not start:\n${server.log()}`))
+      }
+      write(server, `/first-${++tries}`, () => {
+        clearInterval(trying)
+        resolve(performance.now() - begun)
+      }).catch(() => {})
+    }, BETWEEN_TRIES)
+  })
+}
+
+async function write(server: Server, path: string, written: () => void): Promise<void> {
+  const session = await Session.open(server.clientPort)
+  await session.run(1, once(createRequest(path)), written)
+  await session.close()
+}
+
+/** Begins to look who uses the processors. The answer tells how long that was, in ms, and how many cores were busy with what. */
+export function usageOf(servers: readonly Server[]): () => { readonly elapsed: number; readonly load: number; readonly others: number } {
+  const now = () => {
+    const { user, system } = process.cpuUsage()
+    return { clock: performance.now(), machine: machineTime(), servers: processorTimeOf(servers), load: (user + system) / 1000 }
+  }
+  const before = now()
+  return () => {
+    const after = now()
+    const spent = (who: keyof typeof before) => after[who] - before[who]
+    const elapsed = spent('clock')
+    const others = Math.max(0, spent('machine') - spent('servers') - spent('load'))
+    return { elapsed, load: spent('load') / elapsed, others: others / elapsed }
+  }
+}
+
+function processorTimeOf(servers: readonly Server[]): number {
+  return servers.reduce((sum, { processorTime }) => sum + processorTime, 0)
+}
+
+/**
+ * What all processes have taken so far, in ms, and what went to other machines on the same hardware. Interrupts are left out: most of them are the
+ * load's own traffic. Linux counts in ticks of 10 ms.
+ */
+function machineTime(): number {
+  const counters = /^cpu +(.*)$/m.exec(readFileSync('/proc/stat', 'utf8'))?.[1] ?? ''
+  const [user = 0, nice = 0, system = 0, , , , , stolen = 0] = counters.split(' ').map(Number)
+  return 10 * (user + nice + system + stolen)
+}

@@ -1,0 +1,79 @@
+/** What clients do while a server is measured. */
+import type { Server } from '../test/support/servers.ts'
+import { Family } from './family.ts'
+import { type Request, Session } from './session.ts'
+
+/** Sessions that make load, spread over all servers, and the requests that each has on its way. */
+const SESSIONS = 6
+const DEPTH = 16
+
+/** Where a server listens. */
+type Address = Pick<Server, 'clientPort'>
+
+/** Hears how long each request took, in ms. Once it returns false, the load ends. */
+export type Meter = (took: number) => boolean
+export type Workload = (servers: readonly Address[], meter: Meter) => Promise<void>
+
+/** Each name with what it does. `mix-80-20` reads in 80 % of its requests; `watches` leaves a watch, and fires it with the next request. */
+export const WORKLOADS: Readonly<Record<string, Workload>> = {
+  create: asking((family) => family.create()),
+  set: asking((family) => family.set()),
+  get: asking((family) => family.get()),
+  'mix-80-20': asking((family, i) => (i % 5 === 0 ? family.set() : family.get())),
+  children: asking((family) => family.list()),
+  watches: asking((family, i) => (i % 2 === 0 ? family.watch() : family.fire())),
+  sessions: comingAndGoing,
+}
+
+/** Creates this many znodes. */
+export function fill(servers: readonly Address[], znodes: number): Promise<void> {
+  let left = znodes
+  return asking((family) => family.create())(servers, () => --left > 0)
+}
+
+/** The parents that exist already, so that each load gets others. */
+let parents = 0
+
+function asking(next: (family: Family, i: number) => Request): Workload {
+  return async (servers, meter) => {
+    const sessions = await Promise.all(Array.from({ length: SESSIONS }, (_, i) => Session.open(portAt(servers, i))))
+    try {
+      const families = sessions.map(() => new Family(`/family-${++parents}`))
+      await Promise.all(sessions.map((session, i) => inTurn(session, (families[i] as Family).birth())))
+      let isOn = true
+      const load = (session: Session, i: number) => {
+        let asked = 0
+        const more = () => (isOn ? next(families[i] as Family, asked++) : undefined)
+        return session.run(DEPTH, more, (took) => {
+          isOn = meter(took)
+        })
+      }
+      await Promise.all(sessions.map(load))
+      await Promise.all(sessions.map((session) => session.close()))
+    } finally {
+      for (const session of sessions) session.abandon()
+    }
+  }
+}
+
+function inTurn(session: Session, requests: Generator<Request, undefined>): Promise<void> {
+  return session.run(DEPTH, () => requests.next().value)
+}
+
+/** Clients that begin a session and end it. What is measured is how long it takes until the session has begun. */
+async function comingAndGoing(servers: readonly Address[], meter: Meter): Promise<void> {
+  let isOn = true
+  const client = async (_: unknown, i: number) => {
+    while (isOn) {
+      const since = performance.now()
+      const session = await Session.open(portAt(servers, i))
+      isOn = meter(performance.now() - since)
+      await session.close()
+    }
+  }
+  await Promise.all(Array.from({ length: DEPTH }, client))
+}
+
+function portAt(servers: readonly Address[], i: number): number {
+  return (servers[i % servers.length] as Address).clientPort
+}

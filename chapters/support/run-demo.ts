@@ -1,0 +1,135 @@
+/** The frame of every demo: it reads the options, plays the story once and prints the view that was asked for. */
+import { once } from 'node:events'
+import { createInterface } from 'node:readline/promises'
+import { parseTrace } from '../../src/kernel/index.ts'
+import type { Broken } from './broken.ts'
+import { DisksFilm } from './disks.ts'
+import type { ChapterOptions } from './options.ts'
+import { asked, judged, type Question, type Verdict } from './question.ts'
+import { diagram, story, type Telling, told } from './render.ts'
+import { stepThrough } from './step.ts'
+import { filming } from './trace-hook.ts'
+
+export interface Chapter {
+  /** Plays the story and returns its trace, line by line. */
+  readonly play: (options: ChapterOptions) => readonly string[] | Promise<readonly string[]>
+  /** How it is told in a terminal. */
+  readonly telling: (options: ChapterOptions) => Telling
+  /** What a diagram shows of it. Without this: the same as the terminal. */
+  readonly drawing?: (options: ChapterOptions) => Telling
+  /** A question about the chapter; each seed asks a different one. */
+  readonly ask?: (seed: bigint) => Question
+}
+
+let performance: Promise<void> = Promise.resolve()
+
+/** Plays a chapter and prints the view that was asked for. */
+export function perform(chapter: Chapter, options: ChapterOptions): void {
+  // The reader's pager may close before everything is printed.
+  process.stdout.on('error', () => process.exit(0))
+  performance = viewed(chapter, options).catch((error: unknown) => {
+    console.error(error)
+    process.exitCode = 1
+  })
+}
+
+/** Resolves when the last chapter has ended, for a process that plays several. */
+export function performed(): Promise<void> {
+  return performance
+}
+
+async function viewed(chapter: Chapter, options: ChapterOptions): Promise<void> {
+  if (options.view === 'ask') return ask(chapter, options)
+  if (options.view === 'step') return walk(chapter, options)
+  const text = `${(await chapter.play(options)).join('\n')}\n`
+  const seen = rendered(text, chapter, options)
+  process.stdout.write(options.broken === null ? seen : await withBroken(options.broken, seen, options.chapter))
+  if (process.stdout.isTTY && options.broken === null) offer(options)
+}
+
+/** Event by event. While the story is played, its disks are filmed: what is on them is not in the trace. */
+async function walk(chapter: Chapter, options: ChapterOptions): Promise<void> {
+  const disks = new DisksFilm()
+  filming.by = disks
+  const trace = parseTrace(`${(await chapter.play(options)).join('\n')}\n`)
+  filming.by = null
+  return stepThrough((width) => told(trace, chapter.telling(options), options.colours, width), disks)
+}
+
+/** Says in a terminal what the reader can do next. It goes to the other output, so that it is never part of a file. */
+function offer({ chapter, seed, view }: ChapterOptions): void {
+  const command = `npx tsx chapters/${chapter}.ts --seed ${seed}`
+  if (view === 'story') console.error(`\nGo through it event by event: ${command} --step`)
+  if (view === 'diagram')
+    console.error('\nThis is a Mermaid diagram: paste it into https://mermaid.live, or between ```mermaid and ``` in a file on GitHub.')
+}
+
+function rendered(text: string, { telling, drawing = telling }: Chapter, options: ChapterOptions): string {
+  if (options.view === 'json') return text
+  return options.view === 'diagram' ? diagram(parseTrace(text), drawing(options)) : story(parseTrace(text), telling(options), options.colours)
+}
+
+/** Compares the story with a rule broken to `usual`, the story as it is. Without colours. */
+async function withBroken(broken: Broken, usual: string, chapter: string): Promise<string> {
+  // Loaded here because it needs the compiler, and no other view does.
+  const { playBroken } = await import('./broken.ts')
+  const args = process.argv.slice(2).filter((arg) => arg !== '--color')
+  const at = args.findIndex((arg) => arg.startsWith('--broken'))
+  args.splice(at, args[at] === '--broken' ? 2 : 1)
+  return playBroken(broken, usual, `chapters/${chapter}.ts`, args)
+}
+
+/** Asks the seed's question. The exit status is 0 for a right answer, 1 for a wrong one and 2 for something that is not an answer. */
+async function ask({ ask }: Chapter, { chapter, seed, answer }: ChapterOptions): Promise<void> {
+  if (!ask) return fail(`chapters/${chapter}.ts has no questions`)
+  if (answer === null && process.stdin.isTTY && process.stdout.isTTY) return quiz(ask, seed)
+  const question = ask(seed)
+  if (answer === null) {
+    console.log(`Question ${seed}\n\n${asked(question)}\n`)
+    return console.log(`Your answer: npx tsx chapters/${chapter}.ts --ask --seed ${seed} --answer …`)
+  }
+  const verdict = judged(question, answer)
+  if (verdict === null) return fail(`--answer: ${unclear(question, answer)}`)
+  console.log(verdict.text)
+  process.exitCode = verdict.right ? 0 : 1
+}
+
+/** In a terminal the questions follow one another. A slip of the finger is not an answer: the question stays. */
+async function quiz(ask: (seed: bigint) => Question, first: bigint): Promise<void> {
+  for (let seed = first; ; seed++) {
+    const question = ask(seed)
+    console.log(`Question ${seed}\n\n${asked(question)}\n`)
+    let verdict: Verdict | null = null
+    while (verdict === null) {
+      const given = await typed('Your answer (q: quit): ')
+      if (given === null || given.trim() === 'q') return
+      verdict = judged(question, given)
+      if (verdict === null) console.log(unclear(question, given))
+    }
+    console.log(`\n${verdict.text}\n`)
+    if ((await typed('Enter: the next question · q: quit ')) !== '') return
+    console.log()
+  }
+}
+
+/** Says what can be answered. */
+function unclear({ choices = [] }: Question, given: string): string {
+  const found = given.trim() === '' ? 'there is no answer' : `"${given.trim()}" is not one of the answers`
+  return `${found}. Choose ${choices.map((choice) => `"${choice}"`).join(' or ')}, or its letter.`
+}
+
+/** Null: the reader has closed the input. */
+async function typed(prompt: string): Promise<string | null> {
+  const terminal = createInterface({ input: process.stdin, output: process.stdout })
+  try {
+    // Ctrl-C makes the question fail.
+    return await Promise.race([terminal.question(prompt).catch(() => null), once(terminal, 'close').then(() => null)])
+  } finally {
+    terminal.close()
+  }
+}
+
+function fail(message: string): void {
+  console.error(message)
+  process.exitCode = 2
+}

@@ -1,0 +1,198 @@
+/**
+ * `zk-server start|start-foreground|stop|restart|status|version|print-cmd [zoo.cfg]`: one server, in the manner of
+ * zkServer.sh. Words, texts and exit codes are the script's, so that what drives the script can drive this.
+ */
+
+import fs from 'node:fs'
+import os from 'node:os'
+import path from 'node:path'
+import {
+  AdminServerFailed,
+  collectSmallHeapRarely,
+  dataDirOf,
+  FolderInUse,
+  InvalidConfiguration,
+  keepNewObjectsYoung,
+  lineLog,
+  loadConfiguration,
+  loseWhatCannotBeWritten,
+  MetricsPortFailed,
+  purgeFolders,
+  runServer,
+  UnusableFolder,
+  versionLine,
+} from '../node/index.ts'
+import { createPeer } from '../peer/index.ts'
+import { askToEnd, filesOf, isJavaServer, isServerOf, readPid, startInBackground, UnusablePidFile, waitForEnd } from './background.ts'
+import { serverArguments } from './server-command.ts'
+import { printStatus } from './server-status.ts'
+
+const USAGE = 'Usage: zk-server [--config <conf-dir>] {start|start-foreground|stop|version|restart|status|purge|print-cmd} [zoo.cfg]'
+/** Java's `ExitCode.INVALID_INVOCATION`. */
+const INVALID_INVOCATION = 2
+/** How long a server that was told to stop may take, in ms. */
+const STOP_PATIENCE = 10_000
+
+const words: Readonly<Record<string, (file: string) => number | Promise<number>>> = {
+  start,
+  'start-foreground': startForeground,
+  stop,
+  async restart(file) {
+    await stop(file)
+    return start(file)
+  },
+  status,
+  purge,
+  version() {
+    console.log(versionLine())
+    return 0
+  },
+  'print-cmd'(file) {
+    console.log([process.execPath, ...serverArguments(file)].map((word) => `"${word}"`).join(' '))
+    return 0
+  },
+}
+
+process.exitCode = await main(process.argv.slice(2))
+
+async function main(args: readonly string[]): Promise<number> {
+  const [folder, rest] = args[0] === '--config' ? [args[1], args.slice(2)] : [process.env['ZOOCFGDIR'], args]
+  const [word = '', file] = rest
+  const run = Object.hasOwn(words, word) ? words[word] : undefined
+  if (run === undefined) {
+    console.error(USAGE)
+    return INVALID_INVOCATION
+  }
+  const configuration = locate(folder, file ?? process.env['ZOOCFG'] ?? 'zoo.cfg')
+  console.error(`Using config: ${configuration}`)
+  return run(configuration)
+}
+
+/** A bare name is looked for in the configuration folder if one was named, else here, else in `conf`. A path means itself. */
+function locate(folder: string | undefined, file: string): string {
+  if (path.dirname(file) !== '.' || file.startsWith('.')) return file
+  if (folder !== undefined) return path.join(folder, file)
+  return !fs.existsSync(file) && fs.existsSync(path.join('conf', file)) ? path.join('conf', file) : file
+}
+
+async function startForeground(file: string): Promise<number> {
+  loseWhatCannotBeWritten()
+  try {
+    const configuration = loadConfiguration(file)
+    const log = lineLog(configuration.peer.ensemble === null ? '' : String(configuration.peer.myid), (line) => process.stdout.write(line))
+    const server = await runServer(configuration, createPeer, log)
+    collectSmallHeapRarely()
+    keepNewObjectsYoung()
+    // `disconnect`: whoever started us with a channel, such as `npm start`, is gone.
+    for (const signal of ['SIGTERM', 'SIGINT', 'disconnect'] as const) process.once(signal, () => server.stop())
+    // It may have gone while we were loading, and that event has passed.
+    if (process.send !== undefined && !process.connected) server.stop()
+    const { code, message } = await server.ended
+    log(code === 0 ? 'info' : 'error', message)
+    process.exit(code)
+  } catch (error) {
+    return explain(error)
+  }
+}
+
+/** One clear message for what keeps a server from starting, and Java's exit code for it. */
+function explain(error: unknown): number {
+  if (error instanceof InvalidConfiguration) {
+    console.error(error.message)
+    console.error('Invalid config, exiting abnormally')
+    return error.exitCode
+  }
+  if (error instanceof UnusableFolder || error instanceof FolderInUse) {
+    console.error(error.message)
+    console.error('Unable to access datadir, exiting abnormally')
+    return error.exitCode
+  }
+  if (error instanceof AdminServerFailed) {
+    console.error(error.message)
+    console.error('Unable to start AdminServer, exiting abnormally')
+    return error.exitCode
+  }
+  if (error instanceof MetricsPortFailed || error instanceof UnusablePidFile) {
+    console.error(error.message)
+    return error.exitCode
+  }
+  throw error
+}
+
+async function start(file: string): Promise<number> {
+  process.stdout.write('Starting zookeeper ... ')
+  try {
+    const { dataDir } = loadConfiguration(file)
+    const { pidFile, outputFolder } = filesOf(file, dataDir)
+    const running = readPid(pidFile)
+    if (running !== null && (isServerOf(running, dataDir) || isJavaServer(running))) {
+      console.log(`already running as process ${running}.`)
+      return 1
+    }
+    const output = path.join(outputFolder, `zookeeper-${os.userInfo().username}-server-${os.hostname()}.out`)
+    const failure = await startInBackground(file, pidFile, output)
+    console.log(failure === null ? 'STARTED' : 'FAILED TO START')
+    if (failure !== null) console.error(failure)
+    return failure === null ? 0 : 1
+  } catch (error) {
+    console.log('FAILED TO START')
+    explain(error)
+    return 1
+  }
+}
+
+async function stop(file: string): Promise<number> {
+  process.stdout.write('Stopping zookeeper ... ')
+  try {
+    const dataDir = dataDirOf(file)
+    const { pidFile } = filesOf(file, dataDir)
+    const pid = readPid(pidFile)
+    if (pid === null) {
+      console.log(`no zookeeper to stop (could not find file ${pidFile})`)
+      return 0
+    }
+    if (isJavaServer(pid)) {
+      console.log(`process ${pid} is a server of Apache ZooKeeper: stop it with zkServer.sh stop`)
+      return 1
+    }
+    if (!isServerOf(pid, dataDir)) {
+      fs.rmSync(pidFile)
+      console.log(`no zookeeper to stop (${pidFile} is out of date: no server is process ${pid})`)
+      return 0
+    }
+    if (!askToEnd(pid)) {
+      console.log(`process ${pid} belongs to another user: stop it as that user, or as root`)
+      return 1
+    }
+    const ended = await waitForEnd(pid, STOP_PATIENCE)
+    // The server may need longer: then the next `stop` has to find it.
+    if (ended) fs.rmSync(pidFile, { force: true })
+    console.log(ended ? 'STOPPED' : `process ${pid} has not ended within ${STOP_PATIENCE / 1000} s`)
+    return ended ? 0 : 1
+  } catch (error) {
+    console.log('FAILED')
+    return explain(error)
+  }
+}
+
+/** Does once what `autopurge.purgeInterval` does again and again. Source: zkCleanup.sh. */
+async function purge(file: string): Promise<number> {
+  try {
+    const { dataDir, dataLogDir, retain } = loadConfiguration(file)
+    await purgeFolders({ log: path.join(dataLogDir, 'version-2'), snap: path.join(dataDir, 'version-2') }, retain, (_, message) =>
+      console.log(message),
+    )
+    return 0
+  } catch (error) {
+    return explain(error)
+  }
+}
+
+async function status(file: string): Promise<number> {
+  try {
+    return await printStatus(file)
+  } catch (error) {
+    explain(error)
+    return 1
+  }
+}

@@ -1,6 +1,0 @@
-/** What the lab needs of the simulator: actions as data, a player of them, and films. See the page of theory in `../index.ts`. */
-export * from './action.ts'
-export * from './film.ts'
-export * from './hands.ts'
-export * from './packets.ts'
-export * from './player.ts'

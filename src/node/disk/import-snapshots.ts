@@ -1,0 +1,57 @@
+/** Data folders of Java servers that this server cannot read as they are: it makes them readable before it starts. */
+import fs from 'node:fs'
+import path from 'node:path'
+import { pipeline } from 'node:stream/promises'
+import { createGunzip } from 'node:zlib'
+import { SnapshotSerializer, ZKDatabase } from '../../storage/index.ts'
+import type { Log } from '../log.ts'
+import { decompressSnappy } from './snappy.ts'
+
+const SNAPSHOT = /^snapshot\.([0-9a-f]{1,16})(\.gz|\.snappy)?$/i
+
+/**
+ * - A server with `snapshot.compression.method` has left compressed snapshots. If the newest one is compressed, it is written again without
+ *   compression. A file that cannot be read stays as it is: then the server says that it does not start, and why.
+ * - ZooKeeper 3.4 wrote no snapshot at its first start. With `snapshot.trust.empty=true` a log alone counts as a whole history, and gets the
+ *   empty snapshot that it begins with.
+ */
+export async function makeReadable(snap: string, logs: string, trustsEmpty: boolean, log: Log): Promise<void> {
+  const found = fs.readdirSync(snap).flatMap((name) => {
+    const [, zxid, suffix = ''] = SNAPSHOT.exec(name) ?? []
+    return zxid === undefined ? [] : { name, zxid: BigInt(`0x${zxid}`), suffix }
+  })
+  if (found.length === 0 && trustsEmpty && fs.readdirSync(logs).some((name) => name.startsWith('log.'))) {
+    replace(path.join(snap, 'snapshot.0'), emptySnapshot())
+    log(
+      'warn',
+      'There are logs and no snapshot: snapshot.trust.empty=true says that they are the whole history. Remove it when the server has started',
+    )
+    return
+  }
+  const newest = found.sort((a, b) => (a.zxid < b.zxid ? 1 : a.zxid > b.zxid ? -1 : a.suffix.length - b.suffix.length))[0]
+  if (newest === undefined || newest.suffix === '') return
+  const [packed, plain] = [path.join(snap, newest.name), path.join(snap, newest.name.slice(0, -newest.suffix.length))]
+  try {
+    if (newest.suffix.toLowerCase() === '.gz')
+      await pipeline(fs.createReadStream(packed), createGunzip(), fs.createWriteStream(`${plain}.tmp`, { flush: true }))
+    else fs.writeFileSync(`${plain}.tmp`, decompressSnappy(fs.readFileSync(packed)), { flush: true })
+    fs.renameSync(`${plain}.tmp`, plain)
+    fs.rmSync(packed)
+    log('info', `${newest.name} is written again without compression, as this server writes its snapshots`)
+  } catch (error) {
+    fs.rmSync(`${plain}.tmp`, { force: true })
+    log('warn', `${newest.name} cannot be read: ${(error as Error).message}`)
+  }
+}
+
+function emptySnapshot(): Uint8Array {
+  const serializer = new SnapshotSerializer(new ZKDatabase(), 'file')
+  const pieces: Uint8Array[] = []
+  for (let piece = serializer.next(); piece !== null; piece = serializer.next()) pieces.push(piece)
+  return Buffer.concat(pieces)
+}
+
+function replace(file: string, bytes: Uint8Array): void {
+  fs.writeFileSync(`${file}.tmp`, bytes, { flush: true })
+  fs.renameSync(`${file}.tmp`, file)
+}

@@ -1,0 +1,215 @@
+/** One server as a process: a peer on this machine's sockets and files. */
+import fs from 'node:fs'
+import path from 'node:path'
+import type { Now } from '../kernel/index.ts'
+import { answerWord, type HostFacts, prometheusReport, runAdminCommand } from '../operations/index.ts'
+import { type PeerSettings, serverLine } from '../peer/index.ts'
+import { formatServerLine } from '../quorum/index.ts'
+import { type AdminRunner, startAdminServer } from './admin/admin-server.ts'
+import { type BackedUpServer, BackupCommands } from './admin/backup.ts'
+import { type HttpAnswer, httpError, serveHttp } from './admin/http.ts'
+import { gatherFacts } from './admin/process-info.ts'
+import { readClock } from './clock.ts'
+import { DynamicFiles } from './config/dynamic-config.ts'
+import type { AdminSettings, PrometheusSettings, ServerConfiguration } from './config/load.ts'
+import { purge } from './disk/autopurge.ts'
+import { NodeDisk } from './disk/disk.ts'
+import { lockFolder } from './disk/folder-lock.ts'
+import { makeReadable } from './disk/import-snapshots.ts'
+import { heap } from './heap.ts'
+import { NodeHost, type NodeHostOptions, type ServerMachine } from './host.ts'
+import type { Log } from './log.ts'
+import { serveObservers } from './net/observer-master.ts'
+import { watchCertificates } from './security/tls-reload.ts'
+import { fullVersion } from './version.ts'
+
+/** A machine that can also describe itself, as `Peer` does. */
+export interface DescribedMachine extends ServerMachine, BackedUpServer {}
+
+/** A running server. */
+export interface RunningServer {
+  /** Asks it to end in good order. */
+  stop(): void
+  /** Resolves when it has ended. */
+  readonly ended: Promise<{ readonly code: number; readonly message: string }>
+}
+
+/** A data folder that cannot be used; the process ends with Java's exit code for it. */
+export class UnusableFolder extends Error {
+  override name = 'UnusableFolder'
+  readonly exitCode = 3
+}
+
+/** The port for Prometheus could not be opened. */
+export class MetricsPortFailed extends Error {
+  override name = 'MetricsPortFailed'
+  readonly exitCode = 1
+}
+
+/**
+ * Starts a server, with AdminServer and metrics as configured. Rejects with {@link UnusableFolder}, {@link FolderInUse}, {@link AdminServerFailed} or
+ * {@link MetricsPortFailed}; everything later, such as a port that is taken, is how the server ends.
+ */
+export async function runServer(
+  configuration: ServerConfiguration,
+  createMachine: (settings: PeerSettings) => DescribedMachine,
+  log: Log,
+): Promise<RunningServer> {
+  const { dataDirAutocreate } = configuration
+  const snap = useFolder('dataDir', configuration.dataDir, dataDirAutocreate)
+  const logs = useFolder('dataLogDir', configuration.dataLogDir, dataDirAutocreate)
+  const closing: (() => void)[] = []
+  const close = () => {
+    for (const part of closing.splice(0)) part()
+  }
+  for (const folder of new Set([snap, logs])) closing.push(await lockFolder(folder))
+  log('info', startingLine(configuration))
+  for (const warning of configuration.warnings) log('warn', warning)
+  await makeReadable(snap, logs, configuration.properties.get('zookeeper.snapshot.trust.empty')?.toLowerCase() === 'true', log)
+  const disk = new NodeDisk({ log: logs, snap }, configuration.peer.forceSync)
+  const isNew = takeInitializeFile(configuration)
+  const machine = createMachine({ ...configuration.peer, mayBeginEmpty: isNew || configuration.dbAutocreate || configuration.peer.ensemble === null })
+  const facts = (now: Now) => gatherFacts(configuration, snap, logs, now)
+  let end: (result: { readonly code: number; readonly message: string }) => void
+  const ended = new Promise<{ readonly code: number; readonly message: string }>((resolve) => {
+    end = resolve
+  })
+  const host = new NodeHost(machine, {
+    disk,
+    log,
+    adminCommand: (word, argument, now) => answerWord(word, argument, configuration.whitelist, machine.describe(), facts(now)),
+    clientPortListenBacklog: configuration.clientPortListenBacklog,
+    sockets: configuration.sockets,
+    tls: configuration.tls,
+    quorumAuth: configuration.quorumAuth,
+    ...configurationFiles(configuration, log),
+    onExit(code, message) {
+      close()
+      end({ code, message })
+    },
+  })
+  const { admin, prometheus, autopurge, observerMasterPort } = configuration
+  try {
+    if (admin !== null) closing.push(await openAdminServer(admin, machine, host, snap, facts, log))
+    if (observerMasterPort !== null) closing.push(serveObservers(observerMasterPort, () => machine.describe(), log))
+    if (prometheus !== null) closing.push(await openMetricsPort(prometheus, machine, facts, log))
+  } catch (error) {
+    close()
+    throw error
+  }
+  if (autopurge !== null) closing.push(everyHours(autopurge.hours, () => void purge(disk, autopurge.retain, log)))
+  if (configuration.tlsRenewal !== null) closing.push(watchCertificates(configuration.tlsRenewal, (tls) => host.renewTls(tls), log))
+  host.start()
+  const { auditUser } = configuration.peer
+  if (auditUser !== null) log('info', serverLine(auditUser, 'serverStart', 'success'))
+  const stop = () => {
+    if (auditUser !== null) log('info', serverLine(auditUser, 'serverStop', 'invoked'))
+    host.stop()
+  }
+  return { stop, ended }
+}
+
+/** Where a server whose ensemble can change writes down who is in it. */
+function configurationFiles({ file, peer }: ServerConfiguration, log: Log): Pick<NodeHostOptions, 'configure'> {
+  const { ensemble, reconfiguration, myid } = peer
+  const own = ensemble?.servers.get(myid) ?? reconfiguration?.own
+  if (reconfiguration === undefined || own === undefined) return {}
+  const files = new DynamicFiles(file, myid, formatServerLine(own), log)
+  return { configure: (configuration, next) => files.write(configuration, next) }
+}
+
+const HOUR = 3_600_000
+
+/** Does something now and every so many hours; returns what ends that. Node's timers reach no further than 596 hours, so each hour is counted. */
+function everyHours(hours: number, act: () => void): () => void {
+  let passed = 0
+  act()
+  const timer = setInterval(() => ++passed % hours === 0 && act(), HOUR)
+  return () => clearInterval(timer)
+}
+
+/** Who begins, and where its clients and its data are. */
+function startingLine({ peer, dataDir, dataLogDir }: ServerConfiguration): string {
+  const { ensemble, clientPort, clientPortAddress } = peer
+  const role = ensemble === null ? 'standalone' : `one of servers ${[...ensemble.servers.keys()].join(', ')}`
+  const clients = clientPort === null ? 'no client port' : `clients at ${clientPortAddress}:${clientPort}`
+  const logs = dataLogDir === dataDir ? '' : `, txn log in ${dataLogDir}`
+  return `Starting ${fullVersion()}, ${role}, ${clients}, data in ${dataDir}${logs}, at most ${Math.floor(heap().limit / 2 ** 20)} MB of heap`
+}
+
+async function openAdminServer(
+  settings: AdminSettings,
+  machine: DescribedMachine,
+  host: NodeHost,
+  snap: string,
+  facts: (now: Now) => HostFacts,
+  log: Log,
+): Promise<() => void> {
+  const run: AdminRunner = (name, query) => {
+    const { body, action } = runAdminCommand(name, query, machine.describe(), facts(readClock()))
+    if (action !== null) host.administer(action)
+    return body
+  }
+  try {
+    const backups = new BackupCommands(machine, (action) => host.administer(action), snap, settings.backups, log)
+    const server = await startAdminServer(settings, run, backups)
+    log('info', `AdminServer at http://${settings.address}:${server.port}${settings.commandUrl}`)
+    return () => server.close()
+  } catch (error) {
+    if (settings.isRequired) throw error
+    // The second server on a machine finds the usual port taken, and nobody has asked for it.
+    log('warn', `${(error as Error).message}: going on without it`)
+    return () => undefined
+  }
+}
+
+async function openMetricsPort(
+  settings: PrometheusSettings,
+  machine: DescribedMachine,
+  facts: (now: Now) => HostFacts,
+  log: Log,
+): Promise<() => void> {
+  const { host, port, exportJvmInfo } = settings
+  const answer = (): HttpAnswer => {
+    const all = facts(readClock())
+    const told = exportJvmInfo ? all : { ...all, processGauges: [] }
+    return { status: 200, type: 'text/plain; version=0.0.4; charset=utf-8', body: prometheusReport(machine.describe(), told) }
+  }
+  try {
+    const server = await serveHttp(host, port, METRICS_IDLE_TIMEOUT, ({ url }) =>
+      url.pathname === '/metrics' ? answer() : httpError(404, 'Not Found'),
+    )
+    log('info', `Metrics at http://${host}:${server.port}/metrics`)
+    return () => server.close()
+  } catch (error) {
+    throw new MetricsPortFailed(`Cannot serve metrics on ${host}:${port}: ${(error as Error).message}: choose another metricsProvider.httpPort`)
+  }
+}
+
+/** How long a connection to the metrics may be silent, in ms. */
+const METRICS_IDLE_TIMEOUT = 30_000
+
+/**
+ * An operator declares a server as new by a file `initialize`, which counts for one start. Java's script puts it into dataDir, and its
+ * server looks in dataLogDir. Source: `FileTxnSnapLog.restore`, `zkServer-initialize.sh`.
+ */
+function takeInitializeFile({ dataDir, dataLogDir }: ServerConfiguration): boolean {
+  const files = [...new Set([dataDir, dataLogDir])].map((folder) => path.join(folder, 'initialize')).filter((file) => fs.existsSync(file))
+  for (const file of files) fs.rmSync(file)
+  return files.length > 0
+}
+
+/** Makes `version-2` below a configured folder, unless folders must be there already, and tries to write there. */
+function useFolder(key: string, configured: string, autocreate: boolean): string {
+  const folder = path.resolve(configured, 'version-2')
+  if (!autocreate && !fs.existsSync(folder))
+    throw new UnusableFolder(`${key}=${configured}: ${folder} is not there, and datadir.autocreate=false: mount the disk, or make the folder`)
+  try {
+    fs.mkdirSync(folder, { recursive: true })
+    fs.accessSync(folder, fs.constants.R_OK | fs.constants.W_OK | fs.constants.X_OK)
+    return folder
+  } catch (error) {
+    const { message } = error as Error
+    throw new UnusableFolder(`${key}=${configured} cannot be used: ${message}: give this user the right to write there, or choose another folder`)
+  }
+}

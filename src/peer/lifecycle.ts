@@ -1,0 +1,345 @@
+import type { Vote } from '../election/index.ts'
+import { assert, epochOf, formatId, fromUtf8, type Millis, NO_SID, type Now, type Prng, utf8 } from '../kernel/index.ts'
+import { ConfigurationError, type EnsembleConfiguration, formatConfiguration, parseConfiguration } from '../quorum/index.ts'
+import type { Recovered } from '../storage/index.ts'
+import { CONFIG_NODE } from '../tree/index.ts'
+import type { ServerState } from '../wire/index.ts'
+import type { EncodedTxn, EpochFile } from '../zab/index.ts'
+import type { RestoredHistory } from './boundary.ts'
+import type { ClientPort } from './clients/client-port.ts'
+import { epochsOf } from './disk/epochs.ts'
+import type { ElectionPort } from './election-port.ts'
+import type { Ports } from './ports.ts'
+import { Restoration } from './restore.ts'
+import { Following } from './roles/following.ts'
+import { Leading } from './roles/leading.ts'
+import { ReadOnly } from './roles/read-only.ts'
+import type { Role, Server } from './roles/role.ts'
+import { Standalone } from './roles/standalone.ts'
+import { lookInterval } from './timers.ts'
+import { DEFAULT_TIMINGS } from './timings.ts'
+
+/** Whoever lives this life: a server that roles are given to. */
+export interface Actor extends Server {
+  role: Role | null
+  readonly clients: ClientPort
+  /** Ends the backups that are still copying the database: after a role, another database may take its place. */
+  giveUpBackups(reason: string): void
+}
+
+/**
+ * The life of a server, from one role to the next: it reads its disk, looks for a leader, plays the role that the election
+ * gives it, and when that is over waits until its log is durable, before it looks again. Source: `QuorumPeer.run`.
+ */
+export class Life {
+  phase: /** Nothing has happened yet. */
+    | 'new'
+    /** Reading the disk, at start or because memory was ahead of it. */
+    | 'recovering'
+    /** A role is over; waiting until everything logged is durable. */
+    | 'draining'
+    /** A backup takes the place of the database. */
+    | 'restoring'
+    | 'LOOKING'
+    /** Leading, following, observing, or alone. */
+    | 'role'
+    /** Told to stop; waiting until everything logged is durable. */
+    | 'stopping'
+    | 'ended' = 'new'
+  /** When the present role began to serve, on the clock of `Now.elapsed`. */
+  servingSince: Millis = 0
+  private lookingSince: Millis = 0
+  /** Since when this server serves no longer; null before it has ever served, and while it does. */
+  private unavailableSince: Millis | null = null
+  /** What has to be applied, or read again, once the log is durable. */
+  private afterDraining: { readonly logged: readonly EncodedTxn[]; readonly reload: boolean } = { logged: [], reload: false }
+  private restoration: Restoration | null = null
+  private readonly server: Actor
+  private readonly ports: Ports
+  private readonly electionPort: ElectionPort | null
+  private readonly random: Prng
+
+  /** @param electionPort null for a server that stands alone */
+  constructor(server: Actor, ports: Ports, electionPort: ElectionPort | null, random: Prng) {
+    this.server = server
+    this.ports = ports
+    this.electionPort = electionPort
+    this.random = random
+  }
+
+  start(now: Now): void {
+    this.phase = 'recovering'
+    this.server.store.recover(now)
+  }
+
+  /** The database is what the disk holds. */
+  recovered(result: Recovered, now: Now): void {
+    const { server } = this
+    server.committedLog.clear()
+    for (const txn of result.recent) server.committedLog.add(txn)
+    if (server.role?.truncated(now)) return
+    if (this.phase !== 'recovering') return
+    if (server.settings.ensemble === null) return this.standAlone(now)
+    const epochs = epochsOf(result)
+    if ('failure' in epochs) return this.exit(1, epochs.failure)
+    server.store.acceptedEpoch = epochs.accepted
+    server.store.currentEpoch = epochs.current
+    if (this.hasLostData) {
+      const how = 'If the whole ensemble is new, put an empty file called "initialize" into its dataDir and start it again'
+      this.log('warn', `The data folder is empty and db.autocreate=false: this server does not vote before a leader has sent it the data. ${how}`)
+    }
+    // A server of an ensemble promises an epoch before it logs anything: without a promise, an operator has put the files there.
+    if (result.acceptedEpoch === null && this.recorded !== null) {
+      this.setConfigNode()
+      server.store.takeSnapshot(now)
+    }
+    this.writeConfigNode()
+    this.openPorts()
+    this.look(now)
+  }
+
+  private openPorts(): void {
+    if (this.ports.open()) this.setTick()
+  }
+
+  /** Twice in a tick this server looks after its clients and its role. */
+  setTick(): void {
+    const { out, settings } = this.server
+    out.push({ kind: 'setTimer', timer: 'tick', delay: lookInterval(settings) })
+  }
+
+  /** Source: `ZooKeeperServerMain`; like Java, begins with a snapshot of what was recovered. */
+  private standAlone(now: Now): void {
+    const { server } = this
+    this.openPorts()
+    this.phase = 'role'
+    server.store.takeSnapshot(now)
+    server.role = new Standalone(server, server.clients, now)
+    this.startServing(now)
+  }
+
+  /** Looks for a leader; `elected` follows. */
+  look(now: Now): void {
+    if (this.phase === 'stopping') return
+    const { settings, store, database, metrics } = this.server
+    assert(this.electionPort !== null && store.settled, 'an election needs fellows and a durable log')
+    this.phase = 'LOOKING'
+    this.takeUpChange(now)
+    this.lookingSince = now.elapsed
+    const appointment = this.ports.membership?.takeAppointment() ?? null
+    if (appointment !== null) return this.electionPort.appointed(appointment.leader, appointment.zxid, now)
+    if (this.servingSince > 0) this.unavailableSince ??= now.elapsed
+    metrics.looking.add()
+    this.log('info', 'LOOKING')
+    this.setReadOnlyTimer()
+    if (this.isObserver) this.electionPort.look(NO_SID, NO_SID as bigint, NO_SID as bigint, now)
+    else this.electionPort.look(this.ports.membership?.isCandidate ? settings.myid : NO_SID, database.lastProcessedZxid, store.currentEpoch, now)
+  }
+
+  /** Somebody knows a later configuration than this server, which looks for a leader: it begins anew, and now asks the right servers. */
+  learned(configuration: EnsembleConfiguration, now: Now): void {
+    if (this.phase !== 'LOOKING') return
+    this.ports.activate(configuration, null, now)
+    this.look(now)
+  }
+
+  /** An election has ended for this server: its role begins. */
+  elected(state: Exclude<ServerState, 'LOOKING'>, vote: Vote, now: Now): void {
+    // An election does not stop with the server: it may end in the same turn.
+    if (this.phase === 'stopping') return
+    const { server, ports } = this
+    this.endReadOnly()
+    this.phase = 'role'
+    server.metrics.electionTime.add(now.elapsed - this.lookingSince)
+    this.log('info', state === 'LEADING' ? 'LEADING' : `${state} server ${vote.leader}`)
+    server.observe({ kind: 'elected', leader: vote.leader })
+    const role =
+      state === 'LEADING' ? new Leading(server, server.clients, ports, now) : new Following(server, server.clients, ports, vote.leader, state)
+    server.role = role
+    role.begin(now)
+  }
+
+  /** Source: `QuorumPeer.run`, case LOOKING. */
+  private setReadOnlyTimer(): void {
+    const { readOnlyModeEnabled, tickTime } = this.server.settings
+    if (readOnlyModeEnabled) this.server.out.push({ kind: 'setTimer', timer: 'readOnly', delay: Math.max(2000, tickTime) })
+  }
+
+  private endReadOnly(): void {
+    if (!this.server.settings.readOnlyModeEnabled) return
+    this.server.out.push({ kind: 'cancelTimer', timer: 'readOnly' })
+    this.endRole('an election has ended')
+  }
+
+  /** The election takes long: meanwhile clients may read. */
+  serveReadOnly(now: Now): void {
+    const { server } = this
+    if (this.phase !== 'LOOKING' || server.role !== null || this.hasLostData) return
+    server.role = new ReadOnly(server, server.clients, now)
+    this.startServing(now)
+  }
+
+  /** The role serves clients from now on. */
+  startServing(now: Now): void {
+    const { role, store, database, metrics } = this.server
+    assert(role !== null, 'only a role serves')
+    this.servingSince = now.elapsed
+    if (this.unavailableSince !== null) metrics.unavailableTime.add(now.elapsed - this.unavailableSince)
+    this.unavailableSince = null
+    this.writeConfigNode()
+    const { mode } = role
+    const { currentEpoch } = store
+    const zxid = database.lastProcessedZxid
+    if (mode !== 'read-only') this.server.observe({ kind: 'serving', role: mode, epoch: currentEpoch, zxid })
+    this.log('info', `Serving as ${mode}, epoch ${currentEpoch}, zxid ${formatId(zxid)}`)
+  }
+
+  /** The role is over; see {@link Server.leaveRole}. */
+  leaveRole(reason: string, logged: readonly EncodedTxn[], reload: boolean): void {
+    const { role } = this.server
+    if (role === null) return
+    this.log('warn', `${role.mode} no longer: ${reason}`)
+    this.endRole(reason)
+    this.afterDraining = { logged, reload }
+    this.phase = 'draining'
+  }
+
+  private endRole(reason: string): void {
+    const { server } = this
+    const { role } = server
+    if (role === null) return
+    server.role = null
+    server.giveUpBackups(`the server has lost its role: ${reason}`)
+    role.end()
+    if (role.serving && role.mode !== 'read-only') server.observe({ kind: 'stoppedServing' })
+    server.clients.closeAll(reason)
+  }
+
+  /** The turn is over: goes on if all that it waited for was a durable log. */
+  turn(now: Now): void {
+    if (!this.server.store.settled || this.ports.membership?.settled === false) return
+    if (this.phase === 'restoring' && this.restoration?.turn(now)) return this.restored(now)
+    if (this.phase === 'draining') this.drained(now)
+    else if (this.phase === 'stopping') this.exit(0, 'Stopped')
+  }
+
+  /**
+   * Everything logged is durable. What was logged without being committed goes into the tree: the next vote must tell what the
+   * disk holds, neither more nor less (ZOOKEEPER-2845). Source: `ZKDatabase.fastForwardDataBase`.
+   */
+  private drained(now: Now): void {
+    const { logged, reload } = this.afterDraining
+    this.afterDraining = { logged: [], reload: false }
+    if (reload) return this.start(now)
+    const missing = logged.filter(({ zxid }) => zxid > this.server.database.lastProcessedZxid)
+    if (missing.length > 0) this.server.store.giveUpSnapshot()
+    for (const txn of missing) this.server.apply(txn)
+    if (!this.isObserver || this.ports.membership?.isAppointed) return this.look(now)
+    this.phase = 'LOOKING'
+    this.server.out.push({ kind: 'setTimer', timer: 'observerDelay', delay: this.observerDelay() })
+  }
+
+  /** By chance, so that many observers do not come back together. Source: `Observer.waitForReconnectDelay`, `QuorumPeer.run`. */
+  private observerDelay(): Millis {
+    const { observerElectionDelay, observerReconnectDelay } = this.server.settings.timings ?? DEFAULT_TIMINGS
+    return [observerElectionDelay, observerReconnectDelay].reduce((sum, longest) => sum + (longest > 0 ? this.random.below(longest) : 0), 0)
+  }
+
+  /** An operator brings a backup: the role ends, and a new one begins with it. A server that is getting the data of a leader finishes that first. */
+  restore(history: RestoredHistory): void {
+    const { role, store, database, settings } = this.server
+    if (this.phase !== 'role' || !role?.serving) return this.log('warn', 'No backup is restored: the server is between two roles')
+    this.endRole('a backup is restored')
+    this.phase = 'restoring'
+    const adapt = () => settings.ensemble !== null && this.setConfigNode()
+    this.restoration = new Restoration(store, database.lastProcessedZxid, history, settings.ensemble !== null, adapt)
+    this.log('warn', `A backup takes the place of the database, as zxid ${formatId(this.restoration.zxid)}; the former files are kept`)
+  }
+
+  /** The database that was sent, or restored, is on the disk. */
+  installed(): void {
+    this.restoration?.installed()
+  }
+
+  /** An epoch file is durable. */
+  epochWritten(file: EpochFile): void {
+    if (file === 'currentEpoch') this.restoration?.entered()
+  }
+
+  private restored(now: Now): void {
+    this.restoration = null
+    this.server.committedLog.clear()
+    if (this.server.settings.ensemble === null) this.standAlone(now)
+    else this.look(now)
+  }
+
+  /** The log is given the time it needs; clients find another server. */
+  stop(): void {
+    this.log('info', 'Stopping')
+    this.endRole('the server stops')
+    this.server.clients.closeAll('the server stops')
+    this.phase = 'stopping'
+  }
+
+  /** The end. @param code of the process: 0 after a clean stop, else as in Java's `ExitCode` */
+  exit(code: number, message: string): void {
+    this.phase = 'ended'
+    this.server.out.push({ kind: 'exit', code, message })
+  }
+
+  /** The disk was empty although it should not be. Source: `FileTxnSnapLog.restore`. */
+  private get hasLostData(): boolean {
+    return this.server.database.lastProcessedZxid === -1n
+  }
+
+  private get isObserver(): boolean {
+    return this.ports.membership?.type !== 'participant'
+  }
+
+  /**
+   * What this server's history says about the members; null where they cannot change, or a superuser has written something else. The
+   * first leader numbers a configuration before anybody can change it. So if that of this server has no number, the history is from
+   * another ensemble: an operator has copied it.
+   */
+  private get recorded(): EnsembleConfiguration | null {
+    const data = this.server.database.tree.getNode(CONFIG_NODE)?.data
+    if (this.server.settings.reconfiguration === undefined || !data?.length) return null
+    if ((this.ports.next ?? this.ports.configuration).version === 0n) return null
+    try {
+      return parseConfiguration(fromUtf8(data))
+    } catch (error) {
+      if (error instanceof ConfigurationError) return null
+      throw error
+    }
+  }
+
+  /**
+   * The latest change of the members may stand in the history and nowhere else: it came with the history of a leader, or a crash came
+   * between the log and the file of the proposed configuration. It may have been decided, so it counts as proposed.
+   */
+  private takeUpChange(now: Now): void {
+    const { recorded, ports } = this
+    const { next } = ports
+    if (recorded === null || recorded.version <= (next ?? ports.configuration).version) return
+    // A leader proposes a change only when the one before it is in force.
+    if (next !== null && epochOf(next.version) === epochOf(recorded.version)) ports.activate(next, null, now)
+    ports.propose(recorded, now)
+  }
+
+  /** `/zookeeper/config` tells clients who is in the ensemble. Each server writes it for itself, unless a transaction has. */
+  private writeConfigNode(): void {
+    if (this.server.settings.ensemble === null) return
+    if (this.recorded !== null && this.recorded.version > this.ports.configuration.version) return
+    this.setConfigNode()
+  }
+
+  /** Whatever the node says: with the database of another ensemble, a server must not look for the members of that ensemble. */
+  private setConfigNode(): void {
+    const { configuration } = this.ports
+    this.server.database.tree.setConfigData(utf8(formatConfiguration(configuration)), configuration.version, 0n)
+  }
+
+  private log(level: 'info' | 'warn', message: string): void {
+    this.server.out.push({ kind: 'log', level, message })
+  }
+}

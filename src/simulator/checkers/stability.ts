@@ -1,0 +1,43 @@
+/**
+ * What concerns one server disturbs nobody else: a follower that comes back and needs everything, sessions that expire together, a
+ * snapshot that takes its time. The leader goes on leading, and no request waits long. The checker judges only runs in which
+ * nothing worse was done on purpose.
+ */
+import { formatId, type Millis } from '../../kernel/index.ts'
+import type { Observed } from '../ensemble.ts'
+import { isGentle } from '../faults/benign.ts'
+import { tellOperation } from '../workload/history.ts'
+import { type Checker, type FinishedRun, holds, type Verdict, violated } from './verdict.ts'
+
+/** No request may wait longer. */
+const PATIENCE: Millis = 2000
+
+export class Steadiness implements Checker {
+  readonly name = 'steadiness'
+  private readonly changes: { readonly at: Millis; readonly host: string; readonly leads: boolean; readonly what: string }[] = []
+
+  observe({ at, host, fact }: Observed): void {
+    if (fact.kind === 'serving') this.changes.push({ at, host, leads: fact.role === 'leader', what: `leads epoch ${formatId(fact.epoch)}` })
+    else if (fact.kind === 'stoppedServing' || fact.kind === 'ended') this.changes.push({ at, host, leads: false, what: fact.kind })
+  }
+
+  judge({ history, servers, faults, healedAt }: FinishedRun): Verdict {
+    if (!faults.every(isGentle)) return holds(this.name, 'Worse things were done than those that must disturb nobody.')
+    const serving = new Set<string>()
+    let leader: string | null = null
+    let wholeAt = Number.POSITIVE_INFINITY
+    for (const { at, host, leads, what } of this.changes) {
+      if (at > healedAt) break
+      if (what === 'stoppedServing' || what === 'ended') serving.delete(host)
+      else serving.add(host)
+      if (wholeAt < at && host === leader && !leads)
+        return violated(this.name, `${host} led, nothing was done to it, and it lost its leadership.`, [`${host} at ${at.toFixed(1)} ms: ${what}`])
+      if (leads) leader = host
+      if (serving.size === servers.length) wholeAt = Math.min(wholeAt, at)
+    }
+    const answered = history.operations.filter(({ invokedAt, endedAt }) => invokedAt > wholeAt && endedAt < healedAt)
+    const late = answered.filter(({ invokedAt, endedAt }) => endedAt - invokedAt > PATIENCE)
+    if (late.length > 0) return violated(this.name, `${late.length} requests waited longer than ${PATIENCE} ms.`, late.map(tellOperation))
+    return holds(this.name, `One leader, and ${answered.length} requests, none of which waited long.`)
+  }
+}

@@ -1,0 +1,258 @@
+/** Draws what goes wrong from the seed, and lets it go wrong. */
+import type { Millis, Prng } from '../../kernel/index.ts'
+import type { Ensemble, Member } from '../ensemble.ts'
+import type { Outage } from '../world/disk.ts'
+import { flood, proposeUnknown } from './bad-input.ts'
+import { drawGentle, FOLLOWER } from './benign.ts'
+import type { Fault, FaultKind, Victim } from './fault.ts'
+
+const LEADER = 'leader'
+
+/** Draws the faults of a run, in the order of time. The first comes after the first election has had time to end. */
+export function drawFaults({ options, members, faultRandom: random }: Ensemble): Fault[] {
+  const { kinds, interval, gentle = false } = options.faults
+  const faults: Fault[] = []
+  const names = members.map(({ name }) => name)
+  if (gentle) return drawGentle(options.duration, interval, names, random)
+  if (kinds.length === 0) return faults
+  const others = [...names, ...Array.from({ length: options.clients }, (_, i) => `c${i + 1}`)]
+  for (let at = 1000 + random.below(3000); at < options.duration; at += 1 + Math.floor(2 * interval * random.float())) {
+    const fault = draw(random.pick(kinds), at, names, others, random)
+    faults.push(fault, ...(fault.kind === 'hang' ? company(fault, random) : []))
+  }
+  return faults
+}
+
+/** Misfortunes come together: a machine whose disk hangs is often cut off as well, and comes back before it is well. */
+function company({ at, lasts, server }: Extract<Fault, { kind: 'hang' }>, random: Prng): Fault[] {
+  if (random.below(2) === 0) return []
+  const span = { at: at + random.below(Math.ceil(lasts / 3)), lasts: 2500 + random.below(3000) }
+  return [{ kind: 'partition', ...span, servers: [server], direction: 'both', clients: false, breaks: false }]
+}
+
+/**
+ * A majority before a change of one server always meets one after it, so some changes are larger: only these need the rule of two
+ * quorums. And some servers do not hear of the change for long enough to elect a leader of their own.
+ */
+function drawChange(at: Millis, names: readonly string[], server: Victim, random: Prng): Fault {
+  const others = Array.from({ length: random.below(3) }, () => random.pick(names))
+  const part = random.pick(['participant', 'participant', 'observer', 'gone', 'gone'] as const)
+  const change = { kind: 'reconfig', at, server, others, part } as const
+  if (random.below(2) === 0) return { ...change, lasts: 0, cutOff: [] }
+  return { ...change, lasts: 3000 + random.below(6000), cutOff: [server, ...others, random.pick(names)] }
+}
+
+/** Plans that the faults begin and end in the ensemble's world. */
+export function planFaults(ensemble: Ensemble, faults: readonly Fault[]): void {
+  const { world } = ensemble
+  for (const fault of faults) {
+    world.plan(fault.at, () => {
+      const undo = begin(ensemble, fault)
+      if (undo !== null) world.plan(fault.at + fault.lasts, undo)
+    })
+  }
+}
+
+/** How long an administrator takes to see that a server has gone. */
+const NOTICED_AFTER: Millis = 1000
+
+/** Ends everything that is wrong: ways free, disks well, processes running. And the members stay as they are. */
+export function heal(ensemble: Ensemble): void {
+  const { world, members } = ensemble
+  ensemble.dismissAdministrator()
+  // A process of before may have the failure still in its inbox, or be on its slow way to the damage. Those of afterwards may not end.
+  const ofBefore = new Set(members.map(({ name }) => name).filter((name) => world.isUp(name)))
+  world.onEnding = ({ host }) => {
+    if (ofBefore.delete(host)) world.plan(world.now + NOTICED_AFTER, () => startRepaired(ensemble, host))
+  }
+  world.network.heal()
+  for (const { name } of members) {
+    world.diskOf(name).heal()
+    world.cancelCrash(name)
+    world.resume(name)
+    startRepaired(ensemble, name)
+  }
+}
+
+/** A server that refuses what it finds on its disk waits for its administrator, who cuts off what nobody has written. */
+function startRepaired({ world }: Ensemble, server: string): void {
+  if (!world.isUp(server)) world.diskOf(server).repairTail()
+  world.start(server)
+}
+
+function draw(kind: FaultKind, at: Millis, names: readonly string[], others: readonly string[], random: Prng): Fault {
+  const victim = () => (random.below(3) === 0 ? LEADER : random.pick(names))
+  const lasts = 100 + random.below(random.below(4) === 0 ? 15_000 : 3000)
+  const outage: Outage = random.below(2) === 0 ? 'kill' : 'power'
+  const span = { at, lasts }
+  switch (kind) {
+    case 'crash':
+      return { kind, ...span, server: victim(), outage }
+    case 'crashAtDisk':
+      return { kind, ...span, server: victim(), operations: 1 + random.below(40), outage }
+    case 'blackout':
+      return { kind, at, lasts: 100 + random.below(2000), outage }
+    case 'partition': {
+      const count = 1 + random.below(Math.max(1, Math.floor(names.length / 2)))
+      const servers = [victim(), ...Array.from({ length: count - 1 }, () => random.pick(names))]
+      return {
+        kind,
+        ...span,
+        servers,
+        direction: random.pick(['both', 'both', 'in', 'out']),
+        clients: random.below(3) === 0,
+        breaks: random.below(2) === 0,
+      }
+    }
+    case 'break':
+      return { kind, at, lasts: 0, server: victim(), other: random.pick(others) }
+    case 'clog':
+      return { kind, ...span, server: victim(), other: random.pick(others) }
+    case 'slowLink':
+      return { kind, ...span, server: victim(), other: random.pick(others), factor: 2 + random.below(100) }
+    case 'slowDisk':
+      return { kind, ...span, server: victim(), factor: 2 + random.below(100) }
+    case 'diskError':
+    case 'diskFull':
+    case 'pause':
+      return { kind, ...span, server: victim() }
+    case 'corruptTail':
+      return { kind, ...span, server: victim(), remains: random.pick(['torn', 'garbage']) }
+    case 'hang':
+      // Long enough for an election and what comes after it.
+      return {
+        kind,
+        at,
+        lasts: 1000 + random.below(12_000),
+        server: victim(),
+        work: random.pick(['log', 'snapshot', 'snapshot', 'epoch', 'reading']),
+      }
+    case 'stop':
+      return { kind, ...span, server: victim(), held: random.below(600) }
+    case 'reconfig':
+      return drawChange(at, names, victim(), random)
+    case 'flood':
+      return { kind, ...span, server: victim(), reads: 1 + random.below(600) }
+    case 'unknownProposal':
+      return { kind, at, lasts: 0 }
+    case 'stepWall':
+      return { kind, ...span, server: victim(), by: random.below(7_200_000) - 3_600_000 }
+  }
+}
+
+/** Lets a fault begin. Returns how to end it, null when there is nothing to end. */
+function begin(ensemble: Ensemble, fault: Fault): (() => void) | null {
+  const { world } = ensemble
+  const server = 'server' in fault ? resolve(ensemble, fault.server) : ''
+  if (server === null) return null
+  switch (fault.kind) {
+    case 'crash':
+      world.crash(server, fault.outage)
+      return () => world.start(server)
+    case 'crashAtDisk':
+      world.crashAtDisk(server, fault.operations, fault.outage, () => world.plan(world.now + fault.lasts, () => world.start(server)))
+      return null
+    case 'blackout':
+      return blackout(ensemble, fault.outage)
+    case 'partition':
+      return partition(ensemble, fault)
+    case 'break':
+      world.network.breakConnections(server, fault.other)
+      return null
+    case 'clog':
+      world.network.clog(fault.other, server, world.now + fault.lasts)
+      return null
+    case 'slowLink':
+      world.network.slow(server, fault.other, fault.factor)
+      return () => world.network.slow(server, fault.other, 1)
+    case 'slowDisk':
+      world.diskOf(server).slowness = fault.factor
+      return () => (world.diskOf(server).slowness = 1)
+    case 'diskError':
+      world.diskOf(server).failNext = true
+      return () => {
+        world.diskOf(server).failNext = false
+        world.start(server)
+      }
+    case 'diskFull':
+      world.diskOf(server).full = true
+      return () => {
+        world.diskOf(server).full = false
+        world.start(server)
+      }
+    case 'corruptTail':
+      world.crash(server, 'power')
+      world.diskOf(server).corruptTail(fault.remains)
+      world.plan(world.now + fault.lasts / 2, () => world.start(server))
+      return () => startRepaired(ensemble, server)
+    case 'pause':
+      world.pause(server)
+      return () => world.resume(server)
+    case 'hang':
+      world.diskOf(server).hang(fault.work, world.now + fault.lasts)
+      return null
+    case 'stop':
+      world.pause(server)
+      ensemble.stop(server)
+      world.plan(world.now + fault.held, () => world.resume(server))
+      return () => world.start(server)
+    case 'reconfig':
+      reconfigure(ensemble, server, fault)
+      return null
+    case 'flood':
+      return flood(ensemble, ensemble.member(server) as Member, fault.reads)
+    case 'unknownProposal':
+      proposeUnknown(ensemble)
+      return null
+    case 'stepWall':
+      world.clockOf(server).stepWall(fault.by)
+      return null
+  }
+}
+
+function blackout({ world, members }: Ensemble, outage: Outage): () => void {
+  const up = members.filter(({ name }) => world.isUp(name))
+  for (const { name } of up) world.crash(name, outage)
+  return () => {
+    for (const { name } of up) world.start(name)
+  }
+}
+
+function reconfigure(ensemble: Ensemble, server: string, { others = [], cutOff = [], lasts, part }: Extract<Fault, { kind: 'reconfig' }>): void {
+  const resolved = (victims: readonly Victim[]) => victims.flatMap((victim) => resolve(ensemble, victim) ?? [])
+  const servers = resolved(cutOff)
+  ensemble.reconfigure([server, ...resolved(others)], part, () => {
+    if (servers.length === 0) return
+    const { world } = ensemble
+    world.plan(world.now + lasts, partition(ensemble, { servers, direction: 'both', clients: false, breaks: false }))
+  })
+}
+
+type Partition = Pick<Extract<Fault, { kind: 'partition' }>, 'servers' | 'direction' | 'clients' | 'breaks'>
+
+function partition(ensemble: Ensemble, { servers, direction, clients, breaks }: Partition): () => void {
+  const { network } = ensemble.world
+  const inside = new Set(servers.flatMap((victim) => resolve(ensemble, victim) ?? []))
+  const outside = ensemble.members.map(({ name }) => name).filter((name) => !inside.has(name))
+  if (clients) outside.push(...ensemble.load.map(({ name }) => name))
+  const ways: [string, string][] = []
+  for (const a of inside) {
+    for (const b of outside) {
+      if (direction !== 'out') ways.push([b, a])
+      if (direction !== 'in') ways.push([a, b])
+      if (breaks) network.breakConnections(a, b)
+    }
+  }
+  for (const [from, to] of ways) network.block(from, to)
+  return () => {
+    for (const [from, to] of ways) network.unblock(from, to)
+  }
+}
+
+/** The victim's name; without a leader the first server has to do. Null: no follower can be spared now. */
+function resolve(ensemble: Ensemble, victim: Victim): string | null {
+  if (victim === FOLLOWER) return ensemble.isWhole() ? (ensemble.members.find(({ serving }) => serving?.role !== 'leader')?.name ?? null) : null
+  if (victim !== LEADER) return victim
+  const { name } = ensemble.leader() ?? (ensemble.members[0] as Member)
+  return name
+}

@@ -1,0 +1,89 @@
+/** Exhibits in which the members change while the ensemble works, and a server counts by the wrong configuration. */
+import type { Now, Sid } from '../../kernel/index.ts'
+import type { Peer } from '../../peer/index.ts'
+import type { EnsembleConfiguration, QuorumVerifier } from '../../quorum/index.ts'
+import type { Exhibit } from './exhibit.ts'
+import { Afterwards, replaceMethod } from './patch.ts'
+import type { OpenMachine } from './role-bug.ts'
+
+const DIVERGED = ['committed-order', 'durability']
+/** An administrator is at work. Two of five servers can be taken out at once: then a quorum of the rest need not meet one of the five. */
+const CHANGING = {
+  faults: ['reconfig'],
+  world: { servers: 5, observers: 0, duration: 15_000, pace: { thinkMax: 10, restMax: 1000, burstMax: 5 } },
+} satisfies Partial<Exhibit>
+
+export const membershipExhibits: readonly Exhibit[] = [
+  {
+    name: 'new-members-decide-alone',
+    story: 'Once the leader has proposed new members, it asks only for a quorum of the new members, and not also for one of the old members.',
+    ticket: null,
+    ...CHANGING,
+    checkers: DIVERGED,
+    bugs: { leader: { begin: (machine) => onQuorums(machine, (verifiers) => verifiers.slice(-1)) } },
+  },
+  {
+    name: 'former-voters-still-count',
+    story: 'The leader still counts the acknowledgements of followers that have lost their vote.',
+    ticket: null,
+    ...CHANGING,
+    checkers: DIVERGED,
+    bugs: {
+      leader: {
+        begin(machine) {
+          const former = new Set<Sid>()
+          onQuorums(machine, (verifiers) =>
+            verifiers.map((verifier) => {
+              for (const sid of verifier.votingMembers) former.add(sid)
+              const containsQuorum = (sids: ReadonlySet<Sid>) => 2 * sids.size > verifier.votingMembers.size
+              return Object.create(verifier, { votingMembers: { value: former }, containsQuorum: { value: containsQuorum } })
+            }),
+          )
+        },
+      },
+    },
+  },
+  {
+    name: 'configuration-forgotten',
+    story: 'A server does not store a change of the members: after a restart, it knows only the members that it was first started with.',
+    ticket: null,
+    ...CHANGING,
+    checkers: ['membership'],
+    operate(peer) {
+      const afterwards = new Afterwards(peer)
+      // Nor does it look for the change in its log.
+      Object.defineProperty(peer.life, 'recorded', { value: null })
+      onConfiguration(peer, (original) => (configuration, next, now) => {
+        original(configuration, next, now)
+        peer.out.pop()
+        afterwards.do((later) => peer.membership?.written(later))
+      })
+    },
+  },
+  {
+    name: 'proposed-configuration-in-force',
+    story: 'A server acts on a new configuration as soon as it is proposed, without waiting for the commit.',
+    ticket: 'ZOOKEEPER-2212',
+    ...CHANGING,
+    checkers: [...DIVERGED, 'membership'],
+    operate: (peer) => onConfiguration(peer, (original) => (configuration, next, now) => original(next ?? configuration, null, now)),
+  },
+]
+
+/** Whenever a leader decides which quorums its proposals need, `choose` decides instead. */
+function onQuorums(machine: OpenMachine, choose: (verifiers: readonly QuorumVerifier[]) => readonly QuorumVerifier[]): void {
+  let quorums: readonly QuorumVerifier[] | null = null
+  Object.defineProperty(machine, 'quorums', {
+    get: () => quorums,
+    set(verifiers: readonly QuorumVerifier[]) {
+      quorums = choose(verifiers)
+    },
+  })
+}
+
+type SetConfiguration = (configuration: EnsembleConfiguration, next: EnsembleConfiguration | null, now: Now) => void
+
+/** Whatever a server learns of its ensemble goes through here. */
+function onConfiguration({ membership }: Peer, make: (original: SetConfiguration) => SetConfiguration): void {
+  if (membership !== null) replaceMethod(membership, 'set', make)
+}

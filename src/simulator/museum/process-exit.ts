@@ -1,0 +1,74 @@
+/** Exhibits in which a process ends although it should go on, or goes on although it should end. */
+import { assert, counterOf, formatId, type Now, type Zxid } from '../../kernel/index.ts'
+import type { Peer } from '../../peer/index.ts'
+import { quorumPacket } from '../../wire/index.ts'
+import type { LeaderState } from '../../zab/index.ts'
+import type { Exhibit } from './exhibit.ts'
+import { onRole, replaceMethod, rewriteEffects } from './patch.ts'
+
+/** One client that seldom writes, and leaders that do not last: many epochs pass without a transaction. */
+const QUIET_EPOCHS = {
+  servers: 3,
+  observers: 0,
+  clients: 1,
+  duration: 60_000,
+  sessionTimeout: 20_000,
+  pace: { thinkMax: 0, restMax: 5000, burstMax: 4 },
+  settings: { commitLogCount: 1, snapshotSizeFactor: -1 },
+  faults: { kinds: ['crash', 'partition'], interval: 1000 },
+} satisfies Exhibit['world']
+
+export const survivalExhibits: readonly Exhibit[] = [
+  {
+    name: 'cut-to-the-start-of-an-epoch',
+    story: 'The leader orders a cut to the start of an epoch. No log has such a record, and the follower ends.',
+    ticket: null,
+    world: QUIET_EPOCHS,
+    checkers: ['no-crash'],
+    operate: cutToEpochStart,
+  },
+  {
+    name: 'unknown-transaction-is-fatal',
+    story: 'A follower ends when its leader proposes a transaction of an unknown type, instead of closing the connection.',
+    ticket: null,
+    faults: ['unknownProposal', 'crash'],
+    checkers: ['no-crash'],
+    operate: (peer) =>
+      onRole(peer, 'learner', (role) =>
+        replaceMethod<[string, Now], void>(role, 'giveUp', (original) => (reason, now) => {
+          assert(!reason.includes('unsupported transaction type'), reason)
+          original(reason, now)
+        }),
+      ),
+  },
+  {
+    name: 'election-overrules-stop',
+    story: 'A server forgets SIGTERM when its election ends in the same turn.',
+    ticket: null,
+    faults: ['stop'],
+    checkers: ['obedience'],
+    operate: ({ life }) =>
+      replaceMethod<unknown[], void>(life, 'elected', (original) => (...result) => {
+        if (life.phase === 'stopping') life.phase = 'LOOKING'
+        original(...result)
+      }),
+  },
+]
+
+/** Row 3 of `sync-decision.ts` no longer asks whether the leader's position is a transaction, and the follower insists that it is one. */
+function cutToEpochStart(peer: Peer): void {
+  onRole(peer, 'leader', (role) =>
+    rewriteEffects(role, (effects) =>
+      effects.map((effect) => {
+        const { packet, connection = 0 } = effect
+        if (packet?.kind !== 'SNAP' || packet.zxid === 0n) return effect
+        const position = (role.machine as unknown as LeaderState).learners.get(connection)?.lastZxid ?? 0n
+        return position > packet.zxid && counterOf(position) !== 0n ? { ...effect, packet: quorumPacket('TRUNC', packet.zxid) } : effect
+      }),
+    ),
+  )
+  replaceMethod<[Zxid, Now], void>(peer.store, 'truncate', (original) => (zxid, now) => {
+    assert(counterOf(zxid) !== 0n, `the log cannot be cut at ${formatId(zxid)}`)
+    original(zxid, now)
+  })
+}

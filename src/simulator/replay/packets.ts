@@ -1,0 +1,111 @@
+/**
+ * Every packet of a run with its connection, the moment in which it leaves and the one in which its receiver gets it. All of it is
+ * in the steps of the trace: a turn takes no virtual time, so a packet departs when it is sent, and it has arrived when its
+ * receiver has got as many bytes as had been sent up to its end.
+ */
+import type { Millis, TraceRecord } from '../../kernel/index.ts'
+import { hostAt } from '../ensemble.ts'
+import { Conversation, type Message } from '../trace/messages.ts'
+
+/** One packet on its way, or at its goal. */
+export interface Packet extends Message {
+  readonly id: number
+  /** Its connection, by the sending end: the host and its number for it. */
+  readonly connection: string
+  readonly sent: Millis
+  /** Null: not yet, or never. */
+  arrived: Millis | null
+  /** When its connection ended before it arrived; null otherwise. */
+  lost: Millis | null
+}
+
+/** One direction of a connection. */
+interface Pipe {
+  sent: number
+  got: number
+  readonly flying: { readonly packet: Packet; readonly upTo: number }[]
+}
+
+type Bytes = { readonly kind: string; readonly connection: number; readonly bytes: Uint8Array }
+type Accepted = { readonly connection: number; readonly remoteAddress: string; readonly remotePort: number }
+
+/** What the network adds to the number of a connection to make the port that it comes from. */
+const FIRST_PORT = 40_000
+
+/** Follows the packets of a run. It is given every step, in order. */
+export class Packets {
+  /** All of them, in the order in which they were sent. */
+  readonly all: Packet[] = []
+  private readonly conversation = new Conversation()
+  /** By the sending end. */
+  private readonly pipes = new Map<string, Pipe>()
+  /** Of each end the other one. */
+  private readonly others = new Map<string, string>()
+
+  /** Takes in the next step of the trace. */
+  hear(step: TraceRecord): void {
+    const { host, at } = step
+    const event = step.event as Bytes
+    if (event.kind === 'start') this.startAgain(host, at)
+    if (event.kind === 'accepted') this.join(host, step.event as Accepted)
+    const other = this.others.get(`${host} ${event.connection}`)
+    if (event.kind === 'data' && other !== undefined) this.arrive(other, event.bytes.length, at)
+    // The other side has closed first, so it reads no more either.
+    if (event.kind === 'closed') for (const end of [other, `${host} ${event.connection}`]) this.lose(end, at)
+    this.conversation.hear({ ...step, effects: [] })
+    for (const effect of step.effects as readonly Bytes[]) {
+      const messages = this.conversation.hear({ ...step, event: { kind: 'effect' }, effects: [effect] })
+      if (effect.kind === 'send') this.depart(`${host} ${effect.connection}`, effect.bytes.length, messages, at)
+      if (effect.kind === 'close') this.lose(this.others.get(`${host} ${effect.connection}`), at)
+    }
+  }
+
+  private depart(connection: string, bytes: number, messages: readonly Message[], sent: Millis): void {
+    const pipe = this.pipeOf(connection)
+    pipe.sent += bytes
+    for (const message of messages) {
+      const packet: Packet = { ...message, id: this.all.length, connection, sent, arrived: null, lost: null }
+      this.all.push(packet)
+      pipe.flying.push({ packet, upTo: pipe.sent })
+    }
+  }
+
+  private arrive(connection: string, bytes: number, at: Millis): void {
+    const pipe = this.pipeOf(connection)
+    pipe.got += bytes
+    for (let next = pipe.flying[0]; next !== undefined && next.upTo <= pipe.got; next = pipe.flying[0]) {
+      next.packet.arrived = at
+      pipe.flying.shift()
+    }
+  }
+
+  private lose(connection: string | undefined, at: Millis): void {
+    if (connection === undefined) return
+    for (const { packet } of this.pipeOf(connection).flying) packet.lost = at
+    this.pipes.delete(connection)
+  }
+
+  /** The one who was called finds its caller by the port that it comes from. */
+  private join(host: string, { connection, remoteAddress, remotePort }: Accepted): void {
+    const mine = `${host} ${connection}`
+    const theirs = `${hostAt(remoteAddress)} ${FIRST_PORT - remotePort}`
+    this.others.set(mine, theirs)
+    this.others.set(theirs, mine)
+  }
+
+  /** A process that starts numbers its connections from the beginning. */
+  private startAgain(host: string, at: Millis): void {
+    const isIts = (end: string | undefined) => end?.startsWith(`${host} `) === true
+    for (const end of [...this.pipes.keys()]) if (isIts(end) || isIts(this.others.get(end))) this.lose(end, at)
+    for (const [end, other] of [...this.others]) if (isIts(end) || isIts(other)) this.others.delete(end)
+  }
+
+  private pipeOf(connection: string): Pipe {
+    let pipe = this.pipes.get(connection)
+    if (pipe === undefined) {
+      pipe = { sent: 0, got: 0, flying: [] }
+      this.pipes.set(connection, pipe)
+    }
+    return pipe
+  }
+}

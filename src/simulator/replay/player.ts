@@ -1,0 +1,148 @@
+/** Runs an ensemble with a list of actions: to any time, or event by event. */
+import { type Millis, utf8 } from '../../kernel/index.ts'
+import { CreateMode } from '../../wire/index.ts'
+import type { Ensemble } from '../ensemble.ts'
+import type { ClientRequest } from '../workload/history.ts'
+import { type Action, ActionError } from './action.ts'
+import { Hands } from './manual-client.ts'
+
+/** What lets the time of a world pass: the world itself, or the `Programs` that live in it. */
+export interface Driver {
+  /** Lets everything happen up to and including this time. */
+  runUntil(at: Millis): void | Promise<void>
+}
+
+/** What a player may be given besides its script. */
+export interface PlayerOptions {
+  /** What lets time pass; without it the ensemble's world does. */
+  readonly driver?: Driver
+  /** The servers that clients know; without them all. */
+  readonly known?: readonly string[]
+  /** Hears what the clients have learned, sentence by sentence. */
+  readonly onSaid?: (client: string, text: string) => void
+}
+
+/** How many requests a client may have on its way. */
+const DEPTH = 16
+
+/**
+ * Acts between events, never within one: what happens at the time of an action has happened before it. So a run that is stopped
+ * and gone on with is the same as one that is played in one go.
+ */
+export class Player {
+  private readonly ensemble: Ensemble
+  private readonly driver: Driver
+  private readonly options: PlayerOptions
+  private readonly clients = new Map<string, Hands>()
+  /** In the order of time. */
+  private readonly actions: Action[]
+
+  constructor(ensemble: Ensemble, actions: readonly Action[], options: PlayerOptions = {}) {
+    this.ensemble = ensemble
+    this.options = options
+    this.driver = options.driver ?? ensemble.world
+    this.actions = actions.toSorted((a, b) => a.at - b.at)
+  }
+
+  /** Lets everything happen up to and including this time, actions among it. */
+  async runUntil(at: Millis): Promise<void> {
+    for (let next = this.actions[0]; next !== undefined && next.at <= at; next = this.actions[0]) {
+      await this.driver.runUntil(next.at)
+      this.actions.shift()
+      this.act(next)
+    }
+    await this.driver.runUntil(at)
+  }
+
+  /** Lets one thing happen: the next event of the world, or the next action when it comes first. False: nothing is left. */
+  next(): boolean {
+    const { world } = this.ensemble
+    const [action] = this.actions
+    if (action === undefined || (world.nextAt ?? Number.POSITIVE_INFINITY) <= action.at) return world.next()
+    world.runUntil(action.at)
+    this.actions.shift()
+    this.act(action)
+    return true
+  }
+
+  private act(action: Action): void {
+    const { world } = this.ensemble
+    switch (action.do) {
+      case 'kill':
+      case 'power':
+        return world.crash(this.server(action.server), action.do)
+      case 'start':
+      case 'pause':
+      case 'resume':
+        return world[action.do](this.server(action.server))
+      case 'cut':
+        return world.network.block(this.host(action.from), this.host(action.to))
+      case 'mend':
+        return world.network.unblock(this.host(action.from), this.host(action.to))
+      case 'delay':
+        return world.network.slow(this.host(action.from), this.host(action.to), action.times)
+      case 'disk':
+        world.diskOf(this.server(action.server)).slowness = action.times
+        return
+      case 'lock':
+      case 'unlock':
+        return this.have(action.client, (client) => client[action.do](action.path))
+      default:
+        this.have(action.client, (client) => client.tell(requestOf(action)))
+    }
+  }
+
+  private have(name: string, does: (client: Hands) => void): void {
+    does(this.clients.get(name) ?? this.newClient(name))
+    // It would look into its list by itself, but only a few times a second.
+    this.ensemble.world.tell(name, { kind: 'timeout', timer: 'think' })
+  }
+
+  private newClient(name: string): Hands {
+    const { ensemble } = this
+    const { known, onSaid } = this.options
+    if (ensemble.world.has(name)) throw new ActionError(`${name} acts by itself: choose another name for a client of yours`)
+    const client = new Hands(name, ensemble.history, (text) => onSaid?.(name, text))
+    this.clients.set(name, client)
+    const servers = known && ensemble.members.filter((member) => known.includes(member.name)).map(({ address }) => address)
+    ensemble.addClient(name, client, servers, DEPTH)
+    return client
+  }
+
+  /** Without a leader the first server has to do. */
+  private server(victim: string): string {
+    const { members } = this.ensemble
+    const member = victim === 'leader' ? (this.ensemble.leader() ?? members[0]) : this.ensemble.member(victim)
+    if (member === undefined) throw new ActionError(`there is no server ${victim}: there are ${members.map(({ name }) => name).join(', ')}`)
+    return member.name
+  }
+
+  private host(name: string): string {
+    return this.ensemble.world.has(name) ? name : this.server(name)
+  }
+}
+
+function requestOf(action: Exclude<Extract<Action, { client: string }>, { do: 'lock' | 'unlock' }>): ClientRequest {
+  switch (action.do) {
+    case 'create':
+      return { kind: 'create', path: action.path, data: utf8(action.data), mode: CreateMode.PERSISTENT }
+    case 'ephemeral':
+      return { kind: 'create', path: action.path, data: utf8(action.data), mode: CreateMode.EPHEMERAL }
+    case 'sequential':
+      return { kind: 'create', path: action.path, data: utf8(action.data), mode: CreateMode.EPHEMERAL_SEQUENTIAL }
+    case 'set':
+      return { kind: 'setData', path: action.path, data: utf8(action.data), version: -1 }
+    case 'delete':
+      return { kind: 'delete', path: action.path, version: -1 }
+    case 'read':
+      return { kind: 'getData', path: action.path }
+    case 'watch':
+      return { kind: 'exists', path: action.path, watch: true }
+    case 'list':
+      return { kind: 'getChildren2', path: action.path }
+    case 'sync':
+      return { kind: 'sync', path: action.path }
+    case 'leave':
+      return { kind: 'closeSession' }
+  }
+}

@@ -1,0 +1,191 @@
+/**
+ * A run as a view needs it: the packets, what each server looked like and since when, what the machines said of themselves, and
+ * the promises that were broken. A film is recorded once and can then be looked at forwards and backwards; nothing in it is
+ * decided by the one who shows it.
+ */
+import type { Millis, Sid, TraceRecord, Zxid } from '../../kernel/index.ts'
+import { Peer } from '../../peer/index.ts'
+import type { Checker } from '../checkers/index.ts'
+import type { Ensemble, Member, Observed } from '../ensemble.ts'
+import { LogBook } from './log-view.ts'
+import { type Packet, Packets } from './packets.ts'
+
+/** One server from this moment on, until its next picture. */
+export interface Picture {
+  readonly at: Millis
+  readonly host: string
+  readonly role: 'down' | 'starting' | 'looking' | 'leading' | 'following' | 'observing' | 'alone'
+  /** The phase of the protocol, such as `synchronization`; before and between roles, that of the server's life, such as `recovering`. */
+  readonly phase: string
+  /** Whether clients are served. */
+  readonly serving: boolean
+  readonly epochs: { readonly accepted: number; readonly current: number }
+  /** The end of its log, and how many transactions stand before. */
+  readonly log: readonly Zxid[]
+  readonly earlier: number
+  readonly durable: Zxid
+  readonly applied: Zxid
+  /** What was taken out of the log. */
+  readonly cut: readonly Zxid[]
+  /** Of a leader: the last transaction that it has committed, and those that are proposed, with the servers that have each on disk. */
+  readonly committed: Zxid
+  readonly proposals: readonly (readonly [Zxid, readonly Sid[]])[]
+  readonly sessions: number
+  readonly watches: number
+}
+
+/** A machine says what it does, and which rule it follows. */
+export interface Saying {
+  readonly at: Millis
+  readonly host: string
+  /** The name of the note, such as `proposed`. */
+  readonly name: string
+  readonly text: string
+}
+
+/** A promise that did not hold, in the moment in which it was seen. */
+export interface BrokenPromise {
+  readonly at: Millis
+  readonly checker: string
+  readonly sentence: string
+  readonly evidence: readonly string[]
+}
+
+/** All that a view needs of a run. */
+export interface Film {
+  readonly packets: readonly Packet[]
+  /** In the order of time, for all servers. */
+  readonly pictures: readonly Picture[]
+  readonly sayings: readonly Saying[]
+  readonly broken: readonly BrokenPromise[]
+  /** What each transaction does, in a few words. */
+  readonly transactions: ReadonlyMap<Zxid, string>
+}
+
+/** How much of a log is shown. */
+const LOG_SHOWN = 24
+
+/** Films an ensemble: it is told every step, and looks at the servers when something has happened to them. */
+export class Camera implements Film {
+  readonly pictures: Picture[] = []
+  readonly sayings: Saying[] = []
+  readonly broken: BrokenPromise[] = []
+  private readonly heard = new Packets()
+  private logs = new LogBook()
+  private readonly watchers: () => readonly Checker[]
+  private checkers: readonly Checker[] = []
+  private ensemble: Ensemble | null = null
+  private openedAt: Millis = 0
+  /** Who may have changed since its last picture. */
+  private readonly changed = new Set<string>()
+  private readonly latest = new Map<string, string>()
+  /** What was known of a server before it went down: its disk still has it. */
+  private readonly known = new Map<string, Pick<Picture, 'epochs' | 'applied'>>()
+
+  /** @param watchers makes those who watch over the promises of an ensemble while it runs */
+  constructor(watchers: () => readonly Checker[] = () => []) {
+    this.watchers = watchers
+  }
+
+  /** All packets so far, in the order in which they were sent. */
+  get packets(): readonly Packet[] {
+    return this.heard.all
+  }
+
+  get transactions(): ReadonlyMap<Zxid, string> {
+    return this.logs.texts
+  }
+
+  /** Films this ensemble from now on; its time 0 is `openedAt` in the film's. */
+  point(ensemble: Ensemble, openedAt: Millis = 0): void {
+    this.ensemble = ensemble
+    this.openedAt = openedAt
+    this.logs = new LogBook()
+    const gone = [...this.latest.keys()].filter((name) => ensemble.member(name) === undefined)
+    this.latest.clear()
+    this.known.clear()
+    this.checkers = this.watchers()
+    ensemble.onlookers.push((observed) => this.observe(observed))
+    for (const { name } of ensemble.members) this.look(name, openedAt)
+    // A server of the ensemble before this one would otherwise stay as it was.
+    for (const name of gone) this.take(name, null, openedAt)
+  }
+
+  /** Takes in a step of the trace, whose time is the film's. */
+  hear(step: TraceRecord): void {
+    const { at, host, notes } = step
+    const { kind } = step.event as { readonly kind: string }
+    this.heard.hear(step)
+    for (const { name, text } of notes) this.sayings.push({ at, host, name, text })
+    if (notes.length > 0 || kind === 'data') this.changed.add(host)
+    if (kind === 'turn' && this.changed.delete(host)) this.look(host, at)
+  }
+
+  private observe(observed: Observed): void {
+    const { host, fact } = observed
+    const at = this.openedAt + observed.at
+    this.logs.observe(observed)
+    this.changed.add(host)
+    if (fact.kind === 'started' || fact.kind === 'ended') this.look(host, at)
+    for (const checker of this.checkers) {
+      checker.observe?.(observed)
+      const { violation } = checker
+      if (violation && !this.broken.some((one) => one.checker === checker.name))
+        this.broken.push({ at, checker: checker.name, sentence: violation.sentence, evidence: violation.evidence })
+    }
+  }
+
+  private look(host: string, at: Millis): void {
+    const member = this.ensemble?.member(host)
+    if (member !== undefined) this.take(host, member.server, at)
+  }
+
+  private take(host: string, server: Member['server'], at: Millis): void {
+    const picture = { host, ...pictureOf(server), ...this.logOf(host), ...(server === null && this.known.get(host)) }
+    this.known.set(host, { epochs: picture.epochs, applied: picture.applied })
+    const text = JSON.stringify(picture, (_, value) => (typeof value === 'bigint' ? String(value) : value))
+    if (this.latest.get(host) === text) return
+    this.latest.set(host, text)
+    this.pictures.push({ at, ...picture })
+  }
+
+  private logOf(host: string): Pick<Picture, 'log' | 'earlier' | 'durable' | 'cut'> {
+    const { zxids, durable, cut } = this.logs.of(host)
+    return { log: zxids.slice(-LOG_SHOWN), earlier: Math.max(0, zxids.length - LOG_SHOWN), durable, cut: cut.slice(-LOG_SHOWN) }
+  }
+}
+
+function pictureOf(server: unknown): Omit<Picture, 'at' | 'host' | 'log' | 'earlier' | 'durable' | 'cut'> {
+  const nothing = {
+    phase: '',
+    serving: false,
+    epochs: { accepted: 0, current: 0 },
+    applied: 0n,
+    committed: 0n,
+    proposals: [],
+    sessions: 0,
+    watches: 0,
+  }
+  if (!(server instanceof Peer)) return { role: 'down', ...nothing }
+  const { peerState, zabState, mode, epochs, lastZxid, leading, lists, globalSessions, tree } = server.describe()
+  const role = ROLES.find(([beginning]) => peerState.startsWith(beginning))?.[1] ?? 'starting'
+  return {
+    role,
+    phase: role === 'starting' ? peerState : zabState,
+    serving: mode !== null,
+    epochs: { accepted: Number(epochs.accepted), current: Number(epochs.current) },
+    applied: lastZxid,
+    committed: leading?.lastCommitted ?? 0n,
+    proposals: lists.proposals(),
+    sessions: globalSessions,
+    watches: tree.watches,
+  }
+}
+
+const ROLES: readonly (readonly [string, Picture['role']])[] = [
+  ['leading', 'leading'],
+  ['following', 'following'],
+  ['observing', 'observing'],
+  ['looking', 'looking'],
+  ['standalone', 'alone'],
+]

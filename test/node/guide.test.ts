@@ -1,0 +1,263 @@
+/** No setting of the admin guide is taken without a word, however the file was saved. */
+import fs from 'node:fs'
+import os from 'node:os'
+import path from 'node:path'
+import { afterAll, describe, expect, it } from 'vitest'
+import { settingsPage } from '../../scripts/settings/page.ts'
+import { GUIDE } from '../../src/node/config/known-settings.ts'
+import { settingOf } from '../../src/node/config/lint.ts'
+import { InvalidConfiguration, loadConfiguration } from '../../src/node/index.ts'
+
+const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'zk-guide-'))
+afterAll(() => fs.rmSync(folder, { recursive: true }))
+const file = path.join(folder, 'zoo.cfg')
+
+/** The names of the settings in the administrator's guides of 3.8 and 3.9, as in zoo.cfg. */
+const NAMES = `
+4lw.commands.whitelist DigestAuthenticationProvider.digestAlg DigestAuthenticationProvider.enabled DigestAuthenticationProvider.superDigest
+IPAuthenticationProvider.usexforwardedfor X509AuthenticationProvider.superUser admin.commandURL admin.enableServer admin.forceHttps
+admin.idleTimeout admin.needClientAuth admin.portUnification admin.rateLimiterIntervalInMS admin.restore.enabled admin.serverAddress
+admin.serverPort admin.snapshot.enabled audit.enable audit.impl.class authProvider.1 autopurge.purgeInterval autopurge.snapRetainCount
+bitHashCacheSize client.certReload client.portUnification clientPort clientPortAddress clientPortListenBacklog clientTcpKeepAlive cnxTimeout
+closeSessionTxn.enabled commitLogCount commitProcessor.maxCommitBatchSize commitProcessor.maxReadBatchSize commitProcessor.numWorkerThreads
+commitProcessor.shutdownTimeout connectToLearnerMasterLimit connection_throttle_decrease_ratio connection_throttle_drop_decrease
+connection_throttle_drop_increase connection_throttle_fill_count connection_throttle_fill_time connection_throttle_freeze_time
+connection_throttle_global_session_weight connection_throttle_local_session_weight connection_throttle_renew_session_weight
+connection_throttle_tokens connection_throttle_weight_enabled dataDir dataLogDir datadir.autocreate db.autocreate digest.enabled
+dynamicConfigFile electionAlg electionPortBindRetry emulate353TTLNodes enableEagerACLCheck enforce.auth.enabled enforce.auth.schemes
+enforceQuota ensembleAuthName extendedTypesEnabled fastleader.maxNotificationInterval fastleader.minNotificationInterval fips-mode flushDelay
+follower.skipLearnerRequestToNextProcessor forceSync forward_learner_requests_to_commit_processor_disabled fsync.warningthresholdms
+globalOutstandingLimit group.1 initLimit jute.maxbuffer jute.maxbuffer.extrasize jvm.pause.info-threshold.ms jvm.pause.monitor
+jvm.pause.sleep.time.ms jvm.pause.warn-threshold.ms kerberos.removeHostFromPrincipal kerberos.removeRealmFromPrincipal largeRequestMaxBytes
+largeRequestThreshold leader.closeSocketAsync leader.maxConcurrentDiffSyncs leader.maxConcurrentSnapSyncs leader.maxTimeToWaitForEpoch
+leaderServes learner.asyncSending learner.closeSocketAsync localSessionsEnabled localSessionsUpgradingEnabled maxBatchSize maxClientCnxns
+maxCnxns maxGetChildrenResponseCacheSize maxInProcessingDeadWatchers maxResponseCacheSize maxSessionTimeout maxWriteQueuePollTime
+messageTracker.BufferSize messageTracker.Enabled metricsProvider.className metricsProvider.exportJvmInfo metricsProvider.httpHost
+metricsProvider.httpPort metricsProvider.maxQueueSize metricsProvider.numWorkerThreads metricsProvider.workerShutdownTimeoutMs
+minSessionTimeout multiAddress.enabled multiAddress.reachabilityCheckEnabled multiAddress.reachabilityCheckTimeoutMs
+netty.advancedFlowControl.enabled netty.server.earlyDropSecureConnectionHandshakes netty.server.outstandingHandshake.limit
+nio.numSelectorThreads nio.numWorkerThreads observer.election.DelayMs observer.reconnectDelayMs observerMasterPort oraclePath peerType
+portUnification preAllocSize quorum.auth.enableSasl quorum.auth.kerberos.servicePrincipal quorum.auth.learner.saslLoginContext
+quorum.auth.learnerRequireSasl quorum.auth.server.saslLoginContext quorum.auth.serverRequireSasl quorum.cnxn.threads.size quorumCnxnTimeoutMs
+quorumListenOnAllIPs readonlymode.enabled reconfigEnabled request_throttle_drop_stale request_throttle_max_requests
+request_throttle_stall_time secureClientPort secureClientPortAddress serializeLastProcessedZxid.enabled server.1 serverCnxnFactory
+sessionRequireClientSASLAuth skipACL snapCount snapSizeLimitInKb snapshot.compression.method snapshot.trust.empty snapshotSizeFactor
+ssl.allowReverseDnsLookup ssl.authProvider ssl.ciphersuites ssl.clientAuth ssl.clientHostnameVerification ssl.context.supplier.class ssl.crl
+ssl.enabledProtocols ssl.handshakeDetectionTimeoutMillis ssl.hostnameVerification ssl.keyStore.location ssl.keyStore.password
+ssl.keyStore.passwordPath ssl.keyStore.type ssl.ocsp ssl.protocol ssl.quorum.ciphersuites ssl.quorum.clientHostnameVerification
+ssl.quorum.keyStore.location ssl.quorum.trustStore.location ssl.sslProvider ssl.trustStore.location ssl.trustStore.password
+ssl.trustStore.passwordPath ssl.trustStore.type sslQuorum sslQuorumReloadCertFiles standaloneEnabled superUser syncEnabled syncLimit
+tcpKeepAlive throttled_op_wait_time tickTime txnLogSizeLimitInKb watchManagerName watcherCleanIntervalInSeconds watcherCleanThreadsNum
+watcherCleanThreshold weight.1 znode.container.checkIntervalMs znode.container.maxNeverUsedIntervalMs znode.container.maxPerMinute
+`
+  .trim()
+  .split(/\s+/)
+
+function load(text: string | Uint8Array, environment: Record<string, string> = {}) {
+  fs.writeFileSync(file, text)
+  return loadConfiguration(file, environment)
+}
+
+/** What keeps a server with this file from starting. */
+function faultsOf(text: string): string {
+  try {
+    return `none, and the warnings ${load(text).warnings.join('; ')}`
+  } catch (error) {
+    if (error instanceof InvalidConfiguration) return error.message.replaceAll(`${file}:`, '')
+    throw error
+  }
+}
+
+describe('the settings of the admin guide', () => {
+  it('have a fate each', () => {
+    expect(NAMES.filter((name) => settingOf(name) === undefined)).toEqual([])
+  })
+
+  it('are named at start when they have no effect', () => {
+    for (const { name, fate, text } of GUIDE.flatMap(({ settings }) => settings)) {
+      if (fate !== 'idle' || /[*]|^(observerMasterPort|connectToLearner|quorum\.cnxn|metricsProvider|multiAddress|jvm|.*(true|Enabled)$)/.test(name))
+        continue
+      expect(load(`dataDir=${folder}\n${name}=true\n`).warnings, name).toContain(`${name} has no effect: ${text}`)
+    }
+  })
+
+  it('keep the server from starting when they ask for a protection that is not there', () => {
+    expect(faultsOf(`dataDir=${folder}\nssl.crl=true`)).toMatch(/^2: ssl\.crl=true: this server does not have/)
+    expect(faultsOf(`dataDir=${folder}\nssl.crl=false`)).toBe('none, and the warnings ')
+  })
+
+  it('stand on the page that `npm run settings` writes', () => {
+    expect(fs.readFileSync(path.join(import.meta.dirname, '../../docs/settings.md'), 'utf8')).toBe(settingsPage())
+  })
+})
+
+describe('a zoo.cfg as people save it', () => {
+  const text = `# für Tests\ndataDir=${folder}\nclientPort=2181\ntickTime=1234\n`
+  const utf16 = Buffer.from(text, 'utf16le')
+  it.each<[string, string | Uint8Array]>([
+    ['with a byte-order mark', `\uFEFF${text}`],
+    ['in UTF-16', Buffer.concat([Buffer.from([0xff, 0xfe]), utf16])],
+    ['in UTF-16 without a mark', utf16],
+    ['in UTF-16, the other way round', Buffer.concat([Buffer.from([0xfe, 0xff]), Buffer.from(utf16).swap16()])],
+    ['in Latin-1', Buffer.from(text, 'latin1')],
+    ['with the line ends of Windows', text.replaceAll('\n', '\r\n')],
+    ['with blanks around everything', text.replaceAll('=', ' = ').replaceAll('\n', '  \n')],
+  ])('is read %s', (_, saved) => {
+    const { dataDir, peer, warnings } = load(saved)
+    expect({ dataDir, clientPort: peer.clientPort, tickTime: peer.tickTime, warnings }).toEqual({
+      ...{ dataDir: folder, clientPort: 2181, tickTime: 1234 },
+      warnings: [],
+    })
+  })
+
+  it('is refused with the cause when the value is more than was meant', () => {
+    const comment = 'the comment counts as part of the value: move it to its own line'
+    const quotes = 'the quotes count as part of the value: remove them'
+    expect(faultsOf(`dataDir=${folder}\ntickTime=2000 # two seconds`)).toBe(`2: tickTime=2000 # two seconds: ${comment}`)
+    expect(faultsOf('dataDir=/data # the disk')).toBe(`1: dataDir=/data # the disk: ${comment}`)
+    expect(faultsOf('dataDir="/data"')).toBe(`1: dataDir="/data": ${quotes}`)
+    expect(load(`dataDir=${folder}\nssl.keyStore.password=a #1`).warnings).toEqual([])
+  })
+
+  it('is refused with the name that was meant when one is missing, and with the line that has no value', () => {
+    expect(faultsOf(`DATADIR=${folder}\nclientPort=2181`)).toContain(
+      '1: DATADIR is not a setting of ZooKeeper and has no effect: did you mean dataDir?',
+    )
+    expect(faultsOf(`dataDir=${folder}\nclientPort=`)).toBe('2: clientPort=: the value is missing: write a number after the =, or remove the line')
+  })
+
+  it('is told which letters were guessed when it is in an encoding of its own', () => {
+    const cyrillic = Buffer.concat([Buffer.from(`# \xff\ndataDir=${folder}\nadmin.commandURL=`, 'latin1'), Buffer.from([0xc7, 0xf3])])
+    expect(load(cyrillic).warnings).toEqual([
+      'line 3: admin.commandURL=Çó: the file is not in UTF-8, so the server read it as Latin-1: save it as UTF-8',
+    ])
+  })
+
+  it('gives each server one line', () => {
+    const two = `dataDir=${folder}\ninitLimit=1\nsyncLimit=1\nserver.1=a:1:2\nserver.1=b:1:2\n`
+    expect(faultsOf(two)).toContain('5: server.1 is already set in line 4: give each server its own number')
+    expect(faultsOf(two.replace('server.1=b', 'server.01=b'))).toContain('5: server.01 is already set in line 4')
+    const dynamic = path.join(folder, 'members')
+    fs.writeFileSync(dynamic, 'server.1=a:1:2;3\nserver.1=b:1:2;3\n')
+    expect(faultsOf(`dataDir=${folder}\ninitLimit=1\nsyncLimit=1\ndynamicConfigFile=${dynamic}`)).toBe(
+      `${dynamic}:2: server.1 is already set in line 1: give each server its own number`,
+    )
+  })
+
+  it('is told when a line was copied and only the number of the server was changed', () => {
+    fs.writeFileSync(path.join(folder, 'myid'), '1')
+    const { warnings } = load(`dataDir=${folder}\ninitLimit=1\nsyncLimit=1\nserver.1=a:1:2\nserver.2=a:1:2\nserver.3=c:1:2\n`)
+    expect(warnings).toEqual([
+      'server.2 has the address of server.1, a:1: only one of them can be reached',
+      'server.2 has the address of server.1, a:2: only one of them can be reached',
+    ])
+  })
+
+  it('is told of a value that its setting does not understand', () => {
+    const lines = ['forceSync=false', 'enforce.auth.enabled=yes', 'leaderServes=no', 'audit.enable=FALSE', '4lw.commands.whitelist=mntr ruok']
+    expect(load(`dataDir=${folder}\n${lines.join('\n')}`).warnings).toEqual([
+      'forceSync=false is not what this setting understands: write yes or no',
+      'enforce.auth.enabled=yes is not what this setting understands: write true or false',
+      "4lw.commands.whitelist: 'mntr ruok' is not a four-letter word: separate the words by commas",
+    ])
+    expect(load(`dataDir=${folder}\n4lw.commands.whitelist=mntr, ruok,*\nadmin.enableServer=False`)).toMatchObject({ warnings: [], admin: null })
+  })
+
+  it('is told of the paths of Windows, whose backslashes disappear', () => {
+    const told = 'line 2: dataLogDir: a single backslash does not count as one, as in Java: write / or two backslashes'
+    expect(load(`dataDir=${folder}\ndataLogDir=C:\\zookeeper\\log\n`).warnings).toEqual([told])
+    for (const line of ['dataLogDir=C:\\\\zk\\\\log', 'dataLogDir=C:/zk', 'dataLogDir=B\\u00fcro', 'dataLogDir=a\\:b', '# C:\\zk'])
+      expect(load(`dataDir=${folder}\n${line}\n`).warnings, line).toEqual([])
+  })
+
+  it('is told which of two lines counts, and what a name was meant to be', () => {
+    const { warnings } = load(`dataDir=${folder}\nclientport=1\nmaxClientCnxn=5\nmyOwnKey=1\ntickTime=1\ntickTime=2\njute.maxbuffer=9\n`)
+    expect(warnings).toEqual([
+      'line 2: clientport is not a setting of ZooKeeper and has no effect: did you mean clientPort?',
+      'line 3: maxClientCnxn is not a setting of ZooKeeper and has no effect: did you mean maxClientCnxns?',
+      'line 4: myOwnKey is not a setting of ZooKeeper and has no effect',
+      'tickTime is set twice: 2 in line 6 counts, 1 in line 5 does not',
+      'line 7: jute.maxbuffer has no effect in this file, as in Java: write JVMFLAGS="-Djute.maxbuffer=9" into java.env beside it',
+    ])
+  })
+})
+
+describe('a setting in the wrong place or under another name', () => {
+  const warned = (flags: string) => load(`dataDir=${folder}\n`, { JVMFLAGS: flags }).warnings
+
+  it('is told where it belongs', () => {
+    expect(warned('-DmaxClientCnxns=5')).toEqual(['-DmaxClientCnxns has no effect: write maxClientCnxns=5 into zoo.cfg'])
+    expect(warned('-Dzookeeper.jute.maxbuffer=5')).toEqual(['-Dzookeeper.jute.maxbuffer has no effect: write -Djute.maxbuffer=5'])
+    expect(warned('-DsnapCount=5')).toEqual(['-DsnapCount has no effect: write -Dzookeeper.snapCount=5'])
+    expect(warned('-Dzookeeper.snapCount=5 -Djute.maxbuffer=5000000 -Dfsync.warningthresholdms=9 -Dcom.example=1')).toEqual([])
+  })
+
+  it.each([
+    ['requestThrottleLimit=5', 'requestThrottleLimit has no effect, as in Java: the name of this setting is request_throttle_max_requests'],
+    ['zookeeper.snapCount=5', 'zookeeper.snapCount is not a setting of ZooKeeper and has no effect: did you mean snapCount?'],
+    ['ssl.keystore.location=a', 'ssl.keystore.location is not a setting of ZooKeeper and has no effect: did you mean ssl.keyStore.location?'],
+    [
+      'ssl.quorum.keyStore.pasword=a',
+      'ssl.quorum.keyStore.pasword is not a setting of ZooKeeper and has no effect: did you mean ssl.quorum.keyStore.password?',
+    ],
+    ['sever.3=a:1:2', 'sever.3 is not a setting of ZooKeeper and has no effect: did you mean server.3?'],
+  ])('%s is told the right one', (line, warning) => {
+    expect(load(`dataDir=${folder}\n${line}\n`).warnings).toContain(`line 2: ${warning}`)
+  })
+})
+
+describe('the environment of the scripts', () => {
+  it('keeps a server from making its folder with ZOO_DATADIR_AUTOCREATE_DISABLE', () => {
+    expect(load(`dataDir=${folder}\n`, { ZOO_DATADIR_AUTOCREATE_DISABLE: '1' }).dataDirAutocreate).toBe(false)
+  })
+
+  it('asks in vain for more heap than this process may have, and the log says how to get it', () => {
+    const remedy = 'for more, set NODE_OPTIONS=--max-old-space-size=2097152 before you start the server'
+    for (const environment of [{ JVMFLAGS: '-Xmx2t' }, { ZK_SERVER_HEAP: '2097152' }])
+      expect(load(`dataDir=${folder}\n`, environment).warnings).toEqual([expect.stringMatching(new RegExp(`^-Xmx2\\w+ has no effect, .*${remedy}$`))])
+    expect(load(`dataDir=${folder}\n`, { JVMFLAGS: '-Xmx2t -Xmx64m' }).warnings).toEqual([])
+  })
+})
+
+describe('a password', () => {
+  it('is never told to the log', () => {
+    const { warnings } = load(`dataDir=${folder}\nssl.keyStore.password=first\nssl.keyStore.password=second\n`)
+    expect(warnings).toEqual(['ssl.keyStore.password is set twice: line 3 counts, line 2 does not'])
+  })
+})
+
+describe('java.env beside zoo.cfg', () => {
+  const env = path.join(folder, 'java.env')
+  const withEnv = (text: string, environment: Record<string, string> = {}) => {
+    fs.writeFileSync(env, text)
+    try {
+      return load(`dataDir=${folder}\n`, environment)
+    } finally {
+      fs.rmSync(env)
+    }
+  }
+
+  it('sets flags as a shell would', () => {
+    const { peer } = withEnv('# mine\nexport JVMFLAGS="-Xmx1g -Djute.maxbuffer=5000000 $JVMFLAGS"\n', { JVMFLAGS: '-Dzookeeper.snapCount=77' })
+    expect(peer).toMatchObject({ juteMaxBuffer: 5_000_000, snapCount: 77 })
+    expect(withEnv("SERVER_JVMFLAGS='-Djute.maxbuffer=7'\r\n").peer.juteMaxBuffer).toBe(7)
+  })
+
+  it('comes after zookeeper-env.sh, which may set what it uses', () => {
+    const script = path.join(folder, 'zookeeper-env.sh')
+    fs.writeFileSync(script, 'BUFFER=-Djute.maxbuffer=8\n')
+    try {
+      expect(withEnv('JVMFLAGS="$BUFFER"\n').peer.juteMaxBuffer).toBe(8)
+    } finally {
+      fs.rmSync(script)
+    }
+  })
+
+  it('is told what cannot be followed', () => {
+    const { warnings } = withEnv('if [ -f x ]; then . x; fi\nJVMFLAGS=$(cat flags)\n')
+    expect(warnings).toEqual([
+      `${env}: line 1 is not a plain NAME=value and is not followed: if [ -f x ]; then . x; fi`,
+      `${env}: line 2 is not a plain NAME=value and is not followed: JVMFLAGS=$(cat flags)`,
+    ])
+  })
+})

@@ -1,0 +1,59 @@
+/** How long the HTTP server waits for its clients. */
+import { subscribe, unsubscribe } from 'node:diagnostics_channel'
+import { once } from 'node:events'
+import type http from 'node:http'
+import net from 'node:net'
+import { expect, it, onTestFinished } from 'vitest'
+import { type HttpAnswer, type HttpQuestion, serveHttp } from '../../src/node/admin/http.ts'
+
+const IDLE_TIMEOUT = 200
+
+/** Opens a server that answers with `answer`. Returns a function that connects to it and says `text`. */
+async function serve(answer: (question: HttpQuestion) => Promise<HttpAnswer>, idleTimeout = IDLE_TIMEOUT) {
+  const server = await serveHttp('127.0.0.1', 0, idleTimeout, answer)
+  onTestFinished(() => server.close())
+  return (text: string) => {
+    const socket = net.connect(server.port, '127.0.0.1')
+    if (text !== '') socket.write(text)
+    return socket
+  }
+}
+
+it('waits for an answer that takes longer than a connection may be silent, as a backup does', async () => {
+  const connect = await serve(async () => {
+    // This connection says nothing. When the server ends it, the one with the question has been silent for longer.
+    await once(connect('').resume(), 'close')
+    return { status: 200, type: 'text/plain', body: 'the backup' }
+  })
+  let answer = ''
+  for await (const piece of connect('GET / HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n')) answer += String(piece)
+  expect(answer).toMatch(/^HTTP\/1.1 200 OK\r\n.*\r\n\r\nthe backup$/s)
+})
+
+it('ends a connection whose client stops in the middle of its question', async () => {
+  const connect = await serve(async ({ body }) => {
+    for await (const _ of body);
+    return { status: 200, type: 'text/plain', body: 'all of it' }
+  })
+  const socket = connect('POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 10\r\n\r\nhalf').resume()
+  await once(socket, 'close')
+  expect(socket.bytesRead).toBe(0)
+})
+
+it('limits how long the headers may take, but not the upload after them', async () => {
+  const servers: http.Server[] = []
+  // Node tells here which server has got a request. The limits themselves are too long for a test.
+  const listen = (message: unknown) => void servers.push((message as { readonly server: http.Server }).server)
+  subscribe('http.server.request.start', listen)
+  onTestFinished(() => void unsubscribe('http.server.request.start', listen))
+  const connect = await serve(async () => ({ status: 200, type: null, body: '' }))
+  await once(connect('GET / HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n').resume(), 'close')
+  expect(servers).toEqual([expect.objectContaining({ requestTimeout: 0, headersTimeout: 60_000 })])
+})
+
+it('lets connections be silent for ever if the limit is negative, as Jetty does', async () => {
+  const connect = await serve(async () => ({ status: 200, type: 'text/plain', body: 'an answer' }), -1)
+  let answer = ''
+  for await (const piece of connect('GET / HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n')) answer += String(piece)
+  expect(answer).toMatch(/\r\n\r\nan answer$/)
+})

@@ -1,0 +1,156 @@
+/** Servers that log in to each other by SASL, with right, wrong and missing passwords. */
+import fs from 'node:fs'
+import net from 'node:net'
+import os from 'node:os'
+import path from 'node:path'
+import { afterAll, afterEach, beforeAll, expect, it } from 'vitest'
+import { askWord } from '../../src/cli/four-letter-word.ts'
+import { InvalidConfiguration, loadConfiguration, type RunningServer, runServer } from '../../src/node/index.ts'
+import { createPeer } from '../../src/peer/index.ts'
+import { Authority } from '../support/certificates.ts'
+import { describeWith } from '../support/describe-with.ts'
+import { freePorts, until } from '../support/servers.ts'
+
+const MODULE = 'org.apache.zookeeper.server.auth.DigestLoginModule required'
+const REQUIRED = 'quorum.auth.enableSasl=true\nquorum.auth.learnerRequireSasl=true\nquorum.auth.serverRequireSasl=true\n'
+let folder: string
+let running: RunningServer[] = []
+
+beforeAll(() => {
+  folder = fs.mkdtempSync(path.join(os.tmpdir(), 'zk-quorum-auth-'))
+})
+afterEach(async () => {
+  for (const server of running) server.stop()
+  await Promise.all(running.map(({ ended }) => ended))
+  running = []
+})
+afterAll(() => fs.rmSync(folder, { recursive: true, force: true }))
+
+async function stopLast(): Promise<void> {
+  const last = running.pop()
+  last?.stop()
+  await last?.ended
+}
+
+/** A JAAS file of a server that logs in with this password, and lets those in that know the right one. */
+function jaas(password: string): string {
+  const file = path.join(folder, `${password}.conf`)
+  fs.writeFileSync(file, `QuorumServer { ${MODULE} user_zk="right"; };\nQuorumLearner { ${MODULE} username="zk" password="${password}"; };\n`)
+  return file
+}
+
+/** An ensemble of three whose servers are started one by one. */
+async function ensemble() {
+  const ports = await freePorts(9)
+  const at = (sid: number, which: number) => ports[(sid - 1) * 3 + which] as number
+  const members = [1, 2, 3].map((sid) => `server.${sid}=127.0.0.1:${at(sid, 1)}:${at(sid, 2)}\n`).join('')
+  const logs: string[][] = [[], [], [], []]
+  return {
+    logs: (sid: number) => logs[sid] as string[],
+    electionPort: (sid: number) => at(sid, 2),
+    async start(sid: number, lines: string, password = 'right'): Promise<void> {
+      const data = fs.mkdtempSync(path.join(folder, 'data-'))
+      fs.writeFileSync(path.join(data, 'myid'), `${sid}`)
+      const file = path.join(data, 'zoo.cfg')
+      const own = `dataDir=${data}\nclientPort=${at(sid, 0)}\nclientPortAddress=127.0.0.1\nadmin.enableServer=false\n`
+      fs.writeFileSync(file, `${own}tickTime=200\ninitLimit=20\nsyncLimit=10\n${members}${lines}`)
+      const configuration = loadConfiguration(file, { JVMFLAGS: `-Djava.security.auth.login.config=${jaas(password)}` })
+      running.push(await runServer(configuration, createPeer, (level, message) => logs[sid]?.push(`${level} ${message}`)))
+    },
+    mode: async (sid: number) => /Mode: (\w+)/.exec((await askWord('127.0.0.1', at(sid, 0), 'srvr', 1000)) ?? '')?.[1],
+  }
+}
+
+it('lets servers with the right password join, and keeps out one with a wrong password and one with none, and the log says why', async () => {
+  const { start, mode, logs } = await ensemble()
+  await start(1, REQUIRED)
+  await start(2, REQUIRED)
+  await until('servers 1 and 2 serve', async () => (await mode(1)) !== undefined && (await mode(2)) === 'leader')
+  expect(logs(1).concat(logs(2))).toContainEqual(
+    expect.stringMatching(/^info (election|quorum) port: (the server|server \d) at 127\.0\.0\.1 has logged in as zk$/),
+  )
+
+  await start(3, REQUIRED, 'wrong')
+  await until('server 1 says why', () => logs(1).some((line) => /^warn election port: .* is disconnected: wrong password of user zk$/.test(line)))
+  await until('server 3 says why', () => logs(3).some((line) => /^warn .* cannot log in at .* refuses user zk: compare the passwords/.test(line)))
+  expect(await mode(3)).toBeUndefined()
+  await stopLast()
+
+  await start(3, '')
+  await until('server 1 says why', () =>
+    logs(1).some((line) => line.includes('it does not log in, and quorum.auth.serverRequireSasl=true demands it')),
+  )
+  expect(await mode(3)).toBeUndefined()
+})
+
+describeWith(['the program openssl'], 'SASL between servers behind TLS', () => {
+  it('lets servers join, keeps out one with a wrong password, and takes it in when it has the right one', async () => {
+    const authority = new Authority(folder)
+    const lines = `${REQUIRED}sslQuorum=true
+ssl.quorum.keyStore.location=${authority.issue('server', '/CN=server')}
+ssl.quorum.trustStore.location=${authority.file}
+`
+    const { start, mode, logs } = await ensemble()
+    await start(1, lines)
+    await start(2, lines)
+    await until('servers 1 and 2 serve', async () => (await mode(1)) === 'follower' && (await mode(2)) === 'leader')
+    await start(3, lines, 'wrong')
+    await until('server 1 says why', () =>
+      logs(1).some((line) => line.endsWith('server 3 at 127.0.0.1 has not logged in and is disconnected: wrong password of user zk')),
+    )
+    await stopLast()
+    await start(3, lines)
+    await until('server 3 follows', async () => (await mode(3)) === 'follower')
+    // The leader goes, and the two that are left find each other.
+    const [leader] = running.splice(1, 1)
+    leader?.stop()
+    await leader?.ended
+    await until('server 3 leads', async () => (await mode(3)) === 'leader' && (await mode(1)) === 'follower')
+  })
+})
+
+it('is introduced server by server: first possible, then used, then demanded', async () => {
+  const { start, mode } = await ensemble()
+  await start(1, 'quorum.auth.enableSasl=true\n')
+  await start(2, 'quorum.auth.enableSasl=true\nquorum.auth.learnerRequireSasl=true\n')
+  await until('servers 1 and 2 serve', async () => (await mode(1)) === 'follower' && (await mode(2)) === 'leader')
+  await start(3, 'quorum.auth.enableSasl=true\nquorum.auth.learnerRequireSasl=true\n')
+  await until('server 3 follows', async () => (await mode(3)) === 'follower')
+})
+
+it('lets a silent connection go, and says why once, until there is another reason', async () => {
+  const { start, logs, electionPort } = await ensemble()
+  await start(1, `${REQUIRED}quorumCnxnTimeoutMs=50\n`)
+  await until('the port is open', () => reach(electionPort(1)))
+  const reasons = () => logs(1).flatMap((line) => /^warn election port: the server at 127.0.0.1 .* is disconnected: (.*)$/.exec(line)?.[1] ?? [])
+  const silent = 'it was silent for 50 ms'
+  for (let i = 0; i < 3; i++) await reach(electionPort(1))
+  expect(reasons()).toEqual([silent])
+  const noLogin = 'it does not log in, and quorum.auth.serverRequireSasl=true demands it'
+  await until('another reason', async () => (await reach(electionPort(1), Buffer.alloc(16))) && reasons().at(-1) === noLogin)
+  expect(reasons()).toEqual([silent, noLogin])
+  await reach(electionPort(1))
+  expect(reasons()).toEqual([silent, noLogin, silent])
+})
+
+/** Connects and says only this; resolves to false when nobody listens, and else when the other side has ended the connection. */
+function reach(port: number, words = Buffer.alloc(0)): Promise<boolean> {
+  return new Promise((resolve) => {
+    const socket = net.connect(port, '127.0.0.1', () => socket.write(words)).resume()
+    socket.once('error', () => resolve(false)).once('close', () => resolve(true))
+  })
+}
+
+it.each([
+  [
+    'a stage without the one before',
+    'quorum.auth.enableSasl=true\nquorum.auth.serverRequireSasl=true\n',
+    /quorum\.auth\.learnerRequireSasl is not true/,
+  ],
+  ['a section that is missing', `${REQUIRED}quorum.auth.learner.saslLoginContext=Other\n`, /has no section Other/],
+])('does not start with %s', async (_, lines, message) => {
+  const { start } = await ensemble()
+  const failure = await start(1, lines).catch((error: unknown) => error)
+  expect(failure).toBeInstanceOf(InvalidConfiguration)
+  expect((failure as Error).message).toMatch(message)
+})
