@@ -6,16 +6,16 @@
 import { formatId } from '../src/kernel/index.ts'
 import type { Message } from '../src/simulator/index.ts'
 import { ask } from './00-first-steps/question.ts'
-import { Theatre } from './support/async-demo.ts'
+import { AsyncDemo } from './support/async-demo.ts'
 import { type ChapterOptions, chapterOptions } from './support/options.ts'
-import type { Telling } from './support/render.ts'
-import { perform } from './support/run-demo.ts'
+import type { RenderOptions } from './support/render.ts'
+import { runDemo } from './support/run-demo.ts'
 
 /** The client's packets and those that carry a write; what keeps connections alive is left out. */
 const TOLD = new Set(['create2', 'reply', 'REQUEST', 'PROPOSAL', 'ACK', 'COMMIT'])
 
 async function play({ seed }: ChapterOptions): Promise<readonly string[]> {
-  const theatre = new Theatre(seed, { chapter: '00-first-steps' })
+  const theatre = new AsyncDemo(seed, { chapter: '00-first-steps' })
   theatre.say(
     'aside',
     'introduction',
@@ -47,7 +47,7 @@ async function play({ seed }: ChapterOptions): Promise<readonly string[]> {
 }
 
 /** Until all servers that run serve in one epoch, and nothing is on its way. */
-async function settled(theatre: Theatre): Promise<void> {
+async function settled(theatre: AsyncDemo): Promise<void> {
   const { world, members } = theatre.ensemble
   const epochs = () => new Set(members.filter(({ name }) => world.isUp(name)).map(({ serving }) => serving?.epoch))
   await theatre.until('all serve', () => epochs().size === 1 && !epochs().has(undefined))
@@ -59,12 +59,12 @@ function tells({ name, text }: Message): boolean {
   return TOLD.has(name) && !(name === 'ACK' && text.endsWith('00000000'))
 }
 
-function telling(): Telling {
+function telling(): RenderOptions {
   return { hosts: ['app', 's1', 's2', 's3'], tells, notes: new Set(['flushed']), omits: new Set(['opening']) }
 }
 
 /** The first write alone. */
-function drawing(): Telling {
+function drawing(): RenderOptions {
   return { ...telling(), omits: new Set(['opening', 'failure']) }
 }
 
@@ -75,4 +75,4 @@ const options = chapterOptions(
   [],
 )
 if (options.variants.has('live')) await (await import('./00-first-steps/live.ts')).playLive()
-else perform({ play, telling, drawing, ask }, options)
+else runDemo({ play, telling, drawing, ask }, options)

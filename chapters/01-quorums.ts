@@ -9,11 +9,11 @@ import { factsOf, outcome } from './01-quorums/counting.ts'
 import { ask } from './01-quorums/question.ts'
 import { Office, sidOf } from './01-quorums/toy-replicas.ts'
 import { columns } from './support/columns.ts'
-import { Stage } from './support/demo.ts'
+import { Demo } from './support/demo.ts'
 import { naiveQuorum } from './support/naive-quorums.ts'
 import { type ChapterOptions, chapterOptions } from './support/options.ts'
-import type { Telling } from './support/render.ts'
-import { perform } from './support/run-demo.ts'
+import type { RenderOptions } from './support/render.ts'
+import { runDemo } from './support/run-demo.ts'
 
 const SERVERS = 5
 const NAMES = Array.from({ length: SERVERS }, (_, i) => `s${i + 1}`)
@@ -25,23 +25,23 @@ function play({ seed, variants }: ChapterOptions): readonly string[] {
   return new Lesson(seed, variants.has('count-observers')).play()
 }
 
-function telling(): Telling {
+function telling(): RenderOptions {
   return { hosts: ['app', ...NAMES], tells: () => true, notes: new Set(['counts']) }
 }
 
 /** The scenes in which somebody says something. */
-function drawing(): Telling {
+function drawing(): RenderOptions {
   return { ...telling(), omits: new Set(['half', 'outcomes', 'table', 'hierarchical', 'observers']) }
 }
 
 class Lesson {
-  private readonly stage: Stage
+  private readonly stage: Demo
   private readonly countsObservers: boolean
   /** The servers in an order that the seed draws: who does what is cast from it. */
   private readonly cast: readonly string[]
 
   constructor(seed: bigint, countsObservers: boolean) {
-    this.stage = new Stage(seed, { chapter: '01-quorums', countsObservers })
+    this.stage = new Demo(seed, { chapter: '01-quorums', countsObservers })
     this.countsObservers = countsObservers
     this.cast = shuffled(NAMES, new Prng(seed))
   }
@@ -229,7 +229,7 @@ function shuffled<T>(items: readonly T[], random: Prng): T[] {
   return items.map(() => rest.splice(random.below(rest.length), 1)[0] as T)
 }
 
-perform(
+runDemo(
   { play, telling, drawing, ask },
   chapterOptions(
     '01-quorums',

@@ -8,11 +8,11 @@ import { duel, everyOrder, firstComes, mostReported, secondProposer, strictlyGre
 import { ask } from './02-paxos/question.ts'
 import { zabOnTheSameSchedule } from './02-paxos/zab.ts'
 import { columns } from './support/columns.ts'
-import { Stage } from './support/demo.ts'
+import { Demo } from './support/demo.ts'
 import { type ChapterOptions, chapterOptions } from './support/options.ts'
 import type { PaxosWorld } from './support/paxos-world.ts'
-import type { Telling } from './support/render.ts'
-import { perform } from './support/run-demo.ts'
+import type { RenderOptions } from './support/render.ts'
+import { runDemo } from './support/run-demo.ts'
 
 const HOSTS = ['app', 's1', 's2', 's3', 's4', 's5']
 
@@ -38,7 +38,7 @@ const TOLD = new Set([
 ])
 
 function play({ seed }: ChapterOptions): readonly string[] {
-  const stage = new Stage(seed, { chapter: '02-paxos' })
+  const stage = new Demo(seed, { chapter: '02-paxos' })
   stage.say(
     'aside',
     'introduction',
@@ -58,9 +58,9 @@ function play({ seed }: ChapterOptions): readonly string[] {
   stage.show(tableOf(many))
   stage.say('aside', 'applied', 's1 knows what was chosen, and carries out the decrees in order:')
   stage.show(applied(many))
-  stage.mend('fault', 'Everything works again.')
+  stage.heal('fault', 'Everything works again.')
   stage.say('heading', 'again', 'ONE AT A TIME: the same failures, but each decree waits for the one before')
-  const one = twoLeaders(new Stage(seed, {}), seed, 1)
+  const one = twoLeaders(new Demo(seed, {}), seed, 1)
   stage.show(tableOf(one))
   stage.show(applied(one))
   const zab = zabOnTheSameSchedule(stage, seed)
@@ -72,7 +72,7 @@ function applied(world: PaxosWorld): string[] {
   return columns(executed(world.server('s1').delivered).map(({ value, result }, i) => [`decree ${i + 1}`, value, result]))
 }
 
-function telling(): Telling {
+function telling(): RenderOptions {
   return {
     hosts: HOSTS,
     tells: ({ name, from, to }) => !UNTOLD.has(name) && from !== to,
@@ -81,15 +81,15 @@ function telling(): Telling {
 }
 
 /** The schedule that parts the two: Multi-Paxos, then Zab. */
-function drawing(): Telling {
+function drawing(): RenderOptions {
   const drawn = new Set(['accept', 'WANT', 'PROPOSAL', 'COMMIT', 'DIFF', 'TRUNC', 'SNAP', 'create2'])
-  const tells: Telling['tells'] = ({ name, from, to }) => drawn.has(name) && from !== to
+  const tells: RenderOptions['tells'] = ({ name, from, to }) => drawn.has(name) && from !== to
   const notes = new Set(['leads', 'proposed-again', 'chosen', 'sync-decided'])
   const omits = new Set(['first', 'phases', 'second', 'duel', 'orders', 'highest', 'most-frequent', 'strict', 'again'])
   return { ...telling(), hosts: HOSTS.slice(0, 4), tells, notes, omits }
 }
 
-perform(
+runDemo(
   { play, telling, drawing, ask },
   chapterOptions('02-paxos', 'Paxos: one value, a log of values, and Zab with the same failures.', {}, [], null, broken),
 )

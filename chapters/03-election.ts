@@ -9,11 +9,11 @@ import { saleAfterElection } from './03-election/full-ensemble.ts'
 import { hearsay, withoutRounds } from './03-election/mistakes.ts'
 import { ask } from './03-election/question.ts'
 import { columns } from './support/columns.ts'
-import { Stage } from './support/demo.ts'
+import { Demo } from './support/demo.ts'
 import { ElectionWorld, type WorldOptions } from './support/election-world.ts'
 import { type ChapterOptions, chapterOptions } from './support/options.ts'
-import type { Telling } from './support/render.ts'
-import { perform } from './support/run-demo.ts'
+import type { RenderOptions } from './support/render.ts'
+import { runDemo } from './support/run-demo.ts'
 
 const HOSTS = ['s1', 's2', 's3', 's4', 's5']
 const TOLD = new Set([
@@ -29,17 +29,17 @@ function play({ seed }: ChapterOptions): Promise<readonly string[]> {
   return new Polls(seed).play()
 }
 
-function telling(): Telling {
+function telling(): RenderOptions {
   return { hosts: HOSTS, tells: () => true, notes: TOLD }
 }
 
 /** One poll, and the server that comes late. */
-function drawing(): Telling {
+function drawing(): RenderOptions {
   const omits = new Set(['first', 'wait', 'no-rounds', 'rounds', 'ghost', 'connections', 'storm'])
   return { hosts: HOSTS.slice(0, 3), tells: () => true, notes: new Set(['quorum-of-votes', 'elected']), omits }
 }
 
-class Polls extends Stage {
+class Polls extends Demo {
   private readonly seed: bigint
   private world: ElectionWorld | null = null
   private begun = 0
@@ -221,7 +221,7 @@ function inSeconds(time: number): string {
   return String(time / 1000)
 }
 
-perform(
+runDemo(
   { play, telling, drawing, ask },
   chapterOptions('03-election', 'Election: how servers choose a leader, and what can go wrong.', {}, [], null, broken),
 )

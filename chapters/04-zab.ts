@@ -9,12 +9,12 @@ import { Ensemble, ensembleOptions, type Message, type Operation, type ServerAdd
 import { CreateMode } from '../src/wire/index.ts'
 import { broken } from './04-zab/broken.ts'
 import { ask } from './04-zab/question.ts'
-import { Recording } from './support/ensemble-demo.ts'
+import { EnsembleDemo } from './support/ensemble-demo.ts'
 import { Logs } from './support/logs.ts'
 import { type ChapterOptions, chapterOptions } from './support/options.ts'
-import { Clerk } from './support/queued-client.ts'
-import type { Telling } from './support/render.ts'
-import { perform } from './support/run-demo.ts'
+import { QueuedClient } from './support/queued-client.ts'
+import type { RenderOptions } from './support/render.ts'
+import { runDemo } from './support/run-demo.ts'
 
 const APP = 'app'
 /** What the demo draws is its own, so that it does not change what the world draws. */
@@ -43,12 +43,12 @@ function hostsOf({ servers }: ChapterOptions): string[] {
   return [APP, ...Array.from({ length: servers }, (_, i) => `s${i + 1}`)]
 }
 
-function telling(options: ChapterOptions): Telling {
+function telling(options: ChapterOptions): RenderOptions {
   return { hosts: hostsOf(options), tells: ({ name }) => !UNTOLD.has(name), notes: TOLD, headings: HEADINGS }
 }
 
 /** A diagram shows the packets, and of the sentences only those that decide. */
-function drawing(options: ChapterOptions): Telling {
+function drawing(options: ChapterOptions): RenderOptions {
   const tells = ({ name }: Message) => !UNTOLD.has(name) && name !== 'REVALIDATE'
   const notes = new Set([...HEADINGS.keys(), 'sync-decided', 'trunc-received', 'snap-received'])
   return { ...telling(options), tells, notes, omits: new Set(['latecomer', 'session', 'last-write', 'end']) }
@@ -57,19 +57,19 @@ function drawing(options: ChapterOptions): Telling {
 /** The play: who does what is drawn from the seed, when it happens is found by watching. */
 class Sale {
   private readonly ensemble: Ensemble
-  private readonly recording: Recording
+  private readonly recording: EnsembleDemo
   private readonly logs: Logs
   private readonly random: Prng
   private readonly names: readonly string[]
   private readonly late: boolean
-  private readonly clerk = new Clerk()
+  private readonly clerk = new QueuedClient()
   /** Where the application may connect. */
   private readonly addresses: ServerAddress[] = []
 
   constructor(seed: bigint, servers: number, late: boolean) {
     this.ensemble = new Ensemble(ensembleOptions(seed, { servers, clients: 0, sessionTimeout: 4000 }), createPeer)
     this.names = this.ensemble.members.map(({ name }) => name)
-    this.recording = new Recording(this.ensemble, { chapter: '04-zab', servers, late })
+    this.recording = new EnsembleDemo(this.ensemble, { chapter: '04-zab', servers, late })
     this.logs = new Logs(this.names)
     this.recording.observers.push((observed) => this.logs.observe(observed))
     this.random = new Prng(seed ^ CASTING)
@@ -211,7 +211,7 @@ class Sale {
   private bringBack(old: string): void {
     const { recording, ensemble, logs } = this
     recording.say('heading', 'phase', `THE OLD LEADER ${old} RETURNS`)
-    recording.mend('fault', `Power and network are back. The last transaction in the log of ${old} is ${formatId(logs.last(old))}.`)
+    recording.heal('fault', `Power and network are back. The last transaction in the log of ${old} is ${formatId(logs.last(old))}.`)
     ensemble.world.start(old)
     recording.until('all histories are the same', () => this.isSettled())
     recording.say('aside', 'disks', 'What is on the disks now:')
@@ -268,7 +268,7 @@ function shuffled<T>(items: readonly T[], random: Prng): T[] {
   return items.map(() => rest.splice(random.below(rest.length), 1)[0] as T)
 }
 
-perform(
+runDemo(
   { play, telling, drawing, ask },
   chapterOptions(
     '04-zab',

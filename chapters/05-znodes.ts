@@ -10,11 +10,11 @@ import { Preparer } from './05-znodes/preparer.ts'
 import { ask } from './05-znodes/question.ts'
 import { tellCode, tellTxn, tellWish, textOf, type Wish } from './05-znodes/requests.ts'
 import { columns } from './support/columns.ts'
-import { Stage } from './support/demo.ts'
+import { Demo } from './support/demo.ts'
 import { fuzzySnapshot, loaded } from './support/fuzzy.ts'
 import { type ChapterOptions, chapterOptions } from './support/options.ts'
-import type { Telling } from './support/render.ts'
-import { perform } from './support/run-demo.ts'
+import type { RenderOptions } from './support/render.ts'
+import { runDemo } from './support/run-demo.ts'
 
 const APP: SessionId = 0x1000a57e0000n
 /** The server itself, which asks for what nobody else may. */
@@ -41,17 +41,17 @@ function play({ seed }: ChapterOptions): readonly string[] {
   return new Lesson(seed).play()
 }
 
-function telling(): Telling {
+function telling(): RenderOptions {
   return { hosts: ['app', ...SERVERS], tells: () => true, notes: new Set() }
 }
 
 /** The only part in which somebody says something to somebody. */
-function drawing(): Telling {
+function drawing(): RenderOptions {
   return { ...telling(), omits: new Set(['first', 'stat', 'kinds', 'numbers', 'underWay', 'rights']) }
 }
 
 class Lesson {
-  private readonly stage: Stage
+  private readonly stage: Demo
   /** By how many ms the clock of each server is wrong. */
   private readonly skews: readonly number[]
   /** So many requests have come when the snapshot's writer reaches the znodes that they change. */
@@ -60,7 +60,7 @@ class Lesson {
 
   constructor(seed: bigint) {
     const random = new Prng(seed ^ CASTING)
-    this.stage = new Stage(seed, { chapter: '05-znodes' })
+    this.stage = new Demo(seed, { chapter: '05-znodes' })
     this.skews = SERVERS.map(() => random.below(4000) - 2000)
     this.snapshotEnd = SNAPSHOT_AFTER + 1 + random.below(3)
   }
@@ -356,4 +356,4 @@ const options = chapterOptions(
   broken,
 )
 if (options.variants.has('live')) await (await import('./05-znodes/live.ts')).playLive()
-else perform({ play, telling, drawing, ask }, options)
+else runDemo({ play, telling, drawing, ask }, options)

@@ -9,11 +9,11 @@ import type { CreateServer, Message } from '../src/simulator/index.ts'
 import { broken } from './06-sessions/broken.ts'
 import { everyServerExpires, sessionIsConnection } from './06-sessions/first-versions.ts'
 import { ask } from './06-sessions/question.ts'
-import { Theatre } from './support/async-demo.ts'
+import { AsyncDemo } from './support/async-demo.ts'
 import { columns } from './support/columns.ts'
 import { type ChapterOptions, chapterOptions } from './support/options.ts'
-import type { Telling } from './support/render.ts'
-import { perform } from './support/run-demo.ts'
+import type { RenderOptions } from './support/render.ts'
+import { runDemo } from './support/run-demo.ts'
 
 const HOLD = '/hold-7'
 const TIMEOUT: Millis = 4000
@@ -27,19 +27,19 @@ async function play({ seed }: ChapterOptions): Promise<readonly string[]> {
   return new Evening(seed).play()
 }
 
-function telling(): Telling {
+function telling(): RenderOptions {
   return { hosts: ['app', 'bob', 's1', 's2', 's3'], tells: ({ name }: Message) => TOLD.has(name), notes: new Set(), omits: new Set(['opening']) }
 }
 
-function drawing(): Telling {
+function drawing(): RenderOptions {
   return { ...telling(), omits: new Set(['opening', 'first', 'second', 'alive', 'forged', 'ids', 'local']) }
 }
 
 class Evening {
-  private readonly theatre: Theatre
+  private readonly theatre: AsyncDemo
 
   constructor(seed: bigint) {
-    this.theatre = new Theatre(seed, { chapter: '06-sessions' })
+    this.theatre = new AsyncDemo(seed, { chapter: '06-sessions' })
   }
 
   /** Returns the trace. */
@@ -127,7 +127,7 @@ class Evening {
     )
     const bob = await theatre.client('bob', [theatre.leader], { timeout: TIMEOUT })
     await theatre.outcome(bob.create(HOLD, { mode: 'EPHEMERAL', data: 'bob' }))
-    theatre.mend('mend', 'The phone comes out of the tunnel.')
+    theatre.heal('mend', 'The phone comes out of the tunnel.')
     theatre.say('heading', 'late', 'TOO LATE: the client finds out when it comes back')
     await theatre.until('the app knows', () => app.state().session === 'LOST')
     this.aside(`Only now does the app learn that its session ${formatId(sessionId)} is ${app.state().session}. Meanwhile, ${this.whoHolds()}.`)
@@ -241,7 +241,7 @@ function seconds(time: Millis): string {
   return (time / 1000).toFixed(1)
 }
 
-perform(
+runDemo(
   { play, telling, drawing, ask },
   chapterOptions('06-sessions', 'Sessions: which clients are still there, and which server decides.', {}, [], null, broken),
 )

@@ -9,10 +9,10 @@ import { Perms } from '../src/wire/index.ts'
 import { broken } from './07-watches/broken.ts'
 import { eventsAfterAnswers } from './07-watches/first-versions.ts'
 import { ask } from './07-watches/question.ts'
-import { Theatre } from './support/async-demo.ts'
+import { AsyncDemo } from './support/async-demo.ts'
 import { type ChapterOptions, chapterOptions } from './support/options.ts'
-import type { Telling } from './support/render.ts'
-import { perform } from './support/run-demo.ts'
+import type { RenderOptions } from './support/render.ts'
+import { runDemo } from './support/run-demo.ts'
 
 /** All of it is said between clients and their servers. */
 const TOLD = new Set([
@@ -27,11 +27,11 @@ async function play({ seed }: ChapterOptions): Promise<readonly string[]> {
   return new Foyer(seed).play()
 }
 
-function telling(): Telling {
+function telling(): RenderOptions {
   return { hosts: ['app', 'board', 's1', 's2', 's3'], tells: ({ name }: Message) => TOLD.has(name), notes: new Set(), omits: new Set(['opening']) }
 }
 
-function drawing(): Telling {
+function drawing(): RenderOptions {
   return { ...telling(), omits: new Set(['opening', 'polling', 'late', 'gap', 'recursive', 'acl']) }
 }
 
@@ -41,10 +41,10 @@ interface Cast {
 }
 
 class Foyer {
-  private readonly theatre: Theatre
+  private readonly theatre: AsyncDemo
 
   constructor(seed: bigint) {
-    this.theatre = new Theatre(seed, { chapter: '07-watches' })
+    this.theatre = new AsyncDemo(seed, { chapter: '07-watches' })
   }
 
   /** Returns the trace. */
@@ -197,7 +197,7 @@ class Foyer {
   }
 }
 
-perform(
+runDemo(
   { play, telling, drawing, ask },
   chapterOptions('07-watches', 'Watches: how clients hear of changes, and in which order.', {}, [], null, broken),
 )

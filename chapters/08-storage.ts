@@ -10,11 +10,11 @@ import { broken } from './08-storage/broken.ts'
 import { drawn, logOf, verdictOn, withBytes } from './08-storage/log-file.ts'
 import { oneSale, type Sale } from './08-storage/one-sale.ts'
 import { ask } from './08-storage/question.ts'
-import { Theatre } from './support/async-demo.ts'
+import { AsyncDemo } from './support/async-demo.ts'
 import { columns } from './support/columns.ts'
 import { type ChapterOptions, chapterOptions } from './support/options.ts'
-import type { Telling } from './support/render.ts'
-import { perform } from './support/run-demo.ts'
+import type { RenderOptions } from './support/render.ts'
+import { runDemo } from './support/run-demo.ts'
 
 /** So many worlds in which the power fails in the moment of the answer. */
 const WORLDS = 20
@@ -26,22 +26,22 @@ async function play({ seed }: ChapterOptions): Promise<readonly string[]> {
   return new Night(seed).play()
 }
 
-function telling(): Telling {
+function telling(): RenderOptions {
   return { hosts: ['s1', 's2', 's3'], tells: ({ name }: Message) => TOLD.has(name), notes: NOTES, omits: new Set(['opening', 'away']) }
 }
 
-function drawing(): Telling {
+function drawing(): RenderOptions {
   return { ...telling(), omits: new Set(['opening', 'away', 'first', 'rule', 'group', 'bytes', 'damage', 'snapshots']) }
 }
 
 class Night {
-  private readonly theatre: Theatre
+  private readonly theatre: AsyncDemo
   private readonly seed: bigint
   private seats = 0
 
   constructor(seed: bigint) {
     this.seed = seed
-    this.theatre = new Theatre(seed, { chapter: '08-storage' })
+    this.theatre = new AsyncDemo(seed, { chapter: '08-storage' })
   }
 
   /** Returns the trace. */
@@ -204,7 +204,7 @@ function tellOperation(operation: DiskOperation): string {
   return `${operation.kind} ${operation.file.replace('log/', '')}${size}`
 }
 
-perform(
+runDemo(
   { play, telling, drawing, ask },
   chapterOptions('08-storage', 'Storage: what is on the disk when the power fails, and how a server recovers.', {}, [], null, broken),
 )

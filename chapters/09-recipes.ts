@@ -10,11 +10,11 @@ import { crowdAt } from './09-recipes/counting.ts'
 import { CountingBarrier, createStubbornly, electAsTold, lockByCreating, type ToldElection, takeFirst } from './09-recipes/first-versions.ts'
 import { OTHERS } from './09-recipes/others.ts'
 import { ask } from './09-recipes/question.ts'
-import { Theatre } from './support/async-demo.ts'
+import { AsyncDemo } from './support/async-demo.ts'
 import { columns } from './support/columns.ts'
 import { type ChapterOptions, chapterOptions } from './support/options.ts'
-import type { Telling } from './support/render.ts'
-import { perform } from './support/run-demo.ts'
+import type { RenderOptions } from './support/render.ts'
+import { runDemo } from './support/run-demo.ts'
 
 const SERVERS = ['s1', 's2', 's3']
 const TIMEOUT = 2000
@@ -26,21 +26,21 @@ async function play({ seed }: ChapterOptions): Promise<readonly string[]> {
 }
 
 /** Sentences and tables tell this chapter; packets are told only where two printers meet. */
-function telling(): Telling {
+function telling(): RenderOptions {
   const tells = ({ name, from, to }: { name: string; from: string; to: string }) =>
     ['create2', 'createContainer', 'multi', 'delete', 'notification', 'EXPIRED'].includes(name) && [from, to].some((host) => /^p\d$/.test(host))
   return { hosts: ['p1', 'p2', ...SERVERS], tells, notes: new Set(), omits: new Set(['opening']) }
 }
 
-function drawing(): Telling {
+function drawing(): RenderOptions {
   return { ...telling(), omits: new Set(['opening', 'first', 'lost', 'herd', 'barrier', 'queue', 'told', 'others']) }
 }
 
 class Evening {
-  private readonly theatre: Theatre
+  private readonly theatre: AsyncDemo
 
   constructor(seed: bigint) {
-    this.theatre = new Theatre(seed, { chapter: '09-recipes' })
+    this.theatre = new AsyncDemo(seed, { chapter: '09-recipes' })
   }
 
   /** Returns the trace. */
@@ -324,7 +324,7 @@ function seconds(time: number): string {
   return (time / 1000).toFixed(4)
 }
 
-perform(
+runDemo(
   { play, telling, drawing, ask },
   chapterOptions('09-recipes', 'Recipes: locks, barriers, queues and elections, first wrong and then right.', {}, [], null, broken),
 )

@@ -9,11 +9,11 @@ import { type CreateServer, MUSEUM, type Observed, withBug } from '../src/simula
 import { broken } from './10-ensemble/broken.ts'
 import { packetsOfAWrite } from './10-ensemble/packets.ts'
 import { ask } from './10-ensemble/question.ts'
-import { Theatre } from './support/async-demo.ts'
+import { AsyncDemo } from './support/async-demo.ts'
 import { columns } from './support/columns.ts'
 import { type ChapterOptions, chapterOptions } from './support/options.ts'
-import type { Telling } from './support/render.ts'
-import { perform } from './support/run-demo.ts'
+import type { RenderOptions } from './support/render.ts'
+import { runDemo } from './support/run-demo.ts'
 
 /** What is said about the theatre's business; what only keeps things alive is left out. */
 const TOLD = new Set([
@@ -40,16 +40,16 @@ async function play({ seed, variants }: ChapterOptions): Promise<readonly string
   return new Evening(seed, variants).play()
 }
 
-function telling(): Telling {
+function telling(): RenderOptions {
   return { hosts: ['app', 'web', 's1', 's2', 's3', 's4'], tells: ({ name }) => TOLD.has(name), notes: new Set(), omits: new Set(['opening']) }
 }
 
-function drawing(): Telling {
+function drawing(): RenderOptions {
   return { ...telling(), omits: new Set(['opening', 'read', 'race', 'move', 'cost']) }
 }
 
 class Evening {
-  private readonly theatre: Theatre
+  private readonly theatre: AsyncDemo
   private readonly seed: bigint
   private readonly variants: ReadonlySet<string>
   /** Whether the servers say what they do with transactions. */
@@ -58,7 +58,7 @@ class Evening {
   constructor(seed: bigint, variants: ReadonlySet<string>) {
     this.seed = seed
     this.variants = variants
-    this.theatre = new Theatre(seed, { chapter: '10-ensemble', variants: [...variants] })
+    this.theatre = new AsyncDemo(seed, { chapter: '10-ensemble', variants: [...variants] })
   }
 
   /** Returns the trace. */
@@ -200,7 +200,7 @@ class Evening {
   }
 }
 
-perform(
+runDemo(
   { play, telling, drawing, ask },
   chapterOptions(
     '10-ensemble',

@@ -8,12 +8,12 @@ import { majority } from '../src/quorum/index.ts'
 import type { LeaderState } from '../src/zab/index.ts'
 import { broken } from './11-operations/broken.ts'
 import { ask } from './11-operations/question.ts'
-import { Theatre } from './support/async-demo.ts'
+import { AsyncDemo } from './support/async-demo.ts'
 import { columns } from './support/columns.ts'
 import type { Link } from './support/demo.ts'
 import { type ChapterOptions, chapterOptions } from './support/options.ts'
-import type { Telling } from './support/render.ts'
-import { perform } from './support/run-demo.ts'
+import type { RenderOptions } from './support/render.ts'
+import { runDemo } from './support/run-demo.ts'
 
 const TOLD = new Set([
   'create2',
@@ -35,21 +35,21 @@ async function play({ seed }: ChapterOptions): Promise<readonly string[]> {
   return new NightShift(seed).play()
 }
 
-function telling(): Telling {
+function telling(): RenderOptions {
   const hosts = ['app', 'web', 's1', 's2', 's3', 's4', 's5']
   return { hosts, tells: ({ name }) => TOLD.has(name), notes: NOTES, omits: new Set(['opening', 'quiet']) }
 }
 
-function drawing(): Telling {
+function drawing(): RenderOptions {
   return { ...telling(), omits: new Set(['opening', 'quiet', 'even', 'heals', 'restart', 'read-only', 'members']) }
 }
 
 class NightShift {
-  private readonly theatre: Theatre
+  private readonly theatre: AsyncDemo
   private broken = false
 
   constructor(seed: bigint) {
-    this.theatre = new Theatre(seed, { chapter: '11-operations' })
+    this.theatre = new AsyncDemo(seed, { chapter: '11-operations' })
   }
 
   /** Returns the trace. */
@@ -108,7 +108,7 @@ class NightShift {
     const other = await theatre.outcome(web.create('/seat-1', { data: 'Ben' }))
     await theatre.until('the old leader is none', () => theatre.ensemble.member(old)?.serving == null)
     theatre.say('heading', 'heals', 'THE NETWORK HEALS')
-    theatre.mend('fault', 'The network is repaired.')
+    theatre.heal('fault', 'The network is repaired.')
     await theatre.until('all serve', () => theatre.ensemble.isWhole())
     await theatre.until('the app has its answer', () => sold.outcome !== null)
     const { data } = await theatre.answer(web.getData('/seat-1'))
@@ -281,9 +281,9 @@ class NightShift {
   }
 
   /** Another ensemble, on a network that is whole. */
-  private async open(changes: Parameters<Theatre['open']>[0]): Promise<void> {
+  private async open(changes: Parameters<AsyncDemo['open']>[0]): Promise<void> {
     this.theatre.say('heading', 'quiet', 'MEANWHILE')
-    if (this.broken) this.theatre.mend('fault', 'The network is repaired.')
+    if (this.broken) this.theatre.heal('fault', 'The network is repaired.')
     this.broken = false
     await this.theatre.open(changes)
   }
@@ -332,4 +332,4 @@ const options = chapterOptions(
 )
 // Real servers need much that a simulated story does not: it is loaded only for them.
 if (options.variants.has('live')) await (await import('./11-operations/live.ts')).playLive()
-else perform({ play, telling, drawing, ask }, options)
+else runDemo({ play, telling, drawing, ask }, options)

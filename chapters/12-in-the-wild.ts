@@ -9,33 +9,33 @@ import * as hdfs from './12-in-the-wild/hdfs.ts'
 import * as kafka from './12-in-the-wild/kafka.ts'
 import { ask } from './12-in-the-wild/question.ts'
 import { type Direct, everyMishap, Trial } from './12-in-the-wild/trial.ts'
-import { Theatre } from './support/async-demo.ts'
+import { AsyncDemo } from './support/async-demo.ts'
 import { columns } from './support/columns.ts'
 import { type ChapterOptions, chapterOptions } from './support/options.ts'
-import type { Telling } from './support/render.ts'
-import { perform } from './support/run-demo.ts'
+import type { RenderOptions } from './support/render.ts'
+import { runDemo } from './support/run-demo.ts'
 
 function play({ seed }: ChapterOptions): Promise<readonly string[]> {
   return new Visit(seed).play()
 }
 
 /** The failover is told message by message; of all others there are tables. */
-function telling(): Telling {
+function telling(): RenderOptions {
   const tells = ({ name, from, to }: { name: string; from: string; to: string }) =>
     ['create2', 'setData', 'getData', 'notification'].includes(name) && [from, to].some((host) => /^nn\d$/.test(host))
   return { hosts: ['nn1', 'nn2', 's1', 's2', 's3'], tells, notes: new Set(), omits: new Set(['opening']) }
 }
 
 /** The failover alone. */
-function drawing(): Telling {
+function drawing(): RenderOptions {
   return { ...telling(), omits: new Set(['opening', 'hdfs', 'hbase', 'kafka', 'dubbo', 'registry']) }
 }
 
 class Visit {
-  private readonly theatre: Theatre
+  private readonly theatre: AsyncDemo
 
   constructor(seed: bigint) {
-    this.theatre = new Theatre(seed, { chapter: '12-in-the-wild' })
+    this.theatre = new AsyncDemo(seed, { chapter: '12-in-the-wild' })
   }
 
   /** Returns the trace. */
@@ -151,4 +151,4 @@ const options = chapterOptions(
 )
 // Real servers need much that a simulated story does not: it is loaded only for them.
 if (options.variants.has('live')) await (await import('./12-in-the-wild/live.ts')).playLive()
-else perform({ play, telling, drawing, ask }, options)
+else runDemo({ play, telling, drawing, ask }, options)

@@ -7,11 +7,11 @@ import { CLAIMS, claimOf, TOPICS } from './13-claims/catalogue.ts'
 import { type Claim, type Verdict, WORDS } from './13-claims/claim.ts'
 import { judge } from './13-claims/run.ts'
 import { columns } from './support/columns.ts'
-import { Stage } from './support/demo.ts'
+import { Demo } from './support/demo.ts'
 import { type ChapterOptions, chapterOptions } from './support/options.ts'
 import type { Question } from './support/question.ts'
-import type { Telling } from './support/render.ts'
-import { perform } from './support/run-demo.ts'
+import type { RenderOptions } from './support/render.ts'
+import { runDemo } from './support/run-demo.ts'
 
 const HOSTS = ['app', 's1', 's2', 's3']
 const MARKS: Readonly<Record<Verdict, string>> = { true: '✔', false: '✘', half: '≈' }
@@ -23,7 +23,7 @@ async function play({ seed, argument }: ChapterOptions): Promise<readonly string
 
 /** All claims with what this book says of them. */
 function list(seed: bigint): readonly string[] {
-  const stage = new Stage(seed, { chapter: '13-claims' })
+  const stage = new Demo(seed, { chapter: '13-claims' })
   stage.say(
     'aside',
     'introduction',
@@ -39,12 +39,12 @@ function list(seed: bigint): readonly string[] {
 }
 
 /** Packets are told where they are the evidence. */
-function telling({ argument }: ChapterOptions): Telling {
+function telling({ argument }: ChapterOptions): RenderOptions {
   const told = new Set(claimOf(argument)?.told)
   return { hosts: told.size > 0 ? HOSTS : [], tells: ({ name }) => told.has(name), notes: new Set(), omits: new Set(['opening']) }
 }
 
-function drawing(options: ChapterOptions): Telling {
+function drawing(options: ChapterOptions): RenderOptions {
   return { ...telling(options), hosts: HOSTS }
 }
 
@@ -65,4 +65,4 @@ const options = chapterOptions('13-claims', 'What people say about ZooKeeper, te
   meaning: 'the claim to test; without a number, all claims are listed',
   faultOf: (text) => (claimOf(text) === undefined ? `The claims are numbered from 1 to ${Math.max(...CLAIMS.map(({ number }) => number))}.` : null),
 })
-perform({ play, telling, drawing, ask }, options)
+runDemo({ play, telling, drawing, ask }, options)

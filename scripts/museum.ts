@@ -6,7 +6,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { Command } from 'commander'
 import { z } from 'zod'
-import { type Exhibit, type Finding, hunt, MUSEUM, replay } from '../src/simulator/index.ts'
+import { type Exhibit, type Finding, findSeed, MUSEUM, replay } from '../src/simulator/index.ts'
 import { checkedOptions } from './command-line.ts'
 
 const FOUND = new URL('../test/museum/found.json', import.meta.url)
@@ -35,7 +35,7 @@ function main(): void {
   console.log(line('exhibit', 'seed', 'caught by', 'events', 'ticket'))
   const shown: Finding[] = []
   for (const exhibit of MUSEUM.filter(({ name }) => names.includes(name))) {
-    const finding = record ? hunt(exhibit, from, seeds) : (recorded()[exhibit.name] ?? null)
+    const finding = record ? findSeed(exhibit, from, seeds) : (recorded()[exhibit.name] ?? null)
     if (record) write(exhibit.name, finding)
     if (finding !== null) shown.push(finding)
     console.log(row(exhibit, finding))

@@ -7,7 +7,7 @@ import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { Command } from 'commander'
 import {
   addRun,
-  type Block,
+  type BatchSummary,
   EXTRA_FAULT_KINDS,
   FAULT_KINDS,
   newBlock,
@@ -119,12 +119,12 @@ async function many(options: Options, watchdog: Watchdog): Promise<number> {
 }
 
 /** The seeds that are still to run, until the block has them all or its time is over. */
-function* seedsOf({ seeds = 1000, for: minutes }: Options, { from, next }: Block, begun: number): Iterable<bigint> {
+function* seedsOf({ seeds = 1000, for: minutes }: Options, { from, next }: BatchSummary, begun: number): Iterable<bigint> {
   const end = BigInt(from) + BigInt(seeds)
   for (let seed = BigInt(next); minutes === undefined ? seed < end : performance.now() - begun <= minutes * 60_000; seed++) yield seed
 }
 
-function progress({ runs, next, violated }: Block, rate: string): string {
+function progress({ runs, next, violated }: BatchSummary, rate: string): string {
   return `${runs} seeds, next ${next}, ${rate} seeds/s, ${violated.length} with violations`
 }
 
@@ -139,11 +139,11 @@ function commitOfSource(): string {
 }
 
 /** The block that the state file holds, or a new one. Ends the program when the file holds something else. */
-function openBlock({ state, from: first, for: minutes }: Options): Block {
+function openBlock({ state, from: first, for: minutes }: Options): BatchSummary {
   const from = first ?? (minutes === undefined ? 1n : BigInt(Date.now()) * 1000n)
   if (state === undefined || !existsSync(state)) return newBlock(from)
   try {
-    const block = { ...newBlock(from), ...JSON.parse(readFileSync(state, 'utf8')) } as Block
+    const block = { ...newBlock(from), ...JSON.parse(readFileSync(state, 'utf8')) } as BatchSummary
     if (first === undefined || BigInt(block.from) === first) return block
     console.error(`${state} holds the block from seed ${block.from}: say --from ${block.from}, or choose another file`)
   } catch (error) {
@@ -152,7 +152,7 @@ function openBlock({ state, from: first, for: minutes }: Options): Block {
   process.exit(2)
 }
 
-function saveBlock({ state }: Options, block: Block): void {
+function saveBlock({ state }: Options, block: BatchSummary): void {
   if (state === undefined) return
   writeFileSync(`${state}.tmp`, JSON.stringify(block))
   renameSync(`${state}.tmp`, state)

@@ -1,12 +1,12 @@
 /** Servers that keep the theatre's seats and sell one when enough of them know of it. What is enough, a verifier says. */
 import type { Sid } from '../../src/kernel/index.ts'
 import type { QuorumVerifier } from '../../src/quorum/index.ts'
-import type { Stage } from '../support/demo.ts'
+import type { Demo } from '../support/demo.ts'
 
 const APP = 'app'
 
 export class Office {
-  private readonly stage: Stage
+  private readonly stage: Demo
   private readonly names: readonly string[]
   private readonly verifier: QuorumVerifier
   /** Who has which seat, as each server knows it. */
@@ -15,7 +15,7 @@ export class Office {
   /** What the application was told, in order. */
   readonly confirmed: { readonly seat: string; readonly owner: string }[] = []
 
-  constructor(stage: Stage, servers: number, verifier: QuorumVerifier) {
+  constructor(stage: Demo, servers: number, verifier: QuorumVerifier) {
     this.stage = stage
     this.names = Array.from({ length: servers }, (_, i) => `s${i + 1}`)
     this.verifier = verifier
@@ -34,7 +34,7 @@ export class Office {
 
   mend(text: string): void {
     this.lost.clear()
-    this.stage.mend('fault', text)
+    this.stage.heal('fault', text)
   }
 
   /** The application asks a server to sell a seat. The server asks all others to note the sale, and counts. */

@@ -1,7 +1,7 @@
 /** The scenes of chapter 02 about a log: two leaders, three places, and a change without the one that it rests on. */
 import type { Ballot, Slot, Value } from '../../src/paxos/index.ts'
 import { columns } from '../support/columns.ts'
-import type { Link, Stage } from '../support/demo.ts'
+import type { Demo, Link } from '../support/demo.ts'
 import type { PaxosWorld } from '../support/paxos-world.ts'
 import { staged, want } from './one-decree.ts'
 
@@ -10,7 +10,7 @@ export const BALCONY = ['/balcony', '/balcony/seat-1 Ben'] as const
 export const STALLS = '/seat-2 Cleo'
 
 /** The whole schedule, with so many decrees on their way at once. */
-export function twoLeaders(stage: Stage, seed: bigint, window: number): PaxosWorld {
+export function twoLeaders(stage: Demo, seed: bigint, window: number): PaxosWorld {
   const world = staged(stage, { seed, servers: 3, window })
   lead(world, 's3')
   want(stage, world, 's3', '/seat-1 Ada')
@@ -23,8 +23,8 @@ export function twoLeaders(stage: Stage, seed: bigint, window: number): PaxosWor
   want(stage, world, 's2', STALLS)
   world.exchange()
   fail(stage, world, 's2', window === 1 ? 'again' : 'leader3')
-  stage.mend('fault', 'The network is repaired, and s3 is back with what it has on its disk.')
-  world.mend()
+  stage.heal('fault', 'The network is repaired, and s3 is back with what it has on its disk.')
+  world.heal()
   world.start('s3')
   stage.cut(linksTo('s2'), 'fault', 's2 is still without power.')
   lead(world, 's1')
@@ -68,7 +68,7 @@ function lead(world: PaxosWorld, name: string): void {
   world.exchange()
 }
 
-function isolate(stage: Stage, world: PaxosWorld): void {
+function isolate(stage: Demo, world: PaxosWorld): void {
   const links = ['s1', 's2'].map((to) => ['s3', to] as const)
   world.cut(links)
   stage.cut(links, 'fault', 'A switch fails: no message from s3 arrives any more.')
@@ -78,7 +78,7 @@ function linksTo(name: string): Link[] {
   return ['s1', 's2', 's3'].filter((other) => other !== name).map((other) => [other, name])
 }
 
-function fail(stage: Stage, world: PaxosWorld, name: string, next: string): void {
+function fail(stage: Demo, world: PaxosWorld, name: string, next: string): void {
   world.crash(name)
   const links = linksTo(name)
   world.cut(links)

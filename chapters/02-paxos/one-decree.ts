@@ -1,7 +1,7 @@
 /** The scenes of chapter 02 about one decree: who gets seat 1? */
 import { type Slot, THE_DECREE } from '../../src/paxos/index.ts'
 import { columns } from '../support/columns.ts'
-import type { Link, Stage } from '../support/demo.ts'
+import type { Demo, Link } from '../support/demo.ts'
 import { MISTAKES, type MistakeName, mostFrequent } from '../support/paxos-mistakes.ts'
 import { searchAllOrders } from '../support/paxos-search.ts'
 import { PaxosWorld, type PaxosWorldOptions } from '../support/paxos-world.ts'
@@ -11,7 +11,7 @@ const APP = 'app'
 export const ATTEMPTS = 20
 
 /** A world whose steps are on stage. Of the learners only the first one to learn something is told of. */
-export function staged(stage: Stage, options: PaxosWorldOptions): PaxosWorld {
+export function staged(stage: Demo, options: PaxosWorldOptions): PaxosWorld {
   const world = new PaxosWorld(options)
   const known = new Set<Slot>()
   world.onStep = ({ host, machine, event, effects }) => {
@@ -24,13 +24,13 @@ export function staged(stage: Stage, options: PaxosWorldOptions): PaxosWorld {
 }
 
 /** The application wants a value from a server. */
-export function want(stage: Stage, world: PaxosWorld, at: string, value: string): void {
+export function want(stage: Demo, world: PaxosWorld, at: string, value: string): void {
   stage.tell(APP, at, 'WANT', value)
   world.ask(at, { kind: 'propose', value })
 }
 
 /** From now on these servers and the others hear nothing of each other. */
-function cutOff(stage: Stage, world: PaxosWorld, ...names: readonly string[]): void {
+function cutOff(stage: Demo, world: PaxosWorld, ...names: readonly string[]): void {
   const others = world.servers.map(({ name }) => name).filter((name) => !names.includes(name))
   const links = others.flatMap((other) =>
     names.flatMap((name) => [
@@ -48,7 +48,7 @@ function whatIsChosen(world: PaxosWorld): string {
 }
 
 /** "Whatever a server hears first it takes, and more than half is enough": no numbers, no second thoughts. */
-export function firstComes(stage: Stage): void {
+export function firstComes(stage: Demo): void {
   stage.say('heading', 'first', '"EACH SERVER TAKES THE FIRST NAME IT HEARS, AND MORE THAN HALF WINS"')
   const wishes = [
     ['s1', 'Ada'],
@@ -68,7 +68,7 @@ export function firstComes(stage: Stage): void {
 }
 
 /** The two phases, with everybody there. */
-export function twoPhases(stage: Stage, seed: bigint): PaxosWorld {
+export function twoPhases(stage: Demo, seed: bigint): PaxosWorld {
   stage.say('heading', 'phases', 'ONE PROPOSER: two phases')
   const world = staged(stage, { seed, servers: 3, window: 'one decree' })
   cutOff(stage, world, 's3')
@@ -78,20 +78,20 @@ export function twoPhases(stage: Stage, seed: bigint): PaxosWorld {
 }
 
 /** A second proposer comes when the value is chosen, and does not know it. */
-export function secondProposer(stage: Stage, world: PaxosWorld): void {
+export function secondProposer(stage: Demo, world: PaxosWorld): void {
   stage.say('heading', 'second', 'A SECOND PROPOSER, which has not heard of Ada')
-  world.mend()
-  stage.mend('fault', 'The switch works again.')
+  world.heal()
+  stage.heal('fault', 'The switch works again.')
   cutOff(stage, world, 's1')
   want(stage, world, 's3', 'Ben')
   world.exchange()
   const chosen = whatIsChosen(world)
   stage.say('aside', 'chosen', `Chosen: ${chosen}.${chosen === 'Ada' ? ' No server refused Ben. His proposer switched to Ada.' : ''}`)
-  stage.mend('fault', 'All the servers can reach each other again.')
+  stage.heal('fault', 'All the servers can reach each other again.')
 }
 
 /** Each of two proposers comes in between the two phases of the other. */
-export function duel(stage: Stage, seed: bigint): void {
+export function duel(stage: Demo, seed: bigint): void {
   stage.say('heading', 'duel', 'TWO PROPOSERS AT ONCE: each outbids the other')
   const world = staged(stage, { seed, servers: 3, window: 'one decree' })
   world.ask('s1', { kind: 'propose', value: 'Ada' })
@@ -111,7 +111,7 @@ export function duel(stage: Stage, seed: bigint): void {
 }
 
 /** All orders of what two proposers send, with the rules as they are and with some of them broken. */
-export function everyOrder(stage: Stage): void {
+export function everyOrder(stage: Demo): void {
   stage.say('heading', 'orders', 'EVERY ORDER OF MESSAGES, with two proposers and three servers')
   const rows = ([null, 'own-value'] as const).map((name) => {
     const world = new PaxosWorld({ seed: 1n, servers: 3, window: 'one decree', ...(name ? { mistake: MISTAKES[name] } : {}) })
@@ -125,7 +125,7 @@ export function everyOrder(stage: Stage): void {
 }
 
 /** Ada has two of five, then Ben is chosen by three, and whoever asks next hears of Ada twice and of Ben once. */
-export function mostReported(stage: Stage, seed: bigint): void {
+export function mostReported(stage: Demo, seed: bigint): void {
   for (const name of [null, 'most-frequent'] as const) {
     stage.say(
       'heading',
@@ -147,12 +147,12 @@ export function mostReported(stage: Stage, seed: bigint): void {
     attempt(quiet, 's1', 'Ada', ['s1', 's2', 's3'], ['s1', 's2', 's3'])
     const counted = mostFrequent(quiet.server('s1'))
     stage.say('aside', 'outcome', `Most servers reported ${counted}. Chosen in the whole story: ${whatIsChosen(quiet)}.`)
-    stage.mend('fault', 'All the servers can reach each other again.')
+    stage.heal('fault', 'All the servers can reach each other again.')
   }
 }
 
 /** With "only greater" an acceptor refuses the very ballot that it has promised. */
-export function strictlyGreater(stage: Stage): void {
+export function strictlyGreater(stage: Demo): void {
   stage.say('heading', 'strict', '"AN ACCEPTOR ACCEPTS ONLY BALLOTS GREATER THAN THE ONE IT PROMISED"')
   const rows = ([null, 'strictly-greater'] as const).map((mistake) => {
     const { last, chosen } = insist(mistake)

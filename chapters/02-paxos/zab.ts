@@ -4,16 +4,16 @@ import { parseTrace, utf8 } from '../../src/kernel/index.ts'
 import { createPeer } from '../../src/peer/index.ts'
 import { Ensemble, ensembleOptions, type ServerAddress } from '../../src/simulator/index.ts'
 import { CreateMode } from '../../src/wire/index.ts'
-import type { Stage } from '../support/demo.ts'
-import { Recording } from '../support/ensemble-demo.ts'
+import type { Demo } from '../support/demo.ts'
+import { EnsembleDemo } from '../support/ensemble-demo.ts'
 import { Logs } from '../support/logs.ts'
-import { Clerk } from '../support/queued-client.ts'
+import { QueuedClient } from '../support/queued-client.ts'
 import { BALCONY, STALLS } from './log.ts'
 
 const NAMES = ['s1', 's2', 's3'] as const
 
 /** Plays it, puts it on stage, and returns the paths that all servers have in the end. */
-export function zabOnTheSameSchedule(stage: Stage, seed: bigint): string {
+export function zabOnTheSameSchedule(stage: Demo, seed: bigint): string {
   const run = new Run(seed)
   run.play()
   for (const { host, machine, event, effects, notes } of parseTrace(run.recording.lines.join('\n')).records) {
@@ -23,15 +23,15 @@ export function zabOnTheSameSchedule(stage: Stage, seed: bigint): string {
 }
 
 class Run {
-  readonly recording: Recording
+  readonly recording: EnsembleDemo
   private readonly ensemble: Ensemble
   private readonly logs = new Logs(NAMES)
-  private readonly clerk = new Clerk()
+  private readonly clerk = new QueuedClient()
   private readonly addresses: ServerAddress[] = []
 
   constructor(seed: bigint) {
     this.ensemble = new Ensemble(ensembleOptions(seed, { servers: 3, clients: 0, sessionTimeout: 20_000 }), createPeer)
-    this.recording = new Recording(this.ensemble, {})
+    this.recording = new EnsembleDemo(this.ensemble, {})
     this.recording.observers.push((observed) => this.logs.observe(observed))
   }
 
@@ -80,7 +80,7 @@ class Run {
     recording.say('fault', 'fault', `${name} loses power.`)
     recording.say('heading', scene, `ZAB ON THE SAME SCHEDULE: ${next} leads`)
     if (starting) {
-      recording.mend('fault', `The network is repaired, and ${starting} is back with what it has on its disk.`)
+      recording.heal('fault', `The network is repaired, and ${starting} is back with what it has on its disk.`)
       ensemble.world.start(starting)
     }
     recording.until('the others serve', () => ensemble.leader()?.name === next && this.isSettled())

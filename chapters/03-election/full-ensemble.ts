@@ -3,14 +3,14 @@
 import { fromUtf8 } from '../../src/kernel/index.ts'
 import { createPeer } from '../../src/peer/index.ts'
 import { type CreateServer, MUSEUM, withBug } from '../../src/simulator/index.ts'
-import { Theatre } from '../support/async-demo.ts'
+import { AsyncDemo } from '../support/async-demo.ts'
 
 /** How long it may take until somebody leads, in ms. */
 const PATIENCE = 20_000
 
 /** What becomes of a confirmed sale: who leads in the end, how often a follower was turned away, whose the seat is. */
 export async function saleAfterElection(seed: bigint, rules: 'all' | 'vote-by-sid-alone' | 'learner-ahead-accepted'): Promise<string[]> {
-  const theatre = new Theatre(seed, {})
+  const theatre = new AsyncDemo(seed, {})
   await theatre.open({}, serversWith(rules))
   let turnedAway = 0
   const { world } = theatre.ensemble

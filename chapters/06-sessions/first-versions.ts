@@ -4,13 +4,13 @@ import type { Millis, Now, SessionId } from '../../src/kernel/index.ts'
 import { createPeer, type Peer } from '../../src/peer/index.ts'
 import { newRequest } from '../../src/pipeline/index.ts'
 import type { CreateServer } from '../../src/simulator/index.ts'
-import { Afterwards, replaceMethod } from '../../src/simulator/museum/patch.ts'
+import { EndOfTurn, replaceMethod } from '../../src/simulator/museum/patch.ts'
 import { OpCode } from '../../src/wire/index.ts'
 
 /** When a client's connection breaks, its session ends. */
 export const sessionIsConnection: CreateServer = (settings) => {
   const peer = createPeer(settings)
-  const afterwards = new Afterwards(peer)
+  const afterwards = new EndOfTurn(peer)
   replaceMethod<[number], void>(peer.clients, 'closed', (original) => (connection) => {
     const session = peer.clients.connections.get(connection)?.sessionId
     original(connection)

@@ -2,7 +2,7 @@
 import fs from 'node:fs'
 import os from 'node:os'
 import path from 'node:path'
-import { Ensemble, type Member } from '../../src/cli/ensemble.ts'
+import { LocalCluster, type Member } from '../../src/cli/ensemble.ts'
 import { askWord, valueOf } from '../../src/cli/four-letter-word.ts'
 import { InvalidConfiguration, loadConfiguration } from '../../src/node/index.ts'
 
@@ -14,7 +14,7 @@ const NOT_SERVING = 'This ZooKeeper instance is not currently serving requests'
 /** Starts the servers, asks, kills two of them, asks the last one again, and ends everything. */
 export async function playLive(): Promise<void> {
   const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'night-shift-'))
-  const ensemble = await Ensemble.prepare({ participants: 3, observers: 0, folder, port: 24_181, fresh: true })
+  const ensemble = await LocalCluster.prepare({ participants: 3, observers: 0, folder, port: 24_181, fresh: true })
   try {
     showFaults(folder)
     ensemble.startAll()
@@ -52,7 +52,7 @@ function showFaults(folder: string): void {
 }
 
 /** The mode of each server, as its srvr tells it; empty for one that serves nobody. */
-export async function modes(ensemble: Ensemble): Promise<string[]> {
+export async function modes(ensemble: LocalCluster): Promise<string[]> {
   return Promise.all(ensemble.members.map(async (member) => valueOf(await word(member, 'srvr'), 'Mode') ?? ''))
 }
 

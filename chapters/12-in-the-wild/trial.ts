@@ -5,7 +5,7 @@
 import type { ZooKeeper } from '../../src/client/index.ts'
 import type { Millis } from '../../src/kernel/index.ts'
 import { ensurePath } from '../../src/recipes/index.ts'
-import type { Theatre } from '../support/async-demo.ts'
+import type { AsyncDemo } from '../support/async-demo.ts'
 
 /** How somebody fails: for good, or so that it does not notice and comes back. */
 export type Failure = 'crash' | 'pause'
@@ -40,14 +40,14 @@ export class Trial {
   readonly root: string
   /** Who has failed as planned. */
   failed: string | null = null
-  private readonly theatre: Theatre
+  private readonly theatre: AsyncDemo
   private readonly tag: string
   private readonly mishap: Mishap | null
   private director: ZooKeeper | null = null
   private readonly standing = new Set<string>()
 
   /** @param tag what makes its names its own; empty for a trial that is told */
-  constructor(theatre: Theatre, tag: string, mishap: Mishap | null) {
+  constructor(theatre: AsyncDemo, tag: string, mishap: Mishap | null) {
     this.theatre = theatre
     this.tag = tag
     this.mishap = mishap

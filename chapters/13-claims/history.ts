@@ -147,7 +147,7 @@ export const allOrNone: Claim = {
     await run.wait(300)
     run.ensemble.world.crash(old, 'power')
     await run.gathered()
-    run.mend('mend', `Another server becomes the leader. The network is repaired, and ${old} restarts.`)
+    run.heal('mend', `Another server becomes the leader. The network is repaired, and ${old} restarts.`)
     run.ensemble.world.start(old)
     await run.gathered()
     await run.wait(500)

@@ -4,7 +4,7 @@ import fs from 'node:fs'
 import net from 'node:net'
 import os from 'node:os'
 import path from 'node:path'
-import { Ensemble } from '../../src/cli/ensemble.ts'
+import { LocalCluster } from '../../src/cli/ensemble.ts'
 import { askWord } from '../../src/cli/four-letter-word.ts'
 import { createClient, type TlsOptions } from '../../src/index.ts'
 import { loadConfiguration, runServer } from '../../src/node/index.ts'
@@ -25,7 +25,7 @@ export const readsFromMemory: Claim = {
   live: true,
   evidence: (run) =>
     inFolder(async (folder) => {
-      const ensemble = await Ensemble.prepare({ participants: 1, observers: 0, folder, port: PORT, fresh: true })
+      const ensemble = await LocalCluster.prepare({ participants: 1, observers: 0, folder, port: PORT, fresh: true })
       try {
         ensemble.startAll()
         await until(async () => (await modes(ensemble))[0] === 'standalone')
@@ -57,7 +57,7 @@ export const fiveServers: Claim = {
   live: true,
   evidence: (run) =>
     inFolder(async (folder) => {
-      const ensemble = await Ensemble.prepare({ participants: 5, observers: 0, folder, port: PORT, fresh: true })
+      const ensemble = await LocalCluster.prepare({ participants: 5, observers: 0, folder, port: PORT, fresh: true })
       try {
         const files = ensemble.members.map(({ configuration, folder: home }) => ({
           lines: fs.readFileSync(configuration, 'utf8').match(/^server\.\d+=/gm)?.length ?? 0,

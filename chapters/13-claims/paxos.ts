@@ -6,7 +6,7 @@ import { majority } from '../../src/quorum/index.ts'
 import { executed, tableOf, twoLeaders } from '../02-paxos/log.ts'
 import { ATTEMPTS, attempt, insist } from '../02-paxos/one-decree.ts'
 import { zabOnTheSameSchedule } from '../02-paxos/zab.ts'
-import { Stage } from '../support/demo.ts'
+import { Demo } from '../support/demo.ts'
 import { MISTAKES, type MistakeName, mostFrequent } from '../support/paxos-mistakes.ts'
 import { PaxosWorld } from '../support/paxos-world.ts'
 import type { Claim, Topic } from './claim.ts'
@@ -18,14 +18,14 @@ const zabIsPaxos: Claim = {
   truth:
     'Zab keeps a leader’s changes in order. So if one change depends on an earlier change, the earlier change is always applied first. Multi-Paxos decides on each log entry separately.',
   evidence: (run) => {
-    const paxos = twoLeaders(new Stage(1n, {}), 1n, 10)
+    const paxos = twoLeaders(new Demo(1n, {}), 1n, 10)
     run.aside(
       's3 opens the balcony, sells a seat there, and crashes. s2 sells a different seat, and crashes too. Then s1 takes over. With Multi-Paxos, the logs look like this:',
     )
     run.show(tableOf(paxos))
     const log = executed(paxos.server('s1').delivered)
     const orphan = log.find(({ result }) => result.startsWith('IMPOSSIBLE'))
-    const zab = zabOnTheSameSchedule(new Stage(1n, {}), 1n).split(', ')
+    const zab = zabOnTheSameSchedule(new Demo(1n, {}), 1n).split(', ')
     const orphanInZab = zab.some((path) => !zab.includes(path.slice(0, path.lastIndexOf('/'))) && path.lastIndexOf('/') > 0)
     run.found(
       (orphan === undefined) === !orphanInZab,

@@ -31,7 +31,7 @@ const releasedAtOnce: Claim = {
     run.found(true, `${((run.now - since) / 1000).toFixed(1)} s after p1 was cut off, its session has expired and its znode is gone`)
     const second = await run.answer(new Lock(p2, '/lock').acquire())
     const believes = second.isHeld
-    run.mend(
+    run.heal(
       'mend',
       'p2 takes the lock, and checks that it still holds it. Then p2 freezes until its session has expired. After that, p3 takes the lock.',
     )

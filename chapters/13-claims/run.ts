@@ -3,7 +3,7 @@
 import { fromUtf8, parseTrace, type TraceRecord } from '../../src/kernel/index.ts'
 import { createPeer } from '../../src/peer/index.ts'
 import { Conversation, type CreateServer, type EnsembleOptions, type Message } from '../../src/simulator/index.ts'
-import { Theatre } from '../support/async-demo.ts'
+import { AsyncDemo } from '../support/async-demo.ts'
 import { type Link, STAGE } from '../support/demo.ts'
 import { wrapped } from '../support/render.ts'
 import { type Claim, type Finding, type Verdict, verdictOf, WORDS } from './claim.ts'
@@ -33,7 +33,7 @@ export async function judge(claim: Claim, seed: bigint, servers: CreateServer = 
   return { verdict, findings, lines }
 }
 
-export class Run extends Theatre {
+export class Run extends AsyncDemo {
   readonly findings: Finding[] = []
   private readonly servers: CreateServer
   /** The heading of what comes next; null: it is there already. */

@@ -58,7 +58,7 @@ const connectionLost: Claim = {
     const lasted = run.now - since
     run.found(lasted < 1000, `the session expires ${(lasted / 1000).toFixed(1)} s after the app is cut off (the timeout is 4 s)`)
     const believed = app.state().session
-    run.mend('mend', 'The network is repaired.')
+    run.heal('mend', 'The network is repaired.')
     await run.until('the app knows', () => app.state().session === 'LOST')
     run.found(
       believed === 'LOST',
@@ -131,7 +131,7 @@ const everyChange: Claim = {
     await run.until('the board notices', () => board.state().session !== 'CONNECTED')
     const before = events
     for (const owner of ['Ada', 'Ben', 'Cleo']) await run.answer(app.setData('/seat-1', owner))
-    run.mend('mend', 'The board is back.')
+    run.heal('mend', 'The board is back.')
     await run.until('the board is back', () => board.state().session === 'CONNECTED')
     await run.settled()
     const away = events - before

@@ -7,23 +7,23 @@ import { createClient, isKeeperError, type ZooKeeper } from '../../src/client/in
 import type { Millis } from '../../src/kernel/index.ts'
 import { createPeer, Peer } from '../../src/peer/index.ts'
 import { type CreateServer, Ensemble, type EnsembleOptions, ensembleOptions, hostAt, Programs } from '../../src/simulator/index.ts'
-import { type Link, Stage } from './demo.ts'
-import { filming } from './trace-hook.ts'
+import { Demo, type Link } from './demo.ts'
+import { traceHook } from './trace-hook.ts'
 
 /** How long a moment may be waited for. */
 const PATIENCE: Millis = 60_000
 
 export type ClientOptions = Omit<Parameters<typeof createClient>[1], 'servers'>
 
-interface Stead {
+interface OpenEnsemble {
   readonly ensemble: Ensemble
   readonly programs: Programs
   /** When it opened, in the time of the whole story. */
   readonly openedAt: Millis
 }
 
-export class Theatre extends Stage {
-  private stead: Stead | null = null
+export class AsyncDemo extends Demo {
+  private stead: OpenEnsemble | null = null
   private readonly seed: bigint
 
   constructor(seed: bigint, options: Readonly<Record<string, unknown>>) {
@@ -37,7 +37,7 @@ export class Theatre extends Stage {
   }
 
   get ensemble(): Ensemble {
-    return (this.stead as Stead).ensemble
+    return (this.stead as OpenEnsemble).ensemble
   }
 
   /** Closes the ensemble that there is, and opens another one: all its servers serve, but no newcomer has started. */
@@ -46,7 +46,7 @@ export class Theatre extends Stage {
     const ensemble = new Ensemble(ensembleOptions(this.seed, { clients: 0, ...changes }), createServer)
     const programs = new Programs(ensemble)
     this.stead = { ensemble, programs, openedAt }
-    filming.by?.opened(this, ensemble, openedAt, (at) => programs.runUntil(at))
+    traceHook.by?.opened(this, ensemble, openedAt, (at) => programs.runUntil(at))
     this.say('heading', 'opening', 'THE ENSEMBLE COMES TOGETHER')
     ensemble.world.onStep = (step) => this.record(step)
     for (const { name } of ensemble.founders) ensemble.world.start(name)
@@ -62,7 +62,7 @@ export class Theatre extends Stage {
 
   /** The same without waiting for anything. */
   async newClient(name: string, servers: readonly string[], options: ClientOptions = {}): Promise<ZooKeeper> {
-    const { programs } = this.stead as Stead
+    const { programs } = this.stead as OpenEnsemble
     const addresses = servers.map((server) => this.ensemble.member(server)?.address)
     const made: ZooKeeper[] = []
     programs.add(name, async (host) => {
@@ -74,7 +74,7 @@ export class Theatre extends Stage {
 
   /** Lets a program run as a process of its own. Each later `world.start` begins it anew. */
   run(name: string, program: (connect: (options?: ClientOptions) => ZooKeeper, life: number) => Promise<void>): void {
-    const { programs, ensemble } = this.stead as Stead
+    const { programs, ensemble } = this.stead as OpenEnsemble
     programs.add(name, (host, life) => program((options = {}) => createClient(host, { ...options, servers: ensemble.connectString }), life))
   }
 
@@ -107,7 +107,7 @@ export class Theatre extends Stage {
 
   /** Lets the world run until something is so. Throws when it never happens: then the story cannot be told. */
   async until(what: string, condition: () => boolean): Promise<void> {
-    const { programs, ensemble } = this.stead as Stead
+    const { programs, ensemble } = this.stead as OpenEnsemble
     if (await programs.runWhile(() => !condition(), PATIENCE)) return
     const endings = ensemble.world.endings.map(({ host, message }) => `\n${host} ended: ${message}`)
     throw new Error(`seed ${this.seed}: gave up waiting until ${what}${endings.join('')}`)
@@ -115,7 +115,7 @@ export class Theatre extends Stage {
 
   /** Lets some time pass. */
   async wait(time: Millis): Promise<void> {
-    await (this.stead as Stead).programs.runUntil(this.ensemble.world.now + time)
+    await (this.stead as OpenEnsemble).programs.runUntil(this.ensemble.world.now + time)
   }
 
   /** Nothing that is sent along these links arrives any more; nobody is told. */
@@ -125,9 +125,9 @@ export class Theatre extends Stage {
   }
 
   /** All links work again. */
-  override mend(name: string, text: string): void {
+  override heal(name: string, text: string): void {
     this.ensemble.world.network.heal()
-    super.mend(name, text)
+    super.heal(name, text)
   }
 
   /** The server that a client is connected to, or tries to be. */

@@ -4,7 +4,7 @@
  * needs no ensemble: a chapter about one rule shows it with tables, with the steps of one machine, or with messages.
  */
 import { type Millis, type Note, note, type TraceRecord, traceHeaderToJson, traceRecordToJson } from '../../src/kernel/index.ts'
-import { filming } from './trace-hook.ts'
+import { traceHook } from './trace-hook.ts'
 
 /** The director's name among the hosts of a trace. */
 export const STAGE = 'stage'
@@ -38,7 +38,7 @@ export interface StageMessage {
 /** What a machine's step returns. */
 type Effects = readonly { readonly kind: string }[]
 
-export class Stage {
+export class Demo {
   /** The trace, line by line. */
   readonly lines: string[] = []
   private readonly clock: () => Millis
@@ -65,7 +65,7 @@ export class Stage {
   }
 
   /** All links work again. */
-  mend(name: string, text: string): void {
+  heal(name: string, text: string): void {
     this.direct({ kind: 'mend' }, name, text)
   }
 
@@ -91,7 +91,7 @@ export class Stage {
     const record = { ...step, seq: this.lines.length, at: this.clock() }
     const line = traceRecordToJson(record)
     this.lines.push(line)
-    filming.by?.recorded(this, record, line)
+    traceHook.by?.recorded(this, record, line)
   }
 
   private direct(event: StageEvent, name: string, text: string): void {

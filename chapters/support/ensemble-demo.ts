@@ -2,13 +2,13 @@
 
 import type { Millis, TraceRecord } from '../../src/kernel/index.ts'
 import type { Ensemble, Observed } from '../../src/simulator/index.ts'
-import { type Link, Stage } from './demo.ts'
-import { filming } from './trace-hook.ts'
+import { Demo, type Link } from './demo.ts'
+import { traceHook } from './trace-hook.ts'
 
 /** How long a moment may be waited for. */
 const PATIENCE: Millis = 60_000
 
-export class Recording extends Stage {
+export class EnsembleDemo extends Demo {
   readonly ensemble: Ensemble
   /** Called with everything that servers let be observed, in the moment in which it becomes true. */
   readonly observers: ((observed: Observed) => void)[] = []
@@ -24,7 +24,7 @@ export class Recording extends Stage {
     ensemble.onObserved = (observed) => {
       for (const observer of this.observers) observer(observed)
     }
-    filming.by?.opened(this, ensemble, 0, (at) => ensemble.world.runUntil(at))
+    traceHook.by?.opened(this, ensemble, 0, (at) => ensemble.world.runUntil(at))
   }
 
   /** Nothing that is sent along these links arrives any more; nobody is told. */
@@ -34,9 +34,9 @@ export class Recording extends Stage {
   }
 
   /** All links work again. */
-  override mend(name: string, text: string): void {
+  override heal(name: string, text: string): void {
     this.ensemble.world.network.heal()
-    super.mend(name, text)
+    super.heal(name, text)
   }
 
   /** Lets the world run until something is so. Throws when it never happens: then the story cannot be told. */

@@ -163,7 +163,7 @@ export class PaxosWorld {
     for (const [from, to] of links) this.cuts.add(`${from}>${to}`)
   }
 
-  mend(): void {
+  heal(): void {
     this.cuts.clear()
   }
 

@@ -2,7 +2,7 @@
 import type { Operation, Workload } from '../../src/simulator/index.ts'
 
 /** Asks what it is told to, and never asks twice. */
-export class Clerk implements Workload {
+export class QueuedClient implements Workload {
   /** Requests without an answer. */
   waiting = 0
   private readonly list: Operation['request'][] = []

@@ -4,7 +4,7 @@ import { note, type Trace, type TraceRecord } from '../../src/kernel/index.ts'
 import { Conversation, type Message, Narrator, sequenceDiagram } from '../../src/simulator/index.ts'
 import { STAGE, type StageEvent, type StageMessage } from './demo.ts'
 
-export interface Telling {
+export interface RenderOptions {
   /** Who gets a column, from left to right. */
   readonly hosts: readonly string[]
   readonly tells: (message: Message) => boolean
@@ -30,12 +30,12 @@ export interface Told {
 export const WIDTH = 80
 
 /** The story in plain text, for a terminal of 80 columns. */
-export function story(trace: Trace, telling: Telling, colours: boolean): string {
+export function story(trace: Trace, telling: RenderOptions, colours: boolean): string {
   return `${told(trace, telling, colours).lines.join('\n')}\n`
 }
 
 /** The story event by event. What comes between two events that show anything belongs to the second. The width changes lines, not events. */
-export function told({ records }: Trace, telling: Telling, colours: boolean, width = WIDTH): Told {
+export function told({ records }: Trace, telling: RenderOptions, colours: boolean, width = WIDTH): Told {
   const scenes = new Scenes(telling)
   const timed = records.some(({ at }) => at > 0)
   const narrator = new Narrator({ hosts: telling.hosts, ...scenes.filters, width, colours, timed })
@@ -54,7 +54,7 @@ export function told({ records }: Trace, telling: Telling, colours: boolean, wid
 }
 
 /** The story as Mermaid's `sequenceDiagram`; of what the director says, headings and faults. */
-export function diagram({ records }: Trace, telling: Telling): string {
+export function diagram({ records }: Trace, telling: RenderOptions): string {
   const scenes = new Scenes(telling)
   const steps = function* () {
     for (const record of scenes.of(records)) {
@@ -83,11 +83,11 @@ class Scenes {
   }
   /** Finds what whole servers say; what is told as messages is there to be read. */
   private readonly servers: Conversation
-  private readonly telling: Telling
+  private readonly telling: RenderOptions
   private readonly cuts = new Set<string>()
   private omitted = false
 
-  constructor(telling: Telling) {
+  constructor(telling: RenderOptions) {
     this.telling = telling
     this.servers = new Conversation(telling.hosts)
   }

@@ -6,17 +6,17 @@ import type { Broken } from './broken.ts'
 import { DisksFilm } from './disks.ts'
 import type { ChapterOptions } from './options.ts'
 import { asked, judged, type Question, type Verdict } from './question.ts'
-import { diagram, story, type Telling, told } from './render.ts'
+import { diagram, type RenderOptions, story, told } from './render.ts'
 import { stepThrough } from './step.ts'
-import { filming } from './trace-hook.ts'
+import { traceHook } from './trace-hook.ts'
 
 export interface Chapter {
   /** Plays the story and returns its trace, line by line. */
   readonly play: (options: ChapterOptions) => readonly string[] | Promise<readonly string[]>
   /** How it is told in a terminal. */
-  readonly telling: (options: ChapterOptions) => Telling
+  readonly telling: (options: ChapterOptions) => RenderOptions
   /** What a diagram shows of it. Without this: the same as the terminal. */
-  readonly drawing?: (options: ChapterOptions) => Telling
+  readonly drawing?: (options: ChapterOptions) => RenderOptions
   /** A question about the chapter; each seed asks a different one. */
   readonly ask?: (seed: bigint) => Question
 }
@@ -24,7 +24,7 @@ export interface Chapter {
 let performance: Promise<void> = Promise.resolve()
 
 /** Plays a chapter and prints the view that was asked for. */
-export function perform(chapter: Chapter, options: ChapterOptions): void {
+export function runDemo(chapter: Chapter, options: ChapterOptions): void {
   // The reader's pager may close before everything is printed.
   process.stdout.on('error', () => process.exit(0))
   performance = viewed(chapter, options).catch((error: unknown) => {
@@ -50,9 +50,9 @@ async function viewed(chapter: Chapter, options: ChapterOptions): Promise<void> 
 /** Event by event. While the story is played, its disks are filmed: what is on them is not in the trace. */
 async function walk(chapter: Chapter, options: ChapterOptions): Promise<void> {
   const disks = new DisksFilm()
-  filming.by = disks
+  traceHook.by = disks
   const trace = parseTrace(`${(await chapter.play(options)).join('\n')}\n`)
-  filming.by = null
+  traceHook.by = null
   return stepThrough((width) => told(trace, chapter.telling(options), options.colours, width), disks)
 }
 

@@ -11,4 +11,4 @@ export interface StageCamera {
 }
 
 /** The camera of this process. */
-export const filming: { by: StageCamera | null } = { by: null }
+export const traceHook: { by: StageCamera | null } = { by: null }

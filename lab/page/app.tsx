@@ -2,7 +2,7 @@
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks'
 import { FIRST_STEPS, STAGE_OF_ONES_OWN } from '../world/catalogue.ts'
 import { addressOf } from '../world/scene.ts'
-import { type Take, troubles } from './branches.ts'
+import { type Branch, troubles } from './branches.ts'
 import { Card } from './card.tsx'
 import { ClientForm } from './client-form.tsx'
 import type { Clock } from './clock.ts'
@@ -10,7 +10,7 @@ import { Controls } from './controls.tsx'
 import { FirstDeed, Head, NextStep } from './head.tsx'
 import { Books, Legend } from './logs.tsx'
 import { Narration } from './narration.tsx'
-import type { Show } from './playback.ts'
+import type { Playback } from './playback.ts'
 import { Promises } from './promises.tsx'
 import { Quiz } from './quiz.tsx'
 import { Runs } from './runs.tsx'
@@ -27,7 +27,7 @@ export function App() {
   return <Play lab={lab} take={take} />
 }
 
-function Play({ lab, take }: { readonly lab: Lab; readonly take: Take }) {
+function Play({ lab, take }: { readonly lab: Lab; readonly take: Branch }) {
   const { error, isBusy, act } = lab
   const { scene, show } = take
   const { live, about } = show.reel
@@ -104,7 +104,7 @@ function Play({ lab, take }: { readonly lab: Lab; readonly take: Take }) {
 }
 
 /** Space plays and pauses, the arrows go from event to event, Escape closes what was chosen. */
-function useKeys(clock: Clock, show: Show, close: () => void): void {
+function useKeys(clock: Clock, show: Playback, close: () => void): void {
   useEffect(() => {
     const onKey = (event: KeyboardEvent) => {
       const { target, key } = event

@@ -2,11 +2,11 @@
 import type { Action } from '../../src/simulator/index.ts'
 import { formatAction } from '../../src/simulator/replay/action.ts'
 import type { Scene } from '../world/scene.ts'
-import type { Show } from './playback.ts'
+import type { Playback } from './playback.ts'
 
-export interface Take {
+export interface Branch {
   readonly scene: Scene
-  readonly show: Show
+  readonly show: Playback
   /** How far it was played. */
   readonly until: number
 }
@@ -19,19 +19,19 @@ export function withActions(scene: Scene, actions: readonly Action[]): { readonl
 }
 
 /** What is special about a run, in a few words. */
-export function nameOf({ scene }: Take): string {
+export function nameOf({ scene }: Branch): string {
   const [first, ...more] = scene.actions
   if (first === undefined) return 'undisturbed'
-  return `${deedOf(first)}${more.length > 0 ? ` and ${more.length} more` : ''}`
+  return `${actionLabel(first)}${more.length > 0 ? ` and ${more.length} more` : ''}`
 }
 
 /** An action in a few words, with its time. */
-export function deedOf(action: Action): string {
+export function actionLabel(action: Action): string {
   const [, ...words] = formatAction(action).split(' ')
   return `${words.join(' ')} at ${(action.at / 1000).toFixed(2)} s`
 }
 
-export interface Troubles {
+export interface ActiveFaults {
   /** Directions in which nothing arrives, such as `s1>s2`. */
   readonly cuts: ReadonlySet<string>
   readonly paused: ReadonlySet<string>
@@ -40,7 +40,7 @@ export interface Troubles {
 }
 
 /** What is out of order at this moment, by what was done and by what the story has cut. */
-export function troubles({ scene, show }: Take, at: number): Troubles {
+export function troubles({ scene, show }: Branch, at: number): ActiveFaults {
   const [cuts, paused, slow] = [new Set<string>(), new Set<string>(), new Set<string>()]
   for (const cut of show.reel.cuts) if (cut.at <= at) cuts[cut.ends ? 'delete' : 'add'](`${cut.from}>${cut.to}`)
   for (const action of scene.actions) {

@@ -1,10 +1,10 @@
 /** What was chosen on the stage: what is known of it, and what one can do to it. */
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
-import type { Action, Packet, Picture } from '../../src/simulator/index.ts'
+import type { Action, Packet, ServerSnapshot } from '../../src/simulator/index.ts'
 import type { Inspection } from '../world/inspect.ts'
-import type { Troubles } from './branches.ts'
+import type { ActiveFaults } from './branches.ts'
 import { numberOf, phaseOf, plainNumbers, roleOf } from './labels.ts'
-import type { Show } from './playback.ts'
+import type { Playback } from './playback.ts'
 import { reveal } from './reveal.ts'
 import type { Choice } from './stage.tsx'
 import type { Lab } from './use-lab.ts'
@@ -13,8 +13,8 @@ import { meaningOf, Words } from './words.tsx'
 /** An action without its time: that is now, unless it names another one. */
 export type Deed = Action extends infer One ? (One extends Action ? Omit<One, 'at'> & { readonly at?: number } : never) : never
 
-export interface CardProps extends Troubles {
-  readonly show: Show
+export interface CardProps extends ActiveFaults {
+  readonly show: Playback
   readonly at: number
   readonly choice: Choice
   readonly act: Lab['act']
@@ -106,7 +106,7 @@ function Harm({ host, isUp, paused, slow, act }: CardProps & { readonly host: st
   return <Deeds act={act} list={list} />
 }
 
-function Facts(picture: Picture) {
+function Facts(picture: ServerSnapshot) {
   const { epochs, log, earlier, durable, applied, proposals, sessions, watches } = picture
   const phase = phaseOf(picture)
   return (

@@ -1,7 +1,7 @@
 /** Play, pause, and event by event. */
 import type { Deed } from './card.tsx'
 import type { Clock } from './clock.ts'
-import type { Show } from './playback.ts'
+import type { Playback } from './playback.ts'
 import { timeOf } from './timeline.tsx'
 
 const SPEEDS = [0.5, 1, 2, 4, 16]
@@ -9,7 +9,7 @@ const SPEEDS = [0.5, 1, 2, 4, 16]
 const SILENCE = 30
 
 interface Props {
-  readonly show: Show
+  readonly show: Playback
   readonly clock: Clock
   readonly at: number
   readonly act: (deed: Deed) => Promise<void>

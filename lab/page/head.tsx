@@ -5,12 +5,12 @@ import { useState } from 'preact/hooks'
 import { CHAPTERS, type Entry, FIRST_STEPS, STAGE_OF_ONES_OWN, STORM, usualVariant } from '../world/catalogue.ts'
 import { addressOf, OPENING, type Scene } from '../world/scene.ts'
 import { listed } from './labels.ts'
-import type { Show } from './playback.ts'
+import type { Playback } from './playback.ts'
 import { ask } from './world.ts'
 
 export interface HeadProps {
   readonly scene: Scene
-  readonly show: Show
+  readonly show: Playback
   readonly open: (scene: Scene) => Promise<void>
 }
 

@@ -1,7 +1,7 @@
 /** Short names for what is seen on the stage. */
 
 import { counterOf, epochOf, type Zxid } from '../../src/kernel/index.ts'
-import type { Packet, Picture } from '../../src/simulator/index.ts'
+import type { Packet, ServerSnapshot } from '../../src/simulator/index.ts'
 
 /** What a message is about, which decides its colour. */
 export type Family = 'proposal' | 'ack' | 'commit' | 'vote' | 'client' | 'sync'
@@ -36,7 +36,7 @@ export function numberOf(zxid: Zxid): string {
   return `${epochOf(zxid)}.${counterOf(zxid)}`
 }
 
-const ROLES: Readonly<Record<Picture['role'], string>> = {
+const ROLES: Readonly<Record<ServerSnapshot['role'], string>> = {
   ...{ down: 'is down', starting: 'reads its disk', looking: 'looks for a leader', leading: 'leads' },
   ...{ following: 'follows', observing: 'observes', alone: 'stands alone' },
 }
@@ -53,14 +53,14 @@ const STEPS: Readonly<Record<string, readonly [does: string, phase: string]>> = 
 }
 
 /** The phase of Zab in which a server is, as ZooKeeper calls it; null: in none. */
-export function phaseOf({ role, serving, phase }: Picture): string | null {
+export function phaseOf({ role, serving, phase }: ServerSnapshot): string | null {
   if (role === 'looking') return 'LOOKING'
   if (role === 'down' || role === 'starting' || role === 'alone') return null
   return serving ? 'BROADCAST' : (STEPS[phase]?.[1] ?? null)
 }
 
 /** What a server does, in words. */
-export function roleOf({ role, serving, phase, epochs }: Picture): string {
+export function roleOf({ role, serving, phase, epochs }: ServerSnapshot): string {
   if (role === 'down' && epochs.accepted === 0) return 'has not started'
   if (role === 'starting' && phase === 'draining') return 'finishes its log'
   if (serving || role === 'down' || role === 'looking' || role === 'starting') return ROLES[role]

@@ -1,12 +1,12 @@
 /** Where everything stands on the stage: servers in a ring, clients in a row below. All lengths are in px. */
 
-import type { Show } from './playback.ts'
+import type { Playback } from './playback.ts'
 import type { Body, Point } from './routes.ts'
 
 export type Places = ReadonlyMap<string, Point>
 
 /** Who stands there. */
-type Cast = Pick<Show, 'servers' | 'clients'>
+type Cast = Pick<Playback, 'servers' | 'clients'>
 
 /** The height of a client. */
 export const CLIENT_HEIGHT = 28
@@ -55,7 +55,7 @@ export function placesOf({ servers, clients }: Cast, width: number, height: numb
 }
 
 /** What no message should cover. */
-export function bodiesOf(show: Cast & { readonly reel: Pick<Show['reel'], 'live'> }, width: number): Body[] {
+export function bodiesOf(show: Cast & { readonly reel: Pick<Playback['reel'], 'live'> }, width: number): Body[] {
   const radius = radiusOf(width)
   return Array.from(placesOf(show, width, heightOf(width, show)), ([host, { x, y }]): Body[] => {
     if (!show.servers.includes(host)) return [{ host, x, y, across: halfOf(host), up: CLIENT_HEIGHT / 2 }]

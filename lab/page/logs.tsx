@@ -2,7 +2,7 @@
 import { useMemo } from 'preact/hooks'
 import { epochOf, type Zxid } from '../../src/kernel/index.ts'
 import { numberOf } from './labels.ts'
-import type { Show, View } from './playback.ts'
+import type { Playback, View } from './playback.ts'
 import { Words } from './words.tsx'
 
 /** How a transaction fares on one server. */
@@ -23,7 +23,7 @@ const SHORT: Readonly<Record<string, string>> = { 'a session begins': 'session',
 /** The widths of a column and of the names before them, in px. */
 const [COLUMN, NAMES] = [60, 40]
 
-function Logs({ show, at, width }: { readonly show: Show; readonly at: number; readonly width: number }) {
+function Logs({ show, at, width }: { readonly show: Playback; readonly at: number; readonly width: number }) {
   const { observers } = show.reel
   const rows = show.servers.flatMap((host) => show.pictureOf(host, at) ?? []).filter(({ host, log }) => log.length > 0 || !observers.includes(host))
   const all = new Set(rows.flatMap(({ log, cut }) => [...log, ...cut]))
@@ -72,7 +72,7 @@ function Logs({ show, at, width }: { readonly show: Show; readonly at: number; r
 }
 
 /** The logs change with a picture, not with every frame. */
-export function Books({ show, at, width }: { readonly show: Show; readonly at: number; readonly width: number }) {
+export function Books({ show, at, width }: { readonly show: Playback; readonly at: number; readonly width: number }) {
   const key = show.servers.map((host) => show.pictureOf(host, at)?.at).join()
   return useMemo(() => <Logs show={show} at={at} width={width} />, [show, key, width])
 }

@@ -3,14 +3,14 @@ import { places } from 'virtual:places'
 import { useEffect, useRef } from 'preact/hooks'
 import type { Told } from '../world/story.ts'
 import { inPlainWords, plainTable } from './labels.ts'
-import type { Show } from './playback.ts'
+import type { Playback } from './playback.ts'
 import { Words } from './words.tsx'
 
 /** How many paragraphs stay. */
 const KEPT = 60
 
 export interface NarrationProps {
-  readonly show: Show
+  readonly show: Playback
   /** From which paragraph on a reader reads, and how many there have been. */
   readonly since: number
   readonly count: number

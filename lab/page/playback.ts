@@ -4,8 +4,8 @@
  */
 
 import type { Zxid } from '../../src/kernel/index.ts'
-import type { Packet, Picture } from '../../src/simulator/index.ts'
-import type { Reel } from '../world/record.ts'
+import type { Packet, ServerSnapshot } from '../../src/simulator/index.ts'
+import type { RunData } from '../world/record.ts'
 import type { Told } from '../world/story.ts'
 
 /** Between two moments up to this long, in ms, a beat is a millisecond; what is longer takes hardly longer to watch. */
@@ -21,7 +21,7 @@ export interface Flight extends Packet {
 }
 
 /** A server at one moment, as the page draws it. */
-export interface View extends Picture {
+export interface View extends ServerSnapshot {
   /** The last transaction in its log that the ensemble is known to have committed. */
   readonly settled: Zxid
 }
@@ -34,8 +34,8 @@ export interface Reign {
   to: number
 }
 
-export class Show {
-  readonly reel: Reel
+export class Playback {
+  readonly reel: RunData
   readonly servers: readonly string[]
   readonly clients: readonly string[]
   readonly flights: readonly Flight[]
@@ -52,7 +52,7 @@ export class Show {
   private readonly beats: readonly number[]
   private readonly views = new Map<string, View[]>()
 
-  constructor(reel: Reel) {
+  constructor(reel: RunData) {
     this.reel = reel
     this.servers = reel.hosts.filter((host) => /^s\d+$/.test(host))
     this.clients = reel.hosts.filter((host) => !/^s\d+$/.test(host))
@@ -156,7 +156,7 @@ export class Show {
     return { ...packet, departure, arrival: isVain ? Math.min(arrival, departure + VAIN) : arrival }
   }
 
-  private reignsOf(pictures: readonly Picture[]): Reign[] {
+  private reignsOf(pictures: readonly ServerSnapshot[]): Reign[] {
     const reigns: Reign[] = []
     const open = new Map<string, Reign>()
     for (const { host, role, serving, epochs, at } of pictures) {
@@ -180,7 +180,7 @@ export class Show {
  * A server that starts applies its whole log without knowing what of it is committed. Only a server that serves clients knows:
  * so what is committed is what such a server has applied, now or earlier. On any other server it is committed as soon as it is on disk.
  */
-function viewsOf(pictures: readonly Picture[]): View[] {
+function viewsOf(pictures: readonly ServerSnapshot[]): View[] {
   const committed = new Set<Zxid>()
   const lengths = new Map<string, number>()
   return pictures.map((picture) => {
@@ -195,7 +195,7 @@ function viewsOf(pictures: readonly Picture[]): View[] {
 }
 
 /** When a server has changed its role. */
-function turnsOf(pictures: readonly Picture[]): number[] {
+function turnsOf(pictures: readonly ServerSnapshot[]): number[] {
   const before = new Map<string, string>()
   return pictures.flatMap(({ host, role, serving, at }) => {
     const is = `${role} ${serving}`

@@ -1,6 +1,6 @@
 /** The promises, and what has become of them up to this moment. */
 import { inPlainWords, PROMISES } from './labels.ts'
-import type { Show } from './playback.ts'
+import type { Playback } from './playback.ts'
 import { Words } from './words.tsx'
 
 /** Those that can be judged while the servers run, in words that answer none of the questions that the reader is asked. */
@@ -10,7 +10,7 @@ const WATCHED = {
 }
 
 export interface PromisesProps {
-  readonly show: Show
+  readonly show: Playback
   readonly at: number
   /** Whether only a broken promise is worth a word. */
   readonly isBrief: boolean

@@ -3,7 +3,7 @@
  */
 import { counterOf } from '../../src/kernel/index.ts'
 import { listed, numberOf } from './labels.ts'
-import type { Reign, Show, View } from './playback.ts'
+import type { Playback, Reign, View } from './playback.ts'
 
 export interface Question {
   /** When it is asked, when it is too late to ask because the servers have voted, and when the answer is certain, in beats. */
@@ -24,7 +24,7 @@ const SURVIVES = 'It survives'
 const VANISHES = 'It vanishes'
 
 /** All questions of a run: whenever a leader fails, which server leads next, and what happens to the writes that it had proposed. */
-export function questionsOf(show: Show): Question[] {
+export function questionsOf(show: Playback): Question[] {
   return show.reigns.flatMap((reign, i) => {
     const next = show.reigns[i + 1]
     if (next === undefined || next.from <= reign.to) return []
@@ -35,7 +35,7 @@ export function questionsOf(show: Show): Question[] {
 }
 
 /** When the first server knows the outcome of an election that followed this reign. */
-function electedAfter(show: Show, { to }: Reign, next: Reign): number {
+function electedAfter(show: Playback, { to }: Reign, next: Reign): number {
   const roles = new Map<string, string>()
   for (const { host, role, at } of show.reel.pictures) {
     const isElected = roles.get(host) === 'looking' && role !== 'looking' && role !== 'down'
@@ -45,7 +45,7 @@ function electedAfter(show: Show, { to }: Reign, next: Reign): number {
   return next.from
 }
 
-function aboutTheLeader(show: Show, { host, to }: Reign, next: Reign): Untimed {
+function aboutTheLeader(show: Playback, { host, to }: Reign, next: Reign): Untimed {
   const voters = picturesAt(show, to).filter((one) => one.role !== 'down' && one.role !== 'observing' && one.host !== host)
   const choices = [...new Set([...voters.map((one) => one.host), next.host])].toSorted((a, b) => (a < b ? -1 : 1))
   const ends = picturesAt(show, votedFor(show, next))
@@ -61,14 +61,14 @@ function aboutTheLeader(show: Show, { host, to }: Reign, next: Reign): Untimed {
 }
 
 /** When the leader of this reign knew that it had won. Before it serves, the others copy its log, and then all logs look equal. */
-function votedFor(show: Show, { host, from }: Reign): number {
+function votedFor(show: Playback, { host, from }: Reign): number {
   const own = show.reel.pictures.filter((one) => one.host === host && show.beatAt(one.at) <= from)
   const won = own[own.findLastIndex(({ role }) => role !== 'leading') + 1]
   return won === undefined ? from : show.beatAt(won.at)
 }
 
 /** The first transaction that is in a log and was not committed when the leader fell, and one that has another fate. */
-function aboutProposals(show: Show, reign: Reign, next: Reign): Untimed[] {
+function aboutProposals(show: Playback, reign: Reign, next: Reign): Untimed[] {
   const { host, to } = reign
   const before = picturesAt(show, to)
   const committed = lastCommitted(before)
@@ -94,7 +94,7 @@ function aboutProposals(show: Show, reign: Reign, next: Reign): Untimed[] {
 }
 
 /** Why a leader did not commit a write that most servers have in their logs. Not every scene shows its acknowledgements. */
-function whyNotCommitted({ flights }: Show, { host, to }: Reign, zxid: bigint, holders: readonly string[], voters: number): string {
+function whyNotCommitted({ flights }: Playback, { host, to }: Reign, zxid: bigint, holders: readonly string[], voters: number): string {
   const acks = flights.filter((one) => one.name === 'ACK' && one.to === host && BigInt(one.fields?.['zxid'] ?? 0) === zxid)
   const isHeard = (holder: string) => acks.some(({ from, arrived, arrival }) => from === holder && arrived !== null && arrival <= to)
   const unheard = holders.filter((holder) => holder !== host && !isHeard(holder))
@@ -104,7 +104,7 @@ function whyNotCommitted({ flights }: Show, { host, to }: Reign, zxid: bigint, h
 }
 
 /** The last committed transaction, if a server that is left has never heard of it. */
-function aboutCommitted(show: Show, { host, to }: Reign, next: Reign): Untimed[] {
+function aboutCommitted(show: Playback, { host, to }: Reign, next: Reign): Untimed[] {
   const before = picturesAt(show, to).filter(({ role }) => role !== 'observing')
   const zxid = lastCommitted(before)
   const left = before.filter((one) => one.host !== host && one.role !== 'down')
@@ -131,6 +131,6 @@ function lastCommitted(views: readonly View[]): bigint {
   return views.reduce((most, { settled }) => (settled > most ? settled : most), 0n)
 }
 
-function picturesAt(show: Show, beat: number): View[] {
+function picturesAt(show: Playback, beat: number): View[] {
   return show.servers.flatMap((host) => show.pictureOf(host, show.timeAt(beat)) ?? [])
 }

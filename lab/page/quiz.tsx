@@ -1,12 +1,12 @@
 /** Asks what will happen, and tells when it has. */
 import { useEffect, useRef, useState } from 'preact/hooks'
 import type { Clock } from './clock.ts'
-import type { Show } from './playback.ts'
+import type { Playback } from './playback.ts'
 import { type Question, questionsOf } from './quiz-questions.ts'
 import { reveal } from './reveal.ts'
 
 export interface QuizProps {
-  readonly show: Show
+  readonly show: Playback
   readonly clock: Clock
   /** How often the reader pressed Play although a question was open. */
   readonly urged: number

@@ -1,6 +1,6 @@
 /** What the reader has done, and the runs that this led to: each action can be undone, and two runs can be compared. */
 import { useMemo, useState } from 'preact/hooks'
-import { deedOf, nameOf } from './branches.ts'
+import { actionLabel, nameOf } from './branches.ts'
 import { Books } from './logs.tsx'
 import type { Lab } from './use-lab.ts'
 
@@ -12,8 +12,8 @@ export function Runs({ lab, at, width }: { readonly lab: Lab; readonly at: numbe
     () => (
       <p class="takes done" role="group" aria-label="What you did">
         {actions.map((action, i) => (
-          <button type="button" key={deedOf(action)} title="Undo it" aria-label={`Undo: ${deedOf(action)}`} onClick={() => void undo(i)}>
-            {deedOf(action)} <span aria-hidden="true">✕</span>
+          <button type="button" key={actionLabel(action)} title="Undo it" aria-label={`Undo: ${actionLabel(action)}`} onClick={() => void undo(i)}>
+            {actionLabel(action)} <span aria-hidden="true">✕</span>
           </button>
         ))}
       </p>

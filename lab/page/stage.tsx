@@ -1,9 +1,9 @@
 /** Servers, clients, the connections between them, and what is on its way. */
-import type { Picture } from '../../src/simulator/index.ts'
+import type { ServerSnapshot } from '../../src/simulator/index.ts'
 import { apart } from './avoid-overlap.ts'
 import { familyOf, labelOf, plainNumbers, roleOf } from './labels.ts'
 import { bodiesOf, CLIENT_HEIGHT, halfOf, heightOf, type Places, placesOf, radiusOf } from './layout.ts'
-import type { Flight, Show } from './playback.ts'
+import type { Flight, Playback } from './playback.ts'
 import { isCalm } from './reveal.ts'
 import { type Point, type Route, routeOf } from './routes.ts'
 
@@ -14,7 +14,7 @@ export type Choice =
   | { readonly kind: 'packet'; readonly id: number }
 
 export interface StageProps {
-  readonly show: Show
+  readonly show: Playback
   readonly beat: number
   readonly width: number
   readonly choice: Choice | null
@@ -81,9 +81,9 @@ export function Stage({ show, beat, width, choice, cuts, paused, isStill, choose
 }
 
 /** What binds two servers: the broadcast of a leader, nothing while one of them is down, or the talk of equals. */
-function tieOf(one: Picture | undefined, other: Picture | undefined): string {
+function tieOf(one: ServerSnapshot | undefined, other: ServerSnapshot | undefined): string {
   if (one?.role === 'down' || other?.role === 'down') return ' idle'
-  const leads = (a: Picture | undefined, b: Picture | undefined) => a?.role === 'leading' && a.serving && b?.serving === true
+  const leads = (a: ServerSnapshot | undefined, b: ServerSnapshot | undefined) => a?.role === 'leading' && a.serving && b?.serving === true
   return leads(one, other) || leads(other, one) ? ' tied' : ''
 }
 
@@ -133,7 +133,7 @@ interface ServerProps {
   readonly host: string
   readonly place: Point
   readonly radius: number
-  readonly picture: Picture | undefined
+  readonly picture: ServerSnapshot | undefined
   /** Whether the ensemble is complete without it. */
   readonly isExtra: boolean
   readonly isPaused: boolean
@@ -220,7 +220,7 @@ function messageOf(flight: Flight, { x, y }: Point, isHeld: boolean, { isStill, 
   )
 }
 
-const routes = new WeakMap<Show, Map<string, Route>>()
+const routes = new WeakMap<Playback, Map<string, Route>>()
 
 /** The way of a message, which stays the same as long as the stage does. */
 function routeFor(flight: Flight, { show, width }: Air): Route {

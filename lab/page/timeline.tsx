@@ -2,10 +2,10 @@
 import { useMemo, useRef } from 'preact/hooks'
 import type { Action } from '../../src/simulator/index.ts'
 import { formatAction } from '../../src/simulator/replay/action.ts'
-import type { Show } from './playback.ts'
+import type { Playback } from './playback.ts'
 
 export interface TimelineProps {
-  readonly show: Show
+  readonly show: Playback
   readonly beat: number
   readonly actions: readonly Action[]
   /** Whether the bar keeps to itself who will lead later. */
@@ -83,6 +83,6 @@ export function Timeline({ show, beat, actions, isSecretive, seek }: TimelinePro
 }
 
 /** The moment, as text. */
-export function timeOf({ reel }: Show, at: number): string {
+export function timeOf({ reel }: Playback, at: number): string {
   return reel.timed ? `${(at / 1000).toFixed(4)} s` : `step ${Math.floor(at)}`
 }

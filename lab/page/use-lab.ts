@@ -1,10 +1,10 @@
 /** The runs that there are, which of them is shown, and how another one comes about. */
 import { useEffect, useState } from 'preact/hooks'
 import { addressOf, OPENING, type Scene, sceneAt } from '../world/scene.ts'
-import { type Take, withActions } from './branches.ts'
+import { type Branch, withActions } from './branches.ts'
 import type { Deed } from './card.tsx'
 import { type Clock, useClock } from './clock.ts'
-import { Show } from './playback.ts'
+import { Playback } from './playback.ts'
 import { isCalm } from './reveal.ts'
 import { ask } from './world.ts'
 
@@ -16,7 +16,7 @@ const AHEAD = 4
 const LATEST = 600_000
 
 export interface Lab {
-  readonly takes: readonly Take[]
+  readonly takes: readonly Branch[]
   readonly number: number
   readonly clock: Clock
   readonly isBusy: boolean
@@ -32,7 +32,7 @@ export interface Lab {
 }
 
 export function useLab(): Lab {
-  const [takes, setTakes] = useState<readonly Take[]>([])
+  const [takes, setTakes] = useState<readonly Branch[]>([])
   const [number, setNumber] = useState(0)
   const [isBusy, setBusy] = useState(true)
   const [error, setError] = useState<string | null>(null)
@@ -40,11 +40,11 @@ export function useLab(): Lab {
   const clock = useClock((from, to) => (take === undefined ? from : stopWithin(take, from, to)))
 
   /** Plays a scene and puts it in this place. `moment` finds where one looks in. */
-  const load = async (scene: Scene, until: number, place: number, moment: (show: Show) => number): Promise<Show | null> => {
+  const load = async (scene: Scene, until: number, place: number, moment: (show: Playback) => number): Promise<Playback | null> => {
     setBusy(true)
     try {
       const reel = await ask<'reel'>({ kind: 'reel', address: addressOf(scene), until })
-      const show = new Show(reel)
+      const show = new Playback(reel)
       setTakes((before) => [...before.slice(0, place), { scene, show, until: reel.until }, ...before.slice(place + 1)])
       setNumber(place)
       clock.seek(moment(show))
@@ -126,7 +126,7 @@ function timeIn(address: string): number {
 }
 
 /** Where an address wants to be looked into: at a time, or at the n-th heading of the story. */
-function momentIn(address: string): (show: Show) => number {
+function momentIn(address: string): (show: Playback) => number {
   const at = timeIn(address)
   const part = new URLSearchParams(address).get('part')
   if (at > 0) return (show) => Math.max(show.start, show.beatAt(at))
@@ -145,12 +145,12 @@ function isStill(): boolean {
   return isCalm() || new URLSearchParams(location.search).has('still')
 }
 
-function openingOf({ opening }: Show): number {
+function openingOf({ opening }: Playback): number {
   return opening
 }
 
 /** Where the show stops by itself: at a broken promise, where there is something to read, and at the end. */
-function stopWithin({ show }: Take, from: number, to: number): number | null {
+function stopWithin({ show }: Branch, from: number, to: number): number | null {
   const stops = [...show.reel.broken.map(({ at }) => at), ...show.reel.pauses].map((at) => show.beatAt(at))
   const next = stops.filter((beat) => beat > from && beat <= to)
   if (next.length > 0) return Math.min(...next)

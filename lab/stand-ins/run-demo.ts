@@ -9,6 +9,6 @@ export type { Chapter }
 
 export const performed: { chapter: Chapter; options: ChapterOptions }[] = []
 
-export function perform(chapter: Chapter, options: ChapterOptions): void {
+export function runDemo(chapter: Chapter, options: ChapterOptions): void {
   performed.push({ chapter, options })
 }

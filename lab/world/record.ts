@@ -1,11 +1,10 @@
 /** Plays a scene from its seed and records it: a chapter's story, an exhibit of the museum, or the stage of one's own. */
-import { filming } from '../../chapters/support/trace-hook.ts'
+import { traceHook } from '../../chapters/support/trace-hook.ts'
 import { type Millis, type TraceRecord, traceHeaderToJson, traceRecordToJson, type Zxid } from '../../src/kernel/index.ts'
 import { createPeer } from '../../src/peer/index.ts'
 import {
   type Action,
   allCheckers,
-  type BrokenPromise,
   type CreateServer,
   Ensemble,
   type EnsembleOptions,
@@ -14,13 +13,14 @@ import {
   FAULT_KINDS,
   type Fault,
   type Finding,
-  huntingGround,
   MUSEUM,
   type Packet,
-  type Picture,
   Player,
   runEnsemble,
+  type ServerSnapshot,
+  searchOptions,
   tellFault,
+  type Violation,
   variedOptions,
   withBug,
 } from '../../src/simulator/index.ts'
@@ -33,12 +33,12 @@ import { type Told, tellDeed } from './story.ts'
 import { chooseServers } from './yours.ts'
 
 /** Everything that the page shows of a run. */
-export interface Reel {
+export interface RunData {
   readonly hosts: readonly string[]
   readonly packets: readonly Packet[]
-  readonly pictures: readonly Picture[]
+  readonly pictures: readonly ServerSnapshot[]
   readonly told: readonly Told[]
-  readonly broken: readonly BrokenPromise[]
+  readonly broken: readonly Violation[]
   readonly transactions: ReadonlyMap<Zxid, string>
   readonly cuts: Recorder['cuts']
   readonly until: Millis
@@ -63,11 +63,11 @@ export interface Reel {
 }
 
 export interface Recorded {
-  readonly reel: Reel
+  readonly reel: RunData
   readonly recorder: Recorder
 }
 
-type Offer = Pick<Reel, 'hosts' | 'endless' | 'endings' | 'counts' | 'about'> & Partial<Pick<Reel, 'opening' | 'observers' | 'pauses'>>
+type Offer = Pick<RunData, 'hosts' | 'endless' | 'endings' | 'counts' | 'about'> & Partial<Pick<RunData, 'opening' | 'observers' | 'pauses'>>
 
 /** Packets that only keep something alive. */
 const UNTOLD = new Set(['PING', 'ping', 'INITIAL'])
@@ -146,13 +146,13 @@ async function recordChapter(scene: Scene, until: Millis, halt?: Millis): Promis
   const chosen = { ...options, seed: scene.seed, servers: scene.servers || options.servers, ...endingOf(scene) }
   const telling = chapter.telling(chosen)
   const recorder = new Recorder(telling, scene.actions, allCheckers, halt)
-  filming.by = recorder
+  traceHook.by = recorder
   try {
     const lines = await directed(recorder, until, () => chapter.play(chosen))
     // The first line says how to repeat the run.
     recorder.lines.unshift(lines?.[0] ?? '')
   } finally {
-    filming.by = null
+    traceHook.by = null
   }
   // A chapter that only counts names no hosts: then its ensemble is on the stage.
   const { members = [] } = recorder.stead?.ensemble ?? {}
@@ -182,7 +182,7 @@ async function recordExhibit(exhibit: Exhibit, scene: Scene, until: Millis, halt
   const finding = found[exhibit.name]
   if (finding === undefined) throw new AddressError(`play=${scene.play}: the museum does not know a run that shows this bug`)
   const { clients, pace, duration, faults } = finding.small
-  const options = { ...huntingGround(exhibit, BigInt(finding.seed)), clients, pace, duration }
+  const options = { ...searchOptions(exhibit, BigInt(finding.seed)), clients, pace, duration }
   const createServer = scene.variant === 'right' ? createPeer : withBug(exhibit)
   const ticket = exhibit.ticket === null ? '' : ` It happened to ZooKeeper: ${exhibit.ticket}.`
   const about = `${exhibit.story}${ticket}`
@@ -196,7 +196,7 @@ function recordStorm(scene: Scene, until: Millis, halt?: Millis): Promise<Record
 }
 
 /** A run of the simulator from its start to the verdicts. */
-interface Run extends Pick<Reel, 'endings' | 'about'> {
+interface Run extends Pick<RunData, 'endings' | 'about'> {
   readonly options: EnsembleOptions
   readonly createServer: CreateServer
   /** Those that the seed draws, unless given. */
@@ -252,7 +252,7 @@ async function recordLesson({ script, remarks, until: ends }: Lesson, scene: Sce
   return recorded
 }
 
-interface Stage extends Pick<Reel, 'endless' | 'counts'>, Partial<Pick<Reel, 'opening' | 'pauses'>> {
+interface Stage extends Pick<RunData, 'endless' | 'counts'>, Partial<Pick<RunData, 'opening' | 'pauses'>> {
   readonly servers: number
   readonly observers: number
   readonly notes: ReadonlySet<string>
@@ -299,7 +299,7 @@ function isTold({ name }: Pick<Packet, 'name'>): boolean {
   return !UNTOLD.has(name)
 }
 
-function reelOf(recorder: Recorder, tells: (packet: Packet) => boolean, offer: Offer): Reel {
+function reelOf(recorder: Recorder, tells: (packet: Packet) => boolean, offer: Offer): RunData {
   const { camera, messages, told, cuts, now, stead } = recorder
   const hosts = new Set(offer.hosts)
   const packets = [...camera.packets, ...messages].filter(

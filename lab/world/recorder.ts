@@ -3,7 +3,7 @@
 import { STAGE, type StageEvent, type StageMessage } from '../../chapters/support/demo.ts'
 import type { StageCamera } from '../../chapters/support/trace-hook.ts'
 import type { Millis, TraceRecord } from '../../src/kernel/index.ts'
-import { type Action, Camera, type Checker, type Ensemble, type Packet, Player } from '../../src/simulator/index.ts'
+import { type Action, type Checker, type Ensemble, type Packet, Player, TraceRecorder } from '../../src/simulator/index.ts'
 import { type Notes, type Told, tellDeed, toldBy } from './story.ts'
 
 /** Thrown out of a director's work when the reader takes over. */
@@ -29,7 +29,7 @@ export class Recorder implements StageCamera {
   /** Messages of worlds that have no bytes. */
   readonly messages: Packet[] = []
   readonly cuts: { readonly at: Millis; readonly from: string; readonly to: string; readonly ends: boolean }[] = []
-  readonly camera: Camera
+  readonly camera: TraceRecorder
   stead: Stead | null = null
   /** The time of the film. */
   now = 0
@@ -47,7 +47,7 @@ export class Recorder implements StageCamera {
     this.notes = notes
     this.actions = actions.filter(({ at }) => at <= halt)
     this.halt = halt
-    this.camera = new Camera(watchers)
+    this.camera = new TraceRecorder(watchers)
   }
 
   /** An ensemble opens. When the first action is due in it, its director has to go. */

@@ -1,6 +1,6 @@
 /** What is told beside the stage, in the order in which it happened. */
 import { STAGE, type StageEvent } from '../../chapters/support/demo.ts'
-import type { Telling } from '../../chapters/support/render.ts'
+import type { RenderOptions } from '../../chapters/support/render.ts'
 import type { TraceRecord } from '../../src/kernel/index.ts'
 import { type Action, formatAction } from '../../src/simulator/index.ts'
 
@@ -16,7 +16,7 @@ export interface Told {
 }
 
 /** Which notes of the machines are told, and which of them begin a part of the story. */
-export type Notes = Pick<Telling, 'notes' | 'headings' | 'omits'>
+export type Notes = Pick<RenderOptions, 'notes' | 'headings' | 'omits'>
 
 /** What this step adds to the narration. */
 export function toldBy({ host, machine, event, notes }: TraceRecord, at: number, telling: Notes): Told[] {

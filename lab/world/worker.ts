@@ -1,7 +1,7 @@
 /** The world lives here, away from the page: it plays a scene whenever it is asked to, and nothing is left of it afterwards. */
 import { sha256Hex } from './fingerprint.ts'
 import { type Inspection, inspect } from './inspect.ts'
-import { type Reel, record } from './record.ts'
+import { type RunData, record } from './record.ts'
 import { type Scene, sceneAt } from './scene.ts'
 
 /** What the page asks for. Scenes come as addresses. */
@@ -13,7 +13,7 @@ export type Question =
   | { readonly kind: 'inspect'; readonly address: string; readonly until: number; readonly at: number; readonly host: string }
 
 export interface Answers {
-  readonly reel: Reel
+  readonly reel: RunData
   readonly fingerprint: string
   readonly hunt: bigint | null
   readonly inspect: Inspection

@@ -3,8 +3,8 @@
  * sessions and znodes in it, wherever they occur, up to the last moment it speaks of; and between them who led and what a
  * learner was sent, since whatever goes wrong goes wrong around that.
  */
-import { Stage } from '../../chapters/support/demo.ts'
-import type { Telling } from '../../chapters/support/render.ts'
+import { Demo } from '../../chapters/support/demo.ts'
+import type { RenderOptions } from '../../chapters/support/render.ts'
 import { type Millis, parseTrace, type Trace, type TraceRecord } from '../../src/kernel/index.ts'
 import { Conversation, type Fault, tellFault, type Verdict } from '../../src/simulator/index.ts'
 
@@ -58,7 +58,7 @@ export class Excerpt {
   /** The excerpt as a trace of its own: with the faults among what was said, and what this is about at the end. */
   trace(seed: bigint, faults: readonly Fault[], ending: string): Trace {
     let now = this.moments[0]?.at ?? 0
-    const stage = new Stage(seed, {}, () => now)
+    const stage = new Demo(seed, {}, () => now)
     const ahead = faults.filter(({ at }) => at >= now).sort((a, b) => a.at - b.at)
     for (const { at, host, to, text } of this.moments) {
       for (; ahead[0] !== undefined && ahead[0].at <= at; ahead.shift()) stage.say('fault', ahead[0].kind, tellFault(ahead[0]))
@@ -71,7 +71,7 @@ export class Excerpt {
   }
 
   /** How the trace is told: with a column for each server, and for each client that says something. */
-  telling(servers: readonly string[]): Telling {
+  telling(servers: readonly string[]): RenderOptions {
     const clients = new Set(this.moments.flatMap(({ host, to }) => (to === null ? [host] : [host, to])).filter((host) => !servers.includes(host)))
     return { hosts: [...servers, ...[...clients].sort((a, b) => (a < b ? -1 : 1))], tells: () => true, notes: new Set() }
   }

@@ -10,7 +10,7 @@ const PROOF_OF_LIFE = 1_000
 /** A server that has written nothing for so many ms is believed to live too: the disk for its output may be full. */
 const LONGEST_SILENCE = 20_000
 /** How often a process is looked at, in ms. */
-const GLANCE = 50
+const POLL_INTERVAL = 50
 
 /** A pid file that cannot be read or written. */
 export class UnusablePidFile extends Error {
@@ -162,5 +162,5 @@ export async function startInBackground(file: string, pidFile: string, output: s
 }
 
 function glance(): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, GLANCE))
+  return new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL))
 }

@@ -1,6 +1,6 @@
 /** Where `npm start` shows its ensemble: a terminal that is redrawn, or plain lines. */
 import fs from 'node:fs'
-import type { Ensemble } from './ensemble.ts'
+import type { LocalCluster } from './ensemble.ts'
 import { isServing } from './observe.ts'
 import { type Paint, picture, type Row, runningAddresses, taken } from './table.ts'
 
@@ -26,7 +26,7 @@ const CLEAR_BELOW = '\x1b[J'
 
 /** A terminal: the whole picture is drawn again whenever something changes. */
 export class Screen implements Display {
-  readonly #ensemble: Ensemble
+  readonly #ensemble: LocalCluster
   readonly #paint: Paint
   #rows: readonly Row[] = []
   #typed = ''
@@ -35,7 +35,7 @@ export class Screen implements Display {
   /** Whatever ends us, the terminal must be usable afterwards. Twice would hide what was printed in between. */
   readonly #leave = (): void => void process.stdout.write(CLOSE)
 
-  constructor(ensemble: Ensemble, paint: Paint) {
+  constructor(ensemble: LocalCluster, paint: Paint) {
     this.#ensemble = ensemble
     this.#paint = paint
   }
@@ -86,12 +86,12 @@ export class Screen implements Display {
 
 /** A pipe or a file: one line for each change. */
 export class Lines implements Display {
-  readonly #ensemble: Ensemble
+  readonly #ensemble: LocalCluster
   #rows: readonly Row[] = []
   /** Where clients are served, as it was told last; null: not everywhere. */
   #serving: string | null = null
 
-  constructor(ensemble: Ensemble) {
+  constructor(ensemble: LocalCluster) {
     this.#ensemble = ensemble
   }
 
@@ -138,7 +138,7 @@ function inWords({ sid, isJava, address, pid, role, epoch }: Row): string {
 }
 
 /** The servers that have ended by themselves since the last look, each with the last line of its log, or with the place of the log. */
-function newFailures(ensemble: Ensemble, before: readonly Row[], now: readonly Row[]): string[] {
+function newFailures(ensemble: LocalCluster, before: readonly Row[], now: readonly Row[]): string[] {
   return ensemble.members.flatMap((member, i) => {
     if (now[i]?.role !== 'failed' || before[i]?.role === 'failed') return []
     // Java's last line only says that it ends; the reason stands above many lines of a stack.

@@ -55,7 +55,7 @@ export class FolderInUse extends Error {
   override name = 'FolderInUse'
 }
 
-export class Ensemble {
+export class LocalCluster {
   readonly members: readonly Member[]
   readonly folder: string
   /** Client ports that would have been ours and that somebody else listens on. */
@@ -81,7 +81,7 @@ export class Ensemble {
   }
 
   /** Finds free ports and writes a zoo.cfg and a myid for every server. Throws {@link FolderInUse}. */
-  static async prepare({ participants, observers, folder, port, fresh, swaps = [], java = new Set() }: EnsembleOptions): Promise<Ensemble> {
+  static async prepare({ participants, observers, folder, port, fresh, swaps = [], java = new Set() }: EnsembleOptions): Promise<LocalCluster> {
     fs.mkdirSync(folder, { recursive: true })
     const lock = lockFolder(folder)
     const size = participants + observers
@@ -119,7 +119,7 @@ export class Ensemble {
       if (fresh) fs.rmSync(member.folder, { recursive: true, force: true })
       writeFiles(member, members)
     }
-    return new Ensemble(members, claims, takenPorts, folder, lock, swaps)
+    return new LocalCluster(members, claims, takenPorts, folder, lock, swaps)
   }
 
   /** What a client is given to connect. */

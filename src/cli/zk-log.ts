@@ -4,7 +4,7 @@ import { formatId, type Zxid } from '../kernel/index.ts'
 import { LOG_HEADER_LENGTH } from '../storage/index.ts'
 import { type LogEntry, lineOf, logFileOf, lostBehind, recordsOf, transactionOf } from './files/log-records.ts'
 import { filesAt, UnusableFile } from './files/pieces.ts'
-import { exactly, Misuse, runProgram, type Typed } from './files/program.ts'
+import { exactly, type ParsedArgs, runProgram, UsageError } from './files/program.ts'
 import { toJson } from './shell/json.ts'
 
 const USAGE = `Looks into the transaction logs of a ZooKeeper server. A data folder stands for all logs in it.
@@ -27,7 +27,7 @@ await runProgram(
   },
 )
 
-function print({ names, options }: Typed): void {
+function print({ names, options }: ParsedArgs): void {
   const from = zxid(options['from'] ?? '0')
   const to = options['to'] === undefined ? null : zxid(options['to'])
   for (const entry of entriesAt(names)) {
@@ -36,7 +36,7 @@ function print({ names, options }: Typed): void {
   }
 }
 
-function check({ names }: Typed): void {
+function check({ names }: ParsedArgs): void {
   for (const file of names.flatMap((name) => filesAt(name, 'log.'))) {
     const { count, first, last, trouble } = survey(file)
     const what = count === 0 ? 'no transactions' : `${count} transactions, ${formatId(first)} to ${formatId(last)}`
@@ -106,6 +106,6 @@ function* entriesAt(names: readonly string[]): Generator<LogEntry> {
 /** As in the names of the files and in ZooKeeper's messages: hexadecimal, with or without `0x`. */
 function zxid(text: string | boolean): Zxid {
   const [, digits] = /^(?:0x)?([0-9a-f]{1,16})$/i.exec(String(text)) ?? []
-  if (digits === undefined) throw new Misuse(`${text} is not a zxid: that is a hexadecimal number, such as 0x100000002`)
+  if (digits === undefined) throw new UsageError(`${text} is not a zxid: that is a hexadecimal number, such as 0x100000002`)
   return BigInt(`0x${digits}`)
 }

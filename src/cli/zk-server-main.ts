@@ -12,10 +12,10 @@ import {
   dataDirOf,
   FolderInUse,
   InvalidConfiguration,
+  ignoreStdioErrors,
   keepNewObjectsYoung,
   lineLog,
   loadConfiguration,
-  loseWhatCannotBeWritten,
   MetricsPortFailed,
   purgeFolders,
   runServer,
@@ -76,7 +76,7 @@ function locate(folder: string | undefined, file: string): string {
 }
 
 async function startForeground(file: string): Promise<number> {
-  loseWhatCannotBeWritten()
+  ignoreStdioErrors()
   try {
     const configuration = loadConfiguration(file)
     const log = lineLog(configuration.peer.ensemble === null ? '' : String(configuration.peer.myid), (line) => process.stdout.write(line))

@@ -2,7 +2,7 @@
 import { formatId } from '../kernel/index.ts'
 import { ephemeralType, type TreeEntry, ttlOf, type ZKDatabase } from '../tree/index.ts'
 import { filesAt, UnusableFile } from './files/pieces.ts'
-import { exactly, Misuse, runProgram, type Typed } from './files/program.ts'
+import { exactly, type ParsedArgs, runProgram, UsageError } from './files/program.ts'
 import { nodesOf, readSnapshot } from './files/snapshot.ts'
 import { toJson } from './shell/json.ts'
 
@@ -21,7 +21,7 @@ await runProgram(
   { print, check, summary, compare: (typed) => compare(...exactly<[string, string]>(typed, 'left', 'right')) },
 )
 
-async function print(typed: Typed): Promise<void> {
+async function print(typed: ParsedArgs): Promise<void> {
   const [name] = exactly<[string]>(typed, 'snapshot')
   const json = typed.options['json']
   const database = await newestAt(name)
@@ -31,7 +31,7 @@ async function print(typed: Typed): Promise<void> {
   }
 }
 
-async function check({ names }: Typed): Promise<void> {
+async function check({ names }: ParsedArgs): Promise<void> {
   for (const file of names.flatMap((name) => filesAt(name, 'snapshot.'))) {
     try {
       const database = await readSnapshot(file)
@@ -44,7 +44,7 @@ async function check({ names }: Typed): Promise<void> {
   }
 }
 
-async function summary({ names, options }: Typed): Promise<void> {
+async function summary({ names, options }: ParsedArgs): Promise<void> {
   const [name = '', top = '/'] = names
   const depth = levels(String(options['depth'] ?? 2))
   const root = top === '/' ? '' : top.replace(/\/$/, '')
@@ -97,6 +97,6 @@ function kindOf(owner: bigint): string {
 }
 
 function levels(text: string): number {
-  if (!/^\d{1,3}$/.test(text)) throw new Misuse(`--depth ${text} is not a whole number`)
+  if (!/^\d{1,3}$/.test(text)) throw new UsageError(`--depth ${text} is not a whole number`)
   return Number(text)
 }

@@ -13,7 +13,7 @@
  */
 import { createInterface, type Interface } from 'node:readline'
 import type { TlsOptions } from '../index.ts'
-import { Subject } from './live/backend.ts'
+import { LiveBackend } from './live/backend.ts'
 import { LivePage } from './live/server.ts'
 import { readClientConfiguration } from './shell/client-configuration.ts'
 import { usageText } from './shell/commands.ts'
@@ -116,7 +116,7 @@ async function main(words: readonly string[]): Promise<number> {
 
 /** Serves a page about these servers until somebody ends it. */
 async function showPage(server: string): Promise<void> {
-  const subject = new Subject(server)
+  const subject = new LiveBackend(server)
   const page = await LivePage.open(subject)
   console.log(`Open this address in a browser on this machine; Ctrl-C ends it: ${page.address}`)
   await new Promise<void>((resolve) => {

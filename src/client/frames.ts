@@ -1,7 +1,7 @@
 /** Frames: a 4-byte length and as many bytes. */
 
 import { bytesWritten, type Codec, JuteError } from '../jute/index.ts'
-import { ArrivedBytes, putInt } from '../kernel/index.ts'
+import { putInt, ReceiveBuffer } from '../kernel/index.ts'
 import { RequestHeader } from '../wire/index.ts'
 
 /** What a server has sent. Of a frame that is longer than the limit there is only the beginning. */
@@ -18,7 +18,7 @@ const HEADER_LENGTH = 16
 export class FrameReader {
   private readonly limit: number
   /** What has arrived and is in no frame yet. */
-  readonly arrived = new ArrivedBytes()
+  readonly arrived = new ReceiveBuffer()
   /** How many bytes of a frame that is too long are still to be thrown away. */
   private unwanted = 0
 

@@ -2,7 +2,7 @@
 import type { ServerState } from '../wire/index.ts'
 
 /** What the decision depends on. */
-export interface Question {
+export interface ReplyInputs {
   /** Whether the sender votes. */
   readonly fromVoter: boolean
   readonly senderState: ServerState
@@ -12,7 +12,7 @@ export interface Question {
 }
 
 /** What a server does with a notification, and what it tells its sender. */
-export interface Answer {
+export interface ReplyDecision {
   /** Whether the notification takes part in this server's own election. */
   readonly take: boolean
   /**
@@ -36,7 +36,7 @@ export interface Answer {
  * So a settled ensemble is silent, a leader never announces itself, and who looks for a leader has to ask.
  * Source: `FastLeaderElection.Messenger.WorkerReceiver.run`.
  */
-export function answerTo({ fromVoter, senderState, senderRound, myState, logicalclock }: Question): Answer {
+export function answerTo({ fromVoter, senderState, senderRound, myState, logicalclock }: ReplyInputs): ReplyDecision {
   if (!fromVoter) return { take: false, reply: 'currentVoteInThisRound' }
   const senderLooks = senderState === 'LOOKING'
   if (myState === 'LOOKING') return { take: true, reply: senderLooks && senderRound < logicalclock ? 'proposal' : 'nothing' }

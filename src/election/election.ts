@@ -8,7 +8,7 @@ import type { ElectionEffect, ElectionEvent } from './events.ts'
 import { onSettledNotification } from './joining.ts'
 import { countVotesOfRound, onFinalizeWait, onLookingNotification, recountVotesOfRound } from './looking.ts'
 import type { ElectionState } from './state.ts'
-import { awaitNotification, decide, firstVote, hasPatienceFor, isCandidate, isVoter, notificationOf, sendNotifications } from './state.ts'
+import { awaitNotification, decide, firstVote, isCandidate, isVoter, mayReplyAgainTo, notificationOf, sendNotifications } from './state.ts'
 import type { Proposal } from './supersedes.ts'
 import { describeVote, lookingVote } from './vote.ts'
 
@@ -93,7 +93,7 @@ function onNotification(state: ElectionState, from: Sid, notification: Notificat
 }
 
 function answer(state: ElectionState, to: Sid, vote: Proposal, round: bigint, effects: ElectionEffect[]): void {
-  if (!hasPatienceFor(state, to)) return
+  if (!mayReplyAgainTo(state, to)) return
   effects.push({ kind: 'sendNotification', to, notification: notificationOf(state, vote, round) })
   const text = `Server ${state.myid}, ${state.role}, answers server ${to}: ${describeVote(vote)} won round ${round}.`
   effects.push(note('answered', text, 'FastLeaderElection.Messenger.WorkerReceiver.run'))

@@ -5,7 +5,7 @@ import type { SyncedLearnerTracker } from '../quorum/index.ts'
 import type { Notification } from '../wire/index.ts'
 import type { ElectionEffect } from './events.ts'
 import type { ElectionState } from './state.ts'
-import { candidacy, decide, firstVote, hasPatienceFor, notificationOf, quorumsOf, sendNotifications } from './state.ts'
+import { candidacy, decide, firstVote, mayReplyAgainTo, notificationOf, quorumsOf, sendNotifications } from './state.ts'
 import { supersedes } from './supersedes.ts'
 import { countVotes, describeVote, lookingVote } from './vote.ts'
 
@@ -23,7 +23,7 @@ export function onLookingNotification(state: ElectionState, from: Sid, notificat
     effects.push(note('vote-of-older-round', text, SOURCE))
     return
   }
-  tellBetterVote(state, from, notification, effects)
+  sendBetterVote(state, from, notification, effects)
   if (state.finalizing) {
     if (!supersedes(notification, state.proposal, verifier)) return
     endFinalizing(state, effects)
@@ -71,9 +71,9 @@ function onLaterRound(state: ElectionState, from: Sid, notification: Notificatio
  * Whoever votes for less has not heard this server's vote: it was still settled when the vote was sent, and dropped it. Told
  * at once, it does not have to wait until this server asks again.
  */
-function tellBetterVote(state: ElectionState, from: Sid, notification: Notification, effects: ElectionEffect[]): void {
+function sendBetterVote(state: ElectionState, from: Sid, notification: Notification, effects: ElectionEffect[]): void {
   if (notification.electionEpoch !== state.logicalclock || !supersedes(state.proposal, notification, candidacy(state))) return
-  if (!hasPatienceFor(state, from)) return
+  if (!mayReplyAgainTo(state, from)) return
   effects.push({ kind: 'sendNotification', to: from, notification: notificationOf(state, state.proposal, state.logicalclock) })
   const text = `Server ${state.myid} tells server ${from} about a better vote: ${describeVote(state.proposal)}.`
   effects.push(note('better-vote-told', text, 'ours; FastLeaderElection waits for its next notification'))

@@ -130,7 +130,7 @@ export function mayLead(state: ElectionState): boolean {
  * Whether to answer `sid` once more. Two servers whose configurations differ may each drop what the other one says and reply, and
  * would never stop. A server that has a leader answers whoever asks.
  */
-export function hasPatienceFor({ role, answered }: ElectionState, sid: Sid): boolean {
+export function mayReplyAgainTo({ role, answered }: ElectionState, sid: Sid): boolean {
   const times = answered.get(sid) ?? 0
   answered.set(sid, times + 1)
   return role !== 'LOOKING' || times < MOST_ANSWERS

@@ -6,7 +6,7 @@ const NOTHING = new Uint8Array(0)
  * Bytes that have arrived on one connection and are not taken yet. A long message comes in many small chunks; while it is
  * incomplete, its memory doubles whenever it is full. So each byte is copied about twice, however long the message is.
  */
-export class ArrivedBytes {
+export class ReceiveBuffer {
   private memory: Uint8Array = NOTHING
   /** The part of the memory that is filled. These bytes never change: views of them have been given away. */
   protected arrived: Uint8Array = NOTHING

@@ -4,14 +4,14 @@ export type LogLevel = 'info' | 'warn' | 'error'
 /** Where a server says what happens to it. */
 export type Log = (level: LogLevel, message: string) => void
 
-/** How many peers {@link newsOnly} and {@link Troubles} remember. */
+/** How many peers {@link dedupe} and {@link WarnOnce} remember. */
 const MOST_PEERS = 1000
 
 /** Says something about a peer, unless it is what was said about this peer last. */
-export type News = (peer: string, level: LogLevel, message: string) => void
+export type DedupedLog = (peer: string, level: LogLevel, message: string) => void
 
 /** For servers that try the same thing again and again: the log hears of it once, and again when the outcome changes. */
-export function newsOnly(log: Log): News {
+export function dedupe(log: Log): DedupedLog {
   const last = new Map<string, string>()
   return (peer, level, message) => {
     if (last.get(peer) === message) return
@@ -24,7 +24,7 @@ export function newsOnly(log: Log): News {
 }
 
 /** Trouble with peers that try again and again: the log hears of each cause once, and once more when the trouble is over. */
-export class Troubles {
+export class WarnOnce {
   readonly #log: Log
   readonly #causes = new Map<string, Set<string>>()
 
@@ -56,7 +56,7 @@ export function lineLog(myid: string, write: (line: string) => void, wall: () =>
  * From now on, a line that standard output or standard error does not take is lost, and the process goes on, as with Java's `System.out`:
  * the disk may be full, or the reader of a pipe may have ended. If nothing listened to this error, Node would end the process.
  */
-export function loseWhatCannotBeWritten(): void {
+export function ignoreStdioErrors(): void {
   for (const stream of [process.stdout, process.stderr] as NodeJS.WriteStream[]) stream.on('error', () => undefined)
 }
 

@@ -7,7 +7,7 @@ import { type PeerSettings, serverLine } from '../peer/index.ts'
 import { formatServerLine } from '../quorum/index.ts'
 import { type AdminRunner, startAdminServer } from './admin/admin-server.ts'
 import { type BackedUpServer, BackupCommands } from './admin/backup.ts'
-import { type HttpAnswer, httpError, serveHttp } from './admin/http.ts'
+import { type HttpResponse, httpError, serveHttp } from './admin/http.ts'
 import { gatherFacts } from './admin/process-info.ts'
 import { readClock } from './clock.ts'
 import { DynamicFiles } from './config/dynamic-config.ts'
@@ -170,7 +170,7 @@ async function openMetricsPort(
   log: Log,
 ): Promise<() => void> {
   const { host, port, exportJvmInfo } = settings
-  const answer = (): HttpAnswer => {
+  const answer = (): HttpResponse => {
     const all = facts(readClock())
     const told = exportJvmInfo ? all : { ...all, processGauges: [] }
     return { status: 200, type: 'text/plain; version=0.0.4; charset=utf-8', body: prometheusReport(machine.describe(), told) }

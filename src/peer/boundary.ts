@@ -17,7 +17,7 @@ export type ConnectionId = number
 export type Port = 'client' | 'secureClient' | 'quorum' | 'election'
 
 /** Where a server takes calls. */
-export interface Place {
+export interface Address {
   readonly host: string
   readonly port: number
 }
@@ -93,7 +93,7 @@ export type PeerEffect =
       readonly connection: ConnectionId
       readonly host: string
       readonly port: number
-      readonly others?: readonly Place[]
+      readonly others?: readonly Address[]
       readonly timeout: number
     }
   | { readonly kind: 'send'; readonly connection: ConnectionId; readonly bytes: Uint8Array }

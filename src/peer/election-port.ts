@@ -23,17 +23,17 @@ import {
   readInitialMessage,
   type ServerState,
 } from '../wire/index.ts'
-import type { ConnectionId, PeerEffect, Place } from './boundary.ts'
-import { framed, Incoming } from './frames.ts'
+import type { Address, ConnectionId, PeerEffect } from './boundary.ts'
+import { FrameDecoder, framed } from './frames.ts'
 import { NoLeader } from './report/no-leader.ts'
-import { OutOfReach } from './report/unreachable-warnings.ts'
+import { UnreachableWarnings } from './report/unreachable-warnings.ts'
 import type { PeerSettings } from './settings.ts'
 import { DEFAULT_TIMINGS, type EnsembleTimings } from './timings.ts'
 
 /** What the election port needs of the server behind it. */
 export interface ElectionService {
   /** Opens a connection and sees to it that what happens on it comes back here. */
-  openElectionConnection(places: readonly Place[], timeout: number): ConnectionId
+  openElectionConnection(places: readonly Address[], timeout: number): ConnectionId
   /** The election is over. */
   elected(state: Exclude<ServerState, 'LOOKING'>, vote: Vote, now: Now): void
   /** Somebody has told of a later configuration. */
@@ -41,7 +41,7 @@ export interface ElectionService {
 }
 
 interface ElectionCnxn {
-  readonly incoming: Incoming
+  readonly incoming: FrameDecoder
   /** Whoever accepts waits for the initial message of whoever called. */
   introduced: boolean
 }
@@ -59,7 +59,7 @@ export class ElectionPort {
   /** Connections being opened, by the server that is called. */
   private readonly opening = new Map<ConnectionId, Sid>()
   private readonly timings: EnsembleTimings
-  private readonly outOfReach = new OutOfReach()
+  private readonly outOfReach = new UnreachableWarnings()
   private readonly noLeader = new NoLeader()
 
   constructor(service: ElectionService, settings: PeerSettings, configuration: EnsembleConfiguration, out: PeerEffect[]) {
@@ -116,7 +116,7 @@ export class ElectionPort {
   }
 
   accepted(connection: ConnectionId, now: Now): void {
-    this.connections.set(connection, { incoming: new Incoming(), introduced: false })
+    this.connections.set(connection, { incoming: new FrameDecoder(), introduced: false })
     this.connect({ kind: 'accepted', connection }, now)
   }
 
@@ -126,7 +126,7 @@ export class ElectionPort {
     this.opening.delete(connection)
     this.log('info', this.outOfReach.reached(sid, now.elapsed))
     this.noLeader.call(sid)
-    this.connections.set(connection, { incoming: new Incoming(), introduced: true })
+    this.connections.set(connection, { incoming: new FrameDecoder(), introduced: true })
     this.connect({ kind: 'connected', sid, connection }, now)
   }
 
@@ -249,7 +249,7 @@ export class ElectionPort {
     if (message !== null) this.out.push({ kind: 'log', level, message })
   }
 
-  private configuredPlaces(sid: Sid): readonly Place[] {
+  private configuredPlaces(sid: Sid): readonly Address[] {
     const { configuration, next } = this.election
     const addresses = (configuration.servers.get(sid) ?? next?.servers.get(sid))?.addresses ?? []
     return addresses.map(({ host, electionPort }) => ({ host, port: electionPort }))
@@ -266,7 +266,7 @@ function twin(myid: Sid, addresses: readonly string[]): string {
   return `${who}: give each server a myid of its own, and check whether the line of another server leads to this one`
 }
 
-function parseAddress(text: string): Place | undefined {
+function parseAddress(text: string): Address | undefined {
   const colon = text.lastIndexOf(':')
   const port = Number(text.slice(colon + 1))
   const host = text.slice(0, colon).replace(/^\[|\]$/g, '')

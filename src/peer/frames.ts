@@ -1,9 +1,9 @@
 import { JuteError, JuteReader, longestTransaction } from '../jute/index.ts'
-import { ArrivedBytes, newBytes, putInt } from '../kernel/index.ts'
+import { newBytes, putInt, ReceiveBuffer } from '../kernel/index.ts'
 import { QuorumPacket, quorumPacketLength } from '../wire/index.ts'
 
 /** Bytes that have arrived on one connection, and how each port cuts them into messages. */
-export class Incoming extends ArrivedBytes {
+export class FrameDecoder extends ReceiveBuffer {
   /**
    * The next frame without its length, or null while it has not arrived. Throws `JuteError` for a length out of bounds.
    * @param maxLength the longest frame to accept, in bytes

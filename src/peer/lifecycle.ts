@@ -20,7 +20,7 @@ import { lookInterval } from './timers.ts'
 import { DEFAULT_TIMINGS } from './timings.ts'
 
 /** Whoever lives this life: a server that roles are given to. */
-export interface Actor extends Server {
+export interface LifecycleHost extends Server {
   role: Role | null
   readonly clients: ClientPort
   /** Ends the backups that are still copying the database: after a role, another database may take its place. */
@@ -31,7 +31,7 @@ export interface Actor extends Server {
  * The life of a server, from one role to the next: it reads its disk, looks for a leader, plays the role that the election
  * gives it, and when that is over waits until its log is durable, before it looks again. Source: `QuorumPeer.run`.
  */
-export class Life {
+export class Lifecycle {
   phase: /** Nothing has happened yet. */
     | 'new'
     /** Reading the disk, at start or because memory was ahead of it. */
@@ -54,13 +54,13 @@ export class Life {
   /** What has to be applied, or read again, once the log is durable. */
   private afterDraining: { readonly logged: readonly EncodedTxn[]; readonly reload: boolean } = { logged: [], reload: false }
   private restoration: Restoration | null = null
-  private readonly server: Actor
+  private readonly server: LifecycleHost
   private readonly ports: Ports
   private readonly electionPort: ElectionPort | null
   private readonly random: Prng
 
   /** @param electionPort null for a server that stands alone */
-  constructor(server: Actor, ports: Ports, electionPort: ElectionPort | null, random: Prng) {
+  constructor(server: LifecycleHost, ports: Ports, electionPort: ElectionPort | null, random: Prng) {
     this.server = server
     this.ports = ports
     this.electionPort = electionPort

@@ -5,7 +5,7 @@ import type { ElectionPort } from './election-port.ts'
 import type { PeerSettings } from './settings.ts'
 
 /** Whom a change of the members has named as leader; `zxid` is that of the change. */
-export interface Appointment {
+export interface DesignatedLeader {
   readonly leader: Sid
   readonly zxid: Zxid
 }
@@ -20,7 +20,7 @@ export class Membership {
   /** Where this server is reached; it stays when the server is taken out of the ensemble. */
   own: QuorumServer
   /** Set when a change of the members ends the role of this server and says which is next. */
-  private appointment: Appointment | null = null
+  private appointment: DesignatedLeader | null = null
   private readonly myid: Sid
   private readonly isChangeable: boolean
   private readonly electionPort: ElectionPort
@@ -74,7 +74,7 @@ export class Membership {
    * appointment it then goes on without an election. Source: `QuorumPeer.processReconfig`.
    * @param leader whom it follows, or itself; null while it looks for one
    */
-  activate(configuration: EnsembleConfiguration, leader: Sid | null, appointment: Appointment | null, now: Now): boolean {
+  activate(configuration: EnsembleConfiguration, leader: Sid | null, appointment: DesignatedLeader | null, now: Now): boolean {
     const { configuration: former, next, type } = this
     if (!this.isChangeable || configuration.version <= former.version) return false
     this.set(configuration, next !== null && next.version > configuration.version ? next : null, now)
@@ -87,7 +87,7 @@ export class Membership {
   }
 
   /** What follows on the role that is over, if a change of the members has said so. */
-  takeAppointment(): Appointment | null {
+  takeAppointment(): DesignatedLeader | null {
     const { appointment } = this
     this.appointment = null
     return appointment

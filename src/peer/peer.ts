@@ -9,14 +9,14 @@ import { DataTree, ZKDatabase } from '../tree/index.ts'
 import { decodeTransaction, OpCode, type ServerState } from '../wire/index.ts'
 import { CommittedLog, type EncodedTxn, type EpochFile } from '../zab/index.ts'
 import { Backup } from './backup.ts'
-import type { AdminAction, ConnectionId, PeerEffect, PeerEvent, Place, Port } from './boundary.ts'
+import type { Address, AdminAction, ConnectionId, PeerEffect, PeerEvent, Port } from './boundary.ts'
 import { type AdminVerdict, authorizeAdmin } from './clients/admin-access.ts'
 import { endedEphemerals } from './clients/audit.ts'
 import { ClientPort, type ClientService } from './clients/client-port.ts'
 import { requestRules } from './clients/client-settings.ts'
 import { Store, type StoreListener } from './disk/store.ts'
 import { ElectionPort, type ElectionService } from './election-port.ts'
-import { type Actor, Life } from './lifecycle.ts'
+import { Lifecycle, type LifecycleHost } from './lifecycle.ts'
 import { Membership } from './membership.ts'
 import { Ports } from './ports.ts'
 import { describePeer } from './report/describe.ts'
@@ -25,7 +25,7 @@ import { CountedWatches, Metrics } from './report/metrics.ts'
 import type { Observer } from './report/observation.ts'
 import { QuotaWarnings } from './report/quota-warnings.ts'
 import type { ServerView } from './report/view.ts'
-import { RoomForZnodes } from './report/znode-limit-warnings.ts'
+import { ZnodeLimitWarnings } from './report/znode-limit-warnings.ts'
 import type { Role } from './roles/role.ts'
 import type { PeerSettings } from './settings.ts'
 import type { PeerTimer } from './timers.ts'
@@ -35,9 +35,9 @@ const NOTHING: readonly PeerEffect[] = []
 /**
  * One whole ZooKeeper server as one machine: bytes on connections, contents of files and timers go in and come out. It owns the
  * database and what is durable, and hands what arrives to the part that it is for: a port, the store, or the role of the moment,
- * which its `Life` decides. Source: `QuorumPeer`, `ZooKeeperServer`.
+ * which its `Lifecycle` decides. Source: `QuorumPeer`, `ZooKeeperServer`.
  */
-export class Peer implements Actor, ClientService, ElectionService, StoreListener {
+export class Peer implements LifecycleHost, ClientService, ElectionService, StoreListener {
   readonly settings: PeerSettings
   readonly rules: RequestRules
   readonly database: ZKDatabase
@@ -47,11 +47,11 @@ export class Peer implements Actor, ClientService, ElectionService, StoreListene
   readonly digestLog = new DigestLog()
   /** Those that are still copying the database. A finished one belongs to whoever writes it, and its copy goes with it. */
   private readonly backups = new Set<Backup>()
-  private readonly room = new RoomForZnodes()
+  private readonly room = new ZnodeLimitWarnings()
   private readonly quotaWarnings = new QuotaWarnings()
   readonly store: Store
   readonly clients: ClientPort
-  readonly life: Life
+  readonly life: Lifecycle
   readonly out: PeerEffect[] = []
   /** Who is told what happens, if anybody wants to know: checkers do. */
   observer: Observer | null = null
@@ -77,7 +77,7 @@ export class Peer implements Actor, ClientService, ElectionService, StoreListene
     this.electionPort = settings.ensemble === null ? null : new ElectionPort(this, settings, settings.ensemble, this.out)
     this.membership = this.electionPort === null ? null : new Membership(settings, this.electionPort, this.out)
     this.ports = new Ports(this, settings, this.clients, this.electionPort, this.membership, this.out)
-    this.life = new Life(this, this.ports, this.electionPort, random)
+    this.life = new Lifecycle(this, this.ports, this.electionPort, random)
   }
 
   /** Takes one event; returns what the host has to do, in this order. */
@@ -217,7 +217,7 @@ export class Peer implements Actor, ClientService, ElectionService, StoreListene
   }
 
   private onTurn(now: Now): void {
-    this.store.tellFlushed(now)
+    this.store.notifyFlushed(now)
     this.clients.turn(now)
     this.role?.turn(now)
     this.store.turn(now)
@@ -271,7 +271,7 @@ export class Peer implements Actor, ClientService, ElectionService, StoreListene
 
   // What the election port asks and tells.
 
-  openElectionConnection(places: readonly Place[], timeout: Millis): ConnectionId {
+  openElectionConnection(places: readonly Address[], timeout: Millis): ConnectionId {
     return this.ports.callElectionPort(places, timeout)
   }
 

@@ -1,21 +1,21 @@
 import { assert, type Epoch, type Millis, type Now, type Sid } from '../kernel/index.ts'
 import type { EnsembleConfiguration, QuorumAddress, QuorumServer } from '../quorum/index.ts'
-import type { ConnectionId, PeerEffect, PeerEvent, Place, Port } from './boundary.ts'
+import type { Address, ConnectionId, PeerEffect, PeerEvent, Port } from './boundary.ts'
 import type { ClientPort } from './clients/client-port.ts'
 import type { ElectionPort } from './election-port.ts'
-import type { Appointment, Membership } from './membership.ts'
-import type { Ensemble } from './roles/ensemble.ts'
+import type { DesignatedLeader, Membership } from './membership.ts'
+import type { QuorumPorts } from './roles/ensemble.ts'
 import type { Role } from './roles/role.ts'
 import type { PeerSettings } from './settings.ts'
 
 /** Whoever plays the role that the quorum port belongs to. */
-export interface RolePlayer {
+export interface RoleHolder {
   readonly role: Role | null
 }
 
 /** The ports of a server and the connections on them: each event goes to whoever the connection belongs to. */
-export class Ports implements Ensemble {
-  private readonly player: RolePlayer
+export class Ports implements QuorumPorts {
+  private readonly player: RoleHolder
   private readonly settings: PeerSettings
   private readonly clients: ClientPort
   private readonly elections: ElectionPort | null
@@ -28,7 +28,7 @@ export class Ports implements Ensemble {
   private isOpen = false
 
   constructor(
-    player: RolePlayer,
+    player: RoleHolder,
     settings: PeerSettings,
     clients: ClientPort,
     elections: ElectionPort | null,
@@ -69,7 +69,7 @@ export class Ports implements Ensemble {
   }
 
   /** The ports of this server may be others from now on. */
-  activate(configuration: EnsembleConfiguration, appointment: Appointment | null, now: Now): boolean {
+  activate(configuration: EnsembleConfiguration, appointment: DesignatedLeader | null, now: Now): boolean {
     const { membership, player } = this
     if (membership === null) return false
     const { own } = membership
@@ -90,7 +90,7 @@ export class Ports implements Ensemble {
     this.listen('client', clientAddress.host, clientAddress.port)
   }
 
-  private clientPlace(): Place | null {
+  private clientPlace(): Address | null {
     const { clientPort, clientPortAddress } = this.settings
     return clientPort === null ? null : { host: clientPortAddress, port: clientPort }
   }
@@ -113,7 +113,7 @@ export class Ports implements Ensemble {
     this.elections?.established(epoch, now)
   }
 
-  callElectionPort(places: readonly Place[], timeout: Millis): ConnectionId {
+  callElectionPort(places: readonly Address[], timeout: Millis): ConnectionId {
     const connection = this.call(places, timeout)
     this.ports.set(connection, 'election')
     return connection
@@ -192,7 +192,7 @@ export class Ports implements Ensemble {
     this.out.push({ kind: 'listen', port, host, number })
   }
 
-  private call(places: readonly Place[], timeout: Millis): ConnectionId {
+  private call(places: readonly Address[], timeout: Millis): ConnectionId {
     const [first, ...others] = places
     assert(first !== undefined, 'a call needs an address')
     const connection = --this.lastOpened

@@ -3,7 +3,7 @@ import { EXTRA_FAULT_KINDS, FAULT_KINDS, type FaultKind } from './faults/fault.t
 import { type RunResult, violations } from './run.ts'
 
 /** What some seeds in a row have shown. */
-export interface Block {
+export interface BatchSummary {
   /** The first seed, and the one after the last that was run; as text, for JSON. */
   readonly from: string
   next: string
@@ -27,14 +27,14 @@ export interface Block {
 }
 
 /** A block that begins with this seed and has run none. */
-export function newBlock(from: bigint): Block {
+export function newBlock(from: bigint): BatchSummary {
   const [first, next] = [String(from), String(from)]
   const sums = { runs: 0, time: 0, least: null, steps: 0, requests: 0, acknowledged: 0, undecided: 0 }
   return { from: first, next, commits: [], ...sums, violated: [], faults: {}, marks: {} }
 }
 
 /** Adds the run of the next seed, made with the source as of `commit`. */
-export function addRun(block: Block, result: RunResult, commit: string): void {
+export function addRun(block: BatchSummary, result: RunResult, commit: string): void {
   if (!block.commits.includes(commit)) block.commits.push(commit)
   const { verdicts, faults, marks } = result
   const isViolated = violations(result).length > 0
@@ -60,7 +60,7 @@ export function addRun(block: Block, result: RunResult, commit: string): void {
 }
 
 /** The block in plain text, a line each. */
-export function tellBlock(block: Block): string[] {
+export function tellBlock(block: BatchSummary): string[] {
   const { from, next, commits, runs, time, least, steps, requests, acknowledged, violated, undecided, faults, marks } = block
   const kinds = [...FAULT_KINDS, ...EXTRA_FAULT_KINDS]
   const total = kinds.reduce((sum, kind) => sum + (faults[kind]?.count ?? 0), 0)

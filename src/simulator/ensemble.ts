@@ -9,7 +9,7 @@ import { configurationOf, type EnsembleConfiguration, parseConfiguration, type Q
 import type { FaultOptions } from './faults/fault.ts'
 import { History } from './workload/history.ts'
 import { type Planted, plantTree } from './workload/preload.ts'
-import { Administrator, type Part } from './workload/reconfig-client.ts'
+import { Administrator, type MemberRole } from './workload/reconfig-client.ts'
 import { ScriptedClient, type ServerAddress, type Workload } from './workload/scripted-client.ts'
 import { MixedWorkload, type Pace } from './workload/workload.ts'
 import type { HostedMachine } from './world/boundary.ts'
@@ -169,7 +169,7 @@ export class Ensemble {
   }
 
   /** Has an administrator ask for another part of these servers, or for their removal. `onAsked` is called when it first does. */
-  reconfigure(names: Iterable<string>, part: Part, onAsked: () => void): void {
+  reconfigure(names: Iterable<string>, part: MemberRole, onAsked: () => void): void {
     const servers = [...new Set(names)].flatMap((name) => this.member(name)?.settings.reconfiguration?.own ?? [])
     if (servers.length > 0) this.administrator?.order({ servers, part, onAsked })
   }

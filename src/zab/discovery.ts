@@ -53,16 +53,16 @@ export function onLaterPromise(state: LeaderState, out: LeaderEffect[], learner:
   closeLearner(state, out, learner, `it has promised epoch ${formatId(promised)}, and this is epoch ${formatId(state.epoch)}`)
   const outsider = outsiders.get(sid)
   if (outsider?.promised !== promised) outsiders.set(sid, { promised, since: elapsed })
-  else if (elapsed - outsider.since >= settings.tickTime && promised > (state.overtakenBy ?? 0n)) {
+  else if (elapsed - outsider.since >= settings.tickTime && promised > (state.higherEpochSeen ?? 0n)) {
     const text = `Server ${sid} has promised epoch ${formatId(promised)}, which is later than this one. A new election will agree on an epoch that every server can accept.`
     out.push(note('overtaken', text, 'LearnerHandler.run'), { kind: 'writeEpoch', file: 'acceptedEpoch', epoch: promised })
-    state.overtakenBy = promised
+    state.higherEpochSeen = promised
   }
 }
 
 /** One of the leader's own promises is on disk. */
 export function onLeaderEpochWritten(state: LeaderState, out: LeaderEffect[], file: EpochFile, epoch: Epoch): void {
-  if (file === 'acceptedEpoch' && epoch === state.overtakenBy) return abdicate(state, out, `a voter has promised epoch ${formatId(epoch)}`)
+  if (file === 'acceptedEpoch' && epoch === state.higherEpochSeen) return abdicate(state, out, `a voter has promised epoch ${formatId(epoch)}`)
   if (epoch !== state.epoch) return
   if (file === 'acceptedEpoch' && state.epochDecided && !state.epochPromised) {
     state.epochPromised = true

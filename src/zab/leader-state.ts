@@ -52,7 +52,7 @@ export interface LeaderState {
   /** Since when another server is to lead and this one commits nothing more, on the clock of `Now.elapsed`; null: it goes on leading. */
   handedOverAt: Millis | null
   /** What this leader has proposed and leaves to the next one to commit. */
-  leftBehind: readonly EncodedTxn[]
+  handedOffProposals: readonly EncodedTxn[]
   /** `Now.elapsed` of the step that is being taken. */
   elapsed: Millis
   zabState: ZabState
@@ -68,7 +68,7 @@ export interface LeaderState {
   /** Voters that have promised a later epoch than this one, and since when they have come in vain. */
   readonly outsiders: Map<Sid, { readonly promised: Epoch; readonly since: Millis }>
   /** A later epoch that a voter has promised. The leader promises it too, and then steps down. */
-  overtakenBy: Epoch | null
+  higherEpochSeen: Epoch | null
   readonly connectingFollowers: SyncedLearnerTracker
   /** The leader's own summary. */
   currentEpoch: Epoch
@@ -114,7 +114,7 @@ export function createLeader(settings: LeaderSettings): LeaderState {
     next,
     quorums: null,
     handedOverAt: null,
-    leftBehind: [],
+    handedOffProposals: [],
     elapsed: 0,
     zabState: 'ELECTION',
     over: false,
@@ -123,7 +123,7 @@ export function createLeader(settings: LeaderSettings): LeaderState {
     epochDecided: false,
     epochPromised: false,
     outsiders: new Map(),
-    overtakenBy: null,
+    higherEpochSeen: null,
     connectingFollowers: new SyncedLearnerTracker(verifiers),
     currentEpoch: 0n,
     lastZxid: 0n,
@@ -176,6 +176,6 @@ export function abdicate(state: LeaderState, out: LeaderEffect[], reason: string
   state.over = true
   const applied = state.settings.committedLog.max ?? 0n
   const committed = state.toBeApplied.toArray().filter(({ zxid }) => zxid > applied && zxid > state.lastProcessed)
-  const logged = [...committed, ...state.leftBehind, ...state.outstandingProposals.toArray().map(({ txn }) => txn)]
+  const logged = [...committed, ...state.handedOffProposals, ...state.outstandingProposals.toArray().map(({ txn }) => txn)]
   out.push({ kind: 'cancelTimer', timer: 'initLimit' }, { kind: 'cancelTimer', timer: 'halfTick' }, { kind: 'abdicate', reason, logged })
 }

@@ -13,7 +13,7 @@ import { onLearnerPacket } from './learner-packets.ts'
 import { onLogEnd, onLogRead, onLogUnusable } from './log-sync.ts'
 import { quorumPacket, revalidateReply } from './packets.ts'
 import { syncedServers } from './reconfiguration.ts'
-import { onSnapshotSent, onTaken, serveQueue } from './synchronization.ts'
+import { onDrained, onSnapshotSent, serveQueue } from './synchronization.ts'
 
 /** Why a leader steps down that a change of the members has left without the lead. */
 const HANDED_OVER = 'the new configuration has another leader'
@@ -42,7 +42,7 @@ export function stepLeader(state: LeaderState, event: LeaderEvent, now: Now): re
       onSync(state, out, event.connection)
       break
     case 'taken':
-      onTaken(state, out, event.connection)
+      onDrained(state, out, event.connection)
       break
     case 'snapshotSent':
       onSnapshotSent(state, out, event.connection)
@@ -169,9 +169,9 @@ function stillHasQuorum(state: LeaderState): boolean {
  */
 function lateness({ settings, elapsed }: LeaderState, learner: LearnerHandler): string | null {
   const { tickTime, initLimit, syncLimit } = settings
-  const { phase, isTaking, transferTime } = learner
+  const { phase, awaitingDrain, transferTime } = learner
   const limit: Millis = (phase === 'SERVING' ? syncLimit : initLimit) * tickTime + (phase === 'SYNCHRONIZING' ? transferTime : 0)
-  const owesAnswer = phase === 'CONNECTED' || phase === 'PROMISING' || phase === 'SYNCHRONIZING' || phase === 'SERVING' || isTaking
+  const owesAnswer = phase === 'CONNECTED' || phase === 'PROMISING' || phase === 'SYNCHRONIZING' || phase === 'SERVING' || awaitingDrain
   if (owesAnswer && elapsed - learner.lastHeard > limit) return `silent for ${elapsed - learner.lastHeard} ms while ${phase}`
   const waited = learner.syncLimitCheck.waited(elapsed)
   return waited > syncLimit * tickTime ? `a proposal is unacked for ${waited} ms` : null

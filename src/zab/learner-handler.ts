@@ -37,8 +37,8 @@ export interface LearnerHandler {
   /** Null while nothing is sent to it in pieces. */
   transfer: Transfer | null
   /** Whether it has to take a piece before anything more is sent, and how many bytes of its history it has not taken yet. */
-  isTaking: boolean
-  onItsWay: number
+  awaitingDrain: boolean
+  bytesInFlight: number
   /** When its synchronization began, on the clock of `Now.elapsed`, and how long it took to send it the history. */
   syncBegan: Millis
   transferTime: Millis
@@ -64,8 +64,8 @@ export function createLearnerHandler(connection: LearnerConnection, now: Millis,
     lastZxid: 0n,
     method: null,
     transfer: null,
-    isTaking: false,
-    onItsWay: 0,
+    awaitingDrain: false,
+    bytesInFlight: 0,
     syncBegan: now,
     transferTime: 0,
     position: 0n,

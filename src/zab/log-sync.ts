@@ -9,7 +9,7 @@ import { follows, formatId, note } from '../kernel/index.ts'
 import type { EncodedTxn, LeaderEffect, LearnerConnection } from './events.ts'
 import { closeLearner, type LeaderState } from './leader-state.ts'
 import { quorumPacket } from './packets.ts'
-import { mustTakeFirst, sendHistory, synchronize } from './synchronization.ts'
+import { mustWaitForDrain, sendHistory, synchronize } from './synchronization.ts'
 
 /** The next piece. The first transaction of all has to be the learner's last one, unless that is an epoch's start. */
 export function onLogRead(state: LeaderState, out: LeaderEffect[], connection: LearnerConnection, txns: readonly EncodedTxn[]): void {
@@ -27,7 +27,7 @@ export function onLogRead(state: LeaderState, out: LeaderEffect[], connection: L
     }
   }
   const learner = state.learners.get(connection)
-  if (learner?.transfer?.kind === 'log') mustTakeFirst(state, out, learner)
+  if (learner?.transfer?.kind === 'log') mustWaitForDrain(state, out, learner)
 }
 
 /** The range has been read. What is missing now is in memory, or has left it in the meantime. */

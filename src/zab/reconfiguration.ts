@@ -90,7 +90,7 @@ function putInForce(state: LeaderState, out: LeaderEffect[], configuration: Ense
 /** Another server is to lead: this one commits nothing more, and tells nobody that it does. Source: `Leader.allowedToCommit`. */
 function handOver(state: LeaderState): void {
   state.handedOverAt = state.elapsed
-  state.leftBehind = state.outstandingProposals.toArray().map(({ txn }) => txn)
+  state.handedOffProposals = state.outstandingProposals.toArray().map(({ txn }) => txn)
   state.outstandingProposals.clear()
 }
 

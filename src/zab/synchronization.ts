@@ -13,7 +13,7 @@ import { configurationFor, finishChange } from './reconfiguration.ts'
 import { decideSync, type HistoryAtHand } from './sync-decision.ts'
 
 /** With so many bytes of the history on their way to a learner, the leader waits until they have been taken. */
-const PIECE = 1 << 20
+const MAX_BYTES_IN_FLIGHT = 1 << 20
 /** An observer waits for its snapshot while so many others get theirs. Source: `zookeeper.leader.maxConcurrentSnapSyncs`. */
 export const MAX_SNAPSHOTS = 10
 
@@ -32,7 +32,7 @@ export function synchronize(state: LeaderState, out: LeaderEffect[], learner: Le
   const isBegun = learner.method !== null
   if (!isBegun) learner.syncBegan = state.elapsed
   learner.transfer = null
-  learner.position = placeOf(state, learner)
+  learner.position = normalizedZxid(state, learner)
   const decision = decideSync({
     ...{ peerLastZxid: learner.position, lastProcessed, lastProposed, committedLog },
     // What this leader has sent is in its log, and all that came after it.
@@ -51,13 +51,13 @@ export function synchronize(state: LeaderState, out: LeaderEffect[], learner: Le
 }
 
 /** A learner has taken what was sent to it: it gets the next piece of its history. */
-export function onTaken(state: LeaderState, out: LeaderEffect[], connection: LearnerConnection): void {
+export function onDrained(state: LeaderState, out: LeaderEffect[], connection: LearnerConnection): void {
   const learner = state.learners.get(connection)
-  if (!learner?.isTaking) return
+  if (!learner?.awaitingDrain) return
   learner.lastHeard = state.elapsed
   if (learner.transfer?.kind === 'snapshot') return
-  learner.isTaking = false
-  learner.onItsWay = 0
+  learner.awaitingDrain = false
+  learner.bytesInFlight = 0
   if (learner.transfer?.kind === 'log') out.push({ kind: 'readOn', connection })
   else if (learner.transfer?.kind === 'memory') synchronize(state, out, learner)
 }
@@ -69,7 +69,7 @@ export function onTaken(state: LeaderState, out: LeaderEffect[], connection: Lea
 export function onSnapshotSent(state: LeaderState, out: LeaderEffect[], connection: LearnerConnection): void {
   const learner = state.learners.get(connection)
   if (learner?.transfer?.kind !== 'snapshot') return
-  learner.isTaking = false
+  learner.awaitingDrain = false
   synchronize(state, out, learner)
   serveQueue(state, out)
 }
@@ -84,7 +84,7 @@ export function serveQueue(state: LeaderState, out: LeaderEffect[]): void {
  * the transactions of the epoch. It matters where committedLog has nothing older: after a restart from a snapshot alone. An empty
  * server gets a snapshot nevertheless, as from Java.
  */
-function placeOf(state: LeaderState, { position, method }: LearnerHandler): Zxid {
+function normalizedZxid(state: LeaderState, { position, method }: LearnerHandler): Zxid {
   const { min } = state.settings.committedLog
   const isHistoryEnd = position === state.lastZxid && (position !== 0n || method !== null)
   return state.zabState === 'BROADCAST' && isHistoryEnd && (min === null || position < min) ? epochStart(state) : position
@@ -128,7 +128,7 @@ function readLog(state: LeaderState, out: LeaderEffect[], learner: LearnerHandle
 function sendSnapshot(state: LeaderState, out: LeaderEffect[], learner: LearnerHandler, zxid: Zxid): void {
   learner.position = zxid
   learner.transfer = { kind: 'snapshot' }
-  learner.isTaking = true
+  learner.awaitingDrain = true
   learner.lastHeard = state.elapsed
   out.push({ kind: 'sendSnapshot', connection: learner.connection })
 }
@@ -137,7 +137,7 @@ function sendSnapshot(state: LeaderState, out: LeaderEffect[], learner: LearnerH
 function sendFromMemory(state: LeaderState, out: LeaderEffect[], learner: LearnerHandler, from: number): boolean {
   const { committedLog } = state.settings
   for (let index = from; index < committedLog.size; index++) {
-    if (mustTakeFirst(state, out, learner)) {
+    if (mustWaitForDrain(state, out, learner)) {
       learner.transfer = { kind: 'memory' }
       return false
     }
@@ -147,10 +147,10 @@ function sendFromMemory(state: LeaderState, out: LeaderEffect[], learner: Learne
 }
 
 /** Whether enough is on its way to a learner; then `taken` will tell when to go on. */
-export function mustTakeFirst(state: LeaderState, out: LeaderEffect[], learner: LearnerHandler): boolean {
-  if (learner.isTaking) return true
-  if (learner.onItsWay < PIECE) return false
-  learner.isTaking = true
+export function mustWaitForDrain(state: LeaderState, out: LeaderEffect[], learner: LearnerHandler): boolean {
+  if (learner.awaitingDrain) return true
+  if (learner.bytesInFlight < MAX_BYTES_IN_FLIGHT) return false
+  learner.awaitingDrain = true
   learner.lastHeard = state.elapsed
   out.push({ kind: 'askTaken', connection: learner.connection })
   return true
@@ -241,7 +241,7 @@ function startServing(state: LeaderState, out: LeaderEffect[]): void {
 /** A transaction that the learner lacked, as a part of the pieces that it gets. */
 export function sendHistory(out: LeaderEffect[], learner: LearnerHandler, txn: EncodedTxn): void {
   learner.position = txn.zxid
-  learner.onItsWay += txn.bytes.length
+  learner.bytesInFlight += txn.bytes.length
   sendCommitted(out, learner.connection, txn)
 }
 

@@ -3,11 +3,11 @@ import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { ask } from '../../chapters/04-zab/question.ts'
-import { Stage } from '../../chapters/support/demo.ts'
+import { Demo } from '../../chapters/support/demo.ts'
 import { DisksFilm } from '../../chapters/support/disks.ts'
 import { asked, judged, type Question } from '../../chapters/support/question.ts'
-import { Clerk } from '../../chapters/support/queued-client.ts'
-import { diagram, story, type Telling, told } from '../../chapters/support/render.ts'
+import { QueuedClient } from '../../chapters/support/queued-client.ts'
+import { diagram, type RenderOptions, story, told } from '../../chapters/support/render.ts'
 import { clipped, keysOf } from '../../chapters/support/step.ts'
 import { note, parseTrace } from '../../src/kernel/index.ts'
 import { createPeer } from '../../src/peer/index.ts'
@@ -21,7 +21,7 @@ function run(options: string, input = '') {
 }
 
 describe('a story without an ensemble', () => {
-  const stage = new Stage(7n, { chapter: 'none' })
+  const stage = new Demo(7n, { chapter: 'none' })
   stage.say('heading', 'begin', 'TWO CASHIERS')
   stage.tell('alice', 'bob', 'QUESTION', 'is seat 1 free?')
   stage.think('bob', 'looks', 'There is nobody in seat 1.')
@@ -30,7 +30,7 @@ describe('a story without an ensemble', () => {
   stage.step('bob', 'counter', { kind: 'count' }, [{ kind: 'send' }, note('counted', 'One.', 'nowhere'), note('untold', 'Two.', 'nowhere')])
   stage.show(['  a table'])
   const trace = parseTrace(stage.lines.join('\n'))
-  const telling: Telling = { hosts: ['alice', 'bob'], tells: () => true, notes: new Set(['counted']) }
+  const telling: RenderOptions = { hosts: ['alice', 'bob'], tells: () => true, notes: new Set(['counted']) }
 
   it('is told in columns as wide as the names, without times', () => {
     expect(story(trace, telling, false)).toBe(
@@ -89,7 +89,7 @@ describe('going through a story', () => {
 
   it('has the same events in a narrow terminal', () => {
     const trace = parseTrace(run('--json').stdout)
-    const telling: Telling = { hosts: ['app', 's1', 's2', 's3'], tells: () => true, notes: new Set(['elected', 'committed']) }
+    const telling: RenderOptions = { hosts: ['app', 's1', 's2', 's3'], tells: () => true, notes: new Set(['elected', 'committed']) }
     const [wide, narrow] = [told(trace, telling, false), told(trace, telling, false, 60)]
     expect(narrow.steps).toEqual(wide.steps)
     expect(narrow.lines.length).toBeGreaterThan(wide.lines.length)
@@ -104,7 +104,7 @@ describe('going through a story', () => {
     for (const { name } of ensemble.members) ensemble.world.start(name)
     expect(ensemble.world.runWhile(() => !ensemble.isWhole(), 60_000)).toBe(true)
     expect(film.at(seq, 40)).toEqual([expect.stringMatching(/^── on the disks/), '  s1  ·', '  s2  ·', '  s3  ·'])
-    ensemble.addClient('app', new Clerk(), [ensemble.members[0]?.address as ServerAddress], 1)
+    ensemble.addClient('app', new QueuedClient(), [ensemble.members[0]?.address as ServerAddress], 1)
     const frames = () => Array.from({ length: seq }, (_, at) => film.at(at, 40).join('\n'))
     expect(ensemble.world.runWhile(() => !/s1 {2}session\n {2}s2 {2}session\n {2}s3 {2}session$/.test(film.at(seq, 40).join('\n')), 60_000)).toBe(
       true,
@@ -114,7 +114,7 @@ describe('going through a story', () => {
 
   it('shows no disks of a run on another stage', () => {
     const ensemble = new Ensemble(ensembleOptions(1n, { servers: 3, clients: 0 }), createPeer)
-    const [film, story, another] = [new DisksFilm(), new Stage(1n, {}), new Stage(1n, {})]
+    const [film, story, another] = [new DisksFilm(), new Demo(1n, {}), new Demo(1n, {})]
     const step = { seq: 1, at: 0, host: 's1', event: { kind: 'start' }, effects: [], notes: [] }
     film.recorded(story, { ...step, machine: 'acceptor' })
     film.opened(another, ensemble)

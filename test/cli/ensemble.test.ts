@@ -6,15 +6,15 @@ import os from 'node:os'
 import path from 'node:path'
 import { afterAll, expect, it } from 'vitest'
 import { isAlive } from '../../src/cli/background.ts'
-import { Ensemble } from '../../src/cli/ensemble.ts'
+import { LocalCluster } from '../../src/cli/ensemble.ts'
 import { root } from '../support/source.ts'
 
 const data = fs.mkdtempSync(path.join(os.tmpdir(), 'zk-ensembles-'))
 afterAll(() => fs.rmSync(data, { recursive: true, force: true }))
 
-const prepare = (name: string) => Ensemble.prepare({ participants: 3, observers: 0, folder: path.join(data, name), port: 24_700, fresh: false })
+const prepare = (name: string) => LocalCluster.prepare({ participants: 3, observers: 0, folder: path.join(data, name), port: 24_700, fresh: false })
 
-function portsOf({ members }: Ensemble): number[] {
+function portsOf({ members }: LocalCluster): number[] {
   return members.flatMap((member) => [member.clientPort, member.quorumPort, member.electionPort, member.adminPort])
 }
 

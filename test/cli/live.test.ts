@@ -1,14 +1,14 @@
 /** The page about a running ensemble: what it shows and does, and whom it refuses. */
 import http from 'node:http'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import type { Ensemble } from '../../src/cli/ensemble.ts'
+import type { LocalCluster } from '../../src/cli/ensemble.ts'
 import type { ServerState } from '../../src/cli/live/backend.ts'
 import type { LivePage } from '../../src/cli/live/server.ts'
 import { type LiveEnsemble, openLiveEnsemble } from '../support/live-page.ts'
 import { until } from '../support/servers.ts'
 
 let live: LiveEnsemble
-let ensemble: Ensemble
+let ensemble: LocalCluster
 let page: LivePage
 
 beforeAll(async () => {

@@ -7,7 +7,7 @@ import { allExercises, type Entry, isOfServers, referenceOf, variantsOf } from '
 import { variantOf } from '../../exercises/support/cut.ts'
 import type { Variant } from '../../exercises/support/exercise.ts'
 import { fromWorkspace, Scratch } from '../../exercises/support/scratch.ts'
-import { Ensemble, type Member } from '../../src/cli/ensemble.ts'
+import { LocalCluster, type Member } from '../../src/cli/ensemble.ts'
 import { isServing, observe } from '../../src/cli/observe.ts'
 import { parseSwap } from '../../src/cli/swap.ts'
 import type { Row } from '../../src/cli/table.ts'
@@ -54,7 +54,7 @@ function swapped(entry: Entry, variant: Variant): { readonly file: string; reado
 async function passes(solutions: readonly { readonly file: string; readonly sign: string }[]): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), 'zk-swap-'))
   const swaps = solutions.map(({ file }) => parseSwap(file))
-  const ensemble = await Ensemble.prepare({ participants: 3, observers: 0, folder, port: 23_000, fresh: true, swaps })
+  const ensemble = await LocalCluster.prepare({ participants: 3, observers: 0, folder, port: 23_000, fresh: true, swaps })
   const { members } = ensemble
   const serving = () =>
     until(

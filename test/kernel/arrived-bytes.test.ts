@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { clientCnxn } from '../../src/client/cnxn.ts'
 import { newCnxn } from '../../src/client/state.ts'
-import { ArrivedBytes } from '../../src/kernel/index.ts'
+import { ReceiveBuffer } from '../../src/kernel/index.ts'
 import { LoneServer } from '../support/lone-server.ts'
 
 describe('bytes that have arrived', () => {
@@ -10,7 +10,7 @@ describe('bytes that have arrived', () => {
     const chunk = fc.uint8Array({ maxLength: 40 })
     fc.assert(
       fc.property(fc.array(fc.tuple(chunk, fc.nat(60)), { maxLength: 40 }), (moves) => {
-        const arrived = new ArrivedBytes()
+        const arrived = new ReceiveBuffer()
         const all: number[] = []
         const taken: Uint8Array[] = []
         for (const [bytes, count] of moves) {

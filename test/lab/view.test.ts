@@ -6,7 +6,7 @@ import { apart } from '../../lab/page/avoid-overlap.ts'
 import { troubles } from '../../lab/page/branches.ts'
 import { inPlainWords, plainTable } from '../../lab/page/labels.ts'
 import { bodiesOf } from '../../lab/page/layout.ts'
-import { Show } from '../../lab/page/playback.ts'
+import { Playback } from '../../lab/page/playback.ts'
 import { questionsOf } from '../../lab/page/quiz-questions.ts'
 import { routeOf } from '../../lab/page/routes.ts'
 import * as standIn from '../../lab/stand-ins/live.ts'
@@ -16,8 +16,8 @@ import { sceneAt } from '../../lab/world/scene.ts'
 /** Ben's sale in the second lesson, which only the first leader has in its log: transaction 3 of epoch 1. */
 const BENS = 0x100000003n
 
-async function showOf(address: string): Promise<Show> {
-  return new Show((await record(sceneAt(address), 0)).reel)
+async function showOf(address: string): Promise<Playback> {
+  return new Playback((await record(sceneAt(address), 0)).reel)
 }
 
 describe('the view of a run', () => {

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { createPeer } from '../../src/peer/index.ts'
-import { allCheckers, type Finding, huntingGround, MUSEUM, replay, runEnsemble, violations } from '../../src/simulator/index.ts'
+import { allCheckers, type Finding, MUSEUM, replay, runEnsemble, searchOptions, violations } from '../../src/simulator/index.ts'
 
 /** Written by `npm run museum -- --record`. */
 const findings: Record<string, Finding> = JSON.parse(readFileSync(new URL('./found.json', import.meta.url), 'utf8'))
@@ -46,7 +46,7 @@ describe('the museum', { timeout: 120_000 }, () => {
     'finds nothing in the server as it is, in the whole run that shows %s',
     (wanted) => {
       const [, exhibit, { seed }] = found.find(([name]) => name === wanted) as (typeof found)[number]
-      expect(violations(runEnsemble(huntingGround(exhibit, BigInt(seed)), createPeer))).toEqual([])
+      expect(violations(runEnsemble(searchOptions(exhibit, BigInt(seed)), createPeer))).toEqual([])
     },
   )
 

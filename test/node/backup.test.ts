@@ -6,7 +6,7 @@ import { expect, it, onTestFinished } from 'vitest'
 import { askWord } from '../../src/cli/four-letter-word.ts'
 import { createClient } from '../../src/index.ts'
 import { type BackedUpServer, BackupCommands } from '../../src/node/admin/backup.ts'
-import type { HttpQuestion } from '../../src/node/admin/http.ts'
+import type { HttpRequest } from '../../src/node/admin/http.ts'
 import { loadConfiguration, runServer } from '../../src/node/index.ts'
 import { createPeer } from '../../src/peer/index.ts'
 import { ZKDatabase } from '../../src/storage/index.ts'
@@ -116,7 +116,7 @@ async function backUpTo(folder: string, next: () => Uint8Array | null) {
     settings,
     () => undefined,
   )
-  const question = { method: 'GET', url: new URL('http://a/'), remoteAddress: '', authorization: '' } as unknown as HttpQuestion
+  const question = { method: 'GET', url: new URL('http://a/'), remoteAddress: '', authorization: '' } as unknown as HttpRequest
   return { answer: await backups.answer('snapshot', question), givenUp }
 }
 

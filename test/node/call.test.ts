@@ -2,7 +2,7 @@
 import { once } from 'node:events'
 import net from 'node:net'
 import { expect, it, onTestFinished } from 'vitest'
-import { Call } from '../../src/node/net/dial.ts'
+import { Dial } from '../../src/node/net/dial.ts'
 import { freePorts, until } from '../support/servers.ts'
 
 const CUT_OFF = { host: '10.0.0.2', port: 2888 }
@@ -10,7 +10,7 @@ const CUT_OFF = { host: '10.0.0.2', port: 2888 }
 /** Calls server 2 at an address whose network is cut, so that nothing comes back, and at this port. */
 function call(port: number, timeout: number) {
   const seen = { dialled: 0, outcome: '' }
-  new Call([{ host: '127.0.0.1', port }, CUT_OFF], timeout, {
+  new Dial([{ host: '127.0.0.1', port }, CUT_OFF], timeout, {
     dial: (place) => {
       seen.dialled++
       return place === CUT_OFF ? new net.Socket() : net.connect(place)

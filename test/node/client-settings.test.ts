@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
 import { clientSettings } from '../../src/node/config/client-settings.ts'
-import { Faults, InvalidConfiguration } from '../../src/node/config/errors.ts'
+import { ConfigErrors, InvalidConfiguration } from '../../src/node/config/errors.ts'
 import { staticKeys } from '../../src/node/config/schema.ts'
 import { DEFAULT_CLIENT_SETTINGS } from '../../src/peer/index.ts'
 
@@ -19,7 +19,7 @@ function jaas(text: string): Record<string, string> {
 
 function read(properties: Record<string, string>, keys: Record<string, string> = {}) {
   const warnings: string[] = []
-  const faults = new Faults('zoo.cfg')
+  const faults = new ConfigErrors('zoo.cfg')
   const settings = clientSettings(staticKeys.parse({ dataDir: '/d', ...keys }), new Map(Object.entries(properties)), faults, (message) =>
     warnings.push(message),
   )

@@ -4,7 +4,7 @@ import os from 'node:os'
 import path from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
 import { settingsPage } from '../../scripts/settings/page.ts'
-import { GUIDE } from '../../src/node/config/known-settings.ts'
+import { KNOWN_SETTINGS } from '../../src/node/config/known-settings.ts'
 import { settingOf } from '../../src/node/config/lint.ts'
 import { InvalidConfiguration, loadConfiguration } from '../../src/node/index.ts'
 
@@ -74,7 +74,7 @@ describe('the settings of the admin guide', () => {
   })
 
   it('are named at start when they have no effect', () => {
-    for (const { name, fate, text } of GUIDE.flatMap(({ settings }) => settings)) {
+    for (const { name, fate, text } of KNOWN_SETTINGS.flatMap(({ settings }) => settings)) {
       if (fate !== 'idle' || /[*]|^(observerMasterPort|connectToLearner|quorum\.cnxn|metricsProvider|multiAddress|jvm|.*(true|Enabled)$)/.test(name))
         continue
       expect(load(`dataDir=${folder}\n${name}=true\n`).warnings, name).toContain(`${name} has no effect: ${text}`)

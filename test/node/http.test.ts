@@ -4,12 +4,12 @@ import { once } from 'node:events'
 import type http from 'node:http'
 import net from 'node:net'
 import { expect, it, onTestFinished } from 'vitest'
-import { type HttpAnswer, type HttpQuestion, serveHttp } from '../../src/node/admin/http.ts'
+import { type HttpRequest, type HttpResponse, serveHttp } from '../../src/node/admin/http.ts'
 
 const IDLE_TIMEOUT = 200
 
 /** Opens a server that answers with `answer`. Returns a function that connects to it and says `text`. */
-async function serve(answer: (question: HttpQuestion) => Promise<HttpAnswer>, idleTimeout = IDLE_TIMEOUT) {
+async function serve(answer: (question: HttpRequest) => Promise<HttpResponse>, idleTimeout = IDLE_TIMEOUT) {
   const server = await serveHttp('127.0.0.1', 0, idleTimeout, answer)
   onTestFinished(() => server.close())
   return (text: string) => {

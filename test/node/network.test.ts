@@ -2,7 +2,7 @@
 import { afterEach, expect, it, vi } from 'vitest'
 import { Network } from '../../src/node/net/network.ts'
 import { DEFAULT_SOCKETS } from '../../src/node/net/port-listener.ts'
-import { type PortTls, type ServerTls, TlsDoor } from '../../src/node/security/tls.ts'
+import { type PortTls, type ServerTls, TlsAcceptor } from '../../src/node/security/tls.ts'
 import type { PeerEvent } from '../../src/peer/index.ts'
 import { until } from '../support/servers.ts'
 
@@ -27,7 +27,7 @@ it('forgets the TLS server of a port that it closes, so that each term as leader
     network.listen('quorum', '127.0.0.1', 0)
     await until('the port', () => events.length === term)
   }
-  const renew = vi.spyOn(TlsDoor.prototype, 'renew')
+  const renew = vi.spyOn(TlsAcceptor.prototype, 'renew')
   network.renewTls(tls)
   network.closeAll()
   expect(renew).toHaveBeenCalledTimes(1)

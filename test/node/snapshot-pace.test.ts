@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { SnapshotPace } from '../../src/node/disk/snapshot-throttle.ts'
+import { SnapshotThrottle } from '../../src/node/disk/snapshot-throttle.ts'
 
 const PIECE = 1 << 16
 /** How long it takes to write a piece and to make the next, in ms. */
@@ -7,7 +7,7 @@ const WORK = 1
 
 /** How many MB per second a snapshot grows beside a log that grows by `logSpeed`. The time is made up. */
 function snapshotSpeed(logSpeed: number, isLogBusy = true): number {
-  const pace = new SnapshotPace()
+  const pace = new SnapshotThrottle()
   const pieces = 1000
   let now = 0
   for (let i = 0; i < pieces; i++) {
@@ -37,7 +37,7 @@ describe('the pace of a snapshot', () => {
   })
 
   it('lets the first piece of the next snapshot pass at once', () => {
-    const pace = new SnapshotPace()
+    const pace = new SnapshotThrottle()
     expect([1000, 1001, 5000].map((now) => pace.pauseBefore(PIECE, true, now))).toEqual([0, 47, 0])
   })
 })

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { decode, encode } from '../../src/jute/index.ts'
 import type { PeerEffect } from '../../src/peer/index.ts'
-import { RoomForZnodes } from '../../src/peer/report/znode-limit-warnings.ts'
+import { ZnodeLimitWarnings } from '../../src/peer/report/znode-limit-warnings.ts'
 import { newRequest, PreparingPipeline } from '../../src/pipeline/index.ts'
 import { SessionTracker } from '../../src/sessions/index.ts'
 import { AccessControl, DataTree, MAX_ZNODES, ZKDatabase } from '../../src/tree/index.ts'
@@ -30,7 +30,7 @@ it('a full tree refuses creates and nothing else, until a znode is deleted', () 
 })
 
 it('an operator is told before the tree is full, and when it is, once each', () => {
-  const room = new RoomForZnodes()
+  const room = new ZnodeLimitWarnings()
   const told = [0, 0.89, 0.9, 0.95, 1, 1.1, 0.95, 1, 0.5, 0.9].map((share) => {
     const out: PeerEffect[] = []
     room.tick(share * MAX_ZNODES, out)

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { Prng } from '../../src/kernel/index.ts'
 import { Store, type StoreListener } from '../../src/peer/disk/store.ts'
-import { type Activity, type Job, mayBegin } from '../../src/peer/disk/store-transitions.ts'
+import { type Activity, type Job, transitionFor } from '../../src/peer/disk/store-transitions.ts'
 import type { PeerEffect, PeerSettings } from '../../src/peer/index.ts'
 import { Metrics } from '../../src/peer/report/metrics.ts'
 import { type DiskEffect, type Lane, laneOf, type Recovered, SnapshotSerializer } from '../../src/storage/index.ts'
@@ -160,7 +160,7 @@ describe('the store', () => {
     expect(() => slow.store.truncate(0n, now)).toThrow('cut while recovering')
     const busy: readonly Activity[] = ['recovering', 'cutting']
     const jobs: readonly Job[] = ['recover', 'cut', 'receive', 'install', 'snapshot']
-    for (const activity of busy) for (const job of jobs) expect(['never', 'later']).toContain(mayBegin(job, activity))
+    for (const activity of busy) for (const job of jobs) expect(['never', 'later']).toContain(transitionFor(job, activity))
   })
 })
 
@@ -183,15 +183,15 @@ describe('a batch of the log that has become durable', () => {
     const { store, flushed } = withBatches(2n)
     expect(flushed).toEqual([])
     expect(store.settled).toBe(false)
-    store.tellFlushed(now)
-    store.tellFlushed(now)
+    store.notifyFlushed(now)
+    store.notifyFlushed(now)
     expect(flushed).toEqual([1n])
   })
 
   it('is never told after a later one', () => {
     const slow = withBatches(2n)
     slow.settle('log')
-    slow.store.tellFlushed(now)
+    slow.store.notifyFlushed(now)
     expect(slow.flushed).toEqual([2n])
   })
 })

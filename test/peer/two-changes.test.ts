@@ -8,8 +8,8 @@ import { utf8 } from '../../src/kernel/index.ts'
 import { ElectionPort } from '../../src/peer/election-port.ts'
 import { createPeer, type PeerEffect, type PeerSettings } from '../../src/peer/index.ts'
 import { Membership } from '../../src/peer/membership.ts'
-import type { Ensemble as Fellows } from '../../src/peer/roles/ensemble.ts'
-import { ConfigurationNews } from '../../src/peer/roles/learner-reconfig.ts'
+import type { QuorumPorts as Fellows } from '../../src/peer/roles/ensemble.ts'
+import { LearnerReconfig } from '../../src/peer/roles/learner-reconfig.ts'
 import { type EnsembleConfiguration, parseConfiguration } from '../../src/quorum/index.ts'
 import { Ensemble, ensembleOptions } from '../../src/simulator/index.ts'
 import { OpCode, quorumPacket } from '../../src/wire/index.ts'
@@ -48,7 +48,7 @@ it('a server that joins between two changes remembers the first one when it hear
   }
   const membership = new Membership(changeable, new ElectionPort(service, changeable, changeable.ensemble as EnsembleConfiguration, out), out)
   const now = { elapsed: 0, wall: 0 }
-  const news = new ConfigurationNews({
+  const news = new LearnerReconfig({
     propose: (configuration: EnsembleConfiguration) => membership.propose(configuration, now),
     activate: (configuration: EnsembleConfiguration) => membership.activate(configuration, 3n, null, now),
   } as unknown as Fellows)

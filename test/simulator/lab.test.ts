@@ -5,13 +5,13 @@ import {
   type Action,
   ActionError,
   allCheckers,
-  Camera,
   Ensemble,
   ensembleOptions,
   formatAction,
   Packets,
   Player,
   parseAction,
+  TraceRecorder,
 } from '../../src/simulator/index.ts'
 
 const LINES = [
@@ -96,7 +96,7 @@ describe('packets', () => {
 describe('a film', () => {
   it('shows a proposal with the servers that have it on disk, and logs that end alike', async () => {
     const { ensemble } = opened(1n)
-    const camera = new Camera(allCheckers)
+    const camera = new TraceRecorder(allCheckers)
     camera.point(ensemble)
     ensemble.world.onStep = (step) => camera.hear(step)
     await new Player(ensemble, [{ at: 2000, do: 'create', client: 'you', path: '/mine', data: '' }]).runUntil(3000)
@@ -111,7 +111,7 @@ describe('a film', () => {
 
 describe('a camera that turns to another ensemble', () => {
   it('no longer shows the servers that only the first one had', () => {
-    const camera = new Camera()
+    const camera = new TraceRecorder()
     const last = (host: string) => camera.pictures.findLast((picture) => picture.host === host)
     const { ensemble } = opened(1n)
     camera.point(ensemble)

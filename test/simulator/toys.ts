@@ -1,7 +1,7 @@
 /** Two small machines to try the world on: one counts what it is told and keeps the count on disk, one tells it. */
 
 import type { Now } from '../../src/kernel/index.ts'
-import type { HostEffect, HostEvent, HostedMachine, Inhabitant } from '../../src/simulator/index.ts'
+import type { HostEffect, HostEvent, HostedMachine, HostSpec } from '../../src/simulator/index.ts'
 
 export const COUNTER_ADDRESS = '10.0.0.1'
 export const COUNTER_PORT = 7000
@@ -95,6 +95,6 @@ export class Teller implements HostedMachine {
 }
 
 /** Puts a machine on a host. */
-export function inhabitant(name: string, address: string, boot: () => HostedMachine): Inhabitant {
+export function inhabitant(name: string, address: string, boot: () => HostedMachine): HostSpec {
   return { name, address, machine: name, boot }
 }

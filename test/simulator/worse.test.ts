@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { createPeer } from '../../src/peer/index.ts'
-import { ensembleOptions, type FinishedRun, History, Obedience, runEnsemble, Steadiness, violations } from '../../src/simulator/index.ts'
+import { CleanShutdown, ensembleOptions, type FinishedRun, History, runEnsemble, Stability, violations } from '../../src/simulator/index.ts'
 
 const RUN: FinishedRun = {
   history: new History(),
@@ -17,7 +17,7 @@ const RUN: FinishedRun = {
 
 describe('the checker of steadiness', () => {
   const served = () => {
-    const checker = new Steadiness()
+    const checker = new Stability()
     for (const [i, host] of ['s1', 's2', 's3'].entries()) {
       checker.observe({ at: 100 + i, host, fact: { kind: 'serving', role: host === 's2' ? 'leader' : 'follower', epoch: 1n, zxid: 0n } })
     }
@@ -52,7 +52,7 @@ describe('the checker of steadiness', () => {
 describe('the checker of obedience', () => {
   it('wants a server that is told to stop to end, and not to serve once more', () => {
     const told = () => {
-      const checker = new Obedience()
+      const checker = new CleanShutdown()
       checker.observe({ at: 1000, host: 's1', fact: { kind: 'toldToStop' } })
       return checker
     }

@@ -2,13 +2,13 @@
 import fs from 'node:fs'
 import os from 'node:os'
 import path from 'node:path'
-import { Ensemble } from '../../src/cli/ensemble.ts'
-import { Subject } from '../../src/cli/live/backend.ts'
+import { LocalCluster } from '../../src/cli/ensemble.ts'
+import { LiveBackend } from '../../src/cli/live/backend.ts'
 import { LivePage } from '../../src/cli/live/server.ts'
 
 export interface LiveEnsemble {
-  readonly ensemble: Ensemble
-  readonly subject: Subject
+  readonly ensemble: LocalCluster
+  readonly subject: LiveBackend
   readonly page: LivePage
   /** Ends the page and the servers, and deletes what they wrote. */
   readonly close: () => Promise<void>
@@ -17,9 +17,9 @@ export interface LiveEnsemble {
 /** Starts so many servers, from this port on, and opens the page about them. */
 export async function openLiveEnsemble(participants: number, port: number): Promise<LiveEnsemble> {
   const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'zk-live-'))
-  const ensemble = await Ensemble.prepare({ participants, observers: 0, folder, port, fresh: true })
+  const ensemble = await LocalCluster.prepare({ participants, observers: 0, folder, port, fresh: true })
   ensemble.startAll()
-  const subject = new Subject(ensemble.connectString, ensemble)
+  const subject = new LiveBackend(ensemble.connectString, ensemble)
   const page = await LivePage.open(subject)
   const close = async () => {
     page.close()

@@ -1,6 +1,6 @@
 /** The ensemble that a page is about: what can be seen of it, and what can be done to it. */
 import { createClient, isKeeperError, type ZooKeeper } from '../../index.ts'
-import type { Ensemble } from '../ensemble.ts'
+import type { LocalCluster } from '../ensemble.ts'
 import { askWord, valueOf } from '../four-letter-word.ts'
 
 /** How long a server may take to answer, in ms. */
@@ -33,7 +33,7 @@ export interface ZnodeState {
 }
 
 /** What the page asks for. It comes from outside, so nothing is sure about it. */
-export interface Wish {
+export interface PageRequest {
   readonly do?: unknown
   readonly server?: unknown
   readonly path?: unknown
@@ -41,13 +41,13 @@ export interface Wish {
   readonly version?: unknown
 }
 
-export class Subject {
+export class LiveBackend {
   private readonly addresses: readonly string[]
-  private readonly ensemble: Ensemble | null
+  private readonly ensemble: LocalCluster | null
   private readonly zk: ZooKeeper
 
   /** @param servers where clients are served, as a connect string @param ensemble whose processes are ours; null: nobody's */
-  constructor(servers: string, ensemble: Ensemble | null = null) {
+  constructor(servers: string, ensemble: LocalCluster | null = null) {
     this.addresses = servers.replace(/\/.*$/, '').split(',')
     this.ensemble = ensemble
     this.zk = createClient({ servers })
@@ -71,7 +71,7 @@ export class Subject {
   }
 
   /** Does what is wanted. Returns what was done, in a sentence. */
-  async fulfil(wish: Wish): Promise<string> {
+  async fulfil(wish: PageRequest): Promise<string> {
     const { path, data = '', version } = wish
     if (wish.do === 'kill' || wish.do === 'restart') return this.order(wish.do, Number(wish.server))
     if (typeof path !== 'string' || typeof data !== 'string') throw new TypeError('The page has to send a path and data, both as text.')

@@ -9,7 +9,7 @@
 import { randomBytes, timingSafeEqual } from 'node:crypto'
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
 import { isKeeperError } from '../../index.ts'
-import type { Subject, Wish } from './backend.ts'
+import type { LiveBackend, PageRequest } from './backend.ts'
 import { pageOf } from './page.ts'
 
 const HOST = '127.0.0.1'
@@ -37,7 +37,7 @@ export class LivePage {
   }
 
   /** Serves a page about this subject on a free port. */
-  static async open(subject: Subject): Promise<LivePage> {
+  static async open(subject: LiveBackend): Promise<LivePage> {
     const secret = randomBytes(16).toString('hex')
     const server = createServer((request, response) => void answer(request, response, secret, subject))
     await new Promise<void>((resolve, reject) => server.once('error', reject).listen(0, HOST, resolve))
@@ -51,7 +51,7 @@ export class LivePage {
   }
 }
 
-async function answer(request: IncomingMessage, response: ServerResponse, secret: string, subject: Subject): Promise<void> {
+async function answer(request: IncomingMessage, response: ServerResponse, secret: string, subject: LiveBackend): Promise<void> {
   const common = { 'cache-control': 'no-store', 'referrer-policy': 'no-referrer', 'x-content-type-options': 'nosniff' }
   const send = (status: number, body: unknown) =>
     response.writeHead(status, { ...common, 'content-type': 'application/json' }).end(JSON.stringify(body))
@@ -64,7 +64,7 @@ async function answer(request: IncomingMessage, response: ServerResponse, secret
       response.writeHead(200, { ...common, 'content-type': 'text/html; charset=utf-8', 'content-security-policy': policy }).end(pageOf(nonce))
     } else if (request.method === 'GET' && name === 'servers') send(200, await subject.servers())
     else if (request.method === 'GET' && name === 'znode') send(200, await subject.znode(url.searchParams.get('path') ?? '/'))
-    else if (request.method === 'POST' && name === 'wish') send(200, { said: await subject.fulfil(JSON.parse(await bodyOf(request)) as Wish) })
+    else if (request.method === 'POST' && name === 'wish') send(200, { said: await subject.fulfil(JSON.parse(await bodyOf(request)) as PageRequest) })
     else throw new Refusal(404, 'This page does not exist.')
   } catch (error) {
     if (error instanceof Refusal) return void send(error.status, { error: error.message })

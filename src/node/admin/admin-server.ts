@@ -2,7 +2,7 @@
 import { type AdminResponse, adminCommandLinks } from '../../operations/index.ts'
 import type { AdminSettings } from '../config/load.ts'
 import type { BackupCommands } from './backup.ts'
-import { type HttpAnswer, type HttpQuestion, type HttpServer, httpError, serveHttp } from './http.ts'
+import { type HttpRequest, type HttpResponse, type HttpServer, httpError, serveHttp } from './http.ts'
 
 /** Runs a command and does what it asks for. */
 export type AdminRunner = (name: string, query: ReadonlyMap<string, string>) => AdminResponse['body']
@@ -25,7 +25,7 @@ export async function startAdminServer(settings: AdminSettings, run: AdminRunner
   }
 }
 
-async function answerAdmin(commandUrl: string, question: HttpQuestion, run: AdminRunner, backups: BackupCommands): Promise<HttpAnswer> {
+async function answerAdmin(commandUrl: string, question: HttpRequest, run: AdminRunner, backups: BackupCommands): Promise<HttpResponse> {
   const { method, url } = question
   if (method === 'TRACE') return { status: 403, type: null, body: '' }
   const path = decodePath(url.pathname)

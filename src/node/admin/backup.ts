@@ -10,7 +10,7 @@ import { failedCommand, finishedCommand } from '../../operations/index.ts'
 import type { AdminAction, AdminVerdict, Backup, ServerView } from '../../peer/index.ts'
 import { SnapshotReader, SnapshotSerializer, ZKDatabase } from '../../storage/index.ts'
 import type { Log } from '../log.ts'
-import type { HttpAnswer, HttpQuestion } from './http.ts'
+import type { HttpRequest, HttpResponse } from './http.ts'
 
 /** `admin.snapshot.enabled`, `admin.restore.enabled`, `admin.rateLimiterIntervalInMS` */
 export interface BackupSettings {
@@ -60,7 +60,7 @@ export class BackupCommands {
   }
 
   /** The answer to one of them; null when another command is meant. */
-  async answer(name: string, question: HttpQuestion): Promise<HttpAnswer | null> {
+  async answer(name: string, question: HttpRequest): Promise<HttpResponse | null> {
     const command = NAMES.get(name)
     if (command === undefined) return null
     const refusal = this.refusalOf(command, question)
@@ -78,7 +78,7 @@ export class BackupCommands {
     }
   }
 
-  private refusalOf(command: Command, { method, authorization, remoteAddress }: HttpQuestion): { status: number; error: string } | null {
+  private refusalOf(command: Command, { method, authorization, remoteAddress }: HttpRequest): { status: number; error: string } | null {
     const wanted = command === 'snapshot' ? 'GET' : 'POST'
     if (method !== wanted) return { status: 405, error: `${command} wants ${wanted}` }
     const { mode } = this.server.describe()
@@ -99,7 +99,7 @@ export class BackupCommands {
   }
 
   /** The file stays in the folder, where it is one snapshot more. */
-  private async snapshot(url: URL): Promise<HttpAnswer> {
+  private async snapshot(url: URL): Promise<HttpResponse> {
     const backup = this.server.backUp()
     const unfinished = path.join(this.folder, `unfinished.backup-${process.pid}`)
     try {
@@ -121,7 +121,7 @@ export class BackupCommands {
   }
 
   /** Clients that are disconnected go to another server of their list. Those that have been here for the longest time go first. */
-  private async shed(body: AsyncIterable<Uint8Array>): Promise<HttpAnswer> {
+  private async shed(body: AsyncIterable<Uint8Array>): Promise<HttpResponse> {
     let text = ''
     for await (const piece of body) if (text.length < LONGEST_QUESTION) text += Buffer.from(piece).toString('latin1')
     const percentage = percentageIn(text)
@@ -134,7 +134,7 @@ export class BackupCommands {
   }
 
   /** The whole backup is read and checked before anything is replaced. */
-  private async restore(body: AsyncIterable<Uint8Array>): Promise<HttpAnswer> {
+  private async restore(body: AsyncIterable<Uint8Array>): Promise<HttpResponse> {
     const database = new ZKDatabase()
     const reader = new SnapshotReader(database, 'file', LONGEST)
     let isDone = false
@@ -210,6 +210,6 @@ const GLANCE = 10
 /** The longest path or data to believe in, in bytes: more than any server is told to take. */
 const LONGEST = 1 << 30
 
-function json(status: number, body: string): HttpAnswer {
+function json(status: number, body: string): HttpResponse {
   return { status, type: 'application/json', body }
 }

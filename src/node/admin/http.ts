@@ -6,7 +6,7 @@ import { pipeline } from 'node:stream'
 import { plainAddress } from '../security/tls.ts'
 
 /** A question. */
-export interface HttpQuestion {
+export interface HttpRequest {
   readonly method: string
   readonly url: URL
   readonly remoteAddress: string
@@ -17,7 +17,7 @@ export interface HttpQuestion {
 }
 
 /** An answer; `null` as type for none. */
-export interface HttpAnswer {
+export interface HttpResponse {
   readonly status: number
   readonly type: string | null
   /** A text, or the file that is sent. */
@@ -32,7 +32,7 @@ export interface HttpServer {
   close(): void
 }
 
-type Answer = (question: HttpQuestion) => HttpAnswer | Promise<HttpAnswer>
+type Answer = (question: HttpRequest) => HttpResponse | Promise<HttpResponse>
 
 const HTML = 'text/html;charset=iso-8859-1'
 /** How long a client may take to send the headers of a question, in ms: Node's default. */
@@ -72,12 +72,12 @@ export function serveHttp(address: string, port: number, idleTimeout: number, an
 }
 
 /** A page that says what is wrong. */
-export function httpError(status: number, message: string): HttpAnswer {
+export function httpError(status: number, message: string): HttpResponse {
   const body = `<html>\n<head><title>Error ${status} ${message}</title></head>\n<body><h2>HTTP ERROR ${status} ${message}</h2></body>\n</html>\n`
   return { status, type: HTML, body }
 }
 
-function send(response: http.ServerResponse, { status, type, body, headers }: HttpAnswer): void {
+function send(response: http.ServerResponse, { status, type, body, headers }: HttpResponse): void {
   const length = typeof body === 'string' ? Buffer.byteLength(body) : body.size
   response.writeHead(status, { ...headers, ...(type !== null && { 'Content-Type': type }), 'Content-Length': length })
   if (typeof body === 'string') response.end(body)
@@ -85,7 +85,7 @@ function send(response: http.ServerResponse, { status, type, body, headers }: Ht
   else pipeline(fs.createReadStream(body.file), response, () => undefined)
 }
 
-async function answerSafely(request: http.IncomingMessage, answer: Answer): Promise<HttpAnswer> {
+async function answerSafely(request: http.IncomingMessage, answer: Answer): Promise<HttpResponse> {
   const { method = 'GET', url: target = '/', socket, headers } = request
   if (!URL.canParse(target, 'http://server')) return httpError(400, 'Bad Request')
   try {

@@ -1,7 +1,7 @@
 /** The settings about clients: from the keys of zoo.cfg and from properties. */
 import { type ClientSettings, DEFAULT_CLIENT_SETTINGS as USUAL } from '../../peer/index.ts'
 import { userName } from '../admin/user-name.ts'
-import type { Faults } from './errors.ts'
+import type { ConfigErrors } from './errors.ts'
 import { saslUsers } from './jaas.ts'
 import type { StaticKeys } from './schema.ts'
 import { numberProperty, type SystemProperties } from './system-properties.ts'
@@ -12,7 +12,7 @@ type TlsKey = 'secureClientPort' | 'secureClientPortAddress' | 'x509Enabled'
 type Warn = (message: string) => void
 
 /** Names without `zookeeper.` can be set in JVMFLAGS only, as in Java. */
-export function clientSettings(keys: StaticKeys, properties: SystemProperties, faults: Faults, warn: Warn): Omit<ClientSettings, TlsKey> {
+export function clientSettings(keys: StaticKeys, properties: SystemProperties, faults: ConfigErrors, warn: Warn): Omit<ClientSettings, TlsKey> {
   const number = (name: string, fallback: number) => numberProperty(properties, name, fallback, warn)
   const providers = providerClasses(properties, warn)
   const saslEnabled = providers.includes('SASLAuthenticationProvider')
@@ -57,7 +57,7 @@ export function clientSettings(keys: StaticKeys, properties: SystemProperties, f
 }
 
 /** Java takes whatever its libraries have; the names of SHA-1 and SHA-256 mean the same here. */
-function digestAlgorithm(properties: SystemProperties, faults: Faults): ClientSettings['digestAlgorithm'] {
+function digestAlgorithm(properties: SystemProperties, faults: ConfigErrors): ClientSettings['digestAlgorithm'] {
   const name = properties.get('zookeeper.DigestAuthenticationProvider.digestAlg') ?? 'SHA1'
   if (/^SHA-?1?$/i.test(name)) return 'SHA1'
   if (!/^SHA-256$/i.test(name)) faults.add('DigestAuthenticationProvider.digestAlg', `${name} is not known to this server: choose SHA1 or SHA-256`)
@@ -77,7 +77,7 @@ function valuesOf(properties: SystemProperties, name: RegExp): readonly string[]
 }
 
 /** Source: `AuthenticationHelper.initConfigurations`. */
-function enforcedAuthSchemes(properties: SystemProperties, saslEnabled: boolean, faults: Faults): readonly string[] {
+function enforcedAuthSchemes(properties: SystemProperties, saslEnabled: boolean, faults: ConfigErrors): readonly string[] {
   const schemes = demandedSchemes(properties, faults)
   if (schemes.includes('sasl') && !saslEnabled)
     faults.add(
@@ -87,7 +87,7 @@ function enforcedAuthSchemes(properties: SystemProperties, saslEnabled: boolean,
   return schemes
 }
 
-function demandedSchemes(properties: SystemProperties, faults: Faults): readonly string[] {
+function demandedSchemes(properties: SystemProperties, faults: ConfigErrors): readonly string[] {
   if (isTrue(properties.get('zookeeper.sessionRequireClientSASLAuth'))) return ['sasl']
   if (!isTrue(properties.get('zookeeper.enforce.auth.enabled'))) return []
   const schemes = listed(properties.get('zookeeper.enforce.auth.schemes'))

@@ -15,7 +15,7 @@ export class InvalidConfiguration extends Error {
 }
 
 /** Collects faults and knows the line of each key, so that every message can say where. */
-export class Faults {
+export class ConfigErrors {
   readonly #file: string
   readonly #places = new Map<string, { readonly value: string; readonly line: number }>()
   readonly #faults: string[] = []

@@ -1,5 +1,5 @@
 /** JAAS login configurations, as far as servers read them: who may log in by SASL, and with which password. */
-import type { Faults } from './errors.ts'
+import type { ConfigErrors } from './errors.ts'
 import type { SystemProperties } from './system-properties.ts'
 
 /** A section: modules, each with its options. `Name { module flag option="value" …; … };` */
@@ -10,7 +10,7 @@ type Modules = readonly { readonly name: string; readonly options: ReadonlyMap<s
  * `java.security.auth.login.config` names; null when no file is named, or it has no such section.
  * Source: `ServerCnxnFactory.configureSaslLogin`, `SaslServerCallbackHandler`.
  */
-export function saslUsers(properties: SystemProperties, faults: Faults, warn: (message: string) => void): ReadonlyMap<string, string> | null {
+export function saslUsers(properties: SystemProperties, faults: ConfigErrors, warn: (message: string) => void): ReadonlyMap<string, string> | null {
   const file = properties.get(FILE)
   if (file === undefined) return null
   const sections = readJaas(file, faults)
@@ -33,7 +33,7 @@ export function saslUsers(properties: SystemProperties, faults: Faults, warn: (m
 export function quorumLogins(
   properties: SystemProperties,
   contexts: { readonly server: string; readonly learner: string },
-  faults: Faults,
+  faults: ConfigErrors,
 ): { readonly users: ReadonlyMap<string, string>; readonly username: string; readonly password: string } {
   const file = properties.get(FILE)
   if (file === undefined)
@@ -53,13 +53,13 @@ export function quorumLogins(
 const FILE = 'java.security.auth.login.config'
 type Options = readonly (readonly [string, string])[]
 
-function readJaas(file: string, faults: Faults): ReadonlyMap<string, Modules> {
+function readJaas(file: string, faults: ConfigErrors): ReadonlyMap<string, Modules> {
   const sections = parseJaas(faults.read(file, `${file}, which ${FILE} names, is missing`))
   return sections ?? faults.fail(`${file} is no login configuration: write Server { <module> required user_<name>="<password>"; };`)
 }
 
 /** The options of a section for DIGEST-MD5; other modules, such as Kerberos, are refused. */
-function digestOptions(file: string, modules: Modules, faults: Faults): Options {
+function digestOptions(file: string, modules: Modules, faults: ConfigErrors): Options {
   const foreign = modules.find((module) => !module.name.endsWith('.DigestLoginModule'))
   if (foreign !== undefined)
     faults.fail(`${file}: ${foreign.name} is not known to this server: use org.apache.zookeeper.server.auth.DigestLoginModule`)

@@ -9,13 +9,13 @@
  * - `idle`: it changes nothing here. A server that starts with it says so in its log, once.
  * - `refused`: an operator who sets it counts on a protection that this server does not have, so the server does not start.
  */
-export type Fate = 'works' | 'idle' | 'refused'
+export type Support = 'works' | 'idle' | 'refused'
 
 /** One setting, or all whose names begin alike. */
 export interface Setting {
   /** As it stands in zoo.cfg; a `*` at the end stands for one of {@link ENDINGS}, or for any ending. */
   readonly name: string
-  readonly fate: Fate
+  readonly fate: Support
   /** What it does here, or why it does nothing. */
   readonly text: string
   /** The only name by which Java knows it: a system property, which a line of zoo.cfg cannot set. */
@@ -79,7 +79,7 @@ const WATCHES = 'this server has only one way to store watches'
 const PROTECTION = 'this server does not have this protection: if you can do without it, remove the line'
 
 /** The table, in the order of the page. */
-export const GUIDE: readonly { readonly title: string; readonly settings: readonly Setting[] }[] = [
+export const KNOWN_SETTINGS: readonly { readonly title: string; readonly settings: readonly Setting[] }[] = [
   {
     title: 'Files',
     settings: [

@@ -1,11 +1,11 @@
 /** Finds the settings that are in force nowhere, so that the operator hears of them. */
 import type { Property } from '../../quorum/index.ts'
-import type { Faults } from './errors.ts'
-import { ENDINGS, GUIDE, HEADINGS, type Setting } from './known-settings.ts'
+import type { ConfigErrors } from './errors.ts'
+import { ENDINGS, HEADINGS, KNOWN_SETTINGS, type Setting } from './known-settings.ts'
 import { staticKeys } from './schema.ts'
 import type { SystemProperties } from './system-properties.ts'
 
-const SETTINGS = GUIDE.flatMap(({ settings }) => settings)
+const SETTINGS = KNOWN_SETTINGS.flatMap(({ settings }) => settings)
 const BY_NAME: ReadonlyMap<string, Setting> = new Map(SETTINGS.map((setting) => [setting.name, setting]))
 const FAMILIES = SETTINGS.filter(({ name }) => name.endsWith('*')).map((setting) => {
   const stem = setting.name.slice(0, -1)
@@ -18,7 +18,7 @@ const NAMES = [...BY_NAME.keys(), ...FAMILIES.flatMap(({ names = [] }) => names)
 const SECRET = /password|digest|superUser/i
 
 /** What people write behind a `=` and a properties file takes for a part of the value; null when there is nothing of the kind. */
-function slipIn(value: string): string | null {
+function valueMistake(value: string): string | null {
   if (/\s#/.test(value)) return 'the comment counts as part of the value: move it to its own line'
   if (/^(["']).*\1$/.test(value)) return 'the quotes count as part of the value: remove them'
   return null
@@ -31,20 +31,20 @@ export function settingOf(name: string): Setting | undefined {
 }
 
 /** Adds a fault for each value that is surely more than was meant. */
-export function checkValues(lines: readonly Property[], faults: Faults): void {
+export function checkValues(lines: readonly Property[], faults: ConfigErrors): void {
   for (const { key, value, line } of lines) {
-    const slip = slipIn(value)
+    const slip = valueMistake(value)
     if (slip !== null && !SECRET.test(key)) faults.addAt(faults.file, line, `${key}=${value}: ${slip}`)
   }
 }
 
 /** Adds a fault for each line whose name is nearly that of a setting: when a setting is missing, that may be why. */
-export function checkNames(lines: readonly Property[], faults: Faults): void {
-  for (const { key, line } of lines) if (settingOf(key) === undefined && meantBy(key) !== undefined) faults.addAt(faults.file, line, unknown(key))
+export function checkNames(lines: readonly Property[], faults: ConfigErrors): void {
+  for (const { key, line } of lines) if (settingOf(key) === undefined && suggestName(key) !== undefined) faults.addAt(faults.file, line, unknown(key))
 }
 
 /** Warns of letters that may have been read as others. */
-function tellOfGuesses(lines: readonly Property[], faults: Faults, warn: (message: string) => void): void {
+function tellOfGuesses(lines: readonly Property[], faults: ConfigErrors, warn: (message: string) => void): void {
   if (!faults.isGuessed(faults.file)) return
   const guessed = lines.filter(({ key, value }) => /[^\x20-\x7e]/.test(value) && !SECRET.test(key))
   for (const { key, value, line } of guessed)
@@ -60,7 +60,7 @@ export function tellOfBackslashes(text: string, warn: (message: string) => void)
 }
 
 /** Warns of each line that changes nothing, and adds a fault for each that asks for a protection which is not there. */
-export function checkLines(lines: readonly Property[], faults: Faults, warn: (message: string) => void): void {
+export function checkLines(lines: readonly Property[], faults: ConfigErrors, warn: (message: string) => void): void {
   tellOfGuesses(lines, faults, warn)
   const seen = new Map<string, Property>()
   for (const property of lines) {
@@ -72,18 +72,18 @@ export function checkLines(lines: readonly Property[], faults: Faults, warn: (me
     if (setting === undefined) warn(`line ${line}: ${unknown(key)}`)
     else if (setting.property !== undefined)
       warn(`line ${line}: ${key} has no effect in this file, as in Java: write JVMFLAGS="-D${setting.property}=${value}" into java.env beside it`)
-    else heed(setting, key, value, (message) => faults.addAt(faults.file, line, `${key}=${value}: ${message}`), warn)
+    else checkValue(setting, key, value, (message) => faults.addAt(faults.file, line, `${key}=${value}: ${message}`), warn)
   }
 }
 
 /** The same for `-D` words; others than ZooKeeper's are not our business. */
-export function checkProperties(properties: SystemProperties, faults: Faults, warn: (message: string) => void): void {
+export function checkProperties(properties: SystemProperties, faults: ConfigErrors, warn: (message: string) => void): void {
   for (const [name, value] of properties) {
     const key = name.replace(/^zookeeper\./, '')
     const setting = settingOf(key)
     const place = setting?.fate === 'works' ? rightPlace(setting, name, key, SECRET.test(key) ? '…' : value) : null
     if (place !== null) warn(`-D${name} has no effect: write ${place}`)
-    else if (setting !== undefined) heed(setting, key, value, (message) => faults.add(key, `-D${name}=${value}: ${message}`), warn)
+    else if (setting !== undefined) checkValue(setting, key, value, (message) => faults.add(key, `-D${name}=${value}: ${message}`), warn)
     else if (key !== name) warn(`-D${name}: ${unknown(key)}`)
   }
 }
@@ -101,7 +101,7 @@ const BARE: ReadonlySet<string> = new Set(['fsync.warningthresholdms'])
 /** How the text of the guide begins when a setting is a switch: with the word that changes something. */
 const SWITCH = /^`(?:(true|false)|yes|no)`: /
 
-function heed({ fate, text }: Setting, key: string, value: string, refuse: (message: string) => void, warn: (message: string) => void): void {
+function checkValue({ fate, text }: Setting, key: string, value: string, refuse: (message: string) => void, warn: (message: string) => void): void {
   const [isSwitch, isBoolean] = SWITCH.exec(text) ?? []
   if (isSwitch !== undefined && !(isBoolean ? /^(true|false)$/i : /^(yes|no)$/).test(value))
     warn(`${key}=${value} is not what this setting understands: write ${isBoolean ? 'true or false' : 'yes or no'}`)
@@ -122,13 +122,13 @@ function tellOfTwo(before: Property, { key, value, line }: Property, warn: (mess
 function unknown(key: string): string {
   const heading = HEADINGS[key]
   if (heading !== undefined) return `${key} has no effect, as in Java: the name of this setting is ${heading}`
-  const meant = meantBy(key)
+  const meant = suggestName(key)
   return `${key} is not a setting of ZooKeeper and has no effect${meant === undefined ? '' : `: did you mean ${meant}?`}`
 }
 
 /** The name of a setting that is nearly this one. */
-function meantBy(key: string): string | undefined {
-  if (/^ssl\.quorum\./i.test(key)) return meantBy(`ssl.${key.slice('ssl.quorum.'.length)}`)?.replace(/^ssl\./, 'ssl.quorum.')
+function suggestName(key: string): string | undefined {
+  if (/^ssl\.quorum\./i.test(key)) return suggestName(`ssl.${key.slice('ssl.quorum.'.length)}`)?.replace(/^ssl\./, 'ssl.quorum.')
   const bare = key.replace(/^zookeeper\./i, '')
   if (bare !== key && settingOf(bare) !== undefined) return bare
   const family = FAMILIES.find(({ stem, names }) => names === undefined && key.toLowerCase().startsWith(stem.toLowerCase()))
@@ -136,12 +136,12 @@ function meantBy(key: string): string | undefined {
   // `sever.3` is nearly `server.N`.
   const [number = ''] = /\d*$/.exec(key) ?? []
   const typed = number === '' ? key : `${key.slice(0, -number.length)}N`
-  const name = NAMES.find((each) => isSlipOf(typed, each))
+  const name = NAMES.find((each) => isTypoOf(typed, each))
   return number === '' ? name : name?.replace(/N$/, number)
 }
 
 /** Whether two names differ by letter case and at most one letter that is wrong, missing or too many. */
-function isSlipOf(typed: string, name: string): boolean {
+function isTypoOf(typed: string, name: string): boolean {
   const [a, b] = [typed.toLowerCase(), name.toLowerCase()]
   let start = 0
   while (start < a.length && a[start] === b[start]) start++

@@ -12,7 +12,7 @@ import type { QuorumAuth } from '../security/quorum-auth.ts'
 import type { ServerTls } from '../security/tls.ts'
 import { type TlsRenewal, tlsRenewal } from '../security/tls-reload.ts'
 import { clientSettings } from './client-settings.ts'
-import { Faults, InvalidConfiguration } from './errors.ts'
+import { ConfigErrors, InvalidConfiguration } from './errors.ts'
 import { withJavaEnv } from './java-env.ts'
 import { checkLines, checkNames, checkProperties, checkValues, tellOfBackslashes } from './lint.ts'
 import { quorumAuthSettings } from './quorum-auth-settings.ts'
@@ -92,7 +92,7 @@ type Environment = Readonly<Record<string, string | undefined>>
  * {@link InvalidConfiguration} with all faults that it finds, each saying what is wrong, where, and what to do. Source: `QuorumPeerConfig.parse`.
  */
 export function loadConfiguration(file: string, environment: Environment = process.env): ServerConfiguration {
-  const faults = new Faults(file)
+  const faults = new ConfigErrors(file)
   const text = faults.read(file, `${file} file is missing`)
   const amended = withJavaEnv(file, environment)
   const warnings = [...amended.warnings]
@@ -102,7 +102,7 @@ export function loadConfiguration(file: string, environment: Environment = proce
   return interpret(text, faults, propertiesOfEnvironment(amended.environment), warnings)
 }
 
-function interpret(text: string, faults: Faults, properties: SystemProperties, before: readonly string[]): ServerConfiguration {
+function interpret(text: string, faults: ConfigErrors, properties: SystemProperties, before: readonly string[]): ServerConfiguration {
   const lines = parseProperties(text)
   const warnings = [...before]
   const warn = (message: string) => void warnings.push(message)
@@ -117,7 +117,7 @@ function interpret(text: string, faults: Faults, properties: SystemProperties, b
   const line = members?.servers.get(membership.myid) ?? loneLine(members, keys, faults) ?? membership.reconfiguration?.own
   const [minSessionTimeout, maxSessionTimeout] = sessionTimeouts(keys)
   const secure = secureClientAddress(keys, line?.secureClientAddress ?? null)
-  const readTls = (found: Faults) => serverTls(keys, secure.secureClientPort !== null, properties, found)
+  const readTls = (found: ConfigErrors) => serverTls(keys, secure.secureClientPort !== null, properties, found)
   const tls = readTls(faults)
   const peer: PeerSettings = {
     ...membership,
@@ -145,7 +145,7 @@ function interpret(text: string, faults: Faults, properties: SystemProperties, b
   const dbAutocreate = (properties.get('zookeeper.db.autocreate') ?? 'true').toLowerCase() === 'true'
   const dataDirAutocreate = properties.get('zookeeper.datadir.autocreate')?.toLowerCase() !== 'false'
   const renewal = tlsRenewal(keys, properties, tls, () => {
-    const found = new Faults(faults.file)
+    const found = new ConfigErrors(faults.file)
     const renewed = readTls(found)
     found.throwIfAny()
     return renewed
@@ -177,7 +177,7 @@ function interpret(text: string, faults: Faults, properties: SystemProperties, b
 function readMembership(
   members: EnsembleConfiguration | null,
   keys: StaticKeys,
-  faults: Faults,
+  faults: ConfigErrors,
   warn: (message: string) => void,
 ): Pick<PeerSettings, 'myid' | 'ensemble' | 'reconfiguration'> {
   const ensemble = ensembleOrStandalone(members, keys, faults, warn)
@@ -233,7 +233,7 @@ function prometheusSettings(keys: StaticKeys): PrometheusSettings | null {
 }
 
 /** Checks the keys that are ZooKeeper's own; the others become properties with the prefix `zookeeper.`. */
-function readStaticKeys(lines: readonly Property[], faults: Faults, properties: SystemProperties): StaticKeys {
+function readStaticKeys(lines: readonly Property[], faults: ConfigErrors, properties: SystemProperties): StaticKeys {
   const given: Record<string, string> = {}
   for (const { key, value, line } of lines) {
     if (/^(server\.|group|weight)/.test(key)) continue
@@ -257,7 +257,7 @@ function readStaticKeys(lines: readonly Property[], faults: Faults, properties: 
 function ensembleOrStandalone(
   members: EnsembleConfiguration | null,
   keys: StaticKeys,
-  faults: Faults,
+  faults: ConfigErrors,
   warn: (message: string) => void,
 ): EnsembleConfiguration | null {
   if (members === null) {
@@ -280,7 +280,7 @@ function ensembleOrStandalone(
 }
 
 /** Source: `QuorumPeerConfig.setupMyId`, `QuorumPeerMain.runFromConfig`. */
-function readMyid({ dataDir }: StaticKeys, ensemble: EnsembleConfiguration, former: bigint | null, faults: Faults): bigint {
+function readMyid({ dataDir }: StaticKeys, ensemble: EnsembleConfiguration, former: bigint | null, faults: ConfigErrors): bigint {
   const file = path.join(dataDir, 'myid')
   const known = [...ensemble.servers.keys()].join(', ')
   if (!fs.existsSync(file)) faults.fail(`${file}: myid file is missing: write this server's number into it, one of ${known}`)
@@ -293,7 +293,7 @@ function readMyid({ dataDir }: StaticKeys, ensemble: EnsembleConfiguration, form
 }
 
 /** A server that stands alone works as server 1, but its line has the number in its myid file. Source: `QuorumPeerConfig.setupClientPort`. */
-function loneLine(members: EnsembleConfiguration | null, { dataDir }: StaticKeys, faults: Faults): QuorumServer | undefined {
+function loneLine(members: EnsembleConfiguration | null, { dataDir }: StaticKeys, faults: ConfigErrors): QuorumServer | undefined {
   const file = path.join(dataDir, 'myid')
   if (members === null || !fs.existsSync(file)) return undefined
   const text = firstLine(file, faults)
@@ -302,7 +302,7 @@ function loneLine(members: EnsembleConfiguration | null, { dataDir }: StaticKeys
 
 const NUMBER = /^-?\d{1,18}$/
 
-function firstLine(file: string, faults: Faults): string {
+function firstLine(file: string, faults: ConfigErrors): string {
   return (faults.read(file, `${file}: myid file is missing`).split('\n')[0] as string).trim()
 }
 
@@ -313,7 +313,7 @@ function firstLine(file: string, faults: Faults): string {
 function clientAddress(
   { clientPort, clientPortAddress }: StaticKeys,
   line: { readonly host: string; readonly port: number } | null,
-  faults: Faults,
+  faults: ConfigErrors,
 ): Pick<PeerSettings, 'clientPort' | 'clientPortAddress'> {
   const host = clientPortAddress === '' ? LOOPBACK : (clientPortAddress ?? WILDCARD)
   if (line === null) return { clientPort: clientPort || null, clientPortAddress: host }
@@ -338,7 +338,7 @@ function secureClientAddress(
   return { secureClientPort: secureClientPort || null, secureClientPortAddress: secureClientPortAddress ?? WILDCARD }
 }
 
-function warnAboutEnsemble({ ensemble, myid }: PeerSettings, { peerType }: StaticKeys, faults: Faults, warn: (message: string) => void): void {
+function warnAboutEnsemble({ ensemble, myid }: PeerSettings, { peerType }: StaticKeys, faults: ConfigErrors, warn: (message: string) => void): void {
   if (ensemble === null) return
   tellOfSharedPorts(ensemble, warn)
   const voters = ensemble.verifier.votingMembers.size

@@ -17,11 +17,11 @@ import {
   parseWeightLine,
 } from '../../quorum/index.ts'
 import { nextFileOf, ownLineIn } from './dynamic-config.ts'
-import type { Faults } from './errors.ts'
+import type { ConfigErrors } from './errors.ts'
 import type { StaticKeys } from './schema.ts'
 
 /** The members of the ensemble; null when no line names one. Faults are added to `faults`. Source: `QuorumPeerConfig.parseDynamicConfig`. */
-export function readEnsemble(lines: readonly Property[], keys: StaticKeys, faults: Faults): EnsembleConfiguration | null {
+export function readEnsemble(lines: readonly Property[], keys: StaticKeys, faults: ConfigErrors): EnsembleConfiguration | null {
   const here = lines.filter(({ key }) => isEnsembleLine(key))
   if (keys.dynamicConfigFile === undefined) return buildEnsemble(faults.file, here, 0n, keys, faults)
   for (const { key, line } of here)
@@ -36,7 +36,7 @@ export function readEnsemble(lines: readonly Property[], keys: StaticKeys, fault
 }
 
 /** What a server that may be reconfigured finds beside its configuration; null without `reconfigEnabled`. */
-export function readReconfiguration(keys: StaticKeys, faults: Faults): ReconfigurationSettings | null {
+export function readReconfiguration(keys: StaticKeys, faults: ConfigErrors): ReconfigurationSettings | null {
   if (!keys.reconfigEnabled) return null
   const fewestVoters = keys.standaloneEnabled ? 2 : 1
   const own = keys.dynamicConfigFile === undefined ? null : ownLineIn(faults.read(keys.dynamicConfigFile, ''))
@@ -45,7 +45,7 @@ export function readReconfiguration(keys: StaticKeys, faults: Faults): Reconfigu
   return { next, fewestVoters, ...(own !== null && { own: parseServerLine(own.key, own.value) }) }
 }
 
-function readNext(file: string, faults: Faults): EnsembleConfiguration | null {
+function readNext(file: string, faults: ConfigErrors): EnsembleConfiguration | null {
   try {
     return parseConfiguration(faults.read(file, ''))
   } catch (error) {
@@ -65,7 +65,13 @@ function isEnsembleLine(key: string): boolean {
   return /^(server|group|weight)\./.test(key)
 }
 
-function buildEnsemble(file: string, lines: readonly Property[], version: bigint, keys: StaticKeys, faults: Faults): EnsembleConfiguration | null {
+function buildEnsemble(
+  file: string,
+  lines: readonly Property[],
+  version: bigint,
+  keys: StaticKeys,
+  faults: ConfigErrors,
+): EnsembleConfiguration | null {
   const servers = new Map<Sid, QuorumServer>()
   const groups = new Map<bigint, readonly Sid[]>()
   const weights = new Map<Sid, number>()

@@ -4,7 +4,7 @@ import path from 'node:path'
 import tls from 'node:tls'
 import type { Port } from '../../peer/index.ts'
 import type { PortTls, ServerTls } from '../security/tls.ts'
-import type { Faults } from './errors.ts'
+import type { ConfigErrors } from './errors.ts'
 import type { StaticKeys } from './schema.ts'
 import type { SystemProperties } from './system-properties.ts'
 
@@ -32,7 +32,7 @@ const DEFAULT_HANDSHAKE_TIMEOUT = 5000
  * What the server does with TLS. Adds a fault for each setting that cannot be followed.
  * @param secureClients whether there is a secure client port
  */
-export function serverTls(keys: StaticKeys, secureClients: boolean, properties: SystemProperties, faults: Faults): ServerTls {
+export function serverTls(keys: StaticKeys, secureClients: boolean, properties: SystemProperties, faults: ConfigErrors): ServerTls {
   const unified = properties.get('zookeeper.client.portUnification')?.toLowerCase() === 'true'
   const ports = new Map<Port, PortTls>()
   let dial: tls.ConnectionOptions | null = null

@@ -3,7 +3,7 @@ import { type DiskOperation, type Lane as LaneName, laneOf } from '../../storage
 import { type DataFolders, type DiskCallback, Lane } from './disk-lane.ts'
 import { OpenLog } from './log-file.ts'
 import { OpenFile } from './open-file.ts'
-import { SnapshotPace } from './snapshot-throttle.ts'
+import { SnapshotThrottle } from './snapshot-throttle.ts'
 
 /**
  * A disk over two folders (`version-2` of `dataLogDir` and of `dataDir`), which must exist and may be the same. Then files
@@ -11,7 +11,7 @@ import { SnapshotPace } from './snapshot-throttle.ts'
  */
 export class NodeDisk {
   readonly #lanes: Readonly<Record<LaneName, Lane>>
-  readonly #pace = new SnapshotPace()
+  readonly #pace = new SnapshotThrottle()
 
   /** @param forceSync true if a `sync` follows every write to the log. The disk may then do both in one step, which is faster. */
   constructor(folders: DataFolders, forceSync = false) {

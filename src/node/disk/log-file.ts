@@ -8,10 +8,10 @@
 import fs from 'node:fs'
 import { DirectWriter } from './direct-writer.ts'
 import { type NodeCallback, OpenFile } from './open-file.ts'
-import { Hole } from './zero-fill.ts'
+import { ZeroFill } from './zero-fill.ts'
 
 export class OpenLog extends OpenFile {
-  readonly #hole: Hole
+  readonly #hole: ZeroFill
   /** Null if all writes go through the cache. */
   #direct: DirectWriter | null
   /** Whether everything that was done to the file is durable. */
@@ -20,7 +20,7 @@ export class OpenLog extends OpenFile {
   /** @param forceSync whether a sync follows every write; if not, direct writes would only be slower */
   constructor(path: string, forceSync: boolean) {
     super(path)
-    this.#hole = new Hole(fs.fstatSync(this.fd).size)
+    this.#hole = new ZeroFill(fs.fstatSync(this.fd).size)
     this.#direct = forceSync ? DirectWriter.open(path, this.fd) : null
   }
 

@@ -14,7 +14,7 @@ const LONGEST_INTERVAL = 48
  * The server makes the next piece as soon as one is written. Without a pause, it would make one in every turn. And a busy server with a
  * large tree is always writing a snapshot, so its writes would be slower all the time.
  */
-export class SnapshotPace {
+export class SnapshotThrottle {
   /** When the last piece was made, and when its pause ended. */
   #madeAt = 0
   #releasedAt = 0

@@ -8,7 +8,7 @@ const LARGE_WRITE = 32 << 10
  * When a write needs a new block, the sync must also wait for the file system's own journal. So behind a small write, we fill the next
  * part of the hole with real zeros. The following syncs only overwrite blocks that exist already. The content of the file stays the same.
  */
-export class Hole {
+export class ZeroFill {
   /** All data in the file is before this offset. */
   #dataEnd: number
   /** The hole begins here. Between the data and the hole, there are real zeros. */

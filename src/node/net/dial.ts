@@ -1,6 +1,6 @@
 /** An attempt to reach a server that may have several addresses. */
 import type net from 'node:net'
-import type { Place } from '../../peer/index.ts'
+import type { Address } from '../../peer/index.ts'
 import { formatPlace } from '../../quorum/index.ts'
 import { explainFailure } from './connect-failure.ts'
 
@@ -12,10 +12,10 @@ const AGAIN_AFTER = 250
 /** What a call needs, and how it ends. */
 export interface Caller {
   /** Begins to connect. */
-  dial(place: Place): net.Socket
+  dial(place: Address): net.Socket
   /** The event by which such a socket tells that it can be used. */
   readonly ready: 'connect' | 'secureConnect'
-  /** Called once, unless {@link Call.end} comes before. */
+  /** Called once, unless {@link Dial.end} comes before. */
   connected(socket: net.Socket): void
   failed(reason: string): void
 }
@@ -25,23 +25,23 @@ export interface Caller {
  * and the first that answers is taken. An address on a network that is cut may keep silent to the end. Meanwhile the others are tried
  * again: a new leader refuses until its port is open. Source: `MultipleAddresses`, `Learner.LeaderConnector`.
  */
-export class Call {
+export class Dial {
   readonly #caller: Caller
   /** Those that have not been tried. */
-  readonly #places: Place[]
+  readonly #places: Address[]
   readonly #sockets = new Set<net.Socket>()
   /** Why each address has failed, the last time. */
-  readonly #failures = new Map<Place, string>()
+  readonly #failures = new Map<Address, string>()
   readonly #retries = new Set<NodeJS.Timeout>()
   readonly #timer: NodeJS.Timeout
   #next: NodeJS.Timeout | undefined
   #over = false
 
   /** @param timeout for all addresses together, in ms */
-  constructor(places: readonly Place[], timeout: number, caller: Caller) {
+  constructor(places: readonly Address[], timeout: number, caller: Caller) {
     this.#places = [...places]
     this.#caller = caller
-    const silence = (place: Place) => `${formatPlace(place.host, place.port)}: no answer within ${timeout} ms`
+    const silence = (place: Address) => `${formatPlace(place.host, place.port)}: no answer within ${timeout} ms`
     this.#timer = setTimeout(() => this.#fail(places.map((place) => this.#failures.get(place) ?? silence(place))), timeout)
     this.#dialNext()
   }
@@ -59,7 +59,7 @@ export class Call {
     if (this.#places.length > 0) this.#next = setTimeout(() => this.#dialNext(), NEXT_AFTER)
   }
 
-  #dial(place: Place): void {
+  #dial(place: Address): void {
     const socket = this.#caller.dial(place)
     this.#sockets.add(socket)
     socket.on('error', (error) => this.#onFailure(socket, place, explainFailure(error, place.host, place.port)))
@@ -70,7 +70,7 @@ export class Call {
     })
   }
 
-  #onFailure(socket: net.Socket, place: Place, reason: string): void {
+  #onFailure(socket: net.Socket, place: Address, reason: string): void {
     if (this.#over || !this.#sockets.delete(socket)) return
     this.#failures.set(place, reason)
     this.#dialNext()

@@ -11,7 +11,7 @@ interface Answer {
  * Looks up a name each time, because its addresses may change. If that fails, the last answer counts: an ensemble can still change
  * its leader when DNS is down.
  */
-export class Names {
+export class Resolver {
   /** By name and options. */
   readonly #lastAnswers = new Map<string, Answer>()
 

@@ -2,15 +2,15 @@
 import net from 'node:net'
 import tls from 'node:tls'
 import { ShortLivedMap } from '../../kernel/index.ts'
-import type { ConnectionId, PeerEvent, Place, Port } from '../../peer/index.ts'
-import { type Log, type News, newsOnly, Troubles } from '../log.ts'
+import type { Address, ConnectionId, PeerEvent, Port } from '../../peer/index.ts'
+import { type DedupedLog, dedupe, type Log, WarnOnce } from '../log.ts'
 import { logInAtServer, type QuorumAuth } from '../security/quorum-auth.ts'
-import { SaslDoor } from '../security/sasl-acceptor.ts'
-import { plainAddress, type ServerTls, TlsDoor } from '../security/tls.ts'
-import { Misunderstandings } from '../security/tls-mismatch.ts'
+import { SaslAcceptor } from '../security/sasl-acceptor.ts'
+import { plainAddress, type ServerTls, TlsAcceptor } from '../security/tls.ts'
+import { TlsMismatchDetector } from '../security/tls-mismatch.ts'
 import { Connection, type Login } from './connection.ts'
-import { Call } from './dial.ts'
-import { Names } from './dns.ts'
+import { Dial } from './dial.ts'
+import { Resolver } from './dns.ts'
 import { Outbox } from './outbox.ts'
 import { PortListener, type SocketSettings, warnOfLoopback } from './port-listener.ts'
 import { shareReadBuffer } from './socket-fast-path.ts'
@@ -24,20 +24,20 @@ export class Network {
   readonly #deliver: (event: PeerEvent) => void
   readonly #log: Log
   /** How logins at other servers end. */
-  readonly #tellLogin: News
-  readonly #misunderstandings: Misunderstandings
+  readonly #tellLogin: DedupedLog
+  readonly #misunderstandings: TlsMismatchDetector
   readonly #clientBacklog: number
   readonly #sockets: SocketSettings
-  readonly #names = new Names()
+  readonly #names = new Resolver()
   #tls: ServerTls
   readonly #listeners = new Map<Port, Set<PortListener>>()
   /** How servers prove who they are; null when they need not. */
   readonly #auth: QuorumAuth | null
-  readonly #saslDoor: SaslDoor | null
-  readonly #doors = new Map<TlsDoor, Port>()
+  readonly #saslDoor: SaslAcceptor | null
+  readonly #doors = new Map<TlsAcceptor, Port>()
   readonly #connections = new ShortLivedMap<ConnectionId, Connection>()
   /** Connections that are being made. */
-  readonly #calls = new Map<ConnectionId, Call>()
+  readonly #calls = new Map<ConnectionId, Dial>()
   /** The connections that have something to send. */
   readonly #outbox = new Outbox()
   #lastAccepted = 0
@@ -54,13 +54,13 @@ export class Network {
   ) {
     this.#deliver = deliver
     this.#log = log
-    this.#tellLogin = newsOnly(log)
-    this.#misunderstandings = new Misunderstandings(log)
+    this.#tellLogin = dedupe(log)
+    this.#misunderstandings = new TlsMismatchDetector(log)
     this.#clientBacklog = clientBacklog
     this.#sockets = sockets
     this.#tls = tls
     this.#auth = auth
-    this.#saslDoor = auth && new SaslDoor(auth, log)
+    this.#saslDoor = auth && new SaslAcceptor(auth, log)
   }
 
   listen(port: Port, host: string, number: number): void {
@@ -100,8 +100,8 @@ export class Network {
   }
 
   /** Calls a server at the first of its addresses that answers. */
-  connect(id: ConnectionId, places: readonly Place[], timeout: number): void {
-    const call = new Call(places, timeout, {
+  connect(id: ConnectionId, places: readonly Address[], timeout: number): void {
+    const call = new Dial(places, timeout, {
       // Behind a broken network a connection is not refused: nothing comes back.
       dial: ({ host, port }) => (this.#partitioned ? new net.Socket() : this.#dial(host, port)),
       ready: this.#tls.dial === null ? 'connect' : 'secureConnect',
@@ -200,12 +200,12 @@ export class Network {
   }
 
   /** What stands between a port and those who call when the port speaks TLS. */
-  #door(port: Port): TlsDoor | null {
+  #door(port: Port): TlsAcceptor | null {
     const settings = this.#tls.ports.get(port)
     if (settings === undefined) return null
     // A server that is refused comes again and again. Of clients each one is told: behind one address there may be many.
-    const troubles = isClient(port) ? null : new Troubles(this.#log)
-    const door = new TlsDoor(
+    const troubles = isClient(port) ? null : new WarnOnce(this.#log)
+    const door = new TlsAcceptor(
       settings,
       (socket, subject) => {
         const address = plainAddress(socket.remoteAddress ?? '')

@@ -6,7 +6,7 @@
 import net from 'node:net'
 import type { ServerView } from '../../peer/index.ts'
 import type { Log } from '../log.ts'
-import { Call } from './dial.ts'
+import { Dial } from './dial.ts'
 
 /** How often a server looks whether it still follows, in ms. Observers try again by themselves. */
 const GLANCE = 500
@@ -55,7 +55,7 @@ function passOn(observer: net.Socket, { settings, leader }: ServerView, sockets:
     call.end()
   })
   const places = addresses.map(({ host, quorumPort }) => ({ host, port: quorumPort }))
-  const call = new Call(places, settings.tickTime * settings.syncLimit, {
+  const call = new Dial(places, settings.tickTime * settings.syncLimit, {
     dial: (place) => net.connect({ ...place, noDelay: true }),
     ready: 'connect',
     connected: (upstream) => join(observer.setNoDelay(true), upstream, sockets),

@@ -1,20 +1,20 @@
 /** What stands between the ports for other servers and the peer with `quorum.auth.enableSasl`, behind the door for TLS. */
 import type net from 'node:net'
 import type { Port } from '../../peer/index.ts'
-import { type Log, type News, newsOnly } from '../log.ts'
+import { type DedupedLog, dedupe, type Log } from '../log.ts'
 import { admitServer, type QuorumAuth } from './quorum-auth.ts'
 import { plainAddress } from './tls.ts'
 
 /** Lets other servers in that prove who they are. */
-export class SaslDoor {
+export class SaslAcceptor {
   readonly #auth: QuorumAuth
-  readonly #tell: News
+  readonly #tell: DedupedLog
   /** Connections that are not through yet. */
   readonly #waiting = new Set<net.Socket>()
 
   constructor(auth: QuorumAuth, log: Log) {
     this.#auth = auth
-    this.#tell = newsOnly(log)
+    this.#tell = dedupe(log)
   }
 
   /** @param enter called with what the server has said so far when it may go on */

@@ -5,7 +5,7 @@
 import type net from 'node:net'
 import type { Port } from '../../peer/index.ts'
 import { formatPlace } from '../../quorum/index.ts'
-import { type Log, type News, newsOnly } from '../log.ts'
+import { type DedupedLog, dedupe, type Log } from '../log.ts'
 import { HANDSHAKE, plainAddress } from './tls.ts'
 
 /** So many connections in a row have to end without a word: a server with a smaller number is called back, and one such end is usual. */
@@ -18,15 +18,15 @@ const REMEDIES: Readonly<Record<Port, string>> = {
   election: 'set sslQuorum=true, or portUnification=true until all servers use TLS',
 }
 
-export class Misunderstandings {
-  readonly #tell: News
+export class TlsMismatchDetector {
+  readonly #tell: DedupedLog
   /** Connections that this server has made and on which nothing has arrived yet, with the other end's address and port. */
   readonly #silent = new WeakMap<net.Socket, { readonly address: string; readonly where: string }>()
   /** By address: how many such connections have ended in a row, by the place that was called. */
   readonly #ends = new Map<string, Map<string, number>>()
 
   constructor(log: Log) {
-    this.#tell = newsOnly(log)
+    this.#tell = dedupe(log)
   }
 
   /** This server has connected to another. */

@@ -36,7 +36,7 @@ export const NO_TLS: ServerTls = { ports: new Map(), dial: null }
 export const HANDSHAKE = 0x16
 
 /** Lets connections to one port in: a handshake with each that begins one. Source: `UnifiedServerSocket`, `NettyServerCnxnFactory`. */
-export class TlsDoor {
+export class TlsAcceptor {
   readonly #settings: PortTls
   readonly #handshakes: tls.Server
   /** Connections that are not through yet, by the other end's address and port. */

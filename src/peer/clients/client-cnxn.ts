@@ -2,7 +2,7 @@ import type { Millis, Now, SessionId, Zxid } from '../../kernel/index.ts'
 import { isWrite, type Request } from '../../pipeline/index.ts'
 import type { Id } from '../../wire/index.ts'
 import type { ConnectionId } from '../boundary.ts'
-import { Incoming } from '../frames.ts'
+import { FrameDecoder } from '../frames.ts'
 import { type Metrics, Summary } from '../report/metrics.ts'
 import type { Unsent } from './backlog.ts'
 import type { DigestMd5 } from './digest-md5.ts'
@@ -15,7 +15,7 @@ export interface ClientCnxn extends ConnectionLoad, Unsent {
   readonly remotePort: number
   /** Whom the client's certificate names; null without one. */
   readonly subject: string | null
-  readonly incoming: Incoming
+  readonly incoming: FrameDecoder
   readonly since: Millis
   /** `new` until the ConnectRequest, `connecting` until its answer, `admin` once it has sent a four-letter word. */
   state: 'new' | 'connecting' | 'established' | 'admin'
@@ -45,7 +45,7 @@ export function newClientCnxn(
   { elapsed, wall }: Now,
 ): ClientCnxn {
   return {
-    incoming: new Incoming(),
+    incoming: new FrameDecoder(),
     since: elapsed,
     state: 'new',
     sessionId: 0n,

@@ -58,7 +58,7 @@ export class ClientPort implements Identities {
   private readonly bySession = new Map<SessionId, ClientCnxn>()
   private readonly addresses = new Addresses()
   private readonly load: Load
-  private readonly door: ConnectionThrottle
+  private readonly connectionThrottle: ConnectionThrottle
   private readonly throttle: RequestThrottle
   /** Connections that may be read from again at the end of the turn. */
   private readonly resumable = new Set<ClientCnxn>()
@@ -75,7 +75,7 @@ export class ClientPort implements Identities {
     this.service = service
     this.settings = settings
     this.load = new Load(settings, service.metrics.largeRequestsRejected)
-    this.door = new ConnectionThrottle(settings.connectionThrottle, settings.seed)
+    this.connectionThrottle = new ConnectionThrottle(settings.connectionThrottle, settings.seed)
     this.throttle = new RequestThrottle(settings.requestThrottle, this, service, () => this.load.unanswered)
     this.out = out
   }
@@ -323,7 +323,7 @@ export class ClientPort implements Identities {
     const request = decode(ConnectRequest, frame)
     this.countReceived(cnxn)
     this.service.metrics.connectionRequests.add()
-    const refusal = refusalOf(request, this.service, this.door, this.settings, now)
+    const refusal = refusalOf(request, this.service, this.connectionThrottle, this.settings, now)
     if (refusal !== null) {
       if (this.service.serving) this.log(`Refusing session request, ${refusal}; it must try another server`)
       return this.close(cnxn.id, refusal)

@@ -2,7 +2,7 @@ import { type Millis, Prng } from '../../kernel/index.ts'
 import type { ConnectionThrottleSettings } from './throttle-settings.ts'
 
 /** What a connection asks for. */
-export type SessionWish = 'globalSession' | 'renewedSession' | 'localSession'
+export type ConnectKind = 'globalSession' | 'renewedSession' | 'localSession'
 
 /**
  * How many clients may begin or resume a session in a time: when a thousand of them come back at once, those who are let in can be
@@ -24,7 +24,7 @@ export class ConnectionThrottle {
   }
 
   /** Whether a client may come in now. */
-  admits(wish: SessionWish, now: Millis): boolean {
+  admits(wish: ConnectKind, now: Millis): boolean {
     const { tokens, weights, freezeTime } = this.settings
     if (tokens === 0) return true
     this.fill(now)

@@ -13,7 +13,7 @@ interface Connections {
 }
 
 /** Where requests go, and what is counted of them. */
-interface Entrance {
+interface RequestSink {
   readonly metrics: Metrics
   submit(request: Request, now: Now): void
 }
@@ -30,7 +30,7 @@ const NEVER_REFUSED: ReadonlySet<number> = new Set([OpCode.ping, OpCode.closeSes
 export class RequestThrottle {
   private readonly settings: RequestThrottleSettings
   private readonly port: Connections
-  private readonly entrance: Entrance
+  private readonly entrance: RequestSink
   private readonly metrics: Metrics
   private readonly unanswered: () => number
   private readonly waiting: Waiting[] = []
@@ -38,7 +38,7 @@ export class RequestThrottle {
   private readonly dropped = new WeakSet<ClientCnxn>()
 
   /** @param unanswered how many requests of connected clients have no answer yet, those that wait here included */
-  constructor(settings: RequestThrottleSettings, port: Connections, entrance: Entrance, unanswered: () => number) {
+  constructor(settings: RequestThrottleSettings, port: Connections, entrance: RequestSink, unanswered: () => number) {
     this.settings = settings
     this.port = port
     this.entrance = entrance

@@ -36,6 +36,6 @@ const TABLE: Readonly<Record<Activity, Readonly<Record<Job, Permission>>>> = {
 }
 
 /** Whether a store that is busy with `activity` may begin `job`. */
-export function mayBegin(job: Job, activity: Activity): Permission {
+export function transitionFor(job: Job, activity: Activity): Permission {
   return TABLE[activity][job]
 }

@@ -35,7 +35,7 @@ import type { PeerSettings } from '../settings.ts'
 import { DiskTokens, type Task } from './disk-tokens.ts'
 import { LogRanges, type LogReader } from './log-ranges.ts'
 import { SnapshotSchedule } from './snapshot-schedule.ts'
-import { type Job, mayBegin } from './store-transitions.ts'
+import { type Job, transitionFor } from './store-transitions.ts'
 
 /** What the store tells the server. Each call may come at any event of the disk. */
 export interface StoreListener extends LogReader {
@@ -56,7 +56,7 @@ export interface StoreListener extends LogReader {
 const DEFAULT_SNAP_SIZE_LIMIT = 2 ** 32
 
 /** What the store is doing to the history, and with which machine; `may-begin.ts` says what may follow on what. `since` is on the clock of `Now.elapsed`. */
-type Doing =
+type StoreState =
   | { readonly kind: 'idle' }
   | { readonly kind: 'recovering'; readonly machine: RecoveryState; readonly since: Millis }
   | { readonly kind: 'cutting'; readonly machine: TruncateState }
@@ -77,7 +77,7 @@ export class Store {
   private readonly out: PeerEffect[]
   private readonly metrics: Metrics
   private log: TxnLogState
-  private doing: Doing = { kind: 'idle' }
+  private doing: StoreState = { kind: 'idle' }
   private readonly schedule: SnapshotSchedule
   /** The last durable snapshot of this life; null before the first. `at` is the time of day in ms. */
   lastSnapshot: { readonly zxid: Zxid; readonly at: Millis } | null = null
@@ -93,8 +93,8 @@ export class Store {
   private syncBegan: Millis = 0
   /** Transactions logged since the last sync was asked for. */
   private unsynced = 0
-  /** The end of a batch that is durable, while the listener has not heard of it yet. See {@link tellFlushed}. */
-  private untold: Zxid | null = null
+  /** The end of a batch that is durable, while the listener has not heard of it yet. See {@link notifyFlushed}. */
+  private pendingFlushZxid: Zxid | null = null
   /** Syncs that took longer than `fsync.warningthresholdms`. */
   slowSyncs = 0
 
@@ -138,16 +138,16 @@ export class Store {
   /** The turn is over: write the log, and begin a snapshot if one is due and its turn has come. */
   turn(now: Now): void {
     this.onLog(txnLog.step(this.log, { kind: 'turn' }, now), now)
-    if (this.schedule.isDue && mayBegin('snapshot', this.doing.kind) === 'now') this.takeSnapshot(now)
+    if (this.schedule.isDue && transitionFor('snapshot', this.doing.kind) === 'now') this.takeSnapshot(now)
   }
 
   /**
    * Tells the listener what has become durable. If another batch was waiting, this is put off until the end of the turn. So the host
    * starts that batch first, and the disk works while the server applies the finished one.
    */
-  tellFlushed(now: Now): void {
-    const upTo = this.untold
-    this.untold = null
+  notifyFlushed(now: Now): void {
+    const upTo = this.pendingFlushZxid
+    this.pendingFlushZxid = null
     if (upTo !== null) this.listener.flushed(upTo, now)
   }
 
@@ -263,8 +263,8 @@ export class Store {
   }
 
   /** The one place where one activity follows on another. */
-  private begin(job: Job, next: Doing): void {
-    const permission = mayBegin(job, this.doing.kind)
+  private begin(job: Job, next: StoreState): void {
+    const permission = transitionFor(job, this.doing.kind)
     assert(permission === 'now' || permission === 'instead', `${job} while ${this.doing.kind}`)
     this.giveUp()
     this.doing = next
@@ -291,8 +291,8 @@ export class Store {
       else {
         this.onSynced(now)
         this.listener.observe({ kind: 'flushed', zxid: effect.upTo })
-        this.untold = effect.upTo
-        if (isLogIdle(this.log)) this.tellFlushed(now)
+        this.pendingFlushZxid = effect.upTo
+        if (isLogIdle(this.log)) this.notifyFlushed(now)
       }
     }
   }

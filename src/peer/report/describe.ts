@@ -6,7 +6,7 @@ import { OpCode, type OpCodeName } from '../../wire/index.ts'
 import type { ClientCnxn } from '../clients/client-cnxn.ts'
 import type { ClientPort } from '../clients/client-port.ts'
 import type { Store } from '../disk/store.ts'
-import type { Life } from '../lifecycle.ts'
+import type { Lifecycle } from '../lifecycle.ts'
 import type { Membership } from '../membership.ts'
 import { Leading } from '../roles/leading.ts'
 import type { Role } from '../roles/role.ts'
@@ -21,7 +21,7 @@ export interface Describable {
   readonly settings: PeerSettings
   readonly membership: Pick<Membership, 'configuration'> | null
   readonly role: Role | null
-  readonly life: Pick<Life, 'phase' | 'servingSince'>
+  readonly life: Pick<Lifecycle, 'phase' | 'servingSince'>
   readonly database: ZKDatabase
   readonly watches: Watches
   readonly clients: ClientPort

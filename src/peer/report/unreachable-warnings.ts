@@ -15,7 +15,7 @@ const RARELY = 300_000
  * Which servers cannot be reached, for the log. An election tries again and again, so not every attempt is told: the first after
  * a second, and then one each time that the trouble has lasted twice as long.
  */
-export class OutOfReach {
+export class UnreachableWarnings {
   private readonly troubles = new Map<Sid, Trouble>()
 
   /** An attempt has failed. Returns a line for the log, or null. */

@@ -2,7 +2,7 @@ import { MAX_ZNODES } from '../../tree/index.ts'
 import type { PeerEffect } from '../boundary.ts'
 
 /** Tells the operator that the tree is getting full, at nine tenths and at the end, once each until there is room again. */
-export class RoomForZnodes {
+export class ZnodeLimitWarnings {
   private told: 0 | 1 | 2 = 0
 
   /** Half a tick has passed. */

@@ -8,7 +8,7 @@ import { lookInterval } from '../timers.ts'
 const MINUTE = 60_000
 
 /** Where its requests go. */
-export interface Entrance {
+export interface RequestSink {
   submit(request: Request, now: Now): void
 }
 
@@ -27,12 +27,12 @@ interface Candidate {
 export class ContainerManager {
   private readonly settings: PeerSettings
   private readonly tree: DataTree
-  private readonly pipeline: Entrance
+  private readonly pipeline: RequestSink
   private nextCheck: Millis
   private waiting: Candidate[] = []
   private allowance = 0
 
-  constructor(settings: PeerSettings, tree: DataTree, pipeline: Entrance, now: Now) {
+  constructor(settings: PeerSettings, tree: DataTree, pipeline: RequestSink, now: Now) {
     this.settings = settings
     this.tree = tree
     this.pipeline = pipeline

@@ -16,11 +16,11 @@ import {
 import type { ConnectionId } from '../boundary.ts'
 import type { ClientPort } from '../clients/client-port.ts'
 import { positionForSnapshot } from '../disk/failed-truncate.ts'
-import { Incoming } from '../frames.ts'
+import { FrameDecoder } from '../frames.ts'
 import { ageOf } from '../report/metrics.ts'
 import { DEFAULT_TIMINGS } from '../timings.ts'
-import type { Ensemble } from './ensemble.ts'
-import { ConfigurationNews } from './learner-reconfig.ts'
+import type { QuorumPorts } from './ensemble.ts'
+import { LearnerReconfig } from './learner-reconfig.ts'
 import { Role, type RoleTimer, type Server } from './role.ts'
 import { type PipelineRouter, ServingPipeline } from './serving-pipeline.ts'
 
@@ -34,9 +34,9 @@ export class Following extends Role implements PipelineRouter {
   readonly machine: LearnerState
   private readonly server: Server
   private readonly clients: ClientPort
-  private readonly ensemble: Ensemble
+  private readonly ensemble: QuorumPorts
   private connection: ConnectionId | null = null
-  private incoming = new Incoming()
+  private incoming = new FrameDecoder()
   /** Whether the raw stream after a SNAP packet is being read. */
   private readingSnapshot = false
   /** Logged transactions that are not committed, decoded when they came. */
@@ -45,7 +45,7 @@ export class Following extends Role implements PipelineRouter {
   private transaction: Transaction | null = null
   private readonly sessions: LearnerSessionTracker
   /** Null where the members cannot change. */
-  private readonly news: ConfigurationNews | null
+  private readonly news: LearnerReconfig | null
   private pipeline: ServingPipeline | null = null
   /** Clients whose sessions the leader has been asked about, in the order of the questions. */
   private readonly revalidating: ConnectionId[] = []
@@ -55,7 +55,7 @@ export class Following extends Role implements PipelineRouter {
   /** When it began to look for the leader, on the clock of `Now.elapsed`. */
   private since: Millis = 0
 
-  constructor(server: Server, clients: ClientPort, ensemble: Ensemble, leader: Sid, role: 'FOLLOWING' | 'OBSERVING') {
+  constructor(server: Server, clients: ClientPort, ensemble: QuorumPorts, leader: Sid, role: 'FOLLOWING' | 'OBSERVING') {
     super()
     const { myid, tickTime, initLimit, syncLimit, timings = DEFAULT_TIMINGS } = server.settings
     this.server = server
@@ -67,7 +67,7 @@ export class Following extends Role implements PipelineRouter {
     const configVersion = ensemble.configuration.version
     const { leaderConnectRetryDelay } = timings
     this.machine = createLearner({ myid, learnerType, configVersion, tickTime, initLimit, syncLimit, leaderConnectRetryDelay })
-    this.news = server.settings.reconfiguration === undefined ? null : new ConfigurationNews(ensemble)
+    this.news = server.settings.reconfiguration === undefined ? null : new LearnerReconfig(ensemble)
     this.sessions = new LearnerSessionTracker(server.database.sessions)
   }
 
@@ -261,7 +261,7 @@ export class Following extends Role implements PipelineRouter {
 
   private connect(leader: Sid, now: Now): void {
     const { initLimit, tickTime, timings = DEFAULT_TIMINGS } = this.server.settings
-    this.incoming = new Incoming()
+    this.incoming = new FrameDecoder()
     this.connection = this.ensemble.callQuorumPort(leader, (timings.connectToLearnerMasterLimit ?? initLimit) * tickTime)
     if (this.connection === null) this.step({ kind: 'disconnected', reason: `server ${leader} is not in the configuration` }, now)
   }

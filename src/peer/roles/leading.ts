@@ -16,16 +16,16 @@ import {
 } from '../../zab/index.ts'
 import type { ConnectionId } from '../boundary.ts'
 import type { ClientPort } from '../clients/client-port.ts'
-import { Incoming } from '../frames.ts'
+import { FrameDecoder } from '../frames.ts'
 import { MessageTracker } from '../report/message-tracker.ts'
 import { ageOf } from '../report/metrics.ts'
 import type { PeerSettings } from '../settings.ts'
-import type { Ensemble } from './ensemble.ts'
+import type { QuorumPorts } from './ensemble.ts'
 import { configurationOfTxn } from './learner-reconfig.ts'
 import { ObserverBacklogs } from './observer-backlogs.ts'
 import { Role, type RoleTimer, type Server } from './role.ts'
 import type { PipelineRouter, ServingPipeline } from './serving-pipeline.ts'
-import { SessionWatch } from './session-expirer.ts'
+import { SessionExpirer } from './session-expirer.ts'
 import { SnapshotStreams } from './snapshot-streams.ts'
 
 /**
@@ -43,15 +43,15 @@ export class Leading extends Role implements PipelineRouter {
   readonly backlogs: ObserverBacklogs
   private readonly server: Server
   private readonly clients: ClientPort
-  private readonly ensemble: Ensemble
-  private readonly learners = new Map<ConnectionId, Incoming>()
+  private readonly ensemble: QuorumPorts
+  private readonly learners = new Map<ConnectionId, FrameDecoder>()
   private readonly snapshots: SnapshotStreams
   private readonly messages: MessageTracker
   private pipeline: ServingPipeline | null = null
-  private sessions: SessionWatch | null = null
+  private sessions: SessionExpirer | null = null
   private over = false
 
-  constructor(server: Server, clients: ClientPort, ensemble: Ensemble, now: Now) {
+  constructor(server: Server, clients: ClientPort, ensemble: QuorumPorts, now: Now) {
     super()
     const { myid, tickTime, initLimit, syncLimit, timings } = server.settings
     this.server = server
@@ -146,7 +146,7 @@ export class Leading extends Role implements PipelineRouter {
     this.step({ kind: 'logRead', connection, txns }, now)
     const learner = this.machine.learners.get(connection)
     if (learner?.transfer?.kind !== 'log') return 'never'
-    return learner.isTaking ? 'later' : 'now'
+    return learner.awaitingDrain ? 'later' : 'now'
   }
 
   override logReadOver(connection: ConnectionId, reason: string | null, now: Now): void {
@@ -163,7 +163,7 @@ export class Leading extends Role implements PipelineRouter {
   }
 
   override accepted(connection: ConnectionId, now: Now): void {
-    this.learners.set(connection, new Incoming())
+    this.learners.set(connection, new FrameDecoder())
     this.step({ kind: 'learnerConnected', connection }, now)
   }
 
@@ -354,7 +354,7 @@ export class Leading extends Role implements PipelineRouter {
   /** The epoch's start becomes this server's position only now that a quorum has it (ZOOKEEPER-790). */
   private serve(epoch: bigint, now: Now): void {
     this.server.database.lastProcessedZxid = makeZxid(epoch, 0n)
-    const { watch, pipeline } = SessionWatch.start(this.server, this.clients, this, now, changing(this.machine, this.server.settings))
+    const { watch, pipeline } = SessionExpirer.start(this.server, this.clients, this, now, changing(this.machine, this.server.settings))
     this.sessions = watch
     this.pipeline = pipeline
     this.server.observe({ kind: 'established', epoch })

@@ -2,8 +2,8 @@ import { JuteError, JuteReader } from '../../jute/index.ts'
 import { fromUtf8, type Now, type Zxid } from '../../kernel/index.ts'
 import { ConfigurationError, type EnsembleConfiguration, parseConfiguration } from '../../quorum/index.ts'
 import { decodeTransaction, decodeTxnHeader, OpCode, type QuorumPacket, type Transaction } from '../../wire/index.ts'
-import type { Appointment } from '../membership.ts'
-import type { Ensemble } from './ensemble.ts'
+import type { DesignatedLeader } from '../membership.ts'
+import type { QuorumPorts } from './ensemble.ts'
 
 /** The configuration in this text. Throws `JuteError`: whoever sends another cannot be understood. */
 export function configurationIn(data: Uint8Array | null): EnsembleConfiguration {
@@ -27,16 +27,16 @@ export function configurationOfTxn(bytes: Uint8Array): EnsembleConfiguration | n
  * it in force. Later ones are proposed like any write, and come into force with the packet that commits them.
  * Source: `Learner.syncWithLeader`, `Follower.processPacket`, `Observer.processPacket`.
  */
-export class ConfigurationNews {
-  private readonly ensemble: Ensemble
+export class LearnerReconfig {
+  private readonly ensemble: QuorumPorts
   /** What NEWLEADER has brought. */
   private first: EnsembleConfiguration | null = null
   private isServing = false
   private readonly proposed = new Map<Zxid, EnsembleConfiguration>()
   /** Committed before this learner may serve. */
-  private early: { readonly configuration: EnsembleConfiguration; readonly appointment: Appointment }[] = []
+  private early: { readonly configuration: EnsembleConfiguration; readonly appointment: DesignatedLeader }[] = []
 
-  constructor(ensemble: Ensemble) {
+  constructor(ensemble: QuorumPorts) {
     this.ensemble = ensemble
   }
 

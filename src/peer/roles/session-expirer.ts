@@ -17,7 +17,7 @@ const PORTION = 250
  * A server that gives out zxids also watches over all sessions: it alone decides that one has expired, or that a container has
  * had its time. That is the leader of an ensemble, or a server that stands alone. Source: `SessionTrackerImpl`, `ZooKeeperServer.expire`.
  */
-export class SessionWatch {
+export class SessionExpirer {
   readonly tracker: SessionTracker
   private readonly pipeline: ServingPipeline
   private readonly containers: ContainerManager
@@ -48,14 +48,14 @@ export class SessionWatch {
     router: PipelineRouter,
     now: Now,
     ensemble: ChangingEnsemble | null = null,
-  ): { watch: SessionWatch; pipeline: ServingPipeline } {
+  ): { watch: SessionExpirer; pipeline: ServingPipeline } {
     const { database, settings, rules } = server
     const tracker = new SessionTracker(settings.tickTime, database.sessions, now.elapsed)
     const preparing = new PreparingPipeline(database, clients.watches, tracker, database.lastProcessedZxid, rules, clients, ensemble)
     const pipeline = new ServingPipeline(preparing, server, clients, router, now)
     tracker.locals = pipeline.locals?.sessions ?? null
     const containers = new ContainerManager(settings, database.tree, pipeline, now)
-    return { watch: new SessionWatch(tracker, pipeline, containers, server), pipeline }
+    return { watch: new SessionExpirer(tracker, pipeline, containers, server), pipeline }
   }
 
   /** Whether the session lives; if so it belongs to `owner` now. */

@@ -6,7 +6,7 @@ import type { ConnectionId } from '../boundary.ts'
 import type { ClientPort } from '../clients/client-port.ts'
 import { Role, type Server } from './role.ts'
 import type { PipelineRouter, ServingPipeline } from './serving-pipeline.ts'
-import { SessionWatch } from './session-expirer.ts'
+import { SessionExpirer } from './session-expirer.ts'
 
 /** A server on its own: what its disk has is committed. Source: `ZooKeeperServer` as `ZooKeeperServerMain` runs it. */
 export class Standalone extends Role implements PipelineRouter {
@@ -14,14 +14,14 @@ export class Standalone extends Role implements PipelineRouter {
   readonly serving = true
   private readonly server: Server
   private readonly pipeline: ServingPipeline
-  private readonly sessions: SessionWatch
+  private readonly sessions: SessionExpirer
   /** Logged, not yet durable, in zxid order. */
   private readonly proposed: EncodedTxn[] = []
 
   constructor(server: Server, clients: ClientPort, now: Now) {
     super()
     this.server = server
-    const { watch, pipeline } = SessionWatch.start(server, clients, this, now)
+    const { watch, pipeline } = SessionExpirer.start(server, clients, this, now)
     this.pipeline = pipeline
     this.sessions = watch
   }

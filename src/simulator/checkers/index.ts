@@ -10,8 +10,8 @@ import { Membership } from './membership.ts'
 import { NoCrash } from './no-crash.ts'
 import { Reads } from './reads.ts'
 import { Sequence } from './sequence.ts'
-import { Obedience } from './shutdown.ts'
-import { Steadiness } from './stability.ts'
+import { CleanShutdown } from './shutdown.ts'
+import { Stability } from './stability.ts'
 import { SyncedReads } from './synced-reads.ts'
 import type { Checker } from './verdict.ts'
 import { Watches } from './watches.ts'
@@ -55,7 +55,7 @@ export function allCheckers(): Checker[] {
     new Ephemerals(order),
     new Expiry(),
     new Liveness(),
-    new Steadiness(),
-    new Obedience(),
+    new Stability(),
+    new CleanShutdown(),
   ]
 }

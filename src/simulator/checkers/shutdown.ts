@@ -6,7 +6,7 @@ import { type Checker, type FinishedRun, holds, type Verdict, violated } from '.
 /** Disks may hang for a while, and the log is given the time it needs. */
 const PATIENCE: Millis = 40_000
 
-export class Obedience implements Checker {
+export class CleanShutdown implements Checker {
   readonly name = 'obedience'
   private readonly told = new Map<string, Millis>()
   private stopped = 0

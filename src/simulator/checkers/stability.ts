@@ -5,14 +5,14 @@
  */
 import { formatId, type Millis } from '../../kernel/index.ts'
 import type { Observed } from '../ensemble.ts'
-import { isGentle } from '../faults/benign.ts'
+import { isBenign } from '../faults/benign.ts'
 import { tellOperation } from '../workload/history.ts'
 import { type Checker, type FinishedRun, holds, type Verdict, violated } from './verdict.ts'
 
 /** No request may wait longer. */
 const PATIENCE: Millis = 2000
 
-export class Steadiness implements Checker {
+export class Stability implements Checker {
   readonly name = 'steadiness'
   private readonly changes: { readonly at: Millis; readonly host: string; readonly leads: boolean; readonly what: string }[] = []
 
@@ -22,7 +22,7 @@ export class Steadiness implements Checker {
   }
 
   judge({ history, servers, faults, healedAt }: FinishedRun): Verdict {
-    if (!faults.every(isGentle)) return holds(this.name, 'Worse things were done than those that must disturb nobody.')
+    if (!faults.every(isBenign)) return holds(this.name, 'Worse things were done than those that must disturb nobody.')
     const serving = new Set<string>()
     let leader: string | null = null
     let wholeAt = Number.POSITIVE_INFINITY

@@ -3,7 +3,7 @@ import type { Millis } from '../../kernel/index.ts'
 import type { Observed } from '../ensemble.ts'
 import type { Fault } from '../faults/fault.ts'
 import type { History, Operation } from '../workload/history.ts'
-import type { Ending } from '../world/world.ts'
+import type { ProcessExit } from '../world/world.ts'
 
 /** `unknown`: what was seen does not suffice to say, for instance because the run was cut short. */
 export type Outcome = 'holds' | 'violated' | 'unknown'
@@ -36,7 +36,7 @@ export interface FinishedRun {
   readonly sessionsOver: boolean
   /** What every server answered after that restart: a read of each path, in the same order; missing when it was not asked to the end. */
   readonly audits: ReadonlyMap<string, readonly Operation[]>
-  readonly endings: readonly Ending[]
+  readonly endings: readonly ProcessExit[]
 }
 
 /** Watches a run from outside and judges it at the end. It never throws, whatever it sees. */

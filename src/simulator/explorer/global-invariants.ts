@@ -8,7 +8,7 @@ import type { EncodedTxn } from '../../zab/index.ts'
 import type { Breach } from './search.ts'
 import { type Output, startsWith } from './small-server.ts'
 
-export interface Reign {
+export interface Leadership {
   readonly epoch: Epoch
   readonly leader: Sid
   /** How long the history was with which it began to serve; null: it does not serve yet. */
@@ -17,7 +17,7 @@ export interface Reign {
 
 export interface PublicRecord {
   readonly committed: readonly EncodedTxn[]
-  readonly reigns: readonly Reign[]
+  readonly reigns: readonly Leadership[]
 }
 
 export const NOTHING_YET: PublicRecord = { committed: [], reigns: [] }

@@ -1,6 +1,6 @@
 /**
  * What a server of the small world promises for itself alone, whatever the others do. Each function is given the server at the
- * moment of which the promise speaks and throws {@link BrokenPromise} when it is not kept.
+ * moment of which the promise speaks and throws {@link Violation} when it is not kept.
  */
 import { counterOf, type Epoch, epochOf, formatId, type Zxid } from '../../kernel/index.ts'
 import type { QuorumPacket } from '../../wire/index.ts'
@@ -8,7 +8,7 @@ import type { EpochFile } from '../../zab/index.ts'
 import { type SmallServer, startsWith } from './small-server.ts'
 
 /** A promise that was not kept: its name, and what happened as a sentence. */
-export class BrokenPromise extends Error {
+export class Violation extends Error {
   readonly promise: string
 
   constructor(promise: string, sentence: string) {
@@ -66,5 +66,5 @@ export function hearsNothingWrong({ sid }: SmallServer, ends: string, reason: st
 }
 
 function demand(holds: boolean, promise: string, sentence: string): void {
-  if (!holds) throw new BrokenPromise(promise, `${sentence}.`)
+  if (!holds) throw new Violation(promise, `${sentence}.`)
 }

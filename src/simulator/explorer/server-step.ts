@@ -19,16 +19,16 @@ import {
   stepLeader,
   stepLearner,
 } from '../../zab/index.ts'
-import type { Passing } from '../museum/patch.ts'
+import type { EventOrEffect } from '../museum/patch.ts'
 import type { OpenMachine, RoleBug, RoleBugs } from '../museum/role-bug.ts'
 import {
-  BrokenPromise,
   hasWhatItPromises,
   hearsNothingWrong,
   logsInOrder,
   looksWithItsDisk,
   raisesItsEpochs,
   servesItsEpoch,
+  Violation,
 } from './local-invariants.ts'
 import { type Input, type Item, newServer, type Output, type SmallServer, type Stepped, TO_LEADER } from './small-server.ts'
 import { copyState } from './state-key.ts'
@@ -45,7 +45,7 @@ export function stepServer(before: SmallServer, input: Input, configuration: Ens
   try {
     step.take(input)
   } catch (error) {
-    if (error instanceof BrokenPromise) return { server, outputs, marks, breach: { promise: error.promise, sentence: error.message } }
+    if (error instanceof Violation) return { server, outputs, marks, breach: { promise: error.promise, sentence: error.message } }
     if (error instanceof AssertionError)
       return { server, outputs, marks, breach: { promise: 'no-crash', sentence: `s${before.sid} dies: ${error.message}.` } }
     throw error
@@ -60,7 +60,7 @@ class ServerStep {
   private readonly configuration: EnsembleConfiguration
   private readonly bugs: RoleBugs
   /** What a bug has the machine told when it has come to rest. */
-  private afterwards: Passing[] = []
+  private afterwards: EventOrEffect[] = []
 
   constructor(server: SmallServer, configuration: EnsembleConfiguration, bugs: RoleBugs) {
     this.server = server
@@ -94,13 +94,13 @@ class ServerStep {
       case 'flush':
         return this.flush()
       case 'operate':
-        return this.operate()
+        return this.patch()
       case 'propose':
         return this.propose(input.write)
       case 'connected':
         return this.step({ kind: 'connected' })
       case 'disconnected':
-        return this.step({ kind: 'disconnected', reason: 'reset' } as Passing)
+        return this.step({ kind: 'disconnected', reason: 'reset' } as EventOrEffect)
       case 'learnerConnected':
       case 'learnerClosed':
         return this.step(input)
@@ -134,7 +134,7 @@ class ServerStep {
     server.leading = createLeader(settings)
     this.bugs.leader?.begin?.(server.leading as never)
     const logFrom = history[inSnapshot]?.zxid ?? null
-    this.step({ kind: 'lead', acceptedEpoch, currentEpoch, lastZxid: server.position, logFrom } as Passing)
+    this.step({ kind: 'lead', acceptedEpoch, currentEpoch, lastZxid: server.position, logFrom } as EventOrEffect)
   }
 
   private follow(leader: Sid): void {
@@ -142,7 +142,7 @@ class ServerStep {
     const { acceptedEpoch, currentEpoch } = server.disk
     server.role = 'FOLLOWING'
     server.following = createLearner({ myid: server.sid, learnerType: 'participant', configVersion: 0n, ...LIMITS })
-    this.step({ kind: 'follow', leader, role: 'FOLLOWING', acceptedEpoch, currentEpoch, lastZxid: server.position } as Passing)
+    this.step({ kind: 'follow', leader, role: 'FOLLOWING', acceptedEpoch, currentEpoch, lastZxid: server.position } as EventOrEffect)
   }
 
   /** Its time is up: no quorum has come in time, or none is left. */
@@ -155,7 +155,7 @@ class ServerStep {
   private isUnreachable(): void {
     const { server } = this
     while (server.following !== null) {
-      this.step({ kind: 'disconnected', reason: 'refused' } as Passing)
+      this.step({ kind: 'disconnected', reason: 'refused' } as EventOrEffect)
       if (server.following !== null) this.step({ kind: 'timeout', timer: 'connectRetry' })
     }
   }
@@ -172,7 +172,7 @@ class ServerStep {
     looksWithItsDisk(server)
   }
 
-  private endRole({ logged = [], reload = false, reason = '' }: Passing): void {
+  private endRole({ logged = [], reload = false, reason = '' }: EventOrEffect): void {
     const { server } = this
     const { leading, following } = server
     Object.assign(server, { role: 'ENDING', leading: null, following: null, serving: false, left: { logged, reload } })
@@ -195,7 +195,7 @@ class ServerStep {
     this.step({ kind: 'flushed', upTo: txn.zxid })
   }
 
-  private operate(): void {
+  private patch(): void {
     const [task, ...rest] = this.server.tasks
     if (task === undefined) return
     const { disk } = this.server
@@ -212,7 +212,7 @@ class ServerStep {
     } else if (task.kind === 'readLog') {
       const { connection, from, upTo } = task
       const txns = [...disk.history.slice(disk.inSnapshot), ...this.server.unflushed].filter(({ zxid }) => zxid >= from && zxid <= upTo)
-      this.step({ kind: 'logRead', connection, txns } as Passing)
+      this.step({ kind: 'logRead', connection, txns } as EventOrEffect)
       this.step({ kind: 'logEnd', connection })
     } else {
       this.writeEpoch(task.kind, task.epoch)
@@ -270,7 +270,7 @@ class ServerStep {
 
   // The machines.
 
-  private step(event: Passing): void {
+  private step(event: EventOrEffect): void {
     const { server, bugs } = this
     const bug: RoleBug | undefined = server.leading === null ? bugs.learner : bugs.leader
     const machine = (server.leading ?? server.following) as (LeaderState & LearnerState & OpenMachine) | null
@@ -281,14 +281,14 @@ class ServerStep {
         server.leading === null
           ? stepLearner(server.following as LearnerState, told as LearnerEvent, NOW)
           : stepLeader(server.leading, told as LeaderEvent, NOW)
-      ) as readonly Passing[]
+      ) as readonly EventOrEffect[]
       for (const effect of bug?.effects?.(machine, effects) ?? effects) {
-        if ((server.leading ?? server.following) === machine) this.carryOut(effect as Passing & (LeaderEffect | LearnerEffect))
+        if ((server.leading ?? server.following) === machine) this.carryOut(effect as EventOrEffect & (LeaderEffect | LearnerEffect))
       }
     }
   }
 
-  private carryOut(effect: (LeaderEffect | LearnerEffect) & Passing): void {
+  private carryOut(effect: (LeaderEffect | LearnerEffect) & EventOrEffect): void {
     const { server } = this
     switch (effect.kind) {
       case 'send': {
@@ -335,7 +335,7 @@ class ServerStep {
         this.marks.push(effect.name)
         return
       default:
-        if ((effect as Passing).kind === 'tell') this.afterwards.push((effect as Passing).event as Passing)
+        if ((effect as EventOrEffect).kind === 'tell') this.afterwards.push((effect as EventOrEffect).event as EventOrEffect)
     }
   }
 

@@ -37,7 +37,7 @@ export const FLOODED = {
 } as const
 
 /** Whether a fault must disturb nobody but its victim. */
-export function isGentle(fault: Fault): boolean {
+export function isBenign(fault: Fault): boolean {
   if (fault.kind === 'flood') return true
   if (fault.kind === 'hang') return fault.work === 'snapshot' || fault.work === 'reading'
   return (fault.kind === 'crash' || fault.kind === 'stop') && fault.server === FOLLOWER

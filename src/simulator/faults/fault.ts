@@ -4,8 +4,8 @@
  */
 import type { Millis } from '../../kernel/index.ts'
 import type { Lane } from '../../storage/index.ts'
-import type { Part } from '../workload/reconfig-client.ts'
-import type { Outage, Remains } from '../world/disk.ts'
+import type { MemberRole } from '../workload/reconfig-client.ts'
+import type { Outage, TrailingGarbage } from '../world/disk.ts'
 
 /** A server by its name, or `leader`: whoever leads when the fault begins; or `follower`: any other one that serves. */
 export type Victim = string
@@ -40,7 +40,7 @@ export type Fault = Span &
     | { readonly kind: 'diskError'; readonly server: Victim }
     | { readonly kind: 'diskFull'; readonly server: Victim }
     /** A power cut leaves more behind than was written: it stands after the last record of the last log file. */
-    | { readonly kind: 'corruptTail'; readonly server: Victim; readonly remains: Remains }
+    | { readonly kind: 'corruptTail'; readonly server: Victim; readonly remains: TrailingGarbage }
     | { readonly kind: 'pause'; readonly server: Victim }
     /** One kind of work of a disk hangs, and the others go on. */
     | { readonly kind: 'hang'; readonly server: Victim; readonly work: Lane }
@@ -55,7 +55,7 @@ export type Fault = Span &
         readonly server: Victim
         readonly others?: readonly Victim[]
         readonly cutOff?: readonly Victim[]
-        readonly part: Part
+        readonly part: MemberRole
       }
     /** A client sends this many reads at once, and takes no answer. */
     | { readonly kind: 'flood'; readonly server: Victim; readonly reads: number }

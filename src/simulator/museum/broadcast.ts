@@ -3,7 +3,7 @@ import type { Epoch, Sid, Zxid } from '../../kernel/index.ts'
 import type { Peer } from '../../peer/index.ts'
 import { quorumPacket } from '../../wire/index.ts'
 import { type Exhibit, LEADERS_LOST } from './exhibit.ts'
-import { type EncodedTxn, onServing, type Passing, replaceMethod } from './patch.ts'
+import { type EncodedTxn, type EventOrEffect, onServing, replaceMethod } from './patch.ts'
 import { tell } from './role-bug.ts'
 
 const DIVERGED = ['committed-order', 'durability', 'no-crash', 'liveness']
@@ -57,7 +57,7 @@ export const broadcastExhibits: readonly Exhibit[] = [
         effects: (machine, effects) =>
           effects.flatMap((effect) => {
             if (effect.kind !== 'commit' || effect.txn === undefined) return [effect]
-            const late = machine['held'] as Passing | undefined
+            const late = machine['held'] as EventOrEffect | undefined
             machine['held'] = effect.txn.zxid % 5n === 3n ? effect : undefined
             return [...(machine['held'] === effect ? [] : [effect]), ...(late === undefined ? [] : [late])]
           }),
@@ -77,21 +77,21 @@ export const broadcastExhibits: readonly Exhibit[] = [
         },
       },
     },
-    operate: voteBySidAlone,
+    patch: voteBySidAlone,
   },
   {
     name: 'vote-by-sid-alone',
     story: 'Votes carry no history: the highest id wins, and a quorum that knows more turns away for ever.',
     ticket: null,
     checkers: [...DIVERGED],
-    operate: voteBySidAlone,
+    patch: voteBySidAlone,
   },
   {
     name: 'settled-server-is-silent',
     story: 'A server that has found its leader does not answer those who are still looking.',
     ticket: null,
     checkers: ['liveness'],
-    operate(peer) {
+    patch(peer) {
       const port = electionOf(peer)
       if (port === null) return
       replaceMethod<[{ readonly kind: string; readonly notification?: { readonly state: string } }, unknown], void>(
@@ -108,7 +108,7 @@ export const broadcastExhibits: readonly Exhibit[] = [
     story: 'A server that adopts a better vote tells nobody.',
     ticket: null,
     checkers: ['liveness'],
-    operate(peer) {
+    patch(peer) {
       const port = electionOf(peer)
       if (port === null) return
       const { election } = port
@@ -174,7 +174,7 @@ export const broadcastExhibits: readonly Exhibit[] = [
     story: 'A request is checked against the tree alone, not against what is proposed and not applied yet.',
     ticket: null,
     checkers: ['sequence', 'client-order', 'durability', 'no-crash'],
-    operate: (peer) =>
+    patch: (peer) =>
       onServing(peer, 'leader', ({ pipeline }) => {
         const prep = (pipeline as { readonly pipeline: { readonly prep: { readonly changes: object } } }).pipeline.prep
         replaceMethod<[unknown], void>(prep.changes, 'add', () => () => {})

@@ -1,7 +1,7 @@
 /** Exhibits that keep Zab's promises and break those to clients: order, reads, sessions, names. */
 import type { Millis, Now, SessionId } from '../../kernel/index.ts'
 import { type Exhibit, LAGGING, LEADERS_LOST } from './exhibit.ts'
-import { Afterwards, onServing, replaceMethod } from './patch.ts'
+import { EndOfTurn, onServing, replaceMethod } from './patch.ts'
 
 interface OpenRequest {
   readonly type: number
@@ -18,8 +18,8 @@ export const clientExhibits: readonly Exhibit[] = [
     ticket: 'ZOOKEEPER-108',
     faults: LAGGING,
     checkers: ['synced-reads'],
-    operate(peer) {
-      const afterwards = new Afterwards(peer)
+    patch(peer) {
+      const afterwards = new EndOfTurn(peer)
       onServing(peer, 'learner', (role) =>
         replaceMethod<[OpenRequest, Now], void>(role, 'forward', (original) => (request, now) => {
           if (request.type !== SYNC) return original(request, now)
@@ -34,7 +34,7 @@ export const clientExhibits: readonly Exhibit[] = [
     story: "A read does not wait behind its own session's writes.",
     ticket: 'ZOOKEEPER-1863',
     checkers: ['client-order'],
-    operate: (peer) => {
+    patch: (peer) => {
       for (const mode of ['leader', 'learner'] as const) {
         onServing(peer, mode, ({ pipeline }) => {
           const { committer } = (
@@ -56,7 +56,7 @@ export const clientExhibits: readonly Exhibit[] = [
     // that was paused, and lets in who comes to it before it knows that there is another one.
     world: { servers: 3, observers: 0, clients: 5, sessionTimeout: 6000, faults: { kinds: ['pause', 'break'], interval: 400 } },
     checkers: ['client-order', 'ephemerals'],
-    operate: (peer) =>
+    patch: (peer) =>
       replaceMethod<[unknown, Uint8Array, Now], void>(peer.clients, 'onConnectRequest', (original) => (cnxn, frame, now) => {
         const lastZxidSeen = { from: 4, to: 12 }
         original(cnxn, frame.slice().fill(0, lastZxidSeen.from, lastZxidSeen.to), now)
@@ -67,7 +67,7 @@ export const clientExhibits: readonly Exhibit[] = [
     story: 'Sessions are given a quarter of their timeout.',
     ticket: null,
     checkers: ['expiry', 'ephemerals'],
-    operate: (peer) =>
+    patch: (peer) =>
       onServing(peer, 'leader', ({ sessions }) =>
         replaceMethod<[SessionId, Millis, Millis], boolean>(
           (sessions as { readonly tracker: object }).tracker,
@@ -81,7 +81,7 @@ export const clientExhibits: readonly Exhibit[] = [
     story: 'Nobody ends the sessions of clients that are gone.',
     ticket: null,
     checkers: ['ephemerals'],
-    operate: (peer) =>
+    patch: (peer) =>
       onServing(peer, 'leader', ({ sessions }) =>
         replaceMethod<[Millis], readonly SessionId[]>((sessions as { readonly tracker: object }).tracker, 'expired', () => () => []),
       ),
@@ -92,7 +92,7 @@ export const clientExhibits: readonly Exhibit[] = [
     ticket: null,
     faults: LEADERS_LOST,
     checkers: ['liveness', 'client-order'],
-    operate: (peer) =>
+    patch: (peer) =>
       onServing(peer, 'leader', ({ sessions }) =>
         replaceMethod<[SessionId, number], boolean>((sessions as { readonly tracker: object }).tracker, 'setOwner', () => () => true),
       ),
@@ -102,7 +102,7 @@ export const clientExhibits: readonly Exhibit[] = [
     story: 'The end of a session does not delete its ephemeral znodes.',
     ticket: null,
     checkers: ['ephemerals'],
-    operate: (peer) =>
+    patch: (peer) =>
       replaceMethod<[{ readonly clientId: SessionId }, readonly string[] | null], unknown>(peer.database, 'onCloseSession', () => ({ clientId }) => {
         peer.database.sessions.delete(clientId)
         return { kind: 'closeSession', err: 0, path: null, stat: null, changes: [] }
@@ -113,7 +113,7 @@ export const clientExhibits: readonly Exhibit[] = [
     story: 'The number of a sequential znode is the number of its siblings.',
     ticket: null,
     checkers: ['sequence', 'client-order'],
-    operate: (peer) =>
+    patch: (peer) =>
       onServing(peer, 'leader', ({ pipeline }) => {
         const { changes } = (pipeline as unknown as { readonly pipeline: { readonly prep: { readonly changes: object } } }).pipeline.prep
         replaceMethod<[string], { readonly childCount: number } | undefined>(changes, 'get', (original) => (path) => {
@@ -127,7 +127,7 @@ export const clientExhibits: readonly Exhibit[] = [
     story: 'Every life of a server begins to number its sessions at the same id.',
     ticket: null,
     checkers: ['client-order', 'liveness', 'ephemerals'],
-    operate: (peer) =>
+    patch: (peer) =>
       replaceMethod<[Now], void>(peer, 'onStart', (original) => (now) => {
         original(now)
         Object.assign(peer, { nextSessionId: peer.settings.myid << 56n })

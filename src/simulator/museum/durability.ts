@@ -3,7 +3,7 @@ import { type Epoch, makeZxid, type Now, type Zxid } from '../../kernel/index.ts
 import type { Peer } from '../../peer/index.ts'
 import type { DiskEffect, DiskResult } from '../../storage/index.ts'
 import { COMING_AND_GOING, type Exhibit, LEADERS_LOST, POWER_CUTS } from './exhibit.ts'
-import { Afterwards, onRole, type Passing, replaceMethod, rewriteEffects, rewriteEvents } from './patch.ts'
+import { EndOfTurn, type EventOrEffect, onRole, replaceMethod, rewriteEffects, rewriteEvents } from './patch.ts'
 import { tell } from './role-bug.ts'
 
 const LOST = ['durability', 'committed-order']
@@ -61,8 +61,8 @@ export const durabilityExhibits: readonly Exhibit[] = [
     story: 'Neither acceptedEpoch nor currentEpoch is written: a restarted server promises what it has promised before.',
     ticket: null,
     checkers: ['epochs', 'liveness', ...LOST],
-    operate(peer) {
-      const afterwards = new Afterwards(peer)
+    patch(peer) {
+      const afterwards = new EndOfTurn(peer)
       replaceMethod<['acceptedEpoch' | 'currentEpoch', Epoch], void>(peer.store, 'writeEpoch', () => (file, epoch) => {
         afterwards.do((now) => {
           peer.store[file] = epoch
@@ -76,8 +76,8 @@ export const durabilityExhibits: readonly Exhibit[] = [
     story: 'acceptedEpoch is kept in memory only.',
     ticket: null,
     checkers: ['epochs', 'liveness'],
-    operate(peer) {
-      const afterwards = new Afterwards(peer)
+    patch(peer) {
+      const afterwards = new EndOfTurn(peer)
       replaceMethod<['acceptedEpoch' | 'currentEpoch', Epoch], void>(peer.store, 'writeEpoch', (original) => (file, epoch) => {
         if (file === 'currentEpoch') return original(file, epoch)
         afterwards.do((now) => {
@@ -103,7 +103,7 @@ export const durabilityExhibits: readonly Exhibit[] = [
     story: 'Recovery reads every log file but the newest.',
     ticket: null,
     checkers: [...LOST, 'liveness'],
-    operate: (peer) =>
+    patch: (peer) =>
       rewriteDiskResults(peer, (result) => {
         if (result.kind !== 'listing') return result
         const newest = result.files.findLast(({ name }) => name.startsWith('log/log.'))
@@ -116,7 +116,7 @@ export const durabilityExhibits: readonly Exhibit[] = [
     ticket: null,
     faults: POWER_CUTS,
     checkers: [...LOST, 'no-crash', 'liveness'],
-    operate: (peer) =>
+    patch: (peer) =>
       replaceMethod<['log' | 'recovery', DiskEffect], void>(peer.store, 'disk', (original) => (task, effect) => {
         const { operation } = effect
         if (task !== 'recovery' || operation.kind !== 'sync') return original(task, effect)
@@ -128,7 +128,7 @@ export const durabilityExhibits: readonly Exhibit[] = [
     story: 'A write or sync that has failed is taken for done.',
     ticket: 'ZOOKEEPER-4882',
     checkers: [...LOST, 'liveness', 'no-crash'],
-    operate: (peer) => rewriteDiskResults(peer, (result) => (result.kind === 'failed' ? { kind: 'done' } : result)),
+    patch: (peer) => rewriteDiskResults(peer, (result) => (result.kind === 'failed' ? { kind: 'done' } : result)),
   },
   {
     name: 'uncommitted-log-forgotten',
@@ -148,7 +148,7 @@ export const durabilityExhibits: readonly Exhibit[] = [
       learner: { effects: (_, effects) => effects.map((effect) => (effect.kind === 'abandon' ? { ...effect, reload: false } : effect)) },
     },
     // In a whole server, the snapshot that was begun must be given up as well, as when the disk is read again.
-    operate: (peer) =>
+    patch: (peer) =>
       onRole(peer, 'learner', (role) =>
         replaceMethod<[], void>(role, 'end', (original) => () => {
           if (role.machine['isMemoryAhead']) (peer.store as unknown as { giveUp(): void }).giveUp()
@@ -162,7 +162,7 @@ export const durabilityExhibits: readonly Exhibit[] = [
     ticket: 'ZOOKEEPER-790',
     faults: LEADERS_LOST,
     checkers: [...LOST, 'no-crash', 'liveness'],
-    operate: (peer) =>
+    patch: (peer) =>
       onRole(peer, 'leader', (role) =>
         rewriteEffects(role, (effects) => {
           const promise = effects.find(({ kind, file }) => kind === 'writeEpoch' && file === 'acceptedEpoch')
@@ -177,7 +177,7 @@ export const durabilityExhibits: readonly Exhibit[] = [
     ticket: 'ZOOKEEPER-2355',
     faults: LEADERS_LOST,
     checkers: [...LOST, 'no-crash', 'liveness'],
-    operate: (peer) =>
+    patch: (peer) =>
       onRole(peer, 'learner', (role) =>
         rewriteEvents(role, (event) => {
           if (event.packet?.kind === 'DIFF') peer.database.lastProcessedZxid = event.packet.zxid
@@ -188,16 +188,16 @@ export const durabilityExhibits: readonly Exhibit[] = [
 ]
 
 /** The log answers at once that it is durable. */
-function flushedAtOnce(effects: readonly Passing[]): readonly Passing[] {
+function flushedAtOnce(effects: readonly EventOrEffect[]): readonly EventOrEffect[] {
   const upTo = lastAppended(effects)
   return upTo === null ? effects : [...effects, tell({ kind: 'flushed', upTo })]
 }
 
-function forgetLogged(effect: Passing): Passing {
+function forgetLogged(effect: EventOrEffect): EventOrEffect {
   return effect.kind === 'abdicate' || effect.kind === 'abandon' ? { ...effect, logged: [] } : effect
 }
 
-function lastAppended(effects: readonly Passing[]): Zxid | null {
+function lastAppended(effects: readonly EventOrEffect[]): Zxid | null {
   return effects.findLast(({ kind }) => kind === 'append')?.txn?.zxid ?? null
 }
 

@@ -26,7 +26,7 @@ export interface Exhibit {
   /** … where Zab's machines meet their surroundings, … */
   readonly bugs?: RoleBugs
   /** … or by an operation on the finished server. */
-  readonly operate?: (peer: Peer) => void
+  readonly patch?: (peer: Peer) => void
 }
 
 /** Faults that lose what is not durable. */
@@ -47,11 +47,11 @@ export const COMING_AND_GOING = {
 export const LAGGING: readonly FaultKind[] = ['clog', 'slowLink', 'partition', 'slowDisk', 'break']
 
 /** A maker of servers with this bug. */
-export function withBug({ settings, bugs, operate }: Exhibit): CreateServer {
+export function withBug({ settings, bugs, patch }: Exhibit): CreateServer {
   return (usual) => {
     const peer = createPeer({ ...usual, ...settings })
     if (bugs !== undefined) plant(peer, bugs)
-    operate?.(peer)
+    patch?.(peer)
     return peer
   }
 }
@@ -62,7 +62,7 @@ export function withBug({ settings, bugs, operate }: Exhibit): CreateServer {
  * ISSTA 2012). In some of these worlds a sync takes long, or a session is over soon: what is short elsewhere, such as the time in
  * which something is acknowledged and not durable, is long enough there to be hit.
  */
-export function huntingGround({ faults = FAULT_KINDS, world: stated }: Exhibit, seed: bigint): EnsembleOptions {
+export function searchOptions({ faults = FAULT_KINDS, world: stated }: Exhibit, seed: bigint): EnsembleOptions {
   const random = new Prng(seed ^ 0xa_3a5e_0b5en)
   const kinds = Array.from({ length: 1 + random.below(4) }, () => random.pick(faults))
   const interval = random.pick([400, 1000, 2000])

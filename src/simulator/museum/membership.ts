@@ -3,7 +3,7 @@ import type { Now, Sid } from '../../kernel/index.ts'
 import type { Peer } from '../../peer/index.ts'
 import type { EnsembleConfiguration, QuorumVerifier } from '../../quorum/index.ts'
 import type { Exhibit } from './exhibit.ts'
-import { Afterwards, replaceMethod } from './patch.ts'
+import { EndOfTurn, replaceMethod } from './patch.ts'
 import type { OpenMachine } from './role-bug.ts'
 
 const DIVERGED = ['committed-order', 'durability']
@@ -49,8 +49,8 @@ export const membershipExhibits: readonly Exhibit[] = [
     ticket: null,
     ...CHANGING,
     checkers: ['membership'],
-    operate(peer) {
-      const afterwards = new Afterwards(peer)
+    patch(peer) {
+      const afterwards = new EndOfTurn(peer)
       // Nor does it look for the change in its log.
       Object.defineProperty(peer.life, 'recorded', { value: null })
       onConfiguration(peer, (original) => (configuration, next, now) => {
@@ -66,7 +66,7 @@ export const membershipExhibits: readonly Exhibit[] = [
     ticket: 'ZOOKEEPER-2212',
     ...CHANGING,
     checkers: [...DIVERGED, 'membership'],
-    operate: (peer) => onConfiguration(peer, (original) => (configuration, next, now) => original(next ?? configuration, null, now)),
+    patch: (peer) => onConfiguration(peer, (original) => (configuration, next, now) => original(next ?? configuration, null, now)),
   },
 ]
 

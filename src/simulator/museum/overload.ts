@@ -18,7 +18,7 @@ export const hastyExhibits: readonly Exhibit[] = [
     ticket: null,
     faults: LEADERS_LOST,
     checkers: ['committed-order', 'durability', 'no-crash', 'reads'],
-    operate: snapshotBesideCut,
+    patch: snapshotBesideCut,
   },
   {
     name: 'log-waits-for-a-snapshot',
@@ -26,7 +26,7 @@ export const hastyExhibits: readonly Exhibit[] = [
     ticket: null,
     world: { ...THREE, ...SNAPSHOTTING },
     checkers: ['steadiness'],
-    operate: oneWayToTheDisk,
+    patch: oneWayToTheDisk,
   },
   {
     name: 'database-in-one-piece',
@@ -34,7 +34,7 @@ export const hastyExhibits: readonly Exhibit[] = [
     ticket: null,
     world: { ...THREE, ...JOINING },
     checkers: ['steadiness'],
-    operate: (peer) =>
+    patch: (peer) =>
       onRole(peer, 'leader', (role) =>
         replaceMethod<[number], boolean>(openSnapshots(role), 'sendPiece', (original) => (connection) => {
           while (openSnapshots(role).serializers.has(connection)) if (original(connection)) return true
@@ -48,7 +48,7 @@ export const hastyExhibits: readonly Exhibit[] = [
     ticket: null,
     world: { ...THREE, ...EXPIRING },
     checkers: ['steadiness'],
-    operate: (peer) =>
+    patch: (peer) =>
       onServing(peer, 'leader', ({ sessions }) => {
         if (sessions === null) return
         replaceMethod<[Now], void>(sessions, 'endExpired', (original) => (now) => {
@@ -65,7 +65,7 @@ export const hastyExhibits: readonly Exhibit[] = [
     ticket: null,
     world: { ...THREE, ...FLOODED },
     checkers: ['steadiness'],
-    operate: ({ clients }) => replaceMethod<[], boolean>(clients, 'mustWait', () => () => false),
+    patch: ({ clients }) => replaceMethod<[], boolean>(clients, 'mustWait', () => () => false),
   },
   {
     name: 'a-hole-is-damage',
@@ -74,7 +74,7 @@ export const hastyExhibits: readonly Exhibit[] = [
     faults: POWER_CUTS,
     world: { disk: { accessMin: 0.02, accessMax: 0.2, syncMin: 0.5, syncMax: 300, throughput: 200_000, lieFor: 0, holes: 1 }, dataMax: 12_000 },
     checkers: ['no-crash', 'liveness'],
-    operate: (peer) =>
+    patch: (peer) =>
       replaceMethod<[readonly RecoveryEffect[], Now], void>(peer.store, 'onRecovery', (original) => (effects, now) => {
         if (effects.some((effect) => effect.kind === 'note' && effect.name === 'torn-tail-cut')) peer.diskFailed('CRC check failed')
         else original(effects, now)

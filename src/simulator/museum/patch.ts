@@ -15,7 +15,7 @@ export interface EncodedTxn {
 }
 
 /** An event or an effect of a leader or a learner, with the fields that exhibits look at. */
-export interface Passing {
+export interface EventOrEffect {
   readonly kind: string
   readonly packet?: QuorumPacket
   readonly connection?: number
@@ -30,7 +30,7 @@ export interface Passing {
   readonly logged?: readonly EncodedTxn[]
   readonly reload?: boolean
   readonly reason?: string
-  readonly event?: Passing
+  readonly event?: EventOrEffect
 }
 
 /** A role laid open: `Leading` or `Following`. */
@@ -40,8 +40,8 @@ export interface OpenRole {
   readonly over: boolean
   readonly pipeline: { readonly pipeline: OpenPipeline } | null
   readonly sessions: OpenSessionWatch | null
-  step(event: Passing, now: Now): void
-  carryOut(effect: Passing, now: Now): void
+  step(event: EventOrEffect, now: Now): void
+  carryOut(effect: EventOrEffect, now: Now): void
 }
 
 /** The leader's `SessionWatch` laid open. */
@@ -69,8 +69,8 @@ export function replaceMethod<Args extends readonly unknown[], Result>(
   methods[name] = make(original.bind(target))
 }
 
-/** Shows every new role of a server to `operate`, before it begins; several may look, one after the other. */
-export function onRole(peer: Peer, mode: 'leader' | 'learner', operate: (role: OpenRole) => void): void {
+/** Shows every new role of a server to `patch`, before it begins; several may look, one after the other. */
+export function onRole(peer: Peer, mode: 'leader' | 'learner', patch: (role: OpenRole) => void): void {
   let role = peer.role
   const earlier = Object.getOwnPropertyDescriptor(peer, 'role')?.set
   Object.defineProperty(peer, 'role', {
@@ -79,41 +79,41 @@ export function onRole(peer: Peer, mode: 'leader' | 'learner', operate: (role: O
       earlier?.(next)
       role = next
       if (next === null || next.mode === 'standalone') return
-      if ((next.mode === 'leader') === (mode === 'leader')) operate(next as unknown as OpenRole)
+      if ((next.mode === 'leader') === (mode === 'leader')) patch(next as unknown as OpenRole)
     },
   })
 }
 
-/** Shows a role to `operate` once its pipeline is there. */
-export function onServing(peer: Peer, mode: 'leader' | 'learner', operate: (role: OpenRole & { readonly pipeline: object }) => void): void {
+/** Shows a role to `patch` once its pipeline is there. */
+export function onServing(peer: Peer, mode: 'leader' | 'learner', patch: (role: OpenRole & { readonly pipeline: object }) => void): void {
   onRole(peer, mode, (role) => {
     replaceMethod<[Epoch, Now], void>(role, 'serve', (original) => (epoch, now) => {
       original(epoch, now)
-      if (role.pipeline !== null) operate(role as OpenRole & { readonly pipeline: object })
+      if (role.pipeline !== null) patch(role as OpenRole & { readonly pipeline: object })
     })
   })
 }
 
 /** Whatever the machine of a role is told, `rewrite` tells it instead. */
-export function rewriteEvents(role: OpenRole, rewrite: (event: Passing, now: Now) => readonly Passing[]): void {
-  replaceMethod<[Passing, Now], void>(role, 'step', (original) => (event, now) => {
+export function rewriteEvents(role: OpenRole, rewrite: (event: EventOrEffect, now: Now) => readonly EventOrEffect[]): void {
+  replaceMethod<[EventOrEffect, Now], void>(role, 'step', (original) => (event, now) => {
     for (const other of rewrite(event, now)) original(other, now)
   })
 }
 
 /** Whatever the machine of a role wants done in one step, what `rewrite` makes of it is done instead. */
-export function rewriteEffects(role: OpenRole, rewrite: (effects: readonly Passing[], now: Now) => readonly Passing[]): void {
-  let collected: Passing[] | null = null
+export function rewriteEffects(role: OpenRole, rewrite: (effects: readonly EventOrEffect[], now: Now) => readonly EventOrEffect[]): void {
+  let collected: EventOrEffect[] | null = null
   let carryOut: OpenRole['carryOut'] = () => {}
-  replaceMethod<[Passing, Now], void>(role, 'carryOut', (original) => {
+  replaceMethod<[EventOrEffect, Now], void>(role, 'carryOut', (original) => {
     carryOut = original
     return (effect, now) => {
       if (collected === null) original(effect, now)
       else collected.push(effect)
     }
   })
-  replaceMethod<[Passing, Now], void>(role, 'step', (original) => (event, now) => {
-    const effects: Passing[] = []
+  replaceMethod<[EventOrEffect, Now], void>(role, 'step', (original) => (event, now) => {
+    const effects: EventOrEffect[] = []
     collected = effects
     original(event, now)
     collected = null
@@ -125,7 +125,7 @@ export function rewriteEffects(role: OpenRole, rewrite: (effects: readonly Passi
 }
 
 /** Does something at the end of the present turn, when the machine that is at work now has come to rest. */
-export class Afterwards {
+export class EndOfTurn {
   private readonly actions: ((now: Now) => void)[] = []
 
   constructor(peer: Peer) {

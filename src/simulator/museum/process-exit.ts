@@ -25,7 +25,7 @@ export const survivalExhibits: readonly Exhibit[] = [
     ticket: null,
     world: QUIET_EPOCHS,
     checkers: ['no-crash'],
-    operate: cutToEpochStart,
+    patch: cutToEpochStart,
   },
   {
     name: 'unknown-transaction-is-fatal',
@@ -33,7 +33,7 @@ export const survivalExhibits: readonly Exhibit[] = [
     ticket: null,
     faults: ['unknownProposal', 'crash'],
     checkers: ['no-crash'],
-    operate: (peer) =>
+    patch: (peer) =>
       onRole(peer, 'learner', (role) =>
         replaceMethod<[string, Now], void>(role, 'giveUp', (original) => (reason, now) => {
           assert(!reason.includes('unsupported transaction type'), reason)
@@ -47,7 +47,7 @@ export const survivalExhibits: readonly Exhibit[] = [
     ticket: null,
     faults: ['stop'],
     checkers: ['obedience'],
-    operate: ({ life }) =>
+    patch: ({ life }) =>
       replaceMethod<unknown[], void>(life, 'elected', (original) => (...result) => {
         if (life.phase === 'stopping') life.phase = 'LOOKING'
         original(...result)

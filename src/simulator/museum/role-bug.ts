@@ -4,7 +4,7 @@
  * It remembers nothing outside of the machine.
  */
 import type { Peer } from '../../peer/index.ts'
-import { Afterwards, onRole, type Passing, rewriteEffects, rewriteEvents } from './patch.ts'
+import { EndOfTurn, type EventOrEffect, onRole, rewriteEffects, rewriteEvents } from './patch.ts'
 
 /** A machine laid open: a `LeaderState` or a `LearnerState`. */
 export type OpenMachine = Record<string, unknown>
@@ -13,9 +13,9 @@ export interface RoleBug {
   /** Changes a machine that has just been made. */
   readonly begin?: (machine: OpenMachine) => void
   /** What the machine is told instead of this event. */
-  readonly events?: (machine: OpenMachine, event: Passing) => readonly Passing[]
+  readonly events?: (machine: OpenMachine, event: EventOrEffect) => readonly EventOrEffect[]
   /** What is done instead of what the machine wants to be done after one step. */
-  readonly effects?: (machine: OpenMachine, effects: readonly Passing[]) => readonly Passing[]
+  readonly effects?: (machine: OpenMachine, effects: readonly EventOrEffect[]) => readonly EventOrEffect[]
 }
 
 /** What is wrong with leaders, and with learners. */
@@ -25,13 +25,13 @@ export interface RoleBugs {
 }
 
 /** An effect that only bugs have: the machine is told this when it has come to rest. */
-export function tell(event: Passing): Passing {
+export function tell(event: EventOrEffect): EventOrEffect {
   return { kind: 'tell', event }
 }
 
 /** Plants a bug in the roles that a server will have. */
 export function plant(peer: Peer, bugs: RoleBugs): void {
-  const afterwards = new Afterwards(peer)
+  const afterwards = new EndOfTurn(peer)
   for (const mode of ['leader', 'learner'] as const) {
     const { begin, events, effects } = bugs[mode] ?? {}
     if (bugs[mode] === undefined) continue

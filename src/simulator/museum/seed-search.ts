@@ -2,7 +2,7 @@
 import type { CreateServer } from '../ensemble.ts'
 import { type RunResult, runEnsemble, violations } from '../run.ts'
 import { eventsOf, runSmall, type SmallRun, shrinkRun } from '../shrink.ts'
-import { type Exhibit, huntingGround, withBug } from './exhibit.ts'
+import { type Exhibit, searchOptions, withBug } from './exhibit.ts'
 
 /** Where an exhibit was found. Plain data, for JSON. */
 export interface Finding {
@@ -22,10 +22,10 @@ export interface Catch {
 const SHRINKING = 48
 
 /** The first seed from `from` on, of at most `seeds`, that shows the exhibit; null: none does. */
-export function hunt(exhibit: Exhibit, from: bigint, seeds: bigint): Finding | null {
+export function findSeed(exhibit: Exhibit, from: bigint, seeds: bigint): Finding | null {
   const createServer = withBug(exhibit)
   for (let seed = from; seed < from + seeds; seed++) {
-    const options = huntingGround(exhibit, seed)
+    const options = searchOptions(exhibit, seed)
     const result = runEnsemble(options, createServer)
     const { checker } = caught(exhibit, result)
     if (checker === null) continue
@@ -37,7 +37,7 @@ export function hunt(exhibit: Exhibit, from: bigint, seeds: bigint): Finding | n
 
 /** Runs what was found again, as the seed has it or made small. */
 export function replay(exhibit: Exhibit, { seed, small }: Finding, which: 'seed' | 'small', createServer: CreateServer = withBug(exhibit)): Catch {
-  const options = huntingGround(exhibit, BigInt(seed))
+  const options = searchOptions(exhibit, BigInt(seed))
   return caught(exhibit, which === 'seed' ? runEnsemble(options, createServer) : runSmall(options, small, createServer))
 }
 

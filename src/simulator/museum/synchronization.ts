@@ -2,7 +2,7 @@
 import type { Zxid } from '../../kernel/index.ts'
 import { quorumPacket } from '../../wire/index.ts'
 import { COMING_AND_GOING, type Exhibit, LEADERS_LOST } from './exhibit.ts'
-import { type Passing, replaceMethod } from './patch.ts'
+import { type EventOrEffect, replaceMethod } from './patch.ts'
 import { tell } from './role-bug.ts'
 
 const DIVERGED = ['committed-order', 'durability', 'no-crash', 'liveness']
@@ -108,8 +108,8 @@ export const synchronizationExhibits: readonly Exhibit[] = [
     ticket: 'ZOOKEEPER-1367',
     faults: LEADERS_LOST,
     checkers: ['expiry', 'ephemerals', 'liveness', 'durability'],
-    operate: (peer) =>
-      replaceMethod<[Passing['txn']], void>(peer, 'apply', (original) => (txn) => {
+    patch: (peer) =>
+      replaceMethod<[EventOrEffect['txn']], void>(peer, 'apply', (original) => (txn) => {
         const before = new Set(peer.database.sessions.keys())
         original(txn)
         for (const session of [...peer.database.sessions.keys()]) if (!before.has(session)) peer.database.sessions.delete(session)
@@ -117,6 +117,6 @@ export const synchronizationExhibits: readonly Exhibit[] = [
   },
 ]
 
-function moveCut(effects: readonly Passing[], by: Zxid): readonly Passing[] {
+function moveCut(effects: readonly EventOrEffect[], by: Zxid): readonly EventOrEffect[] {
   return effects.map((effect) => (effect.kind === 'truncate' ? { ...effect, zxid: (effect.zxid ?? 0n) + by } : effect))
 }

@@ -9,7 +9,7 @@ import type { ClientRequest, History, Operation } from '../workload/history.ts'
 import type { Workload } from '../workload/scripted-client.ts'
 
 /** What has to be done, and who wants to know how it ended. */
-interface Errand {
+interface PendingRequest {
   readonly request: ClientRequest
   readonly onEnd: (operation: Operation) => void
 }
@@ -23,12 +23,12 @@ interface Wish {
   holds: boolean
 }
 
-export class Hands implements Workload {
+export class ManualClient implements Workload {
   private readonly name: string
   private readonly history: History
   private readonly say: (text: string) => void
-  private readonly errands: Errand[] = []
-  private readonly waiting = new Map<ClientRequest, Errand['onEnd']>()
+  private readonly errands: PendingRequest[] = []
+  private readonly waiting = new Map<ClientRequest, PendingRequest['onEnd']>()
   private readonly locks = new Map<string, Wish>()
 
   /** @param say hears what the client has learned, sentence by sentence */
@@ -74,7 +74,7 @@ export class Hands implements Workload {
     onEnd?.(operation)
   }
 
-  private ask(request: ClientRequest, onEnd: Errand['onEnd']): void {
+  private ask(request: ClientRequest, onEnd: PendingRequest['onEnd']): void {
     this.errands.push({ request, onEnd })
   }
 

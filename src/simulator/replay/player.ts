@@ -4,7 +4,7 @@ import { CreateMode } from '../../wire/index.ts'
 import type { Ensemble } from '../ensemble.ts'
 import type { ClientRequest } from '../workload/history.ts'
 import { type Action, ActionError } from './action.ts'
-import { Hands } from './manual-client.ts'
+import { ManualClient } from './manual-client.ts'
 
 /** What lets the time of a world pass: the world itself, or the `Programs` that live in it. */
 export interface Driver {
@@ -33,7 +33,7 @@ export class Player {
   private readonly ensemble: Ensemble
   private readonly driver: Driver
   private readonly options: PlayerOptions
-  private readonly clients = new Map<string, Hands>()
+  private readonly clients = new Map<string, ManualClient>()
   /** In the order of time. */
   private readonly actions: Action[]
 
@@ -92,17 +92,17 @@ export class Player {
     }
   }
 
-  private have(name: string, does: (client: Hands) => void): void {
+  private have(name: string, does: (client: ManualClient) => void): void {
     does(this.clients.get(name) ?? this.newClient(name))
     // It would look into its list by itself, but only a few times a second.
     this.ensemble.world.tell(name, { kind: 'timeout', timer: 'think' })
   }
 
-  private newClient(name: string): Hands {
+  private newClient(name: string): ManualClient {
     const { ensemble } = this
     const { known, onSaid } = this.options
     if (ensemble.world.has(name)) throw new ActionError(`${name} acts by itself: choose another name for a client of yours`)
-    const client = new Hands(name, ensemble.history, (text) => onSaid?.(name, text))
+    const client = new ManualClient(name, ensemble.history, (text) => onSaid?.(name, text))
     this.clients.set(name, client)
     const servers = known && ensemble.members.filter((member) => known.includes(member.name)).map(({ address }) => address)
     ensemble.addClient(name, client, servers, DEPTH)

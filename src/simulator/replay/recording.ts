@@ -11,7 +11,7 @@ import { LogBook } from './log-view.ts'
 import { type Packet, Packets } from './packets.ts'
 
 /** One server from this moment on, until its next picture. */
-export interface Picture {
+export interface ServerSnapshot {
   readonly at: Millis
   readonly host: string
   readonly role: 'down' | 'starting' | 'looking' | 'leading' | 'following' | 'observing' | 'alone'
@@ -35,7 +35,7 @@ export interface Picture {
 }
 
 /** A machine says what it does, and which rule it follows. */
-export interface Saying {
+export interface NoteEvent {
   readonly at: Millis
   readonly host: string
   /** The name of the note, such as `proposed`. */
@@ -44,7 +44,7 @@ export interface Saying {
 }
 
 /** A promise that did not hold, in the moment in which it was seen. */
-export interface BrokenPromise {
+export interface Violation {
   readonly at: Millis
   readonly checker: string
   readonly sentence: string
@@ -52,12 +52,12 @@ export interface BrokenPromise {
 }
 
 /** All that a view needs of a run. */
-export interface Film {
+export interface Recording {
   readonly packets: readonly Packet[]
   /** In the order of time, for all servers. */
-  readonly pictures: readonly Picture[]
-  readonly sayings: readonly Saying[]
-  readonly broken: readonly BrokenPromise[]
+  readonly pictures: readonly ServerSnapshot[]
+  readonly sayings: readonly NoteEvent[]
+  readonly broken: readonly Violation[]
   /** What each transaction does, in a few words. */
   readonly transactions: ReadonlyMap<Zxid, string>
 }
@@ -66,10 +66,10 @@ export interface Film {
 const LOG_SHOWN = 24
 
 /** Films an ensemble: it is told every step, and looks at the servers when something has happened to them. */
-export class Camera implements Film {
-  readonly pictures: Picture[] = []
-  readonly sayings: Saying[] = []
-  readonly broken: BrokenPromise[] = []
+export class TraceRecorder implements Recording {
+  readonly pictures: ServerSnapshot[] = []
+  readonly sayings: NoteEvent[] = []
+  readonly broken: Violation[] = []
   private readonly heard = new Packets()
   private logs = new LogBook()
   private readonly watchers: () => readonly Checker[]
@@ -80,7 +80,7 @@ export class Camera implements Film {
   private readonly changed = new Set<string>()
   private readonly latest = new Map<string, string>()
   /** What was known of a server before it went down: its disk still has it. */
-  private readonly known = new Map<string, Pick<Picture, 'epochs' | 'applied'>>()
+  private readonly known = new Map<string, Pick<ServerSnapshot, 'epochs' | 'applied'>>()
 
   /** @param watchers makes those who watch over the promises of an ensemble while it runs */
   constructor(watchers: () => readonly Checker[] = () => []) {
@@ -149,13 +149,13 @@ export class Camera implements Film {
     this.pictures.push({ at, ...picture })
   }
 
-  private logOf(host: string): Pick<Picture, 'log' | 'earlier' | 'durable' | 'cut'> {
+  private logOf(host: string): Pick<ServerSnapshot, 'log' | 'earlier' | 'durable' | 'cut'> {
     const { zxids, durable, cut } = this.logs.of(host)
     return { log: zxids.slice(-LOG_SHOWN), earlier: Math.max(0, zxids.length - LOG_SHOWN), durable, cut: cut.slice(-LOG_SHOWN) }
   }
 }
 
-function pictureOf(server: unknown): Omit<Picture, 'at' | 'host' | 'log' | 'earlier' | 'durable' | 'cut'> {
+function pictureOf(server: unknown): Omit<ServerSnapshot, 'at' | 'host' | 'log' | 'earlier' | 'durable' | 'cut'> {
   const nothing = {
     phase: '',
     serving: false,
@@ -182,7 +182,7 @@ function pictureOf(server: unknown): Omit<Picture, 'at' | 'host' | 'log' | 'earl
   }
 }
 
-const ROLES: readonly (readonly [string, Picture['role']])[] = [
+const ROLES: readonly (readonly [string, ServerSnapshot['role']])[] = [
   ['leading', 'leading'],
   ['following', 'following'],
   ['observing', 'observing'],

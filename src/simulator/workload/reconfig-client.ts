@@ -1,18 +1,18 @@
 /** A person who changes the members of an ensemble while it works: one request after the other, each until it is answered or hopeless. */
 import { type Codec, decode, JuteWriter } from '../../jute/index.ts'
-import { ArrivedBytes, type Millis, type Now, type Prng } from '../../kernel/index.ts'
+import { type Millis, type Now, type Prng, ReceiveBuffer } from '../../kernel/index.ts'
 import { formatServerLine, type QuorumServer } from '../../quorum/index.ts'
 import { ConnectRequest, KeeperErrorCode, OpCode, ReconfigRequest, ReplyHeader, RequestHeader } from '../../wire/index.ts'
 import type { HostEffect, HostEvent, HostedMachine } from '../world/boundary.ts'
 import type { ServerAddress } from './scripted-client.ts'
 
 /** What a server shall be from now on; `gone`: no member. */
-export type Part = QuorumServer['type'] | 'gone'
+export type MemberRole = QuorumServer['type'] | 'gone'
 
 /** One change that is wanted: all these servers get the same part at once. */
-export interface Order {
+export interface MembershipChange {
   readonly servers: readonly QuorumServer[]
-  readonly part: Part
+  readonly part: MemberRole
   /** Called when the change is asked for, once. */
   readonly onAsked: () => void
 }
@@ -29,9 +29,9 @@ const TRY_AGAIN: ReadonlySet<number> = new Set([KeeperErrorCode.RECONFIGINPROGRE
 export class Administrator implements HostedMachine {
   private readonly servers: readonly ServerAddress[]
   private readonly random: Prng
-  private readonly orders: Order[] = []
+  private readonly orders: MembershipChange[] = []
   private connection = 0
-  private arrived = new ArrivedBytes()
+  private arrived = new ReceiveBuffer()
   private greeted = false
   private isWorking = false
   private hasAsked = false
@@ -43,7 +43,7 @@ export class Administrator implements HostedMachine {
   }
 
   /** Adds a change to what is to be done. It begins at the next look at the list. */
-  order(order: Order): void {
+  order(order: MembershipChange): void {
     this.orders.push(order)
   }
 
@@ -80,7 +80,7 @@ export class Administrator implements HostedMachine {
     if (this.orders.length === 0) return effects
     if (!this.isWorking) this.since = elapsed
     this.isWorking = true
-    this.arrived = new ArrivedBytes()
+    this.arrived = new ReceiveBuffer()
     this.greeted = false
     this.connection--
     const { host, port } = this.random.pick(this.servers)
@@ -111,7 +111,7 @@ export class Administrator implements HostedMachine {
   }
 
   private request(): ReconfigRequest {
-    const { servers, part } = this.orders[0] as Order
+    const { servers, part } = this.orders[0] as MembershipChange
     const request = { joiningServers: null, leavingServers: null, newMembers: null, curConfigId: -1n }
     if (part === 'gone') return { ...request, leavingServers: servers.map(({ id }) => id).join() }
     return { ...request, joiningServers: servers.map((server) => `server.${server.id}=${formatServerLine({ ...server, type: part })}`).join() }

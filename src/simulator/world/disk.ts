@@ -35,7 +35,7 @@ export type Outage =
   | 'power'
 
 /** What stands after the last record of a log, although no server has written it so. */
-export type Remains =
+export type TrailingGarbage =
   /** A record that begins and does not end: a server reads up to it, and goes on. */
   | 'torn'
   /** Any bytes: a server cannot tell them from a record that has decayed, and as a rule refuses to start. */
@@ -140,7 +140,7 @@ export class SimulatedDisk {
   }
 
   /** Damages the last log file, after all that was written. */
-  corruptTail(remains: Remains): void {
+  corruptTail(remains: TrailingGarbage): void {
     const { random } = this
     const last = logFiles(this.list()).at(-1)
     if (last === undefined) return

@@ -10,7 +10,7 @@ import type { WorldOptions } from './world-options.ts'
 export type WrittenConfiguration = Extract<HostEffect, { kind: 'configure' }>
 
 /** What can be put on a host. */
-export interface Inhabitant {
+export interface HostSpec {
   /** Unique in the world; it is what the trace calls this host. */
   readonly name: string
   /** What others connect to. */
@@ -25,7 +25,7 @@ export interface Inhabitant {
 
 /** A place in the world that outlives the processes on it. `machine` and all below it are of the process that runs now. */
 export interface Host {
-  readonly inhabitant: Inhabitant
+  readonly inhabitant: HostSpec
   readonly clock: HostClock
   readonly disk: SimulatedDisk
   readonly timers: Timers
@@ -48,7 +48,7 @@ export interface Host {
 const IDLE = { turnPlanned: false, owed: 0, busy: false, interrupted: null }
 
 /** A host on which nothing runs yet, with a clock that is as wrong as the options allow. `wake` plans a look at a timer, in true time. */
-export function newHost(inhabitant: Inhabitant, random: Prng, options: WorldOptions, wake: (at: number, timer: string) => void): Host {
+export function newHost(inhabitant: HostSpec, random: Prng, options: WorldOptions, wake: (at: number, timer: string) => void): Host {
   const { driftMax, skewMax } = options.clock
   const around = (max: number) => (2 * random.float() - 1) * max
   const clock = new HostClock(1 + around(driftMax), 1_000_000 + random.below(1_000_000_000), Math.round(around(skewMax)))

@@ -1,5 +1,5 @@
 /** What is wrong with the ways between hosts. Each has a direction: from A to B may be blocked while B still reaches A. */
-export class Ways {
+export class Links {
   /** How many faults block a way. */
   private readonly blocks = new Map<string, number>()
   private readonly factors = new Map<string, number>()

@@ -8,7 +8,7 @@ import type { ConnectionId, Port } from '../../peer/index.ts'
 import type { HostEvent } from './boundary.ts'
 import { toMicros } from './clock.ts'
 import { type End, newEnd, type Segment } from './endpoint.ts'
-import { Ways } from './links.ts'
+import { Links } from './links.ts'
 
 /** Times in milliseconds. */
 export interface NetworkOptions {
@@ -32,7 +32,7 @@ export type NetworkWakeup =
   | { readonly kind: 'reset'; readonly end: End; readonly reason: string }
 
 /** What the network needs of the world around it. */
-export interface Surroundings {
+export interface NetworkEnv {
   /** True time now, in milliseconds. */
   now(): number
   /** Asks to be called back with `wakeup` at this time. */
@@ -61,12 +61,12 @@ export class SimulatedNetwork {
   private readonly stations = new Map<string, Station>()
   private readonly names = new Map<string, string>()
   private readonly addresses = new Map<string, string>()
-  private readonly ways = new Ways()
+  private readonly ways = new Links()
   private readonly random: Prng
   private readonly options: NetworkOptions
-  private readonly world: Surroundings
+  private readonly world: NetworkEnv
 
-  constructor(random: Prng, options: NetworkOptions, world: Surroundings) {
+  constructor(random: Prng, options: NetworkOptions, world: NetworkEnv) {
     this.random = random
     this.options = options
     this.world = world

@@ -9,7 +9,7 @@ import { type HostClock, toMicros } from './clock.ts'
 import { effortOf } from './cpu-cost.ts'
 import type { Outage, SimulatedDisk } from './disk.ts'
 import { EventQueue } from './event-queue.ts'
-import { endLife, type Host, type Inhabitant, newHost, type WrittenConfiguration } from './host.ts'
+import { endLife, type Host, type HostSpec, newHost, type WrittenConfiguration } from './host.ts'
 import { type NetworkWakeup, SimulatedNetwork } from './network.ts'
 import type { WorldOptions } from './world-options.ts'
 
@@ -25,7 +25,7 @@ export interface WorldStep {
 }
 
 /** The end of a process that nobody had ordered: an `exit` of its own, or an error thrown by its machine. */
-export interface Ending {
+export interface ProcessExit {
   readonly at: number
   readonly host: string
   readonly code: number
@@ -54,13 +54,13 @@ export class World {
   readonly network: SimulatedNetwork
   /** How often each note was made: the coverage marks of the run. */
   readonly marks = new Map<string, number>()
-  readonly endings: Ending[] = []
+  readonly endings: ProcessExit[] = []
   /** Called after each step; null: nobody listens, and it costs nothing. */
   onStep: ((step: WorldStep) => void) | null = null
   /** Called when a process has started or ended, in whatever way. */
   onLife: ((host: string, change: 'started' | 'ended') => void) | null = null
   /** Called when a process has ended by itself, after {@link onLife}. */
-  onEnding: ((ending: Ending) => void) | null = null
+  onEnding: ((ending: ProcessExit) => void) | null = null
   /** Steps of machines so far. */
   steps = 0
   private at = 0
@@ -93,7 +93,7 @@ export class World {
   }
 
   /** Settles an inhabitant; it does not run before {@link start}. */
-  add(inhabitant: Inhabitant): void {
+  add(inhabitant: HostSpec): void {
     const host = newHost(inhabitant, this.hostRandom.split(), this.options, (at, timer) => {
       this.queue.add(at, { kind: 'timer', host, life: host.life, timer })
     })
