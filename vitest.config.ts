@@ -16,7 +16,14 @@ export default defineConfig({
     reporters: [
       'default',
       './test/support/closing-line-reporter.ts',
-      ...(results === undefined ? [] : [['json', { outputFile: `${results}/${process.pid}.json` }] as ['json', { outputFile: string }]]),
+      ...(results === undefined
+        ? []
+        : [
+            ['json', { outputFile: `${results}/${process.pid}.json` }] as [
+              'json',
+              { outputFile: string },
+            ],
+          ]),
     ],
     // Both cores of a small machine: by itself Vitest leaves one of them idle.
     maxWorkers: '100%',
@@ -27,9 +34,18 @@ export default defineConfig({
         // The package's name means its source here, as the `paths` of tsconfig.json say to tsx and the compiler.
         resolve: {
           alias: [
-            { find: /^zookeeper-from-scratch$/, replacement: `${import.meta.dirname}/src/index.ts` },
-            { find: /^zookeeper-from-scratch\/recipes$/, replacement: `${import.meta.dirname}/src/recipes/index.ts` },
-            { find: /^zookeeper-from-scratch\/testing$/, replacement: `${import.meta.dirname}/src/testing.ts` },
+            {
+              find: /^zookeeper-from-scratch$/,
+              replacement: `${import.meta.dirname}/src/index.ts`,
+            },
+            {
+              find: /^zookeeper-from-scratch\/recipes$/,
+              replacement: `${import.meta.dirname}/src/recipes/index.ts`,
+            },
+            {
+              find: /^zookeeper-from-scratch\/testing$/,
+              replacement: `${import.meta.dirname}/src/testing.ts`,
+            },
           ],
         },
         test: {
@@ -51,12 +67,39 @@ export default defineConfig({
           hookTimeout: 180_000,
         },
       },
-      { test: { name: 'chapters', setupFiles, include: ['test/chapters/**/*.test.ts'], testTimeout: 180_000 } },
+      {
+        test: {
+          name: 'chapters',
+          setupFiles,
+          include: ['test/chapters/**/*.test.ts'],
+          testTimeout: 180_000,
+        },
+      },
       { test: { name: 'museum', include: ['test/museum/**/*.test.ts'], testTimeout: 300_000 } },
-      { test: { name: 'package', include: ['test/package/**/*.test.ts'], testTimeout: 300_000, hookTimeout: 600_000 } },
-      { test: { name: 'lab', include: ['test/lab/**/*.test.ts'], testTimeout: 180_000, hookTimeout: 120_000 } },
+      {
+        test: {
+          name: 'package',
+          include: ['test/package/**/*.test.ts'],
+          testTimeout: 300_000,
+          hookTimeout: 600_000,
+        },
+      },
+      {
+        test: {
+          name: 'lab',
+          include: ['test/lab/**/*.test.ts'],
+          testTimeout: 180_000,
+          hookTimeout: 120_000,
+        },
+      },
       { test: { name: 'versions', include: ['test/simulator/other-node.test.ts'] } },
-      { test: { name: 'exercises', include: ['test/exercises/{table,visible}.test.ts'], testTimeout: 300_000 } },
+      {
+        test: {
+          name: 'exercises',
+          include: ['test/exercises/{table,visible}.test.ts'],
+          testTimeout: 300_000,
+        },
+      },
       {
         test: {
           name: 'interop',

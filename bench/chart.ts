@@ -17,15 +17,30 @@ const HEAD = 84
 
 /** @param other what the first server is compared with */
 export function chartOf(parts: readonly Part[], other: string): string {
-  const lines = parts.flatMap(({ title, rows }) => [{ title }, ...rows.map((row) => ({ name: row.name, ratio: ratioOf(row) }))])
+  const lines = parts.flatMap(({ title, rows }) => [
+    { title },
+    ...rows.map((row) => ({ name: row.name, ratio: ratioOf(row) })),
+  ])
   const ratios = lines.flatMap((line) => ('ratio' in line ? (line.ratio ?? []) : []))
   const most = Math.max(2, ...ratios.flatMap(({ low, high }) => [high, 1 / low]))
   const at = (ratio: number) => LEFT + ((Math.log(ratio) / Math.log(most) + 1) / 2) * (RIGHT - LEFT)
   const height = HEAD + lines.length * LINE + 20
-  const picture = new Picture(WIDTH, height, `How many times as good as ${other} this project's server is`)
+  const picture = new Picture(
+    WIDTH,
+    height,
+    `How many times as good as ${other} this project's server is`,
+  )
   picture.text(WIDTH / 2, 28, `How many times as good as ${other}?`, { size: 'title' })
-  picture.text(at(1) - 12, 58, `← ${other} is better`, { anchor: 'end', tone: 'faint', size: 'small' })
-  picture.text(at(1) + 12, 58, 'this server is better →', { anchor: 'start', tone: 'faint', size: 'small' })
+  picture.text(at(1) - 12, 58, `← ${other} is better`, {
+    anchor: 'end',
+    tone: 'faint',
+    size: 'small',
+  })
+  picture.text(at(1) + 12, 58, 'this server is better →', {
+    anchor: 'start',
+    tone: 'faint',
+    size: 'small',
+  })
   picture.line(
     [
       [at(1), 46],
@@ -51,10 +66,15 @@ export function chartOf(parts: readonly Part[], other: string): string {
       ],
       tone,
     )
-    picture.circle(at(middle), y, 5, '', tone).text(WIDTH - 20, y + 5, middle.toFixed(2), { anchor: 'end', tone })
+    picture
+      .circle(at(middle), y, 5, '', tone)
+      .text(WIDTH - 20, y + 5, middle.toFixed(2), { anchor: 'end', tone })
   }
   if (parts.some(({ rows }) => isTooNoisy(rows)))
-    picture.text(WIDTH / 2, height - 14, 'The machine was too noisy to tell: measure again.', { tone: 'bad', size: 'small' })
+    picture.text(WIDTH / 2, height - 14, 'The machine was too noisy to tell: measure again.', {
+      tone: 'bad',
+      size: 'small',
+    })
   return picture.svg('npm run bench')
 }
 

@@ -55,7 +55,9 @@ export class Comparison {
       const ensembles: Ensemble[] = []
       try {
         for (const contestant of this.contestants) ensembles.push(await prepare(contestant, size))
-        await this.round(round, ensembles, (name, result) => rows.set(name, [...(rows.get(name) ?? []), result]))
+        await this.round(round, ensembles, (name, result) =>
+          rows.set(name, [...(rows.get(name) ?? []), result]),
+        )
       } finally {
         for (const ensemble of ensembles) await ensemble[Symbol.asyncDispose]()
       }
@@ -63,11 +65,18 @@ export class Comparison {
     return [...rows].map(([name, rounds]) => ({ name, rounds }))
   }
 
-  private async round(number: number, ensembles: readonly Ensemble[], add: (name: string, round: Round) => void): Promise<void> {
+  private async round(
+    number: number,
+    ensembles: readonly Ensemble[],
+    add: (name: string, round: Round) => void,
+  ): Promise<void> {
     const all = ensembles.flatMap(({ servers }) => servers)
     const turns = [...ensembles.entries()]
     if (number % 2 === 0) turns.reverse()
-    const inTurn = async (what: string, measure: (ensemble: Ensemble) => Promise<Measurement>): Promise<boolean> => {
+    const inTurn = async (
+      what: string,
+      measure: (ensemble: Ensemble) => Promise<Measurement>,
+    ): Promise<boolean> => {
       const found: Measurement[] = []
       for (const [i, ensemble] of turns) {
         const { name } = this.contestants[i] as Contestant
@@ -81,7 +90,11 @@ export class Comparison {
         }
       }
       const most = (of: (one: Measurement) => number) => Math.max(...found.map(of))
-      add(what, { figures: found.map(({ figures }) => figures), load: most(({ load }) => load), others: most(({ others }) => others) })
+      add(what, {
+        figures: found.map(({ figures }) => figures),
+        load: most(({ load }) => load),
+        others: most(({ others }) => others),
+      })
       return true
     }
     if (!(await inTurn('start to first write', (ensemble) => start(ensemble, all)))) return
@@ -89,15 +102,22 @@ export class Comparison {
       await ensemble.serving()
       return memoryOf(ensemble.servers)
     })
-    await inTurn(`memory with ${this.plan.znodes.toLocaleString('en')} znodes`, async ({ servers }) => {
-      await fill(servers, this.plan.znodes)
-      return memoryOf(servers)
-    })
+    await inTurn(
+      `memory with ${this.plan.znodes.toLocaleString('en')} znodes`,
+      async ({ servers }) => {
+        await fill(servers, this.plan.znodes)
+        return memoryOf(servers)
+      },
+    )
     for (const [name, workload] of Object.entries(this.plan.workloads))
       await inTurn(name, ({ servers }) => underLoad(servers, all, workload, this.plan.period))
   }
 }
 
 function prepare({ kind, checkout }: Contestant, size: number): Promise<Ensemble> {
-  return Ensemble.prepare(new Array<Kind>(size).fill(kind), { tickTime: 2000, heap: JAVA_HEAP, ...(checkout !== undefined && { checkout }) })
+  return Ensemble.prepare(new Array<Kind>(size).fill(kind), {
+    tickTime: 2000,
+    heap: JAVA_HEAP,
+    ...(checkout !== undefined && { checkout }),
+  })
 }

@@ -60,34 +60,59 @@ export class Family {
   /** Changes the child that {@link watch} has read last. Its event has to arrive before the reply. */
   fire(): Request {
     const events = ++this.fired
-    return this.change(this.turn, (reply) => expectSame('the number of events', reply.events, events))
+    return this.change(this.turn, (reply) =>
+      expectSame('the number of events', reply.events, events),
+    )
   }
 
   /** The names of all children. */
   list(): Request {
-    return request(OpCode.getChildren, PathWatchRequest, { path: this.parent, watch: false }, ({ body }) => {
-      expectSame('the number of children', GetChildrenResponse.read(body).children.length, this.born)
-    })
+    return request(
+      OpCode.getChildren,
+      PathWatchRequest,
+      { path: this.parent, watch: false },
+      ({ body }) => {
+        expectSame(
+          'the number of children',
+          GetChildrenResponse.read(body).children.length,
+          this.born,
+        )
+      },
+    )
   }
 
   private change(index: number, check: (reply: Reply) => void): Request {
     const before = this.versions[index] as number
     const version = before + 1
     this.versions[index] = version
-    return request(OpCode.setData, SetDataRequest, { path: this.child(index), data: dataOf(version), version: before }, (reply) => {
-      expectSame('the version after a write', SetDataResponse.read(reply.body).stat.version, version)
-      check(reply)
-    })
+    return request(
+      OpCode.setData,
+      SetDataRequest,
+      { path: this.child(index), data: dataOf(version), version: before },
+      (reply) => {
+        expectSame(
+          'the version after a write',
+          SetDataResponse.read(reply.body).stat.version,
+          version,
+        )
+        check(reply)
+      },
+    )
   }
 
   private read(index: number, watch: boolean): Request {
     const version = this.versions[index] as number
-    return request(OpCode.getData, PathWatchRequest, { path: this.child(index), watch }, ({ body }) => {
-      const { data, stat } = GetDataResponse.read(body)
-      expectSame('the version of a znode', stat.version, version)
-      expectSame('the length of the data', data?.length, LENGTH)
-      expectSame('the version that the data names', data && versionIn(data), version)
-    })
+    return request(
+      OpCode.getData,
+      PathWatchRequest,
+      { path: this.child(index), watch },
+      ({ body }) => {
+        const { data, stat } = GetDataResponse.read(body)
+        expectSame('the version of a znode', stat.version, version)
+        expectSame('the length of the data', data?.length, LENGTH)
+        expectSame('the version that the data names', data && versionIn(data), version)
+      },
+    )
   }
 
   private child(index: number): string {
@@ -102,9 +127,14 @@ export class Family {
 
 /** Creates a znode with data. */
 export function createRequest(path: string): Request {
-  return request(OpCode.create, CreateRequest, { path, data: dataOf(0), acl: OPEN_ACL_UNSAFE, flags: 0 }, ({ body }) => {
-    expectSame('the path of a new znode', CreateResponse.read(body).path, path)
-  })
+  return request(
+    OpCode.create,
+    CreateRequest,
+    { path, data: dataOf(0), acl: OPEN_ACL_UNSAFE, flags: 0 },
+    ({ body }) => {
+      expectSame('the path of a new znode', CreateResponse.read(body).path, path)
+    },
+  )
 }
 
 function dataOf(version: number): Uint8Array {

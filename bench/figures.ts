@@ -72,7 +72,9 @@ export function ratiosOf({ rounds }: Row, kind: Kind): Spread | undefined {
 /** The geometric mean of the rows' ratios. */
 export function meanRatio(rows: readonly Row[], kind: Kind): number | undefined {
   const ratios = rows.flatMap((row) => ratiosOf(row, kind)?.middle ?? [])
-  return ratios.length === 0 ? undefined : Math.exp(ratios.reduce((sum, ratio) => sum + Math.log(ratio), 0) / ratios.length)
+  return ratios.length === 0
+    ? undefined
+    : Math.exp(ratios.reduce((sum, ratio) => sum + Math.log(ratio), 0) / ratios.length)
 }
 
 /** Whether other processes were busy during most measurements: then the rows tell nothing. */
@@ -87,10 +89,17 @@ export function doubtsAbout(rows: readonly Row[]): string[] {
   const limited = mostly(rows, ({ load }) => load > FULL_LOAD)
   const doubts: string[] = []
   if (isTooNoisy(rows))
-    doubts.push('The machine was too noisy to tell: other processes were busy during most measurements. Measure again when it is quiet.')
-  else if (noisy.length > 0) doubts.push(`Other processes were busy during these measurements, so do not rely on them: ${names(noisy)}.`)
+    doubts.push(
+      'The machine was too noisy to tell: other processes were busy during most measurements. Measure again when it is quiet.',
+    )
+  else if (noisy.length > 0)
+    doubts.push(
+      `Other processes were busy during these measurements, so do not rely on them: ${names(noisy)}.`,
+    )
   if (limited.length > 0)
-    doubts.push(`The program that makes the load could not go faster, so the servers may be faster than shown: ${names(limited)}.`)
+    doubts.push(
+      `The program that makes the load could not go faster, so the servers may be faster than shown: ${names(limited)}.`,
+    )
   return doubts
 }
 

@@ -18,7 +18,10 @@ const data = new Uint8Array(100)
 const PIECES: Readonly<Record<string, Piece>> = {
   'codec: a request written and read': () => {
     for (let i = 0; i < STEPS; i++) {
-      const { path } = decode(CreateRequest, encode(CreateRequest, { path: `/parent/${i}`, data, acl: OPEN_ACL_UNSAFE, flags: 0 }))
+      const { path } = decode(
+        CreateRequest,
+        encode(CreateRequest, { path: `/parent/${i}`, data, acl: OPEN_ACL_UNSAFE, flags: 0 }),
+      )
       if (path.length < 9) throw new Error(`the codec has read ${path}`)
     }
     return STEPS
@@ -34,18 +37,28 @@ const PIECES: Readonly<Record<string, Piece>> = {
     const watches = new Watches()
     for (let i = 0; i < STEPS; i++) watches.addData(`/${i}`, i % 100)
     let fired = 0
-    for (let i = 0; i < STEPS; i++) fired += watches.fire({ type: 'NodeDataChanged', path: `/${i}` }).length
+    for (let i = 0; i < STEPS; i++)
+      fired += watches.fire({ type: 'NodeDataChanged', path: `/${i}` }).length
     return fired
   },
-  'simulator: a step of a machine': () => runEnsemble(ensembleOptions(1n, { duration: 5000 }), createPeer, { faults: [] }).steps,
+  'simulator: a step of a machine': () =>
+    runEnsemble(ensembleOptions(1n, { duration: 5000 }), createPeer, { faults: [] }).steps,
 }
 
 /**
  * Measures each part in turn, again and again.
  * @param time how long each part has in each round, in ms
  */
-export async function measureInside(rounds: number, time: number, tell: (what: string) => void): Promise<Row[]> {
-  const found = Object.entries(PIECES).map(([name, piece]) => ({ name, piece, rounds: [] as Round[] }))
+export async function measureInside(
+  rounds: number,
+  time: number,
+  tell: (what: string) => void,
+): Promise<Row[]> {
+  const found = Object.entries(PIECES).map(([name, piece]) => ({
+    name,
+    piece,
+    rounds: [] as Round[],
+  }))
   // The engine makes fast what it has seen often: the first round does not count.
   for (let round = 0; round <= rounds; round++) {
     for (const { name, piece, rounds: results } of found) {

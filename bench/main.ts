@@ -44,10 +44,16 @@ await main()
 async function main(): Promise<void> {
   const command = new Command('bench')
     .description('measures how fast the servers are')
-    .option('--vs <other>', 'what to compare with: java (Apache ZooKeeper), or the folder of another checkout')
+    .option(
+      '--vs <other>',
+      'what to compare with: java (Apache ZooKeeper), or the folder of another checkout',
+    )
     .option('--inside', 'measure only the codec, the tree, the watches and the simulator')
     .option('--quick', 'take less than a minute; the figures are rough')
-    .option('--only <loads>', `measure only some of these loads, separated by commas: ${Object.keys(WORKLOADS).join(', ')}`)
+    .option(
+      '--only <loads>',
+      `measure only some of these loads, separated by commas: ${Object.keys(WORKLOADS).join(', ')}`,
+    )
     .option('--json <file>', 'write all measurements to this file')
     .option('--chart <file>', 'draw the ratios, and write the picture to this SVG file')
     .parse()
@@ -63,41 +69,70 @@ async function main(): Promise<void> {
   const { parts, failures } = options.inside ? await inside(options) : await outside(options)
   for (const failure of failures) console.log(`✗ ${failure}`)
   if (failures.length > 0) process.exitCode = 1
-  const machine = { date: new Date().toISOString(), node: process.version, processor: cpus()[0]?.model, cores: cpus().length }
+  const machine = {
+    date: new Date().toISOString(),
+    node: process.version,
+    processor: cpus()[0]?.model,
+    cores: cpus().length,
+  }
   await withFiles(() => {
-    if (options.json !== undefined) writeFileSync(options.json, `${JSON.stringify({ ...machine, ...options, parts, failures }, null, 2)}\n`)
-    if (options.chart !== undefined) writeFileSync(options.chart, chartOf(parts, otherOf(options.vs).name))
+    if (options.json !== undefined)
+      writeFileSync(
+        options.json,
+        `${JSON.stringify({ ...machine, ...options, parts, failures }, null, 2)}\n`,
+      )
+    if (options.chart !== undefined)
+      writeFileSync(options.chart, chartOf(parts, otherOf(options.vs).name))
   })
 }
 
 /** Why these options make no sense together, or cannot be had here. */
 function faultOf({ vs, inside, only, chart }: Options): string | undefined {
   const unknown = only?.split(',').find((name) => !Object.hasOwn(WORKLOADS, name))
-  if (unknown !== undefined) return `there is no load called ${unknown}. Choose from ${Object.keys(WORKLOADS).join(', ')}`
-  if (inside && vs !== undefined) return '--inside measures only this checkout, so it cannot be combined with --vs'
+  if (unknown !== undefined)
+    return `there is no load called ${unknown}. Choose from ${Object.keys(WORKLOADS).join(', ')}`
+  if (inside && vs !== undefined)
+    return '--inside measures only this checkout, so it cannot be combined with --vs'
   if (chart !== undefined && vs === undefined) return '--chart draws ratios, so it needs --vs'
-  if (vs === 'java') return missing([java]) === '' ? undefined : `--vs java needs ${missing([java])}`
+  if (vs === 'java')
+    return missing([java]) === '' ? undefined : `--vs java needs ${missing([java])}`
   if (vs === undefined) return undefined
-  if (!existsSync(join(vs, 'src/cli/zk-server.ts'))) return `--vs ${vs}: this folder is not a checkout of this project`
-  return existsSync(join(vs, 'node_modules')) ? undefined : `--vs ${vs}: type npm ci in this folder first`
+  if (!existsSync(join(vs, 'src/cli/zk-server.ts')))
+    return `--vs ${vs}: this folder is not a checkout of this project`
+  return existsSync(join(vs, 'node_modules'))
+    ? undefined
+    : `--vs ${vs}: type npm ci in this folder first`
 }
 
 async function inside({ quick }: Options): Promise<Result> {
   const { measureInside } = await import('./inside.ts')
-  const rows = await measureInside(quick ? 3 : 10, quick ? 500 : 1000, (what) => progress.tell(what))
+  const rows = await measureInside(quick ? 3 : 10, quick ? 500 : 1000, (what) =>
+    progress.tell(what),
+  )
   tell('inside the server', rows)
   return { parts: [{ title: 'inside the server', rows }], failures: [] }
 }
 
 async function outside({ quick, only, vs }: Options): Promise<Result> {
   const names = only?.split(',') ?? Object.keys(WORKLOADS)
-  const plan: Plan = { ...(quick ? QUICK : FULL), workloads: Object.fromEntries(Object.entries(WORKLOADS).filter(([name]) => names.includes(name))) }
-  const contestants: Contestant[] = [{ name: 'this', kind: 'ours' }, ...(vs === undefined ? [] : [otherOf(vs)])]
+  const plan: Plan = {
+    ...(quick ? QUICK : FULL),
+    workloads: Object.fromEntries(
+      Object.entries(WORKLOADS).filter(([name]) => names.includes(name)),
+    ),
+  }
+  const contestants: Contestant[] = [
+    { name: 'this', kind: 'ours' },
+    ...(vs === undefined ? [] : [otherOf(vs)]),
+  ]
   const comparison = new Comparison(contestants, plan, (what) => progress.tell(what))
   await comparison.rehearse()
   const parts: Part[] = []
   for (const size of SIZES) {
-    const part = { title: size === 1 ? '1 server' : `${size} servers`, rows: await comparison.measure(size) }
+    const part = {
+      title: size === 1 ? '1 server' : `${size} servers`,
+      rows: await comparison.measure(size),
+    }
     parts.push(part)
     tell(part.title, part.rows, contestants[1]?.name)
   }
@@ -109,12 +144,17 @@ async function outside({ quick, only, vs }: Options): Promise<Result> {
 }
 
 function otherOf(vs = ''): Contestant {
-  return vs === 'java' ? { name: 'Java', kind: 'java' } : { name: basename(resolve(vs)), kind: 'ours', checkout: resolve(vs) }
+  return vs === 'java'
+    ? { name: 'Java', kind: 'java' }
+    : { name: basename(resolve(vs)), kind: 'ours', checkout: resolve(vs) }
 }
 
 function tell(title: string, rows: readonly Row[], other?: string): void {
   progress.clear()
-  for (const line of other === undefined ? tableOfFigures(title, rows) : tableOfRatios(title, ['this', other], rows)) console.log(line)
+  for (const line of other === undefined
+    ? tableOfFigures(title, rows)
+    : tableOfRatios(title, ['this', other], rows))
+    console.log(line)
   for (const doubt of doubtsAbout(rows)) console.log(doubt)
   console.log()
 }

@@ -29,7 +29,12 @@ export interface Measurement {
  * Puts a load on servers.
  * @param all every server that runs: what the idle ones take is not the work of other processes
  */
-export async function underLoad(servers: readonly Server[], all: readonly Server[], workload: Workload, period: Period): Promise<Measurement> {
+export async function underLoad(
+  servers: readonly Server[],
+  all: readonly Server[],
+  workload: Workload,
+  period: Period,
+): Promise<Measurement> {
   const times: number[] = []
   let phase: 'warming' | 'counted' | 'over' = 'warming'
   let hasBegun = () => {}
@@ -55,8 +60,16 @@ export async function underLoad(servers: readonly Server[], all: readonly Server
     phase = 'over'
     await working
     if (times.length === 0) throw new Error(`no request was answered in ${Math.round(elapsed)} ms`)
-    const [rate, p50, p99] = [(times.length / elapsed) * 1000, quantile(times, 0.5), quantile(times, 0.99)]
-    return { figures: { rate, p50, p99, processor: (processor / times.length) * 1000 }, load, others }
+    const [rate, p50, p99] = [
+      (times.length / elapsed) * 1000,
+      quantile(times, 0.5),
+      quantile(times, 0.99),
+    ]
+    return {
+      figures: { rate, p50, p99, processor: (processor / times.length) * 1000 },
+      load,
+      others,
+    }
   } finally {
     phase = 'over'
   }
@@ -72,7 +85,11 @@ export async function start({ servers }: Ensemble, all: readonly Server[]): Prom
 
 /** What one server holds of the machine's memory, on average. */
 export function memoryOf(servers: readonly Server[]): Measurement {
-  return { figures: { memory: servers.reduce((sum, { memory }) => sum + memory, 0) / servers.length }, load: 0, others: 0 }
+  return {
+    figures: { memory: servers.reduce((sum, { memory }) => sum + memory, 0) / servers.length },
+    load: 0,
+    others: 0,
+  }
 }
 
 function startToFirstWrite(servers: readonly Server[]): Promise<number> {
@@ -103,10 +120,17 @@ async function write(server: Server, path: string, written: () => void): Promise
 }
 
 /** Begins to look who uses the processors. The answer tells how long that was, in ms, and how many cores were busy with what. */
-export function usageOf(servers: readonly Server[]): () => { readonly elapsed: number; readonly load: number; readonly others: number } {
+export function usageOf(
+  servers: readonly Server[],
+): () => { readonly elapsed: number; readonly load: number; readonly others: number } {
   const now = () => {
     const { user, system } = process.cpuUsage()
-    return { clock: performance.now(), machine: machineTime(), servers: processorTimeOf(servers), load: (user + system) / 1000 }
+    return {
+      clock: performance.now(),
+      machine: machineTime(),
+      servers: processorTimeOf(servers),
+      load: (user + system) / 1000,
+    }
   }
   const before = now()
   return () => {

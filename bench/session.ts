@@ -24,7 +24,12 @@ export interface Request {
   readonly check: (reply: Reply) => void
 }
 
-export function request<T>(type: number, codec: Codec<T>, body: T, check: Request['check']): Request {
+export function request<T>(
+  type: number,
+  codec: Codec<T>,
+  body: T,
+  check: Request['check'],
+): Request {
   return { type, write: (writer) => codec.write(writer, body), check }
 }
 
@@ -69,14 +74,25 @@ export class Session {
   /** Begins a session with the server at this port. */
   static async open(port: number): Promise<Session> {
     const session = new Session(port)
-    const hello = { protocolVersion: 0, lastZxidSeen: 0n, timeOut: SESSION_TIMEOUT, sessionId: 0n, passwd: new Uint8Array(16), readOnly: false }
+    const hello = {
+      protocolVersion: 0,
+      lastZxidSeen: 0n,
+      timeOut: SESSION_TIMEOUT,
+      sessionId: 0n,
+      passwd: new Uint8Array(16),
+      readOnly: false,
+    }
     const answer = await new Promise<Uint8Array>((resolve, reject) => {
       session.hear = resolve
       session.fail = reject
       session.frame((out) => ConnectRequest.write(out, hello))
       session.flush()
     })
-    expectSame('the timeout of a new session', decode(ConnectResponse, answer).timeOut, SESSION_TIMEOUT)
+    expectSame(
+      'the timeout of a new session',
+      decode(ConnectResponse, answer).timeOut,
+      SESSION_TIMEOUT,
+    )
     session.hear = (frame) => session.reply(frame)
     return session
   }
@@ -85,7 +101,11 @@ export class Session {
    * Keeps `depth` requests on their way until `next` has no more, and waits for the last reply.
    * @param answered hears of each right reply, with the time it took, in ms
    */
-  run(depth: number, next: () => Request | undefined, answered: (took: number) => void = () => {}): Promise<void> {
+  run(
+    depth: number,
+    next: () => Request | undefined,
+    answered: (took: number) => void = () => {},
+  ): Promise<void> {
     return new Promise((resolve, reject) => {
       if (this.fault !== undefined) return reject(this.fault)
       this.fail = reject
@@ -171,7 +191,8 @@ export class Session {
     const asked = this.waiting.shift()
     expectSame('the number of a reply', xid, asked?.xid)
     expectSame('the error of a reply', error, 0)
-    if (zxid < this.lastZxid) throw new Error(`wrong answer: the zxid goes back from ${this.lastZxid} to ${zxid}`)
+    if (zxid < this.lastZxid)
+      throw new Error(`wrong answer: the zxid goes back from ${this.lastZxid} to ${zxid}`)
     this.lastZxid = zxid
     asked?.check({ body, events: this.events })
     return asked?.since

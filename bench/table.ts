@@ -1,5 +1,13 @@
 /** What has been measured, as a table for a terminal. */
-import { figuresOf, KINDS, type Kind, meanRatio, type Row, ratiosOf, type Spread } from './figures.ts'
+import {
+  figuresOf,
+  KINDS,
+  type Kind,
+  meanRatio,
+  type Row,
+  ratiosOf,
+  type Spread,
+} from './figures.ts'
 
 /** Which figure of a row comes first: a row has one of them. */
 const MAIN: readonly Kind[] = ['rate', 'time', 'memory']
@@ -12,23 +20,42 @@ export function mainKind(row: Row): Kind | undefined {
 /** One server's figures, each with the lowest and the highest that were measured. */
 export function tableOfFigures(title: string, rows: readonly Row[]): string[] {
   const others = OTHERS.filter((kind) => rows.some((row) => figuresOf(row, kind)))
-  const cell = (row: Row, kind: Kind | undefined) => kind && withRange(figuresOf(row, kind), readable, KINDS[kind].unit)
-  return aligned([[title, '', ...others], ...rows.map((row) => [row.name, cell(row, mainKind(row)), ...others.map((kind) => cell(row, kind))])])
+  const cell = (row: Row, kind: Kind | undefined) =>
+    kind && withRange(figuresOf(row, kind), readable, KINDS[kind].unit)
+  return aligned([
+    [title, '', ...others],
+    ...rows.map((row) => [
+      row.name,
+      cell(row, mainKind(row)),
+      ...others.map((kind) => cell(row, kind)),
+    ]),
+  ])
 }
 
 /** Two servers side by side, and how many times as good as the second one the first one is. */
-export function tableOfRatios(title: string, names: readonly [string, string], rows: readonly Row[]): string[] {
+export function tableOfRatios(
+  title: string,
+  names: readonly [string, string],
+  rows: readonly Row[],
+): string[] {
   const others = OTHERS.filter((kind) => meanRatio(rows, kind) !== undefined)
   const value = (row: Row, server: number) => {
     const kind = mainKind(row)
     const figures = kind && figuresOf(row, kind, server)
     return figures && `${readable(figures.middle)}${KINDS[kind].unit}`
   }
-  const ratio = (row: Row, kind: Kind | undefined) => kind && withRange(ratiosOf(row, kind), (number) => number.toFixed(2))
+  const ratio = (row: Row, kind: Kind | undefined) =>
+    kind && withRange(ratiosOf(row, kind), (number) => number.toFixed(2))
   const mean = (kind: Kind) => meanRatio(rows, kind)?.toFixed(2)
   return aligned([
     [title, ...names, 'ratio', ...others],
-    ...rows.map((row) => [row.name, value(row, 0), value(row, 1), ratio(row, mainKind(row)), ...others.map((kind) => ratio(row, kind))]),
+    ...rows.map((row) => [
+      row.name,
+      value(row, 0),
+      value(row, 1),
+      ratio(row, mainKind(row)),
+      ...others.map((kind) => ratio(row, kind)),
+    ]),
     ['mean of the loads', '', '', mean('rate'), ...others.map(mean)],
   ])
 }
@@ -38,13 +65,23 @@ export function readable(value: number): string {
   return value.toLocaleString('en', { maximumSignificantDigits: 3 })
 }
 
-function withRange(spread: Spread | undefined, text: (value: number) => string, unit = ''): string | undefined {
+function withRange(
+  spread: Spread | undefined,
+  text: (value: number) => string,
+  unit = '',
+): string | undefined {
   return spread && `${text(spread.middle)}${unit} (${text(spread.low)}–${text(spread.high)})`
 }
 
 function aligned(lines: readonly (readonly (string | undefined)[])[]): string[] {
-  const widths = (lines[0] ?? []).map((_, column) => Math.max(...lines.map((line) => (line[column] ?? '–').length)))
+  const widths = (lines[0] ?? []).map((_, column) =>
+    Math.max(...lines.map((line) => (line[column] ?? '–').length)),
+  )
   return lines.map((line) =>
-    line.map((cell = '–', column) => (column === 0 ? cell.padEnd(widths[0] ?? 0) : cell.padStart(widths[column] ?? 0))).join('  '),
+    line
+      .map((cell = '–', column) =>
+        column === 0 ? cell.padEnd(widths[0] ?? 0) : cell.padStart(widths[column] ?? 0),
+      )
+      .join('  '),
   )
 }

@@ -36,10 +36,14 @@ let parents = 0
 
 function asking(next: (family: Family, i: number) => Request): Workload {
   return async (servers, meter) => {
-    const sessions = await Promise.all(Array.from({ length: SESSIONS }, (_, i) => Session.open(portAt(servers, i))))
+    const sessions = await Promise.all(
+      Array.from({ length: SESSIONS }, (_, i) => Session.open(portAt(servers, i))),
+    )
     try {
       const families = sessions.map(() => new Family(`/family-${++parents}`))
-      await Promise.all(sessions.map((session, i) => inTurn(session, (families[i] as Family).birth())))
+      await Promise.all(
+        sessions.map((session, i) => inTurn(session, (families[i] as Family).birth())),
+      )
       let isOn = true
       const load = (session: Session, i: number) => {
         let asked = 0

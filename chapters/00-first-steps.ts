@@ -23,7 +23,8 @@ async function play({ seed }: ChapterOptions): Promise<readonly string[]> {
   )
   await theatre.open()
   theatre.ensemble.onObserved = ({ host, fact }) => {
-    if (fact.kind === 'flushed') theatre.think(host, 'flushed', `${host} has ${formatId(fact.zxid)} on its disk.`)
+    if (fact.kind === 'flushed')
+      theatre.think(host, 'flushed', `${host} has ${formatId(fact.zxid)} on its disk.`)
   }
   const app = await theatre.client('app', theatre.followers)
   await settled(theatre)
@@ -35,21 +36,33 @@ async function play({ seed }: ChapterOptions): Promise<readonly string[]> {
   theatre.ensemble.world.crash(old, 'power')
   theatre.say('fault', 'fault', `The leader, ${old}, loses power.`)
   const failedAt = theatre.now
-  await theatre.until('the application is back', () => theatre.leader !== '' && theatre.leader !== old && app.state().connection === 'CONNECTED')
+  await theatre.until(
+    'the application is back',
+    () => theatre.leader !== '' && theatre.leader !== old && app.state().connection === 'CONNECTED',
+  )
   await settled(theatre)
   const silence = ((theatre.now - failedAt) / 1000).toFixed(1)
-  theatre.say('aside', 'again', `${silence} seconds later, ${theatre.leader} is the leader, and the application sells the next seat.`)
+  theatre.say(
+    'aside',
+    'again',
+    `${silence} seconds later, ${theatre.leader} is the leader, and the application sells the next seat.`,
+  )
   await theatre.answer(app.create('/seat-2', { data: 'Ben' }))
   await settled(theatre)
   const { children } = await theatre.answer(app.getChildren('/'))
-  theatre.say('aside', 'end', `The remaining servers have: ${children.filter((name) => name !== 'zookeeper').join(', ')}.`)
+  theatre.say(
+    'aside',
+    'end',
+    `The remaining servers have: ${children.filter((name) => name !== 'zookeeper').join(', ')}.`,
+  )
   return theatre.lines
 }
 
 /** Until all servers that run serve in one epoch, and nothing is on its way. */
 async function settled(theatre: AsyncDemo): Promise<void> {
   const { world, members } = theatre.ensemble
-  const epochs = () => new Set(members.filter(({ name }) => world.isUp(name)).map(({ serving }) => serving?.epoch))
+  const epochs = () =>
+    new Set(members.filter(({ name }) => world.isUp(name)).map(({ serving }) => serving?.epoch))
   await theatre.until('all serve', () => epochs().size === 1 && !epochs().has(undefined))
   await theatre.wait(50)
 }
@@ -60,7 +73,12 @@ function tells({ name, text }: Message): boolean {
 }
 
 function telling(): RenderOptions {
-  return { hosts: ['app', 's1', 's2', 's3'], tells, notes: new Set(['flushed']), omits: new Set(['opening']) }
+  return {
+    hosts: ['app', 's1', 's2', 's3'],
+    tells,
+    notes: new Set(['flushed']),
+    omits: new Set(['opening']),
+  }
 }
 
 /** The first write alone. */

@@ -31,7 +31,10 @@ function telling(): RenderOptions {
 
 /** The scenes in which somebody says something. */
 function drawing(): RenderOptions {
-  return { ...telling(), omits: new Set(['half', 'outcomes', 'table', 'hierarchical', 'observers']) }
+  return {
+    ...telling(),
+    omits: new Set(['half', 'outcomes', 'table', 'hierarchical', 'observers']),
+  }
 }
 
 class Lesson {
@@ -71,7 +74,11 @@ class Lesson {
   }
 
   private halfIsEnough(): void {
-    this.stage.say('heading', 'half', '"HALF OF THEM ARE ENOUGH": four servers, and a broken switch')
+    this.stage.say(
+      'heading',
+      'half',
+      '"HALF OF THEM ARE ENOUGH": four servers, and a broken switch',
+    )
     this.splitEvenly(naiveQuorum('half', NAMES.slice(0, 4).map(sidOf)))
   }
 
@@ -120,27 +127,57 @@ class Lesson {
   /** What the audience knows: who was told that the seat is theirs. */
   private judge({ confirmed }: Office): void {
     const owners = confirmed.map(({ owner }) => owner)
-    const verdicts = ['No customer was told that seat-1 is sold.', `Seat-1 was sold once, to ${owners[0]}.`]
-    this.stage.say('aside', 'verdict', verdicts[owners.length] ?? `Seat-1 was sold to ${owners.join(' AND to ')}.`)
+    const verdicts = [
+      'No customer was told that seat-1 is sold.',
+      `Seat-1 was sold once, to ${owners[0]}.`,
+    ]
+    this.stage.say(
+      'aside',
+      'verdict',
+      verdicts[owners.length] ?? `Seat-1 was sold to ${owners.join(' AND to ')}.`,
+    )
   }
 
   /** A vote that is going on has three answers. */
   private outcomes(): void {
     const verifier = majority(range(1, SERVERS))
-    this.stage.say('heading', 'outcomes', 'WON, LOST, PENDING: a vote among five servers, answer by answer')
-    const steps = shuffled(NAMES, new Prng(BigInt(this.cast.indexOf('s1')))).map((name, i) => ({ name, noted: i !== 1 && i !== 3 }))
+    this.stage.say(
+      'heading',
+      'outcomes',
+      'WON, LOST, PENDING: a vote among five servers, answer by answer',
+    )
+    const steps = shuffled(NAMES, new Prng(BigInt(this.cast.indexOf('s1')))).map((name, i) => ({
+      name,
+      noted: i !== 1 && i !== 3,
+    }))
     const [yes, no] = [new Set<Sid>(), new Set<Sid>()]
     const rows = steps.map(({ name, noted }) => {
       ;(noted ? yes : no).add(sidOf(name))
-      return [`${name} ${noted ? 'has noted it' : 'is gone for good'}`, `${yes.size} yes, ${no.size} no`, outcome(verifier, yes, no)]
+      return [
+        `${name} ${noted ? 'has noted it' : 'is gone for good'}`,
+        `${yes.size} yes, ${no.size} no`,
+        outcome(verifier, yes, no),
+      ]
     })
     this.stage.show(columns(rows))
   }
 
   /** Every ensemble of up to nine servers, and every set of its servers. */
   private allSizes(): void {
-    this.stage.say('heading', 'table', 'MAJORITIES: trying every set of servers, for each ensemble size')
-    const head = ['servers', 'quorum', 'survives', 'N/2+1', 'sets tried', 'disjoint quorums', 'minutes a year']
+    this.stage.say(
+      'heading',
+      'table',
+      'MAJORITIES: trying every set of servers, for each ensemble size',
+    )
+    const head = [
+      'servers',
+      'quorum',
+      'survives',
+      'N/2+1',
+      'sets tried',
+      'disjoint quorums',
+      'minutes a year',
+    ]
     const rows = range(1, LARGEST).map((last) => {
       const sids = range(1, Number(last))
       const { smallest, survives, sets, disjoint, available } = factsOf(majority(sids), sids)
@@ -162,22 +199,34 @@ class Lesson {
       'up',
       'The last column shows the minutes per year without a quorum, if each server is up 99% of the time and servers fail independently.',
     )
-    this.stage.say('aside', 'half', `If two of four servers were enough, ${a} and ${b} would both be quorums, with no server in common.`)
+    this.stage.say(
+      'aside',
+      'half',
+      `If two of four servers were enough, ${a} and ${b} would both be quorums, with no server in common.`,
+    )
   }
 
   /** Three data centres of three servers. */
   private dataCentres(): void {
     const sids = range(1, LARGEST)
-    const groups = new Map([1, 2, 3].map((group) => [BigInt(group), range(3 * group - 2, 3 * group)]))
+    const groups = new Map(
+      [1, 2, 3].map((group) => [BigInt(group), range(3 * group - 2, 3 * group)]),
+    )
     const rules = { majority: majority(sids), hierarchical: hierarchical(groups, new Map()) }
     this.stage.say('heading', 'hierarchical', 'THREE DATA CENTRES: servers 1 2 3 · 4 5 6 · 7 8 9')
-    for (const [name, rule] of Object.entries(rules)) this.stage.say('aside', name, `${name}: ${rule.describe()}`)
+    for (const [name, rule] of Object.entries(rules))
+      this.stage.say('aside', name, `${name}: ${rule.describe()}`)
     const facts = Object.values(rules).map((rule) => factsOf(rule, sids))
-    const row = (head: string, tell: (rule: QuorumVerifier) => string) => [head, ...Object.values(rules).map(tell)]
+    const row = (head: string, tell: (rule: QuorumVerifier) => string) => [
+      head,
+      ...Object.values(rules).map(tell),
+    ]
     const survives =
       (...failed: number[]) =>
       (rule: QuorumVerifier) =>
-        rule.containsQuorum(new Set(sids.filter((sid) => !failed.includes(Number(sid))))) ? 'serves' : 'STOPS'
+        rule.containsQuorum(new Set(sids.filter((sid) => !failed.includes(Number(sid)))))
+          ? 'serves'
+          : 'STOPS'
     this.stage.show(
       columns([
         ['', ...Object.keys(rules)],
@@ -214,9 +263,15 @@ class Lesson {
     this.stage.say('aside', 'votes', 'Two of the three voters are on the other side:')
     const other = majority(voters)
     const both = new Set(['s2', 's3'].map(sidOf))
-    this.stage.show([`  s2 and s3 are ${other.containsQuorum(both) ? 'a quorum' : 'not a quorum'}: ${other.describe()}`])
+    this.stage.show([
+      `  s2 and s3 are ${other.containsQuorum(both) ? 'a quorum' : 'not a quorum'}: ${other.describe()}`,
+    ])
     const told = office.confirmed.length > 0
-    this.stage.say('aside', 'verdict', `They may sell seat-1${told ? ' too, but Ada has already been told that it is hers' : ', but s1 may not'}.`)
+    this.stage.say(
+      'aside',
+      'verdict',
+      `They may sell seat-1${told ? ' too, but Ada has already been told that it is hers' : ', but s1 may not'}.`,
+    )
   }
 }
 

@@ -4,7 +4,15 @@
  */
 import { broken } from './02-paxos/broken.ts'
 import { executed, tableOf, twoLeaders } from './02-paxos/log.ts'
-import { duel, everyOrder, firstComes, mostReported, secondProposer, strictlyGreater, twoPhases } from './02-paxos/one-decree.ts'
+import {
+  duel,
+  everyOrder,
+  firstComes,
+  mostReported,
+  secondProposer,
+  strictlyGreater,
+  twoPhases,
+} from './02-paxos/one-decree.ts'
 import { ask } from './02-paxos/question.ts'
 import { zabOnTheSameSchedule } from './02-paxos/zab.ts'
 import { columns } from './support/columns.ts'
@@ -33,7 +41,16 @@ const UNTOLD = new Set([
   'REVALIDATE',
 ])
 const TOLD = new Set([
-  ...['takes', 'value-proposed', 'accepted', 'chosen', 'given-up', 'leads', 'proposed-again', 'gap-filled'],
+  ...[
+    'takes',
+    'value-proposed',
+    'accepted',
+    'chosen',
+    'given-up',
+    'leads',
+    'proposed-again',
+    'gap-filled',
+  ],
   ...['histories-checked', 'sync-decided', 'trunc-received', 'snap-received', 'committed'],
 ])
 
@@ -59,17 +76,31 @@ function play({ seed }: ChapterOptions): readonly string[] {
   stage.say('aside', 'applied', 's1 knows what was chosen, and carries out the decrees in order:')
   stage.show(applied(many))
   stage.heal('fault', 'Everything works again.')
-  stage.say('heading', 'again', 'ONE AT A TIME: the same failures, but each decree waits for the one before')
+  stage.say(
+    'heading',
+    'again',
+    'ONE AT A TIME: the same failures, but each decree waits for the one before',
+  )
   const one = twoLeaders(new Demo(seed, {}), seed, 1)
   stage.show(tableOf(one))
   stage.show(applied(one))
   const zab = zabOnTheSameSchedule(stage, seed)
-  stage.say('aside', 'end', `In the end, these znodes exist: ${zab}. The balcony was never opened, and no customer has a seat in it.`)
+  stage.say(
+    'aside',
+    'end',
+    `In the end, these znodes exist: ${zab}. The balcony was never opened, and no customer has a seat in it.`,
+  )
   return stage.lines
 }
 
 function applied(world: PaxosWorld): string[] {
-  return columns(executed(world.server('s1').delivered).map(({ value, result }, i) => [`decree ${i + 1}`, value, result]))
+  return columns(
+    executed(world.server('s1').delivered).map(({ value, result }, i) => [
+      `decree ${i + 1}`,
+      value,
+      result,
+    ]),
+  )
 }
 
 function telling(): RenderOptions {
@@ -82,14 +113,40 @@ function telling(): RenderOptions {
 
 /** The schedule that parts the two: Multi-Paxos, then Zab. */
 function drawing(): RenderOptions {
-  const drawn = new Set(['accept', 'WANT', 'PROPOSAL', 'COMMIT', 'DIFF', 'TRUNC', 'SNAP', 'create2'])
+  const drawn = new Set([
+    'accept',
+    'WANT',
+    'PROPOSAL',
+    'COMMIT',
+    'DIFF',
+    'TRUNC',
+    'SNAP',
+    'create2',
+  ])
   const tells: RenderOptions['tells'] = ({ name, from, to }) => drawn.has(name) && from !== to
   const notes = new Set(['leads', 'proposed-again', 'chosen', 'sync-decided'])
-  const omits = new Set(['first', 'phases', 'second', 'duel', 'orders', 'highest', 'most-frequent', 'strict', 'again'])
+  const omits = new Set([
+    'first',
+    'phases',
+    'second',
+    'duel',
+    'orders',
+    'highest',
+    'most-frequent',
+    'strict',
+    'again',
+  ])
   return { ...telling(), hosts: HOSTS.slice(0, 4), tells, notes, omits }
 }
 
 runDemo(
   { play, telling, drawing, ask },
-  chapterOptions('02-paxos', 'Paxos: one value, a log of values, and Zab with the same failures.', {}, [], null, broken),
+  chapterOptions(
+    '02-paxos',
+    'Paxos: one value, a log of values, and Zab with the same failures.',
+    {},
+    [],
+    null,
+    broken,
+  ),
 )

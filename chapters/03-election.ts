@@ -4,7 +4,14 @@
  */
 import { makeZxid } from '../src/kernel/index.ts'
 import { broken } from './03-election/broken.ts'
-import { askingTimes, ofAMinority, SPREAD, untilDecided, voters, withFinalizeWait } from './03-election/counting.ts'
+import {
+  askingTimes,
+  ofAMinority,
+  SPREAD,
+  untilDecided,
+  voters,
+  withFinalizeWait,
+} from './03-election/counting.ts'
 import { saleAfterElection } from './03-election/full-ensemble.ts'
 import { hearsay, withoutRounds } from './03-election/mistakes.ts'
 import { ask } from './03-election/question.ts'
@@ -17,7 +24,14 @@ import { runDemo } from './support/run-demo.ts'
 
 const HOSTS = ['s1', 's2', 's3', 's4', 's5']
 const TOLD = new Set([
-  ...['looking', 'vote-adopted', 'later-round-joined', 'vote-of-older-round', 'quorum-of-votes', 'elected'],
+  ...[
+    'looking',
+    'vote-adopted',
+    'later-round-joined',
+    'vote-of-older-round',
+    'quorum-of-votes',
+    'elected',
+  ],
   ...['ensemble-found', 'leader-check-failed', 'challenge-lost', 'called-back'],
 ])
 /** How many elections are counted where one is not enough. */
@@ -36,7 +50,12 @@ function telling(): RenderOptions {
 /** One poll, and the server that comes late. */
 function drawing(): RenderOptions {
   const omits = new Set(['first', 'wait', 'no-rounds', 'rounds', 'ghost', 'connections', 'storm'])
-  return { hosts: HOSTS.slice(0, 3), tells: () => true, notes: new Set(['quorum-of-votes', 'elected']), omits }
+  return {
+    hosts: HOSTS.slice(0, 3),
+    tells: () => true,
+    notes: new Set(['quorum-of-votes', 'elected']),
+    omits,
+  }
 }
 
 class Polls extends Demo {
@@ -87,9 +106,15 @@ class Polls extends Demo {
 
   private poll(): void {
     this.say('heading', 'poll', 'AN ELECTION in which the best server starts last')
-    this.aside('The whole theatre had a power cut. s1 has one more change than the other servers, and takes a little longer to start.')
+    this.aside(
+      'The whole theatre had a power cut. s1 has one more change than the other servers, and takes a little longer to start.',
+    )
     const world = this.begin({ configuration: voters(3), delay: [2, 12] })
-    for (const sid of [1n, 2n, 3n]) Object.assign(world.server(sid), { currentEpoch: 1n, zxid: makeZxid(1n, sid === 1n ? 3n : 2n) })
+    for (const sid of [1n, 2n, 3n])
+      Object.assign(world.server(sid), {
+        currentEpoch: 1n,
+        zxid: makeZxid(1n, sid === 1n ? 3n : 2n),
+      })
     world.start(2n)
     world.start(3n)
     world.run(100)
@@ -104,14 +129,22 @@ class Polls extends Demo {
     world.run(world.now + 100)
     this.say('heading', 'late', 'A LATE SERVER finds an ensemble that already has a leader')
     world.crash(3n)
-    this.say('fault', 'restart', 's3 is restarted. It has the largest number and the same history as the others.')
+    this.say(
+      'fault',
+      'restart',
+      's3 is restarted. It has the largest number and the same history as the others.',
+    )
     world.run(world.now + 20)
     world.start(3n)
     this.until('s3 has found a leader', () => world.role(3n) !== 'LOOKING')
   }
 
   private lastWait(): void {
-    this.say('heading', 'wait', `THE FINAL WAIT: ${MANY} elections, with five servers starting within ${SPREAD} ms`)
+    this.say(
+      'heading',
+      'wait',
+      `THE FINAL WAIT: ${MANY} elections, with five servers starting within ${SPREAD} ms`,
+    )
     const rows = [0, 50, 200, 1000].map((wait) => {
       const { best, time } = withFinalizeWait(wait, MANY)
       return [`${wait} ms`, `${Math.round((100 * best) / MANY)} %`, `${time} ms`]
@@ -122,34 +155,59 @@ class Polls extends Demo {
   /** s3 is elected and fails; a connection between the others breaks, and on the new one s2 repeats what it has said last. */
   private rounds(name: 'no-rounds' | 'rounds', title: string): void {
     this.say('heading', name, title)
-    const [rules, tells] = name === 'rounds' ? ([{}, 'notes'] as const) : ([{ mistake: withoutRounds }, 'votes'] as const)
-    const world = this.begin({ configuration: voters(3), delay: [2, 5], glance: SLOW_GLANCE, ...rules }, tells)
+    const [rules, tells] =
+      name === 'rounds'
+        ? ([{}, 'notes'] as const)
+        : ([{ mistake: withoutRounds }, 'votes'] as const)
+    const world = this.begin(
+      { configuration: voters(3), delay: [2, 5], glance: SLOW_GLANCE, ...rules },
+      tells,
+    )
     this.quietly(() => {
       world.start(1n)
       world.run(100)
       world.start(2n)
       world.start(3n)
-      this.until('all have decided', () => [1n, 2n, 3n].every((sid) => world.role(sid) !== 'LOOKING'))
+      this.until('all have decided', () =>
+        [1n, 2n, 3n].every((sid) => world.role(sid) !== 'LOOKING'),
+      )
       world.crash(3n)
       world.run(SLOW_GLANCE - 10)
     })
-    this.say('fault', 'crash', 'All three servers have voted for s3 in round 1. Then s3 fails, before it has done anything.')
+    this.say(
+      'fault',
+      'crash',
+      'All three servers have voted for s3 in round 1. Then s3 fails, before it has done anything.',
+    )
     world.cut(1n, 2n)
     world.heal()
     this.say('fault', 'break', 'The connection between s1 and s2 breaks.')
-    this.until('the two have decided again', () => world.now > SLOW_GLANCE + 150 && [1n, 2n].every((sid) => world.role(sid) !== 'LOOKING'))
+    this.until(
+      'the two have decided again',
+      () => world.now > SLOW_GLANCE + 150 && [1n, 2n].every((sid) => world.role(sid) !== 'LOOKING'),
+    )
   }
 
   /** Everybody remembers the leader that has just died, and tells so whoever asks. */
   private ghost(): void {
-    this.say('heading', 'ghost', 'A GHOST: "if a quorum says that a server leads, it must be the leader"')
-    this.afterTheLeader({ mistake: hearsay }, 'The leader, s5, loses power. Before the other servers notice, s1 is restarted.')
+    this.say(
+      'heading',
+      'ghost',
+      'A GHOST: "if a quorum says that a server leads, it must be the leader"',
+    )
+    this.afterTheLeader(
+      { mistake: hearsay },
+      'The leader, s5, loses power. Before the other servers notice, s1 is restarted.',
+    )
     this.aside('The same again, but now the leader itself must confirm that it is leading:')
     this.afterTheLeader({}, null)
   }
 
   private afterTheLeader(rules: Pick<WorldOptions, 'mistake'>, told: string | null): void {
-    const world = this.begin({ configuration: voters(5), delay: [2, 5], glance: SLOW_GLANCE, ...rules }, told === null ? 'notes' : 'votes')
+    const world = this.begin(
+      { configuration: voters(5), delay: [2, 5], glance: SLOW_GLANCE, ...rules },
+      told === null ? 'notes' : 'votes',
+    )
     this.quietly(() => {
       for (const sid of world.servers.keys()) world.start(sid)
       this.until('a leader is established', () => world.settled)
@@ -167,15 +225,30 @@ class Polls extends Demo {
     const world = this.begin({ configuration: voters(2), delay: [2, 5] }, 'connections')
     world.start(1n)
     world.start(2n)
-    this.until('both have counted a quorum', () => [1n, 2n].every((sid) => world.server(sid).election.finalizing || world.role(sid) !== 'LOOKING'))
+    this.until('both have counted a quorum', () =>
+      [1n, 2n].every(
+        (sid) => world.server(sid).election.finalizing || world.role(sid) !== 'LOOKING',
+      ),
+    )
   }
 
   private storm(): void {
     this.say('heading', 'storm', 'IS IT A STORM? How many votes are sent')
     const rows = [3, 5, 7, 9].map((count) =>
-      [count, untilDecided(count), Math.ceil(count / 2) - 1, ofAMinority(count, 60_000), ofAMinority(count, 200)].map(String),
+      [
+        count,
+        untilDecided(count),
+        Math.ceil(count / 2) - 1,
+        ofAMinority(count, 60_000),
+        ofAMinority(count, 200),
+      ].map(String),
     )
-    this.show(columns([['servers', 'votes for one election', 'alone', 'votes in a minute', 'without back-off'], ...rows]))
+    this.show(
+      columns([
+        ['servers', 'votes for one election', 'alone', 'votes in a minute', 'without back-off'],
+        ...rows,
+      ]),
+    )
     const times = askingTimes(60_000, 3_600_000)
     const waits = times.slice(0, 4).map((time, i) => inSeconds(time - (times[i - 1] ?? 0)))
     this.aside(
@@ -185,13 +258,19 @@ class Polls extends Demo {
   }
 
   /** A new world. Told are the elections' notes, or these and the votes, or what the connections do alone. */
-  private begin(options: Omit<WorldOptions, 'seed'>, tells: 'notes' | 'votes' | 'connections' = 'votes'): ElectionWorld {
+  private begin(
+    options: Omit<WorldOptions, 'seed'>,
+    tells: 'notes' | 'votes' | 'connections' = 'votes',
+  ): ElectionWorld {
     this.begun += this.world?.now ?? 0
     const world = new ElectionWorld({ seed: this.seed, ...options })
     const isTold = ({ kind, name }: { readonly kind: string; readonly name?: string }) =>
-      tells === 'connections' ? kind === 'message' || kind === 'note' : tells === 'votes' && name === 'VOTE'
+      tells === 'connections'
+        ? kind === 'message' || kind === 'note'
+        : tells === 'votes' && name === 'VOTE'
     world.onStep = ({ host, machine, event, effects }) => {
-      const told = machine === 'connections' ? effects.filter(isTold) : tells === 'connections' ? [] : effects
+      const told =
+        machine === 'connections' ? effects.filter(isTold) : tells === 'connections' ? [] : effects
       if (told.length > 0 || event.kind === 'start') this.step(host, machine, event, told)
     }
     this.world = world
@@ -209,7 +288,8 @@ class Polls extends Demo {
 
   private until(what: string, condition: () => boolean): void {
     const world = this.world as ElectionWorld
-    if (!world.run(world.now + 60_000, condition)) throw new Error(`seed ${this.seed}: gave up waiting until ${what}`)
+    if (!world.run(world.now + 60_000, condition))
+      throw new Error(`seed ${this.seed}: gave up waiting until ${what}`)
   }
 
   private aside(text: string): void {
@@ -223,5 +303,12 @@ function inSeconds(time: number): string {
 
 runDemo(
   { play, telling, drawing, ask },
-  chapterOptions('03-election', 'Election: how servers choose a leader, and what can go wrong.', {}, [], null, broken),
+  chapterOptions(
+    '03-election',
+    'Election: how servers choose a leader, and what can go wrong.',
+    {},
+    [],
+    null,
+    broken,
+  ),
 )

@@ -5,7 +5,13 @@
 
 import { formatId, Prng, utf8, type Zxid } from '../src/kernel/index.ts'
 import { createPeer } from '../src/peer/index.ts'
-import { Ensemble, ensembleOptions, type Message, type Operation, type ServerAddress } from '../src/simulator/index.ts'
+import {
+  Ensemble,
+  ensembleOptions,
+  type Message,
+  type Operation,
+  type ServerAddress,
+} from '../src/simulator/index.ts'
 import { CreateMode } from '../src/wire/index.ts'
 import { broken } from './04-zab/broken.ts'
 import { ask } from './04-zab/question.ts'
@@ -24,8 +30,25 @@ const CASTING = 0xca57n
 const UNTOLD = new Set(['PING', 'ping', 'INITIAL', 'VOTE'])
 
 const TOLD = new Set([
-  ...['recovered', 'elected', 'discovery', 'registering', 'epoch-proposed', 'epoch-accepted', 'epoch-known', 'learner-ahead'],
-  ...['histories-checked', 'sync-decided', 'diff-received', 'trunc-received', 'snap-received', 'log-truncated', 'history-durable'],
+  ...[
+    'recovered',
+    'elected',
+    'discovery',
+    'registering',
+    'epoch-proposed',
+    'epoch-accepted',
+    'epoch-known',
+    'learner-ahead',
+  ],
+  ...[
+    'histories-checked',
+    'sync-decided',
+    'diff-received',
+    'trunc-received',
+    'snap-received',
+    'log-truncated',
+    'history-durable',
+  ],
   ...['leader-serves', 'learner-serves', 'committed'],
 ])
 
@@ -44,14 +67,24 @@ function hostsOf({ servers }: ChapterOptions): string[] {
 }
 
 function telling(options: ChapterOptions): RenderOptions {
-  return { hosts: hostsOf(options), tells: ({ name }) => !UNTOLD.has(name), notes: TOLD, headings: HEADINGS }
+  return {
+    hosts: hostsOf(options),
+    tells: ({ name }) => !UNTOLD.has(name),
+    notes: TOLD,
+    headings: HEADINGS,
+  }
 }
 
 /** A diagram shows the packets, and of the sentences only those that decide. */
 function drawing(options: ChapterOptions): RenderOptions {
   const tells = ({ name }: Message) => !UNTOLD.has(name) && name !== 'REVALIDATE'
   const notes = new Set([...HEADINGS.keys(), 'sync-decided', 'trunc-received', 'snap-received'])
-  return { ...telling(options), tells, notes, omits: new Set(['latecomer', 'session', 'last-write', 'end']) }
+  return {
+    ...telling(options),
+    tells,
+    notes,
+    omits: new Set(['latecomer', 'session', 'last-write', 'end']),
+  }
 }
 
 /** The play: who does what is drawn from the seed, when it happens is found by watching. */
@@ -67,7 +100,10 @@ class Sale {
   private readonly addresses: ServerAddress[] = []
 
   constructor(seed: bigint, servers: number, late: boolean) {
-    this.ensemble = new Ensemble(ensembleOptions(seed, { servers, clients: 0, sessionTimeout: 4000 }), createPeer)
+    this.ensemble = new Ensemble(
+      ensembleOptions(seed, { servers, clients: 0, sessionTimeout: 4000 }),
+      createPeer,
+    )
     this.names = this.ensemble.members.map(({ name }) => name)
     this.recording = new EnsembleDemo(this.ensemble, { chapter: '04-zab', servers, late })
     this.logs = new Logs(this.names)
@@ -110,8 +146,11 @@ class Sale {
     const late = shuffled(names, random).slice(0, (names.length - 1) / 2)
     const early = names.filter((name) => !late.includes(name))
     recording.say('heading', 'phase', 'ELECTION: which server should lead?')
-    for (const name of early) ensemble.world.plan(random.below(50), () => ensemble.world.start(name))
-    recording.until('a leader serves clients', () => early.every((name) => ensemble.member(name)?.serving != null))
+    for (const name of early)
+      ensemble.world.plan(random.below(50), () => ensemble.world.start(name))
+    recording.until('a leader serves clients', () =>
+      early.every((name) => ensemble.member(name)?.serving != null),
+    )
     recording.say('heading', 'latecomer', 'A LATE SERVER goes through the same phases on its own')
     for (const name of late) ensemble.world.start(name)
     recording.until('all servers serve clients', () => ensemble.isWhole())
@@ -119,7 +158,10 @@ class Sale {
     const leader = this.leader()
     this.addresses.push(this.addressOf(leader))
     ensemble.addClient(APP, this.clerk, this.addresses, 2)
-    recording.until('all servers have the session', () => this.logs.last(leader) > 0n && this.isSettled())
+    recording.until(
+      'all servers have the session',
+      () => this.logs.last(leader) > 0n && this.isSettled(),
+    )
     this.addresses.push(
       ...shuffled(names, random)
         .filter((name) => name !== leader)
@@ -151,7 +193,10 @@ class Sale {
     )
     const [heir = '', ...others] = followers
     // Just after its pings all followers have heard the leader at the same time, and the next ping is far.
-    recording.untilStep('the leader pings', ({ host, event }) => host === old && (event as { timer?: string }).timer === 'halfTick')
+    recording.untilStep(
+      'the leader pings',
+      ({ host, event }) => host === old && (event as { timer?: string }).timer === 'halfTick',
+    )
     recording.wait(4)
     recording.say('heading', 'phase', 'THE LEADER FAILS')
     recording.cut(
@@ -161,12 +206,25 @@ class Sale {
     )
     const second = logs.last(old) + 1n
     recording.say('aside', 'sale', 'The application sells seat-2 to Ben.')
-    this.request({ kind: 'create', path: '/seat-2', data: utf8('Ben'), mode: CreateMode.PERSISTENT })
-    recording.until('one follower has the sale', () => logs.has(heir, second) && logs.has(old, second))
+    this.request({
+      kind: 'create',
+      path: '/seat-2',
+      data: utf8('Ben'),
+      mode: CreateMode.PERSISTENT,
+    })
+    recording.until(
+      'one follower has the sale',
+      () => logs.has(heir, second) && logs.has(old, second),
+    )
     recording.wait(4)
     recording.cut([[old, heir]], 'fault', `Now ${old} can no longer reach ${heir} either.`)
     recording.say('aside', 'sale', 'The application sells seat-3 to Cleo.')
-    this.request({ kind: 'create', path: '/seat-3', data: utf8('Cleo'), mode: CreateMode.PERSISTENT })
+    this.request({
+      kind: 'create',
+      path: '/seat-3',
+      data: utf8('Cleo'),
+      mode: CreateMode.PERSISTENT,
+    })
     recording.until('the leader has the sale', () => logs.has(old, second + 1n))
     ensemble.world.crash(old, 'power')
     recording.say('fault', 'fault', `${old} loses power.`)
@@ -211,7 +269,10 @@ class Sale {
   private bringBack(old: string): void {
     const { recording, ensemble, logs } = this
     recording.say('heading', 'phase', `THE OLD LEADER ${old} RETURNS`)
-    recording.heal('fault', `Power and network are back. The last transaction in the log of ${old} is ${formatId(logs.last(old))}.`)
+    recording.heal(
+      'fault',
+      `Power and network are back. The last transaction in the log of ${old} is ${formatId(logs.last(old))}.`,
+    )
     ensemble.world.start(old)
     recording.until('all histories are the same', () => this.isSettled())
     recording.say('aside', 'disks', 'What is on the disks now:')
@@ -221,8 +282,12 @@ class Sale {
   /** Whether the two promises were kept: the reader may have broken the code on purpose. */
   private verdict(): string {
     const { ensemble, logs, names } = this
-    const lost = ensemble.history.acknowledged().some(({ zxid }) => names.some((name) => !logs.has(name, zxid)))
-    const same = logs.areEqual() ? 'All servers have the same history' : 'The servers do NOT have the same history'
+    const lost = ensemble.history
+      .acknowledged()
+      .some(({ zxid }) => names.some((name) => !logs.has(name, zxid)))
+    const same = logs.areEqual()
+      ? 'All servers have the same history'
+      : 'The servers do NOT have the same history'
     return `${same}, and ${lost ? 'SOMETHING' : 'nothing'} that was acknowledged is missing.`
   }
 
@@ -239,7 +304,10 @@ class Sale {
     if (leader === null) return false
     const last = logs.last(leader.name)
     const epoch = leader.serving?.epoch
-    const isCurrent = (name: string) => ensemble.member(name)?.serving?.epoch === epoch && logs.last(name) === last && this.hasApplied(name, last)
+    const isCurrent = (name: string) =>
+      ensemble.member(name)?.serving?.epoch === epoch &&
+      logs.last(name) === last &&
+      this.hasApplied(name, last)
     return names.filter((name) => ensemble.world.isUp(name)).every(isCurrent)
   }
 

@@ -3,7 +3,13 @@
  * `npx tsx chapters/05-znodes.ts --help`
  */
 import { formatId, Prng, type SessionId, utf8 } from '../src/kernel/index.ts'
-import { containerCandidates, copyStat, type DataTree, digestId, ZKDatabase } from '../src/tree/index.ts'
+import {
+  containerCandidates,
+  copyStat,
+  type DataTree,
+  digestId,
+  ZKDatabase,
+} from '../src/tree/index.ts'
 import { type ACL, decodeTransaction, type Id, Perms, type Transaction } from '../src/wire/index.ts'
 import { broken } from './05-znodes/broken.ts'
 import { Preparer } from './05-znodes/preparer.ts'
@@ -47,7 +53,10 @@ function telling(): RenderOptions {
 
 /** The only part in which somebody says something to somebody. */
 function drawing(): RenderOptions {
-  return { ...telling(), omits: new Set(['first', 'stat', 'kinds', 'numbers', 'underWay', 'rights']) }
+  return {
+    ...telling(),
+    omits: new Set(['first', 'stat', 'kinds', 'numbers', 'underWay', 'rights']),
+  }
 }
 
 class Lesson {
@@ -87,14 +96,20 @@ class Lesson {
     const trees = servers.map(({ database }) => database.tree)
     const rows: string[][] = []
     const snapshot = this.inOrder(servers[2]?.database, (wish) => {
-      rows.push([`${rows.length + 1}`, tellWish(wish), ...servers.map((server) => this.carryOut(server, wish))])
+      rows.push([
+        `${rows.length + 1}`,
+        tellWish(wish),
+        ...servers.map((server) => this.carryOut(server, wish)),
+      ])
     })
     this.stage.show(columns([['', 'request', ...SERVERS], ...rows]))
     this.aside('The znodes that each server has now:')
     this.stage.show(comparison(trees))
     const again = this.preparer(this.skews[2], this.restart(snapshot))
     for (const wish of ORDER.slice(SNAPSHOT_AFTER)) this.carryOut(again, wish)
-    this.aside(`s3 starts from the snapshot and carries out requests ${SNAPSHOT_AFTER + 1} to ${ORDER.length} again. The result:`)
+    this.aside(
+      `s3 starts from the snapshot and carries out requests ${SNAPSHOT_AFTER + 1} to ${ORDER.length} again. The result:`,
+    )
     this.stage.show(comparison([...trees.slice(0, 2), again.database.tree]))
   }
 
@@ -108,14 +123,22 @@ class Lesson {
       stage.tell('app', 's1', 'request', tellWish(wish))
       const prepared = leader.prepare(APP, wish)
       txns.push(decodeTransaction(prepared.bytes))
-      for (const server of ['s2', 's3']) stage.tell('s1', server, 'PROPOSAL', `PROPOSAL ${formatId(prepared.zxid)} ${tellTxn(prepared.txn)}`)
+      for (const server of ['s2', 's3'])
+        stage.tell(
+          's1',
+          server,
+          'PROPOSAL',
+          `PROPOSAL ${formatId(prepared.zxid)} ${tellTxn(prepared.txn)}`,
+        )
       const code = leader.commit(prepared)
       for (const database of [s2, s3]) database.apply(decodeTransaction(prepared.bytes))
       stage.tell('s1', 'app', 'reply', tellCode(code))
     })
     const restarted = this.restart(snapshot)
     for (const txn of txns.slice(SNAPSHOT_AFTER)) restarted.apply(txn)
-    this.aside(`s3 starts from the snapshot and applies transactions ${SNAPSHOT_AFTER + 1} to ${ORDER.length} again. The result:`)
+    this.aside(
+      `s3 starts from the snapshot and applies transactions ${SNAPSHOT_AFTER + 1} to ${ORDER.length} again. The result:`,
+    )
     stage.show(comparison([leader.database.tree, s2.tree, restarted.tree]))
   }
 
@@ -160,10 +183,22 @@ class Lesson {
       this.carryOut(server, wish)
       return statOf(server.database.tree, '/hall')
     })
-    const fields = ['version', 'cversion', 'aversion', 'czxid', 'mzxid', 'pzxid', 'numChildren', 'dataLength'] as const
+    const fields = [
+      'version',
+      'cversion',
+      'aversion',
+      'czxid',
+      'mzxid',
+      'pzxid',
+      'numChildren',
+      'dataLength',
+    ] as const
     this.stage.show(wishes.map((wish, i) => `  ${i + 1}  ${tellWish(wish)}`))
     this.stage.show(
-      columns([['/hall after', ...wishes.map((_, i) => `${i + 1}`)], ...fields.map((field) => [field, ...stats.map((stat) => `${stat[field]}`)])]),
+      columns([
+        ['/hall after', ...wishes.map((_, i) => `${i + 1}`)],
+        ...fields.map((field) => [field, ...stats.map((stat) => `${stat[field]}`)]),
+      ]),
     )
   }
 
@@ -175,17 +210,25 @@ class Lesson {
       ['persistent', '/seat-1', { op: 'create', path: '/seat-1', data: 'Ada' }],
       ['ephemeral', '/hold-7', { op: 'create', path: '/hold-7', data: 'Ben', mode: 'EPHEMERAL' }],
       ['container', '/queue', { op: 'create', path: '/queue', data: null, mode: 'CONTAINER' }],
-      ['with TTL', '/offer', { op: 'create', path: '/offer', data: '', mode: 'PERSISTENT_WITH_TTL', ttl: 60_000 }],
+      [
+        'with TTL',
+        '/offer',
+        { op: 'create', path: '/offer', data: '', mode: 'PERSISTENT_WITH_TTL', ttl: 60_000 },
+      ],
     ]
     const rows = kinds.map(([kind, path, wish]) => {
       this.carryOut(server, wish)
       const { ephemeralOwner = 0n, data = null } = tree.getNode(path) ?? {}
-      const owners = [formatId(BigInt.asUintN(64, ephemeralOwner)), formatId(statOf(tree, path).ephemeralOwner)]
+      const owners = [
+        formatId(BigInt.asUintN(64, ephemeralOwner)),
+        formatId(statOf(tree, path).ephemeralOwner),
+      ]
       return [kind, path, ...owners, data === null ? 'null' : `${data.length} bytes`]
     })
     this.stage.show(columns([['', '', 'ephemeralOwner', 'as clients see it', 'data'], ...rows]))
     const log: string[][] = []
-    const then = (what: string, outcome = '') => log.push([timeOfDay(this.time).slice(0, 8), what, outcome, paths(tree)])
+    const then = (what: string, outcome = '') =>
+      log.push([timeOfDay(this.time).slice(0, 8), what, outcome, paths(tree)])
     const ask = (wish: Wish) => then(tellWish(wish), this.carryOut(server, wish))
     ask({ op: 'create', path: '/hold-7/x', data: null })
     ask({ op: 'create', path: '/queue/Cleo', data: null, mode: 'EPHEMERAL' })
@@ -197,7 +240,10 @@ class Lesson {
       then(`leader deletes ${candidates.join(' ')}`)
     }
     this.stage.show(
-      log.flatMap(([at, what, outcome, there]) => [`  ${at}  ${what}${outcome === '' ? '' : ` → ${outcome}`}`, `            znodes: ${there}`]),
+      log.flatMap(([at, what, outcome, there]) => [
+        `  ${at}  ${what}${outcome === '' ? '' : ` → ${outcome}`}`,
+        `            znodes: ${there}`,
+      ]),
     )
   }
 
@@ -205,7 +251,12 @@ class Lesson {
     this.heading('numbers', 'NUMBERS come from a counter, not from the number of children')
     const server = this.preparer()
     this.carryOut(server, { op: 'create', path: '/queue', data: null })
-    const next: Wish = { op: 'create', path: '/queue/n-', data: null, mode: 'PERSISTENT_SEQUENTIAL' }
+    const next: Wish = {
+      op: 'create',
+      path: '/queue/n-',
+      data: null,
+      mode: 'PERSISTENT_SEQUENTIAL',
+    }
     const wishes: readonly Wish[] = [
       next,
       next,
@@ -216,23 +267,38 @@ class Lesson {
     ]
     const rows = wishes.map((wish) => this.numberRow(server, wish))
     const latest = rows.at(-1)?.[1]
-    rows.push(...[{ op: 'delete', path: `/queue/${latest}`, version: -1 } as const, next].map((wish) => this.numberRow(server, wish)))
+    rows.push(
+      ...[{ op: 'delete', path: `/queue/${latest}`, version: -1 } as const, next].map((wish) =>
+        this.numberRow(server, wish),
+      ),
+    )
     this.stage.show(columns([['request', 'outcome', 'creations', 'children'], ...rows]))
     const queue = server.database.tree.getNode('/queue')
     if (queue !== undefined) queue.cversion = 0x7fff_fffe
     this.aside('About 2.1 billion creations later:')
     this.stage.show(columns([next, next, next].map((wish) => this.numberRow(server, wish))))
     this.aside('This time, three requests arrive before the first of them is applied:')
-    if (queue !== undefined) for (const name of queue.children ?? []) server.database.tree.deleteNode(`/queue/${name}`, 0n)
+    if (queue !== undefined)
+      for (const name of queue.children ?? []) server.database.tree.deleteNode(`/queue/${name}`, 0n)
     if (queue !== undefined) queue.cversion = 0x7fff_ffff
     const prepared = [next, next, next].map((wish) => server.prepare(APP, wish))
     for (const each of prepared) server.commit(each)
-    this.stage.show(columns(prepared.map(({ txn }) => [tellWish(next), 'path' in txn ? txn.path.slice(7) : tellTxn(txn)])))
+    this.stage.show(
+      columns(
+        prepared.map(({ txn }) => [
+          tellWish(next),
+          'path' in txn ? txn.path.slice(7) : tellTxn(txn),
+        ]),
+      ),
+    )
   }
 
   private numberRow(server: Preparer, wish: Wish): string[] {
     const prepared = server.prepare(APP, wish)
-    const outcome = server.commit(prepared) === 0 && 'path' in prepared.txn ? prepared.txn.path.slice(7) : tellTxn(prepared.txn)
+    const outcome =
+      server.commit(prepared) === 0 && 'path' in prepared.txn
+        ? prepared.txn.path.slice(7)
+        : tellTxn(prepared.txn)
     const { cversion = 0, children } = server.database.tree.getNode('/queue') ?? {}
     return [tellWish(wish), outcome, `${cversion}`, `${children?.size ?? 0}`]
   }
@@ -245,7 +311,9 @@ class Lesson {
       { op: 'multi', of: [buy('Ada'), { op: 'setData', path: '/free', data: '38', version: 0 }] },
       { op: 'multi', of: [buy('Ben'), { op: 'setData', path: '/free', data: '38', version: 1 }] },
     ]
-    this.aside('/free is "40" and has version 0. Four requests arrive before the first of them is committed:')
+    this.aside(
+      '/free is "40" and has version 0. Four requests arrive before the first of them is committed:',
+    )
     this.stage.show(this.allAtOnce(this.preparer(), wishes))
     this.aside('The same requests, sent to a leader that looks only at its tree:')
     const forgetful = this.preparer()
@@ -258,7 +326,10 @@ class Lesson {
     this.carryOut(server, { op: 'create', path: '/free', data: '40' })
     const prepared = wishes.map((wish) => server.prepare(APP, wish))
     for (const each of prepared) server.commit(each)
-    const told = prepared.flatMap(({ txn }, i) => [`  ${i + 1}  ${tellWish(wishes[i] as Wish)}`, `     → ${tellTxn(txn)}`])
+    const told = prepared.flatMap(({ txn }, i) => [
+      `  ${i + 1}  ${tellWish(wishes[i] as Wish)}`,
+      `     → ${tellTxn(txn)}`,
+    ])
     const { tree } = server.database
     return [
       ...told,
@@ -271,8 +342,14 @@ class Lesson {
     const server = this.preparer()
     const office: Id = { scheme: 'digest', id: digestId(utf8('office:secret')) }
     const acl: readonly ACL[] = [...readOnly, { perms: Perms.ALL, id: { scheme: 'auth', id: '' } }]
-    const row = (who: string, wish: Wish, ids: readonly Id[] = []) => [who, tellWish(wish), tellCode(server.commit(server.prepare(APP, wish, ids)))]
-    this.aside('The box office creates /free. Every client may read it, but only the box office may write to it.')
+    const row = (who: string, wish: Wish, ids: readonly Id[] = []) => [
+      who,
+      tellWish(wish),
+      tellCode(server.commit(server.prepare(APP, wish, ids))),
+    ]
+    this.aside(
+      'The box office creates /free. Every client may read it, but only the box office may write to it.',
+    )
     this.stage.show(
       columns([
         row('anyone', { op: 'create', path: '/free', data: '40', acl }),
@@ -285,11 +362,21 @@ class Lesson {
     )
     const quota = '/zookeeper/quota/queue'
     for (const path of ['/queue', quota]) this.carryOut(server, { op: 'create', path, data: null })
-    this.carryOut(server, { op: 'create', path: `${quota}/zookeeper_limits`, data: 'count=-1,bytes=-1=;byteHardLimit=5' })
+    this.carryOut(server, {
+      op: 'create',
+      path: `${quota}/zookeeper_limits`,
+      data: 'count=-1,bytes=-1=;byteHardLimit=5',
+    })
     this.carryOut(server, { op: 'create', path: `${quota}/zookeeper_stats`, data: null })
     this.aside('An operator sets a quota of five bytes for /queue and everything below it.')
-    this.stage.show(columns(['Ada', 'Ben'].map((data) => row('anyone', { op: 'create', path: `/queue/${data}`, data }))))
-    this.stage.show([`  ${quota}/zookeeper_stats: ${dataOf(server.database.tree, `${quota}/zookeeper_stats`)}`])
+    this.stage.show(
+      columns(
+        ['Ada', 'Ben'].map((data) => row('anyone', { op: 'create', path: `/queue/${data}`, data })),
+      ),
+    )
+    this.stage.show([
+      `  ${quota}/zookeeper_stats: ${dataOf(server.database.tree, `${quota}/zookeeper_stats`)}`,
+    ])
   }
 
   private preparer(skew = 0, database?: ZKDatabase): Preparer {
@@ -322,15 +409,27 @@ function comparison(trees: readonly DataTree[]): string[] {
   const queue = new Set(trees.flatMap((tree) => [...(tree.getNode('/queue')?.children ?? [])]))
   return columns([
     ['', ...SERVERS],
-    ['/free', ...trees.map((tree) => `"${dataOf(tree, '/free')}" version ${tree.getNode('/free')?.version}`)],
+    [
+      '/free',
+      ...trees.map(
+        (tree) => `"${dataOf(tree, '/free')}" version ${tree.getNode('/free')?.version}`,
+      ),
+    ],
     ['  created at', ...trees.map((tree) => timeOfDay(Number(tree.getNode('/free')?.ctime)))],
-    ...[...queue].sort((a, b) => a.localeCompare(b)).map((name) => [`/queue/${name}`, ...trees.map((tree) => dataOf(tree, `/queue/${name}`) ?? '·')]),
+    ...[...queue]
+      .sort((a, b) => a.localeCompare(b))
+      .map((name) => [
+        `/queue/${name}`,
+        ...trees.map((tree) => dataOf(tree, `/queue/${name}`) ?? '·'),
+      ]),
   ])
 }
 
 /** What there is below the root but for ZooKeeper's own nodes. */
 function paths(tree: DataTree): string {
-  return [...tree.pathsBelow('/')].filter((path) => path !== '' && !path.startsWith('/zookeeper')).join(' ')
+  return [...tree.pathsBelow('/')]
+    .filter((path) => path !== '' && !path.startsWith('/zookeeper'))
+    .join(' ')
 }
 
 function dataOf(tree: DataTree, path: string): string | null {

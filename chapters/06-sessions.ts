@@ -20,7 +20,19 @@ const TIMEOUT: Millis = 4000
 
 /** Who speaks to whom about sessions; how a transaction gets its quorum is chapter 04. */
 const TOLD = new Set([
-  ...['CONNECT', 'CONNECTED', 'EXPIRED', 'create2', 'exists', 'closeSession', 'reply', 'REQUEST', 'REVALIDATE', 'PROPOSAL', 'UPTODATE'],
+  ...[
+    'CONNECT',
+    'CONNECTED',
+    'EXPIRED',
+    'create2',
+    'exists',
+    'closeSession',
+    'reply',
+    'REQUEST',
+    'REVALIDATE',
+    'PROPOSAL',
+    'UPTODATE',
+  ],
 ])
 
 async function play({ seed }: ChapterOptions): Promise<readonly string[]> {
@@ -28,11 +40,19 @@ async function play({ seed }: ChapterOptions): Promise<readonly string[]> {
 }
 
 function telling(): RenderOptions {
-  return { hosts: ['app', 'bob', 's1', 's2', 's3'], tells: ({ name }: Message) => TOLD.has(name), notes: new Set(), omits: new Set(['opening']) }
+  return {
+    hosts: ['app', 'bob', 's1', 's2', 's3'],
+    tells: ({ name }: Message) => TOLD.has(name),
+    notes: new Set(),
+    omits: new Set(['opening']),
+  }
 }
 
 function drawing(): RenderOptions {
-  return { ...telling(), omits: new Set(['opening', 'first', 'second', 'alive', 'forged', 'ids', 'local']) }
+  return {
+    ...telling(),
+    omits: new Set(['opening', 'first', 'second', 'alive', 'forged', 'ids', 'local']),
+  }
 }
 
 class Evening {
@@ -62,21 +82,38 @@ class Evening {
 
   private async firstVersion(): Promise<void> {
     const { theatre } = this
-    const app = await this.begin('first', 'A FIRST VERSION: the connection is the session', sessionIsConnection)
+    const app = await this.begin(
+      'first',
+      'A FIRST VERSION: the connection is the session',
+      sessionIsConnection,
+    )
     this.breakConnection(app, 'The phone moves to another cell, and the connection breaks.')
     await theatre.until('the app knows', () => app.state().session === 'LOST')
-    this.aside(`A moment later, the app reconnects, but its session is gone: ${this.whoHolds()}, and bob can take it.`)
+    this.aside(
+      `A moment later, the app reconnects, but its session is gone: ${this.whoHolds()}, and bob can take it.`,
+    )
   }
 
   private async secondVersion(): Promise<void> {
     const { theatre } = this
-    const app = await this.begin('second', 'A SECOND VERSION: each server ends the sessions of its own silent clients', everyServerExpires)
+    const app = await this.begin(
+      'second',
+      'A SECOND VERSION: each server ends the sessions of its own silent clients',
+      everyServerExpires,
+    )
     const before = theatre.serverOf(app)
-    this.breakConnection(app, 'The connection breaks. The app moves to another server within its timeout.')
+    this.breakConnection(
+      app,
+      'The connection breaks. The app moves to another server within its timeout.',
+    )
     await this.back(app, before)
-    this.aside(`All is well: ${this.whoHolds()}. The app stays in touch with ${theatre.serverOf(app)}. But ${before} has not heard from it since.`)
+    this.aside(
+      `All is well: ${this.whoHolds()}. The app stays in touch with ${theatre.serverOf(app)}. But ${before} has not heard from it since.`,
+    )
     await theatre.until('somebody ends the session', () => !this.isHeld())
-    this.aside(`So ${before} has ended the session, even though the app never left: ${this.whoHolds()}.`)
+    this.aside(
+      `So ${before} has ended the session, even though the app never left: ${this.whoHolds()}.`,
+    )
   }
 
   private async moves(app: ZooKeeper): Promise<void> {
@@ -111,7 +148,10 @@ class Evening {
     theatre.say('heading', 'silence', 'SILENCE: the session expires')
     await theatre.outcome(app.exists(HOLD))
     const lastWord = theatre.now
-    const all = theatre.ensemble.members.flatMap(({ name }) => [['app', name] as const, [name, 'app'] as const])
+    const all = theatre.ensemble.members.flatMap(({ name }) => [
+      ['app', name] as const,
+      [name, 'app'] as const,
+    ])
     theatre.cut(all, 'fault', 'The phone is in a tunnel. No message gets in or out.')
     const gone = await this.whenGone()
     const expiredAt = Math.min(...gone.map(({ at }) => at))
@@ -130,7 +170,9 @@ class Evening {
     theatre.heal('mend', 'The phone comes out of the tunnel.')
     theatre.say('heading', 'late', 'TOO LATE: the client finds out when it comes back')
     await theatre.until('the app knows', () => app.state().session === 'LOST')
-    this.aside(`Only now does the app learn that its session ${formatId(sessionId)} is ${app.state().session}. Meanwhile, ${this.whoHolds()}.`)
+    this.aside(
+      `Only now does the app learn that its session ${formatId(sessionId)} is ${app.state().session}. Meanwhile, ${this.whoHolds()}.`,
+    )
     theatre.say('heading', 'closed', 'A PROPER GOODBYE: no waiting for a timeout')
     await theatre.outcome(bob.close())
     this.aside(`At once, ${this.whoHolds()}.`)
@@ -142,34 +184,51 @@ class Evening {
     const app = await this.hold()
     theatre.say('heading', 'forged', 'ID AND PASSWORD: the id alone is not enough')
     const { sessionId } = app.session()
-    this.aside("Any administrator can read session ids. bob tries to use the app's session id with a made-up password.")
-    const bob = await theatre.newClient('bob', theatre.followers, { session: { sessionId, passwd: new Uint8Array(16).fill(7) } })
+    this.aside(
+      "Any administrator can read session ids. bob tries to use the app's session id with a made-up password.",
+    )
+    const bob = await theatre.newClient('bob', theatre.followers, {
+      session: { sessionId, passwd: new Uint8Array(16).fill(7) },
+    })
     await theatre.until('bob knows', () => bob.state().session === 'LOST')
-    this.aside(`The app has not noticed anything. It is ${app.state().session}, and ${this.whoHolds()}.`)
+    this.aside(
+      `The app has not noticed anything. It is ${app.state().session}, and ${this.whoHolds()}.`,
+    )
   }
 
   private ids(): void {
     const { theatre } = this
     theatre.say('heading', 'ids', 'IDS: each server makes its own')
     const elapsed = 0x1_2345_6789
-    const rows = [1n, 2n, 3n, 257n].map((sid) => [`${sid}`, formatId(initialSessionId(sid, elapsed))])
+    const rows = [1n, 2n, 3n, 257n].map((sid) => [
+      `${sid}`,
+      formatId(initialSessionId(sid, elapsed)),
+    ])
     this.aside('Four servers start at the same clock time. Here is the first id from each one:')
     theatre.show(columns([['myid', 'session'], ...rows]))
   }
 
   private async local(): Promise<void> {
     const { theatre } = this
-    await theatre.open({ settings: { localSessionsEnabled: true, localSessionsUpgradingEnabled: true } })
+    await theatre.open({
+      settings: { localSessionsEnabled: true, localSessionsUpgradingEnabled: true },
+    })
     theatre.say('heading', 'local', 'LOCAL SESSIONS: no transaction until one is needed')
     const [home = ''] = theatre.followers
     const app = await theatre.client('app', [home], { timeout: TIMEOUT })
     await theatre.outcome(app.exists(HOLD))
-    this.aside('No REQUEST or PROPOSAL was sent, so only one server knows about this session. Now the app creates an ephemeral znode:')
+    this.aside(
+      'No REQUEST or PROPOSAL was sent, so only one server knows about this session. Now the app creates an ephemeral znode:',
+    )
     await theatre.outcome(app.create(HOLD, { mode: 'EPHEMERAL' }))
   }
 
   /** A new ensemble, and the app's session with its hold. The app may go to both followers. */
-  private async begin(name: string, heading: string, createServer: CreateServer | undefined): Promise<ZooKeeper> {
+  private async begin(
+    name: string,
+    heading: string,
+    createServer: CreateServer | undefined,
+  ): Promise<ZooKeeper> {
     await this.theatre.open({}, createServer)
     this.theatre.say('heading', name, heading)
     return this.hold()
@@ -179,14 +238,19 @@ class Evening {
     const { theatre } = this
     const app = await theatre.client('app', theatre.followers, { timeout: TIMEOUT })
     await theatre.outcome(app.create(HOLD, { mode: 'EPHEMERAL', data: 'app' }))
-    await theatre.until('all servers have it', () => theatre.ensemble.members.every(({ name }) => this.hasHold(name)))
+    await theatre.until('all servers have it', () =>
+      theatre.ensemble.members.every(({ name }) => this.hasHold(name)),
+    )
     return app
   }
 
   /** Waits until the app has its session again, at another server. */
   private async back(app: ZooKeeper, before: string): Promise<void> {
     const { theatre } = this
-    await theatre.until('the app is back', () => app.state().session === 'CONNECTED' && theatre.serverOf(app) !== before)
+    await theatre.until(
+      'the app is back',
+      () => app.state().session === 'CONNECTED' && theatre.serverOf(app) !== before,
+    )
   }
 
   private breakConnection(app: ZooKeeper, text: string): void {
@@ -202,7 +266,11 @@ class Evening {
     await theatre.until('the hold is gone everywhere', () => {
       for (const { name: server } of theatre.ensemble.members) {
         if (gone.has(server) || this.hasHold(server)) continue
-        gone.set(server, { server, at: theatre.now, zxid: theatre.peer(server).database.lastProcessedZxid })
+        gone.set(server, {
+          server,
+          at: theatre.now,
+          zxid: theatre.peer(server).database.lastProcessedZxid,
+        })
       }
       return gone.size === theatre.ensemble.members.length
     })
@@ -214,7 +282,8 @@ class Evening {
     const { theatre } = this
     const { leader } = theatre
     const { tracker } = theatre.peer(leader).role as unknown as { readonly tracker: SessionTracker }
-    const [deadline = 0] = tracker.listing().find(([, sessions]) => sessions.includes(session)) ?? []
+    const [deadline = 0] =
+      tracker.listing().find(([, sessions]) => sessions.includes(session)) ?? []
     const { world } = theatre.ensemble
     return theatre.now + deadline - world.clockOf(leader).now(world.now).elapsed
   }
@@ -243,5 +312,12 @@ function seconds(time: Millis): string {
 
 runDemo(
   { play, telling, drawing, ask },
-  chapterOptions('06-sessions', 'Sessions: which clients are still there, and which server decides.', {}, [], null, broken),
+  chapterOptions(
+    '06-sessions',
+    'Sessions: which clients are still there, and which server decides.',
+    {},
+    [],
+    null,
+    broken,
+  ),
 )

@@ -16,7 +16,20 @@ import { runDemo } from './support/run-demo.ts'
 
 /** All of it is said between clients and their servers. */
 const TOLD = new Set([
-  ...['CONNECT', 'CONNECTED', 'create2', 'setData', 'delete', 'getData', 'exists', 'addWatch', 'setWatches', 'setWatches2', 'removeWatches', 'auth'],
+  ...[
+    'CONNECT',
+    'CONNECTED',
+    'create2',
+    'setData',
+    'delete',
+    'getData',
+    'exists',
+    'addWatch',
+    'setWatches',
+    'setWatches2',
+    'removeWatches',
+    'auth',
+  ],
   ...['reply', 'notification'],
 ])
 /** How long a commit needs to reach everybody. */
@@ -28,7 +41,12 @@ async function play({ seed }: ChapterOptions): Promise<readonly string[]> {
 }
 
 function telling(): RenderOptions {
-  return { hosts: ['app', 'board', 's1', 's2', 's3'], tells: ({ name }: Message) => TOLD.has(name), notes: new Set(), omits: new Set(['opening']) }
+  return {
+    hosts: ['app', 'board', 's1', 's2', 's3'],
+    tells: ({ name }: Message) => TOLD.has(name),
+    notes: new Set(),
+    omits: new Set(['opening']),
+  }
 }
 
 function drawing(): RenderOptions {
@@ -66,7 +84,10 @@ class Foyer {
 
   private async polling(): Promise<void> {
     const { theatre } = this
-    const { app, board } = await this.open('polling', 'A FIRST VERSION: the board asks again and again')
+    const { app, board } = await this.open(
+      'polling',
+      'A FIRST VERSION: the board asks again and again',
+    )
     let [reads, news] = [0, 0]
     let shown = ''
     for (let i = 0; i < 6; i++) {
@@ -85,16 +106,27 @@ class Foyer {
   }
 
   private async late(): Promise<void> {
-    const cast = await this.open('late', 'A SECOND VERSION: the server sends events only when it has time', eventsAfterAnswers)
+    const cast = await this.open(
+      'late',
+      'A SECOND VERSION: the server sends events only when it has time',
+      eventsAfterAnswers,
+    )
     const board = await this.sellWhileWatched(cast)
     await this.theatre.outcome(cast.board.exists('/free'))
-    this.aside(`After reading /free, the board showed "${board}". That was never true: the app sells a seat first and lowers /free afterwards.`)
+    this.aside(
+      `After reading /free, the board showed "${board}". That was never true: the app sells a seat first and lowers /free afterwards.`,
+    )
   }
 
   private async rule(): Promise<Cast> {
-    const cast = await this.open('rule', 'THE RULE: first the event, then anything that shows the change')
+    const cast = await this.open(
+      'rule',
+      'THE RULE: first the event, then anything that shows the change',
+    )
     const board = await this.sellWhileWatched(cast)
-    this.aside(`After reading /free, the board showed "${board}". The board knew that its copy of seat 1 was out of date.`)
+    this.aside(
+      `After reading /free, the board showed "${board}". The board knew that its copy of seat 1 was out of date.`,
+    )
     return cast
   }
 
@@ -109,7 +141,9 @@ class Foyer {
     await this.write(app, '/seat-1', 'Ada')
     await this.write(app, '/free', '38')
     await theatre.wait(A_MOMENT)
-    const free = await theatre.answer(board.getData('/free').then(({ data }) => `${shown}, free: ${fromUtf8(data as Uint8Array)}`))
+    const free = await theatre.answer(
+      board.getData('/free').then(({ data }) => `${shown}, free: ${fromUtf8(data as Uint8Array)}`),
+    )
     await theatre.wait(A_MOMENT)
     return free
   }
@@ -145,10 +179,17 @@ class Foyer {
     const { theatre } = this
     theatre.say('heading', 'away', 'A BROKEN CONNECTION: what has the board missed?')
     const before = theatre.serverOf(board)
-    theatre.say('fault', 'fault', 'The board’s connection breaks. Before the board is back, seat 1 is sold again.')
+    theatre.say(
+      'fault',
+      'fault',
+      'The board’s connection breaks. Before the board is back, seat 1 is sold again.',
+    )
     theatre.ensemble.world.network.breakConnections('board', before)
     await this.write(app, '/seat-1', 'Dan')
-    await theatre.until('the board is back', () => board.state().session === 'CONNECTED' && theatre.serverOf(board) !== before)
+    await theatre.until(
+      'the board is back',
+      () => board.state().session === 'CONNECTED' && theatre.serverOf(board) !== before,
+    )
     await theatre.wait(A_MOMENT)
     await theatre.answer(board.getData('/seat-1', { watch: true }))
   }
@@ -170,9 +211,13 @@ class Foyer {
     theatre.say('heading', 'acl', 'A SECRET ZNODE: a client without read permission gets no event')
     await theatre.answer(app.addAuth('digest', 'office:secret'))
     await theatre.answer(board.exists('/party', { watch: true }))
-    await theatre.answer(app.create('/party', { acl: [{ perms: Perms.ALL, id: { scheme: 'auth', id: '' } }] }))
+    await theatre.answer(
+      app.create('/party', { acl: [{ perms: Perms.ALL, id: { scheme: 'auth', id: '' } }] }),
+    )
     await theatre.wait(A_MOMENT)
-    this.aside('The watch has fired, but the server did not send the event, because the board is not allowed to read this znode.')
+    this.aside(
+      'The watch has fired, but the server did not send the event, because the board is not allowed to read this znode.',
+    )
   }
 
   /** A new ensemble with seats: the app at its leader, the board at one of the others. */
@@ -199,5 +244,12 @@ class Foyer {
 
 runDemo(
   { play, telling, drawing, ask },
-  chapterOptions('07-watches', 'Watches: how clients hear of changes, and in which order.', {}, [], null, broken),
+  chapterOptions(
+    '07-watches',
+    'Watches: how clients hear of changes, and in which order.',
+    {},
+    [],
+    null,
+    broken,
+  ),
 )

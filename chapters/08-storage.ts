@@ -27,11 +27,19 @@ async function play({ seed }: ChapterOptions): Promise<readonly string[]> {
 }
 
 function telling(): RenderOptions {
-  return { hosts: ['s1', 's2', 's3'], tells: ({ name }: Message) => TOLD.has(name), notes: NOTES, omits: new Set(['opening', 'away']) }
+  return {
+    hosts: ['s1', 's2', 's3'],
+    tells: ({ name }: Message) => TOLD.has(name),
+    notes: NOTES,
+    omits: new Set(['opening', 'away']),
+  }
 }
 
 function drawing(): RenderOptions {
-  return { ...telling(), omits: new Set(['opening', 'away', 'first', 'rule', 'group', 'bytes', 'damage', 'snapshots']) }
+  return {
+    ...telling(),
+    omits: new Set(['opening', 'away', 'first', 'rule', 'group', 'bytes', 'damage', 'snapshots']),
+  }
 }
 
 class Night {
@@ -46,7 +54,9 @@ class Night {
 
   /** Returns the trace. */
   async play(): Promise<readonly string[]> {
-    this.aside('The app was told "sold". Now the power fails in the whole theatre. What is on the disks?')
+    this.aside(
+      'The app was told "sold". Now the power fails in the whole theatre. What is on the disks?',
+    )
     this.powerCuts('first', 'A FIRST VERSION: write, answer, and save later', false)
     this.powerCuts('rule', 'THE RULE: write, sync to disk, and only then answer', true)
     await this.group()
@@ -62,14 +72,28 @@ class Night {
     const { theatre, seed } = this
     theatre.say('heading', name, heading)
     const { operations } = oneSale(seed, forceSync, 'told')
-    const row = (when: string, { told, kept }: Sale) => [when, told ? 'sold' : '·', kept ? 'sold' : '·', told && !kept ? '✗ LOST' : '']
-    const rows = operations.map((operation, i) => row(tellOperation(operation), oneSale(seed, forceSync, i + 1)))
+    const row = (when: string, { told, kept }: Sale) => [
+      when,
+      told ? 'sold' : '·',
+      kept ? 'sold' : '·',
+      told && !kept ? '✗ LOST' : '',
+    ]
+    const rows = operations.map((operation, i) =>
+      row(tellOperation(operation), oneSale(seed, forceSync, i + 1)),
+    )
     theatre.show(
-      columns([['the power fails after', 'the app was told', 'after the restart', ''], ...rows, row('the answer', oneSale(seed, forceSync, 'told'))]),
+      columns([
+        ['the power fails after', 'the app was told', 'after the restart', ''],
+        ...rows,
+        row('the answer', oneSale(seed, forceSync, 'told')),
+      ]),
     )
     let lost = 0
-    for (let i = 1; i <= WORLDS; i++) if (!oneSale(seed + BigInt(1000 * i), forceSync, 'told').kept) lost++
-    this.aside(`In ${WORLDS} other runs, the power fails right after the answer: ${lost} sales are lost.`)
+    for (let i = 1; i <= WORLDS; i++)
+      if (!oneSale(seed + BigInt(1000 * i), forceSync, 'told').kept) lost++
+    this.aside(
+      `In ${WORLDS} other runs, the power fails right after the answer: ${lost} sales are lost.`,
+    )
   }
 
   private async group(): Promise<void> {
@@ -83,9 +107,16 @@ class Night {
       const begun = theatre.now
       await this.sell(app, count)
       const [time, used] = [theatre.now - begun, syncs()]
-      rows.push([`${count}`, `${used}`, `${time.toFixed(1)} ms`, `${((1000 * count) / time).toFixed(0)}`])
+      rows.push([
+        `${count}`,
+        `${used}`,
+        `${time.toFixed(1)} ms`,
+        `${((1000 * count) / time).toFixed(0)}`,
+      ])
     }
-    theatre.show(columns([['sales at once', 'syncs', 'all answered after', 'sales a second'], ...rows]))
+    theatre.show(
+      columns([['sales at once', 'syncs', 'all answered after', 'sales a second'], ...rows]),
+    )
   }
 
   private bytes(): void {
@@ -101,8 +132,22 @@ class Night {
         [1, `${i + 1}: end mark`],
       ]
     }
-    const parts: [number, string][] = [[4, 'ZKLG'], [4, 'version 2'], [8, 'dbid'], ...record(0), ...record(1), ...record(2)]
-    theatre.show(columns(drawn(bytes, [...parts, [bytes.length - (starts[3] as number), 'zeros, up to the end of the file']])))
+    const parts: [number, string][] = [
+      [4, 'ZKLG'],
+      [4, 'version 2'],
+      [8, 'dbid'],
+      ...record(0),
+      ...record(1),
+      ...record(2),
+    ]
+    theatre.show(
+      columns(
+        drawn(bytes, [
+          ...parts,
+          [bytes.length - (starts[3] as number), 'zeros, up to the end of the file'],
+        ]),
+      ),
+    )
   }
 
   private damage(): void {
@@ -114,7 +159,10 @@ class Night {
     const cases: readonly (readonly [string, Uint8Array])[] = [
       ['nothing is wrong', bytes],
       ['the file ends in the middle of record 3', bytes.slice(0, third + 30)],
-      ['record 3: second half and end mark are zeros', withBytes(bytes, third + 40, new Array(end - third - 40).fill(0))],
+      [
+        'record 3: second half and end mark are zeros',
+        withBytes(bytes, third + 40, new Array(end - third - 40).fill(0)),
+      ],
       ['record 3: one bit is wrong', flipped(third + 44)],
       ['record 2: one bit is wrong', flipped(second + 44)],
       ['record 1: its length is negative', withBytes(bytes, first + 8, [0xff, 0xff, 0xff, 0xf0])],
@@ -175,7 +223,9 @@ class Night {
 
   /** Sells seats all at once, and waits for all answers. */
   private async sell(app: ZooKeeper, count: number): Promise<void> {
-    await this.theatre.answer(Promise.all(Array.from({ length: count }, () => app.create(`/seat-${++this.seats}`))))
+    await this.theatre.answer(
+      Promise.all(Array.from({ length: count }, () => app.create(`/seat-${++this.seats}`))),
+    )
   }
 
   /** Counts how often a log is made durable from now on, until it is asked. */
@@ -185,7 +235,9 @@ class Night {
     let count = 0
     world.onStep = (step) => {
       onStep?.(step)
-      count += step.effects.filter((effect) => effect.kind === 'disk' && effect.operation.kind === 'sync').length
+      count += step.effects.filter(
+        (effect) => effect.kind === 'disk' && effect.operation.kind === 'sync',
+      ).length
     }
     return () => {
       world.onStep = onStep
@@ -206,5 +258,12 @@ function tellOperation(operation: DiskOperation): string {
 
 runDemo(
   { play, telling, drawing, ask },
-  chapterOptions('08-storage', 'Storage: what is on the disk when the power fails, and how a server recovers.', {}, [], null, broken),
+  chapterOptions(
+    '08-storage',
+    'Storage: what is on the disk when the power fails, and how a server recovers.',
+    {},
+    [],
+    null,
+    broken,
+  ),
 )

@@ -4,10 +4,25 @@
  */
 import { isKeeperError, type ZooKeeper } from '../src/client/index.ts'
 import { formatId, fromUtf8 } from '../src/kernel/index.ts'
-import { DoubleBarrier, Election, ensurePath, Fence, Lock, lineOf, Queue } from '../src/recipes/index.ts'
+import {
+  DoubleBarrier,
+  Election,
+  ensurePath,
+  Fence,
+  Lock,
+  lineOf,
+  Queue,
+} from '../src/recipes/index.ts'
 import { broken } from './09-recipes/broken.ts'
 import { crowdAt } from './09-recipes/counting.ts'
-import { CountingBarrier, createStubbornly, electAsTold, lockByCreating, type ToldElection, takeFirst } from './09-recipes/first-versions.ts'
+import {
+  CountingBarrier,
+  createStubbornly,
+  electAsTold,
+  lockByCreating,
+  type ToldElection,
+  takeFirst,
+} from './09-recipes/first-versions.ts'
 import { OTHERS } from './09-recipes/others.ts'
 import { ask } from './09-recipes/question.ts'
 import { AsyncDemo } from './support/async-demo.ts'
@@ -28,12 +43,16 @@ async function play({ seed }: ChapterOptions): Promise<readonly string[]> {
 /** Sentences and tables tell this chapter; packets are told only where two printers meet. */
 function telling(): RenderOptions {
   const tells = ({ name, from, to }: { name: string; from: string; to: string }) =>
-    ['create2', 'createContainer', 'multi', 'delete', 'notification', 'EXPIRED'].includes(name) && [from, to].some((host) => /^p\d$/.test(host))
+    ['create2', 'createContainer', 'multi', 'delete', 'notification', 'EXPIRED'].includes(name) &&
+    [from, to].some((host) => /^p\d$/.test(host))
   return { hosts: ['p1', 'p2', ...SERVERS], tells, notes: new Set(), omits: new Set(['opening']) }
 }
 
 function drawing(): RenderOptions {
-  return { ...telling(), omits: new Set(['opening', 'first', 'lost', 'herd', 'barrier', 'queue', 'told', 'others']) }
+  return {
+    ...telling(),
+    omits: new Set(['opening', 'first', 'lost', 'herd', 'barrier', 'queue', 'told', 'others']),
+  }
 }
 
 class Evening {
@@ -63,7 +82,11 @@ class Evening {
   private async unfenced(): Promise<void> {
     const { theatre } = this
     await theatre.open()
-    theatre.say('heading', 'first', 'A FIRST VERSION: the client that can create the znode has the lock')
+    theatre.say(
+      'heading',
+      'first',
+      'A FIRST VERSION: the client that can create the znode has the lock',
+    )
     const printed: string[][] = []
     await this.twoPrinters(
       async (zk) => {
@@ -73,7 +96,9 @@ class Evening {
       (printer, ticket) => printed.push([`${seconds(theatre.now)}`, printer, ticket]),
     )
     theatre.show(columns([['time', 'printer', 'ticket'], ...printed]))
-    this.aside('Both have printed ticket 2. p1 did have the lock, and its program is correct. It just froze at the wrong moment.')
+    this.aside(
+      'Both have printed ticket 2. p1 did have the lock, and its program is correct. It just froze at the wrong moment.',
+    )
   }
 
   private async fenced(): Promise<void> {
@@ -90,7 +115,10 @@ class Evening {
           fence.admit(token)
           printed.push([...row, 'printed'])
         } catch (error) {
-          printed.push([...row, `refused: ${(error as Error).message.replace(/^.* is (older.*?):.*$/, '$1')}`])
+          printed.push([
+            ...row,
+            `refused: ${(error as Error).message.replace(/^.* is (older.*?):.*$/, '$1')}`,
+          ])
         }
       },
     )
@@ -104,7 +132,10 @@ class Evening {
   ): Promise<void> {
     const { theatre } = this
     const { world } = theatre.ensemble
-    const [p1, p2] = [await theatre.client('p1', SERVERS, { timeout: TIMEOUT }), await theatre.client('p2', SERVERS, { timeout: TIMEOUT })]
+    const [p1, p2] = [
+      await theatre.client('p1', SERVERS, { timeout: TIMEOUT }),
+      await theatre.client('p2', SERVERS, { timeout: TIMEOUT }),
+    ]
     const first = await theatre.answer(getLock(p1))
     print('p1', '1', first)
     let second: bigint | undefined
@@ -123,7 +154,9 @@ class Evening {
     world.pause('p1')
     theatre.say('fault', 'pause', 'p1 freezes, because its computer has run out of memory.')
     await theatre.until('p2 has the lock', () => second !== undefined)
-    this.aside('The ensemble has ended the session of p1, so its znode is gone. Now p2 has the lock and prints.')
+    this.aside(
+      'The ensemble has ended the session of p1, so its znode is gone. Now p2 has the lock and prints.',
+    )
     await theatre.wait(500)
     world.resume('p1')
     theatre.say('fault', 'resume', 'p1 wakes up and continues.')
@@ -144,7 +177,12 @@ class Evening {
       ['/lock', held.path],
     ] as const) {
       const { children } = await theatre.answer(app.getChildren(path))
-      for (const { name } of lineOf(children)) rows.push([path, name, `${path}/${name}` === mine ? 'known to its client' : 'unknown to its client'])
+      for (const { name } of lineOf(children))
+        rows.push([
+          path,
+          name,
+          `${path}/${name}` === mine ? 'known to its client' : 'unknown to its client',
+        ])
     }
     theatre.show(columns([['parent', 'znode', ''], ...rows]))
     this.aside(
@@ -166,7 +204,10 @@ class Evening {
     const call = begin()
     await theatre.until('the create is in a log', () => logged)
     theatre.ensemble.onObserved = null
-    await theatre.until('the connection is known to be lost', () => zk.state().session !== 'CONNECTED')
+    await theatre.until(
+      'the connection is known to be lost',
+      () => zk.state().session !== 'CONNECTED',
+    )
     network.unblock(server, 'app')
     return theatre.answer(call)
   }
@@ -193,12 +234,23 @@ class Evening {
     const { theatre } = this
     await theatre.open()
     theatre.say('heading', 'barrier', 'A BARRIER: everyone starts together')
-    this.aside('Two stagehands, ada and ben, lift the curtain together: both enter, both pull, both leave.')
-    const [ada, ben] = [await theatre.client('ada', SERVERS, { timeout: 8000 }), await theatre.client('ben', SERVERS, { timeout: 8000 })]
+    this.aside(
+      'Two stagehands, ada and ben, lift the curtain together: both enter, both pull, both leave.',
+    )
+    const [ada, ben] = [
+      await theatre.client('ada', SERVERS, { timeout: 8000 }),
+      await theatre.client('ben', SERVERS, { timeout: 8000 }),
+    ]
     const rows: string[][] = []
     const pairs = [
-      ['count the members', (zk: ZooKeeper, name: string) => new CountingBarrier(zk, '/counting', 2, name)],
-      ['use an extra znode', (zk: ZooKeeper, name: string) => new DoubleBarrier(zk, '/double', 2, name)],
+      [
+        'count the members',
+        (zk: ZooKeeper, name: string) => new CountingBarrier(zk, '/counting', 2, name),
+      ],
+      [
+        'use an extra znode',
+        (zk: ZooKeeper, name: string) => new DoubleBarrier(zk, '/double', 2, name),
+      ],
     ] as const
     await theatre.answer(ensurePath(ada, '/counting'))
     for (const [what, barrierFor] of pairs) {
@@ -219,7 +271,9 @@ class Evening {
       await theatre.wait(3000)
       rows.push([what, `ada ${progress.ada}`, `ben ${progress.ben}`])
     }
-    this.aside('ben enters first, and then freezes for a second while ada arrives. Three seconds after he wakes up:')
+    this.aside(
+      'ben enters first, and then freezes for a second while ada arrives. Three seconds after he wakes up:',
+    )
     theatre.show(columns(rows))
   }
 
@@ -228,12 +282,21 @@ class Evening {
     await theatre.open()
     theatre.say('heading', 'queue', 'A QUEUE: returned tickets, and two sellers')
     const zk = await theatre.client('app', SERVERS, { timeout: 8000 })
-    const sellers = [await theatre.client('c1', SERVERS, { timeout: 8000 }), await theatre.client('c2', SERVERS, { timeout: 8000 })]
+    const sellers = [
+      await theatre.client('c1', SERVERS, { timeout: 8000 }),
+      await theatre.client('c2', SERVERS, { timeout: 8000 }),
+    ]
     const seats = ['seat 1', 'seat 2', 'seat 3', 'seat 4']
     await theatre.answer(ensurePath(zk, '/returned'))
-    for (const seat of seats) await theatre.answer(zk.create('/returned/n-', { data: seat, mode: 'PERSISTENT_SEQUENTIAL' }))
+    for (const seat of seats)
+      await theatre.answer(zk.create('/returned/n-', { data: seat, mode: 'PERSISTENT_SEQUENTIAL' }))
     const naive = await theatre.answer(
-      Promise.all(sellers.map(async (seller) => [await takeFirst(seller, '/returned'), await takeFirst(seller, '/returned')])),
+      Promise.all(
+        sellers.map(async (seller) => [
+          await takeFirst(seller, '/returned'),
+          await takeFirst(seller, '/returned'),
+        ]),
+      ),
     )
     for (const seat of seats) await theatre.answer(new Queue(zk, '/queue').put(seat))
     const sellTwo = async (seller: ZooKeeper) => [await takeOne(seller), await takeOne(seller)]
@@ -261,25 +324,39 @@ class Evening {
       const election = { rounds: 0, leader: false, failures: [] }
       clients.push(client)
       told.set(name, election)
-      void electAsTold(client, '/leader-election', name, election).catch((error: unknown) => ignoreEnd(error))
+      void electAsTold(client, '/leader-election', name, election).catch((error: unknown) =>
+        ignoreEnd(error),
+      )
       await theatre.wait(200)
     }
     await this.afterTold('Each of the three candidates has created its first znode:', zk, told)
     await theatre.answer((clients[0] as ZooKeeper).close())
     await theatre.wait(1000)
     told.delete('p1')
-    await this.afterTold('p1 closes its session. The others were watching its znode, so they start again:', zk, told)
+    await this.afterTold(
+      'p1 closes its session. The others were watching its znode, so they start again:',
+      zk,
+      told,
+    )
     const leads: string[] = []
     for (const [i, name] of names.slice(1).entries())
-      void new Election(clients[i + 1] as ZooKeeper, '/lead').lead({ data: name }).then(() => leads.push(name), ignoreEnd)
+      void new Election(clients[i + 1] as ZooKeeper, '/lead')
+        .lead({ data: name })
+        .then(() => leads.push(name), ignoreEnd)
     await theatre.wait(500)
     const [before = ''] = leads
     await theatre.answer((clients[names.indexOf(before)] as ZooKeeper).close())
     await theatre.wait(500)
-    this.aside(`Now p2 and p3 use the right recipe. ${before} becomes the leader. When ${before} closes its session, ${leads.at(-1)} takes over.`)
+    this.aside(
+      `Now p2 and p3 use the right recipe. ${before} becomes the leader. When ${before} closes its session, ${leads.at(-1)} takes over.`,
+    )
   }
 
-  private async afterTold(what: string, zk: ZooKeeper, told: ReadonlyMap<string, ToldElection>): Promise<void> {
+  private async afterTold(
+    what: string,
+    zk: ZooKeeper,
+    told: ReadonlyMap<string, ToldElection>,
+  ): Promise<void> {
     const { children } = await this.theatre.answer(zk.getChildren('/leader-election'))
     this.aside(what)
     this.theatre.show(
@@ -326,5 +403,12 @@ function seconds(time: number): string {
 
 runDemo(
   { play, telling, drawing, ask },
-  chapterOptions('09-recipes', 'Recipes: locks, barriers, queues and elections, first wrong and then right.', {}, [], null, broken),
+  chapterOptions(
+    '09-recipes',
+    'Recipes: locks, barriers, queues and elections, first wrong and then right.',
+    {},
+    [],
+    null,
+    broken,
+  ),
 )

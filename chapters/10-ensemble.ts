@@ -41,7 +41,12 @@ async function play({ seed, variants }: ChapterOptions): Promise<readonly string
 }
 
 function telling(): RenderOptions {
-  return { hosts: ['app', 'web', 's1', 's2', 's3', 's4'], tells: ({ name }) => TOLD.has(name), notes: new Set(), omits: new Set(['opening']) }
+  return {
+    hosts: ['app', 'web', 's1', 's2', 's3', 's4'],
+    tells: ({ name }) => TOLD.has(name),
+    notes: new Set(),
+    omits: new Set(['opening']),
+  }
 }
 
 function drawing(): RenderOptions {
@@ -86,7 +91,10 @@ class Evening {
   private servers(): CreateServer {
     const bugs = Object.entries(VARIANTS).filter(([option]) => this.variants.has(option))
     const exhibits = MUSEUM.filter(({ name }) => bugs.some(([, bug]) => bug === name))
-    return exhibits.reduce<CreateServer>((before, exhibit) => (exhibit ? withBug(exhibit) : before), createPeer)
+    return exhibits.reduce<CreateServer>(
+      (before, exhibit) => (exhibit ? withBug(exhibit) : before),
+      createPeer,
+    )
   }
 
   private async clientAt(name: string, servers: readonly string[]): Promise<ZooKeeper> {
@@ -97,7 +105,11 @@ class Evening {
 
   private async walk(app: ZooKeeper): Promise<void> {
     const { theatre } = this
-    theatre.say('heading', 'walk', `ONE SALE, from ${theatre.serverOf(app)} to all servers and back`)
+    theatre.say(
+      'heading',
+      'walk',
+      `ONE SALE, from ${theatre.serverOf(app)} to all servers and back`,
+    )
     this.aloud = true
     await theatre.answer(app.create('/seat-1', { data: 'Ada' }))
     await this.settled()
@@ -107,7 +119,11 @@ class Evening {
   private async readBehindWrite(app: ZooKeeper): Promise<void> {
     const { theatre } = this
     theatre.say('heading', 'read', 'A READ RIGHT AFTER A WRITE')
-    theatre.say('aside', 'read', 'The app sells seat 2. Without waiting for the answer, it asks whether /seat-2 exists.')
+    theatre.say(
+      'aside',
+      'read',
+      'The app sells seat 2. Without waiting for the answer, it asks whether /seat-2 exists.',
+    )
     const sold = app.create('/seat-2', { data: 'Ben' })
     const seen = app.exists('/seat-2')
     const outcomes = [await theatre.outcome(sold), await theatre.outcome(seen)]
@@ -156,8 +172,15 @@ class Evening {
     const before = theatre.serverOf(app)
     const { sessionId } = app.state()
     theatre.ensemble.world.crash(before, 'kill')
-    theatre.say('fault', 'fault', `The app is connected to ${before} and owns /desk, an ephemeral znode. Now ${before} is killed (kill -9).`)
-    await theatre.until('the app has a new server', () => theatre.serverOf(app) !== before && app.state().connection === 'CONNECTED')
+    theatre.say(
+      'fault',
+      'fault',
+      `The app is connected to ${before} and owns /desk, an ephemeral znode. Now ${before} is killed (kill -9).`,
+    )
+    await theatre.until(
+      'the app has a new server',
+      () => theatre.serverOf(app) !== before && app.state().connection === 'CONNECTED',
+    )
     const { stat } = await theatre.answer(app.exists('/desk'))
     const same = stat?.ephemeralOwner === sessionId && app.state().sessionId === sessionId
     theatre.say(
@@ -172,9 +195,21 @@ class Evening {
     theatre.say('heading', 'cost', 'WHAT A WRITE COSTS in packets between the servers')
     const rows = SIZES.map(([voters, observers]) => {
       const { leader, follower } = packetsOfAWrite({ seed: this.seed, voters, observers })
-      return [voters, observers, leader.total, follower.total, Math.floor((voters - 1) / 2), voters + observers].map(String)
+      return [
+        voters,
+        observers,
+        leader.total,
+        follower.total,
+        Math.floor((voters - 1) / 2),
+        voters + observers,
+      ].map(String)
     })
-    theatre.show(columns([['voters', 'observers', 'via the leader', 'via a follower', 'may fail', 'serve reads'], ...rows]))
+    theatre.show(
+      columns([
+        ['voters', 'observers', 'via the leader', 'via a follower', 'may fail', 'serve reads'],
+        ...rows,
+      ]),
+    )
   }
 
   /** Does something that is not told. */
@@ -186,15 +221,21 @@ class Evening {
 
   private observe({ host, fact }: Observed): void {
     if (!this.aloud) return
-    if (fact.kind === 'appended') this.theatre.think(host, 'appended', `logs ${formatId(fact.zxid)}`)
-    if (fact.kind === 'flushed') this.theatre.think(host, 'flushed', `${formatId(fact.zxid)} is on its disk`)
-    if (fact.kind === 'applied') this.theatre.think(host, 'applied', `applies ${formatId(fact.zxid)} to its tree`)
+    if (fact.kind === 'appended')
+      this.theatre.think(host, 'appended', `logs ${formatId(fact.zxid)}`)
+    if (fact.kind === 'flushed')
+      this.theatre.think(host, 'flushed', `${formatId(fact.zxid)} is on its disk`)
+    if (fact.kind === 'applied')
+      this.theatre.think(host, 'applied', `applies ${formatId(fact.zxid)} to its tree`)
   }
 
   /** Until all servers have applied the same, and nothing is on its way to a disk. */
   private async settled(): Promise<void> {
     const { theatre } = this
-    const last = () => theatre.ensemble.members.filter(({ serving }) => serving !== null).map(({ lastZxid }) => lastZxid)
+    const last = () =>
+      theatre.ensemble.members
+        .filter(({ serving }) => serving !== null)
+        .map(({ lastZxid }) => lastZxid)
     await theatre.until('all servers have caught up', () => new Set(last()).size === 1)
     await theatre.wait(50)
   }

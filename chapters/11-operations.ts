@@ -37,11 +37,19 @@ async function play({ seed }: ChapterOptions): Promise<readonly string[]> {
 
 function telling(): RenderOptions {
   const hosts = ['app', 'web', 's1', 's2', 's3', 's4', 's5']
-  return { hosts, tells: ({ name }) => TOLD.has(name), notes: NOTES, omits: new Set(['opening', 'quiet']) }
+  return {
+    hosts,
+    tells: ({ name }) => TOLD.has(name),
+    notes: NOTES,
+    omits: new Set(['opening', 'quiet']),
+  }
 }
 
 function drawing(): RenderOptions {
-  return { ...telling(), omits: new Set(['opening', 'quiet', 'even', 'heals', 'restart', 'read-only', 'members']) }
+  return {
+    ...telling(),
+    omits: new Set(['opening', 'quiet', 'even', 'heals', 'restart', 'read-only', 'members']),
+  }
 }
 
 class NightShift {
@@ -73,7 +81,9 @@ class NightShift {
   private async evenNumbers(): Promise<void> {
     const { theatre } = this
     theatre.say('heading', 'even', 'EVEN NUMBERS: are four servers better than three?')
-    const rows = [1, 2, 3, 4, 5, 6, 7].map((size) => [size, quorumOf(size), size - quorumOf(size)].map(String))
+    const rows = [1, 2, 3, 4, 5, 6, 7].map((size) =>
+      [size, quorumOf(size), size - quorumOf(size)].map(String),
+    )
     theatre.show(columns([['servers', 'quorum', 'may fail'], ...rows]))
     await this.open({ servers: 4 })
     theatre.say('heading', 'even', 'FOUR SERVERS, split into two and two')
@@ -103,10 +113,17 @@ class NightShift {
     )
     const sold = theatre.begun(app.create('/seat-1', { data: 'Ada' }))
     await theatre.until('the others have a leader', () => rest.includes(theatre.leader))
-    theatre.say('aside', 'split', `Now ${theatre.leader} leads the group of three. The web shop connects to this group, and sells seat 1 to Ben.`)
+    theatre.say(
+      'aside',
+      'split',
+      `Now ${theatre.leader} leads the group of three. The web shop connects to this group, and sells seat 1 to Ben.`,
+    )
     const web = await theatre.client('web', rest, { timeout: 20_000 })
     const other = await theatre.outcome(web.create('/seat-1', { data: 'Ben' }))
-    await theatre.until('the old leader is none', () => theatre.ensemble.member(old)?.serving == null)
+    await theatre.until(
+      'the old leader is none',
+      () => theatre.ensemble.member(old)?.serving == null,
+    )
     theatre.say('heading', 'heals', 'THE NETWORK HEALS')
     theatre.heal('fault', 'The network is repaired.')
     await theatre.until('all serve', () => theatre.ensemble.isWhole())
@@ -142,7 +159,10 @@ class NightShift {
     let longest = 0
     while (due.size > 0) {
       const others = [...due].filter((name) => name !== theatre.leader)
-      const name = (leaderLast ? others[0] : due.has(theatre.leader) ? theatre.leader : undefined) ?? others[0] ?? theatre.leader
+      const name =
+        (leaderLast ? others[0] : due.has(theatre.leader) ? theatre.leader : undefined) ??
+        others[0] ??
+        theatre.leader
       due.delete(name)
       const since = world.now
       world.crash(name, 'kill')
@@ -158,7 +178,14 @@ class NightShift {
   /** A server without a quorum, in read-only mode, and a client that is content with it. */
   private async leftAlone(): Promise<void> {
     const { theatre } = this
-    await this.open({ servers: 3, settings: { readOnlyModeEnabled: true, localSessionsEnabled: true, localSessionsUpgradingEnabled: true } })
+    await this.open({
+      servers: 3,
+      settings: {
+        readOnlyModeEnabled: true,
+        localSessionsEnabled: true,
+        localSessionsUpgradingEnabled: true,
+      },
+    })
     const alone = theatre.followers[0] ?? ''
     const web = await theatre.client('web', [theatre.leader])
     await theatre.answer(web.create('/seat-1', { data: 'Ada' }))
@@ -184,19 +211,32 @@ class NightShift {
     const { theatre } = this
     await this.open({ servers: 3, newcomers: 1 })
     const former = theatre.leader
-    const stays = theatre.ensemble.founders.map(({ name }) => name).filter((name) => name !== former)
+    const stays = theatre.ensemble.founders
+      .map(({ name }) => name)
+      .filter((name) => name !== former)
     const app = await theatre.client('app', stays, { timeout: 20_000 })
     const operator = await theatre.client('operator', stays, { timeout: 20_000 })
     theatre.say('heading', 'members', 'A NEW SERVER REPLACES THE LEADER')
-    theatre.say('aside', 'newcomer', 's4 is a new server. It can reach the other three, but it is not a member yet.')
+    theatre.say(
+      'aside',
+      'newcomer',
+      's4 is a new server. It can reach the other three, but it is not a member yet.',
+    )
     await this.join('s4')
-    theatre.say('aside', 'newcomer', 's4 now has all the data, and follows the leader without a vote. The operator types:')
+    theatre.say(
+      'aside',
+      'newcomer',
+      's4 now has all the data, and follows the leader without a vote. The operator types:',
+    )
     const change = theatre.begun(this.replace(operator, former))
     await theatre.until('the leader has gone', () => theatre.leader !== former)
     const since = theatre.now
     await theatre.until('another server leads', () => theatre.leader !== '')
     const gap = Math.ceil(theatre.now - since)
-    await theatre.until('all serve, and the operator has an answer', () => theatre.ensemble.isWhole() && change.outcome !== null)
+    await theatre.until(
+      'all serve, and the operator has an answer',
+      () => theatre.ensemble.isWhole() && change.outcome !== null,
+    )
     await theatre.until('the app is connected again', () => app.state().connection === 'CONNECTED')
     const sold = await theatre.outcome(app.create('/seat-1', { data: 'Ada' }))
     theatre.say(
@@ -220,9 +260,16 @@ class NightShift {
     await theatre.wait(500)
     theatre.say('heading', 'members', 'THE NETWORK BREAKS while the members change')
     await this.split(['app', 'operator', leader, 's4'], ['web', ...others])
-    theatre.say('aside', 'change', `${leader} can reach only s4, but has not noticed yet. The operator types:`)
+    theatre.say(
+      'aside',
+      'change',
+      `${leader} can reach only s4, but has not noticed yet. The operator types:`,
+    )
     const change = theatre.begun(this.replace(operator, leaving))
-    await theatre.until('the change is proposed', () => theatre.peer(leader).membership?.next != null)
+    await theatre.until(
+      'the change is proposed',
+      () => theatre.peer(leader).membership?.next != null,
+    )
     theatre.say('aside', 'change', 'Before the change is complete, the app sells seat 1 to Ada.')
     const sold = theatre.begun(app.create('/seat-1', { data: 'Ada' }))
     const having = await this.serversWithSale(leader)
@@ -232,7 +279,13 @@ class NightShift {
       members.filter((member) => having.includes(member)).join(' '),
     ]
     const members = [...old.filter((name) => name !== leaving), 's4']
-    theatre.show(columns([['members', 'quorum', 'have the sale on disk'], row('old', old), row('new', members)]))
+    theatre.show(
+      columns([
+        ['members', 'quorum', 'have the sale on disk'],
+        row('old', old),
+        row('new', members),
+      ]),
+    )
     theatre.say(
       'aside',
       'change',
@@ -246,7 +299,10 @@ class NightShift {
     )
     const web = await theatre.client('web', others, { timeout: 20_000 })
     const other = await theatre.outcome(web.create('/seat-1', { data: 'Ben' }))
-    await theatre.until('the app and the operator have an answer', () => sold.outcome !== null && change.outcome !== null)
+    await theatre.until(
+      'the app and the operator have an answer',
+      () => sold.outcome !== null && change.outcome !== null,
+    )
     const times = [sold.outcome, other].filter((outcome) => outcome === 'ok').length
     theatre.say(
       'aside',
@@ -264,7 +320,9 @@ class NightShift {
 
   /** Waits until the leader and one more server have the latest transaction on disk, and returns their names. */
   private async serversWithSale(leader: string): Promise<string[]> {
-    const { machine } = this.theatre.peer(leader).role as unknown as { readonly machine: LeaderState }
+    const { machine } = this.theatre.peer(leader).role as unknown as {
+      readonly machine: LeaderState
+    }
     let sale: ReturnType<LeaderState['outstandingProposals']['toArray']>[number] | undefined
     await this.theatre.until('the sale is proposed', () => {
       sale = machine.outstandingProposals.toArray().at(-1)
@@ -272,7 +330,9 @@ class NightShift {
     })
     const having = sale?.acks.acks ?? new Set<bigint>()
     await this.theatre.until('two servers have it', () => having.size === 2)
-    return this.theatre.ensemble.members.filter(({ settings }) => having.has(settings.myid)).map(({ name }) => name)
+    return this.theatre.ensemble.members
+      .filter(({ settings }) => having.has(settings.myid))
+      .map(({ name }) => name)
   }
 
   private async join(name: string): Promise<void> {
@@ -296,15 +356,24 @@ class NightShift {
       ]),
     )
     this.broken = true
-    this.theatre.cut(links, 'fault', `The network breaks into two parts: ${listed(one)} on one side, and ${listed(other)} on the other.`)
+    this.theatre.cut(
+      links,
+      'fault',
+      `The network breaks into two parts: ${listed(one)} on one side, and ${listed(other)} on the other.`,
+    )
   }
 
   private serving(): string[] {
-    return this.theatre.ensemble.members.filter(({ serving }) => serving !== null).map(({ name }) => name)
+    return this.theatre.ensemble.members
+      .filter(({ serving }) => serving !== null)
+      .map(({ name }) => name)
   }
 
   private roles(): string[] {
-    return columns([['server', 'serves as'], ...this.theatre.ensemble.members.map(({ name, serving }) => [name, serving?.role ?? '-'])])
+    return columns([
+      ['server', 'serves as'],
+      ...this.theatre.ensemble.members.map(({ name, serving }) => [name, serving?.role ?? '-']),
+    ])
   }
 }
 

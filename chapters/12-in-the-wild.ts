@@ -22,13 +22,22 @@ function play({ seed }: ChapterOptions): Promise<readonly string[]> {
 /** The failover is told message by message; of all others there are tables. */
 function telling(): RenderOptions {
   const tells = ({ name, from, to }: { name: string; from: string; to: string }) =>
-    ['create2', 'setData', 'getData', 'notification'].includes(name) && [from, to].some((host) => /^nn\d$/.test(host))
-  return { hosts: ['nn1', 'nn2', 's1', 's2', 's3'], tells, notes: new Set(), omits: new Set(['opening']) }
+    ['create2', 'setData', 'getData', 'notification'].includes(name) &&
+    [from, to].some((host) => /^nn\d$/.test(host))
+  return {
+    hosts: ['nn1', 'nn2', 's1', 's2', 's3'],
+    tells,
+    notes: new Set(),
+    omits: new Set(['opening']),
+  }
 }
 
 /** The failover alone. */
 function drawing(): RenderOptions {
-  return { ...telling(), omits: new Set(['opening', 'hdfs', 'hbase', 'kafka', 'dubbo', 'registry']) }
+  return {
+    ...telling(),
+    omits: new Set(['opening', 'hdfs', 'hbase', 'kafka', 'dubbo', 'registry']),
+  }
 }
 
 class Visit {
@@ -45,23 +54,48 @@ class Visit {
         'with Dubbo. All four systems use the same ZooKeeper ensemble, with a session timeout of 2 seconds.',
     )
     await this.failover()
-    await this.tried('HDFS', 'the NameNode that takes over fails after one of its steps', hdfs.STEPS, hdfs.failover(), [
-      ['the old one is not stopped', hdfs.failover({ ...hdfs.RULES, fences: false })],
-      ['breadcrumb is ephemeral', hdfs.failover({ ...hdfs.RULES, breadcrumb: 'EPHEMERAL' })],
-      ['breadcrumb comes last', hdfs.failover({ ...hdfs.RULES, leftFirst: false })],
-    ])
-    await this.tried('HBASE', 'the master fails after one of its steps', hbase.STEPS, hbase.regionServerFails(), [
-      ['log is not renamed', hbase.regionServerFails({ ...hbase.RULES, renames: false })],
-      ['new master does not look back', hbase.regionServerFails({ ...hbase.RULES, looksBack: false })],
-    ])
-    await this.tried('KAFKA', 'the new controller fails after one of its steps', kafka.STEPS, kafka.controllerFails(), [
-      ['brokers ignore the epoch', kafka.controllerFails({ looksAtEpoch: false })],
-    ])
-    await this.tried('DUBBO', 'a provider fails after one of its steps', dubbo.STEPS, dubbo.providerFails(), [
-      ['znodes are persistent', dubbo.providerFails({ ...dubbo.RULES, mode: 'PERSISTENT' })],
-      ['no second registration', dubbo.providerFails({ ...dubbo.RULES, again: false })],
-      ['watch is set once', dubbo.providerFails({ ...dubbo.RULES, watchesOn: false })],
-    ])
+    await this.tried(
+      'HDFS',
+      'the NameNode that takes over fails after one of its steps',
+      hdfs.STEPS,
+      hdfs.failover(),
+      [
+        ['the old one is not stopped', hdfs.failover({ ...hdfs.RULES, fences: false })],
+        ['breadcrumb is ephemeral', hdfs.failover({ ...hdfs.RULES, breadcrumb: 'EPHEMERAL' })],
+        ['breadcrumb comes last', hdfs.failover({ ...hdfs.RULES, leftFirst: false })],
+      ],
+    )
+    await this.tried(
+      'HBASE',
+      'the master fails after one of its steps',
+      hbase.STEPS,
+      hbase.regionServerFails(),
+      [
+        ['log is not renamed', hbase.regionServerFails({ ...hbase.RULES, renames: false })],
+        [
+          'new master does not look back',
+          hbase.regionServerFails({ ...hbase.RULES, looksBack: false }),
+        ],
+      ],
+    )
+    await this.tried(
+      'KAFKA',
+      'the new controller fails after one of its steps',
+      kafka.STEPS,
+      kafka.controllerFails(),
+      [['brokers ignore the epoch', kafka.controllerFails({ looksAtEpoch: false })]],
+    )
+    await this.tried(
+      'DUBBO',
+      'a provider fails after one of its steps',
+      dubbo.STEPS,
+      dubbo.providerFails(),
+      [
+        ['znodes are persistent', dubbo.providerFails({ ...dubbo.RULES, mode: 'PERSISTENT' })],
+        ['no second registration', dubbo.providerFails({ ...dubbo.RULES, again: false })],
+        ['watch is set once', dubbo.providerFails({ ...dubbo.RULES, watchesOn: false })],
+      ],
+    )
     await this.withoutRegistry()
     return this.theatre.lines
   }
@@ -93,18 +127,31 @@ class Visit {
     world.onStep = null
     const runs = [['', right] as const, ...wrong].map(([variant, direct], i) => ({
       variant,
-      results: everyMishap(steps).map((mishap, k) => ({ mishap, played: new Trial(theatre, `${i}-${k}`, mishap).play(direct) })),
+      results: everyMishap(steps).map((mishap, k) => ({
+        mishap,
+        played: new Trial(theatre, `${i}-${k}`, mishap).play(direct),
+      })),
     }))
-    await theatre.until('all is over', () => runs.every(({ results }) => results.every(({ played }) => played.outcome !== null)))
+    await theatre.until('all is over', () =>
+      runs.every(({ results }) => results.every(({ played }) => played.outcome !== null)),
+    )
     world.onStep = onStep
     const [first, ...others] = runs.map(({ variant, results }) => ({
       variant,
-      results: results.map(({ mishap, played: { outcome } }) => ({ mishap, text: outcome?.text ?? '', holds: outcome?.holds ?? false })),
+      results: results.map(({ mishap, played: { outcome } }) => ({
+        mishap,
+        text: outcome?.text ?? '',
+        holds: outcome?.holds ?? false,
+      })),
     }))
     theatre.show(
       columns([
         ['fails after the step', '', 'in the end'],
-        ...(first?.results ?? []).map(({ mishap, text }) => [mishap?.step ?? '(no failure)', mishap?.failure ?? '', text]),
+        ...(first?.results ?? []).map(({ mishap, text }) => [
+          mishap?.step ?? '(no failure)',
+          mishap?.failure ?? '',
+          text,
+        ]),
       ]),
     )
     this.aside('With one line changed:')

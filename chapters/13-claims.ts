@@ -32,7 +32,13 @@ function list(seed: bigint): readonly string[] {
   for (const { name, claims } of TOPICS) {
     stage.say('heading', 'topic', name)
     stage.show(
-      columns(claims.map(({ number, verdict, claim, live }) => [String(number).padStart(2), MARKS[verdict], `${claim}${live ? ' (live)' : ''}`])),
+      columns(
+        claims.map(({ number, verdict, claim, live }) => [
+          String(number).padStart(2),
+          MARKS[verdict],
+          `${claim}${live ? ' (live)' : ''}`,
+        ]),
+      ),
     )
   }
   return stage.lines
@@ -41,7 +47,12 @@ function list(seed: bigint): readonly string[] {
 /** Packets are told where they are the evidence. */
 function telling({ argument }: ChapterOptions): RenderOptions {
   const told = new Set(claimOf(argument)?.told)
-  return { hosts: told.size > 0 ? HOSTS : [], tells: ({ name }) => told.has(name), notes: new Set(), omits: new Set(['opening']) }
+  return {
+    hosts: told.size > 0 ? HOSTS : [],
+    tells: ({ name }) => told.has(name),
+    notes: new Set(),
+    omits: new Set(['opening']),
+  }
 }
 
 function drawing(options: ChapterOptions): RenderOptions {
@@ -50,7 +61,8 @@ function drawing(options: ChapterOptions): RenderOptions {
 
 /** What do you think of this one? Of the claim that was named, or of one that the seed draws. */
 function ask(seed: bigint): Question {
-  const { claim, verdict, truth, number } = claimOf(options.argument) ?? (new Prng(seed).pick(CLAIMS) as Claim)
+  const { claim, verdict, truth, number } =
+    claimOf(options.argument) ?? (new Prng(seed).pick(CLAIMS) as Claim)
   return {
     situation: `Claim ${number}: "${claim}."`,
     question: 'Is that true?',
@@ -60,9 +72,18 @@ function ask(seed: bigint): Question {
   }
 }
 
-const options = chapterOptions('13-claims', 'What people say about ZooKeeper, tested by experiment.', {}, [], {
-  name: 'number',
-  meaning: 'the claim to test; without a number, all claims are listed',
-  faultOf: (text) => (claimOf(text) === undefined ? `The claims are numbered from 1 to ${Math.max(...CLAIMS.map(({ number }) => number))}.` : null),
-})
+const options = chapterOptions(
+  '13-claims',
+  'What people say about ZooKeeper, tested by experiment.',
+  {},
+  [],
+  {
+    name: 'number',
+    meaning: 'the claim to test; without a number, all claims are listed',
+    faultOf: (text) =>
+      claimOf(text) === undefined
+        ? `The claims are numbered from 1 to ${Math.max(...CLAIMS.map(({ number }) => number))}.`
+        : null,
+  },
+)
 runDemo({ play, telling, drawing, ask }, options)

@@ -17,7 +17,10 @@ while (!quitting.signal.aborted) {
   const zk = createClient({ servers, timeout: 10_000 })
   try {
     console.log(`${name} waits for its turn`)
-    const leadership = await new Election(zk, '/worker').lead({ data: name, signal: quitting.signal })
+    const leadership = await new Election(zk, '/worker').lead({
+      data: name,
+      signal: quitting.signal,
+    })
     console.log(`${name} works, in epoch ${leadership.token}`)
     await work(leadership)
   } catch (error) {

@@ -13,7 +13,9 @@ export function places(root: string): Plugin {
     resolveId: (source) => (source === MODULE ? `\0${MODULE}` : null),
     load(id) {
       if (id !== `\0${MODULE}`) return null
-      const names = Object.keys(JSON.parse(readFileSync(join(root, 'test/museum/found.json'), 'utf8')))
+      const names = Object.keys(
+        JSON.parse(readFileSync(join(root, 'test/museum/found.json'), 'utf8')),
+      )
       return `export const places = ${JSON.stringify(placesIn(root))}\nexport const MUSEUM_NAMES = ${JSON.stringify(names)}\nexport const SWAPPED = ${JSON.stringify(swappedFiles(root))}\nexport const COMMAND = ${JSON.stringify(process.env['ZK_CALLED'] ?? 'npm run lab --')}`
     },
   }
@@ -22,14 +24,20 @@ export function places(root: string): Plugin {
 /** All notes of `src/` with the addresses of their pages, as seen from the page. */
 export function placesIn(root: string): Record<string, { code: string; chapter: string | null }> {
   const found: Record<string, { code: string; chapter: string | null }> = {}
-  const files = readdirSync(join(root, 'src'), { recursive: true, encoding: 'utf8' }).filter((path) => path.endsWith('.ts'))
+  const files = readdirSync(join(root, 'src'), { recursive: true, encoding: 'utf8' }).filter(
+    (path) => path.endsWith('.ts'),
+  )
   for (const file of files.toSorted((a, b) => (a < b ? -1 : 1))) {
     const path = `src/${file}`
     const lines = readFileSync(join(root, path), 'utf8').split('\n')
     for (const [i, line] of lines.entries()) {
       // The name may stand on the next line.
-      const [, name] = /\bnote\(\s*'([\w-]+)'/.exec(`${line} ${line.trimEnd().endsWith('note(') ? lines[i + 1]?.trim() : ''}`) ?? []
-      if (name !== undefined) found[name] ??= { code: `../code/${path}.html#L${i + 1}`, chapter: chapterOf(root, path) }
+      const [, name] =
+        /\bnote\(\s*'([\w-]+)'/.exec(
+          `${line} ${line.trimEnd().endsWith('note(') ? lines[i + 1]?.trim() : ''}`,
+        ) ?? []
+      if (name !== undefined)
+        found[name] ??= { code: `../code/${path}.html#L${i + 1}`, chapter: chapterOf(root, path) }
     }
   }
   return found

@@ -18,7 +18,10 @@ function standIns(): Plugin {
   return {
     name: 'stand-ins',
     enforce: 'pre',
-    resolveId: (source, importer) => (importer?.includes('/chapters/') ? (STAND_INS.find(([pattern]) => pattern.test(source))?.[1] ?? null) : null),
+    resolveId: (source, importer) =>
+      importer?.includes('/chapters/')
+        ? (STAND_INS.find(([pattern]) => pattern.test(source))?.[1] ?? null)
+        : null,
   }
 }
 
@@ -28,6 +31,12 @@ export default defineConfig({
   plugins: [someServers(), swapped(), standIns(), places(at('..'))],
   oxc: { jsx: { runtime: 'automatic', importSource: 'preact' } },
   worker: { format: 'es', plugins: () => [someServers(), swapped(), standIns()] },
-  build: { outDir: at('../site/dist/lab'), emptyOutDir: true, target: 'es2023', modulePreload: { polyfill: false }, chunkSizeWarningLimit: 2000 },
+  build: {
+    outDir: at('../site/dist/lab'),
+    emptyOutDir: true,
+    target: 'es2023',
+    modulePreload: { polyfill: false },
+    chunkSizeWarningLimit: 2000,
+  },
   server: { host: '127.0.0.1', fs: { allow: [at('..')] } },
 })

@@ -9,7 +9,11 @@ import { rollup } from 'rollup'
 import { dts } from 'rollup-plugin-dts'
 import ts from 'typescript'
 
-const ENTRIES = { index: 'src/index.ts', recipes: 'src/recipes/index.ts', testing: 'src/testing.ts' }
+const ENTRIES = {
+  index: 'src/index.ts',
+  recipes: 'src/recipes/index.ts',
+  testing: 'src/testing.ts',
+}
 const PROGRAMS = {
   zk: 'src/cli/zk.ts',
   'zk-log': 'src/cli/zk-log.ts',
@@ -46,8 +50,12 @@ async function writePrograms(): Promise<void> {
     metafile: true,
     logLevel: 'warning',
   })
-  for (const name of Object.keys(PROGRAMS)) fs.writeFileSync(path.join(draft, `${name}.js`), launcher(name), { mode: 0o755 })
-  fs.writeFileSync(path.join(draft, 'third-party-licenses.txt'), licenses(Object.keys(metafile.inputs)))
+  for (const name of Object.keys(PROGRAMS))
+    fs.writeFileSync(path.join(draft, `${name}.js`), launcher(name), { mode: 0o755 })
+  fs.writeFileSync(
+    path.join(draft, 'third-party-licenses.txt'),
+    licenses(Object.keys(metafile.inputs)),
+  )
 }
 
 function launcher(name: string): string {
@@ -62,25 +70,52 @@ await import(isClone ? '../bin/${name}.js' : './programs/${name}.js')
 
 /** The licenses of the packages that are parts of the build, which they ask to be given along. */
 function licenses(inputs: readonly string[]): string {
-  const folders = new Set(inputs.flatMap((input) => /^node_modules\/(?:@[^/]+\/)?[^/]+/.exec(input)?.[0] ?? []))
-  return [...folders].map((folder) => `${path.posix.basename(folder)}\n\n${fs.readFileSync(path.join(folder, 'LICENSE'), 'utf8')}`).join('\n')
+  const folders = new Set(
+    inputs.flatMap((input) => /^node_modules\/(?:@[^/]+\/)?[^/]+/.exec(input)?.[0] ?? []),
+  )
+  return [...folders]
+    .map(
+      (folder) =>
+        `${path.posix.basename(folder)}\n\n${fs.readFileSync(path.join(folder, 'LICENSE'), 'utf8')}`,
+    )
+    .join('\n')
 }
 
 /** The compiler writes a declaration file for each source file; of those, what the entries need is put together. */
 async function writeDeclarations(): Promise<void> {
   const parts = path.join(draft, 'parts')
   const { config } = ts.readConfigFile('tsconfig.json', ts.sys.readFile)
-  const { options } = ts.parseJsonConfigFileContent({ ...config, include: [], files: [] }, ts.sys, '.')
+  const { options } = ts.parseJsonConfigFileContent(
+    { ...config, include: [], files: [] },
+    ts.sys,
+    '.',
+  )
   // Types are checked by `npm run typecheck`.
-  const emitting = { noCheck: true, noEmit: false, declaration: true, emitDeclarationOnly: true, rootDir: 'src', outDir: parts }
+  const emitting = {
+    noCheck: true,
+    noEmit: false,
+    declaration: true,
+    emitDeclarationOnly: true,
+    rootDir: 'src',
+    outDir: parts,
+  }
   ts.createProgram(Object.values(ENTRIES), { ...options, ...emitting }).emit()
   const input = Object.fromEntries(
-    Object.entries(ENTRIES).map(([name, source]) => [name, path.join(parts, source.replace(/^src\/(.*)\.ts$/, '$1.d.ts'))]),
+    Object.entries(ENTRIES).map(([name, source]) => [
+      name,
+      path.join(parts, source.replace(/^src\/(.*)\.ts$/, '$1.d.ts')),
+    ]),
   )
   // It stands at the beginning of the bundle, see `opening`.
-  for (const file of Object.values(input)) fs.writeFileSync(file, fs.readFileSync(file, 'utf8').replace(PAGE, ''))
+  for (const file of Object.values(input))
+    fs.writeFileSync(file, fs.readFileSync(file, 'utf8').replace(PAGE, ''))
   const bundle = await rollup({ input, plugins: [dts()], external: [/^node:/], onwarn: complain })
-  await bundle.write({ dir: draft, banner: opening, entryFileNames: '[name].d.ts', chunkFileNames: 'shared/[name]-[hash].d.ts' })
+  await bundle.write({
+    dir: draft,
+    banner: opening,
+    entryFileNames: '[name].d.ts',
+    chunkFileNames: 'shared/[name]-[hash].d.ts',
+  })
   fs.rmSync(parts, { recursive: true })
 }
 
@@ -96,5 +131,6 @@ function opening({ name, isEntry }: { readonly name: string; readonly isEntry: b
 
 /** Aliases of numbers such as Millis are not exported, and need not be. Whatever else is wrong with a declaration is wrong for every user. */
 function complain({ message }: { readonly message: string }): void {
-  if (!message.includes('private shared type exports with no public re-export')) throw new Error(message)
+  if (!message.includes('private shared type exports with no public re-export'))
+    throw new Error(message)
 }

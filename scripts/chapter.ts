@@ -9,12 +9,14 @@ import { join } from 'node:path'
 import { check, renew } from './book/book.ts'
 import { chapters, root } from './book/library.ts'
 
-const USAGE = 'npm run chapter NUMBER [-- options]; npm run chapter renew [NUMBER …]; npm run chapter check [NUMBER …]. The chapters:'
+const USAGE =
+  'npm run chapter NUMBER [-- options]; npm run chapter renew [NUMBER …]; npm run chapter check [NUMBER …]. The chapters:'
 /** Options of the demos. Without the extra `--`, npm takes them for its own and hides them from this script. */
 const OPTIONS = ['seed', 'servers', 'step', 'diagram', 'json', 'ask', 'answer', 'broken']
 
 const [first, ...rest] = process.argv.slice(2)
-const nameOf = (given: string) => chapters('.ts').find((name) => name.startsWith(given.padStart(2, '0')))
+const nameOf = (given: string) =>
+  chapters('.ts').find((name) => name.startsWith(given.padStart(2, '0')))
 const demo = first === undefined ? undefined : nameOf(first)
 const taken = OPTIONS.filter((option) => process.env[`npm_config_${option}`] !== undefined)
 const takesNumbers = first === 'renew' || first === 'check'
@@ -37,7 +39,12 @@ if (unknown.length > 0) {
   )
   process.exitCode = 2
 } else if (demo) {
-  process.exitCode = spawnSync(process.execPath, ['--import', 'tsx', join(root, 'chapters', `${demo}.ts`), ...rest], { stdio: 'inherit' }).status ?? 1
+  process.exitCode =
+    spawnSync(
+      process.execPath,
+      ['--import', 'tsx', join(root, 'chapters', `${demo}.ts`), ...rest],
+      { stdio: 'inherit' },
+    ).status ?? 1
 } else {
   const wantsHelp = first === '--help' || first === '-h'
   if (first !== undefined && !wantsHelp) console.error(`There is no chapter ‘${first}’.`)

@@ -29,17 +29,25 @@ const all = await drawings(outputs, (what) => progress.tell(what))
 progress.clear()
 outputs.close()
 const stale = all.filter((drawing) => !isCurrent(drawing))
-const forgotten = readdirSync(folder).filter((file) => /\.(mmd|svg)$/.test(file) && !all.some((drawing) => filesOf(drawing).includes(file)))
+const forgotten = readdirSync(folder).filter(
+  (file) => /\.(mmd|svg)$/.test(file) && !all.some((drawing) => filesOf(drawing).includes(file)),
+)
 
 if (options.check) check()
 else draw(options.all ? all : stale)
 
 /** Ends with 1 when a diagram is not what its source says. */
 function check(): void {
-  for (const drawing of stale) console.error(`diagrams/${filesOf(drawing)[0]} is not what ${drawing.from} says: npm run diagrams`)
+  for (const drawing of stale)
+    console.error(
+      `diagrams/${filesOf(drawing)[0]} is not what ${drawing.from} says: npm run diagrams`,
+    )
   for (const file of forgotten) console.error(`diagrams/${file} comes from nowhere: remove it`)
   if (stale.length + forgotten.length > 0) process.exitCode = 1
-  else console.log(`${'diagrams as their sources say'.padEnd(34)} ${String(all.length).padStart(4)} / ${all.length}`)
+  else
+    console.log(
+      `${'diagrams as their sources say'.padEnd(34)} ${String(all.length).padStart(4)} / ${all.length}`,
+    )
 }
 
 /** Writes texts and pictures. */
@@ -53,13 +61,26 @@ function draw(wanted: readonly Drawing[]): void {
   const temporary = mkdtempSync(join(tmpdir(), 'diagrams-'))
   try {
     const browser = join(temporary, 'browser.json')
-    writeFileSync(browser, JSON.stringify({ executablePath: findBrowser(), args: ['--no-sandbox'] }))
+    writeFileSync(
+      browser,
+      JSON.stringify({ executablePath: findBrowser(), args: ['--no-sandbox'] }),
+    )
     for (const drawing of mermaid) {
       const { name } = drawing
       progress.tell(`drawing ${name} …`)
       const [text, picture] = [join(temporary, `${name}.mmd`), join(folder, `${name}.svg`)]
       writeFileSync(text, fileTextOf(drawing))
-      run(join(folder, 'node_modules/.bin/mmdc'), ['--quiet', '-p', browser, '-c', join(folder, 'mermaid.json'), '-i', text, '-o', picture])
+      run(join(folder, 'node_modules/.bin/mmdc'), [
+        '--quiet',
+        '-p',
+        browser,
+        '-c',
+        join(folder, 'mermaid.json'),
+        '-i',
+        text,
+        '-o',
+        picture,
+      ])
       save(drawing)
     }
   } finally {
@@ -77,7 +98,10 @@ function save(drawing: Drawing): void {
 
 function isCurrent(drawing: Drawing): boolean {
   const files = filesOf(drawing).map((file) => join(folder, file))
-  return files.every((file) => existsSync(file)) && readFileSync(files[0] as string, 'utf8') === fileTextOf(drawing)
+  return (
+    files.every((file) => existsSync(file)) &&
+    readFileSync(files[0] as string, 'utf8') === fileTextOf(drawing)
+  )
 }
 
 /** The drawing program weighs more than all the rest and has a package of its own, installed when it is first wanted. */
@@ -90,16 +114,24 @@ function installMermaid(): void {
 function findBrowser(): string {
   const named = process.env['CHROME_PATH']
   if (named) return named
-  const places = (process.env['PATH'] ?? '').split(delimiter).flatMap((path) => browsers.map((name) => join(path, name)))
+  const places = (process.env['PATH'] ?? '')
+    .split(delimiter)
+    .flatMap((path) => browsers.map((name) => join(path, name)))
   const mac = '/Applications/Google Chrome.app/Contents/MacOS/Google Chrome'
   const found = [...places, mac].find((path) => existsSync(path))
-  if (!found) throw new Error('no Chromium found to draw with: install one, or name it in CHROME_PATH')
+  if (!found)
+    throw new Error('no Chromium found to draw with: install one, or name it in CHROME_PATH')
   return found
 }
 
 /** Runs a program to its end. */
 function run(program: string, args: readonly string[]): void {
-  const { status, stdout, stderr, error } = spawnSync(program, args, { cwd: root, encoding: 'utf8', maxBuffer: 1 << 28 })
+  const { status, stdout, stderr, error } = spawnSync(program, args, {
+    cwd: root,
+    encoding: 'utf8',
+    maxBuffer: 1 << 28,
+  })
   if (error) throw error
-  if (status !== 0) throw new Error(`${program} ${args.join(' ')} ended with ${status}\n${stdout}${stderr}`)
+  if (status !== 0)
+    throw new Error(`${program} ${args.join(' ')} ended with ${status}\n${stdout}${stderr}`)
 }

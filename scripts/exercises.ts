@@ -11,11 +11,17 @@ import { loadRecord, type Measured, scoreOf } from '../exercises/support/record.
 import { firstSeedThatShows } from '../exercises/support/visible.ts'
 
 const command = new Command('npm run exercises --')
-  .description('Measures the exercises: each wrong solution must fail at its check, each right one pass, and mutants be noticed.')
+  .description(
+    'Measures the exercises: each wrong solution must fail at its check, each right one pass, and mutants be noticed.',
+  )
   .argument('[ids...]', 'these alone')
   .option('--full', 'measure the mutants again even where nothing has changed')
   .option('--record', 'write exercises/record.json')
-  .option('--simulate <seeds>', 'instead, say within how many seeds whole simulated ensembles show each wrong solution: its visibleWithin', Number)
+  .option(
+    '--simulate <seeds>',
+    'instead, say within how many seeds whole simulated ensembles show each wrong solution: its visibleWithin',
+    Number,
+  )
   .action(main)
 
 await command.parseAsync()
@@ -26,10 +32,16 @@ interface Options {
   readonly simulate?: number
 }
 
-async function main(ids: readonly string[], { full = false, record = false, simulate }: Options): Promise<void> {
+async function main(
+  ids: readonly string[],
+  { full = false, record = false, simulate }: Options,
+): Promise<void> {
   const all = await allExercises()
   const unknown = ids.filter((id) => !all.some((entry) => entry.id === id))
-  if (unknown.length > 0) return command.error(`error: there is no exercise ${unknown.join(', ')}; there are ${all.map(({ id }) => id).join(' ')}`)
+  if (unknown.length > 0)
+    return command.error(
+      `error: there is no exercise ${unknown.join(', ')}; there are ${all.map(({ id }) => id).join(' ')}`,
+    )
   const entries = all.filter(({ id }) => ids.length === 0 || ids.includes(id))
   if (simulate !== undefined) return look(entries, simulate)
   const records: Record<string, Measured> = { ...loadRecord() }
@@ -54,7 +66,11 @@ async function main(ids: readonly string[], { full = false, record = false, simu
   console.log(
     `\n${entries.length} exercises, ${sum.wrong} wrong solutions, ${sum.killed} of ${sum.mutants} mutants noticed, ${sum.equivalent} equivalent; ${sum.faults} faults`,
   )
-  if (record) writeFileSync(join(root, 'exercises/record.json'), `${JSON.stringify(sorted(records), null, 1)}\n`)
+  if (record)
+    writeFileSync(
+      join(root, 'exercises/record.json'),
+      `${JSON.stringify(sorted(records), null, 1)}\n`,
+    )
   if (sum.faults > 0) process.exitCode = 1
 }
 
@@ -62,7 +78,9 @@ async function look(entries: readonly Entry[], seeds: number): Promise<void> {
   for (const entry of entries) {
     for (const wrong of (await variantsOf(entry)).wrong) {
       const found = await firstSeedThatShows(entry, wrong, seeds)
-      console.log(`${entry.id}  ${wrong.name.padEnd(40)} ${found === null ? `not within ${seeds}` : `seed ${found}`}`)
+      console.log(
+        `${entry.id}  ${wrong.name.padEnd(40)} ${found === null ? `not within ${seeds}` : `seed ${found}`}`,
+      )
     }
   }
 }

@@ -24,11 +24,17 @@ main()
 function main(): void {
   const command = new Command('explore')
     .description('tries every order of events of three servers, and tells what it has seen')
-    .option('--from <start>', 'established (an epoch with a leader, one write committed everywhere) or looking')
+    .option(
+      '--from <start>',
+      'established (an epoch with a leader, one write committed everywhere) or looking',
+    )
     .option('--writes <n>', 'transactions that are proposed (2)')
     .option('--crashes <n>', 'power cuts; each server may come back (1)')
     .option('--cuts <n>', 'connections that break (0)')
-    .option('--elections <n>', 'how often anybody may be elected (1 when established, 2 when looking)')
+    .option(
+      '--elections <n>',
+      'how often anybody may be elected (1 when established, 2 when looking)',
+    )
     .option('--limit <n>', 'end after this many states (5000000)')
     .option('--bug <name>', 'plant this bug of the museum; all: each in turn')
     .parse()
@@ -42,7 +48,9 @@ function main(): void {
     )
   const names = planted.map(({ name }) => name).join(', ')
   if (!planted.some(({ name }) => name === options.bug))
-    return command.error(`error: there is no bug ‘${options.bug}’ at Zab's machines; there are ${names}`)
+    return command.error(
+      `error: there is no bug ‘${options.bug}’ at Zab's machines; there are ${names}`,
+    )
   visitAll(options)
 }
 
@@ -59,11 +67,18 @@ function visitAll(options: Options): void {
     if (depth % 10 === 0) console.log(`  after ${depth} steps: ${states} states`)
   })
   const { states, steps, depth, exhausted, marks, breach } = result
-  const end = exhausted ? `there are no more` : breach === null ? `the limit is ${limit}` : 'a promise is broken'
-  console.log(`${states} states, ${steps} steps between them, the farthest ${depth} steps away; ${end}. ${seconds(started)} s.`)
+  const end = exhausted
+    ? `there are no more`
+    : breach === null
+      ? `the limit is ${limit}`
+      : 'a promise is broken'
+  console.log(
+    `${states} states, ${steps} steps between them, the farthest ${depth} steps away; ${end}. ${seconds(started)} s.`,
+  )
   if (breach === null) {
     console.log('Seen, and in how many steps:')
-    const byName = ([a]: readonly [string, number], [b]: readonly [string, number]) => (a < b ? -1 : 1)
+    const byName = ([a]: readonly [string, number], [b]: readonly [string, number]) =>
+      a < b ? -1 : 1
     for (const [mark, many] of [...marks].sort(byName)) console.log(`  ${mark.padEnd(46)} ${many}`)
     return
   }
@@ -79,7 +94,9 @@ function huntAll(names: readonly string[], options: Options): void {
     const { states, breach } = search({ ...options, bug })
     if (breach !== null) found++
     const outcome = breach === null ? 'not found' : `${breach.promise}, ${breach.way.length} steps`
-    console.log(`${bug.padEnd(32)} ${outcome.padEnd(44)} ${String(states).padStart(8)} states ${seconds(started).padStart(6)} s`)
+    console.log(
+      `${bug.padEnd(32)} ${outcome.padEnd(44)} ${String(states).padStart(8)} states ${seconds(started).padStart(6)} s`,
+    )
   }
   console.log(`\n${found} of ${names.length} bugs found.`)
 }
@@ -87,10 +104,20 @@ function huntAll(names: readonly string[], options: Options): void {
 function search(options: Options, onLayer?: (depth: number, states: number) => void): Explored {
   const bugs = MUSEUM.find(({ name }) => name === options.bug)?.bugs
   const world = new SmallWorld(boundsOf(options), bugs)
-  return explore(options.from === 'established' ? world.establish(1) : world, options.limit, onLayer)
+  return explore(
+    options.from === 'established' ? world.establish(1) : world,
+    options.limit,
+    onLayer,
+  )
 }
 
-function boundsOf({ from, writes, crashes, cuts, elections = from === 'looking' ? 2 : 1 }: Options): Bounds {
+function boundsOf({
+  from,
+  writes,
+  crashes,
+  cuts,
+  elections = from === 'looking' ? 2 : 1,
+}: Options): Bounds {
   return { writes, crashes, cuts, elections }
 }
 

@@ -10,7 +10,9 @@ import { buildLab } from './lab/build.ts'
 import { LabServer } from './lab/server.ts'
 
 const command = new Command('npm run lab --')
-  .description('Serves a page with a ZooKeeper ensemble that you can watch, stop, break and rewind.')
+  .description(
+    'Serves a page with a ZooKeeper ensemble that you can watch, stop, break and rewind.',
+  )
   .option('--port <n>', 'the first port to try', wholeNumber, 8080)
   .option(
     '--servers <numbers>',
@@ -26,7 +28,9 @@ command
 
 command
   .command('measure')
-  .description('how fast the page is in the system’s Chromium: best when the machine has nothing else to do')
+  .description(
+    'how fast the page is in the system’s Chromium: best when the machine has nothing else to do',
+  )
   .option('--times <n>', 'how often each figure is taken', wholeNumber, 5)
   .action(async ({ times }: { readonly times: number }) => {
     const { measure } = await import('./lab/measure.ts')
@@ -34,33 +38,58 @@ command
   })
 command
   .command('pictures <folder>')
-  .description('the first picture of each chapter’s scene in the system’s Chromium: light, dark and narrow')
+  .description(
+    'the first picture of each chapter’s scene in the system’s Chromium: light, dark and narrow',
+  )
   .action(async (folder: string) => {
     const { takeChapters } = await import('./lab/pictures.ts')
     console.log((await takeChapters(folder)).join('\n'))
   })
 command
   .command('picture <address> <file>')
-  .description('one picture: ADDRESS is what stands behind the ? in the address of the page, such as play=vanishes')
+  .description(
+    'one picture: ADDRESS is what stands behind the ? in the address of the page, such as play=vanishes',
+  )
   .addOption(new Option('--look <look>').choices(['light', 'dark', 'narrow']).default('light'))
   .option('--click <text...>', 'buttons to click before, by their text; + is the next event', [])
-  .action(async (address: string, file: string, { look, click }: { readonly look: string; readonly click: readonly string[] }) => {
-    const { takeOne } = await import('./lab/pictures.ts')
-    console.log(await takeOne(address, file, { look, clicks: click }))
-  })
+  .action(
+    async (
+      address: string,
+      file: string,
+      { look, click }: { readonly look: string; readonly click: readonly string[] },
+    ) => {
+      const { takeOne } = await import('./lab/pictures.ts')
+      console.log(await takeOne(address, file, { look, clicks: click }))
+    },
+  )
 
 await command.parseAsync()
 
-async function serve({ port, servers }: { readonly port: number; readonly servers?: string }): Promise<void> {
+async function serve({
+  port,
+  servers,
+}: {
+  readonly port: number
+  readonly servers?: string
+}): Promise<void> {
   const swapped = (process.env['ZK_SWAP'] ?? '').split(' ').filter(Boolean)
   if (servers !== undefined && swapped.length === 0)
-    command.error('error: --servers chooses the servers that run your own file: npm run learn -- swap 04b lab --servers 1,3')
+    command.error(
+      'error: --servers chooses the servers that run your own file: npm run learn -- swap 04b lab --servers 1,3',
+    )
   const folder = mkdtempSync(join(tmpdir(), 'zookeeper-lab-'))
   await buildLab(folder)
   const server = await LabServer.open(folder, port)
-  const who = servers === undefined ? 'All servers run' : /,/.test(servers) ? `Servers ${servers} run` : `Server ${servers} runs`
+  const who =
+    servers === undefined
+      ? 'All servers run'
+      : /,/.test(servers)
+        ? `Servers ${servers} run`
+        : `Server ${servers} runs`
   for (const swap of swapped) console.log(`${who} ${swap.split('>')[1]?.replace(/^file:\/\//, '')}`)
-  console.log(`The lab is open: ${server.address}${servers === undefined ? '' : `?yours=${servers}`}\nCtrl-C closes it.`)
+  console.log(
+    `The lab is open: ${server.address}${servers === undefined ? '' : `?yours=${servers}`}\nCtrl-C closes it.`,
+  )
   const close = () => {
     rmSync(folder, { recursive: true, force: true })
     process.exit(0)
@@ -73,7 +102,8 @@ async function play(address: string, { until }: { readonly until: number }): Pro
   try {
     for (const line of await runInTerminal(address.replace(/^.*\?/, ''), until)) console.log(line)
   } catch (error) {
-    if (!(error instanceof Error) || !['AddressError', 'ActionError'].includes(error.name)) throw error
+    if (!(error instanceof Error) || !['AddressError', 'ActionError'].includes(error.name))
+      throw error
     command.error(`error: ${error.message}`)
   }
 }
@@ -85,5 +115,7 @@ function wholeNumber(text: string): number {
 
 function serverNumbers(text: string): string {
   if (/^[1-9](,[1-9])*$/.test(text)) return text
-  throw new InvalidArgumentError('These must be numbers of servers with commas between them, such as 1,3.')
+  throw new InvalidArgumentError(
+    'These must be numbers of servers with commas between them, such as 1,3.',
+  )
 }

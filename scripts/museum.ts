@@ -31,7 +31,10 @@ function main(): void {
   const { from, seeds, only, record } = checkedOptions(command, Options)
   const names = only?.split(',') ?? MUSEUM.map(({ name }) => name)
   const unknown = names.filter((name) => !MUSEUM.some((exhibit) => exhibit.name === name))
-  if (unknown.length > 0) return command.error(`error: the museum has no ${unknown.join(', ')}; npm run museum names what it has`)
+  if (unknown.length > 0)
+    return command.error(
+      `error: the museum has no ${unknown.join(', ')}; npm run museum names what it has`,
+    )
   console.log(line('exhibit', 'seed', 'caught by', 'events', 'ticket'))
   const shown: Finding[] = []
   for (const exhibit of MUSEUM.filter(({ name }) => names.includes(name))) {
@@ -76,6 +79,8 @@ function recorded(): Record<string, Finding> {
 function write(name: string, finding: Finding | null): void {
   const { [name]: _, ...others } = recorded()
   const all: Record<string, Finding> = finding === null ? others : { ...others, [name]: finding }
-  const inOrder = MUSEUM.flatMap((exhibit) => (all[exhibit.name] === undefined ? [] : [[exhibit.name, all[exhibit.name]]]))
+  const inOrder = MUSEUM.flatMap((exhibit) =>
+    all[exhibit.name] === undefined ? [] : [[exhibit.name, all[exhibit.name]]],
+  )
   writeFileSync(FOUND, `${JSON.stringify(Object.fromEntries(inOrder), null, 2)}\n`)
 }

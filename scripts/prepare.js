@@ -16,7 +16,15 @@ if (isOutdated) process.exitCode = isWritable() ? build() : useAsItIs()
 function build() {
   if (!fs.existsSync('node_modules/rollup-plugin-dts')) {
     // Whatever the installation that asks for the build leaves out, or does globally, is not meant for this one.
-    const installed = run('npm', 'ci', '--include=dev', '--no-global', '--ignore-scripts', '--no-audit', '--no-fund')
+    const installed = run(
+      'npm',
+      'ci',
+      '--include=dev',
+      '--no-global',
+      '--ignore-scripts',
+      '--no-audit',
+      '--no-fund',
+    )
     if (installed !== 0) return installed
   }
   return run(process.execPath, '--import', 'tsx', 'scripts/build.ts')
@@ -25,7 +33,10 @@ function build() {
 /** A folder of somebody else's, or one that is mounted for reading only. */
 function useAsItIs() {
   const wrong = `${process.cwd()} cannot be written`
-  if (built === undefined) console.error(`${wrong}, and holds no build of the package: run 'npm ci' there as a user who may write it`)
+  if (built === undefined)
+    console.error(
+      `${wrong}, and holds no build of the package: run 'npm ci' there as a user who may write it`,
+    )
   else console.error(`${wrong}: the build that it holds is used, though its source is newer`)
   return built === undefined ? 1 : 0
 }
@@ -50,7 +61,9 @@ function newest(...names) {
   return Math.max(
     ...names.map((name) => {
       const { mtimeMs } = fs.statSync(name)
-      const below = fs.statSync(name).isDirectory() ? fs.readdirSync(name).map((each) => path.join(name, each)) : []
+      const below = fs.statSync(name).isDirectory()
+        ? fs.readdirSync(name).map((each) => path.join(name, each))
+        : []
       return Math.max(mtimeMs, newest(...below))
     }),
     0,

@@ -16,7 +16,10 @@ interface Played {
   readonly play: (seed: bigint) => Promise<Outcome>
 }
 
-const patient: readonly Played[] = TRIALS.map((trial) => ({ ...trial, play: (seed) => attempt(trial, seed) }))
+const patient: readonly Played[] = TRIALS.map((trial) => ({
+  ...trial,
+  play: (seed) => attempt(trial, seed),
+}))
 const impatient: readonly Played[] = Object.entries(IMPATIENT).map(([name, calls]) => ({
   name: `impatient ${name}`,
   promise: 'A client that gives up leaves nothing behind, and no other client waits for ever.',
@@ -34,14 +37,20 @@ const command = new Command('npm run recipes --')
   .description('Tries the recipes under lost connections, crashes, expiries and pauses.')
   .option('--seeds <n>', 'how many seeds for each recipe', (text) => Number(wholeNumber(text)), 100)
   .addOption(new Option('--first <n>', 'the first seed').argParser(wholeNumber).default(1n, '1'))
-  .option('--only <names>', `some of: ${TRIALS.map(({ name }) => name).join(', ')}; each also as: impatient lock, …`)
+  .option(
+    '--only <names>',
+    `some of: ${TRIALS.map(({ name }) => name).join(', ')}; each also as: impatient lock, …`,
+  )
   .option('--impatient', 'only the trials in which every call is given up at a random moment')
   .parse()
 const options = command.opts<Options>()
 const wanted = options.only?.split(/, */)
 const all = options.impatient ? impatient : [...patient, ...impatient]
 const unknown = wanted?.filter((name) => !all.some((trial) => trial.name === name)) ?? []
-if (unknown.length > 0) command.error(`--only: there is no recipe ${unknown.join(', ')}; there are ${all.map(({ name }) => name).join(', ')}`)
+if (unknown.length > 0)
+  command.error(
+    `--only: there is no recipe ${unknown.join(', ')}; there are ${all.map(({ name }) => name).join(', ')}`,
+  )
 const progress = new Progress()
 let broken = 0
 for (const trial of all) if (wanted?.includes(trial.name) ?? true) broken += await tryOut(trial)
@@ -63,11 +72,14 @@ async function tryOut(trial: Played): Promise<number> {
   }
   progress.clear()
   const tally = [...counts].map(([what, count]) => `${count} ${what}`).join(', ')
-  console.log(`${failed === 0 ? '✔' : '✘'} ${trial.name}: ${options.seeds - failed} of ${options.seeds} seeds. ${trial.promise} (${tally})`)
+  console.log(
+    `${failed === 0 ? '✔' : '✘'} ${trial.name}: ${options.seeds - failed} of ${options.seeds} seeds. ${trial.promise} (${tally})`,
+  )
   return failed
 }
 
 function wholeNumber(text: string): bigint {
-  if (!/^\d+$/.test(text) || BigInt(text) === 0n) throw new InvalidArgumentError('a whole number from 1 up is wanted.')
+  if (!/^\d+$/.test(text) || BigInt(text) === 0n)
+    throw new InvalidArgumentError('a whole number from 1 up is wanted.')
   return BigInt(text)
 }

@@ -20,5 +20,9 @@ if (!/^\d+$/.test(seed) || !/^\d+$/.test(count)) {
 }
 const all = (await allSentences()).filter(({ place }) => place.includes(from))
 const random = new Prng(BigInt(seed))
-const drawn = Array.from({ length: Math.min(Number(count), all.length) }, () => all.splice(random.below(all.length), 1)[0])
-for (const [i, sentence] of drawn.entries()) console.log(`${String(i + 1).padStart(3)}  ${sentence?.text}\n     (${sentence?.place})`)
+const drawn = Array.from(
+  { length: Math.min(Number(count), all.length) },
+  () => all.splice(random.below(all.length), 1)[0],
+)
+for (const [i, sentence] of drawn.entries())
+  console.log(`${String(i + 1).padStart(3)}  ${sentence?.text}\n     (${sentence?.place})`)

@@ -34,12 +34,20 @@ await withFiles(main)
 
 async function main(): Promise<void> {
   const command = new Command('simulate')
-    .description('runs whole ensembles from seeds, lets things go wrong, and checks what ZooKeeper promises')
+    .description(
+      'runs whole ensembles from seeds, lets things go wrong, and checks what ZooKeeper promises',
+    )
     .option('--seeds <n>', 'how many seeds (1000)')
     .option('--for <minutes>', 'as many seeds as there is time for, by the clock on the wall')
-    .option('--jobs <n>', 'how many seeds run at the same time (one for each core, at most 8; for fewer than 50 seeds, 1)')
+    .option(
+      '--jobs <n>',
+      'how many seeds run at the same time (one for each core, at most 8; for fewer than 50 seeds, 1)',
+    )
     .option('--from <n>', 'the first seed (1; with --for a fresh one)')
-    .option('--state <file>', 'keep the sum of the block in this file, and take it up again where it was broken off')
+    .option(
+      '--state <file>',
+      'keep the sum of the block in this file, and take it up again where it was broken off',
+    )
     .option('--seed <n>', 'this seed alone')
     .option('--replay <file>', 'the run in this file alone: a violation leaves one')
     .option('--servers <n>', 'voting members (3)')
@@ -50,10 +58,19 @@ async function main(): Promise<void> {
       '--faults <kinds>',
       `all, none, or some of ${FAULT_KINDS.join(',')} (all); on request also ${EXTRA_FAULT_KINDS.join(',')}, as in: all,reconfig`,
     )
-    .option('--worse', `worlds as bad as the real one: besides, ${WORSE_FAULT_KINDS.join(' and ')}, holes, large trees, work that takes time`)
+    .option(
+      '--worse',
+      `worlds as bad as the real one: besides, ${WORSE_FAULT_KINDS.join(' and ')}, holes, large trees, work that takes time`,
+    )
     .option('--interval <ms>', 'time between two faults, on average (4000)')
-    .option('--lie <ms>', 'disks answer a sync this much before it is true: a planted fault, to be caught (0)')
-    .option('--out <folder>', 'where the small run of a violation goes, with trace and diagram (data/simulate)')
+    .option(
+      '--lie <ms>',
+      'disks answer a sync this much before it is true: a planted fault, to be caught (0)',
+    )
+    .option(
+      '--out <folder>',
+      'where the small run of a violation goes, with trace and diagram (data/simulate)',
+    )
     .option('--keep-going', 'go on after a violation')
     .option('--no-picture', 'a violation is found, and not made smaller and explained')
     .option('--verbose', 'with one run: tell its story')
@@ -62,9 +79,15 @@ async function main(): Promise<void> {
     .parse()
   const options = checkedOptions(command, Options)
   const watchdog = new Watchdog(allowanceOf(options))
-  if (options.seeds !== undefined && options.for !== undefined) return command.error('error: say --seeds or --for, not both')
+  if (options.seeds !== undefined && options.for !== undefined)
+    return command.error('error: say --seeds or --for, not both')
   if (options.replay !== undefined) process.exitCode = one(runOf(options.replay), options, watchdog)
-  else if (options.seed !== undefined) process.exitCode = one({ options: worldOf(options, options.seed), faults: null }, options, watchdog)
+  else if (options.seed !== undefined)
+    process.exitCode = one(
+      { options: worldOf(options, options.seed), faults: null },
+      options,
+      watchdog,
+    )
   else process.exitCode = await many(options, watchdog)
 }
 
@@ -77,7 +100,9 @@ function runOf(file: string): Run {
   try {
     return readRun(file)
   } catch (error) {
-    console.error(`${file} holds no run (${(error as Error).message}): give the run.json that a violation has left`)
+    console.error(
+      `${file} holds no run (${(error as Error).message}): give the run.json that a violation has left`,
+    )
     process.exit(2)
   }
 }
@@ -90,7 +115,8 @@ async function many(options: Options, watchdog: Watchdog): Promise<number> {
   let lastLine = begun
   let runs = 0
   let found: { readonly seed: bigint; readonly result: RunResult } | null = null
-  if (options.for !== undefined) console.log(`Seeds from ${block.next} on, for ${options.for} minutes.`)
+  if (options.for !== undefined)
+    console.log(`Seeds from ${block.next} on, for ${options.for} minutes.`)
   for await (const result of runSeeds(options, seedsOf(options, block, begun), watchdog)) {
     const { seed } = result.options
     addRun(block, result, commit)
@@ -103,7 +129,9 @@ async function many(options: Options, watchdog: Watchdog): Promise<number> {
     if (performance.now() - lastLine > PROGRESS_INTERVAL) {
       lastLine = performance.now()
       const rate = ((runs * 1000) / (lastLine - begun)).toFixed(1)
-      process.stderr.write(`${process.stderr.isTTY ? '\r' : ''}${progress(block, rate)}${process.stderr.isTTY ? '' : '\n'}`)
+      process.stderr.write(
+        `${process.stderr.isTTY ? '\r' : ''}${progress(block, rate)}${process.stderr.isTTY ? '' : '\n'}`,
+      )
       saveBlock(options, block)
     }
   }
@@ -113,15 +141,26 @@ async function many(options: Options, watchdog: Watchdog): Promise<number> {
   // Where one seed is to be explained, or a learner wants to know whether their code works, the statistics would only stand in the way.
   console.log(`\n${(explained === null && !hasSwaps ? told : told.slice(0, 1)).join('\n')}`)
   if (hasSwaps && block.violated.length + block.undecided === 0) console.log(ALL_KEPT)
-  if (runs > 0) console.log(`${((runs * 1000) / (performance.now() - begun)).toFixed(1)} seeds per second.`)
-  if (explained !== null) explain(explained.result, commandOf(options, explained.seed), options.out, watchdog)
+  if (runs > 0)
+    console.log(`${((runs * 1000) / (performance.now() - begun)).toFixed(1)} seeds per second.`)
+  if (explained !== null)
+    explain(explained.result, commandOf(options, explained.seed), options.out, watchdog)
   return block.violated.length > 0 ? 1 : 0
 }
 
 /** The seeds that are still to run, until the block has them all or its time is over. */
-function* seedsOf({ seeds = 1000, for: minutes }: Options, { from, next }: BatchSummary, begun: number): Iterable<bigint> {
+function* seedsOf(
+  { seeds = 1000, for: minutes }: Options,
+  { from, next }: BatchSummary,
+  begun: number,
+): Iterable<bigint> {
   const end = BigInt(from) + BigInt(seeds)
-  for (let seed = BigInt(next); minutes === undefined ? seed < end : performance.now() - begun <= minutes * 60_000; seed++) yield seed
+  for (
+    let seed = BigInt(next);
+    minutes === undefined ? seed < end : performance.now() - begun <= minutes * 60_000;
+    seed++
+  )
+    yield seed
 }
 
 function progress({ runs, next, violated }: BatchSummary, rate: string): string {
@@ -130,9 +169,17 @@ function progress({ runs, next, violated }: BatchSummary, rate: string): string 
 
 /** Which source runs: the commit, and whether anything under `src/` has been changed since. */
 function commitOfSource(): string {
-  const git = (...args: string[]) => execFileSync('git', args, { cwd: ROOT, encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] }).trim()
+  const git = (...args: string[]) =>
+    execFileSync('git', args, {
+      cwd: ROOT,
+      encoding: 'utf8',
+      stdio: ['ignore', 'pipe', 'ignore'],
+    }).trim()
   try {
-    return git('rev-parse', '--short', 'HEAD') + (git('status', '--porcelain', '--', 'src') === '' ? '' : ' with changes')
+    return (
+      git('rev-parse', '--short', 'HEAD') +
+      (git('status', '--porcelain', '--', 'src') === '' ? '' : ' with changes')
+    )
   } catch {
     return 'unknown'
   }
@@ -145,9 +192,13 @@ function openBlock({ state, from: first, for: minutes }: Options): BatchSummary 
   try {
     const block = { ...newBlock(from), ...JSON.parse(readFileSync(state, 'utf8')) } as BatchSummary
     if (first === undefined || BigInt(block.from) === first) return block
-    console.error(`${state} holds the block from seed ${block.from}: say --from ${block.from}, or choose another file`)
+    console.error(
+      `${state} holds the block from seed ${block.from}: say --from ${block.from}, or choose another file`,
+    )
   } catch (error) {
-    console.error(`${state} holds no block of seeds (${(error as Error).message}): delete it, or choose another file`)
+    console.error(
+      `${state} holds no block of seeds (${(error as Error).message}): delete it, or choose another file`,
+    )
   }
   process.exit(2)
 }

@@ -31,7 +31,11 @@
  *
  * @module zookeeper-from-scratch
  */
-import { type ClientOptions, createClient as createClientOn, type ZooKeeper } from './client/index.ts'
+import {
+  type ClientOptions,
+  createClient as createClientOn,
+  type ZooKeeper,
+} from './client/index.ts'
 import { nodeClientHost, type TlsOptions } from './node/client.ts'
 
 export interface NodeClientOptions extends ClientOptions {

@@ -24,4 +24,9 @@
  *
  * @module zookeeper-from-scratch/testing
  */
-export { startEnsemble, TestEnsemble, type TestEnsembleOptions, TestServer } from './node/test-ensemble.ts'
+export {
+  startEnsemble,
+  TestEnsemble,
+  type TestEnsembleOptions,
+  TestServer,
+} from './node/test-ensemble.ts'

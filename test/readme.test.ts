@@ -11,7 +11,10 @@ test('the example of the README runs', () => {
   try {
     const program = join(folder, 'hello.ts')
     writeFileSync(program, example ?? '')
-    const output = execFileSync(process.execPath, ['--import', 'tsx', program], { encoding: 'utf8', timeout: 120_000 })
+    const output = execFileSync(process.execPath, ['--import', 'tsx', program], {
+      encoding: 'utf8',
+      timeout: 120_000,
+    })
     expect(output).toBe('new world 1\n')
   } finally {
     rmSync(folder, { recursive: true, force: true })

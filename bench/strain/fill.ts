@@ -41,23 +41,43 @@ function write(servers: readonly Server[], content: Content): void {
     mkdirSync(folder, { recursive: true })
     for (const file of ['currentEpoch', 'acceptedEpoch']) writeFileSync(join(folder, file), '1')
   }
-  const files = folders.map((folder) => openSync(join(folder, `snapshot.${lastZxid.toString(16)}`), 'w'))
+  const files = folders.map((folder) =>
+    openSync(join(folder, `snapshot.${lastZxid.toString(16)}`), 'w'),
+  )
   const serializer = new SnapshotSerializer(database, 'file')
-  for (let piece = serializer.next(); piece !== null; piece = serializer.next()) for (const file of files) writeSync(file, piece)
+  for (let piece = serializer.next(); piece !== null; piece = serializer.next())
+    for (const file of files) writeSync(file, piece)
   for (const file of files) {
     fsyncSync(file)
     closeSync(file)
   }
 }
 
-function databaseOf({ znodes, size, sessions, ephemerals }: Content): { database: ZKDatabase; lastZxid: Zxid } {
+function databaseOf({ znodes, size, sessions, ephemerals }: Content): {
+  database: ZKDatabase
+  lastZxid: Zxid
+} {
   const database = new ZKDatabase()
   const data = new Uint8Array(size).fill(120)
   let lastZxid: Zxid = 0x100000000n
   const apply = (clientId: bigint, type: number, txn: Txn) =>
-    database.apply({ header: { clientId, cxid: 0, zxid: ++lastZxid, time: 1_700_000_000_000n, type }, txn, digest: null }, false)
+    database.apply(
+      {
+        header: { clientId, cxid: 0, zxid: ++lastZxid, time: 1_700_000_000_000n, type },
+        txn,
+        digest: null,
+      },
+      false,
+    )
   const create = (clientId: bigint, path: string, bytes: Uint8Array | null) =>
-    apply(clientId, OpCode.create, { kind: 'create', path, data: bytes, acl: OPEN_ACL_UNSAFE, ephemeral: clientId !== 0n, parentCVersion: -1 })
+    apply(clientId, OpCode.create, {
+      kind: 'create',
+      path,
+      data: bytes,
+      acl: OPEN_ACL_UNSAFE,
+      ephemeral: clientId !== 0n,
+      parentCVersion: -1,
+    })
   create(0n, '/beats', null)
   create(0n, MEMBERS, null)
   for (let i = 0; i < znodes; i++) {

@@ -12,7 +12,14 @@ import { z } from 'zod'
 import { checkedOptions } from '../../scripts/command-line.ts'
 import type { Machine } from '../../src/kernel/index.ts'
 import { NodeDisk, readClock } from '../../src/node/index.ts'
-import { type DiskEffect, type DiskResult, newSnapshotWriter, newTxnLog, snapshotWriter, txnLog } from '../../src/storage/index.ts'
+import {
+  type DiskEffect,
+  type DiskResult,
+  newSnapshotWriter,
+  newTxnLog,
+  snapshotWriter,
+  txnLog,
+} from '../../src/storage/index.ts'
 import { ZKDatabase } from '../../src/tree/index.ts'
 import { OPEN_ACL_UNSAFE } from '../../src/wire/index.ts'
 
@@ -41,7 +48,10 @@ async function main(): Promise<void> {
     .option('--snapshots <folder>', 'where the snapshots are written (/dev/shm)')
     .parse()
   const options = checkedOptions(command, Options)
-  const folders = { log: mkdtempSync(join(options.log, 'zk-log-')), snap: mkdtempSync(join(options.snapshots, 'zk-snapshots-')) }
+  const folders = {
+    log: mkdtempSync(join(options.log, 'zk-log-')),
+    snap: mkdtempSync(join(options.snapshots, 'zk-snapshots-')),
+  }
   const disk = new NodeDisk(folders, true)
   try {
     await measure(disk, databaseOf(options.megabytes), options.megabytes)
@@ -55,7 +65,11 @@ async function measure(disk: NodeDisk, database: ZKDatabase, megabytes: number):
   const log = newTxnLog(0n, { preAllocSize: 1 << 26, forceSync: true })
   const write = async () => {
     const begun = performance.now()
-    txnLog.step(log, { kind: 'append', zxid: log.lastZxid + 1n, bytes: new Uint8Array(TXN_LENGTH).fill(1) }, readClock())
+    txnLog.step(
+      log,
+      { kind: 'append', zxid: log.lastZxid + 1n, bytes: new Uint8Array(TXN_LENGTH).fill(1) },
+      readClock(),
+    )
     await run(disk, txnLog, log, { kind: 'turn' })
     return performance.now() - begun
   }
@@ -64,7 +78,9 @@ async function measure(disk: NodeDisk, database: ZKDatabase, megabytes: number):
     database.lastProcessedZxid++
     const begun = performance.now()
     let isOver = false
-    const snapshot = run(disk, snapshotWriter, newSnapshotWriter(database, false), { kind: 'start' }).then(() => {
+    const snapshot = run(disk, snapshotWriter, newSnapshotWriter(database, false), {
+      kind: 'start',
+    }).then(() => {
       isOver = true
     })
     while (!isOver) beside.push(await write())
@@ -73,17 +89,23 @@ async function measure(disk: NodeDisk, database: ZKDatabase, megabytes: number):
     lengths.push(took)
     for (const end = performance.now() + took; performance.now() < end; ) alone.push(await write())
   }
-  console.log(`${ROUNDS} snapshots of ${megabytes} MB, each in ${quantile(lengths, 0.5).toFixed(0)} ms (median)`)
+  console.log(
+    `${ROUNDS} snapshots of ${megabytes} MB, each in ${quantile(lengths, 0.5).toFixed(0)} ms (median)`,
+  )
   console.log('one write of the log     median        p99    longest   writes')
   const row = (name: string, times: number[]) => {
-    const [median, p99, longest] = [0.5, 0.99, 1].map((share) => `${quantile(times, share).toFixed(2)} ms`.padStart(11))
+    const [median, p99, longest] = [0.5, 0.99, 1].map((share) =>
+      `${quantile(times, share).toFixed(2)} ms`.padStart(11),
+    )
     console.log(`${name.padEnd(20)}${median}${p99}${longest}${String(times.length).padStart(9)}`)
   }
   row('without a snapshot', alone)
   row('beside a snapshot', beside)
   const ratios = [0.5, 0.99].map((share) => quantile(beside, share) / quantile(alone, share))
   const verdict = ratios.every((ratio) => ratio <= LIMIT) ? 'within' : 'ABOVE'
-  console.log(`${ratios.map((ratio) => ratio.toFixed(2)).join(' and ')} times as long: ${verdict} the limit of ${LIMIT}`)
+  console.log(
+    `${ratios.map((ratio) => ratio.toFixed(2)).join(' and ')} times as long: ${verdict} the limit of ${LIMIT}`,
+  )
 }
 
 /** Steps a machine and does what it asks of the disk, until it waits for nothing more. */
@@ -117,7 +139,8 @@ function run<State, Event, Effect extends { readonly kind: string }>(
 function databaseOf(megabytes: number): ZKDatabase {
   const database = new ZKDatabase()
   const data = new Uint8Array(10_000).fill(0x78)
-  for (let i = 0; i < megabytes * 100; i++) database.tree.createNode(`/n${i}`, data, OPEN_ACL_UNSAFE, 0n, -1, 1n, 0n)
+  for (let i = 0; i < megabytes * 100; i++)
+    database.tree.createNode(`/n${i}`, data, OPEN_ACL_UNSAFE, 0n, -1, 1n, 0n)
   return database
 }
 

@@ -50,12 +50,18 @@ async function main(): Promise<void> {
   const all = trials(sizes)
   const names = only?.split(',') ?? all.map(({ name }) => name)
   const unknown = names.filter((name) => !all.some((trial) => trial.name === name))
-  if (unknown.length > 0) return command.error(`error: there is no trial ${unknown.join(', ')}; there are ${all.map(({ name }) => name).join(', ')}`)
+  if (unknown.length > 0)
+    return command.error(
+      `error: there is no trial ${unknown.join(', ')}; there are ${all.map(({ name }) => name).join(', ')}`,
+    )
   for (const trial of all) if (names.includes(trial.name)) tell(trial, await run(trial))
 }
 
 async function run(trial: Trial): Promise<Result> {
-  await using ensemble = await Ensemble.prepare(['ours', 'ours', 'ours'], { tickTime: 2000, extra: trial.settings ?? {} })
+  await using ensemble = await Ensemble.prepare(['ours', 'ours', 'ours'], {
+    tickTime: 2000,
+    extra: trial.settings ?? {},
+  })
   const early = trial.joins ? ensemble.servers.slice(0, 2) : ensemble.servers
   fill(early, trial.content)
   for (const server of early) server.start()
@@ -74,16 +80,26 @@ async function run(trial: Trial): Promise<Result> {
   const took = performance.now() - begun
   await sleep(CALM)
   clearInterval(looking)
-  const leaderStayed = leader.running && (await epochOf(leader)) === epoch && (await leader.mode()) === 'leader'
+  const leaderStayed =
+    leader.running && (await epochOf(leader)) === epoch && (await leader.mode()) === 'leader'
   await Promise.all(pulses.map((pulse) => pulse.end()))
-  const sum = (of: (pulse: Pulse) => number) => pulses.reduce((total, pulse) => total + of(pulse), 0)
+  const sum = (of: (pulse: Pulse) => number) =>
+    pulses.reduce((total, pulse) => total + of(pulse), 0)
   const longest = Math.max(...pulses.map((pulse) => pulse.longest))
-  return { took, longest, writes: sum(({ writes }) => writes), failures: sum(({ failures }) => failures), leaderStayed, memory: [before, most] }
+  return {
+    took,
+    longest,
+    writes: sum(({ writes }) => writes),
+    failures: sum(({ failures }) => failures),
+    leaderStayed,
+    memory: [before, most],
+  }
 }
 
 /** A large database takes long to read: longer than tests are patient. */
 async function untilServing(servers: readonly Server[]): Promise<void> {
-  while ((await Promise.all(servers.map((server) => server.mode()))).includes('none')) await sleep(200)
+  while ((await Promise.all(servers.map((server) => server.mode()))).includes('none'))
+    await sleep(200)
 }
 
 /** The epoch in which a server is, by its last zxid; '' when it does not say. */
@@ -92,7 +108,10 @@ async function epochOf(server: Server): Promise<string> {
   return zxid.slice(0, -8)
 }
 
-function tell({ name, story, growth }: Trial, { took, longest, writes, failures, leaderStayed, memory: [before, most] }: Result): void {
+function tell(
+  { name, story, growth }: Trial,
+  { took, longest, writes, failures, leaderStayed, memory: [before, most] }: Result,
+): void {
   const isBound = growth === undefined || most - before <= growth
   const isGood = leaderStayed && failures === 0 && longest <= PATIENCE && isBound
   if (!isGood) process.exitCode = 1

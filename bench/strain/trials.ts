@@ -58,7 +58,10 @@ export function trials({ znodes, sessions, reads, megabytes }: Sizes): readonly 
       async trouble(_, leader) {
         await using client = createClient({ servers: leader.address, timeout: 40_000 })
         const members = async () => (await client.exists(MEMBERS)).stat?.numChildren
-        if ((await members()) === 0) throw new Error('the sessions had expired before the load began: the machine is too busy for this trial')
+        if ((await members()) === 0)
+          throw new Error(
+            'the sessions had expired before the load began: the machine is too busy for this trial',
+          )
         await untilTrue(async () => (await members()) === 0)
       },
     },
@@ -68,7 +71,10 @@ export function trials({ znodes, sessions, reads, megabytes }: Sizes): readonly 
       content: { ...NOTHING, znodes: megabytes * 100, size: 10_000 },
       settings: { snapCount: 200 },
       async trouble(_, leader) {
-        const snapshots = () => readdirSync(join(leader.dataDir, 'version-2')).filter((name) => /^snapshot\.[0-9a-f]+$/.test(name)).length
+        const snapshots = () =>
+          readdirSync(join(leader.dataDir, 'version-2')).filter((name) =>
+            /^snapshot\.[0-9a-f]+$/.test(name),
+          ).length
         const before = snapshots()
         await untilTrue(async () => snapshots() > before)
       },
@@ -93,13 +99,25 @@ async function untilTrue(condition: () => Promise<boolean>): Promise<void> {
 }
 
 async function askWithoutReading(server: Server, path: string, count: number): Promise<Socket> {
-  const hello = { protocolVersion: 0, lastZxidSeen: 0n, timeOut: 30_000, sessionId: 0n, passwd: new Uint8Array(16), readOnly: false }
+  const hello = {
+    protocolVersion: 0,
+    lastZxidSeen: 0n,
+    timeOut: 30_000,
+    sessionId: 0n,
+    passwd: new Uint8Array(16),
+    readOnly: false,
+  }
   const socket = connect(server.clientPort, '127.0.0.1')
   socket.write(framed(encode(ConnectRequest, hello)))
   await new Promise((resolve) => socket.once('data', resolve))
   socket.pause()
   const question = (xid: number) =>
-    framed(concatBytes([encode(RequestHeader, { xid, type: OpCode.getData }), encode(PathWatchRequest, { path, watch: false })]))
+    framed(
+      concatBytes([
+        encode(RequestHeader, { xid, type: OpCode.getData }),
+        encode(PathWatchRequest, { path, watch: false }),
+      ]),
+    )
   socket.write(concatBytes(Array.from({ length: count }, (_, i) => question(i + 1))))
   return socket
 }

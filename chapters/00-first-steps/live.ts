@@ -5,8 +5,11 @@ import { ShellWindow } from '../support/shells.ts'
 export async function playLive(): Promise<void> {
   await using ensemble = await startEnsemble({ servers: 3 })
   const leader = await ensemble.leader()
-  const [one, two] = ensemble.servers.filter((server) => server !== leader).map(({ address }, i) => new ShellWindow(i === 0 ? 'one' : 'two', address))
-  if (one === undefined || two === undefined) throw new Error('there are three servers, and one of them leads')
+  const [one, two] = ensemble.servers
+    .filter((server) => server !== leader)
+    .map(({ address }, i) => new ShellWindow(i === 0 ? 'one' : 'two', address))
+  if (one === undefined || two === undefined)
+    throw new Error('there are three servers, and one of them leads')
   try {
     await Promise.all([one.connected(), two.connected()])
     heading('A ZNODE')

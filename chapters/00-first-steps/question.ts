@@ -41,5 +41,7 @@ export function ask(seed: bigint): Question {
 
 /** Always in the same order: the same znodes in another order would be a second right answer. */
 function listed(names: readonly string[]): string {
-  return names.length === 0 ? 'none of them' : NAMES.filter((name) => names.includes(name)).join(', ')
+  return names.length === 0
+    ? 'none of them'
+    : NAMES.filter((name) => names.includes(name)).join(', ')
 }

@@ -13,8 +13,22 @@ export const broken: BrokenRules = {
       ['return count > half', 'return count >= half'],
     ],
   },
-  'counts-everybody': { source: MAJORITY, edits: [['for (const sid of sids) if (votingMembers.has(sid)) count++', 'for (const _ of sids) count++']] },
+  'counts-everybody': {
+    source: MAJORITY,
+    edits: [
+      [
+        'for (const sid of sids) if (votingMembers.has(sid)) count++',
+        'for (const _ of sids) count++',
+      ],
+    ],
+  },
   'no-early-no': { source: MAJORITY, edits: [[EARLY_NO, '']] },
-  'any-weight-wins': { source: HIERARCHICAL, edits: [['if (weight > half) won++', 'if (weight > 0) won++']] },
-  'half-of-the-groups': { source: HIERARCHICAL, edits: [['return won > halfOfGroups', 'return won >= halfOfGroups']] },
+  'any-weight-wins': {
+    source: HIERARCHICAL,
+    edits: [['if (weight > half) won++', 'if (weight > 0) won++']],
+  },
+  'half-of-the-groups': {
+    source: HIERARCHICAL,
+    edits: [['return won > halfOfGroups', 'return won >= halfOfGroups']],
+  },
 }

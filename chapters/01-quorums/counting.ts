@@ -4,7 +4,10 @@ import type { QuorumVerifier } from '../../src/quorum/index.ts'
 
 /** All sets of these servers, the empty one and the whole one too. */
 export function setsOf(sids: readonly Sid[]): ReadonlySet<Sid>[] {
-  return Array.from({ length: 2 ** sids.length }, (_, mask) => new Set(sids.filter((_, i) => mask & (1 << i))))
+  return Array.from(
+    { length: 2 ** sids.length },
+    (_, mask) => new Set(sids.filter((_, i) => mask & (1 << i))),
+  )
 }
 
 export interface Facts {
@@ -34,20 +37,32 @@ export function factsOf(verifier: QuorumVerifier, sids: readonly Sid[], up = 0.9
     quorums: quorums.length,
     sets: sets.length,
     disjoint: disjointPair(quorums),
-    available: quorums.map((set) => up ** set.size * (1 - up) ** failed(set)).reduce((sum, chance) => sum + chance, 0),
+    available: quorums
+      .map((set) => up ** set.size * (1 - up) ** failed(set))
+      .reduce((sum, chance) => sum + chance, 0),
   }
 }
 
 /** The answer to a vote that is still going on. `no`: who has refused, or will never answer. */
-export function outcome(verifier: QuorumVerifier, yes: ReadonlySet<Sid>, no: ReadonlySet<Sid>): 'won' | 'lost' | 'pending' {
+export function outcome(
+  verifier: QuorumVerifier,
+  yes: ReadonlySet<Sid>,
+  no: ReadonlySet<Sid>,
+): 'won' | 'lost' | 'pending' {
   if (verifier.containsQuorum(yes)) return 'won'
   const stillPossible = new Set([...verifier.votingMembers].filter((sid) => !no.has(sid)))
   return verifier.containsQuorum(stillPossible) ? 'pending' : 'lost'
 }
 
 /** A larger quorum meets whatever a smaller one meets, so the smallest ones suffice. */
-function disjointPair(quorums: readonly ReadonlySet<Sid>[]): readonly [ReadonlySet<Sid>, ReadonlySet<Sid>] | null {
-  const smallest = quorums.filter((set) => !quorums.some((other) => other.size < set.size && [...other].every((sid) => set.has(sid))))
-  for (const a of smallest) for (const b of smallest) if (![...a].some((sid) => b.has(sid))) return [a, b]
+function disjointPair(
+  quorums: readonly ReadonlySet<Sid>[],
+): readonly [ReadonlySet<Sid>, ReadonlySet<Sid>] | null {
+  const smallest = quorums.filter(
+    (set) =>
+      !quorums.some((other) => other.size < set.size && [...other].every((sid) => set.has(sid))),
+  )
+  for (const a of smallest)
+    for (const b of smallest) if (![...a].some((sid) => b.has(sid))) return [a, b]
   return null
 }

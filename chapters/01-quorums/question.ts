@@ -15,7 +15,8 @@ function howMany(random: Prng): Question {
   const { survives, smallest } = factsOf(majority(range(1, servers)), range(1, servers))
   return {
     situation: `An ensemble has ${servers} voting servers and uses majority quorums.`,
-    question: 'How many failures can the ensemble survive and still accept writes, no matter which servers fail?',
+    question:
+      'How many failures can the ensemble survive and still accept writes, no matter which servers fail?',
     choices: range(0, servers - 1).map(String),
     answer: String(survives),
     because: `A quorum needs ${smallest} of the ${servers} servers, so ${servers} − ${smallest} = ${survives} of them may fail.`,

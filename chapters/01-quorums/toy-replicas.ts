@@ -26,7 +26,9 @@ export class Office {
   split(sides: readonly (readonly string[])[], text: string): void {
     const sideOf = (name: string) => sides.findIndex((side) => side.includes(name))
     const links = this.names.flatMap((from) =>
-      this.names.filter((to) => from !== to && (sideOf(from) !== sideOf(to) || sideOf(from) < 0)).map((to) => [from, to] as const),
+      this.names
+        .filter((to) => from !== to && (sideOf(from) !== sideOf(to) || sideOf(from) < 0))
+        .map((to) => [from, to] as const),
     )
     for (const [from, to] of links) this.lost.add(`${from}>${to}`)
     this.stage.cut(links, 'fault', text)
@@ -41,12 +43,17 @@ export class Office {
   sell(at: string, seat: string, owner: string): void {
     const { stage, names } = this
     stage.tell(APP, at, 'SELL', `sell ${seat} to ${owner}`)
-    const answers = new Map(names.filter((name) => name === at || this.reaches(at, name)).map((name) => [name, this.note(name, seat, owner)]))
+    const answers = new Map(
+      names
+        .filter((name) => name === at || this.reaches(at, name))
+        .map((name) => [name, this.note(name, seat, owner)]),
+    )
     for (const name of names) {
       if (name === at) continue
       stage.tell(at, name, 'NOTE', `note: ${seat} is ${owner}'s`)
       const answer = answers.get(name)
-      if (answer !== undefined) stage.tell(name, at, 'NOTED', answer === owner ? 'noted' : `no, it is ${answer}'s`)
+      if (answer !== undefined)
+        stage.tell(name, at, 'NOTED', answer === owner ? 'noted' : `no, it is ${answer}'s`)
     }
     const taken = [...answers.values()].find((answer) => answer !== owner)
     if (taken !== undefined) return stage.tell(at, APP, 'TAKEN', `${seat} is taken, by ${taken}`)
@@ -61,7 +68,11 @@ export class Office {
   private count(at: string, seat: string, owner: string, noted: readonly string[]): void {
     const isQuorum = this.verifier.containsQuorum(new Set(noted.map(sidOf)))
     const who = `${noted.join(', ')} ${noted.length === 1 ? 'has' : 'have'} noted it`
-    this.stage.think(at, 'counts', isQuorum ? `${who}: enough.` : `${who}: not enough. ${at} cannot confirm.`)
+    this.stage.think(
+      at,
+      'counts',
+      isQuorum ? `${who}: enough.` : `${who}: not enough. ${at} cannot confirm.`,
+    )
     if (!isQuorum) return
     this.confirmed.push({ seat, owner })
     this.stage.tell(at, APP, 'SOLD', `${seat} is sold to ${owner}`)

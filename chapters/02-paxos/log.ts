@@ -43,7 +43,9 @@ export function tableOf(world: PaxosWorld): string[] {
 }
 
 /** Executes a log of creates as a tree does; tells which of them have no parent. */
-export function executed(log: readonly Value[]): { readonly value: Value; readonly result: string }[] {
+export function executed(
+  log: readonly Value[],
+): { readonly value: Value; readonly result: string }[] {
   const paths = new Set<string>([''])
   return log.map((value) => {
     const [path = ''] = value.split(' ')
@@ -55,8 +57,12 @@ export function executed(log: readonly Value[]): { readonly value: Value; readon
   })
 }
 
-function acceptedAs(proposal: { readonly ballot: Ballot; readonly value: Value } | undefined): string {
-  return proposal === undefined ? '·' : `${proposal.value} (${proposal.ballot.round}.${proposal.ballot.proposer})`
+function acceptedAs(
+  proposal: { readonly ballot: Ballot; readonly value: Value } | undefined,
+): string {
+  return proposal === undefined
+    ? '·'
+    : `${proposal.value} (${proposal.ballot.round}.${proposal.ballot.proposer})`
 }
 
 function lead(world: PaxosWorld, name: string): void {

@@ -18,7 +18,12 @@ export function staged(stage: Demo, options: PaxosWorldOptions): PaxosWorld {
     const chosen = effects.find((effect) => effect.kind === 'chosen')
     const isOld = chosen !== undefined && known.has(chosen.slot)
     if (chosen !== undefined) known.add(chosen.slot)
-    stage.step(host, machine, event, isOld ? effects.filter(({ kind }) => kind !== 'note') : effects)
+    stage.step(
+      host,
+      machine,
+      event,
+      isOld ? effects.filter(({ kind }) => kind !== 'note') : effects,
+    )
   }
   return world
 }
@@ -39,7 +44,11 @@ function cutOff(stage: Demo, world: PaxosWorld, ...names: readonly string[]): vo
     ]),
   ) as Link[]
   world.cut(links)
-  stage.cut(links, 'fault', `A switch fails: ${names.join(' and ')} ${names.length === 1 ? 'is' : 'are'} cut off.`)
+  stage.cut(
+    links,
+    'fault',
+    `A switch fails: ${names.join(' and ')} ${names.length === 1 ? 'is' : 'are'} cut off.`,
+  )
 }
 
 /** Every value that was ever chosen; more than one is a catastrophe. */
@@ -49,7 +58,11 @@ function whatIsChosen(world: PaxosWorld): string {
 
 /** "Whatever a server hears first it takes, and more than half is enough": no numbers, no second thoughts. */
 export function firstComes(stage: Demo): void {
-  stage.say('heading', 'first', '"EACH SERVER TAKES THE FIRST NAME IT HEARS, AND MORE THAN HALF WINS"')
+  stage.say(
+    'heading',
+    'first',
+    '"EACH SERVER TAKES THE FIRST NAME IT HEARS, AND MORE THAN HALF WINS"',
+  )
   const wishes = [
     ['s1', 'Ada'],
     ['s2', 'Ben'],
@@ -59,7 +72,9 @@ export function firstComes(stage: Demo): void {
     stage.tell(APP, name, 'WANT', `seat-1 = ${buyer}`)
     stage.think(name, 'takes', `${name} takes ${buyer}.`)
   }
-  for (const [name, buyer] of wishes) for (const [other] of wishes) if (other !== name) stage.tell(name, other, 'TAKEN', `${name} has taken ${buyer}`)
+  for (const [name, buyer] of wishes)
+    for (const [other] of wishes)
+      if (other !== name) stage.tell(name, other, 'TAKEN', `${name} has taken ${buyer}`)
   stage.say(
     'aside',
     'stuck',
@@ -86,7 +101,11 @@ export function secondProposer(stage: Demo, world: PaxosWorld): void {
   want(stage, world, 's3', 'Ben')
   world.exchange()
   const chosen = whatIsChosen(world)
-  stage.say('aside', 'chosen', `Chosen: ${chosen}.${chosen === 'Ada' ? ' No server refused Ben. His proposer switched to Ada.' : ''}`)
+  stage.say(
+    'aside',
+    'chosen',
+    `Chosen: ${chosen}.${chosen === 'Ada' ? ' No server refused Ben. His proposer switched to Ada.' : ''}`,
+  )
   stage.heal('fault', 'All the servers can reach each other again.')
 }
 
@@ -101,11 +120,16 @@ export function duel(stage: Demo, seed: bigint): void {
     world.exchange(({ message }) => message.kind === 'prepare' || message.kind === 'promise')
     world.exchange(
       ({ from, message }) =>
-        (message.kind === 'accept' && from === loser) || (message.kind === 'reject' && message.ballot.proposer === world.server(loser).sid),
+        (message.kind === 'accept' && from === loser) ||
+        (message.kind === 'reject' && message.ballot.proposer === world.server(loser).sid),
     )
     world.ask(loser, { kind: 'timeout', timer: 'retry' })
   }
-  stage.say('aside', 'patience', 'This can go on for ever, but no wrong value is ever chosen. It ends when one proposer waits a little longer:')
+  stage.say(
+    'aside',
+    'patience',
+    'This can go on for ever, but no wrong value is ever chosen. It ends when one proposer waits a little longer:',
+  )
   world.exchange(({ message }) => message.kind === 'prepare' || message.kind === 'promise')
   world.exchange()
 }
@@ -114,11 +138,20 @@ export function duel(stage: Demo, seed: bigint): void {
 export function everyOrder(stage: Demo): void {
   stage.say('heading', 'orders', 'EVERY ORDER OF MESSAGES, with two proposers and three servers')
   const rows = ([null, 'own-value'] as const).map((name) => {
-    const world = new PaxosWorld({ seed: 1n, servers: 3, window: 'one decree', ...(name ? { mistake: MISTAKES[name] } : {}) })
+    const world = new PaxosWorld({
+      seed: 1n,
+      servers: 3,
+      window: 'one decree',
+      ...(name ? { mistake: MISTAKES[name] } : {}),
+    })
     world.ask('s1', { kind: 'propose', value: 'Ada' })
     world.ask('s2', { kind: 'propose', value: 'Ben' })
     const { states, fault } = searchAllOrders(world)
-    return [name ?? 'the rules as they are', String(states), fault === null ? 'no: at most one value' : `TWO VALUES after ${fault.length} messages`]
+    return [
+      name ?? 'the rules as they are',
+      String(states),
+      fault === null ? 'no: at most one value' : `TWO VALUES after ${fault.length} messages`,
+    ]
   })
   stage.show(columns([['', 'states', 'can two values be chosen?'], ...rows]))
   stage.say('aside', 'belief', `own-value: "${MISTAKES['own-value'].belief}"`)
@@ -134,7 +167,12 @@ export function mostReported(stage: Demo, seed: bigint): void {
         ? 'THE SAME STORY, but the proposer takes the most frequently reported value'
         : 'THE HIGHEST BALLOT WINS, not the value that most servers report',
     )
-    const quiet = new PaxosWorld({ seed, servers: 5, window: 'one decree', ...(name ? { mistake: MISTAKES[name] } : {}) })
+    const quiet = new PaxosWorld({
+      seed,
+      servers: 5,
+      window: 'one decree',
+      ...(name ? { mistake: MISTAKES[name] } : {}),
+    })
     attempt(quiet, 's1', 'Ada', ['s1', 's2', 's3'], ['s1', 's2'])
     attempt(quiet, 's5', 'Ben', ['s3', 's4', 's5'], ['s3', 's4', 's5'])
     stage.say(
@@ -146,14 +184,22 @@ export function mostReported(stage: Demo, seed: bigint): void {
     cutOff(stage, quiet, 's4', 's5')
     attempt(quiet, 's1', 'Ada', ['s1', 's2', 's3'], ['s1', 's2', 's3'])
     const counted = mostFrequent(quiet.server('s1'))
-    stage.say('aside', 'outcome', `Most servers reported ${counted}. Chosen in the whole story: ${whatIsChosen(quiet)}.`)
+    stage.say(
+      'aside',
+      'outcome',
+      `Most servers reported ${counted}. Chosen in the whole story: ${whatIsChosen(quiet)}.`,
+    )
     stage.heal('fault', 'All the servers can reach each other again.')
   }
 }
 
 /** With "only greater" an acceptor refuses the very ballot that it has promised. */
 export function strictlyGreater(stage: Demo): void {
-  stage.say('heading', 'strict', '"AN ACCEPTOR ACCEPTS ONLY BALLOTS GREATER THAN THE ONE IT PROMISED"')
+  stage.say(
+    'heading',
+    'strict',
+    '"AN ACCEPTOR ACCEPTS ONLY BALLOTS GREATER THAN THE ONE IT PROMISED"',
+  )
   const rows = ([null, 'strictly-greater'] as const).map((mistake) => {
     const { last, chosen } = insist(mistake)
     return [mistake ? 'only greater' : 'greater or equal', `${last} of up to ${ATTEMPTS}`, chosen]
@@ -162,8 +208,16 @@ export function strictlyGreater(stage: Demo): void {
 }
 
 /** One proposer tries again and again. Returns how often it had to, and what was chosen. */
-export function insist(mistake: MistakeName | null): { readonly last: number; readonly chosen: string } {
-  const world = new PaxosWorld({ seed: 1n, servers: 3, window: 'one decree', ...(mistake ? { mistake: MISTAKES[mistake] } : {}) })
+export function insist(mistake: MistakeName | null): {
+  readonly last: number
+  readonly chosen: string
+} {
+  const world = new PaxosWorld({
+    seed: 1n,
+    servers: 3,
+    window: 'one decree',
+    ...(mistake ? { mistake: MISTAKES[mistake] } : {}),
+  })
   world.ask('s1', { kind: 'propose', value: 'Ada' })
   for (let i = 1; i < ATTEMPTS; i++) {
     world.exchange()
@@ -174,7 +228,13 @@ export function insist(mistake: MistakeName | null): { readonly last: number; re
 }
 
 /** A server tries to get a value chosen; only these promise, and only these accept. Learners hear nothing. */
-export function attempt(world: PaxosWorld, proposer: string, value: string, promising: readonly string[], accepting: readonly string[]): void {
+export function attempt(
+  world: PaxosWorld,
+  proposer: string,
+  value: string,
+  promising: readonly string[],
+  accepting: readonly string[],
+): void {
   world.ask(proposer, { kind: 'propose', value })
   world.pass('prepare', proposer, ...promising)
   for (const server of promising) world.pass('promise', server, proposer)

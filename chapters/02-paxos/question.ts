@@ -24,11 +24,15 @@ export function ask(seed: bigint): Question {
 
 function whatToPropose(random: Prng): Question {
   const values = someBuyers(random)
-  const reports = ['s1', 's2', 's3'].map((name) => ({ name, proposal: random.below(4) === 0 ? null : someProposal(random, values) }))
+  const reports = ['s1', 's2', 's3'].map((name) => ({
+    name,
+    proposal: random.below(4) === 0 ? null : someProposal(random, values),
+  }))
   const proposals = reports.map(({ proposal }) => proposal)
   const highest = highestAccepted(proposals)
   const lines = reports.map(
-    ({ name, proposal }) => `  ${name}: ${proposal ? `${proposal.value} under ballot ${formatBallot(proposal.ballot)}` : 'nothing'}`,
+    ({ name, proposal }) =>
+      `  ${name}: ${proposal ? `${proposal.value} under ballot ${formatBallot(proposal.ballot)}` : 'nothing'}`,
   )
   return {
     situation: `A proposer wants to sell the seat to ${WISH} under ballot 9.5. Three of the five servers, a quorum, have promised this ballot. These three servers report what they have accepted:\n\n${lines.join('\n')}`,
@@ -65,7 +69,13 @@ function whatStands(random: Prng): Question {
   return {
     situation: `Three servers use Multi-Paxos, and s3 is down. s1 becomes the leader, with promises from s2 and from itself. The two servers report what they have accepted:\n\n${logs.map(told).join('\n')}\n\nBoth servers have also reported a value for decree 4, which is not shown here.`,
     question: `What does s1 propose as decree ${slot}?`,
-    choices: [...new Set([...logs.flatMap(({ log }) => [...log.values()].map(({ value }) => value)), BUYERS[0], NO_OP])],
+    choices: [
+      ...new Set([
+        ...logs.flatMap(({ log }) => [...log.values()].map(({ value }) => value)),
+        BUYERS[0],
+        NO_OP,
+      ]),
+    ],
     answer: valueToPropose(reports, NO_OP),
     because:
       highest === null
@@ -76,7 +86,9 @@ function whatStands(random: Prng): Question {
 
 function someLog(random: Prng): ReadonlyMap<Slot, Proposal> {
   const slots = [1, 2, 3].filter(() => random.below(100) < 60)
-  return new Map(slots.map((slot) => [slot, { ballot: someBallot(random), value: random.pick(BUYERS) }]))
+  return new Map(
+    slots.map((slot) => [slot, { ballot: someBallot(random), value: random.pick(BUYERS) }]),
+  )
 }
 
 function someBuyers(random: Prng): readonly string[] {
@@ -87,7 +99,10 @@ function someBuyers(random: Prng): readonly string[] {
 /** One value for each ballot, as it must be: the round decides. */
 function someProposal(random: Prng, values: readonly string[]): Proposal {
   const ballot = someBallot(random)
-  return { ballot, value: values[(ballot.round + Number(ballot.proposer)) % values.length] as string }
+  return {
+    ballot,
+    value: values[(ballot.round + Number(ballot.proposer)) % values.length] as string,
+  }
 }
 
 function someBallot(random: Prng): Ballot {

@@ -16,7 +16,8 @@ const NAMES = ['s1', 's2', 's3'] as const
 export function zabOnTheSameSchedule(stage: Demo, seed: bigint): string {
   const run = new Run(seed)
   run.play()
-  for (const { host, machine, event, effects, notes } of parseTrace(run.recording.lines.join('\n')).records) {
+  for (const { host, machine, event, effects, notes } of parseTrace(run.recording.lines.join('\n'))
+    .records) {
     stage.record({ host, machine, event, effects, notes })
   }
   return run.outcome()
@@ -30,7 +31,10 @@ class Run {
   private readonly addresses: ServerAddress[] = []
 
   constructor(seed: bigint) {
-    this.ensemble = new Ensemble(ensembleOptions(seed, { servers: 3, clients: 0, sessionTimeout: 20_000 }), createPeer)
+    this.ensemble = new Ensemble(
+      ensembleOptions(seed, { servers: 3, clients: 0, sessionTimeout: 20_000 }),
+      createPeer,
+    )
     this.recording = new EnsembleDemo(this.ensemble, {})
     this.recording.observers.push((observed) => this.logs.observe(observed))
   }
@@ -41,7 +45,9 @@ class Run {
     recording.say('heading', 'zab1', 'ZAB ON THE SAME SCHEDULE: s3 leads')
     for (const name of NAMES) world.start(name)
     recording.until('all serve', () => ensemble.isWhole())
-    this.addresses.push(...NAMES.toReversed().map((name) => ensemble.member(name)?.address as ServerAddress))
+    this.addresses.push(
+      ...NAMES.toReversed().map((name) => ensemble.member(name)?.address as ServerAddress),
+    )
     ensemble.addClient('app', this.clerk, this.addresses.slice(0, 1), 3)
     this.create('/seat-1 Ada')
     recording.until('the first seat is sold', () => this.clerk.waiting === 0 && this.isSettled())
@@ -56,7 +62,10 @@ class Run {
     this.powerFails('s3', 's2', 'zab2')
     this.newClient('app2', 's2')
     this.create(STALLS)
-    recording.until('the seat is sold', () => logs.last('s1') === logs.last('s2') && this.isSettled() && this.clerk.waiting === 0)
+    recording.until(
+      'the seat is sold',
+      () => logs.last('s1') === logs.last('s2') && this.isSettled() && this.clerk.waiting === 0,
+    )
     this.powerFails('s2', 's1', 'zab3', 's3')
     recording.say('aside', 'disks', 'What is on the disks now:')
     recording.show(logs.table())
@@ -80,14 +89,22 @@ class Run {
     recording.say('fault', 'fault', `${name} loses power.`)
     recording.say('heading', scene, `ZAB ON THE SAME SCHEDULE: ${next} leads`)
     if (starting) {
-      recording.heal('fault', `The network is repaired, and ${starting} is back with what it has on its disk.`)
+      recording.heal(
+        'fault',
+        `The network is repaired, and ${starting} is back with what it has on its disk.`,
+      )
       ensemble.world.start(starting)
     }
     recording.until('the others serve', () => ensemble.leader()?.name === next && this.isSettled())
   }
 
   private newClient(name: string, at: string): void {
-    this.ensemble.addClient(name, this.clerk, [this.ensemble.member(at)?.address as ServerAddress], 1)
+    this.ensemble.addClient(
+      name,
+      this.clerk,
+      [this.ensemble.member(at)?.address as ServerAddress],
+      1,
+    )
   }
 
   private create(change: string): void {
@@ -102,6 +119,13 @@ class Run {
     if (leader === null) return false
     const last = logs.last(leader.name)
     const up = NAMES.filter((name) => ensemble.world.isUp(name))
-    return up.length > 1 && up.every((name) => ensemble.member(name)?.serving?.epoch === leader.serving?.epoch && logs.last(name) === last)
+    return (
+      up.length > 1 &&
+      up.every(
+        (name) =>
+          ensemble.member(name)?.serving?.epoch === leader.serving?.epoch &&
+          logs.last(name) === last,
+      )
+    )
   }
 }

@@ -10,7 +10,12 @@ export const broken: BrokenRules = {
   },
   'change-untold': {
     source: LOOKING,
-    edits: [['  state.proposal = proposalOf(notification)\n  sendNotifications(state, effects)\n', '  state.proposal = proposalOf(notification)\n']],
+    edits: [
+      [
+        '  state.proposal = proposalOf(notification)\n  sendNotifications(state, effects)\n',
+        '  state.proposal = proposalOf(notification)\n',
+      ],
+    ],
   },
   'settled-silent': {
     source: 'src/election/answer.ts',
@@ -18,7 +23,15 @@ export const broken: BrokenRules = {
   },
   'old-votes-count': {
     source: LOOKING,
-    edits: [['if (notification.electionEpoch < state.logicalclock) {', 'if (notification.electionEpoch < 0n) {']],
+    edits: [
+      [
+        'if (notification.electionEpoch < state.logicalclock) {',
+        'if (notification.electionEpoch < 0n) {',
+      ],
+    ],
   },
-  hearsay: { source: 'src/election/leader-check.ts', edits: [["return votes.get(leader)?.state === 'LEADING'", 'return true']] },
+  hearsay: {
+    source: 'src/election/leader-check.ts',
+    edits: [["return votes.get(leader)?.state === 'LEADING'", 'return true']],
+  },
 }

@@ -9,18 +9,33 @@ export const SPREAD = 400
 
 /** So many voters. */
 export function voters(count: number): EnsembleConfiguration {
-  return parseConfiguration(Array.from({ length: count }, (_, i) => `server.${i + 1}=s${i + 1}:2888:3888:participant`).join('\n'))
+  return parseConfiguration(
+    Array.from({ length: count }, (_, i) => `server.${i + 1}=s${i + 1}:2888:3888:participant`).join(
+      '\n',
+    ),
+  )
 }
 
 /** What the last wait is worth: of `elections`, in which five servers start within {@link SPREAD}, how many does the best log win, and how long do they take? */
-export function withFinalizeWait(finalizeWait: Millis, elections: number): { best: number; time: Millis } {
+export function withFinalizeWait(
+  finalizeWait: Millis,
+  elections: number,
+): { best: number; time: Millis } {
   let [best, time] = [0, 0]
   for (let seed = 1n; seed <= elections; seed++) {
-    const world = new ElectionWorld({ seed, configuration: voters(5), delay: [1, 30], waits: { finalizeWait } })
+    const world = new ElectionWorld({
+      seed,
+      configuration: voters(5),
+      delay: [1, 30],
+      waits: { finalizeWait },
+    })
     const random = new Prng(seed)
     const winner = BigInt(1 + random.below(5))
     const starts = [...world.servers.values()].map((server) => {
-      Object.assign(server, { currentEpoch: 1n, zxid: makeZxid(1n, server.sid === winner ? 9n : BigInt(random.below(9))) })
+      Object.assign(server, {
+        currentEpoch: 1n,
+        zxid: makeZxid(1n, server.sid === winner ? 9n : BigInt(random.below(9))),
+      })
       return { at: random.below(SPREAD), sid: server.sid }
     })
     for (const { at, sid } of starts.sort((one, other) => one.at - other.at)) {
@@ -45,7 +60,12 @@ export function untilDecided(count: number): number {
 
 /** Notifications that less than half of the servers send to each other in one minute: they reach each other, and elect nobody. */
 export function ofAMinority(count: number, maxNotificationInterval: Millis): number {
-  const world = new ElectionWorld({ seed: 1n, configuration: voters(count), delay: [1, 20], waits: { maxNotificationInterval } })
+  const world = new ElectionWorld({
+    seed: 1n,
+    configuration: voters(count),
+    delay: [1, 20],
+    waits: { maxNotificationInterval },
+  })
   for (const sid of [...world.servers.keys()].slice(0, Math.ceil(count / 2) - 1)) world.start(sid)
   world.run(60_000)
   return world.sent.length
@@ -53,10 +73,19 @@ export function ofAMinority(count: number, maxNotificationInterval: Millis): num
 
 /** When a server that hears nothing asks again, for as long as it takes: the machine alone. In ms from its start. */
 export function askingTimes(maxNotificationInterval: Millis, until: Millis): Millis[] {
-  const state = createElection({ myid: 1n, learnerType: 'participant', configuration: voters(3), maxNotificationInterval })
+  const state = createElection({
+    myid: 1n,
+    learnerType: 'participant',
+    configuration: voters(3),
+    maxNotificationInterval,
+  })
   const now = { elapsed: 0, wall: 0 }
   const times: Millis[] = []
-  let effects = stepElection(state, { kind: 'lookForLeader', leader: 1n, zxid: 0n, peerEpoch: 0n }, now)
+  let effects = stepElection(
+    state,
+    { kind: 'lookForLeader', leader: 1n, zxid: 0n, peerEpoch: 0n },
+    now,
+  )
   for (;;) {
     const timer = effects.find((effect) => effect.kind === 'setTimer')
     now.elapsed += timer?.delay ?? 0

@@ -9,17 +9,24 @@ import { AsyncDemo } from '../support/async-demo.ts'
 const PATIENCE = 20_000
 
 /** What becomes of a confirmed sale: who leads in the end, how often a follower was turned away, whose the seat is. */
-export async function saleAfterElection(seed: bigint, rules: 'all' | 'vote-by-sid-alone' | 'learner-ahead-accepted'): Promise<string[]> {
+export async function saleAfterElection(
+  seed: bigint,
+  rules: 'all' | 'vote-by-sid-alone' | 'learner-ahead-accepted',
+): Promise<string[]> {
   const theatre = new AsyncDemo(seed, {})
   await theatre.open({}, serversWith(rules))
   let turnedAway = 0
   const { world } = theatre.ensemble
-  world.onStep = ({ notes }) => (turnedAway += notes.filter(({ name }) => name === 'learner-ahead').length)
+  world.onStep = ({ notes }) =>
+    (turnedAway += notes.filter(({ name }) => name === 'learner-ahead').length)
   const app = await theatre.client('app', ['s1', 's2'])
   await theatre.answer(app.create('/seat-1', { data: 'Ada' }))
   await theatre.wait(100)
   world.crash('s3', 'power')
-  await theatre.until('s2 leads, and the application is back', () => theatre.leader === 's2' && app.state().session === 'CONNECTED')
+  await theatre.until(
+    's2 leads, and the application is back',
+    () => theatre.leader === 's2' && app.state().session === 'CONNECTED',
+  )
   await theatre.answer(app.create('/seat-2', { data: 'Ben' }))
   await theatre.wait(100)
   world.crash('s2', 'power')
@@ -32,7 +39,9 @@ export async function saleAfterElection(seed: bigint, rules: 'all' | 'vote-by-si
   return [
     leader,
     String(turnedAway),
-    seat?.status === 'fulfilled' ? `is ${fromUtf8(seat.value.data ?? new Uint8Array(0))}'s` : 'IS FREE: the sale is lost',
+    seat?.status === 'fulfilled'
+      ? `is ${fromUtf8(seat.value.data ?? new Uint8Array(0))}'s`
+      : 'IS FREE: the sale is lost',
   ]
 }
 

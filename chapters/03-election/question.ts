@@ -1,5 +1,11 @@
 /** What chapter 03 lets one predict: who is elected, or what a server does with one notification. The machine itself answers. */
-import { createElection, type ElectionEffect, type Proposal, stepElection, supersedes } from '../../src/election/index.ts'
+import {
+  createElection,
+  type ElectionEffect,
+  type Proposal,
+  stepElection,
+  supersedes,
+} from '../../src/election/index.ts'
 import { formatId, makeZxid, Prng } from '../../src/kernel/index.ts'
 import { majority } from '../../src/quorum/index.ts'
 import type { Question } from '../support/question.ts'
@@ -21,7 +27,8 @@ function whoLeads(random: Prng): Question {
   const here = candidates.filter(({ leader }) => !down.has(leader))
   const best = here.reduce((one, other) => (supersedes(other, one, verifier) ? other : one))
   const rows = candidates.map(
-    (one) => `  s${one.leader}${down.has(one.leader) ? ' †' : '  '}  currentEpoch ${one.peerEpoch}, last zxid ${formatId(one.zxid)}`,
+    (one) =>
+      `  s${one.leader}${down.has(one.leader) ? ' †' : '  '}  currentEpoch ${one.peerEpoch}, last zxid ${formatId(one.zxid)}`,
   )
   const latest = here.filter(({ peerEpoch }) => peerEpoch === best.peerEpoch)
   const longest = latest.filter(({ zxid }) => zxid === best.zxid)
@@ -51,8 +58,10 @@ const OUTCOMES = new Map([
 const COUNTED = 'it counts the vote, and waits for more votes'
 
 const REASONS: Readonly<Record<string, string>> = {
-  'vote-of-older-round': 'The vote belongs to a round that is over. The server named in the vote may have failed in the meantime.',
-  'later-round-joined': 'The vote belongs to a later round, so the votes from the earlier round no longer count.',
+  'vote-of-older-round':
+    'The vote belongs to a round that is over. The server named in the vote may have failed in the meantime.',
+  'later-round-joined':
+    'The vote belongs to a later round, so the votes from the earlier round no longer count.',
   'vote-adopted': 'The vote belongs to the same round, and is better than s2’s own vote.',
   'better-vote-told':
     'The vote belongs to the same round, and is worse than s2’s own vote. (In Java, s2 would count the vote and wait. In this project, s2 replies at once with its own vote.)',
@@ -60,15 +69,32 @@ const REASONS: Readonly<Record<string, string>> = {
 
 function whatNext(random: Prng): Question {
   const round = 2 + random.below(4)
-  const heard = { round: round - 1 + random.below(3), ...someProposal(random, BigInt(1 + random.below(5))) }
+  const heard = {
+    round: round - 1 + random.below(3),
+    ...someProposal(random, BigInt(1 + random.below(5))),
+  }
   const own = random.below(5) === 0 ? { ...heard, leader: heard.leader } : someProposal(random, 2n)
   const state = createElection({ myid: 2n, learnerType: 'participant', configuration: voters(5) })
   state.logicalclock = BigInt(round - 1)
   stepElection(state, { kind: 'lookForLeader', ...own }, NOW)
   const { leader, zxid, peerEpoch } = heard
-  const notification = { state: 'LOOKING', leader, zxid, peerEpoch, electionEpoch: BigInt(heard.round), version: 2, config: null } as const
-  const effects: readonly ElectionEffect[] = stepElection(state, { kind: 'notification', from: 4n, notification }, NOW)
-  const seen = effects.flatMap((effect) => (effect.kind === 'note' && OUTCOMES.has(effect.name) ? [effect.name] : []))[0]
+  const notification = {
+    state: 'LOOKING',
+    leader,
+    zxid,
+    peerEpoch,
+    electionEpoch: BigInt(heard.round),
+    version: 2,
+    config: null,
+  } as const
+  const effects: readonly ElectionEffect[] = stepElection(
+    state,
+    { kind: 'notification', from: 4n, notification },
+    NOW,
+  )
+  const seen = effects.flatMap((effect) =>
+    effect.kind === 'note' && OUTCOMES.has(effect.name) ? [effect.name] : [],
+  )[0]
   return {
     situation:
       `There are five servers. Server s2 is LOOKING in round ${round}. Its current vote is for ${told(own)}. ` +
@@ -77,7 +103,9 @@ function whatNext(random: Prng): Question {
     question: 'What does s2 do with this vote?',
     choices: [...OUTCOMES.values(), COUNTED],
     answer: OUTCOMES.get(seen ?? '') ?? COUNTED,
-    because: REASONS[seen ?? ''] ?? 's4’s vote is the same as s2’s. That makes two votes, and a quorum of five servers needs three.',
+    because:
+      REASONS[seen ?? ''] ??
+      's4’s vote is the same as s2’s. That makes two votes, and a quorum of five servers needs three.',
   }
 }
 

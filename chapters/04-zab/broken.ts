@@ -18,16 +18,27 @@ export const broken: BrokenRules = {
       ],
     ],
   },
-  'diff-for-trunc': { source: SYNC_DECISION, edits: [["return { kind: 'TRUNC', zxid: max", "return { kind: 'DIFF', zxid: max"]] },
+  'diff-for-trunc': {
+    source: SYNC_DECISION,
+    edits: [["return { kind: 'TRUNC', zxid: max", "return { kind: 'DIFF', zxid: max"]],
+  },
   'diff-between': {
     source: SYNC_DECISION,
-    edits: [["if (isEpochStart) return { kind: 'DIFF', zxid: max, from,", "return { kind: 'DIFF', zxid: max, from,"]],
+    edits: [
+      [
+        "if (isEpochStart) return { kind: 'DIFF', zxid: max, from,",
+        "return { kind: 'DIFF', zxid: max, from,",
+      ],
+    ],
   },
   'number-decides': NUMBER_DECIDES,
   'nobody-turned-away': {
     source: 'src/zab/discovery.ts',
     edits: [
-      ['if (summary.currentEpoch !== -1n && isMoreRecent(summary, own)) {', 'if (summary.currentEpoch === -2n && isMoreRecent(summary, own)) {'],
+      [
+        'if (summary.currentEpoch !== -1n && isMoreRecent(summary, own)) {',
+        'if (summary.currentEpoch === -2n && isMoreRecent(summary, own)) {',
+      ],
     ],
     and: NUMBER_DECIDES,
   },

@@ -91,7 +91,8 @@ function howItReturns(disks: Disks): Question {
 function situationOf(disks: Disks): string {
   const longest = Math.max(...disks.lengths.values())
   const seats = Array.from({ length: longest }, (_, i) => i)
-  const row = (head: string, cells: readonly string[]) => `  ${head.padEnd(5)}${cells.map((cell) => cell.padEnd(13)).join('')}`.trimEnd()
+  const row = (head: string, cells: readonly string[]) =>
+    `  ${head.padEnd(5)}${cells.map((cell) => cell.padEnd(13)).join('')}`.trimEnd()
   const table = [
     row(
       '',
@@ -117,16 +118,26 @@ function winnerOf(disks: Disks): number {
   const candidates = SERVERS.filter((sid) => sid !== disks.down).map(
     (sid): Proposal => ({ leader: BigInt(sid), zxid: lastOf(disks, sid), peerEpoch: EPOCH }),
   )
-  return Number(candidates.reduce((best, other) => (supersedes(other, best, verifier) ? other : best)).leader)
+  return Number(
+    candidates.reduce((best, other) => (supersedes(other, best, verifier) ? other : best)).leader,
+  )
 }
 
 function factsOf(disks: Disks, winner: number) {
   const committedLog = new CommittedLog()
-  const zxids = Array.from({ length: lengthOf(disks, winner) }, (_, i) => makeZxid(EPOCH, BigInt(i + 1)))
+  const zxids = Array.from({ length: lengthOf(disks, winner) }, (_, i) =>
+    makeZxid(EPOCH, BigInt(i + 1)),
+  )
   if (disks.goesOn) zxids.push(makeZxid(NEXT, 1n))
   for (const zxid of zxids) committedLog.add({ zxid, bytes: new Uint8Array(0) })
   const lastProposed = makeZxid(NEXT, disks.goesOn ? 1n : 0n)
-  return { peerLastZxid: lastOf(disks, disks.down), lastProcessed: lastProposed, lastProposed, committedLog, logFrom: null }
+  return {
+    peerLastZxid: lastOf(disks, disks.down),
+    lastProcessed: lastProposed,
+    lastProposed,
+    committedLog,
+    logFrom: null,
+  }
 }
 
 function lengthOf({ lengths }: Disks, sid: number): number {

@@ -38,13 +38,24 @@ export class Preparer {
    * @param sessions whose requests are taken
    * @param wall the server's time of day, in ms since 1970
    */
-  constructor(sessions: readonly SessionId[], wall: () => number, database: ZKDatabase = new ZKDatabase()) {
+  constructor(
+    sessions: readonly SessionId[],
+    wall: () => number,
+    database: ZKDatabase = new ZKDatabase(),
+  ) {
     this.database = database
     this.wall = wall
     this.sessions = new SessionTracker(1000, new Map(sessions.map((id) => [id, 4000])), ELAPSED)
     const access = new AccessControl(DEFAULT_CLIENT_SETTINGS)
     const rules = { extendedTypes: true, enforceQuota: true, access }
-    this.pipeline = new PreparingPipeline(database, new Watches(), this.sessions, database.lastProcessedZxid, rules, { authInfoOf: () => [] })
+    this.pipeline = new PreparingPipeline(
+      database,
+      new Watches(),
+      this.sessions,
+      database.lastProcessedZxid,
+      rules,
+      { authInfoOf: () => [] },
+    )
   }
 
   /** From now on requests are checked against the tree alone, not against what was prepared and not applied yet. */
@@ -60,7 +71,10 @@ export class Preparer {
   prepare(session: SessionId, wish: Wish, ids: readonly Id[] = []): Prepared {
     const { type, payload } = encodeWish(wish)
     const request = newRequest(session, ++this.cxid, type, payload, ids, CONNECTION, ELAPSED)
-    const { zxid, bytes } = only('propose', this.pipeline.submit(request, { elapsed: ELAPSED, wall: this.wall() }))
+    const { zxid, bytes } = only(
+      'propose',
+      this.pipeline.submit(request, { elapsed: ELAPSED, wall: this.wall() }),
+    )
     return { zxid, bytes, txn: decodeTransaction(bytes).txn }
   }
 
@@ -71,6 +85,9 @@ export class Preparer {
   }
 }
 
-function only<Kind extends PipelineEffect['kind']>(kind: Kind, effects: readonly PipelineEffect[]): Extract<PipelineEffect, { kind: Kind }> {
+function only<Kind extends PipelineEffect['kind']>(
+  kind: Kind,
+  effects: readonly PipelineEffect[],
+): Extract<PipelineEffect, { kind: Kind }> {
   return effects.find((effect) => effect.kind === kind) as Extract<PipelineEffect, { kind: Kind }>
 }

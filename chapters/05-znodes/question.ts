@@ -30,8 +30,16 @@ export function ask(seed: bigint): Question {
   )
   const { txn } = server.prepare(APP, TAKE)
   const answer = 'path' in txn ? txn.path.slice(7) : ''
-  const guesses = [creations, children().length, highest + 1, wishes.filter((wish) => wish === TAKE).length, creations + 1]
-  const choices = [...new Set(guesses.map((guess) => sequencePath('n-', guess)))].sort((a, b) => a.localeCompare(b))
+  const guesses = [
+    creations,
+    children().length,
+    highest + 1,
+    wishes.filter((wish) => wish === TAKE).length,
+    creations + 1,
+  ]
+  const choices = [...new Set(guesses.map((guess) => sequencePath('n-', guess)))].sort((a, b) =>
+    a.localeCompare(b),
+  )
   return {
     situation: `/queue has just been created, and has no children. Then these requests arrive:\n\n${wishes.map((wish) => `  ${tellWish(wish)}`).join('\n')}`,
     question: `The next request is “${tellWish(TAKE)}”. What is the name of the znode that it creates?`,

@@ -27,9 +27,19 @@ export type Wish =
       readonly ttl?: number
       readonly acl?: readonly ACL[]
     }
-  | { readonly op: 'setData'; readonly path: string; readonly data: string; readonly version: number }
+  | {
+      readonly op: 'setData'
+      readonly path: string
+      readonly data: string
+      readonly version: number
+    }
   | { readonly op: 'delete'; readonly path: string; readonly version: number }
-  | { readonly op: 'setACL'; readonly path: string; readonly acl: readonly ACL[]; readonly version: number }
+  | {
+      readonly op: 'setACL'
+      readonly path: string
+      readonly acl: readonly ACL[]
+      readonly version: number
+    }
   /** Of the server itself: a container or a node with a time to live has had its time. */
   | { readonly op: 'deleteContainer'; readonly path: string }
   | { readonly op: 'closeSession' }
@@ -40,9 +50,19 @@ export function encodeWish(wish: Wish): { readonly type: number; readonly payloa
   switch (wish.op) {
     case 'create': {
       const { path, mode = 'PERSISTENT', acl = OPEN_ACL_UNSAFE } = wish
-      const request = { path, data: wish.data === null ? null : utf8(wish.data), acl, flags: CreateMode[mode] }
-      if (wish.ttl !== undefined) return of(OpCode.createTTL, CreateTTLRequest, { ...request, ttl: BigInt(wish.ttl) })
-      return of(mode === 'CONTAINER' ? OpCode.createContainer : OpCode.create2, CreateRequest, request)
+      const request = {
+        path,
+        data: wish.data === null ? null : utf8(wish.data),
+        acl,
+        flags: CreateMode[mode],
+      }
+      if (wish.ttl !== undefined)
+        return of(OpCode.createTTL, CreateTTLRequest, { ...request, ttl: BigInt(wish.ttl) })
+      return of(
+        mode === 'CONTAINER' ? OpCode.createContainer : OpCode.create2,
+        CreateRequest,
+        request,
+      )
     }
     case 'setData':
       return of(OpCode.setData, SetDataRequest, { ...wish, data: utf8(wish.data) })
@@ -107,11 +127,17 @@ export function tellCode(code: number): string {
   return code === 0 ? 'ok' : (keeperErrorName(code) ?? `error ${code}`)
 }
 
-function of<T>(type: number, codec: Codec<T>, record: T): { readonly type: number; readonly payload: Uint8Array } {
+function of<T>(
+  type: number,
+  codec: Codec<T>,
+  record: T,
+): { readonly type: number; readonly payload: Uint8Array } {
   return { type, payload: encode(codec, record) }
 }
 
-function encodeMulti(parts: readonly { readonly type: number; readonly payload: Uint8Array }[]): Uint8Array {
+function encodeMulti(
+  parts: readonly { readonly type: number; readonly payload: Uint8Array }[],
+): Uint8Array {
   const writer = new JuteWriter()
   for (const { type, payload } of parts) {
     MultiHeader.write(writer, { type, done: false, err: -1 })
@@ -130,5 +156,7 @@ function ifVersion(version: number): string {
 }
 
 function kindOf(mode: keyof typeof CreateMode = 'PERSISTENT'): string {
-  return mode === 'PERSISTENT' ? '' : `, ${mode.toLowerCase().replaceAll('_', ' ').replace('persistent ', '')}`
+  return mode === 'PERSISTENT'
+    ? ''
+    : `, ${mode.toLowerCase().replaceAll('_', ' ').replace('persistent ', '')}`
 }

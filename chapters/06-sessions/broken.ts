@@ -6,11 +6,21 @@ const CLOSE_SESSION = 'src/pipeline/prep/sessions.ts'
 export const broken: BrokenRules = {
   'rounded-down': {
     source: 'src/sessions/expiry-queue.ts',
-    edits: [['(Math.floor(time / this.interval) + 1) * this.interval', 'Math.floor(time / this.interval) * this.interval']],
+    edits: [
+      [
+        '(Math.floor(time / this.interval) + 1) * this.interval',
+        'Math.floor(time / this.interval) * this.interval',
+      ],
+    ],
   },
   'no-touches': {
     source: 'src/sessions/learner-sessions.ts',
-    edits: [['touch(id: SessionId, timeout: Millis): void {\n    this.touches.set(id, timeout)', 'touch(id: SessionId, timeout: Millis): void {']],
+    edits: [
+      [
+        'touch(id: SessionId, timeout: Millis): void {\n    this.touches.set(id, timeout)',
+        'touch(id: SessionId, timeout: Millis): void {',
+      ],
+    ],
   },
   'never-closing': {
     source: CLOSE_SESSION,
@@ -19,8 +29,16 @@ export const broken: BrokenRules = {
   },
   'tree-alone': {
     source: CLOSE_SESSION,
-    edits: [['    if (record.exists) paths.add(record.path)\n    else paths.delete', '    if (!record.exists) paths.delete']],
+    edits: [
+      [
+        '    if (record.exists) paths.add(record.path)\n    else paths.delete',
+        '    if (!record.exists) paths.delete',
+      ],
+    ],
     test: 'test/pipeline/outstanding-changes.test.ts',
   },
-  'no-clock-in-ids': { source: 'src/sessions/session-id.ts', edits: [['(BigInt(Math.floor(elapsed)) & 0xff_ffff_ffffn) << 16n', '0n']] },
+  'no-clock-in-ids': {
+    source: 'src/sessions/session-id.ts',
+    edits: [['(BigInt(Math.floor(elapsed)) & 0xff_ffff_ffffn) << 16n', '0n']],
+  },
 }

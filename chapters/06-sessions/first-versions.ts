@@ -23,10 +23,14 @@ export const sessionIsConnection: CreateServer = (settings) => {
 export const everyServerExpires: CreateServer = (settings) => {
   const peer = createPeer(settings)
   const deadlines = new Map<SessionId, Millis>()
-  replaceMethod<[SessionId, Millis, Now], void>(peer, 'touch', (original) => (session, timeout, now) => {
-    deadlines.set(session, now.elapsed + timeout)
-    original(session, timeout, now)
-  })
+  replaceMethod<[SessionId, Millis, Now], void>(
+    peer,
+    'touch',
+    (original) => (session, timeout, now) => {
+      deadlines.set(session, now.elapsed + timeout)
+      original(session, timeout, now)
+    },
+  )
   replaceMethod<[Now], void>(peer.clients, 'tick', (original) => (now) => {
     original(now)
     for (const [session, deadline] of deadlines) {
@@ -39,5 +43,8 @@ export const everyServerExpires: CreateServer = (settings) => {
 }
 
 function endSession(peer: Peer, session: SessionId, now: Now): void {
-  peer.submit(newRequest(session, 0, OpCode.closeSession, new Uint8Array(0), [], 0, now.elapsed), now)
+  peer.submit(
+    newRequest(session, 0, OpCode.closeSession, new Uint8Array(0), [], 0, now.elapsed),
+    now,
+  )
 }

@@ -12,10 +12,13 @@ export function ask(seed: bigint): Question {
   const timeout = tick * (2 + random.below(6)) + 100 * random.below(5)
   const start = 60_000 + random.below(10_000)
   const touches = [start]
-  while (touches.length < 3) touches.push((touches.at(-1) as Millis) + 1 + random.below(timeout - 1))
+  while (touches.length < 3)
+    touches.push((touches.at(-1) as Millis) + 1 + random.below(timeout - 1))
   const last = touches.at(-1) as Millis
   const deadline = deadlineOf(tick, timeout, touches)
-  const choices = [...new Set([deadline, last + timeout, deadline - tick, deadline + tick])].sort((a, b) => a - b).map((time) => `${time}`)
+  const choices = [...new Set([deadline, last + timeout, deadline - tick, deadline + tick])]
+    .sort((a, b) => a - b)
+    .map((time) => `${time}`)
   return {
     situation:
       `A tick is ${tick} ms, and the session timeout is ${timeout} ms. By its own clock, the leader hears from the client at ` +

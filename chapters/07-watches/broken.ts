@@ -3,8 +3,10 @@ import type { BrokenRules } from '../support/broken.ts'
 
 const WATCH_TABLES = 'src/watches/watch-tables.ts'
 
-const TELL = 'for (const change of result.changes) for (const event of this.watches.fire(change)) this.tell(change, event, zxid)'
-const ANSWER = 'if (request !== null && request.connection !== 0) this.answerWrite(request, transaction, result)'
+const TELL =
+  'for (const change of result.changes) for (const event of this.watches.fire(change)) this.tell(change, event, zxid)'
+const ANSWER =
+  'if (request !== null && request.connection !== 0) this.answerWrite(request, transaction, result)'
 
 export const broken: BrokenRules = {
   'answer-first': {
@@ -16,10 +18,18 @@ export const broken: BrokenRules = {
     test: 'test/peer/standalone.test.ts',
   },
   'other-zxid': { source: WATCH_TABLES, edits: [['node.mzxid > seen', 'node.pzxid > seen']] },
-  'used-up': { source: 'src/watches/watch-manager.ts', edits: [["this.remove(path, watcher, 'STANDARD')", 'this.remove(path, watcher)']] },
+  'used-up': {
+    source: 'src/watches/watch-manager.ts',
+    edits: [["this.remove(path, watcher, 'STANDARD')", 'this.remove(path, watcher)']],
+  },
   'parent-not-told': {
     source: WATCH_TABLES,
-    edits: [["    for (const watcher of this.child.trigger(parent)) events.push({ watcher, type: 'NodeChildrenChanged', path: parent })\n", '']],
+    edits: [
+      [
+        "    for (const watcher of this.child.trigger(parent)) events.push({ watcher, type: 'NodeChildrenChanged', path: parent })\n",
+        '',
+      ],
+    ],
     test: 'test/watches/firing.test.ts',
   },
 }

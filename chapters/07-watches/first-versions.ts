@@ -9,7 +9,11 @@ export const eventsAfterAnswers: CreateServer = (settings) => {
   const peer = createPeer(settings)
   for (const mode of ['leader', 'learner'] as const) {
     onServing(peer, mode, ({ pipeline }) => {
-      const { next } = (pipeline as unknown as { readonly pipeline: { readonly committer: { readonly next: object } } }).pipeline.committer
+      const { next } = (
+        pipeline as unknown as {
+          readonly pipeline: { readonly committer: { readonly next: object } }
+        }
+      ).pipeline.committer
       let [waiting, due]: (() => void)[][] = [[], []]
       replaceMethod<readonly unknown[], void>(
         next,

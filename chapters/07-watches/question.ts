@@ -16,9 +16,12 @@ export function ask(seed: bigint): Question {
     const step = random.below(2) === 0 ? set(random, watches, there) : change(random, there)
     if (step === null) continue
     steps.push(typeof step === 'string' ? step : step.text)
-    if (typeof step !== 'string') for (const { type, path } of watches.fire(step)) events.push(`${type} ${path}`)
+    if (typeof step !== 'string')
+      for (const { type, path } of watches.fire(step)) events.push(`${type} ${path}`)
   }
-  const wrong = [events.length - 1, events.length + 1, events.length + 2].filter((count) => count >= 0)
+  const wrong = [events.length - 1, events.length + 1, events.length + 2].filter(
+    (count) => count >= 0,
+  )
   return {
     situation: `/hall and /hall/1 exist, and the board has no watches. Then the following happens, in this order:\n\n${steps.map((step) => `  ${step}`).join('\n')}`,
     question: 'How many events does the board get?',
@@ -53,7 +56,8 @@ function change(random: Prng, there: Set<string>) {
     there.add(path)
     return { type: 'NodeCreated', path, text: `app: create ${path}` } as const
   }
-  if (path === '/hall' || random.below(2) === 0) return { type: 'NodeDataChanged', path, text: `app: setData ${path}` } as const
+  if (path === '/hall' || random.below(2) === 0)
+    return { type: 'NodeDataChanged', path, text: `app: setData ${path}` } as const
   there.delete(path)
   return { type: 'NodeDeleted', path, text: `app: delete ${path}` } as const
 }

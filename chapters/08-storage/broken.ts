@@ -8,8 +8,14 @@ export const broken: BrokenRules = {
     source: 'src/storage/log-writer.ts',
     edits: [["  if (log.options.forceSync) operations.push({ kind: 'sync', file })\n", '']],
   },
-  'damage-is-an-end': { source: TXN_LOG, edits: [["return this.damage(offset, 'CRC check failed')", 'return this.end()']] },
-  'no-end-mark': { source: TXN_LOG, edits: [['    if (this.bytes[end - 1] !== END_MARK) return this.end()\n', '']] },
+  'damage-is-an-end': {
+    source: TXN_LOG,
+    edits: [["return this.damage(offset, 'CRC check failed')", 'return this.end()']],
+  },
+  'no-end-mark': {
+    source: TXN_LOG,
+    edits: [['    if (this.bytes[end - 1] !== END_MARK) return this.end()\n', '']],
+  },
   'recovery-unsynced': {
     source: 'src/storage/replay-logs.ts',
     edits: [

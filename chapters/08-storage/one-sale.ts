@@ -2,7 +2,12 @@
 
 import { type Millis, utf8 } from '../../src/kernel/index.ts'
 import { createPeer, Peer } from '../../src/peer/index.ts'
-import { Ensemble, ensembleOptions, type Operation, type Workload } from '../../src/simulator/index.ts'
+import {
+  Ensemble,
+  ensembleOptions,
+  type Operation,
+  type Workload,
+} from '../../src/simulator/index.ts'
 import type { DiskOperation } from '../../src/storage/index.ts'
 import { CreateMode } from '../../src/wire/index.ts'
 
@@ -27,7 +32,10 @@ export interface Sale {
  * @param cut when the power fails: after so many disk operations of the sale, or as soon as the app is told
  */
 export function oneSale(seed: bigint, forceSync: boolean, cut: number | 'told'): Sale {
-  const ensemble = new Ensemble(ensembleOptions(seed, { servers: 1, clients: 0, settings: { forceSync } }), createPeer)
+  const ensemble = new Ensemble(
+    ensembleOptions(seed, { servers: 1, clients: 0, settings: { forceSync } }),
+    createPeer,
+  )
   const { world, history } = ensemble
   const till = new Till()
   world.start(SERVER)
@@ -37,7 +45,8 @@ export function oneSale(seed: bigint, forceSync: boolean, cut: number | 'told'):
   world.runUntil(world.now + A_WHILE)
   const operations: DiskOperation[] = []
   world.onStep = ({ host, effects }) => {
-    if (host === SERVER) for (const effect of effects) if (effect.kind === 'disk') operations.push(effect.operation)
+    if (host === SERVER)
+      for (const effect of effects) if (effect.kind === 'disk') operations.push(effect.operation)
   }
   till.sell()
   world.tell(APP, { kind: 'timeout', timer: 'think' })
@@ -50,7 +59,11 @@ export function oneSale(seed: bigint, forceSync: boolean, cut: number | 'told'):
   world.start(SERVER)
   world.runWhile(() => !ensemble.isWhole(), PATIENCE)
   const { server } = ensemble.members[0] ?? {}
-  return { operations: asked, told, kept: server instanceof Peer && server.database.tree.getNode(SEAT) !== undefined }
+  return {
+    operations: asked,
+    told,
+    kept: server instanceof Peer && server.database.tree.getNode(SEAT) !== undefined,
+  }
 }
 
 /** Asks for one sale, once, when it is told to. */

@@ -18,9 +18,18 @@ export function ask(seed: bigint): Question {
   const [start = 0, end = 0] = [starts[index], starts[index + 1]]
   const which = `record ${formatId(BigInt(index + 1))}`
   const torn: readonly (readonly [string, Uint8Array])[] = [
-    [`Now the file ends in the middle of ${which}.`, bytes.slice(0, start + 1 + random.below(end - start - 1))],
-    [`Now the second half of ${which}, including its end mark, is all zeros.`, withBytes(bytes, start + 40, new Array(end - start - 40).fill(0))],
-    [`Now the file is all zeros from ${which} on.`, withBytes(bytes, start, new Array(bytes.length - start).fill(0))],
+    [
+      `Now the file ends in the middle of ${which}.`,
+      bytes.slice(0, start + 1 + random.below(end - start - 1)),
+    ],
+    [
+      `Now the second half of ${which}, including its end mark, is all zeros.`,
+      withBytes(bytes, start + 40, new Array(end - start - 40).fill(0)),
+    ],
+    [
+      `Now the file is all zeros from ${which} on.`,
+      withBytes(bytes, start, new Array(bytes.length - start).fill(0)),
+    ],
   ]
   const [situation, damaged] = isFlipped
     ? [
@@ -29,9 +38,15 @@ export function ask(seed: bigint): Question {
       ]
     : random.pick(torn)
   const { last, damage } = verdictOn(damaged)
-  const answer = damage === null ? `it starts, and its history ends with ${formatId(last)}` : REFUSES
-  const others = [index, count].map((zxid) => `it starts, and its history ends with ${formatId(BigInt(zxid))}`)
-  const together = unsaved + 1 === count ? `only record ${formatId(BigInt(count))}` : `record ${formatId(BigInt(unsaved + 1))} and all later ones`
+  const answer =
+    damage === null ? `it starts, and its history ends with ${formatId(last)}` : REFUSES
+  const others = [index, count].map(
+    (zxid) => `it starts, and its history ends with ${formatId(BigInt(zxid))}`,
+  )
+  const together =
+    unsaved + 1 === count
+      ? `only record ${formatId(BigInt(count))}`
+      : `record ${formatId(BigInt(unsaved + 1))} and all later ones`
   return {
     situation:
       `A server wrote records 0x1 to ${formatId(BigInt(count))} to its log. Its last disk write contained ${together}. The power failed before ` +

@@ -6,7 +6,8 @@ import { lockByWatchingAll } from './first-versions.ts'
 /** Ways to wait for one lock. Each returns the znode that one holds then. */
 export const WAYS = {
   'all watch the list': lockByWatchingAll,
-  'each watches one': async (zk: ZooKeeper, path: string) => (await new Lock(zk, path).acquire()).path,
+  'each watches one': async (zk: ZooKeeper, path: string) =>
+    (await new Lock(zk, path).acquire()).path,
 } as const
 
 interface Waiting {
@@ -18,7 +19,12 @@ interface Waiting {
 }
 
 /** So many come at once, have the lock one after the other, and go. */
-export async function crowdAt(zk: ZooKeeper, path: string, size: number, way: keyof typeof WAYS): Promise<Waiting> {
+export async function crowdAt(
+  zk: ZooKeeper,
+  path: string,
+  size: number,
+  way: keyof typeof WAYS,
+): Promise<Waiting> {
   await ensurePath(zk, path)
   const seen = { wakeUps: 0, reads: 0 }
   const counted = counting(zk, seen)
@@ -29,7 +35,10 @@ export async function crowdAt(zk: ZooKeeper, path: string, size: number, way: ke
     await zk.delete(held)
   }
   await Promise.all(Array.from({ length: size }, (_, i) => visit(i)))
-  return { ...seen, inOrder: order.every((i, at) => at === 0 || i === (order[at - 1] as number) + 1) }
+  return {
+    ...seen,
+    inOrder: order.every((i, at) => at === 0 || i === (order[at - 1] as number) + 1),
+  }
 }
 
 /** The same client, counting how often a watch wakes somebody up, and how often a list is read. */

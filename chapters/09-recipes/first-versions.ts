@@ -95,7 +95,12 @@ export interface ToldElection {
  * the smallest name equals the own address; (4) otherwise watch the smallest and, when it goes, start again at 1; (5) if it is
  * gone already, delete the own path and start again.
  */
-export async function electAsTold(zk: ZooKeeper, path: string, address: string, told: ToldElection): Promise<void> {
+export async function electAsTold(
+  zk: ZooKeeper,
+  path: string,
+  address: string,
+  told: ToldElection,
+): Promise<void> {
   for (;;) {
     told.rounds++
     await zk.create(`${path}/${address}`, { mode: 'EPHEMERAL_SEQUENTIAL' })
@@ -107,7 +112,12 @@ export async function electAsTold(zk: ZooKeeper, path: string, address: string, 
     }
     const { stat, watch } = await zk.exists(`${path}/${smallest}`, { watch: true })
     if (stat !== null) await watch
-    else await zk.delete(`${path}/${address}`).catch((error: unknown) => told.failures.push(isKeeperError(error) ? error.code : String(error)))
+    else
+      await zk
+        .delete(`${path}/${address}`)
+        .catch((error: unknown) =>
+          told.failures.push(isKeeperError(error) ? error.code : String(error)),
+        )
   }
 }
 

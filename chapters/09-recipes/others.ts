@@ -104,12 +104,15 @@ async function discover(zk: ZooKeeper): Promise<string> {
   const registry = new ServiceRegistry(zk, '/services')
   await registry.register('tickets', 'one', '10.1.0.1:80')
   await registry.register('tickets', 'two', '10.1.0.2:80')
-  for await (const instances of registry.instances('tickets')) return instances.map(({ data }) => fromUtf8(data ?? new Uint8Array(0))).join(', ')
+  for await (const instances of registry.instances('tickets'))
+    return instances.map(({ data }) => fromUtf8(data ?? new Uint8Array(0))).join(', ')
   return ''
 }
 
 async function names(zk: ZooKeeper): Promise<string> {
-  return [await uniqueName(zk, '/names', 'row'), await uniqueName(zk, '/names', 'row')].map((path) => path.replace(/.*-(?=row)/, '')).join(', ')
+  return [await uniqueName(zk, '/names', 'row'), await uniqueName(zk, '/names', 'row')]
+    .map((path) => path.replace(/.*-(?=row)/, ''))
+    .join(', ')
 }
 
 async function numbers(zk: ZooKeeper): Promise<string> {

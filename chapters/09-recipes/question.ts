@@ -9,7 +9,12 @@ const NAMES = ['Ada', 'Ben', 'Cleo', 'Dan', 'Eve', 'Finn']
 export function ask(seed: bigint): Question {
   const random = new Prng(seed ^ 0x9e51n)
   const size = 4 + random.below(3)
-  const line = lineOf(Array.from({ length: size }, (_, i) => `${random.below(3) === 0 ? 'write' : 'read'}-${String(i + 1).padStart(10, '0')}`))
+  const line = lineOf(
+    Array.from(
+      { length: size },
+      (_, i) => `${random.below(3) === 0 ? 'write' : 'read'}-${String(i + 1).padStart(10, '0')}`,
+    ),
+  )
   const who = 2 + random.below(size - 2)
   const me = line[who] as Waiter
   const other = readersTogether(line.slice(0, who), me)

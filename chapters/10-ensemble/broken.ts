@@ -1,8 +1,10 @@
 /** Lines that chapter 10 takes away. */
 import type { BrokenRules } from '../support/broken.ts'
 
-const TELL = 'for (const change of result.changes) for (const event of this.watches.fire(change)) this.tell(change, event, zxid)'
-const ANSWER = 'if (request !== null && request.connection !== 0) this.answerWrite(request, transaction, result)'
+const TELL =
+  'for (const change of result.changes) for (const event of this.watches.fire(change)) this.tell(change, event, zxid)'
+const ANSWER =
+  'if (request !== null && request.connection !== 0) this.answerWrite(request, transaction, result)'
 
 export const broken: BrokenRules = {
   'any-request': {

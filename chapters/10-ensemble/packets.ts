@@ -2,7 +2,13 @@
 
 import { utf8 } from '../../src/kernel/index.ts'
 import { createPeer } from '../../src/peer/index.ts'
-import { Conversation, Ensemble, ensembleOptions, type Operation, type Workload } from '../../src/simulator/index.ts'
+import {
+  Conversation,
+  Ensemble,
+  ensembleOptions,
+  type Operation,
+  type Workload,
+} from '../../src/simulator/index.ts'
 import { CreateMode } from '../../src/wire/index.ts'
 
 /** The packets of a write, in the order in which they are sent. */
@@ -24,8 +30,15 @@ export interface PacketCount {
 }
 
 /** Runs an ensemble, lets one client after the other write once, and counts for each until every server has applied it. */
-export function packetsOfAWrite({ seed, voters, observers }: Setting): Readonly<Record<Via, PacketCount>> {
-  const ensemble = new Ensemble(ensembleOptions(seed, { servers: voters, observers, clients: 0 }), createPeer)
+export function packetsOfAWrite({
+  seed,
+  voters,
+  observers,
+}: Setting): Readonly<Record<Via, PacketCount>> {
+  const ensemble = new Ensemble(
+    ensembleOptions(seed, { servers: voters, observers, clients: 0 }),
+    createPeer,
+  )
   const { world, members } = ensemble
   const conversation = new Conversation()
   let heard: string[] = []
@@ -44,8 +57,13 @@ export function packetsOfAWrite({ seed, voters, observers }: Setting): Readonly<
     write.allowed = true
     world.runWhile(() => !write.done, 60_000)
     world.runUntil(world.now + 500)
-    const byName = Object.fromEntries(PACKETS.map((packet) => [packet, heard.filter((name) => name === packet).length]))
-    return { total: heard.filter((name) => name in byName).length, byName: byName as Record<PacketName, number> }
+    const byName = Object.fromEntries(
+      PACKETS.map((packet) => [packet, heard.filter((name) => name === packet).length]),
+    )
+    return {
+      total: heard.filter((name) => name in byName).length,
+      byName: byName as Record<PacketName, number>,
+    }
   }
   return { leader: countFor('leader'), follower: countFor('follower') }
 }
@@ -64,7 +82,10 @@ class OneWrite implements Workload {
   next(): { request: Operation['request']; after: number } | null {
     if (!this.allowed || this.asked) return null
     this.asked = true
-    return { request: { kind: 'create', path: this.path, data: utf8('Ada'), mode: CreateMode.PERSISTENT }, after: 0 }
+    return {
+      request: { kind: 'create', path: this.path, data: utf8('Ada'), mode: CreateMode.PERSISTENT },
+      after: 0,
+    }
   }
 
   ended(): void {

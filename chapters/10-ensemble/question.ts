@@ -14,7 +14,8 @@ export function ask(seed: bigint): Question {
     situation:
       `An ensemble has ${voters} voters and ${observers === 0 ? 'no observers' : observers === 1 ? 'one observer' : `${observers} observers`}. ` +
       `A client is connected to ${via === 'leader' ? 'the leader' : 'a follower'} and creates one znode. All servers are running, and none of them is slow.`,
-    question: 'How many packets do the servers send to each other for this write? (Pings are not counted.)',
+    question:
+      'How many packets do the servers send to each other for this write? (Pings are not counted.)',
     answer: String(total),
     because:
       `The servers send these packets: ${parts.join(', ')}. ` +

@@ -17,13 +17,21 @@ export function ask(seed: bigint): Question {
   const at = new Map(servers.map((server) => [server, random.below(places)]))
   const down = servers.filter(() => random.below(6) === 0)
   const verifier = majority(servers.map(BigInt))
-  const groups = Array.from({ length: places }, (_, place) => servers.filter((server) => at.get(server) === place))
+  const groups = Array.from({ length: places }, (_, place) =>
+    servers.filter((server) => at.get(server) === place),
+  )
   const alive = groups.map((group) => group.filter((server) => !down.includes(server)))
   const winner = alive.findIndex((group) => verifier.containsQuorum(new Set(group.map(BigInt))))
   const named = (group: readonly number[]) => LIST.format(group.map((server) => `s${server}`))
-  const placed = groups.map((group, place) => `Data centre ${place + 1} contains ${named(group) || 'no voters'}.`)
-  const running = alive.map(({ length }, place) => `Data centre ${place + 1} has ${COUNTS[length]} running ${length === 1 ? 'server' : 'servers'}.`)
-  const failed = down.length === 1 ? `Server ${named(down)} is down.` : `Servers ${named(down)} are down.`
+  const placed = groups.map(
+    (group, place) => `Data centre ${place + 1} contains ${named(group) || 'no voters'}.`,
+  )
+  const running = alive.map(
+    ({ length }, place) =>
+      `Data centre ${place + 1} has ${COUNTS[length]} running ${length === 1 ? 'server' : 'servers'}.`,
+  )
+  const failed =
+    down.length === 1 ? `Server ${named(down)} is down.` : `Servers ${named(down)} are down.`
   return {
     situation:
       `The theatre has ${COUNTS[size]} voters and ${COUNTS[places]} data centres. ${placed.join(' ')} ` +

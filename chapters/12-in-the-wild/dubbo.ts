@@ -90,7 +90,8 @@ class Service {
 
   private async register(zk: ZooKeeper, name: string): Promise<Place | null> {
     const { root } = this.trial
-    if (this.rules.mode === 'EPHEMERAL') return new ServiceRegistry(zk, root).register(SERVICE, name, name)
+    if (this.rules.mode === 'EPHEMERAL')
+      return new ServiceRegistry(zk, root).register(SERVICE, name, name)
     await zk.create(`${root}/${SERVICE}/${name}`, { data: name })
     return null
   }

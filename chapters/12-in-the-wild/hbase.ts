@@ -13,7 +13,13 @@ export interface Rules {
 
 export const RULES: Rules = { renames: true, looksBack: true }
 
-export const STEPS = ['finds a dead server', 'has renamed its log', 'has split its log', 'has opened the region', 'has moved the region']
+export const STEPS = [
+  'finds a dead server',
+  'has renamed its log',
+  'has split its log',
+  'has opened the region',
+  'has moved the region',
+]
 
 /** The file system below: a write-ahead log for each RegionServer, and what was recovered from logs. */
 export class FileSystem {
@@ -103,7 +109,8 @@ export function regionServerFails(rules: Rules = RULES): Direct {
       (name: string): Role =>
       async (own, step) => {
         await createOwned(own, `${trial.root}/master`, name)
-        const open = (server: string) => memories.set(server, new Set([...(memories.get(server) ?? []), ...files.recovered]))
+        const open = (server: string) =>
+          memories.set(server, new Set([...(memories.get(server) ?? []), ...files.recovered]))
         await watchOver(own, trial.root, files, open, step, rules)
       }
     trial.start('rs1', regionServer('rs1'))
@@ -132,7 +139,8 @@ export function regionServerFails(rules: Rules = RULES): Direct {
     const found = memories.get(home) ?? new Set()
     const missing = confirmed.filter((booking) => !found.has(booking))
     if (home === 'rs1') return { text: 'NOT MOVED: no master recovers rs1', holds: false }
-    if (missing.length > 0) return { text: `CONFIRMED AND LOST: ${missing.join(', ')}`, holds: false }
+    if (missing.length > 0)
+      return { text: `CONFIRMED AND LOST: ${missing.join(', ')}`, holds: false }
     return { text: `${home} has ${confirmed.join(', ')}; refused at rs1: ${refused}`, holds: true }
   }
 }

@@ -14,7 +14,13 @@ export interface Rules {
 
 export const RULES: Rules = { fences: true, breadcrumb: 'PERSISTENT', leftFirst: true }
 
-export const STEPS = ['has the lock', 'has read the breadcrumb', 'has stopped the old one', 'has left its breadcrumb', 'is active']
+export const STEPS = [
+  'has the lock',
+  'has read the breadcrumb',
+  'has stopped the old one',
+  'has left its breadcrumb',
+  'is active',
+]
 
 /** What a NameNode can do beside asking ZooKeeper. */
 export interface NameNode {
@@ -26,7 +32,13 @@ export interface NameNode {
 }
 
 /** The way to being active. Source: `ActiveStandbyElector.becomeActive`, `fenceOldActive`, `writeBreadCrumbNode`. */
-export async function becomeActive(zk: ZooKeeper, root: string, me: NameNode, step: (name: string) => Promise<void>, rules = RULES): Promise<void> {
+export async function becomeActive(
+  zk: ZooKeeper,
+  root: string,
+  me: NameNode,
+  step: (name: string) => Promise<void>,
+  rules = RULES,
+): Promise<void> {
   await createOwned(zk, `${root}/ActiveStandbyElectorLock`, me.name)
   await step('has the lock')
   const breadcrumb = `${root}/ActiveBreadCrumb`
@@ -43,7 +55,10 @@ export async function becomeActive(zk: ZooKeeper, root: string, me: NameNode, st
   await step('is active')
 }
 
-async function readOrNull(zk: ZooKeeper, path: string): Promise<{ data: Uint8Array | null; stat: { version: number } } | null> {
+async function readOrNull(
+  zk: ZooKeeper,
+  path: string,
+): Promise<{ data: Uint8Array | null; stat: { version: number } } | null> {
   try {
     return await zk.getData(path)
   } catch (error) {
@@ -64,7 +79,13 @@ export class SharedEdits {
 }
 
 /** A NameNode with the process that watches over it. It writes as long as it does not know that its session is over. */
-function nameNode(name: string, trial: Trial, edits: SharedEdits, stop: (other: string) => void, rules: Rules): Role {
+function nameNode(
+  name: string,
+  trial: Trial,
+  edits: SharedEdits,
+  stop: (other: string) => void,
+  rules: Rules,
+): Role {
   return async (zk, step) => {
     const write = async () => {
       edits.active = name
@@ -86,13 +107,17 @@ export function failover(rules: Rules = RULES): Direct {
       stopped.push(name)
       trial.crash(name)
     }
-    const start = (name: string) => trial.start(name, nameNode(name, trial, edits, stop, rules), name === 'nn2')
+    const start = (name: string) =>
+      trial.start(name, nameNode(name, trial, edits, stop, rules), name === 'nn2')
     start('nn1')
     await trial.until('nn1 is active', () => edits.active === 'nn1')
     await trial.wait(300)
     trial.pause('nn1')
     start('nn2')
-    await trial.until('nn2 is active, or has failed', () => edits.active === 'nn2' || trial.failed !== null)
+    await trial.until(
+      'nn2 is active, or has failed',
+      () => edits.active === 'nn2' || trial.failed !== null,
+    )
     await trial.wait(100)
     if (trial.failed !== null) {
       start('nn3')
@@ -101,7 +126,11 @@ export function failover(rules: Rules = RULES): Direct {
     await trial.wait(300)
     for (const name of ['nn1', 'nn2']) trial.resume(name)
     await trial.wait(1000)
-    if (edits.strangers.size > 0) return { text: `TWO WRITERS: ${edits.active} and ${[...edits.strangers].join()}`, holds: false }
+    if (edits.strangers.size > 0)
+      return {
+        text: `TWO WRITERS: ${edits.active} and ${[...edits.strangers].join()}`,
+        holds: false,
+      }
     return { text: `${edits.active} writes; stopped: ${stopped.join(', ')}`, holds: true }
   }
 }

@@ -11,7 +11,12 @@ export interface Rules {
 
 export const RULES: Rules = { looksAtEpoch: true }
 
-export const STEPS = ['is the controller', 'has read the broker list', 'has written the new leader', 'has told one broker']
+export const STEPS = [
+  'is the controller',
+  'has read the broker list',
+  'has written the new leader',
+  'has told one broker',
+]
 
 /** In which order brokers are asked to lead: all of them are in sync. */
 const IN_SYNC = ['b1', 'b2', 'b3', 'b4']
@@ -34,14 +39,23 @@ export class Broker {
 }
 
 /** Waits until it is the controller. Returns its epoch, and the version of the node that holds it. */
-async function becomeController(zk: ZooKeeper, root: string, me: string): Promise<{ epoch: number; version: number }> {
+async function becomeController(
+  zk: ZooKeeper,
+  root: string,
+  me: string,
+): Promise<{ epoch: number; version: number }> {
   for (;;) {
     const { data, stat } = await zk.getData(`${root}/controller_epoch`)
     const epoch = Number(fromUtf8(data ?? new Uint8Array(0))) + 1
     try {
       await zk.multi([
         { op: 'create', path: `${root}/controller`, data: me, mode: 'EPHEMERAL' },
-        { op: 'setData', path: `${root}/controller_epoch`, data: String(epoch), version: stat.version },
+        {
+          op: 'setData',
+          path: `${root}/controller_epoch`,
+          data: String(epoch),
+          version: stat.version,
+        },
       ])
       return { epoch, version: stat.version + 1 }
     } catch (error) {
@@ -117,7 +131,8 @@ export function controllerFails(rules: Rules = RULES): Direct {
     const wrong = others.filter((name) => brokers.get(name)?.leader !== leader)
     const refused = others.reduce((sum, name) => sum + (brokers.get(name)?.refused ?? 0), 0)
     const believed = brokers.get(wrong[0] ?? '')?.leader
-    if (wrong.length > 0) return { text: `TWO LEADERS: znode says ${leader}, brokers say ${believed}`, holds: false }
+    if (wrong.length > 0)
+      return { text: `TWO LEADERS: znode says ${leader}, brokers say ${believed}`, holds: false }
     return { text: `all agree on ${leader}; orders refused: ${refused}`, holds: true }
   }
 }

@@ -18,17 +18,24 @@ const AFTERWARDS = 1000
 export async function playLive(): Promise<void> {
   await using ensemble = await startEnsemble({ servers: 3 })
   for (const fences of [true, false]) {
-    console.log(`── ${fences ? 'WITH FENCING' : 'WITHOUT FENCING'} ${'─'.repeat(fences ? 64 : 61)}\n`)
+    console.log(
+      `── ${fences ? 'WITH FENCING' : 'WITHOUT FENCING'} ${'─'.repeat(fences ? 64 : 61)}\n`,
+    )
     const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'name-nodes-'))
     const root = fences ? '/with' : '/without'
     await using zk = createClient({ servers: ensemble.connectString })
     await zk.create(root)
-    await failover(`${ensemble.connectString}${root}`, folder, fences).finally(() => fs.rmSync(folder, { recursive: true, force: true }))
+    await failover(`${ensemble.connectString}${root}`, folder, fences).finally(() =>
+      fs.rmSync(folder, { recursive: true, force: true }),
+    )
   }
 }
 
 async function failover(servers: string, folder: string, fences: boolean): Promise<void> {
-  const edits = () => (fs.existsSync(path.join(folder, 'edits')) ? fs.readFileSync(path.join(folder, 'edits'), 'utf8').trimEnd().split('\n') : [])
+  const edits = () =>
+    fs.existsSync(path.join(folder, 'edits'))
+      ? fs.readFileSync(path.join(folder, 'edits'), 'utf8').trimEnd().split('\n')
+      : []
   const start = (name: string) => {
     const args = ['--import', 'tsx', SCRIPT, servers, folder, name, fences ? 'yes' : 'no']
     return spawn(process.execPath, args, { stdio: ['ignore', 'ignore', 'inherit'] })
@@ -42,7 +49,8 @@ async function failover(servers: string, folder: string, fences: boolean): Promi
     nn1.kill('SIGSTOP')
     processes.push(start('nn2'))
     await until(() => edits().includes('nn2 is active'))
-    if (edits().includes('nn2 kills nn1')) console.log('nn2 has the lock, finds nn1 in the breadcrumb, and kills nn1 (SIGKILL).')
+    if (edits().includes('nn2 kills nn1'))
+      console.log('nn2 has the lock, finds nn1 in the breadcrumb, and kills nn1 (SIGKILL).')
     console.log('nn2 is active. The demo tries to wake nn1 up (SIGCONT).')
     nn1.kill('SIGCONT')
     await new Promise((resolve) => setTimeout(resolve, AFTERWARDS))
@@ -63,5 +71,6 @@ async function end(child: ChildProcess): Promise<void> {
 
 async function until(condition: () => boolean): Promise<void> {
   const patience = AbortSignal.timeout(PATIENCE)
-  for (; !condition(); patience.throwIfAborted()) await new Promise((resolve) => setTimeout(resolve, GLANCE))
+  for (; !condition(); patience.throwIfAborted())
+    await new Promise((resolve) => setTimeout(resolve, GLANCE))
 }

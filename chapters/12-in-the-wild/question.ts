@@ -40,7 +40,9 @@ function whomToRecover(random: Prng): Question {
   const [logs, there, seen] = [drawn(), drawn(), drawn()]
   const answer = leftBehind(logs, there)
   const listed = (names: readonly string[]) => (names.length === 0 ? 'none' : names.join(', '))
-  const choices = [...new Set([answer, leftBehind(seen, there), leftBehind(all, there), logs].map(listed))].sort((a, b) => (a < b ? -1 : 1))
+  const choices = [
+    ...new Set([answer, leftBehind(seen, there), leftBehind(all, there), logs].map(listed)),
+  ].sort((a, b) => (a < b ? -1 : 1))
   return {
     situation: `A master fails, and another one takes over. This is what the new master finds:\n\n  logs in the file system   ${listed(logs)}\n  children of rs            ${listed(there)}\n  known to the old master   ${listed(seen)}`,
     question: 'Which servers’ logs does the new master recover?',
@@ -55,7 +57,10 @@ function whomToRecover(random: Prng): Question {
 
 function whomToBelieve(random: Prng): Question {
   const broker = new Broker()
-  const orders = Array.from({ length: 3 + random.below(3) }, () => ({ epoch: 4 + random.below(4), leader: `b${1 + random.below(3)}` }))
+  const orders = Array.from({ length: 3 + random.below(3) }, () => ({
+    epoch: 4 + random.below(4),
+    leader: `b${1 + random.below(3)}`,
+  }))
   for (const { epoch, leader } of orders) broker.hear(epoch, leader, RULES)
   return {
     situation: `Broker b4 receives these orders from controllers:\n\n${orders.map(({ epoch, leader }) => `  epoch ${epoch}: ${leader} leads`).join('\n')}`,

@@ -30,7 +30,11 @@ const GLANCE: Millis = 20
 const PATIENCE: Millis = 20_000
 
 /** A process: what it does between its steps, and what it calls them. */
-export type Role = (zk: ZooKeeper, step: (name: string) => Promise<void>, connect: () => ZooKeeper) => Promise<void>
+export type Role = (
+  zk: ZooKeeper,
+  step: (name: string) => Promise<void>,
+  connect: () => ZooKeeper,
+) => Promise<void>
 
 /** Something that was to happen does not. */
 class InVain extends Error {}
@@ -139,5 +143,8 @@ export type Direct = (trial: Trial, zk: ZooKeeper) => Promise<Outcome>
 
 /** Nobody fails; somebody crashes after each step; somebody stands still after each step. */
 export function everyMishap(steps: readonly string[]): (Mishap | null)[] {
-  return [null, ...steps.flatMap((step) => (['crash', 'pause'] as const).map((failure) => ({ step, failure })))]
+  return [
+    null,
+    ...steps.flatMap((step) => (['crash', 'pause'] as const).map((failure) => ({ step, failure }))),
+  ]
 }

@@ -13,9 +13,23 @@ import { zab } from './zab.ts'
 import { znodes } from './znodes.ts'
 
 /** In the order of the chapter. */
-export const TOPICS: readonly Topic[] = [quorums, election, zab, paxos, reads, znodes, sessions, storage, recipes, operations, wild]
+export const TOPICS: readonly Topic[] = [
+  quorums,
+  election,
+  zab,
+  paxos,
+  reads,
+  znodes,
+  sessions,
+  storage,
+  recipes,
+  operations,
+  wild,
+]
 
-export const CLAIMS: readonly Claim[] = TOPICS.flatMap(({ claims }) => claims).sort((a, b) => a.number - b.number)
+export const CLAIMS: readonly Claim[] = TOPICS.flatMap(({ claims }) => claims).sort(
+  (a, b) => a.number - b.number,
+)
 
 /** The claim with this number; undefined: there is none. */
 export function claimOf(number: string | null): Claim | undefined {

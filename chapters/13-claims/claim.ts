@@ -43,4 +43,8 @@ export function verdictOf(findings: readonly Finding[]): Verdict {
 }
 
 /** A verdict as one says it. */
-export const WORDS: Readonly<Record<Verdict, string>> = { true: 'true', false: 'false', half: 'half true' }
+export const WORDS: Readonly<Record<Verdict, string>> = {
+  true: 'true',
+  false: 'false',
+  half: 'half true',
+}

@@ -15,7 +15,8 @@ const chosenLeader: Claim = {
   evidence: async (run) => {
     await run.open()
     const rows: string[][] = []
-    const tell = (what: string) => rows.push([what, ...run.ensemble.members.map(({ name }) => historyOf(run, name)), run.leader])
+    const tell = (what: string) =>
+      rows.push([what, ...run.ensemble.members.map(({ name }) => historyOf(run, name)), run.leader])
     tell('all start with empty logs')
     const [first, configuration] = [run.leader, run.ensemble.members[0]?.settings.ensemble]
     run.kill(first)
@@ -48,9 +49,17 @@ const roles: Claim = {
     await run.open({ observers: 1 })
     await run.client('app', [run.leader])
     const modes = run.ensemble.members.map(({ name }) => [name, modeOf(run, name)] as const)
-    const others = modes.filter(([, mode]) => mode !== 'leader').map(([name, mode]) => `${name} (${mode})`)
-    run.found(others.length === 3, 'one of the four servers answers the command "srvr" with "Mode: leader"')
-    run.found(new Set(others.map((other) => other.slice(4))).size === 1, `the other servers do not all have the same role: ${others.join(', ')}`)
+    const others = modes
+      .filter(([, mode]) => mode !== 'leader')
+      .map(([name, mode]) => `${name} (${mode})`)
+    run.found(
+      others.length === 3,
+      'one of the four servers answers the command "srvr" with "Mode: leader"',
+    )
+    run.found(
+      new Set(others.map((other) => other.slice(4))).size === 1,
+      `the other servers do not all have the same role: ${others.join(', ')}`,
+    )
     run.found(
       modes.some(([, mode]) => mode === 'client'),
       'although a client is connected, no server reports the mode "client"',
@@ -69,7 +78,10 @@ const clientModes: Claim = {
     const at = run.followers.at(-1) as string
     const app = await run.client('app', [at], { timeout: 10_000 })
     const { sessionId } = app.state()
-    run.found('mode' in app.state(), `a client has no mode; its state has only these fields: ${Object.keys(app.state()).join(', ')}`)
+    run.found(
+      'mode' in app.state(),
+      `a client has no mode; its state has only these fields: ${Object.keys(app.state()).join(', ')}`,
+    )
     const before = modeOf(run, at)
     run.kill(run.leader)
     await run.gathered()
@@ -98,7 +110,8 @@ const onlyTheLeader: Claim = {
     }
     await run.settled()
     const heard = run.said()
-    const count = (name: string, packet: string, end: 'from' | 'to') => heard.filter((said) => said.name === packet && said[end] === name).length
+    const count = (name: string, packet: string, end: 'from' | 'to') =>
+      heard.filter((said) => said.name === packet && said[end] === name).length
     const rows = names.map((name) => [
       count(name, 'exists', 'to'),
       count(name, 'REQUEST', 'from'),
@@ -106,11 +119,19 @@ const onlyTheLeader: Claim = {
       count(name, 'VOTE', 'from'),
     ])
     run.show(
-      columns([['', 'reads answered', 'writes passed on', 'acks', 'votes cast'], ...rows.map((row, i) => [names[i] as string, ...row.map(String)])]),
+      columns([
+        ['', 'reads answered', 'writes passed on', 'acks', 'votes cast'],
+        ...rows.map((row, i) => [names[i] as string, ...row.map(String)]),
+      ]),
     )
     const ofFollowers = rows.filter((_, i) => names[i] !== run.leader)
     const sum = (at: number) => ofFollowers.reduce((total, row) => total + (row[at] as number), 0)
-    const deeds = [`answered ${sum(0)} reads`, `passed on ${sum(1)} writes`, `sent ${sum(2)} acknowledgements`, `cast ${sum(3)} votes`]
+    const deeds = [
+      `answered ${sum(0)} reads`,
+      `passed on ${sum(1)} writes`,
+      `sent ${sum(2)} acknowledgements`,
+      `cast ${sum(3)} votes`,
+    ]
     for (const [at, what] of deeds.entries()) run.found(sum(at) === 0, `the followers ${what}`)
   },
 }
@@ -146,7 +167,10 @@ const storms: Claim = {
   },
 }
 
-export const election: Topic = { name: 'Roles and elections', claims: [chosenLeader, roles, clientModes, onlyTheLeader, storms] }
+export const election: Topic = {
+  name: 'Roles and elections',
+  claims: [chosenLeader, roles, clientModes, onlyTheLeader, storms],
+}
 
 function modeOf(run: Run, name: string): string {
   return run.peer(name).describe().mode ?? 'none'
@@ -162,9 +186,18 @@ function hearsOldRound(run: Run): boolean {
   const now: Now = { elapsed: 0, wall: 0 }
   const configuration = run.ensemble.members[0]?.settings.ensemble as EnsembleConfiguration
   const state = createElection({ myid: 1n, learnerType: 'participant', configuration })
-  for (let i = 0; i < 2; i++) stepElection(state, { kind: 'lookForLeader', leader: 1n, zxid: 0n, peerEpoch: 0n }, now)
+  for (let i = 0; i < 2; i++)
+    stepElection(state, { kind: 'lookForLeader', leader: 1n, zxid: 0n, peerEpoch: 0n }, now)
   const from: Sid = 3n
-  const vote = { state: 'LOOKING', leader: 3n, zxid: 0n, electionEpoch: 1n, peerEpoch: 0n, version: 2, config: null } as const
+  const vote = {
+    state: 'LOOKING',
+    leader: 3n,
+    zxid: 0n,
+    electionEpoch: 1n,
+    peerEpoch: 0n,
+    version: 2,
+    config: null,
+  } as const
   stepElection(state, { kind: 'notification', from, notification: vote }, now)
   return state.recvset.has(from)
 }

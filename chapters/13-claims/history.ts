@@ -9,7 +9,8 @@ export const uniqueZxid: Claim = {
   number: 16,
   claim: 'Every transaction has a unique 64-bit number, the zxid',
   verdict: 'true',
-  truth: 'The upper half of the zxid is the epoch of the leader, and the lower half is a counter. Before the counter overflows, a new epoch begins.',
+  truth:
+    'The upper half of the zxid is the epoch of the leader, and the lower half is a counter. Before the counter overflows, a new epoch begins.',
   evidence: async (run) => {
     await run.open()
     const app = await run.client(
@@ -30,8 +31,16 @@ export const uniqueZxid: Claim = {
     run.kill(run.leader)
     await run.gathered()
     for (const seat of [3, 4]) await sell(`/seat-${seat}`)
-    run.show(columns([['zxid', 'epoch', 'count'], ...zxids.map((zxid) => [formatId(zxid), String(epochOf(zxid)), String(counterOf(zxid))])]))
-    run.found(new Set(zxids).size === zxids.length, `${zxids.length} transactions have ${new Set(zxids).size} different zxids`)
+    run.show(
+      columns([
+        ['zxid', 'epoch', 'count'],
+        ...zxids.map((zxid) => [formatId(zxid), String(epochOf(zxid)), String(counterOf(zxid))]),
+      ]),
+    )
+    run.found(
+      new Set(zxids).size === zxids.length,
+      `${zxids.length} transactions have ${new Set(zxids).size} different zxids`,
+    )
     run.found(
       zxids.every((zxid, i) => i === 0 || zxid > (zxids[i - 1] as Zxid)),
       `the zxids keep increasing, even when the leader changes`,
@@ -41,7 +50,10 @@ export const uniqueZxid: Claim = {
       `the upper halves of the zxids are the epochs of the two leaders: ${[...epochs].join(', ')}`,
     )
     const { last, next } = atTheEnd(run)
-    run.found(next.includes('abdicate'), `after ${formatId(last)}, the last zxid of its epoch, the leader steps down (${next})`)
+    run.found(
+      next.includes('abdicate'),
+      `after ${formatId(last)}, the last zxid of its epoch, the leader steps down (${next})`,
+    )
   },
 }
 
@@ -64,14 +76,25 @@ export const twoLeaders: Claim = {
     )
     const sold = run.begun(app.create('/seat-1', { data: 'Ada' }))
     await run.until('the three have a leader', () => rest.includes(run.leader))
-    const leading = run.ensemble.members.filter(({ serving }) => serving?.role === 'leader').map(({ name }) => name)
-    run.found(leading.length === 1, `at ${(run.now / 1000).toFixed(4)} s, ${leading.join(' and ')} each believe that they are the leader`)
+    const leading = run.ensemble.members
+      .filter(({ serving }) => serving?.role === 'leader')
+      .map(({ name }) => name)
+    run.found(
+      leading.length === 1,
+      `at ${(run.now / 1000).toFixed(4)} s, ${leading.join(' and ')} each believe that they are the leader`,
+    )
     const web = await run.client('web', rest)
     const other = await run.outcome(web.create('/seat-1', { data: 'Ben' }))
     await run.until('the app is told', () => sold.outcome !== null)
     const told = sold.outcome
-    run.found((told === 'ok') !== (other === 'ok'), `a write sent to ${old} returns ${told}, while a write sent to ${run.leader} returns ${other}`)
-    await run.until('the old leader gives up', () => run.ensemble.member(old)?.serving?.role !== 'leader')
+    run.found(
+      (told === 'ok') !== (other === 'ok'),
+      `a write sent to ${old} returns ${told}, while a write sent to ${run.leader} returns ${other}`,
+    )
+    await run.until(
+      'the old leader gives up',
+      () => run.ensemble.member(old)?.serving?.role !== 'leader',
+    )
     run.found(true, `${old} steps down at ${(run.now / 1000).toFixed(4)} s`)
   },
 }
@@ -91,7 +114,10 @@ export const fifo: Claim = {
     let [sent, done, lost] = [0, 0, 0]
     const send = (count: number) => {
       for (let i = 0; i < count; i++) {
-        const creation = app.create('/p/n-', { mode: 'PERSISTENT_SEQUENTIAL', data: String(sent++) })
+        const creation = app.create('/p/n-', {
+          mode: 'PERSISTENT_SEQUENTIAL',
+          data: String(sent++),
+        })
         void creation.then(
           () => done++,
           () => lost++,
@@ -109,12 +135,17 @@ export const fifo: Claim = {
     const { tree } = run.peer(run.leader).database
     const names = [...(tree.getNode('/p')?.children ?? [])].sort((a, b) => (a < b ? -1 : 1))
     const order = names.map((name) => Number(run.dataAt(run.leader, `/p/${name}`)))
-    const gaps = order.filter((number, i) => i > 0 && number !== (order[i - 1] as number) + 1).length
+    const gaps = order.filter(
+      (number, i) => i > 0 && number !== (order[i - 1] as number) + 1,
+    ).length
     run.found(
       order.every((number, i) => i === 0 || number > (order[i - 1] as number)),
       `the leader is killed while a client sends ${sent} writes; ${order.length} of them are applied, all in order, with ${gaps} ${gaps === 1 ? 'gap' : 'gaps'} in the sequence`,
     )
-    run.found(order.length >= done, `${done} writes were confirmed, and no confirmed write is missing`)
+    run.found(
+      order.length >= done,
+      `${done} writes were confirmed, and no confirmed write is missing`,
+    )
   },
 }
 
@@ -135,25 +166,46 @@ export const allOrNone: Claim = {
     run.kill(away)
     await run.answer(app.create('/seat-1', { data: 'Ada' }))
     await run.settled()
-    const having = () => run.ensemble.members.filter(({ name }) => run.ensemble.world.isUp(name) && run.dataAt(name, '/seat-1') === 'Ada')
-    run.found(having().length === 3, `while ${away} is down, a sale is confirmed even though only ${having().length} of 3 servers have it`)
+    const having = () =>
+      run.ensemble.members.filter(
+        ({ name }) => run.ensemble.world.isUp(name) && run.dataAt(name, '/seat-1') === 'Ada',
+      )
+    run.found(
+      having().length === 3,
+      `while ${away} is down, a sale is confirmed even though only ${having().length} of 3 servers have it`,
+    )
     run.ensemble.world.start(away)
     await run.until('it serves', () => run.ensemble.member(away)?.serving != null)
-    run.found(having().length === 3, `by the time ${away} serves clients again, ${having().length} servers have the sale`)
+    run.found(
+      having().length === 3,
+      `by the time ${away} serves clients again, ${having().length} servers have the sale`,
+    )
     const old = run.leader
     const links = run.followers.map((name) => [old, name] as const)
-    run.cut(links, 'fault', `Messages from ${old} stop getting through. ${old} logs a second sale, and then loses power.`)
+    run.cut(
+      links,
+      'fault',
+      `Messages from ${old} stop getting through. ${old} logs a second sale, and then loses power.`,
+    )
     const sale = run.begun(app.create('/seat-2'))
     await run.wait(300)
     run.ensemble.world.crash(old, 'power')
     await run.gathered()
-    run.heal('mend', `Another server becomes the leader. The network is repaired, and ${old} restarts.`)
+    run.heal(
+      'mend',
+      `Another server becomes the leader. The network is repaired, and ${old} restarts.`,
+    )
     run.ensemble.world.start(old)
     await run.gathered()
     await run.wait(500)
     await run.until('the app is told', () => sale.outcome !== null)
-    const kept = run.ensemble.members.filter(({ name }) => run.dataAt(name, '/seat-2') !== null).length
-    run.found(kept === 0 || kept === 3, `the app gets ${sale.outcome} for the second sale; in the end, ${kept} of 3 servers have that sale`)
+    const kept = run.ensemble.members.filter(
+      ({ name }) => run.dataAt(name, '/seat-2') !== null,
+    ).length
+    run.found(
+      kept === 0 || kept === 3,
+      `the app gets ${sale.outcome} for the second sale; in the end, ${kept} of 3 servers have that sale`,
+    )
   },
 }
 
@@ -163,7 +215,11 @@ function atTheEnd(run: Run): { readonly last: Zxid; readonly next: string } {
   machine.lastProposed = makeZxid(machine.epoch, 0xfffffffcn)
   for (;;) {
     const zxid = (machine.lastProposed + 1n) as Zxid
-    const effects = stepLeader(machine, { kind: 'propose', txn: { zxid, bytes: new Uint8Array(0) } }, { elapsed: 0, wall: 0 })
+    const effects = stepLeader(
+      machine,
+      { kind: 'propose', txn: { zxid, bytes: new Uint8Array(0) } },
+      { elapsed: 0, wall: 0 },
+    )
     if (machine.lastProposed !== zxid)
       return {
         last: machine.lastProposed,

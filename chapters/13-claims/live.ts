@@ -21,11 +21,18 @@ export const readsFromMemory: Claim = {
   number: 21,
   claim: 'Reads are fast because files are mapped into memory',
   verdict: 'false',
-  truth: 'Each server keeps all znodes in memory, as objects, so it does not need its files to answer a read.',
+  truth:
+    'Each server keeps all znodes in memory, as objects, so it does not need its files to answer a read.',
   live: true,
   evidence: (run) =>
     inFolder(async (folder) => {
-      const ensemble = await LocalCluster.prepare({ participants: 1, observers: 0, folder, port: PORT, fresh: true })
+      const ensemble = await LocalCluster.prepare({
+        participants: 1,
+        observers: 0,
+        folder,
+        port: PORT,
+        fresh: true,
+      })
       try {
         ensemble.startAll()
         await until(async () => (await modes(ensemble))[0] === 'standalone')
@@ -37,12 +44,18 @@ export const readsFromMemory: Claim = {
             .readFileSync(MAPS(pid), 'utf8')
             .split('\n')
             .filter((line) => line.includes(folder)).length
-          run.found(mapped > 0, `the server has mapped ${mapped} files of its data folder into memory`)
+          run.found(
+            mapped > 0,
+            `the server has mapped ${mapped} files of its data folder into memory`,
+          )
         }
         fs.renameSync(path.join(folder, 'server.1', 'data'), path.join(folder, 'gone'))
         const { data } = await zk.getData('/seat-1')
         run.fault('The data folder is renamed while the server is running.')
-        run.found(data === null, `a read still works without the data folder: seat 1 belongs to ${new TextDecoder().decode(data ?? undefined)}`)
+        run.found(
+          data === null,
+          `a read still works without the data folder: seat 1 belongs to ${new TextDecoder().decode(data ?? undefined)}`,
+        )
       } finally {
         await ensemble.stopAll()
       }
@@ -53,11 +66,18 @@ export const fiveServers: Claim = {
   number: 27,
   claim: 'An ensemble needs only server.N lines and myid files',
   verdict: 'true',
-  truth: 'To set up an ensemble, you need only a server.N line for each server, and a myid file on each server.',
+  truth:
+    'To set up an ensemble, you need only a server.N line for each server, and a myid file on each server.',
   live: true,
   evidence: (run) =>
     inFolder(async (folder) => {
-      const ensemble = await LocalCluster.prepare({ participants: 5, observers: 0, folder, port: PORT, fresh: true })
+      const ensemble = await LocalCluster.prepare({
+        participants: 5,
+        observers: 0,
+        folder,
+        port: PORT,
+        fresh: true,
+      })
       try {
         const files = ensemble.members.map(({ configuration, folder: home }) => ({
           lines: fs.readFileSync(configuration, 'utf8').match(/^server\.\d+=/gm)?.length ?? 0,
@@ -67,8 +87,16 @@ export const fiveServers: Claim = {
         await until(async () => (await modes(ensemble)).every((mode) => mode !== ''))
         const all = await modes(ensemble)
         const sorted = [...all].sort((a, b) => (a > b ? -1 : 1))
-        run.show(columns([['myid', 'server.N lines'], ...files.map(({ lines, myid }) => [myid, String(lines)])]))
-        run.found(sorted.join() === 'leader,follower,follower,follower,follower', `five servers start, and take these roles: ${sorted.join(', ')}`)
+        run.show(
+          columns([
+            ['myid', 'server.N lines'],
+            ...files.map(({ lines, myid }) => [myid, String(lines)]),
+          ]),
+        )
+        run.found(
+          sorted.join() === 'leader,follower,follower,follower,follower',
+          `five servers start, and take these roles: ${sorted.join(', ')}`,
+        )
       } finally {
         await ensemble.stopAll()
       }
@@ -88,15 +116,26 @@ export const confidential: Claim = {
       const { store, certificate } = selfSigned(folder)
       const file = path.join(folder, 'zoo.cfg')
       const tls = `secureClientPort=${secure}\nsecureClientPortAddress=${HOST}\nssl.keyStore.location=${store}\nssl.trustStore.location=${certificate}\nssl.clientAuth=none\n`
-      fs.writeFileSync(file, `dataDir=${path.join(folder, 'data')}\nclientPort=${plain}\nclientPortAddress=${HOST}\nadmin.enableServer=false\n${tls}`)
+      fs.writeFileSync(
+        file,
+        `dataDir=${path.join(folder, 'data')}\nclientPort=${plain}\nclientPortAddress=${HOST}\nadmin.enableServer=false\n${tls}`,
+      )
       fs.mkdirSync(path.join(folder, 'data'))
       const server = await runServer(loadConfiguration(file, {}), createPeer, () => {})
       try {
-        await until(async () => (await askWord(HOST, plain, 'srvr', 1000))?.includes('Mode: ') ?? false)
-        const overheard = [await listenIn(plain), await listenIn(secure, { ca: fs.readFileSync(certificate) })]
+        await until(
+          async () => (await askWord(HOST, plain, 'srvr', 1000))?.includes('Mode: ') ?? false,
+        )
+        const overheard = [
+          await listenIn(plain),
+          await listenIn(secure, { ca: fs.readFileSync(certificate) }),
+        ]
         const [open, closed] = overheard.map((bytes) => bytes.includes('Ada')) as [boolean, boolean]
         run.found(!open, `a spy listening in on clientPort ${open ? 'can' : 'cannot'} read "Ada"`)
-        run.found(open === closed, `a spy listening in on secureClientPort ${closed ? 'can' : 'cannot'} read "Ada"`)
+        run.found(
+          open === closed,
+          `a spy listening in on secureClientPort ${closed ? 'can' : 'cannot'} read "Ada"`,
+        )
       } finally {
         server.stop()
         await server.ended
@@ -121,7 +160,10 @@ async function listenIn(port: number, tls?: TlsOptions): Promise<Buffer> {
     }
   })
   await new Promise<void>((resolve) => spy.listen(0, HOST, resolve))
-  await using zk = createClient({ servers: `${HOST}:${(spy.address() as net.AddressInfo).port}`, tls })
+  await using zk = createClient({
+    servers: `${HOST}:${(spy.address() as net.AddressInfo).port}`,
+    tls,
+  })
   await zk.create(`/seat-${port}`, { data: 'Ada' })
   await zk.close()
   spy.close()
@@ -130,7 +172,9 @@ async function listenIn(port: number, tls?: TlsOptions): Promise<Buffer> {
 
 /** A key with its certificate, made by the program openssl. */
 function selfSigned(folder: string): { readonly store: string; readonly certificate: string } {
-  const [key, certificate, store] = ['key', 'certificate', 'store'].map((name) => path.join(folder, `${name}.pem`)) as [string, string, string]
+  const [key, certificate, store] = ['key', 'certificate', 'store'].map((name) =>
+    path.join(folder, `${name}.pem`),
+  ) as [string, string, string]
   const subject = ['-subj', '/CN=theatre', '-addext', `subjectAltName=IP:${HOST}`]
   const words = [
     'req',
@@ -147,7 +191,8 @@ function selfSigned(folder: string): { readonly store: string; readonly certific
     certificate,
   ]
   const { status, error, stderr } = spawnSync('openssl', words, { encoding: 'utf8' })
-  if (status !== 0) throw new Error(`this claim needs openssl to create a certificate: ${error?.message ?? stderr}`)
+  if (status !== 0)
+    throw new Error(`this claim needs openssl to create a certificate: ${error?.message ?? stderr}`)
   fs.writeFileSync(store, fs.readFileSync(key, 'utf8') + fs.readFileSync(certificate, 'utf8'))
   return { store, certificate }
 }

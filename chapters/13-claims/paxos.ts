@@ -26,7 +26,9 @@ const zabIsPaxos: Claim = {
     const log = executed(paxos.server('s1').delivered)
     const orphan = log.find(({ result }) => result.startsWith('IMPOSSIBLE'))
     const zab = zabOnTheSameSchedule(new Demo(1n, {}), 1n).split(', ')
-    const orphanInZab = zab.some((path) => !zab.includes(path.slice(0, path.lastIndexOf('/'))) && path.lastIndexOf('/') > 0)
+    const orphanInZab = zab.some(
+      (path) => !zab.includes(path.slice(0, path.lastIndexOf('/'))) && path.lastIndexOf('/') > 0,
+    )
     run.found(
       (orphan === undefined) === !orphanInZab,
       `Multi-Paxos executes "${orphan?.value}" (${orphan?.result}); with Zab and the same failures, ${orphanInZab ? 'the same happens' : `the tree contains only ${zab.join(' and ')}`}`,
@@ -45,7 +47,8 @@ const acceptorsWait: Claim = {
   number: 39,
   claim: 'In Paxos, an acceptor votes only when a majority has sent it proposals',
   verdict: 'false',
-  truth: 'An acceptor answers each message at once, whatever the other acceptors do. Only the proposer waits for a majority.',
+  truth:
+    'An acceptor answers each message at once, whatever the other acceptors do. Only the proposer waits for a majority.',
   evidence: (run) => {
     const world = new PaxosWorld({ seed: 1n, servers: 5, window: 'one decree' })
     const heard = new Set<Sid>()
@@ -56,7 +59,10 @@ const acceptorsWait: Claim = {
     for (const kind of ['prepare', 'accept'] as const) {
       world.pass(kind, 's1', 's2')
       const answer = world.letters.findLast(({ from }) => from === 's2')?.message.kind ?? 'nothing'
-      run.found(world.verifier.containsQuorum(heard), `s2 answers "${kind}" with "${answer}" after hearing from only ${heard.size} of 5 servers`)
+      run.found(
+        world.verifier.containsQuorum(heard),
+        `s2 answers "${kind}" with "${answer}" after hearing from only ${heard.size} of 5 servers`,
+      )
       if (kind === 'prepare') world.pass('prepare', 's1', 's1', 's3')
       world.exchange(({ message }) => message.kind === 'promise')
     }
@@ -81,7 +87,10 @@ const mostReported: Claim = {
       )
     }
     const [right, wrong] = rows
-    run.found(wrong?.chosen.length === 1, `if the proposer takes the most frequent value, ${wrong?.chosen.length} values are chosen for one decree`)
+    run.found(
+      wrong?.chosen.length === 1,
+      `if the proposer takes the most frequent value, ${wrong?.chosen.length} values are chosen for one decree`,
+    )
     run.found(
       right?.chosen[0] === right?.reported,
       `if the proposer goes by the highest ballot, ${right?.chosen} remains the chosen value, although most acceptors report ${right?.reported}`,
@@ -107,11 +116,19 @@ const onlyGreater: Claim = {
   },
 }
 
-export const paxos: Topic = { name: 'Paxos', claims: [zabIsPaxos, acceptorsWait, mostReported, onlyGreater] }
+export const paxos: Topic = {
+  name: 'Paxos',
+  claims: [zabIsPaxos, acceptorsWait, mostReported, onlyGreater],
+}
 
 /** Ada has two of five, then Ben is chosen by three, and then s1 asks s1, s2 and s3: it hears of Ada twice and of Ben once. */
 function fiveServers(name: MistakeName | null): PaxosWorld {
-  const world = new PaxosWorld({ seed: 1n, servers: 5, window: 'one decree', ...(name ? { mistake: MISTAKES[name] } : {}) })
+  const world = new PaxosWorld({
+    seed: 1n,
+    servers: 5,
+    window: 'one decree',
+    ...(name ? { mistake: MISTAKES[name] } : {}),
+  })
   attempt(world, 's1', 'Ada', ['s1', 's2', 's3'], ['s1', 's2'])
   attempt(world, 's5', 'Ben', ['s3', 's4', 's5'], ['s3', 's4', 's5'])
   attempt(world, 's1', 'Ada', ['s1', 's2', 's3'], ['s1', 's2', 's3'])

@@ -10,20 +10,31 @@ const tooMany: Claim = {
   number: 1,
   claim: 'An ensemble of N servers survives N/2 + 1 failures',
   verdict: 'false',
-  truth: 'N/2 + 1 is the size of a quorum: that many servers must still be running. The other ⌊(N−1)/2⌋ servers may fail.',
+  truth:
+    'N/2 + 1 is the size of a quorum: that many servers must still be running. The other ⌊(N−1)/2⌋ servers may fail.',
   evidence: async (run) => {
     await run.open()
     const sizes = range(1, 9).map(Number)
-    const rows = sizes.map((size) => [String(size), String(Math.floor(size / 2) + 1), String(survivedBy(size))])
+    const rows = sizes.map((size) => [
+      String(size),
+      String(Math.floor(size / 2) + 1),
+      String(survivedBy(size)),
+    ])
     run.show(columns([['servers', 'N/2 + 1', 'may fail'], ...rows]))
     for (const size of [3, 5, 7]) {
       const claimed = Math.floor(size / 2) + 1
-      run.found(survivedBy(size) >= claimed, `of ${size} servers, any ${survivedBy(size)} may fail, but not ${claimed} (all combinations were tried)`)
+      run.found(
+        survivedBy(size) >= claimed,
+        `of ${size} servers, any ${survivedBy(size)} may fail, but not ${claimed} (all combinations were tried)`,
+      )
     }
     const app = await run.client('app', [run.leader])
     for (const name of run.followers) run.kill(name)
     const outcome = await run.outcome(app.create('/seat-1'))
-    run.found(outcome === 'ok', `after 2 of 3 servers are killed, the next write fails with ${outcome}`)
+    run.found(
+      outcome === 'ok',
+      `after 2 of 3 servers are killed, the next write fails with ${outcome}`,
+    )
   },
 }
 
@@ -59,24 +70,35 @@ const scale: Claim = {
       for (let i = 0; i < 4; i++) await run.outcome(zk.exists('/'))
     }
     const heard = run.said().slice(before)
-    const answered = names.map((name) => heard.filter((message) => message.name === 'exists' && message.to === name).length)
-    const passedOn = heard.filter(({ name, text }) => name === 'REQUEST' && text.includes('exists')).length
+    const answered = names.map(
+      (name) => heard.filter((message) => message.name === 'exists' && message.to === name).length,
+    )
+    const passedOn = heard.filter(
+      ({ name, text }) => name === 'REQUEST' && text.includes('exists'),
+    ).length
     run.found(
       answered.every((count) => count === 4) && passedOn === 0,
       `5 servers share 20 reads (${answered.join(', ')}), and each server answers without asking the others`,
     )
-    const cost = ([voters, observers]: readonly [number, number]) => packetsOfAWrite({ seed: 1n, voters, observers }).leader.total
+    const cost = ([voters, observers]: readonly [number, number]) =>
+      packetsOfAWrite({ seed: 1n, voters, observers }).leader.total
     const [three = 0, ...others] = [[3, 0] as const, [5, 0] as const, [7, 0] as const].map(cost)
     run.found(
       others.every((packets) => packets <= three),
       `one write costs ${three} packets with 3 voters, ${others.join(' with 5 voters, and ')} with 7 voters`,
     )
     const watched = cost([3, 4])
-    run.found(watched < Math.max(...others), `with 3 voters and 4 observers, one write costs only ${watched} packets`)
+    run.found(
+      watched < Math.max(...others),
+      `with 3 voters and 4 observers, one write costs only ${watched} packets`,
+    )
   },
 }
 
-export const quorums: Topic = { name: 'The size of an ensemble', claims: [tooMany, evenNumbers, scale] }
+export const quorums: Topic = {
+  name: 'The size of an ensemble',
+  claims: [tooMany, evenNumbers, scale],
+}
 
 function survivedBy(size: number): number {
   return factsOf(majority(range(1, size)), range(1, size)).survives

@@ -18,14 +18,20 @@ const noStrongConsistency: Claim = {
   evidence: async (run) => {
     const { leader, behind, reader, app } = await laggard(run)
     const old = await run.answer(reader.getData('/seat-1'))
-    run.found(text(old.data) !== 'Ada', `the app has sold seat 1 to Ada, but a reader connected to ${behind} sees "${text(old.data)}"`)
+    run.found(
+      text(old.data) !== 'Ada',
+      `the app has sold seat 1 to Ada, but a reader connected to ${behind} sees "${text(old.data)}"`,
+    )
     const synced = run.begun(reader.sync('/'))
     run.ensemble.world.network.unblock(leader, behind)
     await run.until('sync has ended', () => synced.outcome !== null)
     const fresh = await run.answer(reader.getData('/seat-1'))
     run.found(text(fresh.data) !== 'Ada', `after a sync, the reader sees "${text(fresh.data)}"`)
     const clock = fresh.stat.mzxid > old.stat.mzxid
-    run.found(!clock, `the zxids (${formatId(old.stat.mzxid)}, ${formatId(fresh.stat.mzxid)}) show which answer is newer, so you need no other clock`)
+    run.found(
+      !clock,
+      `the zxids (${formatId(old.stat.mzxid)}, ${formatId(fresh.stat.mzxid)}) show which answer is newer, so you need no other clock`,
+    )
     run.cut(
       run.linksBetween([leader], run.followers),
       'fault',
@@ -44,7 +50,10 @@ const noStrongConsistency: Claim = {
     )
     const writing = run.begun(app.create('/mark'))
     await run.until('the write has ended', () => writing.outcome !== null)
-    run.found(writing.outcome === 'ok', `a write before the read would have warned the app: on ${leader}, a write returns ${writing.outcome}`)
+    run.found(
+      writing.outcome === 'ok',
+      `a write before the read would have warned the app: on ${leader}, a write returns ${writing.outcome}`,
+    )
   },
 }
 
@@ -52,7 +61,8 @@ const alwaysLatest: Claim = {
   number: 28,
   claim: 'What a client sees is always the latest state',
   verdict: 'false',
-  truth: 'A client may see an old state. But once a client has seen a newer state, it never sees the old one again.',
+  truth:
+    'A client may see an old state. But once a client has seen a newer state, it never sees the old one again.',
   evidence: async (run) => {
     const cast = await beginning(run)
     const { behind, reader, app } = cast
@@ -68,7 +78,10 @@ const alwaysLatest: Claim = {
     )
     await lag(run, cast)
     const shown = await seen()
-    run.found(shown === 'Ada', `the sale of seat 1 to Ada is confirmed, but the reader on ${behind} sees "${shown}"`)
+    run.found(
+      shown === 'Ada',
+      `the sale of seat 1 to Ada is confirmed, but the reader on ${behind} sees "${shown}"`,
+    )
   },
 }
 
@@ -80,14 +93,28 @@ const knownToAll: Claim = {
     'The client that made the change gets "ok" only after a quorum has logged it. Each of the other servers either receives the change within syncLimit ticks or stops serving clients.',
   evidence: async (run) => {
     const { behind, logged } = await laggard(run)
-    const having = run.ensemble.members.filter(({ name }) => run.dataAt(name, '/seat-1') === 'Ada').map(({ name }) => name)
-    run.found(logged.length >= 2, `when the app gets "ok", ${logged.join(' and ')} have the change in their logs`)
-    run.found(having.length === 3, `at that moment, the change is visible only to clients of ${having.join(' and ')}`)
+    const having = run.ensemble.members
+      .filter(({ name }) => run.dataAt(name, '/seat-1') === 'Ada')
+      .map(({ name }) => name)
+    run.found(
+      logged.length >= 2,
+      `when the app gets "ok", ${logged.join(' and ')} have the change in their logs`,
+    )
+    run.found(
+      having.length === 3,
+      `at that moment, the change is visible only to clients of ${having.join(' and ')}`,
+    )
     const since = run.now
-    const { tickTime, syncLimit } = run.ensemble.members[0]?.settings ?? { tickTime: 0, syncLimit: 0 }
+    const { tickTime, syncLimit } = run.ensemble.members[0]?.settings ?? {
+      tickTime: 0,
+      syncLimit: 0,
+    }
     await run.until('it serves no longer', () => run.ensemble.member(behind)?.serving == null)
     const ticks = (run.now - since) / tickTime
-    run.found(ticks <= syncLimit, `${behind} serves old data for ${ticks.toFixed(1)} ticks, and then stops (syncLimit is ${syncLimit})`)
+    run.found(
+      ticks <= syncLimit,
+      `${behind} serves old data for ${ticks.toFixed(1)} ticks, and then stops (syncLimit is ${syncLimit})`,
+    )
   },
 }
 
@@ -102,8 +129,13 @@ const oneImage: Claim = {
     const { leader, behind } = cast
     const web = await clientAt(run, 'web', leader, behind)
     await lag(run, cast)
-    const shown = run.ensemble.members.map(({ name }) => `${name} has "${run.dataAt(name, '/seat-1')}"`)
-    run.found(new Set(shown.map((one) => one.slice(4))).size === 1, `at the same moment, ${shown.join(', ')}`)
+    const shown = run.ensemble.members.map(
+      ({ name }) => `${name} has "${run.dataAt(name, '/seat-1')}"`,
+    )
+    run.found(
+      new Set(shown.map((one) => one.slice(4))).size === 1,
+      `at the same moment, ${shown.join(', ')}`,
+    )
     await run.answer(web.getData('/seat-1'))
     const seen = web.state().lastZxidSeen
     run.cut(
@@ -122,7 +154,10 @@ const oneImage: Claim = {
     run.ensemble.world.network.unblock(leader, behind)
     await run.until('it is let in', () => web.state().session === 'CONNECTED')
     const { data } = await run.answer(web.getData('/seat-1'))
-    run.found(text(data) === 'Ada', `once ${behind} has caught up, it accepts the client, and the client reads "${text(data)}"`)
+    run.found(
+      text(data) === 'Ada',
+      `once ${behind} has caught up, it accepts the client, and the client reads "${text(data)}"`,
+    )
   },
 }
 
@@ -146,15 +181,28 @@ const loadBalancing: Claim = {
     const reads = heard.filter(({ name, to }) => name === 'exists' && names.includes(to))
     const rows = names.map((server) => {
       const here = reads.filter(({ to }) => to === server)
-      const proposed = heard.filter(({ name, from }) => name === 'PROPOSAL' && from === server).length / 2
-      return { server, sessions: new Set(here.map(({ from }) => from)).size, reads: here.length, proposed }
+      const proposed =
+        heard.filter(({ name, from }) => name === 'PROPOSAL' && from === server).length / 2
+      return {
+        server,
+        sessions: new Set(here.map(({ from }) => from)).size,
+        reads: here.length,
+        proposed,
+      }
     })
-    run.show(columns([['', 'sessions', 'reads', 'writes proposed'], ...rows.map((row) => Object.values(row).map(String))]))
+    run.show(
+      columns([
+        ['', 'sessions', 'reads', 'writes proposed'],
+        ...rows.map((row) => Object.values(row).map(String)),
+      ]),
+    )
     run.found(
       rows.filter(({ reads }) => reads > 0).length > 1,
       `the reads of 9 clients are spread over the servers (${rows.map(({ reads }) => reads).join(', ')}), including the leader`,
     )
-    const moving = clients.filter((client) => new Set(reads.filter(({ from }) => from === client).map(({ to }) => to)).size > 1).length
+    const moving = clients.filter(
+      (client) => new Set(reads.filter(({ from }) => from === client).map(({ to }) => to)).size > 1,
+    ).length
     run.found(moving > 0, `${moving} of the 9 clients got answers from more than one server`)
     run.found(
       rows.filter(({ proposed }) => proposed > 0).length > 1,
@@ -163,7 +211,10 @@ const loadBalancing: Claim = {
   },
 }
 
-export const reads: Topic = { name: 'Reads', claims: [noStrongConsistency, alwaysLatest, knownToAll, oneImage, loadBalancing, readsFromMemory] }
+export const reads: Topic = {
+  name: 'Reads',
+  claims: [noStrongConsistency, alwaysLatest, knownToAll, oneImage, loadBalancing, readsFromMemory],
+}
 
 interface Cast {
   readonly leader: string
@@ -194,7 +245,9 @@ async function beginning(run: Run): Promise<Cast> {
 
 async function lag(run: Run, { leader, behind, app }: Cast): Promise<readonly string[]> {
   run.ensemble.world.network.block(leader, behind)
-  run.fault(`${leader} is the leader. From now on, its messages do not reach ${behind}, but neither server has noticed yet.`)
+  run.fault(
+    `${leader} is the leader. From now on, its messages do not reach ${behind}, but neither server has noticed yet.`,
+  )
   const logged = new Set<string>()
   run.ensemble.onObserved = ({ host, fact }) => {
     if (fact.kind === 'flushed') logged.add(host)
@@ -207,7 +260,10 @@ async function lag(run: Run, { leader, behind, app }: Cast): Promise<readonly st
 async function clientAt(run: Run, name: string, first: string, second: string): Promise<ZooKeeper> {
   const zk = await run.client(name, [first, second], { timeout: 10_000 })
   if (run.serverOf(zk) === second) run.ensemble.world.network.breakConnections(name, second)
-  await run.until('it is at the first one', () => run.serverOf(zk) === first && zk.state().session === 'CONNECTED')
+  await run.until(
+    'it is at the first one',
+    () => run.serverOf(zk) === first && zk.state().session === 'CONNECTED',
+  )
   return zk
 }
 

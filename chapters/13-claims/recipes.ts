@@ -17,10 +17,17 @@ const releasedAtOnce: Claim = {
     'The lock is released when the session expires. Until then, no other client can get the lock. After that, the old holder may still believe that it has the lock, so the protected resource must check a fencing token.',
   evidence: async (run) => {
     await run.open()
-    const [p1, p2] = [await run.client('p1', SERVERS, { timeout: TIMEOUT }), await run.client('p2', SERVERS, { timeout: TIMEOUT })]
+    const [p1, p2] = [
+      await run.client('p1', SERVERS, { timeout: TIMEOUT }),
+      await run.client('p2', SERVERS, { timeout: TIMEOUT }),
+    ]
     const first = await run.answer(new Lock(p1, '/lock').acquire())
     await run.settled()
-    run.cut(run.linksBetween(['p1'], SERVERS), 'fault', 'p1 has the lock. Then it is cut off from the network.')
+    run.cut(
+      run.linksBetween(['p1'], SERVERS),
+      'fault',
+      'p1 has the lock. Then it is cut off from the network.',
+    )
     const since = run.now
     await run.wait(TIMEOUT / 2)
     run.found(
@@ -28,7 +35,10 @@ const releasedAtOnce: Claim = {
       `one second later, p1’s znode ${run.dataAt(run.leader, first.path) === null ? 'is gone' : 'is still there'}`,
     )
     await run.until('the lock is free', () => run.dataAt(run.leader, first.path) === null)
-    run.found(true, `${((run.now - since) / 1000).toFixed(1)} s after p1 was cut off, its session has expired and its znode is gone`)
+    run.found(
+      true,
+      `${((run.now - since) / 1000).toFixed(1)} s after p1 was cut off, its session has expired and its znode is gone`,
+    )
     const second = await run.answer(new Lock(p2, '/lock').acquire())
     const believes = second.isHeld
     run.heal(
@@ -75,13 +85,19 @@ const noLivelock: Claim = {
       line.inOrder,
       `${crowd} clients wait for a lock, and each watches only its predecessor: ${line.inOrder ? 'they get the lock in order' : 'THE ORDER IS WRONG'}, with ${line.wakeUps} wake-ups`,
     )
-    run.found(herd.wakeUps <= line.wakeUps, `if every client watches the whole list, there are ${herd.wakeUps} wake-ups, and almost all are wasted`)
+    run.found(
+      herd.wakeUps <= line.wakeUps,
+      `if every client watches the whole list, there are ${herd.wakeUps} wake-ups, and almost all are wasted`,
+    )
     const dying = await run.client('dying', ['s1'], { timeout: TIMEOUT })
     await run.answer(new Lock(dying, '/lock').acquire())
     const next = run.begun(new Lock(app, '/lock').acquire())
     run.ensemble.world.crash('dying', 'kill')
     await run.wait(3 * TIMEOUT)
-    run.found(next.outcome === 'ok', `the holder dies, and the next client ${next.outcome === 'ok' ? 'gets the lock' : 'WAITS FOR EVER'}`)
+    run.found(
+      next.outcome === 'ok',
+      `the holder dies, and the next client ${next.outcome === 'ok' ? 'gets the lock' : 'WAITS FOR EVER'}`,
+    )
   },
 }
 
@@ -94,7 +110,10 @@ const queue: Claim = {
   evidence: async (run) => {
     await run.open()
     const app = await run.client('app', SERVERS, { timeout: 8000 })
-    const sellers = [await run.client('c1', SERVERS, { timeout: 8000 }), await run.client('c2', SERVERS, { timeout: 8000 })]
+    const sellers = [
+      await run.client('c1', SERVERS, { timeout: 8000 }),
+      await run.client('c2', SERVERS, { timeout: 8000 }),
+    ]
     const seats = ['seat 1', 'seat 2', 'seat 3', 'seat 4']
     await run.answer(ensurePath(app, '/returned'))
     for (const seat of seats) {
@@ -102,17 +121,32 @@ const queue: Claim = {
       await run.answer(new Queue(app, '/queue').put(seat))
     }
     const naive = await run.answer(Promise.all(sellers.map((zk) => takeFirst(zk, '/returned'))))
-    const takeTwo = async (zk: ZooKeeper) => [await takeOne(new Queue(zk, '/queue')), await takeOne(new Queue(zk, '/queue'))]
+    const takeTwo = async (zk: ZooKeeper) => [
+      await takeOne(new Queue(zk, '/queue')),
+      await takeOne(new Queue(zk, '/queue')),
+    ]
     const careful = (await run.answer(Promise.all(sellers.map(takeTwo)))).flat()
-    run.found(new Set(naive).size === naive.length, `if two consumers just read and delete the first item, they get ${naive.join(' and ')}`)
+    run.found(
+      new Set(naive).size === naive.length,
+      `if two consumers just read and delete the first item, they get ${naive.join(' and ')}`,
+    )
     run.found(
       new Set(careful).size === careful.length && careful.length === 4,
       `if the consumers claim each item before working on it, they get ${careful.join(', ')}`,
     )
-    await run.answer(Promise.all(Array.from({ length: 200 }, () => app.create('/returned/n-', { mode: 'PERSISTENT_SEQUENTIAL' }))))
+    await run.answer(
+      Promise.all(
+        Array.from({ length: 200 }, () =>
+          app.create('/returned/n-', { mode: 'PERSISTENT_SEQUENTIAL' }),
+        ),
+      ),
+    )
     const small = await run.client('small', SERVERS, { maxFrameLength: 3000 })
     const outcome = await run.outcome(small.getChildren('/returned'))
-    run.found(outcome === 'ok', `a client with a packet limit of 3000 bytes tries to list 200 items, and gets ${outcome}`)
+    run.found(
+      outcome === 'ok',
+      `a client with a packet limit of 3000 bytes tries to list 200 items, and gets ${outcome}`,
+    )
   },
 }
 
@@ -127,16 +161,23 @@ const toldElection: Claim = {
     const app = await run.client('app', SERVERS, { timeout: 8000 })
     await run.answer(Promise.all([ensurePath(app, '/leader-election'), ensurePath(app, '/lead')]))
     const candidates = ['p1', 'p2', 'p3']
-    const told = new Map<string, ToldElection>(candidates.map((name) => [name, { rounds: 0, leader: false, failures: [] }]))
+    const told = new Map<string, ToldElection>(
+      candidates.map((name) => [name, { rounds: 0, leader: false, failures: [] }]),
+    )
     const clients: ZooKeeper[] = []
     for (const name of candidates) {
       const zk = await run.client(name, SERVERS, { timeout: TIMEOUT })
       clients.push(zk)
-      void electAsTold(zk, '/leader-election', name, told.get(name) as ToldElection).catch(ignoreEnd)
+      void electAsTold(zk, '/leader-election', name, told.get(name) as ToldElection).catch(
+        ignoreEnd,
+      )
       await run.wait(200)
     }
     const leaders = () => [...told].filter(([, { leader }]) => leader).length
-    run.found(leaders() > 0, `${leaders()} of 3 candidates find their own znode, because the server has added a number to each name`)
+    run.found(
+      leaders() > 0,
+      `${leaders()} of 3 candidates find their own znode, because the server has added a number to each name`,
+    )
     await run.answer((clients[0] as ZooKeeper).close())
     await run.wait(1000)
     const left = [...told].slice(1)
@@ -151,7 +192,9 @@ const toldElection: Claim = {
     )
     const leads: string[] = []
     for (const [i, name] of candidates.slice(1).entries())
-      void new Election(clients[i + 1] as (typeof clients)[number], '/lead').lead({ data: name }).then(() => leads.push(name), ignoreEnd)
+      void new Election(clients[i + 1] as (typeof clients)[number], '/lead')
+        .lead({ data: name })
+        .then(() => leads.push(name), ignoreEnd)
     await run.wait(500)
     const before = leads.join()
     await run.answer((clients[1] as ZooKeeper).close())
@@ -162,7 +205,10 @@ const toldElection: Claim = {
   },
 }
 
-export const recipes: Topic = { name: 'Recipes', claims: [releasedAtOnce, noLivelock, queue, toldElection] }
+export const recipes: Topic = {
+  name: 'Recipes',
+  claims: [releasedAtOnce, noLivelock, queue, toldElection],
+}
 
 async function takeOne(queue: Queue): Promise<string> {
   const item = await queue.take()

@@ -2,7 +2,12 @@
 
 import { fromUtf8, parseTrace, type TraceRecord } from '../../src/kernel/index.ts'
 import { createPeer } from '../../src/peer/index.ts'
-import { Conversation, type CreateServer, type EnsembleOptions, type Message } from '../../src/simulator/index.ts'
+import {
+  Conversation,
+  type CreateServer,
+  type EnsembleOptions,
+  type Message,
+} from '../../src/simulator/index.ts'
 import { AsyncDemo } from '../support/async-demo.ts'
 import { type Link, STAGE } from '../support/demo.ts'
 import { wrapped } from '../support/render.ts'
@@ -22,13 +27,20 @@ export interface Judgement {
  * Tries a claim, and lets the run decide.
  * @param servers the servers of its ensembles, unless the evidence brings others
  */
-export async function judge(claim: Claim, seed: bigint, servers: CreateServer = createPeer): Promise<Judgement> {
+export async function judge(
+  claim: Claim,
+  seed: bigint,
+  servers: CreateServer = createPeer,
+): Promise<Judgement> {
   const run = new Run(claim, seed, servers)
   await claim.evidence(run)
   const { findings, lines } = run
   const verdict = verdictOf(findings)
   run.show(findings.flatMap(({ holds, seen }) => marked(holds ? '✔' : '✘', seen)))
-  const words = verdict === claim.verdict ? '' : `(The book says "${WORDS[claim.verdict]}", so either the book or this run is wrong.) `
+  const words =
+    verdict === claim.verdict
+      ? ''
+      : `(The book says "${WORDS[claim.verdict]}", so either the book or this run is wrong.) `
   run.say('aside', 'verdict', `${WORDS[verdict].toUpperCase()}. ${words}${claim.truth}`)
   return { verdict, findings, lines }
 }
@@ -46,7 +58,11 @@ export class Run extends AsyncDemo {
   }
 
   /** Opens an ensemble: all its servers serve. `title` is the heading of what follows, if it is not the first one. */
-  override async open(changes: Partial<Omit<EnsembleOptions, 'seed'>> = {}, createServer = this.servers, title = 'Once more'): Promise<void> {
+  override async open(
+    changes: Partial<Omit<EnsembleOptions, 'seed'>> = {},
+    createServer = this.servers,
+    title = 'Once more',
+  ): Promise<void> {
     await super.open(changes, createServer)
     this.title ??= title
   }
@@ -75,13 +91,19 @@ export class Run extends AsyncDemo {
   async gathered(): Promise<void> {
     const running = () => this.ensemble.members.filter(({ name }) => this.ensemble.world.isUp(name))
     const epoch = () => this.ensemble.leader()?.serving?.epoch
-    await this.until('all that run serve', () => epoch() !== undefined && running().every(({ serving }) => serving?.epoch === epoch()))
+    await this.until(
+      'all that run serve',
+      () => epoch() !== undefined && running().every(({ serving }) => serving?.epoch === epoch()),
+    )
   }
 
   /** Until all servers that serve have applied the same, and nothing is on its way any more. */
   async settled(): Promise<void> {
     const serving = () => this.ensemble.members.filter(({ serving }) => serving !== null)
-    await this.until('all have applied the same', () => new Set(serving().map(({ lastZxid }) => lastZxid)).size === 1)
+    await this.until(
+      'all have applied the same',
+      () => new Set(serving().map(({ lastZxid }) => lastZxid)).size === 1,
+    )
     await this.wait(A_MOMENT)
   }
 
@@ -89,14 +111,20 @@ export class Run extends AsyncDemo {
   said(...names: readonly string[]): Message[] {
     const conversation = new Conversation()
     const { records } = parseTrace(this.lines.join('\n'))
-    const messages = records.flatMap((record) => (record.machine === STAGE ? [] : conversation.hear(record)))
+    const messages = records.flatMap((record) =>
+      record.machine === STAGE ? [] : conversation.hear(record),
+    )
     return names.length === 0 ? messages : messages.filter(({ name }) => names.includes(name))
   }
 
   /** What machines have noted under these names, in order. */
-  notes(...names: readonly string[]): { readonly at: number; readonly host: string; readonly name: string }[] {
+  notes(
+    ...names: readonly string[]
+  ): { readonly at: number; readonly host: string; readonly name: string }[] {
     const { records } = parseTrace(this.lines.join('\n'))
-    return records.flatMap(({ at, host, notes }) => notes.filter(({ name }) => names.includes(name)).map(({ name }) => ({ at, host, name })))
+    return records.flatMap(({ at, host, notes }) =>
+      notes.filter(({ name }) => names.includes(name)).map(({ name }) => ({ at, host, name })),
+    )
   }
 
   /** The lines that a server has written into its log for people. */
@@ -104,8 +132,13 @@ export class Run extends AsyncDemo {
     const { records } = parseTrace(this.lines.join('\n'))
     const effects = records
       .filter(({ host }) => host === server)
-      .flatMap((record) => record.effects as readonly { readonly kind: string; readonly message?: string }[])
-    return effects.flatMap(({ kind, message }) => (kind === 'log' && message !== undefined ? [message] : []))
+      .flatMap(
+        (record) =>
+          record.effects as readonly { readonly kind: string; readonly message?: string }[],
+      )
+    return effects.flatMap(({ kind, message }) =>
+      kind === 'log' && message !== undefined ? [message] : [],
+    )
   }
 
   /** What a server's tree holds at a path, as text; null: there is no such znode. */

@@ -17,7 +17,9 @@ const sessionId: Claim = {
     await run.answer(app.create('/hold-7', { mode: 'EPHEMERAL' }))
     await run.settled()
     const { sessionId, passwd } = app.session()
-    const forged = await run.newClient('forged', run.followers, { session: { sessionId, passwd: new Uint8Array(16) } })
+    const forged = await run.newClient('forged', run.followers, {
+      session: { sessionId, passwd: new Uint8Array(16) },
+    })
     await run.until('it knows', () => forged.state().session !== 'SUSPENDED')
     run.found(
       forged.state().session === 'CONNECTED',
@@ -46,17 +48,27 @@ const connectionLost: Claim = {
     const before = run.serverOf(app)
     run.ensemble.world.network.breakConnections('app', before)
     run.fault(`The connection to ${before} breaks.`)
-    await run.until('the app is elsewhere', () => app.state().session === 'CONNECTED' && run.serverOf(app) !== before)
+    await run.until(
+      'the app is elsewhere',
+      () => app.state().session === 'CONNECTED' && run.serverOf(app) !== before,
+    )
     run.found(
       run.dataAt(run.leader, '/hold-7') === null,
       `the session continues on ${run.serverOf(app)}, and its ephemeral znode ${there(run.dataAt(run.leader, '/hold-7'))}`,
     )
     const names = run.ensemble.members.map(({ name }) => name)
     const since = run.now
-    run.cut(run.linksBetween(['app'], names), 'fault', 'Now the app is cut off from all the servers.')
+    run.cut(
+      run.linksBetween(['app'], names),
+      'fault',
+      'Now the app is cut off from all the servers.',
+    )
     await run.until('the session ends', () => run.dataAt(run.leader, '/hold-7') === null)
     const lasted = run.now - since
-    run.found(lasted < 1000, `the session expires ${(lasted / 1000).toFixed(1)} s after the app is cut off (the timeout is 4 s)`)
+    run.found(
+      lasted < 1000,
+      `the session expires ${(lasted / 1000).toFixed(1)} s after the app is cut off (the timeout is 4 s)`,
+    )
     const believed = app.state().session
     run.heal('mend', 'The network is repaired.')
     await run.until('the app knows', () => app.state().session === 'LOST')
@@ -77,7 +89,8 @@ const uniqueIds: Claim = {
     await run.open()
     const given: bigint[] = []
     for (const { name } of run.ensemble.members) {
-      for (const i of [1, 2]) given.push((await run.client(`c${i}-${name}`, [name])).state().sessionId)
+      for (const i of [1, 2])
+        given.push((await run.client(`c${i}-${name}`, [name])).state().sessionId)
     }
     run.found(
       new Set(given).size === given.length,
@@ -85,7 +98,10 @@ const uniqueIds: Claim = {
     )
     const first = (sid: bigint, elapsed: number) => initialSessionId(sid, elapsed)
     const [one, other] = [first(1n, 5000), first(257n, 5000)]
-    run.found(one !== other, `if servers 1 and 257 start at the same clock time, their first ids are ${formatId(one)} and ${formatId(other)}`)
+    run.found(
+      one !== other,
+      `if servers 1 and 257 start at the same clock time, their first ids are ${formatId(one)} and ${formatId(other)}`,
+    )
     const again = first(1n, 5000)
     run.found(
       one !== again,
@@ -126,7 +142,11 @@ const everyChange: Claim = {
     run.begun(listen())
     const connected = await changes()
     const servers = run.ensemble.members.map(({ name }) => name)
-    run.cut(run.linksBetween(['board'], servers), 'fault', 'The board is cut off for a moment, and the seat is sold three times.')
+    run.cut(
+      run.linksBetween(['board'], servers),
+      'fault',
+      'The board is cut off for a moment, and the seat is sold three times.',
+    )
     run.ensemble.world.network.breakConnections('board', run.serverOf(board))
     await run.until('the board notices', () => board.state().session !== 'CONNECTED')
     const before = events
@@ -145,12 +165,21 @@ const everyChange: Claim = {
       ]),
     )
     run.found(once === 3, `with a normal watch, the board is notified of ${once} of 3 changes`)
-    run.found(connected === 3, `with a persistent watch, the connected board is notified of ${connected} of 3 changes`)
-    run.found(away === 3, `even with a persistent watch, the board is notified of ${away} of the 3 changes made while it was disconnected`)
+    run.found(
+      connected === 3,
+      `with a persistent watch, the connected board is notified of ${connected} of 3 changes`,
+    )
+    run.found(
+      away === 3,
+      `even with a persistent watch, the board is notified of ${away} of the 3 changes made while it was disconnected`,
+    )
   },
 }
 
-export const sessions: Topic = { name: 'Sessions and watches', claims: [sessionId, connectionLost, uniqueIds, everyChange] }
+export const sessions: Topic = {
+  name: 'Sessions and watches',
+  claims: [sessionId, connectionLost, uniqueIds, everyChange],
+}
 
 function there(data: string | null): string {
   return data === null ? 'is gone' : 'is still there'

@@ -33,8 +33,13 @@ const logAndTransfer: Claim = {
       [0, true],
     ] as const) {
       const { way, same } = await comeBack(run, missed, ahead)
-      const what = ahead ? 'with one transaction that no other server has' : `${missed} transactions behind`
-      run.found(same, `a server comes back ${what}: the leader sends ${way}, and then the trees are ${same ? 'equal' : 'DIFFERENT'}`)
+      const what = ahead
+        ? 'with one transaction that no other server has'
+        : `${missed} transactions behind`
+      run.found(
+        same,
+        `a server comes back ${what}: the leader sends ${way}, and then the trees are ${same ? 'equal' : 'DIFFERENT'}`,
+      )
     }
   },
 }
@@ -48,11 +53,21 @@ const leaderSnapshots: Claim = {
   evidence: async (run) => {
     await run.open({ settings: { snapCount: 40 } })
     const app = await run.client('app', [run.leader])
-    for (let i = 0; i < 12; i++) await run.answer(Promise.all(Array.from({ length: 10 }, (_, k) => app.create(`/seat-${10 * i + k}`))))
+    for (let i = 0; i < 12; i++)
+      await run.answer(
+        Promise.all(Array.from({ length: 10 }, (_, k) => app.create(`/seat-${10 * i + k}`))),
+      )
     await run.wait(200)
     const rows = run.ensemble.members.map(({ name, serving }) => {
-      const files = snapshotFiles(run.ensemble.world.diskOf(name).list()).map(({ zxid }) => formatId(zxid))
-      return { name, role: serving?.role ?? '-', files, hash: run.peer(name).database.hash().slice(0, 12) }
+      const files = snapshotFiles(run.ensemble.world.diskOf(name).list()).map(({ zxid }) =>
+        formatId(zxid),
+      )
+      return {
+        name,
+        role: serving?.role ?? '-',
+        files,
+        hash: run.peer(name).database.hash().slice(0, 12),
+      }
     })
     run.show(
       columns([
@@ -76,14 +91,20 @@ const longPaths: Claim = {
   number: 9,
   claim: 'Paths may be 1 MB long',
   verdict: 'false',
-  truth: 'There is no separate limit for paths. But the path and the data must fit into a single packet of less than 1 MiB (jute.maxbuffer).',
+  truth:
+    'There is no separate limit for paths. But the path and the data must fit into a single packet of less than 1 MiB (jute.maxbuffer).',
   evidence: async (run) => {
     const app = await alone(run)
     const whole = await run.outcome(app.create(`/${'p'.repeat(MIB - 1)}`))
     run.found(whole === 'ok', `creating a znode with a path of ${MIB} characters returns ${whole}`)
     const without = await longest(run, (size) => app.create(`/${'p'.repeat(size - 1)}`))
-    const withData = await longest(run, (size) => app.create(`/${'d'.repeat(size - 1)}`, { data: new Uint8Array(1000) }))
-    run.found(without === withData, `a path can have ${without} characters if there is no data, but only ${withData} if there are 1000 bytes of data`)
+    const withData = await longest(run, (size) =>
+      app.create(`/${'d'.repeat(size - 1)}`, { data: new Uint8Array(1000) }),
+    )
+    run.found(
+      without === withData,
+      `a path can have ${without} characters if there is no data, but only ${withData} if there are 1000 bytes of data`,
+    )
   },
 }
 
@@ -99,20 +120,36 @@ const dataSize: Claim = {
     run.found(million === 'ok', `writing 1,000,000 bytes returns ${million}`)
     const mebi = await run.outcome(app.create('/mebi', { data: new Uint8Array(MIB) }))
     run.found(mebi === 'ok', `writing 1 MiB (${MIB} bytes) returns ${mebi}`)
-    const most = await longest(run, (size) => app.create(`/d${size}`, { data: new Uint8Array(size) }))
-    const less = await longest(run, (size) => app.create(`/d${size}-${'p'.repeat(1000)}`, { data: new Uint8Array(size) }))
-    run.found(most === less, `a znode can hold ${most} bytes if its path has 9 characters, but only ${less} bytes if its path has 1010 characters`)
+    const most = await longest(run, (size) =>
+      app.create(`/d${size}`, { data: new Uint8Array(size) }),
+    )
+    const less = await longest(run, (size) =>
+      app.create(`/d${size}-${'p'.repeat(1000)}`, { data: new Uint8Array(size) }),
+    )
+    run.found(
+      most === less,
+      `a znode can hold ${most} bytes if its path has 9 characters, but only ${less} bytes if its path has 1010 characters`,
+    )
   },
 }
 
-export const storage: Topic = { name: 'Disks and sizes', claims: [logAndTransfer, leaderSnapshots, longPaths, dataSize] }
+export const storage: Topic = {
+  name: 'Disks and sizes',
+  claims: [logAndTransfer, leaderSnapshots, longPaths, dataSize],
+}
 
 /** A follower is away while the others sell, or logs something that nobody hears of; then it is brought up to date. */
-async function comeBack(run: Run, missed: number, ahead: boolean): Promise<{ way: string; same: boolean }> {
+async function comeBack(
+  run: Run,
+  missed: number,
+  ahead: boolean,
+): Promise<{ way: string; same: boolean }> {
   const [away] = ahead ? [run.leader] : run.followers
   const name = away as string
   const others = run.ensemble.members.map((member) => member.name).filter((other) => other !== name)
-  const app = await run.client(`app-${missed}-${ahead}`, ahead ? [name] : [run.leader], { timeout: 10_000 })
+  const app = await run.client(`app-${missed}-${ahead}`, ahead ? [name] : [run.leader], {
+    timeout: 10_000,
+  })
   if (ahead) {
     for (const other of others) run.ensemble.world.network.block(name, other)
     run.begun(app.create('/nobody-has-heard-of-it'))
@@ -120,7 +157,10 @@ async function comeBack(run: Run, missed: number, ahead: boolean): Promise<{ way
   }
   run.ensemble.world.crash(name, 'power')
   await run.gathered()
-  if (missed > 0) await run.answer(Promise.all(Array.from({ length: missed }, (_, i) => app.create(`/missed-${missed}-${i}`))))
+  if (missed > 0)
+    await run.answer(
+      Promise.all(Array.from({ length: missed }, (_, i) => app.create(`/missed-${missed}-${i}`))),
+    )
   run.ensemble.world.network.heal()
   const before = run.said('DIFF', 'TRUNC', 'SNAP').length
   run.ensemble.world.start(name)
@@ -130,7 +170,10 @@ async function comeBack(run: Run, missed: number, ahead: boolean): Promise<{ way
     .said('DIFF', 'TRUNC', 'SNAP')
     .slice(before)
     .map((said) => said.name)
-  return { way: way.join(' and '), same: run.peer(name).database.hash() === run.peer(run.leader).database.hash() }
+  return {
+    way: way.join(' and '),
+    same: run.peer(name).database.hash() === run.peer(run.leader).database.hash(),
+  }
 }
 
 /** A client of one server. What a million bytes look like in a trace nobody wants to know. */

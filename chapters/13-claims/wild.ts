@@ -30,11 +30,18 @@ const nameNodes: Claim = {
       run.ensemble.world.crash(`nn1-${steps}`, 'kill')
       await run.until('the lock is free', () => run.dataAt(run.leader, `${root}/lock`) === null)
       const fenced = await run.answer(becomeActive(two, root, 'nn2', 2))
-      rows.push([['nothing', 'lock', 'lock and breadcrumb'][steps] as string, run.dataAt(run.leader, `${root}/lock`) ?? 'none', fenced ?? '-'])
+      rows.push([
+        ['nothing', 'lock', 'lock and breadcrumb'][steps] as string,
+        run.dataAt(run.leader, `${root}/lock`) ?? 'none',
+        fenced ?? '-',
+      ])
     }
     run.show(columns([['nn1 dies after creating', 'active afterwards', 'fenced first'], ...rows]))
     const takenOver = rows.filter(([, active]) => active === 'nn2').length
-    run.found(takenOver === 0, `nn1 is killed at ${rows.length} different points, and nn2 takes over in ${takenOver} of these cases`)
+    run.found(
+      takenOver === 0,
+      `nn1 is killed at ${rows.length} different points, and nn2 takes over in ${takenOver} of these cases`,
+    )
     const fencings = rows.filter(([, , fenced]) => fenced === 'nn1').length
     run.found(
       fencings === 0,
@@ -107,20 +114,34 @@ const dubbo: Claim = {
     const consumer = await run.client('consumer', SERVERS, { timeout: 8000 })
     for (const name of ['one', 'two']) {
       const zk = await run.client(name, SERVERS, { timeout: TIMEOUT })
-      await run.answer(new ServiceRegistry(zk, '/services').register('tickets', name, `10.1.0.${name === 'one' ? 1 : 2}:20880`))
+      await run.answer(
+        new ServiceRegistry(zk, '/services').register(
+          'tickets',
+          name,
+          `10.1.0.${name === 'one' ? 1 : 2}:20880`,
+        ),
+      )
     }
     const seen: string[] = []
     const listen = async () => {
-      for await (const instances of new ServiceRegistry(consumer, '/services').instances('tickets')) {
+      for await (const instances of new ServiceRegistry(consumer, '/services').instances(
+        'tickets',
+      )) {
         seen.push(instances.map(({ data }) => fromUtf8(data ?? new Uint8Array(0))).join(' '))
       }
     }
     run.begun(listen())
     await run.until('the consumer knows', () => seen.length > 0)
-    run.found(seen.at(-1)?.split(' ').length === 2, `two providers register, and the consumer learns their addresses: ${seen.at(-1)}`)
+    run.found(
+      seen.at(-1)?.split(' ').length === 2,
+      `two providers register, and the consumer learns their addresses: ${seen.at(-1)}`,
+    )
     run.ensemble.world.crash('one', 'kill')
     await run.wait(2 * TIMEOUT)
-    run.found(seen.at(-1) === '10.1.0.2:20880', `one provider dies, and the consumer’s list automatically shrinks to ${seen.at(-1)}`)
+    run.found(
+      seen.at(-1) === '10.1.0.2:20880',
+      `one provider dies, and the consumer’s list automatically shrinks to ${seen.at(-1)}`,
+    )
   },
 }
 
@@ -136,7 +157,10 @@ const hbase: Claim = {
       ['seats 1-20', 'r1'],
       ['seats 21-40', 'r2'],
     ])
-    for (const name of ['r1', 'r2']) await run.answer(new Group(await run.client(name, SERVERS, { timeout: TIMEOUT }), '/rs').join(name))
+    for (const name of ['r1', 'r2'])
+      await run.answer(
+        new Group(await run.client(name, SERVERS, { timeout: TIMEOUT }), '/rs').join(name),
+      )
     const moved: string[] = []
     const master = async (zk: ZooKeeper) => {
       for await (const alive of new Group(zk, '/rs').members()) {
@@ -148,7 +172,10 @@ const hbase: Claim = {
         }
       }
     }
-    const [active, backup] = [await run.client('m1', SERVERS, { timeout: TIMEOUT }), await run.client('m2', SERVERS, { timeout: TIMEOUT })]
+    const [active, backup] = [
+      await run.client('m1', SERVERS, { timeout: TIMEOUT }),
+      await run.client('m2', SERVERS, { timeout: TIMEOUT }),
+    ]
     await run.answer(active.create('/master', { mode: 'EPHEMERAL', data: 'm1' }))
     const { watch } = await run.answer(backup.exists('/master', { watch: true }))
     run.begun(master(active))
@@ -166,10 +193,18 @@ const hbase: Claim = {
   },
 }
 
-export const wild: Topic = { name: 'Systems that use ZooKeeper', claims: [nameNodes, kafka, dubbo, hbase] }
+export const wild: Topic = {
+  name: 'Systems that use ZooKeeper',
+  claims: [nameNodes, kafka, dubbo, hbase],
+}
 
 /** Takes the lock, cuts off whoever the breadcrumb names, and leaves a breadcrumb of its own. Returns who was cut off. Only so many steps are taken. */
-async function becomeActive(zk: ZooKeeper, root: string, name: string, steps: 0 | 1 | 2): Promise<string | null> {
+async function becomeActive(
+  zk: ZooKeeper,
+  root: string,
+  name: string,
+  steps: 0 | 1 | 2,
+): Promise<string | null> {
   if (steps === 0) return null
   await zk.create(`${root}/lock`, { mode: 'EPHEMERAL', data: name })
   if (steps === 1) return null
@@ -189,13 +224,23 @@ async function becomeController(zk: ZooKeeper, name: string): Promise<number> {
   const { stat } = await zk.getData('/controller_epoch')
   await zk.multi([
     { op: 'create', path: '/controller', mode: 'EPHEMERAL', data: name },
-    { op: 'setData', path: '/controller_epoch', data: String(stat.version + 1), version: stat.version },
+    {
+      op: 'setData',
+      path: '/controller_epoch',
+      data: String(stat.version + 1),
+      version: stat.version,
+    },
   ])
   return stat.version + 1
 }
 
 /** Writes as the controller of an epoch, if that still is the latest. */
-async function asController(zk: ZooKeeper, epoch: number, path: string, data: string): Promise<void> {
+async function asController(
+  zk: ZooKeeper,
+  epoch: number,
+  path: string,
+  data: string,
+): Promise<void> {
   try {
     await zk.multi([
       { op: 'check', path: '/controller_epoch', version: epoch },
@@ -210,5 +255,7 @@ async function asController(zk: ZooKeeper, epoch: number, path: string, data: st
 function holds(run: Run, path: string, text: string): boolean {
   if (run.dataAt(run.leader, path)?.includes(text)) return true
   const { children } = run.peer(run.leader).database.tree.getNode(path) ?? {}
-  return [...(children ?? [])].some((name) => holds(run, `${path === '/' ? '' : path}/${name}`, text))
+  return [...(children ?? [])].some((name) =>
+    holds(run, `${path === '/' ? '' : path}/${name}`, text),
+  )
 }

@@ -2,7 +2,13 @@
 import { readFileSync } from 'node:fs'
 import { formatId, type Zxid } from '../../src/kernel/index.ts'
 import { createPeer } from '../../src/peer/index.ts'
-import { type CreateServer, MUSEUM, parseScenario, playScenario, withBug } from '../../src/simulator/index.ts'
+import {
+  type CreateServer,
+  MUSEUM,
+  parseScenario,
+  playScenario,
+  withBug,
+} from '../../src/simulator/index.ts'
 import type { Claim, Topic } from './claim.ts'
 import { allOrNone, fifo, twoLeaders, uniqueZxid } from './history.ts'
 
@@ -10,7 +16,8 @@ const votes: Claim = {
   number: 13,
   claim: "The servers vote on whether to accept a client's request",
   verdict: 'half',
-  truth: 'A follower logs each proposal and acknowledges it, but cannot refuse it. The leader has already decided whether the request is allowed.',
+  truth:
+    'A follower logs each proposal and acknowledges it, but cannot refuse it. The leader has already decided whether the request is allowed.',
   told: ['create2', 'PROPOSAL', 'ACK', 'COMMIT', 'reply'],
   evidence: async (run) => {
     await run.open()
@@ -57,7 +64,9 @@ const orderByCommit: Claim = {
     run.ensemble.onObserved = ({ host, fact }) => {
       if (fact.kind === 'appended') logs.get(host)?.push(fact.zxid)
     }
-    run.aside('No acknowledgement reaches the leader, so it cannot commit anything. The app creates two seats.')
+    run.aside(
+      'No acknowledgement reaches the leader, so it cannot commit anything. The app creates two seats.',
+    )
     for (const name of run.followers) run.ensemble.world.network.block(name, run.leader)
     const before = run.said('COMMIT').length
     for (const path of ['/seat-1', '/seat-2']) run.begun(app.create(path))
@@ -82,12 +91,21 @@ const phases: Claim = {
     const app = await run.client('app', [run.leader])
     await run.answer(app.create('/seat-1'))
     const stations = ['looking', 'discovery', 'histories-checked', 'leader-serves', 'committed']
-    const names = ['election begins', 'discovery begins', 'synchronisation begins', 'broadcast begins', 'first commit']
+    const names = [
+      'election begins',
+      'discovery begins',
+      'synchronisation begins',
+      'broadcast begins',
+      'first commit',
+    ]
     const notes = run.notes(...stations).filter(({ host }) => host === run.leader)
     const found = stations.map((station) => notes.find(({ name }) => name === station)?.at)
     for (const [i, at] of found.entries()) {
       const before = found[i - 1] ?? 0
-      run.found(at !== undefined && at >= before, `${run.leader} at ${((at ?? 0) / 1000).toFixed(4)} s: ${names[i]}`)
+      run.found(
+        at !== undefined && at >= before,
+        `${run.leader} at ${((at ?? 0) / 1000).toFixed(4)} s: ${names[i]}`,
+      )
     }
   },
 }
@@ -111,10 +129,17 @@ const twoPhases: Claim = {
         .filter(({ port, name }) => port === 'quorum' && name !== 'PING')
         .map(({ name }) => name),
     )
-    run.found(packets.has('PROPOSAL') && packets.has('COMMIT'), `a write needs these messages: ${[...packets].join(', ')}`)
+    run.found(
+      packets.has('PROPOSAL') && packets.has('COMMIT'),
+      `a write needs these messages: ${[...packets].join(', ')}`,
+    )
     const name = 'leader-serves-alone'
-    const scenario = parseScenario(readFileSync(new URL(`../../test/scenarios/${name}.txt`, import.meta.url), 'utf8'))
-    const skipping = withBug(MUSEUM.find((exhibit) => exhibit.name === name) as (typeof MUSEUM)[number])
+    const scenario = parseScenario(
+      readFileSync(new URL(`../../test/scenarios/${name}.txt`, import.meta.url), 'utf8'),
+    )
+    const skipping = withBug(
+      MUSEUM.find((exhibit) => exhibit.name === name) as (typeof MUSEUM)[number],
+    )
     const broken = (servers: CreateServer) => playScenario(scenario, servers).broken
     const [right, wrong] = [broken(createPeer), broken(skipping)]
     run.found(
@@ -124,4 +149,7 @@ const twoPhases: Claim = {
   },
 }
 
-export const zab: Topic = { name: 'Zab', claims: [votes, orderByCommit, uniqueZxid, phases, twoPhases, twoLeaders, fifo, allOrNone] }
+export const zab: Topic = {
+  name: 'Zab',
+  claims: [votes, orderByCommit, uniqueZxid, phases, twoPhases, twoLeaders, fifo, allOrNone],
+}

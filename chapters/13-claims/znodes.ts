@@ -6,25 +6,39 @@ import { columns } from '../support/columns.ts'
 import type { Claim, Topic } from './claim.ts'
 import type { Run } from './run.ts'
 
-const MODES = ['PERSISTENT', 'EPHEMERAL', 'PERSISTENT_SEQUENTIAL', 'EPHEMERAL_SEQUENTIAL', 'CONTAINER', 'PERSISTENT_WITH_TTL'] as const
+const MODES = [
+  'PERSISTENT',
+  'EPHEMERAL',
+  'PERSISTENT_SEQUENTIAL',
+  'EPHEMERAL_SEQUENTIAL',
+  'CONTAINER',
+  'PERSISTENT_WITH_TTL',
+] as const
 
 const goneAtOnce: Claim = {
   number: 5,
   claim: 'An ephemeral znode vanishes at once, and is not replicated',
   verdict: 'false',
-  truth: 'An ephemeral znode is replicated like any other znode. When the session ends, one transaction deletes the znode on all servers.',
+  truth:
+    'An ephemeral znode is replicated like any other znode. When the session ends, one transaction deletes the znode on all servers.',
   evidence: async (run) => {
     await run.open()
     const app = await run.client('app', run.followers, { timeout: 4000 })
     await run.answer(app.create('/hold-7', { mode: 'EPHEMERAL' }))
     await run.settled()
     await run.wait(10_000)
-    const having = run.ensemble.members.filter(({ name }) => run.peer(name).database.tree.getNode('/hold-7') !== undefined)
-    run.found(having.length === 0, `10 s after it was created, the ephemeral znode exists on ${having.length} of 3 servers`)
+    const having = run.ensemble.members.filter(
+      ({ name }) => run.peer(name).database.tree.getNode('/hold-7') !== undefined,
+    )
+    run.found(
+      having.length === 0,
+      `10 s after it was created, the ephemeral znode exists on ${having.length} of 3 servers`,
+    )
     const goneWith = new Map<string, bigint>()
     run.ensemble.onObserved = ({ host, fact }) => {
       if (fact.kind !== 'applied' || goneWith.has(host)) return
-      if (run.peer(host).database.tree.getNode('/hold-7') === undefined) goneWith.set(host, fact.zxid)
+      if (run.peer(host).database.tree.getNode('/hold-7') === undefined)
+        goneWith.set(host, fact.zxid)
     }
     await run.outcome(app.close())
     await run.settled()
@@ -66,7 +80,8 @@ const sequence: Claim = {
   evidence: async (run) => {
     await run.open({ servers: 1 })
     const app = await run.client('app', ['s1'])
-    const make = async () => (await run.answer(app.create('/q/n-', { mode: 'PERSISTENT_SEQUENTIAL' }))).path.slice(5)
+    const make = async () =>
+      (await run.answer(app.create('/q/n-', { mode: 'PERSISTENT_SEQUENTIAL' }))).path.slice(5)
     await run.answer(app.create('/q'))
     const names = [await make(), await make()]
     await run.answer(app.delete(`/q/n-${names[1]}`))
@@ -80,12 +95,18 @@ const sequence: Claim = {
     await run.answer(app.delete('/q'))
     await run.answer(app.create('/q'))
     const again = await make()
-    run.found(!names.includes(again), `after the parent is deleted and created again, the next number is ${again}`)
+    run.found(
+      !names.includes(again),
+      `after the parent is deleted and created again, the next number is ${again}`,
+    )
     const parent = run.peer('s1').database.tree.getNode('/q')
     if (parent) parent.cversion = 2 ** 31 - 1
     const last = await make()
     const beyond = await run.outcome(app.create('/q/n-', { mode: 'PERSISTENT_SEQUENTIAL' }))
-    run.found(beyond === 'ok', `the counter ends at ${last}, and the next request returns ${beyond}`)
+    run.found(
+      beyond === 'ok',
+      `the counter ends at ${last}, and the next request returns ${beyond}`,
+    )
     await run.answer(app.delete(`/q/n-${last}`))
     const together = await run.answer(Promise.all([make(), make(), make()]))
     run.found(
@@ -121,7 +142,8 @@ const versions: Claim = {
   number: 35,
   claim: 'A znode has version numbers for its data, its children and its ACL',
   verdict: 'true',
-  truth: 'The three versions are called version, cversion and aversion. They count changes to the data, the children and the ACL, respectively.',
+  truth:
+    'The three versions are called version, cversion and aversion. They count changes to the data, the children and the ACL, respectively.',
   evidence: async (run) => {
     await run.open({ servers: 1 })
     const app = await run.client('app', ['s1'])
@@ -177,8 +199,14 @@ const compareAndSwap: Claim = {
     )
     const total = await run.answer((counters[0] as Counter).get())
     const retries = counters.reduce((sum, counter) => sum + counter.retries, 0)
-    run.found(total === 20n, `5 concurrent clients each increment a counter 4 times, and the total is ${total}`)
-    run.found(retries > 0, `${retries} writes were refused, and each time the client read the counter again`)
+    run.found(
+      total === 20n,
+      `5 concurrent clients each increment a counter 4 times, and the total is ${total}`,
+    )
+    run.found(
+      retries > 0,
+      `${retries} writes were refused, and each time the client read the counter again`,
+    )
   },
 }
 
@@ -203,7 +231,8 @@ const ephemeralIsPersistent: Claim = {
   number: 40,
   claim: 'A znode created with the EPHEMERAL flag is persistent',
   verdict: 'false',
-  truth: 'The flag makes the znode ephemeral. The znode’s Stat records which session owns the znode. When that session ends, the znode disappears.',
+  truth:
+    'The flag makes the znode ephemeral. The znode’s Stat records which session owns the znode. When that session ends, the znode disappears.',
   evidence: async (run) => {
     await run.open({ servers: 1 })
     const app = await run.client('app', ['s1'])
@@ -222,7 +251,16 @@ const ephemeralIsPersistent: Claim = {
 
 export const znodes: Topic = {
   name: 'Znodes',
-  claims: [goneAtOnce, persistentGoes, sequence, withoutValue, ephemeralIsPersistent, noChildren, versions, compareAndSwap],
+  claims: [
+    goneAtOnce,
+    persistentGoes,
+    sequence,
+    withoutValue,
+    ephemeralIsPersistent,
+    noChildren,
+    versions,
+    compareAndSwap,
+  ],
 }
 
 async function children(run: Run, app: ZooKeeper): Promise<{ name: string }[]> {

@@ -6,7 +6,14 @@
 import { createClient, isKeeperError, type ZooKeeper } from '../../src/client/index.ts'
 import type { Millis } from '../../src/kernel/index.ts'
 import { createPeer, Peer } from '../../src/peer/index.ts'
-import { type CreateServer, Ensemble, type EnsembleOptions, ensembleOptions, hostAt, Programs } from '../../src/simulator/index.ts'
+import {
+  type CreateServer,
+  Ensemble,
+  type EnsembleOptions,
+  ensembleOptions,
+  hostAt,
+  Programs,
+} from '../../src/simulator/index.ts'
 import { Demo, type Link } from './demo.ts'
 import { traceHook } from './trace-hook.ts'
 
@@ -41,9 +48,15 @@ export class AsyncDemo extends Demo {
   }
 
   /** Closes the ensemble that there is, and opens another one: all its servers serve, but no newcomer has started. */
-  async open(changes: Partial<Omit<EnsembleOptions, 'seed'>> = {}, createServer: CreateServer = createPeer): Promise<void> {
+  async open(
+    changes: Partial<Omit<EnsembleOptions, 'seed'>> = {},
+    createServer: CreateServer = createPeer,
+  ): Promise<void> {
     const openedAt = this.now
-    const ensemble = new Ensemble(ensembleOptions(this.seed, { clients: 0, ...changes }), createServer)
+    const ensemble = new Ensemble(
+      ensembleOptions(this.seed, { clients: 0, ...changes }),
+      createServer,
+    )
     const programs = new Programs(ensemble)
     this.stead = { ensemble, programs, openedAt }
     traceHook.by?.opened(this, ensemble, openedAt, (at) => programs.runUntil(at))
@@ -54,28 +67,49 @@ export class AsyncDemo extends Demo {
   }
 
   /** Makes a client on a host of its own, and waits until it has its session. */
-  async client(name: string, servers: readonly string[], options: ClientOptions = {}): Promise<ZooKeeper> {
+  async client(
+    name: string,
+    servers: readonly string[],
+    options: ClientOptions = {},
+  ): Promise<ZooKeeper> {
     const zk = await this.newClient(name, servers, options)
     await this.outcome(zk.connected())
     return zk
   }
 
   /** The same without waiting for anything. */
-  async newClient(name: string, servers: readonly string[], options: ClientOptions = {}): Promise<ZooKeeper> {
+  async newClient(
+    name: string,
+    servers: readonly string[],
+    options: ClientOptions = {},
+  ): Promise<ZooKeeper> {
     const { programs } = this.stead as OpenEnsemble
     const addresses = servers.map((server) => this.ensemble.member(server)?.address)
     const made: ZooKeeper[] = []
     programs.add(name, async (host) => {
-      made.push(createClient(host, { ...options, servers: addresses.map((address) => `${address?.host}:${address?.port}`).join() }))
+      made.push(
+        createClient(host, {
+          ...options,
+          servers: addresses.map((address) => `${address?.host}:${address?.port}`).join(),
+        }),
+      )
     })
     await this.until(`there is ${name}`, () => made.length > 0)
     return made[0] as ZooKeeper
   }
 
   /** Lets a program run as a process of its own. Each later `world.start` begins it anew. */
-  run(name: string, program: (connect: (options?: ClientOptions) => ZooKeeper, life: number) => Promise<void>): void {
+  run(
+    name: string,
+    program: (connect: (options?: ClientOptions) => ZooKeeper, life: number) => Promise<void>,
+  ): void {
     const { programs, ensemble } = this.stead as OpenEnsemble
-    programs.add(name, (host, life) => program((options = {}) => createClient(host, { ...options, servers: ensemble.connectString }), life))
+    programs.add(name, (host, life) =>
+      program(
+        (options = {}) => createClient(host, { ...options, servers: ensemble.connectString }),
+        life,
+      ),
+    )
   }
 
   /** Waits for the end of a call: `ok`, or the name of the error. */

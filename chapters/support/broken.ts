@@ -47,7 +47,12 @@ const PATIENCE = 150_000
  * @param file the demo, such as `chapters/01-quorums.ts`
  * @param args its other options
  */
-export async function playBroken(broken: Broken, usual: string, file: string, args: readonly string[]): Promise<string> {
+export async function playBroken(
+  broken: Broken,
+  usual: string,
+  file: string,
+  args: readonly string[],
+): Promise<string> {
   const scratch = new Scratch()
   try {
     const all = [broken, ...(broken.and === undefined ? [] : [broken.and])]
@@ -62,13 +67,21 @@ export async function playBroken(broken: Broken, usual: string, file: string, ar
   }
 }
 
-async function seen({ test, script }: Broken, usual: string, demo: readonly string[], env: Record<string, string>): Promise<string[]> {
+async function seen(
+  { test, script }: Broken,
+  usual: string,
+  demo: readonly string[],
+  env: Record<string, string>,
+): Promise<string[]> {
   if (test !== undefined) return failures(test, env)
   return script === undefined ? otherScenes(usual, demo, env) : outputOf(script, env)
 }
 
 function swapOf({ source, edits }: Broken, scratch: Scratch, number: number): Swap {
-  const to = scratch.write(`broken-${number}.ts`, variantOf(textOf(source), source, { name: source, edits }, fromWorkspace))
+  const to = scratch.write(
+    `broken-${number}.ts`,
+    variantOf(textOf(source), source, { name: source, edits }, fromWorkspace),
+  )
   return { source, from: pathToFileURL(join(root, source)).href, to, sids: null }
 }
 
@@ -76,7 +89,10 @@ function swapOf({ source, edits }: Broken, scratch: Scratch, number: number): Sw
 function changesOf({ source, edits }: Broken): string[] {
   const lines = edits.flatMap(([from, to]) => {
     const [before, after] = wholeLines(textOf(source), from, to)
-    const [gone, come] = [before.filter((line) => !after.includes(line)), after.filter((line) => !before.includes(line))]
+    const [gone, come] = [
+      before.filter((line) => !after.includes(line)),
+      after.filter((line) => !before.includes(line)),
+    ]
     return [...gone.map((line) => `- ${line}`), ...come.map((line) => `+ ${line}`)]
   })
   const margin = Math.min(...lines.map((line) => line.slice(2).search(/\S/)))
@@ -97,22 +113,42 @@ function textOf(source: string): string {
   return readFileSync(join(root, source), 'utf8')
 }
 
-async function otherScenes(usual: string, demo: readonly string[], env: Record<string, string>): Promise<string[]> {
+async function otherScenes(
+  usual: string,
+  demo: readonly string[],
+  env: Record<string, string>,
+): Promise<string[]> {
   const { stdout, error } = await run(['--import', 'tsx', ...demo], env)
   if (error !== null) return [`The demo never ends: ${error}`, '']
   const known = new Set(scenesOf(usual))
   const others = scenesOf(stdout).filter((scene) => !known.has(scene))
-  return others.length === 0 ? ['Nothing changes: every scene ends as before.', ''] : [others.join('\n\n'), '']
+  return others.length === 0
+    ? ['Nothing changes: every scene ends as before.', '']
+    : [others.join('\n\n'), '']
 }
 
 /** The names of the unit tests of a file that fail. */
 async function failures(test: string, env: Record<string, string>): Promise<string[]> {
-  const vitest = [join(root, 'node_modules/vitest/vitest.mjs'), 'run', '--project', 'unit', '--reporter', 'json', test]
+  const vitest = [
+    join(root, 'node_modules/vitest/vitest.mjs'),
+    'run',
+    '--project',
+    'unit',
+    '--reporter',
+    'json',
+    test,
+  ]
   const { stdout } = await run(vitest, env)
-  const { testResults } = JSON.parse(stdout) as { testResults: { assertionResults: { fullName: string; status: string }[] }[] }
+  const { testResults } = JSON.parse(stdout) as {
+    testResults: { assertionResults: { fullName: string; status: string }[] }[]
+  }
   const results = testResults.flatMap(({ assertionResults }) => assertionResults)
   const failed = results.filter(({ status }) => status === 'failed')
-  return [`${test}: ${failed.length} of ${results.length} fail`, ...failed.map(({ fullName }) => `✗ ${fullName}`), '']
+  return [
+    `${test}: ${failed.length} of ${results.length} fail`,
+    ...failed.map(({ fullName }) => `✗ ${fullName}`),
+    '',
+  ]
 }
 
 /** What a script prints, which may end with an error. */
@@ -125,7 +161,12 @@ async function outputOf(script: string, env: Record<string, string>): Promise<st
 async function run(args: readonly string[], env: Record<string, string>): Promise<Run> {
   // Tests that fail here are meant to: they are none of those that a run of the suites counts.
   const { ZK_RESULTS: _results, ZK_TOTALS: _totals, ...own } = process.env
-  const child = spawn(process.execPath, args, { cwd: root, stdio: ['ignore', 'pipe', 'pipe'], env: { ...own, ...env }, timeout: PATIENCE })
+  const child = spawn(process.execPath, args, {
+    cwd: root,
+    stdio: ['ignore', 'pipe', 'pipe'],
+    env: { ...own, ...env },
+    timeout: PATIENCE,
+  })
   const printed = { stdout: '', stderr: '' }
   for (const name of ['stdout', 'stderr'] as const) {
     child[name].setEncoding('utf8').on('data', (text: string) => {

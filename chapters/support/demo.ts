@@ -3,7 +3,14 @@
  * and lets machines take their steps. All of it goes into one trace, from which alone the story is told afterwards. A stage
  * needs no ensemble: a chapter about one rule shows it with tables, with the steps of one machine, or with messages.
  */
-import { type Millis, type Note, note, type TraceRecord, traceHeaderToJson, traceRecordToJson } from '../../src/kernel/index.ts'
+import {
+  type Millis,
+  type Note,
+  note,
+  type TraceRecord,
+  traceHeaderToJson,
+  traceRecordToJson,
+} from '../../src/kernel/index.ts'
 import { traceHook } from './trace-hook.ts'
 
 /** The director's name among the hosts of a trace. */
@@ -44,7 +51,11 @@ export class Demo {
   private readonly clock: () => Millis
 
   /** @param clock the time of the run in milliseconds; without one it stands still */
-  constructor(seed: bigint, options: Readonly<Record<string, unknown>>, clock: () => Millis = () => 0) {
+  constructor(
+    seed: bigint,
+    options: Readonly<Record<string, unknown>>,
+    clock: () => Millis = () => 0,
+  ) {
     this.clock = clock
     this.lines.push(traceHeaderToJson(seed, options))
   }
@@ -72,18 +83,36 @@ export class Demo {
   /** A machine on a host has taken a step: with this event, to these effects, notes among them. */
   step(host: string, machine: string, event: { readonly kind: string }, effects: Effects): void {
     const notes = effects.filter((effect): effect is Note => effect.kind === 'note')
-    this.record({ host, machine, event, effects: effects.filter(({ kind }) => kind !== 'note'), notes })
+    this.record({
+      host,
+      machine,
+      event,
+      effects: effects.filter(({ kind }) => kind !== 'note'),
+      notes,
+    })
   }
 
   /** A host without a machine thinks aloud. */
   think(host: string, name: string, text: string): void {
-    this.record({ host, machine: STAGE, event: { kind: 'thinks' }, effects: [], notes: [note(name, text, 'the director')] })
+    this.record({
+      host,
+      machine: STAGE,
+      event: { kind: 'thinks' },
+      effects: [],
+      notes: [note(name, text, 'the director')],
+    })
   }
 
   /** A host without a machine says something to another one. */
   tell(from: string, to: string, name: string, text: string): void {
     const message: StageMessage = { kind: 'message', to, name, text }
-    this.record({ host: from, machine: STAGE, event: { kind: 'tells' }, effects: [message], notes: [] })
+    this.record({
+      host: from,
+      machine: STAGE,
+      event: { kind: 'tells' },
+      effects: [message],
+      notes: [],
+    })
   }
 
   /** Adds a step to the trace; the number and the time are the stage's. */
@@ -95,6 +124,12 @@ export class Demo {
   }
 
   private direct(event: StageEvent, name: string, text: string): void {
-    this.record({ host: STAGE, machine: STAGE, event, effects: [], notes: [note(name, text, 'the director')] })
+    this.record({
+      host: STAGE,
+      machine: STAGE,
+      event,
+      effects: [],
+      notes: [note(name, text, 'the director')],
+    })
   }
 }

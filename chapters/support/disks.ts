@@ -48,7 +48,10 @@ export class DisksFilm implements StageCamera {
     const disks = this.frames.findLast((frame) => frame.seq <= seq)?.disks ?? []
     if (disks.length === 0) return []
     const title = `── ${TITLE} `.slice(0, width)
-    return [title.padEnd(width, '─'), ...disks.map(({ host, words }) => `  ${host.padEnd(4)}${latest(words, width - 6)}`)]
+    return [
+      title.padEnd(width, '─'),
+      ...disks.map(({ host, words }) => `  ${host.padEnd(4)}${latest(words, width - 6)}`),
+    ]
   }
 }
 

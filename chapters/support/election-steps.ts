@@ -1,5 +1,11 @@
 /** What the two machines of an election do, as a stage records it. */
-import type { CnxEffect, CnxEvent, ElectionConnection, ElectionEffect, ElectionEvent } from '../../src/election/index.ts'
+import type {
+  CnxEffect,
+  CnxEvent,
+  ElectionConnection,
+  ElectionEffect,
+  ElectionEvent,
+} from '../../src/election/index.ts'
 import { formatId, type Sid } from '../../src/kernel/index.ts'
 import type { Notification } from '../../src/wire/index.ts'
 import type { StageMessage } from './demo.ts'
@@ -13,7 +19,10 @@ export interface ElectionStep {
 }
 
 /** An effect as it is told: as a message, if it says something to another server. `otherEnd` knows who is at the end of a connection. */
-export function asMessage(effect: CnxEffect, otherEnd: (connection: ElectionConnection) => Sid | undefined): CnxEffect | StageMessage {
+export function asMessage(
+  effect: CnxEffect,
+  otherEnd: (connection: ElectionConnection) => Sid | undefined,
+): CnxEffect | StageMessage {
   switch (effect.kind) {
     case 'connect':
       return message(effect.sid, 'CALL', `calls server ${effect.sid}`)

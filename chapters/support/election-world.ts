@@ -3,8 +3,21 @@
  * a sketch of what comes after an election, just enough to send servers back to LOOKING when a leadership fails. The
  * notifications travel as bytes.
  */
-import type { CnxEvent, ConnectionsState, ElectionEffect, ElectionEvent, ElectionOptions, ElectionState } from '../../src/election/index.ts'
-import { createConnections, createElection, haveDelivered, stepConnections, stepElection } from '../../src/election/index.ts'
+import type {
+  CnxEvent,
+  ConnectionsState,
+  ElectionEffect,
+  ElectionEvent,
+  ElectionOptions,
+  ElectionState,
+} from '../../src/election/index.ts'
+import {
+  createConnections,
+  createElection,
+  haveDelivered,
+  stepConnections,
+  stepElection,
+} from '../../src/election/index.ts'
 import { assert, NO_SID, Prng } from '../../src/kernel/index.ts'
 import type { EnsembleConfiguration } from '../../src/quorum/index.ts'
 import type { Notification, ServerState } from '../../src/wire/index.ts'
@@ -55,7 +68,10 @@ export interface WorldOptions {
   /** How often a server looks whether its leadership still stands, in ms: so late it notices that its leader is gone. 50 unless said otherwise. */
   readonly glance?: number
   /** Other waits than the usual ones. */
-  readonly waits?: Pick<ElectionOptions, 'minNotificationInterval' | 'maxNotificationInterval' | 'finalizeWait'>
+  readonly waits?: Pick<
+    ElectionOptions,
+    'minNotificationInterval' | 'maxNotificationInterval' | 'finalizeWait'
+  >
   /** What is wrong with it, if anything: what a server hears instead of each notification. */
   readonly mistake?: Mistake
 }
@@ -74,7 +90,14 @@ export class ElectionWorld {
   /** Called after each step. */
   onStep: ((step: ElectionStep) => void) | null = null
   /** Called after each step of an election, with the state that was there before. */
-  onElectionStep: ((server: ElectingServer, before: ElectionState, event: ElectionEvent, effects: readonly ElectionEffect[]) => void) | null = null
+  onElectionStep:
+    | ((
+        server: ElectingServer,
+        before: ElectionState,
+        event: ElectionEvent,
+        effects: readonly ElectionEffect[],
+      ) => void)
+    | null = null
   private readonly options: WorldOptions
   private readonly random: Prng
   private readonly agenda = new Agenda()
@@ -86,7 +109,13 @@ export class ElectionWorld {
     this.options = options
     this.random = new Prng(options.seed)
     for (const sid of options.configuration.servers.keys())
-      this.servers.set(sid, { sid, alive: false, zxid: 0n, currentEpoch: 0n, ...this.machines(sid) })
+      this.servers.set(sid, {
+        sid,
+        alive: false,
+        zxid: 0n,
+        currentEpoch: 0n,
+        ...this.machines(sid),
+      })
   }
 
   server(sid: bigint): ElectingServer {
@@ -102,7 +131,12 @@ export class ElectionWorld {
     const server = this.server(sid)
     assert(!server.alive, `server ${sid} runs already`)
     Object.assign(server, this.machines(sid), { alive: true })
-    this.onStep?.({ host: hostOf(server), machine: 'election', event: { kind: 'start' }, effects: [] })
+    this.onStep?.({
+      host: hostOf(server),
+      machine: 'election',
+      event: { kind: 'start' },
+      effects: [],
+    })
     this.look(server)
     this.glance(server, server.connections)
   }
@@ -111,7 +145,8 @@ export class ElectionWorld {
   crash(sid: bigint): void {
     const server = this.server(sid)
     server.alive = false
-    for (const { mine, theirs } of [...this.pairs.values()]) if (mine.server === server) this.breakUp(mine, theirs)
+    for (const { mine, theirs } of [...this.pairs.values()])
+      if (mine.server === server) this.breakUp(mine, theirs)
   }
 
   /** No new connections between the two, and the present one breaks. */
@@ -139,7 +174,10 @@ export class ElectionWorld {
   /** Whether one established leader has every living server. */
   get settled(): boolean {
     const alive = [...this.servers.values()].filter((server) => server.alive)
-    return alive.filter(({ election }) => election.role === 'LEADING').length === 1 && alive.every(({ established }) => established)
+    return (
+      alive.filter(({ election }) => election.role === 'LEADING').length === 1 &&
+      alive.every(({ established }) => established)
+    )
   }
 
   /** Hands an event to a server's election and carries out what it says. */
@@ -147,11 +185,20 @@ export class ElectionWorld {
     const before = { ...server.election }
     const effects = stepElection(server.election, event, { elapsed: this.now, wall: 0 })
     this.onElectionStep?.(server, before, event, effects)
-    this.onStep?.({ host: hostOf(server), machine: 'election', event, effects: effects.filter(({ kind }) => kind !== 'sendNotification') })
+    this.onStep?.({
+      host: hostOf(server),
+      machine: 'election',
+      event,
+      effects: effects.filter(({ kind }) => kind !== 'sendNotification'),
+    })
     for (const effect of effects) {
       switch (effect.kind) {
         case 'sendNotification':
-          this.connect(server, { kind: 'toSend', sid: effect.to, notification: effect.notification })
+          this.connect(server, {
+            kind: 'toSend',
+            sid: effect.to,
+            notification: effect.notification,
+          })
           break
         case 'connectAll':
           this.connect(server, effect)
@@ -163,7 +210,11 @@ export class ElectionWorld {
         case 'cancelTimer':
           this.timer(server, effect, () => {
             if (effect.timer === 'notification' || effect.timer === 'finalizeWait') {
-              this.elect(server, { kind: 'timeout', timer: effect.timer, delivered: haveDelivered(server.connections) })
+              this.elect(server, {
+                kind: 'timeout',
+                timer: effect.timer,
+                delivered: haveDelivered(server.connections),
+              })
             }
           })
           break
@@ -179,7 +230,9 @@ export class ElectionWorld {
       host: hostOf(server),
       machine: 'connections',
       event,
-      effects: effects.map((effect) => asMessage(effect, (connection) => this.pairs.get(connection)?.theirs.server.sid)),
+      effects: effects.map((effect) =>
+        asMessage(effect, (connection) => this.pairs.get(connection)?.theirs.server.sid),
+      ),
     })
     for (const effect of effects) {
       switch (effect.kind) {
@@ -187,7 +240,13 @@ export class ElectionWorld {
           this.dial(server, effect.sid, effect.addresses)
           break
         case 'introduce':
-          this.write(effect.connection, (end) => this.connect(end.server, { kind: 'introduced', connection: end.id, message: effect.message }))
+          this.write(effect.connection, (end) =>
+            this.connect(end.server, {
+              kind: 'introduced',
+              connection: end.id,
+              message: effect.message,
+            }),
+          )
           break
         case 'send':
           this.send(server, effect.connection, effect.notification)
@@ -196,11 +255,17 @@ export class ElectionWorld {
           this.hangUp(effect.connection)
           break
         case 'deliver':
-          this.hear(server, { kind: 'notification', from: effect.from, notification: effect.notification })
+          this.hear(server, {
+            kind: 'notification',
+            from: effect.from,
+            notification: effect.notification,
+          })
           break
         case 'setTimer':
         case 'cancelTimer':
-          this.timer(server, effect, () => this.connect(server, { kind: 'timeout', timer: 'handshake' }))
+          this.timer(server, effect, () =>
+            this.connect(server, { kind: 'timeout', timer: 'handshake' }),
+          )
           break
         case 'note':
           this.notes.add(effect.name)
@@ -218,7 +283,11 @@ export class ElectionWorld {
     const learnerType = configuration.servers.get(sid)?.type ?? 'participant'
     return {
       election: createElection({ myid: sid, learnerType, configuration, ...waits }),
-      connections: createConnections({ myid: sid, addresses: [`server${sid}:3888`], handshakeTimeout: 10_000 }),
+      connections: createConnections({
+        myid: sid,
+        addresses: [`server${sid}:3888`],
+        handshakeTimeout: 10_000,
+      }),
       timers: new Map<string, number>(),
       since: this.now,
       established: false,
@@ -243,7 +312,9 @@ export class ElectionWorld {
     if (role === 'LOOKING' || currentVote === null) return
     const leader = role === 'LEADING' ? server : this.server(currentVote.leader)
     const attached = this.attached(leader)
-    const quorum = leader.election.configuration.verifier.containsQuorum(new Set(attached.map(({ sid }) => sid)))
+    const quorum = leader.election.configuration.verifier.containsQuorum(
+      new Set(attached.map(({ sid }) => sid)),
+    )
     if (quorum && attached.includes(server)) {
       if (!server.established) this.establish(server, leader, attached)
     } else if (server.established || this.now - server.since >= INIT_LIMIT) {
@@ -255,16 +326,27 @@ export class ElectionWorld {
     if (!leader.alive || leader.election.role !== 'LEADING') return []
     return [...this.servers.values()].filter(({ alive, sid, election, zxid, currentEpoch }) => {
       if (sid === leader.sid) return true
-      const follows = alive && election.role !== 'LOOKING' && election.currentVote?.leader === leader.sid && this.reaches(sid, leader.sid)
-      const ahead = currentEpoch > leader.currentEpoch || (currentEpoch === leader.currentEpoch && zxid > leader.zxid)
+      const follows =
+        alive &&
+        election.role !== 'LOOKING' &&
+        election.currentVote?.leader === leader.sid &&
+        this.reaches(sid, leader.sid)
+      const ahead =
+        currentEpoch > leader.currentEpoch ||
+        (currentEpoch === leader.currentEpoch && zxid > leader.zxid)
       return follows && (!ahead || leader.established)
     })
   }
 
-  private establish(server: ElectingServer, leader: ElectingServer, attached: readonly ElectingServer[]): void {
+  private establish(
+    server: ElectingServer,
+    leader: ElectingServer,
+    attached: readonly ElectingServer[],
+  ): void {
     if (!leader.established) {
       leader.established = true
-      leader.currentEpoch = attached.map(({ currentEpoch }) => currentEpoch).reduce((a, b) => (a > b ? a : b)) + 1n
+      leader.currentEpoch =
+        attached.map(({ currentEpoch }) => currentEpoch).reduce((a, b) => (a > b ? a : b)) + 1n
       leader.zxid = leader.currentEpoch << 32n
       this.elect(leader, { kind: 'established', epoch: leader.currentEpoch })
     }
@@ -282,7 +364,11 @@ export class ElectionWorld {
   private dial(server: ElectingServer, sid: bigint, addresses: readonly string[]): void {
     this.attempts.push([this.now, server.sid, sid])
     const life = server.connections
-    const other = this.servers.get(addresses.length === 0 ? sid : BigInt(/^server(\d+):/.exec(addresses[0] as string)?.[1] as string))
+    const other = this.servers.get(
+      addresses.length === 0
+        ? sid
+        : BigInt(/^server(\d+):/.exec(addresses[0] as string)?.[1] as string),
+    )
     this.at(this.now + this.delay(), () => {
       if (!server.alive || server.connections !== life) return
       if (other === undefined || !other.alive || !this.reaches(server.sid, other.sid)) {
@@ -314,7 +400,11 @@ export class ElectionWorld {
     this.sent.push({ at: this.now, from: server.sid, to, notification })
     const bytes = encodeNotification(notification)
     this.write(connection, (end) =>
-      this.connect(end.server, { kind: 'received', connection: end.id, notification: decodeNotification(bytes) as Notification }),
+      this.connect(end.server, {
+        kind: 'received',
+        connection: end.id,
+        notification: decodeNotification(bytes) as Notification,
+      }),
     )
   }
 
@@ -343,7 +433,11 @@ export class ElectionWorld {
     }
   }
 
-  private timer(server: ElectingServer, effect: { kind: 'setTimer' | 'cancelTimer'; timer: string; delay?: number }, fire: () => void): void {
+  private timer(
+    server: ElectingServer,
+    effect: { kind: 'setTimer' | 'cancelTimer'; timer: string; delay?: number },
+    fire: () => void,
+  ): void {
     const { timers } = server
     const number = ++this.counter
     timers.set(effect.timer, number)

@@ -55,7 +55,9 @@ export class Logs {
       case 'restored':
         // A snapshot holds the state in which all of the leader's transactions have been applied.
         if (fact.from === 'leader')
-          log.zxids = [...this.names.keys()].filter((zxid) => this.hosts.some((other) => other !== host && this.of(other).zxids.includes(zxid)))
+          log.zxids = [...this.names.keys()].filter((zxid) =>
+            this.hosts.some((other) => other !== host && this.of(other).zxids.includes(zxid)),
+          )
         log.zxids = log.zxids.filter((zxid) => zxid <= fact.zxid)
         log.durable = fact.zxid
         break
@@ -69,7 +71,8 @@ export class Logs {
     const zxids = [...this.names.keys()]
       .filter((zxid) => this.hosts.some((host) => this.of(host).zxids.includes(zxid)))
       .sort((a, b) => (a < b ? -1 : 1))
-    const row = (head: string, cells: readonly string[]) => `  ${head.padEnd(4)}${cells.map((cell) => cell.padEnd(13)).join('')}`.trimEnd()
+    const row = (head: string, cells: readonly string[]) =>
+      `  ${head.padEnd(4)}${cells.map((cell) => cell.padEnd(13)).join('')}`.trimEnd()
     return [
       row('', zxids.map(formatId)),
       row(
@@ -89,7 +92,8 @@ export class Logs {
   inWords(): { readonly host: string; readonly words: readonly string[] }[] {
     return this.hosts.map((host) => {
       const { zxids, durable } = this.of(host)
-      const word = (zxid: Zxid) => (zxid <= durable ? `${this.names.get(zxid)}` : `(${this.names.get(zxid)})`)
+      const word = (zxid: Zxid) =>
+        zxid <= durable ? `${this.names.get(zxid)}` : `(${this.names.get(zxid)})`
       return { host, words: zxids.map(word) }
     })
   }

@@ -62,24 +62,35 @@ export function chapterOptions(
 ): ChapterOptions {
   const command = commandOf(chapter, description, variants, servers)
   if (Object.keys(broken).length > 0) command.addOption(brokenOption(broken))
-  if (argument !== null) command.argument(`[${argument.name}]`, argument.meaning, (text) => checked(argument, text))
+  if (argument !== null)
+    command.argument(`[${argument.name}]`, argument.meaning, (text) => checked(argument, text))
   command.parse()
   const given = command.opts<Given>()
   const seed = seedOf(given.seed)
   if (seed === null) return command.error('--seed: a whole number is needed, such as 7')
-  const views = [...VIEWS, 'broken' as const].filter((view) => given[view] || (view === 'ask' && given.answer !== undefined))
-  if (views.length > 1) return command.error(`${views.map((view) => `--${view}`).join(' and ')} do not go together: choose one of them`)
+  const views = [...VIEWS, 'broken' as const].filter(
+    (view) => given[view] || (view === 'ask' && given.answer !== undefined),
+  )
+  if (views.length > 1)
+    return command.error(
+      `${views.map((view) => `--${view}`).join(' and ')} do not go together: choose one of them`,
+    )
   const [view = 'story'] = views
   const count = Number(given.servers ?? 0)
-  if (servers.length > 0 && !servers.includes(count)) return command.error(`--servers: choose ${listed(servers)}`)
+  if (servers.length > 0 && !servers.includes(count))
+    return command.error(`--servers: choose ${listed(servers)}`)
   return {
     chapter,
     seed,
     servers: count,
     view: view === 'broken' ? 'story' : view,
     answer: given.answer ?? null,
-    colours: view !== 'broken' && (given.color === true || (process.stdout.isTTY === true && !process.env['NO_COLOR'])),
-    variants: new Set(Object.keys(variants).filter((name) => command.getOptionValue(camelCased(name)) === true)),
+    colours:
+      view !== 'broken' &&
+      (given.color === true || (process.stdout.isTTY === true && !process.env['NO_COLOR'])),
+    variants: new Set(
+      Object.keys(variants).filter((name) => command.getOptionValue(camelCased(name)) === true),
+    ),
     argument: command.args[0] ?? null,
     broken: broken[given.broken ?? ''] ?? null,
   }
@@ -92,7 +103,10 @@ function seedOf(text: string): bigint | null {
 }
 
 function brokenOption(broken: BrokenRules): Option {
-  return new Option('--broken <rule>', 'take a rule out of the code and see how the story ends without it').choices(Object.keys(broken))
+  return new Option(
+    '--broken <rule>',
+    'take a rule out of the code and see how the story ends without it',
+  ).choices(Object.keys(broken))
 }
 
 function checked({ faultOf }: Argument, text: string): string {
@@ -101,18 +115,27 @@ function checked({ faultOf }: Argument, text: string): string {
   return text
 }
 
-function commandOf(chapter: string, description: string, variants: Readonly<Record<string, string>>, servers: readonly number[]): Command {
+function commandOf(
+  chapter: string,
+  description: string,
+  variants: Readonly<Record<string, string>>,
+  servers: readonly number[],
+): Command {
   const command = new Command(`chapters/${chapter}.ts`)
     .description(description)
     .option('--seed <n>', 'play the story with other delays and other servers in each part', '1')
-  if (servers.length > 0) command.option('--servers <n>', `how many servers: ${listed(servers)}`, String(servers[0]))
+  if (servers.length > 0)
+    command.option('--servers <n>', `how many servers: ${listed(servers)}`, String(servers[0]))
   for (const [name, meaning] of Object.entries(variants)) command.option(`--${name}`, meaning)
   return command
     .option('--step', 'go through the story event by event, with what is on the disks')
     .option('--diagram', 'print the story as a Mermaid sequence diagram')
     .option('--json', 'print the trace: one line of JSON for each step of each machine')
     .option('--ask', 'ask a question about this chapter; each seed asks a different one')
-    .option('--answer <text>', 'check this answer to the question, and say why it is right or wrong')
+    .option(
+      '--answer <text>',
+      'check this answer to the question, and say why it is right or wrong',
+    )
     .option('--color', 'use colours even if the output is not a terminal')
 }
 

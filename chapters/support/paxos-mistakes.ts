@@ -22,7 +22,11 @@ export interface Mistake {
   /** What a role is told instead of this; null: nothing. */
   readonly before?: (server: PaxosServer, role: RoleName, event: LeaderEvent) => LeaderEvent | null
   /** What is done instead of this. */
-  readonly after?: (server: PaxosServer, role: RoleName, effects: readonly PaxosEffect[]) => readonly PaxosEffect[]
+  readonly after?: (
+    server: PaxosServer,
+    role: RoleName,
+    effects: readonly PaxosEffect[],
+  ) => readonly PaxosEffect[]
   /** Which records a power cut takes although the disk has said that it has them. */
   readonly forgets?: (record: PaxosRecord) => boolean
   readonly verifier?: (sids: readonly Sid[]) => QuorumVerifier
@@ -32,18 +36,26 @@ export interface Mistake {
 export const MISTAKES = {
   'most-frequent': {
     belief: 'The proposer takes the value that most acceptors reported.',
-    after: (server, _role, effects) => effects.map((effect) => withValue(effect, mostFrequent(server))),
+    after: (server, _role, effects) =>
+      effects.map((effect) => withValue(effect, mostFrequent(server))),
   },
   'strictly-greater': {
     belief: 'An acceptor accepts only a ballot that is greater than any that it has promised.',
-    before: ({ acceptor }, _role, event) => (isFor(event, 'accept') && compareBallots(event.message.ballot, acceptor.promised) === 0 ? null : event),
+    before: ({ acceptor }, _role, event) =>
+      isFor(event, 'accept') && compareBallots(event.message.ballot, acceptor.promised) === 0
+        ? null
+        : event,
   },
   'own-value': {
     belief: 'A proposer that has the promises of a quorum may propose any value.',
-    before: (_server, _role, event) => (isFor(event, 'promise') ? { ...event, message: { ...event.message, accepted: new Map() } } : event),
+    before: (_server, _role, event) =>
+      isFor(event, 'promise')
+        ? { ...event, message: { ...event.message, accepted: new Map() } }
+        : event,
   },
   'promise-ignored': {
-    belief: 'A promise only rules out other promises. An acceptor may always accept what is proposed.',
+    belief:
+      'A promise only rules out other promises. An acceptor may always accept what is proposed.',
     before: (server, _role, event) => {
       if (isFor(event, 'accept')) server.acceptor.promised = null
       return event
@@ -63,7 +75,8 @@ export const MISTAKES = {
   },
   'values-counted': {
     belief: 'A value is chosen when a quorum has accepted it, no matter under which ballots.',
-    before: (_server, _role, event) => (isFor(event, 'accepted') ? { ...event, message: byValue(event.message) } : event),
+    before: (_server, _role, event) =>
+      isFor(event, 'accepted') ? { ...event, message: byValue(event.message) } : event,
   },
   half: {
     belief: 'Half of the servers are enough.',
@@ -73,16 +86,26 @@ export const MISTAKES = {
 
 export type MistakeName = keyof typeof MISTAKES
 
-type MessageEvent<Kind> = LeaderEvent & { readonly kind: 'message'; readonly message: PaxosMessage & { readonly kind: Kind } }
+type MessageEvent<Kind> = LeaderEvent & {
+  readonly kind: 'message'
+  readonly message: PaxosMessage & { readonly kind: Kind }
+}
 
 /** Whether this is a message of a kind. */
-function isFor<Kind extends PaxosMessage['kind']>(event: LeaderEvent, kind: Kind): event is MessageEvent<Kind> {
+function isFor<Kind extends PaxosMessage['kind']>(
+  event: LeaderEvent,
+  kind: Kind,
+): event is MessageEvent<Kind> {
   return event.kind === 'message' && event.message.kind === kind
 }
 
 function withValue(effect: PaxosEffect, value: Value | null): PaxosEffect {
   if (effect.kind === 'note' && effect.name === 'value-proposed' && value !== null) {
-    return note(effect.name, `It proposes ${value}, the value that most of the promises report.`, 'a mistake')
+    return note(
+      effect.name,
+      `It proposes ${value}, the value that most of the promises report.`,
+      'a mistake',
+    )
   }
   if (effect.kind !== 'send' || effect.message.kind !== 'accept' || value === null) return effect
   return { ...effect, message: { ...effect.message, value } }
@@ -91,12 +114,23 @@ function withValue(effect: PaxosEffect, value: Value | null): PaxosEffect {
 /** The value that most of the promises report; the first of several. Null: none reports any. */
 export function mostFrequent({ proposer }: Pick<PaxosServer, 'proposer'>): Value | null {
   const counts = new Map<Value, number>()
-  for (const accepted of proposer.promises.values()) for (const { value } of accepted.values()) counts.set(value, (counts.get(value) ?? 0) + 1)
-  return [...counts].reduce<[Value, number] | null>((most, one) => (most === null || one[1] > most[1] ? one : most), null)?.[0] ?? null
+  for (const accepted of proposer.promises.values())
+    for (const { value } of accepted.values()) counts.set(value, (counts.get(value) ?? 0) + 1)
+  return (
+    [...counts].reduce<[Value, number] | null>(
+      (most, one) => (most === null || one[1] > most[1] ? one : most),
+      null,
+    )?.[0] ?? null
+  )
 }
 
 /** Under one number for each value, so that acceptances under different ballots add up. */
-function byValue<Message extends PaxosMessage & { readonly value: Value }>(message: Message): Message {
-  const ballot: Ballot = { round: [...message.value].reduce((sum, letter) => sum * 31 + letter.charCodeAt(0), 0), proposer: 0n }
+function byValue<Message extends PaxosMessage & { readonly value: Value }>(
+  message: Message,
+): Message {
+  const ballot: Ballot = {
+    round: [...message.value].reduce((sum, letter) => sum * 31 + letter.charCodeAt(0), 0),
+    proposer: 0n,
+  }
   return { ...message, ballot }
 }

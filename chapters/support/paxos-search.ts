@@ -1,5 +1,11 @@
 /** Every order in which things may happen, for small cases: the shortest way to two chosen values, or the knowledge that there is none. */
-import { formatBallot, type PaxosMessage, type Proposal, type Slot, THE_DECREE } from '../../src/paxos/index.ts'
+import {
+  formatBallot,
+  type PaxosMessage,
+  type Proposal,
+  type Slot,
+  THE_DECREE,
+} from '../../src/paxos/index.ts'
 import type { Letter, PaxosServer, PaxosWorld } from './paxos-world.ts'
 
 export interface Search {
@@ -36,7 +42,8 @@ export function searchAllOrders(start: PaxosWorld): Search {
         const key = keyOf(child)
         if (seen.has(key)) continue
         seen.add(key)
-        if (child.world.chosen(THE_DECREE).size > 1) return { states: seen.size, fault: wayTo(child) }
+        if (child.world.chosen(THE_DECREE).size > 1)
+          return { states: seen.size, fault: wayTo(child) }
         next.push(child)
       }
     }
@@ -47,7 +54,9 @@ export function searchAllOrders(start: PaxosWorld): Search {
 
 function childrenOf(node: Node): Node[] {
   return node.world.letters.flatMap(({ message }, i) =>
-    (message.kind === 'prepare' ? [false, true] : [false]).map((isAnswerLost) => childOf(node, i, isAnswerLost)),
+    (message.kind === 'prepare' ? [false, true] : [false]).map((isAnswerLost) =>
+      childOf(node, i, isAnswerLost),
+    ),
   )
 }
 
@@ -70,12 +79,25 @@ function keyOf({ world }: Node): string {
   return [...acceptors, ...world.servers.map(({ proposer }) => proposer.stage)].join('|')
 }
 
-function acceptorKey({ name, sid, acceptor }: PaxosServer, { servers, letters, accepted: everything }: PaxosWorld): string {
+function acceptorKey(
+  { name, sid, acceptor }: PaxosServer,
+  { servers, letters, accepted: everything }: PaxosWorld,
+): string {
   const accepted = [...acceptor.accepted.values()].map(proposalOf)
-  const reported = servers.filter(({ proposer }) => proposer.stage === 'PREPARING').map(({ proposer }) => reportOf(proposer.promises.get(sid)))
+  const reported = servers
+    .filter(({ proposer }) => proposer.stage === 'PREPARING')
+    .map(({ proposer }) => reportOf(proposer.promises.get(sid)))
   const waiting = letters.filter(({ to }) => to === name).map(({ message }) => wordsOf(message))
-  const told = everything.filter((line) => line.startsWith(`${name} `)).map((line) => line.slice(name.length))
-  return JSON.stringify([acceptor.promised && formatBallot(acceptor.promised), accepted, reported, waiting.sort(byText), told.sort(byText)])
+  const told = everything
+    .filter((line) => line.startsWith(`${name} `))
+    .map((line) => line.slice(name.length))
+  return JSON.stringify([
+    acceptor.promised && formatBallot(acceptor.promised),
+    accepted,
+    reported,
+    waiting.sort(byText),
+    told.sort(byText),
+  ])
 }
 
 function reportOf(accepted: ReadonlyMap<Slot, Proposal> | undefined): string {

@@ -142,7 +142,9 @@ export class PaxosWorld {
   /** Brings the oldest letter of this kind from one server to each of the others; they must have been written. */
   pass(kind: PaxosMessage['kind'], from: string, ...readers: readonly string[]): void {
     for (const to of readers) {
-      const letter = this.letters.find((one) => one.from === from && one.to === to && one.message.kind === kind)
+      const letter = this.letters.find(
+        (one) => one.from === from && one.to === to && one.message.kind === kind,
+      )
       if (letter === undefined) throw new Error(`no ${kind} is on its way from ${from} to ${to}`)
       this.deliver(letter)
     }
@@ -150,7 +152,12 @@ export class PaxosWorld {
 
   /** Delivers, in an order drawn from the seed, all letters that match, and those that are written meanwhile. */
   exchange(matches: (letter: Letter) => boolean = () => true): void {
-    for (let ready = this.letters.filter(matches); ready.length > 0; ready = this.letters.filter(matches)) this.deliver(this.random.pick(ready))
+    for (
+      let ready = this.letters.filter(matches);
+      ready.length > 0;
+      ready = this.letters.filter(matches)
+    )
+      this.deliver(this.random.pick(ready))
   }
 
   /** These letters never arrive. */
@@ -181,7 +188,9 @@ export class PaxosWorld {
     server.isUp = false
     server.isImpatient = false
     for (const log of [server.logs.acceptor, server.logs.proposer]) {
-      log.records = log.records.slice(0, log.durable).filter((record) => !this.options.mistake?.forgets?.(record))
+      log.records = log.records
+        .slice(0, log.durable)
+        .filter((record) => !this.options.mistake?.forgets?.(record))
       log.durable = log.records.length
     }
   }
@@ -199,13 +208,19 @@ export class PaxosWorld {
 
   /** Every value that was chosen as this decree, or that a learner took for chosen. More than one: all is lost. */
   chosen(slot: Slot): Set<Value> {
-    const chosen = [...this.acceptances.values()].filter(({ acceptors }) => this.verifier.containsQuorum(acceptors))
-    return new Set([...chosen, ...this.believed].filter((one) => one.slot === slot).map(({ value }) => value))
+    const chosen = [...this.acceptances.values()].filter(({ acceptors }) =>
+      this.verifier.containsQuorum(acceptors),
+    )
+    return new Set(
+      [...chosen, ...this.believed].filter((one) => one.slot === slot).map(({ value }) => value),
+    )
   }
 
   /** Who has ever accepted what, as text, each line once. */
   get accepted(): string[] {
-    return [...this.acceptances].flatMap(([proposal, { acceptors }]) => [...acceptors].map((sid) => `${nameOf(sid)} ${proposal}`))
+    return [...this.acceptances].flatMap(([proposal, { acceptors }]) =>
+      [...acceptors].map((sid) => `${nameOf(sid)} ${proposal}`),
+    )
   }
 
   private step(server: PaxosServer, role: RoleName, event: LeaderEvent): void {
@@ -223,12 +238,20 @@ export class PaxosWorld {
     for (const effect of done) this.carryOut(server, role, effect)
   }
 
-  private effectsOf(server: PaxosServer, role: RoleName, event: LeaderEvent): readonly PaxosEffect[] {
+  private effectsOf(
+    server: PaxosServer,
+    role: RoleName,
+    event: LeaderEvent,
+  ): readonly PaxosEffect[] {
     const now = { elapsed: 0, wall: 0 }
     if (role === 'proposer')
-      return 'queue' in server.proposer ? stepLeader(server.proposer, event, now) : stepProposer(server.proposer, event as never, now)
+      return 'queue' in server.proposer
+        ? stepLeader(server.proposer, event, now)
+        : stepProposer(server.proposer, event as never, now)
     if (event.kind !== 'message' && event.kind !== 'flushed') return []
-    return role === 'acceptor' ? stepAcceptor(server.acceptor, event, now) : stepLearner(server.learner, event, now)
+    return role === 'acceptor'
+      ? stepAcceptor(server.acceptor, event, now)
+      : stepLearner(server.learner, event, now)
   }
 
   private carryOut(server: PaxosServer, role: RoleName, effect: PaxosEffect): void {
@@ -236,7 +259,8 @@ export class PaxosWorld {
       case 'send': {
         if (effect.message.kind === 'accepted') this.witness(server.sid, effect.message)
         const to = nameOf(effect.to)
-        if (!this.cuts.has(`${server.name}>${to}`)) this.letters.push({ from: server.name, to, message: effect.message })
+        if (!this.cuts.has(`${server.name}>${to}`))
+          this.letters.push({ from: server.name, to, message: effect.message })
         return
       }
       case 'append':
@@ -267,17 +291,33 @@ export class PaxosWorld {
 
   private settled(sid: Sid): PaxosServer {
     const logs = { acceptor: { records: [], durable: 0 }, proposer: { records: [], durable: 0 } }
-    return { name: nameOf(sid), sid, isUp: true, ...this.rolesOf(sid, logs), logs, isImpatient: false, delivered: [] }
+    return {
+      name: nameOf(sid),
+      sid,
+      isUp: true,
+      ...this.rolesOf(sid, logs),
+      logs,
+      isImpatient: false,
+      delivered: [],
+    }
   }
 
-  private rolesOf(myid: Sid, logs: PaxosServer['logs']): Pick<PaxosServer, 'acceptor' | 'proposer' | 'learner'> {
+  private rolesOf(
+    myid: Sid,
+    logs: PaxosServer['logs'],
+  ): Pick<PaxosServer, 'acceptor' | 'proposer' | 'learner'> {
     const { verifier } = this
     const { window } = this.options
     const options = { myid, verifier, retryAfter: 1000 }
     return {
-      acceptor: createAcceptor({ myid, learners: [...verifier.votingMembers] }, logs.acceptor.records),
+      acceptor: createAcceptor(
+        { myid, learners: [...verifier.votingMembers] },
+        logs.acceptor.records,
+      ),
       proposer:
-        window === 'one decree' ? createProposer(options, logs.proposer.records) : createLeader({ ...options, window }, logs.proposer.records),
+        window === 'one decree'
+          ? createProposer(options, logs.proposer.records)
+          : createLeader({ ...options, window }, logs.proposer.records),
       learner: createLearner({ myid, verifier }),
     }
   }
@@ -326,11 +366,15 @@ function copyOf({ acceptor, proposer, learner, logs, ...rest }: PaxosServer): Pa
     proposer: {
       ...proposer,
       promises: new Map(proposer.promises),
-      ...('queue' in proposer ? { chosen: new Set(proposer.chosen), queue: [...proposer.queue] } : {}),
+      ...('queue' in proposer
+        ? { chosen: new Set(proposer.chosen), queue: [...proposer.queue] }
+        : {}),
     },
     learner: {
       ...learner,
-      acceptances: new Map([...learner.acceptances].map(([key, tracker]) => [key, tracker.clone()])),
+      acceptances: new Map(
+        [...learner.acceptances].map(([key, tracker]) => [key, tracker.clone()]),
+      ),
       chosen: new Map(learner.chosen),
     },
   }

@@ -21,7 +21,9 @@ export interface Verdict {
 /** The question as the reader sees it: everything but the answer. */
 export function asked({ situation, question, choices = [] }: Question): string {
   const offered = choices.map((choice, i) => `  ${letter(i)}) ${choice}`)
-  return [filled(situation), filled(question), offered.join('\n')].filter((part) => part !== '').join('\n\n')
+  return [filled(situation), filled(question), offered.join('\n')]
+    .filter((part) => part !== '')
+    .join('\n\n')
 }
 
 /**
@@ -29,7 +31,9 @@ export function asked({ situation, question, choices = [] }: Question): string {
  * Null: the answer is not among the choices.
  */
 export function judged({ choices, answer, because }: Question, given: string): Verdict | null {
-  const meant = choices?.[choices.findIndex((choice, i) => same(choice, given) || same(letter(i), given))] ?? given
+  const meant =
+    choices?.[choices.findIndex((choice, i) => same(choice, given) || same(letter(i), given))] ??
+    given
   if (choices && !choices.includes(meant)) return null
   const right = same(meant, answer)
   return { right, text: filled(`${right ? 'Right:' : 'No. The answer is:'} ${answer}. ${because}`) }

@@ -51,7 +51,10 @@ export interface Quotation {
   readonly scenes: readonly [first: number, last: number] | null
   readonly lines: Range | null
   /** The scenes from which single lines are picked, and these lines; null: nothing is picked. */
-  readonly picked: { readonly of: readonly [first: number, last: number]; readonly ranges: readonly Range[] } | null
+  readonly picked: {
+    readonly of: readonly [first: number, last: number]
+    readonly ranges: readonly Range[]
+  } | null
   /** The status with which the command ends. */
   readonly exit: number
   /** The fence's language; empty without a fence. */
@@ -60,7 +63,8 @@ export interface Quotation {
   readonly body: string
 }
 
-const QUOTATION = /^<!-- (?:(code|output|live): (.+?) -->\n```(\w+)\n((?:(?!```).*\n)*)```$|(diagram|exercises): (.+?) -->\n((?:.+\n)*))/gm
+const QUOTATION =
+  /^<!-- (?:(code|output|live): (.+?) -->\n```(\w+)\n((?:(?!```).*\n)*)```$|(diagram|exercises): (.+?) -->\n((?:.+\n)*))/gm
 
 /** All quotations of a chapter, in the order of the text. */
 export function quotationsOf(text: string): Quotation[] {
@@ -73,7 +77,9 @@ export function renewed(text: string, sources: Sources): string {
     const quotation = parsed(match)
     const head = (match[0] as string).split('\n', 1)[0]
     const body = quoted(quotation, sources)
-    return quotation.language === '' ? `${head}\n${body}` : `${head}\n\`\`\`${quotation.language}\n${body}\`\`\``
+    return quotation.language === ''
+      ? `${head}\n${body}`
+      : `${head}\n\`\`\`${quotation.language}\n${body}\`\`\``
   })
 }
 
@@ -97,7 +103,9 @@ export function quoted(quotation: Quotation, sources: Sources): string {
 
 /** The numbers of the scenes of a command's output that a chapter quotes, in the order of the text. */
 export function quotedScenes(text: string, command: string): number[] {
-  return quotationsOf(text).flatMap(({ kind, source, scenes }) => (kind === 'output' && source === command && scenes ? range(...scenes) : []))
+  return quotationsOf(text).flatMap(({ kind, source, scenes }) =>
+    kind === 'output' && source === command && scenes ? range(...scenes) : [],
+  )
 }
 
 /** The scenes of a demo's output: what comes before the first heading, then each heading with what follows. */
@@ -113,14 +121,22 @@ export function provenanceOf(diagram: string): string | null {
 function parsed(match: readonly (string | undefined)[]): Quotation {
   const kind = (match[1] ?? match[5]) as QuotationKind
   const [source = '', ...parts] = (match[2] ?? match[6] ?? '').split('; ')
-  const part = (pattern: RegExp) => parts.map((text) => pattern.exec(text)).find((found) => found !== null)
-  const unknown = parts.find((text) => !/^((scenes|of) \d+(-\d+)?|lines \/.+\/ - \/.+\/|line \/.+\/|exit \d+)$/.test(text))
-  if (unknown !== undefined) throw new Error(`${kind}: ${source}: "${unknown}" is neither "scenes 1-2", "lines /a/ - /b/" nor "exit 1"`)
+  const part = (pattern: RegExp) =>
+    parts.map((text) => pattern.exec(text)).find((found) => found !== null)
+  const unknown = parts.find(
+    (text) => !/^((scenes|of) \d+(-\d+)?|lines \/.+\/ - \/.+\/|line \/.+\/|exit \d+)$/.test(text),
+  )
+  if (unknown !== undefined)
+    throw new Error(
+      `${kind}: ${source}: "${unknown}" is neither "scenes 1-2", "lines /a/ - /b/" nor "exit 1"`,
+    )
   const scenes = part(/^scenes (\d+)(?:-(\d+))?$/)
   const of = part(/^of (\d+)(?:-(\d+))?$/)
   const ranges = parts.flatMap((text): Range[] => {
     const [, first, last] = /^lines? \/(.+?)\/(?: - \/(.+)\/)?$/.exec(text) ?? []
-    return first === undefined ? [] : [[new RegExp(first), last === undefined ? null : new RegExp(last)]]
+    return first === undefined
+      ? []
+      : [[new RegExp(first), last === undefined ? null : new RegExp(last)]]
   })
   return {
     kind,
@@ -140,20 +156,41 @@ function quotedCode({ source, lines }: Quotation, { fileAt }: Sources): string {
   return lines === null ? piece : slice(piece.split('\n'), lines, source).lines.join('\n')
 }
 
-function quotedOutput({ source, scenes, lines, picked, exit }: Quotation, { outputOf }: Sources): string {
+function quotedOutput(
+  { source, scenes, lines, picked, exit }: Quotation,
+  { outputOf }: Sources,
+): string {
   const output = outputOf(source, exit).trimEnd()
-  if (picked !== null) return pick(someScenes(output, picked.of, source, false).split('\n'), picked.ranges, source).join('\n')
+  if (picked !== null)
+    return pick(
+      someScenes(output, picked.of, source, false).split('\n'),
+      picked.ranges,
+      source,
+    ).join('\n')
   if (scenes === null && lines === null) return `$ ${source}\n${output}`
   const before = scenes === null ? `$ ${source}` : someScenes(output, scenes, source)
   if (lines === null) return before
   const part = slice(output.split('\n'), lines, source)
-  return [before, ...(part.fromStart ? [] : ['…']), ...part.lines, ...(part.toEnd ? [] : ['…'])].join('\n')
+  return [
+    before,
+    ...(part.fromStart ? [] : ['…']),
+    ...part.lines,
+    ...(part.toEnd ? [] : ['…']),
+  ].join('\n')
 }
 
-function someScenes(output: string, [first, last]: readonly [number, number], source: string, withCommand = true): string {
+function someScenes(
+  output: string,
+  [first, last]: readonly [number, number],
+  source: string,
+  withCommand = true,
+): string {
   const all = scenesOf(output)
-  if (last >= all.length || first > last) throw new Error(`${source} has the scenes 0 to ${all.length - 1}, not ${first}-${last}`)
-  return (first === 0 && withCommand ? `$ ${source}\n` : '') + all.slice(first, last + 1).join('\n\n')
+  if (last >= all.length || first > last)
+    throw new Error(`${source} has the scenes 0 to ${all.length - 1}, not ${first}-${last}`)
+  return (
+    (first === 0 && withCommand ? `$ ${source}\n` : '') + all.slice(first, last + 1).join('\n\n')
+  )
 }
 
 /** The lines of these ranges, each looked for behind the one before, with … for what is left out between them. */
@@ -165,7 +202,8 @@ function pick(lines: readonly string[], ranges: readonly Range[], source: string
     const start = end + first
     const names = lines.findLastIndex((line, i) => i < start && isNames(line, lines[i + 1]))
     const between = lines.slice(end, start)
-    if (picked.length > 0 && between.length > 0) picked.push(between.some((line) => line !== '') ? '…' : '')
+    if (picked.length > 0 && between.length > 0)
+      picked.push(between.some((line) => line !== '') ? '…' : '')
     if (!named && names >= 0 && isDrawn(found[0])) picked.push(lines[names] as string)
     named ||= isDrawn(found[0])
     picked.push(...found)
@@ -187,9 +225,19 @@ function isDrawn(line: string | undefined): boolean {
 function slice(lines: readonly string[], [from, to]: Range, source: string) {
   const first = lines.findIndex((line) => from.test(line))
   const continued = lines.findIndex((line, i) => i > first && !isContinuation(line)) - 1
-  const last = to === null ? (continued < 0 ? lines.length - 1 : continued) : lines.findIndex((line, i) => i >= first && to.test(line))
+  const last =
+    to === null
+      ? continued < 0
+        ? lines.length - 1
+        : continued
+      : lines.findIndex((line, i) => i >= first && to.test(line))
   if (first < 0 || last < 0) throw new Error(`${source} has no lines ${from} - ${to}`)
-  return { lines: lines.slice(first, last + 1), first, fromStart: first === 0, toEnd: last === lines.length - 1 }
+  return {
+    lines: lines.slice(first, last + 1),
+    first,
+    fromStart: first === 0,
+    toEnd: last === lines.length - 1,
+  }
 }
 
 /** A sentence of a server that goes on in the next line: nobody speaks there. */
@@ -202,10 +250,14 @@ function picture({ source, body }: Quotation, { fileAt }: Sources): string {
   const text = fileAt(source)
   const from = provenanceOf(text)
   if (from === null) throw new Error(`${source} does not say from what it was made`)
-  const description = /^!\[(.*?)\]/.exec(body)?.[1] ?? /<title>(.*)<\/title>/.exec(text)?.[1] ?? from
+  const description =
+    /^!\[(.*?)\]/.exec(body)?.[1] ?? /<title>(.*)<\/title>/.exec(text)?.[1] ?? from
   // States are drawn from a field: its name stands behind the file.
   const [, file, field] = /^(src\S+) (\w+)$/.exec(from) ?? []
-  const origin = field === undefined ? `${from.startsWith('npx ') ? 'the output of ' : ''}\`${from}\`` : `the field \`${field}\` in \`${file}\``
+  const origin =
+    field === undefined
+      ? `${from.startsWith('npx ') ? 'the output of ' : ''}\`${from}\``
+      : `the field \`${field}\` in \`${file}\``
   return `![${description}](../${source.replace(/\.mmd$/, '.svg')})\n*Drawn by \`npm run diagrams\` from ${origin}.*\n`
 }
 
@@ -216,7 +268,8 @@ export function wayIn(id: string): string {
 
 function listed(exercises: readonly Exercise[]): string {
   const items = exercises.map(
-    ({ id, title, minutes, task }) => `- **[${id} · ${title}](../exercises/${id}/README.md)** (about ${minutes} minutes): ${task}\n`,
+    ({ id, title, minutes, task }) =>
+      `- **[${id} · ${title}](../exercises/${id}/README.md)** (about ${minutes} minutes): ${task}\n`,
   )
   if (items.length === 0)
     return 'This chapter has no exercises. The exercises in the earlier chapters already cover everything that this chapter uses.\n'

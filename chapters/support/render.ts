@@ -35,7 +35,12 @@ export function story(trace: Trace, telling: RenderOptions, colours: boolean): s
 }
 
 /** The story event by event. What comes between two events that show anything belongs to the second. The width changes lines, not events. */
-export function told({ records }: Trace, telling: RenderOptions, colours: boolean, width = WIDTH): Told {
+export function told(
+  { records }: Trace,
+  telling: RenderOptions,
+  colours: boolean,
+  width = WIDTH,
+): Told {
   const scenes = new Scenes(telling)
   const timed = records.some(({ at }) => at > 0)
   const narrator = new Narrator({ hosts: telling.hosts, ...scenes.filters, width, colours, timed })
@@ -59,10 +64,22 @@ export function diagram({ records }: Trace, telling: RenderOptions): string {
   const steps = function* () {
     for (const record of scenes.of(records)) {
       const { kind } = record.event as StageEvent
-      if (record.host !== STAGE || kind === 'heading' || kind === 'fault' || kind === 'cut' || kind === 'mend') yield record
+      if (
+        record.host !== STAGE ||
+        kind === 'heading' ||
+        kind === 'fault' ||
+        kind === 'cut' ||
+        kind === 'mend'
+      )
+        yield record
     }
   }
-  return sequenceDiagram(steps(), { hosts: telling.hosts, ...scenes.filters, notes: null, stage: STAGE })
+  return sequenceDiagram(steps(), {
+    hosts: telling.hosts,
+    ...scenes.filters,
+    notes: null,
+    stage: STAGE,
+  })
 }
 
 /** Breaks a text at blanks into lines of at most `width` characters. */
@@ -100,29 +117,45 @@ class Scenes {
         if (!this.omitted) yield record
         continue
       }
-      const told = this.omitted ? [] : record.notes.filter(({ name }) => record.machine === STAGE || notes.has(name))
+      const told = this.omitted
+        ? []
+        : record.notes.filter(({ name }) => record.machine === STAGE || notes.has(name))
       const turn = told.findIndex(({ name }) => headings?.has(name))
       const heading = headings?.get(told[turn]?.name ?? '')
       if (heading === undefined) {
-        yield { ...record, event: this.omitted ? withoutStart(record.event) : record.event, notes: told }
+        yield {
+          ...record,
+          event: this.omitted ? withoutStart(record.event) : record.event,
+          notes: told,
+        }
         continue
       }
       yield { ...record, effects: [], notes: told.slice(0, turn) }
       const event: StageEvent = { kind: 'heading' }
-      yield { ...record, host: STAGE, event, effects: [], notes: [note('phase', heading, 'the director')] }
+      yield {
+        ...record,
+        host: STAGE,
+        event,
+        effects: [],
+        notes: [note('phase', heading, 'the director')],
+      }
       yield { ...record, notes: told.slice(turn) }
     }
   }
 
   private hear(record: TraceRecord): readonly Message[] {
-    const messages = (record.effects as readonly StageMessage[]).filter(({ kind }) => kind === 'message')
-    if (messages.length > 0) return messages.map(({ to, name, text }) => ({ from: record.host, to, name, text }))
+    const messages = (record.effects as readonly StageMessage[]).filter(
+      ({ kind }) => kind === 'message',
+    )
+    if (messages.length > 0)
+      return messages.map(({ to, name, text }) => ({ from: record.host, to, name, text }))
     return record.machine === STAGE ? [] : this.servers.hear(record)
   }
 
   private follow({ event, notes }: TraceRecord): void {
     const told = event as StageEvent
-    if (told.kind === 'heading') this.omitted = this.telling.omits?.has(notes[0]?.name ?? '') ?? false
+    if (told.kind === 'heading')
+      this.omitted = this.telling.omits?.has(notes[0]?.name ?? '') ?? false
     if (told.kind === 'cut') for (const [from, to] of told.links) this.cuts.add(`${from}>${to}`)
     if (told.kind === 'mend') this.cuts.clear()
   }
@@ -133,7 +166,11 @@ function withoutStart(event: unknown): unknown {
   return (event as { readonly kind: string }).kind === 'start' ? { kind: 'omitted' } : event
 }
 
-function direction({ event, notes }: TraceRecord, colours: boolean, width: number): readonly string[] {
+function direction(
+  { event, notes }: TraceRecord,
+  colours: boolean,
+  width: number,
+): readonly string[] {
   const told = event as StageEvent
   const text = notes[0]?.text ?? ''
   const bold = (line: string) => (colours ? `\u001b[1m${line}\u001b[0m` : line)

@@ -43,7 +43,9 @@ async function viewed(chapter: Chapter, options: ChapterOptions): Promise<void> 
   if (options.view === 'step') return walk(chapter, options)
   const text = `${(await chapter.play(options)).join('\n')}\n`
   const seen = rendered(text, chapter, options)
-  process.stdout.write(options.broken === null ? seen : await withBroken(options.broken, seen, options.chapter))
+  process.stdout.write(
+    options.broken === null ? seen : await withBroken(options.broken, seen, options.chapter),
+  )
   if (process.stdout.isTTY && options.broken === null) offer(options)
 }
 
@@ -53,7 +55,10 @@ async function walk(chapter: Chapter, options: ChapterOptions): Promise<void> {
   traceHook.by = disks
   const trace = parseTrace(`${(await chapter.play(options)).join('\n')}\n`)
   traceHook.by = null
-  return stepThrough((width) => told(trace, chapter.telling(options), options.colours, width), disks)
+  return stepThrough(
+    (width) => told(trace, chapter.telling(options), options.colours, width),
+    disks,
+  )
 }
 
 /** Says in a terminal what the reader can do next. It goes to the other output, so that it is never part of a file. */
@@ -61,12 +66,20 @@ function offer({ chapter, seed, view }: ChapterOptions): void {
   const command = `npx tsx chapters/${chapter}.ts --seed ${seed}`
   if (view === 'story') console.error(`\nGo through it event by event: ${command} --step`)
   if (view === 'diagram')
-    console.error('\nThis is a Mermaid diagram: paste it into https://mermaid.live, or between ```mermaid and ``` in a file on GitHub.')
+    console.error(
+      '\nThis is a Mermaid diagram: paste it into https://mermaid.live, or between ```mermaid and ``` in a file on GitHub.',
+    )
 }
 
-function rendered(text: string, { telling, drawing = telling }: Chapter, options: ChapterOptions): string {
+function rendered(
+  text: string,
+  { telling, drawing = telling }: Chapter,
+  options: ChapterOptions,
+): string {
   if (options.view === 'json') return text
-  return options.view === 'diagram' ? diagram(parseTrace(text), drawing(options)) : story(parseTrace(text), telling(options), options.colours)
+  return options.view === 'diagram'
+    ? diagram(parseTrace(text), drawing(options))
+    : story(parseTrace(text), telling(options), options.colours)
 }
 
 /** Compares the story with a rule broken to `usual`, the story as it is. Without colours. */
@@ -86,7 +99,9 @@ async function ask({ ask }: Chapter, { chapter, seed, answer }: ChapterOptions):
   const question = ask(seed)
   if (answer === null) {
     console.log(`Question ${seed}\n\n${asked(question)}\n`)
-    return console.log(`Your answer: npx tsx chapters/${chapter}.ts --ask --seed ${seed} --answer …`)
+    return console.log(
+      `Your answer: npx tsx chapters/${chapter}.ts --ask --seed ${seed} --answer …`,
+    )
   }
   const verdict = judged(question, answer)
   if (verdict === null) return fail(`--answer: ${unclear(question, answer)}`)
@@ -114,7 +129,8 @@ async function quiz(ask: (seed: bigint) => Question, first: bigint): Promise<voi
 
 /** Says what can be answered. */
 function unclear({ choices = [] }: Question, given: string): string {
-  const found = given.trim() === '' ? 'there is no answer' : `"${given.trim()}" is not one of the answers`
+  const found =
+    given.trim() === '' ? 'there is no answer' : `"${given.trim()}" is not one of the answers`
   return `${found}. Choose ${choices.map((choice) => `"${choice}"`).join(' or ')}, or its letter.`
 }
 
@@ -123,7 +139,10 @@ async function typed(prompt: string): Promise<string | null> {
   const terminal = createInterface({ input: process.stdin, output: process.stdout })
   try {
     // Ctrl-C makes the question fail.
-    return await Promise.race([terminal.question(prompt).catch(() => null), once(terminal, 'close').then(() => null)])
+    return await Promise.race([
+      terminal.question(prompt).catch(() => null),
+      once(terminal, 'close').then(() => null),
+    ])
   } finally {
     terminal.close()
   }

@@ -38,7 +38,8 @@ export class ShellWindow {
 
   /** Waits until the shell has printed something, such as the event of a watch. */
   async prints(text: string): Promise<void> {
-    while (!this.printed.some((line) => line.includes(text))) await new Promise((resolve) => setTimeout(resolve, GLANCE))
+    while (!this.printed.some((line) => line.includes(text)))
+      await new Promise((resolve) => setTimeout(resolve, GLANCE))
   }
 
   /** Ends the session without a word. */

@@ -8,7 +8,11 @@ import { type Told, WIDTH } from './render.ts'
 
 const HELP = 'n, space, Enter: next · b, p: back · g: first · G: last · h: help · q: quit'
 /** The same beside the place in the story: in 80 columns, and in fewer. */
-const KEYS_IN_SHORT = ['n next · b back · g first · G last · h help · q quit', 'n next · b back · h help · q quit', 'h help · q quit']
+const KEYS_IN_SHORT = [
+  'n next · b back · g first · G last · h help · q quit',
+  'n next · b back · h help · q quit',
+  'h help · q quit',
+]
 /** The same with all their names. */
 const HELP_SCREEN = [
   '',
@@ -23,9 +27,33 @@ const HELP_SCREEN = [
 type Move = 'next' | 'back' | 'first' | 'last' | 'help' | 'quit'
 
 const KEYS: Readonly<Record<string, Move>> = {
-  ...{ n: 'next', ' ': 'next', '': 'next', '\r': 'next', '\n': 'next', '\u001b[B': 'next', '\u001b[C': 'next', '\u001b[6~': 'next' },
-  ...{ b: 'back', p: 'back', '\u007f': 'back', '\b': 'back', '\u001b[A': 'back', '\u001b[D': 'back', '\u001b[5~': 'back' },
-  ...{ g: 'first', '\u001b[H': 'first', '\u001bOH': 'first', '\u001b[1~': 'first', h: 'help', '?': 'help' },
+  ...{
+    n: 'next',
+    ' ': 'next',
+    '': 'next',
+    '\r': 'next',
+    '\n': 'next',
+    '\u001b[B': 'next',
+    '\u001b[C': 'next',
+    '\u001b[6~': 'next',
+  },
+  ...{
+    b: 'back',
+    p: 'back',
+    '\u007f': 'back',
+    '\b': 'back',
+    '\u001b[A': 'back',
+    '\u001b[D': 'back',
+    '\u001b[5~': 'back',
+  },
+  ...{
+    g: 'first',
+    '\u001b[H': 'first',
+    '\u001bOH': 'first',
+    '\u001b[1~': 'first',
+    h: 'help',
+    '?': 'help',
+  },
   ...{ G: 'last', '\u001b[F': 'last', '\u001bOF': 'last', '\u001b[4~': 'last' },
   ...{ q: 'quit', '\u0003': 'quit', '\u0004': 'quit', '\u001b': 'quit' },
 }
@@ -41,7 +69,9 @@ export function keysOf(typed: string): string[] {
 
 /** Lets the reader walk through a story until they quit. `tell` lays the story out for this many columns. */
 export function stepThrough(tell: (width: number) => Told, disks: DisksFilm): Promise<void> {
-  return process.stdin.isTTY && process.stdout.isTTY ? onScreen(new Steps(tell), disks) : byLines(new Steps(tell))
+  return process.stdin.isTTY && process.stdout.isTTY
+    ? onScreen(new Steps(tell), disks)
+    : byLines(new Steps(tell))
 }
 
 /** A story and a place in it. */
@@ -79,7 +109,12 @@ class Steps {
 
   go(move: Move): void {
     const last = this.told.ends.length - 1
-    const targets: Partial<Record<Move, number>> = { next: this.at + 1, back: this.at - 1, first: 0, last }
+    const targets: Partial<Record<Move, number>> = {
+      next: this.at + 1,
+      back: this.at - 1,
+      first: 0,
+      last,
+    }
     this.at = Math.max(0, Math.min(targets[move] ?? this.at, last))
   }
 
@@ -90,7 +125,8 @@ class Steps {
 
   /** The story up to this event, which is bold. */
   untilNow(): string[] {
-    const bold = (line: string) => `\u001b[1m${line.replaceAll('\u001b[0m', '\u001b[0m\u001b[1m')}\u001b[0m`
+    const bold = (line: string) =>
+      `\u001b[1m${line.replaceAll('\u001b[0m', '\u001b[0m\u001b[1m')}\u001b[0m`
     return [...this.told.lines.slice(0, this.begin), ...this.own.map(bold)]
   }
 
@@ -133,11 +169,19 @@ function onScreen(steps: Steps, disks: DisksFilm): Promise<void> {
     const room = Math.max(1, rows - 2 - (rows > 2 * below.length + 2 ? below.length : 0))
     const story = key === 'help' ? HELP_SCREEN : steps.untilNow().slice(-room)
     const blank = Array.from({ length: room - Math.min(room, story.length) }, () => '')
-    const page = [`\u001b[4m${steps.titles}\u001b[0m`, ...story, ...blank, ...below].slice(0, rows - 1)
+    const page = [`\u001b[4m${steps.titles}\u001b[0m`, ...story, ...blank, ...below].slice(
+      0,
+      rows - 1,
+    )
     const status = ` ${steps.place} `
-    const keys = key === null || key === 'help' ? keysIn(columns - status.length) : `"${key}" does nothing here · h help`
+    const keys =
+      key === null || key === 'help'
+        ? keysIn(columns - status.length)
+        : `"${key}" does nothing here · h help`
     const lines = page.map((line) => clipped(line, columns))
-    stdout.write(`\u001b[H\u001b[2J${lines.join('\r\n')}\u001b[${rows};1H${clipped(`\u001b[7m${status}\u001b[0m ${keys}`, columns)}`)
+    stdout.write(
+      `\u001b[H\u001b[2J${lines.join('\r\n')}\u001b[${rows};1H${clipped(`\u001b[7m${status}\u001b[0m ${keys}`, columns)}`,
+    )
   }
   return new Promise((resolve) => {
     const onKeys = (typed: string) => {

@@ -5,8 +5,10 @@ const OWN = 'if (votingMembers.has(sid) && sids.has(sid)) weight += weightOf(sid
 export const wrong: readonly WrongSolution[] = [
   {
     name: 'majority-of-all-weight',
-    tempts: 'Adding up all weights is simpler, and with equal groups it often gives the same answer.',
-    caughtBy: 'a set of servers is not a quorum if it wins fewer than two of the three data centres',
+    tempts:
+      'Adding up all weights is simpler, and with equal groups it often gives the same answer.',
+    caughtBy:
+      'a set of servers is not a quorum if it wins fewer than two of the three data centres',
     bodies: {
       'hierarchical.containsQuorum': `
         let all = 0
@@ -26,7 +28,8 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'half-of-the-groups',
-    tempts: 'With two data centres, it seems that one should carry on without the other. But then both could carry on separately.',
+    tempts:
+      'With two data centres, it seems that one should carry on without the other. But then both could carry on separately.',
     caughtBy: 'exactly half is not enough, either to win a group or to form a quorum',
     edits: [['return won > halfOfGroups', 'return won >= halfOfGroups && won > 0']],
   },
@@ -50,14 +53,17 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'all-groups-have-to-agree',
-    tempts: '"Every data centre must have it" sounds like the safest way. But it stops as soon as one data centre fails.',
+    tempts:
+      '"Every data centre must have it" sounds like the safest way. But it stops as soon as one data centre fails.',
     caughtBy: 'two servers from one data centre and two from another are a quorum',
     edits: [['return won > halfOfGroups', 'return won === counted.length']],
   },
   {
     name: 'one-of-each-group',
-    tempts: 'One copy in most of the data centres sounds safe, so one server seems enough to win a group.',
-    caughtBy: 'a set of servers is not a quorum if it wins fewer than two of the three data centres',
+    tempts:
+      'One copy in most of the data centres sounds safe, so one server seems enough to win a group.',
+    caughtBy:
+      'a set of servers is not a quorum if it wins fewer than two of the three data centres',
     edits: [['if (weight > half) won++', 'if (weight > 0) won++']],
   },
 ]

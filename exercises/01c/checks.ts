@@ -6,14 +6,20 @@ import type { Checks } from '../support/exercise.ts'
 const OLD = majority([1n, 2n, 3n])
 const NEW = majority([3n, 4n, 5n])
 const ONE = 'servers 1, 2 and 3 have a vote'
-const CHANGE = 'the old configuration has servers 1, 2 and 3, and the new one has servers 3, 4 and 5'
+const CHANGE =
+  'the old configuration has servers 1, 2 and 3, and the new one has servers 3, 4 and 5'
 
 export const checks: Checks = {
   'if there is only one configuration, a majority of its servers decides'() {
     for (const agreed of subsets([1n, 2n, 3n])) {
       const tracker = new SyncedLearnerTracker([OLD])
       for (const sid of agreed) tracker.ack(sid)
-      same(tracker.hasAllQuorums(), agreed.length >= 2, { given: `${ONE}; ${listed(agreed)}` }, tell)
+      same(
+        tracker.hasAllQuorums(),
+        agreed.length >= 2,
+        { given: `${ONE}; ${listed(agreed)}` },
+        tell,
+      )
     }
   },
 
@@ -21,10 +27,16 @@ export const checks: Checks = {
     for (const agreed of subsets([1n, 2n, 3n, 4n, 5n])) {
       const tracker = new SyncedLearnerTracker([OLD, NEW])
       for (const sid of agreed) tracker.ack(sid)
-      const count = (voters: readonly bigint[]) => voters.filter((sid) => agreed.includes(sid)).length
+      const count = (voters: readonly bigint[]) =>
+        voters.filter((sid) => agreed.includes(sid)).length
       const [old, next] = [count([1n, 2n, 3n]), count([3n, 4n, 5n])]
       const because = `each configuration needs 2 of its 3 votes; the old configuration has ${old}, and the new one has ${next}`
-      same(tracker.hasAllQuorums(), old >= 2 && next >= 2, { given: `${CHANGE}; ${listed(agreed)}`, because }, tell)
+      same(
+        tracker.hasAllQuorums(),
+        old >= 2 && next >= 2,
+        { given: `${CHANGE}; ${listed(agreed)}`, because },
+        tell,
+      )
     }
   },
 
@@ -34,32 +46,44 @@ export const checks: Checks = {
       same(
         tracker.ack(sid),
         true,
-        { given: `${CHANGE}; server ${sid} agrees`, because: 'this server has a vote in at least one of the two configurations' },
+        {
+          given: `${CHANGE}; server ${sid} agrees`,
+          because: 'this server has a vote in at least one of the two configurations',
+        },
         told,
       )
     }
-    same([...tracker.acks], [1n, 3n, 5n], { given: `${CHANGE}; servers 1, 3 and 5 have agreed; which servers are in acks?` })
+    same([...tracker.acks], [1n, 3n, 5n], {
+      given: `${CHANGE}; servers 1, 3 and 5 have agreed; which servers are in acks?`,
+    })
   },
 
   'if a server has no vote in any configuration, ack ignores it and returns false'() {
     const tracker = new SyncedLearnerTracker([OLD, NEW])
-    for (const sid of [6n, 7n, 0n]) same(tracker.ack(sid), false, { given: `${CHANGE}; observer ${sid} agrees` }, told)
+    for (const sid of [6n, 7n, 0n])
+      same(tracker.ack(sid), false, { given: `${CHANGE}; observer ${sid} agrees` }, told)
     same([...tracker.acks], [], {
       given: `${CHANGE}; observers 6, 7 and 0 have agreed; which servers are in acks?`,
-      because: 'acks must contain only voters, because operators can see this set and other code counts its members',
+      because:
+        'acks must contain only voters, because operators can see this set and other code counts its members',
     })
   },
 
   'if a server agrees more than once, ack returns true each time, but counts the server only once'() {
     const tracker = new SyncedLearnerTracker([OLD])
-    for (const sid of [1n, 1n, 1n]) same(tracker.ack(sid), true, { given: `${ONE}; server 1 agrees three times` }, told)
-    same([...tracker.acks], [1n], { given: `${ONE}; server 1 has agreed three times; which servers are in acks?` })
+    for (const sid of [1n, 1n, 1n])
+      same(tracker.ack(sid), true, { given: `${ONE}; server 1 agrees three times` }, told)
+    same([...tracker.acks], [1n], {
+      given: `${ONE}; server 1 has agreed three times; which servers are in acks?`,
+    })
     same(tracker.hasAllQuorums(), false, { given: `${ONE}; server 1 has agreed three times` }, tell)
   },
 }
 
 function listed(agreed: readonly bigint[]): string {
-  return agreed.length === 0 ? 'no server has agreed' : `servers that have agreed: ${agreed.join(', ')}`
+  return agreed.length === 0
+    ? 'no server has agreed'
+    : `servers that have agreed: ${agreed.join(', ')}`
 }
 
 function tell(answer: boolean): string {
@@ -67,5 +91,9 @@ function tell(answer: boolean): string {
 }
 
 function told(answer: boolean): string {
-  return answer === true ? 'counted (true)' : answer === false ? 'not counted (false)' : String(answer)
+  return answer === true
+    ? 'counted (true)'
+    : answer === false
+      ? 'not counted (false)'
+      : String(answer)
 }

@@ -7,10 +7,15 @@ import type { Checks } from '../support/exercise.ts'
 
 const PROPOSER: Sid = 7n
 const NOW = { elapsed: 0, wall: 0 }
-const BALLOTS: readonly Ballot[] = Array.from(combinations([1, 2], [1n, 2n]), ([round, proposer]) => ({ round, proposer }))
+const BALLOTS: readonly Ballot[] = Array.from(
+  combinations([1, 2], [1n, 2n]),
+  ([round, proposer]) => ({ round, proposer }),
+)
 
 /** What an acceptor is told, in one word and its numbers. */
-type Told = readonly ['prepare', ballot: Ballot] | readonly ['accept', ballot: Ballot, slot: number, value: string]
+type Told =
+  | readonly ['prepare', ballot: Ballot]
+  | readonly ['accept', ballot: Ballot, slot: number, value: string]
 
 export const checks: Checks = {
   'an acceptor promises a ballot only if that ballot is higher than any it has promised before'() {
@@ -22,7 +27,12 @@ export const checks: Checks = {
       const because = 'after an acceptor has promised a ballot, it may promise only higher ballots'
       answers([['prepare', first]], ['prepare', second], expected, because)
     }
-    answers([], ['prepare', ballot(1, 1n)], 'has promised 1.1; has accepted nothing', 'this acceptor has not promised anything yet')
+    answers(
+      [],
+      ['prepare', ballot(1, 1n)],
+      'has promised 1.1; has accepted nothing',
+      'this acceptor has not promised anything yet',
+    )
   },
 
   'an acceptor accepts any proposal whose ballot is at least as high as the promised ballot'() {
@@ -32,16 +42,32 @@ export const checks: Checks = {
         compareBallots(proposed, promised) === 0
           ? 'this is the usual case: the acceptors promise a ballot, and then the proposer uses that ballot for its proposal'
           : 'a quorum of other acceptors has promised this ballot, even though this acceptor missed the prepare message'
-      answers([['prepare', promised]], ['accept', proposed, 1, 'Ada'], `accepts Ada as decree 1 under ${formatBallot(proposed)}`, because)
+      answers(
+        [['prepare', promised]],
+        ['accept', proposed, 1, 'Ada'],
+        `accepts Ada as decree 1 under ${formatBallot(proposed)}`,
+        because,
+      )
     }
-    answers([], ['accept', ballot(1, 1n), 1, 'Ada'], 'accepts Ada as decree 1 under 1.1', 'this acceptor has not promised anything yet')
+    answers(
+      [],
+      ['accept', ballot(1, 1n), 1, 'Ada'],
+      'accepts Ada as decree 1 under 1.1',
+      'this acceptor has not promised anything yet',
+    )
   },
 
   'an acceptor refuses a proposal if it has promised a higher ballot'() {
     for (const [promised, proposed] of combinations(BALLOTS, BALLOTS)) {
       if (compareBallots(proposed, promised) >= 0) continue
-      const because = 'this acceptor told another proposer that it had accepted nothing, and that proposer relies on this answer'
-      answers([['prepare', promised]], ['accept', proposed, 1, 'Ada'], `refuses, because it has promised ${formatBallot(promised)}`, because)
+      const because =
+        'this acceptor told another proposer that it had accepted nothing, and that proposer relies on this answer'
+      answers(
+        [['prepare', promised]],
+        ['accept', proposed, 1, 'Ada'],
+        `refuses, because it has promised ${formatBallot(promised)}`,
+        because,
+      )
     }
   },
 
@@ -53,8 +79,18 @@ export const checks: Checks = {
       'refuses, because it has promised 2.1',
       'this acceptor has already accepted a value under ballot 2.1, which is higher than 1.2',
     )
-    answers(before, ['accept', ballot(1, 2n), 1, 'Ben'], 'refuses, because it has promised 2.1', 'Ada may already have been chosen under 2.1')
-    answers(before, ['accept', ballot(1, 2n), 2, 'Ben'], 'refuses, because it has promised 2.1', 'a promise holds for all decrees')
+    answers(
+      before,
+      ['accept', ballot(1, 2n), 1, 'Ben'],
+      'refuses, because it has promised 2.1',
+      'Ada may already have been chosen under 2.1',
+    )
+    answers(
+      before,
+      ['accept', ballot(1, 2n), 2, 'Ben'],
+      'refuses, because it has promised 2.1',
+      'a promise holds for all decrees',
+    )
   },
 
   'when an acceptor makes a promise, it reports its last accepted proposal for each decree'() {
@@ -62,7 +98,12 @@ export const checks: Checks = {
     const ben: Told = ['accept', ballot(2, 1n), 1, 'Ben']
     const cleo: Told = ['accept', ballot(1, 2n), 2, 'Cleo']
     const next: Told = ['prepare', ballot(3, 1n)]
-    answers([ada], next, 'has promised 3.1; has accepted Ada as decree 1 under 1.1', 'this acceptor has accepted Ada')
+    answers(
+      [ada],
+      next,
+      'has promised 3.1; has accepted Ada as decree 1 under 1.1',
+      'this acceptor has accepted Ada',
+    )
     answers(
       [ada, ben],
       next,
@@ -85,20 +126,33 @@ export const checks: Checks = {
 
   'an acceptor holds back each answer until the necessary records are on disk'() {
     const state = acceptor()
-    const given = 'an acceptor writes two records: one to promise ballot 1.1, and one to accept Ada under that ballot'
-    const sent = [...tell(state, ['prepare', ballot(1, 1n)]), ...tell(state, ['accept', ballot(1, 1n), 1, 'Ada'])]
+    const given =
+      'an acceptor writes two records: one to promise ballot 1.1, and one to accept Ada under that ballot'
+    const sent = [
+      ...tell(state, ['prepare', ballot(1, 1n)]),
+      ...tell(state, ['accept', ballot(1, 1n), 1, 'Ada']),
+    ]
     same(sends(sent), [], {
       given: `${given}; nothing is on the disk yet`,
       because: 'if the power failed now, the acceptor would forget what it had promised',
     })
-    same(flushed(state, 0), [], { given: `${given}; the disk reports that no record has been written yet` })
+    same(flushed(state, 0), [], {
+      given: `${given}; the disk reports that no record has been written yet`,
+    })
     same(flushed(state, 1), ['to server 7: has promised 1.1; has accepted nothing'], {
       given: `${given}; the disk reports that the first record has been written`,
     })
-    same(flushed(state, 2), ['to server 8: accepts Ada as decree 1 under 1.1', 'to server 9: accepts Ada as decree 1 under 1.1'], {
-      given: `${given}; the first record was already on the disk, and now the second is too`,
-      because: 'the acceptor must tell both learners (servers 8 and 9) what it has accepted',
-    })
+    same(
+      flushed(state, 2),
+      [
+        'to server 8: accepts Ada as decree 1 under 1.1',
+        'to server 9: accepts Ada as decree 1 under 1.1',
+      ],
+      {
+        given: `${given}; the first record was already on the disk, and now the second is too`,
+        because: 'the acceptor must tell both learners (servers 8 and 9) what it has accepted',
+      },
+    )
     same(flushed(state, 2), [], {
       given: `${given}; the disk reports again that both records have been written`,
       because: 'these answers have already been sent',
@@ -109,7 +163,9 @@ export const checks: Checks = {
       ['accept', ballot(1, 1n), 1, 'Ada'],
     ] as const)
       tell(other, told)
-    same(flushed(other, 2).length, 3, { given: `${given}; both records reach the disk at the same time; how many messages does the acceptor send?` })
+    same(flushed(other, 2).length, 3, {
+      given: `${given}; both records reach the disk at the same time; how many messages does the acceptor send?`,
+    })
   },
 
   'after a restart, an acceptor remembers everything'() {
@@ -129,7 +185,10 @@ export const checks: Checks = {
         ...steps.map(draw),
         `then it loses power, restarts from its log, and gets one more message: ${draw(question)}`,
       ]
-      same(answerOf(back, question), expected, { given, because: 'an acceptor must keep its promises even after a restart' })
+      same(answerOf(back, question), expected, {
+        given,
+        because: 'an acceptor must keep its promises even after a restart',
+      })
     }
   },
 }
@@ -146,20 +205,29 @@ function acceptor(): AcceptorState {
 function answers(before: readonly Told[], question: Told, expected: string, because: string): void {
   const state = acceptor()
   for (const told of before) answerOf(state, told)
-  const given = [...before.map((told, i) => `${i + 1}. ${draw(told)}`), `${before.length + 1}. ${draw(question)}: how does the acceptor answer?`]
+  const given = [
+    ...before.map((told, i) => `${i + 1}. ${draw(told)}`),
+    `${before.length + 1}. ${draw(question)}: how does the acceptor answer?`,
+  ]
   same(answerOf(state, question), expected, { given, because })
 }
 
 /** What it says, once everything is on the disk. An old answer that it repeats is there too. */
 function answerOf(state: AcceptorState, told: Told): string {
-  const effects = [...tell(state, told), ...stepAcceptor(state, { kind: 'flushed', count: state.written }, NOW)]
-  const said = new Set(effects.flatMap((effect) => (effect.kind === 'send' ? [describe(effect.message)] : [])))
+  const effects = [
+    ...tell(state, told),
+    ...stepAcceptor(state, { kind: 'flushed', count: state.written }, NOW),
+  ]
+  const said = new Set(
+    effects.flatMap((effect) => (effect.kind === 'send' ? [describe(effect.message)] : [])),
+  )
   return [...said].join('; then ') || 'nothing'
 }
 
 function tell(state: AcceptorState, told: Told): readonly PaxosEffect[] {
   const [kind, one, slot = 1, value = ''] = told
-  const message: PaxosMessage = kind === 'prepare' ? { kind, ballot: one, from: 1 } : { kind, ballot: one, slot, value }
+  const message: PaxosMessage =
+    kind === 'prepare' ? { kind, ballot: one, from: 1 } : { kind, ballot: one, slot, value }
   const event: PaxosEvent = { kind: 'message', from: PROPOSER, message }
   return stepAcceptor(state, event, NOW)
 }
@@ -169,7 +237,9 @@ function flushed(state: AcceptorState, count: number): string[] {
 }
 
 function sends(effects: readonly PaxosEffect[]): string[] {
-  return effects.flatMap((effect) => (effect.kind === 'send' ? [`to server ${effect.to}: ${describe(effect.message)}`] : []))
+  return effects.flatMap((effect) =>
+    effect.kind === 'send' ? [`to server ${effect.to}: ${describe(effect.message)}`] : [],
+  )
 }
 
 function records(effects: readonly PaxosEffect[]): PaxosRecord[] {
@@ -177,13 +247,20 @@ function records(effects: readonly PaxosEffect[]): PaxosRecord[] {
 }
 
 function describe(message: PaxosMessage): string {
-  if (message.kind === 'reject') return `refuses, because it has promised ${formatBallot(message.promised)}`
-  if (message.kind === 'accepted') return `accepts ${message.value} as decree ${message.slot} under ${formatBallot(message.ballot)}`
+  if (message.kind === 'reject')
+    return `refuses, because it has promised ${formatBallot(message.promised)}`
+  if (message.kind === 'accepted')
+    return `accepts ${message.value} as decree ${message.slot} under ${formatBallot(message.ballot)}`
   if (message.kind !== 'promise') return message.kind
-  const accepted = [...message.accepted].map(([slot, proposal]) => `${proposal.value} as decree ${slot} under ${formatBallot(proposal.ballot)}`)
+  const accepted = [...message.accepted].map(
+    ([slot, proposal]) =>
+      `${proposal.value} as decree ${slot} under ${formatBallot(proposal.ballot)}`,
+  )
   return `has promised ${formatBallot(message.ballot)}; ${accepted.length === 0 ? 'has accepted nothing' : `has accepted ${accepted.join(' and ')}`}`
 }
 
 function draw([kind, one, slot = 1, value = '']: Told): string {
-  return kind === 'prepare' ? `prepare ${formatBallot(one)}` : `accept ${value} as decree ${slot} under ${formatBallot(one)}`
+  return kind === 'prepare'
+    ? `prepare ${formatBallot(one)}`
+    : `accept ${value} as decree ${slot} under ${formatBallot(one)}`
 }

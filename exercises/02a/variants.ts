@@ -3,36 +3,45 @@ import type { RightSolution, WrongSolution } from '../support/exercise.ts'
 const PROMISE = 'return compareBallots(ballot, promised) > 0'
 const ACCEPT = 'return compareBallots(ballot, promised) >= 0'
 const PROMISED = 'state.promised = record.ballot'
-const STORE = "if (record.kind === 'accepted') state.accepted.set(record.slot, { ballot: record.ballot, value: record.value })"
+const STORE =
+  "if (record.kind === 'accepted') state.accepted.set(record.slot, { ballot: record.ballot, value: record.value })"
 
 export const wrong: readonly WrongSolution[] = [
   {
     name: 'promises-by-round',
-    tempts: 'The round looks like the whole ballot number. But two proposers can use the same round.',
-    caughtBy: 'an acceptor promises a ballot only if that ballot is higher than any it has promised before',
+    tempts:
+      'The round looks like the whole ballot number. But two proposers can use the same round.',
+    caughtBy:
+      'an acceptor promises a ballot only if that ballot is higher than any it has promised before',
     edits: [[PROMISE, 'return promised === null || ballot.round > promised.round']],
   },
   {
     name: 'promises-the-same-again',
     tempts: '"Not lower" sounds like the right rule for both promising and accepting.',
-    caughtBy: 'an acceptor promises a ballot only if that ballot is higher than any it has promised before',
+    caughtBy:
+      'an acceptor promises a ballot only if that ballot is higher than any it has promised before',
     edits: [[PROMISE, ACCEPT]],
   },
   {
     name: 'accepts-only-what-it-promised',
-    tempts: 'The acceptor has promised only ballot 1. But a quorum of others may have promised ballot 2, and the proposer may need this acceptor.',
-    caughtBy: 'an acceptor accepts any proposal whose ballot is at least as high as the promised ballot',
+    tempts:
+      'The acceptor has promised only ballot 1. But a quorum of others may have promised ballot 2, and the proposer may need this acceptor.',
+    caughtBy:
+      'an acceptor accepts any proposal whose ballot is at least as high as the promised ballot',
     edits: [[ACCEPT, 'return promised === null || compareBallots(ballot, promised) === 0']],
   },
   {
     name: 'accepts-above-only',
-    tempts: 'It is tempting to reuse the rule for promises. But then the acceptor refuses the ballot that it has promised.',
-    caughtBy: 'an acceptor accepts any proposal whose ballot is at least as high as the promised ballot',
+    tempts:
+      'It is tempting to reuse the rule for promises. But then the acceptor refuses the ballot that it has promised.',
+    caughtBy:
+      'an acceptor accepts any proposal whose ballot is at least as high as the promised ballot',
     edits: [[ACCEPT, PROMISE]],
   },
   {
     name: 'free-until-it-has-accepted',
-    tempts: 'A promise seems to be about the future, so the first proposal that comes may be accepted, whatever was promised to others.',
+    tempts:
+      'A promise seems to be about the future, so the first proposal that comes may be accepted, whatever was promised to others.',
     caughtBy: 'an acceptor refuses a proposal if it has promised a higher ballot',
     edits: [
       [
@@ -50,33 +59,44 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'the-first-acceptance-stays',
-    tempts: '"Accepted" sounds final. But an accepted value may not have been chosen, and a higher ballot always carries any chosen value.',
-    caughtBy: 'when an acceptor makes a promise, it reports its last accepted proposal for each decree',
-    edits: [[STORE, STORE.replace("'accepted')", "'accepted' && !state.accepted.has(record.slot))")]],
+    tempts:
+      '"Accepted" sounds final. But an accepted value may not have been chosen, and a higher ballot always carries any chosen value.',
+    caughtBy:
+      'when an acceptor makes a promise, it reports its last accepted proposal for each decree',
+    edits: [
+      [STORE, STORE.replace("'accepted')", "'accepted' && !state.accepted.has(record.slot))")],
+    ],
   },
   {
     name: 'one-decree-at-a-time',
     tempts: 'The last acceptance is all that single-decree Paxos asks for. A log has many decrees.',
-    caughtBy: 'when an acceptor makes a promise, it reports its last accepted proposal for each decree',
+    caughtBy:
+      'when an acceptor makes a promise, it reports its last accepted proposal for each decree',
     edits: [[STORE, `if (record.kind === 'accepted') state.accepted.clear()\n  ${STORE}`]],
   },
   {
     name: 'a-promise-wipes-the-slate',
     tempts: 'A new ballot looks like a fresh start.',
-    caughtBy: 'when an acceptor makes a promise, it reports its last accepted proposal for each decree',
+    caughtBy:
+      'when an acceptor makes a promise, it reports its last accepted proposal for each decree',
     edits: [[STORE, `if (record.kind === 'promised') state.accepted.clear()\n  ${STORE}`]],
   },
   {
     name: 'one-flush-frees-all',
-    tempts: 'A report from the disk seems to cover all the records. That is true only if one record is written at a time.',
+    tempts:
+      'A report from the disk seems to cover all the records. That is true only if one record is written at a time.',
     caughtBy: 'an acceptor holds back each answer until the necessary records are on disk',
     edits: [
-      ['const ready = unsaid.splice(0, unsaid.filter(({ after }) => after <= count).length)', 'const ready = count > 0 ? unsaid.splice(0) : []'],
+      [
+        'const ready = unsaid.splice(0, unsaid.filter(({ after }) => after <= count).length)',
+        'const ready = count > 0 ? unsaid.splice(0) : []',
+      ],
     ],
   },
   {
     name: 'says-it-again',
-    tempts: 'It is easy to find the ready answers but forget to remove them. They are then sent again after each flush.',
+    tempts:
+      'It is easy to find the ready answers but forget to remove them. They are then sent again after each flush.',
     caughtBy: 'an acceptor holds back each answer until the necessary records are on disk',
     edits: [
       [
@@ -124,5 +144,6 @@ export const right: readonly RightSolution[] = [
 ]
 
 export const equivalent = {
-  "record.kind === 'accepted' → true": 'A promise has no decree, and an entry without a decree is never reported.',
+  "record.kind === 'accepted' → true":
+    'A promise has no decree, and an entry without a decree is never reported.',
 }

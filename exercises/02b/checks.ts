@@ -15,12 +15,20 @@ export const checks: Checks = {
 
   'if even one acceptor reports a value, the proposer must not choose its own'() {
     for (const reports of permutations([null, null, proposal(1, 1n, 'Ada')])) {
-      finds(reports, 'Ada under 1.1', 'Ada may have been chosen: if there are five acceptors, the other two may also have accepted Ada')
+      finds(
+        reports,
+        'Ada under 1.1',
+        'Ada may have been chosen: if there are five acceptors, the other two may also have accepted Ada',
+      )
     }
   },
 
   'the report with the highest ballot wins, even if another value is reported more often'() {
-    for (const reports of permutations([proposal(1, 1n, 'Ada'), proposal(1, 1n, 'Ada'), proposal(2, 1n, 'Ben')])) {
+    for (const reports of permutations([
+      proposal(1, 1n, 'Ada'),
+      proposal(1, 1n, 'Ada'),
+      proposal(2, 1n, 'Ben'),
+    ])) {
       finds(
         reports,
         'Ben under 2.1',
@@ -32,8 +40,16 @@ export const checks: Checks = {
   },
 
   'in the same round, the ballot with the higher proposer number wins'() {
-    for (const reports of permutations([proposal(1, 1n, 'Ada'), proposal(1, 3n, 'Cleo'), proposal(1, 2n, 'Ben')])) {
-      finds(reports, 'Cleo under 1.3', 'all three ballots are in round 1, so the proposer number decides: 1.1 < 1.2 < 1.3')
+    for (const reports of permutations([
+      proposal(1, 1n, 'Ada'),
+      proposal(1, 3n, 'Cleo'),
+      proposal(1, 2n, 'Ben'),
+    ])) {
+      finds(
+        reports,
+        'Cleo under 1.3',
+        'all three ballots are in round 1, so the proposer number decides: 1.1 < 1.2 < 1.3',
+      )
     }
     for (const reports of permutations([proposal(1, 3n, 'Cleo'), proposal(2, 1n, 'Ada')]))
       finds(reports, 'Ada under 2.1', 'the rounds are compared first, and then the proposers')
@@ -85,11 +101,17 @@ function proposal(round: number, proposer: bigint, value: string): Proposal {
   return { ballot: { round, proposer }, value }
 }
 
-function finds(reports: readonly (Proposal | null)[], expected: string | null, because: string): void {
+function finds(
+  reports: readonly (Proposal | null)[],
+  expected: string | null,
+  because: string,
+): void {
   const given = reports.length === 0 ? 'no reports' : [`reports  ${reports.map(tell).join(', ')}`]
   const found = highestAccepted(reports)
   const answer = found === null || found === undefined ? found : tell(found)
-  same<unknown>(answer, expected, { given, because }, (one) => (one === null ? 'the proposer may choose its own value' : String(one)))
+  same<unknown>(answer, expected, { given, because }, (one) =>
+    one === null ? 'the proposer may choose its own value' : String(one),
+  )
 }
 
 function tell(report: Proposal | null): string {

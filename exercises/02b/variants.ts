@@ -5,8 +5,10 @@ const COMPARED = 'compareBallots(report.ballot, highest?.ballot ?? null) > 0'
 export const wrong: readonly WrongSolution[] = [
   {
     name: 'what-most-of-them-say',
-    tempts: 'Quorums are majorities, so the value that most of them report seems to be the one that was chosen.',
-    caughtBy: 'the report with the highest ballot wins, even if another value is reported more often',
+    tempts:
+      'Quorums are majorities, so the value that most of them report seems to be the one that was chosen.',
+    caughtBy:
+      'the report with the highest ballot wins, even if another value is reported more often',
     bodies: {
       highestAccepted: `
         const all = [...reports].filter((report) => report !== null)
@@ -16,7 +18,8 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'only-what-a-majority-says',
-    tempts: 'A chosen value needs a majority, so a single report seems too little. But the other acceptors with that value may be down.',
+    tempts:
+      'A chosen value needs a majority, so a single report seems too little. But the other acceptors with that value may be down.',
     caughtBy: 'if even one acceptor reports a value, the proposer must not choose its own',
     bodies: {
       highestAccepted: `
@@ -27,31 +30,42 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'one-nothing-is-freedom',
-    tempts: 'If one acceptor has accepted nothing, it seems that nothing was chosen. But a quorum does not need every acceptor.',
+    tempts:
+      'If one acceptor has accepted nothing, it seems that nothing was chosen. But a quorum does not need every acceptor.',
     caughtBy: 'if even one acceptor reports a value, the proposer must not choose its own',
-    edits: [['let highest: Proposal | null = null', 'let highest: Proposal | null = null\n  if ([...reports].includes(null)) return null']],
+    edits: [
+      [
+        'let highest: Proposal | null = null',
+        'let highest: Proposal | null = null\n  if ([...reports].includes(null)) return null',
+      ],
+    ],
   },
   {
     name: 'the-first-report',
-    tempts: 'Whatever was accepted must be the chosen value, so all reports are thought to be equal.',
-    caughtBy: 'the report with the highest ballot wins, even if another value is reported more often',
+    tempts:
+      'Whatever was accepted must be the chosen value, so all reports are thought to be equal.',
+    caughtBy:
+      'the report with the highest ballot wins, even if another value is reported more often',
     edits: [[COMPARED, 'highest === null']],
   },
   {
     name: 'the-last-report',
     tempts: 'The last answer is thought to be the newest. It is only the slowest.',
-    caughtBy: 'the report with the highest ballot wins, even if another value is reported more often',
+    caughtBy:
+      'the report with the highest ballot wins, even if another value is reported more often',
     edits: [[COMPARED, 'true']],
   },
   {
     name: 'the-oldest-proposal',
     tempts: 'First come, first served: the value that was accepted first should win.',
-    caughtBy: 'the report with the highest ballot wins, even if another value is reported more often',
+    caughtBy:
+      'the report with the highest ballot wins, even if another value is reported more often',
     edits: [[COMPARED, '(highest === null || compareBallots(report.ballot, highest.ballot) < 0)']],
   },
   {
     name: 'by-round-alone',
-    tempts: 'The round looks like the whole ballot number. But two proposers can use the same round.',
+    tempts:
+      'The round looks like the whole ballot number. But two proposers can use the same round.',
     caughtBy: 'in the same round, the ballot with the higher proposer number wins',
     edits: [[COMPARED, 'report.ballot.round > (highest?.ballot.round ?? 0)']],
   },
@@ -62,7 +76,8 @@ export const right: readonly RightSolution[] = [
     name: 'sorted',
     how: 'It sorts all reports by their ballots. The last one is the answer.',
     bodies: {
-      highestAccepted: 'return [...reports].sort((a, b) => compareBallots(a?.ballot ?? null, b?.ballot ?? null)).at(-1) ?? null',
+      highestAccepted:
+        'return [...reports].sort((a, b) => compareBallots(a?.ballot ?? null, b?.ballot ?? null)).at(-1) ?? null',
     },
   },
   {

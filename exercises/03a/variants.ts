@@ -1,6 +1,7 @@
 import type { RightSolution, WrongSolution } from '../support/exercise.ts'
 
-const BY_EPOCH = 'if (candidate.peerEpoch !== current.peerEpoch) return candidate.peerEpoch > current.peerEpoch'
+const BY_EPOCH =
+  'if (candidate.peerEpoch !== current.peerEpoch) return candidate.peerEpoch > current.peerEpoch'
 const BY_ZXID = 'if (candidate.zxid !== current.zxid) return candidate.zxid > current.zxid'
 const BY_SID = 'return candidate.leader > current.leader'
 const WEIGHT = 'if (verifier.weightOf(candidate.leader) === 0) return false'
@@ -27,7 +28,8 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'each-part-may-win',
-    tempts: 'Three conditions joined by "or" read like the rule; a candidate with the larger sid then wins against a longer log.',
+    tempts:
+      'Three conditions joined by "or" read like the rule; a candidate with the larger sid then wins against a longer log.',
     caughtBy: 'a vote with a later epoch wins, even against a vote with a longer log',
     bodies: {
       supersedes: `
@@ -40,11 +42,17 @@ export const wrong: readonly WrongSolution[] = [
     name: 'sid-before-zxid',
     tempts: 'A chosen machine as the leader: the sid looks like a priority.',
     caughtBy: 'in the same epoch, the vote with the longer log wins',
-    edits: [[BY_ZXID, 'if (candidate.leader !== current.leader) return candidate.leader > current.leader']],
+    edits: [
+      [
+        BY_ZXID,
+        'if (candidate.leader !== current.leader) return candidate.leader > current.leader',
+      ],
+    ],
   },
   {
     name: 'equal-is-better',
-    tempts: '"At least as good" sounds harmless. Each equal vote is then adopted and sent to everybody again, for ever.',
+    tempts:
+      '"At least as good" sounds harmless. Each equal vote is then adopted and sent to everybody again, for ever.',
     caughtBy: 'if two votes are equal, neither is better',
     edits: [[BY_SID, 'return candidate.leader >= current.leader']],
     visibleWithin: 1,
@@ -63,7 +71,8 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'no-tie-break',
-    tempts: 'With equal logs it does not matter who leads, so nobody is preferred; and then each server stays with its own vote.',
+    tempts:
+      'With equal logs it does not matter who leads, so nobody is preferred; and then each server stays with its own vote.',
     caughtBy: 'if two votes have the same epoch and zxid, the higher server number wins',
     edits: [[BY_SID, 'return false']],
     visibleWithin: 1,

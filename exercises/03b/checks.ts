@@ -5,26 +5,66 @@ import { majority } from '../../src/quorum/index.ts'
 import { combinations, same } from '../support/check.ts'
 import type { Checks } from '../support/exercise.ts'
 
-const BASE: Vote = { leader: 3n, zxid: makeZxid(1n, 7n), electionEpoch: 4n, peerEpoch: 1n, state: 'LOOKING', version: 2 }
+const BASE: Vote = {
+  leader: 3n,
+  zxid: makeZxid(1n, 7n),
+  electionEpoch: 4n,
+  peerEpoch: 1n,
+  state: 'LOOKING',
+  version: 2,
+}
 const SETTLED = ['FOLLOWING', 'LEADING'] as const
 
 export const checks: Checks = {
   'votes for different leaders are never the same'() {
-    for (const [a, b, va, vb] of combinations(['LOOKING', ...SETTLED] as const, ['LOOKING', ...SETTLED] as const, [0, 2], [0, 2])) {
-      compares({ ...BASE, state: a, version: va }, { ...BASE, state: b, version: vb, leader: 2n }, false, 'the votes name different leaders')
+    for (const [a, b, va, vb] of combinations(
+      ['LOOKING', ...SETTLED] as const,
+      ['LOOKING', ...SETTLED] as const,
+      [0, 2],
+      [0, 2],
+    )) {
+      compares(
+        { ...BASE, state: a, version: va },
+        { ...BASE, state: b, version: vb, leader: 2n },
+        false,
+        'the votes name different leaders',
+      )
     }
   },
 
   'if either voter is LOOKING, the leader, zxid, round and epoch must all match'() {
-    for (const [a, b] of combinations(['LOOKING', 'FOLLOWING'] as const, ['LOOKING', 'LEADING'] as const)) {
+    for (const [a, b] of combinations(
+      ['LOOKING', 'FOLLOWING'] as const,
+      ['LOOKING', 'LEADING'] as const,
+    )) {
       if (a !== 'LOOKING' && b !== 'LOOKING') continue
       const one: Vote = { ...BASE, state: a }
-      compares(one, { ...one, state: b }, true, 'both votes have the same leader, zxid, round and epoch')
-      compares(one, { ...one, state: b, electionEpoch: 5n }, false, 'the votes belong to different rounds, and the leader may have died in between')
+      compares(
+        one,
+        { ...one, state: b },
+        true,
+        'both votes have the same leader, zxid, round and epoch',
+      )
+      compares(
+        one,
+        { ...one, state: b, electionEpoch: 5n },
+        false,
+        'the votes belong to different rounds, and the leader may have died in between',
+      )
       compares(one, { ...one, state: b, zxid: makeZxid(1n, 8n) }, false, 'the zxids differ')
       compares(one, { ...one, state: b, peerEpoch: 2n }, false, 'the epochs differ')
-      compares({ ...one, version: 0 }, { ...one, state: b, version: 2 }, true, 'the version does not matter if one of the voters is LOOKING')
-      compares({ ...one, version: 0 }, { ...one, state: b, version: 2, zxid: 1n }, false, 'the zxids differ')
+      compares(
+        { ...one, version: 0 },
+        { ...one, state: b, version: 2 },
+        true,
+        'the version does not matter if one of the voters is LOOKING',
+      )
+      compares(
+        { ...one, version: 0 },
+        { ...one, state: b, version: 2, zxid: 1n },
+        false,
+        'the zxids differ',
+      )
     }
   },
 
@@ -32,8 +72,18 @@ export const checks: Checks = {
     for (const [a, b, version] of combinations(SETTLED, SETTLED, [0, 1, 2])) {
       const one: Vote = { ...BASE, state: a, version }
       const joinedLater: Vote = { ...one, state: b, electionEpoch: 9n, zxid: makeZxid(1n, 200n) }
-      compares(one, joinedLater, true, 'the leader and the epoch match, so it does not matter that one voter joined in a later round')
-      compares(one, { ...joinedLater, peerEpoch: 2n }, false, 'the leader is the same, but the epochs differ, so one of the votes is out of date')
+      compares(
+        one,
+        joinedLater,
+        true,
+        'the leader and the epoch match, so it does not matter that one voter joined in a later round',
+      )
+      compares(
+        one,
+        { ...joinedLater, peerEpoch: 2n },
+        false,
+        'the leader is the same, but the epochs differ, so one of the votes is out of date',
+      )
     }
   },
 
@@ -101,10 +151,14 @@ export const checks: Checks = {
     const votes = new Map([1n, 3n, 4n].map((sid) => [sid, BASE]))
     const one = countVotes(votes, BASE, [majority([1n, 2n, 3n])]).hasAllQuorums()
     same(one, true, { given: 'servers 1, 3 and 4 agree; the configuration is {1, 2, 3}' })
-    const two = countVotes(votes, BASE, [majority([1n, 2n, 3n]), majority([4n, 5n, 6n])]).hasAllQuorums()
+    const two = countVotes(votes, BASE, [
+      majority([1n, 2n, 3n]),
+      majority([4n, 5n, 6n]),
+    ]).hasAllQuorums()
     same(two, false, {
       given: 'servers 1, 3 and 4 agree; the two configurations are {1, 2, 3} and {4, 5, 6}',
-      because: 'in the second configuration, only server 4 agrees, and one server out of three is not a quorum',
+      because:
+        'in the second configuration, only server 4 agrees, and one server out of three is not a quorum',
     })
   },
 }
@@ -121,7 +175,9 @@ function counts(votes: readonly (readonly [bigint, Vote])[], expected: readonly 
     `         ${tell(BASE)}`,
     ...votes.map(([sid, vote]) => `server ${sid} ${tell(vote)}`),
   ]
-  same([...countVotes(new Map(votes), BASE, [majority([1n, 2n, 3n, 4n, 5n])]).acks], expected, { given })
+  same([...countVotes(new Map(votes), BASE, [majority([1n, 2n, 3n, 4n, 5n])]).acks], expected, {
+    given,
+  })
 }
 
 function tell({ leader, zxid, electionEpoch, peerEpoch, state, version }: Vote): string {

@@ -1,12 +1,14 @@
 import type { RightSolution, WrongSolution } from '../support/exercise.ts'
 
-const LOOKING = 'return a.zxid === b.zxid && a.electionEpoch === b.electionEpoch && a.peerEpoch === b.peerEpoch'
+const LOOKING =
+  'return a.zxid === b.zxid && a.electionEpoch === b.electionEpoch && a.peerEpoch === b.peerEpoch'
 const VERSIONS = 'return a.version > 0 === b.version > 0 ? a.peerEpoch === b.peerEpoch : true'
 
 export const wrong: readonly WrongSolution[] = [
   {
     name: 'the-leader-alone',
-    tempts: 'A vote is for somebody. That it was cast for an earlier leadership of the same server shows only after a restart (ZOOKEEPER-975).',
+    tempts:
+      'A vote is for somebody. That it was cast for an earlier leadership of the same server shows only after a restart (ZOOKEEPER-975).',
     caughtBy: 'if either voter is LOOKING, the leader, zxid, round and epoch must all match',
     bodies: { sameVote: 'return a.leader === b.leader' },
   },
@@ -15,49 +17,72 @@ export const wrong: readonly WrongSolution[] = [
     tempts:
       'The strict comparison seems to be the safe one. A server that comes late never finds two members that quote the same election (ZOOKEEPER-1732).',
     caughtBy: 'if both voters have a leader, only the leaders and their epochs are compared',
-    bodies: { sameVote: 'return a.leader === b.leader && a.zxid === b.zxid && a.electionEpoch === b.electionEpoch && a.peerEpoch === b.peerEpoch' },
+    bodies: {
+      sameVote:
+        'return a.leader === b.leader && a.zxid === b.zxid && a.electionEpoch === b.electionEpoch && a.peerEpoch === b.peerEpoch',
+    },
   },
   {
     name: 'both-looking',
-    tempts: 'LOOKING and settled votes are kept in two sets, so it seems enough to be strict when both are LOOKING.',
+    tempts:
+      'LOOKING and settled votes are kept in two sets, so it seems enough to be strict when both are LOOKING.',
     caughtBy: 'if either voter is LOOKING, the leader, zxid, round and epoch must all match',
-    edits: [["if (a.state === 'LOOKING' || b.state === 'LOOKING') {", "if (a.state === 'LOOKING' && b.state === 'LOOKING') {"]],
+    edits: [
+      [
+        "if (a.state === 'LOOKING' || b.state === 'LOOKING') {",
+        "if (a.state === 'LOOKING' && b.state === 'LOOKING') {",
+      ],
+    ],
   },
   {
     name: 'round-forgotten',
-    tempts: 'Votes of older rounds have been dropped before, so the round seems to be equal anyway.',
+    tempts:
+      'Votes of older rounds have been dropped before, so the round seems to be equal anyway.',
     caughtBy: 'if either voter is LOOKING, the leader, zxid, round and epoch must all match',
     edits: [[LOOKING, 'return a.zxid === b.zxid && a.peerEpoch === b.peerEpoch']],
   },
   {
     name: 'epoch-forgotten',
-    tempts: 'The zxid has the epoch in it. That of the vote is the one the server has entered, which may be later.',
+    tempts:
+      'The zxid has the epoch in it. That of the vote is the one the server has entered, which may be later.',
     caughtBy: 'if either voter is LOOKING, the leader, zxid, round and epoch must all match',
     edits: [[LOOKING, 'return a.zxid === b.zxid && a.electionEpoch === b.electionEpoch']],
   },
   {
     name: 'versions-must-be-equal',
-    tempts: 'Comparing versions for equality is the first thing that comes to mind; what matters is whether there is one.',
-    caughtBy: 'the epochs are ignored if both voters have a leader and exactly one vote has version 0',
+    tempts:
+      'Comparing versions for equality is the first thing that comes to mind; what matters is whether there is one.',
+    caughtBy:
+      'the epochs are ignored if both voters have a leader and exactly one vote has version 0',
     edits: [[VERSIONS, 'return a.version === b.version && a.peerEpoch === b.peerEpoch']],
   },
   {
     name: 'old-servers-taken-at-their-word',
-    tempts: 'The epoch is in both votes, so it is compared. During a rolling upgrade old and new servers then never agree (ZOOKEEPER-1805).',
-    caughtBy: 'the epochs are ignored if both voters have a leader and exactly one vote has version 0',
+    tempts:
+      'The epoch is in both votes, so it is compared. During a rolling upgrade old and new servers then never agree (ZOOKEEPER-1805).',
+    caughtBy:
+      'the epochs are ignored if both voters have a leader and exactly one vote has version 0',
     edits: [[VERSIONS, 'return a.peerEpoch === b.peerEpoch']],
   },
   {
     name: 'counts-all-who-voted',
     tempts: 'A quorum has voted, and it is easily forgotten to ask for whom.',
     caughtBy: 'only the voters that agree with the given vote are counted',
-    edits: [['if (sameVote(vote, cast)) tracker.ack(sid)', 'if (cast !== undefined) tracker.ack(sid)']],
+    edits: [
+      ['if (sameVote(vote, cast)) tracker.ack(sid)', 'if (cast !== undefined) tracker.ack(sid)'],
+    ],
   },
   {
     name: 'counts-the-candidate',
-    tempts: 'The vote names a leader, and it is the leader that is acknowledged, instead of the voter.',
+    tempts:
+      'The vote names a leader, and it is the leader that is acknowledged, instead of the voter.',
     caughtBy: 'only the voters that agree with the given vote are counted',
-    edits: [['if (sameVote(vote, cast)) tracker.ack(sid)', 'if (sameVote(vote, cast)) tracker.ack(sid > 0n ? cast.leader : sid)']],
+    edits: [
+      [
+        'if (sameVote(vote, cast)) tracker.ack(sid)',
+        'if (sameVote(vote, cast)) tracker.ack(sid > 0n ? cast.leader : sid)',
+      ],
+    ],
     visibleWithin: 1,
   },
 ]

@@ -35,18 +35,53 @@ export const checks: Checks = {
 
   'a server is not accepted as the leader if it reports a role other than LEADING'() {
     for (const state of ['LOOKING', 'FOLLOWING', 'OBSERVING'] as const) {
-      believes({ 2: 'FOLLOWING', 3: state, 4: 'FOLLOWING' }, 3n, 5n, ME, false, `server 3 itself says that it is ${state}`)
+      believes(
+        { 2: 'FOLLOWING', 3: state, 4: 'FOLLOWING' },
+        3n,
+        5n,
+        ME,
+        false,
+        `server 3 itself says that it is ${state}`,
+      )
     }
   },
 
   'the LEADING vote must come from the proposed leader, not from some other server'() {
-    believes({ 2: 'LEADING', 4: 'FOLLOWING' }, 3n, 5n, ME, false, 'server 2 says that it is leading, but the question is about server 3')
-    believes({ 1: 'LEADING', 4: 'FOLLOWING' }, 3n, 5n, ME, false, 'server 1 says that it is leading, but the question is about server 3')
+    believes(
+      { 2: 'LEADING', 4: 'FOLLOWING' },
+      3n,
+      5n,
+      ME,
+      false,
+      'server 2 says that it is leading, but the question is about server 3',
+    )
+    believes(
+      { 1: 'LEADING', 4: 'FOLLOWING' },
+      3n,
+      5n,
+      ME,
+      false,
+      'server 1 says that it is leading, but the question is about server 3',
+    )
   },
 
   'this server leads if the others elected it in its current round'() {
-    believes({ 2: 'FOLLOWING', 3: 'FOLLOWING' }, 1n, 5n, ME, true, 'the others elected this server in its current round')
-    believes({ 2: 'FOLLOWING', 3: 'FOLLOWING' }, 1n, 0n, { ...ME, logicalclock: 0n }, true, 'round 0 counts like any other round')
+    believes(
+      { 2: 'FOLLOWING', 3: 'FOLLOWING' },
+      1n,
+      5n,
+      ME,
+      true,
+      'the others elected this server in its current round',
+    )
+    believes(
+      { 2: 'FOLLOWING', 3: 'FOLLOWING' },
+      1n,
+      0n,
+      { ...ME, logicalclock: 0n },
+      true,
+      'round 0 counts like any other round',
+    )
   },
 
   'this server does not lead if it was elected in a round other than its current one'() {
@@ -59,7 +94,14 @@ export const checks: Checks = {
         false,
         `this server was elected in round ${round}, but it has since restarted and is now in round 5`,
       )
-      believes({ 1: 'LEADING', 2: 'FOLLOWING' }, 1n, round, ME, false, 'this server’s own vote is from another round, so it proves nothing')
+      believes(
+        { 1: 'LEADING', 2: 'FOLLOWING' },
+        1n,
+        round,
+        ME,
+        false,
+        'this server’s own vote is from another round, so it proves nothing',
+      )
     }
   },
 
@@ -73,7 +115,14 @@ export const checks: Checks = {
         false,
         'this server must not lead, for example because it has lost its data',
       )
-    believes({ 2: 'FOLLOWING', 3: 'LEADING' }, 3n, 5n, { ...ME, mayLead: false }, true, 'this server must not lead, but it can still be a follower')
+    believes(
+      { 2: 'FOLLOWING', 3: 'LEADING' },
+      3n,
+      5n,
+      { ...ME, mayLead: false },
+      true,
+      'this server must not lead, but it can still be a follower',
+    )
   },
 }
 
@@ -87,12 +136,19 @@ function believes(
 ): void {
   const votes = new Map(
     Object.entries(states).map(
-      ([sid, state]) => [BigInt(sid), { leader, zxid: 0n, electionEpoch: round, peerEpoch: 1n, state, version: 2 }] as const,
+      ([sid, state]) =>
+        [
+          BigInt(sid),
+          { leader, zxid: 0n, electionEpoch: round, peerEpoch: 1n, state, version: 2 },
+        ] as const,
     ),
   )
   const given = [
     `server ${checker.myid} is in round ${checker.logicalclock} and is ${checker.mayLead ? '' : 'not '}allowed to lead; it asks who the leader is`,
-    ...Object.entries(states).map(([sid, state]) => `  server ${sid} is ${state}, and names server ${leader} as the leader in round ${round}`),
+    ...Object.entries(states).map(
+      ([sid, state]) =>
+        `  server ${sid} is ${state}, and names server ${leader} as the leader in round ${round}`,
+    ),
   ]
   same(leaderCheck(votes, leader, round, checker), expected, { given, because }, (answer) =>
     answer === true

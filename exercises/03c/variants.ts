@@ -18,19 +18,27 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'not-looking-is-leading',
-    tempts: 'Who is settled and named as leader by a quorum must lead. It may follow somebody else by now.',
+    tempts:
+      'Who is settled and named as leader by a quorum must lead. It may follow somebody else by now.',
     caughtBy: 'a server is not accepted as the leader if it reports a role other than LEADING',
-    edits: [[OTHER, "const state = votes.get(leader)?.state\n  return state !== undefined && state !== 'LOOKING'"]],
+    edits: [
+      [
+        OTHER,
+        "const state = votes.get(leader)?.state\n  return state !== undefined && state !== 'LOOKING'",
+      ],
+    ],
   },
   {
     name: 'somebody-leads',
-    tempts: 'There is a LEADING among the votes, and the quorum is for one leader, so it must be that one.',
+    tempts:
+      'There is a LEADING among the votes, and the quorum is for one leader, so it must be that one.',
     caughtBy: 'the LEADING vote must come from the proposed leader, not from some other server',
     edits: [[OTHER, "return [...votes.values()].some(({ state }) => state === 'LEADING')"]],
   },
   {
     name: 'leads-by-hearsay',
-    tempts: 'If a quorum says that I lead, I lead. After a restart they speak of the life before (ZOOKEEPER-975).',
+    tempts:
+      'If a quorum says that I lead, I lead. After a restart they speak of the life before (ZOOKEEPER-975).',
     caughtBy: 'this server does not lead if it was elected in a round other than its current one',
     edits: [[OWN, 'return checker.mayLead']],
   },
@@ -42,15 +50,22 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'may-lead-forgotten',
-    tempts: 'Java has no such condition: a server with a wiped disk whose round happens to be the same is talked into leading.',
+    tempts:
+      'Java has no such condition: a server with a wiped disk whose round happens to be the same is talked into leading.',
     caughtBy: 'if a server is not allowed to lead, it never accepts itself as the leader',
     edits: [[OWN, 'return checker.logicalclock === electionEpoch']],
   },
   {
     name: 'own-round-for-everybody',
-    tempts: 'The round is checked for all leaders alike. A newcomer is always in another round, and never joins (ZOOKEEPER-1514).',
+    tempts:
+      'The round is checked for all leaders alike. A newcomer is always in another round, and never joins (ZOOKEEPER-1514).',
     caughtBy: 'another server is accepted as the leader if it reports that it is LEADING',
-    edits: [[OTHER, "return checker.logicalclock === electionEpoch && votes.get(leader)?.state === 'LEADING'"]],
+    edits: [
+      [
+        OTHER,
+        "return checker.logicalclock === electionEpoch && votes.get(leader)?.state === 'LEADING'",
+      ],
+    ],
     visibleWithin: 3,
   },
 ]

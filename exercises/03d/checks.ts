@@ -16,14 +16,18 @@ function byHistory(tie: Order): Order {
 }
 
 function weighed(order: Order): Order {
-  return (candidate, current, verifier) => verifier.weightOf(candidate.leader) > 0 && order(candidate, current, verifier)
+  return (candidate, current, verifier) =>
+    verifier.weightOf(candidate.leader) > 0 && order(candidate, current, verifier)
 }
 
 const counterOf = ({ zxid }: Proposal) => zxid & 0xffffffffn
 
 export const checks: Checks = {
   'your test accepts every correct comparison function'() {
-    accepts('it compares the epochs, then the zxids; in a tie, the higher server number wins', byHistory(LARGER))
+    accepts(
+      'it compares the epochs, then the zxids; in a tie, the higher server number wins',
+      byHistory(LARGER),
+    )
     accepts(
       'it compares the epochs, then the zxids; in a tie, the lower server number wins',
       byHistory((a, b) => a.leader < b.leader),
@@ -35,23 +39,43 @@ export const checks: Checks = {
   },
 
   'your test catches a comparison that does not look at the epoch first'() {
-    const order = weighed((a, b) => (a.zxid === b.zxid ? byHistory(LARGER)(a, b, ALL) : a.zxid > b.zxid))
-    accuses('it compares the zxids, then the epochs, then the server numbers', order, 'a vote with an older epoch can win')
+    const order = weighed((a, b) =>
+      a.zxid === b.zxid ? byHistory(LARGER)(a, b, ALL) : a.zxid > b.zxid,
+    )
+    accuses(
+      'it compares the zxids, then the epochs, then the server numbers',
+      order,
+      'a vote with an older epoch can win',
+    )
   },
 
   'your test catches a comparison that prefers the longer log, regardless of the epoch'() {
-    const longest = weighed((a, b) => (counterOf(a) === counterOf(b) ? byHistory(LARGER)(a, b, ALL) : counterOf(a) > counterOf(b)))
-    accuses('it compares the counter part of the zxids, then the epochs, then the server numbers', longest, 'a vote with an older epoch can win')
+    const longest = weighed((a, b) =>
+      counterOf(a) === counterOf(b) ? byHistory(LARGER)(a, b, ALL) : counterOf(a) > counterOf(b),
+    )
+    accuses(
+      'it compares the counter part of the zxids, then the epochs, then the server numbers',
+      longest,
+      'a vote with an older epoch can win',
+    )
   },
 
   'your test catches a comparison that looks at the server number before the zxid'() {
     const bySid: Order = (a, b) => (a.leader === b.leader ? a.zxid > b.zxid : a.leader > b.leader)
-    const order = weighed((a, b) => (a.peerEpoch === b.peerEpoch ? bySid(a, b, ALL) : a.peerEpoch > b.peerEpoch))
-    accuses('it compares the epochs, then the server numbers, then the zxids', order, 'in the same epoch, the vote with the shorter log can win')
+    const order = weighed((a, b) =>
+      a.peerEpoch === b.peerEpoch ? bySid(a, b, ALL) : a.peerEpoch > b.peerEpoch,
+    )
+    accuses(
+      'it compares the epochs, then the server numbers, then the zxids',
+      order,
+      'in the same epoch, the vote with the shorter log can win',
+    )
   },
 
   'your test catches a comparison that lets a vote win if any one of its fields is higher'() {
-    const order = weighed((a, b) => a.peerEpoch > b.peerEpoch || a.zxid > b.zxid || a.leader > b.leader)
+    const order = weighed(
+      (a, b) => a.peerEpoch > b.peerEpoch || a.zxid > b.zxid || a.leader > b.leader,
+    )
     accuses(
       'a vote wins if it has a later epoch, a higher zxid or a higher server number',
       order,
@@ -104,7 +128,8 @@ function rank({ leader }: Proposal): number {
 function accepts(story: string, order: Order): void {
   const fault = faultIn(order)
   if (fault === null) return
-  const because = 'if the logs are equal, it does not matter which server wins, as long as all servers agree'
+  const because =
+    'if the logs are equal, it does not matter which server wins, as long as all servers agree'
   throw new WrongAnswer('your test finds no fault', fault === undefined ? 'undefined' : fault, {
     given: `this comparison function is correct: ${story}`,
     because,
@@ -113,5 +138,8 @@ function accepts(story: string, order: Order): void {
 
 function accuses(story: string, order: Order, because: string): void {
   if (typeof faultIn(order) === 'string') return
-  throw new WrongAnswer('your test finds a fault', 'your test finds no fault', { given: `this comparison function is wrong: ${story}`, because })
+  throw new WrongAnswer('your test finds a fault', 'your test finds no fault', {
+    given: `this comparison function is wrong: ${story}`,
+    because,
+  })
 }

@@ -21,11 +21,14 @@ export const WEIGHTED: QuorumVerifier = hierarchical(
 
 /** The votes to test with. */
 export function proposals(): Proposal[] {
-  return Array.from(combinations([1n, 2n, 3n], [1n, 2n], [makeZxid(1n, 5n), makeZxid(2n, 1n)]), ([leader, peerEpoch, zxid]) => ({
-    leader,
-    peerEpoch,
-    zxid,
-  }))
+  return Array.from(
+    combinations([1n, 2n, 3n], [1n, 2n], [makeZxid(1n, 5n), makeZxid(2n, 1n)]),
+    ([leader, peerEpoch, zxid]) => ({
+      leader,
+      peerEpoch,
+      zxid,
+    }),
+  )
 }
 
 /** Returns a sentence that describes the fault in `order`, or null if `order` is correct. */
@@ -33,12 +36,15 @@ export function faultIn(order: Order): string | null {
   const all = proposals()
   const beats = (a: Proposal, b: Proposal) => order(a, b, EQUALS)
   for (const [a, b] of combinations(all, all)) {
-    if (a !== b && beats(a, b) === beats(b, a)) return 'two different votes beat each other, or neither of them wins'
+    if (a !== b && beats(a, b) === beats(b, a))
+      return 'two different votes beat each other, or neither of them wins'
     if (a.peerEpoch > b.peerEpoch && beats(b, a)) return 'a vote with an earlier epoch wins'
-    if (a.peerEpoch === b.peerEpoch && a.zxid > b.zxid && beats(b, a)) return 'in the same epoch, the vote with the shorter log wins'
+    if (a.peerEpoch === b.peerEpoch && a.zxid > b.zxid && beats(b, a))
+      return 'in the same epoch, the vote with the shorter log wins'
     if (order({ ...a, leader: 4n }, b, WEIGHTED)) return 'a server with weight 0 wins'
   }
   for (const [a, b, c] of combinations(all, all, all))
-    if (beats(a, b) && beats(b, c) && beats(c, a)) return 'three votes beat each other in a cycle, or a vote beats itself'
+    if (beats(a, b) && beats(b, c) && beats(c, a))
+      return 'three votes beat each other in a cycle, or a vote beats itself'
   return null
 }

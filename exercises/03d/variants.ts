@@ -1,13 +1,15 @@
 import type { RightSolution, WrongSolution } from '../support/exercise.ts'
 
 const PAIRS = 'for (const [a, b] of combinations(all, all)) {'
-const TOTAL = "if (a !== b && beats(a, b) === beats(b, a)) return 'two different votes beat each other, or neither of them wins'"
+const TOTAL =
+  "if (a !== b && beats(a, b) === beats(b, a)) return 'two different votes beat each other, or neither of them wins'"
 const CIRCLE = 'beats(a, b) && beats(b, c) && beats(c, a)'
 
 export const wrong: readonly WrongSolution[] = [
   {
     name: 'a-log-ends-in-its-epoch',
-    tempts: 'The votes look tidy when each zxid is of the vote’s own epoch. Then comparing zxids compares epochs too, and the fault does not show.',
+    tempts:
+      'The votes look tidy when each zxid is of the vote’s own epoch. Then comparing zxids compares epochs too, and the fault does not show.',
     caughtBy: 'your test catches a comparison that does not look at the epoch first',
     bodies: {
       proposals: `
@@ -18,38 +20,49 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'only-that-the-better-one-wins',
-    tempts: 'That the right one wins is what the rule says. That the other one must lose at the same time goes without saying, and untested.',
-    caughtBy: 'your test catches a comparison that lets a vote win if any one of its fields is higher',
+    tempts:
+      'That the right one wins is what the rule says. That the other one must lose at the same time goes without saying, and untested.',
+    caughtBy:
+      'your test catches a comparison that lets a vote win if any one of its fields is higher',
     edits: [
       [TOTAL, "if (a !== b && !beats(a, b) && !beats(b, a)) return 'none supersedes the other'"],
       [CIRCLE, 'false'],
-      ['if (a.peerEpoch > b.peerEpoch && beats(b, a))', 'if (a.peerEpoch > b.peerEpoch && !beats(a, b))'],
+      [
+        'if (a.peerEpoch > b.peerEpoch && beats(b, a))',
+        'if (a.peerEpoch > b.peerEpoch && !beats(a, b))',
+      ],
       ['a.zxid > b.zxid && beats(b, a))', 'a.zxid > b.zxid && !beats(a, b))'],
     ],
   },
   {
     name: 'only-that-not-both-win',
-    tempts: 'Two votes that supersede each other are the danger that comes to mind; two that let each other be are as bad.',
+    tempts:
+      'Two votes that supersede each other are the danger that comes to mind; two that let each other be are as bad.',
     caughtBy: 'your test catches a comparison that does not break ties',
     edits: [[TOTAL, "if (a !== b && beats(a, b) && beats(b, a)) return 'both supersede'"]],
   },
   {
     name: 'never-asked-about-itself',
-    tempts: 'Comparing a vote with an equal one seems to be a case that does not occur. It is the most frequent one.',
+    tempts:
+      'Comparing a vote with an equal one seems to be a case that does not occur. It is the most frequent one.',
     caughtBy: 'your test catches a comparison that lets a vote beat an identical vote',
     edits: [[CIRCLE, `a !== b && b !== c && c !== a && ${CIRCLE}`]],
   },
   {
     name: 'pairs-are-enough',
-    tempts: 'If each pair has one winner there seems to be one winner in all. Rock, paper and scissors have one for each pair too.',
-    caughtBy: 'your test catches a comparison whose tie-breaking rule is circular (a beats b, b beats c, and c beats a)',
+    tempts:
+      'If each pair has one winner there seems to be one winner in all. Rock, paper and scissors have one for each pair too.',
+    caughtBy:
+      'your test catches a comparison whose tie-breaking rule is circular (a beats b, b beats c, and c beats a)',
     edits: [[CIRCLE, 'false']],
   },
   {
     name: 'everybody-has-weight',
     tempts: 'The majority is what one has in mind; weights are for a test of hierarchical quorums.',
     caughtBy: 'your test catches a comparison that ignores the weights',
-    edits: [["if (order({ ...a, leader: 4n }, b, WEIGHTED)) return 'a server with weight 0 wins'", '']],
+    edits: [
+      ["if (order({ ...a, leader: 4n }, b, WEIGHTED)) return 'a server with weight 0 wins'", ''],
+    ],
   },
   {
     name: 'the-larger-sid-must-win',
@@ -65,7 +78,8 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'one-example-each',
     tempts: 'Three examples, one for each sentence of the rule, and the test is done.',
-    caughtBy: 'your test catches a comparison whose tie-breaking rule is circular (a beats b, b beats c, and c beats a)',
+    caughtBy:
+      'your test catches a comparison whose tie-breaking rule is circular (a beats b, b beats c, and c beats a)',
     bodies: {
       faultIn: `
         const [old, late] = [makeZxid(1n, 5n), makeZxid(2n, 1n)]

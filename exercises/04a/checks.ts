@@ -14,14 +14,27 @@ const LEADER = 3n
 
 export const checks: Checks = {
   'histories are compared by epoch first, and then by last zxid'() {
-    const summaries = Array.from(combinations([0n, 1n, 2n], [0n, makeZxid(1n, 2n), makeZxid(1n, 3n)]), ([currentEpoch, lastZxid]) => ({
-      currentEpoch,
-      lastZxid,
-    }))
+    const summaries = Array.from(
+      combinations([0n, 1n, 2n], [0n, makeZxid(1n, 2n), makeZxid(1n, 3n)]),
+      ([currentEpoch, lastZxid]) => ({
+        currentEpoch,
+        lastZxid,
+      }),
+    )
     for (const [a, b] of combinations(summaries, summaries)) {
-      const expected = a.currentEpoch === b.currentEpoch ? a.lastZxid > b.lastZxid : a.currentEpoch > b.currentEpoch
-      const tell = ({ currentEpoch, lastZxid }: typeof a) => `epoch ${currentEpoch}, last zxid ${formatId(lastZxid)}`
-      same(isMoreRecent(a, b), expected, { given: [`first   ${tell(a)}`, `second  ${tell(b)}`, 'is the first history more recent than the second?'] })
+      const expected =
+        a.currentEpoch === b.currentEpoch
+          ? a.lastZxid > b.lastZxid
+          : a.currentEpoch > b.currentEpoch
+      const tell = ({ currentEpoch, lastZxid }: typeof a) =>
+        `epoch ${currentEpoch}, last zxid ${formatId(lastZxid)}`
+      same(isMoreRecent(a, b), expected, {
+        given: [
+          `first   ${tell(a)}`,
+          `second  ${tell(b)}`,
+          'is the first history more recent than the second?',
+        ],
+      })
     }
   },
 
@@ -57,11 +70,19 @@ export const checks: Checks = {
       [LEADER, 2n],
       [1n, 7n],
     ]))
-      decides(order, 8n, 'the order of the reports does not matter: the highest reported epoch is always 7')
+      decides(
+        order,
+        8n,
+        'the order of the reports does not matter: the highest reported epoch is always 7',
+      )
   },
 
   'the epoch is not decided without a quorum'() {
-    decides([[LEADER, 4n]], null, 'the leader is just one of three voters, so it is not a quorum on its own')
+    decides(
+      [[LEADER, 4n]],
+      null,
+      'the leader is just one of three voters, so it is not a quorum on its own',
+    )
     decides([], null, 'no server has reported')
     decides(
       [
@@ -129,7 +150,11 @@ export const checks: Checks = {
       [null, 70n],
       [1n, 80n],
     ] as const) {
-      decides([[LEADER, 4n], [1n, 2n], late], 5n, 'epoch 5 has already been decided, so a later report cannot change it')
+      decides(
+        [[LEADER, 4n], [1n, 2n], late],
+        5n,
+        'epoch 5 has already been decided, so a later report cannot change it',
+      )
     }
   },
 
@@ -141,33 +166,52 @@ export const checks: Checks = {
       [1n, 2n],
     ])
     same(effects, ['write acceptedEpoch 5', 'restart the initLimit timer'], {
-      given: 'the leader receives two reports before the epoch is decided, and two more afterwards; what does your function push to `out`?',
+      given:
+        'the leader receives two reports before the epoch is decided, and two more afterwards; what does your function push to `out`?',
       because:
         'the leader must write the epoch to disk before announcing it (ZOOKEEPER-1291); it must also restart the initLimit timer for the next phase',
     })
-    same(play([[LEADER, 4n]]).effects, [], { given: 'only the leader has reported; what does your function push to `out`?' })
+    same(play([[LEADER, 4n]]).effects, [], {
+      given: 'only the leader has reported; what does your function push to `out`?',
+    })
   },
 }
 
-function decides(reports: readonly Report[], expected: bigint | null, because: string, whichever = false): void {
+function decides(
+  reports: readonly Report[],
+  expected: bigint | null,
+  because: string,
+  whichever = false,
+): void {
   const { epoch, decided } = play(reports)
   const given = [
     'servers 1, 2 and 3 are voters; server 3 has been elected leader',
-    ...reports.map(([sid, promised]) => `  ${sid === null ? 'an observer' : `server ${sid}`} has promised to follow epoch ${promised}`),
+    ...reports.map(
+      ([sid, promised]) =>
+        `  ${sid === null ? 'an observer' : `server ${sid}`} has promised to follow epoch ${promised}`,
+    ),
   ]
   if (!whichever)
     return same(decided ? epoch : null, expected, { given, because }, (answer) =>
       answer === null ? 'no epoch has been decided' : `epoch ${answer} has been decided`,
     )
-  const promised = reports.slice(0, reports.findLastIndex(([sid]) => sid !== null) + 1).map(([, one]) => one)
+  const promised = reports
+    .slice(0, reports.findLastIndex(([sid]) => sid !== null) + 1)
+    .map(([, one]) => one)
   const highest = promised.reduce((most, one) => (one > most ? one : most))
   same(decided ? epoch : null, highest + 1n, { given, because }, (answer) =>
     answer === null ? 'no epoch has been decided' : `epoch ${answer} has been decided`,
   )
 }
 
-function play(reports: readonly Report[]): { readonly epoch: bigint; readonly decided: boolean; readonly effects: string[] } {
-  const configuration = parseConfiguration([1, 2, 3].map((id) => `server.${id}=s${id}:2888:3888:participant`).join('\n'))
+function play(reports: readonly Report[]): {
+  readonly epoch: bigint
+  readonly decided: boolean
+  readonly effects: string[]
+} {
+  const configuration = parseConfiguration(
+    [1, 2, 3].map((id) => `server.${id}=s${id}:2888:3888:participant`).join('\n'),
+  )
   const state = createLeader({
     myid: LEADER,
     configuration,

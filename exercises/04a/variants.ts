@@ -2,13 +2,15 @@ import type { RightSolution, WrongSolution } from '../support/exercise.ts'
 
 const RAISE = 'if (acceptedEpoch >= state.epoch) state.epoch = acceptedEpoch + 1n'
 const COUNT = 'if (voter !== null) connectingFollowers.ack(voter)'
-const QUORUM = 'if (!connectingFollowers.has(settings.myid) || !connectingFollowers.hasAllQuorums()) return\n  state.epochDecided'
+const QUORUM =
+  'if (!connectingFollowers.has(settings.myid) || !connectingFollowers.hasAllQuorums()) return\n  state.epochDecided'
 const DECIDED = '  if (state.epochDecided) return\n  const { connectingFollowers'
 
 export const wrong: readonly WrongSolution[] = [
   {
     name: 'greater-than',
-    tempts: 'The candidate is raised when somebody has promised more. Somebody who has promised just the candidate is overlooked (ZOOKEEPER-1343).',
+    tempts:
+      'The candidate is raised when somebody has promised more. Somebody who has promised just the candidate is overlooked (ZOOKEEPER-1343).',
     caughtBy: 'the new epoch is the highest reported epoch plus one',
     edits: [[RAISE, RAISE.replace('>=', '>')]],
     visibleWithin: 1,
@@ -28,25 +30,30 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'leader-not-asked',
-    tempts: 'A quorum is a quorum, with the leader or without it. Its own promise may be the highest.',
+    tempts:
+      'A quorum is a quorum, with the leader or without it. Its own promise may be the highest.',
     caughtBy: 'the epoch is not decided before the leader itself has reported',
     edits: [[QUORUM, 'if (!connectingFollowers.hasAllQuorums()) return\n  state.epochDecided']],
   },
   {
     name: 'observers-vote',
     tempts: 'Whoever reports is counted (ZOOKEEPER-2959).',
-    caughtBy: 'a report from an observer can raise the new epoch, but does not count towards the quorum',
+    caughtBy:
+      'a report from an observer can raise the new epoch, but does not count towards the quorum',
     edits: [[COUNT, 'connectingFollowers.ack(voter ?? 2n)']],
   },
   {
     name: 'observers-ignored',
-    tempts: 'Observers have no vote, so they are left out altogether; an observer that has promised more can then never join.',
-    caughtBy: 'a report from an observer can raise the new epoch, but does not count towards the quorum',
+    tempts:
+      'Observers have no vote, so they are left out altogether; an observer that has promised more can then never join.',
+    caughtBy:
+      'a report from an observer can raise the new epoch, but does not count towards the quorum',
     edits: [[RAISE, RAISE.replace('if (acceptedEpoch', 'if (voter !== null && acceptedEpoch')]],
   },
   {
     name: 'raised-afterwards',
-    tempts: 'A latecomer has promised more, so the epoch is raised for it. A quorum was told another one already.',
+    tempts:
+      'A latecomer has promised more, so the epoch is raised for it. A quorum was told another one already.',
     caughtBy: 'once the epoch is decided, it never changes',
     edits: [
       [
@@ -59,18 +66,25 @@ export const wrong: readonly WrongSolution[] = [
     name: 'decided-again-and-again',
     tempts: 'The quorum is still complete at the next report, so it is announced once more.',
     caughtBy: 'when the epoch is decided, the leader writes its own promise to disk exactly once',
-    edits: [['if (state.epochDecided) return\n  const { connectingFollowers', 'const { connectingFollowers']],
+    edits: [
+      [
+        'if (state.epochDecided) return\n  const { connectingFollowers',
+        'const { connectingFollowers',
+      ],
+    ],
   },
   {
     name: 'not-written-down',
-    tempts: 'The leader leads; that it has to keep its own promise over a crash like everybody else is easily forgotten (ZOOKEEPER-1291).',
+    tempts:
+      'The leader leads; that it has to keep its own promise over a crash like everybody else is easily forgotten (ZOOKEEPER-1291).',
     caughtBy: 'when the epoch is decided, the leader writes its own promise to disk exactly once',
     edits: [["out.push({ kind: 'writeEpoch', file: 'acceptedEpoch', epoch: state.epoch })\n", '']],
     visibleWithin: 1,
   },
   {
     name: 'recent-by-either',
-    tempts: '"A later epoch or a higher zxid": a longer log of an older epoch then beats the newer one.',
+    tempts:
+      '"A later epoch or a higher zxid": a longer log of an older epoch then beats the newer one.',
     caughtBy: 'histories are compared by epoch first, and then by last zxid',
     bodies: { isMoreRecent: 'return a.currentEpoch > b.currentEpoch || a.lastZxid > b.lastZxid' },
   },
@@ -81,7 +95,8 @@ export const right: readonly RightSolution[] = [
     name: 'highest-plus-one',
     how: 'The proposed epoch is the larger of itself and the report plus one. The decision and its effects are in one `if`.',
     bodies: {
-      isMoreRecent: 'return a.currentEpoch === b.currentEpoch ? a.lastZxid > b.lastZxid : a.currentEpoch > b.currentEpoch',
+      isMoreRecent:
+        'return a.currentEpoch === b.currentEpoch ? a.lastZxid > b.lastZxid : a.currentEpoch > b.currentEpoch',
       reportAcceptedEpoch: `
         if (!state.epochDecided) {
           const above = acceptedEpoch + 1n
@@ -100,7 +115,8 @@ export const right: readonly RightSolution[] = [
     name: 'counts-first',
     how: 'It first counts the vote, and then raises the proposed epoch.',
     bodies: {
-      isMoreRecent: 'if (a.currentEpoch < b.currentEpoch) return false\nreturn a.currentEpoch > b.currentEpoch || a.lastZxid > b.lastZxid',
+      isMoreRecent:
+        'if (a.currentEpoch < b.currentEpoch) return false\nreturn a.currentEpoch > b.currentEpoch || a.lastZxid > b.lastZxid',
       reportAcceptedEpoch: `
         if (state.epochDecided) return
         const { acks } = state.connectingFollowers

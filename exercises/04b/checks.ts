@@ -26,10 +26,20 @@ const COMMITTED = [z(1, 1), z(1, 2), z(1, 3), z(2, 1), z(2, 2), z(2, 3)]
 
 export const checks: Checks = {
   'a learner that already has everything gets no transactions'() {
-    for (const kept of [0, 1, 3, 6]) decides({ kept, learner: COMMITTED }, 'DIFF', { first: null, after: z(2, 3) })
-    decides({ committed: [], kept: 0, learner: [], position: 0n, leaderEpoch: 1n }, 'DIFF', { first: null, after: 0n })
+    for (const kept of [0, 1, 3, 6])
+      decides({ kept, learner: COMMITTED }, 'DIFF', { first: null, after: z(2, 3) })
+    decides({ committed: [], kept: 0, learner: [], position: 0n, leaderEpoch: 1n }, 'DIFF', {
+      first: null,
+      after: 0n,
+    })
     decides(
-      { kept: 0, committed: COMMITTED.slice(0, 3), leaderEpoch: 2n, learner: COMMITTED.slice(0, 3), position: z(2, 0) },
+      {
+        kept: 0,
+        committed: COMMITTED.slice(0, 3),
+        leaderEpoch: 2n,
+        learner: COMMITTED.slice(0, 3),
+        position: z(2, 0),
+      },
       'DIFF',
       { first: null, after: z(2, 0) },
       z(2, 0),
@@ -39,7 +49,10 @@ export const checks: Checks = {
   'a learner that is slightly behind gets exactly the transactions that it is missing'() {
     for (const kept of [2, 4, 6]) {
       for (let length = COMMITTED.length - kept + 1; length < COMMITTED.length; length++) {
-        decides({ kept, learner: COMMITTED.slice(0, length) }, 'DIFF', { first: COMMITTED[length] as Zxid, after: z(2, 3) })
+        decides({ kept, learner: COMMITTED.slice(0, length) }, 'DIFF', {
+          first: COMMITTED[length] as Zxid,
+          after: z(2, 3),
+        })
       }
     }
   },
@@ -47,7 +60,10 @@ export const checks: Checks = {
   'the learner gets a snapshot if neither committedLog nor the log files can supply the missing transactions'() {
     for (const kept of [0, 1, 3]) {
       for (let length = 0; length < COMMITTED.length - Math.max(kept, 1); length++) {
-        decides({ kept, learner: COMMITTED.slice(0, length) }, 'SNAP', { first: null, after: z(2, 3) })
+        decides({ kept, learner: COMMITTED.slice(0, length) }, 'SNAP', {
+          first: null,
+          after: z(2, 3),
+        })
       }
     }
   },
@@ -55,13 +71,29 @@ export const checks: Checks = {
   'the learner must remove transactions that were never committed'() {
     for (const kept of [0, 1, 6]) {
       decides({ kept, learner: [...COMMITTED, z(2, 4)] }, 'TRUNC', { first: null, after: z(2, 3) })
-      decides({ kept, learner: [...COMMITTED, z(2, 4), z(2, 5)], leaderEpoch: 3n }, 'TRUNC', { first: null, after: z(2, 3) })
+      decides({ kept, learner: [...COMMITTED, z(2, 4), z(2, 5)], leaderEpoch: 3n }, 'TRUNC', {
+        first: null,
+        after: z(2, 3),
+      })
     }
-    decides({ committed: [z(1, 1)], kept: 1, leaderEpoch: 2n, learner: [z(1, 1), z(1, 2)] }, 'TRUNC', { first: null, after: z(1, 1) })
-    decides({ committed: COMMITTED.slice(0, 3), kept: 3, leaderEpoch: 3n, learner: [...COMMITTED.slice(0, 3), z(2, 1)] }, 'TRUNC', {
-      first: null,
-      after: z(1, 3),
-    })
+    decides(
+      { committed: [z(1, 1)], kept: 1, leaderEpoch: 2n, learner: [z(1, 1), z(1, 2)] },
+      'TRUNC',
+      { first: null, after: z(1, 1) },
+    )
+    decides(
+      {
+        committed: COMMITTED.slice(0, 3),
+        kept: 3,
+        leaderEpoch: 3n,
+        learner: [...COMMITTED.slice(0, 3), z(2, 1)],
+      },
+      'TRUNC',
+      {
+        first: null,
+        after: z(1, 3),
+      },
+    )
   },
 
   'the learner keeps an uncommitted proposal from the current epoch'() {
@@ -69,28 +101,53 @@ export const checks: Checks = {
     for (const kept of [1, 6]) {
       for (const count of [1, 2]) {
         const learner = [...COMMITTED, ...outstanding.slice(0, count)]
-        decides({ kept, outstanding, learner }, 'DIFF', { first: null, after: learner.at(-1) as Zxid })
+        decides({ kept, outstanding, learner }, 'DIFF', {
+          first: null,
+          after: learner.at(-1) as Zxid,
+        })
       }
-      decides({ kept, outstanding, learner: [...COMMITTED, ...outstanding, z(2, 6)] }, 'TRUNC', { first: null, after: z(2, 3) })
+      decides({ kept, outstanding, learner: [...COMMITTED, ...outstanding, z(2, 6)] }, 'TRUNC', {
+        first: null,
+        after: z(2, 3),
+      })
     }
-    const early = { committed: COMMITTED.slice(0, 3), leaderEpoch: 2n, outstanding: [z(2, 1), z(2, 2)], kept: 3 }
-    decides({ ...early, learner: [...COMMITTED.slice(0, 3), z(2, 1)] }, 'DIFF', { first: null, after: z(2, 1) })
+    const early = {
+      committed: COMMITTED.slice(0, 3),
+      leaderEpoch: 2n,
+      outstanding: [z(2, 1), z(2, 2)],
+      kept: 3,
+    }
+    decides({ ...early, learner: [...COMMITTED.slice(0, 3), z(2, 1)] }, 'DIFF', {
+      first: null,
+      after: z(2, 1),
+    })
   },
 
   'the learner gets a snapshot if its last transaction falls between two entries in committedLog'() {
     for (const foreign of [z(1, 4), z(1, 9)]) {
-      decides({ kept: 6, learner: [...COMMITTED.slice(0, 3), foreign] }, 'SNAP', { first: null, after: z(2, 3) })
+      decides({ kept: 6, learner: [...COMMITTED.slice(0, 3), foreign] }, 'SNAP', {
+        first: null,
+        after: z(2, 3),
+      })
     }
   },
 
   'if a learner is at the start of an epoch, it gets all the transactions from that epoch onwards'() {
     for (const kept of [4, 6]) {
-      decides({ kept, learner: COMMITTED.slice(0, 3), position: z(2, 0) }, 'DIFF', { first: z(2, 1), after: z(2, 3) })
+      decides({ kept, learner: COMMITTED.slice(0, 3), position: z(2, 0) }, 'DIFF', {
+        first: z(2, 1),
+        after: z(2, 3),
+      })
     }
   },
 
   'if a learner is at the start of an epoch, the leader does not send TRUNC'() {
-    const situation = { committed: COMMITTED.slice(0, 3), kept: 3, leaderEpoch: 4n, learner: COMMITTED.slice(0, 3) }
+    const situation = {
+      committed: COMMITTED.slice(0, 3),
+      kept: 3,
+      leaderEpoch: 4n,
+      learner: COMMITTED.slice(0, 3),
+    }
     decides({ ...situation, position: z(2, 0) }, 'SNAP', { first: null, after: z(1, 3) })
     decides({ ...situation, position: z(3, 0) }, 'SNAP', { first: null, after: z(1, 3) })
   },
@@ -98,9 +155,25 @@ export const checks: Checks = {
   'the decision is also correct in a new epoch that has no transactions yet'() {
     const situation = { committed: COMMITTED.slice(0, 3), leaderEpoch: 2n }
     const position = z(2, 0)
-    for (const kept of [1, 3]) decides({ ...situation, kept, learner: COMMITTED.slice(0, 3) }, 'DIFF', { first: null, after: z(1, 3) }, position)
-    decides({ ...situation, kept: 3, learner: COMMITTED.slice(0, 2) }, 'DIFF', { first: z(1, 3), after: z(1, 3) }, position)
-    decides({ ...situation, kept: 3, learner: [...COMMITTED.slice(0, 3), z(1, 4)] }, 'TRUNC', { first: null, after: z(1, 3) }, position)
+    for (const kept of [1, 3])
+      decides(
+        { ...situation, kept, learner: COMMITTED.slice(0, 3) },
+        'DIFF',
+        { first: null, after: z(1, 3) },
+        position,
+      )
+    decides(
+      { ...situation, kept: 3, learner: COMMITTED.slice(0, 2) },
+      'DIFF',
+      { first: z(1, 3), after: z(1, 3) },
+      position,
+    )
+    decides(
+      { ...situation, kept: 3, learner: [...COMMITTED.slice(0, 3), z(1, 4)] },
+      'TRUNC',
+      { first: null, after: z(1, 3) },
+      position,
+    )
   },
 
   'the leader uses its log files for transactions that are too old to be in committedLog'() {
@@ -114,15 +187,30 @@ export const checks: Checks = {
       }
     }
     readsLog({ kept: 0, learner: COMMITTED.slice(0, 2), logFrom: 0n }, z(2, 3))
-    decides({ kept: 6, learner: COMMITTED.slice(0, 4), logFrom: 0n }, 'DIFF', { first: z(2, 2), after: z(2, 3) })
-    decides({ kept: 6, learner: [...COMMITTED.slice(0, 3), z(1, 4)], logFrom: 0n }, 'SNAP', { first: null, after: z(2, 3) })
-    const begun = { committed: COMMITTED.slice(0, 3), leaderEpoch: 2n, kept: 0, learner: COMMITTED.slice(0, 2), logFrom: 0n }
+    decides({ kept: 6, learner: COMMITTED.slice(0, 4), logFrom: 0n }, 'DIFF', {
+      first: z(2, 2),
+      after: z(2, 3),
+    })
+    decides({ kept: 6, learner: [...COMMITTED.slice(0, 3), z(1, 4)], logFrom: 0n }, 'SNAP', {
+      first: null,
+      after: z(2, 3),
+    })
+    const begun = {
+      committed: COMMITTED.slice(0, 3),
+      leaderEpoch: 2n,
+      kept: 0,
+      learner: COMMITTED.slice(0, 2),
+      logFrom: 0n,
+    }
     decides(begun, 'SNAP', { first: null, after: z(2, 0) }, z(2, 0))
   },
 
   'if committedLog is empty, the learner’s log is compared with the leader’s database'() {
     decides({ kept: 0, learner: COMMITTED.slice(0, 4) }, 'SNAP', { first: null, after: z(2, 3) })
-    decides({ kept: 0, learner: [...COMMITTED, z(2, 9)], leaderEpoch: 3n }, 'TRUNC', { first: null, after: z(2, 3) })
+    decides({ kept: 0, learner: [...COMMITTED, z(2, 9)], leaderEpoch: 3n }, 'TRUNC', {
+      first: null,
+      after: z(2, 3),
+    })
   },
 
   'in every small test case, the learner ends up with the leader’s history'() {
@@ -131,9 +219,16 @@ export const checks: Checks = {
       const result = historyAfter(situation, decision)
       const wanted = shorten([
         ...situation.committed,
-        ...situation.outstanding.filter((zxid) => decision.kind !== 'LOG' && zxid <= decision.continueAfter),
+        ...situation.outstanding.filter(
+          (zxid) => decision.kind !== 'LOG' && zxid <= decision.continueAfter,
+        ),
       ])
-      same(result, wanted, { given: draw(situation), because: `the leader decided: ${tell(decision, situation)}` }, (history) => history)
+      same(
+        result,
+        wanted,
+        { given: draw(situation), because: `the leader decided: ${tell(decision, situation)}` },
+        (history) => history,
+      )
     }
   },
 }
@@ -164,13 +259,26 @@ function decides(
   }
   const decision = decide(situation, processed)
   const { size } = logOf(situation)
-  const index = first === null ? size : situation.committed.slice(situation.committed.length - size).indexOf(first)
-  const expected = { kind, zxid: kind === 'DIFF' && decision.kind === 'DIFF' ? decision.zxid : after, from: index, continueAfter: after }
-  same<SyncDecision>(decision, expected, { given: draw(situation), because: WHY[kind] }, (answer) => tell(answer, situation))
+  const index =
+    first === null
+      ? size
+      : situation.committed.slice(situation.committed.length - size).indexOf(first)
+  const expected = {
+    kind,
+    zxid: kind === 'DIFF' && decision.kind === 'DIFF' ? decision.zxid : after,
+    from: index,
+    continueAfter: after,
+  }
+  same<SyncDecision>(decision, expected, { given: draw(situation), because: WHY[kind] }, (answer) =>
+    tell(answer, situation),
+  )
 }
 
 /** Demands that the log files are read up to here. */
-function readsLog(given: Partial<Situation> & { readonly learner: readonly Zxid[] }, upTo: Zxid): void {
+function readsLog(
+  given: Partial<Situation> & { readonly learner: readonly Zxid[] },
+  upTo: Zxid,
+): void {
   const situation: Situation = {
     committed: COMMITTED,
     kept: 6,
@@ -180,13 +288,21 @@ function readsLog(given: Partial<Situation> & { readonly learner: readonly Zxid[
     logFrom: null,
     ...given,
   }
-  const because = 'the log files contain all the missing transactions, so the learner does not need a snapshot'
-  same<SyncDecision>(decide(situation), { kind: 'LOG', upTo }, { given: draw(situation), because }, (answer) => tell(answer, situation))
+  const because =
+    'the log files contain all the missing transactions, so the learner does not need a snapshot'
+  same<SyncDecision>(
+    decide(situation),
+    { kind: 'LOG', upTo },
+    { given: draw(situation), because },
+    (answer) => tell(answer, situation),
+  )
 }
 
 function decide(situation: Situation, processed = situation.committed.at(-1) ?? 0n): SyncDecision {
   const lastProposed =
-    situation.outstanding.at(-1) ?? situation.committed.filter((zxid) => zxid >> 32n === situation.leaderEpoch).at(-1) ?? situation.leaderEpoch << 32n
+    situation.outstanding.at(-1) ??
+    situation.committed.filter((zxid) => zxid >> 32n === situation.leaderEpoch).at(-1) ??
+    situation.leaderEpoch << 32n
   return decideSync({
     peerLastZxid: situation.position,
     lastProcessed: processed,
@@ -198,7 +314,8 @@ function decide(situation: Situation, processed = situation.committed.at(-1) ?? 
 
 function logOf({ committed, kept }: Situation): CommittedLog {
   const log = new CommittedLog()
-  for (const zxid of committed.slice(committed.length - kept)) log.add({ zxid, bytes: utf8(formatId(zxid)) })
+  for (const zxid of committed.slice(committed.length - kept))
+    log.add({ zxid, bytes: utf8(formatId(zxid)) })
   return log
 }
 
@@ -212,7 +329,12 @@ function historyAfter(situation: Situation, decision: SyncDecision): string[] {
   }
   const { kind, zxid, from, continueAfter } = decision
   const log = logOf(situation)
-  const start = kind === 'SNAP' ? committed.filter((one) => one <= zxid) : kind === 'TRUNC' ? learner.filter((one) => one <= zxid) : [...learner]
+  const start =
+    kind === 'SNAP'
+      ? committed.filter((one) => one <= zxid)
+      : kind === 'TRUNC'
+        ? learner.filter((one) => one <= zxid)
+        : [...learner]
   const sent = Array.from({ length: Math.max(log.size - from, 0) }, (_, i) => log.at(from + i).zxid)
   const end = [...start, ...sent]
   const position = end.at(-1) ?? 0n
@@ -240,12 +362,28 @@ function* worlds(): IterableIterator<Situation> {
           for (let has = 0; has <= length; has++) {
             const learner = committed.slice(0, has)
             const end = learner.at(-1) ?? 0n
-            for (const logFrom of [null, 0n, z(1, 2)]) yield { committed, kept, outstanding, leaderEpoch, learner, position: end, logFrom }
+            for (const logFrom of [null, 0n, z(1, 2)])
+              yield { committed, kept, outstanding, leaderEpoch, learner, position: end, logFrom }
             // Who has a transaction of a later epoch was synchronised in it, so it lacks nothing of the earlier ones.
-            const own = (has === length ? [end + 1n, makeZxid((end >> 32n) + 1n, 1n)] : [end + 1n]).filter(
-              (zxid) => zxid > 1n && !committed.includes(zxid) && !outstanding.includes(zxid) && zxid >> 32n < leaderEpoch,
+            const own = (
+              has === length ? [end + 1n, makeZxid((end >> 32n) + 1n, 1n)] : [end + 1n]
+            ).filter(
+              (zxid) =>
+                zxid > 1n &&
+                !committed.includes(zxid) &&
+                !outstanding.includes(zxid) &&
+                zxid >> 32n < leaderEpoch,
             )
-            for (const zxid of own) yield { committed, kept, outstanding, leaderEpoch, learner: [...learner, zxid], position: zxid, logFrom: null }
+            for (const zxid of own)
+              yield {
+                committed,
+                kept,
+                outstanding,
+                leaderEpoch,
+                learner: [...learner, zxid],
+                position: zxid,
+                logFrom: null,
+              }
           }
           if (outstanding.length > 0)
             yield {
@@ -269,10 +407,20 @@ function shorten(history: readonly Zxid[]): string[] {
 
 function draw(situation: Situation): string[] {
   const { committed, kept, outstanding, learner, position } = situation
-  const columns = [...new Set([...committed, ...outstanding, ...learner])].sort((a, b) => (a < b ? -1 : 1))
-  const cells = (mark: (zxid: Zxid) => string) => columns.map((zxid) => mark(zxid).padEnd(12)).join('')
+  const columns = [...new Set([...committed, ...outstanding, ...learner])].sort((a, b) =>
+    a < b ? -1 : 1,
+  )
+  const cells = (mark: (zxid: Zxid) => string) =>
+    columns.map((zxid) => mark(zxid).padEnd(12)).join('')
   const window = new Set(committed.slice(committed.length - kept))
-  const ofLeader = (zxid: Zxid) => (window.has(zxid) ? '■' : committed.includes(zxid) ? '□' : outstanding.includes(zxid) ? 'proposed' : '·')
+  const ofLeader = (zxid: Zxid) =>
+    window.has(zxid)
+      ? '■'
+      : committed.includes(zxid)
+        ? '□'
+        : outstanding.includes(zxid)
+          ? 'proposed'
+          : '·'
   return [
     `the leader is in epoch ${situation.leaderEpoch}`,
     `the leader’s log files ${situation.logFrom === null ? 'cannot be used' : `go back to ${formatId(situation.logFrom)}`}`,

@@ -8,7 +8,8 @@ const KNOWN = 'if (committedLog.at(from).zxid === peerLastZxid)'
 export const wrong: readonly WrongSolution[] = [
   {
     name: 'ahead-is-up-to-date',
-    tempts: '"My last number is larger than yours, so I lack nothing": the first version of the chapter.',
+    tempts:
+      '"My last number is larger than yours, so I lack nothing": the first version of the chapter.',
     caughtBy: 'the learner must remove transactions that were never committed',
     edits: [
       [
@@ -20,13 +21,24 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'unknown-inside-the-window',
-    tempts: 'P lies between min and max, so it seems to be in the log. It may be a transaction that another epoch has ended (ZOOKEEPER-1154).',
-    caughtBy: 'the learner gets a snapshot if its last transaction falls between two entries in committedLog',
-    edits: [[`${KNOWN} ${SEND_AFTER}`, SEND_AFTER.replace('from + 1', 'committedLog.at(from).zxid === peerLastZxid ? from + 1 : from')]],
+    tempts:
+      'P lies between min and max, so it seems to be in the log. It may be a transaction that another epoch has ended (ZOOKEEPER-1154).',
+    caughtBy:
+      'the learner gets a snapshot if its last transaction falls between two entries in committedLog',
+    edits: [
+      [
+        `${KNOWN} ${SEND_AFTER}`,
+        SEND_AFTER.replace(
+          'from + 1',
+          'committedLog.at(from).zxid === peerLastZxid ? from + 1 : from',
+        ),
+      ],
+    ],
   },
   {
     name: 'own-proposal-cut-off',
-    tempts: 'Java does it: what is not committed looks like what never will be. The leader still counts the follower’s earlier ack.',
+    tempts:
+      'Java does it: what is not committed looks like what never will be. The leader still counts the follower’s earlier ack.',
     caughtBy: 'the learner keeps an uncommitted proposal from the current epoch',
     edits: [
       [
@@ -44,14 +56,17 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'epoch-start-is-cut-off',
-    tempts: 'The position is larger than max, so it looks like an uncommitted transaction. There is nothing to cut.',
+    tempts:
+      'The position is larger than max, so it looks like an uncommitted transaction. There is nothing to cut.',
     caughtBy: 'if a learner is at the start of an epoch, the leader does not send TRUNC',
     edits: [[TRUNC, TRUNC.replace(' && !isEpochStart', '')]],
   },
   {
     name: 'epoch-start-skips-one',
-    tempts: 'An epoch’s start is treated like any other position: send what comes after the place where it was found.',
-    caughtBy: 'if a learner is at the start of an epoch, it gets all the transactions from that epoch onwards',
+    tempts:
+      'An epoch’s start is treated like any other position: send what comes after the place where it was found.',
+    caughtBy:
+      'if a learner is at the start of an epoch, it gets all the transactions from that epoch onwards',
     edits: [
       [
         "if (isEpochStart) return { kind: 'DIFF', zxid: max, from, continueAfter: max }",
@@ -61,7 +76,8 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'always-a-snapshot',
-    tempts: 'It is right every time, and in every test it is quick. With gigabytes of data a restart takes an hour.',
+    tempts:
+      'It is right every time, and in every test it is quick. With gigabytes of data a restart takes an hour.',
     caughtBy: 'a learner that is slightly behind gets exactly the transactions that it is missing',
     edits: [
       [
@@ -75,22 +91,29 @@ export const wrong: readonly WrongSolution[] = [
     name: 'old-learner-gets-a-diff',
     tempts:
       'indexFrom gives a place for every zxid, also for one below min: the place 0. The transactions before are missing for ever (ZOOKEEPER-2418).',
-    caughtBy: 'the learner gets a snapshot if neither committedLog nor the log files can supply the missing transactions',
+    caughtBy:
+      'the learner gets a snapshot if neither committedLog nor the log files can supply the missing transactions',
     edits: [
-      ['if (min <= peerLastZxid && peerLastZxid <= max && committedLog.size > 0) {', 'if (peerLastZxid <= max && committedLog.size > 0) {'],
+      [
+        'if (min <= peerLastZxid && peerLastZxid <= max && committedLog.size > 0) {',
+        'if (peerLastZxid <= max && committedLog.size > 0) {',
+      ],
       ['if (isEpochStart) return', 'if (isEpochStart || peerLastZxid < min) return'],
     ],
     visibleWithin: 1,
   },
   {
     name: 'log-files-believed-to-be-whole',
-    tempts: 'The files are there, so they are read. What was purged before their first record is then missing on the learner (ZOOKEEPER-2418).',
-    caughtBy: 'the leader uses its log files for transactions that are too old to be in committedLog',
+    tempts:
+      'The files are there, so they are read. What was purged before their first record is then missing on the learner (ZOOKEEPER-2418).',
+    caughtBy:
+      'the leader uses its log files for transactions that are too old to be in committedLog',
     edits: [['logFrom !== null && logFrom <= peerLastZxid && ', 'logFrom !== null && ']],
   },
   {
     name: 'continues-after-the-learner',
-    tempts: 'The broadcast seems to go on from where the learner was; it is then sent twice what the DIFF contained.',
+    tempts:
+      'The broadcast seems to go on from where the learner was; it is then sent twice what the DIFF contained.',
     caughtBy: 'a learner that is slightly behind gets exactly the transactions that it is missing',
     edits: [[SEND_AFTER, SEND_AFTER.replace('continueAfter: max', 'continueAfter: peerLastZxid')]],
   },

@@ -40,24 +40,48 @@ export const checks: Checks = {
       ['COMMIT 1', 'commit 1'],
       'two of three servers have the transaction on disk, and the leader does not have to be one of them',
     )
-    ends([propose(1), ack(1, 2)], [], 'the leader has proposed the transaction, but does not have it on its own disk yet')
-    ends([propose(1), propose(2), flush(1), ack(1, 2), ack(2, 2)], ['COMMIT 1', 'commit 1'], 'the leader’s disk has only the first transaction')
+    ends(
+      [propose(1), ack(1, 2)],
+      [],
+      'the leader has proposed the transaction, but does not have it on its own disk yet',
+    )
+    ends(
+      [propose(1), propose(2), flush(1), ack(1, 2), ack(2, 2)],
+      ['COMMIT 1', 'commit 1'],
+      'the leader’s disk has only the first transaction',
+    )
   },
 
   'servers without a vote do not count'() {
-    ends([propose(1), flush(1), ack(1, 4)], [], 'server 4 is an observer, so its disk does not count')
+    ends(
+      [propose(1), flush(1), ack(1, 4)],
+      [],
+      'server 4 is an observer, so its disk does not count',
+    )
     ends(
       [propose(1), flush(1), ack(1, 4), ack(1, 3)],
       ['COMMIT 1', 'commit 1'],
       'server 3 has a vote, so its disk counts; server 4 is only an observer',
     )
     ends([propose(1), flush(1), ack(1, 9)], [], 'server 9 is not in the ensemble')
-    ends([propose(1), flush(1), ack(1, 10)], [], '“server 10” is really server 2; it has connected as an observer, so its disk does not count')
+    ends(
+      [propose(1), flush(1), ack(1, 10)],
+      [],
+      '“server 10” is really server 2; it has connected as an observer, so its disk does not count',
+    )
   },
 
   'the same disk counts only once'() {
-    ends([propose(1), ack(1, 2), ack(1, 2)], [], 'server 2 has only one disk, so it counts only once')
-    ends([propose(1), flush(1), flush(1)], [], 'the leader has only one disk, so it counts only once')
+    ends(
+      [propose(1), ack(1, 2), ack(1, 2)],
+      [],
+      'server 2 has only one disk, so it counts only once',
+    )
+    ends(
+      [propose(1), flush(1), flush(1)],
+      [],
+      'the leader has only one disk, so it counts only once',
+    )
     ends(
       [propose(1), flush(1), ack(1, 2), ack(1, 3)],
       ['COMMIT 1', 'commit 1'],
@@ -66,14 +90,26 @@ export const checks: Checks = {
   },
 
   'an acknowledgement applies only to the transaction with the same zxid'() {
-    ends([propose(1), propose(2), flush(2), ack(1, 2)], ['COMMIT 1', 'commit 1'], 'server 2 has acknowledged only the first transaction')
-    ends([propose(1), propose(2), ack(1, 2), ack(1, 3)], ['COMMIT 1', 'commit 1'], 'no server has acknowledged the second transaction')
+    ends(
+      [propose(1), propose(2), flush(2), ack(1, 2)],
+      ['COMMIT 1', 'commit 1'],
+      'server 2 has acknowledged only the first transaction',
+    )
+    ends(
+      [propose(1), propose(2), ack(1, 2), ack(1, 3)],
+      ['COMMIT 1', 'commit 1'],
+      'no server has acknowledged the second transaction',
+    )
     ends(
       [propose(1), flush(1), ack(1, 2), propose(2), flush(2), ack(1, 3)],
       ['COMMIT 1', 'commit 1'],
       'the last acknowledgement is for the first transaction, so it does not count for the second',
     )
-    ends([ack(1, 2), propose(1), flush(1)], [], 'an acknowledgement for an unknown transaction does not count')
+    ends(
+      [ack(1, 2), propose(1), flush(1)],
+      [],
+      'an acknowledgement for an unknown transaction does not count',
+    )
     ends(
       [propose(1), flush(1), ack(1, 2), propose(2), propose(3), flush(3), ack(2, 3)],
       ['COMMIT 1', 'commit 1', 'COMMIT 2', 'commit 2'],
@@ -128,7 +164,10 @@ export const checks: Checks = {
         'according to syncLimitCheck, how long has the leader been waiting for this server?',
       ]
       step(state, ack(1, sid))
-      same(learner?.syncLimitCheck.waited(500), 0, { given, because: 'without this report, the leader would drop the server for being too slow' })
+      same(learner?.syncLimitCheck.waited(500), 0, {
+        given,
+        because: 'without this report, the leader would drop the server for being too slow',
+      })
     }
   },
 
@@ -156,7 +195,8 @@ export const checks: Checks = {
       draw,
       play,
       tell: tellNext,
-      given: 'servers 1, 2 and 3 are voters, and server 1 leads; no server acknowledges a proposal that does not exist yet',
+      given:
+        'servers 1, 2 and 3 are voters, and server 1 leads; no server acknowledges a proposal that does not exist yet',
     })
   },
 }
@@ -165,15 +205,29 @@ function ends(ops: readonly Op[], expected: readonly string[], because: string, 
   const state = leader(voters)
   const seen = ops.flatMap((op) => step(state, op))
   same(seen, expected, {
-    given: [`servers ${voters === 5 ? '1 to 5' : '1, 2 and 3'} are voters, and server 1 leads`, ...ops.map((op, i) => `${i + 1}. ${tell(op)}`)],
+    given: [
+      `servers ${voters === 5 ? '1 to 5' : '1, 2 and 3'} are voters, and server 1 leads`,
+      ...ops.map((op, i) => `${i + 1}. ${tell(op)}`),
+    ],
     because,
   })
 }
 
 function leader(voters: number): LeaderState {
-  const line = (id: number) => `server.${id}=s${id}:2888:3888:${id > voters ? 'observer' : 'participant'}`
-  const configuration = parseConfiguration(Array.from({ length: voters + 1 }, (_, i) => line(i + 1)).join('\n'))
-  const settings = { myid: 1n, configuration, configurationText: '', tickTime: 100, initLimit: 10, syncLimit: 5, committedLog: new CommittedLog() }
+  const line = (id: number) =>
+    `server.${id}=s${id}:2888:3888:${id > voters ? 'observer' : 'participant'}`
+  const configuration = parseConfiguration(
+    Array.from({ length: voters + 1 }, (_, i) => line(i + 1)).join('\n'),
+  )
+  const settings = {
+    myid: 1n,
+    configuration,
+    configurationText: '',
+    tickTime: 100,
+    initLimit: 10,
+    syncLimit: 5,
+    committedLog: new CommittedLog(),
+  }
   const start = makeZxid(1n, 0n)
   const state = Object.assign(createLeader(settings), {
     zabState: 'BROADCAST',
@@ -184,8 +238,16 @@ function leader(voters: number): LeaderState {
   })
   for (const sid of [...Array.from({ length: voters }, (_, i) => i + 2), 9, 10]) {
     const learnerType = sid === voters + 1 || sid === 10 ? 'observer' : 'participant'
-    state.learners.set(sid, Object.assign(createLearnerHandler(sid, 0, 0), { sid: sid === 10 ? 2n : BigInt(sid), learnerType, phase: 'SERVING' }))
-    if (learnerType === 'participant') state.forwardingFollowers = [...state.forwardingFollowers, sid]
+    state.learners.set(
+      sid,
+      Object.assign(createLearnerHandler(sid, 0, 0), {
+        sid: sid === 10 ? 2n : BigInt(sid),
+        learnerType,
+        phase: 'SERVING',
+      }),
+    )
+    if (learnerType === 'participant')
+      state.forwardingFollowers = [...state.forwardingFollowers, sid]
     else state.observingLearners = [...state.observingLearners, sid]
   }
   return state as LeaderState
@@ -200,7 +262,8 @@ function step(state: LeaderState, { kind, number, sid }: Op): string[] {
   else if (kind === 'acked up to') onAckUpTo(state, out, BigInt(sid), zxid(number))
   else if (learner !== undefined) onAck(state, out, learner, zxid(number))
   return out.flatMap((effect) => {
-    if (effect.kind === 'broadcast' && effect.packet.kind === 'COMMIT') return [`COMMIT ${effect.packet.zxid & 0xffffn}`]
+    if (effect.kind === 'broadcast' && effect.packet.kind === 'COMMIT')
+      return [`COMMIT ${effect.packet.zxid & 0xffffn}`]
     return effect.kind === 'commit' ? [`commit ${effect.txn.zxid & 0xffffn}`] : []
   })
 }
@@ -259,5 +322,7 @@ function tell({ kind, number, sid }: Op): string {
 function tellNext({ kind, number, sid }: Op): string {
   const more = number === 1 ? 'the next proposal' : `the next ${number} proposals`
   if (kind === 'propose') return 'the leader makes a proposal'
-  return kind === 'flush' ? `the leader writes ${more} to disk` : `server ${sid} acknowledges ${more}`
+  return kind === 'flush'
+    ? `the leader writes ${more} to disk`
+    : `server ${sid} acknowledges ${more}`
 }

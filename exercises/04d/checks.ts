@@ -19,13 +19,25 @@ const PROPOSED: readonly Op[] = [
 
 export const checks: Checks = {
   'when a proposal arrives, the follower writes it to its log, but does not acknowledge it yet'() {
-    does(PROPOSED.slice(0, 1), ['append 1.1'], 'the proposal has been passed to the log, but it is not on disk yet')
-    does(PROPOSED, ['append 1.1', 'append 1.2', 'append 1.3'], 'the proposals have been passed to the log, but they are not on disk yet')
+    does(
+      PROPOSED.slice(0, 1),
+      ['append 1.1'],
+      'the proposal has been passed to the log, but it is not on disk yet',
+    )
+    does(
+      PROPOSED,
+      ['append 1.1', 'append 1.2', 'append 1.3'],
+      'the proposals have been passed to the log, but they are not on disk yet',
+    )
   },
 
   'once transactions are on disk, the follower acknowledges them one by one, in order'() {
     const appended = ['append 1.1', 'append 1.2', 'append 1.3']
-    does([...PROPOSED, ['durable', z(1)]], [...appended, 'ACK 1.1'], 'only the first transaction is on disk')
+    does(
+      [...PROPOSED, ['durable', z(1)]],
+      [...appended, 'ACK 1.1'],
+      'only the first transaction is on disk',
+    )
     does(
       [...PROPOSED, ['durable', z(3)]],
       [...appended, 'ACK 1.1', 'ACK 1.2', 'ACK 1.3'],
@@ -40,7 +52,11 @@ export const checks: Checks = {
   },
 
   'each transaction is acknowledged only once'() {
-    does([...PROPOSED.slice(0, 1), ['durable', z(1)], ['durable', z(1)]], ['append 1.1', 'ACK 1.1'], 'the disk reports the same transaction twice')
+    does(
+      [...PROPOSED.slice(0, 1), ['durable', z(1)], ['durable', z(1)]],
+      ['append 1.1', 'ACK 1.1'],
+      'the disk reports the same transaction twice',
+    )
   },
 
   'a follower commits a transaction without waiting for its own disk'() {
@@ -79,11 +95,31 @@ export const checks: Checks = {
   },
 
   'a follower abandons its leader if a proposal does not directly follow the previous one'() {
-    does([['PROPOSAL', z(2)]], ['abandon'], 'transaction 1.1 is missing, and a log must not have gaps')
-    does([...PROPOSED.slice(0, 2), ['PROPOSAL', z(2)]], ['append 1.1', 'append 1.2', 'abandon'], 'transaction 1.2 is already in the log')
-    does([...PROPOSED.slice(0, 1), ['PROPOSAL', z(3)]], ['append 1.1', 'abandon'], 'transaction 1.2 is missing')
-    does([...PROPOSED.slice(0, 1), ['PROPOSAL', z(1, 2)]], ['append 1.1', 'append 2.1'], 'every epoch starts with transaction 1')
-    does([...PROPOSED.slice(0, 1), ['PROPOSAL', z(2, 2)]], ['append 1.1', 'abandon'], 'every epoch starts with transaction 1')
+    does(
+      [['PROPOSAL', z(2)]],
+      ['abandon'],
+      'transaction 1.1 is missing, and a log must not have gaps',
+    )
+    does(
+      [...PROPOSED.slice(0, 2), ['PROPOSAL', z(2)]],
+      ['append 1.1', 'append 1.2', 'abandon'],
+      'transaction 1.2 is already in the log',
+    )
+    does(
+      [...PROPOSED.slice(0, 1), ['PROPOSAL', z(3)]],
+      ['append 1.1', 'abandon'],
+      'transaction 1.2 is missing',
+    )
+    does(
+      [...PROPOSED.slice(0, 1), ['PROPOSAL', z(1, 2)]],
+      ['append 1.1', 'append 2.1'],
+      'every epoch starts with transaction 1',
+    )
+    does(
+      [...PROPOSED.slice(0, 1), ['PROPOSAL', z(2, 2)]],
+      ['append 1.1', 'abandon'],
+      'every epoch starts with transaction 1',
+    )
   },
 
   'a follower abandons its leader if a PROPOSAL contains no transaction'() {
@@ -92,25 +128,41 @@ export const checks: Checks = {
     onServingPacket(state, out, quorumPacket('PROPOSAL', z(1)))
     same(out.flatMap(describe), ['abandon'], {
       given: 'the PROPOSAL for transaction 1.1 contains no data',
-      because: 'there is nothing to write to the log, but the leader is waiting for an acknowledgement',
+      because:
+        'there is nothing to write to the log, but the leader is waiting for an acknowledgement',
     })
   },
 
   'when an observer receives an INFORM, it logs and applies the transaction, but does not acknowledge it'() {
-    const given = ['the server is an observer', 'the observer receives INFORMs for transactions 1.1, 1.2 and 1.4, in this order']
+    const given = [
+      'the server is an observer',
+      'the observer receives INFORMs for transactions 1.1, 1.2 and 1.4, in this order',
+    ]
     const state = follower('observer')
     const out: LearnerEffect[] = []
-    for (const counter of [1, 2, 4]) onServingPacket(state, out, quorumPacket('INFORM', z(counter), utf8('txn')))
+    for (const counter of [1, 2, 4])
+      onServingPacket(state, out, quorumPacket('INFORM', z(counter), utf8('txn')))
     ackFlushed(state, out, z(2))
     const expected = ['append 1.1', 'commit 1.1', 'append 1.2', 'commit 1.2', 'abandon']
-    same(out.flatMap(describe), expected, { given, because: 'like a follower, an observer must not miss any transactions' })
+    same(out.flatMap(describe), expected, {
+      given,
+      because: 'like a follower, an observer must not miss any transactions',
+    })
   },
 
   'when a follower abandons its leader, it reports the uncommitted transactions in its log'() {
     const state = follower()
     const out: LearnerEffect[] = []
-    for (const [kind, zxid] of [...PROPOSED, ['COMMIT', z(1)], ['durable', z(3)], ['PROPOSAL', z(9)]] as readonly Op[]) feed(state, out, kind, zxid)
-    const logged = out.flatMap((effect) => (effect.kind === 'abandon' ? effect.logged.map(({ zxid }) => tellZxid(zxid)) : []))
+    for (const [kind, zxid] of [
+      ...PROPOSED,
+      ['COMMIT', z(1)],
+      ['durable', z(3)],
+      ['PROPOSAL', z(9)],
+    ] as readonly Op[])
+      feed(state, out, kind, zxid)
+    const logged = out.flatMap((effect) =>
+      effect.kind === 'abandon' ? effect.logged.map(({ zxid }) => tellZxid(zxid)) : [],
+    )
     same(logged, ['1.2', '1.3'], {
       given: [
         'the follower receives PROPOSALs for transactions 1.1, 1.2 and 1.3',
@@ -118,7 +170,8 @@ export const checks: Checks = {
         'then a PROPOSAL for transaction 1.9 arrives',
         'the follower abandons its leader: which transactions does it report as uncommitted?',
       ],
-      because: 'the follower’s vote in the next election depends on everything that is on its disk (ZOOKEEPER-2845)',
+      because:
+        'the follower’s vote in the next election depends on everything that is on its disk (ZOOKEEPER-2845)',
     })
   },
 
@@ -128,14 +181,26 @@ export const checks: Checks = {
       length: 25,
       draw,
       play,
-      tell: ([kind, zxid]) => (kind === 'durable' ? `new transactions on disk: ${zxid}` : `${zxid} × ${kind}`),
+      tell: ([kind, zxid]) =>
+        kind === 'durable' ? `new transactions on disk: ${zxid}` : `${zxid} × ${kind}`,
     })
   },
 }
 
 function follower(learnerType: 'participant' | 'observer' = 'participant'): LearnerState {
-  const settings = { myid: 2n, learnerType, configVersion: 0n, tickTime: 100, initLimit: 10, syncLimit: 5 }
-  return Object.assign(createLearner(settings), { stage: 'SERVING' as const, epoch: 1n, received: z(0) })
+  const settings = {
+    myid: 2n,
+    learnerType,
+    configVersion: 0n,
+    tickTime: 100,
+    initLimit: 10,
+    syncLimit: 5,
+  }
+  return Object.assign(createLearner(settings), {
+    stage: 'SERVING' as const,
+    epoch: 1n,
+    received: z(0),
+  })
 }
 
 function does(ops: readonly Op[], expected: readonly string[], because: string): void {
@@ -143,18 +208,25 @@ function does(ops: readonly Op[], expected: readonly string[], because: string):
   const out: LearnerEffect[] = []
   for (const [kind, zxid] of ops) feed(state, out, kind, zxid)
   const given = ops.map(
-    ([kind, zxid], i) => `${i + 1}. ${kind === 'durable' ? `everything up to ${tellZxid(zxid)} is on disk` : `${kind} for ${tellZxid(zxid)}`}`,
+    ([kind, zxid], i) =>
+      `${i + 1}. ${kind === 'durable' ? `everything up to ${tellZxid(zxid)} is on disk` : `${kind} for ${tellZxid(zxid)}`}`,
   )
   same(out.flatMap(describe), expected, { given, because })
 }
 
 function feed(state: LearnerState, out: LearnerEffect[], kind: Op[0], zxid: Zxid): void {
   if (kind === 'durable') ackFlushed(state, out, zxid)
-  else onServingPacket(state, out, quorumPacket(kind, zxid, kind === 'COMMIT' ? null : utf8(`txn ${tellZxid(zxid)}`)))
+  else
+    onServingPacket(
+      state,
+      out,
+      quorumPacket(kind, zxid, kind === 'COMMIT' ? null : utf8(`txn ${tellZxid(zxid)}`)),
+    )
 }
 
 function describe(effect: LearnerEffect): string[] {
-  if (effect.kind === 'append' || effect.kind === 'commit') return [`${effect.kind} ${tellZxid(effect.txn.zxid)}`]
+  if (effect.kind === 'append' || effect.kind === 'commit')
+    return [`${effect.kind} ${tellZxid(effect.txn.zxid)}`]
   if (effect.kind === 'send') return [`${effect.packet.kind} ${tellZxid(effect.packet.zxid)}`]
   return effect.kind === 'abandon' ? ['abandon'] : []
 }
@@ -179,7 +251,9 @@ function play(ops: readonly Op[]): Deviation | null {
     const begin = kind === 'PROPOSAL' ? proposed : kind === 'COMMIT' ? committed : durable
     const end = Math.min(begin + Number(count), last)
     for (let number = begin + 1; number <= end; number++) {
-      expected.push(`${kind === 'PROPOSAL' ? 'append' : kind === 'COMMIT' ? 'commit' : 'ACK'} 1.${number}`)
+      expected.push(
+        `${kind === 'PROPOSAL' ? 'append' : kind === 'COMMIT' ? 'commit' : 'ACK'} 1.${number}`,
+      )
       if (kind !== 'durable') feed(state, out, kind, z(number))
     }
     if (kind === 'durable') feed(state, out, kind, z(end))
@@ -187,7 +261,8 @@ function play(ops: readonly Op[]): Deviation | null {
     else if (kind === 'COMMIT') committed = end
     else durable = end
     const seen = out.flatMap(describe)
-    if (seen.join() !== expected.join()) return { expected: expected.join(', ') || 'nothing', seen: seen.join(', ') || 'nothing' }
+    if (seen.join() !== expected.join())
+      return { expected: expected.join(', ') || 'nothing', seen: seen.join(', ') || 'nothing' }
   }
   return null
 }

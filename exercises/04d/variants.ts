@@ -8,12 +8,19 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'acks-at-once',
     tempts: 'It has the proposal, so it says so. What it has is in memory.',
-    caughtBy: 'when a proposal arrives, the follower writes it to its log, but does not acknowledge it yet',
-    edits: [[APPEND, "out.push({ kind: 'append', txn }, { kind: 'send', packet: quorumPacket('ACK', txn.zxid) })"]],
+    caughtBy:
+      'when a proposal arrives, the follower writes it to its log, but does not acknowledge it yet',
+    edits: [
+      [
+        APPEND,
+        "out.push({ kind: 'append', txn }, { kind: 'send', packet: quorumPacket('ACK', txn.zxid) })",
+      ],
+    ],
   },
   {
     name: 'one-ack-for-all',
-    tempts: 'The last one stands for all before it. The leader commits each by its own, and a Java leader counts only what is named.',
+    tempts:
+      'The last one stands for all before it. The leader commits each by its own, and a Java leader counts only what is named.',
     caughtBy: 'once transactions are on disk, the follower acknowledges them one by one, in order',
     bodies: {
       ackFlushed: `
@@ -28,13 +35,15 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'all-that-waits-is-durable',
-    tempts: 'A flush seems to be for everything that was written; but something may have been given to the log since it began.',
+    tempts:
+      'A flush seems to be for everything that was written; but something may have been given to the log since it began.',
     caughtBy: 'once transactions are on disk, the follower acknowledges them one by one, in order',
     edits: [['zxid !== undefined && zxid <= upTo', 'zxid !== undefined']],
   },
   {
     name: 'acks-again',
-    tempts: 'The disk reports up to where it is; acknowledging all up to there is right, and is done at every report.',
+    tempts:
+      'The disk reports up to where it is; acknowledging all up to there is right, and is done at every report.',
     caughtBy: 'each transaction is acknowledged only once',
     bodies: {
       ackFlushed: `
@@ -47,20 +56,34 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'commit-waits-for-the-disk',
-    tempts: 'A server that shows what its own disk lacks looks careless. With all servers doing that, a client waits for the slowest.',
+    tempts:
+      'A server that shows what its own disk lacks looks careless. With all servers doing that, a client waits for the slowest.',
     caughtBy: 'a follower commits a transaction without waiting for its own disk',
-    edits: [[NEXT, `if (txn !== undefined && (state.unacked.peek() ?? txn.zxid + 1n) <= txn.zxid) return\n  ${NEXT}`]],
+    edits: [
+      [
+        NEXT,
+        `if (txn !== undefined && (state.unacked.peek() ?? txn.zxid + 1n) <= txn.zxid) return\n  ${NEXT}`,
+      ],
+    ],
   },
   {
     name: 'committed-needs-no-ack',
-    tempts: 'It is committed: nobody waits for this acknowledgement any more. The leader watches who falls behind.',
+    tempts:
+      'It is committed: nobody waits for this acknowledgement any more. The leader watches who falls behind.',
     caughtBy: 'even if a transaction is already committed, the follower still acknowledges it',
-    edits: [['state.pendingTxns.shift()', 'state.pendingTxns.shift()\n  if (state.unacked.peek() === zxid) state.unacked.shift()']],
+    edits: [
+      [
+        'state.pendingTxns.shift()',
+        'state.pendingTxns.shift()\n  if (state.unacked.peek() === zxid) state.unacked.shift()',
+      ],
+    ],
   },
   {
     name: 'commits-what-is-named',
-    tempts: 'The COMMIT names its transaction, so that one is looked for. If an earlier COMMIT was lost, the history has a hole.',
-    caughtBy: 'a follower abandons its leader if a COMMIT does not match the oldest uncommitted transaction',
+    tempts:
+      'The COMMIT names its transaction, so that one is looked for. If an earlier COMMIT was lost, the history has a hole.',
+    caughtBy:
+      'a follower abandons its leader if a COMMIT does not match the oldest uncommitted transaction',
     bodies: {
       onCommit: `
         const all = state.pendingTxns.toArray()
@@ -73,8 +96,10 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'commits-up-to',
-    tempts: 'A COMMIT of the third is taken for the first and second too, as with acknowledgements of TCP. Then a lost packet is never noticed.',
-    caughtBy: 'a follower abandons its leader if a COMMIT does not match the oldest uncommitted transaction',
+    tempts:
+      'A COMMIT of the third is taken for the first and second too, as with acknowledgements of TCP. Then a lost packet is never noticed.',
+    caughtBy:
+      'a follower abandons its leader if a COMMIT does not match the oldest uncommitted transaction',
     bodies: {
       onCommit: `
         if (zxid > state.received) return abandon(state, out, 'COMMIT of what is not known')
@@ -86,14 +111,17 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'larger-is-enough',
-    tempts: 'Zxids rise, so a larger one than the last seems to be the next one. One may be missing.',
-    caughtBy: 'a follower abandons its leader if a proposal does not directly follow the previous one',
+    tempts:
+      'Zxids rise, so a larger one than the last seems to be the next one. One may be missing.',
+    caughtBy:
+      'a follower abandons its leader if a proposal does not directly follow the previous one',
     edits: [['!follows(state.received, txn.zxid)', 'txn.zxid <= state.received']],
   },
   {
     name: 'plus-one',
     tempts: 'The next zxid is one more, unless an epoch has begun.',
-    caughtBy: 'a follower abandons its leader if a proposal does not directly follow the previous one',
+    caughtBy:
+      'a follower abandons its leader if a proposal does not directly follow the previous one',
     edits: [['!follows(state.received, txn.zxid)', 'txn.zxid !== state.received + 1n']],
   },
 ]

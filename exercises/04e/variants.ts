@@ -10,69 +10,84 @@ const SECOND = 'with a hasty leader, a confirmed sale is lost in the second seri
 export const wrong: readonly WrongSolution[] = [
   {
     name: 'a-quick-disk',
-    tempts: 'The follower acknowledges early, so it is caught early. Its disk is done a millisecond later, and before anybody can pull the plug.',
+    tempts:
+      'The follower acknowledges early, so it is caught early. Its disk is done a millisecond later, and before anybody can pull the plug.',
     caughtBy: FIRST,
     edits: [[FOLLOWER, FOLLOWER.replace("say('slow B 100000')\n  ", '')]],
   },
   {
     name: 'everybody-has-heard-of-it',
-    tempts: 'One server lies, so one server has to be hit. The third one has the sale on its disk, and any two that elect have it.',
+    tempts:
+      'One server lies, so one server has to be hit. The third one has the sale on its disk, and any two that elect have it.',
     caughtBy: FIRST,
     edits: [
       [
         FOLLOWER,
-        FOLLOWER.replace("say('slow B 100000')", "say('join C')\n  say('run 1000')\n  say('slow B 100000')").replace(
-          "say('join C')\n  say('slow B 1')",
-          "say('slow B 1')",
-        ),
+        FOLLOWER.replace(
+          "say('slow B 100000')",
+          "say('join C')\n  say('run 1000')\n  say('slow B 100000')",
+        ).replace("say('join C')\n  say('slow B 1')", "say('slow B 1')"),
       ],
     ],
   },
   {
     name: 'the-leader-stays',
-    tempts: 'It is the follower that lies, so the leader is left in peace. It has the sale, and leads on.',
+    tempts:
+      'It is the follower that lies, so the leader is left in peace. It has the sale, and leads on.',
     caughtBy: FIRST,
     edits: [[FOLLOWER, FOLLOWER.replace("say('crash A kill')\n  ", '')]],
   },
   {
     name: 'all-come-back',
-    tempts: 'A power cut hits everybody, and everybody comes back. So does the one that has the sale on its disk, and wins the election.',
+    tempts:
+      'A power cut hits everybody, and everybody comes back. So does the one that has the sale on its disk, and wins the election.',
     caughtBy: FIRST,
     edits: [[FOLLOWER, FOLLOWER.replace("say('start B')", "say('start A B')")]],
   },
   {
     name: 'before-anybody-was-told',
-    tempts: 'The quicker the better: the crash comes right behind the write. Nobody was told anything, so nothing is lost.',
+    tempts:
+      'The quicker the better: the crash comes right behind the write. Nobody was told anything, so nothing is lost.',
     caughtBy: FIRST,
     edits: [[FOLLOWER, FOLLOWER.replace("say('run 300')\n  ", '')]],
   },
   {
     name: 'the-disk-stays-slow',
-    tempts: 'The disk is slow, and that is all that is wrong with it. A server that cannot start keeps a quorum from serving, whoever lies.',
+    tempts:
+      'The disk is slow, and that is all that is wrong with it. A server that cannot start keeps a quorum from serving, whoever lies.',
     caughtBy: 'with correct servers, the first series does no harm',
-    edits: [[FOLLOWER, FOLLOWER.replace("say('crash B power')\n  ", '').replace("say('slow B 1')\n  ", '')]],
+    edits: [
+      [
+        FOLLOWER,
+        FOLLOWER.replace("say('crash B power')\n  ", '').replace("say('slow B 1')\n  ", ''),
+      ],
+    ],
   },
   {
     name: 'the-same-for-the-leader',
-    tempts: 'What has caught one liar will catch the other. This time the follower tells the truth, and it is the leader’s memory that has to go.',
+    tempts:
+      'What has caught one liar will catch the other. This time the follower tells the truth, and it is the leader’s memory that has to go.',
     caughtBy: SECOND,
     edits: [[LEADER, FOLLOWER]],
   },
   {
     name: 'the-follower-that-has-it-stays',
-    tempts: 'The leader lies and is unplugged. The follower has the sale on its disk, and C cannot win against it.',
+    tempts:
+      'The leader lies and is unplugged. The follower has the sale on its disk, and C cannot win against it.',
     caughtBy: SECOND,
     edits: [[LEADER, LEADER.replace("say('crash B kill')\n  ", '')]],
   },
   {
     name: 'the-leader-does-not-come-back',
-    tempts: 'A leader that has lost its power is out of the game. Then C is alone, and there is no quorum that could forget anything.',
+    tempts:
+      'A leader that has lost its power is out of the game. Then C is alone, and there is no quorum that could forget anything.',
     caughtBy: SECOND,
     edits: [[LEADER, LEADER.replace("say('start A')\n  ", '')]],
   },
   {
     name: 'c-is-cut-off-for-good',
-    tempts: 'C must not hear of the sale, so it stays away. Who is to elect without those who know?',
+    tempts:
+      'C must not hear of the sale, so it stays away. Who is to elect without those who know?',
     caughtBy: SECOND,
     edits: [[LEADER, LEADER.replace("say('join C')\n  ", '')]],
   },

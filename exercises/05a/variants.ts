@@ -5,7 +5,8 @@ const SET = 'context.changes.change(node, context.zxid, { version: newVersion, d
 export const wrong: readonly WrongSolution[] = [
   {
     name: 'against-the-tree',
-    tempts: 'The versions are in the tree. But prepared writes are not in the tree yet, so Ada and Ben both get the seat.',
+    tempts:
+      'The versions are in the tree. But prepared writes are not in the tree yet, so Ada and Ben both get the seat.',
     caughtBy: 'a write is checked against the results of all earlier writes',
     edits: [
       [
@@ -17,7 +18,8 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'nothing-is-noted',
-    tempts: 'The transaction contains the whole change, and will be applied soon. But until then, the next request sees the old version.',
+    tempts:
+      'The transaction contains the whole change, and will be applied soon. But until then, the next request sees the old version.',
     caughtBy: 'a write is checked against the results of all earlier writes',
     edits: [[SET, '']],
     visibleWithin: 1,
@@ -30,28 +32,39 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'the-wish-and-one',
-    tempts: 'The client says which version it has seen, so you add 1 to that version. But if the client sends -1, the result is always 0.',
+    tempts:
+      'The client says which version it has seen, so you add 1 to that version. But if the client sends -1, the result is always 0.',
     caughtBy: 'the transaction contains the znode’s new version number',
-    edits: [["return { kind: 'setData', path, data, version: newVersion }", "return { kind: 'setData', path, data, version: version + 1 }"]],
+    edits: [
+      [
+        "return { kind: 'setData', path, data, version: newVersion }",
+        "return { kind: 'setData', path, data, version: version + 1 }",
+      ],
+    ],
     visibleWithin: 1,
   },
   {
     name: 'only-the-version-is-noted',
-    tempts: 'The next request needs the version. But a quota also needs the length, and the zxid says when the record can be dropped.',
-    caughtBy: 'the transaction contains the new data, and the next request sees the updated dataLength',
+    tempts:
+      'The next request needs the version. But a quota also needs the length, and the zxid says when the record can be dropped.',
+    caughtBy:
+      'the transaction contains the new data, and the next request sees the updated dataLength',
     edits: [[SET, 'context.changes.add({ ...node, version: newVersion })']],
     visibleWithin: 2,
   },
   {
     name: 'the-parent-keeps-the-child',
-    tempts: 'Only the child is deleted. But the parent’s record holds the number of children, and the next delete needs that number.',
+    tempts:
+      'Only the child is deleted. But the parent’s record holds the number of children, and the next delete needs that number.',
     caughtBy: 'a znode with children cannot be deleted',
     edits: [['changes.change(parent, zxid, { childCount: parent.childCount - 1 })', '']],
   },
   {
     name: 'rights-on-the-node',
-    tempts: 'Other operations need a permission on the znode itself, so deleting seems to need one too.',
-    caughtBy: 'deleting a znode requires permission on its parent, but writing requires permission on the znode itself',
+    tempts:
+      'Other operations need a permission on the znode itself, so deleting seems to need one too.',
+    caughtBy:
+      'deleting a znode requires permission on its parent, but writing requires permission on the znode itself',
     edits: [
       [
         'requirePermission(context, parent.acl, Perms.DELETE)\n  const node = requireNode(context, path)',
@@ -61,7 +74,8 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'children-before-version',
-    tempts: 'The check for children seems more important than the check of the version, so you put it first.',
+    tempts:
+      'The check for children seems more important than the check of the version, so you put it first.',
     caughtBy: 'if a request fails several checks, the client gets the error from the first one',
     edits: [
       [
@@ -72,15 +86,26 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'quota-of-the-whole',
-    tempts: 'The quota limits bytes, so you pass the length of the new data. But then the replaced bytes are counted twice.',
+    tempts:
+      'The quota limits bytes, so you pass the length of the new data. But then the replaced bytes are counted twice.',
     caughtBy: 'when data is replaced, only the increase in bytes counts towards the quota',
-    edits: [['requireQuota(context, path, 0, dataLength - node.dataLength)', 'requireQuota(context, path, 0, dataLength)']],
+    edits: [
+      [
+        'requireQuota(context, path, 0, dataLength - node.dataLength)',
+        'requireQuota(context, path, 0, dataLength)',
+      ],
+    ],
   },
   {
     name: 'quota-of-a-node',
     tempts: 'You count a write as one znode, like a create. But a write does not add a znode.',
     caughtBy: 'when data is replaced, only the increase in bytes counts towards the quota',
-    edits: [['requireQuota(context, path, 0, dataLength - node.dataLength)', 'requireQuota(context, path, 1, dataLength - node.dataLength)']],
+    edits: [
+      [
+        'requireQuota(context, path, 0, dataLength - node.dataLength)',
+        'requireQuota(context, path, 1, dataLength - node.dataLength)',
+      ],
+    ],
   },
 ]
 

@@ -21,11 +21,28 @@ export const checks: Checks = {
 
   'each operation is checked as if the operations before it had already taken effect'() {
     outcomes(
-      [{ multi: [{ create: '/a' }, { create: '/a/b' }, { set: '/a', version: 0 }, { set: '/a', version: 1 }, { delete: '/a/b' }, { delete: '/a' }] }],
-      ['multi: create /a; create /a/b; set /a to version 1; set /a to version 2; delete /a/b; delete /a'],
+      [
+        {
+          multi: [
+            { create: '/a' },
+            { create: '/a/b' },
+            { set: '/a', version: 0 },
+            { set: '/a', version: 1 },
+            { delete: '/a/b' },
+            { delete: '/a' },
+          ],
+        },
+      ],
+      [
+        'multi: create /a; create /a/b; set /a to version 1; set /a to version 2; delete /a/b; delete /a',
+      ],
       'the later operations depend on the results of the earlier ones',
     )
-    outcomes([{ multi: [{ create: '/a' }, { create: '/a' }] }], ['multi: create /a; NODEEXISTS'], 'the first operation has already created /a')
+    outcomes(
+      [{ multi: [{ create: '/a' }, { create: '/a' }] }],
+      ['multi: create /a; NODEEXISTS'],
+      'the first operation has already created /a',
+    )
   },
 
   'if one operation is refused, the whole multi is undone'() {
@@ -36,7 +53,12 @@ export const checks: Checks = {
       because,
     )
     outcomes(
-      [{ create: '/a' }, 'apply', { multi: [{ set: '/a' }, { check: '/a', version: 0 }] }, { set: '/a', version: 0 }],
+      [
+        { create: '/a' },
+        'apply',
+        { multi: [{ set: '/a' }, { check: '/a', version: 0 }] },
+        { set: '/a', version: 0 },
+      ],
       ['create /a', 'multi: set /a to version 1; BADVERSION', 'set /a to version 1'],
       because,
     )
@@ -44,12 +66,27 @@ export const checks: Checks = {
 
   'a refused multi does not undo earlier requests'() {
     outcomes(
-      [{ create: '/a' }, { set: '/a' }, { multi: [{ set: '/a' }, { delete: '/c' }] }, { set: '/a', version: 1 }],
-      ['create /a', 'set /a to version 1', 'multi: set /a to version 2; NONODE', 'set /a to version 2'],
+      [
+        { create: '/a' },
+        { set: '/a' },
+        { multi: [{ set: '/a' }, { delete: '/c' }] },
+        { set: '/a', version: 1 },
+      ],
+      [
+        'create /a',
+        'set /a to version 1',
+        'multi: set /a to version 2; NONODE',
+        'set /a to version 2',
+      ],
       'an earlier request set /a to version 1, and that change must be kept even though it has not been applied yet',
     )
     outcomes(
-      [{ multi: [{ create: '/a' }] }, { multi: [{ create: '/b' }, { delete: '/c' }] }, { create: '/b' }, { create: '/a' }],
+      [
+        { multi: [{ create: '/a' }] },
+        { multi: [{ create: '/b' }, { delete: '/c' }] },
+        { create: '/b' },
+        { create: '/a' },
+      ],
       ['multi: create /a', 'multi: create /b; NONODE', 'create /b', 'NODEEXISTS'],
       'the first multi succeeded, so /a exists',
     )
@@ -62,7 +99,10 @@ export const checks: Checks = {
       'each operation has its own result, so that the client knows which operation was refused',
     )
     outcomes(
-      [{ create: '/a' }, { multi: [{ create: '/b' }, { set: '/a', version: 9 }, { set: '/a', version: 0 }] }],
+      [
+        { create: '/a' },
+        { multi: [{ create: '/b' }, { set: '/a', version: 9 }, { set: '/a', version: 0 }] },
+      ],
       ['create /a', 'multi: create /b; BADVERSION; RUNTIMEINCONSISTENCY'],
       'the operations after the first refusal are not tried, so they get RUNTIMEINCONSISTENCY',
     )
@@ -80,7 +120,11 @@ export const checks: Checks = {
         },
         { multi: [{ check: '/a', version: 0 }, { create: '/b' }] },
       ],
-      ['create /a', 'multi: check /a at version 0; set /a to version 1', 'multi: BADVERSION; RUNTIMEINCONSISTENCY'],
+      [
+        'create /a',
+        'multi: check /a at version 0; set /a to version 1',
+        'multi: BADVERSION; RUNTIMEINCONSISTENCY',
+      ],
       'with a check operation, a write to one znode can depend on the version of another',
     )
   },
@@ -89,7 +133,9 @@ export const checks: Checks = {
     const leader = new PreparingLeader()
     leader.ask({ create: '/a' })
     const request = newRequest(1n, 0, OpCode.multi, new Uint8Array([0, 0, 0, 5, 0]), [], 0, 0)
-    same(tellTxn(leader.prepare(request)), 'MARSHALLINGERROR', { given: 'the multi request is cut off in the middle of its first header' })
+    same(tellTxn(leader.prepare(request)), 'MARSHALLINGERROR', {
+      given: 'the multi request is cut off in the middle of its first header',
+    })
     let thrown = 'nothing'
     try {
       leader.ask({ multi: [{ create: '/b' }, { create: '/c', mode: 'PERSISTENT_WITH_TTL' }] })
@@ -98,10 +144,13 @@ export const checks: Checks = {
       thrown = error instanceof JuteError ? 'a JuteError that was not caught' : String(error)
     }
     same(thrown, 'create /b', {
-      given: 'a multi tries to create /b and a TTL znode, but the time to live is missing; a second request then creates /b',
+      given:
+        'a multi tries to create /b and a TTL znode, but the time to live is missing; a second request then creates /b',
       because: 'the multi is malformed, so all of its changes must be rolled back',
     })
-    const txn = leader.ask({ multi: [{ create: '/d' }, { create: '/e', mode: 'PERSISTENT_WITH_TTL' }] })
+    const txn = leader.ask({
+      multi: [{ create: '/d' }, { create: '/e', mode: 'PERSISTENT_WITH_TTL' }],
+    })
     same(txn === null ? '' : tellTxn(txn), 'MARSHALLINGERROR', {
       given: 'a multi tries to create /d and a TTL znode, but the time to live is missing',
     })

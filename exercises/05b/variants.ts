@@ -2,12 +2,14 @@ import type { RightSolution, WrongSolution } from '../support/exercise.ts'
 
 const ROLL_BACK = 'context.changes.rollBack(mark)'
 const RETHROW = 'if (!(error instanceof Refusal)) throw error'
-const SKIP = "txns.push({ kind: 'error', err: KeeperErrorCode.RUNTIMEINCONSISTENCY })\n      continue"
+const SKIP =
+  "txns.push({ kind: 'error', err: KeeperErrorCode.RUNTIMEINCONSISTENCY })\n      continue"
 
 export const wrong: readonly WrongSolution[] = [
   {
     name: 'what-could-be-done',
-    tempts: 'You carry out every operation that is possible. But that is only a batch, which separate requests already give you.',
+    tempts:
+      'You carry out every operation that is possible. But that is only a batch, which separate requests already give you.',
     caughtBy: 'if one operation is refused, the whole multi is undone',
     edits: [
       [ROLL_BACK, ''],
@@ -16,59 +18,81 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'no-roll-back',
-    tempts: 'The transaction contains an error, so none of it is applied. But the leader still relies on the changes that it recorded.',
+    tempts:
+      'The transaction contains an error, so none of it is applied. But the leader still relies on the changes that it recorded.',
     caughtBy: 'if one operation is refused, the whole multi is undone',
     edits: [[ROLL_BACK, '']],
   },
   {
     name: 'back-to-the-tree',
-    tempts: 'Rolling back seems to mean returning to the tree. But that also discards the outstanding changes of other requests.',
+    tempts:
+      'Rolling back seems to mean returning to the tree. But that also discards the outstanding changes of other requests.',
     caughtBy: 'a refused multi does not undo earlier requests',
     edits: [[ROLL_BACK, 'context.changes.rollBack(0)']],
   },
   {
     name: 'back-to-the-last-one',
-    tempts: 'You roll back only the refused operation, as with a savepoint. But that operation has not changed anything.',
+    tempts:
+      'You roll back only the refused operation, as with a savepoint. But that operation has not changed anything.',
     caughtBy: 'if one operation is refused, the whole multi is undone',
     edits: [[ROLL_BACK, 'context.changes.rollBack(context.changes.mark())']],
   },
   {
     name: 'each-against-the-same-state',
-    tempts: 'All the operations happen at the same moment, so you check each one against the state before the multi.',
+    tempts:
+      'All the operations happen at the same moment, so you check each one against the state before the multi.',
     caughtBy: 'each operation is checked as if the operations before it had already taken effect',
-    edits: [['txns.push(prepareOne(context, operation))', 'txns.push(prepareOne(context, operation))\n      context.changes.rollBack(mark)']],
+    edits: [
+      [
+        'txns.push(prepareOne(context, operation))',
+        'txns.push(prepareOne(context, operation))\n      context.changes.rollBack(mark)',
+      ],
+    ],
   },
   {
     name: 'ends-at-the-refusal',
-    tempts: 'After a refusal, there seems to be nothing more to say. But then a client sends five operations and gets three results.',
+    tempts:
+      'After a refusal, there seems to be nothing more to say. But then a client sends five operations and gets three results.',
     caughtBy: 'once an operation is refused, the remaining operations are not tried',
     edits: [[SKIP, 'break']],
   },
   {
     name: 'each-has-its-own-code',
-    tempts: 'The client may want to know what else is wrong. But later operations are checked against a state that will never exist.',
+    tempts:
+      'The client may want to know what else is wrong. But later operations are checked against a state that will never exist.',
     caughtBy: 'once an operation is refused, the remaining operations are not tried',
     edits: [['if (failure !== 0) {', 'if (failure === 1) {']],
   },
   {
     name: 'one-code-for-all',
-    tempts: 'The multi failed for one reason, so every operation gets that code. But then the client cannot tell which one was refused.',
+    tempts:
+      'The multi failed for one reason, so every operation gets that code. But then the client cannot tell which one was refused.',
     caughtBy: 'once an operation is refused, the remaining operations are not tried',
-    edits: [["txns.push({ kind: 'error', err: KeeperErrorCode.RUNTIMEINCONSISTENCY })", "txns.push({ kind: 'error', err: failure })"]],
+    edits: [
+      [
+        "txns.push({ kind: 'error', err: KeeperErrorCode.RUNTIMEINCONSISTENCY })",
+        "txns.push({ kind: 'error', err: failure })",
+      ],
+    ],
   },
   {
     name: 'refused-as-a-whole',
-    tempts: 'A refused request becomes an error transaction, so you do not catch the refusal. The client never learns which operation failed.',
+    tempts:
+      'A refused request becomes an error transaction, so you do not catch the refusal. The client never learns which operation failed.',
     caughtBy: 'if one operation is refused, the whole multi is undone',
     edits: [["txns.push({ kind: 'error', err: failure })", 'throw error']],
   },
   {
     name: 'everything-is-a-refusal',
-    tempts: 'All errors look alike. But only a refusal has an error code, and catching other errors hides a bug in the client or the server.',
+    tempts:
+      'All errors look alike. But only a refusal has an error code, and catching other errors hides a bug in the client or the server.',
     caughtBy: 'an error that is not a Refusal is rethrown',
     edits: [
       [RETHROW, ''],
-      ['failure = error.code', 'failure = error instanceof Refusal ? error.code : KeeperErrorCode.BADARGUMENTS'],
+      [
+        'failure = error.code',
+        'failure = error instanceof Refusal ? error.code : KeeperErrorCode.BADARGUMENTS',
+      ],
     ],
   },
 ]

@@ -1,13 +1,23 @@
 import { encode } from '../../src/jute/index.ts'
 import { newRequest } from '../../src/pipeline/request.ts'
 import { containerOwner, ttlOwner } from '../../src/tree/index.ts'
-import { type ACL, CreateMode, CreateRequest, CreateTTLRequest, OPEN_ACL_UNSAFE, OpCode, Perms } from '../../src/wire/index.ts'
+import {
+  type ACL,
+  CreateMode,
+  CreateRequest,
+  CreateTTLRequest,
+  OPEN_ACL_UNSAFE,
+  OpCode,
+  Perms,
+} from '../../src/wire/index.ts'
 import { same } from '../support/check.ts'
 import { type Ask, outcomes, PreparingLeader, sessionOf } from '../support/check-requests.ts'
 import type { Checks } from '../support/exercise.ts'
 
 const SEQUENTIAL = 'PERSISTENT_SEQUENTIAL'
-const noCreate: readonly ACL[] = [{ perms: Perms.ALL & ~Perms.CREATE, id: { scheme: 'world', id: 'anyone' } }]
+const noCreate: readonly ACL[] = [
+  { perms: Perms.ALL & ~Perms.CREATE, id: { scheme: 'world', id: 'anyone' } },
+]
 const number = (prefix: string): Ask => ({ create: prefix, mode: SEQUENTIAL })
 
 export const checks: Checks = {
@@ -30,7 +40,11 @@ export const checks: Checks = {
       ['create /a', 'NODEEXISTS'],
       'the first request is still under way, but it will be applied before the second one',
     )
-    outcomes([{ create: '/a' }, 'apply', ['ben', { create: '/a' }]], ['create /a', 'NODEEXISTS'], 'the znode already exists')
+    outcomes(
+      [{ create: '/a' }, 'apply', ['ben', { create: '/a' }]],
+      ['create /a', 'NODEEXISTS'],
+      'the znode already exists',
+    )
     outcomes(
       [{ create: '/a' }, 'apply', { delete: '/a' }, { create: '/a' }],
       ['create /a', 'delete /a', 'create /a'],
@@ -39,7 +53,8 @@ export const checks: Checks = {
   },
 
   'sequential znodes are numbered in order, even while earlier requests are still waiting to be applied'() {
-    const because = 'the counter must include the requests that are still under way, or two znodes would get the same name'
+    const because =
+      'the counter must include the requests that are still under way, or two znodes would get the same name'
     outcomes(
       [number('/n-'), number('/n-'), ['ben', number('/n-')]],
       ['create /n-0000000000', 'create /n-0000000001', 'create /n-0000000002'],
@@ -51,16 +66,42 @@ export const checks: Checks = {
       because,
     )
     outcomes(
-      [{ create: '/q' }, number('/q/a-'), number('/q/b-'), { create: '/r' }, number('/r/a-'), number('/q/a-')],
-      ['create /q', 'create /q/a-0000000000', 'create /q/b-0000000001', 'create /r', 'create /r/a-0000000000', 'create /q/a-0000000002'],
+      [
+        { create: '/q' },
+        number('/q/a-'),
+        number('/q/b-'),
+        { create: '/r' },
+        number('/r/a-'),
+        number('/q/a-'),
+      ],
+      [
+        'create /q',
+        'create /q/a-0000000000',
+        'create /q/b-0000000001',
+        'create /r',
+        'create /r/a-0000000000',
+        'create /q/a-0000000002',
+      ],
       'each parent has one counter for all its children',
     )
   },
 
   'two children of the same parent never get the same number'() {
     outcomes(
-      [{ create: '/q' }, number('/q/n-'), number('/q/n-'), { delete: '/q/n-0000000001' }, number('/q/n-')],
-      ['create /q', 'create /q/n-0000000000', 'create /q/n-0000000001', 'delete /q/n-0000000001', 'create /q/n-0000000002'],
+      [
+        { create: '/q' },
+        number('/q/n-'),
+        number('/q/n-'),
+        { delete: '/q/n-0000000001' },
+        number('/q/n-'),
+      ],
+      [
+        'create /q',
+        'create /q/n-0000000000',
+        'create /q/n-0000000001',
+        'delete /q/n-0000000001',
+        'create /q/n-0000000002',
+      ],
       'number 1 must never be given out again, even though its znode has been deleted',
     )
     outcomes(
@@ -77,20 +118,29 @@ export const checks: Checks = {
       'a name may consist of just the number',
     )
     outcomes(
-      [{ create: '/q' }, { create: '/q/a', mode: 'EPHEMERAL' }, { multi: [{ create: '/q/b', mode: 'CONTAINER' }] }],
+      [
+        { create: '/q' },
+        { create: '/q/a', mode: 'EPHEMERAL' },
+        { multi: [{ create: '/q/b', mode: 'CONTAINER' }] },
+      ],
       ['create /q', 'create /q/a', 'multi: create /q/b'],
       'these modes are not sequential, so the name stays as it is',
     )
-    same(ttl('/t-', CreateMode.PERSISTENT_SEQUENTIAL_WITH_TTL).txn, 'createTTL /t-0000000000, parentCVersion 1, ttl 500', {
-      given: 'a sequential znode /t- is created with a time to live of 500 ms',
-    })
+    same(
+      ttl('/t-', CreateMode.PERSISTENT_SEQUENTIAL_WITH_TTL).txn,
+      'createTTL /t-0000000000, parentCVersion 1, ttl 500',
+      {
+        given: 'a sequential znode /t- is created with a time to live of 500 ms',
+      },
+    )
     same(ttl('/t', CreateMode.PERSISTENT_WITH_TTL).txn, 'createTTL /t, parentCVersion 1, ttl 500', {
       given: 'a znode /t is created with a time to live of 500 ms',
     })
   },
 
   'an ephemeral znode cannot have children'() {
-    const because = 'an ephemeral znode is deleted when its session ends, so any children would be left without a parent'
+    const because =
+      'an ephemeral znode is deleted when its session ends, so any children would be left without a parent'
     outcomes(
       [{ create: '/a', mode: 'EPHEMERAL' }, { create: '/a/b' }, 'apply', { create: '/a/b' }],
       ['create /a', 'NOCHILDRENFOREPHEMERALS', 'NOCHILDRENFOREPHEMERALS'],
@@ -109,7 +159,11 @@ export const checks: Checks = {
       ['create /a', 'NOAUTH'],
       'the access list of /a does not let any client create children',
     )
-    outcomes([{ create: '/a', acl: noCreate }, { create: '/b' }], ['create /a', 'create /b'], 'the access list of /a does not apply to /b')
+    outcomes(
+      [{ create: '/a', acl: noCreate }, { create: '/b' }],
+      ['create /a', 'create /b'],
+      'the access list of /a does not apply to /b',
+    )
   },
 
   'if a request fails several checks, the client gets the error from the first one'() {
@@ -124,7 +178,12 @@ export const checks: Checks = {
       because,
     )
     outcomes(
-      [{ create: 'a', acl: [] }, { create: '/x/y', acl: [] }, { create: '/x/' }, { create: '/a//b' }],
+      [
+        { create: 'a', acl: [] },
+        { create: '/x/y', acl: [] },
+        { create: '/x/' },
+        { create: '/a//b' },
+      ],
       ['BADARGUMENTS', 'INVALIDACL', 'NONODE', 'NONODE'],
       because,
     )
@@ -136,8 +195,16 @@ export const checks: Checks = {
       ['the session ends, deleting nothing', 'BADARGUMENTS'],
       'the flags are not valid for this operation, and the flags are checked first',
     )
-    outcomes([{ create: '/a', acl: noCreate }, { create: '/a/' }, { create: '/a/..' }], ['create /a', 'NOAUTH', 'NOAUTH'], because)
-    outcomes([{ create: '/a' }, { create: '/a/' }, { create: '/a/..' }], ['create /a', 'BADARGUMENTS', 'BADARGUMENTS'], because)
+    outcomes(
+      [{ create: '/a', acl: noCreate }, { create: '/a/' }, { create: '/a/..' }],
+      ['create /a', 'NOAUTH', 'NOAUTH'],
+      because,
+    )
+    outcomes(
+      [{ create: '/a' }, { create: '/a/' }, { create: '/a/..' }],
+      ['create /a', 'BADARGUMENTS', 'BADARGUMENTS'],
+      because,
+    )
   },
 
   'a create request is refused if its session has moved, or if a local session asks for an ephemeral znode'() {
@@ -175,10 +242,23 @@ export const checks: Checks = {
       { create: '/zookeeper/quota/a/zookeeper_stats', data: 'count=1,bytes=0' },
       'apply',
     ] as const
-    const made = ['create /a', 'create /zookeeper/quota/a', `create ${limits}`, 'create /zookeeper/quota/a/zookeeper_stats']
+    const made = [
+      'create /a',
+      'create /zookeeper/quota/a',
+      `create ${limits}`,
+      'create /zookeeper/quota/a/zookeeper_stats',
+    ]
     const because = 'the quota for /a and everything below it is 2 znodes and 5 bytes'
-    outcomes([...limited, { create: '/a/b', data: '12345' }, 'apply', { create: '/a/c' }], [...made, 'create /a/b', 'QUOTAEXCEEDED'], because)
-    outcomes([...limited, { create: '/a/b', data: '123456' }, { create: '/a/b' }], [...made, 'QUOTAEXCEEDED', 'create /a/b'], because)
+    outcomes(
+      [...limited, { create: '/a/b', data: '12345' }, 'apply', { create: '/a/c' }],
+      [...made, 'create /a/b', 'QUOTAEXCEEDED'],
+      because,
+    )
+    outcomes(
+      [...limited, { create: '/a/b', data: '123456' }, { create: '/a/b' }],
+      [...made, 'QUOTAEXCEEDED', 'create /a/b'],
+      because,
+    )
   },
 
   'the transaction contains the new value of the parent’s counter'() {
@@ -190,7 +270,8 @@ export const checks: Checks = {
     ] as const) {
       same(made(type, '/a', CreateMode[mode]).txn, expected, {
         given: `/a is created with mode ${mode.toLowerCase()}: what is the transaction?`,
-        because: 'when the servers apply the transaction, they set the parent’s counter to parentCVersion',
+        because:
+          'when the servers apply the transaction, they set the parent’s counter to parentCVersion',
       })
     }
   },
@@ -199,16 +280,33 @@ export const checks: Checks = {
     const { leader } = made(OpCode.create2, '/a', CreateMode.PERSISTENT, 'data')
     const root = leader.willBe('/')
     same([root?.childCount, root?.cversion, root?.zxid], [2, 1, 1n], {
-      given: 'transaction 1 creates /a: what are the childCount, cversion and zxid in the root’s record now?',
-      because: 'the built-in znode /zookeeper is counted in the root’s childCount, but not in the root’s cversion',
+      given:
+        'transaction 1 creates /a: what are the childCount, cversion and zxid in the root’s record now?',
+      because:
+        'the built-in znode /zookeeper is counted in the root’s childCount, but not in the root’s cversion',
     })
-    const { zxid, exists, version, cversion, aversion, childCount, dataLength, ephemeralOwner } = leader.willBe('/a') ?? {}
+    const { zxid, exists, version, cversion, aversion, childCount, dataLength, ephemeralOwner } =
+      leader.willBe('/a') ?? {}
     same(
       { zxid, exists, version, cversion, aversion, childCount, dataLength, ephemeralOwner },
-      { zxid: 1n, exists: true, version: 0, cversion: 0, aversion: 0, childCount: 0, dataLength: 4, ephemeralOwner: 0n },
-      { given: 'transaction 1 creates /a with four bytes of data: what does the next request see in the record of /a?' },
+      {
+        zxid: 1n,
+        exists: true,
+        version: 0,
+        cversion: 0,
+        aversion: 0,
+        childCount: 0,
+        dataLength: 4,
+        ephemeralOwner: 0n,
+      },
+      {
+        given:
+          'transaction 1 creates /a with four bytes of data: what does the next request see in the record of /a?',
+      },
     )
-    same(leader.willBe('/a')?.acl, OPEN_ACL_UNSAFE, { given: 'transaction 1 creates /a: what is the access list of /a?' })
+    same(leader.willBe('/a')?.acl, OPEN_ACL_UNSAFE, {
+      given: 'transaction 1 creates /a: what is the access list of /a?',
+    })
     same(made(OpCode.create2, '/a', CreateMode.PERSISTENT).leader.willBe('/a')?.dataLength, 0, {
       given: '/a is created without data: what is its dataLength?',
     })
@@ -221,26 +319,47 @@ export const checks: Checks = {
         given: `session 1 creates /a with flags ${mode}: what is the ephemeralOwner of /a?`,
       })
     }
-    same(ttl('/t', CreateMode.PERSISTENT_WITH_TTL).leader.willBe('/t')?.ephemeralOwner, ttlOwner(500n), {
-      given: '/t is created with a time to live of 500 ms: what is its ephemeralOwner?',
-    })
+    same(
+      ttl('/t', CreateMode.PERSISTENT_WITH_TTL).leader.willBe('/t')?.ephemeralOwner,
+      ttlOwner(500n),
+      {
+        given: '/t is created with a time to live of 500 ms: what is its ephemeralOwner?',
+      },
+    )
   },
 }
 
 /** Creates one node by its operation, and tells the transaction. */
-function made(type: number, path: string, flags: number, data?: string): { readonly leader: PreparingLeader; readonly txn: string } {
+function made(
+  type: number,
+  path: string,
+  flags: number,
+  data?: string,
+): { readonly leader: PreparingLeader; readonly txn: string } {
   const bytes = data === undefined ? null : new TextEncoder().encode(data)
   return prepared(type, encode(CreateRequest, { path, data: bytes, acl: OPEN_ACL_UNSAFE, flags }))
 }
 
-function ttl(path: string, flags: number): { readonly leader: PreparingLeader; readonly txn: string } {
-  return prepared(OpCode.createTTL, encode(CreateTTLRequest, { path, data: null, acl: OPEN_ACL_UNSAFE, flags, ttl: 500n }))
+function ttl(
+  path: string,
+  flags: number,
+): { readonly leader: PreparingLeader; readonly txn: string } {
+  return prepared(
+    OpCode.createTTL,
+    encode(CreateTTLRequest, { path, data: null, acl: OPEN_ACL_UNSAFE, flags, ttl: 500n }),
+  )
 }
 
-function prepared(type: number, payload: Uint8Array): { readonly leader: PreparingLeader; readonly txn: string } {
+function prepared(
+  type: number,
+  payload: Uint8Array,
+): { readonly leader: PreparingLeader; readonly txn: string } {
   const leader = new PreparingLeader()
   const txn = leader.prepare(newRequest(sessionOf('ada'), 0, type, payload, [], 0, 0))
   if (!('parentCVersion' in txn)) return { leader, txn: txn.kind }
   const told = `${txn.kind} ${txn.path}, parentCVersion ${txn.parentCVersion}`
-  return { leader, txn: `${told}${'ttl' in txn ? `, ttl ${txn.ttl}` : ''}${'ephemeral' in txn && txn.ephemeral ? ', ephemeral' : ''}` }
+  return {
+    leader,
+    txn: `${told}${'ttl' in txn ? `, ttl ${txn.ttl}` : ''}${'ephemeral' in txn && txn.ephemeral ? ', ephemeral' : ''}`,
+  }
 }

@@ -1,81 +1,120 @@
 import type { RightSolution, WrongSolution } from '../support/exercise.ts'
 
 const NAME = 'sequencePath(wish.path, parent.cversion)'
-const PARENT = 'context.changes.change(parent, zxid, { cversion: parentCVersion, childCount: parent.childCount + 1 })'
+const PARENT =
+  'context.changes.change(parent, zxid, { cversion: parentCVersion, childCount: parent.childCount + 1 })'
 const CVERSION = 'const parentCVersion = (parent.cversion + 1) | 0'
 const THERE = "if (context.changes.get(path) !== undefined) refuse('NODEEXISTS')"
 
 export const wrong: readonly WrongSolution[] = [
   {
     name: 'number-of-children',
-    tempts: 'The next number seems to be the number of children. But after a deletion, the last number is given out again.',
+    tempts:
+      'The next number seems to be the number of children. But after a deletion, the last number is given out again.',
     caughtBy: 'two children of the same parent never get the same number',
     edits: [[NAME, 'sequencePath(wish.path, parent.childCount)']],
     visibleWithin: 1,
   },
   {
     name: 'the-counter-in-the-tree',
-    tempts: 'The counter belongs to a znode, so you read it from the tree. But then ten simultaneous requests get the same number.',
-    caughtBy: 'sequential znodes are numbered in order, even while earlier requests are still waiting to be applied',
-    edits: [[NAME, 'sequencePath(wish.path, context.database.tree.getNode(parentPath)?.cversion ?? parent.cversion)']],
+    tempts:
+      'The counter belongs to a znode, so you read it from the tree. But then ten simultaneous requests get the same number.',
+    caughtBy:
+      'sequential znodes are numbered in order, even while earlier requests are still waiting to be applied',
+    edits: [
+      [
+        NAME,
+        'sequencePath(wish.path, context.database.tree.getNode(parentPath)?.cversion ?? parent.cversion)',
+      ],
+    ],
     visibleWithin: 3,
   },
   {
     name: 'counted-before',
-    tempts: 'You increment the counter and then use it, so the first znode gets number 1. The counter must be used first.',
-    caughtBy: 'sequential znodes are numbered in order, even while earlier requests are still waiting to be applied',
+    tempts:
+      'You increment the counter and then use it, so the first znode gets number 1. The counter must be used first.',
+    caughtBy:
+      'sequential znodes are numbered in order, even while earlier requests are still waiting to be applied',
     edits: [[NAME, 'sequencePath(wish.path, parent.cversion + 1)']],
   },
   {
     name: 'only-numbers-count',
-    tempts: 'The counter seems to be only for sequential znodes. But it is also the version of the list of children.',
+    tempts:
+      'The counter seems to be only for sequential znodes. But it is also the version of the list of children.',
     caughtBy: 'two children of the same parent never get the same number',
-    edits: [[CVERSION, 'const parentCVersion = (parent.cversion + (isSequential(flags) ? 1 : 0)) | 0']],
+    edits: [
+      [CVERSION, 'const parentCVersion = (parent.cversion + (isSequential(flags) ? 1 : 0)) | 0'],
+    ],
   },
   {
     name: 'the-parent-is-not-noted',
-    tempts: 'The request does not create the parent, so you leave its record alone. But the next name depends on the parent’s counter.',
-    caughtBy: 'sequential znodes are numbered in order, even while earlier requests are still waiting to be applied',
+    tempts:
+      'The request does not create the parent, so you leave its record alone. But the next name depends on the parent’s counter.',
+    caughtBy:
+      'sequential znodes are numbered in order, even while earlier requests are still waiting to be applied',
     edits: [[PARENT, '']],
     visibleWithin: 3,
   },
   {
     name: 'is-it-in-the-tree',
-    tempts: 'The tree knows whether a znode exists. But it does not know about the requests that are still under way.',
+    tempts:
+      'The tree knows whether a znode exists. But it does not know about the requests that are still under way.',
     caughtBy: 'a create request is refused if the znode already exists',
     edits: [[THERE, "if (context.database.tree.getNode(path) !== undefined) refuse('NODEEXISTS')"]],
   },
   {
     name: 'checked-without-its-number',
-    tempts: 'You validate the client’s path, as for other requests. But the name is not complete yet, and may consist of just the number.',
+    tempts:
+      'You validate the client’s path, as for other requests. But the name is not complete yet, and may consist of just the number.',
     caughtBy: 'only the sequential modes add a number to the name',
-    edits: [["if (validatePath(path) !== null) refuse('BADARGUMENTS')", "if (validatePath(wish.path) !== null) refuse('BADARGUMENTS')"]],
+    edits: [
+      [
+        "if (validatePath(path) !== null) refuse('BADARGUMENTS')",
+        "if (validatePath(wish.path) !== null) refuse('BADARGUMENTS')",
+      ],
+    ],
   },
   {
     name: 'an-owner-only-when-it-is-applied',
-    tempts: 'Applying the transaction sets the owner, so you leave it out of the record. Until then, an ephemeral znode can get children.',
+    tempts:
+      'Applying the transaction sets the owner, so you leave it out of the record. Until then, an ephemeral znode can get children.',
     caughtBy: 'an ephemeral znode cannot have children',
     edits: [
-      ['const ephemeralOwner = ownerOf(type, ephemeral ? context.sessionId : 0n, wish.ttl)', 'const ephemeralOwner = ownerOf(type, 0n, wish.ttl)'],
+      [
+        'const ephemeralOwner = ownerOf(type, ephemeral ? context.sessionId : 0n, wish.ttl)',
+        'const ephemeralOwner = ownerOf(type, 0n, wish.ttl)',
+      ],
     ],
   },
   {
     name: 'any-owner-is-a-session',
-    tempts: 'A znode with an owner seems to be ephemeral. But containers and TTL znodes also have an owner, which is not a session.',
+    tempts:
+      'A znode with an owner seems to be ephemeral. But containers and TTL znodes also have an owner, which is not a session.',
     caughtBy: 'an ephemeral znode cannot have children',
     edits: [['isEphemeralOwner(parent.ephemeralOwner)', 'parent.ephemeralOwner !== 0n']],
   },
   {
     name: 'two-modes-with-a-number',
-    tempts: 'Most people learn four modes: persistent and ephemeral, each with or without a number. But there are seven.',
+    tempts:
+      'Most people learn four modes: persistent and ephemeral, each with or without a number. But there are seven.',
     caughtBy: 'only the sequential modes add a number to the name',
-    bodies: { isSequential: 'return flags === CreateMode.PERSISTENT_SEQUENTIAL || flags === CreateMode.EPHEMERAL_SEQUENTIAL' },
+    bodies: {
+      isSequential:
+        'return flags === CreateMode.PERSISTENT_SEQUENTIAL || flags === CreateMode.EPHEMERAL_SEQUENTIAL',
+    },
   },
   {
     name: 'everybody-may-own',
-    tempts: 'Any session seems able to create ephemeral znodes. But only one server knows a local session, so the others cannot end it.',
-    caughtBy: 'a create request is refused if its session has moved, or if a local session asks for an ephemeral znode',
-    edits: [['if (isEphemeral(flags)) requireGlobalSession(context)\n  else requireSession(context)', 'requireSession(context)']],
+    tempts:
+      'Any session seems able to create ephemeral znodes. But only one server knows a local session, so the others cannot end it.',
+    caughtBy:
+      'a create request is refused if its session has moved, or if a local session asks for an ephemeral znode',
+    edits: [
+      [
+        'if (isEphemeral(flags)) requireGlobalSession(context)\n  else requireSession(context)',
+        'requireSession(context)',
+      ],
+    ],
   },
 ]
 
@@ -127,7 +166,8 @@ export const right: readonly RightSolution[] = [
           default:
             return session
         }`,
-      isSequential: "return Object.entries(CreateMode).some(([name, mode]) => mode === flags && name.includes('SEQUENTIAL'))",
+      isSequential:
+        "return Object.entries(CreateMode).some(([name, mode]) => mode === flags && name.includes('SEQUENTIAL'))",
     },
   },
 ]

@@ -21,7 +21,9 @@ export const checks: Checks = {
     for (const [sid, elapsed] of combinations([1n, 2n, 200n], TIMES)) {
       const id = initialSessionId(sid, elapsed)
       const given = `server ${sid} starts when its clock shows ${elapsed} ms, and its first id is ${show(id)}`
-      same((BigInt.asUintN(56, id) >> 16n) as bigint, BigInt(elapsed), { given: `${given}: what are the forty bits after the top byte?` })
+      same((BigInt.asUintN(56, id) >> 16n) as bigint, BigInt(elapsed), {
+        given: `${given}: what are the forty bits after the top byte?`,
+      })
       if (id !== -(1n << 63n) + 1n)
         same(BigInt.asUintN(16, id), 0n, {
           given: `${given}: what are the lowest sixteen bits?`,
@@ -31,7 +33,10 @@ export const checks: Checks = {
   },
 
   'the time is truncated to forty bits, so it cannot overwrite the server’s number'() {
-    for (const [sid, elapsed] of combinations([1n, 3n, 200n], [2 ** 40, 2 ** 40 + 5, 2 ** 41 + 7, 2 ** 45])) {
+    for (const [sid, elapsed] of combinations(
+      [1n, 3n, 200n],
+      [2 ** 40, 2 ** 40 + 5, 2 ** 41 + 7, 2 ** 45],
+    )) {
       same(show(initialSessionId(sid, elapsed)), show(idOf(sid, elapsed)), {
         given: `server ${sid} starts when its clock shows ${elapsed} ms, a value that does not fit in forty bits`,
       })
@@ -41,9 +46,12 @@ export const checks: Checks = {
   'fractions of a millisecond are dropped'() {
     same(show(initialSessionId(1n, 12.75)), show(idOf(1n, 12)), {
       given: 'server 1 starts when its clock shows 12.75 ms',
-      because: 'the clock shows fractions of a millisecond, but an id contains only whole milliseconds',
+      because:
+        'the clock shows fractions of a millisecond, but an id contains only whole milliseconds',
     })
-    same(show(initialSessionId(1n, 0.4)), show(idOf(1n, 0)), { given: 'server 1 starts when its clock shows 0.4 ms' })
+    same(show(initialSessionId(1n, 0.4)), show(idOf(1n, 0)), {
+      given: 'server 1 starts when its clock shows 0.4 ms',
+    })
   },
 
   'the id is a signed 64-bit number'() {
@@ -69,9 +77,12 @@ export const checks: Checks = {
   'the value reserved for containers is never used as a session id'() {
     same(show(initialSessionId(128n, 0)), show(-(1n << 63n) + 1n), {
       given: 'server 128 starts when its clock shows 0 ms',
-      because: 'the value 0x8000000000000000 is reserved for containers, so the server starts with the next number',
+      because:
+        'the value 0x8000000000000000 is reserved for containers, so the server starts with the next number',
     })
-    same(show(initialSessionId(128n, 1)), show(idOf(128n, 1)), { given: 'server 128 starts when its clock shows 1 ms' })
+    same(show(initialSessionId(128n, 1)), show(idOf(128n, 1)), {
+      given: 'server 128 starts when its clock shows 1 ms',
+    })
   },
 
   'a client gets the timeout that it asks for, within the server’s limits'() {
@@ -93,8 +104,12 @@ export const checks: Checks = {
 
 /** By strings of bits. */
 function idOf(sid: bigint, elapsed: number): bigint {
-  const bits = (value: bigint, width: number) => BigInt.asUintN(width, value).toString(2).padStart(width, '0')
-  return BigInt.asIntN(64, BigInt(`0b${bits(sid, 8)}${bits(BigInt(Math.floor(elapsed)), 40)}${'0'.repeat(16)}`))
+  const bits = (value: bigint, width: number) =>
+    BigInt.asUintN(width, value).toString(2).padStart(width, '0')
+  return BigInt.asIntN(
+    64,
+    BigInt(`0b${bits(sid, 8)}${bits(BigInt(Math.floor(elapsed)), 40)}${'0'.repeat(16)}`),
+  )
 }
 
 function show(id: bigint): string {

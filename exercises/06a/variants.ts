@@ -6,19 +6,22 @@ const ID = 'BigInt.asIntN(64, (sid << 56n) | time)'
 export const wrong: readonly WrongSolution[] = [
   {
     name: 'clock-into-the-top-byte',
-    tempts: 'The clock fits into forty bits for 34 years, so nobody masks it. A clock that starts in 1970 does not (ZOOKEEPER-1622).',
+    tempts:
+      'The clock fits into forty bits for 34 years, so nobody masks it. A clock that starts in 1970 does not (ZOOKEEPER-1622).',
     caughtBy: 'the time is truncated to forty bits, so it cannot overwrite the server’s number',
     edits: [[TIME, 'BigInt(Math.floor(elapsed)) << 16n']],
   },
   {
     name: 'no-room-for-counting',
-    tempts: 'The clock is put right below the server’s byte from the bottom: then each new session has the number of a later life.',
+    tempts:
+      'The clock is put right below the server’s byte from the bottom: then each new session has the number of a later life.',
     caughtBy: 'the top byte is followed by forty bits from the clock and then sixteen zero bits',
     edits: [[TIME, TIME.replace('<< 16n', '<< 0n')]],
   },
   {
     name: 'unsigned',
-    tempts: 'A bigint has no sign bit in the way, so the large number looks right until it is written into a long.',
+    tempts:
+      'A bigint has no sign bit in the way, so the large number looks right until it is written into a long.',
     caughtBy: 'the id is a signed 64-bit number',
     edits: [[ID, ID.replace('asIntN', 'asUintN')]],
   },
@@ -36,7 +39,8 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'sid-at-the-bottom',
-    tempts: 'The time first makes ids sort by age; counting up then runs into the next server’s numbers.',
+    tempts:
+      'The time first makes ids sort by age; counting up then runs into the next server’s numbers.',
     caughtBy: 'the top byte of an id is the server’s number',
     edits: [[ID, 'BigInt.asIntN(64, (time << 8n) | BigInt.asUintN(8, sid))']],
   },

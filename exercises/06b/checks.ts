@@ -29,7 +29,10 @@ export const checks: Checks = {
         const queue = new ExpiryQueue<string>(TICK, now)
         queue.update('ada', timeout, now)
         const given = `the interval is ${TICK} ms; ada gets a ${timeout} ms timeout at time ${now}; poll is called at time ${now + timeout + TICK}`
-        same(queue.poll(now + timeout + TICK), ['ada'], { given, because: 'rounding up delays a deadline by at most one interval' })
+        same(queue.poll(now + timeout + TICK), ['ada'], {
+          given,
+          because: 'rounding up delays a deadline by at most one interval',
+        })
       }
     }
   },
@@ -41,7 +44,9 @@ export const checks: Checks = {
       given: 'ada gets a 20 ms timeout at time 0; poll is called at time 20',
       because: 'a deadline of 20 ms is rounded up to 30 ms, as in Apache ZooKeeper',
     })
-    same(queue.poll(30), ['ada'], { given: 'ada gets a 20 ms timeout at time 0; poll is called at time 20, and again at time 30' })
+    same(queue.poll(30), ['ada'], {
+      given: 'ada gets a 20 ms timeout at time 0; poll is called at time 20, and again at time 30',
+    })
   },
 
   'an update can make the deadline later or earlier'() {
@@ -52,7 +57,9 @@ export const checks: Checks = {
       given: 'ada gets a 15 ms timeout at time 0, and again at time 14; poll is called at time 28',
       because: 'ada’s timeout now runs until time 29',
     })
-    same(later.poll(40), ['ada'], { given: 'ada gets a 15 ms timeout at time 0, and again at time 14; poll is called at time 40' })
+    same(later.poll(40), ['ada'], {
+      given: 'ada gets a 15 ms timeout at time 0, and again at time 14; poll is called at time 40',
+    })
     const earlier = new ExpiryQueue<string>(TICK, 0)
     earlier.update('ada', 100, 0)
     earlier.update('ada', 5, 0)
@@ -60,7 +67,10 @@ export const checks: Checks = {
       given: 'ada’s timeout is set to 100 ms, then changed to 5 ms; poll is called at time 10',
       because: 'the most recent update wins, even if it makes the deadline earlier',
     })
-    same(earlier.poll(200), [], { given: 'ada expired at time 10; poll is called again at time 200', because: 'poll has already returned ada' })
+    same(earlier.poll(200), [], {
+      given: 'ada expired at time 10; poll is called again at time 200',
+      because: 'poll has already returned ada',
+    })
   },
 
   'a removed element does not expire'() {
@@ -70,10 +80,17 @@ export const checks: Checks = {
     queue.remove('ada')
     queue.remove('cleo')
     same(queue.poll(100), ['ben'], {
-      given: ['ada and ben each get a 15 ms timeout', 'then ada and cleo are removed, although cleo was never added', 'poll is called at time 100'],
+      given: [
+        'ada and ben each get a 15 ms timeout',
+        'then ada and cleo are removed, although cleo was never added',
+        'poll is called at time 100',
+      ],
     })
     queue.update('ada', 15, 100)
-    same(queue.poll(130), ['ada'], { given: 'after being removed, ada gets a new 15 ms timeout at time 100; poll is called at time 130' })
+    same(queue.poll(130), ['ada'], {
+      given:
+        'after being removed, ada gets a new 15 ms timeout at time 100; poll is called at time 130',
+    })
   },
 
   'an expired element can be added again'() {
@@ -97,7 +114,8 @@ export const checks: Checks = {
       ['eve', 500],
     ] as const)
       queue.update(name, timeout, 0)
-    const given = 'five timeouts are set (dan: 42 ms, ada: 5 ms, cleo: 31 ms, ben: 6 ms, eve: 500 ms); poll is first called at time 100'
+    const given =
+      'five timeouts are set (dan: 42 ms, ada: 5 ms, cleo: 31 ms, ben: 6 ms, eve: 500 ms); poll is first called at time 100'
     same(queue.poll(100), ['ada', 'ben', 'cleo', 'dan'], { given })
     same(queue.poll(110), [], { given: `${given}, and again at time 110` })
   },
@@ -143,17 +161,30 @@ export const checks: Checks = {
         'then ada’s timeout is changed to 3 ms, which leaves her in the same bucket as ben',
         'poll is called at time 10, when this bucket is due',
       ],
-      because: 'pings are cheap because an update does no work if the element stays in the same bucket',
+      because:
+        'pings are cheap because an update does no work if the element stays in the same bucket',
     })
   },
 
   'every random sequence of updates, removals and polls is handled correctly'() {
-    noSequenceFails({ seeds: 60, length: 40, draw, play, tell: tellOp, given: `the interval is ${TICK} ms` })
+    noSequenceFails({
+      seeds: 60,
+      length: 40,
+      draw,
+      play,
+      tell: tellOp,
+      given: `the interval is ${TICK} ms`,
+    })
   },
 }
 
 type Op =
-  | { readonly kind: 'update'; readonly name: string; readonly timeout: number; readonly after: number }
+  | {
+      readonly kind: 'update'
+      readonly name: string
+      readonly timeout: number
+      readonly after: number
+    }
   | { readonly kind: 'remove'; readonly name: string; readonly after: number }
   | { readonly kind: 'poll'; readonly after: number }
 
@@ -175,13 +206,16 @@ function play(ops: readonly Op[]): Deviation | null {
     if (op.kind === 'update') {
       const deadline = (Math.floor((now + op.timeout) / TICK) + 1) * TICK
       queue.update(op.name, op.timeout, now)
-      if (waiting.some(({ name, deadline: former }) => name === op.name && former === deadline)) continue
+      if (waiting.some(({ name, deadline: former }) => name === op.name && former === deadline))
+        continue
       waiting = [...waiting.filter(({ name }) => name !== op.name), { name: op.name, deadline }]
     } else if (op.kind === 'remove') {
       queue.remove(op.name)
       waiting = waiting.filter(({ name }) => name !== op.name)
     } else {
-      const due = waiting.filter(({ deadline }) => deadline <= now).sort((a, b) => a.deadline - b.deadline)
+      const due = waiting
+        .filter(({ deadline }) => deadline <= now)
+        .sort((a, b) => a.deadline - b.deadline)
       waiting = waiting.filter(({ deadline }) => deadline > now)
       const [expected, seen] = [show(due.map(({ name }) => name)), show(queue.poll(now))]
       if (expected !== seen) return { expected, seen: `${seen}, at ${now}` }
@@ -191,6 +225,11 @@ function play(ops: readonly Op[]): Deviation | null {
 }
 
 function tellOp(op: Op): string {
-  const told = op.kind === 'update' ? `${op.name}’s timeout is set to ${op.timeout} ms` : op.kind === 'remove' ? `${op.name} is removed` : 'poll'
+  const told =
+    op.kind === 'update'
+      ? `${op.name}’s timeout is set to ${op.timeout} ms`
+      : op.kind === 'remove'
+        ? `${op.name} is removed`
+        : 'poll'
   return op.after === 0 ? told : `${op.after} ms later: ${told}`
 }

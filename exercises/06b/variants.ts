@@ -6,7 +6,8 @@ const POLL_LOOP = 'for (; this.nextDeadline <= now; this.nextDeadline += this.in
 export const wrong: readonly WrongSolution[] = [
   {
     name: 'rounds-down',
-    tempts: 'Which bucket a time lies in is found by rounding down, and the bucket is named by its beginning.',
+    tempts:
+      'Which bucket a time lies in is found by rounding down, and the bucket is named by its beginning.',
     caughtBy: 'no element expires before its deadline',
     edits: [[ROUND_UP, 'return Math.floor(time / this.interval) * this.interval']],
   },
@@ -18,27 +19,35 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'ceil-on-the-edge',
-    tempts: 'Math.ceil rounds up, and differs only when the deadline lies exactly between two intervals.',
-    caughtBy: 'a deadline that falls exactly on an interval boundary is rounded up to the next boundary',
+    tempts:
+      'Math.ceil rounds up, and differs only when the deadline lies exactly between two intervals.',
+    caughtBy:
+      'a deadline that falls exactly on an interval boundary is rounded up to the next boundary',
     edits: [[ROUND_UP, 'return Math.ceil(time / this.interval) * this.interval']],
   },
   {
     name: 'old-bucket-not-left',
-    tempts: 'The element is put where it belongs now; that it is also still where it was shows only when that bucket is due.',
+    tempts:
+      'The element is put where it belongs now; that it is also still where it was shows only when that bucket is due.',
     caughtBy: 'an update can make the deadline later or earlier',
     edits: [['if (former !== undefined) this.leave(element, former)', '']],
     visibleWithin: 10,
   },
   {
     name: 'only-prolongs',
-    tempts: 'A touch is a sign of life, so it seems it can only prolong. A client that reconnects may ask for less.',
+    tempts:
+      'A touch is a sign of life, so it seems it can only prolong. A client that reconnects may ask for less.',
     caughtBy: 'an update can make the deadline later or earlier',
-    edits: [['if (deadline === former) return', 'if (former !== undefined && deadline <= former) return']],
+    edits: [
+      ['if (deadline === former) return', 'if (former !== undefined && deadline <= former) return'],
+    ],
   },
   {
     name: 'one-bucket-a-poll',
-    tempts: 'The timer polls once an interval, so one bucket seems to be due. After a pause it is many.',
-    caughtBy: 'after a long pause, poll returns everything that has expired, earliest deadline first',
+    tempts:
+      'The timer polls once an interval, so one bucket seems to be due. After a pause it is many.',
+    caughtBy:
+      'after a long pause, poll returns everything that has expired, earliest deadline first',
     bodies: {
       'ExpiryQueue.poll': `
         if (this.nextDeadline > now) return []
@@ -51,8 +60,10 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'skips-to-the-last-bucket',
-    tempts: 'After a pause one jumps to the present interval; what was due in between is never looked at again.',
-    caughtBy: 'after a long pause, poll returns everything that has expired, earliest deadline first',
+    tempts:
+      'After a pause one jumps to the present interval; what was due in between is never looked at again.',
+    caughtBy:
+      'after a long pause, poll returns everything that has expired, earliest deadline first',
     edits: [
       [
         POLL_LOOP,
@@ -62,7 +73,8 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'bucket-not-emptied',
-    tempts: 'Everything in the bucket has been told, and poll never comes back to it. But it is still there.',
+    tempts:
+      'Everything in the bucket has been told, and poll never comes back to it. But it is still there.',
     caughtBy: 'the listing shows exactly the elements that are still in the queue',
     edits: [['      this.buckets.delete(this.nextDeadline)\n', '']],
   },
@@ -113,5 +125,6 @@ export const right: readonly RightSolution[] = [
 export const equivalent = {
   'former !== undefined → true': 'Leaving a bucket that does not exist does nothing.',
   'deadline === undefined → false': 'Leaving a bucket that does not exist does nothing.',
-  'this.deadlines.delete(element) → nothing #2': 'No later deadline equals one that has passed, so it only costs memory.',
+  'this.deadlines.delete(element) → nothing #2':
+    'No later deadline equals one that has passed, so it only costs memory.',
 }

@@ -6,11 +6,26 @@ const LOCK: Asked = { create: '/lock', mode: 'EPHEMERAL' }
 export const checks: Checks = {
   'the session’s existing ephemeral znodes are deleted'() {
     outcomes(
-      [LOCK, { create: '/seat' }, { create: '/seat/ada', mode: 'EPHEMERAL_SEQUENTIAL' }, 'apply', 'close'],
-      ['create /lock', 'create /seat', 'create /seat/ada0000000000', 'the session ends, deleting /lock /seat/ada0000000000'],
+      [
+        LOCK,
+        { create: '/seat' },
+        { create: '/seat/ada', mode: 'EPHEMERAL_SEQUENTIAL' },
+        'apply',
+        'close',
+      ],
+      [
+        'create /lock',
+        'create /seat',
+        'create /seat/ada0000000000',
+        'the session ends, deleting /lock /seat/ada0000000000',
+      ],
       'only ephemeral znodes are deleted',
     )
-    outcomes([{ create: '/seat' }, 'apply', 'close'], ['create /seat', 'the session ends, deleting nothing'], 'the session has no ephemeral znodes')
+    outcomes(
+      [{ create: '/seat' }, 'apply', 'close'],
+      ['create /seat', 'the session ends, deleting nothing'],
+      'the session has no ephemeral znodes',
+    )
   },
 
   'znodes of other sessions are not deleted'() {
@@ -19,7 +34,11 @@ export const checks: Checks = {
       ['create /lock', 'NODEEXISTS', 'create /mine', 'the session ends, deleting /mine'],
       'the lock belongs to Ben',
     )
-    outcomes([['ben', LOCK], 'close'], ['create /lock', 'the session ends, deleting nothing'], 'the lock that is still being created belongs to Ben')
+    outcomes(
+      [['ben', LOCK], 'close'],
+      ['create /lock', 'the session ends, deleting nothing'],
+      'the lock that is still being created belongs to Ben',
+    )
     outcomes(
       [{ multi: [{ create: '/a', mode: 'CONTAINER' }] }, { create: '/b' }, 'close'],
       ['multi: create /a', 'create /b', 'the session ends, deleting nothing'],
@@ -28,7 +47,11 @@ export const checks: Checks = {
   },
 
   'the session’s ephemeral znodes are deleted even if they are still being created'() {
-    outcomes([LOCK, 'close'], ['create /lock', 'the session ends, deleting /lock'], 'the znode will exist by the time the session ends')
+    outcomes(
+      [LOCK, 'close'],
+      ['create /lock', 'the session ends, deleting /lock'],
+      'the znode will exist by the time the session ends',
+    )
     outcomes(
       [LOCK, 'apply', { create: '/two', mode: 'EPHEMERAL' }, 'close'],
       ['create /lock', 'create /two', 'the session ends, deleting /lock /two'],
@@ -36,22 +59,52 @@ export const checks: Checks = {
     )
     outcomes(
       [LOCK, { set: '/lock' }, ['ben', { set: '/lock' }], 'close'],
-      ['create /lock', 'set /lock to version 1', 'set /lock to version 2', 'the session ends, deleting /lock'],
+      [
+        'create /lock',
+        'set /lock to version 1',
+        'set /lock to version 2',
+        'the session ends, deleting /lock',
+      ],
       '`paths2Delete` lists each znode once, even if it was written several times',
     )
   },
 
   '`paths2Delete` omits a znode if an earlier request will delete it'() {
     const because = 'the znode will already be gone when the session ends'
-    outcomes([LOCK, 'apply', { delete: '/lock' }, 'close'], ['create /lock', 'delete /lock', 'the session ends, deleting nothing'], because)
-    outcomes([LOCK, { delete: '/lock' }, 'close'], ['create /lock', 'delete /lock', 'the session ends, deleting nothing'], because)
-    outcomes([LOCK, 'apply', ['ben', { delete: '/lock' }], 'close'], ['create /lock', 'delete /lock', 'the session ends, deleting nothing'], because)
+    outcomes(
+      [LOCK, 'apply', { delete: '/lock' }, 'close'],
+      ['create /lock', 'delete /lock', 'the session ends, deleting nothing'],
+      because,
+    )
+    outcomes(
+      [LOCK, { delete: '/lock' }, 'close'],
+      ['create /lock', 'delete /lock', 'the session ends, deleting nothing'],
+      because,
+    )
+    outcomes(
+      [LOCK, 'apply', ['ben', { delete: '/lock' }], 'close'],
+      ['create /lock', 'delete /lock', 'the session ends, deleting nothing'],
+      because,
+    )
   },
 
   '`paths2Delete` does not list a path that now belongs to another session'() {
     outcomes(
-      [LOCK, 'apply', { delete: '/lock' }, ['ben', LOCK], 'close', ['ben', { set: '/lock', version: 0 }]],
-      ['create /lock', 'delete /lock', 'create /lock', 'the session ends, deleting nothing', 'set /lock to version 1'],
+      [
+        LOCK,
+        'apply',
+        { delete: '/lock' },
+        ['ben', LOCK],
+        'close',
+        ['ben', { set: '/lock', version: 0 }],
+      ],
+      [
+        'create /lock',
+        'delete /lock',
+        'create /lock',
+        'the session ends, deleting nothing',
+        'set /lock to version 1',
+      ],
       'when the session ends, the znode at this path belongs to Ben',
     )
     outcomes(
@@ -79,7 +132,12 @@ export const checks: Checks = {
     )
     outcomes(
       [LOCK, 'close', ['ben', LOCK], 'apply', ['ben', { set: '/lock' }]],
-      ['create /lock', 'the session ends, deleting /lock', 'create /lock', 'set /lock to version 1'],
+      [
+        'create /lock',
+        'the session ends, deleting /lock',
+        'create /lock',
+        'set /lock to version 1',
+      ],
       'Ben’s lock is not deleted, because he creates it after Ada’s session has ended',
     )
   },
@@ -90,13 +148,22 @@ export const checks: Checks = {
       ['the session ends, deleting nothing', 'SESSIONEXPIRED', 'SESSIONEXPIRED'],
       'the leader has already listed the znodes to delete, so a new ephemeral znode would stay for ever',
     )
-    outcomes(['close', ['ben', LOCK]], ['the session ends, deleting nothing', 'create /lock'], 'Ben’s session continues')
+    outcomes(
+      ['close', ['ben', LOCK]],
+      ['the session ends, deleting nothing', 'create /lock'],
+      'Ben’s session continues',
+    )
   },
 
   'if two sessions end at the same time, each deletes only its own znodes'() {
     outcomes(
       [LOCK, ['ben', { create: '/two', mode: 'EPHEMERAL' }], 'close', ['ben', 'close']],
-      ['create /lock', 'create /two', 'the session ends, deleting /lock', 'the session ends, deleting /two'],
+      [
+        'create /lock',
+        'create /two',
+        'the session ends, deleting /lock',
+        'the session ends, deleting /two',
+      ],
       '/lock belongs to Ada, and /two belongs to Ben',
     )
   },

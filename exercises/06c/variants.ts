@@ -8,26 +8,30 @@ const NOTED = 'if (node !== undefined) changes.change(node, zxid, { exists: fals
 export const wrong: readonly WrongSolution[] = [
   {
     name: 'the-tree-alone',
-    tempts: 'The tree keeps a list of each session’s ephemerals, which is what it is for. It does not know what is on its way.',
+    tempts:
+      'The tree keeps a list of each session’s ephemerals, which is what it is for. It does not know what is on its way.',
     caughtBy: 'the session’s ephemeral znodes are deleted even if they are still being created',
     edits: [[CORRECTED, 'paths.size']],
   },
   {
     name: 'the-changes-alone',
-    tempts: 'Outstanding changes are checked before the tree everywhere else, so they seem to hold everything.',
+    tempts:
+      'Outstanding changes are checked before the tree everywhere else, so they seem to hold everything.',
     caughtBy: 'the session’s existing ephemeral znodes are deleted',
     edits: [[TREE, 'new Set<string>()']],
     visibleWithin: 1,
   },
   {
     name: 'deleted-and-named',
-    tempts: 'Deleting what is gone does no harm, so only what is added is looked for. It does harm when somebody else has made it anew.',
+    tempts:
+      'Deleting what is gone does no harm, so only what is added is looked for. It does harm when somebody else has made it anew.',
     caughtBy: '`paths2Delete` omits a znode if an earlier request will delete it',
     edits: [[CORRECTED, 'if (record.exists) paths.add(record.path)']],
   },
   {
     name: 'whose-is-it',
-    tempts: 'What is in the list and exists is the session’s, so its path is enough. A path has more than one life.',
+    tempts:
+      'What is in the list and exists is the session’s, so its path is enough. A path has more than one life.',
     caughtBy: '`paths2Delete` does not list a path that now belongs to another session',
     edits: [
       [OWN, 'changes.records()'],
@@ -39,7 +43,8 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'every-change-is-its-own',
-    tempts: 'A record is of the session that asked. It is of a node; the session that owns it stands in one of its fields.',
+    tempts:
+      'A record is of the session that asked. It is of a node; the session that owns it stands in one of its fields.',
     caughtBy: 'znodes of other sessions are not deleted',
     edits: [[OWN, 'changes.records()']],
     visibleWithin: 2,
@@ -50,19 +55,24 @@ export const wrong: readonly WrongSolution[] = [
     caughtBy: 'znodes of other sessions are not deleted',
     edits: [
       [OWN, 'changes.records()'],
-      ['if (record.exists) paths.add', 'if (record.exists && record.ephemeralOwner !== 0n) paths.add'],
+      [
+        'if (record.exists) paths.add',
+        'if (record.exists && record.ephemeralOwner !== 0n) paths.add',
+      ],
       ['else paths.delete', 'else if (!record.exists) paths.delete'],
     ],
   },
   {
     name: 'nothing-is-noted',
-    tempts: 'The transaction names them, and will be applied in a moment. Until then the lock is still held in the eyes of all who ask.',
+    tempts:
+      'The transaction names them, and will be applied in a moment. Until then the lock is still held in the eyes of all who ask.',
     caughtBy: 'the next request is handled as if the session’s ephemeral znodes were already gone',
     edits: [[NOTED, 'void [node, zxid]']],
   },
   {
     name: 'closed-when-it-is-applied',
-    tempts: 'The session ends when its end is applied. Between the two its client goes on creating (ZOOKEEPER-1208).',
+    tempts:
+      'The session ends when its end is applied. Between the two its client goes on creating (ZOOKEEPER-1208).',
     caughtBy: 'a session that is ending can no longer write',
     edits: [['context.sessions.setSessionClosing(sessionId)', '']],
   },
@@ -101,5 +111,6 @@ export const right: readonly RightSolution[] = [
 ]
 
 export const equivalent = {
-  'node !== undefined → true': 'Whatever is on the list will be there until this session has ended.',
+  'node !== undefined → true':
+    'Whatever is on the list will be there until this session has ended.',
 }

@@ -1,8 +1,18 @@
-import { type LastChanges, type WatchEvent, WatcherType, Watches } from '../../src/watches/watch-tables.ts'
+import {
+  type LastChanges,
+  type WatchEvent,
+  WatcherType,
+  Watches,
+} from '../../src/watches/watch-tables.ts'
 import { same } from '../support/check.ts'
 import type { Checks } from '../support/exercise.ts'
 
-type List = 'dataWatches' | 'existWatches' | 'childWatches' | 'persistentWatches' | 'persistentRecursiveWatches'
+type List =
+  | 'dataWatches'
+  | 'existWatches'
+  | 'childWatches'
+  | 'persistentWatches'
+  | 'persistentRecursiveWatches'
 
 const SEEN = 10n
 const ME = 7
@@ -16,13 +26,23 @@ export const checks: Checks = {
   'a data watch reports NodeDataChanged if data was written while the client was disconnected'() {
     for (const node of NODES)
       if (node !== undefined && node.mzxid > SEEN)
-        tells('dataWatches', node, ['NodeDataChanged'], 'mzxid is larger than the last zxid that the client has seen')
+        tells(
+          'dataWatches',
+          node,
+          ['NodeDataChanged'],
+          'mzxid is larger than the last zxid that the client has seen',
+        )
   },
 
   'a data watch reports nothing if the client has already seen the latest data'() {
     for (const node of NODES)
       if (node !== undefined && node.mzxid <= SEEN)
-        tells('dataWatches', node, [], 'the client has already seen the latest data, and changes to the children do not fire a data watch')
+        tells(
+          'dataWatches',
+          node,
+          [],
+          'the client has already seen the latest data, and changes to the children do not fire a data watch',
+        )
   },
 
   'data watches and child watches report NodeDeleted if the znode is gone'() {
@@ -31,20 +51,37 @@ export const checks: Checks = {
   },
 
   'a watch in `existWatches` reports NodeCreated if the znode now exists, regardless of when the znode was created'() {
-    for (const node of NODES) if (node !== undefined) tells('existWatches', node, ['NodeCreated'], 'the znode did not exist when the watch was set')
+    for (const node of NODES)
+      if (node !== undefined)
+        tells(
+          'existWatches',
+          node,
+          ['NodeCreated'],
+          'the znode did not exist when the watch was set',
+        )
     tells('existWatches', undefined, [], 'the znode still does not exist')
   },
 
   'a child watch reports NodeChildrenChanged if the list of children changed while the client was disconnected'() {
     for (const node of NODES)
       if (node !== undefined && node.pzxid > SEEN)
-        tells('childWatches', node, ['NodeChildrenChanged'], 'pzxid is larger than the last zxid that the client has seen')
+        tells(
+          'childWatches',
+          node,
+          ['NodeChildrenChanged'],
+          'pzxid is larger than the last zxid that the client has seen',
+        )
   },
 
   'a child watch reports nothing if the client has already seen the latest list of children'() {
     for (const node of NODES)
       if (node !== undefined && node.pzxid <= SEEN)
-        tells('childWatches', node, [], 'the client has already seen the latest list of children, and changes to the data do not fire a child watch')
+        tells(
+          'childWatches',
+          node,
+          [],
+          'the client has already seen the latest list of children, and changes to the data do not fire a child watch',
+        )
   },
 
   'a standard watch is set again only if it has no missed change to report'() {
@@ -69,7 +106,10 @@ export const checks: Checks = {
       ['existWatches', undefined],
     ] as const) {
       const { watches } = set({ [list]: [PATH] }, node)
-      const change = { type: node === undefined ? 'NodeCreated' : 'NodeDataChanged', path: PATH } as const
+      const change = {
+        type: node === undefined ? 'NodeCreated' : 'NodeDataChanged',
+        path: PATH,
+      } as const
       same(
         watches.fire(change).length,
         1,
@@ -98,13 +138,21 @@ export const checks: Checks = {
 
   'persistent watches are set again, but they do not report missed changes'() {
     for (const list of ['persistentWatches', 'persistentRecursiveWatches'] as const) {
-      for (const node of NODES) tells(list, node, [], 'a persistent watch reports only changes that happen after it has been set again')
+      for (const node of NODES)
+        tells(
+          list,
+          node,
+          [],
+          'a persistent watch reports only changes that happen after it has been set again',
+        )
       const { watches } = set({ [list]: [PATH] }, { mzxid: 11n, pzxid: 11n })
       for (const time of ['first', 'second']) {
         same(
           watches.fire({ type: 'NodeDataChanged', path: PATH }).length,
           1,
-          { given: `the watch in ${list} is restored, and then ${PATH} is written twice: how many events does the ${time} write cause?` },
+          {
+            given: `the watch in ${list} is restored, and then ${PATH} is written twice: how many events does the ${time} write cause?`,
+          },
           (count) => `${count} events`,
         )
       }
@@ -113,7 +161,10 @@ export const checks: Checks = {
         below,
         list === 'persistentWatches' ? 0 : 1,
         {
-          given: [`setWatches restores the watch on ${PATH} (in ${list})`, `then ${PATH}/row is written: how many events does this write cause?`],
+          given: [
+            `setWatches restores the watch on ${PATH} (in ${list})`,
+            `then ${PATH}/row is written: how many events does this write cause?`,
+          ],
           because: 'only a recursive watch reports changes below its znode',
         },
         (count) => `${count} events`,
@@ -122,12 +173,24 @@ export const checks: Checks = {
   },
 
   'the events for `dataWatches` come first, then those for `existWatches`, then those for `childWatches`'() {
-    const { events } = set({ childWatches: ['/c', '/d'], dataWatches: ['/a', '/b'], existWatches: ['/e'] }, { mzxid: 11n, pzxid: 11n })
-    const expected = ['NodeDataChanged /a', 'NodeDataChanged /b', 'NodeCreated /e', 'NodeChildrenChanged /c', 'NodeChildrenChanged /d']
+    const { events } = set(
+      { childWatches: ['/c', '/d'], dataWatches: ['/a', '/b'], existWatches: ['/e'] },
+      { mzxid: 11n, pzxid: 11n },
+    )
+    const expected = [
+      'NodeDataChanged /a',
+      'NodeDataChanged /b',
+      'NodeCreated /e',
+      'NodeChildrenChanged /c',
+      'NodeChildrenChanged /d',
+    ]
     same(
       events.map(({ type, path }) => `${type} ${path}`),
       expected,
-      { given: 'all the watched znodes have changed: /a and /b (dataWatches), /e (existWatches), /c and /d (childWatches)' },
+      {
+        given:
+          'all the watched znodes have changed: /a and /b (dataWatches), /e (existWatches), /c and /d (childWatches)',
+      },
     )
     same(
       events.every(({ watcher }) => watcher === ME),
@@ -142,11 +205,25 @@ function set(
   node: LastChanges | undefined,
 ): { readonly watches: Watches; readonly events: readonly WatchEvent[] } {
   const watches = new Watches()
-  const none = { dataWatches: [], existWatches: [], childWatches: [], persistentWatches: [], persistentRecursiveWatches: [] }
-  return { watches, events: watches.setWatches({ relativeZxid: SEEN, ...none, ...lists }, ME, () => node) }
+  const none = {
+    dataWatches: [],
+    existWatches: [],
+    childWatches: [],
+    persistentWatches: [],
+    persistentRecursiveWatches: [],
+  }
+  return {
+    watches,
+    events: watches.setWatches({ relativeZxid: SEEN, ...none, ...lists }, ME, () => node),
+  }
 }
 
-function tells(list: List, node: LastChanges | undefined, expected: readonly string[], because: string): void {
+function tells(
+  list: List,
+  node: LastChanges | undefined,
+  expected: readonly string[],
+  because: string,
+): void {
   const { events } = set({ [list]: [PATH] }, node)
   same(
     events.map(({ type }) => type as string),
@@ -158,10 +235,13 @@ function tells(list: List, node: LastChanges | undefined, expected: readonly str
 function stands(list: List, node: LastChanges | undefined, table: number, expected: boolean): void {
   const { watches } = set({ [list]: [PATH] }, node)
   const name = table === WatcherType.Data ? 'data' : 'child'
-  same(watches.checkWatches(PATH, ME, table), expected, { given: [...draw(list, node), `does checkWatches find a ${name} watch?`] })
+  same(watches.checkWatches(PATH, ME, table), expected, {
+    given: [...draw(list, node), `does checkWatches find a ${name} watch?`],
+  })
 }
 
 function draw(list: List, node: LastChanges | undefined): string[] {
-  const now = node === undefined ? 'the znode does not exist' : `mzxid ${node.mzxid}, pzxid ${node.pzxid}`
+  const now =
+    node === undefined ? 'the znode does not exist' : `mzxid ${node.mzxid}, pzxid ${node.pzxid}`
   return [`the client has seen everything up to zxid ${SEEN}`, `${list}: ${PATH}; now ${now}`]
 }

@@ -16,7 +16,12 @@ export const checks: Checks = {
       [[ADA], []],
       'a standard watch is used up when it fires; the client sets a new one when it reads the znode again',
     )
-    tells([['/a', ADA, 'STANDARD']], ['/b', '/a/b', '/', '/a'], [[], [], [], [ADA]], 'Ada watches only /a itself')
+    tells(
+      [['/a', ADA, 'STANDARD']],
+      ['/b', '/a/b', '/', '/a'],
+      [[], [], [], [ADA]],
+      'Ada watches only /a itself',
+    )
     tells([], ['/a'], [[]], 'no client watches /a')
   },
 
@@ -37,7 +42,12 @@ export const checks: Checks = {
       [[ADA], [ADA], [ADA], [ADA]],
       'a recursive watch reports every change to the znode, its children, their children, and so on',
     )
-    tells([['/', ADA, 'PERSISTENT_RECURSIVE']], ['/', '/a/b'], [[ADA], [ADA]], 'everything is below the root')
+    tells(
+      [['/', ADA, 'PERSISTENT_RECURSIVE']],
+      ['/', '/a/b'],
+      [[ADA], [ADA]],
+      'everything is below the root',
+    )
   },
 
   'one client can watch the same path in several modes'() {
@@ -47,7 +57,12 @@ export const checks: Checks = {
         ['/a', ADA, stays],
         ['/a', ADA, 'STANDARD'],
       ]
-      tells(watches, ['/a', '/a', '/a'], [[ADA], [ADA], [ADA]], 'the standard watch is used up, but the other one stays in place')
+      tells(
+        watches,
+        ['/a', '/a', '/a'],
+        [[ADA], [ADA], [ADA]],
+        'the standard watch is used up, but the other one stays in place',
+      )
     }
     tells(
       [
@@ -69,12 +84,22 @@ export const checks: Checks = {
         ['/a', ADA, 'PERSISTENT'],
         ['/a', ADA, 'PERSISTENT_RECURSIVE'],
       ])
-      const given = [`Ada has a PERSISTENT watch and a PERSISTENT_RECURSIVE watch on /a`, `Ada’s ${removed} watch is removed`]
+      const given = [
+        `Ada has a PERSISTENT watch and a PERSISTENT_RECURSIVE watch on /a`,
+        `Ada’s ${removed} watch is removed`,
+      ]
       same(manager.remove('/a', ADA, 'STANDARD'), false, {
-        given: [given[0] as string, 'Ada has no STANDARD watch on /a: what does `remove` return if you try to remove one?'],
+        given: [
+          given[0] as string,
+          'Ada has no STANDARD watch on /a: what does `remove` return if you try to remove one?',
+        ],
       })
-      same(manager.remove('/a', ADA, removed), true, { given: [...given, 'what does `remove` return?'] })
-      same(manager.remove('/a', ADA, removed), false, { given: [...given, '`remove` is called again: what does it return?'] })
+      same(manager.remove('/a', ADA, removed), true, {
+        given: [...given, 'what does `remove` return?'],
+      })
+      same(manager.remove('/a', ADA, removed), false, {
+        given: [...given, '`remove` is called again: what does it return?'],
+      })
       told(manager.trigger('/a'), rest[0], { given: [...given, '/a changes'] })
       told(manager.trigger('/a/b'), rest[1], { given: [...given, '/a/b changes'] })
     }
@@ -83,15 +108,26 @@ export const checks: Checks = {
       ['/a', ADA, 'PERSISTENT_RECURSIVE'],
       ['/a', BEN, 'PERSISTENT_RECURSIVE'],
     ])
-    const given = ['Ada has two watches on /a, and Ben has one', 'all of Ada’s watches on /a are removed, whatever their mode']
+    const given = [
+      'Ada has two watches on /a, and Ben has one',
+      'all of Ada’s watches on /a are removed, whatever their mode',
+    ]
     same(manager.remove('/a', ADA), true, { given: [...given, 'what does `remove` return?'] })
     told(manager.trigger('/a/b'), [BEN], { given: [...given, '/a/b changes'] })
-    same(manager.remove('/c', ADA), false, { given: ['no client watches /c', 'what does `remove` return if you call it for Ada and /c?'] })
+    same(manager.remove('/c', ADA), false, {
+      given: ['no client watches /c', 'what does `remove` return if you call it for Ada and /c?'],
+    })
     same(manager.remove('/a', CLEO, 'PERSISTENT'), false, {
-      given: [...given, 'Cleo has no PERSISTENT watch on /a: what does `remove` return if you try to remove one?'],
+      given: [
+        ...given,
+        'Cleo has no PERSISTENT watch on /a: what does `remove` return if you try to remove one?',
+      ],
     })
     same(manager.remove('/a', CLEO), false, {
-      given: [...given, 'Cleo has no watches on /a: what does `remove` return if you call it for her without a mode?'],
+      given: [
+        ...given,
+        'Cleo has no watches on /a: what does `remove` return if you call it for her without a mode?',
+      ],
     })
   },
 
@@ -102,7 +138,12 @@ export const checks: Checks = {
       [[], [], []],
       '/seats is not below /seat, even though the two paths begin with the same letters',
     )
-    tells([['/a/b', ADA, 'PERSISTENT_RECURSIVE']], ['/a', '/a/c', '/a/b/c'], [[], [], [ADA]], '/a and /a/c are not below /a/b')
+    tells(
+      [['/a/b', ADA, 'PERSISTENT_RECURSIVE']],
+      ['/a', '/a/c', '/a/b/c'],
+      [[], [], [ADA]],
+      '/a and /a/c are not below /a/b',
+    )
   },
 
   'only recursive watches report changes below their znode'() {
@@ -157,7 +198,10 @@ export const checks: Checks = {
       'Ada and Ben have standard watches on /a, and Cleo has a persistent one',
       '/a changes, and Ada and Cleo have already been told about it',
     ]
-    told(manager.trigger('/a', new Set([ADA, CLEO])), [BEN], { given, because: 'a client must not be notified twice about the same change' })
+    told(manager.trigger('/a', new Set([ADA, CLEO])), [BEN], {
+      given,
+      because: 'a client must not be notified twice about the same change',
+    })
     told(manager.trigger('/a'), [CLEO], {
       given: [...given, '/a changes once more'],
       because: 'Ada was told about the first change, so her standard watch is used up',
@@ -198,7 +242,9 @@ export const checks: Checks = {
       { given: [...given, 'which paths does each client watch?'] },
     )
     manager.add('/a', ADA, 'STANDARD')
-    told(manager.trigger('/a'), [ADA], { given: [...given, 'Ada sets a new watch on /a, and then /a changes'] })
+    told(manager.trigger('/a'), [ADA], {
+      given: [...given, 'Ada sets a new watch on /a, and then /a changes'],
+    })
   },
 
   'every random sequence of watches and changes is handled correctly'() {
@@ -226,10 +272,16 @@ function tells(
   anyOrder = false,
 ): void {
   const manager = managerOf(watches)
-  const given = [...watches.map(tellWatch), ...changes.map((path, i) => `${i + 1}. ${path} changes: who is told?`)]
-  const order = (list: readonly Watcher[]) => (anyOrder ? [...list].sort((a, b) => a - b) : [...list])
+  const given = [
+    ...watches.map(tellWatch),
+    ...changes.map((path, i) => `${i + 1}. ${path} changes: who is told?`),
+  ]
+  const order = (list: readonly Watcher[]) =>
+    anyOrder ? [...list].sort((a, b) => a - b) : [...list]
   const seen = changes.map((path) => order(manager.trigger(path)))
-  same(seen, expected.map(order), { given, because }, (lists) => lists.map((list) => list.map(nameOf).join(', ') || 'nobody').join('; '))
+  same(seen, expected.map(order), { given, because }, (lists) =>
+    lists.map((list) => list.map(nameOf).join(', ') || 'nobody').join('; '),
+  )
 }
 
 type Op =
@@ -241,8 +293,13 @@ const PATHS = ['/', '/a', '/a/b', '/a/b/c', '/ab'] as const
 
 function draw(random: Prng): Op {
   const path = random.pick(PATHS)
-  if (random.below(2) === 0) return { kind: 'change', path, suppress: random.pick([null, null, ADA]) }
-  const watch = [path, random.pick([ADA, BEN]), random.pick(['STANDARD', 'PERSISTENT', 'PERSISTENT_RECURSIVE'] as const)] as const
+  if (random.below(2) === 0)
+    return { kind: 'change', path, suppress: random.pick([null, null, ADA]) }
+  const watch = [
+    path,
+    random.pick([ADA, BEN]),
+    random.pick(['STANDARD', 'PERSISTENT', 'PERSISTENT_RECURSIVE'] as const),
+  ] as const
   return { kind: random.pick(['watch', 'watch', 'watch', 'remove']), watch }
 }
 
@@ -266,11 +323,23 @@ function play(ops: readonly Op[]): Deviation | null {
       return mode === 'PERSISTENT_RECURSIVE' ? isBelow : at === op.path
     })
     watches = watches.filter((watch) => watch[2] !== 'STANDARD' || !hit.includes(watch))
-    const expected = [...new Set(hit.map(([, watcher]) => watcher))].filter((watcher) => watcher !== op.suppress).sort((a, b) => a - b)
-    const seen = [...manager.trigger(op.path, op.suppress === null ? undefined : new Set([op.suppress]))].sort((a, b) => a - b)
-    if (show(seen) !== show(expected)) return { expected: expected.map(nameOf).join(', ') || 'nobody', seen: seen.map(nameOf).join(', ') || 'nobody' }
+    const expected = [...new Set(hit.map(([, watcher]) => watcher))]
+      .filter((watcher) => watcher !== op.suppress)
+      .sort((a, b) => a - b)
+    const seen = [
+      ...manager.trigger(op.path, op.suppress === null ? undefined : new Set([op.suppress])),
+    ].sort((a, b) => a - b)
+    if (show(seen) !== show(expected))
+      return {
+        expected: expected.map(nameOf).join(', ') || 'nobody',
+        seen: seen.map(nameOf).join(', ') || 'nobody',
+      }
     const entries = new Set(watches.map(([path, watcher]) => `${watcher} ${path}`)).size
-    if (manager.watchCount !== entries) return { expected: `${entries} watches are left`, seen: `${manager.watchCount} watches are left` }
+    if (manager.watchCount !== entries)
+      return {
+        expected: `${entries} watches are left`,
+        seen: `${manager.watchCount} watches are left`,
+      }
   }
   return null
 }
@@ -282,7 +351,11 @@ function tellOp(op: Op): string {
 }
 
 function tellWatch([path, watcher, mode]: Watch): string {
-  const how = { STANDARD: 'standard', PERSISTENT: 'persistent', PERSISTENT_RECURSIVE: 'persistent recursive' }[mode]
+  const how = {
+    STANDARD: 'standard',
+    PERSISTENT: 'persistent',
+    PERSISTENT_RECURSIVE: 'persistent recursive',
+  }[mode]
   return `${nameOf(watcher)} has a ${how} watch on ${path}`
 }
 

@@ -18,19 +18,22 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'everything-is-used-up',
-    tempts: 'Everyone knows that a ZooKeeper watch fires once. Before 3.6, that was true of every watch.',
+    tempts:
+      'Everyone knows that a ZooKeeper watch fires once. Before 3.6, that was true of every watch.',
     caughtBy: 'a persistent watch stays in place after it fires',
     edits: [[USED_UP, 'this.remove(path, watcher)']],
   },
   {
     name: 'the-whole-entry',
-    tempts: 'A notified watcher seems to be done with the path. Before 3.9, getData with a watch ended a persistent watch (ZOOKEEPER-4466).',
+    tempts:
+      'A notified watcher seems to be done with the path. Before 3.9, getData with a watch ended a persistent watch (ZOOKEEPER-4466).',
     caughtBy: 'one client can watch the same path in several modes',
     edits: [[USED_UP, "if (this.has(path, watcher, 'STANDARD')) this.remove(path, watcher)"]],
   },
   {
     name: 'removed-with-all-modes',
-    tempts: 'When a client could have only one watch on a path, removeWatches removed that watch regardless of its mode.',
+    tempts:
+      'When a client could have only one watch on a path, removeWatches removed that watch regardless of its mode.',
     caughtBy: 'a client can remove one watch and keep its other watches on the same path',
     edits: [[LEFT, 'const left = mode === undefined || (before & FLAG[mode]) !== 0 ? 0 : before']],
   },
@@ -43,25 +46,29 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'still-counted',
-    tempts: 'The count of recursive watches seems only to save time. But if it drops too low, the server stops looking for them.',
+    tempts:
+      'The count of recursive watches seems only to save time. But if it drops too low, the server stops looking for them.',
     caughtBy: 'every random sequence of watches and changes is handled correctly',
     edits: [['((before ^ left) & FLAG.PERSISTENT_RECURSIVE) !== 0', 'left === 0']],
   },
   {
     name: 'one-level-up',
-    tempts: 'You assume that a watch on a parent covers only its children, and that other watches cover the grandchildren.',
+    tempts:
+      'You assume that a watch on a parent covers only its children, and that other watches cover the grandchildren.',
     caughtBy: 'a recursive watch reports every change to its znode and to everything below it',
     edits: [[UP, 'for (let above = parentOf(path); above !== null; above = null) {']],
   },
   {
     name: 'the-nearest-one',
-    tempts: 'The nearest watch above covers the node, so the search can stop there. Others may have set theirs further up.',
+    tempts:
+      'The nearest watch above covers the node, so the search can stop there. Others may have set theirs further up.',
     caughtBy: 'only recursive watches report changes below their znode',
     edits: [[ABOVE, `${ABOVE}\n      if (told.size > 0) break`]],
   },
   {
     name: 'begins-alike',
-    tempts: 'A path is below another when it begins with it; that the next character must be a slash is easily forgotten.',
+    tempts:
+      'A path is below another when it begins with it; that the next character must be a slash is easily forgotten.',
     caughtBy: 'a recursive watch does not report changes to parents or siblings',
     edits: [
       [
@@ -78,7 +85,8 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'told-twice',
-    tempts: 'You put the watchers of the path and of its ancestors into one list. But some watchers are in both groups.',
+    tempts:
+      'You put the watchers of the path and of its ancestors into one list. But some watchers are in both groups.',
     caughtBy: 'each client is notified only once per change',
     edits: [
       ['const told = new Set(this.triggerHere(path))', 'const told = [...this.triggerHere(path)]'],
@@ -88,25 +96,32 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'suppressed-and-spared',
-    tempts: 'You skip the suppressed clients entirely. So their watches stay in place, waiting for a change that has already happened.',
-    caughtBy: 'a client in `suppress` is not notified again, but its standard watch is still used up',
+    tempts:
+      'You skip the suppressed clients entirely. So their watches stay in place, waiting for a change that has already happened.',
+    caughtBy:
+      'a client in `suppress` is not notified again, but its standard watch is still used up',
     edits: [
       [
         'const told = this.recursiveCount === 0',
         "const spared = [...(suppress ?? [])].filter((watcher) => this.has(path, watcher, 'STANDARD'))\n    const told = this.recursiveCount === 0",
       ],
-      [SUPPRESSED, `for (const watcher of spared) this.add(path, watcher, 'STANDARD')\n    ${SUPPRESSED}`],
+      [
+        SUPPRESSED,
+        `for (const watcher of spared) this.add(path, watcher, 'STANDARD')\n    ${SUPPRESSED}`,
+      ],
     ],
   },
   {
     name: 'an-empty-place-stays',
-    tempts: 'You remove the watcher, and the path’s empty map seems harmless. But a million empty maps are not harmless.',
+    tempts:
+      'You remove the watcher, and the path’s empty map seems harmless. But a million empty maps are not harmless.',
     caughtBy: 'once a watch is used up, it is removed from all the tables',
     edits: [[EMPTY, '']],
   },
   {
     name: 'remembered-elsewhere',
-    tempts: '`pathsByWatcher` is needed only when a connection ends, so it is easy to forget that it also lists the watch.',
+    tempts:
+      '`pathsByWatcher` is needed only when a connection ends, so it is easy to forget that it also lists the watch.',
     caughtBy: 'once a watch is used up, it is removed from all the tables',
     edits: [[`${EMPTY}this.forget(path, watcher)`, EMPTY]],
   },
@@ -163,6 +178,7 @@ export const right: readonly RightSolution[] = [
 export const equivalent = {
   'this.recursiveCount === 0 → false': 'It looks above the path and finds nobody.',
   '|| → && #2': 'Nobody is left out of an empty list, and nobody who is in no set.',
-  '((before ^ left) & FLAG.PERSISTENT_RECURSIVE) !== 0 → false': 'The count stays too high: it looks above the path and finds nobody.',
+  '((before ^ left) & FLAG.PERSISTENT_RECURSIVE) !== 0 → false':
+    'The count stays too high: it looks above the path and finds nobody.',
   'this.recursiveCount-- → nothing': 'The same.',
 }

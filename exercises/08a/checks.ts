@@ -1,5 +1,12 @@
 import { concatBytes, formatId } from '../../src/kernel/index.ts'
-import { encodeLogRecord, LOG_HEADER_LENGTH, type LogItem, LogReader, putLogHeader, RECORD_OVERHEAD } from '../../src/storage/txn-log.ts'
+import {
+  encodeLogRecord,
+  LOG_HEADER_LENGTH,
+  type LogItem,
+  LogReader,
+  putLogHeader,
+  RECORD_OVERHEAD,
+} from '../../src/storage/txn-log.ts'
 import { same } from '../support/check.ts'
 import type { Checks } from '../support/exercise.ts'
 
@@ -9,10 +16,16 @@ const HEADER = new Uint8Array(LOG_HEADER_LENGTH)
 putLogHeader(new DataView(HEADER.buffer))
 const RECORDS = SIZES.map((size, i) => encodeLogRecord(txn(BigInt(i + 1), size)))
 const WHOLE = concatBytes([HEADER, ...RECORDS])
-const ENDS = SIZES.map((_, i) => LOG_HEADER_LENGTH + SIZES.slice(0, i + 1).reduce((sum, size) => sum + size + RECORD_OVERHEAD, 0))
+const ENDS = SIZES.map(
+  (_, i) =>
+    LOG_HEADER_LENGTH +
+    SIZES.slice(0, i + 1).reduce((sum, size) => sum + size + RECORD_OVERHEAD, 0),
+)
 const SOUND = ['record 0x1', 'record 0x2', 'record 0x3', 'end']
-const UNTOLD = 'this record was still being written when the power failed, so the server had not yet confirmed it'
-const PROMISED = 'the server must refuse to start: this record was once complete, so the write may have been confirmed to a client'
+const UNTOLD =
+  'this record was still being written when the power failed, so the server had not yet confirmed it'
+const PROMISED =
+  'the server must refuse to start: this record was once complete, so the write may have been confirmed to a client'
 
 export const checks: Checks = {
   'an intact log is read all the way to the end'() {
@@ -65,7 +78,12 @@ export const checks: Checks = {
 
   'if a record has no end mark, the log ends just before that record'() {
     for (const [i, end] of ENDS.entries()) {
-      reads(changed(WHOLE, end - 1, 0), [...SOUND.slice(0, i), 'end'], `the end mark of record ${i + 1} is 0`, UNTOLD)
+      reads(
+        changed(WHOLE, end - 1, 0),
+        [...SOUND.slice(0, i), 'end'],
+        `the end mark of record ${i + 1} is 0`,
+        UNTOLD,
+      )
       reads(
         concatBytes([WHOLE.slice(0, end - 5), new Uint8Array(500)]),
         [...SOUND.slice(0, i), 'end'],
@@ -99,7 +117,11 @@ export const checks: Checks = {
     for (const length of [-1, -(2 ** 31), MAX + 1, 2 ** 31 - 1]) {
       const bytes = WHOLE.slice()
       new DataView(bytes.buffer).setInt32((ENDS[0] as number) + 8, length)
-      reads(bytes, ['record 0x1', `damaged at offset ${ENDS[0]}`], `the length of record 2 is ${length}, but it must be between 0 and ${MAX}`)
+      reads(
+        bytes,
+        ['record 0x1', `damaged at offset ${ENDS[0]}`],
+        `the length of record 2 is ${length}, but it must be between 0 and ${MAX}`,
+      )
     }
     const torn = new Uint8Array(12).fill(0xff)
     const told = `damaged at offset ${WHOLE.length}`
@@ -110,7 +132,11 @@ export const checks: Checks = {
       'an interrupted write cannot produce a length like this',
     )
     const largest = encodeLogRecord(txn(9n, MAX))
-    reads(concatBytes([HEADER, largest]), ['record 0x9', 'end'], `the transaction is exactly ${MAX} bytes long, which is allowed`)
+    reads(
+      concatBytes([HEADER, largest]),
+      ['record 0x9', 'end'],
+      `the transaction is exactly ${MAX} bytes long, which is allowed`,
+    )
   },
 
   'a record is damaged if its transaction is too short'() {
@@ -126,13 +152,20 @@ export const checks: Checks = {
 
   'the result does not depend on how the file is split into chunks'() {
     const torn = concatBytes([WHOLE.slice(0, (ENDS[1] as number) + 30), new Uint8Array(200)])
-    const alike = concatBytes([HEADER, ...[32, 48, 32].map((size) => encodeLogRecord(txn(1n, size)))])
+    const alike = concatBytes([
+      HEADER,
+      ...[32, 48, 32].map((size) => encodeLogRecord(txn(1n, size))),
+    ])
     for (const file of [WHOLE, torn, alike, changed(WHOLE, (ENDS[1] as number) + 20, 255)]) {
       const expected = itemsOf([file]).map(tell)
       for (const size of [1, 2, 7, 13, 16, 45, 60, 61, 100, 1000]) {
-        const pieces = Array.from({ length: Math.ceil(file.length / size) }, (_, i) => file.slice(i * size, (i + 1) * size))
+        const pieces = Array.from({ length: Math.ceil(file.length / size) }, (_, i) =>
+          file.slice(i * size, (i + 1) * size),
+        )
         const seen = itemsOf(pieces)
-        same(seen.map(tell), expected, { given: `a ${file.length}-byte file, read in chunks of ${size} bytes` })
+        same(seen.map(tell), expected, {
+          given: `a ${file.length}-byte file, read in chunks of ${size} bytes`,
+        })
         same(ends(seen), ends(itemsOf([file])), {
           given: `a ${file.length}-byte file, read in chunks of ${size} bytes: at what offsets do its records end?`,
         })
@@ -173,8 +206,18 @@ function itemsOf(pieces: readonly Uint8Array[]): LogItem[] {
   return items
 }
 
-function reads(file: Uint8Array, expected: readonly string[], given: string, because?: string): void {
-  same(itemsOf([file]).map(tell), [...expected], { given, ...(because !== undefined && { because }) }, (items) => items)
+function reads(
+  file: Uint8Array,
+  expected: readonly string[],
+  given: string,
+  because?: string,
+): void {
+  same(
+    itemsOf([file]).map(tell),
+    [...expected],
+    { given, ...(because !== undefined && { because }) },
+    (items) => items,
+  )
 }
 
 function ends(items: readonly LogItem[]): number[] {

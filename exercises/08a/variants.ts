@@ -8,15 +8,22 @@ const MARK = 'if (this.bytes[end - 1] !== END_MARK) return this.end()'
 export const wrong: readonly WrongSolution[] = [
   {
     name: 'damage-is-the-end',
-    tempts: 'The server should always start, so it ignores a damaged record. But then a committed transaction may be silently lost.',
+    tempts:
+      'The server should always start, so it ignores a damaged record. But then a committed transaction may be silently lost.',
     caughtBy: 'a record is damaged if it has its end mark but its checksum is wrong',
     edits: [[CRC, CRC.replace("this.damage(offset, 'CRC check failed')", 'this.end()')]],
   },
   {
     name: 'torn-is-damage',
-    tempts: 'It seems safest to refuse every incomplete record. But then an operator has to repair the server after every power failure.',
+    tempts:
+      'It seems safest to refuse every incomplete record. But then an operator has to repair the server after every power failure.',
     caughtBy: 'if a record has no end mark, the log ends just before that record',
-    edits: [[MARK, "if (this.bytes[end - 1] !== END_MARK) return this.damage(offset, 'CRC check failed')"]],
+    edits: [
+      [
+        MARK,
+        "if (this.bytes[end - 1] !== END_MARK) return this.damage(offset, 'CRC check failed')",
+      ],
+    ],
   },
   {
     name: 'end-mark-not-looked-at',
@@ -27,19 +34,22 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'checksum-not-looked-at',
-    tempts: 'The end mark is there, so the record was written completely. But some of its bytes may have changed since then.',
+    tempts:
+      'The end mark is there, so the record was written completely. But some of its bytes may have changed since then.',
     caughtBy: 'a record is damaged if it has its end mark but its checksum is wrong',
     edits: [[CRC, '']],
   },
   {
     name: 'half-a-checksum',
-    tempts: 'Adler-32 has 32 bits, so the upper half of the 64-bit checksum is always zero. But in a damaged record, it may not be.',
+    tempts:
+      'Adler-32 has 32 bits, so the upper half of the 64-bit checksum is always zero. But in a damaged record, it may not be.',
     caughtBy: 'a record is damaged if it has its end mark but its checksum is wrong',
     edits: [['this.view.getUint32(this.at) !== 0 || this.view', 'this.view']],
   },
   {
     name: 'padding-is-damage',
-    tempts: 'No transaction has length 0, so a record of length 0 seems to be damaged. But these zeros are only padding (ZOOKEEPER-1489).',
+    tempts:
+      'No transaction has length 0, so a record of length 0 seems to be damaged. But these zeros are only padding (ZOOKEEPER-1489).',
     caughtBy: 'an intact log is read all the way to the end',
     edits: [[ZERO, "if (length === 0) return this.damage(offset, 'CRC check failed')"]],
     visibleWithin: 1,
@@ -52,7 +62,8 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'offset-of-the-piece',
-    tempts: 'The offset in the chunk seems to be the offset in the file. But that is true only in the first chunk.',
+    tempts:
+      'The offset in the chunk seems to be the offset in the file. But that is true only in the first chunk.',
     caughtBy: 'the result does not depend on how the file is split into chunks',
     edits: [['end: this.base + end }', 'end }']],
   },
@@ -60,7 +71,12 @@ export const wrong: readonly WrongSolution[] = [
     name: 'ends-with-the-piece',
     tempts: 'It is easy to forget that the file may continue after the chunk that is in memory.',
     caughtBy: 'the result does not depend on how the file is split into chunks',
-    edits: [['if (!this.has(RECORD_OVERHEAD + length)) return this.breakOff()', 'if (!this.has(RECORD_OVERHEAD + length)) return this.end()']],
+    edits: [
+      [
+        'if (!this.has(RECORD_OVERHEAD + length)) return this.breakOff()',
+        'if (!this.has(RECORD_OVERHEAD + length)) return this.end()',
+      ],
+    ],
   },
 ]
 

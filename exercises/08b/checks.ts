@@ -10,7 +10,12 @@ import type { Checks } from '../support/exercise.ts'
 
 /** A change, as a transaction has it: what stands in it was decided by the leader. */
 type Change =
-  | { readonly kind: 'create'; readonly path: string; readonly cversion: number; readonly owner: bigint }
+  | {
+      readonly kind: 'create'
+      readonly path: string
+      readonly cversion: number
+      readonly owner: bigint
+    }
   | { readonly kind: 'delete'; readonly path: string }
   | { readonly kind: 'set'; readonly path: string; readonly data: string; readonly version: number }
 
@@ -22,35 +27,61 @@ export const checks: Checks = {
     const { tree, outcomes } = after([create('/a', 1), create('/a/b', 1)])
     const given = ['1. create /a', '2. create /a/b']
     same(outcomes, ['OK', 'OK'], { given: [...given, 'what do the functions return?'] })
-    same(tellNode(tree, '/a'), 'created by transaction 1; data: ‘new’ (version 0, mzxid 1); children: [b] (cversion 1, pzxid 2)', {
-      given: [...given, 'what does /a look like?'],
-    })
-    same(tellNode(tree, '/a/b'), 'created by transaction 2; data: ‘new’ (version 0, mzxid 2); children: none (cversion 0, pzxid 2)', {
-      given: [...given, 'what does /a/b look like?'],
-    })
+    same(
+      tellNode(tree, '/a'),
+      'created by transaction 1; data: ‘new’ (version 0, mzxid 1); children: [b] (cversion 1, pzxid 2)',
+      {
+        given: [...given, 'what does /a look like?'],
+      },
+    )
+    same(
+      tellNode(tree, '/a/b'),
+      'created by transaction 2; data: ‘new’ (version 0, mzxid 2); children: none (cversion 0, pzxid 2)',
+      {
+        given: [...given, 'what does /a/b look like?'],
+      },
+    )
     const counted = new DataTree()
     apply(counted, create('/a', -1), 1n)
     apply(counted, create('/a/b', -1), 2n)
     apply(counted, create('/a/c', -1), 3n)
-    same(tellNode(counted, '/a'), 'created by transaction 1; data: ‘new’ (version 0, mzxid 1); children: [b, c] (cversion 2, pzxid 3)', {
-      given: [
-        'a leader running an older version of ZooKeeper creates /a, /a/b and /a/c',
-        'such a leader always sets parentCversion to -1, which means “add one to the parent’s cversion”',
-        'what does /a look like?',
-      ],
-    })
+    same(
+      tellNode(counted, '/a'),
+      'created by transaction 1; data: ‘new’ (version 0, mzxid 1); children: [b, c] (cversion 2, pzxid 3)',
+      {
+        given: [
+          'a leader running an older version of ZooKeeper creates /a, /a/b and /a/c',
+          'such a leader always sets parentCversion to -1, which means “add one to the parent’s cversion”',
+          'what does /a look like?',
+        ],
+      },
+    )
   },
 
   'setData takes the version, the zxid and the time from the transaction'() {
     const { tree, outcomes } = after([create('/a', 1), set('/a', 'sold', 1), set('/a', 'free', 2)])
-    const given = ['1. create /a', '2. set /a to ‘sold’ (new version: 1)', '3. set /a to ‘free’ (new version: 2)']
+    const given = [
+      '1. create /a',
+      '2. set /a to ‘sold’ (new version: 1)',
+      '3. set /a to ‘free’ (new version: 2)',
+    ]
     same(outcomes, ['OK', 'OK', 'OK'], { given: [...given, 'what do the functions return?'] })
-    same(tellNode(tree, '/a'), 'created by transaction 1; data: ‘free’ (version 2, mzxid 3); children: none (cversion 0, pzxid 1)', {
-      given: [...given, 'what does /a look like?'],
+    same(
+      tellNode(tree, '/a'),
+      'created by transaction 1; data: ‘free’ (version 2, mzxid 3); children: none (cversion 0, pzxid 1)',
+      {
+        given: [...given, 'what does /a look like?'],
+      },
+    )
+    same(tree.getNode('/a')?.mtime, TIME + 3n, {
+      given: [...given, `the third change was made at ${TIME + 3n} ms: what is the mtime of /a?`],
     })
-    same(tree.getNode('/a')?.mtime, TIME + 3n, { given: [...given, `the third change was made at ${TIME + 3n} ms: what is the mtime of /a?`] })
     same(after([create('/b', 1), set('/a', 'sold', 1)]).outcomes, ['OK', 'NONODE'], {
-      given: ['1. create /b', '2. set the data of /a, which does not exist', 'what do the functions return?'],
+      given: [
+        '1. create /b',
+        '2. set the data of /a, which does not exist',
+        'what do the functions return?',
+      ],
     })
   },
 
@@ -58,20 +89,36 @@ export const checks: Checks = {
     const { tree, outcomes } = after([create('/a', 1), create('/a/b', 1), remove('/a/b')])
     const given = ['1. create /a', '2. create /a/b', '3. delete /a/b']
     same(outcomes, ['OK', 'OK', 'OK'], { given: [...given, 'what do the functions return?'] })
-    same(tellNode(tree, '/a'), 'created by transaction 1; data: ‘new’ (version 0, mzxid 1); children: none (cversion 1, pzxid 3)', {
-      given: [...given, 'what does /a look like?'],
-    })
+    same(
+      tellNode(tree, '/a'),
+      'created by transaction 1; data: ‘new’ (version 0, mzxid 1); children: none (cversion 1, pzxid 3)',
+      {
+        given: [...given, 'what does /a look like?'],
+      },
+    )
     same([tree.getNode('/a/b'), tree.getNode('/a')?.children], [undefined, null], {
       given: [...given, 'does /a/b exist, and what are the `children` of /a?'],
       because: '`children` is null whenever a znode has no children, even if it once had some',
     })
-    same(after([create('/a', 1), create('/a/b', 1), create('/a/c', 2), remove('/a/b')]).tree.getNode('/a')?.children, new Set(['c']), {
-      given: ['/a/b and /a/c are created, and /a/b is deleted: what are the `children` of /a?'],
-    })
+    same(
+      after([create('/a', 1), create('/a/b', 1), create('/a/c', 2), remove('/a/b')]).tree.getNode(
+        '/a',
+      )?.children,
+      new Set(['c']),
+      {
+        given: ['/a/b and /a/c are created, and /a/b is deleted: what are the `children` of /a?'],
+      },
+    )
   },
 
   'sizes, quotas, ephemeral znodes and the digest are kept up to date'() {
-    const changes = [create('/a', 1), create('/a/b', 1, 7n), set('/a/b', 'x', 1), create('/a/c', 2), remove('/a/b')]
+    const changes = [
+      create('/a', 1),
+      create('/a/b', 1, 7n),
+      set('/a/b', 'x', 1),
+      create('/a/c', 2),
+      remove('/a/b'),
+    ]
     const tree = limited()
     const empty = limited().approximateDataSize
     const sizes: string[] = []
@@ -100,12 +147,19 @@ export const checks: Checks = {
       },
     )
     const other = new DataTree({ digest: true })
-    for (const [i, change] of [create('/a', 1), create('/a/b', 1), set('/a/b', 'x', 1), create('/a/c', 2), remove('/a/b')].entries()) {
+    for (const [i, change] of [
+      create('/a', 1),
+      create('/a/b', 1),
+      set('/a/b', 'x', 1),
+      create('/a/c', 2),
+      remove('/a/b'),
+    ].entries()) {
       apply(other, change, BigInt(1 + i))
       const again = new DataTree({ digest: true })
       const cursor = other.cursor()
       for (const [id, acl] of other.acls.entries()) again.restoreAcl(id, acl)
-      for (let entry = cursor.next(); entry !== undefined; entry = cursor.next()) again.restoreNode(entry.path, entry.data, entry.aclId, entry.stat)
+      for (let entry = cursor.next(); entry !== undefined; entry = cursor.next())
+        again.restoreNode(entry.path, entry.data, entry.aclId, entry.stat)
       again.finishRestore()
       const given = [
         `the tree keeps a digest, and these changes have been applied: ${changes
@@ -114,18 +168,26 @@ export const checks: Checks = {
           .join(', ')}`,
         'if the znodes are copied into a new tree, do both trees have the same digest?',
       ]
-      same(other.digest === again.digest, true, { given, because: 'servers compare their digests to find out whether their trees differ' })
+      same(other.digest === again.digest, true, {
+        given,
+        because: 'servers compare their digests to find out whether their trees differ',
+      })
     }
   },
 
   'if the parent is missing, createNode and deleteNode return NONODE and change nothing'() {
     const { tree, outcomes } = after([create('/a/b', 1), remove('/a/b')])
     same(outcomes, ['NONODE', 'NONODE'], {
-      given: ['1. create /a/b', '2. delete /a/b', '/a does not exist: what do createNode and deleteNode return?'],
+      given: [
+        '1. create /a/b',
+        '2. delete /a/b',
+        '/a does not exist: what do createNode and deleteNode return?',
+      ],
       because: '/a is missing from the snapshot because a later transaction deleted it',
     })
     same(tree.nodeCount, new DataTree().nodeCount, {
-      given: 'createNode and deleteNode are called for /a/b, but /a does not exist: how many znodes does the tree have?',
+      given:
+        'createNode and deleteNode are called for /a/b, but /a does not exist: how many znodes does the tree have?',
     })
   },
 
@@ -134,12 +196,15 @@ export const checks: Checks = {
     const before = tellNode(tree, '/a')
     const outcome = tree.createNode('/a', utf8('new'), READ_ACL_UNSAFE, 0n, 1, 1n, TIME)
     same([name(outcome), tellNode(tree, '/a')], ['NODEEXISTS', before], {
-      given: '/a is created, its data is changed, and it gets a child. Then the create transaction for /a is replayed',
+      given:
+        '/a is created, its data is changed, and it gets a child. Then the create transaction for /a is replayed',
       because: 'the snapshot already contains the later changes to /a, and they must be kept',
     })
     same(tree.getAcl(tree.getNode('/a') as never), READ_ACL_UNSAFE, {
-      given: '/a already exists. A create transaction for /a is replayed, and it has a different access list. Which list does /a have now?',
-      because: 'a snapshot stores access lists in a separate table. This list may have been added after that table was written',
+      given:
+        '/a already exists. A create transaction for /a is replayed, and it has a different access list. Which list does /a have now?',
+      because:
+        'a snapshot stores access lists in a separate table. This list may have been added after that table was written',
     })
   },
 
@@ -149,13 +214,21 @@ export const checks: Checks = {
     tree.createNode('/a/b', utf8('new'), OPEN_ACL_UNSAFE, 0n, 1, 2n, TIME)
     tree.createNode('/a/c', utf8('new'), OPEN_ACL_UNSAFE, 0n, 2, 3n, TIME)
     same(tellNode(tree, '/a').replace('[b, c]', '[b]'), before, {
-      given: '/a/b and /a/c are created, and /a/c is deleted. Then both create transactions are replayed. What does /a look like?',
+      given:
+        '/a/b and /a/c are created, and /a/c is deleted. Then both create transactions are replayed. What does /a look like?',
     })
-    const { tree: other } = after([create('/a', 1), create('/a/b', 1), create('/a/c', 2), remove('/a/b'), remove('/a/c')])
+    const { tree: other } = after([
+      create('/a', 1),
+      create('/a/b', 1),
+      create('/a/c', 2),
+      remove('/a/b'),
+      remove('/a/c'),
+    ])
     const then = tellNode(other, '/a')
     other.deleteNode('/a/b', 4n)
     same(tellNode(other, '/a'), then, {
-      given: 'transactions 4 and 5 delete /a/b and /a/c, the two children of /a. Then transaction 4 is replayed. What does /a look like?',
+      given:
+        'transactions 4 and 5 delete /a/b and /a/c, the two children of /a. Then transaction 4 is replayed. What does /a look like?',
     })
   },
 
@@ -168,21 +241,26 @@ export const checks: Checks = {
         'transaction 9 is replayed',
         'what does deleteNode return, and what is the pzxid of /a?',
       ],
-      because: 'otherwise, a client that reconnects would not be notified of the change (ZOOKEEPER-3125, 3145)',
+      because:
+        'otherwise, a client that reconnects would not be notified of the change (ZOOKEEPER-3125, 3145)',
     })
   },
 
   'createNode updates the parent even if the znode already exists'() {
     const { tree } = after([create('/a', 1), create('/a/b', 1)])
     tree.createNode('/a/b', utf8('new'), OPEN_ACL_UNSAFE, 0n, 5, 9n, TIME)
-    same(tellNode(tree, '/a'), 'created by transaction 1; data: ‘new’ (version 0, mzxid 1); children: [b] (cversion 5, pzxid 9)', {
-      given: [
-        'transaction 9 creates /a/b, the fifth child ever created below /a',
-        'the snapshot captured /a before this transaction, but /a/b is already in the snapshot',
-        'transaction 9 is replayed',
-        'what does /a look like?',
-      ],
-    })
+    same(
+      tellNode(tree, '/a'),
+      'created by transaction 1; data: ‘new’ (version 0, mzxid 1); children: [b] (cversion 5, pzxid 9)',
+      {
+        given: [
+          'transaction 9 creates /a/b, the fifth child ever created below /a',
+          'the snapshot captured /a before this transaction, but /a/b is already in the snapshot',
+          'transaction 9 is replayed',
+          'what does /a look like?',
+        ],
+      },
+    )
   },
 
   'deleteNode also removes everything below the znode'() {
@@ -197,7 +275,8 @@ export const checks: Checks = {
       because: 'later transactions in the log will create the newer znodes again',
     })
     same(tree.getNode('/a')?.pzxid, 2n, {
-      given: 'transaction 1 deleted a child of /a, and transaction 2 created one. Now transaction 1 is replayed. What is the pzxid of /a?',
+      given:
+        'transaction 1 deleted a child of /a, and transaction 2 created one. Now transaction 1 is replayed. What is the pzxid of /a?',
     })
   },
 
@@ -228,8 +307,12 @@ export const checks: Checks = {
       for (let from = 0; from < history.length; from += 3) {
         const { tree } = after(history)
         const before = tellTree(tree)
-        for (const [i, change] of history.entries()) if (i >= from) apply(tree, change, BigInt(i + 1))
-        const given = [...history.map((change, i) => `${i + 1}. ${tell(change)}`), `then changes ${from + 1} to ${history.length} are applied again`]
+        for (const [i, change] of history.entries())
+          if (i >= from) apply(tree, change, BigInt(i + 1))
+        const given = [
+          ...history.map((change, i) => `${i + 1}. ${tell(change)}`),
+          `then changes ${from + 1} to ${history.length} are applied again`,
+        ]
         same(tellTree(tree), before, { given })
       }
     }
@@ -248,7 +331,10 @@ function set(path: string, data: string, version: number): Change {
   return { kind: 'set', path, data, version }
 }
 
-function after(changes: readonly Change[]): { readonly tree: DataTree; readonly outcomes: string[] } {
+function after(changes: readonly Change[]): {
+  readonly tree: DataTree
+  readonly outcomes: string[]
+} {
   const tree = new DataTree()
   return { tree, outcomes: changes.map((change, i) => apply(tree, change, BigInt(i + 1))) }
 }
@@ -257,7 +343,8 @@ function after(changes: readonly Change[]): { readonly tree: DataTree; readonly 
 function limited(): DataTree {
   const tree = new DataTree()
   const paths = ['/zookeeper/quota/a', limitPath('/a'), statPath('/a')]
-  for (const [i, path] of paths.entries()) tree.createNode(path, utf8('count=0,bytes=0'), OPEN_ACL_UNSAFE, 0n, 1, BigInt(i + 1), TIME)
+  for (const [i, path] of paths.entries())
+    tree.createNode(path, utf8('count=0,bytes=0'), OPEN_ACL_UNSAFE, 0n, 1, BigInt(i + 1), TIME)
   return tree
 }
 
@@ -265,7 +352,17 @@ function apply(tree: DataTree, change: Change, zxid: bigint): string {
   const time = TIME + zxid
   switch (change.kind) {
     case 'create':
-      return name(tree.createNode(change.path, utf8('new'), OPEN_ACL_UNSAFE, change.owner, change.cversion, zxid, time))
+      return name(
+        tree.createNode(
+          change.path,
+          utf8('new'),
+          OPEN_ACL_UNSAFE,
+          change.owner,
+          change.cversion,
+          zxid,
+          time,
+        ),
+      )
     case 'delete':
       return name(tree.deleteNode(change.path, zxid))
     case 'set':
@@ -280,7 +377,11 @@ function historyOf(random: Prng, length: number): Change[] {
     const path = random.pick(PATHS)
     const wanted = random.pick(['create', 'create', 'delete', 'set'] as const)
     const change =
-      wanted === 'create' ? create(path, 0, random.pick([0n, 7n])) : wanted === 'delete' ? remove(path) : set(path, String(changes.length), 0)
+      wanted === 'create'
+        ? create(path, 0, random.pick([0n, 7n]))
+        : wanted === 'delete'
+          ? remove(path)
+          : set(path, String(changes.length), 0)
     if (isHistory([...changes, change])) changes.push(change)
   }
   return numbered(changes)
@@ -322,7 +423,11 @@ function numbered(changes: readonly Change[]): Change[] {
 }
 
 /** Takes a snapshot while the history goes on, applies the history since its beginning to it, and says where the trees differ. */
-function fuzzy(changes: readonly Change[], from: number, steps: readonly number[]): { expected: string; seen: string } | null {
+function fuzzy(
+  changes: readonly Change[],
+  from: number,
+  steps: readonly number[],
+): { expected: string; seen: string } | null {
   const history = numbered(changes)
   const begin = Math.min(from, history.length)
   const { tree } = after(history.slice(0, begin))
@@ -353,35 +458,64 @@ function fuzzy(changes: readonly Change[], from: number, steps: readonly number[
   const seen = tellTree(copy)
   const at = expected.findIndex((line, i) => line !== seen[i])
   if (at < 0 && seen.length === expected.length) return null
-  return { expected: expected[at] ?? 'nothing else', seen: seen[at < 0 ? expected.length : at] ?? 'nothing' }
+  return {
+    expected: expected[at] ?? 'nothing else',
+    seen: seen[at < 0 ? expected.length : at] ?? 'nothing',
+  }
 }
 
 /** The obvious version: what a history leads to, when each transaction is applied once, in order. */
 function modelOf(history: readonly Change[]): string[] {
-  type Node = { data: string; version: number; czxid: number; mzxid: number; created: number; pzxid: number }
-  const nodes = new Map<string, Node>([['/', { data: '', version: 0, czxid: 0, mzxid: 0, created: 0, pzxid: 0 }]])
+  type Node = {
+    data: string
+    version: number
+    czxid: number
+    mzxid: number
+    created: number
+    pzxid: number
+  }
+  const nodes = new Map<string, Node>([
+    ['/', { data: '', version: 0, czxid: 0, mzxid: 0, created: 0, pzxid: 0 }],
+  ])
   for (const [i, change] of history.entries()) {
     const zxid = i + 1
     const parent = nodes.get(parentPath(change.path)) as Node
     const node = nodes.get(change.path)
-    if (change.kind === 'set') nodes.set(change.path, { ...(node as Node), data: change.data, version: change.version, mzxid: zxid })
+    if (change.kind === 'set')
+      nodes.set(change.path, {
+        ...(node as Node),
+        data: change.data,
+        version: change.version,
+        mzxid: zxid,
+      })
     else parent.pzxid = zxid
     if (change.kind === 'create') {
       parent.created = change.cversion
-      nodes.set(change.path, { data: 'new', version: 0, czxid: zxid, mzxid: zxid, created: 0, pzxid: zxid })
+      nodes.set(change.path, {
+        data: 'new',
+        version: 0,
+        czxid: zxid,
+        mzxid: zxid,
+        created: 0,
+        pzxid: zxid,
+      })
     }
     if (change.kind === 'delete') nodes.delete(change.path)
   }
   return ['/', ...PATHS].flatMap((path) => {
     const node = nodes.get(path)
     if (node === undefined) return []
-    const children = PATHS.filter((other) => nodes.has(other) && parentPath(other) === path).map((other) => other.slice(other.lastIndexOf('/') + 1))
+    const children = PATHS.filter((other) => nodes.has(other) && parentPath(other) === path).map(
+      (other) => other.slice(other.lastIndexOf('/') + 1),
+    )
     return [describe(path, node, children)]
   })
 }
 
 function tellTree(tree: DataTree): string[] {
-  return ['/', ...PATHS].flatMap((path) => (tree.getNode(path) === undefined ? [] : [`${path}: ${tellNode(tree, path)}`]))
+  return ['/', ...PATHS].flatMap((path) =>
+    tree.getNode(path) === undefined ? [] : [`${path}: ${tellNode(tree, path)}`],
+  )
 }
 
 function tellNode(tree: DataTree, path: string): string {
@@ -389,13 +523,22 @@ function tellNode(tree: DataTree, path: string): string {
   if (node === undefined) return 'nothing'
   const { version, czxid, mzxid, cversion, pzxid } = node
   const data = node.data === null ? '' : fromUtf8(node.data)
-  const children = [...(node.children ?? [])].filter((child) => child !== 'zookeeper').sort((a, b) => (a < b ? -1 : 1))
+  const children = [...(node.children ?? [])]
+    .filter((child) => child !== 'zookeeper')
+    .sort((a, b) => (a < b ? -1 : 1))
   return describe('', { data, version, czxid, mzxid, created: cversion, pzxid }, children)
 }
 
 function describe(
   path: string,
-  node: { data: string; version: number; czxid: number | bigint; mzxid: number | bigint; created: number; pzxid: number | bigint },
+  node: {
+    data: string
+    version: number
+    czxid: number | bigint
+    mzxid: number | bigint
+    created: number
+    pzxid: number | bigint
+  },
   children: readonly string[],
 ): string {
   const { data, version, czxid, mzxid, created, pzxid } = node
@@ -406,10 +549,15 @@ function describe(
 }
 
 function tell(change: Change): string {
-  if (change.kind === 'create') return `create ${change.path}${change.owner === 0n ? '' : ` for session ${change.owner}`}`
-  return change.kind === 'delete' ? `delete ${change.path}` : `set ${change.path} to ‘${change.data}’`
+  if (change.kind === 'create')
+    return `create ${change.path}${change.owner === 0n ? '' : ` for session ${change.owner}`}`
+  return change.kind === 'delete'
+    ? `delete ${change.path}`
+    : `set ${change.path} to ‘${change.data}’`
 }
 
 function name(outcome: number): string {
-  return Object.entries(KeeperErrorCode).find(([, code]) => code === outcome)?.[0] ?? String(outcome)
+  return (
+    Object.entries(KeeperErrorCode).find(([, code]) => code === outcome)?.[0] ?? String(outcome)
+  )
 }

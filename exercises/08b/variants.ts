@@ -30,14 +30,24 @@ export const wrong: readonly WrongSolution[] = [
     tempts:
       'The znode already exists, so there seems to be nothing to do. But the snapshot may contain the parent as it was before the znode was created.',
     caughtBy: 'createNode updates the parent even if the znode already exists',
-    edits: [['const raised = parentCversion === -1', 'if (this.table.nodes.has(path)) return NODEEXISTS\n    const raised = parentCversion === -1']],
+    edits: [
+      [
+        'const raised = parentCversion === -1',
+        'if (this.table.nodes.has(path)) return NODEEXISTS\n    const raised = parentCversion === -1',
+      ],
+    ],
   },
   {
     name: 'created-anew',
     tempts:
       'A create transaction makes a new znode, so it seems right to reset a znode that already exists. But the snapshot may already contain later changes to this znode.',
     caughtBy: 'createNode leaves an existing znode as it is, except for its access list',
-    edits: [[EXISTS, 'this.changeAcl(existing, acl)\n      existing.data = ownCopy(data)\n      existing.version = 0\n      return NODEEXISTS']],
+    edits: [
+      [
+        EXISTS,
+        'this.changeAcl(existing, acl)\n      existing.data = ownCopy(data)\n      existing.version = 0\n      return NODEEXISTS',
+      ],
+    ],
   },
   {
     name: 'the-list-stays',
@@ -48,7 +58,8 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'gone-and-nothing-to-tell',
-    tempts: 'A znode that does not exist cannot be deleted, so there seems to be no reason to change its parent (ZOOKEEPER-3125).',
+    tempts:
+      'A znode that does not exist cannot be deleted, so there seems to be no reason to change its parent (ZOOKEEPER-3125).',
     caughtBy: 'deleteNode updates the parent even if the znode is already gone',
     edits: [[LATER, `if (!this.table.nodes.has(path)) return NONODE\n    ${LATER}`]],
   },
@@ -75,20 +86,31 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'version-counted',
-    tempts: 'Each change to the data raises the version by one. But then a change that is applied again raises the version once more.',
+    tempts:
+      'Each change to the data raises the version by one. But then a change that is applied again raises the version once more.',
     caughtBy: 'if the same changes are applied again, the tree stays the same',
-    edits: [['node.version = version\n    node.mzxid', 'node.version = Math.max(version, node.version + 1)\n    node.mzxid']],
+    edits: [
+      [
+        'node.version = version\n    node.mzxid',
+        'node.version = Math.max(version, node.version + 1)\n    node.mzxid',
+      ],
+    ],
   },
   {
     name: 'size-counted-again',
-    tempts: 'The size grows by the length of the new data. It is easy to forget the old data, which is replaced.',
+    tempts:
+      'The size grows by the length of the new data. It is easy to forget the old data, which is replaced.',
     caughtBy: 'sizes, quotas, ephemeral znodes and the digest are kept up to date',
-    edits: [['const growth = lengthOf(data) - lengthOf(node.data)', 'const growth = lengthOf(data)']],
+    edits: [
+      ['const growth = lengthOf(data) - lengthOf(node.data)', 'const growth = lengthOf(data)'],
+    ],
   },
   {
     name: 'fails-without-a-parent',
-    tempts: 'The leader has checked that the parent exists, so it should be there. But in the snapshot, the parent may already be gone.',
-    caughtBy: 'if the parent is missing, createNode and deleteNode return NONODE and change nothing',
+    tempts:
+      'The leader has checked that the parent exists, so it should be there. But in the snapshot, the parent may already be gone.',
+    caughtBy:
+      'if the parent is missing, createNode and deleteNode return NONODE and change nothing',
     edits: [
       [
         'const parent = this.parentOf(path)\n    if (parent === undefined) return NONODE\n    const raised',
@@ -153,7 +175,9 @@ export const right: readonly RightSolution[] = [
 ]
 
 export const equivalent = {
-  '> → >= #2': 'This differs only if the zxid is already there, and then writing it again changes nothing.',
+  '> → >= #2':
+    'This differs only if the zxid is already there, and then writing it again changes nothing.',
   'parent.children !== null → true': 'If a znode exists, it is one of its parent’s children.',
-  'node.children !== null → true': 'If a znode has no children, there is nothing below it to remove.',
+  'node.children !== null → true':
+    'If a znode has no children, there is nothing below it to remove.',
 }

@@ -43,39 +43,62 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'broken-ones-count',
-    tempts: 'It is easy to count every snapshot. But if the newest ones are incomplete, the last complete ones are deleted.',
+    tempts:
+      'It is easy to count every snapshot. But if the newest ones are incomplete, the last complete ones are deleted.',
     caughtBy: 'an incomplete snapshot does not count towards `retain`',
     edits: [[KEPT, 'snapshots.slice(-retain).filter(({ name }) => looksValid(name))']],
   },
   {
     name: 'broken-ones-stay',
-    tempts: 'An incomplete snapshot does not count, so it is ignored. But then it is never deleted.',
+    tempts:
+      'An incomplete snapshot does not count, so it is ignored. But then it is never deleted.',
     caughtBy: 'an incomplete snapshot is deleted if it is older than the snapshots that are kept',
-    edits: [['[...snapshots, ...logs].filter', '[...snapshots.filter(({ name }) => looksValid(name)), ...logs].filter']],
+    edits: [
+      [
+        '[...snapshots, ...logs].filter',
+        '[...snapshots.filter(({ name }) => looksValid(name)), ...logs].filter',
+      ],
+    ],
   },
   {
     name: 'two-bridges',
-    tempts: 'To be on the safe side, one more log is kept than necessary. But no server ever reads this log.',
+    tempts:
+      'To be on the safe side, one more log is kept than necessary. But no server ever reads this log.',
     caughtBy: 'the newest snapshots are kept, along with all the logs that they need',
-    edits: [[OLD, 'file.zxid < oldest.zxid && file !== bridge && file !== logs[logs.findIndex((log) => log === bridge) - 1]']],
+    edits: [
+      [
+        OLD,
+        'file.zxid < oldest.zxid && file !== bridge && file !== logs[logs.findIndex((log) => log === bridge) - 1]',
+      ],
+    ],
   },
   {
     name: 'begins-before',
-    tempts: 'The log that is still needed usually begins before the snapshot. But it may also begin with the last record that the snapshot contains.',
-    caughtBy: 'if a log has the same zxid as the oldest remaining snapshot, all earlier logs are deleted',
+    tempts:
+      'The log that is still needed usually begins before the snapshot. But it may also begin with the last record that the snapshot contains.',
+    caughtBy:
+      'if a log has the same zxid as the oldest remaining snapshot, all earlier logs are deleted',
     edits: [[FOUND, FOUND.replace('<=', '<')]],
   },
   {
     name: 'replaced-files-stay',
-    tempts: 'Files with other names are never deleted, and that seems to include replaced files. But then these files eventually fill the disk.',
-    caughtBy: 'after a snapshot replaces a file, the file is kept until there are `retain` newer snapshots',
+    tempts:
+      'Files with other names are never deleted, and that seems to include replaced files. But then these files eventually fill the disk.',
+    caughtBy:
+      'after a snapshot replaces a file, the file is kept until there are `retain` newer snapshots',
     edits: [[' && kept.length >= retain', ' && kept.length > retain']],
   },
   {
     name: 'nothing-to-keep',
-    tempts: 'If there is no complete snapshot, all the logs seem to be old. But they are the server’s only copy of the data.',
+    tempts:
+      'If there is no complete snapshot, all the logs seem to be old. But they are the server’s only copy of the data.',
     caughtBy: 'if there are `retain` snapshots or fewer, all of them are kept',
-    edits: [['if (oldest === undefined) return []', 'if (oldest === undefined) return logFiles(files).slice(0, -1).map(({ name }) => name)']],
+    edits: [
+      [
+        'if (oldest === undefined) return []',
+        'if (oldest === undefined) return logFiles(files).slice(0, -1).map(({ name }) => name)',
+      ],
+    ],
   },
 ]
 

@@ -1,19 +1,47 @@
-import { exclusive, inOrder, lineOf, type Rule, readersTogether, type Waiter } from '../../src/recipes/rules/turn.ts'
+import {
+  exclusive,
+  inOrder,
+  lineOf,
+  type Rule,
+  readersTogether,
+  type Waiter,
+} from '../../src/recipes/rules/turn.ts'
 import { combinations, permutations, same } from '../support/check.ts'
 import type { Checks } from '../support/exercise.ts'
 
 export const checks: Checks = {
   'lineOf reads a client’s kind and number from the name of its znode'() {
     reads('lock-0000000012', { kind: 'lock', sequence: 12 })
-    reads('_c_64n1-lock-0000000012', { kind: 'lock', sequence: 12 }, '_c_64n1- is just a prefix that the client added to the name')
+    reads(
+      '_c_64n1-lock-0000000012',
+      { kind: 'lock', sequence: 12 },
+      '_c_64n1- is just a prefix that the client added to the name',
+    )
     reads('_c_a-b-read-0000000000', { kind: 'read', sequence: 0 })
     reads('write-2147483647', { kind: 'write', sequence: 2147483647 })
-    reads('write--2147483648', { kind: 'write', sequence: -2147483648 }, 'the counter jumps from 2147483647 to -2147483648')
-    reads('write--000000001', { kind: 'write', sequence: -1 }, 'the number has ten characters, including the minus sign')
+    reads(
+      'write--2147483648',
+      { kind: 'write', sequence: -2147483648 },
+      'the counter jumps from 2147483647 to -2147483648',
+    )
+    reads(
+      'write--000000001',
+      { kind: 'write', sequence: -1 },
+      'the number has ten characters, including the minus sign',
+    )
   },
 
   'lineOf ignores znodes whose names do not have the right form'() {
-    for (const name of ['leader', 'lock', 'lock-', 'lock-12', 'lock-00000000012', 'lock-000000001x', '0000000012', ''])
+    for (const name of [
+      'leader',
+      'lock',
+      'lock-',
+      'lock-12',
+      'lock-00000000012',
+      'lock-000000001x',
+      '0000000012',
+      '',
+    ])
       same(lineOf([name]), [], {
         given: `the only znode is called ‘${name}’: which clients are in line?`,
         because: 'a valid name ends with a word, a dash, and a number padded to ten characters',
@@ -21,9 +49,17 @@ export const checks: Checks = {
   },
 
   'lineOf puts the waiting clients in order of arrival'() {
-    for (const order of permutations(['a-lock-0000000009', 'b-lock-0000000010', 'c-lock-0000000100'])) {
+    for (const order of permutations([
+      'a-lock-0000000009',
+      'b-lock-0000000010',
+      'c-lock-0000000100',
+    ])) {
       same(names(lineOf(order)), ['a-lock-0000000009', 'b-lock-0000000010', 'c-lock-0000000100'], {
-        given: ['the znodes, in the order the server lists them:', ...order, 'in what order are the clients waiting?'],
+        given: [
+          'the znodes, in the order the server lists them:',
+          ...order,
+          'in what order are the clients waiting?',
+        ],
       })
     }
     const mixed = ['z-write-0000000001', 'a-read-0000000002']
@@ -37,12 +73,18 @@ export const checks: Checks = {
     const line = ['lock-2147483646', 'lock-2147483647', 'lock--2147483648', 'lock--2147483647']
     for (const order of permutations(line)) {
       same(names(lineOf(order)), line, {
-        given: ['the znodes, in the order the server lists them:', ...order, 'in what order are the clients waiting?'],
+        given: [
+          'the znodes, in the order the server lists them:',
+          ...order,
+          'in what order are the clients waiting?',
+        ],
         because: 'the number after 2147483647 is -2147483648',
       })
     }
     const zero = ['lock--000000002', 'lock--000000001', 'lock-0000000000']
-    same(names(lineOf([...zero].reverse())), zero, { given: [...zero, 'in what order are the clients waiting?'] })
+    same(names(lineOf([...zero].reverse())), zero, {
+      given: [...zero, 'in what order are the clients waiting?'],
+    })
     same(Math.sign(inOrder(waiter('lock', 5), waiter('lock', 5))), 0, {
       given: 'two waiting clients have the same number: what does inOrder return?',
     })
@@ -96,7 +138,8 @@ export const checks: Checks = {
       const expected = writer === 0 ? 1 : writer < 0 ? kinds.length : writer
       same(names(holders), names(line.slice(0, expected)), {
         given,
-        because: 'a writer at the front of the line holds the lock alone. Readers share the lock if no writer is ahead of them',
+        because:
+          'a writer at the front of the line holds the lock alone. Readers share the lock if no writer is ahead of them',
       })
     }
   },
@@ -122,15 +165,32 @@ function reads(name: string, expected: Omit<Waiter, 'name'>, because?: string): 
   same(
     seen,
     { name, ...expected },
-    { given: `a znode is called ${name}: what kind of client does it belong to, and what is its number?`, ...(because !== undefined && { because }) },
+    {
+      given: `a znode is called ${name}: what kind of client does it belong to, and what is its number?`,
+      ...(because !== undefined && { because }),
+    },
     (one) => (one === undefined ? 'no waiting client' : `${one.kind} number ${one.sequence}`),
   )
 }
 
 /** `expected`: the place of the one who is waited for; null or below 0: nobody. */
-function waits(rule: Rule, before: readonly Waiter[], me: Waiter, expected: number | null, because: string): void {
-  const given = [`clients ahead of me: ${before.map(({ name }) => name).join(', ') || 'none'}`, `my znode is ${me.name}: which znode do I wait for?`]
-  same(rule(before, me)?.name, expected === null ? undefined : before[expected]?.name, { given, because }, (name) => name ?? 'none: it is my turn')
+function waits(
+  rule: Rule,
+  before: readonly Waiter[],
+  me: Waiter,
+  expected: number | null,
+  because: string,
+): void {
+  const given = [
+    `clients ahead of me: ${before.map(({ name }) => name).join(', ') || 'none'}`,
+    `my znode is ${me.name}: which znode do I wait for?`,
+  ]
+  same(
+    rule(before, me)?.name,
+    expected === null ? undefined : before[expected]?.name,
+    { given, because },
+    (name) => name ?? 'none: it is my turn',
+  )
 }
 
 function names(line: readonly Waiter[]): string[] {

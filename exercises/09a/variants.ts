@@ -1,7 +1,8 @@
 import type { RightSolution, WrongSolution } from '../support/exercise.ts'
 
 const EXCLUSIVE = 'export const exclusive: Rule = (before) => before.at(-1)'
-const READERS = "(me.kind === 'write' ? before.at(-1) : before.findLast(({ kind }) => kind === 'write'))"
+const READERS =
+  "(me.kind === 'write' ? before.at(-1) : before.findLast(({ kind }) => kind === 'write'))"
 const ORDER = 'return (a.sequence - b.sequence) | 0'
 const SORT = 'children.flatMap(waiterOf).sort(inOrder)'
 const PATTERN = String.raw`/^(.*?)-(-?\d{9,10})$/`
@@ -23,19 +24,22 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'as-they-come',
-    tempts: 'The list of children often seems to be sorted when it is short. But ZooKeeper does not promise any order.',
+    tempts:
+      'The list of children often seems to be sorted when it is short. But ZooKeeper does not promise any order.',
     caughtBy: 'lineOf puts the waiting clients in order of arrival',
     edits: [[SORT, 'children.flatMap(waiterOf)']],
   },
   {
     name: 'the-smaller-number',
-    tempts: 'The numbers seem to grow for ever. But the counter has only 32 bits, and continues with negative numbers after the largest one.',
+    tempts:
+      'The numbers seem to grow for ever. But the counter has only 32 bits, and continues with negative numbers after the largest one.',
     caughtBy: 'lineOf puts -2147483648 right after 2147483647',
     edits: [[ORDER, 'return a.sequence - b.sequence']],
   },
   {
     name: 'ten-digits',
-    tempts: 'Every book says that the number has ten digits. But a negative number also has a minus sign.',
+    tempts:
+      'Every book says that the number has ten digits. But a negative number also has a minus sign.',
     caughtBy: 'lineOf reads a client’s kind and number from the name of its znode',
     edits: [[PATTERN, PATTERN.replace('-?', '').replace('9,10', '10')]],
   },
@@ -44,11 +48,17 @@ export const wrong: readonly WrongSolution[] = [
     tempts:
       'A name consists of a kind and a number, so the kind seems to be at the beginning. But a client may put a unique ID in front of the kind, so that it can recognize its own znode.',
     caughtBy: 'lineOf reads a client’s kind and number from the name of its znode',
-    edits: [["kind: label.slice(label.lastIndexOf('-') + 1)", "kind: label.slice(0, label.includes('-') ? label.indexOf('-') : label.length)"]],
+    edits: [
+      [
+        "kind: label.slice(label.lastIndexOf('-') + 1)",
+        "kind: label.slice(0, label.includes('-') ? label.indexOf('-') : label.length)",
+      ],
+    ],
   },
   {
     name: 'readers-wait-for-the-one-before',
-    tempts: 'This rule is right for a normal lock. But here, a reader would have to wait for the reader before it.',
+    tempts:
+      'This rule is right for a normal lock. But here, a reader would have to wait for the reader before it.',
     caughtBy: 'a reader waits for the nearest writer ahead of it',
     edits: [[READERS, 'before.at(-1)']],
   },
@@ -64,11 +74,20 @@ export const wrong: readonly WrongSolution[] = [
     tempts:
       'Only a writer that has the lock seems to be in a reader’s way. But then a waiting writer never gets the lock as long as new readers keep coming.',
     caughtBy: 'a reader waits for the nearest writer ahead of it',
-    edits: [[READERS, READERS.replace("before.findLast(({ kind }) => kind === 'write')", "before.slice(0, 1).find(({ kind }) => kind === 'write')")]],
+    edits: [
+      [
+        READERS,
+        READERS.replace(
+          "before.findLast(({ kind }) => kind === 'write')",
+          "before.slice(0, 1).find(({ kind }) => kind === 'write')",
+        ),
+      ],
+    ],
   },
   {
     name: 'writers-wait-for-writers',
-    tempts: 'Two writers must not have the lock at the same time. But a writer must not share the lock with a reader either.',
+    tempts:
+      'Two writers must not have the lock at the same time. But a writer must not share the lock with a reader either.',
     caughtBy: 'a writer waits for the client directly ahead of it',
     edits: [[READERS, "before.findLast(({ kind }) => kind === 'write')"]],
   },

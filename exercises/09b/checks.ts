@@ -10,11 +10,17 @@ export const checks: Checks = {
     for (let size = 1; size <= 4; size++) {
       for (let count = 0; count <= 5; count++) {
         const members = NAMES.slice(0, count)
-        const because = count > size ? 'the play may begin even if there are more members than it needs' : `${count} of ${size} members are present`
+        const because =
+          count > size
+            ? 'the play may begin even if there are more members than it needs'
+            : `${count} of ${size} members are present`
         same(
           opens(members, size),
           count >= size,
-          { given: `members present: ${members.join(' ') || 'none'}; the play needs ${size}`, because },
+          {
+            given: `members present: ${members.join(' ') || 'none'}; the play needs ${size}`,
+            because,
+          },
           (open) => (open ? 'the play may begin' : 'the play may not begin yet'),
         )
       }
@@ -26,7 +32,12 @@ export const checks: Checks = {
   },
 
   'the last remaining member deletes its znode'() {
-    leaves(['ada'], 'ada', { kind: 'deleteMine' }, 'all the others have deleted their znodes, and are waiting for this member')
+    leaves(
+      ['ada'],
+      'ada',
+      { kind: 'deleteMine' },
+      'all the others have deleted their znodes, and are waiting for this member',
+    )
   },
 
   'the first member keeps its znode while it waits for another member to leave'() {
@@ -34,7 +45,10 @@ export const checks: Checks = {
       const members = NAMES.slice(0, count)
       const step = leaving(members, 'ada')
       // It may wait for any of the others: it looks again when that one is gone.
-      const other = step?.kind === 'waitFor' && members.indexOf(step.other) > 0 ? step.other : (members.at(-1) as string)
+      const other =
+        step?.kind === 'waitFor' && members.indexOf(step.other) > 0
+          ? step.other
+          : (members.at(-1) as string)
       leaves(
         members,
         'ada',
@@ -42,7 +56,12 @@ export const checks: Checks = {
         'the others wait until the first member’s znode is gone, so the first member has to leave last',
       )
     }
-    leaves(['cleo', 'dan'], 'cleo', { kind: 'waitFor', other: 'dan', deleteMine: false }, 'ada and ben are dead, so cleo is now the first member')
+    leaves(
+      ['cleo', 'dan'],
+      'cleo',
+      { kind: 'waitFor', other: 'dan', deleteMine: false },
+      'ada and ben are dead, so cleo is now the first member',
+    )
   },
 
   'each member except the first deletes its znode and then waits for the first member'() {
@@ -81,13 +100,19 @@ export const checks: Checks = {
   },
 }
 
-function leaves(members: readonly string[], mine: string, expected: Leaving, because: string): void {
+function leaves(
+  members: readonly string[],
+  mine: string,
+  expected: Leaving,
+  because: string,
+): void {
   const given = [`members present: ${members.join(' ') || 'none'}`, `${mine} wants to leave`]
   same(leaving(members, mine), expected, { given, because }, tell)
 }
 
 function tell(step: Leaving | undefined): string {
-  if (step?.kind === 'waitFor') return `${step.deleteMine ? 'delete my znode, then wait' : 'wait'} for ${step.other}`
+  if (step?.kind === 'waitFor')
+    return `${step.deleteMine ? 'delete my znode, then wait' : 'wait'} for ${step.other}`
   return step?.kind ?? 'nothing'
 }
 
@@ -109,7 +134,9 @@ function play(seed: number, dies: boolean): void {
       victim = null
       continue
     }
-    const ready = [...waiting].filter(([, other]) => other === null || !members.includes(other)).map(([name]) => name)
+    const ready = [...waiting]
+      .filter(([, other]) => other === null || !members.includes(other))
+      .map(([name]) => name)
     if (ready.length === 0) {
       if (victim === null)
         throw new WrongAnswer(
@@ -125,13 +152,20 @@ function play(seed: number, dies: boolean): void {
     const step = leaving(members, name)
     told.push(`${name} sees ${members.join(' ') || 'no member'}: ${tell(step)}`)
     if (told.length > 100)
-      throw new WrongAnswer('in the end, all the members have left', 'a member keeps repeating the same step', { given: told.slice(0, 12) })
+      throw new WrongAnswer(
+        'in the end, all the members have left',
+        'a member keeps repeating the same step',
+        { given: told.slice(0, 12) },
+      )
     if (step.kind === 'deleteMine' || (step.kind === 'waitFor' && step.deleteMine)) remove(name)
     if (step.kind === 'waitFor') waiting.set(name, step.other)
     else if (step.kind === 'deleteMine') waiting.set(name, null)
     else {
       const others = members.filter((other) => other !== name)
-      same(others, [], { given: told, because: `${name} leaves while these members are still present` })
+      same(others, [], {
+        given: told,
+        because: `${name} leaves while these members are still present`,
+      })
       waiting.delete(name)
     }
   }

@@ -1,7 +1,8 @@
 import type { RightSolution, WrongSolution } from '../support/exercise.ts'
 
 const OTHERS = "if (first !== mine) return { kind: 'waitFor', other: first, deleteMine: true }"
-const LAST = "return last === mine ? { kind: 'deleteMine' } : { kind: 'waitFor', other: last, deleteMine: false }"
+const LAST =
+  "return last === mine ? { kind: 'deleteMine' } : { kind: 'waitFor', other: last, deleteMine: false }"
 
 export const wrong: readonly WrongSolution[] = [
   {
@@ -19,9 +20,15 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'delete-and-go',
-    tempts: 'A member that has deleted its znode seems to have left. But then it does not wait for the others.',
+    tempts:
+      'A member that has deleted its znode seems to have left. But then it does not wait for the others.',
     caughtBy: 'each member except the first deletes its znode and then waits for the first member',
-    edits: [[OTHERS, "if (first !== mine) return members.includes(mine) ? { kind: 'deleteMine' } : { kind: 'done' }"]],
+    edits: [
+      [
+        OTHERS,
+        "if (first !== mine) return members.includes(mine) ? { kind: 'deleteMine' } : { kind: 'done' }",
+      ],
+    ],
   },
   {
     name: 'the-first-goes-too',
@@ -35,18 +42,29 @@ export const wrong: readonly WrongSolution[] = [
     tempts:
       'As with a lock, each member waits for the member just before it. But then the members find out one by one that everyone has finished, instead of all at once.',
     caughtBy: 'each member except the first deletes its znode and then waits for the first member',
-    edits: [[OTHERS, "if (first !== mine) return { kind: 'waitFor', other: members[members.indexOf(mine) - 1] ?? first, deleteMine: true }"]],
+    edits: [
+      [
+        OTHERS,
+        "if (first !== mine) return { kind: 'waitFor', other: members[members.indexOf(mine) - 1] ?? first, deleteMine: true }",
+      ],
+    ],
   },
   {
     name: 'the-last-is-waited-for',
     tempts:
       'The last member in the list seems to be the last one to finish. But it deletes its znode at once, and then the others wait for a different member.',
     caughtBy: 'each member except the first deletes its znode and then waits for the first member',
-    edits: [[OTHERS, "if (first !== mine) return last === mine ? { kind: 'deleteMine' } : { kind: 'waitFor', other: last, deleteMine: true }"]],
+    edits: [
+      [
+        OTHERS,
+        "if (first !== mine) return last === mine ? { kind: 'deleteMine' } : { kind: 'waitFor', other: last, deleteMine: true }",
+      ],
+    ],
   },
   {
     name: 'keeps-its-node',
-    tempts: 'It seems natural to wait first, and to delete the znode afterwards. But then the members wait for each other for ever.',
+    tempts:
+      'It seems natural to wait first, and to delete the znode afterwards. But then the members wait for each other for ever.',
     caughtBy: 'every member eventually leaves, but not until all the other znodes are gone',
     edits: [[OTHERS, OTHERS.replace('deleteMine: true', 'deleteMine: false')]],
   },
@@ -54,7 +72,12 @@ export const wrong: readonly WrongSolution[] = [
     name: 'gone-is-done',
     tempts: 'If my znode is gone, I have left. But the other members may not have finished yet.',
     caughtBy: 'a member that has deleted its znode still waits for the first member',
-    edits: [['if (first === undefined || last === undefined)', 'if (first === undefined || last === undefined || !members.includes(mine))']],
+    edits: [
+      [
+        'if (first === undefined || last === undefined)',
+        'if (first === undefined || last === undefined || !members.includes(mine))',
+      ],
+    ],
   },
 ]
 

@@ -6,17 +6,28 @@ import { faultIn } from './fault-in.ts'
 const isWriter = ({ kind }: Waiter) => kind === 'write'
 
 /** A rule with one half of its own. */
-function ruleOf({ reader = readersTogether, writer = readersTogether }: { reader?: Rule; writer?: Rule }): Rule {
+function ruleOf({
+  reader = readersTogether,
+  writer = readersTogether,
+}: {
+  reader?: Rule
+  writer?: Rule
+}): Rule {
   return (before, me) => (isWriter(me) ? writer : reader)(before, me)
 }
 
 export const checks: Checks = {
   'the test accepts every correct rule'() {
     accepts('a reader waits for the nearest writer ahead of it', readersTogether)
-    accepts('a reader waits for the first of the writers ahead of it', ruleOf({ reader: (before) => before.find(isWriter) }))
+    accepts(
+      'a reader waits for the first of the writers ahead of it',
+      ruleOf({ reader: (before) => before.find(isWriter) }),
+    )
     accepts(
       'a reader looks at all the writers ahead of it, and waits for the middle one',
-      ruleOf({ reader: (before) => before.filter(isWriter)[Math.floor(before.filter(isWriter).length / 2)] }),
+      ruleOf({
+        reader: (before) => before.filter(isWriter)[Math.floor(before.filter(isWriter).length / 2)],
+      }),
     )
   },
 
@@ -29,16 +40,29 @@ export const checks: Checks = {
   },
 
   'the test catches a reader that does not wait for writers'() {
-    accuses('a reader never waits', ruleOf({ reader: () => undefined }), 'with this rule, a reader can read while another client writes')
+    accuses(
+      'a reader never waits',
+      ruleOf({ reader: () => undefined }),
+      'with this rule, a reader can read while another client writes',
+    )
   },
 
   'the test catches readers that do not share the lock'() {
-    accuses('every client waits for the one ahead of it', exclusive, 'two readers could hold the lock together, but one has to wait for the other')
+    accuses(
+      'every client waits for the one ahead of it',
+      exclusive,
+      'two readers could hold the lock together, but one has to wait for the other',
+    )
   },
 
   'the test catches readers that overtake writers'() {
-    const reader: Rule = (before) => (before[0] !== undefined && isWriter(before[0]) ? before[0] : undefined)
-    accuses('a reader waits only for a writer that has the lock', ruleOf({ reader }), 'if new readers keep coming, a writer waits for ever')
+    const reader: Rule = (before) =>
+      before[0] !== undefined && isWriter(before[0]) ? before[0] : undefined
+    accuses(
+      'a reader waits only for a writer that has the lock',
+      ruleOf({ reader }),
+      'if new readers keep coming, a writer waits for ever',
+    )
   },
 
   'the test catches a reader that looks only at the two clients ahead of it'() {

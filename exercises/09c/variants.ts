@@ -2,14 +2,16 @@ import type { RightSolution, WrongSolution } from '../support/exercise.ts'
 
 const LINES = '[...combinations(kinds, kinds, kinds, kinds)]'
 const HOLDS = 'mayHold !== (waitsFor(me) === undefined)'
-const WAKES = 'rest.some((me) => waitsFor(me) !== undefined && waitsFor(me, rest) === undefined && !watching.includes(me))'
+const WAKES =
+  'rest.some((me) => waitsFor(me) !== undefined && waitsFor(me, rest) === undefined && !watching.includes(me))'
 const HERD = "watching.filter(({ kind }) => kind === 'write').length > 1"
 const GONE = 'for (const gone of line) {'
 
 export const wrong: readonly WrongSolution[] = [
   {
     name: 'lines-of-three',
-    tempts: 'Lines of three clients seem to be long enough. But in such a line, no client is three places ahead of another one.',
+    tempts:
+      'Lines of three clients seem to be long enough. But in such a line, no client is three places ahead of another one.',
     caughtBy: 'the test catches a reader that looks only at the two clients ahead of it',
     edits: [[LINES, '[...combinations(kinds, kinds, kinds)]']],
   },
@@ -21,7 +23,8 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'only-that-nobody-meets',
-    tempts: 'The whole point of the lock is that a writer is alone. But that is also true if no client ever gets the lock.',
+    tempts:
+      'The whole point of the lock is that a writer is alone. But that is also true if no client ever gets the lock.',
     caughtBy: 'the test catches readers that do not share the lock',
     edits: [
       [
@@ -32,37 +35,43 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'only-that-nobody-holds-too-early',
-    tempts: 'A client that gets the lock too early does harm. A client that waits for no reason seems only to waste time.',
+    tempts:
+      'A client that gets the lock too early does harm. A client that waits for no reason seems only to waste time.',
     caughtBy: 'the test catches readers that do not share the lock',
     edits: [[HOLDS, '!mayHold && waitsFor(me) === undefined']],
   },
   {
     name: 'a-picture-and-not-a-film',
-    tempts: 'In every line, the right clients hold the lock. But the test does not check whether the next client wakes up when a client leaves.',
+    tempts:
+      'In every line, the right clients hold the lock. But the test does not check whether the next client wakes up when a client leaves.',
     caughtBy: 'the test catches a reader that waits for another reader',
     edits: [[WAKES, 'false']],
   },
   {
     name: 'only-the-first-one-goes',
-    tempts: 'It seems that only the holder of the lock can leave. But a waiting client may die, and another client may have been waiting for it.',
+    tempts:
+      'It seems that only the holder of the lock can leave. But a waiting client may die, and another client may have been waiting for it.',
     caughtBy: 'the test catches a reader that waits for the first client in the queue',
     edits: [[GONE, 'for (const gone of line.slice(0, 1)) {']],
   },
   {
     name: 'the-herd-is-only-slow',
-    tempts: 'A rule that wakes up all the clients seems merely slow, not wrong. But with a hundred writers, it can bring everything to a halt.',
+    tempts:
+      'A rule that wakes up all the clients seems merely slow, not wrong. But with a hundred writers, it can bring everything to a halt.',
     caughtBy: 'the test catches a rule that wakes up several writers at once',
     edits: [[HERD, 'false']],
   },
   {
     name: 'one-is-woken',
-    tempts: 'The herd effect means that several clients wake up at once. But several readers should wake up together.',
+    tempts:
+      'The herd effect means that several clients wake up at once. But several readers should wake up together.',
     caughtBy: 'the test accepts every correct rule',
     edits: [[HERD, 'watching.length > 1']],
   },
   {
     name: 'as-i-would-do-it',
-    tempts: 'After exercise 09a, it seems enough to compare each rule with your own. But a reader may wait for any one of the writers before it.',
+    tempts:
+      'After exercise 09a, it seems enough to compare each rule with your own. But a reader may wait for any one of the writers before it.',
     caughtBy: 'the test accepts every correct rule',
     bodies: {
       faultIn: `
@@ -78,7 +87,8 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'somebody-holds-it',
-    tempts: 'The lock is stuck when no client holds it, so the test looks for a holder in each line. But a waiting client may still never wake up.',
+    tempts:
+      'The lock is stuck when no client holds it, so the test looks for a holder in each line. But a waiting client may still never wake up.',
     caughtBy: 'the test catches a reader that waits for another reader',
     bodies: {
       faultIn: `

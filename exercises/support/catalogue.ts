@@ -33,7 +33,9 @@ export function allIds(): string[] {
 export async function findExercise(id: string): Promise<Entry | undefined> {
   const folder = `exercises/${id}`
   if (!/^\d\d[a-z]$/.test(id) || !existsSync(join(root, folder))) return undefined
-  const { exercise } = (await import(pathToFileURL(join(root, folder, 'exercise.ts')).href)) as { exercise: Exercise }
+  const { exercise } = (await import(pathToFileURL(join(root, folder, 'exercise.ts')).href)) as {
+    exercise: Exercise
+  }
   const readme = readFileSync(join(root, folder, 'README.md'), 'utf8')
   const [, title = ''] = new RegExp(`^# ${id} · (.+)\n`).exec(readme) ?? []
   const [, minutes = ''] = /^Time: about (\d+) minutes/m.exec(readme) ?? []

@@ -24,7 +24,12 @@ import { same } from './check.ts'
 
 /** One operation; a version that is not given is -1, which matches every one. */
 type Operation =
-  | { readonly create: string; readonly data?: string; readonly mode?: CreateModeName; readonly acl?: readonly ACL[] }
+  | {
+      readonly create: string
+      readonly data?: string
+      readonly mode?: CreateModeName
+      readonly acl?: readonly ACL[]
+    }
   | { readonly delete: string; readonly version?: number }
   | { readonly set: string; readonly data?: string; readonly version?: number }
   | { readonly check: string; readonly version?: number }
@@ -41,13 +46,27 @@ const NOW = { elapsed: 0, wall: 0 }
 /** A leader that prepares what its clients ask for, in their order, over a tree in which only what is applied stands. */
 export class PreparingLeader {
   readonly database = new ZKDatabase()
-  readonly sessions = new SessionTracker(2000, new Map(CLIENTS.map((_, i) => [BigInt(i + 1), 10_000])), 0)
+  readonly sessions = new SessionTracker(
+    2000,
+    new Map(CLIENTS.map((_, i) => [BigInt(i + 1), 10_000])),
+    0,
+  )
   private readonly prep: PrepRequestProcessor
   private readonly prepared: Transaction[] = []
 
   constructor() {
-    const access = new AccessControl({ skipACL: false, digestEnabled: true, x509Enabled: false, saslEnabled: false, anySaslUser: null })
-    this.prep = new PrepRequestProcessor(this.database, this.sessions, 0n, { extendedTypes: true, enforceQuota: true, access })
+    const access = new AccessControl({
+      skipACL: false,
+      digestEnabled: true,
+      x509Enabled: false,
+      saslEnabled: false,
+      anySaslUser: null,
+    })
+    this.prep = new PrepRequestProcessor(this.database, this.sessions, 0n, {
+      extendedTypes: true,
+      enforceQuota: true,
+      access,
+    })
   }
 
   /** Prepares a request; returns the transaction that it becomes. */
@@ -78,8 +97,15 @@ export class PreparingLeader {
 }
 
 /** Demands these outcomes of what is asked, one after the other, on an empty tree; what is applied has no outcome. */
-export function outcomes(asked: readonly Asked[], expected: readonly string[], because: string, leader = new PreparingLeader()): void {
-  const seen = asked.map((one) => leader.ask(one)).flatMap((txn) => (txn === null ? [] : [tellTxn(txn)]))
+export function outcomes(
+  asked: readonly Asked[],
+  expected: readonly string[],
+  because: string,
+  leader = new PreparingLeader(),
+): void {
+  const seen = asked
+    .map((one) => leader.ask(one))
+    .flatMap((txn) => (txn === null ? [] : [tellTxn(txn)]))
   const given = asked.map((one, i) => `${i + 1}. ${tellAsked(one)}`)
   same(seen, expected, { given, because }, (list) => (list.length === 0 ? 'nothing' : list))
 }
@@ -116,10 +142,13 @@ function tellAsked(asked: Asked): string {
 function tellAsk(ask: Ask): string {
   if (ask === 'apply' || ask === 'close') return ask
   if ('multi' in ask) return `multi: ${ask.multi.map(tellAsk).join('; ')}`
-  if ('create' in ask) return `create ${ask.create}${ask.mode === undefined ? '' : ` ${ask.mode.toLowerCase()}`}`
+  if ('create' in ask)
+    return `create ${ask.create}${ask.mode === undefined ? '' : ` ${ask.mode.toLowerCase()}`}`
   const version = ask.version === undefined ? '' : ` if its version is ${ask.version}`
   if ('delete' in ask) return `delete ${ask.delete}${version}`
-  return 'set' in ask ? `set ${ask.set}${ask.data === undefined ? '' : ` to ‘${ask.data}’`}${version}` : `check ${ask.check}${version}`
+  return 'set' in ask
+    ? `set ${ask.set}${ask.data === undefined ? '' : ` to ‘${ask.data}’`}${version}`
+    : `check ${ask.check}${version}`
 }
 
 function nameOf(err: number): string {
@@ -151,10 +180,15 @@ function operationOf(ask: Operation) {
   const dataOf = ({ data }: { readonly data?: string }) => (data === undefined ? null : utf8(data))
   if ('create' in ask) {
     const { create: path, mode = 'PERSISTENT', acl = OPEN_ACL_UNSAFE } = ask
-    return { type: OpCode.create2, record: { path, data: dataOf(ask), acl, flags: CreateMode[mode] } } as const
+    return {
+      type: OpCode.create2,
+      record: { path, data: dataOf(ask), acl, flags: CreateMode[mode] },
+    } as const
   }
   const { version = -1 } = ask
-  if ('delete' in ask) return { type: OpCode.delete, record: { path: ask.delete, version } } as const
-  if ('set' in ask) return { type: OpCode.setData, record: { path: ask.set, data: dataOf(ask), version } } as const
+  if ('delete' in ask)
+    return { type: OpCode.delete, record: { path: ask.delete, version } } as const
+  if ('set' in ask)
+    return { type: OpCode.setData, record: { path: ask.set, data: dataOf(ask), version } } as const
   return { type: OpCode.check, record: { path: ask.check, version } } as const
 }

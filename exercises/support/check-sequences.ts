@@ -25,22 +25,42 @@ export interface Sequences<Op> {
 }
 
 /** Demands that no sequence goes wrong. The one that is shown is the shortest that was found by leaving operations out. */
-export function noSequenceFails<Op>({ seeds, length, draw, play, tell, given }: Sequences<Op>): void {
+export function noSequenceFails<Op>({
+  seeds,
+  length,
+  draw,
+  play,
+  tell,
+  given,
+}: Sequences<Op>): void {
   for (let seed = 1; seed <= seeds; seed++) {
     const random = new Prng(BigInt(seed))
     const ops = Array.from({ length }, () => draw(random))
     if (play(ops) === null) continue
     const least = shortest(ops, (candidate) => play(candidate) !== null)
     const { expected, seen, because } = play(least) as Deviation
-    const told = [...(given === undefined ? [] : [given]), ...least.map((op, i) => `${i + 1}. ${tell(op)}`)]
-    throw new WrongAnswer(expected, seen, { given: told, ...(because !== undefined && { because }) })
+    const told = [
+      ...(given === undefined ? [] : [given]),
+      ...least.map((op, i) => `${i + 1}. ${tell(op)}`),
+    ]
+    throw new WrongAnswer(expected, seen, {
+      given: told,
+      ...(because !== undefined && { because }),
+    })
   }
 }
 
 /** The shortest list that still fails, found by leaving out halves, quarters, … and at last single entries. */
-export function shortest<T>(list: readonly T[], fails: (list: readonly T[]) => boolean): readonly T[] {
+export function shortest<T>(
+  list: readonly T[],
+  fails: (list: readonly T[]) => boolean,
+): readonly T[] {
   let least = list
-  for (let size = Math.ceil(least.length / 2); size > 0; size = size === 1 ? 0 : Math.ceil(size / 2)) {
+  for (
+    let size = Math.ceil(least.length / 2);
+    size > 0;
+    size = size === 1 ? 0 : Math.ceil(size / 2)
+  ) {
     for (let at = 0; at < least.length; ) {
       const without = [...least.slice(0, at), ...least.slice(at + size)]
       if (fails(without)) least = without

@@ -14,7 +14,11 @@ export interface Picture {
 export class WrongAnswer extends Error {
   override name = 'WrongAnswer'
 
-  constructor(expected: string | readonly string[], seen: string | readonly string[], { given, because, replay }: Picture) {
+  constructor(
+    expected: string | readonly string[],
+    seen: string | readonly string[],
+    { given, because, replay }: Picture,
+  ) {
     const rows = [row('given', given), row('expected', expected), row('seen', seen)]
     if (because !== undefined) rows.push(row('because', because))
     if (replay !== undefined) rows.push(row('more', replay))
@@ -23,21 +27,33 @@ export class WrongAnswer extends Error {
 }
 
 /** Demands that two answers are equal. Lists and plain objects are equal when their parts are. `tell` says an answer in words. */
-export function same<T>(seen: T, expected: T, picture: Picture | (() => Picture), tell: (answer: T) => string | readonly string[] = show): void {
+export function same<T>(
+  seen: T,
+  expected: T,
+  picture: Picture | (() => Picture),
+  tell: (answer: T) => string | readonly string[] = show,
+): void {
   if (areEqual(seen, expected)) return
   const [told, toldSeen] = [tell(expected), tell(seen)]
-  const unlike = JSON.stringify(told) === JSON.stringify(toldSeen) ? `${show(seen)} (${kindOf(seen)})` : toldSeen
+  const unlike =
+    JSON.stringify(told) === JSON.stringify(toldSeen) ? `${show(seen)} (${kindOf(seen)})` : toldSeen
   throw new WrongAnswer(told, unlike, typeof picture === 'function' ? picture() : picture)
 }
 
 /** An answer as a text: ids and zxids as numbers, sets and maps by their members. */
 export function show(value: unknown): string {
-  if (typeof value === 'bigint') return value > 0xffffn || value < -0xffffn ? `0x${BigInt.asUintN(64, value).toString(16)}` : String(value)
+  if (typeof value === 'bigint')
+    return value > 0xffffn || value < -0xffffn
+      ? `0x${BigInt.asUintN(64, value).toString(16)}`
+      : String(value)
   if (typeof value === 'string') return value
   if (value instanceof Uint8Array) return `${value.length} bytes`
   if (value instanceof Set || Array.isArray(value))
-    return value instanceof Set || value.length > 0 ? `[${[...value].map(show).join(', ')}]` : 'nothing'
-  if (value instanceof Map) return `{ ${[...value].map(([key, one]) => `${show(key)}: ${show(one)}`).join(', ')} }`
+    return value instanceof Set || value.length > 0
+      ? `[${[...value].map(show).join(', ')}]`
+      : 'nothing'
+  if (value instanceof Map)
+    return `{ ${[...value].map(([key, one]) => `${show(key)}: ${show(one)}`).join(', ')} }`
   if (typeof value === 'object' && value !== null) {
     return `{ ${Object.entries(value)
       .map(([key, one]) => `${key}: ${show(one)}`)
@@ -54,33 +70,44 @@ export function areEqual(a: unknown, b: unknown): boolean {
   if (a instanceof Set || a instanceof Map) return areEqual([...a], [...(b as Set<unknown>)])
   const keys = Object.keys(a)
   if (keys.length !== Object.keys(b).length) return false
-  return keys.every((key) => areEqual((a as Record<string, unknown>)[key], (b as Record<string, unknown>)[key]))
+  return keys.every((key) =>
+    areEqual((a as Record<string, unknown>)[key], (b as Record<string, unknown>)[key]),
+  )
 }
 
 /** Every subset of a list, the smaller ones first. For exhaustive checks: of `n` members there are `2 ** n`. */
 export function subsets<T>(members: readonly T[]): T[][] {
-  const all = Array.from({ length: 2 ** members.length }, (_, bits) => members.filter((_member, i) => (bits >> i) & 1))
+  const all = Array.from({ length: 2 ** members.length }, (_, bits) =>
+    members.filter((_member, i) => (bits >> i) & 1),
+  )
   return all.sort((a, b) => a.length - b.length)
 }
 
 /** Every order of a list. */
 export function permutations<T>(items: readonly T[]): T[][] {
   if (items.length <= 1) return [[...items]]
-  return items.flatMap((item, i) => permutations(items.toSpliced(i, 1)).map((rest) => [item, ...rest]))
+  return items.flatMap((item, i) =>
+    permutations(items.toSpliced(i, 1)).map((rest) => [item, ...rest]),
+  )
 }
 
 /** Every way to take one of each list, the first list varying slowest. */
-export function* combinations<T extends readonly unknown[]>(...choices: { readonly [K in keyof T]: readonly T[K][] }): IterableIterator<T> {
+export function* combinations<T extends readonly unknown[]>(
+  ...choices: { readonly [K in keyof T]: readonly T[K][] }
+): IterableIterator<T> {
   const [first, ...rest] = choices as unknown as readonly (readonly unknown[])[]
   if (first === undefined) {
     yield [] as unknown as T
     return
   }
-  for (const one of first) for (const others of combinations(...rest)) yield [one, ...others] as unknown as T
+  for (const one of first)
+    for (const others of combinations(...rest)) yield [one, ...others] as unknown as T
 }
 
 function row(title: string, lines: string | readonly string[]): string[] {
-  return (typeof lines === 'string' ? lines.split('\n') : lines).map((line, i) => `${(i === 0 ? title : '').padEnd(9)} ${line}`)
+  return (typeof lines === 'string' ? lines.split('\n') : lines).map(
+    (line, i) => `${(i === 0 ? title : '').padEnd(9)} ${line}`,
+  )
 }
 
 function kindOf(value: unknown): string {

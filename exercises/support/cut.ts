@@ -25,10 +25,17 @@ interface Edit extends Range {
  * @param id the exercise's id
  * @param importsFrom makes an import of the source's folder one of the reader's folder
  */
-export function starterOf(text: string, id: string, exercise: Exercise, importsFrom: (path: string) => string): string {
+export function starterOf(
+  text: string,
+  id: string,
+  exercise: Exercise,
+  importsFrom: (path: string) => string,
+): string {
   const { source, cut, hide = [] } = exercise
   const tree = parse(text)
-  const bodies = cut.map((name) => replaceBody(text, tree, name, `throw new Error('${NOT_SOLVED}')`))
+  const bodies = cut.map((name) =>
+    replaceBody(text, tree, name, `throw new Error('${NOT_SOLVED}')`),
+  )
   const hidden = hide.map((name): Edit => ({ ...declarationOf(text, tree, name), text: '' }))
   const head = [
     `// Exercise ${id}. It takes the place of: ${source}`,
@@ -39,7 +46,12 @@ export function starterOf(text: string, id: string, exercise: Exercise, importsF
 }
 
 /** A variant of the source as a file of another folder. Throws when it does not fit the source. */
-export function variantOf(text: string, source: string, variant: Variant, importsFrom: (path: string) => string): string {
+export function variantOf(
+  text: string,
+  source: string,
+  variant: Variant,
+  importsFrom: (path: string) => string,
+): string {
   const changed = changedSource(text, variant)
   return apply(changed, relocate(changed, parse(changed), source, importsFrom))
 }
@@ -49,17 +61,23 @@ export function changedSource(text: string, { name, edits = [], bodies = {} }: V
   let changed = text
   for (const [from, to] of edits) {
     const times = changed.split(from).length - 1
-    if (times !== 1) throw new Error(`variant ${name}: its text occurs ${times} times in the source, not once: ${from}`)
+    if (times !== 1)
+      throw new Error(
+        `variant ${name}: its text occurs ${times} times in the source, not once: ${from}`,
+      )
     changed = changed.replace(from, () => to)
   }
-  for (const [path, body] of Object.entries(bodies)) changed = apply(changed, [replaceBody(changed, parse(changed), path, body.trim())])
+  for (const [path, body] of Object.entries(bodies))
+    changed = apply(changed, [replaceBody(changed, parse(changed), path, body.trim())])
   return changed
 }
 
 /** The bodies of the functions with these names. */
 export function bodiesOf(text: string, names: readonly string[]): Range[] {
   const tree = parse(text)
-  return names.map((name) => bodyOf(tree, name)).map((body) => ({ start: body.getStart(tree), end: body.end }))
+  return names
+    .map((name) => bodyOf(tree, name))
+    .map((body) => ({ start: body.getStart(tree), end: body.end }))
 }
 
 /** The source as a syntax tree with parents. */
@@ -69,7 +87,8 @@ export function parse(text: string): ts.SourceFile {
 
 function apply(text: string, edits: readonly Edit[]): string {
   let changed = text
-  for (const { start, end, text: put } of [...edits].sort((a, b) => b.start - a.start)) changed = changed.slice(0, start) + put + changed.slice(end)
+  for (const { start, end, text: put } of [...edits].sort((a, b) => b.start - a.start))
+    changed = changed.slice(0, start) + put + changed.slice(end)
   return changed
 }
 
@@ -78,7 +97,9 @@ function replaceBody(text: string, tree: ts.SourceFile, name: string, statements
   const start = body.getStart(tree)
   const lineStart = text.lastIndexOf('\n', start) + 1
   const indent = /^ */.exec(text.slice(lineStart))?.[0] ?? ''
-  const lines = statements.split('\n').map((line) => (line.trim() === '' ? '' : `${indent}  ${line}`))
+  const lines = statements
+    .split('\n')
+    .map((line) => (line.trim() === '' ? '' : `${indent}  ${line}`))
   return { start, end: body.end, text: `{\n${lines.join('\n')}\n${indent}}` }
 }
 
@@ -86,8 +107,14 @@ function replaceBody(text: string, tree: ts.SourceFile, name: string, statements
 function bodyOf(tree: ts.SourceFile, path: string): ts.Node {
   let place: ts.Node = tree
   for (const name of path.split('.')) place = nodeNamed(place, name, path)
-  const functions = ts.isVariableDeclaration(place) || ts.isPropertyAssignment(place) ? place.initializer : place
-  if (functions === undefined || !ts.isFunctionLike(functions) || !('body' in functions) || functions.body === undefined) {
+  const functions =
+    ts.isVariableDeclaration(place) || ts.isPropertyAssignment(place) ? place.initializer : place
+  if (
+    functions === undefined ||
+    !ts.isFunctionLike(functions) ||
+    !('body' in functions) ||
+    functions.body === undefined
+  ) {
     throw new Error(`${path} is no function with a body`)
   }
   return functions.body as ts.Node
@@ -98,7 +125,10 @@ function declarationOf(text: string, tree: ts.SourceFile, path: string): Range {
   let place: ts.Node = tree
   for (const name of path.split('.')) place = nodeNamed(place, name, path)
   const start = place.getFullStart()
-  return { start: /^\r?\n/.exec(text.slice(start))?.[0].length === 1 ? start : start, end: place.end }
+  return {
+    start: /^\r?\n/.exec(text.slice(start))?.[0].length === 1 ? start : start,
+    end: place.end,
+  }
 }
 
 function nodeNamed(within: ts.Node, name: string, path: string): ts.Node {
@@ -109,7 +139,8 @@ function nodeNamed(within: ts.Node, name: string, path: string): ts.Node {
   }
   ts.forEachChild(within, visit)
   const [only] = found
-  if (only === undefined || found.length > 1) throw new Error(`${found.length} declarations are called ${name} (${path}), not one`)
+  if (only === undefined || found.length > 1)
+    throw new Error(`${found.length} declarations are called ${name} (${path}), not one`)
   return only
 }
 
@@ -125,15 +156,29 @@ function isNamed(node: ts.Node, name: string): boolean {
 }
 
 /** Makes the relative imports of the source what they are from another folder. */
-function relocate(text: string, tree: ts.SourceFile, source: string, importsFrom: (path: string) => string): Edit[] {
+function relocate(
+  text: string,
+  tree: ts.SourceFile,
+  source: string,
+  importsFrom: (path: string) => string,
+): Edit[] {
   const edits: Edit[] = []
   for (const statement of tree.statements) {
     if (!ts.isImportDeclaration(statement) && !ts.isExportDeclaration(statement)) continue
     const specifier = statement.moduleSpecifier
-    if (specifier === undefined || !ts.isStringLiteral(specifier) || !specifier.text.startsWith('.')) continue
+    if (
+      specifier === undefined ||
+      !ts.isStringLiteral(specifier) ||
+      !specifier.text.startsWith('.')
+    )
+      continue
     const path = posix.join(posix.dirname(source), specifier.text)
     const quote = text[specifier.getStart(tree)] ?? "'"
-    edits.push({ start: specifier.getStart(tree), end: specifier.end, text: `${quote}${importsFrom(path)}${quote}` })
+    edits.push({
+      start: specifier.getStart(tree),
+      end: specifier.end,
+      text: `${quote}${importsFrom(path)}${quote}`,
+    })
   }
   return edits
 }

@@ -17,19 +17,30 @@ export function examine(entries: readonly Entry[]): Examination {
   const findings = [node(), packages(), ...entries.flatMap(ofExercise)]
   const faults = findings.filter((finding) => finding.startsWith('✗'))
   const last =
-    faults.length === 0 ? 'Everything is in order.' : `${faults.length} ${faults.length === 1 ? 'thing needs' : 'things need'} to be put right.`
-  return { lines: [...findings.map((finding) => `  ${finding}`), '', `  ${last}`], healthy: faults.length === 0 }
+    faults.length === 0
+      ? 'Everything is in order.'
+      : `${faults.length} ${faults.length === 1 ? 'thing needs' : 'things need'} to be put right.`
+  return {
+    lines: [...findings.map((finding) => `  ${finding}`), '', `  ${last}`],
+    healthy: faults.length === 0,
+  }
 }
 
 function node(): string {
   const [major = 0, minor = 0] = process.versions.node.split('.').map(Number)
   const fits = major > 20 || (major === 20 && minor >= 19)
-  return fits ? `✔ Node ${process.versions.node}` : `✗ Node ${process.versions.node} is too old: 20.19 or later is needed`
+  return fits
+    ? `✔ Node ${process.versions.node}`
+    : `✗ Node ${process.versions.node} is too old: 20.19 or later is needed`
 }
 
 function packages(): string {
-  const missing = ['tsx', 'typescript'].filter((name) => !existsSync(join(root, 'node_modules', name, 'package.json')))
-  return missing.length === 0 ? '✔ packages are installed' : `✗ not installed: ${missing.join(' and ')}. Run npm ci`
+  const missing = ['tsx', 'typescript'].filter(
+    (name) => !existsSync(join(root, 'node_modules', name, 'package.json')),
+  )
+  return missing.length === 0
+    ? '✔ packages are installed'
+    : `✗ not installed: ${missing.join(' and ')}. Run npm ci`
 }
 
 function ofExercise(entry: Entry): string[] {
@@ -47,7 +58,8 @@ function ofExercise(entry: Entry): string[] {
 function surroundingsOf(text: string, { cut }: Entry): string | null {
   try {
     let rest = text
-    for (const { start, end } of bodiesOf(text, cut).toSorted((a, b) => b.start - a.start)) rest = rest.slice(0, start) + rest.slice(end)
+    for (const { start, end } of bodiesOf(text, cut).toSorted((a, b) => b.start - a.start))
+      rest = rest.slice(0, start) + rest.slice(end)
     return rest.replaceAll('\r\n', '\n')
   } catch {
     return null
@@ -56,5 +68,6 @@ function surroundingsOf(text: string, { cut }: Entry): string | null {
 
 /** The version of the course that is installed. */
 export function courseVersion(): string {
-  return (JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { version: string }).version
+  return (JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { version: string })
+    .version
 }

@@ -25,11 +25,18 @@ export interface Grade {
 /** The report on some folders. */
 export interface GradeReport {
   readonly course: string
-  readonly folders: readonly { readonly folder: string; readonly passed: number; readonly exercises: readonly Grade[] }[]
+  readonly folders: readonly {
+    readonly folder: string
+    readonly passed: number
+    readonly exercises: readonly Grade[]
+  }[]
 }
 
 /** Judges each folder, which holds what a reader's `my/` holds, and tells where it is. */
-export async function grade(folders: readonly string[], tell: (progress: string) => void = () => undefined): Promise<GradeReport> {
+export async function grade(
+  folders: readonly string[],
+  tell: (progress: string) => void = () => undefined,
+): Promise<GradeReport> {
   const entries = await allExercises()
   const runner = new Runner()
   const scratch = new Scratch()
@@ -40,7 +47,11 @@ export async function grade(folders: readonly string[], tell: (progress: string)
       tell(`${folder}: ${entry.id}`)
       exercises.push(await gradeOne(entry, folder, runner, scratch))
     }
-    report.push({ folder, passed: exercises.filter(({ status }) => status === 'passed').length, exercises })
+    report.push({
+      folder,
+      passed: exercises.filter(({ status }) => status === 'passed').length,
+      exercises,
+    })
   }
   scratch.close()
   await runner.close()
@@ -59,18 +70,35 @@ export function tellGrades({ folders }: GradeReport): string[] {
   return [head, ...rows]
 }
 
-async function gradeOne(entry: Entry, folder: string, runner: Runner, scratch: Scratch): Promise<Grade> {
+async function gradeOne(
+  entry: Entry,
+  folder: string,
+  runner: Runner,
+  scratch: Scratch,
+): Promise<Grade> {
   const { id, title } = entry
   const file = resolve(folder, entry.mine.slice('my/'.length))
   if (!existsSync(file)) return { id, title, status: 'missing', kept: 0, promises: 0, faults: [] }
   const text = readFileSync(file, 'utf8')
   const copy = scratch.write(basename(entry.mine), text)
   const verdict = await runner.run(entry, copy)
-  const failed = verdict.results.filter(({ outcome }) => outcome.kind !== 'passed').map(({ name }) => name)
+  const failed = verdict.results
+    .filter(({ outcome }) => outcome.kind !== 'passed')
+    .map(({ name }) => name)
   const objections = objectionsTo(text, entry)
   const errors = isPassed(verdict) ? typeErrors(join(fileURLToPath(copy))) : []
-  const faults = [...failed, ...[...objections, ...errors].map(({ line, message }) => `line ${line}: ${message}`)]
+  const faults = [
+    ...failed,
+    ...[...objections, ...errors].map(({ line, message }) => `line ${line}: ${message}`),
+  ]
   if (verdict.broken !== null) faults.push(verdict.broken.message)
   const promises = verdict.results.length
-  return { id, title, status: faults.length === 0 ? 'passed' : 'failed', kept: promises - failed.length, promises, faults }
+  return {
+    id,
+    title,
+    status: faults.length === 0 ? 'passed' : 'failed',
+    kept: promises - failed.length,
+    promises,
+    faults,
+  }
 }

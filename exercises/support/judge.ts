@@ -15,8 +15,15 @@ export interface Judgement {
 }
 
 /** Judges the reader's file. `say` gets the verdict of the checks at once; the compiler is asked only when all of them pass. */
-export async function judge(entry: Entry, runner: Runner, options: RunOptions = {}): Promise<Judgement> {
-  if (!hasBegun(entry)) return failed([`  ✗ ${entry.mine} is gone: leave with q, and npm run learn -- ${entry.id} gives you a fresh one`])
+export async function judge(
+  entry: Entry,
+  runner: Runner,
+  options: RunOptions = {},
+): Promise<Judgement> {
+  if (!hasBegun(entry))
+    return failed([
+      `  ✗ ${entry.mine} is gone: leave with q, and npm run learn -- ${entry.id} gives you a fresh one`,
+    ])
   const text = mineOf(entry)
   const objections = objectionsTo(text, entry)
   if (text.trim() === '') return failed(objections.map(({ message }) => `  ✗ ${message}`))

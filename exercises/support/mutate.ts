@@ -33,7 +33,14 @@ const OPERATORS: Readonly<Record<string, readonly string[]>> = {
   '|': ['&'],
 }
 
-const METHODS: Readonly<Record<string, string>> = { min: 'max', max: 'min', floor: 'ceil', ceil: 'floor', some: 'every', every: 'some' }
+const METHODS: Readonly<Record<string, string>> = {
+  min: 'max',
+  max: 'min',
+  floor: 'ceil',
+  ceil: 'floor',
+  some: 'every',
+  every: 'some',
+}
 
 /** What is told or asserted, not done. */
 const TALK = /^(note|assert|unreachable)$/
@@ -49,7 +56,10 @@ export function mutantsOf(text: string, names: readonly string[]): Mutant[] {
     const label = `${short(what)} → ${short(instead) || 'nothing'}`
     const number = (seen.get(label) ?? 0) + 1
     seen.set(label, number)
-    mutants.push({ name: number === 1 ? label : `${label} #${number}`, text: text.slice(0, node.getStart(tree)) + instead + text.slice(node.end) })
+    mutants.push({
+      name: number === 1 ? label : `${label} #${number}`,
+      text: text.slice(0, node.getStart(tree)) + instead + text.slice(node.end),
+    })
   }
   const visit = (node: ts.Node): void => {
     if (isTalk(node, tree)) return
@@ -65,34 +75,57 @@ export function mutantsOf(text: string, names: readonly string[]): Mutant[] {
   return mutants
 }
 
-function mutate(node: ts.Node, tree: ts.SourceFile, add: (node: ts.Node, instead: string) => void): void {
+function mutate(
+  node: ts.Node,
+  tree: ts.SourceFile,
+  add: (node: ts.Node, instead: string) => void,
+): void {
   if (ts.isBinaryExpression(node)) {
-    for (const instead of OPERATORS[node.operatorToken.getText(tree)] ?? []) add(node.operatorToken, instead)
-    if (node.operatorToken.kind === ts.SyntaxKind.QuestionQuestionToken) add(node, node.right.getText(tree))
+    for (const instead of OPERATORS[node.operatorToken.getText(tree)] ?? [])
+      add(node.operatorToken, instead)
+    if (node.operatorToken.kind === ts.SyntaxKind.QuestionQuestionToken)
+      add(node, node.right.getText(tree))
   } else if (ts.isIfStatement(node)) {
     for (const instead of ['true', 'false']) add(node.expression, instead)
   } else if (ts.isConditionalExpression(node)) {
     for (const instead of ['true', 'false']) add(node.condition, instead)
-  } else if (ts.isWhileStatement(node) || (ts.isForStatement(node) && node.condition !== undefined)) {
+  } else if (
+    ts.isWhileStatement(node) ||
+    (ts.isForStatement(node) && node.condition !== undefined)
+  ) {
     add((ts.isWhileStatement(node) ? node.expression : node.condition) as ts.Node, 'false')
   } else if (ts.isExpressionStatement(node) || ts.isContinueStatement(node)) {
     add(node, ';')
-  } else if (ts.isPrefixUnaryExpression(node) && /^[!-]/.test(node.getText(tree)) && !ts.isNumericLiteral(node.operand)) {
+  } else if (
+    ts.isPrefixUnaryExpression(node) &&
+    /^[!-]/.test(node.getText(tree)) &&
+    !ts.isNumericLiteral(node.operand)
+  ) {
     add(node, node.operand.getText(tree))
-  } else if (ts.isPropertyAccessExpression(node) && METHODS[node.name.text] !== undefined && ts.isCallExpression(node.parent)) {
+  } else if (
+    ts.isPropertyAccessExpression(node) &&
+    METHODS[node.name.text] !== undefined &&
+    ts.isCallExpression(node.parent)
+  ) {
     add(node.name, METHODS[node.name.text] as string)
   } else {
     mutateLiteral(node, tree, add)
   }
 }
 
-function mutateLiteral(node: ts.Node, tree: ts.SourceFile, add: (node: ts.Node, instead: string) => void): void {
+function mutateLiteral(
+  node: ts.Node,
+  tree: ts.SourceFile,
+  add: (node: ts.Node, instead: string) => void,
+): void {
   const text = node.getText(tree)
   if (ts.isNumericLiteral(node)) add(node, String(Number(text) + 1))
-  else if (ts.isBigIntLiteral(node)) add(node, `${BigInt(text.slice(0, -1).replaceAll('_', '')) + 1n}n`)
+  else if (ts.isBigIntLiteral(node))
+    add(node, `${BigInt(text.slice(0, -1).replaceAll('_', '')) + 1n}n`)
   else if (node.kind === ts.SyntaxKind.TrueKeyword) add(node, 'false')
   else if (node.kind === ts.SyntaxKind.FalseKeyword) add(node, 'true')
-  else if (ts.isStringLiteral(node) && /^[A-Za-z][\w-]*$/.test(node.text)) add(node, "'something-else'")
+  else if (ts.isStringLiteral(node) && /^[A-Za-z][\w-]*$/.test(node.text))
+    add(node, "'something-else'")
 }
 
 function isTalk(node: ts.Node, tree: ts.SourceFile): boolean {

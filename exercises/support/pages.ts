@@ -28,7 +28,14 @@ export function tellList(entries: readonly Entry[], { standings }: Progress): st
       lines.push('', `  chapter ${chapter} · ${CHAPTERS[chapter] ?? ''}`)
     }
     const standing = standings.get(id)
-    const told = standing === undefined ? '' : standing.state === 'gave-up' ? '  solution seen' : standing.state === 'started' ? '  begun' : ''
+    const told =
+      standing === undefined
+        ? ''
+        : standing.state === 'gave-up'
+          ? '  solution seen'
+          : standing.state === 'started'
+            ? '  begun'
+            : ''
     const hints = standing === undefined || standing.hints === 0 ? '' : `  hints: ${standing.hints}`
     lines.push(
       `  ${standing === undefined ? ' ' : MARKS[standing.state]} ${id}  ${title.padEnd(44)} ${String(minutes).padStart(4)} min${told}${hints}`,
@@ -56,19 +63,35 @@ export function tellTask({ id, title, minutes, task, folder, mine }: Entry): str
 }
 
 /** The next hint after the first `read` ones; the last one again when there are no more. */
-export function tellHint({ id, folder }: Entry, read: number): { readonly lines: string[]; readonly number: number } {
+export function tellHint(
+  { id, folder }: Entry,
+  read: number,
+): { readonly lines: string[]; readonly number: number } {
   const hints = readFileSync(join(root, folder, 'hints.md'), 'utf8')
     .trim()
     .split(/\n+---\n+/)
   const number = Math.min(read + 1, hints.length)
   const more = number < hints.length ? '' : ' (the last one)'
-  return { lines: ['', `  hint ${number} of ${hints.length} for ${id}${more}`, '', ...indent(hints[number - 1] ?? '')], number }
+  return {
+    lines: [
+      '',
+      `  hint ${number} of ${hints.length} for ${id}${more}`,
+      '',
+      ...indent(hints[number - 1] ?? ''),
+    ],
+    number,
+  }
 }
 
 /** Indented, each paragraph of prose as one line: how long lines are is the terminal's business. */
 function indent(text: string): string[] {
   const paragraphs = text
     .split(/\n\n+/)
-    .map((paragraph) => (/^[ \-`\d]/m.test(paragraph) ? paragraph.split('\n') : [paragraph.replaceAll('\n', ' ')]))
-  return paragraphs.flatMap((lines, i) => [...(i === 0 ? [] : ['']), ...lines.map((line) => `  ${line}`)])
+    .map((paragraph) =>
+      /^[ \-`\d]/m.test(paragraph) ? paragraph.split('\n') : [paragraph.replaceAll('\n', ' ')],
+    )
+  return paragraphs.flatMap((lines, i) => [
+    ...(i === 0 ? [] : ['']),
+    ...lines.map((line) => `  ${line}`),
+  ])
 }

@@ -33,7 +33,8 @@ export function parseProgress(text: string): Progress {
   const others: string[] = []
   for (const line of text.split(/\r?\n/)) {
     const [, id, state, day, hints = '0'] = LINE.exec(line) ?? []
-    if (id !== undefined && day !== undefined) standings.set(id, { state: state as Standing['state'], day, hints: Number(hints) })
+    if (id !== undefined && day !== undefined)
+      standings.set(id, { state: state as Standing['state'], day, hints: Number(hints) })
     else if (line.trim() !== '') others.push(line)
   }
   return { standings, others }
@@ -43,22 +44,33 @@ export function parseProgress(text: string): Progress {
 export function formatProgress({ standings, others }: Progress): string {
   const lines = [...standings]
     .sort(([a], [b]) => (a < b ? -1 : 1))
-    .map(([id, { state, day, hints }]) => `${id} ${state} ${day}${hints > 0 ? ` hints ${hints}` : ''}`)
+    .map(
+      ([id, { state, day, hints }]) => `${id} ${state} ${day}${hints > 0 ? ` hints ${hints}` : ''}`,
+    )
   return `${[...others, ...lines].join('\n')}\n`
 }
 
 /** Reads the reader's progress; there is none at the beginning. */
 export function loadProgress(): Progress {
-  return existsSync(FILE) ? parseProgress(readFileSync(FILE, 'utf8')) : { standings: new Map(), others: [] }
+  return existsSync(FILE)
+    ? parseProgress(readFileSync(FILE, 'utf8'))
+    : { standings: new Map(), others: [] }
 }
 
 /** Changes what is known of one exercise. What was passed stays passed. */
-export function recordProgress(id: string, change: Partial<Pick<Standing, 'state' | 'hints'>>): void {
+export function recordProgress(
+  id: string,
+  change: Partial<Pick<Standing, 'state' | 'hints'>>,
+): void {
   const { standings, others } = loadProgress()
   const former = standings.get(id)
   const state = former?.state === 'passed' ? 'passed' : (change.state ?? former?.state ?? 'started')
   const day = former?.state === state ? former.day : new Date().toISOString().slice(0, 10)
-  const next = new Map(standings).set(id, { state, day, hints: Math.max(former?.hints ?? 0, change.hints ?? 0) })
+  const next = new Map(standings).set(id, {
+    state,
+    day,
+    hints: Math.max(former?.hints ?? 0, change.hints ?? 0),
+  })
   mkdirSync(join(root, 'my'), { recursive: true })
   writeFileSync(`${FILE}.tmp`, formatProgress({ standings: next, others }))
   renameSync(`${FILE}.tmp`, FILE)

@@ -24,7 +24,9 @@ const FILE = join(root, 'exercises/record.json')
 
 /** All that was recorded, by id. */
 export function loadRecord(): Readonly<Record<string, Measured>> {
-  return existsSync(FILE) ? (JSON.parse(readFileSync(FILE, 'utf8')) as Record<string, Measured>) : {}
+  return existsSync(FILE)
+    ? (JSON.parse(readFileSync(FILE, 'utf8')) as Record<string, Measured>)
+    : {}
 }
 
 /** What the share of noticed mutants is, of those that can be noticed; 1 when there is none. */
@@ -39,9 +41,19 @@ export function checksDigest({ folder }: Entry): string {
 
 /** A digest of all that a measurement depends on: the exercise, its source, and what judges. */
 export function inputsDigest({ folder, source }: Entry): string {
-  const support = readdirSync(join(root, 'exercises/support')).map((name) => `exercises/support/${name}`)
-  const judging = support.filter((path) => /\/(check|cut|mutate|run-checks|worlds?)[^/]*\.ts$/.test(path))
-  return digestOf([source, `${folder}/exercise.ts`, `${folder}/checks.ts`, `${folder}/variants.ts`, ...judging])
+  const support = readdirSync(join(root, 'exercises/support')).map(
+    (name) => `exercises/support/${name}`,
+  )
+  const judging = support.filter((path) =>
+    /\/(check|cut|mutate|run-checks|worlds?)[^/]*\.ts$/.test(path),
+  )
+  return digestOf([
+    source,
+    `${folder}/exercise.ts`,
+    `${folder}/checks.ts`,
+    `${folder}/variants.ts`,
+    ...judging,
+  ])
 }
 
 /** Why a pass would mean nothing: the checks are not those that were published. Null when they are, or when there is no record of them. */

@@ -72,8 +72,10 @@ function outcomeOf(check: () => void, file: string): Outcome {
     check()
     return { kind: 'passed' }
   } catch (error) {
-    if (error instanceof Error && error.name === 'WrongAnswer') return { kind: 'wrong', picture: error.message }
-    if (error instanceof Error && error.message.startsWith('not solved yet')) return { kind: 'unsolved' }
+    if (error instanceof Error && error.name === 'WrongAnswer')
+      return { kind: 'wrong', picture: error.message }
+    if (error instanceof Error && error.message.startsWith('not solved yet'))
+      return { kind: 'unsolved' }
     return { kind: 'threw', message: messageOf(error), line: lineIn(file, error) }
   }
 }

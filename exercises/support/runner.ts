@@ -43,12 +43,24 @@ export class Runner {
   }
 
   /** Runs the checks with `file` (an address) in the place of the reference. */
-  async run(entry: Entry, file: string, { only = '', untilFailure = false, patience = PATIENCE }: RunOptions = {}): Promise<Verdict> {
+  async run(
+    entry: Entry,
+    file: string,
+    { only = '', untilFailure = false, patience = PATIENCE }: RunOptions = {},
+  ): Promise<Verdict> {
     const begun = performance.now()
     const worker = await this.ready()
-    const job: Job = { checks: urlOf(`${entry.folder}/checks.ts`), from: urlOf(entry.source), to: file, run: this.runs++, only, untilFailure }
+    const job: Job = {
+      checks: urlOf(`${entry.folder}/checks.ts`),
+      from: urlOf(entry.source),
+      to: file,
+      run: this.runs++,
+      only,
+      untilFailure,
+    }
     const verdict = await follow(worker, job, patience)
-    if (verdict.results.at(-1)?.outcome.kind === 'endless' || this.runs >= RUNS_PER_WORKER) await this.close()
+    if (verdict.results.at(-1)?.outcome.kind === 'endless' || this.runs >= RUNS_PER_WORKER)
+      await this.close()
     return { ...verdict, duration: performance.now() - begun }
   }
 
@@ -61,7 +73,10 @@ export class Runner {
 
   private async ready(): Promise<Worker> {
     if (this.worker !== null) return this.worker
-    const worker = new Worker(new URL('./worker.js', import.meta.url), { execArgv: [], resourceLimits: { maxOldGenerationSizeMb: 1024 } })
+    const worker = new Worker(new URL('./worker.js', import.meta.url), {
+      execArgv: [],
+      resourceLimits: { maxOldGenerationSizeMb: 1024 },
+    })
     this.worker = worker
     await once(worker, 'message')
     return worker

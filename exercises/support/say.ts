@@ -5,7 +5,9 @@ const HEAD = /^ *(?:[✔✗·▸○] |[\w ]+? {2,})?/
 /** Prints lines. */
 export function say(lines: readonly string[]): void {
   const { columns } = process.stdout
-  console.log((columns === undefined ? lines : lines.flatMap((line) => fitted(line, columns))).join('\n'))
+  console.log(
+    (columns === undefined ? lines : lines.flatMap((line) => fitted(line, columns))).join('\n'),
+  )
 }
 
 /** A line as lines of at most so many columns. Commands stay whole: they are to be copied. */

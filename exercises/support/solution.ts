@@ -7,8 +7,16 @@ import { hasBegun, mineOf } from './workspace.ts'
 export async function tellSolution(entry: Entry): Promise<string[]> {
   const { right } = await variantsOf(entry)
   const lines: string[] = []
-  if (hasBegun(entry)) lines.push(`── yours: ${entry.mine}`, '', ...bodies(mineOf(entry), entry), '')
-  lines.push(`── the reference: ${entry.source}`, '', ...bodies(referenceOf(entry), entry), '', '── other ways that are right', '')
+  if (hasBegun(entry))
+    lines.push(`── yours: ${entry.mine}`, '', ...bodies(mineOf(entry), entry), '')
+  lines.push(
+    `── the reference: ${entry.source}`,
+    '',
+    ...bodies(referenceOf(entry), entry),
+    '',
+    '── other ways that are right',
+    '',
+  )
   return [...lines, ...right.map(({ how }) => `  - ${how}`)]
 }
 

@@ -8,27 +8,39 @@ import type { Verdict } from './runner.ts'
 
 /** Whether every check passed. */
 export function isPassed({ broken, results }: Verdict): boolean {
-  return broken === null && results.length > 0 && results.every(({ outcome }) => outcome.kind === 'passed')
+  return (
+    broken === null &&
+    results.length > 0 &&
+    results.every(({ outcome }) => outcome.kind === 'passed')
+  )
 }
 
 /** The verdict in lines of text. */
 export function tellVerdict(entry: Entry, verdict: Verdict): string[] {
   const { broken, results, duration } = verdict
   const lines = [`${entry.id} · ${entry.title}`, '']
-  if (broken !== null) return [...lines, `  ✗ it cannot be loaded: ${broken.message}`, ...quote(entry, broken.line)]
+  if (broken !== null)
+    return [...lines, `  ✗ it cannot be loaded: ${broken.message}`, ...quote(entry, broken.line)]
   let told = false
   for (const { name, outcome } of results) {
     lines.push(`  ${MARKS[outcome.kind]} ${name}`)
     if (told || outcome.kind === 'passed' || outcome.kind === 'unsolved') continue
     told = true
     lines.push('', ...tellOutcome(entry, outcome), '')
-    if (outcome.kind === 'wrong') lines.push(`      again     npm run learn -- check ${entry.id} --only "${name}"`, '')
+    if (outcome.kind === 'wrong')
+      lines.push(`      again     npm run learn -- check ${entry.id} --only "${name}"`, '')
   }
   const passed = results.filter(({ outcome }) => outcome.kind === 'passed').length
-  const unsolved = results.some(({ outcome }) => outcome.kind === 'unsolved') ? `, not solved yet: ${entry.mine}` : ''
-  if (results.at(-1)?.outcome.kind === 'endless') return [...lines, '  The promises after this one were not checked.']
+  const unsolved = results.some(({ outcome }) => outcome.kind === 'unsolved')
+    ? `, not solved yet: ${entry.mine}`
+    : ''
+  if (results.at(-1)?.outcome.kind === 'endless')
+    return [...lines, '  The promises after this one were not checked.']
   if (lines.at(-1) !== '') lines.push('')
-  return [...lines, `  ${passed} of ${results.length} checks pass${unsolved} (${Math.round(duration)} ms)`]
+  return [
+    ...lines,
+    `  ${passed} of ${results.length} checks pass${unsolved} (${Math.round(duration)} ms)`,
+  ]
 }
 
 /** What does not belong into the reader's file. */
@@ -36,7 +48,13 @@ export function tellObjections(entry: Entry, objections: readonly Objection[]): 
   return objections.flatMap(({ line, message }) => [`  ✗ ${message}`, ...quote(entry, line)])
 }
 
-const MARKS: Readonly<Record<Outcome['kind'], string>> = { passed: '✔', wrong: '✗', unsolved: '·', threw: '✗', endless: '✗' }
+const MARKS: Readonly<Record<Outcome['kind'], string>> = {
+  passed: '✔',
+  wrong: '✗',
+  unsolved: '·',
+  threw: '✗',
+  endless: '✗',
+}
 
 function tellOutcome(entry: Entry, outcome: Outcome): string[] {
   switch (outcome.kind) {

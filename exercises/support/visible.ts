@@ -11,15 +11,35 @@ import type { Variant } from './exercise.ts'
 import { fromWorkspace, Scratch } from './scratch.ts'
 
 /** The first seed, from 1 up to `seeds`, in whose world servers that run this variant break a promise; null when there is none. */
-export async function firstSeedThatShows(entry: Entry, variant: Variant, seeds: number): Promise<number | null> {
+export async function firstSeedThatShows(
+  entry: Entry,
+  variant: Variant,
+  seeds: number,
+): Promise<number | null> {
   const scratch = new Scratch()
   try {
-    const to = scratch.write('wrong.ts', variantOf(referenceOf(entry), entry.source, variant, fromWorkspace))
+    const to = scratch.write(
+      'wrong.ts',
+      variantOf(referenceOf(entry), entry.source, variant, fromWorkspace),
+    )
     const state = join(scratch.folder, 'block.json')
     const swap = { source: entry.source, from: urlOf(entry.source), to, sids: null }
-    const args = ['--import', 'tsx', fileURLToPath(urlOf('scripts/simulate.ts')), '--seeds', String(seeds), '--no-picture', '--state', state]
+    const args = [
+      '--import',
+      'tsx',
+      fileURLToPath(urlOf('scripts/simulate.ts')),
+      '--seeds',
+      String(seeds),
+      '--no-picture',
+      '--state',
+      state,
+    ]
     const env = { ...process.env, ...swapEnvironment([swap], null) }
-    const child = spawn(process.execPath, args, { cwd: root, stdio: ['ignore', 'ignore', 'pipe'], env })
+    const child = spawn(process.execPath, args, {
+      cwd: root,
+      stdio: ['ignore', 'ignore', 'pipe'],
+      env,
+    })
     let told = ''
     child.stderr.setEncoding('utf8').on('data', (text: string) => {
       told += text
@@ -28,7 +48,10 @@ export async function firstSeedThatShows(entry: Entry, variant: Variant, seeds: 
     if (code === 0) return null
     // That a world does not come to an end is shown as well.
     const [, endless] = /the world of seed (\d+) does not/.exec(told) ?? []
-    return Number(endless ?? (JSON.parse(readFileSync(state, 'utf8')) as { violated: readonly string[] }).violated[0])
+    return Number(
+      endless ??
+        (JSON.parse(readFileSync(state, 'utf8')) as { violated: readonly string[] }).violated[0],
+    )
   } finally {
     scratch.close()
   }

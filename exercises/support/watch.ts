@@ -102,7 +102,9 @@ export function tellPass(entry: Entry): boolean {
     '',
     '  Passed.',
     `    compare     npm run learn -- solution ${id}`,
-    ...(isOfServers(entry) ? [`    see it run  npm run learn -- swap ${id} simulate --seeds 20`] : []),
+    ...(isOfServers(entry)
+      ? [`    see it run  npm run learn -- swap ${id} simulate --seeds 20`]
+      : []),
     '    go on       npm run learn -- next',
   ])
   return true

@@ -34,7 +34,8 @@ function Play({ lab, take }: { readonly lab: Lab; readonly take: Branch }) {
   const [isWaiting, setWaiting] = useState(false)
   const [urged, setUrged] = useState(0)
   // While a question is open, Play leads to it.
-  const play = (plays: boolean) => (plays && isWaiting ? setUrged(urged + 1) : lab.clock.play(plays))
+  const play = (plays: boolean) =>
+    plays && isWaiting ? setUrged(urged + 1) : lab.clock.play(plays)
   const clock = { ...lab.clock, play }
   const onWait = (waits: boolean) => {
     setWaiting(waits)
@@ -52,7 +53,10 @@ function Play({ lab, take }: { readonly lab: Lab; readonly take: Branch }) {
   // Sixty times a second, only what moves is drawn again.
   const head = useMemo(() => <Head scene={scene} show={show} open={lab.open} />, [scene, show])
   const [since, count] = [show.toldSince(at), show.toldUpTo(at)]
-  const isPaused = !isPlaying && !isWaiting && show.reel.pauses.slice(0, -1).some((one) => Math.abs(show.beatAt(one) - beat) < 1e-6)
+  const isPaused =
+    !isPlaying &&
+    !isWaiting &&
+    show.reel.pauses.slice(0, -1).some((one) => Math.abs(show.beatAt(one) - beat) < 1e-6)
   const narration = useMemo(
     () => <Narration {...{ show, since, count, isPaused }} seek={(to) => seek(show.beatAt(to))} />,
     [show, since, count, isPaused],
@@ -63,36 +67,63 @@ function Play({ lab, take }: { readonly lab: Lab; readonly take: Branch }) {
       <main class={isLesson ? 'lesson' : show.reel.hosts.length === 0 ? 'reading' : undefined}>
         <div class="left">
           <div class="frame" ref={frame}>
-            {width > 0 && <Stage {...{ show, beat, width, choice, choose, ...trouble }} isStill={!isPlaying} />}
+            {width > 0 && (
+              <Stage {...{ show, beat, width, choice, choose, ...trouble }} isStill={!isPlaying} />
+            )}
             {isBusy && <span class="busy">playing …</span>}
           </div>
           <Controls {...{ show, clock, at, act, isWaiting, isLesson }} />
-          <Timeline show={show} beat={beat} actions={scene.actions} isSecretive={isAsked} seek={seek} />
+          <Timeline
+            show={show}
+            beat={beat}
+            actions={scene.actions}
+            isSecretive={isAsked}
+            seek={seek}
+          />
           {live && (
             <section class="books" aria-label="The servers' logs">
               <Books show={show} at={at} width={width} />
               <Legend />
             </section>
           )}
-          {live && (!isLesson || scene.actions.length > 0) && <Runs lab={lab} at={at} width={width} />}
+          {live && (!isLesson || scene.actions.length > 0) && (
+            <Runs lab={lab} at={at} width={width} />
+          )}
         </div>
         <div class="right">
           {error !== null && <p class="error">{error}</p>}
-          {scene.play === STAGE_OF_ONES_OWN.play && lab.takes.length === 1 && scene.actions.length === 0 && choice === null && <FirstDeed />}
+          {scene.play === STAGE_OF_ONES_OWN.play &&
+            lab.takes.length === 1 &&
+            scene.actions.length === 0 &&
+            choice === null && <FirstDeed />}
           <Promises show={show} at={at} isBrief={isLesson} />
           {isAsked && <Quiz show={show} clock={lab.clock} urged={urged} onWait={onWait} />}
           {choice !== null && (
             <Card
               {...{ show, at, choice, choose, act, ...trouble }}
-              inspect={(host) => ask<'inspect'>({ kind: 'inspect', address: addressOf(scene), until: take.until, at, host })}
+              inspect={(host) =>
+                ask<'inspect'>({
+                  kind: 'inspect',
+                  address: addressOf(scene),
+                  until: take.until,
+                  at,
+                  host,
+                })
+              }
             />
           )}
           {narration}
-          {beat >= show.beatAt(show.reel.pauses.at(-1) ?? show.reel.until) && <NextStep scene={scene} open={lab.open} />}
+          {beat >= show.beatAt(show.reel.pauses.at(-1) ?? show.reel.until) && (
+            <NextStep scene={scene} open={lab.open} />
+          )}
           {live && !isLesson && (
             <label class="ask">
-              <input type="checkbox" checked={isAsked} onChange={(event) => setAsked(event.currentTarget.checked)} /> Ask me what will happen, before
-              it does
+              <input
+                type="checkbox"
+                checked={isAsked}
+                onChange={(event) => setAsked(event.currentTarget.checked)}
+              />{' '}
+              Ask me what will happen, before it does
             </label>
           )}
           {live && !isLesson && <ClientForm act={act} />}
@@ -110,7 +141,8 @@ function useKeys(clock: Clock, show: Playback, close: () => void): void {
       const { target, key } = event
       const isTyping = target instanceof HTMLInputElement || target instanceof HTMLSelectElement
       if (isTyping || event.altKey || event.ctrlKey || event.metaKey) return
-      if (key === ' ' && !(target instanceof HTMLElement && target.matches('button, summary'))) clock.play(!clock.isPlaying)
+      if (key === ' ' && !(target instanceof HTMLElement && target.matches('button, summary')))
+        clock.play(!clock.isPlaying)
       else if (key === 'Escape') return close()
       else if (key === 'ArrowRight' || key === 'ArrowLeft') {
         clock.play(false)

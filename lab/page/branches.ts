@@ -12,7 +12,10 @@ export interface Branch {
 }
 
 /** What becomes of a scene when somebody does something at this moment. `forks`: what was done later is another run's. */
-export function withActions(scene: Scene, actions: readonly Action[]): { readonly scene: Scene; readonly forks: boolean } {
+export function withActions(
+  scene: Scene,
+  actions: readonly Action[],
+): { readonly scene: Scene; readonly forks: boolean } {
   const earlier = scene.actions.filter(({ at }) => at <= (actions[0]?.at ?? 0))
   const forks = scene.actions.length === 0 || earlier.length < scene.actions.length
   return { scene: { ...scene, actions: [...earlier, ...actions] }, forks }
@@ -42,15 +45,18 @@ export interface ActiveFaults {
 /** What is out of order at this moment, by what was done and by what the story has cut. */
 export function troubles({ scene, show }: Branch, at: number): ActiveFaults {
   const [cuts, paused, slow] = [new Set<string>(), new Set<string>(), new Set<string>()]
-  for (const cut of show.reel.cuts) if (cut.at <= at) cuts[cut.ends ? 'delete' : 'add'](`${cut.from}>${cut.to}`)
+  for (const cut of show.reel.cuts)
+    if (cut.at <= at) cuts[cut.ends ? 'delete' : 'add'](`${cut.from}>${cut.to}`)
   for (const action of scene.actions) {
     if (action.at > at) break
     if (action.do === 'cut') cuts.add(`${action.from}>${action.to}`)
     if (action.do === 'mend') cuts.delete(`${action.from}>${action.to}`)
-    if (action.do === 'delay') slow[action.times > 1 ? 'add' : 'delete'](`${action.from}>${action.to}`)
+    if (action.do === 'delay')
+      slow[action.times > 1 ? 'add' : 'delete'](`${action.from}>${action.to}`)
     if (action.do === 'disk') slow[action.times > 1 ? 'add' : 'delete'](action.server)
     if (action.do === 'pause') paused.add(action.server)
-    if (action.do === 'resume' || action.do === 'kill' || action.do === 'power') paused.delete(action.server)
+    if (action.do === 'resume' || action.do === 'kill' || action.do === 'power')
+      paused.delete(action.server)
   }
   return { cuts, paused, slow }
 }

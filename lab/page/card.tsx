@@ -11,7 +11,11 @@ import type { Lab } from './use-lab.ts'
 import { meaningOf, Words } from './words.tsx'
 
 /** An action without its time: that is now, unless it names another one. */
-export type Deed = Action extends infer One ? (One extends Action ? Omit<One, 'at'> & { readonly at?: number } : never) : never
+export type Deed = Action extends infer One
+  ? One extends Action
+    ? Omit<One, 'at'> & { readonly at?: number }
+    : never
+  : never
 
 export interface CardProps extends ActiveFaults {
   readonly show: Playback
@@ -41,16 +45,29 @@ export function Card(props: CardProps) {
     const { current } = card
     current?.focus({ preventScroll: true })
     // The servers come into view above it.
-    if (current !== null && isOver()) reveal(document.querySelector('.frame'), current.getBoundingClientRect().top)
+    if (current !== null && isOver())
+      reveal(document.querySelector('.frame'), current.getBoundingClientRect().top)
   }, [choice])
   return (
     <section class="card" aria-label="What you have chosen" tabIndex={-1} ref={card}>
-      <button type="button" class="close" aria-label="Close" title="Close (Escape)" onClick={() => choose(null)}>
+      <button
+        type="button"
+        class="close"
+        aria-label="Close"
+        title="Close (Escape)"
+        onClick={() => choose(null)}
+      >
         ×
       </button>
       {choice.kind === 'host' && <ServerCard {...props} act={act} host={choice.host} />}
       {choice.kind === 'way' && <WayCard {...props} act={act} from={choice.from} to={choice.to} />}
-      {choice.kind === 'packet' && <PacketCard {...props} act={act} packet={props.show.reel.packets.find(({ id }) => id === choice.id)} />}
+      {choice.kind === 'packet' && (
+        <PacketCard
+          {...props}
+          act={act}
+          packet={props.show.reel.packets.find(({ id }) => id === choice.id)}
+        />
+      )}
     </section>
   )
 }
@@ -67,7 +84,9 @@ function ServerCard(props: CardProps & { readonly host: string }) {
       <h2>
         {host} <small>{paused.has(host) ? 'is paused' : roleOf(picture)}</small>
       </h2>
-      {show.reel.observers.includes(host) && <p>An observer: it learns every write, but has no vote.</p>}
+      {show.reel.observers.includes(host) && (
+        <p>An observer: it learns every write, but has no vote.</p>
+      )}
       {show.reel.live && <Harm {...props} isUp={picture.role !== 'down'} />}
       {picture.role !== 'down' && <Facts {...picture} />}
       <p class="deeds others">
@@ -75,7 +94,11 @@ function ServerCard(props: CardProps & { readonly host: string }) {
         {show.servers
           .filter((other) => other !== host)
           .map((other) => (
-            <button type="button" key={other} onClick={() => choose({ kind: 'way', from: host, to: other })}>
+            <button
+              type="button"
+              key={other}
+              onClick={() => choose({ kind: 'way', from: host, to: other })}
+            >
               {other}
             </button>
           ))}
@@ -92,13 +115,21 @@ function ServerCard(props: CardProps & { readonly host: string }) {
 }
 
 /** All that one can do to a server. */
-function Harm({ host, isUp, paused, slow, act }: CardProps & { readonly host: string; readonly isUp: boolean }) {
+function Harm({
+  host,
+  isUp,
+  paused,
+  slow,
+  act,
+}: CardProps & { readonly host: string; readonly isUp: boolean }) {
   if (!isUp) return <Deeds act={act} list={[['Start', { do: 'start', server: host }]]} />
   const isPaused = paused.has(host)
   const list: [string, Deed][] = [
     ['Kill', { do: 'kill', server: host }],
     ['Cut the power', { do: 'power', server: host }],
-    isPaused ? ['Resume', { do: 'resume', server: host }] : ['Pause', { do: 'pause', server: host }],
+    isPaused
+      ? ['Resume', { do: 'resume', server: host }]
+      : ['Pause', { do: 'pause', server: host }],
     slow.has(host)
       ? ['Make its disk fast again', { do: 'disk', server: host, times: 1 }]
       : ['Slow its disk', { do: 'disk', server: host, times: 50 }],
@@ -121,7 +152,9 @@ function Facts(picture: ServerSnapshot) {
         <Words text="Epochs" />
       </dt>
       <dd>
-        {epochs.accepted === 0 ? 'none yet' : `is in epoch ${epochs.current}, and has promised to follow no leader before epoch ${epochs.accepted}`}
+        {epochs.accepted === 0
+          ? 'none yet'
+          : `is in epoch ${epochs.current}, and has promised to follow no leader before epoch ${epochs.accepted}`}
       </dd>
       <dt>Log</dt>
       <dd>
@@ -132,7 +165,8 @@ function Facts(picture: ServerSnapshot) {
       {proposals.length > 0 && <dt>Proposals</dt>}
       {proposals.map(([zxid, acks]) => (
         <dd key={String(zxid)}>
-          {numberOf(zxid)}: on disk at {acks.length === 0 ? 'no server yet' : acks.map((sid) => `s${sid}`).join(', ')}
+          {numberOf(zxid)}: on disk at{' '}
+          {acks.length === 0 ? 'no server yet' : acks.map((sid) => `s${sid}`).join(', ')}
         </dd>
       ))}
       <dt>Clients</dt>
@@ -188,7 +222,14 @@ function Inside({ tree, sessions, watches, disk }: Inspection) {
   )
 }
 
-function WayCard({ show, from, to, cuts, slow, act }: CardProps & { readonly from: string; readonly to: string }) {
+function WayCard({
+  show,
+  from,
+  to,
+  cuts,
+  slow,
+  act,
+}: CardProps & { readonly from: string; readonly to: string }) {
   const directions: [string, string][] = [
     [from, to],
     [to, from],
@@ -198,7 +239,10 @@ function WayCard({ show, from, to, cuts, slow, act }: CardProps & { readonly fro
       <h2>
         {from} ↔ {to}
       </h2>
-      <p>A connection can fail in one direction only. Messages in that direction then wait, and no server is told.</p>
+      <p>
+        A connection can fail in one direction only. Messages in that direction then wait, and no
+        server is told.
+      </p>
       {show.reel.live &&
         directions.map(([a, b]) => {
           const way = `${a}>${b}`
@@ -210,7 +254,13 @@ function WayCard({ show, from, to, cuts, slow, act }: CardProps & { readonly fro
             <Deeds
               key={way}
               act={act}
-              list={[cut, [`${times === 1 ? 'Speed up' : 'Slow down'} ${a} → ${b}`, { do: 'delay', from: a, to: b, times }]]}
+              list={[
+                cut,
+                [
+                  `${times === 1 ? 'Speed up' : 'Slow down'} ${a} → ${b}`,
+                  { do: 'delay', from: a, to: b, times },
+                ],
+              ]}
             />
           )
         })}
@@ -251,14 +301,21 @@ function PacketCard({ show, packet, act }: CardProps & { readonly packet: Packet
             <dd key={`${field}=`}>{field === 'zxid' ? plainNumbers(value) : value}</dd>,
           ])}
         {show.reel.timed && <dt>on its way</dt>}
-        {show.reel.timed && <dd>{arrived === null ? 'it does not arrive' : `${(arrived - sent).toFixed(2)} ms`}</dd>}
+        {show.reel.timed && (
+          <dd>{arrived === null ? 'it does not arrive' : `${(arrived - sent).toFixed(2)} ms`}</dd>
+        )}
       </dl>
       {show.reel.live && (
         <p class="deeds">
           <button
             type="button"
             title="The messages behind it on the same connection wait too: messages do not overtake each other"
-            onClick={() => void act({ at: before, do: 'cut', from, to }, { at: sent + HELD, do: 'mend', from, to })}
+            onClick={() =>
+              void act(
+                { at: before, do: 'cut', from, to },
+                { at: sent + HELD, do: 'mend', from, to },
+              )
+            }
           >
             Delay it by {HELD} ms
           </button>
@@ -271,7 +328,13 @@ function PacketCard({ show, packet, act }: CardProps & { readonly packet: Packet
   )
 }
 
-function Deeds({ list, act }: { readonly list: readonly (readonly [string, Deed])[]; readonly act: Lab['act'] }) {
+function Deeds({
+  list,
+  act,
+}: {
+  readonly list: readonly (readonly [string, Deed])[]
+  readonly act: Lab['act']
+}) {
   return (
     <p class="deeds">
       {list.map(([label, deed]) => (

@@ -29,7 +29,8 @@ export function ClientForm({ act }: { readonly act: (deed: Deed) => Promise<void
   const hasData = WRITES.includes(wish)
   const choose = (next: Wish) => {
     setWish(next)
-    if (LOCKS.includes(next) !== LOCKS.includes(wish)) setPath(LOCKS.includes(next) ? '/lock' : '/mine')
+    if (LOCKS.includes(next) !== LOCKS.includes(wish))
+      setPath(LOCKS.includes(next) ? '/lock' : '/mine')
   }
   return (
     <form
@@ -37,7 +38,12 @@ export function ClientForm({ act }: { readonly act: (deed: Deed) => Promise<void
       aria-label="Act as a client"
       onSubmit={(event) => {
         event.preventDefault()
-        void act({ do: wish, client, ...(wish !== 'leave' && { path }), ...(hasData && { data }) } as Deed)
+        void act({
+          do: wish,
+          client,
+          ...(wish !== 'leave' && { path }),
+          ...(hasData && { data }),
+        } as Deed)
       }}
     >
       <p class="title">Send a request yourself:</p>
@@ -49,7 +55,11 @@ export function ClientForm({ act }: { readonly act: (deed: Deed) => Promise<void
           ))}
         </select>
       </label>
-      <select aria-label="What to do" value={wish} onChange={(event) => choose(event.currentTarget.value as Wish)}>
+      <select
+        aria-label="What to do"
+        value={wish}
+        onChange={(event) => choose(event.currentTarget.value as Wish)}
+      >
         {Object.entries(WISHES).map(([name, meaning]) => (
           <option key={name} value={name}>
             {meaning}
@@ -58,9 +68,21 @@ export function ClientForm({ act }: { readonly act: (deed: Deed) => Promise<void
       </select>
       <div class="row">
         {wish !== 'leave' && (
-          <input aria-label="Path" value={path} required pattern="/[^\s]*[^\s\/]" onInput={(event) => setPath(event.currentTarget.value)} />
+          <input
+            aria-label="Path"
+            value={path}
+            required
+            pattern="/[^\s]*[^\s\/]"
+            onInput={(event) => setPath(event.currentTarget.value)}
+          />
         )}
-        {hasData && <input aria-label="Data" value={data} onInput={(event) => setData(event.currentTarget.value)} />}
+        {hasData && (
+          <input
+            aria-label="Data"
+            value={data}
+            onInput={(event) => setData(event.currentTarget.value)}
+          />
+        )}
         <button type="submit">Send</button>
       </div>
     </form>

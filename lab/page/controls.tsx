@@ -29,7 +29,12 @@ export function Controls({ show, clock, at, act, isWaiting, isLesson }: Props) {
   const isOver = beat >= show.end && !show.reel.endless
   return (
     <div class="controls">
-      <button type="button" aria-label="One event back" title="One event back (←)" onClick={() => step(-1)}>
+      <button
+        type="button"
+        aria-label="One event back"
+        title="One event back (←)"
+        onClick={() => step(-1)}
+      >
         ‹
       </button>
       <button
@@ -46,7 +51,11 @@ export function Controls({ show, clock, at, act, isWaiting, isLesson }: Props) {
       <button type="button" aria-label="Next event" title="Next event (→)" onClick={() => step(1)}>
         ›
       </button>
-      <select aria-label="Speed" value={speed} onChange={(event) => setSpeed(Number(event.currentTarget.value))}>
+      <select
+        aria-label="Speed"
+        value={speed}
+        onChange={(event) => setSpeed(Number(event.currentTarget.value))}
+      >
         {SPEEDS.map((one) => (
           <option key={one} value={one}>
             {one === 0.5 ? '½' : one}×
@@ -54,7 +63,11 @@ export function Controls({ show, clock, at, act, isWaiting, isLesson }: Props) {
         ))}
       </select>
       {show.reel.live && !isLesson && (
-        <button type="button" class="kill" onClick={() => void act({ do: 'kill', server: 'leader' })}>
+        <button
+          type="button"
+          class="kill"
+          onClick={() => void act({ do: 'kill', server: 'leader' })}
+        >
           Kill the leader
         </button>
       )}
@@ -62,7 +75,11 @@ export function Controls({ show, clock, at, act, isWaiting, isLesson }: Props) {
         <span>{timeOf(show, at)}</span>
         {isWaiting && <small class="waits">a question waits for your answer</small>}
         {!isWaiting && show.reel.timed && silence > SILENCE && (
-          <small>nothing happens for {silence >= 1000 ? `${(silence / 1000).toFixed(1)} s` : `${Math.round(silence)} ms`}: skipped</small>
+          <small>
+            nothing happens for{' '}
+            {silence >= 1000 ? `${(silence / 1000).toFixed(1)} s` : `${Math.round(silence)} ms`}:
+            skipped
+          </small>
         )}
       </output>
     </div>

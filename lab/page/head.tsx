@@ -2,7 +2,14 @@
 
 import { MUSEUM_NAMES, SWAPPED } from 'virtual:places'
 import { useState } from 'preact/hooks'
-import { CHAPTERS, type Entry, FIRST_STEPS, STAGE_OF_ONES_OWN, STORM, usualVariant } from '../world/catalogue.ts'
+import {
+  CHAPTERS,
+  type Entry,
+  FIRST_STEPS,
+  STAGE_OF_ONES_OWN,
+  STORM,
+  usualVariant,
+} from '../world/catalogue.ts'
 import { addressOf, OPENING, type Scene } from '../world/scene.ts'
 import { listed } from './labels.ts'
 import type { Playback } from './playback.ts'
@@ -19,7 +26,8 @@ export function Head({ scene, show, open }: HeadProps) {
   const isEmbedded = 'embed' in document.documentElement.dataset
   const isLesson = FIRST_STEPS.some(({ play }) => play === scene.play)
   const isDoor = scene.play === STAGE_OF_ONES_OWN.play && !isEmbedded
-  const go = (change: Partial<Scene>) => void open({ ...OPENING, yours: scene.yours, play: scene.play, seed: scene.seed, ...change })
+  const go = (change: Partial<Scene>) =>
+    void open({ ...OPENING, yours: scene.yours, play: scene.play, seed: scene.seed, ...change })
   return (
     <header>
       <a class="home" href="../index.html" target="_self">
@@ -31,7 +39,9 @@ export function Head({ scene, show, open }: HeadProps) {
           <select
             aria-label="Servers"
             value={scene.servers || counts[0]}
-            onChange={({ currentTarget: { value } }) => go({ servers: Number(value) === counts[0] ? 0 : Number(value) })}
+            onChange={({ currentTarget: { value } }) =>
+              go({ servers: Number(value) === counts[0] ? 0 : Number(value) })
+            }
           >
             {counts
               .toSorted((a, b) => a - b)
@@ -43,8 +53,14 @@ export function Head({ scene, show, open }: HeadProps) {
           </select>
         )}
         {Object.keys(endings).length > 0 && (
-          <select aria-label="Ending" value={scene.variant} onChange={(event) => go({ variant: event.currentTarget.value })}>
-            <option value="">{show.reel.about === '' ? 'as it is told' : 'the server with the bug'}</option>
+          <select
+            aria-label="Ending"
+            value={scene.variant}
+            onChange={(event) => go({ variant: event.currentTarget.value })}
+          >
+            <option value="">
+              {show.reel.about === '' ? 'as it is told' : 'the server with the bug'}
+            </option>
             {Object.entries(endings).map(([name, meaning]) => (
               <option key={name} value={name}>
                 {meaning}
@@ -58,7 +74,9 @@ export function Head({ scene, show, open }: HeadProps) {
             type="button"
             class="quiet"
             title={`Seed ${scene.seed} decides how long each message takes, and everything else that is left to chance. Click to play the scene with another seed.`}
-            onClick={() => go({ seed: scene.seed + 1n, servers: scene.servers, variant: scene.variant })}
+            onClick={() =>
+              go({ seed: scene.seed + 1n, servers: scene.servers, variant: scene.variant })
+            }
           >
             seed {String(scene.seed)} ↻
           </button>
@@ -96,12 +114,16 @@ function Swapped({ scene, show, open }: HeadProps) {
     setFound('Looking …')
     const first = scene.play === 'storm' ? scene.seed + 1n : OPENING.seed
     const storm = { ...OPENING, yours: scene.yours, play: 'storm', seed: first }
-    const seed = await ask<'hunt'>({ kind: 'hunt', address: addressOf(storm), seeds: SEEDS }).catch((error: Error) => error.message)
+    const seed = await ask<'hunt'>({ kind: 'hunt', address: addressOf(storm), seeds: SEEDS }).catch(
+      (error: Error) => error.message,
+    )
     if (typeof seed === 'bigint') return open({ ...storm, seed })
     setFound(seed ?? `All promises are kept in ${SEEDS} storms, from seed ${first} on.`)
   }
   const { servers } = show
-  const yours = servers.filter((host) => scene.yours.length === 0 || scene.yours.includes(numberIn(host)))
+  const yours = servers.filter(
+    (host) => scene.yours.length === 0 || scene.yours.includes(numberIn(host)),
+  )
   const choose = (host: string) => {
     const next = servers.filter((one) => yours.includes(one) !== (one === host))
     void open({ ...scene, yours: next.length === servers.length ? [] : next.map(numberIn) })
@@ -117,7 +139,13 @@ function Swapped({ scene, show, open }: HeadProps) {
       {show.reel.live && (
         <span role="group" aria-label="Servers that run your code">
           {servers.map((host) => (
-            <button type="button" key={host} aria-pressed={yours.includes(host)} disabled={yours.join() === host} onClick={() => choose(host)}>
+            <button
+              type="button"
+              key={host}
+              aria-pressed={yours.includes(host)}
+              disabled={yours.join() === host}
+              onClick={() => choose(host)}
+            >
               {host}
             </button>
           ))}
@@ -138,12 +166,14 @@ function Door({ go }: Pick<StepsProps, 'go'>) {
       <div>
         <h1>ZooKeeper, running in this page</h1>
         <p>
-          ZooKeeper keeps small but important data on several servers. One of them, the leader, sends each write to the others. The write is{' '}
-          <b>committed</b> when a majority has it on disk.
+          ZooKeeper keeps small but important data on several servers. One of them, the leader,
+          sends each write to the others. The write is <b>committed</b> when a majority has it on
+          disk.
         </p>
         <p>
-          <b>A committed write cannot vanish:</b> any two majorities share a server. So at least one of the servers that elect the next leader has the
-          write, and the log that reaches furthest wins.
+          <b>A committed write cannot vanish:</b> any two majorities share a server. So at least one
+          of the servers that elect the next leader has the write, and the log that reaches furthest
+          wins.
         </p>
         <p>
           <b>An uncommitted write may vanish:</b> the next leader may never have heard of it.
@@ -163,7 +193,11 @@ interface StepsProps {
 function FirstSteps({ play, go }: StepsProps) {
   return (
     <nav class="steps" aria-label="First steps">
-      <span>{play === STAGE_OF_ONES_OWN.play ? 'See it happen in three short scenes:' : 'New to ZooKeeper? Begin here:'}</span>
+      <span>
+        {play === STAGE_OF_ONES_OWN.play
+          ? 'See it happen in three short scenes:'
+          : 'New to ZooKeeper? Begin here:'}
+      </span>
       {FIRST_STEPS.map((step, i) => (
         <button
           type="button"
@@ -181,10 +215,17 @@ function FirstSteps({ play, go }: StepsProps) {
 /** Leads on, when one of the first steps is done. */
 export function NextStep({ scene, open }: Pick<HeadProps, 'scene' | 'open'>) {
   const place = FIRST_STEPS.findIndex((step) => step.play === scene.play)
-  const next = place < 0 ? undefined : (FIRST_STEPS[place + 1] ?? { ...STAGE_OF_ONES_OWN, title: 'Break it yourself' })
+  const next =
+    place < 0
+      ? undefined
+      : (FIRST_STEPS[place + 1] ?? { ...STAGE_OF_ONES_OWN, title: 'Break it yourself' })
   if (next === undefined) return null
   return (
-    <button type="button" class="next" onClick={() => void open({ ...OPENING, yours: scene.yours, play: next.play })}>
+    <button
+      type="button"
+      class="next"
+      onClick={() => void open({ ...OPENING, yours: scene.yours, play: next.play })}
+    >
       Next: {next.title}&nbsp;→
     </button>
   )
@@ -194,22 +235,33 @@ export function NextStep({ scene, open }: Pick<HeadProps, 'scene' | 'open'>) {
 export function FirstDeed() {
   return (
     <p class="first-deed">
-      A theatre sells a seat every half second, and the servers agree on each sale. <b>Try this first:</b> click the server that leads, and then
-      “Kill”. Which server takes over? Can the theatre go on selling?
+      A theatre sells a seat every half second, and the servers agree on each sale.{' '}
+      <b>Try this first:</b> click the server that leads, and then “Kill”. Which server takes over?
+      Can the theatre go on selling?
     </p>
   )
 }
 
-function SceneChoice({ play, go }: { readonly play: string; readonly go: (change: Partial<Scene>) => void }) {
+function SceneChoice({
+  play,
+  go,
+}: {
+  readonly play: string
+  readonly go: (change: Partial<Scene>) => void
+}) {
   return (
     <select
       aria-label="Scene"
       value={play}
-      onChange={({ currentTarget: { value } }) => go({ play: value, seed: OPENING.seed, variant: usualVariant(value) })}
+      onChange={({ currentTarget: { value } }) =>
+        go({ play: value, seed: OPENING.seed, variant: usualVariant(value) })
+      }
     >
       {[STAGE_OF_ONES_OWN, STORM].map(optionOf)}
       <optgroup label="First steps">{FIRST_STEPS.map(optionOf)}</optgroup>
-      <optgroup label="Chapters">{CHAPTERS.map((entry) => optionOf({ ...entry, title: `${entry.play} · ${entry.title}` }))}</optgroup>
+      <optgroup label="Chapters">
+        {CHAPTERS.map((entry) => optionOf({ ...entry, title: `${entry.play} · ${entry.title}` }))}
+      </optgroup>
       <optgroup label="Museum: servers with one rule broken">
         {MUSEUM_NAMES.map((name) => optionOf({ play: name, title: name.replaceAll('-', ' ') }))}
       </optgroup>
@@ -226,5 +278,8 @@ function optionOf({ play, title }: Pick<Entry, 'play' | 'title'>) {
 }
 
 function aboutOf({ play }: Scene): string {
-  return [STAGE_OF_ONES_OWN, STORM, ...FIRST_STEPS, ...CHAPTERS].find((entry) => entry.play === play)?.about ?? ''
+  return (
+    [STAGE_OF_ONES_OWN, STORM, ...FIRST_STEPS, ...CHAPTERS].find((entry) => entry.play === play)
+      ?.about ?? ''
+  )
 }

@@ -7,7 +7,14 @@ import type { Packet, ServerSnapshot } from '../../src/simulator/index.ts'
 export type Family = 'proposal' | 'ack' | 'commit' | 'vote' | 'client' | 'sync'
 
 const FAMILIES: Readonly<Record<string, Family>> = {
-  ...{ PROPOSAL: 'proposal', ACK: 'ack', COMMIT: 'commit', INFORM: 'commit', VOTE: 'vote', INITIAL: 'vote' },
+  ...{
+    PROPOSAL: 'proposal',
+    ACK: 'ack',
+    COMMIT: 'commit',
+    INFORM: 'commit',
+    VOTE: 'vote',
+    INITIAL: 'vote',
+  },
   ...{ prepare: 'vote', promise: 'ack', accept: 'proposal', accepted: 'commit', reject: 'sync' },
 }
 
@@ -19,12 +26,16 @@ export function familyOf({ name, port }: Packet): Family {
 
 /** A message as it stands on its way: a packet of a transaction with its number. */
 export function labelOf({ name, text, fields, port }: Packet): string {
-  const [, voted] = /^[A-Z]+: (-?\d+) \(epoch/.exec(name === 'VOTE' && port === undefined ? text : '') ?? []
+  const [, voted] =
+    /^[A-Z]+: (-?\d+) \(epoch/.exec(name === 'VOTE' && port === undefined ? text : '') ?? []
   if (voted !== undefined) return voted.startsWith('-') ? 'VOTE' : `VOTE s${voted}`
-  if (port === 'election' && fields !== undefined) return fields['leader']?.startsWith('-') ? 'VOTE' : `VOTE s${fields['leader']}`
+  if (port === 'election' && fields !== undefined)
+    return fields['leader']?.startsWith('-') ? 'VOTE' : `VOTE s${fields['leader']}`
   if (port === 'quorum') {
     const zxid = BigInt(fields?.['zxid'] ?? 0)
-    return /^(PROPOSAL|ACK|COMMIT|INFORM)$/.test(name) && counterOf(zxid) > 0n ? `${name} ${numberOf(zxid)}` : name
+    return /^(PROPOSAL|ACK|COMMIT|INFORM)$/.test(name) && counterOf(zxid) > 0n
+      ? `${name} ${numberOf(zxid)}`
+      : name
   }
   if (name === 'reply') return text.replace(/, zxid.*$/, '')
   const plain = text.replace(/^(\w+)2 /, '$1 ')
@@ -37,18 +48,39 @@ export function numberOf(zxid: Zxid): string {
 }
 
 const ROLES: Readonly<Record<ServerSnapshot['role'], string>> = {
-  ...{ down: 'is down', starting: 'reads its disk', looking: 'looks for a leader', leading: 'leads' },
+  ...{
+    down: 'is down',
+    starting: 'reads its disk',
+    looking: 'looks for a leader',
+    leading: 'leads',
+  },
   ...{ following: 'follows', observing: 'observes', alone: 'stands alone' },
 }
 
 /** What a server does before it serves, and the phase of Zab that this belongs to. */
 const STEPS: Readonly<Record<string, readonly [does: string, phase: string]>> = {
-  ...{ discovery: ['gathers followers', 'DISCOVERY'], synchronization: ['shares its log', 'SYNCHRONIZATION'] },
-  ...{ idle: ['calls its leader', 'DISCOVERY'], connecting: ['calls its leader', 'DISCOVERY'], registering: ['calls its leader', 'DISCOVERY'] },
+  ...{
+    discovery: ['gathers followers', 'DISCOVERY'],
+    synchronization: ['shares its log', 'SYNCHRONIZATION'],
+  },
+  ...{
+    idle: ['calls its leader', 'DISCOVERY'],
+    connecting: ['calls its leader', 'DISCOVERY'],
+    registering: ['calls its leader', 'DISCOVERY'],
+  },
   ...{ promising: ['joins the epoch', 'DISCOVERY'], promised: ['joins the epoch', 'DISCOVERY'] },
-  ...{ restoring: ['copies the log', 'SYNCHRONIZATION'], receiving: ['copies the log', 'SYNCHRONIZATION'] },
-  ...{ snapshotting: ['writes to disk', 'SYNCHRONIZATION'], logging: ['writes to disk', 'SYNCHRONIZATION'] },
-  ...{ entering: ['writes to disk', 'SYNCHRONIZATION'], synchronized: ['is up to date', 'SYNCHRONIZATION'] },
+  ...{
+    restoring: ['copies the log', 'SYNCHRONIZATION'],
+    receiving: ['copies the log', 'SYNCHRONIZATION'],
+  },
+  ...{
+    snapshotting: ['writes to disk', 'SYNCHRONIZATION'],
+    logging: ['writes to disk', 'SYNCHRONIZATION'],
+  },
+  ...{
+    entering: ['writes to disk', 'SYNCHRONIZATION'],
+    synchronized: ['is up to date', 'SYNCHRONIZATION'],
+  },
   ...{ broadcast: ['begins to serve', 'BROADCAST'], abandoned: ['lost its leader', 'LOOKING'] },
 }
 
@@ -97,11 +129,22 @@ function plainNumber(printed: string): string {
  * What a machine says of itself, with the names that the stage has: `s3` for server 3, 1.2 for zxid 0x100000002. A proposal is told
  * with what it does. What does not go on after the machine's name begins with a colon.
  */
-export function inPlainWords(text: string, host: string, transactions: ReadonlyMap<Zxid, string>): string {
+export function inPlainWords(
+  text: string,
+  host: string,
+  transactions: ReadonlyMap<Zxid, string>,
+): string {
   // How a transcript is to be read is of no use here.
   const numbered = plainNumbers(text.replace(/[^.]*●[^.]*\./g, ''))
-  const named = numbered.replace(/(?:\b[Ss]ervers? |(?<=its leader ))(\d+(?:, \d+)*)/g, (_, sids: string) => sids.replace(/\d+/g, (sid) => `s${sid}`))
-  const own = named.startsWith(`${host} `) ? named.slice(host.length + 1) : /^[A-Zs]/.test(named) && host !== '' ? `: ${named}` : named
+  const named = numbered.replace(
+    /(?:\b[Ss]ervers? |(?<=its leader ))(\d+(?:, \d+)*)/g,
+    (_, sids: string) => sids.replace(/\d+/g, (sid) => `s${sid}`),
+  )
+  const own = named.startsWith(`${host} `)
+    ? named.slice(host.length + 1)
+    : /^[A-Zs]/.test(named) && host !== ''
+      ? `: ${named}`
+      : named
   if (!/^proposes [\d.]+$/.test(own)) return own
   const [proposed = '0'] = text.match(PRINTED) ?? []
   return `${own.slice(0, -1)}: ${transactions.get(BigInt(proposed)) ?? 'a transaction'}`
@@ -109,10 +152,13 @@ export function inPlainWords(text: string, host: string, transactions: ReadonlyM
 
 /** What each checker watches over: the promise, in a sentence. */
 export const PROMISES: Readonly<Record<string, string>> = {
-  'committed-order': 'All servers apply the same transactions in the same order, and a committed transaction is never lost.',
+  'committed-order':
+    'All servers apply the same transactions in the same order, and a committed transaction is never lost.',
   epochs: 'An epoch has one leader, and no server goes back to an earlier one.',
-  durability: 'When a client was told that a write is done, the write is still there after all servers have restarted.',
-  membership: 'When the members of the ensemble have changed, every server still knows the new members after a restart.',
+  durability:
+    'When a client was told that a write is done, the write is still there after all servers have restarted.',
+  membership:
+    'When the members of the ensemble have changed, every server still knows the new members after a restart.',
   'client-order': 'No client sees time go back.',
   'write-order': 'Writes take effect one after the other, each between its request and its answer.',
   'synced-reads': 'After a sync, a client does not read old data.',

@@ -45,7 +45,8 @@ export function placesOf({ servers, clients }: Cast, width: number, height: numb
     places.set(host, { x: cx + rx * Math.cos(angle), y: cy + ry * Math.sin(angle) })
   }
   // The gaps between clients are equal, however long their names are.
-  const gap = (width - clients.reduce((sum, client) => sum + 2 * halfOf(client), 0)) / (clients.length + 1)
+  const gap =
+    (width - clients.reduce((sum, client) => sum + 2 * halfOf(client), 0)) / (clients.length + 1)
   let x = gap
   for (const client of clients) {
     places.set(client, { x: x + halfOf(client), y: height - 18 })
@@ -55,10 +56,14 @@ export function placesOf({ servers, clients }: Cast, width: number, height: numb
 }
 
 /** What no message should cover. */
-export function bodiesOf(show: Cast & { readonly reel: Pick<Playback['reel'], 'live'> }, width: number): Body[] {
+export function bodiesOf(
+  show: Cast & { readonly reel: Pick<Playback['reel'], 'live'> },
+  width: number,
+): Body[] {
   const radius = radiusOf(width)
   return Array.from(placesOf(show, width, heightOf(width, show)), ([host, { x, y }]): Body[] => {
-    if (!show.servers.includes(host)) return [{ host, x, y, across: halfOf(host), up: CLIENT_HEIGHT / 2 }]
+    if (!show.servers.includes(host))
+      return [{ host, x, y, across: halfOf(host), up: CLIENT_HEIGHT / 2 }]
     const role = { host, x, y: y + radius + ROLE.below, across: ROLE.across, up: ROLE.up }
     return [{ host, x, y, across: radius, up: radius }, ...(show.reel.live ? [role] : [])]
   }).flat()

@@ -16,18 +16,40 @@ const MEANINGS: Readonly<Record<State, string>> = {
   cut: 'cut from the log',
 }
 /** For those who see no colours. */
-const SIGNS: Readonly<Record<State, string>> = { none: '', written: '…', durable: 'disk', applied: '✓', cut: '✕' }
+const SIGNS: Readonly<Record<State, string>> = {
+  none: '',
+  written: '…',
+  durable: 'disk',
+  applied: '✓',
+  cut: '✕',
+}
 
-const SHORT: Readonly<Record<string, string>> = { 'a session begins': 'session', 'a session ends': 'session ✕', 'a refused request': 'refused' }
+const SHORT: Readonly<Record<string, string>> = {
+  'a session begins': 'session',
+  'a session ends': 'session ✕',
+  'a refused request': 'refused',
+}
 
 /** The widths of a column and of the names before them, in px. */
 const [COLUMN, NAMES] = [60, 40]
 
-function Logs({ show, at, width }: { readonly show: Playback; readonly at: number; readonly width: number }) {
+function Logs({
+  show,
+  at,
+  width,
+}: {
+  readonly show: Playback
+  readonly at: number
+  readonly width: number
+}) {
   const { observers } = show.reel
-  const rows = show.servers.flatMap((host) => show.pictureOf(host, at) ?? []).filter(({ host, log }) => log.length > 0 || !observers.includes(host))
+  const rows = show.servers
+    .flatMap((host) => show.pictureOf(host, at) ?? [])
+    .filter(({ host, log }) => log.length > 0 || !observers.includes(host))
   const all = new Set(rows.flatMap(({ log, cut }) => [...log, ...cut]))
-  const shown = [...all].toSorted((a, b) => (a < b ? -1 : 1)).slice(-Math.max(4, Math.floor((width - NAMES) / COLUMN)))
+  const shown = [...all]
+    .toSorted((a, b) => (a < b ? -1 : 1))
+    .slice(-Math.max(4, Math.floor((width - NAMES) / COLUMN)))
   const { transactions } = show.reel
   return (
     <table class="logs">
@@ -59,7 +81,11 @@ function Logs({ show, at, width }: { readonly show: Playback; readonly at: numbe
               const state = stateOf(picture, zxid)
               const what = `${numberOf(zxid)}, ${transactions.get(zxid) ?? 'a transaction'}`
               return (
-                <td key={String(zxid)} class={state} title={`${picture.host}: ${what}: ${MEANINGS[state]}`}>
+                <td
+                  key={String(zxid)}
+                  class={state}
+                  title={`${picture.host}: ${what}: ${MEANINGS[state]}`}
+                >
                   {SIGNS[state]}
                 </td>
               )
@@ -72,12 +98,25 @@ function Logs({ show, at, width }: { readonly show: Playback; readonly at: numbe
 }
 
 /** The logs change with a picture, not with every frame. */
-export function Books({ show, at, width }: { readonly show: Playback; readonly at: number; readonly width: number }) {
+export function Books({
+  show,
+  at,
+  width,
+}: {
+  readonly show: Playback
+  readonly at: number
+  readonly width: number
+}) {
   const key = show.servers.map((host) => show.pictureOf(host, at)?.at).join()
   return useMemo(() => <Logs show={show} at={at} width={width} />, [show, key, width])
 }
 
-const LEGEND = { written: 'not on disk yet', durable: 'on disk, not committed yet', applied: 'committed', cut: 'cut off' } as const
+const LEGEND = {
+  written: 'not on disk yet',
+  durable: 'on disk, not committed yet',
+  applied: 'committed',
+  cut: 'cut off',
+} as const
 
 export function Legend() {
   return (
@@ -108,6 +147,7 @@ function stateOf({ log, cut, durable, settled }: View, zxid: Zxid): State {
 
 function epochsOf(zxids: readonly Zxid[]): [string, number][] {
   const epochs = new Map<string, number>()
-  for (const zxid of zxids) epochs.set(String(epochOf(zxid)), (epochs.get(String(epochOf(zxid))) ?? 0) + 1)
+  for (const zxid of zxids)
+    epochs.set(String(epochOf(zxid)), (epochs.get(String(epochOf(zxid))) ?? 0) + 1)
   return [...epochs]
 }

@@ -7,7 +7,9 @@ const { dataset } = document.documentElement
 const isEmbedded = new URLSearchParams(location.search).has('embed')
 if (isEmbedded) dataset['embed'] = ''
 // A link to a chapter or to a word leaves the play as it is. Within a chapter it leads the reader on, not the frame.
-document.head.append(Object.assign(document.createElement('base'), { target: isEmbedded ? '_top' : '_blank' }))
+document.head.append(
+  Object.assign(document.createElement('base'), { target: isEmbedded ? '_top' : '_blank' }),
+)
 try {
   // The choice that was made on the site's other pages.
   dataset['theme'] = localStorage.getItem('theme') ?? ''

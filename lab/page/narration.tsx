@@ -38,11 +38,20 @@ export function Narration({ show, since, count, isPaused, seek }: NarrationProps
     <ol class="narration" ref={list} aria-label="What happens">
       {told.length === 0 && <li class="aside">Press Play, or › for the next event.</li>}
       {told.map((one, i) => (
-        <li key={`${count - told.length + i}`} class={`${one.kind}${i === told.length - 1 ? ' now' : ''}`}>
+        <li
+          key={`${count - told.length + i}`}
+          class={`${one.kind}${i === told.length - 1 ? ' now' : ''}`}
+        >
           {one.kind === 'table' ? (
             <pre>{plainTable(one.text)}</pre>
           ) : (
-            <Paragraph {...one} show={show} seek={seek} isLatest={one.at === latest} waits={isPaused && i === told.length - 1} />
+            <Paragraph
+              {...one}
+              show={show}
+              seek={seek}
+              isLatest={one.at === latest}
+              waits={isPaused && i === told.length - 1}
+            />
           )}
         </li>
       ))}
@@ -64,7 +73,13 @@ function Paragraph({ at, host, name, text, show, seek, waits, isLatest }: Paragr
   return (
     <>
       {/* It lies over the whole paragraph, and below the words and links that can be chosen themselves. */}
-      <button type="button" class="seek" tabIndex={-1} aria-label={`Go to: ${host} ${plain}`} onClick={() => seek(at)} />
+      <button
+        type="button"
+        class="seek"
+        tabIndex={-1}
+        aria-label={`Go to: ${host} ${plain}`}
+        onClick={() => seek(at)}
+      />
       <p>
         {host !== '' && <b>{host}</b>}
         {plain.startsWith(':') ? '' : ' '}

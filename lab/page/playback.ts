@@ -57,13 +57,25 @@ export class Playback {
     this.servers = reel.hosts.filter((host) => /^s\d+$/.test(host))
     this.clients = reel.hosts.filter((host) => !/^s\d+$/.test(host))
     const { packets, pictures, told, until } = reel
-    const beginnings = [...packets.map(({ sent }) => sent), ...told.map(({ at }) => at), ...turnsOf(pictures)]
-    const moments = [...beginnings, ...packets.flatMap(({ arrived, lost }) => arrived ?? lost ?? []), ...pictures.map(({ at }) => at)]
-    this.times = [...new Set([0, ...moments.filter((at) => at <= until), until])].toSorted((a, b) => a - b)
+    const beginnings = [
+      ...packets.map(({ sent }) => sent),
+      ...told.map(({ at }) => at),
+      ...turnsOf(pictures),
+    ]
+    const moments = [
+      ...beginnings,
+      ...packets.flatMap(({ arrived, lost }) => arrived ?? lost ?? []),
+      ...pictures.map(({ at }) => at),
+    ]
+    this.times = [...new Set([0, ...moments.filter((at) => at <= until), until])].toSorted(
+      (a, b) => a - b,
+    )
     this.beats = beatsOf(this.times)
     this.end = this.beats.at(-1) ?? 0
     this.start = this.beatAt(reel.opening)
-    this.stops = [...new Set(beginnings.map((at) => this.beatAt(at)))].filter((stop) => stop >= this.start).toSorted((a, b) => a - b)
+    this.stops = [...new Set(beginnings.map((at) => this.beatAt(at)))]
+      .filter((stop) => stop >= this.start)
+      .toSorted((a, b) => a - b)
     for (const view of viewsOf(pictures)) {
       const own = this.views.get(view.host)
       if (own === undefined) this.views.set(view.host, [view])
@@ -106,7 +118,9 @@ export class Playback {
    * client came, is told only to a reader who goes back to it.
    */
   toldSince(at: number): number {
-    const first = this.reel.endless ? this.flights.find(({ from }) => this.clients.includes(from)) : undefined
+    const first = this.reel.endless
+      ? this.flights.find(({ from }) => this.clients.includes(from))
+      : undefined
     return first !== undefined && at >= first.sent ? this.toldUpTo(first.sent) : 0
   }
 
@@ -145,14 +159,17 @@ export class Playback {
     // A table has nothing to watch: it is there to be read.
     if (reel.hosts.length === 0) return this.end
     const sale = reel.endless ? flights.find(({ name }) => name === 'create2') : undefined
-    return sale === undefined ? (flights[0]?.departure ?? 0) + 0.4 : Math.max(0, sale.departure - 0.1)
+    return sale === undefined
+      ? (flights[0]?.departure ?? 0) + 0.4
+      : Math.max(0, sale.departure - 0.1)
   }
 
   /** What is sent to a server that is down is not looked after for long. */
   private flightOf(packet: Packet): Flight {
     const departure = this.beatAt(packet.sent)
     const arrival = this.beatAt(packet.arrived ?? packet.lost ?? this.reel.until)
-    const isVain = packet.arrived === null && this.pictureOf(packet.to, packet.sent)?.role === 'down'
+    const isVain =
+      packet.arrived === null && this.pictureOf(packet.to, packet.sent)?.role === 'down'
     return { ...packet, departure, arrival: isVain ? Math.min(arrival, departure + VAIN) : arrival }
   }
 
@@ -189,7 +206,9 @@ function viewsOf(pictures: readonly ServerSnapshot[]): View[] {
     // A story may go on with another ensemble, whose logs are empty.
     if ([...lengths.values()].every((length) => length === 0)) committed.clear()
     if (serving) for (const zxid of log) if (zxid <= applied) committed.add(zxid)
-    const settled = serving ? applied : (log.findLast((zxid) => zxid <= durable && committed.has(zxid)) ?? 0n)
+    const settled = serving
+      ? applied
+      : (log.findLast((zxid) => zxid <= durable && committed.has(zxid)) ?? 0n)
     return { ...picture, settled }
   })
 }

@@ -19,7 +19,10 @@ export interface PromisesProps {
 /** What holds so far; of a promise that did not, what was promised and what happened. */
 export function Promises({ show, at, isBrief }: PromisesProps) {
   const broken = show.reel.broken.filter((one) => one.at <= at)
-  const kept = show.reel.live && !isBrief ? Object.entries(WATCHED).filter(([name]) => !broken.some(({ checker }) => checker === name)) : []
+  const kept =
+    show.reel.live && !isBrief
+      ? Object.entries(WATCHED).filter(([name]) => !broken.some(({ checker }) => checker === name))
+      : []
   return (
     <div class="promises">
       {broken.map(({ checker, sentence }) => (

@@ -29,7 +29,11 @@ export function questionsOf(show: Playback): Question[] {
     const next = show.reigns[i + 1]
     if (next === undefined || next.from <= reign.to) return []
     const times = { asked: reign.to, elected: electedAfter(show, reign, next), decided: next.from }
-    const questions = [...aboutProposals(show, reign, next), ...aboutCommitted(show, reign, next), aboutTheLeader(show, reign, next)]
+    const questions = [
+      ...aboutProposals(show, reign, next),
+      ...aboutCommitted(show, reign, next),
+      aboutTheLeader(show, reign, next),
+    ]
     return questions.map((question) => ({ ...question, ...times }))
   })
 }
@@ -46,11 +50,19 @@ function electedAfter(show: Playback, { to }: Reign, next: Reign): number {
 }
 
 function aboutTheLeader(show: Playback, { host, to }: Reign, next: Reign): Untimed {
-  const voters = picturesAt(show, to).filter((one) => one.role !== 'down' && one.role !== 'observing' && one.host !== host)
-  const choices = [...new Set([...voters.map((one) => one.host), next.host])].toSorted((a, b) => (a < b ? -1 : 1))
+  const voters = picturesAt(show, to).filter(
+    (one) => one.role !== 'down' && one.role !== 'observing' && one.host !== host,
+  )
+  const choices = [...new Set([...voters.map((one) => one.host), next.host])].toSorted((a, b) =>
+    a < b ? -1 : 1,
+  )
   const ends = picturesAt(show, votedFor(show, next))
     .filter((one) => choices.includes(one.host))
-    .map(({ host: name, log }) => (log.length === 0 ? `the log of ${name} was empty` : `the log of ${name} ended with ${numberOf(log.at(-1) ?? 0n)}`))
+    .map(({ host: name, log }) =>
+      log.length === 0
+        ? `the log of ${name} was empty`
+        : `the log of ${name} ended with ${numberOf(log.at(-1) ?? 0n)}`,
+    )
   return {
     text: `${host} is not the leader any more. Which server will lead next? The server whose log reaches furthest wins. If the logs are equal, the highest server number wins.`,
     title: 'Which server will lead next?',
@@ -72,13 +84,19 @@ function aboutProposals(show: Playback, reign: Reign, next: Reign): Untimed[] {
   const { host, to } = reign
   const before = picturesAt(show, to)
   const committed = lastCommitted(before)
-  const open = [...new Set(before.flatMap(({ log }) => log))].filter((zxid) => zxid > committed).toSorted((a, b) => (a < b ? -1 : 1))
+  const open = [...new Set(before.flatMap(({ log }) => log))]
+    .filter((zxid) => zxid > committed)
+    .toSorted((a, b) => (a < b ? -1 : 1))
   const heir = show.pictureOf(next.host, show.timeAt(next.from))
-  const voters = before.filter((one) => one.role !== 'observing' && !show.reel.observers.includes(one.host)).length
+  const voters = before.filter(
+    (one) => one.role !== 'observing' && !show.reel.observers.includes(one.host),
+  ).length
   return open.slice(0, 2).map((zxid) => {
     const holders = before.filter(({ log }) => log.includes(zxid)).map((one) => one.host)
     const isHeldByMost = 2 * holders.length > voters
-    const reason = isHeldByMost ? whyNotCommitted(show, reign, zxid, holders, voters) : 'That is not a majority, so the write was not committed.'
+    const reason = isHeldByMost
+      ? whyNotCommitted(show, reign, zxid, holders, voters)
+      : 'That is not a majority, so the write was not committed.'
     const survives = heir?.log.includes(zxid) === true
     const what = `${numberOf(zxid)} (${show.reel.transactions.get(zxid) ?? 'a transaction'})`
     return {
@@ -94,11 +112,21 @@ function aboutProposals(show: Playback, reign: Reign, next: Reign): Untimed[] {
 }
 
 /** Why a leader did not commit a write that most servers have in their logs. Not every scene shows its acknowledgements. */
-function whyNotCommitted({ flights }: Playback, { host, to }: Reign, zxid: bigint, holders: readonly string[], voters: number): string {
-  const acks = flights.filter((one) => one.name === 'ACK' && one.to === host && BigInt(one.fields?.['zxid'] ?? 0) === zxid)
-  const isHeard = (holder: string) => acks.some(({ from, arrived, arrival }) => from === holder && arrived !== null && arrival <= to)
+function whyNotCommitted(
+  { flights }: Playback,
+  { host, to }: Reign,
+  zxid: bigint,
+  holders: readonly string[],
+  voters: number,
+): string {
+  const acks = flights.filter(
+    (one) => one.name === 'ACK' && one.to === host && BigInt(one.fields?.['zxid'] ?? 0) === zxid,
+  )
+  const isHeard = (holder: string) =>
+    acks.some(({ from, arrived, arrival }) => from === holder && arrived !== null && arrival <= to)
   const unheard = holders.filter((holder) => holder !== host && !isHeard(holder))
-  if (acks.length === 0 || 2 * (holders.length - unheard.length) > voters) return 'But the leader was gone before it could commit the write.'
+  if (acks.length === 0 || 2 * (holders.length - unheard.length) > voters)
+    return 'But the leader was gone before it could commit the write.'
   const what = unheard.length === 1 ? 'acknowledgement' : 'acknowledgements'
   return `But the ${what} of ${listed(unheard)} never reached the leader, so the write was not committed.`
 }

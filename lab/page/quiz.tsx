@@ -32,10 +32,18 @@ export function Quiz({ show, clock, urged, onWait }: QuizProps) {
   const open = questions.find((one) => !given.has(one) && beat >= one.asked && beat < one.elected)
   const isOpen = open !== undefined
   // A verdict stays until the reader closes it, or the next question is asked.
-  const latest = Math.max(...questions.filter(({ asked }) => asked <= beat).map(({ asked }) => asked))
+  const latest = Math.max(
+    ...questions.filter(({ asked }) => asked <= beat).map(({ asked }) => asked),
+  )
   const decided = isOpen
     ? []
-    : questions.filter((one) => typeof given.get(one) === 'string' && beat >= one.decided && one.asked === latest && !closed.includes(one))
+    : questions.filter(
+        (one) =>
+          typeof given.get(one) === 'string' &&
+          beat >= one.decided &&
+          one.asked === latest &&
+          !closed.includes(one),
+      )
   const isDecided = decided.length > 0
   // Nobody may see the answer before the question.
   useEffect(() => {
@@ -71,7 +79,11 @@ export function Quiz({ show, clock, urged, onWait }: QuizProps) {
     }
     return (
       <fieldset class={urged > 0 ? 'quiz urged' : 'quiz'} ref={asking}>
-        <legend>{group.length > 1 ? `Question ${number} of ${group.length}: what do you think?` : 'What do you think?'}</legend>
+        <legend>
+          {group.length > 1
+            ? `Question ${number} of ${group.length}: what do you think?`
+            : 'What do you think?'}
+        </legend>
         {before && (
           <p class="hint">
             Your answer to question {number - 1}: {before}.
@@ -88,7 +100,11 @@ export function Quiz({ show, clock, urged, onWait }: QuizProps) {
             {left.length > 1 ? 'Skip all' : 'Skip'}
           </button>
         </p>
-        <p class="hint">{left.length > 1 ? 'The servers go on after the last question.' : 'Choose an answer, and the servers go on.'}</p>
+        <p class="hint">
+          {left.length > 1
+            ? 'The servers go on after the last question.'
+            : 'Choose an answer, and the servers go on.'}
+        </p>
       </fieldset>
     )
   }
@@ -98,13 +114,27 @@ export function Quiz({ show, clock, urged, onWait }: QuizProps) {
       {decided.map((one) => {
         const isRight = given.get(one) === one.answer
         return (
-          <div key={one.text} class={`quiz ${isRight ? 'right-answer' : 'wrong-answer'}`} role="status">
-            <button type="button" class="close" aria-label="Close" onClick={() => setClosed([...closed, one])}>
+          <div
+            key={one.text}
+            class={`quiz ${isRight ? 'right-answer' : 'wrong-answer'}`}
+            role="status"
+          >
+            <button
+              type="button"
+              class="close"
+              aria-label="Close"
+              onClick={() => setClosed([...closed, one])}
+            >
               ×
             </button>
             <p>{one.title}</p>
             <p>
-              <strong>{isRight ? `Right: ${one.answer}.` : `You said: ${given.get(one)}. What happened: ${one.answer}.`}</strong> {one.because}
+              <strong>
+                {isRight
+                  ? `Right: ${one.answer}.`
+                  : `You said: ${given.get(one)}. What happened: ${one.answer}.`}
+              </strong>{' '}
+              {one.because}
             </p>
           </div>
         )

@@ -40,8 +40,17 @@ const ARCS = [0, 12, -12, 24, -24, 36, -36, 48, -48, 60, -60, 75, -75, 90, -90]
 const [GAP, STEPS] = [3, 24]
 
 /** The way of a label from one host to another, on a stage of this width. */
-export function routeOf(from: string, to: string, label: Size, bodies: readonly Body[], width: number): Route {
-  const [own, others] = [from, to].map((host) => bodies.filter((body) => body.host === host)) as [Body[], Body[]]
+export function routeOf(
+  from: string,
+  to: string,
+  label: Size,
+  bodies: readonly Body[],
+  width: number,
+): Route {
+  const [own, others] = [from, to].map((host) => bodies.filter((body) => body.host === host)) as [
+    Body[],
+    Body[],
+  ]
   const [start, goal] = [own[0] as Body, others[0] as Body]
   let [best, least]: [Way, number] = [arc(start, goal, 0, label, width), Number.POSITIVE_INFINITY]
   for (const bend of ARCS) {
@@ -65,12 +74,20 @@ function arc(from: Point, to: Point, bend: number, label: Size, width: number): 
   return (part) => {
     const aside = LANE + bend * 4 * part * (1 - part)
     const x = from.x + dx * part - (dy / length) * aside
-    return { x: Math.min(width - edge, Math.max(edge, x)), y: from.y + dy * part + (dx / length) * aside }
+    return {
+      x: Math.min(width - edge, Math.max(edge, x)),
+      y: from.y + dy * part + (dx / length) * aside,
+    }
   }
 }
 
 /** The part of a way on which the label covers neither end of it. */
-function clearOf(way: Way, from: readonly Body[], to: readonly Body[], label: Size): [number, number] {
+function clearOf(
+  way: Way,
+  from: readonly Body[],
+  to: readonly Body[],
+  label: Size,
+): [number, number] {
   let [begin, end] = [0, 1]
   while (begin < 0.5 && coverage(way(begin), label, from) > 0) begin += 0.02
   while (end > 0.5 && coverage(way(end), label, to) > 0) end -= 0.02
@@ -83,7 +100,8 @@ function coverage({ x, y }: Point, { width, height }: Size, bodies: readonly Bod
   for (const body of bodies) {
     const across = body.across + width / 2 + GAP - Math.abs(x - body.x)
     const up = body.up + height / 2 + GAP - Math.abs(y - body.y)
-    if (across > 0 && up > 0) sum += Math.min(1, across / (2 * body.across)) * Math.min(1, up / (2 * body.up))
+    if (across > 0 && up > 0)
+      sum += Math.min(1, across / (2 * body.across)) * Math.min(1, up / (2 * body.up))
   }
   return sum
 }

@@ -4,7 +4,15 @@ import { useEffect, useState } from 'preact/hooks'
 import { addressOf, type Scene } from '../world/scene.ts'
 import { ask } from './world.ts'
 
-export function Share({ scene, at, until }: { readonly scene: Scene; readonly at: number; readonly until: number }) {
+export function Share({
+  scene,
+  at,
+  until,
+}: {
+  readonly scene: Scene
+  readonly at: number
+  readonly until: number
+}) {
   const [fingerprint, setFingerprint] = useState<string | null>(null)
   const [isCopied, setCopied] = useState(false)
   const address = addressOf(scene)
@@ -42,8 +50,13 @@ export function Share({ scene, at, until }: { readonly scene: Scene; readonly at
 /** A chapter's own run has a command of its own. */
 function commandOf(scene: Scene, until: number): string {
   const { play, seed, servers, variant, actions } = scene
-  if (!/^\d\d$/.test(play) || actions.length > 0 || SWAPPED.length > 0) return `${COMMAND} run '${addressOf(scene)}' --until ${Math.round(until)}`
+  if (!/^\d\d$/.test(play) || actions.length > 0 || SWAPPED.length > 0)
+    return `${COMMAND} run '${addressOf(scene)}' --until ${Math.round(until)}`
   const isNumber = /^\d+$/.test(variant)
-  const options = [isNumber ? ` ${variant}` : variant && ` --${variant}`, ` --seed ${seed}`, servers > 0 && ` --servers ${servers}`]
+  const options = [
+    isNumber ? ` ${variant}` : variant && ` --${variant}`,
+    ` --seed ${seed}`,
+    servers > 0 && ` --servers ${servers}`,
+  ]
   return `npm run chapter ${Number(play)} --${options.filter(Boolean).join('')}`
 }

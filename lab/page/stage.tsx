@@ -2,7 +2,15 @@
 import type { ServerSnapshot } from '../../src/simulator/index.ts'
 import { apart } from './avoid-overlap.ts'
 import { familyOf, labelOf, plainNumbers, roleOf } from './labels.ts'
-import { bodiesOf, CLIENT_HEIGHT, halfOf, heightOf, type Places, placesOf, radiusOf } from './layout.ts'
+import {
+  bodiesOf,
+  CLIENT_HEIGHT,
+  halfOf,
+  heightOf,
+  type Places,
+  placesOf,
+  radiusOf,
+} from './layout.ts'
 import type { Flight, Playback } from './playback.ts'
 import { isCalm } from './reveal.ts'
 import { type Point, type Route, routeOf } from './routes.ts'
@@ -38,15 +46,38 @@ export function Stage({ show, beat, width, choice, cuts, paused, isStill, choose
   const air = { show, beat, width, isStill, choose }
   const [behind, before] = messagesOf(show.flying(beat), air, places)
   return (
-    <svg class="stage" width={width} height={height} viewBox={`0 0 ${width} ${height}`} role="group" aria-label="The ensemble">
+    <svg
+      class="stage"
+      width={width}
+      height={height}
+      viewBox={`0 0 ${width} ${height}`}
+      role="group"
+      aria-label="The ensemble"
+    >
       <g class="ways">
         {pairsOf(show.servers).map(([a, b]) => (
-          <Way key={`${a}${b}`} {...{ a, b, places, cuts, choice, choose }} tie={tieOf(pictures.get(a), pictures.get(b))} />
+          <Way
+            key={`${a}${b}`}
+            {...{ a, b, places, cuts, choice, choose }}
+            tie={tieOf(pictures.get(a), pictures.get(b))}
+          />
         ))}
         {show.clients.map((client) => {
           const partner = places.get(show.partnerOf(client, beat) ?? '')
           const place = places.get(client)
-          return partner && place && <line key={client} class="way client" x1={place.x} y1={place.y} x2={partner.x} y2={partner.y} />
+          return (
+            partner &&
+            place && (
+              <line
+                key={client}
+                class="way client"
+                x1={place.x}
+                y1={place.y}
+                x2={partner.x}
+                y2={partner.y}
+              />
+            )
+          )
         })}
       </g>
       <g class="flights">{behind}</g>
@@ -68,7 +99,13 @@ export function Stage({ show, beat, width, choice, cuts, paused, isStill, choose
         const half = halfOf(client)
         return (
           <g key={client} class="client" transform={`translate(${x} ${y})`}>
-            <rect x={-half} y={-CLIENT_HEIGHT / 2} width={2 * half} height={CLIENT_HEIGHT} rx={CLIENT_HEIGHT / 2} />
+            <rect
+              x={-half}
+              y={-CLIENT_HEIGHT / 2}
+              width={2 * half}
+              height={CLIENT_HEIGHT}
+              rx={CLIENT_HEIGHT / 2}
+            />
             <text class="name" dy="0.35em">
               {client}
             </text>
@@ -83,7 +120,8 @@ export function Stage({ show, beat, width, choice, cuts, paused, isStill, choose
 /** What binds two servers: the broadcast of a leader, nothing while one of them is down, or the talk of equals. */
 function tieOf(one: ServerSnapshot | undefined, other: ServerSnapshot | undefined): string {
   if (one?.role === 'down' || other?.role === 'down') return ' idle'
-  const leads = (a: ServerSnapshot | undefined, b: ServerSnapshot | undefined) => a?.role === 'leading' && a.serving && b?.serving === true
+  const leads = (a: ServerSnapshot | undefined, b: ServerSnapshot | undefined) =>
+    a?.role === 'leading' && a.serving && b?.serving === true
   return leads(one, other) || leads(other, one) ? ' tied' : ''
 }
 
@@ -97,9 +135,15 @@ interface WayProps extends Pick<StageProps, 'cuts' | 'choice' | 'choose'> {
 function Way({ a, b, places, tie, cuts, choice, choose }: WayProps) {
   const [one, other] = [places.get(a) as Point, places.get(b) as Point]
   const line = { x1: one.x, y1: one.y, x2: other.x, y2: other.y }
-  const isChosen = choice?.kind === 'way' && [choice.from, choice.to].includes(a) && [choice.from, choice.to].includes(b)
+  const isChosen =
+    choice?.kind === 'way' &&
+    [choice.from, choice.to].includes(a) &&
+    [choice.from, choice.to].includes(b)
   const cut = (from: string, to: string) => cuts.has(`${from}>${to}`)
-  const mark = (from: Point, to: Point) => ({ x: from.x + (to.x - from.x) * 0.7, y: from.y + (to.y - from.y) * 0.7 })
+  const mark = (from: Point, to: Point) => ({
+    x: from.x + (to.x - from.x) * 0.7,
+    y: from.y + (to.y - from.y) * 0.7,
+  })
   return (
     <g class={`way${tie}${cut(a, b) || cut(b, a) ? ' cut' : ''}${isChosen ? ' chosen' : ''}`}>
       <line {...line} />
@@ -141,11 +185,22 @@ interface ServerProps {
   readonly choose: StageProps['choose']
 }
 
-function Server({ host, place, radius, picture, isExtra, isPaused, isChosen, choose }: ServerProps) {
+function Server({
+  host,
+  place,
+  radius,
+  picture,
+  isExtra,
+  isPaused,
+  isChosen,
+  choose,
+}: ServerProps) {
   const role = picture?.role ?? 'plain'
   const isSpare = isExtra && picture?.role === 'down' && picture.epochs.accepted === 0
-  const told = picture === undefined ? '' : isSpare ? 'extra server' : isPaused ? 'is paused' : roleOf(picture)
-  const epoch = picture === undefined || picture.epochs.current === 0 ? '' : `epoch ${picture.epochs.current}`
+  const told =
+    picture === undefined ? '' : isSpare ? 'extra server' : isPaused ? 'is paused' : roleOf(picture)
+  const epoch =
+    picture === undefined || picture.epochs.current === 0 ? '' : `epoch ${picture.epochs.current}`
   const choosing = () => choose({ kind: 'host', host })
   return (
     <g
@@ -190,12 +245,19 @@ function messagesOf(flights: readonly Flight[], air: Air, places: Places) {
     if (isHeld) waiting.set(way, count + 1)
     if (isHeld && count >= QUEUE) return []
     const route = routeFor(flight, air)
-    const label = { half: widthOf(labelOf(flight)) / 2, from: places.get(flight.from) as Point, to: places.get(flight.to) as Point }
+    const label = {
+      half: widthOf(labelOf(flight)) / 2,
+      from: places.get(flight.from) as Point,
+      to: places.get(flight.to) as Point,
+    }
     return { flight, isHeld, isBehind: route.isBehind, ...label, ...route.way(part) }
   })
   const points = apart(seen)
   return [true, false].map((layer) =>
-    seen.map(({ flight, isHeld, isBehind }, i) => isBehind === layer && messageOf(flight, points[i] as Point, isHeld, air)),
+    seen.map(
+      ({ flight, isHeld, isBehind }, i) =>
+        isBehind === layer && messageOf(flight, points[i] as Point, isHeld, air),
+    ),
   )
 }
 
@@ -214,7 +276,13 @@ function messageOf(flight: Flight, { x, y }: Point, isHeld: boolean, { isStill, 
       onClick={choosing}
       onKeyDown={onEnter(choosing)}
     >
-      <rect x={-width / 2} y={-LABEL_HEIGHT / 2} width={width} height={LABEL_HEIGHT} rx={LABEL_HEIGHT / 2} />
+      <rect
+        x={-width / 2}
+        y={-LABEL_HEIGHT / 2}
+        width={width}
+        height={LABEL_HEIGHT}
+        rx={LABEL_HEIGHT / 2}
+      />
       <text dy="0.34em">{label}</text>
     </g>
   )
@@ -241,10 +309,14 @@ function widthOf(label: string): number {
 }
 
 /** What takes long waits in the middle of its way, and for a reader who wants nothing to move every message does. */
-function progressOf({ departure, arrival, lost }: Flight, beat: number): { part: number; isHeld: boolean } {
+function progressOf(
+  { departure, arrival, lost }: Flight,
+  beat: number,
+): { part: number; isHeld: boolean } {
   if (isCalm()) return { part: 0.5, isHeld: lost !== null || arrival - departure >= 2.2 }
   const [gone, left] = [beat - departure, arrival - beat]
-  if (lost === null && arrival - departure < 2.2) return { part: gone / (arrival - departure), isHeld: false }
+  if (lost === null && arrival - departure < 2.2)
+    return { part: gone / (arrival - departure), isHeld: false }
   const part = left < 0.5 && lost === null ? 1 - left : Math.min(0.5, gone * 0.5)
   return { part, isHeld: part === 0.5 }
 }

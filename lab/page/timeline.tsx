@@ -15,17 +15,26 @@ export interface TimelineProps {
 
 export function Timeline({ show, beat, actions, isSecretive, seek }: TimelineProps) {
   const { reel, start, end } = show
-  const reigns = show.reigns.filter(({ to }) => to > start).map((reign) => ({ ...reign, from: Math.max(start, reign.from) }))
+  const reigns = show.reigns
+    .filter(({ to }) => to > start)
+    .map((reign) => ({ ...reign, from: Math.max(start, reign.from) }))
   const part = (length: number) => `${((100 * length) / (end - start || 1)).toFixed(3)}%`
   const share = (one: number) => part(one - start)
   const place = (at: number) => ({ left: share(show.beatAt(at)) })
   const at = show.timeAt(beat)
   const seen = useRef({ show, beat })
-  seen.current = { show, beat: seen.current.show === show ? Math.max(seen.current.beat, beat) : beat }
+  seen.current = {
+    show,
+    beat: seen.current.show === show ? Math.max(seen.current.beat, beat) : beat,
+  }
   const leaders = useMemo(
     () =>
       reigns.map(({ host, epoch, from, to }) => (
-        <span key={`${host}${epoch}${from}`} class={`reign r${epoch % 4}`} style={{ left: share(from), width: part(to - from) }} />
+        <span
+          key={`${host}${epoch}${from}`}
+          class={`reign r${epoch % 4}`}
+          style={{ left: share(from), width: part(to - from) }}
+        />
       )),
     [show],
   )
@@ -35,10 +44,20 @@ export function Timeline({ show, beat, actions, isSecretive, seek }: TimelinePro
         {reel.told
           .filter(({ kind }) => kind === 'heading' || kind === 'fault')
           .map((told) => (
-            <i key={`${told.at} ${told.text}`} class={told.kind} style={place(told.at)} title={told.text} />
+            <i
+              key={`${told.at} ${told.text}`}
+              class={told.kind}
+              style={place(told.at)}
+              title={told.text}
+            />
           ))}
         {actions.map((action) => (
-          <i key={formatAction(action)} class="action" style={place(action.at)} title={formatAction(action)} />
+          <i
+            key={formatAction(action)}
+            class="action"
+            style={place(action.at)}
+            title={formatAction(action)}
+          />
         ))}
         {reel.broken.map((broken) => (
           <i key={broken.checker} class="broken" style={place(broken.at)} title={broken.sentence} />

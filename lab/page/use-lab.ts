@@ -40,12 +40,21 @@ export function useLab(): Lab {
   const clock = useClock((from, to) => (take === undefined ? from : stopWithin(take, from, to)))
 
   /** Plays a scene and puts it in this place. `moment` finds where one looks in. */
-  const load = async (scene: Scene, until: number, place: number, moment: (show: Playback) => number): Promise<Playback | null> => {
+  const load = async (
+    scene: Scene,
+    until: number,
+    place: number,
+    moment: (show: Playback) => number,
+  ): Promise<Playback | null> => {
     setBusy(true)
     try {
       const reel = await ask<'reel'>({ kind: 'reel', address: addressOf(scene), until })
       const show = new Playback(reel)
-      setTakes((before) => [...before.slice(0, place), { scene, show, until: reel.until }, ...before.slice(place + 1)])
+      setTakes((before) => [
+        ...before.slice(0, place),
+        { scene, show, until: reel.until },
+        ...before.slice(place + 1),
+      ])
       setNumber(place)
       clock.seek(moment(show))
       history.replaceState(null, '', `?${addressOf(scene)}${keptParts()}`)
@@ -63,7 +72,9 @@ export function useLab(): Lab {
     setTakes([])
     setError(null)
     // A scene that cannot be played is replaced by the usual one, beside which stands what was wrong.
-    const show = (await load(scene, from + PORTION, 0, moment)) ?? (scene === OPENING ? null : await load(OPENING, PORTION, 0, openingOf))
+    const show =
+      (await load(scene, from + PORTION, 0, moment)) ??
+      (scene === OPENING ? null : await load(OPENING, PORTION, 0, openingOf))
     // Where there is something to read first, the reader begins.
     if (show?.reel.pauses.length === 0 && !isStill()) clock.play(true)
   }
@@ -75,7 +86,12 @@ export function useLab(): Lab {
     const actions = deeds.map((deed) => ({ at: now, ...deed }) as Scene['actions'][number])
     const next = withActions(take.scene, actions)
     const at = Math.min(now, actions[0]?.at ?? now)
-    const done = await load(next.scene, Math.max(take.until, at + PORTION), next.forks ? takes.length : number, (show) => show.beatAt(at))
+    const done = await load(
+      next.scene,
+      Math.max(take.until, at + PORTION),
+      next.forks ? takes.length : number,
+      (show) => show.beatAt(at),
+    )
     if (done !== null && !isStill()) clock.play(true)
   }
 
@@ -113,7 +129,9 @@ export function useLab(): Lab {
   useEffect(() => {
     if (take === undefined || !isShort || isBusy) return
     const at = take.show.timeAt(clock.current())
-    void load(take.scene, take.until + PORTION, number, (show) => Math.max(show.beatAt(at), clock.current()))
+    void load(take.scene, take.until + PORTION, number, (show) =>
+      Math.max(show.beatAt(at), clock.current()),
+    )
   }, [isShort, isBusy])
 
   return { takes, number, clock, isBusy, error, open, act, undo, compare }
@@ -151,7 +169,9 @@ function openingOf({ opening }: Playback): number {
 
 /** Where the show stops by itself: at a broken promise, where there is something to read, and at the end. */
 function stopWithin({ show }: Branch, from: number, to: number): number | null {
-  const stops = [...show.reel.broken.map(({ at }) => at), ...show.reel.pauses].map((at) => show.beatAt(at))
+  const stops = [...show.reel.broken.map(({ at }) => at), ...show.reel.pauses].map((at) =>
+    show.beatAt(at),
+  )
   const next = stops.filter((beat) => beat > from && beat <= to)
   if (next.length > 0) return Math.min(...next)
   if (to < show.end) return null

@@ -6,32 +6,42 @@ const MEANINGS: Readonly<Record<string, string>> = {
   epoch: 'Epoch: the time of one leader. Each new leader begins a new epoch.',
   round: 'Round: the number of an election. In each new election a server counts one further.',
   quorum: 'Quorum: enough servers to decide, usually more than half of those that have a vote.',
-  session: 'Session: what connects a client with the ensemble. It survives a broken connection and a change of server.',
+  session:
+    'Session: what connects a client with the ensemble. It survives a broken connection and a change of server.',
   diff: 'DIFF: the leader sends a server only the transactions that the server misses.',
   trunc: 'TRUNC: the leader has a server cut off the end of its log.',
   snap: 'SNAP: the leader sends a server a copy of its whole database.',
-  newleader: 'NEWLEADER: the leader has sent its whole history. The server writes it to disk and acknowledges that.',
+  newleader:
+    'NEWLEADER: the leader has sent its whole history. The server writes it to disk and acknowledges that.',
   uptodate: 'UPTODATE: the leader tells a server that it may serve clients now.',
 }
 
 /** The phases of a server and the names of messages: only in capitals, for most of them are also plain English. */
 const CAPITALS: Readonly<Record<string, string>> = {
-  LOOKING: 'LOOKING: the server has no leader. It tells the others which server it would follow, until a quorum agrees.',
+  LOOKING:
+    'LOOKING: the server has no leader. It tells the others which server it would follow, until a quorum agrees.',
   LEADING: 'LEADING: the server has won the election. It puts all writes into one order.',
   FOLLOWING: 'FOLLOWING: the server has a leader, and writes what the leader proposes.',
   OBSERVING: 'OBSERVING: the server has a leader and learns every write, but has no vote.',
-  DISCOVERY: 'Discovery, the first phase after an election: the leader finds a quorum of followers and agrees with them on a new epoch.',
-  SYNCHRONIZATION: 'Synchronization, the second phase: the leader gives its followers its own history, so that all logs are equal.',
-  BROADCAST: 'Broadcast, the third phase and the usual one: the leader proposes each write, and commits it when a quorum has it on disk.',
+  DISCOVERY:
+    'Discovery, the first phase after an election: the leader finds a quorum of followers and agrees with them on a new epoch.',
+  SYNCHRONIZATION:
+    'Synchronization, the second phase: the leader gives its followers its own history, so that all logs are equal.',
+  BROADCAST:
+    'Broadcast, the third phase and the usual one: the leader proposes each write, and commits it when a quorum has it on disk.',
   PROPOSAL: 'PROPOSAL: the leader sends a write to a server, which has to write it to its disk.',
   ACK: 'ACK: a server tells the leader that it has written something to its disk.',
   COMMIT: 'COMMIT: a quorum has the write on disk. Now each server carries it out.',
   INFORM: 'INFORM: the leader sends a committed write to an observer.',
   REQUEST: 'REQUEST: a server passes a client’s write on to the leader.',
-  FOLLOWERINFO: 'FOLLOWERINFO: a server wants to follow this leader. It tells the highest epoch that it has promised.',
-  OBSERVERINFO: 'OBSERVERINFO: a server wants to observe this leader. It tells the highest epoch that it has promised.',
-  LEADERINFO: 'LEADERINFO: the leader proposes a new epoch, higher than all that the servers have promised.',
-  ACKEPOCH: 'ACKEPOCH: a server promises to follow no leader of an earlier epoch, and tells how far its log reaches.',
+  FOLLOWERINFO:
+    'FOLLOWERINFO: a server wants to follow this leader. It tells the highest epoch that it has promised.',
+  OBSERVERINFO:
+    'OBSERVERINFO: a server wants to observe this leader. It tells the highest epoch that it has promised.',
+  LEADERINFO:
+    'LEADERINFO: the leader proposes a new epoch, higher than all that the servers have promised.',
+  ACKEPOCH:
+    'ACKEPOCH: a server promises to follow no leader of an earlier epoch, and tells how far its log reaches.',
   VOTE: 'VOTE: a server tells another one which server it would follow.',
 }
 
@@ -50,7 +60,13 @@ export function meaningOf(name: string): string | undefined {
 /**
  * A text in which each of these words tells its meaning: to the mouse, to a finger and to the keyboard, unless its `tabIndex` is -1.
  */
-export function Words({ text, tabIndex = 0 }: { readonly text: string; readonly tabIndex?: number }) {
+export function Words({
+  text,
+  tabIndex = 0,
+}: {
+  readonly text: string
+  readonly tabIndex?: number
+}) {
   // What was split off by the pattern stands at the odd places.
   const parts = text.split(WORD)
   return (
@@ -62,7 +78,9 @@ export function Words({ text, tabIndex = 0 }: { readonly text: string; readonly 
           const [before, after] = [/\S*$/.exec(parts[i - 1] ?? ''), /^\S*/.exec(parts[i + 1] ?? '')]
           return (
             <span key={`${i} ${part}`} class="whole">
-              {meaningAt(parts, i - 2) !== undefined && !/\s/.test(parts[i - 1] ?? '') ? '' : before}
+              {meaningAt(parts, i - 2) !== undefined && !/\s/.test(parts[i - 1] ?? '')
+                ? ''
+                : before}
               <Word word={part} meaning={meaning} tabIndex={tabIndex} />
               {after}
             </span>
@@ -78,10 +96,20 @@ export function Words({ text, tabIndex = 0 }: { readonly text: string; readonly 
 /** The meaning of one part of a text that was split; undefined for plain text. */
 function meaningAt(parts: readonly string[], i: number): string | undefined {
   const part = parts[i]
-  return i % 2 === 0 || part === undefined ? undefined : (CAPITALS[part] ?? MEANINGS[part.toLowerCase()])
+  return i % 2 === 0 || part === undefined
+    ? undefined
+    : (CAPITALS[part] ?? MEANINGS[part.toLowerCase()])
 }
 
-function Word({ word, meaning, tabIndex }: { readonly word: string; readonly meaning: string; readonly tabIndex: number }) {
+function Word({
+  word,
+  meaning,
+  tabIndex,
+}: {
+  readonly word: string
+  readonly meaning: string
+  readonly tabIndex: number
+}) {
   const id = useId()
   const bubble = useRef<HTMLSpanElement>(null)
   // A mouse has only to point at the word. Its click must not close what it has just opened.

@@ -1,7 +1,10 @@
 /** The way to the worker in which the world lives. */
 import type { Answers, Question, Reply } from '../world/worker.ts'
 
-type Waiting = { readonly resolve: (answer: never) => void; readonly reject: (error: Error) => void }
+type Waiting = {
+  readonly resolve: (answer: never) => void
+  readonly reject: (error: Error) => void
+}
 
 /** A run that is not played after so long, in ms, will never be: servers with a mistake in them may talk for ever. */
 const PATIENCE = 60_000
@@ -11,7 +14,9 @@ const waiting = new Map<number, Waiting>()
 let asked = 0
 
 /** Asks the world something. Rejects with a sentence for the reader. */
-export function ask<Kind extends Question['kind']>(question: Extract<Question, { kind: Kind }>): Promise<Answers[Kind]> {
+export function ask<Kind extends Question['kind']>(
+  question: Extract<Question, { kind: Kind }>,
+): Promise<Answers[Kind]> {
   const id = ++asked
   const answer = new Promise<Answers[Kind]>((resolve, reject) => {
     waiting.set(id, { resolve, reject })
@@ -37,6 +42,9 @@ function giveUp(id: number): void {
   if (!waiting.has(id)) return
   worker.terminate()
   worker = newWorker()
-  for (const one of waiting.values()) one.reject(new Error(`This run does not come to an end: it was stopped after ${PATIENCE / 1000} s.`))
+  for (const one of waiting.values())
+    one.reject(
+      new Error(`This run does not come to an end: it was stopped after ${PATIENCE / 1000} s.`),
+    )
   waiting.clear()
 }

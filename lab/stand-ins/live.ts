@@ -13,13 +13,15 @@ export const readsFromMemory = inATerminal({
   number: 21,
   claim: 'Reads are fast because files are mapped into memory',
   verdict: 'false',
-  truth: 'Each server keeps all znodes in memory, as objects, so it does not need its files to answer a read.',
+  truth:
+    'Each server keeps all znodes in memory, as objects, so it does not need its files to answer a read.',
 })
 export const fiveServers = inATerminal({
   number: 27,
   claim: 'An ensemble needs only server.N lines and myid files',
   verdict: 'true',
-  truth: 'To set up an ensemble, you need only a server.N line for each server, and a myid file on each server.',
+  truth:
+    'To set up an ensemble, you need only a server.N line for each server, and a myid file on each server.',
 })
 export const confidential = inATerminal({
   number: 24,

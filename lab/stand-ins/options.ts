@@ -12,6 +12,14 @@ export function chapterOptions(
   endings: Readonly<Record<string, string>> = {},
   counts: readonly number[] = [3, 5],
 ): ChapterOptions {
-  const usual = { seed: 1n, view: 'story', answer: null, colours: false, variants: new Set<string>(), argument: null, broken: null } as const
+  const usual = {
+    seed: 1n,
+    view: 'story',
+    answer: null,
+    colours: false,
+    variants: new Set<string>(),
+    argument: null,
+    broken: null,
+  } as const
   return { chapter, servers: counts[0] ?? 0, ...usual, endings, counts }
 }

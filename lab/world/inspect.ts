@@ -5,7 +5,11 @@ import { record } from './record.ts'
 import type { Scene } from './scene.ts'
 
 export interface Inspection {
-  readonly tree: readonly { readonly path: string; readonly data: string; readonly ephemeral: boolean }[]
+  readonly tree: readonly {
+    readonly path: string
+    readonly data: string
+    readonly ephemeral: boolean
+  }[]
   readonly sessions: readonly { readonly id: string; readonly timeout: number }[]
   readonly watches: readonly { readonly path: string; readonly sessions: readonly string[] }[]
   readonly disk: readonly { readonly name: string; readonly size: number }[]
@@ -24,7 +28,9 @@ export async function inspect(scene: Scene, at: number, host: string): Promise<I
   return {
     tree: treeOf(server),
     sessions: lists.globalSessions().map(([id, timeout]) => ({ id: formatId(id), timeout })),
-    watches: lists.watches().byPath.map(([path, sessions]) => ({ path, sessions: sessions.map(formatId) })),
+    watches: lists
+      .watches()
+      .byPath.map(([path, sessions]) => ({ path, sessions: sessions.map(formatId) })),
     disk,
   }
 }
@@ -33,10 +39,18 @@ export async function inspect(scene: Scene, at: number, host: string): Promise<I
 function treeOf({ database }: Peer): Inspection['tree'] {
   const found: Inspection['tree'][number][] = []
   const cursor = database.tree.cursor()
-  for (let node = cursor.next(); node !== undefined && found.length < ZNODES; node = cursor.next()) {
+  for (
+    let node = cursor.next();
+    node !== undefined && found.length < ZNODES;
+    node = cursor.next()
+  ) {
     const { path, data, stat } = node
     if (path === '' || path.startsWith('/zookeeper')) continue
-    found.push({ path, data: fromUtf8(data ?? new Uint8Array(0)), ephemeral: stat.ephemeralOwner !== 0n })
+    found.push({
+      path,
+      data: fromUtf8(data ?? new Uint8Array(0)),
+      ephemeral: stat.ephemeralOwner !== 0n,
+    })
   }
   return found
 }

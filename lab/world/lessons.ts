@@ -25,9 +25,14 @@ export const LESSONS: readonly Lesson[] = [
   {
     play: 'agreed',
     title: 'How is a write agreed on?',
-    about: 'a write is committed when a majority of the servers has it on disk. Only then is the client told that the write is done.',
+    about:
+      'a write is committed when a majority of the servers has it on disk. Only then is the client told that the write is done.',
     // The theatre has its session before the lesson begins: what happens first is a sale.
-    script: ['600 list theatre /', '1000 create theatre /seat-1 Ada', '1200 create theatre /seat-2 Ben'].map(parseAction),
+    script: [
+      '600 list theatre /',
+      '1000 create theatre /seat-1 Ada',
+      '1200 create theatre /seat-2 Ben',
+    ].map(parseAction),
     remarks: [
       [
         999,
@@ -37,7 +42,10 @@ export const LESSONS: readonly Lesson[] = [
         1150,
         'The leader and one other server had the write on disk. Two of three are a majority (a quorum), so the leader committed the write, and the theatre was told. The leader did not wait for the third server. Now the theatre sells seat 2.',
       ],
-      [1400, 'What happens to a write if the leader dies before a majority has it? You see that in the next scene.'],
+      [
+        1400,
+        'What happens to a write if the leader dies before a majority has it? You see that in the next scene.',
+      ],
     ],
     until: 1410,
   },
@@ -49,17 +57,34 @@ export const LESSONS: readonly Lesson[] = [
     script: [
       '1000 create theatre /seat-1 Ada',
       ...['1200 cut s3 s1', '1200 cut s3 s2', '1210 create theatre /seat-2 Ben', '1300 power s3'],
-      ...['5600 create theatre /seat-2 Cleo', '5790 mend s3 s1', '5790 mend s3 s2', '5800 start s3'],
+      ...[
+        '5600 create theatre /seat-2 Cleo',
+        '5790 mend s3 s1',
+        '5790 mend s3 s2',
+        '5800 start s3',
+      ],
     ].map(parseAction),
     remarks: [
       [
         1200,
         'Seat 1 is sold to Ada. Now the network fails in one direction: nothing that the leader s3 sends arrives any more. No server has noticed yet.',
       ],
-      [1210, 'The theatre tries to sell seat 2 to Ben. The leader will write the sale into its own log, but cannot send it to the other servers.'],
-      [1300, 'Now s3 loses power. Seat 2 is on one disk of three, which is not a majority. The theatre was never told that the seat is sold.'],
-      [5600, 'The other two servers go on without s3. Seat 2 is still free, so the theatre sells it to Cleo.'],
-      [5800, 'The network works again, and s3 comes back. Its log has a sale that no other server knows.'],
+      [
+        1210,
+        'The theatre tries to sell seat 2 to Ben. The leader will write the sale into its own log, but cannot send it to the other servers.',
+      ],
+      [
+        1300,
+        'Now s3 loses power. Seat 2 is on one disk of three, which is not a majority. The theatre was never told that the seat is sold.',
+      ],
+      [
+        5600,
+        'The other two servers go on without s3. Seat 2 is still free, so the theatre sells it to Cleo.',
+      ],
+      [
+        5800,
+        'The network works again, and s3 comes back. Its log has a sale that no other server knows.',
+      ],
       [
         7900,
         's3 has to take over the history of the new leader, in which Ben’s sale is missing. So the uncommitted write has vanished. If one of the other servers had known the write, the write could have survived.',
@@ -74,14 +99,22 @@ export const LESSONS: readonly Lesson[] = [
       'a committed write cannot vanish. A majority elects the next leader, and any two majorities share a server. So at least one voter has the write.',
     script: [
       '1000 create theatre /seat-1 Ada',
-      ...['1200 cut s3 s1', '1210 create theatre /seat-2 Ben', '1300 power s3', '5600 read theatre /seat-2'],
+      ...[
+        '1200 cut s3 s1',
+        '1210 create theatre /seat-2 Ben',
+        '1300 power s3',
+        '5600 read theatre /seat-2',
+      ],
     ].map(parseAction),
     remarks: [
       [
         1200,
         'Seat 1 is sold to Ada. Now the network fails in one place: nothing that the leader s3 sends to s1 arrives any more. Messages from s3 to s2 still arrive.',
       ],
-      [1210, 'The theatre tries to sell seat 2 to Ben. The leader’s proposal reaches s2, but not s1. Is that enough for a commit?'],
+      [
+        1210,
+        'The theatre tries to sell seat 2 to Ben. The leader’s proposal reaches s2, but not s1. Is that enough for a commit?',
+      ],
       [
         1300,
         'It was enough: s3 and s2 had the sale on disk, and two of three are a majority. The theatre was told that seat 2 is sold. Now the leader loses power. Of the two servers that are left, s1 has never heard of the sale.',

@@ -1,6 +1,12 @@
 /** Plays a scene from its seed and records it: a chapter's story, an exhibit of the museum, or the stage of one's own. */
 import { traceHook } from '../../chapters/support/trace-hook.ts'
-import { type Millis, type TraceRecord, traceHeaderToJson, traceRecordToJson, type Zxid } from '../../src/kernel/index.ts'
+import {
+  type Millis,
+  type TraceRecord,
+  traceHeaderToJson,
+  traceRecordToJson,
+  type Zxid,
+} from '../../src/kernel/index.ts'
 import { createPeer } from '../../src/peer/index.ts'
 import {
   type Action,
@@ -67,13 +73,24 @@ export interface Recorded {
   readonly recorder: Recorder
 }
 
-type Offer = Pick<RunData, 'hosts' | 'endless' | 'endings' | 'counts' | 'about'> & Partial<Pick<RunData, 'opening' | 'observers' | 'pauses'>>
+type Offer = Pick<RunData, 'hosts' | 'endless' | 'endings' | 'counts' | 'about'> &
+  Partial<Pick<RunData, 'opening' | 'observers' | 'pauses'>>
 
 /** Packets that only keep something alive. */
 const UNTOLD = new Set(['PING', 'ping', 'INITIAL'])
 /** What machines say of themselves on a stage without a director. */
 const NOTES = new Set([
-  ...['recovered', 'elected', 'discovery', 'epoch-proposed', 'epoch-accepted', 'epoch-known', 'learner-ahead', 'overtaken', 'histories-checked'],
+  ...[
+    'recovered',
+    'elected',
+    'discovery',
+    'epoch-proposed',
+    'epoch-accepted',
+    'epoch-known',
+    'learner-ahead',
+    'overtaken',
+    'histories-checked',
+  ],
   ...[
     'sync-decided',
     'trunc-received',
@@ -143,7 +160,12 @@ async function recordChapter(scene: Scene, until: Millis, halt?: Millis): Promis
   if (found === undefined) throw new AddressError(`play=${scene.play}: this chapter plays nothing`)
   const { chapter, options } = found
   const { endings, counts } = options
-  const chosen = { ...options, seed: scene.seed, servers: scene.servers || options.servers, ...endingOf(scene) }
+  const chosen = {
+    ...options,
+    seed: scene.seed,
+    servers: scene.servers || options.servers,
+    ...endingOf(scene),
+  }
   const telling = chapter.telling(chosen)
   const recorder = new Recorder(telling, scene.actions, allCheckers, halt)
   traceHook.by = recorder
@@ -156,18 +178,31 @@ async function recordChapter(scene: Scene, until: Millis, halt?: Millis): Promis
   }
   // A chapter that only counts names no hosts: then its ensemble is on the stage.
   const { members = [] } = recorder.stead?.ensemble ?? {}
-  const [hosts, tells] = telling.hosts.length > 0 ? [telling.hosts, telling.tells] : [members.map(({ name }) => name), isTold]
-  return { recorder, reel: reelOf(recorder, tells, { hosts, endless: false, endings, counts, about: '' }) }
+  const [hosts, tells] =
+    telling.hosts.length > 0
+      ? [telling.hosts, telling.tells]
+      : [members.map(({ name }) => name), isTold]
+  return {
+    recorder,
+    reel: reelOf(recorder, tells, { hosts, endless: false, endings, counts, about: '' }),
+  }
 }
 
 /** A number names something that the chapter has many of, a word another ending. */
 function endingOf({ variant }: Scene): Pick<ChapterOptions, 'argument' | 'variants'> {
   const isNumber = /^\d+$/.test(variant)
-  return { argument: isNumber ? variant : null, variants: new Set(isNumber || variant === '' ? [] : [variant]) }
+  return {
+    argument: isNumber ? variant : null,
+    variants: new Set(isNumber || variant === '' ? [] : [variant]),
+  }
 }
 
 /** Lets a director work until the reader takes over. */
-async function directed<T>(recorder: Recorder, until: Millis, direct: () => T | Promise<T>): Promise<T | null> {
+async function directed<T>(
+  recorder: Recorder,
+  until: Millis,
+  direct: () => T | Promise<T>,
+): Promise<T | null> {
   try {
     return await direct()
   } catch (error) {
@@ -177,22 +212,43 @@ async function directed<T>(recorder: Recorder, until: Millis, direct: () => T | 
   }
 }
 
-async function recordExhibit(exhibit: Exhibit, scene: Scene, until: Millis, halt?: Millis): Promise<Recorded> {
-  const { default: found } = (await import('../../test/museum/found.json')) as { default: Readonly<Record<string, Finding>> }
+async function recordExhibit(
+  exhibit: Exhibit,
+  scene: Scene,
+  until: Millis,
+  halt?: Millis,
+): Promise<Recorded> {
+  const { default: found } = (await import('../../test/museum/found.json')) as {
+    default: Readonly<Record<string, Finding>>
+  }
   const finding = found[exhibit.name]
-  if (finding === undefined) throw new AddressError(`play=${scene.play}: the museum does not know a run that shows this bug`)
+  if (finding === undefined)
+    throw new AddressError(`play=${scene.play}: the museum does not know a run that shows this bug`)
   const { clients, pace, duration, faults } = finding.small
   const options = { ...searchOptions(exhibit, BigInt(finding.seed)), clients, pace, duration }
   const createServer = scene.variant === 'right' ? createPeer : withBug(exhibit)
   const ticket = exhibit.ticket === null ? '' : ` It happened to ZooKeeper: ${exhibit.ticket}.`
   const about = `${exhibit.story}${ticket}`
-  return recordRun({ options, createServer, faults, endings: { right: 'the right server' }, about }, scene, until, halt)
+  return recordRun(
+    { options, createServer, faults, endings: { right: 'the right server' }, about },
+    scene,
+    until,
+    halt,
+  )
 }
 
 /** A few seconds in which everything that can go wrong does; the seed draws the world too. */
 function recordStorm(scene: Scene, until: Millis, halt?: Millis): Promise<Recorded> {
-  const options = variedOptions(scene.seed, { duration: 5000, faults: { kinds: FAULT_KINDS, interval: 1000 } })
-  return recordRun({ options, createServer: createPeer, endings: {}, about: '' }, scene, until, halt)
+  const options = variedOptions(scene.seed, {
+    duration: 5000,
+    faults: { kinds: FAULT_KINDS, interval: 1000 },
+  })
+  return recordRun(
+    { options, createServer: createPeer, endings: {}, about: '' },
+    scene,
+    until,
+    halt,
+  )
 }
 
 /** A run of the simulator from its start to the verdicts. */
@@ -203,32 +259,59 @@ interface Run extends Pick<RunData, 'endings' | 'about'> {
   readonly faults?: readonly Fault[]
 }
 
-async function recordRun({ options, createServer, faults, endings, about }: Run, scene: Scene, until: Millis, halt?: Millis): Promise<Recorded> {
+async function recordRun(
+  { options, createServer, faults, endings, about }: Run,
+  scene: Scene,
+  until: Millis,
+  halt?: Millis,
+): Promise<Recorded> {
   const recorder = new Recorder({ notes: NOTES }, scene.actions, allCheckers, halt)
-  const onOpen = (ensemble: Ensemble) => recorder.opened(recorder, ensemble, 0, (at) => ensemble.world.runUntil(at))
+  const onOpen = (ensemble: Ensemble) =>
+    recorder.opened(recorder, ensemble, 0, (at) => ensemble.world.runUntil(at))
   const onStep = (step: TraceRecord) => recorder.recorded(recorder, step, traceRecordToJson(step))
-  const result = await directed(recorder, until, () => runEnsemble(options, createServer, { ...(faults && { faults }), onOpen, onStep }))
+  const result = await directed(recorder, until, () =>
+    runEnsemble(options, createServer, { ...(faults && { faults }), onOpen, onStep }),
+  )
   for (const { checker, outcome, sentence, evidence } of result?.verdicts ?? []) {
-    if (outcome !== 'violated' || recorder.camera.broken.some((one) => one.checker === checker)) continue
+    if (outcome !== 'violated' || recorder.camera.broken.some((one) => one.checker === checker))
+      continue
     recorder.camera.broken.push({ at: recorder.now, checker, sentence, evidence })
   }
-  for (const fault of result?.faults ?? faults ?? []) recorder.told.push({ at: fault.at, kind: 'fault', host: '', name: '', text: tellFault(fault) })
+  for (const fault of result?.faults ?? faults ?? [])
+    recorder.told.push({ at: fault.at, kind: 'fault', host: '', name: '', text: tellFault(fault) })
   recorder.told.sort((a, b) => a.at - b.at)
   recorder.lines.unshift(traceHeaderToJson(options.seed, { ...options }))
-  const hosts = [...namesOf('c', options.clients), ...namesOf('s', options.servers + options.observers)]
-  return { recorder, reel: reelOf(recorder, isTold, { hosts, endless: false, endings, counts: [], about }) }
+  const hosts = [
+    ...namesOf('c', options.clients),
+    ...namesOf('s', options.servers + options.observers),
+  ]
+  return {
+    recorder,
+    reel: reelOf(recorder, isTold, { hosts, endless: false, endings, counts: [], about }),
+  }
 }
 
 /** A stage of one's own: the theatre sells, and the reader does what he or she likes. */
 function recordEnsemble(scene: Scene, until: Millis, halt?: Millis): Promise<Recorded> {
   const last = scene.actions.at(-1)
   const end = halt ?? Math.max(until, last === undefined ? 0 : last.at + AFTERMATH)
-  const stage = { servers: scene.servers || 5, observers: 1, notes: NOTES, endless: true, counts: [5, 3, 7] }
+  const stage = {
+    servers: scene.servers || 5,
+    observers: 1,
+    notes: NOTES,
+    endless: true,
+    counts: [5, 3, 7],
+  }
   return recordStage(stage, salesUntil(end), scene, end)
 }
 
 /** A lesson goes as it is written, until the reader interferes. */
-async function recordLesson({ script, remarks, until: ends }: Lesson, scene: Scene, until: Millis, halt?: Millis): Promise<Recorded> {
+async function recordLesson(
+  { script, remarks, until: ends }: Lesson,
+  scene: Scene,
+  until: Millis,
+  halt?: Millis,
+): Promise<Recorded> {
   const [first] = scene.actions
   const last = scene.actions.at(-1)
   const end = halt ?? (last === undefined ? ends : Math.max(until, last.at + AFTERMATH))
@@ -247,12 +330,15 @@ async function recordLesson({ script, remarks, until: ends }: Lesson, scene: Sce
   const { told } = recorded.recorder
   // How the servers came to be there is another story.
   told.splice(0, told.filter(({ at }) => at < (remarks[0]?.[0] ?? 0)).length)
-  for (const [at, text] of remarks) if (at <= end && isLeft({ at })) told.push({ at, kind: 'aside', host: '', name: '', text })
+  for (const [at, text] of remarks)
+    if (at <= end && isLeft({ at })) told.push({ at, kind: 'aside', host: '', name: '', text })
   told.sort((a, b) => a.at - b.at)
   return recorded
 }
 
-interface Stage extends Pick<RunData, 'endless' | 'counts'>, Partial<Pick<RunData, 'opening' | 'pauses'>> {
+interface Stage
+  extends Pick<RunData, 'endless' | 'counts'>,
+    Partial<Pick<RunData, 'opening' | 'pauses'>> {
   readonly servers: number
   readonly observers: number
   readonly notes: ReadonlySet<string>
@@ -266,24 +352,44 @@ async function recordStage(
   scene: Scene,
   end: Millis,
 ): Promise<Recorded> {
-  const options = ensembleOptions(scene.seed, { servers, observers, clients: 0, sessionTimeout: 4000 })
+  const options = ensembleOptions(scene.seed, {
+    servers,
+    observers,
+    clients: 0,
+    sessionTimeout: 4000,
+  })
   const ensemble = new Ensemble(options, createPeer)
   const recorder = new Recorder({ notes }, [], allCheckers)
   recorder.lines.push(traceHeaderToJson(scene.seed, { ...options }))
   recorder.opened(recorder, ensemble, 0, (at) => ensemble.world.runUntil(at))
   ensemble.world.onStep = (step) => recorder.recorded(recorder, step, traceRecordToJson(step))
-  const starts = namesOf('s', servers).map((server, i): Action => ({ at: 10 * i, do: 'start', server }))
+  const starts = namesOf('s', servers).map(
+    (server, i): Action => ({ at: 10 * i, do: 'start', server }),
+  )
   const onSaid = (client: string, text: string) => recorder.said(client, text)
   const actions = [...starts, ...script, ...scene.actions]
   await new Player(ensemble, actions, { ...(known && { known }), onSaid }).runUntil(end)
   recorder.now = end
   for (const { at, ...deed } of script)
-    if (deed.do === 'cut' || deed.do === 'mend') recorder.cuts.push({ at, from: deed.from, to: deed.to, ends: deed.do === 'mend' })
-  for (const action of scene.actions) recorder.told.push({ at: action.at, kind: 'fault', host: '', name: '', text: tellDeed(action) })
+    if (deed.do === 'cut' || deed.do === 'mend')
+      recorder.cuts.push({ at, from: deed.from, to: deed.to, ends: deed.do === 'mend' })
+  for (const action of scene.actions)
+    recorder.told.push({ at: action.at, kind: 'fault', host: '', name: '', text: tellDeed(action) })
   recorder.told.sort((a, b) => a.at - b.at)
-  const clients = [...new Set(actions.flatMap((action) => ('client' in action ? [action.client] : [])))]
+  const clients = [
+    ...new Set(actions.flatMap((action) => ('client' in action ? [action.client] : []))),
+  ]
   const hosts = [...clients, ...namesOf('s', servers + observers)]
-  return { recorder, reel: reelOf(recorder, isTold, { hosts, observers: hosts.slice(hosts.length - observers), endings: {}, about: '', ...offer }) }
+  return {
+    recorder,
+    reel: reelOf(recorder, isTold, {
+      hosts,
+      observers: hosts.slice(hosts.length - observers),
+      endings: {},
+      about: '',
+      ...offer,
+    }),
+  }
 }
 
 /** What the application does all evening, as data. */
@@ -291,7 +397,13 @@ function salesUntil(end: Millis): Action[] {
   const count = Math.ceil((end - SALES.first) / SALES.every)
   return Array.from({ length: Math.max(0, count) }, (_, i) => {
     const data = BUYERS[i % BUYERS.length] as string
-    return { at: SALES.first + i * SALES.every, do: 'create', client: 'theatre', path: `/seat-${i + 1}`, data }
+    return {
+      at: SALES.first + i * SALES.every,
+      do: 'create',
+      client: 'theatre',
+      path: `/seat-${i + 1}`,
+      data,
+    }
   })
 }
 
@@ -303,7 +415,11 @@ function reelOf(recorder: Recorder, tells: (packet: Packet) => boolean, offer: O
   const { camera, messages, told, cuts, now, stead } = recorder
   const hosts = new Set(offer.hosts)
   const packets = [...camera.packets, ...messages].filter(
-    (packet) => hosts.has(packet.from) && hosts.has(packet.to) && tells(packet) && !recorder.isOmitted(packet.sent),
+    (packet) =>
+      hosts.has(packet.from) &&
+      hosts.has(packet.to) &&
+      tells(packet) &&
+      !recorder.isOmitted(packet.sent),
   )
   const { pictures, broken, transactions } = camera
   const live = stead !== null

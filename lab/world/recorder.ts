@@ -3,7 +3,14 @@
 import { STAGE, type StageEvent, type StageMessage } from '../../chapters/support/demo.ts'
 import type { StageCamera } from '../../chapters/support/trace-hook.ts'
 import type { Millis, TraceRecord } from '../../src/kernel/index.ts'
-import { type Action, type Checker, type Ensemble, type Packet, Player, TraceRecorder } from '../../src/simulator/index.ts'
+import {
+  type Action,
+  type Checker,
+  type Ensemble,
+  type Packet,
+  Player,
+  TraceRecorder,
+} from '../../src/simulator/index.ts'
 import { type Notes, type Told, tellDeed, toldBy } from './story.ts'
 
 /** Thrown out of a director's work when the reader takes over. */
@@ -28,7 +35,12 @@ export class Recorder implements StageCamera {
   readonly lines: string[] = []
   /** Messages of worlds that have no bytes. */
   readonly messages: Packet[] = []
-  readonly cuts: { readonly at: Millis; readonly from: string; readonly to: string; readonly ends: boolean }[] = []
+  readonly cuts: {
+    readonly at: Millis
+    readonly from: string
+    readonly to: string
+    readonly ends: boolean
+  }[] = []
   readonly camera: TraceRecorder
   stead: Stead | null = null
   /** The time of the film. */
@@ -43,7 +55,12 @@ export class Recorder implements StageCamera {
   private omitted: Millis | null = null
 
   /** @param halt nothing happens after this time */
-  constructor(notes: Notes, actions: readonly Action[], watchers: () => readonly Checker[], halt: Millis = Number.POSITIVE_INFINITY) {
+  constructor(
+    notes: Notes,
+    actions: readonly Action[],
+    watchers: () => readonly Checker[],
+    halt: Millis = Number.POSITIVE_INFINITY,
+  ) {
     this.notes = notes
     this.actions = actions.filter(({ at }) => at <= halt)
     this.halt = halt
@@ -51,7 +68,12 @@ export class Recorder implements StageCamera {
   }
 
   /** An ensemble opens. When the first action is due in it, its director has to go. */
-  opened(stage: object, ensemble: Ensemble, openedAt: Millis, runUntil: (at: Millis) => void | Promise<void>): void {
+  opened(
+    stage: object,
+    ensemble: Ensemble,
+    openedAt: Millis,
+    runUntil: (at: Millis) => void | Promise<void>,
+  ): void {
     if (!this.isFilmed(stage)) return
     const base = this.now
     this.stead = { ensemble, base, openedAt, runUntil }
@@ -68,16 +90,21 @@ export class Recorder implements StageCamera {
     this.lines.push(line)
     const at = this.timeOf(step)
     this.now = at
-    if (step.host === STAGE && (step.event as StageEvent).kind === 'heading') this.beginScene(step.notes[0]?.name ?? '', at)
+    if (step.host === STAGE && (step.event as StageEvent).kind === 'heading')
+      this.beginScene(step.notes[0]?.name ?? '', at)
     if (this.omitted === null) this.told.push(...toldBy(step, at, this.notes))
     if (step.host === STAGE) return this.follow(step.event as StageEvent, at)
     if (this.stead !== null && step.machine !== STAGE) return this.camera.hear({ ...step, at })
-    for (const effect of step.effects as readonly StageMessage[]) if (effect.kind === 'message') this.send(step.host, effect, at)
+    for (const effect of step.effects as readonly StageMessage[])
+      if (effect.kind === 'message') this.send(step.host, effect, at)
   }
 
   /** Whether the story leaves out what happens at this time. */
   isOmitted(at: Millis): boolean {
-    return this.omissions.some(([from, to]) => at >= from && at < to) || (this.omitted !== null && at >= this.omitted)
+    return (
+      this.omissions.some(([from, to]) => at >= from && at < to) ||
+      (this.omitted !== null && at >= this.omitted)
+    )
   }
 
   /** Goes on from where the director was interrupted, with the reader's actions. */
@@ -86,8 +113,12 @@ export class Recorder implements StageCamera {
     const until = Math.min(end, this.halt)
     const { ensemble, base, runUntil } = this.stead
     const actions = this.actions.map((action) => ({ ...action, at: action.at - base }))
-    await new Player(ensemble, actions, { driver: { runUntil }, onSaid: (client, text) => this.said(client, text) }).runUntil(until - base)
-    for (const action of this.actions) this.told.push({ at: action.at, kind: 'fault', host: '', name: '', text: tellDeed(action) })
+    await new Player(ensemble, actions, {
+      driver: { runUntil },
+      onSaid: (client, text) => this.said(client, text),
+    }).runUntil(until - base)
+    for (const action of this.actions)
+      this.told.push({ at: action.at, kind: 'fault', host: '', name: '', text: tellDeed(action) })
     this.told.sort((a, b) => a.at - b.at)
     this.now = Math.max(this.now, until)
   }
@@ -95,7 +126,13 @@ export class Recorder implements StageCamera {
   /** A client that is guided by hand has learned something. */
   said(host: string, text: string): void {
     const { ensemble, base } = this.stead ?? {}
-    this.told.push({ at: (base ?? 0) + (ensemble?.world.now ?? 0), kind: 'note', host, name: '', text })
+    this.told.push({
+      at: (base ?? 0) + (ensemble?.world.now ?? 0),
+      kind: 'note',
+      host,
+      name: '',
+      text,
+    })
   }
 
   /** What a chapter plays elsewhere to count something is not on show. */
@@ -106,7 +143,9 @@ export class Recorder implements StageCamera {
 
   /** An ensemble has a clock. Other worlds have none, or several, one after the other: there, each step takes a millisecond. */
   private timeOf({ at }: TraceRecord): Millis {
-    return this.stead === null ? this.now + 1 : Math.max(this.now, this.stead.base + at - this.stead.openedAt)
+    return this.stead === null
+      ? this.now + 1
+      : Math.max(this.now, this.stead.base + at - this.stead.openedAt)
   }
 
   private beginScene(name: string, at: Millis): void {
@@ -118,11 +157,26 @@ export class Recorder implements StageCamera {
     const isLost = this.cut.has(`${from}>${to}`)
     const end = sent + FLIGHT
     const id = -1 - this.messages.length
-    this.messages.push({ id, from, to, name, text, connection: `${from}>${to}`, sent, arrived: isLost ? null : end, lost: isLost ? end : null })
+    this.messages.push({
+      id,
+      from,
+      to,
+      name,
+      text,
+      connection: `${from}>${to}`,
+      sent,
+      arrived: isLost ? null : end,
+      lost: isLost ? end : null,
+    })
   }
 
   private follow(event: StageEvent, at: Millis): void {
-    const links = event.kind === 'cut' ? event.links : event.kind === 'mend' ? [...this.cut].map((link) => link.split('>') as [string, string]) : []
+    const links =
+      event.kind === 'cut'
+        ? event.links
+        : event.kind === 'mend'
+          ? [...this.cut].map((link) => link.split('>') as [string, string])
+          : []
     for (const [from, to] of links) this.cuts.push({ at, from, to, ends: event.kind === 'mend' })
     if (event.kind === 'mend') this.cut.clear()
     else for (const [from, to] of links) this.cut.add(`${from}>${to}`)

@@ -16,7 +16,14 @@ export interface Scene {
   readonly actions: readonly Action[]
 }
 
-export const OPENING: Scene = { play: 'ensemble', seed: 1n, servers: 0, variant: '', yours: [], actions: [] }
+export const OPENING: Scene = {
+  play: 'ensemble',
+  seed: 1n,
+  servers: 0,
+  variant: '',
+  yours: [],
+  actions: [],
+}
 
 /** An address that says nothing, or nonsense; the message says what is wrong. */
 export class AddressError extends Error {
@@ -41,10 +48,13 @@ export function sceneAt(address: string): Scene {
   const servers = Number(parts.get('servers') ?? 0)
   const play = parts.get('play') ?? OPENING.play
   if (!/^\d{1,18}$/.test(seed)) throw new AddressError(`seed=${seed}: it must be a whole number`)
-  if (![0, 1, 2, 3, 4, 5, 6, 7].includes(servers)) throw new AddressError(`servers=${parts.get('servers')}: it must be a number from 1 to 7`)
-  if (!/^[\w-]+$/.test(play)) throw new AddressError(`play=${play}: the lab does not know this scene`)
+  if (![0, 1, 2, 3, 4, 5, 6, 7].includes(servers))
+    throw new AddressError(`servers=${parts.get('servers')}: it must be a number from 1 to 7`)
+  if (!/^[\w-]+$/.test(play))
+    throw new AddressError(`play=${play}: the lab does not know this scene`)
   const yours = parts.get('yours') ?? ''
-  if (!/^(\d(,\d)*)?$/.test(yours)) throw new AddressError(`yours=${yours}: it must be numbers of servers, such as 1,3`)
+  if (!/^(\d(,\d)*)?$/.test(yours))
+    throw new AddressError(`yours=${yours}: it must be numbers of servers, such as 1,3`)
   return {
     play,
     seed: BigInt(seed),

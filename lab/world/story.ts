@@ -19,19 +19,26 @@ export interface Told {
 export type Notes = Pick<RenderOptions, 'notes' | 'headings' | 'omits'>
 
 /** What this step adds to the narration. */
-export function toldBy({ host, machine, event, notes }: TraceRecord, at: number, telling: Notes): Told[] {
+export function toldBy(
+  { host, machine, event, notes }: TraceRecord,
+  at: number,
+  telling: Notes,
+): Told[] {
   if (host === STAGE) return directed(event as StageEvent, at, notes[0]?.text ?? '')
   return notes
     .filter(({ name }) => machine === STAGE || telling.notes.has(name))
     .flatMap(({ name, text }): Told[] => {
       const heading = telling.headings?.get(name)
       const note: Told = { at, kind: 'note', host, name, text }
-      return heading === undefined ? [note] : [{ at, kind: 'heading', host: '', name, text: heading }, note]
+      return heading === undefined
+        ? [note]
+        : [{ at, kind: 'heading', host: '', name, text: heading }, note]
     })
 }
 
 function directed(event: StageEvent, at: number, text: string): Told[] {
-  if (event.kind === 'table') return [{ at, kind: 'table', host: '', name: '', text: event.rows.join('\n') }]
+  if (event.kind === 'table')
+    return [{ at, kind: 'table', host: '', name: '', text: event.rows.join('\n') }]
   const kind = event.kind === 'heading' || event.kind === 'aside' ? event.kind : 'fault'
   return [{ at, kind, host: '', name: '', text }]
 }

@@ -10,7 +10,13 @@ export type Question =
   | { readonly kind: 'fingerprint'; readonly address: string; readonly until: number }
   /** The first seed from this one on whose run breaks a promise, among so many. */
   | { readonly kind: 'hunt'; readonly address: string; readonly seeds: number }
-  | { readonly kind: 'inspect'; readonly address: string; readonly until: number; readonly at: number; readonly host: string }
+  | {
+      readonly kind: 'inspect'
+      readonly address: string
+      readonly until: number
+      readonly at: number
+      readonly host: string
+    }
 
 export interface Answers {
   readonly reel: RunData
@@ -19,7 +25,10 @@ export interface Answers {
   readonly inspect: Inspection
 }
 
-export type Reply = { readonly id: number } & ({ readonly answer: Answers[keyof Answers] } | { readonly error: string })
+export type Reply = { readonly id: number } & (
+  | { readonly answer: Answers[keyof Answers] }
+  | { readonly error: string }
+)
 
 // One after the other: chapters share one camera.
 let last: Promise<void> = Promise.resolve()
@@ -30,7 +39,10 @@ addEventListener('message', ({ data }: MessageEvent<{ id: number; question: Ques
     try {
       postMessage({ id, answer: await answerTo(question) } satisfies Reply)
     } catch (error) {
-      postMessage({ id, error: error instanceof Error ? error.message : String(error) } satisfies Reply)
+      postMessage({
+        id,
+        error: error instanceof Error ? error.message : String(error),
+      } satisfies Reply)
     }
   })
 })

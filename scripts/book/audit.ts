@@ -34,9 +34,15 @@ interface Block {
 }
 
 /** How many blocks of a text say where they come from, by what they are, and those that do not say it. */
-export function tally(text: string): { readonly quotations: readonly Quotation[]; readonly stray: readonly string[] } {
+export function tally(text: string): {
+  readonly quotations: readonly Quotation[]
+  readonly stray: readonly string[]
+} {
   const stray = blocksOf(text).filter(({ traced, language }) => !traced && !TYPED.has(language))
-  return { quotations: quotationsOf(text), stray: stray.map((block) => block.text.split('\n', 1)[0] as string) }
+  return {
+    quotations: quotationsOf(text),
+    stray: stray.map((block) => block.text.split('\n', 1)[0] as string),
+  }
 }
 
 /** How many lines of output a reader has before their eyes: those that are not folded away. */
@@ -64,13 +70,17 @@ export function faultyCommands(text: string, house: House): string[] {
 
 /** The links of a Markdown file to files and headings that do not exist. */
 export function brokenLinks(path: string, text: string, house: House): string[] {
-  const links = [...withoutCode(text).matchAll(/\]\(([^)\s]+)(?: "[^"]*")?\)/g)].map(([, target]) => target as string)
+  const links = [...withoutCode(text).matchAll(/\]\(([^)\s]+)(?: "[^"]*")?\)/g)].map(
+    ([, target]) => target as string,
+  )
   return links.filter((link) => {
     if (/^[a-z]+:/.test(link)) return false
     const [file = '', anchor] = link.split('#')
     const target = file === '' ? path : posix.join(posix.dirname(path), file)
     if (!house.exists(target)) return true
-    return anchor !== undefined && target.endsWith('.md') && !anchorsOf(house.fileAt(target)).has(anchor)
+    return (
+      anchor !== undefined && target.endsWith('.md') && !anchorsOf(house.fileAt(target)).has(anchor)
+    )
   })
 }
 
@@ -78,7 +88,8 @@ export function brokenLinks(path: string, text: string, house: House): string[] 
 export function unknownSymbols(text: string, house: House): string[] {
   const quoted = [...withoutBlocks(text).matchAll(/(Java's |Java: )?`([^`\n]+)`/g)]
   return quoted.flatMap(([, java, symbol = '']) => {
-    if (/^(src|test|chapters|scripts|diagrams|exercises|bin)\/[\w./-]*$/.test(symbol)) return house.exists(symbol) ? [] : [symbol]
+    if (/^(src|test|chapters|scripts|diagrams|exercises|bin)\/[\w./-]*$/.test(symbol))
+      return house.exists(symbol) ? [] : [symbol]
     const [, owner = '', member = ''] = /^([A-Z]\w+)\.([a-z]\w+)(?:\(\))?$/.exec(symbol) ?? []
     const members = java ? undefined : house.members.get(owner)
     return members === undefined || members.has(member) ? [] : [symbol]
@@ -88,25 +99,37 @@ export function unknownSymbols(text: string, house: House): string[] {
 /** The anchors of a Markdown file's headings. */
 export function anchorsOf(text: string): Set<string> {
   const anchors = new Set<string>()
-  for (const [, heading = ''] of withoutBlocks(text).matchAll(/^#+ (.+)$/gm)) anchorOf(heading, anchors)
+  for (const [, heading = ''] of withoutBlocks(text).matchAll(/^#+ (.+)$/gm))
+    anchorOf(heading, anchors)
   return anchors
 }
 
 function blocksOf(text: string): Block[] {
   const fenced = [...text.matchAll(FENCE)].map(([, comment, language = '', body = '']): Block => {
-    return { language, text: body, traced: comment !== undefined && /^<!-- (code|output|live): /.test(comment) }
+    return {
+      language,
+      text: body,
+      traced: comment !== undefined && /^<!-- (code|output|live): /.test(comment),
+    }
   })
-  const indented = [...text.replace(FENCE, '').matchAll(/(?<=^|\n\n)(?: {4}.*\n)+/g)].map(([body]): Block => {
-    return { language: 'sh', text: body, traced: false }
-  })
+  const indented = [...text.replace(FENCE, '').matchAll(/(?<=^|\n\n)(?: {4}.*\n)+/g)].map(
+    ([body]): Block => {
+      return { language: 'sh', text: body, traced: false }
+    },
+  )
   return [...fenced, ...indented]
 }
 
 function isCommand(command: string, { exists, scripts }: House): boolean {
   const words = command.split(/\s+/).filter((word) => !/^\w+=/.test(word))
   const [program = '', first = '', second = ''] = words
-  if (program === 'npm') return ['ci', 'install'].includes(first) || (first === 'run' ? scripts.has(second) : scripts.has(first))
-  if (program === 'npx') return ['zk', 'zk-server', 'vitest'].includes(first) || (first === 'tsx' && exists(second))
+  if (program === 'npm')
+    return (
+      ['ci', 'install'].includes(first) ||
+      (first === 'run' ? scripts.has(second) : scripts.has(first))
+    )
+  if (program === 'npx')
+    return ['zk', 'zk-server', 'vitest'].includes(first) || (first === 'tsx' && exists(second))
   return PROGRAMS.has(program) || (program.includes('/') && exists(program.replace(/^\.\//, '')))
 }
 

@@ -1,5 +1,11 @@
 /** The chapters as a whole: renewed, and checked against what they quote. */
-import { type Quotation, quotationsOf, quoted, renewed, type Sources } from '../../chapters/support/quotations.ts'
+import {
+  type Quotation,
+  quotationsOf,
+  quoted,
+  renewed,
+  type Sources,
+} from '../../chapters/support/quotations.ts'
 import { Progress } from '../progress.ts'
 import { linesInSight, tally } from './audit.ts'
 import { appendices, chapters, exercisesOf, fileAt } from './library.ts'
@@ -13,11 +19,15 @@ interface Page {
 /** The chapters whose numbers are given, or all, with everything that they quote as it is now. */
 export async function renew(numbers: readonly string[] = []): Promise<Page[]> {
   const pages = pagesOf(numbers)
-  return withSources(pages, isRun, (sources) => pages.map(({ path, text }) => ({ path, text: renewed(text, sources) })))
+  return withSources(pages, isRun, (sources) =>
+    pages.map(({ path, text }) => ({ path, text: renewed(text, sources) })),
+  )
 }
 
 /** Runs all that these chapters quote, or all chapters. Returns the figures, and what is not as it is printed. */
-export async function check(numbers: readonly string[] = []): Promise<{ report: string; faults: string[] }> {
+export async function check(
+  numbers: readonly string[] = [],
+): Promise<{ report: string; faults: string[] }> {
   const pages = pagesOf(numbers)
   return withSources(pages, isRun, (sources) => {
     const faults = pages.flatMap((page) => faultsOf(page, sources, isQuoted))
@@ -29,7 +39,9 @@ export async function check(numbers: readonly string[] = []): Promise<{ report: 
 export async function faultsWithoutLive(): Promise<string[]> {
   const pages = pagesOf()
   const isFast = ({ kind }: Quotation) => kind !== 'live'
-  return withSources(pages, isFast, (sources) => pages.flatMap((page) => faultsOf(page, sources, isFast)).map(({ text }) => text))
+  return withSources(pages, isFast, (sources) =>
+    pages.flatMap((page) => faultsOf(page, sources, isFast)).map(({ text }) => text),
+  )
 }
 
 interface Fault {
@@ -37,14 +49,27 @@ interface Fault {
   readonly text: string
 }
 
-function faultsOf({ path, text }: Page, sources: Sources, isChecked: (quotation: Quotation) => boolean): Fault[] {
+function faultsOf(
+  { path, text }: Page,
+  sources: Sources,
+  isChecked: (quotation: Quotation) => boolean,
+): Fault[] {
   const { quotations, stray } = tally(text)
   return [
     ...quotations.filter(isChecked).flatMap((quotation): Fault[] => {
       const wrong = differenceOf(quotation, sources)
-      return wrong === null ? [] : [{ kind: quotation.kind, text: `${path}: ${quotation.kind}: ${quotation.source}: ${wrong}` }]
+      return wrong === null
+        ? []
+        : [
+            {
+              kind: quotation.kind,
+              text: `${path}: ${quotation.kind}: ${quotation.source}: ${wrong}`,
+            },
+          ]
     }),
-    ...stray.map((line): Fault => ({ kind: 'stray', text: `${path}: this block comes from nowhere: ${line}` })),
+    ...stray.map(
+      (line): Fault => ({ kind: 'stray', text: `${path}: this block comes from nowhere: ${line}` }),
+    ),
   ]
 }
 
@@ -81,8 +106,13 @@ function reportOf(pages: readonly Page[], faults: readonly Fault[]): string {
 /** The chapters with these numbers and their appendices; without a number, all. */
 function pagesOf(numbers: readonly string[] = []): Page[] {
   const paths = [...chapters('.md').map((name) => `chapters/${name}.md`), ...appendices.keys()]
-  const isWanted = (path: string) => numbers.some((number) => path.startsWith(`chapters/${number}-`) || appendices.get(path) === number)
-  return paths.filter((path) => numbers.length === 0 || isWanted(path)).map((path) => ({ path, text: fileAt(path) }))
+  const isWanted = (path: string) =>
+    numbers.some(
+      (number) => path.startsWith(`chapters/${number}-`) || appendices.get(path) === number,
+    )
+  return paths
+    .filter((path) => numbers.length === 0 || isWanted(path))
+    .map((path) => ({ path, text: fileAt(path) }))
 }
 
 function isQuoted(): boolean {
@@ -94,15 +124,24 @@ function isRun({ kind }: Quotation): boolean {
 }
 
 /** Runs the commands of the quotations that are wanted; live ones come last and alone, since they have the machine's real time. */
-async function withSources<T>(pages: readonly Page[], isWanted: (quotation: Quotation) => boolean, use: (sources: Sources) => T): Promise<T> {
+async function withSources<T>(
+  pages: readonly Page[],
+  isWanted: (quotation: Quotation) => boolean,
+  use: (sources: Sources) => T,
+): Promise<T> {
   const outputs = new Outputs()
   const progress = new Progress()
   try {
-    const wanted = pages.flatMap(({ text }) => quotationsOf(text)).filter((quotation) => isRun(quotation) && isWanted(quotation))
-    const commandsOf = (kind: string) => wanted.filter((quotation) => quotation.kind === kind).map(({ source }) => source)
+    const wanted = pages
+      .flatMap(({ text }) => quotationsOf(text))
+      .filter((quotation) => isRun(quotation) && isWanted(quotation))
+    const commandsOf = (kind: string) =>
+      wanted.filter((quotation) => quotation.kind === kind).map(({ source }) => source)
     let done = 0
     const run = async (command: string) => {
-      progress.tell(`${done} of ${wanted.length} commands have been run; now: ${command.slice(0, 60)}`)
+      progress.tell(
+        `${done} of ${wanted.length} commands have been run; now: ${command.slice(0, 60)}`,
+      )
       await outputs.run(command)
       done++
     }

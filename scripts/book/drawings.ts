@@ -19,7 +19,10 @@ export interface Drawing {
  * What each demo draws of itself, the states that are seen in runs, the folders of the source, and the pictures of ideas.
  * @param tell hears what is being done: all of it takes a minute
  */
-export async function drawings(outputs: Outputs, tell: (what: string) => void = () => undefined): Promise<Drawing[]> {
+export async function drawings(
+  outputs: Outputs,
+  tell: (what: string) => void = () => undefined,
+): Promise<Drawing[]> {
   const names = chapters('.ts')
   let told = 0
   const count = () => tell(`${told} of ${names.length} chapters have told their stories …`)
@@ -34,7 +37,12 @@ export async function drawings(outputs: Outputs, tell: (what: string) => void = 
   )
   tell('the states that are seen in runs …')
   const printed = await outputs.of(TOLD)
-  return [...stories, ...(await stateDiagrams()), ...folderDiagrams(), ...ideaPictures((command) => printed(command, 0))]
+  return [
+    ...stories,
+    ...(await stateDiagrams()),
+    ...folderDiagrams(),
+    ...ideaPictures((command) => printed(command, 0)),
+  ]
 }
 
 /** The files of a drawing in `diagrams/`: first the one with its text, then the picture, unless that is the text. */

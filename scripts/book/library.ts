@@ -26,7 +26,12 @@ export function fileAt(path: string): string {
 /** The exercises of a chapter, by the first line, the time and the first paragraph of their pages. */
 export function exercisesOf(chapter: string): Exercise[] {
   return readdirSync(join(root, 'exercises'), { withFileTypes: true })
-    .filter((entry) => entry.isDirectory() && entry.name.startsWith(chapter) && existsSync(join(root, 'exercises', entry.name, 'README.md')))
+    .filter(
+      (entry) =>
+        entry.isDirectory() &&
+        entry.name.startsWith(chapter) &&
+        existsSync(join(root, 'exercises', entry.name, 'README.md')),
+    )
     .map(({ name }) => exerciseOf(name, fileAt(`exercises/${name}/README.md`)))
     .sort((a, b) => (a.id < b.id ? -1 : 1))
 }
@@ -36,7 +41,9 @@ function exerciseOf(id: string, text: string): Exercise {
   const [, named] = /^# \S+ · (.+)$/.exec(title) ?? []
   const [, minutes] = /^Time: about (\d+) minutes/.exec(time) ?? []
   if (named === undefined || minutes === undefined || task === '') {
-    throw new Error(`exercises/${id}/README.md: wanted are "# ${id} · Title", "Time: about N minutes" and a paragraph with the task`)
+    throw new Error(
+      `exercises/${id}/README.md: wanted are "# ${id} · Title", "Time: about N minutes" and a paragraph with the task`,
+    )
   }
   return { id, title: named, minutes: Number(minutes), task: task.replace(/\s*\n\s*/g, ' ') }
 }

@@ -10,7 +10,10 @@ const DEMO = /^npx tsx (chapters\/[\w-]+\.ts)((?: [\w.,=:/-]+)*)$/
 
 export class Outputs {
   private readonly known = new Map<string, Promise<Played>>()
-  private readonly waiting: { readonly request: Request; readonly done: (played: Played) => void }[] = []
+  private readonly waiting: {
+    readonly request: Request
+    readonly done: (played: Played) => void
+  }[] = []
   private readonly players = new Set<ChildProcess>()
   private readonly idle: ChildProcess[] = []
 
@@ -19,17 +22,25 @@ export class Outputs {
     const known = this.known.get(command)
     if (known) return known
     const [, file, args] = DEMO.exec(command) ?? []
-    const played = file === undefined ? shell(command) : this.play({ file, args: (args ?? '').split(' ').filter(Boolean) })
+    const played =
+      file === undefined
+        ? shell(command)
+        : this.play({ file, args: (args ?? '').split(' ').filter(Boolean) })
     this.known.set(command, played)
     return played
   }
 
   /** Runs commands and returns who knows what they printed. */
   async of(commands: Iterable<string>): Promise<(command: string, exit: number) => string> {
-    const played = new Map(await Promise.all([...commands].map(async (command) => [command, await this.run(command)] as const)))
+    const played = new Map(
+      await Promise.all(
+        [...commands].map(async (command) => [command, await this.run(command)] as const),
+      ),
+    )
     return (command, exit) => {
       const { status, stdout, stderr } = played.get(command) as Played
-      if (status !== exit) throw new Error(`${command} ended with ${status}, not ${exit}\n${stderr}`)
+      if (status !== exit)
+        throw new Error(`${command} ended with ${status}, not ${exit}\n${stderr}`)
       return stdout + stderr
     }
   }
@@ -67,7 +78,8 @@ export class Outputs {
       this.idle.push(player)
       return
     }
-    const died = () => job.done({ status: 1, stdout: '', stderr: 'the process that played it has ended' })
+    const died = () =>
+      job.done({ status: 1, stdout: '', stderr: 'the process that played it has ended' })
     player.once('exit', died).once('message', (played: Played) => {
       player.off('exit', died)
       job.done(played)
@@ -79,7 +91,9 @@ export class Outputs {
 
 /** Runs any command as a shell does. Our own programs are run without npx, which would take its time to find them. */
 async function shell(command: string): Promise<Played> {
-  const direct = command.replace(/\bnpx tsx\b/g, 'node --import tsx').replace(/\bnpx (zk|zk-server)\b/g, 'node bin/$1.js')
+  const direct = command
+    .replace(/\bnpx tsx\b/g, 'node --import tsx')
+    .replace(/\bnpx (zk|zk-server)\b/g, 'node bin/$1.js')
   const child = spawn(direct, { cwd: root, shell: true, stdio: ['ignore', 'pipe', 'pipe'] })
   const printed = { stdout: '', stderr: '' }
   for (const name of ['stdout', 'stderr'] as const) {

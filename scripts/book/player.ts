@@ -28,7 +28,8 @@ process.stdout.setMaxListeners(0)
 process.on('message', (request: Request) => {
   play(request).then(
     (played) => process.send?.(played),
-    (error: unknown) => process.send?.({ status: 1, stdout: '', stderr: String(error) } satisfies Played),
+    (error: unknown) =>
+      process.send?.({ status: 1, stdout: '', stderr: String(error) } satisfies Played),
   )
 })
 
@@ -51,7 +52,10 @@ async function play({ file, args }: Request): Promise<Played> {
   return { status, ...printed }
 }
 
-function capture(stream: 'stdout' | 'stderr', printed: { stdout: string; stderr: string }): () => void {
+function capture(
+  stream: 'stdout' | 'stderr',
+  printed: { stdout: string; stderr: string },
+): () => void {
   const { write } = process[stream]
   process[stream].write = (text: string | Uint8Array) => {
     printed[stream] += text

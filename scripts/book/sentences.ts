@@ -18,18 +18,25 @@ const QUESTIONS = 40
 
 /** The Markdown files that are written for readers of the course. */
 export function coursePages(): string[] {
-  const inExercises = readdirSync(join(root, 'exercises'), { recursive: true, encoding: 'utf8' }).filter((name) => name.endsWith('.md'))
+  const inExercises = readdirSync(join(root, 'exercises'), {
+    recursive: true,
+    encoding: 'utf8',
+  }).filter((name) => name.endsWith('.md'))
   const inChapters = readdirSync(join(root, 'chapters')).filter((name) => name.endsWith('.md'))
-  return ['README.md', ...inChapters.map((name) => `chapters/${name}`), ...inExercises.map((name) => `exercises/${name}`)].sort((a, b) =>
-    a < b ? -1 : 1,
-  )
+  return [
+    'README.md',
+    ...inChapters.map((name) => `chapters/${name}`),
+    ...inExercises.map((name) => `exercises/${name}`),
+  ].sort((a, b) => (a < b ? -1 : 1))
 }
 
 /** The folders' doors, which open with a page of theory. */
 export function theoryPages(): string[] {
   return ['src'].flatMap((folder) =>
     readdirSync(join(root, folder), { withFileTypes: true })
-      .filter((entry) => entry.isDirectory() && existsSync(join(root, folder, entry.name, 'index.ts')))
+      .filter(
+        (entry) => entry.isDirectory() && existsSync(join(root, folder, entry.name, 'index.ts')),
+      )
       .map(({ name }) => `${folder}/${name}/index.ts`),
   )
 }
@@ -37,7 +44,10 @@ export function theoryPages(): string[] {
 /** The files in which exercises say what is wrong with a reader's code, and why. */
 export function messagePages(): string[] {
   return readdirSync(join(root, 'exercises'), { withFileTypes: true })
-    .filter((entry) => entry.isDirectory() && existsSync(join(root, 'exercises', entry.name, 'checks.ts')))
+    .filter(
+      (entry) =>
+        entry.isDirectory() && existsSync(join(root, 'exercises', entry.name, 'checks.ts')),
+    )
     .map(({ name }) => `exercises/${name}/checks.ts`)
 }
 
@@ -101,17 +111,28 @@ export async function allSentences(): Promise<Sentence[]> {
   const claims = CLAIMS.flatMap(({ number, truth }) => inPlace(`claim ${number}`, [truth]))
   const answers = await Promise.all(chapters('.ts').map(answersOf))
   const messages = messagePages().flatMap((place) => inPlace(place, messagesIn(fileAt(place))))
-  const shapes = new Map([...written, ...claims, ...answers.flat(), ...messages].map((sentence) => [shapeOf(sentence.text), sentence]))
+  const shapes = new Map(
+    [...written, ...claims, ...answers.flat(), ...messages].map((sentence) => [
+      shapeOf(sentence.text),
+      sentence,
+    ]),
+  )
   return [...shapes.values()]
 }
 
 async function answersOf(chapter: string): Promise<Sentence[]> {
   const file = `chapters/${chapter}/question.ts`
   if (!existsSync(join(root, file))) return []
-  const { ask } = (await import(pathToFileURL(join(root, file)).href)) as { ask: (seed: bigint) => Question }
+  const { ask } = (await import(pathToFileURL(join(root, file)).href)) as {
+    ask: (seed: bigint) => Question
+  }
   const questions = Array.from({ length: QUESTIONS }, (_, seed) => ask(BigInt(seed)))
   const texts = new Set(
-    questions.flatMap(({ situation, question, because }) => [...paragraphsOf(situation.replace(/^ {2,}.*$/gm, '')), question, because]),
+    questions.flatMap(({ situation, question, because }) => [
+      ...paragraphsOf(situation.replace(/^ {2,}.*$/gm, '')),
+      question,
+      because,
+    ]),
   )
   return inPlace(file, [...texts])
 }

@@ -11,7 +11,9 @@ import type { Drawing } from '../book/drawings.ts'
 export function folderDiagrams(): Drawing[] {
   const files = sources('src')
   const imports = importsBetween(files)
-  const ofServer = files.filter(({ path }) => folderOf(path) === 'peer' || imports.get('peer')?.has(folderOf(path)))
+  const ofServer = files.filter(
+    ({ path }) => folderOf(path) === 'peer' || imports.get('peer')?.has(folderOf(path)),
+  )
   return [
     { name: 'folders-layers', from: 'src', text: layers(imports) },
     { name: 'folders-flow', from: 'src', text: flow(ofServer) },
@@ -23,8 +25,10 @@ export function folderDiagrams(): Drawing[] {
  * too, and a picture that said so would be black. Dotted: only types are imported.
  */
 function layers(all: ReturnType<typeof importsBetween>): string {
-  const valuesOf = (from: string) => [...(all.get(from) ?? [])].flatMap(([to, what]) => (what === 'values' ? [to] : []))
-  const reaches = (from: string, to: string): boolean => valuesOf(from).some((next) => next === to || reaches(next, to))
+  const valuesOf = (from: string) =>
+    [...(all.get(from) ?? [])].flatMap(([to, what]) => (what === 'values' ? [to] : []))
+  const reaches = (from: string, to: string): boolean =>
+    valuesOf(from).some((next) => next === to || reaches(next, to))
   const lines = [...all].flatMap(([from, imports]) =>
     [...imports]
       .filter(([to]) => !valuesOf(from).some((other) => other !== to && reaches(other, to)))
@@ -48,7 +52,9 @@ interface Boundary {
 
 /** Each machine with what it is told on the left and what it wants done on the right, the server itself first. */
 function flow(files: readonly Source[]): string {
-  const boundaries = boundariesOf(files).sort((a, b) => Number(b.folder === 'peer') - Number(a.folder === 'peer'))
+  const boundaries = boundariesOf(files).sort(
+    (a, b) => Number(b.folder === 'peer') - Number(a.folder === 'peer'),
+  )
   const lines = boundaries.map(({ machine, folder, events, effects }) => {
     const title = folder === 'peer' ? 'the server' : `${folder}: ${machine}`
     return `  ${machine}In["${events.join(', ')}"]:::words --> ${machine}["${title}"] --> ${machine}Out["${effects.join(', ')}"]:::words`
@@ -66,8 +72,17 @@ function boundariesOf(files: readonly Source[]): Boundary[] {
   )
   const kindsOf = (name: string): string[] => {
     const node = declared.get(name)?.node
-    const members = node === undefined ? [] : ts.isInterfaceDeclaration(node) ? [node] : ts.isUnionTypeNode(node.type) ? node.type.types : [node.type]
-    return members.flatMap((member) => (ts.isTypeReferenceNode(member) ? kindsOf(member.typeName.getText()) : kindsIn(member)))
+    const members =
+      node === undefined
+        ? []
+        : ts.isInterfaceDeclaration(node)
+          ? [node]
+          : ts.isUnionTypeNode(node.type)
+            ? node.type.types
+            : [node.type]
+    return members.flatMap((member) =>
+      ts.isTypeReferenceNode(member) ? kindsOf(member.typeName.getText()) : kindsIn(member),
+    )
   }
   return [...declared].flatMap(([name, { folder }]) => {
     const [, machine] = /^(\w+)Event$/.exec(name) ?? []
@@ -80,7 +95,9 @@ function boundariesOf(files: readonly Source[]): Boundary[] {
 /** The kinds that a `{ kind: … }` may have. */
 function kindsIn(type: ts.TypeNode | ts.InterfaceDeclaration): string[] {
   const members = ts.isTypeLiteralNode(type) || ts.isInterfaceDeclaration(type) ? type.members : []
-  const kind = [...members].filter((member) => ts.isPropertySignature(member)).find(({ name }) => name.getText() === 'kind')
+  const kind = [...members]
+    .filter((member) => ts.isPropertySignature(member))
+    .find(({ name }) => name.getText() === 'kind')
   return [...(kind?.type?.getText() ?? '').matchAll(/'(\w+)'/g)].map(([, name]) => name as string)
 }
 

@@ -10,7 +10,16 @@ import { createPeer, type Peer, type PeerSettings } from '../../src/peer/index.t
 import { Following } from '../../src/peer/roles/following.ts'
 import { Leading } from '../../src/peer/roles/leading.ts'
 import type { Role } from '../../src/peer/roles/role.ts'
-import { drawFaults, Ensemble, type EnsembleOptions, ensembleOptions, FAULT_KINDS, heal, Programs, planFaults } from '../../src/simulator/index.ts'
+import {
+  drawFaults,
+  Ensemble,
+  type EnsembleOptions,
+  ensembleOptions,
+  FAULT_KINDS,
+  heal,
+  Programs,
+  planFaults,
+} from '../../src/simulator/index.ts'
 import { SnapshotSerializer } from '../../src/storage/index.ts'
 import { ZKDatabase } from '../../src/tree/index.ts'
 import { nodesOf, type Source, sources } from '../../test/support/source.ts'
@@ -18,10 +27,24 @@ import type { Drawing } from '../book/drawings.ts'
 import { Transitions } from './transitions.ts'
 
 const SEEDS = [1n, 2n, 3n, 4n, 5n, 6n, 10n]
-const TROUBLE = { observers: 1, clients: 1, duration: 30_000, faults: { kinds: FAULT_KINDS, interval: 2500 } }
+const TROUBLE = {
+  observers: 1,
+  clients: 1,
+  duration: 30_000,
+  faults: { kinds: FAULT_KINDS, interval: 2500 },
+}
 /** A backup of a server that has no znodes yet. */
-const EMPTY = { zxid: 0n, stream: [...piecesOf(new SnapshotSerializer(new ZKDatabase(), 'stream'))] }
-const ROLES = { leader: 'LEADING', follower: 'FOLLOWING', observer: 'OBSERVING', standalone: 'STANDALONE', 'read-only': 'LOOKING, read-only' }
+const EMPTY = {
+  zxid: 0n,
+  stream: [...piecesOf(new SnapshotSerializer(new ZKDatabase(), 'stream'))],
+}
+const ROLES = {
+  leader: 'LEADING',
+  follower: 'FOLLOWING',
+  observer: 'OBSERVING',
+  standalone: 'STANDALONE',
+  'read-only': 'LOOKING, read-only',
+}
 
 /** All state diagrams. */
 export async function stateDiagrams(): Promise<Drawing[]> {
@@ -40,19 +63,28 @@ export async function stateDiagrams(): Promise<Drawing[]> {
 function watchServers() {
   const seen = { life: new Transitions(), leader: new Transitions(), learner: new Transitions() }
   for (const seed of SEEDS) {
-    const { world, members } = begin(ensembleOptions(seed, TROUBLE), (settings) => watchServer({ ...settings, readOnlyModeEnabled: true }, seen))
+    const { world, members } = begin(ensembleOptions(seed, TROUBLE), (settings) =>
+      watchServer({ ...settings, readOnlyModeEnabled: true }, seen),
+    )
     world.runUntil(TROUBLE.duration)
-    for (const { name } of members) if (world.isUp(name)) world.tell(name, { kind: 'administer', action: { kind: 'restore', history: EMPTY } })
+    for (const { name } of members)
+      if (world.isUp(name))
+        world.tell(name, { kind: 'administer', action: { kind: 'restore', history: EMPTY } })
     world.runUntil(TROUBLE.duration * 2)
     for (const { name } of members) if (world.isUp(name)) world.tell(name, { kind: 'stop' })
     world.runUntil(TROUBLE.duration * 3)
   }
-  const alone = begin(ensembleOptions(1n, { servers: 1 }), (settings) => watchServer({ ...settings, ensemble: null }, seen))
+  const alone = begin(ensembleOptions(1n, { servers: 1 }), (settings) =>
+    watchServer({ ...settings, ensemble: null }, seen),
+  )
   alone.world.runUntil(1000)
   return seen
 }
 
-function watchServer(settings: PeerSettings, { life, leader, learner }: ReturnType<typeof watchServers>): Peer {
+function watchServer(
+  settings: PeerSettings,
+  { life, leader, learner }: ReturnType<typeof watchServers>,
+): Peer {
   const peer = createPeer(settings)
   let role: Role | null = null
   const state = () => {
@@ -81,7 +113,11 @@ async function watchClients() {
     const programs = new Programs(ensemble)
     programs.add('app', async (host) => {
       for (let life = 1; ; life++) {
-        const zk = createClient(host, { servers: ensemble.connectString, timeout: 4000, canBeReadOnly: true })
+        const zk = createClient(host, {
+          servers: ensemble.connectString,
+          timeout: 4000,
+          canBeReadOnly: true,
+        })
         const { cnxn } = zk['driver']
         seen.connection.watchField(cnxn, 'connection')
         seen.session.watchField(cnxn, 'session')
@@ -127,13 +163,20 @@ function drawing(name: string, file: string, seen: Transitions, field: string): 
     // A role is more than a phase: it is drawn by its own name.
     ...statesOf(files, file, field).filter((state) => !seen.states.has(state) && state !== 'role'),
   ]
-  if (missing.length > 0) throw new Error(`diagrams/${name}: no run has shown ${missing.join(', ')}`)
-  return { name, from: `${file} ${field}`, text: ['stateDiagram-v2', ...seen.draw().map((line) => `  ${line}`), ''].join('\n') }
+  if (missing.length > 0)
+    throw new Error(`diagrams/${name}: no run has shown ${missing.join(', ')}`)
+  return {
+    name,
+    from: `${file} ${field}`,
+    text: ['stateDiagram-v2', ...seen.draw().map((line) => `  ${line}`), ''].join('\n'),
+  }
 }
 
 /** The functions that assign to a field of this name. */
 function assignersOf(files: readonly Source[], field: string): string[] {
-  const names = files.flatMap(({ tree }) => [...nodesOf(tree)].filter((node) => isAssignment(node, field)).map(functionAround))
+  const names = files.flatMap(({ tree }) =>
+    [...nodesOf(tree)].filter((node) => isAssignment(node, field)).map(functionAround),
+  )
   return [...new Set(names)]
 }
 
@@ -145,7 +188,9 @@ function statesOf(files: readonly Source[], path: string, field: string): string
     .find((node) => node.name.getText() === field)?.type
   const aliases = files.flatMap(({ tree }) => tree.statements.filter(ts.isTypeAliasDeclaration))
   const type = aliases.find(({ name }) => name.text === declared?.getText())?.type ?? declared
-  return type === undefined ? [] : [...nodesOf(type)].filter(ts.isStringLiteral).map(({ text }) => text)
+  return type === undefined
+    ? []
+    : [...nodesOf(type)].filter(ts.isStringLiteral).map(({ text }) => text)
 }
 
 function isAssignment(node: ts.Node, field: string): boolean {
@@ -159,7 +204,8 @@ function isAssignment(node: ts.Node, field: string): boolean {
 
 function functionAround(node: ts.Node): string {
   for (let { parent } = node; parent; { parent } = parent) {
-    if ((ts.isFunctionDeclaration(parent) || ts.isMethodDeclaration(parent)) && parent.name) return parent.name.getText()
+    if ((ts.isFunctionDeclaration(parent) || ts.isMethodDeclaration(parent)) && parent.name)
+      return parent.name.getText()
   }
   return ''
 }

@@ -16,7 +16,10 @@ export class Transitions {
    * Watches fields of objects from now on.
    * @param stateOf the state that the fields together make; null while they are being changed
    */
-  watch(stateOf: () => string | null, ...fields: readonly (readonly [owner: object, field: string])[]): void {
+  watch(
+    stateOf: () => string | null,
+    ...fields: readonly (readonly [owner: object, field: string])[]
+  ): void {
     let state = stateOf()
     if (state !== null) this.add('[*]', state, '')
     for (const [owner, field] of fields) {
@@ -30,7 +33,12 @@ export class Transitions {
         if (state !== null) this.add(state, to, by)
         state = to
       }
-      Object.defineProperty(owner, field, { get: () => value, set, enumerable: true, configurable: true })
+      Object.defineProperty(owner, field, {
+        get: () => value,
+        set,
+        enumerable: true,
+        configurable: true,
+      })
     }
   }
 

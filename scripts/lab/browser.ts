@@ -44,13 +44,20 @@ export class LabInBrowser {
 
 /** The system's Chromium, or the one that `CHROMIUM` names. */
 export function openBrowser(): Promise<Browser> {
-  return chromium.launch({ executablePath: process.env['CHROMIUM'] ?? '/usr/bin/chromium', args: ['--no-sandbox'] })
+  return chromium.launch({
+    executablePath: process.env['CHROMIUM'] ?? '/usr/bin/chromium',
+    args: ['--no-sandbox'],
+  })
 }
 
 /** Drags the time line to a place between 0 and 1. */
 export async function drag(page: Page, share: number): Promise<void> {
   await page.getByLabel('Time', { exact: true }).evaluate((element, to) => {
-    const slider = element as unknown as { value: string; max: string; dispatchEvent(event: Event): void }
+    const slider = element as unknown as {
+      value: string
+      max: string
+      dispatchEvent(event: Event): void
+    }
     slider.value = String(Number(slider.max) * to)
     slider.dispatchEvent(new Event('input', { bubbles: true }))
   }, share)

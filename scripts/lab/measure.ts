@@ -6,7 +6,10 @@ import { LabInBrowser } from './browser.ts'
 
 /** Five servers, eight clients, and a write every 5 ms for a second. */
 const CLIENTS = ['Ada', 'Ben', 'Cleo', 'Dan', 'Eve', 'Finn', 'Gil', 'Hana']
-const WRITES = Array.from({ length: 200 }, (_, i) => `${1500 + 5 * i} create ${CLIENTS[i % CLIENTS.length]} /load-${i} x`)
+const WRITES = Array.from(
+  { length: 200 },
+  (_, i) => `${1500 + 5 * i} create ${CLIENTS[i % CLIENTS.length]} /load-${i} x`,
+)
 const LOAD = `play=ensemble&servers=5&at=1500&${WRITES.map((line) => `do=${encodeURIComponent(line)}`).join('&')}`
 const MINUTE = 'play=ensemble&servers=5&at=60000'
 
@@ -22,10 +25,16 @@ interface Figure {
 export async function measure(times = 5): Promise<string[]> {
   const lab = await LabInBrowser.open()
   try {
-    const figures = [await firstPicture(lab, times), ...(await frames(lab, times)), ...(await steppingBack(lab, times))]
+    const figures = [
+      await firstPicture(lab, times),
+      ...(await frames(lab, times)),
+      ...(await steppingBack(lab, times)),
+    ]
     return figures.map(({ what, wanted, unit, found }) => {
       const sorted = found.toSorted((a, b) => a - b)
-      const [least, median, most] = [sorted[0], sorted[sorted.length >> 1], sorted.at(-1)].map((one) => Math.round(one ?? 0))
+      const [least, median, most] = [sorted[0], sorted[sorted.length >> 1], sorted.at(-1)].map(
+        (one) => Math.round(one ?? 0),
+      )
       return `${what.padEnd(58)} ${String(median).padStart(5)} ${unit} (${least} to ${most}; wanted: ${wanted})`
     })
   } finally {
@@ -53,7 +62,10 @@ async function frames(lab: LabInBrowser, times: number): Promise<Figure[]> {
   const session = await page.context().newCDPSession(page)
   // Processor time, which does not depend on what else the machine does.
   await session.send('Performance.enable', { timeDomain: 'threadTicks' })
-  const worked = async () => (await session.send('Performance.getMetrics')).metrics.find(({ name }) => name === 'TaskDuration')?.value ?? 0
+  const worked = async () =>
+    (await session.send('Performance.getMetrics')).metrics.find(
+      ({ name }) => name === 'TaskDuration',
+    )?.value ?? 0
   const [found, work]: number[][] = [[], []]
   for (let time = 0; time < times; time++) {
     await page.getByRole('button', { name: 'Play', exact: true }).click()
@@ -65,8 +77,18 @@ async function frames(lab: LabInBrowser, times: number): Promise<Figure[]> {
   }
   await page.close()
   return [
-    { what: 'Frames a second, five servers under load', wanted: 'at least 50', unit: '  ', found: found ?? [] },
-    { what: 'Processor time of the page for one frame', wanted: 'at most 20', unit: 'ms', found: work ?? [] },
+    {
+      what: 'Frames a second, five servers under load',
+      wanted: 'at least 50',
+      unit: '  ',
+      found: found ?? [],
+    },
+    {
+      what: 'Processor time of the page for one frame',
+      wanted: 'at most 20',
+      unit: 'ms',
+      found: work ?? [],
+    },
   ]
 }
 
@@ -81,8 +103,18 @@ async function steppingBack(lab: LabInBrowser, times: number): Promise<Figure[]>
   const deed = performance.now() - begun
   await page.close()
   return [
-    { what: 'One event back, at the end of 60 virtual seconds', wanted: 'at most 300', unit: 'ms', found: back },
-    { what: 'A leader killed there, until its end is on the stage', wanted: 'no limit', unit: 'ms', found: [deed] },
+    {
+      what: 'One event back, at the end of 60 virtual seconds',
+      wanted: 'at most 300',
+      unit: 'ms',
+      found: back,
+    },
+    {
+      what: 'A leader killed there, until its end is on the stage',
+      wanted: 'no limit',
+      unit: 'ms',
+      found: [deed],
+    },
   ]
 }
 

@@ -27,7 +27,12 @@ export async function takeChapters(folder: string): Promise<string[]> {
     const files: string[] = []
     for (const { play, variant = '' } of CHAPTERS) {
       for (const look of Object.keys(LOOKS))
-        files.push(await take(lab, `play=${play}&variant=${variant}`, join(folder, `${play}-${look}.png`), { look, clicks: [] }))
+        files.push(
+          await take(lab, `play=${play}&variant=${variant}`, join(folder, `${play}-${look}.png`), {
+            look,
+            clicks: [],
+          }),
+        )
     }
     return files
   } finally {
@@ -45,7 +50,12 @@ export async function takeOne(address: string, file: string, view: View): Promis
   }
 }
 
-async function take(lab: LabInBrowser, address: string, path: string, { look, clicks }: View): Promise<string> {
+async function take(
+  lab: LabInBrowser,
+  address: string,
+  path: string,
+  { look, clicks }: View,
+): Promise<string> {
   const page = await lab.page(address, LOOKS[look])
   for (const name of clicks) await click(page, name)
   await page.screenshot({ path })

@@ -21,7 +21,11 @@ export async function runInTerminal(address: string, until: number): Promise<str
     await buildWorld(folder)
     // Without this, Node takes the files for CommonJS, in which a chapter cannot wait for anything while it is loaded.
     writeFileSync(join(folder, 'package.json'), '{ "type": "module" }')
-    const modules = await Promise.all(['record', 'scene', 'fingerprint'].map((name) => import(pathToFileURL(join(folder, `${name}.js`)).href)))
+    const modules = await Promise.all(
+      ['record', 'scene', 'fingerprint'].map(
+        (name) => import(pathToFileURL(join(folder, `${name}.js`)).href),
+      ),
+    )
     // A chapter is loaded when it is played, so the folder has to stay until then.
     return await toldBy(Object.assign({}, ...modules) as World, address, until)
   } finally {
@@ -29,13 +33,23 @@ export async function runInTerminal(address: string, until: number): Promise<str
   }
 }
 
-async function toldBy({ record, sceneAt, sha256Hex }: World, address: string, until: number): Promise<string[]> {
+async function toldBy(
+  { record, sceneAt, sha256Hex }: World,
+  address: string,
+  until: number,
+): Promise<string[]> {
   const { reel, recorder } = await record(sceneAt(address), until)
   const told = reel.told.map(({ at, kind, host, text }) => {
     const time = reel.timed ? `${(at / 1000).toFixed(4).padStart(9)} ` : ''
-    return kind === 'heading' ? `\n── ${text}` : kind === 'table' ? text : `${time}${host === '' ? '' : `${host}  `}${text}`
+    return kind === 'heading'
+      ? `\n── ${text}`
+      : kind === 'table'
+        ? text
+        : `${time}${host === '' ? '' : `${host}  `}${text}`
   })
-  const broken = reel.broken.map(({ checker, sentence }) => `A promise is broken: ${checker}: ${sentence}`)
+  const broken = reel.broken.map(
+    ({ checker, sentence }) => `A promise is broken: ${checker}: ${sentence}`,
+  )
   const fingerprint = await sha256Hex(`${recorder.lines.join('\n')}\n`)
   return [...told, '', ...broken, `Fingerprint: ${fingerprint}`]
 }

@@ -8,7 +8,12 @@ import { escaped, page } from '../site/layout.ts'
 import { render } from '../site/markdown.ts'
 
 const HOST = '127.0.0.1'
-const TYPES: Readonly<Record<string, string>> = { '.html': 'text/html', '.js': 'text/javascript', '.css': 'text/css', '.svg': 'image/svg+xml' }
+const TYPES: Readonly<Record<string, string>> = {
+  '.html': 'text/html',
+  '.js': 'text/javascript',
+  '.css': 'text/css',
+  '.svg': 'image/svg+xml',
+}
 
 export class LabServer {
   readonly address: string
@@ -22,14 +27,21 @@ export class LabServer {
   /** Serves the lab from this folder, on the first port from `port` on that is free. */
   static async open(folder: string, port: number): Promise<LabServer> {
     for (let number = port; ; number++) {
-      const server = createServer(({ url = '/' }, response) => answer(folder, decodeURIComponent(url.replace(/[?#].*$/, '')), response))
+      const server = createServer(({ url = '/' }, response) =>
+        answer(folder, decodeURIComponent(url.replace(/[?#].*$/, '')), response),
+      )
       const opened = await new Promise<boolean>((resolve, reject) => {
-        server.once('error', (error: NodeJS.ErrnoException) => (error.code === 'EADDRINUSE' && number < 65_535 ? resolve(false) : reject(error)))
+        server.once('error', (error: NodeJS.ErrnoException) =>
+          error.code === 'EADDRINUSE' && number < 65_535 ? resolve(false) : reject(error),
+        )
         server.listen(number, HOST, () => resolve(true))
       })
       if (!opened) continue
       const address = server.address()
-      return new LabServer(server, address !== null && typeof address === 'object' ? address.port : number)
+      return new LabServer(
+        server,
+        address !== null && typeof address === 'object' ? address.port : number,
+      )
     }
   }
 
@@ -45,9 +57,15 @@ function answer(folder: string, path: string, response: ServerResponse): void {
     response.writeHead(302, { location: '/lab/' }).end()
     return
   }
-  const body = plain.startsWith('/lab/') ? ofLab(folder, plain.slice('/lab/'.length) || 'index.html') : ofCourse(plain.slice(1))
-  if (body === null) response.writeHead(404, { 'content-type': 'text/plain' }).end(`There is no ${plain}.\n`)
-  else response.writeHead(200, { 'content-type': `${TYPES[extname(plain)] ?? 'text/html'}; charset=utf-8` }).end(body)
+  const body = plain.startsWith('/lab/')
+    ? ofLab(folder, plain.slice('/lab/'.length) || 'index.html')
+    : ofCourse(plain.slice(1))
+  if (body === null)
+    response.writeHead(404, { 'content-type': 'text/plain' }).end(`There is no ${plain}.\n`)
+  else
+    response
+      .writeHead(200, { 'content-type': `${TYPES[extname(plain)] ?? 'text/html'}; charset=utf-8` })
+      .end(body)
 }
 
 function ofLab(folder: string, name: string): Buffer | null {
@@ -65,7 +83,13 @@ function ofCourse(place: string): string | null {
   if (source !== undefined && existsSync(join(root, source))) {
     const code = coloured(fileAt(source).trimEnd()).split('\n')
     const lines = code.map((line, i) => `<span id="L${i + 1}">${line}</span>`).join('\n')
-    return page({ place, title: source, body: `<h1>${escaped(source)}</h1>\n<pre class="lines"><code>${lines}</code></pre>`, contents: [], menu: [] })
+    return page({
+      place,
+      title: source,
+      body: `<h1>${escaped(source)}</h1>\n<pre class="lines"><code>${lines}</code></pre>`,
+      contents: [],
+      menu: [],
+    })
   }
   if (chapter === undefined || !existsSync(join(root, `${chapter}.md`))) return null
   const { html, sections } = render(`${chapter}.md`, fileAt(`${chapter}.md`), locate)

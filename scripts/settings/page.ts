@@ -1,13 +1,27 @@
 /** The page of all settings, made from the table that the server itself reads. */
 import { KNOWN_SETTINGS, type Support } from '../../src/node/config/known-settings.ts'
 
-const FATES: Readonly<Record<Support, string>> = { works: 'works', idle: 'no effect', refused: 'refused' }
+const FATES: Readonly<Record<Support, string>> = {
+  works: 'works',
+  idle: 'no effect',
+  refused: 'refused',
+}
 
 /** `docs/settings.md` as Markdown. */
 export function settingsPage(): string {
   const parts = KNOWN_SETTINGS.map(({ title, settings }) => {
-    const rows = settings.map(({ name, fate, text, property }) => `| \`${name}\`${property === undefined ? '' : ' ¹'} | ${FATES[fate]} | ${text} |`)
-    return [`## ${title}`, '', '| setting | here | what the setting does, or why it has no effect |', '|---|---|---|', ...rows, ''].join('\n')
+    const rows = settings.map(
+      ({ name, fate, text, property }) =>
+        `| \`${name}\`${property === undefined ? '' : ' ¹'} | ${FATES[fate]} | ${text} |`,
+    )
+    return [
+      `## ${title}`,
+      '',
+      '| setting | here | what the setting does, or why it has no effect |',
+      '|---|---|---|',
+      ...rows,
+      '',
+    ].join('\n')
   })
   return `${INTRODUCTION}\n${parts.join('\n')}`
 }

@@ -9,7 +9,15 @@ import { type Millis, parseTrace, type Trace, type TraceRecord } from '../../src
 import { Conversation, type Fault, tellFault, type Verdict } from '../../src/simulator/index.ts'
 
 /** Notes that are told whatever they name: the turns of every history. */
-const TURNS = new Set(['elected', 'recovered', 'epoch-proposed', 'leader-serves', 'quorum-lost', 'sync-decided', 'learner-serves'])
+const TURNS = new Set([
+  'elected',
+  'recovered',
+  'epoch-proposed',
+  'leader-serves',
+  'quorum-lost',
+  'sync-decided',
+  'learner-serves',
+])
 /** Packets of discovery and synchronization. */
 const PACKETS = new Set(['ACKEPOCH', 'DIFF', 'TRUNC', 'SNAP', 'NEWLEADER', 'UPTODATE'])
 /** So many moments are told, the last ones: as much as somebody reads. */
@@ -48,7 +56,8 @@ export class Excerpt {
     const { at, host, notes } = step
     const said = this.conversation.hear(step)
     if (at > this.end) return
-    for (const { name, text } of notes) if (TURNS.has(name) || this.isNamed(text)) this.keep({ at, host, to: null, text })
+    for (const { name, text } of notes)
+      if (TURNS.has(name) || this.isNamed(text)) this.keep({ at, host, to: null, text })
     for (const { from, to, port, name, text } of said) {
       if (port === 'client' && !this.clients.has(from) && !this.clients.has(to)) continue
       if (PACKETS.has(name) || this.isNamed(text)) this.keep({ at, host: from, to, text })
@@ -61,7 +70,8 @@ export class Excerpt {
     const stage = new Demo(seed, {}, () => now)
     const ahead = faults.filter(({ at }) => at >= now).sort((a, b) => a.at - b.at)
     for (const { at, host, to, text } of this.moments) {
-      for (; ahead[0] !== undefined && ahead[0].at <= at; ahead.shift()) stage.say('fault', ahead[0].kind, tellFault(ahead[0]))
+      for (; ahead[0] !== undefined && ahead[0].at <= at; ahead.shift())
+        stage.say('fault', ahead[0].kind, tellFault(ahead[0]))
       now = at
       if (to === null) stage.think(host, 'turn', text)
       else stage.tell(host, to, 'packet', text)
@@ -72,13 +82,23 @@ export class Excerpt {
 
   /** How the trace is told: with a column for each server, and for each client that says something. */
   telling(servers: readonly string[]): RenderOptions {
-    const clients = new Set(this.moments.flatMap(({ host, to }) => (to === null ? [host] : [host, to])).filter((host) => !servers.includes(host)))
-    return { hosts: [...servers, ...[...clients].sort((a, b) => (a < b ? -1 : 1))], tells: () => true, notes: new Set() }
+    const clients = new Set(
+      this.moments
+        .flatMap(({ host, to }) => (to === null ? [host] : [host, to]))
+        .filter((host) => !servers.includes(host)),
+    )
+    return {
+      hosts: [...servers, ...[...clients].sort((a, b) => (a < b ? -1 : 1))],
+      tells: () => true,
+      notes: new Set(),
+    }
   }
 
   private keep(moment: Moment): void {
     const { text } = moment
-    this.moments.push(text.length <= TEXT_MAX ? moment : { ...moment, text: `${text.slice(0, TEXT_MAX)} …` })
+    this.moments.push(
+      text.length <= TEXT_MAX ? moment : { ...moment, text: `${text.slice(0, TEXT_MAX)} …` },
+    )
     if (this.moments.length > MOMENTS) this.moments.shift()
   }
 

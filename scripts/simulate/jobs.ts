@@ -29,7 +29,11 @@ export interface Order {
 }
 
 /** The result of each seed, in the order of the seeds. */
-export async function* runSeeds(options: Options, seeds: Iterable<bigint>, watchdog: Watchdog): AsyncIterable<RunResult> {
+export async function* runSeeds(
+  options: Options,
+  seeds: Iterable<bigint>,
+  watchdog: Watchdog,
+): AsyncIterable<RunResult> {
   const count = options.jobs ?? ((options.seeds ?? FEW_SEEDS) < FEW_SEEDS ? 1 : USUAL_JOBS)
   const results = count === 1 ? here(options, seeds, watchdog) : inJobs(options, seeds, count)
   for await (const result of results) {
@@ -46,7 +50,11 @@ function* here(options: Options, seeds: Iterable<bigint>, watchdog: Watchdog): I
   }
 }
 
-async function* inJobs(options: Options, seeds: Iterable<bigint>, count: number): AsyncIterable<RunResult> {
+async function* inJobs(
+  options: Options,
+  seeds: Iterable<bigint>,
+  count: number,
+): AsyncIterable<RunResult> {
   const jobs = Array.from({ length: count }, () => new Job())
   const underWay: Promise<RunResult | Ended>[] = []
   try {

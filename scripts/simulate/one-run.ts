@@ -38,9 +38,17 @@ export interface Records {
   readonly verbose?: boolean
 }
 
-export function runOnce({ options, faults }: Run, { trace, diagram, verbose = false }: Records): RunResult {
+export function runOnce(
+  { options, faults }: Run,
+  { trace, diagram, verbose = false }: Records,
+): RunResult {
   const hosts = Array.from({ length: options.servers + options.observers }, (_, i) => `s${i + 1}`)
-  const narrator = new Narrator({ hosts, width: process.stdout.columns ?? 80, colours: process.stdout.isTTY === true, tells: isTelling })
+  const narrator = new Narrator({
+    hosts,
+    width: process.stdout.columns ?? 80,
+    colours: process.stdout.isTTY === true,
+    tells: isTelling,
+  })
   const file = trace === undefined ? null : openSync(trace, 'w')
   const steps: TraceRecord[] = []
   if (verbose) console.log(narrator.head())
@@ -55,7 +63,8 @@ export function runOnce({ options, faults }: Run, { trace, diagram, verbose = fa
     }),
   })
   if (file !== null) closeSync(file)
-  if (diagram !== undefined) writeFileSync(diagram, sequenceDiagram(steps, { hosts, tells: isTelling, notes: null }))
+  if (diagram !== undefined)
+    writeFileSync(diagram, sequenceDiagram(steps, { hosts, tells: isTelling, notes: null }))
   return result
 }
 
@@ -63,8 +72,12 @@ export function runOnce({ options, faults }: Run, { trace, diagram, verbose = fa
 export function tellRun(run: Run, result: RunResult): number {
   const { options, faults } = result
   const minutes = (result.duration / 60_000).toFixed(1)
-  console.log(`\nSeed ${options.seed}: ${minutes} virtual minutes, ${result.steps} steps, ${result.acknowledged} acknowledged writes.`)
-  console.log(faults.length === 0 ? 'Nothing went wrong on purpose.' : 'What went wrong, on purpose:')
+  console.log(
+    `\nSeed ${options.seed}: ${minutes} virtual minutes, ${result.steps} steps, ${result.acknowledged} acknowledged writes.`,
+  )
+  console.log(
+    faults.length === 0 ? 'Nothing went wrong on purpose.' : 'What went wrong, on purpose:',
+  )
   for (const fault of faults) console.log(`  ${tellFault(fault)}`)
   tellVerdicts(result)
   const [verdict] = violations(result)
@@ -86,7 +99,9 @@ export function explain(result: RunResult, again: string, out: string, watchdog:
   const progress = new Progress()
   let tries = 0
   const isSmaller = (candidate: RunResult) => {
-    progress.tell(`Seed ${options.seed} breaks a promise. Making its run smaller: try ${++tries} of at most ${budget} …`)
+    progress.tell(
+      `Seed ${options.seed} breaks a promise. Making its run smaller: try ${++tries} of at most ${budget} …`,
+    )
     return brokenIn(candidate) !== undefined
   }
   const { events, faults, ...quieter } = shrinkRun(options, result, createPeer, isSmaller, budget)
@@ -94,13 +109,20 @@ export function explain(result: RunResult, again: string, out: string, watchdog:
   const small = { options: { ...options, ...quieter }, faults }
   const folder = join(out, `seed-${options.seed}`)
   mkdirSync(folder, { recursive: true })
-  const [file, trace, diagram] = ['run.json', 'trace.jsonl', 'diagram.mmd'].map((name) => join(folder, name)) as [string, string, string]
-  writeFileSync(file, `${JSON.stringify({ ...small, options: { ...small.options, seed: String(options.seed) } }, null, 2)}\n`)
+  const [file, trace, diagram] = ['run.json', 'trace.jsonl', 'diagram.mmd'].map((name) =>
+    join(folder, name),
+  ) as [string, string, string]
+  writeFileSync(
+    file,
+    `${JSON.stringify({ ...small, options: { ...small.options, seed: String(options.seed) } }, null, 2)}\n`,
+  )
   const verdict = brokenIn(runOnce(small, { trace })) as Verdict
   const { lines, mermaid } = pictureOf(small, verdict)
   writeFileSync(diagram, mermaid)
   console.log(`\n${lines.join('\n')}\n`)
-  console.log(`    smaller   ${events} of ${eventsOf(result)} events (clients, requests, faults) are left; all of them: ${again}`)
+  console.log(
+    `    smaller   ${events} of ${eventsOf(result)} events (clients, requests, faults) are left; all of them: ${again}`,
+  )
   console.log(`    again     ${CALLED} --replay ${file}, and the whole story with --verbose`)
   console.log(`    Mermaid   ${diagram}; trace ${trace}`)
 }
@@ -108,7 +130,8 @@ export function explain(result: RunResult, again: string, out: string, watchdog:
 /** The run that a file holds. Throws when it holds none. */
 export function readRun(file: string): Run {
   const { options, faults } = JSON.parse(readFileSync(file, 'utf8'))
-  if (typeof options?.seed !== 'string' || !Array.isArray(faults)) throw new Error('it has no options with a seed, or no list of faults')
+  if (typeof options?.seed !== 'string' || !Array.isArray(faults))
+    throw new Error('it has no options with a seed, or no list of faults')
   return { options: { ...options, seed: BigInt(options.seed) }, faults }
 }
 

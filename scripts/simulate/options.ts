@@ -1,7 +1,14 @@
 /** What `npm run simulate` can be told. */
 import { z } from 'zod'
 import { Prng } from '../../src/kernel/index.ts'
-import { type EnsembleOptions, EXTRA_FAULT_KINDS, FAULT_KINDS, type FaultKind, variedOptions, worseOptions } from '../../src/simulator/index.ts'
+import {
+  type EnsembleOptions,
+  EXTRA_FAULT_KINDS,
+  FAULT_KINDS,
+  type FaultKind,
+  variedOptions,
+  worseOptions,
+} from '../../src/simulator/index.ts'
 
 /** How this program was called: by itself, or by one that has files swapped. */
 export const CALLED = process.env['ZK_CALLED'] ?? 'npm run simulate --'
@@ -45,11 +52,21 @@ export function allowanceOf({ minutes, servers, observers }: Options): number {
 }
 
 /** The world of one seed. */
-export function worldOf({ servers, observers, clients, minutes, faults, interval, lie, worse }: Options, seed: bigint): EnsembleOptions {
-  const fixed = { servers, observers, clients, duration: minutes * 60_000, faults: { kinds: faults, interval } }
+export function worldOf(
+  { servers, observers, clients, minutes, faults, interval, lie, worse }: Options,
+  seed: bigint,
+): EnsembleOptions {
+  const fixed = {
+    servers,
+    observers,
+    clients,
+    duration: minutes * 60_000,
+    faults: { kinds: faults, interval },
+  }
   const options = worse ? worseOptions(seed, fixed) : variedOptions(seed, fixed)
   // Most trees are small: snapshots are cut small as well, or each would be a single piece. Each piece takes its time on the way.
-  const snapshotPiece = options.planted === null ? new Prng(seed ^ 0x0b17_5n).pick([100, 1000, 100_000]) : 100_000
+  const snapshotPiece =
+    options.planted === null ? new Prng(seed ^ 0x0b17_5n).pick([100, 1000, 100_000]) : 100_000
   // As on a real server, a snapshot may be due right after a start. The ordinary worlds leave this out: the chapters quote their runs.
   const settings = { snapshotPiece, ...(worse && { countsReplayed: true }), ...options.settings }
   return { ...options, disk: { ...options.disk, lieFor: lie }, settings }
@@ -58,9 +75,12 @@ export function worldOf({ servers, observers, clients, minutes, faults, interval
 /** The command that runs this seed again: only what is not as usual is said. */
 export function commandOf(options: Options, seed: bigint): string {
   const usual = Options.parse({})
-  const knobs = (['servers', 'observers', 'clients', 'minutes', 'interval', 'lie'] as const).filter((knob) => options[knob] !== usual[knob])
+  const knobs = (['servers', 'observers', 'clients', 'minutes', 'interval', 'lie'] as const).filter(
+    (knob) => options[knob] !== usual[knob],
+  )
   const words = knobs.map((knob) => `--${knob} ${options[knob]}`)
-  if (options.faults.join() !== usual.faults.join()) words.push(`--faults ${options.faults.join() || 'none'}`)
+  if (options.faults.join() !== usual.faults.join())
+    words.push(`--faults ${options.faults.join() || 'none'}`)
   if (options.worse) words.push('--worse')
   return [`${CALLED} --seed ${seed}`, ...words].join(' ')
 }
@@ -70,7 +90,11 @@ function faultKinds(text: string, context: z.RefinementCtx): readonly FaultKind[
   const kinds = text.split(',').flatMap((kind) => (kind === 'all' ? FAULT_KINDS : kind))
   const all: readonly string[] = [...FAULT_KINDS, ...EXTRA_FAULT_KINDS]
   for (const kind of kinds) {
-    if (!all.includes(kind)) context.addIssue({ code: 'custom', message: `there is no fault ‘${kind}’; there are ${all.join(', ')}` })
+    if (!all.includes(kind))
+      context.addIssue({
+        code: 'custom',
+        message: `there is no fault ‘${kind}’; there are ${all.join(', ')}`,
+      })
   }
   return kinds as FaultKind[]
 }

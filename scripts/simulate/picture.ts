@@ -2,7 +2,13 @@
 import { relative } from 'node:path'
 import { diagram, story, WIDTH, wrapped } from '../../chapters/support/render.ts'
 import { createPeer } from '../../src/peer/index.ts'
-import { type EnsembleOptions, type Fault, runEnsemble, tellFault, type Verdict } from '../../src/simulator/index.ts'
+import {
+  type EnsembleOptions,
+  type Fault,
+  runEnsemble,
+  tellFault,
+  type Verdict,
+} from '../../src/simulator/index.ts'
 import { Excerpt } from './excerpt.ts'
 import { promiseOf } from './promises.ts'
 
@@ -18,7 +24,9 @@ export function pictureOf(
   const excerpt = new Excerpt(verdict)
   runEnsemble(options, createPeer, { faults, onStep: (step) => excerpt.hear(step) })
   const trace = excerpt.trace(options.seed, faults, `${checker}: ${sentence}`)
-  const telling = excerpt.telling(Array.from({ length: options.servers + options.observers }, (_, i) => `s${i + 1}`))
+  const telling = excerpt.telling(
+    Array.from({ length: options.servers + options.observers }, (_, i) => `s${i + 1}`),
+  )
   const colours = process.stdout.isTTY === true && process.env['NO_COLOR'] === undefined
   const told = story(trace, telling, colours).replace(/^\n+/, '').trimEnd()
   const lines = [
@@ -41,6 +49,9 @@ function row(title: string, texts: readonly string[]): string[] {
 /** Of an error's stack, the place in the reader's own file; of other evidence, everything. */
 function withoutStack(evidence: string): string[] {
   const [first = '', ...rest] = evidence.split('\n')
-  const [, file = '', line] = rest.map((frame) => /(?:file:\/\/|\()(\/.*\/my\/[^:?]*)[^:]*:(\d+)/.exec(frame)).find((found) => found !== null) ?? []
+  const [, file = '', line] =
+    rest
+      .map((frame) => /(?:file:\/\/|\()(\/.*\/my\/[^:?]*)[^:]*:(\d+)/.exec(frame))
+      .find((found) => found !== null) ?? []
   return line === undefined ? [first] : [first, `${relative(process.cwd(), file)}:${line}`]
 }

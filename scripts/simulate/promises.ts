@@ -3,17 +3,20 @@ const PROMISES: Readonly<Record<string, string>> = {
   'no-crash': 'a server breaks no assumption of its own, whatever happens around it',
   'committed-order': 'all servers deliver the same transactions in the same order',
   epochs: 'an epoch has one leader, and epochs on disk only grow',
-  durability: 'what was acknowledged is on every server after the last restart, and all servers are alike',
+  durability:
+    'what was acknowledged is on every server after the last restart, and all servers are alike',
   membership: 'a change of the members is known to every server after the last restart',
   'client-order': 'a session sees its own requests in order, and never an older state than before',
-  'write-order': 'there is one order of all writes that agrees with real time and explains every answer',
+  'write-order':
+    'there is one order of all writes that agrees with real time and explains every answer',
   'synced-reads': 'a read after a sync shows every write that was acknowledged before it',
   reads: 'a read shows the tree as it was after one of the committed transactions',
   watches: 'a watch fires once, for a change that happened, before its client sees the change',
   sequence: 'sequential names are given once and rise, and so do versions',
   ephemerals: 'an ephemeral znode lives exactly as long as its session',
   expiry: 'a session expires only when nobody has heard of its client for its timeout',
-  liveness: 'once everything is healed, the ensemble serves again and every client can finish its work',
+  liveness:
+    'once everything is healed, the ensemble serves again and every client can finish its work',
   steadiness: 'what concerns one server alone costs nobody a leader, and no request waits long',
   obedience: 'a server that is told to stop ends, at whatever moment it is told so',
 }

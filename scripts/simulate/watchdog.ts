@@ -8,7 +8,10 @@ export class Watchdog {
   /** @param allowance the most work that a run may take, in ms of processor time: a busy machine is nobody's fault */
   constructor(allowance: number) {
     const { beats } = this
-    new Worker(new URL('./watchdog.js', import.meta.url), { execArgv: [], workerData: { beats, allowance } }).unref()
+    new Worker(new URL('./watchdog.js', import.meta.url), {
+      execArgv: [],
+      workerData: { beats, allowance },
+    }).unref()
   }
 
   /** A run of this seed begins. */

@@ -24,7 +24,9 @@ export function page({ place, title, body, contents, menu }: PageParts): string 
       ? `<li class="part">${escaped(entry.title)}</li>`
       : `<li><a href="${up}${entry.place}"${entry.place === place ? ' aria-current="page"' : ''}>${escaped(entry.title)}</a></li>`,
   )
-  const headings = contents.map((heading) => `<li><a href="#${heading.anchor}">${escaped(heading.title)}</a></li>`)
+  const headings = contents.map(
+    (heading) => `<li><a href="#${heading.anchor}">${escaped(heading.title)}</a></li>`,
+  )
   return `<!doctype html>
 <html lang="en" data-up="${up}">
 <head>
@@ -59,11 +61,17 @@ function turns(menu: readonly Entry[], place: string, up: string): string {
   const at = pages.findIndex((entry) => entry.place === place)
   if (at < 0) return ''
   const link = (entry: Entry | undefined, text: (title: string) => string) =>
-    entry === undefined ? '<span></span>' : `<a href="${up}${entry.place}">${text(escaped(entry.title))}</a>`
+    entry === undefined
+      ? '<span></span>'
+      : `<a href="${up}${entry.place}">${text(escaped(entry.title))}</a>`
   return `<div class="turns">${link(pages[at - 1], (title) => `← ${title}`)}${link(pages[at + 1], (title) => `${title} →`)}</div>`
 }
 
 /** Text as HTML. */
 export function escaped(text: string): string {
-  return text.replace(/&/g, '&amp;').replace(/</g, '&lt;').replace(/>/g, '&gt;').replace(/"/g, '&quot;')
+  return text
+    .replace(/&/g, '&amp;')
+    .replace(/</g, '&lt;')
+    .replace(/>/g, '&gt;')
+    .replace(/"/g, '&quot;')
 }

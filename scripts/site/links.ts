@@ -16,7 +16,9 @@ export function deadLinks(folder: string): DeadLink[] {
   )
   const anchors = new Map<string, Set<string>>()
   const anchorsOf = (path: string) => {
-    const found = anchors.get(path) ?? new Set([...(pages.get(path) ?? '').matchAll(/ id="([^"]+)"/g)].map(([, id]) => id as string))
+    const found =
+      anchors.get(path) ??
+      new Set([...(pages.get(path) ?? '').matchAll(/ id="([^"]+)"/g)].map(([, id]) => id as string))
     anchors.set(path, found)
     return found
   }
@@ -30,7 +32,11 @@ export function deadLinks(folder: string): DeadLink[] {
     return anchor !== '' && pages.has(target) && !anchorsOf(target).has(anchor)
   }
   return [...pages].flatMap(([from, html]) => {
-    const links = new Set([...html.matchAll(/ (?:href|src)="([^"]+)"/g)].map(([, link]) => (link as string).replaceAll('&amp;', '&')))
+    const links = new Set(
+      [...html.matchAll(/ (?:href|src)="([^"]+)"/g)].map(([, link]) =>
+        (link as string).replaceAll('&amp;', '&'),
+      ),
+    )
     return [...links].filter((link) => isDead(from, link)).map((link) => ({ from, link }))
   })
 }

@@ -27,8 +27,11 @@ export type Locate = (path: string) => string | null
  */
 export function sceneOf(comment: string): string | null {
   const [, chapter, options = '', part] =
-    /^<!-- output: npx tsx chapters\/(\d\d)-[\w-]+\.ts((?: [\w-]+)*)(?:; (?:scenes|of) (\d+))?/.exec(comment) ?? []
-  if (chapter === undefined || /--(broken|ask|answer|diagram|json|help|live)\b/.test(options)) return null
+    /^<!-- output: npx tsx chapters\/(\d\d)-[\w-]+\.ts((?: [\w-]+)*)(?:; (?:scenes|of) (\d+))?/.exec(
+      comment,
+    ) ?? []
+  if (chapter === undefined || /--(broken|ask|answer|diagram|json|help|live)\b/.test(options))
+    return null
   const [, seed] = /--seed (\d+)/.exec(options) ?? []
   const [, servers] = /--servers (\d+)/.exec(options) ?? []
   const [, variant] = /--(?!seed|servers)([\w-]+)|^ (\d+)/.exec(options) ?? []
@@ -51,16 +54,23 @@ export function render(path: string, text: string, locate: Locate): Rendered {
   rules.fence = (tokens, index) => {
     const { info = '', content = '' } = tokens[index] ?? {}
     const before = tokens[index - 1]
-    const [, source = ''] = before?.type === 'html_block' ? (/^<!-- code: (\S+)/.exec(before.content) ?? []) : []
+    const [, source = ''] =
+      before?.type === 'html_block' ? (/^<!-- code: (\S+)/.exec(before.content) ?? []) : []
     const href = hrefTo(source)
-    const caption = href === null ? '' : `<div class="from"><a href="${href}">${escaped(source)}</a></div>`
+    const caption =
+      href === null ? '' : `<div class="from"><a href="${href}">${escaped(source)}</a></div>`
     const scene = before?.type === 'html_block' ? sceneOf(before.content) : null
-    const watch = scene === null ? '' : `<button class="watch" data-scene="${up}/lab/index.html?${scene}">▶ Watch this run</button>`
+    const watch =
+      scene === null
+        ? ''
+        : `<button class="watch" data-scene="${up}/lab/index.html?${scene}">▶ Watch this run</button>`
     return `${caption}<pre class="${info}"><code>${info === 'ts' ? coloured(content) : escaped(content)}</code></pre>${watch}\n`
   }
   rules.code_inline = (tokens, index) => {
     const content = tokens[index]?.content ?? ''
-    const href = /^[\w.-]+(\/[\w.-]+)+\/?$/.test(content) ? hrefTo(content.replace(/\/$/, '')) : null
+    const href = /^[\w.-]+(\/[\w.-]+)+\/?$/.test(content)
+      ? hrefTo(content.replace(/\/$/, ''))
+      : null
     const code = `<code>${escaped(content)}</code>`
     return href === null || insideLink(tokens, index) ? code : `<a href="${href}">${code}</a>`
   }
@@ -86,7 +96,9 @@ type Token = ReturnType<MarkdownIt['parse']>[number]
 /** The sections of a page; gives the headings their anchors. */
 function sectionsOf(tokens: readonly Token[]): Section[] {
   const taken = new Set<string>()
-  const sections: { title: string; level: number; anchor: string; text: string }[] = [{ title: '', level: 1, anchor: '', text: '' }]
+  const sections: { title: string; level: number; anchor: string; text: string }[] = [
+    { title: '', level: 1, anchor: '', text: '' },
+  ]
   for (const [i, token] of tokens.entries()) {
     if (token.type === 'heading_open') {
       const title = plain(tokens[i + 1])
@@ -102,7 +114,9 @@ function sectionsOf(tokens: readonly Token[]): Section[] {
 }
 
 function plain(token: Token | undefined): string {
-  return (token?.children ?? []).map(({ type, content }) => (type === 'softbreak' ? ' ' : content)).join('')
+  return (token?.children ?? [])
+    .map(({ type, content }) => (type === 'softbreak' ? ' ' : content))
+    .join('')
 }
 
 function insideLink(tokens: readonly Token[], index: number): boolean {
@@ -111,7 +125,11 @@ function insideLink(tokens: readonly Token[], index: number): boolean {
   return count('link_open') > count('link_close')
 }
 
-function linked(from: string, link: string, hrefTo: (target: string, anchor: string) => string | null): string {
+function linked(
+  from: string,
+  link: string,
+  hrefTo: (target: string, anchor: string) => string | null,
+): string {
   const [file = '', anchor] = link.split('#')
   if (file === '' || /^[a-z]+:/.test(link)) return link
   const target = posix.join(posix.dirname(from), file)

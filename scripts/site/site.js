@@ -40,7 +40,9 @@ function watch(button) {
 }
 
 function switchTheme() {
-  const dark = root.dataset.theme ? root.dataset.theme === 'dark' : matchMedia('(prefers-color-scheme: dark)').matches
+  const dark = root.dataset.theme
+    ? root.dataset.theme === 'dark'
+    : matchMedia('(prefers-color-scheme: dark)').matches
   root.dataset.theme = dark ? 'light' : 'dark'
   try {
     localStorage.setItem(THEME, root.dataset.theme)
@@ -54,7 +56,11 @@ function show(query) {
   const list = document.getElementById('found')
   const words = query.toLowerCase().split(/\s+/).filter(Boolean)
   const found =
-    words.length === 0 ? [] : globalThis.searchIndex.map((entry) => ({ entry, rank: rankOf(entry, words) })).filter(({ rank }) => rank > 0)
+    words.length === 0
+      ? []
+      : globalThis.searchIndex
+          .map((entry) => ({ entry, rank: rankOf(entry, words) }))
+          .filter(({ rank }) => rank > 0)
   found.sort((a, b) => b.rank - a.rank)
   list.replaceChildren(...found.slice(0, 12).map(({ entry }) => item(entry, words)))
   if (words.length > 0 && found.length === 0) list.append('Nothing found')
@@ -65,7 +71,8 @@ function rankOf({ page, title, text }, words) {
   let rank = 0
   for (const word of words) {
     const begins = new RegExp(`(^|[^\\p{L}\\p{N}])${word.replace(/[^\p{L}\p{N}]/gu, '\\$&')}`, 'iu')
-    const value = (begins.test(title) ? 8 : 0) + (begins.test(page) ? 4 : 0) + (begins.test(text) ? 1 : 0)
+    const value =
+      (begins.test(title) ? 8 : 0) + (begins.test(page) ? 4 : 0) + (begins.test(text) ? 1 : 0)
     if (value === 0) return 0
     rank += value
   }

@@ -18,14 +18,22 @@ export class UnusablePidFile extends Error {
   readonly exitCode = 1
 
   constructor(file: string, reason: unknown) {
-    super(`The pid file ${file} cannot be used: ${reason instanceof Error ? reason.message : String(reason)}`)
+    super(
+      `The pid file ${file} cannot be used: ${reason instanceof Error ? reason.message : String(reason)}`,
+    )
   }
 }
 
 /** Where a server's pid and output go: into its data folder, unless the environment or the files beside `zooCfg` name other places. */
-export function filesOf(zooCfg: string, dataDir: string): { readonly pidFile: string; readonly outputFolder: string } {
+export function filesOf(
+  zooCfg: string,
+  dataDir: string,
+): { readonly pidFile: string; readonly outputFolder: string } {
   const { environment } = withJavaEnv(zooCfg, process.env)
-  return { pidFile: environment['ZOOPIDFILE'] || path.join(dataDir, 'zookeeper_server.pid'), outputFolder: environment['ZOO_LOG_DIR'] || dataDir }
+  return {
+    pidFile: environment['ZOOPIDFILE'] || path.join(dataDir, 'zookeeper_server.pid'),
+    outputFolder: environment['ZOO_LOG_DIR'] || dataDir,
+  }
 }
 
 /** The pid in a file; null when there is no such file, or nothing like a pid in it. Throws {@link UnusablePidFile}. */
@@ -133,11 +141,18 @@ export async function waitForEnd(pid: number, patience: number): Promise<boolean
  * Starts a server that goes on without us, and writes its pid. Its output is added to the file `output`. Returns null when it
  * lives, otherwise what it had to say. Throws {@link UnusablePidFile}, and then no server is left.
  */
-export async function startInBackground(file: string, pidFile: string, output: string): Promise<string | null> {
+export async function startInBackground(
+  file: string,
+  pidFile: string,
+  output: string,
+): Promise<string | null> {
   fs.mkdirSync(path.dirname(output), { recursive: true })
   const before = fs.existsSync(output) ? fs.statSync(output).size : 0
   const log = fs.openSync(output, 'a')
-  const child = spawn(process.execPath, serverArguments(file), { detached: true, stdio: ['ignore', log, log] })
+  const child = spawn(process.execPath, serverArguments(file), {
+    detached: true,
+    stdio: ['ignore', log, log],
+  })
   fs.closeSync(log)
   let exited = false
   child.once('exit', () => (exited = true)).once('error', () => (exited = true))
@@ -152,7 +167,8 @@ export async function startInBackground(file: string, pidFile: string, output: s
   const begun = Date.now()
   for (let words: number | null = null; words === null || Date.now() < words + PROOF_OF_LIFE; ) {
     await glance()
-    if (words === null && (sizeOf() > before || Date.now() > begun + LONGEST_SILENCE)) words = Date.now()
+    if (words === null && (sizeOf() > before || Date.now() > begun + LONGEST_SILENCE))
+      words = Date.now()
     if (!exited) continue
     fs.rmSync(pidFile, { force: true })
     return fs.readFileSync(output).subarray(before).toString('utf8').trimEnd()

@@ -76,11 +76,20 @@ export class Screen implements Display {
     const { folder, connectString, takenPorts } = this.#ensemble
     const lines = picture(
       this.#rows,
-      { folder, connectString, takenPorts, page: this.#page, typed: this.#typed, message: this.#message },
+      {
+        folder,
+        connectString,
+        takenPorts,
+        page: this.#page,
+        typed: this.#typed,
+        message: this.#message,
+      },
       this.#paint,
       process.stdout.rows,
     )
-    process.stdout.write(`${HOME}${lines.map((line) => `${line}${CLEAR_LINE}`).join('\r\n')}${CLEAR_BELOW}`)
+    process.stdout.write(
+      `${HOME}${lines.map((line) => `${line}${CLEAR_LINE}`).join('\r\n')}${CLEAR_BELOW}`,
+    )
   }
 }
 
@@ -97,8 +106,13 @@ export class Lines implements Display {
 
   open(): void {
     const { members, folder, takenPorts } = this.#ensemble
-    console.log(`starting ${members.length === 1 ? 'a server' : `${members.length} servers`}, data in ${folder}`)
-    if (takenPorts.length > 0) console.log(`${taken(takenPorts)}: clients are served on ${members.map(({ clientPort }) => clientPort).join(', ')}`)
+    console.log(
+      `starting ${members.length === 1 ? 'a server' : `${members.length} servers`}, data in ${folder}`,
+    )
+    if (takenPorts.length > 0)
+      console.log(
+        `${taken(takenPorts)}: clients are served on ${members.map(({ clientPort }) => clientPort).join(', ')}`,
+      )
   }
 
   show(rows: readonly Row[]): void {
@@ -109,8 +123,11 @@ export class Lines implements Display {
       if (before === undefined || text !== inWords(before)) console.log(text)
     })
     this.#rows = rows
-    const serving = isServing(rows) ? runningAddresses(this.#ensemble.connectString, rows).join(',') : null
-    if (serving !== this.#serving) console.log(serving === null ? 'not serving everywhere' : `serving ${serving}`)
+    const serving = isServing(rows)
+      ? runningAddresses(this.#ensemble.connectString, rows).join(',')
+      : null
+    if (serving !== this.#serving)
+      console.log(serving === null ? 'not serving everywhere' : `serving ${serving}`)
     this.#serving = serving
   }
 
@@ -138,7 +155,11 @@ function inWords({ sid, isJava, address, pid, role, epoch }: Row): string {
 }
 
 /** The servers that have ended by themselves since the last look, each with the last line of its log, or with the place of the log. */
-function newFailures(ensemble: LocalCluster, before: readonly Row[], now: readonly Row[]): string[] {
+function newFailures(
+  ensemble: LocalCluster,
+  before: readonly Row[],
+  now: readonly Row[],
+): string[] {
   return ensemble.members.flatMap((member, i) => {
     if (now[i]?.role !== 'failed' || before[i]?.role === 'failed') return []
     // Java's last line only says that it ends; the reason stands above many lines of a stack.

@@ -81,7 +81,15 @@ export class LocalCluster {
   }
 
   /** Finds free ports and writes a zoo.cfg and a myid for every server. Throws {@link FolderInUse}. */
-  static async prepare({ participants, observers, folder, port, fresh, swaps = [], java = new Set() }: EnsembleOptions): Promise<LocalCluster> {
+  static async prepare({
+    participants,
+    observers,
+    folder,
+    port,
+    fresh,
+    swaps = [],
+    java = new Set(),
+  }: EnsembleOptions): Promise<LocalCluster> {
     fs.mkdirSync(folder, { recursive: true })
     const lock = lockFolder(folder)
     const size = participants + observers
@@ -92,7 +100,8 @@ export class LocalCluster {
     // distance from it: two ensembles on one machine get different ones.
     const beside = async (distance: number) => {
       const ports: number[] = []
-      for (const clientPort of clientPorts) ports.push(...(await freePorts(HOST, clientPort + distance, 1, used)))
+      for (const clientPort of clientPorts)
+        ports.push(...(await freePorts(HOST, clientPort + distance, 1, used)))
       return ports
     }
     const quorumPorts = await beside(707)
@@ -136,14 +145,21 @@ export class LocalCluster {
     if (member.process !== null) return
     const log = fs.openSync(member.log, 'a')
     const env = { ...process.env, ...swapEnvironment(this.#swaps, member.sid) }
-    const [program, ...args] = member.isJava ? javaChild(member.configuration) : [process.execPath, ...serverArguments(member.configuration)]
-    const child = spawn(program, args, { detached: true, stdio: ['ignore', log, log, ...(member.isJava ? [] : ['ipc' as const])], env })
+    const [program, ...args] = member.isJava
+      ? javaChild(member.configuration)
+      : [process.execPath, ...serverArguments(member.configuration)]
+    const child = spawn(program, args, {
+      detached: true,
+      stdio: ['ignore', log, log, ...(member.isJava ? [] : ['ipc' as const])],
+      env,
+    })
     fs.closeSync(log)
     member.process = child
     member.condition = 'running'
     child.once('exit', () => {
       member.process = null
-      if (member.condition === 'running' || member.condition === 'paused') member.condition = 'failed'
+      if (member.condition === 'running' || member.condition === 'paused')
+        member.condition = 'failed'
     })
   }
 
@@ -195,10 +211,16 @@ export class LocalCluster {
 }
 
 /** Free ports from `first` up that no other ensemble has claimed. */
-async function claimClientPorts(first: number, count: number, used: Set<number>): Promise<{ clientPorts: number[]; claims: net.Server[] }> {
+async function claimClientPorts(
+  first: number,
+  count: number,
+  used: Set<number>,
+): Promise<{ clientPorts: number[]; claims: net.Server[] }> {
   const [clientPorts, claims]: [number[], net.Server[]] = [[], []]
   while (clientPorts.length < count) {
-    const [port] = (await freePorts(HOST, (clientPorts.at(-1) ?? first - 1) + 1, 1, used)) as [number]
+    const [port] = (await freePorts(HOST, (clientPorts.at(-1) ?? first - 1) + 1, 1, used)) as [
+      number,
+    ]
     const claim = await holdPort(HOST, port + CLAIM)
     if (claim === null) continue
     clientPorts.push(port)
@@ -214,7 +236,9 @@ function lockFolder(folder: string): string {
   // A container gives the same numbers again: to us, or to the shell in which npm runs us.
   const isOurs = owner === process.pid || owner === process.ppid
   if (owner !== null && !isOurs && isProgram(owner, 'cli/start.ts')) {
-    throw new FolderInUse(`${folder} is in use by process ${owner}: end that one, or choose another folder with --data`)
+    throw new FolderInUse(
+      `${folder} is in use by process ${owner}: end that one, or choose another folder with --data`,
+    )
   }
   fs.writeFileSync(lock, String(process.pid))
   return lock
@@ -223,7 +247,9 @@ function lockFolder(folder: string): string {
 /** The numbers from `first` up to the last of `ascending` that are not among them. */
 function gaps(first: number, ascending: readonly number[]): number[] {
   const last = ascending.at(-1) ?? first
-  return Array.from({ length: last - first }, (_, i) => first + i).filter((number) => !ascending.includes(number))
+  return Array.from({ length: last - first }, (_, i) => first + i).filter(
+    (number) => !ascending.includes(number),
+  )
 }
 
 function writeFiles(member: Member, members: readonly Member[]): void {
@@ -241,7 +267,8 @@ function writeFiles(member: Member, members: readonly Member[]): void {
     `admin.serverAddress=${HOST}`,
     `admin.serverPort=${member.adminPort}`,
     ...members.map(
-      ({ sid, observer, quorumPort, electionPort }) => `server.${sid}=${HOST}:${quorumPort}:${electionPort}${observer ? ':observer' : ''}`,
+      ({ sid, observer, quorumPort, electionPort }) =>
+        `server.${sid}=${HOST}:${quorumPort}:${electionPort}${observer ? ':observer' : ''}`,
     ),
   ]
   fs.writeFileSync(member.configuration, `${lines.join('\n')}\n`)

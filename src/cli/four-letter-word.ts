@@ -6,9 +6,16 @@ import tls from 'node:tls'
  * @param secure how to connect over TLS; plain TCP when left out
  * Source: `FourLetterWordMain.send4LetterWord`.
  */
-export function askWord(host: string, port: number, word: string, timeout: number, secure?: tls.ConnectionOptions): Promise<string | null> {
+export function askWord(
+  host: string,
+  port: number,
+  word: string,
+  timeout: number,
+  secure?: tls.ConnectionOptions,
+): Promise<string | null> {
   return new Promise((resolve) => {
-    const socket = secure === undefined ? net.connect({ host, port }) : tls.connect({ ...secure, host, port })
+    const socket =
+      secure === undefined ? net.connect({ host, port }) : tls.connect({ ...secure, host, port })
     let answer = ''
     socket.setEncoding('utf8')
     const timer = setTimeout(() => settle(null), timeout)
@@ -28,6 +35,8 @@ export function askWord(host: string, port: number, word: string, timeout: numbe
 
 /** The value behind `Key: ` in an answer of `srvr`, or behind `key⇥` in one of `mntr`; null when it has none. */
 export function valueOf(answer: string, key: string): string | null {
-  for (const line of answer.split('\n')) if (line.startsWith(`${key}: `) || line.startsWith(`${key}\t`)) return line.slice(key.length + 1).trim()
+  for (const line of answer.split('\n'))
+    if (line.startsWith(`${key}: `) || line.startsWith(`${key}\t`))
+      return line.slice(key.length + 1).trim()
   return null
 }

@@ -5,7 +5,9 @@ import fs from 'node:fs'
 const JARS = '/usr/share/java'
 const ZOOKEEPER = `${JARS}/zookeeper.jar`
 /** What the AdminServer, TLS and snappy need and the manifest of ZooKeeper's jar does not name. Java passes over jars that do not exist. */
-const MORE_JARS = ['jetty9-util-ajax', 'servlet-api', 'netty-codec', 'snappy-java'].map((name) => `${JARS}/${name}.jar`)
+const MORE_JARS = ['jetty9-util-ajax', 'servlet-api', 'netty-codec', 'snappy-java'].map(
+  (name) => `${JARS}/${name}.jar`,
+)
 
 /** What a server in Java needs and this machine lacks; empty when one can be started. */
 export function missingForJava(): string[] {
@@ -21,9 +23,20 @@ export function missingForJava(): string[] {
  * @param flags more of Java's own arguments
  * @param jars more jars
  */
-export function javaArguments(file: string, flags: readonly string[] = [], jars: readonly string[] = []): readonly string[] {
+export function javaArguments(
+  file: string,
+  flags: readonly string[] = [],
+  jars: readonly string[] = [],
+): readonly string[] {
   const classPath = [ZOOKEEPER, ...MORE_JARS, ...jars].join(':')
-  return ['-Xmx256m', ...flags, '-cp', classPath, 'org.apache.zookeeper.server.quorum.QuorumPeerMain', file]
+  return [
+    '-Xmx256m',
+    ...flags,
+    '-cp',
+    classPath,
+    'org.apache.zookeeper.server.quorum.QuorumPeerMain',
+    file,
+  ]
 }
 
 /**
@@ -31,7 +44,18 @@ export function javaArguments(file: string, flags: readonly string[] = [], jars:
  * that by themselves.)
  */
 export function javaChild(file: string): readonly [program: string, ...args: string[]] {
-  const logging = Object.entries({ showDateTime: true, dateTimeFormat: 'yyyy-MM-dd HH:mm:ss,SSS', showThreadName: false, showShortLogName: true })
+  const logging = Object.entries({
+    showDateTime: true,
+    dateTimeFormat: 'yyyy-MM-dd HH:mm:ss,SSS',
+    showThreadName: false,
+    showShortLogName: true,
+  })
   const flags = logging.map(([name, value]) => `-Dorg.slf4j.simpleLogger.${name}=${value}`)
-  return ['setpriv', '--pdeathsig', 'KILL', 'java', ...javaArguments(file, flags, [`${JARS}/slf4j-simple.jar`])]
+  return [
+    'setpriv',
+    '--pdeathsig',
+    'KILL',
+    'java',
+    ...javaArguments(file, flags, [`${JARS}/slf4j-simple.jar`]),
+  ]
 }

@@ -58,7 +58,8 @@ async function oneFileOf(entry, root) {
   const file = path.join(cache, `${name}-${fingerprint(root)}.mjs`)
   if (!fs.existsSync(file)) {
     // Another process may have made this very file a moment ago, so it can be in the list.
-    const isOutdated = (/** @type {string} */ other) => other.startsWith(`${name}-`) && other.endsWith('.mjs') && other !== path.basename(file)
+    const isOutdated = (/** @type {string} */ other) =>
+      other.startsWith(`${name}-`) && other.endsWith('.mjs') && other !== path.basename(file)
     const outdated = fs.existsSync(cache) ? fs.readdirSync(cache).filter(isOutdated) : []
     await put(entry, file)
     for (const other of outdated) fs.rmSync(path.join(cache, other), { force: true })
@@ -91,11 +92,16 @@ async function put(entry, file) {
 
 /** @param {string} root */
 function fingerprint(root) {
-  const sources = fs.readdirSync(path.join(root, 'src'), { recursive: true, encoding: 'utf8' }).filter((name) => name.endsWith('.ts'))
+  const sources = fs
+    .readdirSync(path.join(root, 'src'), { recursive: true, encoding: 'utf8' })
+    .filter((name) => name.endsWith('.ts'))
   const files = [...sources.map((name) => path.join('src', name)), 'package.json', INSTALLED]
   const hash = createHash('sha1')
   for (const file of files) {
-    const { mtimeMs, size } = fs.statSync(path.join(root, file), { throwIfNoEntry: false }) ?? { mtimeMs: 0, size: 0 }
+    const { mtimeMs, size } = fs.statSync(path.join(root, file), { throwIfNoEntry: false }) ?? {
+      mtimeMs: 0,
+      size: 0,
+    }
     hash.update(`${file} ${mtimeMs} ${size}\n`)
   }
   return hash.digest('hex').slice(0, 16)

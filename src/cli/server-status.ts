@@ -21,7 +21,13 @@ export async function printStatus(file: string): Promise<number> {
   const address = isSecure ? peer.secureClientPortAddress : peer.clientPortAddress
   const host = address === '0.0.0.0' || address === '::' ? 'localhost' : address
   console.log(`Client port found: ${port}. Client address: ${host}. Client SSL: ${isSecure}.`)
-  const answer = await askWord(host, port, 'srvr', PATIENCE, isSecure ? identityOf(tls.ports.get('secureClient')?.options) : undefined)
+  const answer = await askWord(
+    host,
+    port,
+    'srvr',
+    PATIENCE,
+    isSecure ? identityOf(tls.ports.get('secureClient')?.options) : undefined,
+  )
   const mode = valueOf(answer ?? '', 'Mode')
   if (mode !== null) console.log(`Mode: ${mode}`)
   else {
@@ -29,7 +35,9 @@ export async function printStatus(file: string): Promise<number> {
     // The words of zkServer.sh, which scripts look for.
     console.log('Error contacting service. It is probably not running.')
     if (answer)
-      console.log('In fact the server runs, but it has no leader at the moment and serves nobody. Its log says which servers it cannot reach.')
+      console.log(
+        'In fact the server runs, but it has no leader at the moment and serves nobody. Its log says which servers it cannot reach.',
+      )
   }
   return mode === null ? 1 : 0
 }
@@ -37,5 +45,8 @@ export async function printStatus(file: string): Promise<number> {
 /** The server is asked about itself: its certificate need not name the address under which it is called. */
 function identityOf({ key, cert, pfx, passphrase }: tls.TlsOptions = {}): tls.ConnectionOptions {
   const store = { key, cert, pfx, passphrase }
-  return { ...Object.fromEntries(Object.entries(store).filter(([, value]) => value !== undefined)), rejectUnauthorized: false }
+  return {
+    ...Object.fromEntries(Object.entries(store).filter(([, value]) => value !== undefined)),
+    rejectUnauthorized: false,
+  }
 }

@@ -37,4 +37,5 @@ function placeOf(found, swaps) {
   return found
 }
 
-if (process.env['ZK_SWAP'] && isMainThread && import.meta.url.endsWith('swap-hooks.js')) register(import.meta.url, { data: process.env['ZK_SWAP'] })
+if (process.env['ZK_SWAP'] && isMainThread && import.meta.url.endsWith('swap-hooks.js'))
+  register(import.meta.url, { data: process.env['ZK_SWAP'] })

@@ -33,16 +33,24 @@ export function parseSwap(text: string): Swap {
   const file = theFile(name)
   const written = fs.readFileSync(file, 'utf8')
   const [, source] = /takes the place of: (src\/\S+\.ts)/.exec(written.slice(0, 1000)) ?? []
-  if (source === undefined) throw new SwapError(`${file} does not say which file of src/ it takes the place of; npm run learn makes files that do`)
-  if (written.includes(NOT_SOLVED)) throw new SwapError(`${path.relative('', file)} is not solved yet: nothing can run on it`)
+  if (source === undefined)
+    throw new SwapError(
+      `${file} does not say which file of src/ it takes the place of; npm run learn makes files that do`,
+    )
+  if (written.includes(NOT_SOLVED))
+    throw new SwapError(`${path.relative('', file)} is not solved yet: nothing can run on it`)
   const replaced = path.join(packageRoot(), source)
-  if (!fs.existsSync(replaced)) throw new SwapError(`${file} takes the place of ${source}, which does not exist`)
+  if (!fs.existsSync(replaced))
+    throw new SwapError(`${file} takes the place of ${source}, which does not exist`)
   const sids = servers === undefined ? null : new Set(servers.split(',').map(Number))
   return { source, from: pathToFileURL(replaced).href, to: pathToFileURL(file).href, sids }
 }
 
 /** What has to be in the environment of a Node process (server `sid`, if it is one) that runs with these swaps: nothing, if none concerns it. */
-export function swapEnvironment(swaps: readonly Swap[], sid: number | null): Record<string, string> {
+export function swapEnvironment(
+  swaps: readonly Swap[],
+  sid: number | null,
+): Record<string, string> {
   const ours = swaps.filter(({ sids }) => sids === null || (sid !== null && sids.has(sid)))
   if (ours.length === 0) return {}
   const options = [process.env['NODE_OPTIONS'] ?? '', `--import=${HOOKS.href}`].join(' ').trim()
@@ -55,6 +63,8 @@ function theFile(name: string): string {
   if (found.isFile()) return path.resolve(name)
   const [only, ...more] = fs.readdirSync(name).filter((each) => each.endsWith('.ts'))
   if (only === undefined || more.length > 0)
-    throw new SwapError(`${name} holds ${more.length === 0 ? 'no' : 'more than one'} TypeScript file: name the file itself`)
+    throw new SwapError(
+      `${name} holds ${more.length === 0 ? 'no' : 'more than one'} TypeScript file: name the file itself`,
+    )
   return path.resolve(name, only)
 }

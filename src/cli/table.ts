@@ -36,7 +36,13 @@ export type Paint = (style: Style, text: string) => string
 const WIDTH = 78
 /** Roles in which a server answers no client, and does not begin to by itself. */
 const SILENT: ReadonlySet<string> = new Set(['paused', 'killed', 'stopped', 'failed'])
-const CODES: Readonly<Record<Style, string>> = { title: '1', faint: '2', good: '32', busy: '33', bad: '31' }
+const CODES: Readonly<Record<Style, string>> = {
+  title: '1',
+  faint: '2',
+  good: '32',
+  busy: '33',
+  bad: '31',
+}
 
 export const plain: Paint = (_, text) => text
 export const coloured: Paint = (style, text) => `\x1b[${CODES[style]}m${text}\x1b[0m`
@@ -45,7 +51,12 @@ export const coloured: Paint = (style, text) => `\x1b[${CODES[style]}m${text}\x1
  * The whole picture, line by line, for a terminal of 80 columns and `height` lines: without its blank lines where it would be
  * too long. A line is longer than 80 columns only when the folder's name is.
  */
-export function picture(rows: readonly Row[], surroundings: Surroundings, paint: Paint, height = Infinity): string[] {
+export function picture(
+  rows: readonly Row[],
+  surroundings: Surroundings,
+  paint: Paint,
+  height = Infinity,
+): string[] {
   const { folder, connectString, takenPorts, page, typed, message } = surroundings
   const addresses = connectString.split(',')
   const running = runningAddresses(connectString, rows)
@@ -71,7 +82,9 @@ export function picture(rows: readonly Row[], surroundings: Surroundings, paint:
     `   npx zk -server ${first} create /hello world`,
     `   npx zk -server ${second} get /hello`,
     '   then kill the leader with k and its number: is /hello still there?',
-    ...(page === null ? [] : ['', ` ${paint('faint', 'see and change it in a browser')}`, `   ${page}`]),
+    ...(page === null
+      ? []
+      : ['', ` ${paint('faint', 'see and change it in a browser')}`, `   ${page}`]),
     '',
     ` ${paint('faint', 'k')} kill -9   ${paint('faint', 'p')} pause   ${paint('faint', 'c')} continue   ${paint('faint', 'r')} restart, each with a number   ${paint('faint', 'q')} quit`,
     ` > ${typed.padEnd(4)}${message.slice(0, WIDTH - 7)}`,
@@ -90,7 +103,10 @@ export function taken(ports: readonly number[]): string {
   return ports.length === 1 ? `port ${ports[0]} is taken` : `ports ${ports.join(', ')} are taken`
 }
 
-function line({ sid, isJava, address, pid, role, epoch, zxid, sessions }: Row, paint: Paint): string {
+function line(
+  { sid, isJava, address, pid, role, epoch, zxid, sessions }: Row,
+  paint: Paint,
+): string {
   const cells = [
     ` ${`${sid}${isJava ? ' Java' : ''}`.padEnd(8)}${address.padEnd(17)}${String(pid ?? '-').padStart(8)}  `,
     paint(styleOf(role), role.padEnd(12)),
@@ -111,7 +127,8 @@ function wrap(words: readonly string[], width: number): string[] {
   words.forEach((word, i) => {
     const text = i === words.length - 1 ? word : `${word},`
     const last = lines.at(-1)
-    if (last !== undefined && last.length + text.length <= width) lines[lines.length - 1] = last + text
+    if (last !== undefined && last.length + text.length <= width)
+      lines[lines.length - 1] = last + text
     else lines.push(text)
   })
   return lines

@@ -2,7 +2,14 @@
 import fs from 'node:fs'
 import { formatId, type Zxid } from '../kernel/index.ts'
 import { LOG_HEADER_LENGTH } from '../storage/index.ts'
-import { type LogEntry, lineOf, logFileOf, lostBehind, recordsOf, transactionOf } from './files/log-records.ts'
+import {
+  type LogEntry,
+  lineOf,
+  logFileOf,
+  lostBehind,
+  recordsOf,
+  transactionOf,
+} from './files/log-records.ts'
 import { filesAt, UnusableFile } from './files/pieces.ts'
 import { exactly, type ParsedArgs, runProgram, UsageError } from './files/program.ts'
 import { toJson } from './shell/json.ts'
@@ -32,20 +39,29 @@ function print({ names, options }: ParsedArgs): void {
   const to = options['to'] === undefined ? null : zxid(options['to'])
   for (const entry of entriesAt(names)) {
     if (to !== null && entry.zxid > to) return
-    if (entry.zxid >= from) console.log(options['json'] ? toJson(transactionOf(entry)) : lineOf(entry))
+    if (entry.zxid >= from)
+      console.log(options['json'] ? toJson(transactionOf(entry)) : lineOf(entry))
   }
 }
 
 function check({ names }: ParsedArgs): void {
   for (const file of names.flatMap((name) => filesAt(name, 'log.'))) {
     const { count, first, last, trouble } = survey(file)
-    const what = count === 0 ? 'no transactions' : `${count} transactions, ${formatId(first)} to ${formatId(last)}`
+    const what =
+      count === 0
+        ? 'no transactions'
+        : `${count} transactions, ${formatId(first)} to ${formatId(last)}`
     console.log(`${file}: ${what}${trouble === null ? '' : `, then damaged: ${trouble}`}`)
     if (trouble !== null) process.exitCode = 1
   }
 }
 
-function survey(file: string): { readonly count: number; readonly first: Zxid; readonly last: Zxid; readonly trouble: string | null } {
+function survey(file: string): {
+  readonly count: number
+  readonly first: Zxid
+  readonly last: Zxid
+  readonly trouble: string | null
+} {
   let [count, first, last] = [0, 0n, 0n]
   try {
     let behind = LOG_HEADER_LENGTH
@@ -76,7 +92,8 @@ function compare(left: string, right: string): void {
   }
   if (x.done && y.done) return console.log(`The same ${same} transactions are in both.`)
   console.log(`${same} transactions are the same in both. Then:`)
-  for (const [name, next] of [[left, x] as const, [right, y] as const]) console.log(`${name}: ${next.done ? 'ends' : lineOf(next.value)}`)
+  for (const [name, next] of [[left, x] as const, [right, y] as const])
+    console.log(`${name}: ${next.done ? 'ends' : lineOf(next.value)}`)
   process.exitCode = 1
 }
 
@@ -106,6 +123,7 @@ function* entriesAt(names: readonly string[]): Generator<LogEntry> {
 /** As in the names of the files and in ZooKeeper's messages: hexadecimal, with or without `0x`. */
 function zxid(text: string | boolean): Zxid {
   const [, digits] = /^(?:0x)?([0-9a-f]{1,16})$/i.exec(String(text)) ?? []
-  if (digits === undefined) throw new UsageError(`${text} is not a zxid: that is a hexadecimal number, such as 0x100000002`)
+  if (digits === undefined)
+    throw new UsageError(`${text} is not a zxid: that is a hexadecimal number, such as 0x100000002`)
   return BigInt(`0x${digits}`)
 }

@@ -23,11 +23,21 @@ import {
   versionLine,
 } from '../node/index.ts'
 import { createPeer } from '../peer/index.ts'
-import { askToEnd, filesOf, isJavaServer, isServerOf, readPid, startInBackground, UnusablePidFile, waitForEnd } from './background.ts'
+import {
+  askToEnd,
+  filesOf,
+  isJavaServer,
+  isServerOf,
+  readPid,
+  startInBackground,
+  UnusablePidFile,
+  waitForEnd,
+} from './background.ts'
 import { serverArguments } from './server-command.ts'
 import { printStatus } from './server-status.ts'
 
-const USAGE = 'Usage: zk-server [--config <conf-dir>] {start|start-foreground|stop|version|restart|status|purge|print-cmd} [zoo.cfg]'
+const USAGE =
+  'Usage: zk-server [--config <conf-dir>] {start|start-foreground|stop|version|restart|status|purge|print-cmd} [zoo.cfg]'
 /** Java's `ExitCode.INVALID_INVOCATION`. */
 const INVALID_INVOCATION = 2
 /** How long a server that was told to stop may take, in ms. */
@@ -56,7 +66,8 @@ const words: Readonly<Record<string, (file: string) => number | Promise<number>>
 process.exitCode = await main(process.argv.slice(2))
 
 async function main(args: readonly string[]): Promise<number> {
-  const [folder, rest] = args[0] === '--config' ? [args[1], args.slice(2)] : [process.env['ZOOCFGDIR'], args]
+  const [folder, rest] =
+    args[0] === '--config' ? [args[1], args.slice(2)] : [process.env['ZOOCFGDIR'], args]
   const [word = '', file] = rest
   const run = Object.hasOwn(words, word) ? words[word] : undefined
   if (run === undefined) {
@@ -72,19 +83,25 @@ async function main(args: readonly string[]): Promise<number> {
 function locate(folder: string | undefined, file: string): string {
   if (path.dirname(file) !== '.' || file.startsWith('.')) return file
   if (folder !== undefined) return path.join(folder, file)
-  return !fs.existsSync(file) && fs.existsSync(path.join('conf', file)) ? path.join('conf', file) : file
+  return !fs.existsSync(file) && fs.existsSync(path.join('conf', file))
+    ? path.join('conf', file)
+    : file
 }
 
 async function startForeground(file: string): Promise<number> {
   ignoreStdioErrors()
   try {
     const configuration = loadConfiguration(file)
-    const log = lineLog(configuration.peer.ensemble === null ? '' : String(configuration.peer.myid), (line) => process.stdout.write(line))
+    const log = lineLog(
+      configuration.peer.ensemble === null ? '' : String(configuration.peer.myid),
+      (line) => process.stdout.write(line),
+    )
     const server = await runServer(configuration, createPeer, log)
     collectSmallHeapRarely()
     keepNewObjectsYoung()
     // `disconnect`: whoever started us with a channel, such as `npm start`, is gone.
-    for (const signal of ['SIGTERM', 'SIGINT', 'disconnect'] as const) process.once(signal, () => server.stop())
+    for (const signal of ['SIGTERM', 'SIGINT', 'disconnect'] as const)
+      process.once(signal, () => server.stop())
     // It may have gone while we were loading, and that event has passed.
     if (process.send !== undefined && !process.connected) server.stop()
     const { code, message } = await server.ended
@@ -129,7 +146,10 @@ async function start(file: string): Promise<number> {
       console.log(`already running as process ${running}.`)
       return 1
     }
-    const output = path.join(outputFolder, `zookeeper-${os.userInfo().username}-server-${os.hostname()}.out`)
+    const output = path.join(
+      outputFolder,
+      `zookeeper-${os.userInfo().username}-server-${os.hostname()}.out`,
+    )
     const failure = await startInBackground(file, pidFile, output)
     console.log(failure === null ? 'STARTED' : 'FAILED TO START')
     if (failure !== null) console.error(failure)
@@ -179,8 +199,10 @@ async function stop(file: string): Promise<number> {
 async function purge(file: string): Promise<number> {
   try {
     const { dataDir, dataLogDir, retain } = loadConfiguration(file)
-    await purgeFolders({ log: path.join(dataLogDir, 'version-2'), snap: path.join(dataDir, 'version-2') }, retain, (_, message) =>
-      console.log(message),
+    await purgeFolders(
+      { log: path.join(dataLogDir, 'version-2'), snap: path.join(dataDir, 'version-2') },
+      retain,
+      (_, message) => console.log(message),
     )
     return 0
   } catch (error) {

@@ -18,16 +18,24 @@ zk-snapshot compare <left> <right>      lists the znodes that differ; ends with 
 await runProgram(
   USAGE,
   { json: { type: 'boolean' }, depth: { type: 'string' } },
-  { print, check, summary, compare: (typed) => compare(...exactly<[string, string]>(typed, 'left', 'right')) },
+  {
+    print,
+    check,
+    summary,
+    compare: (typed) => compare(...exactly<[string, string]>(typed, 'left', 'right')),
+  },
 )
 
 async function print(typed: ParsedArgs): Promise<void> {
   const [name] = exactly<[string]>(typed, 'snapshot')
   const json = typed.options['json']
   const database = await newestAt(name)
-  for (const { path, data, stat } of nodesOf(database)) console.log(json ? toJson({ path, data, stat }) : lineOf({ path, data, stat }))
+  for (const { path, data, stat } of nodesOf(database))
+    console.log(json ? toJson({ path, data, stat }) : lineOf({ path, data, stat }))
   for (const [session, timeout] of database.sessions) {
-    console.log(json ? toJson({ session, timeout }) : `session ${formatId(session)}  timeout ${timeout} ms`)
+    console.log(
+      json ? toJson({ session, timeout }) : `session ${formatId(session)}  timeout ${timeout} ms`,
+    )
   }
 }
 
@@ -35,7 +43,9 @@ async function check({ names }: ParsedArgs): Promise<void> {
   for (const file of names.flatMap((name) => filesAt(name, 'snapshot.'))) {
     try {
       const database = await readSnapshot(file)
-      console.log(`${file}: ${[...nodesOf(database)].length} znodes, ${database.sessions.size} sessions`)
+      console.log(
+        `${file}: ${[...nodesOf(database)].length} znodes, ${database.sessions.size} sessions`,
+      )
     } catch (error) {
       if (!(error instanceof UnusableFile)) throw error
       console.log(error.message)
@@ -59,17 +69,24 @@ async function summary({ names, options }: ParsedArgs): Promise<void> {
     }
   }
   if (sums.size === 0) throw new UnusableFile(`${name}: there is no znode ${top}`)
-  for (const [path, { nodes, bytes }] of sums) console.log(`${path || '/'}  ${nodes} znodes, ${bytes} bytes`)
+  for (const [path, { nodes, bytes }] of sums)
+    console.log(`${path || '/'}  ${nodes} znodes, ${bytes} bytes`)
 }
 
 async function compare(left: string, right: string): Promise<void> {
   const [a, b] = await Promise.all([linesAt(left), linesAt(right)])
-  const differences = [...new Set([...a.keys(), ...b.keys()])].filter((path) => a.get(path) !== b.get(path))
+  const differences = [...new Set([...a.keys(), ...b.keys()])].filter(
+    (path) => a.get(path) !== b.get(path),
+  )
   for (const path of differences) {
     console.log(`${left}: ${a.get(path) ?? `${path} is not there`}`)
     console.log(`${right}: ${b.get(path) ?? `${path} is not there`}`)
   }
-  console.log(differences.length === 0 ? `The same ${a.size} znodes are in both.` : `${differences.length} znodes differ.`)
+  console.log(
+    differences.length === 0
+      ? `The same ${a.size} znodes are in both.`
+      : `${differences.length} znodes differ.`,
+  )
   if (differences.length > 0) process.exitCode = 1
 }
 
@@ -78,7 +95,12 @@ async function linesAt(name: string): Promise<ReadonlyMap<string, string>> {
   const database = await newestAt(name)
   const nodes = [...nodesOf(database)].filter(({ path }) => path !== '/zookeeper/config')
   // The numbers of access control lists are each server's own.
-  return new Map(nodes.map(({ aclId, ...node }) => [node.path || '/', toJson({ ...node, acl: database.tree.acls.get(aclId) })]))
+  return new Map(
+    nodes.map(({ aclId, ...node }) => [
+      node.path || '/',
+      toJson({ ...node, acl: database.tree.acls.get(aclId) }),
+    ]),
+  )
 }
 
 async function newestAt(name: string): Promise<ZKDatabase> {

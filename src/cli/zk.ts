@@ -80,7 +80,8 @@ function valueOf(option: string, rest: string[]): string {
 
 function timeoutOf(text: string): number {
   const timeout = Number(text)
-  if (!(Number.isInteger(timeout) && timeout > 0)) throw new Error(`'${text}' is no timeout in milliseconds`)
+  if (!(Number.isInteger(timeout) && timeout > 0))
+    throw new Error(`'${text}' is no timeout in milliseconds`)
   return timeout
 }
 
@@ -94,7 +95,11 @@ async function main(words: readonly string[]): Promise<number> {
   try {
     invocation = parseInvocation(words)
     if (!invocation.json) console.log(`Connecting to ${invocation.server}`)
-    shell = new Shell({ ...invocation, out: (line) => console.log(line), err: (line) => console.error(line) })
+    shell = new Shell({
+      ...invocation,
+      out: (line) => console.log(line),
+      err: (line) => console.error(line),
+    })
   } catch (error) {
     console.error(`Error: ${(error as Error).message}`)
     return EXIT_FAILED
@@ -120,7 +125,8 @@ async function showPage(server: string): Promise<void> {
   const page = await LivePage.open(subject)
   console.log(`Open this address in a browser on this machine; Ctrl-C ends it: ${page.address}`)
   await new Promise<void>((resolve) => {
-    for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.once(signal, () => resolve())
+    for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
+      process.once(signal, () => resolve())
   })
   page.close()
   await subject.close()
@@ -131,7 +137,12 @@ async function interact(shell: Shell, json: boolean): Promise<void> {
   if (!json) console.log('Welcome to ZooKeeper!')
   const terminal =
     process.stdin.isTTY === true
-      ? createInterface({ input: process.stdin, output: process.stdout, terminal: true, completer: completer(shell) })
+      ? createInterface({
+          input: process.stdin,
+          output: process.stdout,
+          terminal: true,
+          completer: completer(shell),
+        })
       : undefined
   if (terminal) showPrompt(terminal, shell)
   for await (const line of terminal ?? linesOf(process.stdin)) {

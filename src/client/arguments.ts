@@ -15,7 +15,12 @@ export type Data = Uint8Array | string | null
 const LONGEST = 2 ** 31 - 1
 
 /** Throws a TypeError unless `fits`: `name: wanted, not value`. */
-export function expectArgument(fits: boolean, name: string, wanted: string, value: unknown): asserts fits {
+export function expectArgument(
+  fits: boolean,
+  name: string,
+  wanted: string,
+  value: unknown,
+): asserts fits {
   if (!fits) throw new TypeError(`${name}: ${wanted} is wanted, not ${shown(value)}`)
 }
 
@@ -57,18 +62,32 @@ const MISTAKEN: ReadonlyMap<string, string> = new Map([
 export function refuseMistakes(options: object): void {
   for (const [name, value] of Object.entries(options)) {
     const meant = MISTAKEN.get(name)
-    if (meant !== undefined && value !== undefined) throw new TypeError(`there is no option '${name}': write ${meant}`)
+    if (meant !== undefined && value !== undefined)
+      throw new TypeError(`there is no option '${name}': write ${meant}`)
   }
 }
 
 /** The options of a call. A string in their place is a mistake that would otherwise go unnoticed: `create('/a', 'data')`. */
-export function optionsOf<Options extends { readonly signal?: AbortSignal | undefined }>(options: Options, example: string): Options {
-  expectArgument(Object.prototype.toString.call(options) === '[object Object]', 'options', example, options)
+export function optionsOf<Options extends { readonly signal?: AbortSignal | undefined }>(
+  options: Options,
+  example: string,
+): Options {
+  expectArgument(
+    Object.prototype.toString.call(options) === '[object Object]',
+    'options',
+    example,
+    options,
+  )
   refuseMistakes(options)
   if ('timeout' in options && options.timeout !== undefined)
     throw new TypeError("there is no option 'timeout': write signal: AbortSignal.timeout(5000)")
   const { signal } = options
-  expectArgument(signal === undefined || typeof signal?.addEventListener === 'function', 'signal', 'an AbortSignal', signal)
+  expectArgument(
+    signal === undefined || typeof signal?.addEventListener === 'function',
+    'signal',
+    'an AbortSignal',
+    signal,
+  )
   return options
 }
 
@@ -79,13 +98,23 @@ export function versionOf(version = -1): number {
 
 /** A whole number within these bounds. */
 export function integer(name: string, value: number, least: number, greatest: number): number {
-  expectArgument(Number.isInteger(value) && value >= least && value <= greatest, name, `a whole number from ${least} to ${greatest}`, value)
+  expectArgument(
+    Number.isInteger(value) && value >= least && value <= greatest,
+    name,
+    `a whole number from ${least} to ${greatest}`,
+    value,
+  )
   return value
 }
 
 /** A time in ms, as a timer takes it. */
 export function duration(name: string, value: number, least = 0): number {
-  expectArgument(typeof value === 'number' && value >= least && value <= LONGEST, name, `a number of milliseconds from ${least} to ${LONGEST}`, value)
+  expectArgument(
+    typeof value === 'number' && value >= least && value <= LONGEST,
+    name,
+    `a number of milliseconds from ${least} to ${LONGEST}`,
+    value,
+  )
   return value
 }
 
@@ -96,7 +125,11 @@ export function text(name: string, value: string): string {
 }
 
 /** One of these words. */
-export function oneOf<Word extends string>(name: string, value: Word, words: readonly Word[]): Word {
+export function oneOf<Word extends string>(
+  name: string,
+  value: Word,
+  words: readonly Word[],
+): Word {
   expectArgument(words.includes(value), name, `one of ${words.join(', ')}`, value)
   return value
 }
@@ -110,8 +143,16 @@ export function modeOf(mode: CreateModeName = 'PERSISTENT'): CreateModeName {
 export function aclOf(acl: readonly ACL[]): ACL[] {
   expectList('acl', acl)
   for (const entry of acl as readonly (ACL | null | undefined)[]) {
-    const fits = Number.isInteger(entry?.perms) && typeof entry?.id?.scheme === 'string' && typeof entry.id.id === 'string'
-    expectArgument(fits, 'acl', "an array of entries such as { perms: Perms.READ, id: { scheme: 'world', id: 'anyone' } }", entry)
+    const fits =
+      Number.isInteger(entry?.perms) &&
+      typeof entry?.id?.scheme === 'string' &&
+      typeof entry.id.id === 'string'
+    expectArgument(
+      fits,
+      'acl',
+      "an array of entries such as { perms: Perms.READ, id: { scheme: 'world', id: 'anyone' } }",
+      entry,
+    )
   }
   return [...acl]
 }
@@ -123,5 +164,7 @@ function shown(value: unknown): string {
   if (typeof value === 'function') return 'a function'
   if (typeof value !== 'object' || value === null) return String(value)
   const kind = Object.prototype.toString.call(value).slice(8, -1)
-  return kind === 'Object' ? `an object with ${Object.keys(value).join(', ') || 'no fields'}` : `${/^[AEIOU]/.test(kind) ? 'an' : 'a'} ${kind}`
+  return kind === 'Object'
+    ? `an object with ${Object.keys(value).join(', ') || 'no fields'}`
+    : `${/^[AEIOU]/.test(kind) ? 'an' : 'a'} ${kind}`
 }

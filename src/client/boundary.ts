@@ -56,9 +56,19 @@ export type ClientEvent =
    * An operation of the API. The watch that it asks for, if any, is known by its token from then on. With `sharesWatch`, an earlier watch that waits
    * for the same will do: then `settle` names that one, and no other is kept.
    */
-  | { readonly kind: 'request'; readonly token: Token; readonly request: ClientRequest; readonly sharesWatch?: boolean }
+  | {
+      readonly kind: 'request'
+      readonly token: Token
+      readonly request: ClientRequest
+      readonly sharesWatch?: boolean
+    }
   /** Credentials to present now and on every later connection. */
-  | { readonly kind: 'addAuth'; readonly token: Token; readonly scheme: string; readonly auth: Uint8Array | null }
+  | {
+      readonly kind: 'addAuth'
+      readonly token: Token
+      readonly scheme: string
+      readonly auth: Uint8Array | null
+    }
   /** Nobody waits for these answers any more: a request that is not sent yet is dropped, and the answer to a sent one is thrown away. */
   | { readonly kind: 'abandon'; readonly tokens: Set<Token> }
   /** Nobody listens to this watch any more. */
@@ -77,19 +87,39 @@ export type ClientEvent =
  */
 export type Outcome =
   | { readonly ok: true; readonly zxid: Zxid; readonly reply: unknown }
-  | { readonly ok: false; readonly zxid: Zxid; readonly code: number; readonly maybeApplied: boolean; readonly detail: string }
+  | {
+      readonly ok: false
+      readonly zxid: Zxid
+      readonly code: number
+      readonly maybeApplied: boolean
+      readonly detail: string
+    }
 
 /** What comes out of it. */
 export type ClientEffect =
-  | { readonly kind: 'connect'; readonly connection: ConnectionNumber; readonly host: string; readonly port: number }
+  | {
+      readonly kind: 'connect'
+      readonly connection: ConnectionNumber
+      readonly host: string
+      readonly port: number
+    }
   | { readonly kind: 'send'; readonly connection: ConnectionNumber; readonly bytes: Uint8Array }
   | { readonly kind: 'close'; readonly connection: ConnectionNumber }
   | { readonly kind: 'setTimer'; readonly timer: ClientTimer; readonly delay: Millis }
   | { readonly kind: 'cancelTimer'; readonly timer: ClientTimer }
   /** A promise ends. `watch` is an earlier watch that hears what the one of this request would hear. */
-  | { readonly kind: 'settle'; readonly token: Token; readonly outcome: Outcome; readonly watch?: Token | undefined }
+  | {
+      readonly kind: 'settle'
+      readonly token: Token
+      readonly outcome: Outcome
+      readonly watch?: Token | undefined
+    }
   /** These watches have fired; the one-shot ones among them are over. */
-  | { readonly kind: 'watchEvent'; readonly watches: readonly Token[]; readonly event: WatchedEvent }
+  | {
+      readonly kind: 'watchEvent'
+      readonly watches: readonly Token[]
+      readonly event: WatchedEvent
+    }
   /** The session's state has changed; persistent watches hear of it, and when it is terminal so do all others. */
   | { readonly kind: 'sessionEvent'; readonly event: WatchedEvent }
   | Note

@@ -26,7 +26,14 @@ import { prependChroot, stripChroot, validatePath } from './paths.ts'
 import { onAbort } from './signals.ts'
 import type { Stat } from './stat.ts'
 import { type CnxnOptions, isOver } from './state.ts'
-import { createOp, multiOp, Transaction, type TransactionOp, type TransactionResult, transactionResults } from './transaction.ts'
+import {
+  createOp,
+  multiOp,
+  Transaction,
+  type TransactionOp,
+  type TransactionResult,
+  transactionResults,
+} from './transaction.ts'
 import { WatcherType } from './watch-registry.ts'
 import { type OneShotWatch, oneShotWatch, PersistentWatch } from './watches.ts'
 
@@ -78,30 +85,62 @@ export class ZooKeeper implements AsyncDisposable {
     this.chroot = chroot
     const { auth = [], log } = options
     expectList('auth', auth)
-    expectArgument(log === undefined || typeof log === 'function', 'log', 'a function such as console.log', log)
-    const credentials = auth.map(({ scheme, auth }) => ({ scheme: text('scheme', scheme), auth: bytesOf(auth, 'auth') }))
-    this.driver = new Driver(host, chroot, settingsOf(options, servers, host), () => this.publishState(), log)
+    expectArgument(
+      log === undefined || typeof log === 'function',
+      'log',
+      'a function such as console.log',
+      log,
+    )
+    const credentials = auth.map(({ scheme, auth }) => ({
+      scheme: text('scheme', scheme),
+      auth: bytesOf(auth, 'auth'),
+    }))
+    this.driver = new Driver(
+      host,
+      chroot,
+      settingsOf(options, servers, host),
+      () => this.publishState(),
+      log,
+    )
     // Whoever asks for `connected` or anything else hears of a refusal.
-    for (const one of credentials) this.driver.command((token) => ({ kind: 'addAuth', token, ...one })).catch(() => undefined)
+    for (const one of credentials)
+      this.driver.command((token) => ({ kind: 'addAuth', token, ...one })).catch(() => undefined)
   }
 
   /** Creates a node. Its parent must exist. The path in the answer ends with the number that a sequential mode adds. */
-  async create(path: string, options: o.CreateOptions = {}): Promise<{ readonly path: string; readonly stat: Stat }> {
+  async create(
+    path: string,
+    options: o.CreateOptions = {},
+  ): Promise<{ readonly path: string; readonly stat: Stat }> {
     const { signal } = optionsOf(options, "an object such as { data: 'text' }")
     const op = createOp(this.chroot, path, options)
     const reply = await this.sendCreate(op, path, signal)
     return { path: stripChroot(this.chroot, reply.path), stat: reply.stat as Stat }
   }
 
-  private sendCreate(op: ReturnType<typeof createOp>, path: string, signal: AbortSignal | undefined) {
+  private sendCreate(
+    op: ReturnType<typeof createOp>,
+    path: string,
+    signal: AbortSignal | undefined,
+  ) {
     if (op.type === OpCode.createTTL) return this.driver.call('createTTL', op.record, path, signal)
-    return this.driver.call(op.type === OpCode.createContainer ? 'createContainer' : 'create2', op.record, path, signal)
+    return this.driver.call(
+      op.type === OpCode.createContainer ? 'createContainer' : 'create2',
+      op.record,
+      path,
+      signal,
+    )
   }
 
   /** Deletes a node without children. */
   async delete(path: string, options: o.VersionOptions = {}): Promise<void> {
     const { version, signal } = optionsOf(options, 'an object such as { version: 3 }')
-    await this.driver.call('delete', { path: this.serverPath(path), version: versionOf(version) }, path, signal)
+    await this.driver.call(
+      'delete',
+      { path: this.serverPath(path), version: versionOf(version) },
+      path,
+      signal,
+    )
   }
 
   /** The node's stat, or null if there is no such node. `watch` resolves when the node is created, changed or deleted. */
@@ -114,8 +153,14 @@ export class ZooKeeper implements AsyncDisposable {
   }
 
   /** The node's data and stat. On Node the data is a Buffer: `String(data)` is its text. `watch` resolves when the data is changed or the node is deleted. */
-  getData(path: string, options: Watching): Promise<{ readonly data: Uint8Array | null; readonly stat: Stat } & Watched>
-  getData(path: string, options?: o.ReadOptions): Promise<{ readonly data: Uint8Array | null; readonly stat: Stat }>
+  getData(
+    path: string,
+    options: Watching,
+  ): Promise<{ readonly data: Uint8Array | null; readonly stat: Stat } & Watched>
+  getData(
+    path: string,
+    options?: o.ReadOptions,
+  ): Promise<{ readonly data: Uint8Array | null; readonly stat: Stat }>
   async getData(path: string, options: o.ReadOptions = {}) {
     const { request, watch } = this.reading(path, options)
     const { data, stat } = await this.driver.call('getData', request, path, options.signal, watch)
@@ -123,29 +168,55 @@ export class ZooKeeper implements AsyncDisposable {
   }
 
   /** The names of the node's children, in no particular order. `watch` resolves when a child is created or deleted, or the node itself is deleted. */
-  getChildren(path: string, options: Watching): Promise<{ readonly children: readonly string[]; readonly stat: Stat } & Watched>
-  getChildren(path: string, options?: o.ReadOptions): Promise<{ readonly children: readonly string[]; readonly stat: Stat }>
+  getChildren(
+    path: string,
+    options: Watching,
+  ): Promise<{ readonly children: readonly string[]; readonly stat: Stat } & Watched>
+  getChildren(
+    path: string,
+    options?: o.ReadOptions,
+  ): Promise<{ readonly children: readonly string[]; readonly stat: Stat }>
   async getChildren(path: string, options: o.ReadOptions = {}) {
     const { request, watch } = this.reading(path, options)
-    const { children, stat } = await this.driver.call('getChildren2', request, path, options.signal, watch)
+    const { children, stat } = await this.driver.call(
+      'getChildren2',
+      request,
+      path,
+      options.signal,
+      watch,
+    )
     return watch === undefined ? { children, stat } : { children, stat, watch: watch.changed }
   }
 
   /** Replaces the node's data. */
-  async setData(path: string, data: Data, options: o.VersionOptions = {}): Promise<{ readonly stat: Stat }> {
+  async setData(
+    path: string,
+    data: Data,
+    options: o.VersionOptions = {},
+  ): Promise<{ readonly stat: Stat }> {
     const { version, signal } = optionsOf(options, 'an object such as { version: 3 }')
     const record = { path: this.serverPath(path), data: bytesOf(data), version: versionOf(version) }
     return (await this.driver.call('setData', record, path, signal)) as { stat: Stat }
   }
 
   /** The ACL of a node, and its Stat. */
-  async getACL(path: string, options: o.CallOptions = {}): Promise<{ readonly acl: readonly ACL[]; readonly stat: Stat }> {
+  async getACL(
+    path: string,
+    options: o.CallOptions = {},
+  ): Promise<{ readonly acl: readonly ACL[]; readonly stat: Stat }> {
     const { signal } = optionsOf(options, AN_OBJECT)
-    return (await this.driver.call('getACL', { path: this.serverPath(path) }, path, signal)) as { acl: ACL[]; stat: Stat }
+    return (await this.driver.call('getACL', { path: this.serverPath(path) }, path, signal)) as {
+      acl: ACL[]
+      stat: Stat
+    }
   }
 
   /** Replaces the node's ACL; `version` is compared with its `aversion`. */
-  async setACL(path: string, acl: readonly ACL[], options: o.VersionOptions = {}): Promise<{ readonly stat: Stat }> {
+  async setACL(
+    path: string,
+    acl: readonly ACL[],
+    options: o.VersionOptions = {},
+  ): Promise<{ readonly stat: Stat }> {
     const { version, signal } = optionsOf(options, 'an object such as { version: 3 }')
     const record = { path: this.serverPath(path), acl: aclOf(acl), version: versionOf(version) }
     return (await this.driver.call('setACL', record, path, signal)) as { stat: Stat }
@@ -158,7 +229,10 @@ export class ZooKeeper implements AsyncDisposable {
   }
 
   /** Several operations as one. Rejects with a MultiError when one of them fails; then none has happened. */
-  async multi(ops: readonly TransactionOp[], options: o.CallOptions = {}): Promise<{ readonly results: readonly TransactionResult[] }> {
+  async multi(
+    ops: readonly TransactionOp[],
+    options: o.CallOptions = {},
+  ): Promise<{ readonly results: readonly TransactionResult[] }> {
     const { signal } = optionsOf(options, AN_OBJECT)
     expectList('ops', ops)
     const record = ops.map((op) => multiOp(this.chroot, op))
@@ -179,14 +253,21 @@ export class ZooKeeper implements AsyncDisposable {
     const { signal } = optionsOf(options, AN_OBJECT)
     expectList('reads', reads)
     const record = reads.map(({ op, path }) => {
-      return { type: OpCode[oneOf('op', op, ['getData', 'getChildren'])], record: { path: this.serverPath(path), watch: false } }
+      return {
+        type: OpCode[oneOf('op', op, ['getData', 'getChildren'])],
+        record: { path: this.serverPath(path), watch: false },
+      }
     })
     const results = await this.driver.call('multiRead', record, null, signal)
     return {
       results: results.map((result, i): ReadResult => {
-        if (result.kind === 'getData') return { op: 'getData', data: result.data, stat: result.stat as Stat }
+        if (result.kind === 'getData')
+          return { op: 'getData', data: result.data, stat: result.stat as Stat }
         if (result.kind === 'getChildren') return { op: 'getChildren', children: result.children }
-        return { op: 'error', error: new KeeperError(result.kind === 'error' ? result.err : -1, reads[i]?.path ?? null) }
+        return {
+          op: 'error',
+          error: new KeeperError(result.kind === 'error' ? result.err : -1, reads[i]?.path ?? null),
+        }
       }),
     }
   }
@@ -196,9 +277,20 @@ export class ZooKeeper implements AsyncDisposable {
    * and `SyncConnected` changes may have been missed, so read again; `Expired`, `Closed` and `AuthFailed` end the loop.
    */
   async addWatch(path: string, options: o.AddWatchOptions = {}): Promise<PersistentWatch> {
-    const { bound = DEFAULT_BOUND, mode = 'PERSISTENT_RECURSIVE', signal } = optionsOf(options, "an object such as { mode: 'PERSISTENT' }")
-    const record = { path: this.serverPath(path), mode: oneOf('mode', mode, ['PERSISTENT', 'PERSISTENT_RECURSIVE']) === 'PERSISTENT' ? 0 : 1 }
-    const watch = new PersistentWatch(path, integer('bound', bound, 1, Number.MAX_SAFE_INTEGER), (ended) => this.driver.unwatch(ended))
+    const {
+      bound = DEFAULT_BOUND,
+      mode = 'PERSISTENT_RECURSIVE',
+      signal,
+    } = optionsOf(options, "an object such as { mode: 'PERSISTENT' }")
+    const record = {
+      path: this.serverPath(path),
+      mode: oneOf('mode', mode, ['PERSISTENT', 'PERSISTENT_RECURSIVE']) === 'PERSISTENT' ? 0 : 1,
+    }
+    const watch = new PersistentWatch(
+      path,
+      integer('bound', bound, 1, Number.MAX_SAFE_INTEGER),
+      (ended) => this.driver.unwatch(ended),
+    )
     await this.driver.call('addWatch', record, path, signal, watch)
     return watch
   }
@@ -206,7 +298,10 @@ export class ZooKeeper implements AsyncDisposable {
   /** Removes watches of this client at a path: each hears a last event that says so. Rejects with NOWATCHER when there are none. */
   async removeWatches(path: string, options: o.RemoveWatchesOptions = {}): Promise<void> {
     const { type = 'Any', local, signal } = optionsOf(options, "an object such as { type: 'Data' }")
-    const record = { path: this.serverPath(path), type: WatcherType[oneOf('type', type, Object.keys(WatcherType) as (typeof type)[])] }
+    const record = {
+      path: this.serverPath(path),
+      type: WatcherType[oneOf('type', type, Object.keys(WatcherType) as (typeof type)[])],
+    }
     try {
       await this.driver.call('removeWatches', record, path, signal)
     } catch (error) {
@@ -223,31 +318,63 @@ export class ZooKeeper implements AsyncDisposable {
   }
 
   /** The ensemble's configuration, from outside of any chroot. The watch hears of its change. */
-  getConfig(options: Watching): Promise<{ readonly data: Uint8Array | null; readonly stat: Stat } & Watched>
-  getConfig(options?: o.ReadOptions): Promise<{ readonly data: Uint8Array | null; readonly stat: Stat }>
+  getConfig(
+    options: Watching,
+  ): Promise<{ readonly data: Uint8Array | null; readonly stat: Stat } & Watched>
+  getConfig(
+    options?: o.ReadOptions,
+  ): Promise<{ readonly data: Uint8Array | null; readonly stat: Stat }>
   async getConfig(options: o.ReadOptions = {}) {
     const { watch } = this.reading('/', options)
     const record = { path: CONFIG_NODE, watch: watch !== undefined }
-    const { data, stat } = await this.driver.call('getData', record, CONFIG_NODE, options.signal, watch)
+    const { data, stat } = await this.driver.call(
+      'getData',
+      record,
+      CONFIG_NODE,
+      options.signal,
+      watch,
+    )
     return watch === undefined ? { data, stat } : { data, stat, watch: watch.changed }
   }
 
   /** Changes the ensemble's membership; the answer is the new configuration. RECONFIGDISABLED where servers do not allow it. */
-  async reconfigure(change: o.ReconfigureOptions): Promise<{ readonly data: Uint8Array | null; readonly stat: Stat }> {
-    const { joining = null, leaving = null, members = null, fromConfig = -1n, signal } = optionsOf(change, "an object such as { leaving: '3' }")
-    for (const [name, value] of Object.entries({ joining, leaving, members })) if (value !== null) text(name, value)
+  async reconfigure(
+    change: o.ReconfigureOptions,
+  ): Promise<{ readonly data: Uint8Array | null; readonly stat: Stat }> {
+    const {
+      joining = null,
+      leaving = null,
+      members = null,
+      fromConfig = -1n,
+      signal,
+    } = optionsOf(change, "an object such as { leaving: '3' }")
+    for (const [name, value] of Object.entries({ joining, leaving, members }))
+      if (value !== null) text(name, value)
     expectArgument(typeof fromConfig === 'bigint', 'fromConfig', 'a bigint', fromConfig)
-    const record = { joiningServers: joining, leavingServers: leaving, newMembers: members, curConfigId: fromConfig }
-    return (await this.driver.call('reconfig', record, null, signal)) as { data: Uint8Array | null; stat: Stat }
+    const record = {
+      joiningServers: joining,
+      leavingServers: leaving,
+      newMembers: members,
+      curConfigId: fromConfig,
+    }
+    return (await this.driver.call('reconfig', record, null, signal)) as {
+      data: Uint8Array | null
+      stat: Stat
+    }
   }
 
   /** The identities that the server knows this connection by. */
-  async whoAmI(options: o.CallOptions = {}): Promise<{ readonly clientInfo: readonly { readonly authScheme: string; readonly user: string }[] }> {
+  async whoAmI(options: o.CallOptions = {}): Promise<{
+    readonly clientInfo: readonly { readonly authScheme: string; readonly user: string }[]
+  }> {
     return await this.driver.call('whoAmI', {}, null, optionsOf(options, AN_OBJECT).signal)
   }
 
   /** The paths of this session's ephemerals that begin with `prefix`, which is compared as text. */
-  async getEphemerals(prefix = '/', options: o.CallOptions = {}): Promise<{ readonly ephemerals: readonly string[] }> {
+  async getEphemerals(
+    prefix = '/',
+    options: o.CallOptions = {},
+  ): Promise<{ readonly ephemerals: readonly string[] }> {
     const { signal } = optionsOf(options, AN_OBJECT)
     const record = { prefixPath: this.chroot + text('prefix', prefix) }
     const { ephemerals } = await this.driver.call('getEphemerals', record, prefix, signal)
@@ -255,9 +382,17 @@ export class ZooKeeper implements AsyncDisposable {
   }
 
   /** How many nodes there are below a node, at any depth. */
-  async getAllChildrenNumber(path: string, options: o.CallOptions = {}): Promise<{ readonly totalNumber: number }> {
+  async getAllChildrenNumber(
+    path: string,
+    options: o.CallOptions = {},
+  ): Promise<{ readonly totalNumber: number }> {
     const { signal } = optionsOf(options, AN_OBJECT)
-    return await this.driver.call('getAllChildrenNumber', { path: this.serverPath(path) }, path, signal)
+    return await this.driver.call(
+      'getAllChildrenNumber',
+      { path: this.serverPath(path) },
+      path,
+      signal,
+    )
   }
 
   /** How the connection and the session stand now, and the advice for your program: `proceed`, `wait` or `start over`. */
@@ -269,7 +404,9 @@ export class ZooKeeper implements AsyncDisposable {
 
   /** A loop over this gets the present {@link state} and then each new one. It ends with the session. */
   states(): EventQueue<o.ClientState> {
-    const queue: EventQueue<o.ClientState> = new EventQueue(DEFAULT_BOUND, () => this.stateQueues.delete(queue))
+    const queue: EventQueue<o.ClientState> = new EventQueue(DEFAULT_BOUND, () =>
+      this.stateQueues.delete(queue),
+    )
     this.stateQueues.add(queue)
     queue.push(this.state())
     if (isOver(this.driver.cnxn)) queue.finish()
@@ -304,7 +441,12 @@ export class ZooKeeper implements AsyncDisposable {
    */
   setServers(list: string | readonly string[]): void {
     const { servers, chroot } = parseConnectString(list)
-    expectArgument(chroot === '' || chroot === this.chroot, 'servers', `a list without a path, or with '${this.chroot}',`, list)
+    expectArgument(
+      chroot === '' || chroot === this.chroot,
+      'servers',
+      `a list without a path, or with '${this.chroot}',`,
+      list,
+    )
     this.driver.drive({ kind: 'setServers', servers })
   }
 
@@ -337,7 +479,9 @@ export class ZooKeeper implements AsyncDisposable {
    */
   close(): Promise<void> {
     this.hasEndedSession ||= !isOver(this.driver.cnxn)
-    this.closed ??= this.driver.command((token) => ({ kind: 'close', token })).catch(() => undefined)
+    this.closed ??= this.driver
+      .command((token) => ({ kind: 'close', token }))
+      .catch(() => undefined)
     return this.closed
   }
 
@@ -357,15 +501,26 @@ export class ZooKeeper implements AsyncDisposable {
   }
 
   /** What the three reads have in common. */
-  private reading(path: string, options: o.ReadOptions): { readonly request: PathWatchRequest; readonly watch: OneShotWatch | undefined } {
+  private reading(
+    path: string,
+    options: o.ReadOptions,
+  ): { readonly request: PathWatchRequest; readonly watch: OneShotWatch | undefined } {
     const { watch } = optionsOf(options, 'an object such as { watch: true }')
     // Other clients take a function here. It would never be called.
     expectArgument(typeof watch !== 'function', 'watch', 'true or false', watch)
     const changed = watch ? oneShotWatch() : undefined
-    return { request: { path: this.serverPath(path), watch: changed !== undefined }, watch: changed }
+    return {
+      request: { path: this.serverPath(path), watch: changed !== undefined },
+      watch: changed,
+    }
   }
 
-  private async statOrNull(request: PathWatchRequest, path: string, signal?: AbortSignal, watch?: OneShotWatch): Promise<Stat | null> {
+  private async statOrNull(
+    request: PathWatchRequest,
+    path: string,
+    signal?: AbortSignal,
+    watch?: OneShotWatch,
+  ): Promise<Stat | null> {
     try {
       return (await this.driver.call('exists', request, path, signal, watch)).stat as Stat
     } catch (error) {
@@ -379,13 +534,23 @@ export class ZooKeeper implements AsyncDisposable {
 const AN_OBJECT = 'an object such as { signal }'
 
 /** The options of a new client, looked at, for its machine. */
-function settingsOf(options: o.ClientOptions, servers: readonly ServerAddress[], host: ClientHost): CnxnOptions {
+function settingsOf(
+  options: o.ClientOptions,
+  servers: readonly ServerAddress[],
+  host: ClientHost,
+): CnxnOptions {
   const { timeout = DEFAULT_TIMEOUT, canBeReadOnly = false, session, sasl } = options
   const { queueLimit = DEFAULT_QUEUE_LIMIT, maxFrameLength = DEFAULT_MAX_FRAME } = options
   const { sessionId = 0n, passwd = new Uint8Array(16) } = session ?? {}
-  expectArgument(session === undefined || typeof session === 'object', 'session', 'what session() of another client answers', session)
+  expectArgument(
+    session === undefined || typeof session === 'object',
+    'session',
+    'what session() of another client answers',
+    session,
+  )
   expectArgument(typeof sessionId === 'bigint', 'session.sessionId', 'a bigint', sessionId)
-  if (sasl !== undefined) for (const name of ['username', 'password'] as const) text(`sasl.${name}`, sasl[name])
+  if (sasl !== undefined)
+    for (const name of ['username', 'password'] as const) text(`sasl.${name}`, sasl[name])
   return {
     servers,
     sessionTimeout: duration('timeout', timeout, 1),

@@ -69,13 +69,20 @@ function step(cnxn: Cnxn, event: ClientEvent, now: Now): readonly ClientEffect[]
 }
 
 /** Cuts what has arrived into frames and hands on each, until one of them ends the connection. */
-function onData(cnxn: Cnxn, out: Out, connection: ConnectionNumber, bytes: Uint8Array, now: Now): void {
+function onData(
+  cnxn: Cnxn,
+  out: Out,
+  connection: ConnectionNumber,
+  bytes: Uint8Array,
+  now: Now,
+): void {
   if (connection === cnxn.probe?.link) onProbeAnswer(cnxn, out, cnxn.probe, bytes)
   if (connection !== cnxn.link) return
   try {
     for (const frame of cnxn.inbox.take(bytes)) {
       if (isConnected(cnxn)) onReply(cnxn, out, frame, now)
-      else if (frame.length > frame.bytes.length) throw new JuteError(`a handshake of ${frame.length} bytes`)
+      else if (frame.length > frame.bytes.length)
+        throw new JuteError(`a handshake of ${frame.length} bytes`)
       else onHandshake(cnxn, out, frame.bytes, now)
       if (connection !== cnxn.link) return
     }

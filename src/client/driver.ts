@@ -1,7 +1,14 @@
 /** Runs the machine on a host: carries out its effects, and turns its answers into promises and events. */
 import { type Millis, type Note, type Now, note, unreachable } from '../kernel/index.ts'
 import { KeeperErrorCode } from '../wire/index.ts'
-import type { ClientEffect, ClientEvent, ClientTimer, Outcome, Token, WatchedEvent } from './boundary.ts'
+import type {
+  ClientEffect,
+  ClientEvent,
+  ClientTimer,
+  Outcome,
+  Token,
+  WatchedEvent,
+} from './boundary.ts'
 import { clientCnxn } from './cnxn.ts'
 import { KeeperError } from './errors.ts'
 import { withResolvers } from './event-queue.ts'
@@ -44,7 +51,13 @@ export class Driver {
   private driving = false
 
   /** @param chroot taken off the paths of events, so that all listeners share one translated event */
-  constructor(host: ClientHost, chroot: string, options: CnxnOptions, onSessionEvent: (event: WatchedEvent) => void, log?: (note: Note) => void) {
+  constructor(
+    host: ClientHost,
+    chroot: string,
+    options: CnxnOptions,
+    onSessionEvent: (event: WatchedEvent) => void,
+    log?: (note: Note) => void,
+  ) {
     this.host = host
     this.log = log
     this.chroot = chroot
@@ -73,7 +86,8 @@ export class Driver {
     if (this.driving) return
     this.driving = true
     try {
-      for (let next = this.events.shift(); next !== undefined; next = this.events.shift()) this.step(next, this.host.now())
+      for (let next = this.events.shift(); next !== undefined; next = this.events.shift())
+        this.step(next, this.host.now())
     } catch (error) {
       this.breakDown(error)
     } finally {
@@ -95,7 +109,13 @@ export class Driver {
     this.tell(note('client-failed', reason, 'ClientCnxn'))
     // The clock may be what has failed, and an end needs none.
     this.step({ kind: 'broken', reason }, { elapsed: 0, wall: 0 })
-    const outcome: Outcome = { ok: false, zxid: -1n, code: KeeperErrorCode.SESSIONEXPIRED, maybeApplied: true, detail: reason }
+    const outcome: Outcome = {
+      ok: false,
+      zxid: -1n,
+      code: KeeperErrorCode.SESSIONEXPIRED,
+      maybeApplied: true,
+      detail: reason,
+    }
     for (const settle of this.waiters.values()) settle(outcome)
     this.waiters.clear()
   }
@@ -124,7 +144,12 @@ export class Driver {
     let watches = false
     try {
       const outcome = await this.outcome(token, signal, () =>
-        this.drive({ kind: 'request', token, request, sharesWatch: listener?.giveWayTo !== undefined }),
+        this.drive({
+          kind: 'request',
+          token,
+          request,
+          sharesWatch: listener?.giveWayTo !== undefined,
+        }),
       )
       // A failed request has set no watch, but for exists on a missing node.
       watches = outcome.ok || (op === 'exists' && outcome.code === KeeperErrorCode.NONODE)
@@ -141,7 +166,11 @@ export class Driver {
   }
 
   /** Waits for the outcome of what `start` begins under `token`. */
-  private outcome(token: Token, signal: AbortSignal | undefined, start: () => void): Promise<Outcome> {
+  private outcome(
+    token: Token,
+    signal: AbortSignal | undefined,
+    start: () => void,
+  ): Promise<Outcome> {
     if (signal?.aborted) return Promise.reject(signal.reason)
     const { promise, resolve, reject } = withResolvers<Outcome>()
     const abandon = () => {
@@ -228,7 +257,11 @@ export class Driver {
     try {
       this.connections.set(connection, this.host.connect(host, port, handlers))
     } catch (error) {
-      this.drive({ kind: 'closed', connection, reason: error instanceof Error ? error.message : String(error) })
+      this.drive({
+        kind: 'closed',
+        connection,
+        reason: error instanceof Error ? error.message : String(error),
+      })
     }
   }
 
@@ -255,11 +288,15 @@ export class Driver {
 
   /** A one-shot listener hears one event; a removal is the last that any of them hears. */
   private deliver(watches: readonly Token[], { path, ...rest }: WatchedEvent): void {
-    const event: WatchedEvent = { ...rest, path: path === null ? null : stripChroot(this.chroot, path) }
+    const event: WatchedEvent = {
+      ...rest,
+      path: path === null ? null : stripChroot(this.chroot, path),
+    }
     for (const token of watches) {
       const listener = this.listeners.get(token)
       if (listener === undefined) continue
-      if (!listener.persistent || event.type === 'PersistentWatchRemoved') this.listeners.delete(token)
+      if (!listener.persistent || event.type === 'PersistentWatchRemoved')
+        this.listeners.delete(token)
       listener.deliver(event)
     }
   }

@@ -58,7 +58,10 @@ export class KeeperError extends Error {
     const code = keeperErrorName(errno)
     const words = code === undefined ? `Unknown error ${errno}` : wording[code]
     const message = `KeeperErrorCode = ${words}${path === null ? '' : ` for ${path}`}`
-    super(detail === '' ? message : `${message}: ${detail}`, detail === '' ? undefined : { cause: detail })
+    super(
+      detail === '' ? message : `${message}: ${detail}`,
+      detail === '' ? undefined : { cause: detail },
+    )
     this.code = code ?? 'UNKNOWN'
     this.errno = errno
     this.path = path
@@ -87,6 +90,12 @@ export class WatchOverflowError extends Error {
 }
 
 /** Whether `error` is a {@link KeeperError} with one of these codes. */
-export function isKeeperError(error: unknown, ...codes: readonly KeeperErrorName[]): error is KeeperError {
-  return error instanceof KeeperError && (codes.length === 0 || codes.includes(error.code as KeeperErrorName))
+export function isKeeperError(
+  error: unknown,
+  ...codes: readonly KeeperErrorName[]
+): error is KeeperError {
+  return (
+    error instanceof KeeperError &&
+    (codes.length === 0 || codes.includes(error.code as KeeperErrorName))
+  )
 }

@@ -6,7 +6,9 @@ import { WatchOverflowError } from './errors.ts'
  * cleaning-up. When the reader falls `bound` events behind, it gets those, then a WatchOverflowError: events left out
  * silently would be worse.
  */
-export class EventQueue<T> implements AsyncIterableIterator<T, undefined, undefined>, AsyncDisposable {
+export class EventQueue<T>
+  implements AsyncIterableIterator<T, undefined, undefined>, AsyncDisposable
+{
   private readonly bound: number
   private readonly cleanUp: () => void
   private readonly events: T[] = []
@@ -42,7 +44,8 @@ export class EventQueue<T> implements AsyncIterableIterator<T, undefined, undefi
 
   /** The next event, or the end. */
   next(): Promise<IteratorResult<T, undefined>> {
-    if (this.events.length > 0) return Promise.resolve({ done: false, value: this.events.shift() as T })
+    if (this.events.length > 0)
+      return Promise.resolve({ done: false, value: this.events.shift() as T })
     if (this.ended === 'overflow') {
       this.ended = 'finished'
       return Promise.reject(new WatchOverflowError(`the reader fell ${this.bound} events behind`))

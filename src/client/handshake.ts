@@ -1,7 +1,14 @@
 /** From a server's name to a connection on which requests can be sent. */
 import { decode } from '../jute/index.ts'
 import { equalBytes, formatId, type Now, note } from '../kernel/index.ts'
-import { AuthPacket, ConnectRequest, ConnectResponse, OpCode, type SetWatches2, XID_AUTH } from '../wire/index.ts'
+import {
+  AuthPacket,
+  ConnectRequest,
+  ConnectResponse,
+  OpCode,
+  type SetWatches2,
+  XID_AUTH,
+} from '../wire/index.ts'
 import { bareFrame, requestFrame } from './frames.ts'
 import { startLiveness } from './liveness.ts'
 import { startProbing } from './probe.ts'
@@ -35,18 +42,32 @@ export function onHandshake(cnxn: Cnxn, out: Out, frame: Uint8Array, now: Now): 
 function onConnectResponse(cnxn: Cnxn, out: Out, frame: Uint8Array, now: Now): void {
   const response = decode(ConnectResponse, frame)
   if (response.timeOut <= 0) {
-    out.push(note('session-expired-by-server', `the ensemble has ended session ${formatId(cnxn.sessionId)}`, 'ClientCnxn.SendThread.onConnected'))
+    out.push(
+      note(
+        'session-expired-by-server',
+        `the ensemble has ended session ${formatId(cnxn.sessionId)}`,
+        'ClientCnxn.SendThread.onConnected',
+      ),
+    )
     endSession(cnxn, out, 'Expired', 'the server says that the session is over')
     return
   }
-  const resumed = response.sessionId === cnxn.sessionId && equalBytes(response.passwd ?? new Uint8Array(0), cnxn.passwd)
+  const resumed =
+    response.sessionId === cnxn.sessionId &&
+    equalBytes(response.passwd ?? new Uint8Array(0), cnxn.passwd)
   cnxn.readOnly = response.readOnly === true
   cnxn.seenReadWriteServer ||= !cnxn.readOnly
   cnxn.sessionId = response.sessionId
   cnxn.passwd = response.passwd ?? new Uint8Array(16)
   cnxn.timeout = response.timeOut
   const text = `session ${formatId(cnxn.sessionId)} is ${resumed ? 'resumed' : 'new'}, timeout ${cnxn.timeout} ms`
-  out.push(note(resumed ? 'session-resumed' : 'session-created', text, 'ClientCnxn.SendThread.onConnected'))
+  out.push(
+    note(
+      resumed ? 'session-resumed' : 'session-created',
+      text,
+      'ClientCnxn.SendThread.onConnected',
+    ),
+  )
   if (cnxn.options.sasl === undefined) takeUpWork(cnxn, out, now)
   else beginLogin(cnxn, out, now)
 }
@@ -64,7 +85,10 @@ function takeUpWork(cnxn: Cnxn, out: Out, now: Now): void {
   if (readOnly) startProbing(cnxn, out)
   presentCredentials(cnxn, out)
   setWatchesAgain(cnxn, out, now)
-  out.push({ kind: 'sessionEvent', event: sessionEvent(readOnly ? 'ConnectedReadOnly' : 'SyncConnected') })
+  out.push({
+    kind: 'sessionEvent',
+    event: sessionEvent(readOnly ? 'ConnectedReadOnly' : 'SyncConnected'),
+  })
   for (const waiting of cnxn.queue.splice(0)) transmit(cnxn, out, waiting, now)
 }
 
@@ -72,7 +96,11 @@ function takeUpWork(cnxn: Cnxn, out: Out, now: Now): void {
 function presentCredentials(cnxn: Cnxn, out: Out): void {
   for (const { scheme, auth } of cnxn.credentials) {
     cnxn.authSent.push(0)
-    out.push({ kind: 'send', connection: cnxn.link, bytes: requestFrame(XID_AUTH, OpCode.auth, AuthPacket, { type: 0, scheme, auth }) })
+    out.push({
+      kind: 'send',
+      connection: cnxn.link,
+      bytes: requestFrame(XID_AUTH, OpCode.auth, AuthPacket, { type: 0, scheme, auth }),
+    })
   }
 }
 
@@ -83,7 +111,13 @@ function presentCredentials(cnxn: Cnxn, out: Out): void {
 function setWatchesAgain(cnxn: Cnxn, out: Out, now: Now): void {
   const batches = cnxn.watches.setWatches(cnxn.watchedUpTo)
   if (batches.length === 0) return
-  out.push(note('watches-set-again', `sets its watches again in ${batches.length} requests`, 'ClientCnxn.SendThread.primeConnection'))
+  out.push(
+    note(
+      'watches-set-again',
+      `sets its watches again in ${batches.length} requests`,
+      'ClientCnxn.SendThread.primeConnection',
+    ),
+  )
   for (const record of batches) {
     const op = hasPersistent(record) ? 'setWatches2' : 'setWatches'
     transmit(cnxn, out, encodeRequest(0, { op, record }), now)

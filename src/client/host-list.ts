@@ -26,14 +26,26 @@ export interface ConnectString {
  */
 export function parseConnectString(list: string | readonly string[]): ConnectString {
   const text = typeof list === 'string' || !Array.isArray(list) ? list : list.join(',')
-  expectArgument(typeof text === 'string', 'servers', "a connect string such as 'localhost:2181', or an array of servers,", list)
+  expectArgument(
+    typeof text === 'string',
+    'servers',
+    "a connect string such as 'localhost:2181', or an array of servers,",
+    list,
+  )
   const [scheme] = /\w+:\/\//.exec(text) ?? []
-  if (scheme !== undefined) throw new Error(`'${text}' is not a connect string: write host:port without ${scheme}`)
+  if (scheme !== undefined)
+    throw new Error(`'${text}' is not a connect string: write host:port without ${scheme}`)
   const slash = text.indexOf('/')
   const chroot = slash < 0 ? '' : text.slice(slash)
   // Kafka's users know this mistake well: the rest of the list would be a part of the path.
-  const isInside = typeof list === 'string' ? /,[^/,]+:\d+/.test(chroot) : list.slice(0, -1).some((server) => server.includes('/'))
-  if (isInside) throw new Error(`'${text}' has servers after the path: write the path once, at the end, as in zk1:2181,zk2:2181/app`)
+  const isInside =
+    typeof list === 'string'
+      ? /,[^/,]+:\d+/.test(chroot)
+      : list.slice(0, -1).some((server) => server.includes('/'))
+  if (isInside)
+    throw new Error(
+      `'${text}' has servers after the path: write the path once, at the end, as in zk1:2181,zk2:2181/app`,
+    )
   if (chroot.length > 1) validatePath(chroot)
   const names = (slash < 0 ? text : text.slice(0, slash)).split(',').map((name) => name.trim())
   const servers = names.filter((name) => name !== '').map(parseAddress)
@@ -47,7 +59,8 @@ function parseAddress(text: string): ServerAddress {
   if (match === null) return { host: text, port: DEFAULT_PORT }
   const [, host, digits] = match
   const port = digits === undefined ? DEFAULT_PORT : Number(digits)
-  if (digits === '' || !Number.isInteger(port) || port < 1 || port > 65535) throw new Error(`'${digits}' is no port in '${text}'`)
+  if (digits === '' || !Number.isInteger(port) || port < 1 || port > 65535)
+    throw new Error(`'${digits}' is no port in '${text}'`)
   return { host: host as string, port }
 }
 

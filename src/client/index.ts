@@ -80,8 +80,24 @@ export {
   Perms,
   READ_ACL_UNSAFE,
 } from '../wire/index.ts'
-export { bytesOf, type Data, expectArgument, expectList, oneOf, optionsOf, text } from './arguments.ts'
-export type { ClientEffect, ClientEvent, ClientTimer, ConnectionNumber, Outcome, Token, WatchedEvent } from './boundary.ts'
+export {
+  bytesOf,
+  type Data,
+  expectArgument,
+  expectList,
+  oneOf,
+  optionsOf,
+  text,
+} from './arguments.ts'
+export type {
+  ClientEffect,
+  ClientEvent,
+  ClientTimer,
+  ConnectionNumber,
+  Outcome,
+  Token,
+  WatchedEvent,
+} from './boundary.ts'
 export { createClient, type ReadResult, type Watched, ZooKeeper } from './client.ts'
 export { clientCnxn } from './cnxn.ts'
 export { isKeeperError, KeeperError, MultiError, WatchOverflowError } from './errors.ts'
@@ -111,8 +127,20 @@ export { InvalidPathError, pathFault, prependChroot, stripChroot, validatePath }
 export { createProtected, type RetryOptions, retry, untilAnswered } from './retry.ts'
 export { onAbort } from './signals.ts'
 export type { Stat } from './stat.ts'
-export { type Cnxn, type CnxnOptions, type ConnectionState, newCnxn, type SaslLogin, type SessionState } from './state.ts'
+export {
+  type Cnxn,
+  type CnxnOptions,
+  type ConnectionState,
+  newCnxn,
+  type SaslLogin,
+  type SessionState,
+} from './state.ts'
 export { type DeleteSubTreeOptions, deleteSubTree, listSubTree } from './sub-tree.ts'
 export { Transaction, type TransactionOp, type TransactionResult } from './transaction.ts'
-export { SET_WATCHES_MAX_LENGTH, WatcherType, type WatchKind, WatchRegistry } from './watch-registry.ts'
+export {
+  SET_WATCHES_MAX_LENGTH,
+  WatcherType,
+  type WatchKind,
+  WatchRegistry,
+} from './watch-registry.ts'
 export type { PersistentWatch } from './watches.ts'

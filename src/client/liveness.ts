@@ -45,7 +45,8 @@ export function onTimeout(cnxn: Cnxn, out: Out, timer: ClientTimer, now: Now): v
   if (isOver(cnxn)) return
   switch (timer) {
     case 'connect':
-      if (cnxn.link !== 0 && !isConnected(cnxn)) loseConnection(cnxn, out, 'the server did not answer in time', false)
+      if (cnxn.link !== 0 && !isConnected(cnxn))
+        loseConnection(cnxn, out, 'the server did not answer in time', false)
       return
     case 'reconnect':
       if (cnxn.link === 0) tryNextServer(cnxn, out)
@@ -73,7 +74,11 @@ function onPing(cnxn: Cnxn, out: Out, now: Now): void {
     out.push({ kind: 'send', connection: cnxn.link, bytes: headerFrame(XID_PING, OpCode.ping) })
     cnxn.lastSent = now.elapsed
   }
-  out.push({ kind: 'setTimer', timer: 'ping', delay: idle >= interval ? interval : interval - idle })
+  out.push({
+    kind: 'setTimer',
+    timer: 'ping',
+    delay: idle >= interval ? interval : interval - idle,
+  })
 }
 
 function onSilence(cnxn: Cnxn, out: Out, now: Now): void {
@@ -85,7 +90,11 @@ function onSilence(cnxn: Cnxn, out: Out, now: Now): void {
     return
   }
   out.push(
-    note('server-silent', `nothing heard for ${Math.round(idle)} ms, two thirds of the timeout: tries another server`, 'ClientCnxn.SendThread.run'),
+    note(
+      'server-silent',
+      `nothing heard for ${Math.round(idle)} ms, two thirds of the timeout: tries another server`,
+      'ClientCnxn.SendThread.run',
+    ),
   )
   loseConnection(cnxn, out, `nothing heard for ${Math.round(idle)} ms`, false)
 }
@@ -98,7 +107,11 @@ function onExpiry(cnxn: Cnxn, out: Out, now: Now): void {
     return
   }
   out.push(
-    note('session-expired-locally', `nothing heard for ${Math.round(idle)} ms, four thirds of the timeout: the session is over`, 'ZOOKEEPER-4508'),
+    note(
+      'session-expired-locally',
+      `nothing heard for ${Math.round(idle)} ms, four thirds of the timeout: the session is over`,
+      'ZOOKEEPER-4508',
+    ),
   )
   endSession(cnxn, out, 'Expired', `no server was reached for ${Math.round(idle)} ms`)
 }

@@ -24,12 +24,18 @@ import {
 
 /** One operation of a multi or multiRead, as it goes over the wire. */
 export type MultiOp =
-  | { readonly type: typeof OpCode.create2 | typeof OpCode.createContainer; readonly record: CreateRequest }
+  | {
+      readonly type: typeof OpCode.create2 | typeof OpCode.createContainer
+      readonly record: CreateRequest
+    }
   | { readonly type: typeof OpCode.createTTL; readonly record: CreateTTLRequest }
   | { readonly type: typeof OpCode.delete; readonly record: DeleteRequest }
   | { readonly type: typeof OpCode.setData; readonly record: SetDataRequest }
   | { readonly type: typeof OpCode.check; readonly record: CheckVersionRequest }
-  | { readonly type: typeof OpCode.getData | typeof OpCode.getChildren; readonly record: PathWatchRequest }
+  | {
+      readonly type: typeof OpCode.getData | typeof OpCode.getChildren
+      readonly record: PathWatchRequest
+    }
 
 /** One result. A create answers without a stat when the server (before 3.8.2) treats create2 as create. */
 export type MultiResult =

@@ -39,7 +39,11 @@ const Empty = record({})
 /** The operations. Creates are always create2 or its kin, so that every create answers with a Stat. */
 export const operations = {
   create2: { type: OpCode.create2, request: CreateRequest, response: Create2Response },
-  createContainer: { type: OpCode.createContainer, request: CreateRequest, response: Create2Response },
+  createContainer: {
+    type: OpCode.createContainer,
+    request: CreateRequest,
+    response: Create2Response,
+  },
   createTTL: { type: OpCode.createTTL, request: CreateTTLRequest, response: Create2Response },
   delete: { type: OpCode.delete, request: DeleteRequest, response: Empty },
   exists: { type: OpCode.exists, request: PathWatchRequest, response: ExistsResponse },
@@ -47,7 +51,11 @@ export const operations = {
   setData: { type: OpCode.setData, request: SetDataRequest, response: SetDataResponse },
   getACL: { type: OpCode.getACL, request: GetACLRequest, response: GetACLResponse },
   setACL: { type: OpCode.setACL, request: SetACLRequest, response: SetACLResponse },
-  getChildren2: { type: OpCode.getChildren2, request: PathWatchRequest, response: GetChildren2Response },
+  getChildren2: {
+    type: OpCode.getChildren2,
+    request: PathWatchRequest,
+    response: GetChildren2Response,
+  },
   sync: { type: OpCode.sync, request: SyncRequest, response: SyncResponse },
   multi: { type: OpCode.multi, request: MultiRequest, response: MultiResponse },
   multiRead: { type: OpCode.multiRead, request: MultiRequest, response: MultiResponse },
@@ -55,8 +63,16 @@ export const operations = {
   removeWatches: { type: OpCode.removeWatches, request: WatchesRequest, response: Empty },
   setWatches: { type: OpCode.setWatches, request: SetWatches, response: Empty },
   setWatches2: { type: OpCode.setWatches2, request: SetWatches2, response: Empty },
-  getEphemerals: { type: OpCode.getEphemerals, request: GetEphemeralsRequest, response: GetEphemeralsResponse },
-  getAllChildrenNumber: { type: OpCode.getAllChildrenNumber, request: GetAllChildrenNumberRequest, response: GetAllChildrenNumberResponse },
+  getEphemerals: {
+    type: OpCode.getEphemerals,
+    request: GetEphemeralsRequest,
+    response: GetEphemeralsResponse,
+  },
+  getAllChildrenNumber: {
+    type: OpCode.getAllChildrenNumber,
+    request: GetAllChildrenNumberRequest,
+    response: GetAllChildrenNumberResponse,
+  },
   reconfig: { type: OpCode.reconfig, request: ReconfigRequest, response: GetDataResponse },
   whoAmI: { type: OpCode.whoAmI, request: Empty, response: WhoAmIResponse },
   sasl: { type: OpCode.sasl, request: SaslToken, response: SaslToken },
@@ -71,7 +87,9 @@ export type RequestOf<Name extends OperationName> = Infer<(typeof operations)[Na
 export type ReplyOf<Name extends OperationName> = Infer<(typeof operations)[Name]['response']>
 
 /** One request: the operation and its record. */
-export type ClientRequest = { [Name in OperationName]: { readonly op: Name; readonly record: RequestOf<Name> } }[OperationName]
+export type ClientRequest = {
+  [Name in OperationName]: { readonly op: Name; readonly record: RequestOf<Name> }
+}[OperationName]
 
 /** The codec of a request's record. The table pairs the two; the compiler cannot follow it through the union. */
 export function requestCodec(op: OperationName): Codec<unknown> {

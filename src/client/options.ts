@@ -135,4 +135,8 @@ export interface ClientState {
 }
 
 /** The advice for each state of the session. */
-export const adviceFor: Record<SessionState, Advice> = { CONNECTED: 'proceed', SUSPENDED: 'wait', LOST: 'start over' }
+export const adviceFor: Record<SessionState, Advice> = {
+  CONNECTED: 'proceed',
+  SUSPENDED: 'wait',
+  LOST: 'start over',
+}

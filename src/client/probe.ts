@@ -48,6 +48,12 @@ export function onProbeAnswer(cnxn: Cnxn, out: Out, probe: Probe, bytes: Uint8Ar
     return
   }
   const { host, port } = cnxn.servers[probe.server] as (typeof cnxn.servers)[number]
-  out.push(note('read-write-server-found', `${host}:${port} has a quorum: goes there`, 'ClientCnxn.SendThread.pingRwServer'))
+  out.push(
+    note(
+      'read-write-server-found',
+      `${host}:${port} has a quorum: goes there`,
+      'ClientCnxn.SendThread.pingRwServer',
+    ),
+  )
   switchServer(cnxn, out, probe.server, `${host}:${port} has a quorum`)
 }

@@ -15,7 +15,13 @@ export function tryNextServer(cnxn: Cnxn, out: Out): void {
   cnxn.links += 1
   cnxn.link = cnxn.links
   cnxn.server = server
-  out.push(note('connecting', `connects to ${server.host}:${server.port}`, 'ClientCnxn.SendThread.startConnect'))
+  out.push(
+    note(
+      'connecting',
+      `connects to ${server.host}:${server.port}`,
+      'ClientCnxn.SendThread.startConnect',
+    ),
+  )
   out.push({ kind: 'setTimer', timer: 'connect', delay: cnxn.timeout / triesOfRound(cnxn) })
   out.push({ kind: 'connect', connection: cnxn.link, host: server.host, port: server.port })
 }
@@ -37,9 +43,17 @@ export function loseConnection(cnxn: Cnxn, out: Out, reason: string, gone: boole
     tryNextServer(cnxn, out)
     return
   }
-  failAll(out, cnxn.queue.splice(0), 'CONNECTIONLOSS', false, `no server could be reached: ${reason}`)
+  failAll(
+    out,
+    cnxn.queue.splice(0),
+    'CONNECTIONLOSS',
+    false,
+    `no server could be reached: ${reason}`,
+  )
   const round = cnxn.failures / triesOfRound(cnxn)
-  const pause = Math.min(LONGEST_PAUSE, FIRST_PAUSE * 2 ** Math.min(round - 1, 10)) * (0.5 + cnxn.random.float() / 2)
+  const pause =
+    Math.min(LONGEST_PAUSE, FIRST_PAUSE * 2 ** Math.min(round - 1, 10)) *
+    (0.5 + cnxn.random.float() / 2)
   out.push({ kind: 'setTimer', timer: 'reconnect', delay: pause })
 }
 
@@ -68,7 +82,8 @@ export function onSetServers(cnxn: Cnxn, out: Out, servers: readonly ServerAddre
   dropProbe(cnxn, out)
   const { server } = cnxn
   const stays = servers.some(({ host, port }) => host === server?.host && port === server.port)
-  if (server !== null && !stays && cnxn.closing.length === 0) switchServer(cnxn, out, 0, `${server.host}:${server.port} is no longer in the list`)
+  if (server !== null && !stays && cnxn.closing.length === 0)
+    switchServer(cnxn, out, 0, `${server.host}:${server.port} is no longer in the list`)
 }
 
 /** From now on the session is without a connection, and who waits for an answer on it is told. */

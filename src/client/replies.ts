@@ -1,7 +1,14 @@
 /** What a server sends on an established connection: answers in the order of the requests, and between them events. */
 import { JuteError, JuteReader } from '../jute/index.ts'
 import { type Now, note } from '../kernel/index.ts'
-import { KeeperErrorCode, ReplyHeader, WatcherEvent, XID_AUTH, XID_NOTIFICATION, XID_PING } from '../wire/index.ts'
+import {
+  KeeperErrorCode,
+  ReplyHeader,
+  WatcherEvent,
+  XID_AUTH,
+  XID_NOTIFICATION,
+  XID_PING,
+} from '../wire/index.ts'
 import type { Outcome, Token } from './boundary.ts'
 import type { Frame } from './frames.ts'
 import { type ClientRequest, responseCodec } from './operations.ts'
@@ -31,21 +38,38 @@ function onNotification(cnxn: Cnxn, out: Out, header: ReplyHeader, reader: JuteR
   if (type === undefined) throw new JuteError(`watch event of unknown type ${event.type}`)
   const watches = cnxn.watches.fire(type, event.path)
   if (watches.length === 0) {
-    out.push(note('event-without-watch', `${type} of ${event.path}, which nobody watches any more`, 'ZKWatchManager.materialize'))
+    out.push(
+      note(
+        'event-without-watch',
+        `${type} of ${event.path}, which nobody watches any more`,
+        'ZKWatchManager.materialize',
+      ),
+    )
     return
   }
-  out.push({ kind: 'watchEvent', watches, event: { type, state: 'SyncConnected', path: event.path, zxid: header.zxid } })
+  out.push({
+    kind: 'watchEvent',
+    watches,
+    event: { type, state: 'SyncConnected', path: event.path, zxid: header.zxid },
+  })
 }
 
 /** A refused identity is the end of the client: no later request could mean what its caller intends. */
 function onAuthReply(cnxn: Cnxn, out: Out, header: ReplyHeader): void {
   if (header.err !== 0) {
-    out.push(note('auth-failed', 'the server refuses the credentials', 'ClientCnxn.SendThread.readResponse'))
+    out.push(
+      note(
+        'auth-failed',
+        'the server refuses the credentials',
+        'ClientCnxn.SendThread.readResponse',
+      ),
+    )
     endSession(cnxn, out, 'AuthFailed', 'the server has refused the credentials')
     return
   }
   const token = cnxn.authSent.shift() ?? 0
-  if (token !== 0) out.push({ kind: 'settle', token, outcome: { ok: true, zxid: header.zxid, reply: {} } })
+  if (token !== 0)
+    out.push({ kind: 'settle', token, outcome: { ok: true, zxid: header.zxid, reply: {} } })
 }
 
 /** The answer to the oldest request; anything else means that the two sides have lost count. */
@@ -62,9 +86,16 @@ function onAnswer(cnxn: Cnxn, out: Out, header: ReplyHeader, reader: JuteReader,
     return
   }
   // Also when nobody waits for the answer: the server has removed the watches, and they would never end here.
-  if (waiting.request.op === 'removeWatches' && header.err === 0) onForgetWatches(cnxn, out, waiting.request.record.path, waiting.request.record.type)
+  if (waiting.request.op === 'removeWatches' && header.err === 0)
+    onForgetWatches(cnxn, out, waiting.request.record.path, waiting.request.record.type)
   if (waiting.token === 0) onUnawaited(cnxn, out, waiting, header.err, now)
-  else out.push({ kind: 'settle', token: waiting.token, outcome: outcomeOf(header, reply), watch: registerWatch(cnxn, waiting, header.err) })
+  else
+    out.push({
+      kind: 'settle',
+      token: waiting.token,
+      outcome: outcomeOf(header, reply),
+      watch: registerWatch(cnxn, waiting, header.err),
+    })
   const { record } = waiting.request
   if ('watch' in record && record.watch) keepPersistent(cnxn, out, record.path, now)
 }
@@ -92,11 +123,18 @@ function setsWatches(waiting: Waiting | undefined): boolean {
  */
 function onAnswerTooLong(cnxn: Cnxn, out: Out, header: ReplyHeader, length: number): void {
   const waiting = cnxn.sent[0]
-  if (waiting === undefined || waiting.xid !== header.xid) throw new JuteError(`a frame of ${length} bytes that answers nothing`)
+  if (waiting === undefined || waiting.xid !== header.xid)
+    throw new JuteError(`a frame of ${length} bytes that answers nothing`)
   countAnswer(cnxn, header)
   const detail = `the answer has ${length} bytes, the limit is ${cnxn.options.maxFrameLength} (maxFrameLength)`
   out.push(note('answer-too-long', detail, 'ClientCnxnSocket.readLength'))
-  const outcome: Outcome = { ok: false, zxid: header.zxid, code: KeeperErrorCode.MARSHALLINGERROR, maybeApplied: true, detail }
+  const outcome: Outcome = {
+    ok: false,
+    zxid: header.zxid,
+    code: KeeperErrorCode.MARSHALLINGERROR,
+    maybeApplied: true,
+    detail,
+  }
   if (waiting.token !== 0) out.push({ kind: 'settle', token: waiting.token, outcome })
 }
 
@@ -109,7 +147,11 @@ function outcomeOf(header: ReplyHeader, reply: unknown): Outcome {
  * The server has set the watch, so the client keeps it too. If there is an earlier one that will do, the answer is that one: a program that reads
  * with a watch every second, and forgets the watch, would otherwise collect them until the node changes.
  */
-function registerWatch(cnxn: Cnxn, { token, request, sharesWatch }: Waiting, err: number): Token | undefined {
+function registerWatch(
+  cnxn: Cnxn,
+  { token, request, sharesWatch }: Waiting,
+  err: number,
+): Token | undefined {
   const kind = watchKindOf(request, err)
   if (kind === undefined || !('path' in request.record)) return undefined
   const { path } = request.record
@@ -120,10 +162,12 @@ function registerWatch(cnxn: Cnxn, { token, request, sharesWatch }: Waiting, err
 
 /** Which watch the server has set for this request, if any. A missing node is watched by exists alone. */
 function watchKindOf(request: ClientRequest, err: number): WatchKind | undefined {
-  if (request.op === 'exists' && request.record.watch && err === KeeperErrorCode.NONODE) return 'exist'
+  if (request.op === 'exists' && request.record.watch && err === KeeperErrorCode.NONODE)
+    return 'exist'
   if (err !== 0) return undefined
   if (request.op === 'addWatch') return request.record.mode === 0 ? 'persistent' : 'recursive'
-  if (request.op === 'exists' || request.op === 'getData') return request.record.watch ? 'data' : undefined
+  if (request.op === 'exists' || request.op === 'getData')
+    return request.record.watch ? 'data' : undefined
   return request.op === 'getChildren2' && request.record.watch ? 'child' : undefined
 }
 
@@ -133,9 +177,11 @@ function watchKindOf(request: ClientRequest, err: number): WatchKind | undefined
  */
 function onUnawaited(cnxn: Cnxn, out: Out, waiting: Waiting, err: number, now: Now): void {
   const { request } = waiting
-  if (setsWatches(waiting) && err !== 0) loseConnection(cnxn, out, `the server does not set the watches again: error ${err}`, false)
+  if (setsWatches(waiting) && err !== 0)
+    loseConnection(cnxn, out, `the server does not set the watches again: error ${err}`, false)
   if (request.op === 'addWatch' && err === 0) {
     const kind = request.record.mode === 0 ? 'persistent' : 'recursive'
-    if (!cnxn.watches.has(request.record.path, kind === 'persistent' ? 4 : 5)) dropAtServer(cnxn, out, request.record.path, kind, now)
+    if (!cnxn.watches.has(request.record.path, kind === 'persistent' ? 4 : 5))
+      dropAtServer(cnxn, out, request.record.path, kind, now)
   }
 }

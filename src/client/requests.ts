@@ -1,6 +1,12 @@
 /** The commands of the API: what is sent at once, what waits, and what is refused. */
 import { type Now, note } from '../kernel/index.ts'
-import { AuthPacket, KeeperErrorCode, type KeeperErrorName, OpCode, XID_AUTH } from '../wire/index.ts'
+import {
+  AuthPacket,
+  KeeperErrorCode,
+  type KeeperErrorName,
+  OpCode,
+  XID_AUTH,
+} from '../wire/index.ts'
 import type { ClientEvent, Token } from './boundary.ts'
 import { requestFrame } from './frames.ts'
 import type { ClientRequest } from './operations.ts'
@@ -13,7 +19,12 @@ import { WatcherType } from './watch-registry.ts'
 const CLOSE_PATIENCE = 5000
 
 /** An operation: sent when there is a connection, else kept in the order of the calls. */
-export function onRequest(cnxn: Cnxn, out: Out, event: Extract<ClientEvent, { kind: 'request' }>, now: Now): void {
+export function onRequest(
+  cnxn: Cnxn,
+  out: Out,
+  event: Extract<ClientEvent, { kind: 'request' }>,
+  now: Now,
+): void {
   const { token, request, sharesWatch } = event
   const refusal = refusalOf(cnxn, request)
   if (refusal !== undefined) return refuse(out, token, ...refusal)
@@ -31,31 +42,49 @@ export function onRequest(cnxn: Cnxn, out: Out, event: Extract<ClientEvent, { ki
 function lengthFault(cnxn: Cnxn, frame: Uint8Array): string | undefined {
   const limit = cnxn.options.maxFrameLength
   const length = frame.length - 4
-  return length > limit ? `the request has ${length} bytes, the limit is ${limit} (jute.maxbuffer)` : undefined
+  return length > limit
+    ? `the request has ${length} bytes, the limit is ${limit} (jute.maxbuffer)`
+    : undefined
 }
 
 /** Why a request cannot even be tried. */
-function refusalOf(cnxn: Cnxn, request: ClientRequest): readonly [KeeperErrorName, string] | undefined {
-  if (cnxn.connection === 'AUTH_FAILED') return ['AUTHFAILED', 'the server has refused the credentials of this client']
+function refusalOf(
+  cnxn: Cnxn,
+  request: ClientRequest,
+): readonly [KeeperErrorName, string] | undefined {
+  if (cnxn.connection === 'AUTH_FAILED')
+    return ['AUTHFAILED', 'the server has refused the credentials of this client']
   if (isOver(cnxn) || cnxn.closing.length > 0) return ['SESSIONEXPIRED', 'the session is over']
   if (cnxn.queue.length + cnxn.sent.length >= cnxn.options.queueLimit)
     return ['CONNECTIONLOSS', `${cnxn.options.queueLimit} requests are waiting already`]
-  const unwatched = request.op === 'removeWatches' && !cnxn.watches.has(request.record.path, request.record.type)
+  const unwatched =
+    request.op === 'removeWatches' && !cnxn.watches.has(request.record.path, request.record.type)
   return unwatched ? ['NOWATCHER', 'this client has set no such watch'] : undefined
 }
 
 function refuse(out: Out, token: Token, code: KeeperErrorName, detail: string): void {
-  out.push({ kind: 'settle', token, outcome: { ok: false, zxid: -1n, code: KeeperErrorCode[code], maybeApplied: false, detail } })
+  out.push({
+    kind: 'settle',
+    token,
+    outcome: { ok: false, zxid: -1n, code: KeeperErrorCode[code], maybeApplied: false, detail },
+  })
 }
 
 /**
  * Credentials: kept for all connections to come, and sent now if there is one. Without one they count as accepted for now; a
  * server that refuses them later ends the client. Source: `ClientCnxn.addAuthInfo`, which never waits.
  */
-export function onAddAuth(cnxn: Cnxn, out: Out, event: Extract<ClientEvent, { kind: 'addAuth' }>, now: Now): void {
+export function onAddAuth(
+  cnxn: Cnxn,
+  out: Out,
+  event: Extract<ClientEvent, { kind: 'addAuth' }>,
+  now: Now,
+): void {
   const { token, scheme, auth } = event
-  if (cnxn.connection === 'AUTH_FAILED') return refuse(out, token, 'AUTHFAILED', 'the server has refused the credentials of this client')
-  if (isOver(cnxn) || cnxn.closing.length > 0) return refuse(out, token, 'SESSIONEXPIRED', 'the session is over')
+  if (cnxn.connection === 'AUTH_FAILED')
+    return refuse(out, token, 'AUTHFAILED', 'the server has refused the credentials of this client')
+  if (isOver(cnxn) || cnxn.closing.length > 0)
+    return refuse(out, token, 'SESSIONEXPIRED', 'the session is over')
   const frame = requestFrame(XID_AUTH, OpCode.auth, AuthPacket, { type: 0, scheme, auth })
   const tooLong = lengthFault(cnxn, frame)
   if (tooLong !== undefined) return refuse(out, token, 'MARSHALLINGERROR', tooLong)
@@ -87,7 +116,13 @@ export function onUnwatch(cnxn: Cnxn, out: Out, watch: Token, now: Now): void {
  * Takes a persistent watch that nobody listens to from the server. Only servers from 3.9 on can remove one kind and leave the
  * others at that path; elder ones answer an error, keep the watch, and its events find nobody here.
  */
-export function dropAtServer(cnxn: Cnxn, out: Out, path: string, kind: 'persistent' | 'recursive', now: Now): void {
+export function dropAtServer(
+  cnxn: Cnxn,
+  out: Out,
+  path: string,
+  kind: 'persistent' | 'recursive',
+  now: Now,
+): void {
   if (!isConnected(cnxn) || isWatchUnderWay(cnxn, path) || cnxn.closing.length > 0) return
   const own = kind === 'persistent' ? WatcherType.Persistent : WatcherType.PersistentRecursive
   const type = cnxn.watches.has(path, WatcherType.Any) ? own : WatcherType.Any
@@ -107,12 +142,19 @@ export function keepPersistent(cnxn: Cnxn, out: Out, path: string, now: Now): vo
   if (isRecursive ? isPersistent || watches.has(path, WatcherType.Children) : !isPersistent) return
   // The answer to the last of these requests leads here again.
   if (!isConnected(cnxn) || isWatchUnderWay(cnxn, path) || cnxn.closing.length > 0) return
-  transmit(cnxn, out, encodeRequest(0, { op: 'addWatch', record: { path, mode: isRecursive ? 1 : 0 } }), now)
+  transmit(
+    cnxn,
+    out,
+    encodeRequest(0, { op: 'addWatch', record: { path, mode: isRecursive ? 1 : 0 } }),
+    now,
+  )
 }
 
 /** Whether a request that sets a watch at this path waits for its answer. */
 function isWatchUnderWay(cnxn: Cnxn, path: string): boolean {
-  return cnxn.sent.some(({ request }) => 'path' in request.record && request.record.path === path && setsWatch(request))
+  return cnxn.sent.some(
+    ({ request }) => 'path' in request.record && request.record.path === path && setsWatch(request),
+  )
 }
 
 function setsWatch(request: ClientRequest): boolean {
@@ -122,7 +164,16 @@ function setsWatch(request: ClientRequest): boolean {
 /** Takes all watches at `path` that `type` means out of the registry and tells them so. */
 export function onForgetWatches(cnxn: Cnxn, out: Out, path: string, type: number): void {
   for (const { event, watches } of cnxn.watches.removeAll(path, type)) {
-    out.push({ kind: 'watchEvent', watches, event: { type: event, state: isConnected(cnxn) ? 'SyncConnected' : 'Disconnected', path, zxid: -1n } })
+    out.push({
+      kind: 'watchEvent',
+      watches,
+      event: {
+        type: event,
+        state: isConnected(cnxn) ? 'SyncConnected' : 'Disconnected',
+        path,
+        zxid: -1n,
+      },
+    })
   }
 }
 

@@ -20,13 +20,18 @@ export interface RetryOptions extends CallOptions {
  * Calls `operation` until it succeeds, as long as it fails with CONNECTIONLOSS and can be repeated: it was never sent, or the
  * caller has declared it idempotent. Everything else is the caller's to see.
  */
-export async function retry<T>(client: ZooKeeper, operation: () => Promise<T>, options: RetryOptions = {}): Promise<T> {
+export async function retry<T>(
+  client: ZooKeeper,
+  operation: () => Promise<T>,
+  options: RetryOptions = {},
+): Promise<T> {
   const { attempts = 5, pause = 100, idempotent = false, signal } = options
   for (let attempt = 1; ; attempt++) {
     try {
       return await operation()
     } catch (error) {
-      const repeatable = isKeeperError(error, 'CONNECTIONLOSS') && (idempotent || !error.maybeApplied)
+      const repeatable =
+        isKeeperError(error, 'CONNECTIONLOSS') && (idempotent || !error.maybeApplied)
       if (!repeatable || attempt >= attempts) throw error
       await client.sleep(pause * 2 ** (attempt - 1), { signal })
     }
@@ -40,7 +45,11 @@ const BREATH: Millis = 20
  * Calls an operation that is as good twice as once, again after every loss of the connection, until it is answered. It gives
  * up only with the session, by rejecting with SESSIONEXPIRED or AUTHFAILED: by then it no longer matters what was lost.
  */
-export async function untilAnswered<T>(client: ZooKeeper, operation: () => Promise<T>, options: CallOptions = {}): Promise<T> {
+export async function untilAnswered<T>(
+  client: ZooKeeper,
+  operation: () => Promise<T>,
+  options: CallOptions = {},
+): Promise<T> {
   for (;;) {
     try {
       return await operation()
@@ -59,7 +68,12 @@ export async function untilAnswered<T>(client: ZooKeeper, operation: () => Promi
  * The mark has to differ for every call, such as a random UUID. Source: Curator's protected mode; kazoo's lock; the session
  * check against CURATOR-498, a node of an earlier session taken for one's own.
  */
-export async function createProtected(client: ZooKeeper, path: string, mark: string, options: CreateOptions): Promise<{ readonly path: string }> {
+export async function createProtected(
+  client: ZooKeeper,
+  path: string,
+  mark: string,
+  options: CreateOptions,
+): Promise<{ readonly path: string }> {
   const slash = path.lastIndexOf('/') + 1
   const parent = path.slice(0, Math.max(slash - 1, 1))
   const prefix = `_c_${mark}-`
@@ -72,7 +86,8 @@ export async function createProtected(client: ZooKeeper, path: string, mark: str
     const found = parent === '/' ? `/${name}` : `${parent}/${name}`
     const { stat } = await client.exists(found, { signal })
     // For other modes than the ephemeral ones, there may be something else than a session in this field, such as a TTL.
-    const isOurs = !options.mode?.startsWith('EPHEMERAL') || stat?.ephemeralOwner === client.state().sessionId
+    const isOurs =
+      !options.mode?.startsWith('EPHEMERAL') || stat?.ephemeralOwner === client.state().sessionId
     return stat !== null && isOurs ? found : undefined
   }
   let unsure = false
@@ -91,7 +106,10 @@ export async function createProtected(client: ZooKeeper, path: string, mark: str
 }
 
 /** Deletes a node of which nobody knows. Only the end of the session can keep this from succeeding. */
-function removeInBackground(client: ZooKeeper, find: (options: CallOptions) => Promise<string | undefined>): void {
+function removeInBackground(
+  client: ZooKeeper,
+  find: (options: CallOptions) => Promise<string | undefined>,
+): void {
   const remove = async () => {
     const found = await find({})
     if (found !== undefined) await client.delete(found)

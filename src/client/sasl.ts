@@ -5,7 +5,15 @@
  */
 import { JuteReader } from '../jute/index.ts'
 import { type Now, note } from '../kernel/index.ts'
-import { CLIENT_LOGIN, type DigestExchange, digestProof, directives, proofToken, ReplyHeader, SaslToken } from '../wire/index.ts'
+import {
+  CLIENT_LOGIN,
+  type DigestExchange,
+  digestProof,
+  directives,
+  proofToken,
+  ReplyHeader,
+  SaslToken,
+} from '../wire/index.ts'
 import { rejectServer } from './reconnect.ts'
 import type { Cnxn, Out, SaslExchange, SaslLogin } from './state.ts'
 import { endSession } from './teardown.ts'
@@ -18,13 +26,23 @@ export function beginLogin(cnxn: Cnxn, out: Out, now: Now): void {
 }
 
 /** The server's next token. True: the login is done. */
-export function onSaslReply(cnxn: Cnxn, out: Out, exchange: SaslExchange, login: SaslLogin, frame: Uint8Array, now: Now): boolean {
+export function onSaslReply(
+  cnxn: Cnxn,
+  out: Out,
+  exchange: SaslExchange,
+  login: SaslLogin,
+  frame: Uint8Array,
+  now: Now,
+): boolean {
   const reader = new JuteReader(frame)
   const { err } = ReplyHeader.read(reader)
   cnxn.sent.shift()
   const token = err === 0 ? SaslToken.read(reader).token : null
   if (token === null) {
-    const reason = err === 0 ? 'the server knows no SASL by DIGEST-MD5' : `the server refuses user ${login.username}`
+    const reason =
+      err === 0
+        ? 'the server knows no SASL by DIGEST-MD5'
+        : `the server refuses user ${login.username}`
     out.push(note('auth-failed', reason, 'ZooKeeperSaslClient'))
     endSession(cnxn, out, 'AuthFailed', reason)
     return false
@@ -32,7 +50,12 @@ export function onSaslReply(cnxn: Cnxn, out: Out, exchange: SaslExchange, login:
   const given = directives(token)
   if (exchange.proof === null) {
     exchange.proof = answerTo(given, login, cnxn)
-    transmit(cnxn, out, encodeRequest(0, { op: 'sasl', record: { token: proofToken(exchange.proof) } }), now)
+    transmit(
+      cnxn,
+      out,
+      encodeRequest(0, { op: 'sasl', record: { token: proofToken(exchange.proof) } }),
+      now,
+    )
     return false
   }
   if (given?.get('rspauth') !== digestProof('', exchange.proof)) {
@@ -43,8 +66,22 @@ export function onSaslReply(cnxn: Cnxn, out: Out, exchange: SaslExchange, login:
   return true
 }
 
-function answerTo(given: ReadonlyMap<string, string> | null, { username, password }: SaslLogin, { random }: Cnxn): DigestExchange {
-  const cnonce = Array.from({ length: 4 }, () => random.next().toString(16).padStart(8, '0')).join('')
+function answerTo(
+  given: ReadonlyMap<string, string> | null,
+  { username, password }: SaslLogin,
+  { random }: Cnxn,
+): DigestExchange {
+  const cnonce = Array.from({ length: 4 }, () => random.next().toString(16).padStart(8, '0')).join(
+    '',
+  )
   const [realm = '', nonce = ''] = [given?.get('realm'), given?.get('nonce')]
-  return { user: username, realm, password, nonce, cnonce, uri: CLIENT_LOGIN.uri, authzid: undefined }
+  return {
+    user: username,
+    realm,
+    password,
+    nonce,
+    cnonce,
+    uri: CLIENT_LOGIN.uri,
+    authzid: undefined,
+  }
 }

@@ -37,7 +37,10 @@ class NodeStat implements Stat {
 
   /** For `JSON.stringify`, which throws on bigints: they become decimal strings. */
   toJSON(): Record<string, unknown> {
-    const fields = Object.entries(this).map(([name, value]) => [name, typeof value === 'bigint' ? String(value) : value])
+    const fields = Object.entries(this).map(([name, value]) => [
+      name,
+      typeof value === 'bigint' ? String(value) : value,
+    ])
     return { ...Object.fromEntries(fields), created: this.created, modified: this.modified }
   }
 }

@@ -8,7 +8,12 @@ import type { ClientRequest } from './operations.ts'
 import { WatchRegistry } from './watch-registry.ts'
 
 /** The first fact: what goes on with the network. Source: `ZooKeeper.States`. */
-export type ConnectionState = 'CONNECTING' | 'CONNECTED' | 'CONNECTEDREADONLY' | 'CLOSED' | 'AUTH_FAILED'
+export type ConnectionState =
+  | 'CONNECTING'
+  | 'CONNECTED'
+  | 'CONNECTEDREADONLY'
+  | 'CLOSED'
+  | 'AUTH_FAILED'
 
 /**
  * The second fact: what that means for the session, in kazoo's words. CONNECTED: it lives. SUSPENDED: it may live, nobody

@@ -13,7 +13,8 @@ export function dropLink(cnxn: Cnxn, out: Out, gone: boolean): void {
   cnxn.server = null
   cnxn.inbox = new FrameReader(cnxn.options.maxFrameLength)
   cnxn.login = null
-  for (const timer of ['connect', 'ping', 'silence', 'probe'] as const) out.push({ kind: 'cancelTimer', timer })
+  for (const timer of ['connect', 'ping', 'silence', 'probe'] as const)
+    out.push({ kind: 'cancelTimer', timer })
 }
 
 /** Closes the connection on which another server is asked, if there is one. */
@@ -32,18 +33,32 @@ const endings = {
  * The end of the client, in one of three ways: everybody who waits is told, every watch hears its last event, and no
  * connection is made again. `zxid` is that of the answer to closeSession, if there was one. Source: `ClientCnxn.SendThread.run`, `EventThread.queueEventOfDeath`.
  */
-export function endSession(cnxn: Cnxn, out: Out, ending: keyof typeof endings, detail: string, zxid: Zxid = -1n): void {
+export function endSession(
+  cnxn: Cnxn,
+  out: Out,
+  ending: keyof typeof endings,
+  detail: string,
+  zxid: Zxid = -1n,
+): void {
   const { connection, code } = endings[ending]
   dropLink(cnxn, out, cnxn.link === 0)
-  for (const timer of ['expiry', 'reconnect', 'close'] satisfies ClientTimer[]) out.push({ kind: 'cancelTimer', timer })
+  for (const timer of ['expiry', 'reconnect', 'close'] satisfies ClientTimer[])
+    out.push({ kind: 'cancelTimer', timer })
   cnxn.connection = connection
   cnxn.session = 'LOST'
   failAll(out, takeSent(cnxn), ending === 'AuthFailed' ? code : 'CONNECTIONLOSS', true, detail)
   failAll(out, cnxn.queue.splice(0), code, false, detail)
-  out.push(note('session-ended', `session ${formatId(cnxn.sessionId)} is over for this client: ${ending}, ${detail}`, 'ClientCnxn.SendThread'))
+  out.push(
+    note(
+      'session-ended',
+      `session ${formatId(cnxn.sessionId)} is over for this client: ${ending}, ${detail}`,
+      'ClientCnxn.SendThread',
+    ),
+  )
   out.push({ kind: 'sessionEvent', event: sessionEvent(ending) })
   cnxn.watches.clear()
-  for (const token of cnxn.closing.splice(0)) out.push({ kind: 'settle', token, outcome: { ok: true, zxid, reply: {} } })
+  for (const token of cnxn.closing.splice(0))
+    out.push({ kind: 'settle', token, outcome: { ok: true, zxid, reply: {} } })
 }
 
 /** Everybody whose request is on its way, without those who close (they are told at the very end). */
@@ -53,9 +68,20 @@ export function takeSent(cnxn: Cnxn): Pick<Waiting, 'token'>[] {
 }
 
 /** Tells all of these that they have failed, and how. */
-export function failAll(out: Out, waiting: readonly Pick<Waiting, 'token'>[], code: KeeperErrorName, maybeApplied: boolean, detail: string): void {
+export function failAll(
+  out: Out,
+  waiting: readonly Pick<Waiting, 'token'>[],
+  code: KeeperErrorName,
+  maybeApplied: boolean,
+  detail: string,
+): void {
   for (const { token } of waiting) {
-    if (token !== 0) out.push({ kind: 'settle', token, outcome: { ok: false, zxid: -1n, code: KeeperErrorCode[code], maybeApplied, detail } })
+    if (token !== 0)
+      out.push({
+        kind: 'settle',
+        token,
+        outcome: { ok: false, zxid: -1n, code: KeeperErrorCode[code], maybeApplied, detail },
+      })
   }
 }
 

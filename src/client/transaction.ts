@@ -1,6 +1,15 @@
 /** Several operations as one: all of them happen, or none. */
 import { CreateMode, KeeperErrorCode, OPEN_ACL_UNSAFE, OpCode } from '../wire/index.ts'
-import { aclOf, bytesOf, type Data, expectArgument, modeOf, oneOf, refuseMistakes, versionOf } from './arguments.ts'
+import {
+  aclOf,
+  bytesOf,
+  type Data,
+  expectArgument,
+  modeOf,
+  oneOf,
+  refuseMistakes,
+  versionOf,
+} from './arguments.ts'
 import { MultiError } from './errors.ts'
 import type { MultiOp, MultiResult } from './multi.ts'
 import type { CallOptions, CreateFields } from './options.ts'
@@ -11,7 +20,12 @@ import type { Stat } from './stat.ts'
 export type TransactionOp =
   | ({ readonly op: 'create'; readonly path: string } & CreateFields)
   | { readonly op: 'delete'; readonly path: string; readonly version?: number | undefined }
-  | { readonly op: 'setData'; readonly path: string; readonly data: Data; readonly version?: number | undefined }
+  | {
+      readonly op: 'setData'
+      readonly path: string
+      readonly data: Data
+      readonly version?: number | undefined
+    }
   | { readonly op: 'check'; readonly path: string; readonly version: number }
 
 /** What each operation of a transaction that happened answers. The stat of a create is null from servers before 3.8.2. */
@@ -24,7 +38,10 @@ export type TransactionResult =
 /** The same, put together call by call: `client.transaction().check('/a', 3).create('/b').commit()`. */
 export class Transaction {
   private readonly ops: TransactionOp[] = []
-  private readonly send: (ops: readonly TransactionOp[], options: CallOptions) => Promise<{ readonly results: readonly TransactionResult[] }>
+  private readonly send: (
+    ops: readonly TransactionOp[],
+    options: CallOptions,
+  ) => Promise<{ readonly results: readonly TransactionResult[] }>
 
   constructor(send: Transaction['send']) {
     this.send = send
@@ -61,7 +78,11 @@ export class Transaction {
 }
 
 /** How a create goes over the wire: mode and ttl decide between three operations. Throws a TypeError or an InvalidPathError. */
-export function createOp(chroot: string, path: string, fields: CreateFields): Extract<MultiOp, { record: { flags: number } }> {
+export function createOp(
+  chroot: string,
+  path: string,
+  fields: CreateFields,
+): Extract<MultiOp, { record: { flags: number } }> {
   refuseMistakes(fields)
   const mode = modeOf(fields.mode)
   const isSequential = mode.includes('SEQUENTIAL')
@@ -87,22 +108,43 @@ export function multiOp(chroot: string, op: TransactionOp): MultiOp {
   if (op.op === 'create') return createOp(chroot, op.path, op)
   validatePath(op.path)
   const path = prependChroot(chroot, op.path)
-  if (op.op === 'delete') return { type: OpCode.delete, record: { path, version: versionOf(op.version) } }
+  if (op.op === 'delete')
+    return { type: OpCode.delete, record: { path, version: versionOf(op.version) } }
   if (op.op === 'check') {
     // Left out by mistake, it would let every version pass.
-    expectArgument(op.version !== undefined, 'version', 'the version that the node must have, or -1 for any,', op.version)
+    expectArgument(
+      op.version !== undefined,
+      'version',
+      'the version that the node must have, or -1 for any,',
+      op.version,
+    )
     return { type: OpCode.check, record: { path, version: versionOf(op.version) } }
   }
-  return { type: OpCode.setData, record: { path, data: bytesOf(op.data), version: versionOf(op.version) } }
+  return {
+    type: OpCode.setData,
+    record: { path, data: bytesOf(op.data), version: versionOf(op.version) },
+  }
 }
 
 /** The results of a transaction that happened. Throws a MultiError for one that did not. */
-export function transactionResults(chroot: string, ops: readonly TransactionOp[], results: readonly MultiResult[]): readonly TransactionResult[] {
-  const index = results.findIndex((result) => result.kind === 'error' && result.err !== KeeperErrorCode.OK)
+export function transactionResults(
+  chroot: string,
+  ops: readonly TransactionOp[],
+  results: readonly MultiResult[],
+): readonly TransactionResult[] {
+  const index = results.findIndex(
+    (result) => result.kind === 'error' && result.err !== KeeperErrorCode.OK,
+  )
   const failed = results[index]
-  if (failed?.kind === 'error') throw new MultiError(failed.err, ops[index]?.path ?? null, index, results)
+  if (failed?.kind === 'error')
+    throw new MultiError(failed.err, ops[index]?.path ?? null, index, results)
   return results.map((result): TransactionResult => {
-    if (result.kind === 'create') return { op: 'create', path: stripChroot(chroot, result.path), stat: result.stat as Stat | null }
+    if (result.kind === 'create')
+      return {
+        op: 'create',
+        path: stripChroot(chroot, result.path),
+        stat: result.stat as Stat | null,
+      }
     if (result.kind === 'setData') return { op: 'setData', stat: result.stat as Stat }
     return { op: result.kind === 'check' ? 'check' : 'delete' }
   })

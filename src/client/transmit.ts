@@ -11,7 +11,13 @@ const LAST_XID = 0x7ffffffe
 /** A request that has no number yet. */
 export function encodeRequest(token: Token, request: ClientRequest, sharesWatch = false): Waiting {
   const { op, record } = request
-  return { token, xid: 0, request, frame: requestFrame(0, operations[op].type, requestCodec(op), record), sharesWatch }
+  return {
+    token,
+    xid: 0,
+    request,
+    frame: requestFrame(0, operations[op].type, requestCodec(op), record),
+    sharesWatch,
+  }
 }
 
 /** Sends a request under the next number. */

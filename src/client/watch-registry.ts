@@ -11,7 +11,13 @@ import type { Token } from './boundary.ts'
 export type WatchKind = 'data' | 'exist' | 'child' | 'persistent' | 'recursive'
 
 /** Which watches removeWatches means. Source: `Watcher.WatcherType`. */
-export const WatcherType = { Children: 1, Data: 2, Any: 3, Persistent: 4, PersistentRecursive: 5 } as const
+export const WatcherType = {
+  Children: 1,
+  Data: 2,
+  Any: 3,
+  Persistent: 4,
+  PersistentRecursive: 5,
+} as const
 
 /** The most bytes of paths in one SetWatches, so that it stays far below any server's frame limit. */
 export const SET_WATCHES_MAX_LENGTH = 128 * 1024
@@ -57,7 +63,8 @@ export class WatchRegistry {
     }
     if (type === 'NodeChildrenChanged' || type === 'NodeDeleted') take('child')
     for (const watch of this.tables.persistent.get(path) ?? []) heard.add(watch)
-    if (type !== 'NodeChildrenChanged') for (const watch of this.recursiveAbove(path)) heard.add(watch)
+    if (type !== 'NodeChildrenChanged')
+      for (const watch of this.recursiveAbove(path)) heard.add(watch)
     return [...heard]
   }
 
@@ -70,7 +77,10 @@ export class WatchRegistry {
   }
 
   /** Takes out all watches at `path` that `type` means, with the event that tells each. Source: `ZKWatchManager.removeWatcher`. */
-  removeAll(path: string, type: number): readonly { readonly event: EventTypeName; readonly watches: readonly Token[] }[] {
+  removeAll(
+    path: string,
+    type: number,
+  ): readonly { readonly event: EventTypeName; readonly watches: readonly Token[] }[] {
     const removed: { event: EventTypeName; watches: readonly Token[] }[] = []
     for (const [event, kinds] of kindsOf(type)) {
       const watches = kinds.flatMap((kind) => [...(this.tables[kind].get(path) ?? [])])
@@ -86,7 +96,9 @@ export class WatchRegistry {
   }
 
   /** Takes out one persistent watch; answers where it was when it was the last of its kind there. */
-  removePersistent(watch: Token): { readonly path: string; readonly kind: 'persistent' | 'recursive' } | undefined {
+  removePersistent(
+    watch: Token,
+  ): { readonly path: string; readonly kind: 'persistent' | 'recursive' } | undefined {
     for (const kind of ['persistent', 'recursive'] as const) {
       for (const [path, watches] of this.tables[kind]) {
         if (!watches.delete(watch)) continue
@@ -127,7 +139,8 @@ export class WatchRegistry {
   /** How many watches there are, for tests and for those who look for leaks. */
   get size(): number {
     let size = 0
-    for (const table of Object.values(this.tables)) for (const watches of table.values()) size += watches.size
+    for (const table of Object.values(this.tables))
+      for (const watches of table.values()) size += watches.size
     return size
   }
 }
@@ -143,11 +156,21 @@ const listOf = {
 type Batch = Record<(typeof listOf)[WatchKind], string[]> & { relativeZxid: Zxid }
 
 function emptyBatch(relativeZxid: Zxid): Batch {
-  return { relativeZxid, dataWatches: [], existWatches: [], childWatches: [], persistentWatches: [], persistentRecursiveWatches: [] }
+  return {
+    relativeZxid,
+    dataWatches: [],
+    existWatches: [],
+    childWatches: [],
+    persistentWatches: [],
+    persistentRecursiveWatches: [],
+  }
 }
 
 const childKinds: readonly [EventTypeName, readonly WatchKind[]] = ['ChildWatchRemoved', ['child']]
-const dataKinds: readonly [EventTypeName, readonly WatchKind[]] = ['DataWatchRemoved', ['data', 'exist']]
+const dataKinds: readonly [EventTypeName, readonly WatchKind[]] = [
+  'DataWatchRemoved',
+  ['data', 'exist'],
+]
 
 function kindsOf(type: number): readonly (readonly [EventTypeName, readonly WatchKind[]])[] {
   if (type === WatcherType.Children) return [childKinds]
@@ -157,7 +180,9 @@ function kindsOf(type: number): readonly (readonly [EventTypeName, readonly Watc
   return [childKinds, dataKinds, ['PersistentWatchRemoved', ['persistent', 'recursive']]]
 }
 
-const eventTypes = new Map<number, EventTypeName>(Object.entries(EventType).map(([name, number]) => [number, name as EventTypeName]))
+const eventTypes = new Map<number, EventTypeName>(
+  Object.entries(EventType).map(([name, number]) => [number, name as EventTypeName]),
+)
 
 /** The name of an event's number on the wire; `undefined` for one that ZooKeeper does not define. */
 export function eventTypeName(type: number): EventTypeName | undefined {

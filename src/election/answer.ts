@@ -36,9 +36,16 @@ export interface ReplyDecision {
  * So a settled ensemble is silent, a leader never announces itself, and who looks for a leader has to ask.
  * Source: `FastLeaderElection.Messenger.WorkerReceiver.run`.
  */
-export function answerTo({ fromVoter, senderState, senderRound, myState, logicalclock }: ReplyInputs): ReplyDecision {
+export function answerTo({
+  fromVoter,
+  senderState,
+  senderRound,
+  myState,
+  logicalclock,
+}: ReplyInputs): ReplyDecision {
   if (!fromVoter) return { take: false, reply: 'currentVoteInThisRound' }
   const senderLooks = senderState === 'LOOKING'
-  if (myState === 'LOOKING') return { take: true, reply: senderLooks && senderRound < logicalclock ? 'proposal' : 'nothing' }
+  if (myState === 'LOOKING')
+    return { take: true, reply: senderLooks && senderRound < logicalclock ? 'proposal' : 'nothing' }
   return { take: false, reply: senderLooks ? 'currentVote' : 'nothing' }
 }

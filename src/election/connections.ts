@@ -51,10 +51,16 @@ export function haveDelivered({ links }: ConnectionsState): boolean {
 }
 
 /** The machine of {@link stepConnections}. */
-export const connectionsMachine: Machine<ConnectionsState, CnxEvent, CnxEffect> = { step: stepConnections }
+export const connectionsMachine: Machine<ConnectionsState, CnxEvent, CnxEffect> = {
+  step: stepConnections,
+}
 
 /** Takes one event; changes `state`; returns what is to be done. Source: `QuorumCnxManager`. */
-export function stepConnections(state: ConnectionsState, event: CnxEvent, now: Now): readonly CnxEffect[] {
+export function stepConnections(
+  state: ConnectionsState,
+  event: CnxEvent,
+  now: Now,
+): readonly CnxEffect[] {
   const effects: CnxEffect[] = []
   switch (event.kind) {
     case 'toSend':
@@ -94,7 +100,12 @@ export function stepConnections(state: ConnectionsState, event: CnxEvent, now: N
   return effects
 }
 
-function onToSend(state: ConnectionsState, sid: Sid, notification: Notification, effects: CnxEffect[]): void {
+function onToSend(
+  state: ConnectionsState,
+  sid: Sid,
+  notification: Notification,
+  effects: CnxEffect[],
+): void {
   assert(sid !== state.myid, 'a server casts its own vote at once and sends it nothing')
   const link = linkTo(state, sid)
   link.waiting = notification
@@ -103,23 +114,47 @@ function onToSend(state: ConnectionsState, sid: Sid, notification: Notification,
 }
 
 /** An accepted connection has said who it is: the challenge. Source: `QuorumCnxManager.handleConnection`. */
-function onIntroduced(state: ConnectionsState, connection: ElectionConnection, message: InitialMessage, now: Now, effects: CnxEffect[]): void {
+function onIntroduced(
+  state: ConnectionsState,
+  connection: ElectionConnection,
+  message: InitialMessage,
+  now: Now,
+  effects: CnxEffect[],
+): void {
   const { sid } = message
   if (!state.silent.delete(connection)) return
   setHandshakeTimer(state, now, effects)
   const malformed = message.addresses.find((address) => hostOf(address) === null)
   if (malformed !== undefined) {
-    effects.push({ kind: 'close', connection, reason: `server ${sid} names no address: ${malformed}` })
+    effects.push({
+      kind: 'close',
+      connection,
+      reason: `server ${sid} names no address: ${malformed}`,
+    })
     return
   }
   switch (challenge(state.myid, sid)) {
     case 'itself':
-      effects.push({ kind: 'close', connection, reason: `somebody claims to be server ${sid}, which is this server` })
+      effects.push({
+        kind: 'close',
+        connection,
+        reason: `somebody claims to be server ${sid}, which is this server`,
+      })
       break
     case 'smaller':
       finish(state, sid, `server ${sid} has called: it no longer uses this connection`, effects)
-      effects.push({ kind: 'close', connection, reason: `server ${sid} is called back by the larger server ${state.myid}` })
-      effects.push(note('called-back', `Server ${state.myid} calls the smaller server ${sid} back.`, 'QuorumCnxManager.handleConnection'))
+      effects.push({
+        kind: 'close',
+        connection,
+        reason: `server ${sid} is called back by the larger server ${state.myid}`,
+      })
+      effects.push(
+        note(
+          'called-back',
+          `Server ${state.myid} calls the smaller server ${sid} back.`,
+          'QuorumCnxManager.handleConnection',
+        ),
+      )
       connectOne(state, sid, message.addresses.filter(isNoWildcard), effects)
       break
     case 'larger':
@@ -129,30 +164,66 @@ function onIntroduced(state: ConnectionsState, connection: ElectionConnection, m
 }
 
 /** This server's own call was taken: it says who it is, and keeps the connection only if it is the larger one. Source: `startConnection`. */
-function onConnected(state: ConnectionsState, sid: Sid, connection: ElectionConnection, effects: CnxEffect[]): void {
+function onConnected(
+  state: ConnectionsState,
+  sid: Sid,
+  connection: ElectionConnection,
+  effects: CnxEffect[],
+): void {
   linkTo(state, sid).connecting = false
-  effects.push({ kind: 'introduce', connection, message: { sid: state.myid, addresses: state.addresses } })
+  effects.push({
+    kind: 'introduce',
+    connection,
+    message: { sid: state.myid, addresses: state.addresses },
+  })
   if (challenge(state.myid, sid) === 'larger') {
     effects.push({ kind: 'close', connection, reason: `the larger server ${sid} is to call back` })
-    effects.push(note('challenge-lost', `Server ${state.myid} waits for the larger server ${sid} to call back.`, 'QuorumCnxManager.startConnection'))
+    effects.push(
+      note(
+        'challenge-lost',
+        `Server ${state.myid} waits for the larger server ${sid} to call back.`,
+        'QuorumCnxManager.startConnection',
+      ),
+    )
   } else {
     use(state, sid, connection, effects)
   }
 }
 
 /** Forgets the attempt; the next notification or retry makes another. */
-function onConnectFailed(state: ConnectionsState, sid: Sid, reason: string, effects: CnxEffect[]): void {
+function onConnectFailed(
+  state: ConnectionsState,
+  sid: Sid,
+  reason: string,
+  effects: CnxEffect[],
+): void {
   linkTo(state, sid).connecting = false
-  effects.push(note('election-connect-failed', `Server ${state.myid} cannot reach server ${sid}: ${reason}.`, 'QuorumCnxManager.initiateConnection'))
+  effects.push(
+    note(
+      'election-connect-failed',
+      `Server ${state.myid} cannot reach server ${sid}: ${reason}.`,
+      'QuorumCnxManager.initiateConnection',
+    ),
+  )
 }
 
-function onReceived(state: ConnectionsState, connection: ElectionConnection, notification: Notification, effects: CnxEffect[]): void {
+function onReceived(
+  state: ConnectionsState,
+  connection: ElectionConnection,
+  notification: Notification,
+  effects: CnxEffect[],
+): void {
   const from = state.introduced.get(connection)
   if (from !== undefined) effects.push({ kind: 'deliver', from, notification })
 }
 
 /** Nothing is done about a broken connection until there is something to say on it. */
-function onClosed(state: ConnectionsState, connection: ElectionConnection, now: Now, effects: CnxEffect[]): void {
+function onClosed(
+  state: ConnectionsState,
+  connection: ElectionConnection,
+  now: Now,
+  effects: CnxEffect[],
+): void {
   if (state.silent.delete(connection)) setHandshakeTimer(state, now, effects)
   const sid = state.introduced.get(connection)
   if (sid === undefined) return
@@ -170,7 +241,8 @@ function onHandshakeTimeout(state: ConnectionsState, now: Now, effects: CnxEffec
 }
 
 function onHalt(state: ConnectionsState, effects: CnxEffect[]): void {
-  for (const connection of [...state.silent.keys(), ...state.introduced.keys()]) effects.push({ kind: 'close', connection, reason: 'halted' })
+  for (const connection of [...state.silent.keys(), ...state.introduced.keys()])
+    effects.push({ kind: 'close', connection, reason: 'halted' })
   effects.push({ kind: 'cancelTimer', timer: 'handshake' })
   state.links.clear()
   state.introduced.clear()
@@ -178,7 +250,12 @@ function onHalt(state: ConnectionsState, effects: CnxEffect[]): void {
 }
 
 /** Calls a server unless it is being called or connected already. Source: `QuorumCnxManager.connectOne`. */
-function connectOne(state: ConnectionsState, sid: Sid, addresses: readonly string[], effects: CnxEffect[]): void {
+function connectOne(
+  state: ConnectionsState,
+  sid: Sid,
+  addresses: readonly string[],
+  effects: CnxEffect[],
+): void {
   const link = linkTo(state, sid)
   if (link.connection !== null || link.connecting) return
   link.connecting = true
@@ -189,7 +266,12 @@ function connectOne(state: ConnectionsState, sid: Sid, addresses: readonly strin
  * From now on this connection carries everything between the two servers; an older one is finished. With nothing waiting,
  * the last notification is sent again: it may have been lost with the old connection. Source: `SendWorker.run`.
  */
-function use(state: ConnectionsState, sid: Sid, connection: ElectionConnection, effects: CnxEffect[]): void {
+function use(
+  state: ConnectionsState,
+  sid: Sid,
+  connection: ElectionConnection,
+  effects: CnxEffect[],
+): void {
   finish(state, sid, `replaced by a new connection of server ${sid}`, effects)
   const link = linkTo(state, sid)
   link.connection = connection
@@ -226,7 +308,8 @@ function linkTo(state: ConnectionsState, sid: Sid): Link {
 function setHandshakeTimer(state: ConnectionsState, now: Now, effects: CnxEffect[]): void {
   const [first] = state.silent.values()
   if (first === undefined) effects.push({ kind: 'cancelTimer', timer: 'handshake' })
-  else effects.push({ kind: 'setTimer', timer: 'handshake', delay: Math.max(0, first - now.elapsed) })
+  else
+    effects.push({ kind: 'setTimer', timer: 'handshake', delay: Math.max(0, first - now.elapsed) })
 }
 
 function hostOf(address: string): string | null {

@@ -1,26 +1,56 @@
 /** FastLeaderElection as a machine: which event goes where. */
 import type { Epoch, Machine, Now, Sid } from '../kernel/index.ts'
 import { note, unreachable } from '../kernel/index.ts'
-import { ConfigurationError, formatConfiguration, parseConfiguration, roleIn, sameElectorate } from '../quorum/index.ts'
+import {
+  ConfigurationError,
+  formatConfiguration,
+  parseConfiguration,
+  roleIn,
+  sameElectorate,
+} from '../quorum/index.ts'
 import type { Notification } from '../wire/index.ts'
 import { answerTo } from './answer.ts'
 import type { ElectionEffect, ElectionEvent } from './events.ts'
 import { onSettledNotification } from './joining.ts'
-import { countVotesOfRound, onFinalizeWait, onLookingNotification, recountVotesOfRound } from './looking.ts'
+import {
+  countVotesOfRound,
+  onFinalizeWait,
+  onLookingNotification,
+  recountVotesOfRound,
+} from './looking.ts'
 import type { ElectionState } from './state.ts'
-import { awaitNotification, decide, firstVote, isCandidate, isVoter, mayReplyAgainTo, notificationOf, sendNotifications } from './state.ts'
+import {
+  awaitNotification,
+  decide,
+  firstVote,
+  isCandidate,
+  isVoter,
+  mayReplyAgainTo,
+  notificationOf,
+  sendNotifications,
+} from './state.ts'
 import type { Proposal } from './supersedes.ts'
 import { describeVote, lookingVote } from './vote.ts'
 
 /** The machine of {@link stepElection}. */
-export const electionMachine: Machine<ElectionState, ElectionEvent, ElectionEffect> = { step: stepElection }
+export const electionMachine: Machine<ElectionState, ElectionEvent, ElectionEffect> = {
+  step: stepElection,
+}
 
 /** Takes one event; changes `state`; returns what is to be done. Source: `FastLeaderElection`. */
-export function stepElection(state: ElectionState, event: ElectionEvent, _now: Now): readonly ElectionEffect[] {
+export function stepElection(
+  state: ElectionState,
+  event: ElectionEvent,
+  _now: Now,
+): readonly ElectionEffect[] {
   const effects: ElectionEffect[] = []
   switch (event.kind) {
     case 'lookForLeader':
-      onLookForLeader(state, { leader: event.leader, zxid: event.zxid, peerEpoch: event.peerEpoch }, effects)
+      onLookForLeader(
+        state,
+        { leader: event.leader, zxid: event.zxid, peerEpoch: event.peerEpoch },
+        effects,
+      )
       break
     case 'notification':
       onNotification(state, event.from, event.notification, effects)
@@ -39,7 +69,11 @@ export function stepElection(state: ElectionState, event: ElectionEvent, _now: N
       state.learnerType = roleIn(event.configuration, state.myid)
       break
     case 'appointed':
-      decide(state, { ...lookingVote({ leader: event.leader, zxid: event.zxid, peerEpoch: -1n }, -1n) }, effects)
+      decide(
+        state,
+        { ...lookingVote({ leader: event.leader, zxid: event.zxid, peerEpoch: -1n }, -1n) },
+        effects,
+      )
       break
     default:
       unreachable(event)
@@ -70,7 +104,12 @@ function beginRound(state: ElectionState): void {
 }
 
 /** Answers the sender if it needs one, and takes its vote if this server is looking for a leader itself. */
-function onNotification(state: ElectionState, from: Sid, notification: Notification, effects: ElectionEffect[]): void {
+function onNotification(
+  state: ElectionState,
+  from: Sid,
+  notification: Notification,
+  effects: ElectionEffect[],
+): void {
   if (state.currentVote === null) return
   if (learnConfiguration(state, from, notification, effects)) return
   const { take, reply } = answerTo({
@@ -81,18 +120,27 @@ function onNotification(state: ElectionState, from: Sid, notification: Notificat
     logicalclock: state.logicalclock,
   })
   if (reply === 'proposal') answer(state, from, state.proposal, state.logicalclock, effects)
-  if (reply === 'currentVote') answer(state, from, state.currentVote, state.currentVote.electionEpoch, effects)
-  if (reply === 'currentVoteInThisRound') answer(state, from, state.currentVote, state.logicalclock, effects)
+  if (reply === 'currentVote')
+    answer(state, from, state.currentVote, state.currentVote.electionEpoch, effects)
+  if (reply === 'currentVoteInThisRound')
+    answer(state, from, state.currentVote, state.logicalclock, effects)
   if (!take) return
   if (isCandidate(state, notification.leader, notification.electionEpoch)) {
     if (notification.state === 'LOOKING') onLookingNotification(state, from, notification, effects)
-    else if (notification.state !== 'OBSERVING') onSettledNotification(state, from, notification, effects)
+    else if (notification.state !== 'OBSERVING')
+      onSettledNotification(state, from, notification, effects)
     recountVotesOfRound(state, effects)
   }
   awaitNotification(state, effects)
 }
 
-function answer(state: ElectionState, to: Sid, vote: Proposal, round: bigint, effects: ElectionEffect[]): void {
+function answer(
+  state: ElectionState,
+  to: Sid,
+  vote: Proposal,
+  round: bigint,
+  effects: ElectionEffect[],
+): void {
   if (!mayReplyAgainTo(state, to)) return
   effects.push({ kind: 'sendNotification', to, notification: notificationOf(state, vote, round) })
   const text = `Server ${state.myid}, ${state.role}, answers server ${to}: ${describeVote(vote)} won round ${round}.`
@@ -100,7 +148,11 @@ function answer(state: ElectionState, to: Sid, vote: Proposal, round: bigint, ef
 }
 
 /** Nothing has come for a while: ask again, or make sure that there is somebody to ask, and be more patient. */
-function onNotificationTimeout(state: ElectionState, delivered: boolean, effects: ElectionEffect[]): void {
+function onNotificationTimeout(
+  state: ElectionState,
+  delivered: boolean,
+  effects: ElectionEffect[],
+): void {
   if (state.role !== 'LOOKING' || state.finalizing) return
   if (delivered) {
     if (state.next !== null) beginRound(state)
@@ -128,7 +180,12 @@ function onEstablished(state: ElectionState, epoch: Epoch): void {
  * follow no leader whose number is lower. So when the same servers vote in it, this server takes the number over before it may
  * have to lead. Source: `FastLeaderElection.Messenger.WorkerReceiver.run`.
  */
-function learnConfiguration(state: ElectionState, from: Sid, { config }: Notification, effects: ElectionEffect[]): boolean {
+function learnConfiguration(
+  state: ElectionState,
+  from: Sid,
+  { config }: Notification,
+  effects: ElectionEffect[],
+): boolean {
   if (config === null || config === state.configurationText) return false
   try {
     const theirs = parseConfiguration(config)
@@ -137,7 +194,10 @@ function learnConfiguration(state: ElectionState, from: Sid, { config }: Notific
     if (state.reconfigEnabled) {
       if (state.role !== 'LOOKING') return false
       const text = `Server ${from} knows the newer configuration ${version.toString(16)}: server ${state.myid} takes it over.`
-      effects.push(note('configuration-learned', text, 'QuorumPeer.processReconfig'), { kind: 'learned', configuration: theirs })
+      effects.push(note('configuration-learned', text, 'QuorumPeer.processReconfig'), {
+        kind: 'learned',
+        configuration: theirs,
+      })
       return true
     }
     const isSame = sameElectorate(theirs, state.configuration)
@@ -145,14 +205,22 @@ function learnConfiguration(state: ElectionState, from: Sid, { config }: Notific
       state.configuration = { ...state.configuration, version }
       state.configurationText = formatConfiguration(state.configuration)
     }
-    const consequence = isSame ? 'has the same members and takes over its number' : 'has other members and cannot lead that server'
+    const consequence = isSame
+      ? 'has the same members and takes over its number'
+      : 'has other members and cannot lead that server'
     const text = `Server ${from} knows the newer configuration ${version.toString(16)}. Server ${state.myid} ${consequence}.`
-    effects.push(note('newer-configuration', text, 'FastLeaderElection.Messenger.WorkerReceiver.run'))
+    effects.push(
+      note('newer-configuration', text, 'FastLeaderElection.Messenger.WorkerReceiver.run'),
+    )
     return false
   } catch (error) {
     if (!(error instanceof ConfigurationError)) throw error
     effects.push(
-      note('configuration-unreadable', `Server ${from} sent a configuration that cannot be read: ${error.message}.`, 'QuorumPeer.configFromString'),
+      note(
+        'configuration-unreadable',
+        `Server ${from} sent a configuration that cannot be read: ${error.message}.`,
+        'QuorumPeer.configFromString',
+      ),
     )
     return false
   }

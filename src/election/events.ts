@@ -21,14 +21,23 @@ export type ElectionTimer = 'notification' | 'finalizeWait'
 /** What goes into the election. */
 export type ElectionEvent =
   /** Begin an election with this server's own proposal (`NO_SID` and minimum values for who may not lead). */
-  | { readonly kind: 'lookForLeader'; readonly leader: Sid; readonly zxid: Zxid; readonly peerEpoch: Epoch }
+  | {
+      readonly kind: 'lookForLeader'
+      readonly leader: Sid
+      readonly zxid: Zxid
+      readonly peerEpoch: Epoch
+    }
   | { readonly kind: 'notification'; readonly from: Sid; readonly notification: Notification }
   /** `delivered`: at least one notification has left this server (`haveDelivered` of the connections). */
   | { readonly kind: 'timeout'; readonly timer: ElectionTimer; readonly delivered: boolean }
   /** The leader of this server is established: from now on its vote names this epoch. Source: `QuorumPeer.updateElectionVote`. */
   | { readonly kind: 'established'; readonly epoch: Epoch }
   /** The ensemble has another configuration, or `next` is proposed to it (null: nothing is). */
-  | { readonly kind: 'configured'; readonly configuration: EnsembleConfiguration; readonly next: EnsembleConfiguration | null }
+  | {
+      readonly kind: 'configured'
+      readonly configuration: EnsembleConfiguration
+      readonly next: EnsembleConfiguration | null
+    }
   /** A change of the members has named a leader, so that no election is needed; `zxid` is that of the change. Source: `QuorumPeer.updateVote`. */
   | { readonly kind: 'appointed'; readonly leader: Sid; readonly zxid: Zxid }
 
@@ -41,7 +50,11 @@ export type ElectionEffect =
   /** Somebody knows a later configuration: it is in force, and the election has to begin anew with it. */
   | { readonly kind: 'learned'; readonly configuration: EnsembleConfiguration }
   /** The election is over and this server's role is decided. */
-  | { readonly kind: 'elected'; readonly state: Exclude<ServerState, 'LOOKING'>; readonly vote: Vote }
+  | {
+      readonly kind: 'elected'
+      readonly state: Exclude<ServerState, 'LOOKING'>
+      readonly vote: Vote
+    }
   | { readonly kind: 'setTimer'; readonly timer: ElectionTimer; readonly delay: number }
   | { readonly kind: 'cancelTimer'; readonly timer: ElectionTimer }
   | Note
@@ -57,11 +70,19 @@ export type CnxEvent =
   /** Somebody has connected; its initial message is still to come. */
   | { readonly kind: 'accepted'; readonly connection: ElectionConnection }
   /** An accepted connection has introduced itself. */
-  | { readonly kind: 'introduced'; readonly connection: ElectionConnection; readonly message: InitialMessage }
+  | {
+      readonly kind: 'introduced'
+      readonly connection: ElectionConnection
+      readonly message: InitialMessage
+    }
   /** The answer to `connect`. */
   | { readonly kind: 'connected'; readonly sid: Sid; readonly connection: ElectionConnection }
   | { readonly kind: 'connectFailed'; readonly sid: Sid; readonly reason: string }
-  | { readonly kind: 'received'; readonly connection: ElectionConnection; readonly notification: Notification }
+  | {
+      readonly kind: 'received'
+      readonly connection: ElectionConnection
+      readonly notification: Notification
+    }
   | { readonly kind: 'closed'; readonly connection: ElectionConnection }
   | { readonly kind: 'timeout'; readonly timer: 'handshake' }
   /** Close everything: this object is of no more use. Source: `QuorumCnxManager.halt`. */
@@ -71,8 +92,16 @@ export type CnxEvent =
 export type CnxEffect =
   /** Open a connection to a server; answered by `connected` or `connectFailed`. `addresses` (host:port) are where it said it can be called back; empty: the configured ones. */
   | { readonly kind: 'connect'; readonly sid: Sid; readonly addresses: readonly string[] }
-  | { readonly kind: 'introduce'; readonly connection: ElectionConnection; readonly message: InitialMessage }
-  | { readonly kind: 'send'; readonly connection: ElectionConnection; readonly notification: Notification }
+  | {
+      readonly kind: 'introduce'
+      readonly connection: ElectionConnection
+      readonly message: InitialMessage
+    }
+  | {
+      readonly kind: 'send'
+      readonly connection: ElectionConnection
+      readonly notification: Notification
+    }
   | { readonly kind: 'close'; readonly connection: ElectionConnection; readonly reason: string }
   /** A notification for the election. */
   | { readonly kind: 'deliver'; readonly from: Sid; readonly notification: Notification }

@@ -15,7 +15,12 @@ const SOURCE = 'FastLeaderElection.receivedFollowingNotification'
  * still LOOKING; in any case it counts together with what other settled servers say, whatever the round, and then this server
  * takes over that round.
  */
-export function onSettledNotification(state: ElectionState, from: Sid, notification: Notification, effects: ElectionEffect[]): void {
+export function onSettledNotification(
+  state: ElectionState,
+  from: Sid,
+  notification: Notification,
+  effects: ElectionEffect[],
+): void {
   const vote = voteOf(notification)
   if (vote.electionEpoch === state.logicalclock) {
     state.recvset.set(from, { ...vote, version: 0 })
@@ -25,19 +30,34 @@ export function onSettledNotification(state: ElectionState, from: Sid, notificat
   join(state, state.outofelection, vote, effects)
 }
 
-function join(state: ElectionState, votes: ReadonlyMap<Sid, Vote>, vote: Vote, effects: ElectionEffect[]): boolean {
+function join(
+  state: ElectionState,
+  votes: ReadonlyMap<Sid, Vote>,
+  vote: Vote,
+  effects: ElectionEffect[],
+): boolean {
   // To follow, a quorum of one configuration will do: whether a leader needs two is for the leader to know.
   const tracker = countVotes(votes, vote, quorumsOf(state))
   if (!tracker.verifiers.some((verifier) => verifier.containsQuorum(tracker.acks))) return false
   const { myid, logicalclock } = state
-  if (!leaderCheck(votes, vote.leader, vote.electionEpoch, { myid, logicalclock, mayLead: mayLead(state) })) {
+  if (
+    !leaderCheck(votes, vote.leader, vote.electionEpoch, {
+      myid,
+      logicalclock,
+      mayLead: mayLead(state),
+    })
+  ) {
     const text = `Server ${myid} does not follow ${describeVote(vote)}: servers ${[...tracker.acks].join(', ')} say that it leads, but it has not said so itself.`
     effects.push(note('leader-check-failed', text, 'FastLeaderElection.checkLeader'))
     return false
   }
   state.logicalclock = vote.electionEpoch
   effects.push(
-    note('ensemble-found', `Server ${myid} finds an ensemble that follows ${describeVote(vote)}: servers ${[...tracker.acks].join(', ')}.`, SOURCE),
+    note(
+      'ensemble-found',
+      `Server ${myid} finds an ensemble that follows ${describeVote(vote)}: servers ${[...tracker.acks].join(', ')}.`,
+      SOURCE,
+    ),
   )
   decide(state, vote, effects)
   return true

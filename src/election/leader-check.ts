@@ -23,7 +23,12 @@ export interface Checker {
  * @param votes the set of votes in which `leader` has its quorum
  * @param electionEpoch the round of the notification that completed the quorum
  */
-export function leaderCheck(votes: ReadonlyMap<Sid, Vote>, leader: Sid, electionEpoch: bigint, checker: Checker): boolean {
+export function leaderCheck(
+  votes: ReadonlyMap<Sid, Vote>,
+  leader: Sid,
+  electionEpoch: bigint,
+  checker: Checker,
+): boolean {
   if (leader === checker.myid) return checker.mayLead && checker.logicalclock === electionEpoch
   return votes.get(leader)?.state === 'LEADING'
 }

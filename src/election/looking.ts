@@ -5,16 +5,35 @@ import type { SyncedLearnerTracker } from '../quorum/index.ts'
 import type { Notification } from '../wire/index.ts'
 import type { ElectionEffect } from './events.ts'
 import type { ElectionState } from './state.ts'
-import { candidacy, decide, firstVote, mayReplyAgainTo, notificationOf, quorumsOf, sendNotifications } from './state.ts'
+import {
+  candidacy,
+  decide,
+  firstVote,
+  mayReplyAgainTo,
+  notificationOf,
+  quorumsOf,
+  sendNotifications,
+} from './state.ts'
 import { supersedes } from './supersedes.ts'
 import { countVotes, describeVote, lookingVote } from './vote.ts'
 
 const SOURCE = 'FastLeaderElection.lookForLeader'
 
 /** Takes the vote of a LOOKING voter for a voter. */
-export function onLookingNotification(state: ElectionState, from: Sid, notification: Notification, effects: ElectionEffect[]): void {
+export function onLookingNotification(
+  state: ElectionState,
+  from: Sid,
+  notification: Notification,
+  effects: ElectionEffect[],
+): void {
   if (state.initial.zxid === -1n || notification.zxid === -1n) {
-    effects.push(note('empty-server-ignored', 'A server that has lost its data does not vote.', `${SOURCE}, ZOOKEEPER-261`))
+    effects.push(
+      note(
+        'empty-server-ignored',
+        'A server that has lost its data does not vote.',
+        `${SOURCE}, ZOOKEEPER-261`,
+      ),
+    )
     return
   }
   const verifier = candidacy(state)
@@ -28,8 +47,10 @@ export function onLookingNotification(state: ElectionState, from: Sid, notificat
     if (!supersedes(notification, state.proposal, verifier)) return
     endFinalizing(state, effects)
   }
-  if (notification.electionEpoch > state.logicalclock) onLaterRound(state, from, notification, effects)
-  else if (supersedes(notification, state.proposal, verifier)) adopt(state, from, notification, effects)
+  if (notification.electionEpoch > state.logicalclock)
+    onLaterRound(state, from, notification, effects)
+  else if (supersedes(notification, state.proposal, verifier))
+    adopt(state, from, notification, effects)
   state.recvset.set(from, lookingVote(notification, notification.electionEpoch))
   countVotesOfRound(state, effects)
 }
@@ -48,7 +69,13 @@ export function countVotesOfRound(state: ElectionState, effects: ElectionEffect[
 export function recountVotesOfRound(state: ElectionState, effects: ElectionEffect[]): void {
   if (!state.finalizing || agreeing(state).hasAllQuorums()) return
   endFinalizing(state, effects)
-  effects.push(note('quorum-lost', `Server ${state.myid} no longer sees a quorum for ${describeVote(state.proposal)}.`, SOURCE))
+  effects.push(
+    note(
+      'quorum-lost',
+      `Server ${state.myid} no longer sees a quorum for ${describeVote(state.proposal)}.`,
+      SOURCE,
+    ),
+  )
 }
 
 /** No better vote has come: the election is won. */
@@ -57,7 +84,12 @@ export function onFinalizeWait(state: ElectionState, effects: ElectionEffect[]):
 }
 
 /** Somebody is rounds ahead: go there with a clean slate, comparing its vote with this server's own candidacy. */
-function onLaterRound(state: ElectionState, from: Sid, notification: Notification, effects: ElectionEffect[]): void {
+function onLaterRound(
+  state: ElectionState,
+  from: Sid,
+  notification: Notification,
+  effects: ElectionEffect[],
+): void {
   state.logicalclock = notification.electionEpoch
   state.recvset.clear()
   const own = firstVote(state, state.logicalclock)
@@ -71,15 +103,35 @@ function onLaterRound(state: ElectionState, from: Sid, notification: Notificatio
  * Whoever votes for less has not heard this server's vote: it was still settled when the vote was sent, and dropped it. Told
  * at once, it does not have to wait until this server asks again.
  */
-function sendBetterVote(state: ElectionState, from: Sid, notification: Notification, effects: ElectionEffect[]): void {
-  if (notification.electionEpoch !== state.logicalclock || !supersedes(state.proposal, notification, candidacy(state))) return
+function sendBetterVote(
+  state: ElectionState,
+  from: Sid,
+  notification: Notification,
+  effects: ElectionEffect[],
+): void {
+  if (
+    notification.electionEpoch !== state.logicalclock ||
+    !supersedes(state.proposal, notification, candidacy(state))
+  )
+    return
   if (!mayReplyAgainTo(state, from)) return
-  effects.push({ kind: 'sendNotification', to: from, notification: notificationOf(state, state.proposal, state.logicalclock) })
+  effects.push({
+    kind: 'sendNotification',
+    to: from,
+    notification: notificationOf(state, state.proposal, state.logicalclock),
+  })
   const text = `Server ${state.myid} tells server ${from} about a better vote: ${describeVote(state.proposal)}.`
-  effects.push(note('better-vote-told', text, 'ours; FastLeaderElection waits for its next notification'))
+  effects.push(
+    note('better-vote-told', text, 'ours; FastLeaderElection waits for its next notification'),
+  )
 }
 
-function adopt(state: ElectionState, from: Sid, notification: Notification, effects: ElectionEffect[]): void {
+function adopt(
+  state: ElectionState,
+  from: Sid,
+  notification: Notification,
+  effects: ElectionEffect[],
+): void {
   const text = `Server ${state.myid} adopts the vote of server ${from}: ${describeVote(notification)} is better than ${describeVote(state.proposal)}.`
   effects.push(note('vote-adopted', text, 'FastLeaderElection.totalOrderPredicate'))
   state.proposal = proposalOf(notification)
@@ -87,7 +139,11 @@ function adopt(state: ElectionState, from: Sid, notification: Notification, effe
 }
 
 function agreeing(state: ElectionState): SyncedLearnerTracker {
-  return countVotes(state.recvset, lookingVote(state.proposal, state.logicalclock), quorumsOf(state))
+  return countVotes(
+    state.recvset,
+    lookingVote(state.proposal, state.logicalclock),
+    quorumsOf(state),
+  )
 }
 
 function endFinalizing(state: ElectionState, effects: ElectionEffect[]): void {

@@ -67,7 +67,14 @@ const NOBODY: Proposal = { leader: NO_SID, zxid: MIN_VALUE, peerEpoch: MIN_VALUE
 /** A server that has not yet begun its first election. */
 export function createElection(options: ElectionOptions): ElectionState {
   const { next = null, reconfigEnabled = false } = options
-  const { myid, learnerType, configuration, minNotificationInterval = 200, maxNotificationInterval = 60_000, finalizeWait = 200 } = options
+  const {
+    myid,
+    learnerType,
+    configuration,
+    minNotificationInterval = 200,
+    maxNotificationInterval = 60_000,
+    finalizeWait = 200,
+  } = options
   return {
     myid,
     learnerType,
@@ -105,20 +112,32 @@ export function quorumsOf({ configuration, next }: ElectionState): readonly Quor
  * Whether `sid` may be elected in this round. A server that only the proposed configuration names is a candidate in every fourth
  * round: an old member that has not heard of the proposal cannot follow it, yet it may be the only one whose log is long enough.
  */
-export function isCandidate({ configuration, next }: ElectionState, sid: Sid, round: bigint): boolean {
-  return configuration.verifier.votingMembers.has(sid) || (round % 4n === 0n && next !== null && next.verifier.votingMembers.has(sid))
+export function isCandidate(
+  { configuration, next }: ElectionState,
+  sid: Sid,
+  round: bigint,
+): boolean {
+  return (
+    configuration.verifier.votingMembers.has(sid) ||
+    (round % 4n === 0n && next !== null && next.verifier.votingMembers.has(sid))
+  )
 }
 
 /** By which rule candidates are compared: whoever has weight in one of the configurations may lead. */
 export function candidacy({ configuration, next }: ElectionState): QuorumVerifier {
   if (next === null) return configuration.verifier
-  return { ...configuration.verifier, weightOf: (sid) => Math.max(configuration.verifier.weightOf(sid), next.verifier.weightOf(sid)) }
+  return {
+    ...configuration.verifier,
+    weightOf: (sid) => Math.max(configuration.verifier.weightOf(sid), next.verifier.weightOf(sid)),
+  }
 }
 
 /** The vote with which this server begins a round: for itself, or for nobody when it is no candidate there. */
 export function firstVote(state: ElectionState, round: bigint): Proposal {
   const { initial, next } = state
-  return next === null || isCandidate(state, initial.leader, round) ? initial : { ...initial, leader: NO_SID }
+  return next === null || isCandidate(state, initial.leader, round)
+    ? initial
+    : { ...initial, leader: NO_SID }
 }
 
 /** Whether this server is a candidate: its vote has weight, and its data is not lost (a zxid of -1 says so). */
@@ -137,8 +156,20 @@ export function mayReplyAgainTo({ role, answered }: ElectionState, sid: Sid): bo
 }
 
 /** A notification as this server sends it. */
-export function notificationOf(state: ElectionState, { leader, zxid, peerEpoch }: Proposal, electionEpoch: bigint): Notification {
-  return { state: state.role, leader, zxid, electionEpoch, peerEpoch, version: 2, config: state.configurationText }
+export function notificationOf(
+  state: ElectionState,
+  { leader, zxid, peerEpoch }: Proposal,
+  electionEpoch: bigint,
+): Notification {
+  return {
+    state: state.role,
+    leader,
+    zxid,
+    electionEpoch,
+    peerEpoch,
+    version: 2,
+    config: state.configurationText,
+  }
 }
 
 /**
@@ -152,24 +183,33 @@ export function sendNotifications(state: ElectionState, effects: ElectionEffect[
   for (const to of whomToAsk(state)) {
     if (to !== state.myid) effects.push({ kind: 'sendNotification', to, notification })
   }
-  if (state.initial.zxid !== -1n) state.recvset.set(state.myid, lookingVote(state.proposal, state.logicalclock))
+  if (state.initial.zxid !== -1n)
+    state.recvset.set(state.myid, lookingVote(state.proposal, state.logicalclock))
 }
 
 /** All voters; where members can change, observers as well: one of them may know a later configuration. */
 function whomToAsk({ configuration, next, reconfigEnabled }: ElectionState): Iterable<Sid> {
-  return reconfigEnabled ? new Set([...configuration.servers.keys(), ...(next?.servers.keys() ?? [])]) : configuration.verifier.votingMembers
+  return reconfigEnabled
+    ? new Set([...configuration.servers.keys(), ...(next?.servers.keys() ?? [])])
+    : configuration.verifier.votingMembers
 }
 
 /** Starts the wait for the next notification anew: each one that comes restarts it. */
 export function awaitNotification(state: ElectionState, effects: ElectionEffect[]): void {
   if (state.role !== 'LOOKING') return
-  if (state.finalizing) effects.push({ kind: 'setTimer', timer: 'finalizeWait', delay: state.finalizeWait })
+  if (state.finalizing)
+    effects.push({ kind: 'setTimer', timer: 'finalizeWait', delay: state.finalizeWait })
   else effects.push({ kind: 'setTimer', timer: 'notification', delay: state.notTimeout })
 }
 
 /** Ends the election with `vote`. Source: `FastLeaderElection.setPeerState`, `leaveInstance`. */
 export function decide(state: ElectionState, vote: Vote, effects: ElectionEffect[]): void {
-  const role = vote.leader === state.myid ? 'LEADING' : state.learnerType === 'observer' ? 'OBSERVING' : 'FOLLOWING'
+  const role =
+    vote.leader === state.myid
+      ? 'LEADING'
+      : state.learnerType === 'observer'
+        ? 'OBSERVING'
+        : 'FOLLOWING'
   state.role = role
   state.finalizing = false
   state.currentVote = lookingVote(vote, vote.electionEpoch)

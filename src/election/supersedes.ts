@@ -15,7 +15,11 @@ export interface Proposal {
  * abandoned. A server of weight 0 could never gather a quorum, so it never wins.
  * Source: `FastLeaderElection.totalOrderPredicate`.
  */
-export function supersedes(candidate: Proposal, current: Proposal, verifier: QuorumVerifier): boolean {
+export function supersedes(
+  candidate: Proposal,
+  current: Proposal,
+  verifier: QuorumVerifier,
+): boolean {
   if (verifier.weightOf(candidate.leader) === 0) return false
   if (candidate.peerEpoch !== current.peerEpoch) return candidate.peerEpoch > current.peerEpoch
   if (candidate.zxid !== current.zxid) return candidate.zxid > current.zxid

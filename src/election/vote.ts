@@ -25,7 +25,11 @@ export function sameVote(a: Vote, b: Vote): boolean {
  * Collects the servers in `votes` that agree with `vote`. The returned tracker tells whether they form a quorum of every verifier.
  * Source: `FastLeaderElection.getVoteTracker`.
  */
-export function countVotes(votes: ReadonlyMap<Sid, Vote>, vote: Vote, verifiers: readonly QuorumVerifier[]): SyncedLearnerTracker {
+export function countVotes(
+  votes: ReadonlyMap<Sid, Vote>,
+  vote: Vote,
+  verifiers: readonly QuorumVerifier[],
+): SyncedLearnerTracker {
   const tracker = new SyncedLearnerTracker(verifiers)
   for (const [sid, cast] of votes) if (sameVote(vote, cast)) tracker.ack(sid)
   return tracker
@@ -37,7 +41,14 @@ export function lookingVote({ leader, zxid, peerEpoch }: Proposal, electionEpoch
 }
 
 /** The vote that a notification carries. */
-export function voteOf({ leader, zxid, electionEpoch, peerEpoch, state, version }: Notification): Vote {
+export function voteOf({
+  leader,
+  zxid,
+  electionEpoch,
+  peerEpoch,
+  state,
+  version,
+}: Notification): Vote {
   return { leader, zxid, electionEpoch, peerEpoch, state, version }
 }
 

@@ -22,11 +22,20 @@ export const int: Codec<number> = { write: (w, v) => w.int(v), read: (r) => r.in
 /** Eight bytes, signed, the highest one first. */
 export const long: Codec<bigint> = { write: (w, v) => w.long(v), read: (r) => r.long() }
 /** Bytes behind their length; null is written as length -1 and differs from empty. */
-export const buffer: Codec<Uint8Array | null> = { write: (w, v) => w.buffer(v), read: (r) => r.buffer() }
+export const buffer: Codec<Uint8Array | null> = {
+  write: (w, v) => w.buffer(v),
+  read: (r) => r.buffer(),
+}
 /** A string that may be null. */
-export const nullableString: Codec<string | null> = { write: (w, v) => w.ustring(v), read: (r) => r.ustring() }
+export const nullableString: Codec<string | null> = {
+  write: (w, v) => w.ustring(v),
+  read: (r) => r.ustring(),
+}
 /** A string; null on the wire is read as the empty string. Where null has a meaning of its own use {@link nullableString}. */
-export const ustring: Codec<string> = { write: (w, v) => w.ustring(v), read: (r) => r.ustring() ?? '' }
+export const ustring: Codec<string> = {
+  write: (w, v) => w.ustring(v),
+  read: (r) => r.ustring() ?? '',
+}
 
 /** A vector; null on the wire is read as an empty one. */
 export function vector<T>(element: Codec<T>): Codec<readonly T[]> {
@@ -58,7 +67,8 @@ export function record<F extends Record<string, Codec<unknown>>>(fields: F): Cod
     },
     read(reader) {
       const value: Record<string, unknown> = {}
-      for (let i = 0; i < names.length; i++) value[names[i] as string] = (codecs[i] as Codec<unknown>).read(reader)
+      for (let i = 0; i < names.length; i++)
+        value[names[i] as string] = (codecs[i] as Codec<unknown>).read(reader)
       return value as RecordOf<F>
     },
   }

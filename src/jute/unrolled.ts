@@ -11,7 +11,10 @@
  */
 
 /** A codec with these fields, in this order. Null where making code from text is forbidden, as by a page's security policy. */
-export function unrolled<Codec>(names: readonly string[], codecs: readonly unknown[]): Codec | null {
+export function unrolled<Codec>(
+  names: readonly string[],
+  codecs: readonly unknown[],
+): Codec | null {
   const fields = names.map((name, i) => ({ key: JSON.stringify(name), codec: `codec${i}` }))
   const writes = fields.map(({ key, codec }) => `${codec}.write(writer, value[${key}])`)
   const reads = fields.map(({ key, codec }) => `${key}: ${codec}.read(reader)`)

@@ -69,7 +69,12 @@ export function equalBytes(a: Uint8Array, b: Uint8Array): boolean {
 
 /** The big-endian 32-bit integer at `at`, which must be there: a single one is not worth a DataView. */
 export function intAt(bytes: Uint8Array, at: number): number {
-  return ((bytes[at] as number) << 24) | ((bytes[at + 1] as number) << 16) | ((bytes[at + 2] as number) << 8) | (bytes[at + 3] as number)
+  return (
+    ((bytes[at] as number) << 24) |
+    ((bytes[at + 1] as number) << 16) |
+    ((bytes[at + 2] as number) << 8) |
+    (bytes[at + 3] as number)
+  )
 }
 
 /** One 64-bit integer, and the same memory as two halves. The engine converts through these arrays twice as fast as through a DataView. */
@@ -127,7 +132,8 @@ export function hexOf(bytes: Uint8Array): string {
 export function fromHex(text: string): Uint8Array {
   const digits = text.replace(/\s+/g, '')
   const bytes = new Uint8Array(digits.length / 2)
-  for (let i = 0; i < bytes.length; i++) bytes[i] = (digitAt(digits, 2 * i) << 4) | digitAt(digits, 2 * i + 1)
+  for (let i = 0; i < bytes.length; i++)
+    bytes[i] = (digitAt(digits, 2 * i) << 4) | digitAt(digits, 2 * i + 1)
   return bytes
 }
 

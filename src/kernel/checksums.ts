@@ -40,7 +40,8 @@ export function adler32(bytes: Uint8Array, start = 1): number {
 const crcTable = new Uint32Array(256)
 for (let i = 0; i < 256; i++) {
   let remainder = i
-  for (let bit = 0; bit < 8; bit++) remainder = remainder & 1 ? (remainder >>> 1) ^ 0xedb88320 : remainder >>> 1
+  for (let bit = 0; bit < 8; bit++)
+    remainder = remainder & 1 ? (remainder >>> 1) ^ 0xedb88320 : remainder >>> 1
   crcTable[i] = remainder
 }
 
@@ -50,7 +51,8 @@ for (let i = 0; i < 256; i++) {
  */
 export function crc32(bytes: Uint8Array, start = 0): number {
   let crc = ~start
-  for (let i = 0; i < bytes.length; i++) crc = (crcTable[(crc ^ (bytes[i] as number)) & 0xff] as number) ^ (crc >>> 8)
+  for (let i = 0; i < bytes.length; i++)
+    crc = (crcTable[(crc ^ (bytes[i] as number)) & 0xff] as number) ^ (crc >>> 8)
   return ~crc >>> 0
 }
 
@@ -60,10 +62,15 @@ export function sha1(bytes: Uint8Array): Uint8Array {
   const words = new Int32Array(80)
   eachBlock(bytes, BIG_ENDIAN, (view, at) => {
     for (let i = 0; i < 16; i++) words[i] = view.getInt32(at + 4 * i)
-    for (let i = 16; i < 80; i++) words[i] = rotateLeft(word(words, i - 3) ^ word(words, i - 8) ^ word(words, i - 14) ^ word(words, i - 16), 1)
+    for (let i = 16; i < 80; i++)
+      words[i] = rotateLeft(
+        word(words, i - 3) ^ word(words, i - 8) ^ word(words, i - 14) ^ word(words, i - 16),
+        1,
+      )
     let [a, b, c, d, e] = state as unknown as [number, number, number, number, number]
     for (let i = 0; i < 80; i++) {
-      const mixed = i < 20 ? (b & c) | (~b & d) : i < 40 || i >= 60 ? b ^ c ^ d : (b & c) | (b & d) | (c & d)
+      const mixed =
+        i < 20 ? (b & c) | (~b & d) : i < 40 || i >= 60 ? b ^ c ^ d : (b & c) | (b & d) | (c & d)
       const constant = i < 20 ? 0x5a827999 : i < 40 ? 0x6ed9eba1 : i < 60 ? 0x8f1bbcdc : 0xca62c1d6
       const next = (rotateLeft(a, 5) + mixed + e + constant + word(words, i)) | 0
       e = d
@@ -84,7 +91,8 @@ function rootFraction(prime: number, root: 2 | 3): number {
 }
 
 const primes: number[] = []
-for (let n = 2; primes.length < 64; n++) if (primes.every((prime) => n % prime !== 0)) primes.push(n)
+for (let n = 2; primes.length < 64; n++)
+  if (primes.every((prime) => n % prime !== 0)) primes.push(n)
 const sha256Constants = Int32Array.from(primes, (prime) => rootFraction(prime, 3))
 const sha256Start = Int32Array.from(primes.slice(0, 8), (prime) => rootFraction(prime, 2))
 
@@ -101,7 +109,16 @@ export function sha256(bytes: Uint8Array): Uint8Array {
       const s1 = rotateLeft(w2, 15) ^ rotateLeft(w2, 13) ^ (w2 >>> 10)
       words[i] = word(words, i - 16) + s0 + word(words, i - 7) + s1
     }
-    let [a, b, c, d, e, f, g, h] = state as unknown as [number, number, number, number, number, number, number, number]
+    let [a, b, c, d, e, f, g, h] = state as unknown as [
+      number,
+      number,
+      number,
+      number,
+      number,
+      number,
+      number,
+      number,
+    ]
     for (let i = 0; i < 64; i++) {
       const s1 = rotateLeft(e, 26) ^ rotateLeft(e, 21) ^ rotateLeft(e, 7)
       const first = (h + s1 + ((e & f) ^ (~e & g)) + word(sha256Constants, i) + word(words, i)) | 0
@@ -128,7 +145,9 @@ const MD5_ROUNDS = [
   { rotations: [4, 11, 16, 23], step: 3, start: 5 },
   { rotations: [6, 10, 15, 21], step: 7, start: 0 },
 ] as const
-const md5Constants = Int32Array.from({ length: 64 }, (_, i) => Math.floor(Math.abs(Math.sin(i + 1)) * 2 ** 32))
+const md5Constants = Int32Array.from({ length: 64 }, (_, i) =>
+  Math.floor(Math.abs(Math.sin(i + 1)) * 2 ** 32),
+)
 
 /** The 16 bytes of MD5. Broken as a digest, and still what DIGEST-MD5 is made of. Source: RFC 1321. */
 export function md5(bytes: Uint8Array): Uint8Array {
@@ -137,8 +156,20 @@ export function md5(bytes: Uint8Array): Uint8Array {
     let [a, b, c, d] = state as unknown as [number, number, number, number]
     for (let i = 0; i < 64; i++) {
       const { rotations, step, start } = MD5_ROUNDS[i >> 4] as (typeof MD5_ROUNDS)[number]
-      const mixed = i < 16 ? (b & c) | (~b & d) : i < 32 ? (d & b) | (~d & c) : i < 48 ? b ^ c ^ d : c ^ (b | ~d)
-      const sum = (a + mixed + word(md5Constants, i) + view.getInt32(at + 4 * ((start + step * i) & 15), LITTLE_ENDIAN)) | 0
+      const mixed =
+        i < 16
+          ? (b & c) | (~b & d)
+          : i < 32
+            ? (d & b) | (~d & c)
+            : i < 48
+              ? b ^ c ^ d
+              : c ^ (b | ~d)
+      const sum =
+        (a +
+          mixed +
+          word(md5Constants, i) +
+          view.getInt32(at + 4 * ((start + step * i) & 15), LITTLE_ENDIAN)) |
+        0
       a = d
       d = c
       c = b
@@ -170,7 +201,11 @@ const LITTLE_ENDIAN = true
 const BIG_ENDIAN = false
 
 /** Calls `mix` for each block of 64 bytes of the message with its padding: a one bit, zeros, the length in bits. */
-function eachBlock(bytes: Uint8Array, littleEndian: boolean, mix: (view: DataView, at: number) => void): void {
+function eachBlock(
+  bytes: Uint8Array,
+  littleEndian: boolean,
+  mix: (view: DataView, at: number) => void,
+): void {
   const padded = new Uint8Array(Math.ceil((bytes.length + 9) / 64) * 64)
   padded.set(bytes)
   padded[bytes.length] = 0x80

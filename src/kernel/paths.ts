@@ -68,5 +68,7 @@ function lastSlash(path: string): number {
  */
 export function sequencePath(prefix: string, rawCversion: number): string {
   const digits = String(Math.abs(rawCversion))
-  return rawCversion < 0 ? `${prefix}-${digits.padStart(9, '0')}` : prefix + digits.padStart(10, '0')
+  return rawCversion < 0
+    ? `${prefix}-${digits.padStart(9, '0')}`
+    : prefix + digits.padStart(10, '0')
 }

@@ -43,13 +43,24 @@ export interface Trace {
 }
 
 /** The first line of a trace, without its line end. */
-export function traceHeaderToJson(seed: bigint, options: Readonly<Record<string, unknown>>): string {
+export function traceHeaderToJson(
+  seed: bigint,
+  options: Readonly<Record<string, unknown>>,
+): string {
   const header: TraceHeader = { version: TRACE_VERSION, seed: formatId(seed), options }
   return JSON.stringify(header, plain)
 }
 
 /** The line of one step, without its line end. The fields come in the order of {@link TraceRecord}. */
-export function traceRecordToJson({ seq, at, host, machine, event, effects, notes }: TraceRecord): string {
+export function traceRecordToJson({
+  seq,
+  at,
+  host,
+  machine,
+  event,
+  effects,
+  notes,
+}: TraceRecord): string {
   return JSON.stringify({ seq, at, host, machine, event, effects, notes }, plain)
 }
 
@@ -57,7 +68,8 @@ export function traceRecordToJson({ seq, at, host, machine, event, effects, note
 export function parseTrace(text: string): Trace {
   const [first, ...rest] = text.split('\n').filter((line) => line !== '')
   const header = JSON.parse(first ?? '{}') as TraceHeader
-  if (header.version !== TRACE_VERSION) throw new Error(`a trace of version ${TRACE_VERSION} begins with {"version":${TRACE_VERSION},…`)
+  if (header.version !== TRACE_VERSION)
+    throw new Error(`a trace of version ${TRACE_VERSION} begins with {"version":${TRACE_VERSION},…`)
   return { header, records: rest.map((line) => JSON.parse(line) as TraceRecord) }
 }
 

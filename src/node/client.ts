@@ -22,11 +22,17 @@ const notes = channel(CLIENT_CHANNEL)
  */
 export function nodeClientHost(tls?: TlsOptions, resolve: typeof lookup = lookup): ClientHost {
   // Node takes `checkServerIdentity: undefined` for a choice, and not for its default.
-  const given: TlsOptions | undefined = tls && Object.fromEntries(Object.entries(tls).filter(([, value]) => value !== undefined))
+  const given: TlsOptions | undefined =
+    tls && Object.fromEntries(Object.entries(tls).filter(([, value]) => value !== undefined))
   const secure = given && { ...given, secureContext: createSecureContext(given) }
   let attempts = randomInt(1000)
   return {
-    connect: (host, port, handlers) => openConnection({ host, port, lookup: inTurn(resolve, attempts++, handlers) }, handlers, secure),
+    connect: (host, port, handlers) =>
+      openConnection(
+        { host, port, lookup: inTurn(resolve, attempts++, handlers) },
+        handlers,
+        secure,
+      ),
     now: () => ({ elapsed: performance.now(), wall: Date.now() }),
     setTimer(delay, fire) {
       const timer = setTimeout(fire, delay)
@@ -44,10 +50,15 @@ export function nodeClientHost(tls?: TlsOptions, resolve: typeof lookup = lookup
  * A name can stand for many servers, as that of a headless service in Kubernetes does. Node would go to the first address that takes
  * connections each time, also when that server serves nobody. Here each attempt begins with the next one.
  */
-function inTurn(resolve: typeof lookup, attempt: number, handlers: ConnectionHandlers): LookupFunction {
+function inTurn(
+  resolve: typeof lookup,
+  attempt: number,
+  handlers: ConnectionHandlers,
+): LookupFunction {
   return (name, options, callback) =>
     resolve(name, { ...options, all: true }, (error, addresses) => {
-      if (error !== null || addresses.length === 0) return callback(error ?? new Error(`${name} has no address`), [])
+      if (error !== null || addresses.length === 0)
+        return callback(error ?? new Error(`${name} has no address`), [])
       if (addresses.length > 1) handlers.resolved?.(addresses.length)
       const first = attempt % addresses.length
       const ordered = [...addresses.slice(first), ...addresses.slice(0, first)]
@@ -56,14 +67,24 @@ function inTurn(resolve: typeof lookup, attempt: number, handlers: ConnectionHan
     })
 }
 
-function openConnection(server: TcpNetConnectOpts, handlers: ConnectionHandlers, tls?: ConnectionOptions): ClientConnection {
-  const socket = tls === undefined ? connect({ ...server, noDelay: true }) : connectTls({ ...tls, ...server }).setNoDelay(true)
+function openConnection(
+  server: TcpNetConnectOpts,
+  handlers: ConnectionHandlers,
+  tls?: ConnectionOptions,
+): ClientConnection {
+  const socket =
+    tls === undefined
+      ? connect({ ...server, noDelay: true })
+      : connectTls({ ...tls, ...server }).setNoDelay(true)
   let reason = 'the server closed the connection'
   socket.on(tls === undefined ? 'connect' : 'secureConnect', () => handlers.connected())
   socket.on('data', (bytes) => handlers.data(bytes))
   socket.on('error', (error) => {
     // A name with several addresses fails with one error for each, and no message of its own.
-    reason = error instanceof AggregateError ? error.errors.map(({ message }) => message).join(', ') : error.message
+    reason =
+      error instanceof AggregateError
+        ? error.errors.map(({ message }) => message).join(', ')
+        : error.message
   })
   socket.on('close', () => handlers.closed(reason))
   return {

@@ -60,8 +60,21 @@ export class NodeHost {
   constructor(machine: ServerMachine, options: NodeHostOptions) {
     this.#machine = machine
     this.#options = options
-    const { log, clientPortListenBacklog, sockets = DEFAULT_SOCKETS, tls = NO_TLS, quorumAuth = null } = options
-    this.#network = new Network((event) => this.#deliver(event), log, clientPortListenBacklog, sockets, tls, quorumAuth)
+    const {
+      log,
+      clientPortListenBacklog,
+      sockets = DEFAULT_SOCKETS,
+      tls = NO_TLS,
+      quorumAuth = null,
+    } = options
+    this.#network = new Network(
+      (event) => this.#deliver(event),
+      log,
+      clientPortListenBacklog,
+      sockets,
+      tls,
+      quorumAuth,
+    )
     this.#timers = new Timers<PeerTimer>(
       () => readClock().elapsed,
       () => this.#askForTurn(),
@@ -131,7 +144,10 @@ export class NodeHost {
       for (const effect of this.#machine.step(event, now)) this.#carryOut(effect, now)
     } catch (error) {
       // A broken assumption of ours: nothing that the machine would do from here on can be trusted.
-      this.#end(1, `unexpected error while handling '${event.kind}': ${(error as Error).stack ?? error}`)
+      this.#end(
+        1,
+        `unexpected error while handling '${event.kind}': ${(error as Error).stack ?? error}`,
+      )
     }
   }
 
@@ -155,7 +171,8 @@ export class NodeHost {
         return this.#network.send(effect.connection, effect.bytes)
       case 'disk':
         return this.#options.disk.perform(effect.operation, (result) => {
-          if (effect.token !== 0 || result.kind === 'failed') this.#deliver({ kind: 'disk', token: effect.token, result })
+          if (effect.token !== 0 || result.kind === 'failed')
+            this.#deliver({ kind: 'disk', token: effect.token, result })
         })
       case 'askDrained':
         return this.#network.askDrained(effect.connection)
@@ -170,7 +187,11 @@ export class NodeHost {
       case 'unlisten':
         return this.#network.unlisten(effect.port)
       case 'connect':
-        return this.#network.connect(effect.connection, [effect, ...(effect.others ?? [])], effect.timeout)
+        return this.#network.connect(
+          effect.connection,
+          [effect, ...(effect.others ?? [])],
+          effect.timeout,
+        )
       case 'close':
         return this.#network.close(effect.connection)
       case 'pause':

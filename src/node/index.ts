@@ -68,5 +68,10 @@ export * from './log.ts'
 export { packageRoot } from './package-root.ts'
 export type { PortTls, ServerTls } from './security/tls.ts'
 export * from './server.ts'
-export { startEnsemble, TestEnsemble, type TestEnsembleOptions, TestServer } from './test-ensemble.ts'
+export {
+  startEnsemble,
+  TestEnsemble,
+  type TestEnsembleOptions,
+  TestServer,
+} from './test-ensemble.ts'
 export * from './version.ts'

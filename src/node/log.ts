@@ -37,7 +37,8 @@ export class WarnOnce {
     const causes = this.#causes.get(peer) ?? new Set()
     if (causes.has(message)) return
     this.#causes.set(peer, causes.add(message))
-    if (this.#causes.size > MOST_PEERS) this.#causes.delete(this.#causes.keys().next().value as string)
+    if (this.#causes.size > MOST_PEERS)
+      this.#causes.delete(this.#causes.keys().next().value as string)
     this.#log('warn', message)
   }
 
@@ -48,8 +49,13 @@ export class WarnOnce {
 }
 
 /** A log that writes lines such as `2026-11-20 12:00:00,000 [myid:1] - INFO  - serving` with `write`. */
-export function lineLog(myid: string, write: (line: string) => void, wall: () => number = Date.now): Log {
-  return (level, message) => write(`${formatTime(wall())} [myid:${myid}] - ${level.toUpperCase().padEnd(5)} - ${message}\n`)
+export function lineLog(
+  myid: string,
+  write: (line: string) => void,
+  wall: () => number = Date.now,
+): Log {
+  return (level, message) =>
+    write(`${formatTime(wall())} [myid:${myid}] - ${level.toUpperCase().padEnd(5)} - ${message}\n`)
 }
 
 /**
@@ -57,7 +63,8 @@ export function lineLog(myid: string, write: (line: string) => void, wall: () =>
  * the disk may be full, or the reader of a pipe may have ended. If nothing listened to this error, Node would end the process.
  */
 export function ignoreStdioErrors(): void {
-  for (const stream of [process.stdout, process.stderr] as NodeJS.WriteStream[]) stream.on('error', () => undefined)
+  for (const stream of [process.stdout, process.stderr] as NodeJS.WriteStream[])
+    stream.on('error', () => undefined)
 }
 
 /** Local time with milliseconds behind a comma, the default of Java's logging libraries. */

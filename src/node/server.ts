@@ -2,7 +2,12 @@
 import fs from 'node:fs'
 import path from 'node:path'
 import type { Now } from '../kernel/index.ts'
-import { answerWord, type HostFacts, prometheusReport, runAdminCommand } from '../operations/index.ts'
+import {
+  answerWord,
+  type HostFacts,
+  prometheusReport,
+  runAdminCommand,
+} from '../operations/index.ts'
 import { type PeerSettings, serverLine } from '../peer/index.ts'
 import { formatServerLine } from '../quorum/index.ts'
 import { type AdminRunner, startAdminServer } from './admin/admin-server.ts'
@@ -65,10 +70,18 @@ export async function runServer(
   for (const folder of new Set([snap, logs])) closing.push(await lockFolder(folder))
   log('info', startingLine(configuration))
   for (const warning of configuration.warnings) log('warn', warning)
-  await makeReadable(snap, logs, configuration.properties.get('zookeeper.snapshot.trust.empty')?.toLowerCase() === 'true', log)
+  await makeReadable(
+    snap,
+    logs,
+    configuration.properties.get('zookeeper.snapshot.trust.empty')?.toLowerCase() === 'true',
+    log,
+  )
   const disk = new NodeDisk({ log: logs, snap }, configuration.peer.forceSync)
   const isNew = takeInitializeFile(configuration)
-  const machine = createMachine({ ...configuration.peer, mayBeginEmpty: isNew || configuration.dbAutocreate || configuration.peer.ensemble === null })
+  const machine = createMachine({
+    ...configuration.peer,
+    mayBeginEmpty: isNew || configuration.dbAutocreate || configuration.peer.ensemble === null,
+  })
   const facts = (now: Now) => gatherFacts(configuration, snap, logs, now)
   let end: (result: { readonly code: number; readonly message: string }) => void
   const ended = new Promise<{ readonly code: number; readonly message: string }>((resolve) => {
@@ -77,7 +90,8 @@ export async function runServer(
   const host = new NodeHost(machine, {
     disk,
     log,
-    adminCommand: (word, argument, now) => answerWord(word, argument, configuration.whitelist, machine.describe(), facts(now)),
+    adminCommand: (word, argument, now) =>
+      answerWord(word, argument, configuration.whitelist, machine.describe(), facts(now)),
     clientPortListenBacklog: configuration.clientPortListenBacklog,
     sockets: configuration.sockets,
     tls: configuration.tls,
@@ -91,14 +105,17 @@ export async function runServer(
   const { admin, prometheus, autopurge, observerMasterPort } = configuration
   try {
     if (admin !== null) closing.push(await openAdminServer(admin, machine, host, snap, facts, log))
-    if (observerMasterPort !== null) closing.push(serveObservers(observerMasterPort, () => machine.describe(), log))
+    if (observerMasterPort !== null)
+      closing.push(serveObservers(observerMasterPort, () => machine.describe(), log))
     if (prometheus !== null) closing.push(await openMetricsPort(prometheus, machine, facts, log))
   } catch (error) {
     close()
     throw error
   }
-  if (autopurge !== null) closing.push(everyHours(autopurge.hours, () => void purge(disk, autopurge.retain, log)))
-  if (configuration.tlsRenewal !== null) closing.push(watchCertificates(configuration.tlsRenewal, (tls) => host.renewTls(tls), log))
+  if (autopurge !== null)
+    closing.push(everyHours(autopurge.hours, () => void purge(disk, autopurge.retain, log)))
+  if (configuration.tlsRenewal !== null)
+    closing.push(watchCertificates(configuration.tlsRenewal, (tls) => host.renewTls(tls), log))
   host.start()
   const { auditUser } = configuration.peer
   if (auditUser !== null) log('info', serverLine(auditUser, 'serverStart', 'success'))
@@ -110,7 +127,10 @@ export async function runServer(
 }
 
 /** Where a server whose ensemble can change writes down who is in it. */
-function configurationFiles({ file, peer }: ServerConfiguration, log: Log): Pick<NodeHostOptions, 'configure'> {
+function configurationFiles(
+  { file, peer }: ServerConfiguration,
+  log: Log,
+): Pick<NodeHostOptions, 'configure'> {
   const { ensemble, reconfiguration, myid } = peer
   const own = ensemble?.servers.get(myid) ?? reconfiguration?.own
   if (reconfiguration === undefined || own === undefined) return {}
@@ -131,8 +151,10 @@ function everyHours(hours: number, act: () => void): () => void {
 /** Who begins, and where its clients and its data are. */
 function startingLine({ peer, dataDir, dataLogDir }: ServerConfiguration): string {
   const { ensemble, clientPort, clientPortAddress } = peer
-  const role = ensemble === null ? 'standalone' : `one of servers ${[...ensemble.servers.keys()].join(', ')}`
-  const clients = clientPort === null ? 'no client port' : `clients at ${clientPortAddress}:${clientPort}`
+  const role =
+    ensemble === null ? 'standalone' : `one of servers ${[...ensemble.servers.keys()].join(', ')}`
+  const clients =
+    clientPort === null ? 'no client port' : `clients at ${clientPortAddress}:${clientPort}`
   const logs = dataLogDir === dataDir ? '' : `, txn log in ${dataLogDir}`
   return `Starting ${fullVersion()}, ${role}, ${clients}, data in ${dataDir}${logs}, at most ${Math.floor(heap().limit / 2 ** 20)} MB of heap`
 }
@@ -151,7 +173,13 @@ async function openAdminServer(
     return body
   }
   try {
-    const backups = new BackupCommands(machine, (action) => host.administer(action), snap, settings.backups, log)
+    const backups = new BackupCommands(
+      machine,
+      (action) => host.administer(action),
+      snap,
+      settings.backups,
+      log,
+    )
     const server = await startAdminServer(settings, run, backups)
     log('info', `AdminServer at http://${settings.address}:${server.port}${settings.commandUrl}`)
     return () => server.close()
@@ -173,7 +201,11 @@ async function openMetricsPort(
   const answer = (): HttpResponse => {
     const all = facts(readClock())
     const told = exportJvmInfo ? all : { ...all, processGauges: [] }
-    return { status: 200, type: 'text/plain; version=0.0.4; charset=utf-8', body: prometheusReport(machine.describe(), told) }
+    return {
+      status: 200,
+      type: 'text/plain; version=0.0.4; charset=utf-8',
+      body: prometheusReport(machine.describe(), told),
+    }
   }
   try {
     const server = await serveHttp(host, port, METRICS_IDLE_TIMEOUT, ({ url }) =>
@@ -182,7 +214,9 @@ async function openMetricsPort(
     log('info', `Metrics at http://${host}:${server.port}/metrics`)
     return () => server.close()
   } catch (error) {
-    throw new MetricsPortFailed(`Cannot serve metrics on ${host}:${port}: ${(error as Error).message}: choose another metricsProvider.httpPort`)
+    throw new MetricsPortFailed(
+      `Cannot serve metrics on ${host}:${port}: ${(error as Error).message}: choose another metricsProvider.httpPort`,
+    )
   }
 }
 
@@ -194,7 +228,9 @@ const METRICS_IDLE_TIMEOUT = 30_000
  * server looks in dataLogDir. Source: `FileTxnSnapLog.restore`, `zkServer-initialize.sh`.
  */
 function takeInitializeFile({ dataDir, dataLogDir }: ServerConfiguration): boolean {
-  const files = [...new Set([dataDir, dataLogDir])].map((folder) => path.join(folder, 'initialize')).filter((file) => fs.existsSync(file))
+  const files = [...new Set([dataDir, dataLogDir])]
+    .map((folder) => path.join(folder, 'initialize'))
+    .filter((file) => fs.existsSync(file))
   for (const file of files) fs.rmSync(file)
   return files.length > 0
 }
@@ -203,13 +239,17 @@ function takeInitializeFile({ dataDir, dataLogDir }: ServerConfiguration): boole
 function useFolder(key: string, configured: string, autocreate: boolean): string {
   const folder = path.resolve(configured, 'version-2')
   if (!autocreate && !fs.existsSync(folder))
-    throw new UnusableFolder(`${key}=${configured}: ${folder} is not there, and datadir.autocreate=false: mount the disk, or make the folder`)
+    throw new UnusableFolder(
+      `${key}=${configured}: ${folder} is not there, and datadir.autocreate=false: mount the disk, or make the folder`,
+    )
   try {
     fs.mkdirSync(folder, { recursive: true })
     fs.accessSync(folder, fs.constants.R_OK | fs.constants.W_OK | fs.constants.X_OK)
     return folder
   } catch (error) {
     const { message } = error as Error
-    throw new UnusableFolder(`${key}=${configured} cannot be used: ${message}: give this user the right to write there, or choose another folder`)
+    throw new UnusableFolder(
+      `${key}=${configured} cannot be used: ${message}: give this user the right to write there, or choose another folder`,
+    )
   }
 }

@@ -8,7 +8,13 @@ import os from 'node:os'
 import path from 'node:path'
 import { expectArgument } from '../client/index.ts'
 import { answerWord } from '../operations/index.ts'
-import { createPeer, DEFAULT_CLIENT_SETTINGS, type Peer, type PeerSettings, type ServerMode } from '../peer/index.ts'
+import {
+  createPeer,
+  DEFAULT_CLIENT_SETTINGS,
+  type Peer,
+  type PeerSettings,
+  type ServerMode,
+} from '../peer/index.ts'
 import { configurationOf, type EnsembleConfiguration, parseServerLine } from '../quorum/index.ts'
 import { gatherFacts } from './admin/process-info.ts'
 import { NodeDisk } from './disk/disk.ts'
@@ -59,7 +65,12 @@ export class TestServer {
   #life: Life | null = null
 
   /** @param changed is called whenever something about the server may have changed */
-  constructor(settings: PeerSettings, folder: string, changed: () => void, log: (line: string) => void) {
+  constructor(
+    settings: PeerSettings,
+    folder: string,
+    changed: () => void,
+    log: (line: string) => void,
+  ) {
     this.id = Number(settings.myid)
     this.address = `${HOST}:${settings.clientPort}`
     this.#settings = settings
@@ -113,7 +124,14 @@ export class TestServer {
     }
     const host = new NodeHost(this.#watched(peer), {
       ...{ disk, log, onExit, clientPortListenBacklog: -1 },
-      adminCommand: (word, argument, now) => answerWord(word, argument, '*', peer.describe(), gatherFacts(UNTOLD, this.#folder, this.#folder, now)),
+      adminCommand: (word, argument, now) =>
+        answerWord(
+          word,
+          argument,
+          '*',
+          peer.describe(),
+          gatherFacts(UNTOLD, this.#folder, this.#folder, now),
+        ),
     })
     const life: Life = { peer, host, ended, end, isOpen: false, failure: null, wasKilled: false }
     this.#life = life
@@ -187,7 +205,10 @@ export class TestEnsemble implements AsyncDisposable {
   /** Prepares the servers, without starting them. */
   constructor(settings: readonly PeerSettings[], log: (line: string) => void) {
     this.#folder = fs.mkdtempSync(path.join(os.tmpdir(), 'zk-ensemble-'))
-    this.servers = settings.map((one) => new TestServer(one, path.join(this.#folder, String(one.myid)), () => this.#look(), log))
+    this.servers = settings.map(
+      (one) =>
+        new TestServer(one, path.join(this.#folder, String(one.myid)), () => this.#look(), log),
+    )
   }
 
   /** What a client is given to connect. */
@@ -198,17 +219,23 @@ export class TestEnsemble implements AsyncDisposable {
   /** The server of this number, counted from 1. Throws a RangeError when there is none. */
   server(id: number): TestServer {
     const server = this.servers.find((candidate) => candidate.id === id)
-    if (server === undefined) throw new RangeError(`there is no server ${id}: the servers are numbered from 1 to ${this.servers.length}`)
+    if (server === undefined)
+      throw new RangeError(
+        `there is no server ${id}: the servers are numbered from 1 to ${this.servers.length}`,
+      )
     return server
   }
 
   /** Waits until every server that runs can serve clients. Resolves with the leader. Rejects if a server has ended by itself, and says why. */
   serving(): Promise<TestServer> {
     return this.#until(() => {
-      for (const { id, failure } of this.servers) if (failure !== null) throw new Error(`server ${id} has ended: ${failure}`)
+      for (const { id, failure } of this.servers)
+        if (failure !== null) throw new Error(`server ${id} has ended: ${failure}`)
       const running = this.servers.filter(({ isRunning }) => isRunning)
       const leaders = running.filter(leads)
-      return running.every(({ mode }) => mode !== null) && leaders.length === 1 ? leaders[0] : undefined
+      return running.every(({ mode }) => mode !== null) && leaders.length === 1
+        ? leaders[0]
+        : undefined
     })
   }
 
@@ -219,10 +246,19 @@ export class TestEnsemble implements AsyncDisposable {
 
   /** Ends a session as if its client had been silent for too long. Resolves when every server that serves knows it. */
   async expireSession(sessionId: bigint): Promise<void> {
-    expectArgument(typeof sessionId === 'bigint', 'sessionId', "the bigint of the client's state().sessionId", sessionId)
+    expectArgument(
+      typeof sessionId === 'bigint',
+      'sessionId',
+      "the bigint of the client's state().sessionId",
+      sessionId,
+    )
     const leader = await this.leader()
     leader.terminateSession(sessionId)
-    await this.#until(() => !this.servers.some((server) => server.mode !== null && server.knowsSession(sessionId)) || undefined)
+    await this.#until(
+      () =>
+        !this.servers.some((server) => server.mode !== null && server.knowsSession(sessionId)) ||
+        undefined,
+    )
   }
 
   /** Ends all servers and removes their folders. */
@@ -274,20 +310,47 @@ export class TestEnsemble implements AsyncDisposable {
  *     const zk = createClient({ servers: ensemble.connectString })
  */
 export async function startEnsemble(options: TestEnsembleOptions = {}): Promise<TestEnsemble> {
-  expectArgument(typeof options === 'object' && options !== null, 'options', 'an object such as { servers: 3 }', options)
-  const { servers = 3, observers = 0, tickTime = 200, ports: chosen, log = () => undefined } = options
-  for (const [name, value] of Object.entries({ servers, observers })) expectArgument(Number.isInteger(value), name, 'a whole number', value)
-  expectArgument(typeof tickTime === 'number' && tickTime > 0, 'tickTime', 'a number of milliseconds', tickTime)
-  if (servers < 1 || servers + observers > 9) throw new RangeError('an ensemble has from 1 to 9 servers')
-  if (servers === 1 && observers > 0) throw new RangeError('observers need an ensemble of at least two voters')
+  expectArgument(
+    typeof options === 'object' && options !== null,
+    'options',
+    'an object such as { servers: 3 }',
+    options,
+  )
+  const {
+    servers = 3,
+    observers = 0,
+    tickTime = 200,
+    ports: chosen,
+    log = () => undefined,
+  } = options
+  for (const [name, value] of Object.entries({ servers, observers }))
+    expectArgument(Number.isInteger(value), name, 'a whole number', value)
+  expectArgument(
+    typeof tickTime === 'number' && tickTime > 0,
+    'tickTime',
+    'a number of milliseconds',
+    tickTime,
+  )
+  if (servers < 1 || servers + observers > 9)
+    throw new RangeError('an ensemble has from 1 to 9 servers')
+  if (servers === 1 && observers > 0)
+    throw new RangeError('observers need an ensemble of at least two voters')
   const size = servers + observers
-  if (chosen !== undefined && chosen.length !== size) throw new RangeError(`${size} servers need as many ports, not ${chosen.length}`)
+  if (chosen !== undefined && chosen.length !== size)
+    throw new RangeError(`${size} servers need as many ports, not ${chosen.length}`)
   const ports = await freePorts(size * 3)
-  const port = (index: number, which: number) => (which === 0 ? chosen?.[index] : undefined) ?? (ports[index * 3 + which] as number)
+  const port = (index: number, which: number) =>
+    (which === 0 ? chosen?.[index] : undefined) ?? (ports[index * 3 + which] as number)
   const line = (i: number) =>
-    parseServerLine(`server.${i + 1}`, `${HOST}:${port(i, 1)}:${port(i, 2)}:${i < servers ? 'participant' : 'observer'};${HOST}:${port(i, 0)}`)
-  const members = size === 1 ? null : configurationOf(Array.from({ length: size }, (_, i) => line(i)))
-  const settings = Array.from({ length: size }, (_, i) => settingsOf(i + 1, port(i, 0), tickTime, members))
+    parseServerLine(
+      `server.${i + 1}`,
+      `${HOST}:${port(i, 1)}:${port(i, 2)}:${i < servers ? 'participant' : 'observer'};${HOST}:${port(i, 0)}`,
+    )
+  const members =
+    size === 1 ? null : configurationOf(Array.from({ length: size }, (_, i) => line(i)))
+  const settings = Array.from({ length: size }, (_, i) =>
+    settingsOf(i + 1, port(i, 0), tickTime, members),
+  )
   const ensemble = new TestEnsemble(settings, log)
   for (const server of ensemble.servers) server.start()
   try {
@@ -300,14 +363,30 @@ export async function startEnsemble(options: TestEnsembleOptions = {}): Promise<
 }
 
 /** Without fsync: what is killed here is not the machine, and tests want to be quick. */
-function settingsOf(id: number, clientPort: number, tickTime: number, ensemble: EnsembleConfiguration | null): PeerSettings {
+function settingsOf(
+  id: number,
+  clientPort: number,
+  tickTime: number,
+  ensemble: EnsembleConfiguration | null,
+): PeerSettings {
   return {
     ...DEFAULT_CLIENT_SETTINGS,
     ...{ myid: BigInt(id), ensemble, tickTime, initLimit: 10, syncLimit: 5 },
     ...{ minSessionTimeout: 2 * tickTime, maxSessionTimeout: 60_000 },
     ...{ clientPort, clientPortAddress: HOST, maxClientCnxns: 0, quorumListenOnAllIPs: false },
-    ...{ snapCount: 100_000, preAllocSize: 0, commitLogCount: 500, snapshotSizeFactor: 0.33, forceSync: false, fsyncWarningThreshold: 1000 },
-    ...{ juteMaxBuffer: 0xfffff, extendedTypesEnabled: true, seed: BigInt(Date.now()) * 256n + BigInt(id) },
+    ...{
+      snapCount: 100_000,
+      preAllocSize: 0,
+      commitLogCount: 500,
+      snapshotSizeFactor: 0.33,
+      forceSync: false,
+      fsyncWarningThreshold: 1000,
+    },
+    ...{
+      juteMaxBuffer: 0xfffff,
+      extendedTypesEnabled: true,
+      seed: BigInt(Date.now()) * 256n + BigInt(id),
+    },
   }
 }
 

@@ -27,7 +27,13 @@ export function configuration({ settings }: ServerView, facts: HostFacts): Field
 }
 
 export function connections(view: ServerView): Fields {
-  return { connections: view.connections.map((connection) => ({ ...briefly(connection), ...inDetail(connection) })), secure_connections: [] }
+  return {
+    connections: view.connections.map((connection) => ({
+      ...briefly(connection),
+      ...inDetail(connection),
+    })),
+    secure_connections: [],
+  }
 }
 
 function briefly(connection: ConnectionView): Fields {
@@ -61,31 +67,51 @@ function inDetail({ session }: ConnectionView): Fields {
 
 export function dump({ lists }: ServerView): Fields {
   return {
-    expiry_time_to_session_ids: new Map((lists.sessionExpiry() ?? []).map(([at, ids]) => [String(at), ids])),
-    session_id_to_ephemeral_paths: new Map(lists.ephemerals().map(([id, paths]) => [String(id), paths])),
+    expiry_time_to_session_ids: new Map(
+      (lists.sessionExpiry() ?? []).map(([at, ids]) => [String(at), ids]),
+    ),
+    session_id_to_ephemeral_paths: new Map(
+      lists.ephemerals().map(([id, paths]) => [String(id), paths]),
+    ),
   }
 }
 
 export function hash({ lists }: ServerView): Fields {
-  return { digests: lists.digests().map(({ zxid, digest }) => ({ zxid, digest, digest_version: DIGEST_VERSION })) }
+  return {
+    digests: lists
+      .digests()
+      .map(({ zxid, digest }) => ({ zxid, digest, digest_version: DIGEST_VERSION })),
+  }
 }
 
 /** Source: `DigestCalculator.DIGEST_VERSION`. */
 const DIGEST_VERSION = 2
 
 export function lastSnapshot({ lastSnapshot: last }: ServerView): Fields {
-  return { zxid: last === null ? 'f'.repeat(16) : last.zxid.toString(16), timestamp: last === null ? -1 : Math.floor(last.at / 1000) }
+  return {
+    zxid: last === null ? 'f'.repeat(16) : last.zxid.toString(16),
+    timestamp: last === null ? -1 : Math.floor(last.at / 1000),
+  }
 }
 
 export function leader(view: ServerView): Fields {
   const { ensemble } = view.settings
   if (ensemble === null) return { error: 'server is not initialized' }
   const address = view.leader === null ? undefined : ensemble.servers.get(view.leader)?.addresses[0]
-  return { is_leader: view.mode === 'leader', leader_id: view.leader ?? -1, leader_ip: address?.host ?? '' }
+  return {
+    is_leader: view.mode === 'leader',
+    leader_id: view.leader ?? -1,
+    leader_ip: address?.host ?? '',
+  }
 }
 
 export function monitor(view: ServerView, facts: HostFacts): Fields {
-  return Object.fromEntries([...identityValues(view, facts), ...gaugeValues(view, facts), ...namedQuotaValues(view), ...countedValues(view.metrics)])
+  return Object.fromEntries([
+    ...identityValues(view, facts),
+    ...gaugeValues(view, facts),
+    ...namedQuotaValues(view),
+    ...countedValues(view.metrics),
+  ])
 }
 
 export function observers({ leading }: ServerView): Fields {
@@ -131,18 +157,26 @@ function sizes({ last, min, max }: SizesView): Fields {
 }
 
 export function stats(view: ServerView, facts: HostFacts): Fields {
-  return { ...serverStats(view, facts), connections: view.connections.map(briefly), secure_connections: [] }
+  return {
+    ...serverStats(view, facts),
+    connections: view.connections.map(briefly),
+    secure_connections: [],
+  }
 }
 
 export function votingView({ settings }: ServerView): Fields {
   const { ensemble } = settings
   if (ensemble === null) return { current_config: {} }
-  const voters = [...ensemble.verifier.votingMembers].sort((a, b) => (a < b ? -1 : 1)).flatMap((sid) => ensemble.servers.get(sid) ?? [])
+  const voters = [...ensemble.verifier.votingMembers]
+    .sort((a, b) => (a < b ? -1 : 1))
+    .flatMap((sid) => ensemble.servers.get(sid) ?? [])
   const shown = voters.map((server): [string, Json] => [
     String(server.id),
     {
       server_addresses: server.addresses.map(({ host, quorumPort }) => `${host}:${quorumPort}`),
-      election_addresses: server.addresses.map(({ host, electionPort }) => `${host}:${electionPort}`),
+      election_addresses: server.addresses.map(
+        ({ host, electionPort }) => `${host}:${electionPort}`,
+      ),
       client_address: clientAddressOf(server, settings),
       learner_type: server.type,
     },
@@ -157,7 +191,11 @@ function clientAddressOf({ id, clientAddress }: QuorumServer, settings: PeerSett
 }
 
 export function watches({ lists }: ServerView): Fields {
-  return { session_id_to_watched_paths: new Map(lists.watches().bySession.map(([id, paths]) => [String(id), paths])) }
+  return {
+    session_id_to_watched_paths: new Map(
+      lists.watches().bySession.map(([id, paths]) => [String(id), paths]),
+    ),
+  }
 }
 
 export function watchesByPath({ lists }: ServerView): Fields {
@@ -176,8 +214,12 @@ export function zabState(view: ServerView): Fields {
   return {
     myid: settings.myid,
     is_leader: view.mode === 'leader',
-    quorum_address: multipleAddresses(own.addresses.map(({ host, quorumPort }) => [host, quorumPort])),
-    election_address: multipleAddresses(own.addresses.map(({ host, electionPort }) => [host, electionPort])),
+    quorum_address: multipleAddresses(
+      own.addresses.map(({ host, quorumPort }) => [host, quorumPort]),
+    ),
+    election_address: multipleAddresses(
+      own.addresses.map(({ host, electionPort }) => [host, electionPort]),
+    ),
     client_address: clientAddressOf(own, settings),
     voting: settings.ensemble?.verifier.votingMembers.has(settings.myid) ?? false,
     last_zxid: `0x${lastZxid.toString(16)}`,

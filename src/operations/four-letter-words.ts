@@ -2,7 +2,13 @@
 import type { AdminAction, ServerView } from '../peer/index.ts'
 import { configurationReport } from './configuration-report.ts'
 import type { HostFacts } from './facts.ts'
-import { digestsReport, dumpReport, watchesByPath, watchesBySession, watchesSummary } from './list-reports.ts'
+import {
+  digestsReport,
+  dumpReport,
+  watchesByPath,
+  watchesBySession,
+  watchesSummary,
+} from './list-reports.ts'
 import { monitorReport } from './monitor-report.ts'
 import { connectionsReport, serverReport } from './server-report.ts'
 
@@ -25,7 +31,8 @@ const ALWAYS: ReadonlyMap<string, Answer> = new Map<string, Answer>([
   ['hash', (view) => (view.mode === null ? NOT_SERVING : digestsReport(view))],
   [
     'envi',
-    (_, { version, environment }) => `Environment:\nzookeeper.version=${version}\n${environment.map(([key, value]) => `${key}=${value}\n`).join('')}`,
+    (_, { version, environment }) =>
+      `Environment:\nzookeeper.version=${version}\n${environment.map(([key, value]) => `${key}=${value}\n`).join('')}`,
   ],
 ])
 
@@ -61,11 +68,18 @@ export function isAllowed(word: string, whitelist: string, readOnlyMode: boolean
  * @param argument what has arrived behind the word: `stmk` has one
  * Source: `NIOServerCnxn.checkFourLetterWord`.
  */
-export function answerWord(word: string, argument: Uint8Array, whitelist: string, view: ServerView, facts: HostFacts): WordAnswer {
+export function answerWord(
+  word: string,
+  argument: Uint8Array,
+  whitelist: string,
+  view: ServerView,
+  facts: HostFacts,
+): WordAnswer {
   if (!isAllowed(word, whitelist, view.settings.readOnlyModeEnabled)) {
     return { text: `${word} is not executed because it is not in the whitelist.\n` }
   }
-  const answer = ALWAYS.get(word) ?? (view.mode === null ? () => `${NOT_SERVING}\n` : SERVING.get(word))
+  const answer =
+    ALWAYS.get(word) ?? (view.mode === null ? () => `${NOT_SERVING}\n` : SERVING.get(word))
   const given = answer?.(view, facts, argument) ?? ''
   return typeof given === 'string' ? { text: given } : given
 }

@@ -43,7 +43,13 @@
  *
  * @packageDocumentation
  */
-export { type AdminResponse, adminCommandLinks, failedCommand, finishedCommand, runAdminCommand } from './admin-commands.ts'
+export {
+  type AdminResponse,
+  adminCommandLinks,
+  failedCommand,
+  finishedCommand,
+  runAdminCommand,
+} from './admin-commands.ts'
 export * from './facts.ts'
 export * from './four-letter-words.ts'
 export { prometheusReport } from './prometheus-report.ts'

@@ -10,15 +10,21 @@ export function dumpReport({ lists }: ServerView, facts: HostFacts): string {
   const ephemerals = lists.ephemerals()
   const lines = [
     'SessionTracker dump:',
-    ...(expiry === null ? globalSessions(lists.globalSessions()) : buckets('Session Sets', expiry, formatId, facts)),
+    ...(expiry === null
+      ? globalSessions(lists.globalSessions())
+      : buckets('Session Sets', expiry, formatId, facts)),
     'ephemeral nodes dump:',
     `Sessions with Ephemerals (${ephemerals.length}):`,
-    ...ephemerals.flatMap(([id, paths]) => [`${formatId(id)}:`, ...paths.map((path) => `\t${path}`)]),
+    ...ephemerals.flatMap(([id, paths]) => [
+      `${formatId(id)}:`,
+      ...paths.map((path) => `\t${path}`),
+    ]),
     'Connections dump:',
     ...buckets(
       'Connections Sets',
       lists.connectionExpiry(),
-      (connection) => `ip: /${socketAddress(connection)} sessionId: ${formatId(connection.session?.sessionId ?? 0n)}`,
+      (connection) =>
+        `ip: /${socketAddress(connection)} sessionId: ${formatId(connection.session?.sessionId ?? 0n)}`,
       facts,
     ),
   ]
@@ -27,15 +33,26 @@ export function dumpReport({ lists }: ServerView, facts: HostFacts): string {
 
 /** A learner knows no deadlines: the leader keeps them. */
 function globalSessions(sessions: readonly (readonly [SessionId, Millis])[]): string[] {
-  return [`Global Sessions(${sessions.length}):`, ...sessions.map(([id, timeout]) => `${formatId(id)}\t${timeout}ms`)]
+  return [
+    `Global Sessions(${sessions.length}):`,
+    ...sessions.map(([id, timeout]) => `${formatId(id)}\t${timeout}ms`),
+  ]
 }
 
 /** Source: `ExpiryQueue.dump`. */
-function buckets<T>(title: string, expiry: readonly (readonly [Millis, readonly T[]])[], show: (one: T) => string, { dateOf }: HostFacts): string[] {
+function buckets<T>(
+  title: string,
+  expiry: readonly (readonly [Millis, readonly T[]])[],
+  show: (one: T) => string,
+  { dateOf }: HostFacts,
+): string[] {
   const members = expiry.reduce((count, [, bucket]) => count + bucket.length, 0)
   return [
     `${title} (${expiry.length})/(${members}):`,
-    ...expiry.flatMap(([at, bucket]) => [`${bucket.length} expire at ${dateOf(at)}:`, ...bucket.map((one) => `\t${show(one)}`)]),
+    ...expiry.flatMap(([at, bucket]) => [
+      `${bucket.length} expire at ${dateOf(at)}:`,
+      ...bucket.map((one) => `\t${show(one)}`),
+    ]),
   ]
 }
 
@@ -49,7 +66,9 @@ export function watchesSummary({ lists }: ServerView): string {
 export function watchesBySession({ lists }: ServerView): string {
   return `${lists
     .watches()
-    .bySession.map(([id, paths]) => `${formatId(id)}\n${paths.map((path) => `\t${path}\n`).join('')}`)
+    .bySession.map(
+      ([id, paths]) => `${formatId(id)}\n${paths.map((path) => `\t${path}\n`).join('')}`,
+    )
     .join('')}\n`
 }
 

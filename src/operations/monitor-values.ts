@@ -6,7 +6,10 @@ import { average, type Double } from './numbers.ts'
 export type MonitorValue = number | string | Double
 
 /** What a server is: the values that are no numbers. Source: `ZooKeeperServer.dumpMonitorValues`. */
-export function identityValues({ mode, peerState, settings }: ServerView, { version }: HostFacts): [string, string][] {
+export function identityValues(
+  { mode, peerState, settings }: ServerView,
+  { version }: HostFacts,
+): [string, string][] {
   const values: [string, string][] = [
     ['version', version],
     ['server_state', mode ?? 'null'],
@@ -45,7 +48,8 @@ export function gaugeValues(view: ServerView, facts: HostFacts): [string, number
     ['non_mtls_local_conn_count', 0],
   ]
   if (view.leading !== null) values.push(...leaderValues(view.leading, facts))
-  if (view.settings.ensemble !== null) values.push(['quorum_size', view.settings.ensemble.verifier.votingMembers.size])
+  if (view.settings.ensemble !== null)
+    values.push(['quorum_size', view.settings.ensemble.verifier.votingMembers.size])
   return values
 }
 
@@ -65,12 +69,14 @@ function leaderValues(leading: LeadingView, { elapsed }: HostFacts): [string, nu
 
 /** The quotas: metric, namespace, value. Source: `QuotaMetricsUtils`. */
 export function quotaValues({ tree }: ServerView): [string, string, number][] {
-  return [...tree.quotas].flatMap(([namespace, { countLimit, bytesLimit, count, bytes }]): [string, string, number][] => [
-    ['quota_count_limit_per_namespace', namespace, Number(countLimit)],
-    ['quota_bytes_limit_per_namespace', namespace, Number(bytesLimit)],
-    ['quota_count_usage_per_namespace', namespace, Number(count)],
-    ['quota_bytes_usage_per_namespace', namespace, Number(bytes)],
-  ])
+  return [...tree.quotas].flatMap(
+    ([namespace, { countLimit, bytesLimit, count, bytes }]): [string, string, number][] => [
+      ['quota_count_limit_per_namespace', namespace, Number(countLimit)],
+      ['quota_bytes_limit_per_namespace', namespace, Number(bytesLimit)],
+      ['quota_count_usage_per_namespace', namespace, Number(count)],
+      ['quota_bytes_usage_per_namespace', namespace, Number(bytes)],
+    ],
+  )
 }
 
 /** The same under one name each. Source: `DefaultMetricsProvider.dump`. */
@@ -79,11 +85,22 @@ export function namedQuotaValues(view: ServerView): [string, number][] {
 }
 
 /** Counters as they are, summaries as several values each. Source: `DefaultMetricsProvider.dump`. */
-export function countedValues({ counters, summaries, distributions }: Metrics): [string, number | Double][] {
-  const values: [string, number | Double][] = Array.from(counters, ([name, { value }]) => [name, value])
+export function countedValues({
+  counters,
+  summaries,
+  distributions,
+}: Metrics): [string, number | Double][] {
+  const values: [string, number | Double][] = Array.from(counters, ([name, { value }]) => [
+    name,
+    value,
+  ])
   for (const [name, summary] of [...summaries, ...distributions]) {
     const { min, max, count, total } = summary
-    values.push([`avg_${name}`, { double: average(summary) }], [`min_${name}`, min], [`max_${name}`, max])
+    values.push(
+      [`avg_${name}`, { double: average(summary) }],
+      [`min_${name}`, min],
+      [`max_${name}`, max],
+    )
     values.push([`cnt_${name}`, count], [`sum_${name}`, total])
     if (!distributions.has(name)) continue
     const percentiles = summary.percentiles(SHARES.map(([, share]) => share))

@@ -13,11 +13,15 @@ export function prometheusReport(view: ServerView, facts: HostFacts): string {
   const gauges = view.mode === null ? [] : gaugeValues(view, facts)
   return [
     ...facts.processGauges.map(([name, value]) => family(name, 'gauge', [[name, value]])),
-    ...gauges.map(([name, value]) => family(name, 'gauge', [[name, typeof value === 'object' ? value.double : value]])),
+    ...gauges.map(([name, value]) =>
+      family(name, 'gauge', [[name, typeof value === 'object' ? value.double : value]]),
+    ),
     ...quotaFamilies(view),
     ...Array.from(counters, ([name, counter]) => counterFamily(name, counter)),
     ...Array.from(summaries, ([name, summary]) => summaryFamily(name, summary, [0.5])),
-    ...Array.from(distributions, ([name, summary]) => summaryFamily(name, summary, [0.5, 0.9, 0.99])),
+    ...Array.from(distributions, ([name, summary]) =>
+      summaryFamily(name, summary, [0.5, 0.9, 0.99]),
+    ),
   ].join('')
 }
 
@@ -42,10 +46,20 @@ function summaryFamily(name: string, summary: Distribution, shares: readonly num
     `${name}{quantile="${share}",}`,
     summary.count === 0 ? Number.NaN : (percentiles[i] as number),
   ])
-  return family(name, 'summary', [...quantiles, [`${name}_count`, summary.count], [`${name}_sum`, summary.total]])
+  return family(name, 'summary', [
+    ...quantiles,
+    [`${name}_count`, summary.count],
+    [`${name}_sum`, summary.total],
+  ])
 }
 
-function family(name: string, type: 'gauge' | 'counter' | 'summary', samples: readonly (readonly [string, number])[]): string {
-  const lines = samples.map(([sample, value]) => `${sample} ${Number.isNaN(value) ? 'NaN' : double(value)}\n`)
+function family(
+  name: string,
+  type: 'gauge' | 'counter' | 'summary',
+  samples: readonly (readonly [string, number])[],
+): string {
+  const lines = samples.map(
+    ([sample, value]) => `${sample} ${Number.isNaN(value) ? 'NaN' : double(value)}\n`,
+  )
   return `# HELP ${name} ${name}\n# TYPE ${name} ${type}\n${lines.join('')}`
 }

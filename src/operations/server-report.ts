@@ -5,11 +5,16 @@ import type { HostFacts } from './facts.ts'
 import { average, double } from './numbers.ts'
 
 /** `srvr`, or `stat` when `withClients`: the same with a line for each connection. Source: `StatCommand`, `ServerStats.toString`. */
-export function serverReport(view: ServerView, { version }: HostFacts, withClients: boolean): string {
+export function serverReport(
+  view: ServerView,
+  { version }: HostFacts,
+  withClients: boolean,
+): string {
   const { mode, traffic, leading } = view
   const lines = [`Zookeeper version: ${version}`]
   if (mode === 'read-only') lines.push('READ-ONLY mode; serving only read-only clients')
-  if (withClients) lines.push('Clients:', ...view.connections.map((connection) => `${briefly(connection)})`), '')
+  if (withClients)
+    lines.push('Clients:', ...view.connections.map((connection) => `${briefly(connection)})`), '')
   lines.push(
     `Latency min/avg/max: ${traffic.latency.min}/${double(average(traffic.latency))}/${traffic.latency.max}`,
     `Received: ${traffic.packetsReceived}`,

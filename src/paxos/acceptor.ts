@@ -4,7 +4,14 @@
  */
 import { type Machine, type Now, note, type Sid, unreachable } from '../kernel/index.ts'
 import { type Ballot, compareBallots, formatBallot } from './ballot.ts'
-import type { PaxosEffect, PaxosEvent, PaxosMessage, PaxosRecord, Proposal, Slot } from './events.ts'
+import type {
+  PaxosEffect,
+  PaxosEvent,
+  PaxosMessage,
+  PaxosRecord,
+  Proposal,
+  Slot,
+} from './events.ts'
 
 /** What an acceptor must never forget. */
 export interface AcceptorMemory {
@@ -27,15 +34,30 @@ export interface AcceptorState extends AcceptorMemory {
   /** The number of records in the acceptor's log, including those that are still on their way to the disk. */
   written: number
   /** Answers that are not sent yet, oldest first. Each may be sent once `after` records are on the disk. */
-  readonly unsaid: { readonly after: number; readonly to: readonly Sid[]; readonly message: PaxosMessage }[]
+  readonly unsaid: {
+    readonly after: number
+    readonly to: readonly Sid[]
+    readonly message: PaxosMessage
+  }[]
 }
 
 /** The machine of {@link stepAcceptor}. */
-export const acceptorMachine: Machine<AcceptorState, PaxosEvent, PaxosEffect> = { step: stepAcceptor }
+export const acceptorMachine: Machine<AcceptorState, PaxosEvent, PaxosEffect> = {
+  step: stepAcceptor,
+}
 
 /** Creates an acceptor that remembers what its log holds. At the first start the log is empty. */
-export function createAcceptor(options: AcceptorOptions, log: readonly PaxosRecord[] = []): AcceptorState {
-  const state: AcceptorState = { options, promised: null, accepted: new Map(), written: log.length, unsaid: [] }
+export function createAcceptor(
+  options: AcceptorOptions,
+  log: readonly PaxosRecord[] = [],
+): AcceptorState {
+  const state: AcceptorState = {
+    options,
+    promised: null,
+    accepted: new Map(),
+    written: log.length,
+    unsaid: [],
+  }
   for (const record of log) remember(state, record)
   return state
 }
@@ -54,7 +76,11 @@ export function mayAccept({ promised }: AcceptorMemory, ballot: Ballot): boolean
 }
 
 /** Takes one event; changes `state`; returns what is to be done. Source: Lamport, *Paxos Made Simple* (PMS), section 2. */
-export function stepAcceptor(state: AcceptorState, event: PaxosEvent, _now: Now): readonly PaxosEffect[] {
+export function stepAcceptor(
+  state: AcceptorState,
+  event: PaxosEvent,
+  _now: Now,
+): readonly PaxosEffect[] {
   switch (event.kind) {
     case 'message':
       if (event.message.kind === 'prepare') return onPrepare(state, event.from, event.message)
@@ -68,29 +94,50 @@ export function stepAcceptor(state: AcceptorState, event: PaxosEvent, _now: Now)
 }
 
 /** Phase 1b: promises, and reports what it has accepted in the decrees that are asked for. */
-function onPrepare(state: AcceptorState, from: Sid, { ballot, from: first }: PaxosMessage & { kind: 'prepare' }): PaxosEffect[] {
+function onPrepare(
+  state: AcceptorState,
+  from: Sid,
+  { ballot, from: first }: PaxosMessage & { kind: 'prepare' },
+): PaxosEffect[] {
   if (!mayPromise(state, ballot)) return [refusal(state, from, ballot)]
   const accepted = new Map([...state.accepted].filter(([slot]) => slot >= first))
   const text = `Server ${state.options.myid} promises ballot ${formatBallot(ballot)}; it has accepted ${describeAccepted(accepted)}.`
-  return [note('promised', text, 'PMS 2.2, phase 1b'), ...write(state, { kind: 'promised', ballot }, [from], { kind: 'promise', ballot, accepted })]
+  return [
+    note('promised', text, 'PMS 2.2, phase 1b'),
+    ...write(state, { kind: 'promised', ballot }, [from], { kind: 'promise', ballot, accepted }),
+  ]
 }
 
 /** Phase 2b: accepts, and tells the learners. */
-function onAccept(state: AcceptorState, from: Sid, { ballot, slot, value }: PaxosMessage & { kind: 'accept' }): PaxosEffect[] {
+function onAccept(
+  state: AcceptorState,
+  from: Sid,
+  { ballot, slot, value }: PaxosMessage & { kind: 'accept' },
+): PaxosEffect[] {
   if (!mayAccept(state, ballot)) return [refusal(state, from, ballot)]
   const accepted = { kind: 'accepted', ballot, slot, value } as const
   const text = `Server ${state.options.myid} accepts ${describeProposal(slot, { ballot, value })}.`
-  return [note('accepted', text, 'PMS 2.2, phase 2b'), ...write(state, accepted, state.options.learners, accepted)]
+  return [
+    note('accepted', text, 'PMS 2.2, phase 2b'),
+    ...write(state, accepted, state.options.learners, accepted),
+  ]
 }
 
 /** Sends the answers that have waited for these records. */
 function onFlushed(state: AcceptorState, count: number): PaxosEffect[] {
   const { unsaid } = state
   const ready = unsaid.splice(0, unsaid.filter(({ after }) => after <= count).length)
-  return ready.flatMap(({ to, message }) => to.map((sid): PaxosEffect => ({ kind: 'send', to: sid, message })))
+  return ready.flatMap(({ to, message }) =>
+    to.map((sid): PaxosEffect => ({ kind: 'send', to: sid, message })),
+  )
 }
 
-function write(state: AcceptorState, record: PaxosRecord, to: readonly Sid[], message: PaxosMessage): PaxosEffect[] {
+function write(
+  state: AcceptorState,
+  record: PaxosRecord,
+  to: readonly Sid[],
+  message: PaxosMessage,
+): PaxosEffect[] {
   remember(state, record)
   state.unsaid.push({ after: ++state.written, to, message })
   return [{ kind: 'append', record }]
@@ -98,7 +145,8 @@ function write(state: AcceptorState, record: PaxosRecord, to: readonly Sid[], me
 
 function remember(state: AcceptorMemory, record: PaxosRecord): void {
   state.promised = record.ballot
-  if (record.kind === 'accepted') state.accepted.set(record.slot, { ballot: record.ballot, value: record.value })
+  if (record.kind === 'accepted')
+    state.accepted.set(record.slot, { ballot: record.ballot, value: record.value })
 }
 
 /** A refusal depends on nothing that a crash could erase, so the acceptor sends it at once. Source: PMS 2.4 (an optimisation). */
@@ -107,7 +155,9 @@ function refusal({ promised }: AcceptorMemory, to: Sid, ballot: Ballot): PaxosEf
 }
 
 function describeAccepted(accepted: ReadonlyMap<Slot, Proposal>): string {
-  return accepted.size === 0 ? 'nothing' : [...accepted].map(([slot, proposal]) => describeProposal(slot, proposal)).join(' and ')
+  return accepted.size === 0
+    ? 'nothing'
+    : [...accepted].map(([slot, proposal]) => describeProposal(slot, proposal)).join(' and ')
 }
 
 /** Describes a proposal for a note: decree, value, ballot. */

@@ -35,7 +35,14 @@ type Promised = PaxosMessage & { readonly kind: 'promise' }
 
 /** A campaign that has not begun; `log` holds the ballots that were used in earlier lives. */
 export function createCampaign(options: CampaignOptions, log: readonly PaxosRecord[]): Campaign {
-  return { options, stage: 'IDLE', ballot: null, seen: log.at(-1)?.ballot ?? null, promises: new Map(), written: log.length }
+  return {
+    options,
+    stage: 'IDLE',
+    ballot: null,
+    seen: log.at(-1)?.ballot ?? null,
+    promises: new Map(),
+    written: log.length,
+  }
 }
 
 /** Takes a ballot above all that are known. Nothing is sent before it is on the disk: after a crash it must not be used again. */
@@ -59,7 +66,10 @@ export function prepare(campaign: Campaign, count: number, first: Slot): PaxosEf
   if (stage !== 'NUMBERING' || ballot === null || count < written) return []
   campaign.stage = 'PREPARING'
   const text = `Server ${campaign.options.myid} asks for promises of ballot ${formatBallot(ballot)}.`
-  return [note('preparing', text, 'PMS 2.2, phase 1a'), ...toAcceptors(campaign, { kind: 'prepare', ballot, from: first })]
+  return [
+    note('preparing', text, 'PMS 2.2, phase 1a'),
+    ...toAcceptors(campaign, { kind: 'prepare', ballot, from: first }),
+  ]
 }
 
 /** Counts a promise. True for the one that completes the quorum: phase 2 begins. */
@@ -79,7 +89,12 @@ export function reportsFor({ promises }: Campaign, slot: Slot): (Proposal | null
 /** Somebody is ahead: this attempt is given up. Source: PMS 2.4. */
 export function onReject(campaign: Campaign, from: Sid, promised: Ballot): PaxosEffect[] {
   if (compareBallots(promised, campaign.seen) > 0) campaign.seen = promised
-  if (campaign.stage === 'IDLE' || campaign.ballot === null || compareBallots(promised, campaign.ballot) <= 0) return []
+  if (
+    campaign.stage === 'IDLE' ||
+    campaign.ballot === null ||
+    compareBallots(promised, campaign.ballot) <= 0
+  )
+    return []
   campaign.stage = 'IDLE'
   const text = `Server ${campaign.options.myid} gives up ballot ${formatBallot(campaign.ballot)}: server ${from} has promised ${formatBallot(promised)}.`
   return [note('given-up', text, 'PMS 2.4')]

@@ -25,9 +25,18 @@ export interface Proposal {
  */
 export type PaxosMessage =
   | { readonly kind: 'prepare'; readonly ballot: Ballot; readonly from: Slot }
-  | { readonly kind: 'promise'; readonly ballot: Ballot; readonly accepted: ReadonlyMap<Slot, Proposal> }
+  | {
+      readonly kind: 'promise'
+      readonly ballot: Ballot
+      readonly accepted: ReadonlyMap<Slot, Proposal>
+    }
   | { readonly kind: 'accept'; readonly ballot: Ballot; readonly slot: Slot; readonly value: Value }
-  | { readonly kind: 'accepted'; readonly ballot: Ballot; readonly slot: Slot; readonly value: Value }
+  | {
+      readonly kind: 'accepted'
+      readonly ballot: Ballot
+      readonly slot: Slot
+      readonly value: Value
+    }
   | { readonly kind: 'reject'; readonly ballot: Ballot; readonly promised: Ballot }
 
 /** What is written before anything is said that rests on it. Each role has a log of its own. */
@@ -35,7 +44,12 @@ export type PaxosRecord =
   /** An acceptor's promise. */
   | { readonly kind: 'promised'; readonly ballot: Ballot }
   /** An acceptor's acceptance, which is a promise too. */
-  | { readonly kind: 'accepted'; readonly ballot: Ballot; readonly slot: Slot; readonly value: Value }
+  | {
+      readonly kind: 'accepted'
+      readonly ballot: Ballot
+      readonly slot: Slot
+      readonly value: Value
+    }
   /** A proposer's ballot: it may have been sent, so it may not be used again. */
   | { readonly kind: 'tried'; readonly ballot: Ballot }
 

@@ -13,7 +13,8 @@ import type { Proposal } from './events.ts'
 export function highestAccepted(reports: Iterable<Proposal | null>): Proposal | null {
   let highest: Proposal | null = null
   for (const report of reports) {
-    if (report !== null && compareBallots(report.ballot, highest?.ballot ?? null) > 0) highest = report
+    if (report !== null && compareBallots(report.ballot, highest?.ballot ?? null) > 0)
+      highest = report
   }
   return highest
 }

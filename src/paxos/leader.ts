@@ -1,7 +1,17 @@
 /** The leader of Multi-Paxos: one phase 1 for the whole rest of the log, then one phase 2 for each value, many at a time. */
 import { type Machine, type Now, note, type Sid, unreachable } from '../kernel/index.ts'
 import { type Ballot, formatBallot } from './ballot.ts'
-import { begin, type Campaign, type CampaignOptions, createCampaign, isWonBy, onReject, prepare, reportsFor, toAcceptors } from './campaign.ts'
+import {
+  begin,
+  type Campaign,
+  type CampaignOptions,
+  createCampaign,
+  isWonBy,
+  onReject,
+  prepare,
+  reportsFor,
+  toAcceptors,
+} from './campaign.ts'
 import type { LeaderEvent, PaxosEffect, PaxosMessage, PaxosRecord, Slot, Value } from './events.ts'
 import { highestAccepted } from './highest-accepted.ts'
 
@@ -29,12 +39,19 @@ export interface LeaderState extends Campaign {
 export const leaderMachine: Machine<LeaderState, LeaderEvent, PaxosEffect> = { step: stepLeader }
 
 /** A server that may lead but does not try yet. `log`: the ballots of its earlier lives. */
-export function createLeader(options: LeaderOptions, log: readonly PaxosRecord[] = []): LeaderState {
+export function createLeader(
+  options: LeaderOptions,
+  log: readonly PaxosRecord[] = [],
+): LeaderState {
   return { ...createCampaign(options, log), options, chosen: new Set(), next: 1, queue: [] }
 }
 
 /** Takes one event; changes `state`; returns what is to be done. Source: Lamport, *Paxos Made Simple* (PMS), section 3. */
-export function stepLeader(state: LeaderState, event: LeaderEvent, _now: Now): readonly PaxosEffect[] {
+export function stepLeader(
+  state: LeaderState,
+  event: LeaderEvent,
+  _now: Now,
+): readonly PaxosEffect[] {
   switch (event.kind) {
     case 'lead':
       return begin(state)
@@ -69,10 +86,15 @@ function takeOver(state: LeaderState): PaxosEffect[] {
   const { ballot, options, promises } = state
   if (ballot === null) return []
   const first = firstUnknown(state)
-  const last = Math.max(first - 1, ...state.chosen, ...[...promises.values()].flatMap((accepted) => [...accepted.keys()]))
+  const last = Math.max(
+    first - 1,
+    ...state.chosen,
+    ...[...promises.values()].flatMap((accepted) => [...accepted.keys()]),
+  )
   const text = `Server ${options.myid} leads in ballot ${formatBallot(ballot)}, promised by servers ${[...promises.keys()].join(', ')}.`
   const out: PaxosEffect[] = [note('leads', text, 'PMS 3')]
-  for (let slot = first; slot <= last; slot++) if (!state.chosen.has(slot)) out.push(...proposeAgain(state, ballot, slot))
+  for (let slot = first; slot <= last; slot++)
+    if (!state.chosen.has(slot)) out.push(...proposeAgain(state, ballot, slot))
   state.next = last + 1
   return [...out, ...proposeQueued(state), ...rest(state)]
 }
@@ -80,16 +102,27 @@ function takeOver(state: LeaderState): PaxosEffect[] {
 function proposeAgain(state: LeaderState, ballot: Ballot, slot: Slot): PaxosEffect[] {
   const highest = highestAccepted(reportsFor(state, slot))
   const value = highest?.value ?? NO_OP
-  const why = highest === null ? 'no server has accepted anything there' : `it was accepted under ballot ${formatBallot(highest.ballot)}`
+  const why =
+    highest === null
+      ? 'no server has accepted anything there'
+      : `it was accepted under ballot ${formatBallot(highest.ballot)}`
   const text = `Server ${state.options.myid} proposes ${slot} = ${value} again: ${why}.`
-  return [note(highest === null ? 'gap-filled' : 'proposed-again', text, 'PMS 3'), ...toAcceptors(state, { kind: 'accept', ballot, slot, value })]
+  return [
+    note(highest === null ? 'gap-filled' : 'proposed-again', text, 'PMS 3'),
+    ...toAcceptors(state, { kind: 'accept', ballot, slot, value }),
+  ]
 }
 
 /** Proposes what waits, each value in a decree of its own, as long as the window has room. */
 function proposeQueued(state: LeaderState): PaxosEffect[] {
   const { ballot, queue, options } = state
   const out: PaxosEffect[] = []
-  while (state.stage === 'PROPOSING' && ballot !== null && queue.length > 0 && state.next - firstUnknown(state) < options.window) {
+  while (
+    state.stage === 'PROPOSING' &&
+    ballot !== null &&
+    queue.length > 0 &&
+    state.next - firstUnknown(state) < options.window
+  ) {
     const slot = state.next++
     const value = queue.shift() as Value
     out.push(note('proposed', `Server ${options.myid} proposes ${slot} = ${value}.`, 'PMS 3'))

@@ -30,15 +30,30 @@ export function createLearner(options: LearnerOptions): LearnerState {
 }
 
 /** Takes one event; changes `state`; returns what is to be done. Source: Lamport, *Paxos Made Simple* (PMS), 2.3 and 3. */
-export function stepLearner(state: LearnerState, event: PaxosEvent, _now: Now): readonly PaxosEffect[] {
-  return event.kind === 'message' && event.message.kind === 'accepted' ? onAccepted(state, event.from, event.message) : []
+export function stepLearner(
+  state: LearnerState,
+  event: PaxosEvent,
+  _now: Now,
+): readonly PaxosEffect[] {
+  return event.kind === 'message' && event.message.kind === 'accepted'
+    ? onAccepted(state, event.from, event.message)
+    : []
 }
 
-function onAccepted(state: LearnerState, from: Sid, { ballot, slot, value }: PaxosMessage & { kind: 'accepted' }): PaxosEffect[] {
-  if (!isChosenBy(state, from, `${slot} ${formatBallot(ballot)}`) || state.chosen.has(slot)) return []
+function onAccepted(
+  state: LearnerState,
+  from: Sid,
+  { ballot, slot, value }: PaxosMessage & { kind: 'accepted' },
+): PaxosEffect[] {
+  if (!isChosenBy(state, from, `${slot} ${formatBallot(ballot)}`) || state.chosen.has(slot))
+    return []
   state.chosen.set(slot, value)
   const text = `Server ${state.options.myid} learns that ${slot} = ${value} is chosen: a quorum has accepted it under ballot ${formatBallot(ballot)}.`
-  return [note('chosen', text, 'PMS 2.3'), { kind: 'chosen', slot, value }, ...deliverInOrder(state)]
+  return [
+    note('chosen', text, 'PMS 2.3'),
+    { kind: 'chosen', slot, value },
+    ...deliverInOrder(state),
+  ]
 }
 
 /** Counts an acceptance; tells whether a quorum has accepted this very proposal. */

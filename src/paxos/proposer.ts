@@ -1,8 +1,26 @@
 /** The proposer of single-decree Paxos: it tries to get its value chosen, and settles for another one that may have been. */
 import { type Machine, type Now, note, type Sid, unreachable } from '../kernel/index.ts'
 import { formatBallot } from './ballot.ts'
-import { begin, type Campaign, type CampaignOptions, createCampaign, isWonBy, onReject, prepare, reportsFor, toAcceptors } from './campaign.ts'
-import type { PaxosEffect, PaxosMessage, PaxosRecord, Proposal, ProposerEvent, Slot, Value } from './events.ts'
+import {
+  begin,
+  type Campaign,
+  type CampaignOptions,
+  createCampaign,
+  isWonBy,
+  onReject,
+  prepare,
+  reportsFor,
+  toAcceptors,
+} from './campaign.ts'
+import type {
+  PaxosEffect,
+  PaxosMessage,
+  PaxosRecord,
+  Proposal,
+  ProposerEvent,
+  Slot,
+  Value,
+} from './events.ts'
 import { highestAccepted } from './highest-accepted.ts'
 
 /** The number of the only decree. */
@@ -17,10 +35,15 @@ export interface ProposerState extends Campaign {
 }
 
 /** The machine of {@link stepProposer}. */
-export const proposerMachine: Machine<ProposerState, ProposerEvent, PaxosEffect> = { step: stepProposer }
+export const proposerMachine: Machine<ProposerState, ProposerEvent, PaxosEffect> = {
+  step: stepProposer,
+}
 
 /** A proposer that does not try yet. `log`: the ballots of its earlier lives. */
-export function createProposer(options: CampaignOptions, log: readonly PaxosRecord[] = []): ProposerState {
+export function createProposer(
+  options: CampaignOptions,
+  log: readonly PaxosRecord[] = [],
+): ProposerState {
   return { ...createCampaign(options, log), wish: null, decree: null }
 }
 
@@ -30,7 +53,11 @@ export function valueToPropose(reports: Iterable<Proposal | null>, wish: Value):
 }
 
 /** Takes one event; changes `state`; returns what is to be done. Source: Lamport, *Paxos Made Simple* (PMS), sections 2.2 to 2.4. */
-export function stepProposer(state: ProposerState, event: ProposerEvent, _now: Now): readonly PaxosEffect[] {
+export function stepProposer(
+  state: ProposerState,
+  event: ProposerEvent,
+  _now: Now,
+): readonly PaxosEffect[] {
   switch (event.kind) {
     case 'propose':
       return onPropose(state, event.value)
@@ -69,7 +96,12 @@ function proposeValue(state: ProposerState): PaxosEffect[] {
   if (ballot === null || wish === null) return []
   const reports = reportsFor(state, THE_DECREE)
   const value = valueToPropose(reports, wish)
-  const why = reports.some((report) => report !== null) ? 'the value accepted under the highest ballot' : 'its own choice: nothing was accepted'
+  const why = reports.some((report) => report !== null)
+    ? 'the value accepted under the highest ballot'
+    : 'its own choice: nothing was accepted'
   const text = `Server ${options.myid} has promises from servers ${[...promises.keys()].join(', ')} for ballot ${formatBallot(ballot)} and proposes ${value}, ${why}.`
-  return [note('value-proposed', text, 'PMS 2.2, phase 2a'), ...toAcceptors(state, { kind: 'accept', ballot, slot: THE_DECREE, value })]
+  return [
+    note('value-proposed', text, 'PMS 2.2, phase 2a'),
+    ...toAcceptors(state, { kind: 'accept', ballot, slot: THE_DECREE, value }),
+  ]
 }

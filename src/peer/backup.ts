@@ -51,7 +51,10 @@ export class Backup {
     const piece = this.copying.next()
     if (piece !== null) {
       const reading = this.reader.push(piece)
-      assert(reading.kind !== 'failed', () => `a copy of the database cannot be read: ${JSON.stringify(reading)}`)
+      assert(
+        reading.kind !== 'failed',
+        () => `a copy of the database cannot be read: ${JSON.stringify(reading)}`,
+      )
       return new Uint8Array(0)
     }
     for (const bytes of this.meanwhile.splice(0)) this.copy.apply(decodeTransaction(bytes), false)

@@ -120,7 +120,12 @@ export type PeerEffect =
    * A four-letter word has come in: answer it from `describe()` (see `operations/`), then close the connection and say `closed`.
    * `argument` is what has arrived behind the word.
    */
-  | { readonly kind: 'adminCommand'; readonly connection: ConnectionId; readonly word: string; readonly argument: Uint8Array }
+  | {
+      readonly kind: 'adminCommand'
+      readonly connection: ConnectionId
+      readonly word: string
+      readonly argument: Uint8Array
+    }
   /** The server has ended. Code 0 is a clean stop; the others are those of Java's `ExitCode`. */
   | { readonly kind: 'exit'; readonly code: number; readonly message: string }
   | { readonly kind: 'log'; readonly level: 'info' | 'warn' | 'error'; readonly message: string }

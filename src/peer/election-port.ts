@@ -14,7 +14,12 @@ import {
 } from '../election/index.ts'
 import { JuteError } from '../jute/index.ts'
 import { assert, type Epoch, type Now, type Sid, type Zxid } from '../kernel/index.ts'
-import { type EnsembleConfiguration, formatPlace, type QuorumServer, roleIn } from '../quorum/index.ts'
+import {
+  type EnsembleConfiguration,
+  formatPlace,
+  type QuorumServer,
+  roleIn,
+} from '../quorum/index.ts'
 import {
   decodeNotification,
   encodeInitialMessage,
@@ -62,7 +67,12 @@ export class ElectionPort {
   private readonly outOfReach = new UnreachableWarnings()
   private readonly noLeader = new NoLeader()
 
-  constructor(service: ElectionService, settings: PeerSettings, configuration: EnsembleConfiguration, out: PeerEffect[]) {
+  constructor(
+    service: ElectionService,
+    settings: PeerSettings,
+    configuration: EnsembleConfiguration,
+    out: PeerEffect[],
+  ) {
     const { myid, tickTime, syncLimit, timings = DEFAULT_TIMINGS } = settings
     this.timings = timings
     const me = configuration.servers.get(myid) ?? settings.reconfiguration?.own
@@ -77,7 +87,11 @@ export class ElectionPort {
       next: settings.reconfiguration?.next ?? null,
       reconfigEnabled: settings.reconfiguration !== undefined,
     })
-    this.cnx = createConnections({ myid, addresses: placesOf(me), handshakeTimeout: timings.quorumCnxnTimeout ?? tickTime * syncLimit })
+    this.cnx = createConnections({
+      myid,
+      addresses: placesOf(me),
+      handshakeTimeout: timings.quorumCnxnTimeout ?? tickTime * syncLimit,
+    })
   }
 
   /** Begins an election. */
@@ -92,7 +106,11 @@ export class ElectionPort {
   }
 
   /** The ensemble has another configuration, or another one is proposed. */
-  configured(configuration: EnsembleConfiguration, next: EnsembleConfiguration | null, now: Now): void {
+  configured(
+    configuration: EnsembleConfiguration,
+    next: EnsembleConfiguration | null,
+    now: Now,
+  ): void {
     this.elect({ kind: 'configured', configuration, next }, now)
     const me = configuration.servers.get(this.cnx.myid)
     if (me !== undefined) this.cnx.addresses = placesOf(me)
@@ -108,7 +126,11 @@ export class ElectionPort {
     if (this.election.role === 'LOOKING') {
       this.log(
         'warn',
-        this.noLeader.tell(this.otherVoters(), (sid) => this.outOfReach.isReachable(sid), now.elapsed),
+        this.noLeader.tell(
+          this.otherVoters(),
+          (sid) => this.outOfReach.isReachable(sid),
+          now.elapsed,
+        ),
       )
       this.leaveSilentConnections(now)
     }
@@ -136,7 +158,8 @@ export class ElectionPort {
     if (sid !== undefined) {
       this.log('warn', this.outOfReach.failed(sid, reason, now.elapsed))
       this.connect({ kind: 'connectFailed', sid, reason }, now)
-    } else if (this.connections.delete(connection)) this.connect({ kind: 'closed', connection }, now)
+    } else if (this.connections.delete(connection))
+      this.connect({ kind: 'closed', connection }, now)
   }
 
   data(connection: ConnectionId, bytes: Uint8Array, now: Now): void {
@@ -177,7 +200,10 @@ export class ElectionPort {
   private onElectionEffect(effect: ElectionEffect, now: Now): void {
     switch (effect.kind) {
       case 'sendNotification':
-        return this.connect({ kind: 'toSend', sid: effect.to, notification: effect.notification }, now)
+        return this.connect(
+          { kind: 'toSend', sid: effect.to, notification: effect.notification },
+          now,
+        )
       case 'connectAll':
         return this.connect(effect, now)
       case 'elected':
@@ -198,10 +224,18 @@ export class ElectionPort {
       case 'connect':
         return this.open(effect.sid, effect.addresses, now)
       case 'introduce':
-        this.out.push({ kind: 'send', connection: effect.connection, bytes: encodeInitialMessage(effect.message) })
+        this.out.push({
+          kind: 'send',
+          connection: effect.connection,
+          bytes: encodeInitialMessage(effect.message),
+        })
         return
       case 'send':
-        this.out.push({ kind: 'send', connection: effect.connection, bytes: framed(encodeNotification(effect.notification)) })
+        this.out.push({
+          kind: 'send',
+          connection: effect.connection,
+          bytes: framed(encodeNotification(effect.notification)),
+        })
         return
       case 'close':
         this.connections.delete(effect.connection)
@@ -210,7 +244,10 @@ export class ElectionPort {
       case 'deliver':
         this.noLeader.hear(effect.from)
         this.log('info', this.outOfReach.reached(effect.from, now.elapsed))
-        return this.elect({ kind: 'notification', from: effect.from, notification: effect.notification }, now)
+        return this.elect(
+          { kind: 'notification', from: effect.from, notification: effect.notification },
+          now,
+        )
       default:
         this.out.push(effect)
     }
@@ -221,7 +258,10 @@ export class ElectionPort {
     const told = addresses.flatMap((address) => parseAddress(address) ?? [])
     const places = told.length > 0 ? told : this.configuredPlaces(sid)
     if (places.length === 0) {
-      this.connect({ kind: 'connectFailed', sid, reason: `server ${sid} is not in the configuration` }, now)
+      this.connect(
+        { kind: 'connectFailed', sid, reason: `server ${sid} is not in the configuration` },
+        now,
+      )
       return
     }
     this.opening.set(this.service.openElectionConnection(places, this.timings.cnxTimeout), sid)
@@ -242,7 +282,9 @@ export class ElectionPort {
   }
 
   private otherVoters(): readonly Sid[] {
-    return [...this.election.configuration.verifier.votingMembers].filter((sid) => sid !== this.cnx.myid)
+    return [...this.election.configuration.verifier.votingMembers].filter(
+      (sid) => sid !== this.cnx.myid,
+    )
   }
 
   private log(level: 'info' | 'warn', message: string | null): void {
@@ -270,5 +312,7 @@ function parseAddress(text: string): Address | undefined {
   const colon = text.lastIndexOf(':')
   const port = Number(text.slice(colon + 1))
   const host = text.slice(0, colon).replace(/^\[|\]$/g, '')
-  return Number.isInteger(port) && port > 0 && port < 65536 && host !== '' ? { host, port } : undefined
+  return Number.isInteger(port) && port > 0 && port < 65536 && host !== ''
+    ? { host, port }
+    : undefined
 }

@@ -11,7 +11,8 @@ export class FrameDecoder extends ReceiveBuffer {
   frame(maxLength: number): Uint8Array | null {
     const length = this.peekInt()
     if (length === undefined) return null
-    if (length < 0 || length > maxLength) throw new JuteError(`frame of ${length} bytes, at most ${maxLength} are allowed`)
+    if (length < 0 || length > maxLength)
+      throw new JuteError(`frame of ${length} bytes, at most ${maxLength} are allowed`)
     if (this.length < 4 + length) return null
     this.skip(4)
     return this.take(length)

@@ -1,6 +1,21 @@
 import type { Vote } from '../election/index.ts'
-import { assert, epochOf, formatId, fromUtf8, type Millis, NO_SID, type Now, type Prng, utf8 } from '../kernel/index.ts'
-import { ConfigurationError, type EnsembleConfiguration, formatConfiguration, parseConfiguration } from '../quorum/index.ts'
+import {
+  assert,
+  epochOf,
+  formatId,
+  fromUtf8,
+  type Millis,
+  NO_SID,
+  type Now,
+  type Prng,
+  utf8,
+} from '../kernel/index.ts'
+import {
+  ConfigurationError,
+  type EnsembleConfiguration,
+  formatConfiguration,
+  parseConfiguration,
+} from '../quorum/index.ts'
 import type { Recovered } from '../storage/index.ts'
 import { CONFIG_NODE } from '../tree/index.ts'
 import type { ServerState } from '../wire/index.ts'
@@ -52,7 +67,10 @@ export class Lifecycle {
   /** Since when this server serves no longer; null before it has ever served, and while it does. */
   private unavailableSince: Millis | null = null
   /** What has to be applied, or read again, once the log is durable. */
-  private afterDraining: { readonly logged: readonly EncodedTxn[]; readonly reload: boolean } = { logged: [], reload: false }
+  private afterDraining: { readonly logged: readonly EncodedTxn[]; readonly reload: boolean } = {
+    logged: [],
+    reload: false,
+  }
   private restoration: Restoration | null = null
   private readonly server: LifecycleHost
   private readonly ports: Ports
@@ -60,7 +78,12 @@ export class Lifecycle {
   private readonly random: Prng
 
   /** @param electionPort null for a server that stands alone */
-  constructor(server: LifecycleHost, ports: Ports, electionPort: ElectionPort | null, random: Prng) {
+  constructor(
+    server: LifecycleHost,
+    ports: Ports,
+    electionPort: ElectionPort | null,
+    random: Prng,
+  ) {
     this.server = server
     this.ports = ports
     this.electionPort = electionPort
@@ -85,8 +108,12 @@ export class Lifecycle {
     server.store.acceptedEpoch = epochs.accepted
     server.store.currentEpoch = epochs.current
     if (this.hasLostData) {
-      const how = 'If the whole ensemble is new, put an empty file called "initialize" into its dataDir and start it again'
-      this.log('warn', `The data folder is empty and db.autocreate=false: this server does not vote before a leader has sent it the data. ${how}`)
+      const how =
+        'If the whole ensemble is new, put an empty file called "initialize" into its dataDir and start it again'
+      this.log(
+        'warn',
+        `The data folder is empty and db.autocreate=false: this server does not vote before a leader has sent it the data. ${how}`,
+      )
     }
     // A server of an ensemble promises an epoch before it logs anything: without a promise, an operator has put the files there.
     if (result.acceptedEpoch === null && this.recorded !== null) {
@@ -122,18 +149,28 @@ export class Lifecycle {
   look(now: Now): void {
     if (this.phase === 'stopping') return
     const { settings, store, database, metrics } = this.server
-    assert(this.electionPort !== null && store.settled, 'an election needs fellows and a durable log')
+    assert(
+      this.electionPort !== null && store.settled,
+      'an election needs fellows and a durable log',
+    )
     this.phase = 'LOOKING'
     this.takeUpChange(now)
     this.lookingSince = now.elapsed
     const appointment = this.ports.membership?.takeAppointment() ?? null
-    if (appointment !== null) return this.electionPort.appointed(appointment.leader, appointment.zxid, now)
+    if (appointment !== null)
+      return this.electionPort.appointed(appointment.leader, appointment.zxid, now)
     if (this.servingSince > 0) this.unavailableSince ??= now.elapsed
     metrics.looking.add()
     this.log('info', 'LOOKING')
     this.setReadOnlyTimer()
     if (this.isObserver) this.electionPort.look(NO_SID, NO_SID as bigint, NO_SID as bigint, now)
-    else this.electionPort.look(this.ports.membership?.isCandidate ? settings.myid : NO_SID, database.lastProcessedZxid, store.currentEpoch, now)
+    else
+      this.electionPort.look(
+        this.ports.membership?.isCandidate ? settings.myid : NO_SID,
+        database.lastProcessedZxid,
+        store.currentEpoch,
+        now,
+      )
   }
 
   /** Somebody knows a later configuration than this server, which looks for a leader: it begins anew, and now asks the right servers. */
@@ -154,7 +191,9 @@ export class Lifecycle {
     this.log('info', state === 'LEADING' ? 'LEADING' : `${state} server ${vote.leader}`)
     server.observe({ kind: 'elected', leader: vote.leader })
     const role =
-      state === 'LEADING' ? new Leading(server, server.clients, ports, now) : new Following(server, server.clients, ports, vote.leader, state)
+      state === 'LEADING'
+        ? new Leading(server, server.clients, ports, now)
+        : new Following(server, server.clients, ports, vote.leader, state)
     server.role = role
     role.begin(now)
   }
@@ -162,7 +201,8 @@ export class Lifecycle {
   /** Source: `QuorumPeer.run`, case LOOKING. */
   private setReadOnlyTimer(): void {
     const { readOnlyModeEnabled, tickTime } = this.server.settings
-    if (readOnlyModeEnabled) this.server.out.push({ kind: 'setTimer', timer: 'readOnly', delay: Math.max(2000, tickTime) })
+    if (readOnlyModeEnabled)
+      this.server.out.push({ kind: 'setTimer', timer: 'readOnly', delay: Math.max(2000, tickTime) })
   }
 
   private endReadOnly(): void {
@@ -184,13 +224,15 @@ export class Lifecycle {
     const { role, store, database, metrics } = this.server
     assert(role !== null, 'only a role serves')
     this.servingSince = now.elapsed
-    if (this.unavailableSince !== null) metrics.unavailableTime.add(now.elapsed - this.unavailableSince)
+    if (this.unavailableSince !== null)
+      metrics.unavailableTime.add(now.elapsed - this.unavailableSince)
     this.unavailableSince = null
     this.writeConfigNode()
     const { mode } = role
     const { currentEpoch } = store
     const zxid = database.lastProcessedZxid
-    if (mode !== 'read-only') this.server.observe({ kind: 'serving', role: mode, epoch: currentEpoch, zxid })
+    if (mode !== 'read-only')
+      this.server.observe({ kind: 'serving', role: mode, epoch: currentEpoch, zxid })
     this.log('info', `Serving as ${mode}, epoch ${currentEpoch}, zxid ${formatId(zxid)}`)
   }
 
@@ -241,19 +283,33 @@ export class Lifecycle {
 
   /** By chance, so that many observers do not come back together. Source: `Observer.waitForReconnectDelay`, `QuorumPeer.run`. */
   private observerDelay(): Millis {
-    const { observerElectionDelay, observerReconnectDelay } = this.server.settings.timings ?? DEFAULT_TIMINGS
-    return [observerElectionDelay, observerReconnectDelay].reduce((sum, longest) => sum + (longest > 0 ? this.random.below(longest) : 0), 0)
+    const { observerElectionDelay, observerReconnectDelay } =
+      this.server.settings.timings ?? DEFAULT_TIMINGS
+    return [observerElectionDelay, observerReconnectDelay].reduce(
+      (sum, longest) => sum + (longest > 0 ? this.random.below(longest) : 0),
+      0,
+    )
   }
 
   /** An operator brings a backup: the role ends, and a new one begins with it. A server that is getting the data of a leader finishes that first. */
   restore(history: RestoredHistory): void {
     const { role, store, database, settings } = this.server
-    if (this.phase !== 'role' || !role?.serving) return this.log('warn', 'No backup is restored: the server is between two roles')
+    if (this.phase !== 'role' || !role?.serving)
+      return this.log('warn', 'No backup is restored: the server is between two roles')
     this.endRole('a backup is restored')
     this.phase = 'restoring'
     const adapt = () => settings.ensemble !== null && this.setConfigNode()
-    this.restoration = new Restoration(store, database.lastProcessedZxid, history, settings.ensemble !== null, adapt)
-    this.log('warn', `A backup takes the place of the database, as zxid ${formatId(this.restoration.zxid)}; the former files are kept`)
+    this.restoration = new Restoration(
+      store,
+      database.lastProcessedZxid,
+      history,
+      settings.ensemble !== null,
+      adapt,
+    )
+    this.log(
+      'warn',
+      `A backup takes the place of the database, as zxid ${formatId(this.restoration.zxid)}; the former files are kept`,
+    )
   }
 
   /** The database that was sent, or restored, is on the disk. */
@@ -322,7 +378,8 @@ export class Lifecycle {
     const { next } = ports
     if (recorded === null || recorded.version <= (next ?? ports.configuration).version) return
     // A leader proposes a change only when the one before it is in force.
-    if (next !== null && epochOf(next.version) === epochOf(recorded.version)) ports.activate(next, null, now)
+    if (next !== null && epochOf(next.version) === epochOf(recorded.version))
+      ports.activate(next, null, now)
     ports.propose(recorded, now)
   }
 
@@ -336,7 +393,11 @@ export class Lifecycle {
   /** Whatever the node says: with the database of another ensemble, a server must not look for the members of that ensemble. */
   private setConfigNode(): void {
     const { configuration } = this.ports
-    this.server.database.tree.setConfigData(utf8(formatConfiguration(configuration)), configuration.version, 0n)
+    this.server.database.tree.setConfigData(
+      utf8(formatConfiguration(configuration)),
+      configuration.version,
+      0n,
+    )
   }
 
   private log(level: 'info' | 'warn', message: string): void {

@@ -1,5 +1,12 @@
 import { assert, type Now, type Sid, type Zxid } from '../kernel/index.ts'
-import { type EnsembleConfiguration, formatConfiguration, type LearnerType, type QuorumServer, roleIn, sameMembers } from '../quorum/index.ts'
+import {
+  type EnsembleConfiguration,
+  formatConfiguration,
+  type LearnerType,
+  type QuorumServer,
+  roleIn,
+  sameMembers,
+} from '../quorum/index.ts'
 import type { PeerEffect } from './boundary.ts'
 import type { ElectionPort } from './election-port.ts'
 import type { PeerSettings } from './settings.ts'
@@ -28,7 +35,11 @@ export class Membership {
   private writes = 0
   private readonly waiting: ((now: Now) => void)[] = []
 
-  constructor({ myid, ensemble, reconfiguration }: PeerSettings, electionPort: ElectionPort, out: PeerEffect[]) {
+  constructor(
+    { myid, ensemble, reconfiguration }: PeerSettings,
+    electionPort: ElectionPort,
+    out: PeerEffect[],
+  ) {
     const own = ensemble?.servers.get(myid) ?? reconfiguration?.own
     assert(own !== undefined, `server ${myid} is not in the configuration`)
     this.own = own
@@ -60,13 +71,20 @@ export class Membership {
 
   /** The line of a server, in force or proposed. */
   lineOf(sid: Sid): QuorumServer | undefined {
-    return sid === this.myid ? this.own : (this.configuration.servers.get(sid) ?? this.next?.servers.get(sid))
+    return sid === this.myid
+      ? this.own
+      : (this.configuration.servers.get(sid) ?? this.next?.servers.get(sid))
   }
 
   /** A configuration is proposed to follow the present one. Source: `QuorumPeer.setLastSeenQuorumVerifier`. */
   propose(configuration: EnsembleConfiguration, now: Now): void {
-    if (!this.isChangeable || configuration.version === (this.next ?? this.configuration).version) return
-    this.set(this.configuration, configuration.version > this.configuration.version ? configuration : null, now)
+    if (!this.isChangeable || configuration.version === (this.next ?? this.configuration).version)
+      return
+    this.set(
+      this.configuration,
+      configuration.version > this.configuration.version ? configuration : null,
+      now,
+    )
   }
 
   /**
@@ -74,13 +92,25 @@ export class Membership {
    * appointment it then goes on without an election. Source: `QuorumPeer.processReconfig`.
    * @param leader whom it follows, or itself; null while it looks for one
    */
-  activate(configuration: EnsembleConfiguration, leader: Sid | null, appointment: DesignatedLeader | null, now: Now): boolean {
+  activate(
+    configuration: EnsembleConfiguration,
+    leader: Sid | null,
+    appointment: DesignatedLeader | null,
+    now: Now,
+  ): boolean {
     const { configuration: former, next, type } = this
     if (!this.isChangeable || configuration.version <= former.version) return false
-    this.set(configuration, next !== null && next.version > configuration.version ? next : null, now)
+    this.set(
+      configuration,
+      next !== null && next.version > configuration.version ? next : null,
+      now,
+    )
     this.own = configuration.servers.get(this.myid) ?? this.own
     if (sameMembers(configuration, former)) return false
-    const stays = appointment === null ? leader === null || configuration.verifier.votingMembers.has(leader) : appointment.leader === leader
+    const stays =
+      appointment === null
+        ? leader === null || configuration.verifier.votingMembers.has(leader)
+        : appointment.leader === leader
     if (stays && type === this.type) return false
     this.appointment = appointment
     return true
@@ -119,9 +149,17 @@ export class Membership {
     }
   }
 
-  private set(configuration: EnsembleConfiguration, next: EnsembleConfiguration | null, now: Now): void {
+  private set(
+    configuration: EnsembleConfiguration,
+    next: EnsembleConfiguration | null,
+    now: Now,
+  ): void {
     this.electionPort.configured(configuration, next, now)
     this.writes++
-    this.out.push({ kind: 'configure', configuration: formatConfiguration(configuration), next: next && formatConfiguration(next) })
+    this.out.push({
+      kind: 'configure',
+      configuration: formatConfiguration(configuration),
+      next: next && formatConfiguration(next),
+    })
   }
 }

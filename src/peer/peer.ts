@@ -1,6 +1,18 @@
 import type { Vote } from '../election/index.ts'
 import { longestTransaction } from '../jute/index.ts'
-import { type Epoch, hexOf, type Millis, type Now, Prng, type SessionId, sha256, takeAll, unreachable, utf8, type Zxid } from '../kernel/index.ts'
+import {
+  type Epoch,
+  hexOf,
+  type Millis,
+  type Now,
+  Prng,
+  type SessionId,
+  sha256,
+  takeAll,
+  unreachable,
+  utf8,
+  type Zxid,
+} from '../kernel/index.ts'
 import { newRequest, permitsEagerly, type Request, type RequestRules } from '../pipeline/index.ts'
 import type { EnsembleConfiguration } from '../quorum/index.ts'
 import { initialSessionId } from '../sessions/index.ts'
@@ -74,9 +86,20 @@ export class Peer implements LifecycleHost, ClientService, ElectionService, Stor
     this.committedLog = new CommittedLog(settings.commitLogCount)
     this.store = new Store(settings, this.database, this, random, this.metrics, this.out)
     this.clients = new ClientPort(this, settings, this.out)
-    this.electionPort = settings.ensemble === null ? null : new ElectionPort(this, settings, settings.ensemble, this.out)
-    this.membership = this.electionPort === null ? null : new Membership(settings, this.electionPort, this.out)
-    this.ports = new Ports(this, settings, this.clients, this.electionPort, this.membership, this.out)
+    this.electionPort =
+      settings.ensemble === null
+        ? null
+        : new ElectionPort(this, settings, settings.ensemble, this.out)
+    this.membership =
+      this.electionPort === null ? null : new Membership(settings, this.electionPort, this.out)
+    this.ports = new Ports(
+      this,
+      settings,
+      this.clients,
+      this.electionPort,
+      this.membership,
+      this.out,
+    )
     this.life = new Lifecycle(this, this.ports, this.electionPort, random)
   }
 
@@ -149,7 +172,18 @@ export class Peer implements LifecycleHost, ClientService, ElectionService, Stor
         this.traceMask = action.mask
         return
       case 'terminateSession':
-        return this.submit(newRequest(action.sessionId, 0, OpCode.closeSession, new Uint8Array(0), [], 0, now.elapsed), now)
+        return this.submit(
+          newRequest(
+            action.sessionId,
+            0,
+            OpCode.closeSession,
+            new Uint8Array(0),
+            [],
+            0,
+            now.elapsed,
+          ),
+          now,
+        )
       case 'shedConnections':
         return this.clients.shed(action.count)
       case 'restore':
@@ -171,7 +205,11 @@ export class Peer implements LifecycleHost, ClientService, ElectionService, Stor
 
   /** Begins a backup of the database; see {@link Backup}. */
   backUp(): Backup {
-    const backup: Backup = new Backup(this.database, longestTransaction(this.settings.juteMaxBuffer), () => this.backups.delete(backup))
+    const backup: Backup = new Backup(
+      this.database,
+      longestTransaction(this.settings.juteMaxBuffer),
+      () => this.backups.delete(backup),
+    )
     this.backups.add(backup)
     return backup
   }
@@ -184,12 +222,22 @@ export class Peer implements LifecycleHost, ClientService, ElectionService, Stor
     const isForClients = port === 'client' || port === 'secureClient'
     if (isForClients && this.opened.has(port)) {
       // The members have changed, and with them the port. The other servers still need this one. Source: `NIOServerCnxnFactory.reconfigure`.
-      const remedy = 'clients have to use other servers until this one has an address for them that it can use'
-      this.out.push({ kind: 'log', level: 'error', message: `The ${port} port cannot move: ${message}; ${remedy}` })
+      const remedy =
+        'clients have to use other servers until this one has an address for them that it can use'
+      this.out.push({
+        kind: 'log',
+        level: 'error',
+        message: `The ${port} port cannot move: ${message}; ${remedy}`,
+      })
       return
     }
-    const hint = isForClients ? '' : `. It is the port of server.${this.settings.myid}: check whether that is the right myid for this machine`
-    this.life.exit(isForClients ? 1 : 14, `Cannot listen on the ${port} port ${this.ports.numberOf(port)}: ${message}${hint}`)
+    const hint = isForClients
+      ? ''
+      : `. It is the port of server.${this.settings.myid}: check whether that is the right myid for this machine`
+    this.life.exit(
+      isForClients ? 1 : 14,
+      `Cannot listen on the ${port} port ${this.ports.numberOf(port)}: ${message}${hint}`,
+    )
   }
 
   private onTimeout(timer: PeerTimer, now: Now): void {
@@ -197,7 +245,8 @@ export class Peer implements LifecycleHost, ClientService, ElectionService, Stor
       case 'tick':
         this.life.setTick()
         this.room.tick(this.database.tree.nodeCount, this.out)
-        if (this.role?.mode === 'leader' || this.role?.mode === 'standalone') this.quotaWarnings.tick(this.database.tree, this.out)
+        if (this.role?.mode === 'leader' || this.role?.mode === 'standalone')
+          this.quotaWarnings.tick(this.database.tree, this.out)
         this.clients.tick(now)
         return this.role?.tick(now)
       case 'halfTick':
@@ -252,7 +301,11 @@ export class Peer implements LifecycleHost, ClientService, ElectionService, Stor
     if (!this.role?.snapshotTaken(now)) this.life.installed()
   }
 
-  logRead(connection: ConnectionId, txns: readonly EncodedTxn[], now: Now): 'now' | 'later' | 'never' {
+  logRead(
+    connection: ConnectionId,
+    txns: readonly EncodedTxn[],
+    now: Now,
+  ): 'now' | 'later' | 'never' {
     return this.role?.logRead(connection, txns, now) ?? 'never'
   }
 
@@ -286,7 +339,9 @@ export class Peer implements LifecycleHost, ClientService, ElectionService, Stor
   // What the client port asks.
 
   get serving(): boolean {
-    return this.role?.serving === true && (this.settings.leaderServes || this.role.mode !== 'leader')
+    return (
+      this.role?.serving === true && (this.settings.leaderServes || this.role.mode !== 'leader')
+    )
   }
 
   permits(request: Request): boolean {
@@ -335,7 +390,9 @@ export class Peer implements LifecycleHost, ClientService, ElectionService, Stor
     for (const backup of this.backups) backup.applied(bytes)
     if (isWhole) this.digestLog.record(zxid, this.database.tree.digest)
     const { auditUser } = this.settings
-    if (auditUser !== null) for (const line of endedEphemerals(auditUser, bytes)) this.out.push({ kind: 'log', level: 'info', message: line })
+    if (auditUser !== null)
+      for (const line of endedEphemerals(auditUser, bytes))
+        this.out.push({ kind: 'log', level: 'info', message: line })
     this.observe({ kind: 'applied', zxid, bytes })
   }
 

@@ -47,10 +47,12 @@ export class Ports implements QuorumPorts {
   open(): boolean {
     if (this.isOpen) return false
     this.isOpen = true
-    const { clientPort, clientPortAddress, secureClientPort, secureClientPortAddress } = this.settings
+    const { clientPort, clientPortAddress, secureClientPort, secureClientPortAddress } =
+      this.settings
     this.listenForServers('election')
     if (clientPort !== null) this.listen('client', clientPortAddress, clientPort)
-    if (secureClientPort !== null) this.listen('secureClient', secureClientPortAddress, secureClientPort)
+    if (secureClientPort !== null)
+      this.listen('secureClient', secureClientPortAddress, secureClientPort)
     return true
   }
 
@@ -69,23 +71,37 @@ export class Ports implements QuorumPorts {
   }
 
   /** The ports of this server may be others from now on. */
-  activate(configuration: EnsembleConfiguration, appointment: DesignatedLeader | null, now: Now): boolean {
+  activate(
+    configuration: EnsembleConfiguration,
+    appointment: DesignatedLeader | null,
+    now: Now,
+  ): boolean {
     const { membership, player } = this
     if (membership === null) return false
     const { own } = membership
-    const hasToLeave = membership.activate(configuration, player.role?.leader ?? null, appointment, now)
+    const hasToLeave = membership.activate(
+      configuration,
+      player.role?.leader ?? null,
+      appointment,
+      now,
+    )
     this.move(own, membership.own)
     return hasToLeave
   }
 
   private move(from: QuorumServer, to: QuorumServer): void {
-    const electionPlaces = ({ addresses }: QuorumServer) => addresses.map(({ host, electionPort }) => `${host} ${electionPort}`).join()
+    const electionPlaces = ({ addresses }: QuorumServer) =>
+      addresses.map(({ host, electionPort }) => `${host} ${electionPort}`).join()
     if (electionPlaces(from) !== electionPlaces(to)) {
       this.out.push({ kind: 'unlisten', port: 'election' })
       this.listenForServers('election')
     }
     const [former, { clientAddress }] = [from.clientAddress ?? this.clientPlace(), to]
-    if (clientAddress === null || (clientAddress.host === former?.host && clientAddress.port === former.port)) return
+    if (
+      clientAddress === null ||
+      (clientAddress.host === former?.host && clientAddress.port === former.port)
+    )
+      return
     this.out.push({ kind: 'unlisten', port: 'client' })
     this.listen('client', clientAddress.host, clientAddress.port)
   }
@@ -136,7 +152,14 @@ export class Ports implements QuorumPorts {
       return
     }
     this.ports.set(connection, port)
-    if (port === 'client') this.clients.accepted(connection, event.remoteAddress, event.remotePort, event.subject ?? null, now)
+    if (port === 'client')
+      this.clients.accepted(
+        connection,
+        event.remoteAddress,
+        event.remotePort,
+        event.subject ?? null,
+        now,
+      )
     else if (port === 'election') this.elections?.accepted(connection, now)
     else role?.accepted(connection, now)
   }
@@ -144,7 +167,8 @@ export class Ports implements QuorumPorts {
   connected(connection: ConnectionId, now: Now): void {
     const { role } = this.player
     if (this.ports.get(connection) === 'election') this.elections?.connected(connection, now)
-    else if (!role?.connected(connection, now)) this.out.push({ kind: 'close', connection, reason: 'no longer wanted' })
+    else if (!role?.connected(connection, now))
+      this.out.push({ kind: 'close', connection, reason: 'no longer wanted' })
   }
 
   data(connection: ConnectionId, bytes: Uint8Array, now: Now): void {
@@ -196,7 +220,13 @@ export class Ports implements QuorumPorts {
     const [first, ...others] = places
     assert(first !== undefined, 'a call needs an address')
     const connection = --this.lastOpened
-    this.out.push({ kind: 'connect', connection, ...first, ...(others.length > 0 && { others }), timeout })
+    this.out.push({
+      kind: 'connect',
+      connection,
+      ...first,
+      ...(others.length > 0 && { others }),
+      timeout,
+    })
     return connection
   }
 

@@ -28,10 +28,19 @@ export class Restoration {
    * @param hasEpochs whether the server is one of an ensemble
    * @param adapt changes in the database what must not come from the backup, before it is written to the disk
    */
-  constructor(store: Store, last: Zxid, { zxid, stream }: RestoredHistory, hasEpochs: boolean, adapt: () => void) {
+  constructor(
+    store: Store,
+    last: Zxid,
+    { zxid, stream }: RestoredHistory,
+    hasEpochs: boolean,
+    adapt: () => void,
+  ) {
     const epochs = [store.acceptedEpoch, epochOf(last), epochOf(zxid)]
     this.epoch = epochs.reduce((highest, epoch) => (epoch > highest ? epoch : highest)) + 1n
-    this.zxid = makeZxid(this.epoch, BigInt(stream.reduce((sum, piece) => adler32(piece, sum), 1) % COUNTERS))
+    this.zxid = makeZxid(
+      this.epoch,
+      BigInt(stream.reduce((sum, piece) => adler32(piece, sum), 1) % COUNTERS),
+    )
     this.store = store
     this.stream = stream
     this.hasEpochs = hasEpochs

@@ -27,6 +27,12 @@ export type PeerTimer =
 const SHORTEST = 10
 
 /** How often a server looks after its clients and its role: twice in a tick, or as often as containers are to be looked at. */
-export function lookInterval({ tickTime, containerCheckInterval }: { readonly tickTime: Millis; readonly containerCheckInterval: Millis }): Millis {
+export function lookInterval({
+  tickTime,
+  containerCheckInterval,
+}: {
+  readonly tickTime: Millis
+  readonly containerCheckInterval: Millis
+}): Millis {
   return Math.min(tickTime / 2, Math.max(SHORTEST, containerCheckInterval))
 }

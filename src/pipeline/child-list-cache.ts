@@ -44,12 +44,14 @@ export class ChildListCache {
     if (known?.pzxid === pzxid && known.count === children.size) return known.bytes
     if (known !== undefined) this.forget(node, known)
     const bytes = encode(GetChildrenResponse, { children: [...children] })
-    if (this.maxLists > 0 && bytes.length <= MAX_BYTES) this.keep(node, { pzxid, count: children.size, bytes })
+    if (this.maxLists > 0 && bytes.length <= MAX_BYTES)
+      this.keep(node, { pzxid, count: children.size, bytes })
     return bytes
   }
 
   private keep(node: DataNode, list: ChildList): void {
-    if (this.listCount >= this.maxLists || this.byteCount + list.bytes.length > MAX_BYTES) this.clear()
+    if (this.listCount >= this.maxLists || this.byteCount + list.bytes.length > MAX_BYTES)
+      this.clear()
     this.lists.set(node, list)
     this.listCount++
     this.byteCount += list.bytes.length

@@ -45,7 +45,12 @@ export class CommitProcessor {
     const { clientId, cxid } = transaction.header
     const queue = this.waiting.get(clientId)
     const oldest = queue?.[0]
-    if (queue === undefined || oldest === undefined || oldest.cxid !== cxid || oldest.type === OpCode.sync) {
+    if (
+      queue === undefined ||
+      oldest === undefined ||
+      oldest.cxid !== cxid ||
+      oldest.type === OpCode.sync
+    ) {
       this.next.apply(transaction, zxid, bytes, null)
       return
     }
@@ -66,13 +71,16 @@ export class CommitProcessor {
   /** Answers what no longer has a write before it. */
   private drain(sessionId: SessionId, queue: Request[]): void {
     let done = 0
-    while (done < queue.length && !this.needsCommit(queue[done] as Request)) this.next.answer(queue[done++] as Request)
+    while (done < queue.length && !this.needsCommit(queue[done] as Request))
+      this.next.answer(queue[done++] as Request)
     if (done === queue.length) this.waiting.delete(sessionId)
     else if (done > 0) queue.splice(0, done)
   }
 
   private needsCommit(request: Request): boolean {
     if (request.error !== 0) return false
-    return needsQuorum(request) || (this.syncWaits && request.type === OpCode.sync && !request.synced)
+    return (
+      needsQuorum(request) || (this.syncWaits && request.type === OpCode.sync && !request.synced)
+    )
   }
 }

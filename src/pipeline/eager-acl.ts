@@ -1,6 +1,14 @@
 import { decode, JuteError } from '../jute/index.ts'
 import { parentPath, type ZKDatabase } from '../tree/index.ts'
-import { CreateRequest, CreateTTLRequest, DeleteRequest, OpCode, Perms, SetACLRequest, SetDataRequest } from '../wire/index.ts'
+import {
+  CreateRequest,
+  CreateTTLRequest,
+  DeleteRequest,
+  OpCode,
+  Perms,
+  SetACLRequest,
+  SetDataRequest,
+} from '../wire/index.ts'
 import type { Request } from './request.ts'
 import type { RequestRules } from './rules.ts'
 
@@ -9,11 +17,19 @@ import type { RequestRules } from './rules.ts'
  * more where transactions are made, since this tree may be behind. What cannot be judged here passes: a multi, a node that is not there,
  * a request that cannot be read. Source: `ZooKeeperServer.authWriteRequest`.
  */
-export function permitsEagerly({ type, payload, authInfo }: Request, { tree }: ZKDatabase, { access }: RequestRules): boolean {
+export function permitsEagerly(
+  { type, payload, authInfo }: Request,
+  { tree }: ZKDatabase,
+  { access }: RequestRules,
+): boolean {
   try {
     const wish = wishOf(type, payload)
     const node = wish === null ? undefined : tree.getNode(wish.path)
-    return wish === null || node === undefined || access.permits(tree.getAcl(node), wish.permission, authInfo)
+    return (
+      wish === null ||
+      node === undefined ||
+      access.permits(tree.getAcl(node), wish.permission, authInfo)
+    )
   } catch (error) {
     if (error instanceof JuteError) return true
     throw error
@@ -21,7 +37,10 @@ export function permitsEagerly({ type, payload, authInfo }: Request, { tree }: Z
 }
 
 /** The node whose ACL counts, and the permission that is needed there. */
-function wishOf(type: number, payload: Uint8Array): { readonly path: string; readonly permission: number } | null {
+function wishOf(
+  type: number,
+  payload: Uint8Array,
+): { readonly path: string; readonly permission: number } | null {
   switch (type) {
     case OpCode.create:
     case OpCode.create2:

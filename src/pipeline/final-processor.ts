@@ -66,10 +66,12 @@ export class FinalRequestProcessor implements ReadService {
   apply(transaction: Transaction, zxid: Zxid, bytes: Uint8Array, request: Request | null): void {
     const result = this.database.apply(transaction, request !== null)
     this.changes?.applied(zxid)
-    for (const change of result.changes) for (const event of this.watches.fire(change)) this.tell(change, event, zxid)
+    for (const change of result.changes)
+      for (const event of this.watches.fire(change)) this.tell(change, event, zxid)
     this.out.push({ kind: 'applied', zxid, bytes })
     if (request !== null && request.connection !== 0) this.answerWrite(request, transaction, result)
-    if (transaction.txn.kind === 'closeSession') this.out.push({ kind: 'sessionClosed', sessionId: transaction.header.clientId })
+    if (transaction.txn.kind === 'closeSession')
+      this.out.push({ kind: 'sessionClosed', sessionId: transaction.header.clientId })
   }
 
   /** Answers a read, or a request that failed before it became a transaction. */
@@ -78,7 +80,8 @@ export class FinalRequestProcessor implements ReadService {
     if (request.connection === 0) return
     const answer = readAnswers.get(request.type)
     const isUnknown = answer === undefined && !isWrite(request.type)
-    if (isUnknown || request.error === KeeperErrorCode.UNIMPLEMENTED) return this.unimplemented(request)
+    if (isUnknown || request.error === KeeperErrorCode.UNIMPLEMENTED)
+      return this.unimplemented(request)
     if (request.error !== 0 || answer === undefined) return this.refuse(request, request.error)
     try {
       this.reply(request, answer(this, request))
@@ -90,7 +93,12 @@ export class FinalRequestProcessor implements ReadService {
 
   /** Tells a client that a watch of its has fired. @param zxid of the transaction that has caused it, -1 if it isn't known */
   notify(connection: number, type: EventTypeName, path: string, zxid: Zxid): void {
-    this.out.push({ kind: 'reply', connection, bytes: notificationFrame(type, path, zxid), request: null })
+    this.out.push({
+      kind: 'reply',
+      connection,
+      bytes: notificationFrame(type, path, zxid),
+      request: null,
+    })
   }
 
   /**
@@ -99,7 +107,8 @@ export class FinalRequestProcessor implements ReadService {
    */
   private tell(change: TreeChange, { watcher, type, path }: WatchEvent, zxid: Zxid): void {
     const acl = type === 'NodeChildrenChanged' ? (change.parentAcl ?? []) : change.acl
-    if (this.access.permits(acl, Perms.READ, this.identities.authInfoOf(watcher))) this.notify(watcher, type, path, zxid)
+    if (this.access.permits(acl, Perms.READ, this.identities.authInfoOf(watcher)))
+      this.notify(watcher, type, path, zxid)
   }
 
   /** The begin or the end of a session that only this server knows. */
@@ -121,13 +130,21 @@ export class FinalRequestProcessor implements ReadService {
   private unimplemented(request: Request): void {
     const { connection, cxid, type } = request
     this.reply(request, replyFrame(cxid, -1n, KeeperErrorCode.UNIMPLEMENTED))
-    this.out.push({ kind: 'closeClient', connection, reason: `operation ${type} is not for clients` })
+    this.out.push({
+      kind: 'closeClient',
+      connection,
+      reason: `operation ${type} is not for clients`,
+    })
   }
 
   private refuse(request: Request, code: number): void {
     // A client that has moved learns it by losing this connection: an error code would only be returned by the library.
     if (code === KeeperErrorCode.SESSIONMOVED) {
-      this.out.push({ kind: 'closeClient', connection: request.connection, reason: 'the session has moved to another server' })
+      this.out.push({
+        kind: 'closeClient',
+        connection: request.connection,
+        reason: 'the session has moved to another server',
+      })
       return
     }
     this.reply(request, replyFrame(request.cxid, this.database.lastProcessedZxid, code))
@@ -142,14 +159,24 @@ export class FinalRequestProcessor implements ReadService {
       return
     }
     if (request.type === OpCode.multi) {
-      if (result.results?.some(({ err }) => err === KeeperErrorCode.SESSIONMOVED)) return this.refuse(request, KeeperErrorCode.SESSIONMOVED)
+      if (result.results?.some(({ err }) => err === KeeperErrorCode.SESSIONMOVED))
+        return this.refuse(request, KeeperErrorCode.SESSIONMOVED)
       this.reply(request, replyFrame(cxid, zxid, 0, MultiResponse, result.results ?? []))
       return
     }
     if (result.err !== 0) return this.refuse(request, result.err)
-    if (txn.kind === 'reconfig') return this.reply(request, replyFrame(cxid, zxid, 0, GetDataResponse, { data: txn.data, stat: result.stat as Stat }))
+    if (txn.kind === 'reconfig')
+      return this.reply(
+        request,
+        replyFrame(cxid, zxid, 0, GetDataResponse, { data: txn.data, stat: result.stat as Stat }),
+      )
     this.reply(request, writeReply(request.type, cxid, zxid, result))
-    if (header.type === OpCode.closeSession) this.out.push({ kind: 'closeClient', connection, reason: 'the client has closed its session' })
+    if (header.type === OpCode.closeSession)
+      this.out.push({
+        kind: 'closeClient',
+        connection,
+        reason: 'the client has closed its session',
+      })
   }
 }
 
@@ -160,7 +187,10 @@ function writeReply(type: number, cxid: number, zxid: Zxid, { path, stat }: TxnR
     case OpCode.create2:
     case OpCode.createContainer:
     case OpCode.createTTL:
-      return replyFrame(cxid, zxid, 0, Create2Response, { path: path as string, stat: stat as Stat })
+      return replyFrame(cxid, zxid, 0, Create2Response, {
+        path: path as string,
+        stat: stat as Stat,
+      })
     case OpCode.setData:
       return replyFrame(cxid, zxid, 0, SetDataResponse, { stat: stat as Stat })
     case OpCode.setACL:
@@ -181,10 +211,14 @@ const MultiResponse: Pick<Codec<readonly TxnResult[]>, 'write'> = {
         ErrorResponse.write(writer, { err: result.err })
         continue
       }
-      const type = result.kind === 'createContainer' || result.kind === 'createTTL' ? OpCode.create2 : OpCode[result.kind]
+      const type =
+        result.kind === 'createContainer' || result.kind === 'createTTL'
+          ? OpCode.create2
+          : OpCode[result.kind]
       MultiHeader.write(writer, { type, done: false, err: 0 })
       if (type === OpCode.create) CreateResponse.write(writer, { path: result.path as string })
-      else if (type === OpCode.create2) Create2Response.write(writer, { path: result.path as string, stat: result.stat as Stat })
+      else if (type === OpCode.create2)
+        Create2Response.write(writer, { path: result.path as string, stat: result.stat as Stat })
       else if (type === OpCode.setData) SetDataResponse.write(writer, { stat: result.stat as Stat })
     }
     MultiHeader.write(writer, { type: -1, done: true, err: -1 })

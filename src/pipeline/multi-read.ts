@@ -1,6 +1,15 @@
 import { type Codec, JuteError, JuteReader } from '../jute/index.ts'
 import { copyStat, type DataNode } from '../tree/index.ts'
-import { ErrorResponse, GetChildrenResponse, GetDataResponse, KeeperErrorCode, MultiHeader, OpCode, PathWatchRequest, Perms } from '../wire/index.ts'
+import {
+  ErrorResponse,
+  GetChildrenResponse,
+  GetDataResponse,
+  KeeperErrorCode,
+  MultiHeader,
+  OpCode,
+  PathWatchRequest,
+  Perms,
+} from '../wire/index.ts'
 import type { ReadService } from './read-service.ts'
 import { replyFrame } from './replies.ts'
 import type { Request } from './request.ts'
@@ -28,16 +37,23 @@ export function multiRead(final: ReadService, request: Request): Uint8Array {
   return replyFrame(request.cxid, final.database.lastProcessedZxid, err, resultsCodec, results)
 }
 
-function read(final: ReadService, { authInfo }: Request, { type, path }: { readonly type: number; readonly path: string }): ReadResult {
+function read(
+  final: ReadService,
+  { authInfo }: Request,
+  { type, path }: { readonly type: number; readonly path: string },
+): ReadResult {
   const { tree } = final.database
   const node = tree.getNode(path)
   if (node === undefined) return { type, node: null, err: KeeperErrorCode.NONODE }
-  if (!final.access.permits(tree.getAcl(node), Perms.READ, authInfo)) return { type, node: null, err: KeeperErrorCode.NOAUTH }
+  if (!final.access.permits(tree.getAcl(node), Perms.READ, authInfo))
+    return { type, node: null, err: KeeperErrorCode.NOAUTH }
   return { type, node, err: 0 }
 }
 
 /** The reads asked for; null when it begins with a write. */
-function decodeReads(payload: Uint8Array): { readonly type: number; readonly path: string }[] | null {
+function decodeReads(
+  payload: Uint8Array,
+): { readonly type: number; readonly path: string }[] | null {
   const reader = new JuteReader(payload)
   const operations: { type: number; path: string }[] = []
   for (let header = MultiHeader.read(reader); !header.done; header = MultiHeader.read(reader)) {
@@ -67,10 +83,14 @@ const MAX_ANSWER_BYTES = 4 << 20
 const resultsCodec: Codec<readonly ReadResult[]> = {
   write(writer, results) {
     for (const result of results) {
-      const { type, node, err } = writer.length < MAX_ANSWER_BYTES ? result : { ...result, node: null, err: KeeperErrorCode.MARSHALLINGERROR }
+      const { type, node, err } =
+        writer.length < MAX_ANSWER_BYTES
+          ? result
+          : { ...result, node: null, err: KeeperErrorCode.MARSHALLINGERROR }
       MultiHeader.write(writer, { type: node === null ? OpCode.error : type, done: false, err })
       if (node === null) ErrorResponse.write(writer, { err })
-      else if (type === OpCode.getData) GetDataResponse.write(writer, { data: node.data, stat: copyStat(node) })
+      else if (type === OpCode.getData)
+        GetDataResponse.write(writer, { data: node.data, stat: copyStat(node) })
       else GetChildrenResponse.write(writer, { children: [...(node.children ?? [])] })
     }
     MultiHeader.write(writer, { type: -1, done: true, err: -1 })

@@ -84,11 +84,35 @@ export class OutstandingChanges {
    * Notes that the transaction being prepared changes a znode; what `difference` does not name stays as it is. Field by field,
    * because every write comes through here, and the engine takes five times as long for an object that begins with a spread.
    */
-  change(node: ChangeRecord, zxid: Zxid, difference: Partial<Omit<ChangeRecord, 'zxid' | 'path' | 'ephemeralOwner'>>): void {
-    const { exists = node.exists, acl = node.acl, version = node.version, cversion = node.cversion } = difference
-    const { aversion = node.aversion, childCount = node.childCount, dataLength = node.dataLength } = difference
+  change(
+    node: ChangeRecord,
+    zxid: Zxid,
+    difference: Partial<Omit<ChangeRecord, 'zxid' | 'path' | 'ephemeralOwner'>>,
+  ): void {
+    const {
+      exists = node.exists,
+      acl = node.acl,
+      version = node.version,
+      cversion = node.cversion,
+    } = difference
+    const {
+      aversion = node.aversion,
+      childCount = node.childCount,
+      dataLength = node.dataLength,
+    } = difference
     const { path, ephemeralOwner } = node
-    this.add({ zxid, path, exists, acl, version, cversion, aversion, ephemeralOwner, childCount, dataLength })
+    this.add({
+      zxid,
+      path,
+      exists,
+      acl,
+      version,
+      cversion,
+      aversion,
+      ephemeralOwner,
+      childCount,
+      dataLength,
+    })
   }
 
   /** The records in the order in which they were added. */

@@ -1,13 +1,32 @@
 import { type Codec, JuteWriter } from '../jute/index.ts'
 import type { Zxid } from '../kernel/index.ts'
-import { EventType, type EventTypeName, KeeperState, ReplyHeader, WatcherEvent, XID_NOTIFICATION } from '../wire/index.ts'
+import {
+  EventType,
+  type EventTypeName,
+  KeeperState,
+  ReplyHeader,
+  WatcherEvent,
+  XID_NOTIFICATION,
+} from '../wire/index.ts'
 
 const writer = new JuteWriter(4096)
 
 /** A frame: a reply header and, unless `body` is left out, the record of the answer. */
 export function replyFrame(xid: number, zxid: Zxid, err: number): Uint8Array
-export function replyFrame<T>(xid: number, zxid: Zxid, err: number, codec: Pick<Codec<T>, 'write'>, body: T): Uint8Array
-export function replyFrame<T>(xid: number, zxid: Zxid, err: number, codec?: Pick<Codec<T>, 'write'>, body?: T): Uint8Array {
+export function replyFrame<T>(
+  xid: number,
+  zxid: Zxid,
+  err: number,
+  codec: Pick<Codec<T>, 'write'>,
+  body: T,
+): Uint8Array
+export function replyFrame<T>(
+  xid: number,
+  zxid: Zxid,
+  err: number,
+  codec?: Pick<Codec<T>, 'write'>,
+  body?: T,
+): Uint8Array {
   writer.reset()
   writer.int(0)
   ReplyHeader.write(writer, { xid, zxid, err })

@@ -40,7 +40,19 @@ export function newRequest(
   createTime: Millis,
   owner: number = LOCAL_OWNER,
 ): Request {
-  return { sessionId, cxid, type, payload, authInfo, connection, createTime, owner, error: 0, isLocal: false, synced: false }
+  return {
+    sessionId,
+    cxid,
+    type,
+    payload,
+    authInfo,
+    connection,
+    createTime,
+    owner,
+    error: 0,
+    isLocal: false,
+    synced: false,
+  }
 }
 
 /** A transaction and the bytes that are proposed, logged and sent. */

@@ -18,10 +18,16 @@ export interface ConfigurationChange {
  * The configuration that follows on `current`. Throws {@link ConfigurationError} when the words cannot be read, or when the result
  * makes no sense. Source: `PrepRequestProcessor.pRequest2Txn`, case reconfig.
  */
-export function changedConfiguration(current: EnsembleConfiguration, change: ConfigurationChange, version: bigint): EnsembleConfiguration {
+export function changedConfiguration(
+  current: EnsembleConfiguration,
+  change: ConfigurationChange,
+  version: bigint,
+): EnsembleConfiguration {
   const { joiningServers, leavingServers, newMembers } = change
-  if (newMembers !== null) return { ...parseConfiguration(newMembers.replaceAll(',', '\n')), version }
-  if (current.groups !== null) throw new ConfigurationError('with groups or weights all members must be named anew')
+  if (newMembers !== null)
+    return { ...parseConfiguration(newMembers.replaceAll(',', '\n')), version }
+  if (current.groups !== null)
+    throw new ConfigurationError('with groups or weights all members must be named anew')
   const servers = new Map(current.servers)
   for (const sid of wordsOf(leavingServers)) servers.delete(idOf(`server.${sid}`))
   for (const line of wordsOf(joiningServers)) {
@@ -46,9 +52,11 @@ function wordsOf(text: string | null): string[] {
 
 function joinerOf(line: string): QuorumServer {
   const [key = '', value, ...more] = line.split('=').map((part) => part.trim())
-  if (!key.startsWith('server.') || value === undefined || more.length > 0) throw new ConfigurationError(`${line}: expected server.N=…`)
+  if (!key.startsWith('server.') || value === undefined || more.length > 0)
+    throw new ConfigurationError(`${line}: expected server.N=…`)
   const server = parseServerLine(key, value)
-  if (server.clientAddress === null) throw new ConfigurationError(`${line}: a client port is missing: add ;host:port at the end`)
+  if (server.clientAddress === null)
+    throw new ConfigurationError(`${line}: a client port is missing: add ;host:port at the end`)
   return server
 }
 
@@ -57,9 +65,13 @@ function checkPlaces(server: QuorumServer, other: QuorumServer): void {
   if (server.id === other.id) return
   const taken = new Set(placesOf(other))
   const shared = placesOf(server).find((place) => taken.has(place))
-  if (shared !== undefined) throw new ConfigurationError(`server.${server.id}: ${shared} belongs to server ${other.id}`)
+  if (shared !== undefined)
+    throw new ConfigurationError(`server.${server.id}: ${shared} belongs to server ${other.id}`)
 }
 
 function placesOf({ addresses }: QuorumServer): string[] {
-  return addresses.flatMap(({ host, quorumPort, electionPort }) => [formatPlace(host, quorumPort), formatPlace(host, electionPort)])
+  return addresses.flatMap(({ host, quorumPort, electionPort }) => [
+    formatPlace(host, quorumPort),
+    formatPlace(host, electionPort),
+  ])
 }

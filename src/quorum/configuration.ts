@@ -62,11 +62,23 @@ export interface ConfigurationOptions {
  * The configuration of these servers: hierarchical as soon as there is a group or a weight, majorities otherwise.
  * Throws {@link ConfigurationError} when it makes no sense. Source: `QuorumPeerConfig.parseDynamicConfig`.
  */
-export function configurationOf(servers: Iterable<QuorumServer>, options: ConfigurationOptions = {}): EnsembleConfiguration {
-  const { version = 0n, groups = new Map<bigint, readonly Sid[]>(), weights = new Map<Sid, number>() } = options
-  const members = new Map([...servers].sort((a, b) => compareIds(a.id, b.id)).map((server) => [server.id, server]))
-  const voters = [...members.values()].filter(({ type }) => type === 'participant').map(({ id }) => id)
-  if (voters.length === 0) throw new ConfigurationError('no server is a participant: there is nobody to elect a leader')
+export function configurationOf(
+  servers: Iterable<QuorumServer>,
+  options: ConfigurationOptions = {},
+): EnsembleConfiguration {
+  const {
+    version = 0n,
+    groups = new Map<bigint, readonly Sid[]>(),
+    weights = new Map<Sid, number>(),
+  } = options
+  const members = new Map(
+    [...servers].sort((a, b) => compareIds(a.id, b.id)).map((server) => [server.id, server]),
+  )
+  const voters = [...members.values()]
+    .filter(({ type }) => type === 'participant')
+    .map(({ id }) => id)
+  if (voters.length === 0)
+    throw new ConfigurationError('no server is a participant: there is nobody to elect a leader')
   const isHierarchical = groups.size > 0 || weights.size > 0
   if (isHierarchical) checkGroups(groups, voters)
   return {
@@ -110,26 +122,41 @@ function checkGroups(groups: ReadonlyMap<bigint, readonly Sid[]>, voters: readon
   for (const [gid, members] of groups) {
     for (const sid of members) {
       const other = groupOf.get(sid)
-      if (other !== undefined) throw new ConfigurationError(`group.${gid}: server ${sid} is in group ${other} already`)
+      if (other !== undefined)
+        throw new ConfigurationError(`group.${gid}: server ${sid} is in group ${other} already`)
       groupOf.set(sid, gid)
     }
   }
   const outside = voters.find((sid) => !groupOf.has(sid))
-  if (outside !== undefined) throw new ConfigurationError(`server.${outside}: with groups or weights every participant must be in a group`)
+  if (outside !== undefined)
+    throw new ConfigurationError(
+      `server.${outside}: with groups or weights every participant must be in a group`,
+    )
 }
 
 function fingerprint(configuration: EnsembleConfiguration): string {
   const places = [...configuration.servers.values()].map((server) => [
-    [...server.addresses].map(({ host, quorumPort, electionPort }) => `${host} ${quorumPort} ${electionPort}`).sort(compareTexts),
+    [...server.addresses]
+      .map(({ host, quorumPort, electionPort }) => `${host} ${quorumPort} ${electionPort}`)
+      .sort(compareTexts),
     server.clientAddress && [server.clientAddress.host, server.clientAddress.port],
-    server.secureClientAddress && [server.secureClientAddress.host, server.secureClientAddress.port],
+    server.secureClientAddress && [
+      server.secureClientAddress.host,
+      server.secureClientAddress.port,
+    ],
   ])
   return JSON.stringify([electorateOf(configuration), places])
 }
 
 function electorateOf({ servers, groups, verifier }: EnsembleConfiguration): unknown {
-  const members = [...servers.values()].map(({ id, type }) => [String(id), type, verifier.weightOf(id)])
-  const teams = [...(groups ?? [])].sort(([a], [b]) => compareIds(a, b)).map(([gid, sids]) => [String(gid), [...sids].sort(compareIds).map(String)])
+  const members = [...servers.values()].map(({ id, type }) => [
+    String(id),
+    type,
+    verifier.weightOf(id),
+  ])
+  const teams = [...(groups ?? [])]
+    .sort(([a], [b]) => compareIds(a, b))
+    .map(([gid, sids]) => [String(gid), [...sids].sort(compareIds).map(String)])
   return [verifier.kind, members, teams]
 }
 

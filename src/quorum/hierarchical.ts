@@ -29,13 +29,17 @@ export function hierarchical(
       let won = 0
       for (const { members, half } of counted) {
         let weight = 0
-        for (const sid of members) if (votingMembers.has(sid) && sids.has(sid)) weight += weightOf(sid)
+        for (const sid of members)
+          if (votingMembers.has(sid) && sids.has(sid)) weight += weightOf(sid)
         if (weight > half) won++
       }
       return won > halfOfGroups
     },
     describe() {
-      const names = [...groups].map(([gid, members]) => `${gid} {${members.map((sid) => `${sid}×${weightOf(sid)}`).join(', ')}}`)
+      const names = [...groups].map(
+        ([gid, members]) =>
+          `${gid} {${members.map((sid) => `${sid}×${weightOf(sid)}`).join(', ')}}`,
+      )
       return `majorities in ${halfOfGroups + 1} of ${counted.length} groups: ${names.join(', ')}`
     },
   }

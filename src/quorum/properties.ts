@@ -19,7 +19,8 @@ export function parseProperties(text: string): Property[] {
     let piece = (lines[i] as string).trimStart()
     if (piece === '' || piece.startsWith('#') || piece.startsWith('!')) continue
     const pieces: string[] = []
-    for (; goesOn(piece) && i + 1 < lines.length; piece = (lines[++i] as string).trimStart()) pieces.push(piece.slice(0, -1))
+    for (; goesOn(piece) && i + 1 < lines.length; piece = (lines[++i] as string).trimStart())
+      pieces.push(piece.slice(0, -1))
     const logical = pieces.join('') + piece
     const [, key = '', value = ''] = /^((?:\\.|[^\\=:\s])*)\s*[=:]?\s*(.*)$/s.exec(logical) ?? []
     properties.push({ key: unescape(key), value: unescape(value).trimEnd(), line })
@@ -36,7 +37,11 @@ function goesOn(line: string): boolean {
 
 function unescape(text: string): string {
   const controls: Record<string, string> = { t: '\t', n: '\n', r: '\r', f: '\f' }
-  return text.replace(/\\(?:u([0-9a-fA-F]{4})|(.)|$)/gs, (_, hex: string | undefined, char: string | undefined) =>
-    hex !== undefined ? String.fromCharCode(Number.parseInt(hex, 16)) : (controls[char ?? ''] ?? char ?? ''),
+  return text.replace(
+    /\\(?:u([0-9a-fA-F]{4})|(.)|$)/gs,
+    (_, hex: string | undefined, char: string | undefined) =>
+      hex !== undefined
+        ? String.fromCharCode(Number.parseInt(hex, 16))
+        : (controls[char ?? ''] ?? char ?? ''),
   )
 }

@@ -4,7 +4,13 @@
  */
 import type { Sid } from '../kernel/index.ts'
 import { toHex } from '../kernel/index.ts'
-import type { ClientAddress, EnsembleConfiguration, LearnerType, QuorumAddress, QuorumServer } from './configuration.ts'
+import type {
+  ClientAddress,
+  EnsembleConfiguration,
+  LearnerType,
+  QuorumAddress,
+  QuorumServer,
+} from './configuration.ts'
 import { ConfigurationError, compareHosts, compareIds, configurationOf } from './configuration.ts'
 import { parseProperties } from './properties.ts'
 
@@ -25,7 +31,8 @@ export function parseConfiguration(text: string): EnsembleConfiguration {
       else if (key === 'version') version = parseVersion(value)
       else throw new ConfigurationError(`${key}: unrecognised parameter`)
     } catch (error) {
-      if (error instanceof ConfigurationError) throw new ConfigurationError(`line ${line}: ${error.message}`)
+      if (error instanceof ConfigurationError)
+        throw new ConfigurationError(`line ${line}: ${error.message}`)
       throw error
     }
   }
@@ -39,12 +46,20 @@ export function parseConfiguration(text: string): EnsembleConfiguration {
  */
 export function parseServerLine(key: string, value: string): QuorumServer {
   const [server = '', client = '', secure = '', ...more] = value.split(';')
-  if (more.length > 0) throw new ConfigurationError(`${key}=${value}: more than two client addresses`)
+  if (more.length > 0)
+    throw new ConfigurationError(`${key}=${value}: more than two client addresses`)
   const types = new Set<LearnerType>()
   const addresses = server.split('|').map((address) => parseAddress(key, address.trim(), types))
-  if (types.size > 1) throw new ConfigurationError(`${key}=${value}: one server cannot be participant and observer`)
+  if (types.size > 1)
+    throw new ConfigurationError(`${key}=${value}: one server cannot be participant and observer`)
   const [type = 'participant'] = types
-  return { id: idOf(key), addresses, type, clientAddress: parseClient(key, client), secureClientAddress: parseClient(key, secure) }
+  return {
+    id: idOf(key),
+    addresses,
+    type,
+    clientAddress: parseClient(key, client),
+    secureClientAddress: parseClient(key, secure),
+  }
 }
 
 /** Reads the value of `group.N`: sids separated by colons. Throws {@link ConfigurationError}. */
@@ -54,7 +69,8 @@ export function parseGroupLine(key: string, value: string): readonly Sid[] {
 
 /** Reads the value of `weight.N`: a number of at least 0. Throws {@link ConfigurationError}. */
 export function parseWeightLine(key: string, value: string): number {
-  if (!/^\d{1,9}$/.test(value)) throw new ConfigurationError(`${key}=${value}: a weight is a whole number of at least 0`)
+  if (!/^\d{1,9}$/.test(value))
+    throw new ConfigurationError(`${key}=${value}: a weight is a whole number of at least 0`)
   return Number(value)
 }
 
@@ -68,26 +84,43 @@ export function idOf(key: string): bigint {
  * the version, without a line feed at the end. Only an abbreviated IPv6 address stays as it was written.
  * Source: `QuorumMaj.toString`, `QuorumHierarchical.toString`.
  */
-export function formatConfiguration({ version, servers, groups, weights, verifier }: EnsembleConfiguration): string {
-  const lines = hashMapOrder(servers.keys()).map((sid) => `server.${sid}=${formatServerLine(servers.get(sid) as QuorumServer)}`)
+export function formatConfiguration({
+  version,
+  servers,
+  groups,
+  weights,
+  verifier,
+}: EnsembleConfiguration): string {
+  const lines = hashMapOrder(servers.keys()).map(
+    (sid) => `server.${sid}=${formatServerLine(servers.get(sid) as QuorumServer)}`,
+  )
   if (groups !== null) {
     const order = hashMapOrder([...groups.values()].flat())
     for (const gid of hashMapOrder(groups.keys())) {
       const members = new Set(groups.get(gid))
       lines.push(`group.${gid}=${order.filter((sid) => members.has(sid)).join(':')}`)
     }
-    for (const sid of hashMapOrder([...verifier.votingMembers, ...weights.keys()])) lines.push(`weight.${sid}=${verifier.weightOf(sid)}`)
+    for (const sid of hashMapOrder([...verifier.votingMembers, ...weights.keys()]))
+      lines.push(`weight.${sid}=${verifier.weightOf(sid)}`)
   }
   lines.push(`version=${toHex(version)}`)
   return lines.join('\n')
 }
 
 /** The value of a `server.N` line; the type is always spelled out. Source: `QuorumServer.toString`. */
-export function formatServerLine({ addresses, type, clientAddress, secureClientAddress }: QuorumServer): string {
-  const parts = [...addresses].sort(compareHosts).map(({ host, quorumPort, electionPort }) => `${delimited(host)}:${quorumPort}:${electionPort}`)
+export function formatServerLine({
+  addresses,
+  type,
+  clientAddress,
+  secureClientAddress,
+}: QuorumServer): string {
+  const parts = [...addresses]
+    .sort(compareHosts)
+    .map(({ host, quorumPort, electionPort }) => `${delimited(host)}:${quorumPort}:${electionPort}`)
   let line = `${parts.join('|')}:${type}`
   if (clientAddress !== null) line += `;${formatPlace(clientAddress.host, clientAddress.port)}`
-  if (secureClientAddress !== null) line += `${clientAddress === null ? ';' : ''};${formatPlace(secureClientAddress.host, secureClientAddress.port)}`
+  if (secureClientAddress !== null)
+    line += `${clientAddress === null ? ';' : ''};${formatPlace(secureClientAddress.host, secureClientAddress.port)}`
   return line
 }
 
@@ -110,17 +143,25 @@ export function hashMapOrder(keys: Iterable<bigint>): bigint[] {
 function parseAddress(key: string, text: string, types: Set<LearnerType>): QuorumAddress {
   const [host = '', quorumPort, electionPort, type, ...more] = splitHost(key, text)
   if (host === '' || quorumPort === undefined || electionPort === undefined || more.length > 0) {
-    throw new ConfigurationError(`${key}=${text}: expected host:quorumPort:electionPort[:participant|observer]`)
+    throw new ConfigurationError(
+      `${key}=${text}: expected host:quorumPort:electionPort[:participant|observer]`,
+    )
   }
   if (type !== undefined) types.add(parseType(key, type))
-  const address = { host, quorumPort: parsePort(key, quorumPort), electionPort: parsePort(key, electionPort) }
-  if (address.quorumPort === address.electionPort) throw new ConfigurationError(`${key}=${text}: quorum and election port must differ`)
+  const address = {
+    host,
+    quorumPort: parsePort(key, quorumPort),
+    electionPort: parsePort(key, electionPort),
+  }
+  if (address.quorumPort === address.electionPort)
+    throw new ConfigurationError(`${key}=${text}: quorum and election port must differ`)
   return address
 }
 
 function parseType(key: string, text: string): LearnerType {
   const type = text.trim().toLowerCase()
-  if (type !== 'participant' && type !== 'observer') throw new ConfigurationError(`${key}: ${text} is neither participant nor observer`)
+  if (type !== 'participant' && type !== 'observer')
+    throw new ConfigurationError(`${key}: ${text} is neither participant nor observer`)
   return type
 }
 
@@ -128,7 +169,8 @@ function parseClient(key: string, text: string): ClientAddress | null {
   if (text.trim() === '') return null
   const parts = splitHost(key, text.trim())
   const [host, port] = parts.length === 1 ? ['0.0.0.0', parts[0]] : parts
-  if (host === undefined || port === undefined || parts.length > 2) throw new ConfigurationError(`${key}: ${text} is not [host:]clientPort`)
+  if (host === undefined || port === undefined || parts.length > 2)
+    throw new ConfigurationError(`${key}: ${text} is not [host:]clientPort`)
   return { host, port: parsePort(key, port) }
 }
 
@@ -152,7 +194,8 @@ function parseId(key: string, text: string): bigint {
 
 function parseVersion(text: string): bigint {
   const version = /^[0-9a-fA-F]{1,16}$/.test(text) ? BigInt(`0x${text}`) : -1n
-  if (version < 0n || version >= 1n << 63n) throw new ConfigurationError(`version=${text}: not a hexadecimal number of 63 bits`)
+  if (version < 0n || version >= 1n << 63n)
+    throw new ConfigurationError(`version=${text}: not a hexadecimal number of 63 bits`)
   return version
 }
 

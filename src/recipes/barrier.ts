@@ -1,5 +1,12 @@
 /** A barrier: while the node is there, all wait. */
-import { type CallOptions, isKeeperError, type Stat, untilAnswered, validatePath, type ZooKeeper } from '../client/index.ts'
+import {
+  type CallOptions,
+  isKeeperError,
+  type Stat,
+  untilAnswered,
+  validatePath,
+  type ZooKeeper,
+} from '../client/index.ts'
 import { clientOf, inFolder, unless, untilFired } from './support.ts'
 
 /** The barrier of one path. */
@@ -19,7 +26,12 @@ export class Barrier {
   async close(options: CallOptions = {}): Promise<void> {
     validatePath(this.path)
     const parent = this.path.slice(0, this.path.lastIndexOf('/')) || '/'
-    const create = () => untilAnswered(this.zk, () => unless('NODEEXISTS', this.zk.create(this.path, options)), options)
+    const create = () =>
+      untilAnswered(
+        this.zk,
+        () => unless('NODEEXISTS', this.zk.create(this.path, options)),
+        options,
+      )
     try {
       await inFolder(this.zk, parent, create, options)
     } catch (error) {
@@ -50,7 +62,11 @@ export class Barrier {
   async pass(options: CallOptions = {}): Promise<void> {
     await untilAnswered(this.zk, () => this.zk.sync(this.path, options), options)
     for (;;) {
-      const { stat, watch } = await untilAnswered(this.zk, () => this.zk.exists(this.path, { ...options, watch: true }), options)
+      const { stat, watch } = await untilAnswered(
+        this.zk,
+        () => this.zk.exists(this.path, { ...options, watch: true }),
+        options,
+      )
       if (stat === null) return
       await untilFired([watch], options)
     }

@@ -2,7 +2,13 @@
  * Values that all read and some change: everybody has the latest a moment after it is written, and no change is lost. They are stored as
  * JSON; `T` is what one's own programs have written there: it is not checked.
  */
-import { type CallOptions, expectArgument, isKeeperError, untilAnswered, type ZooKeeper } from '../client/index.ts'
+import {
+  type CallOptions,
+  expectArgument,
+  isKeeperError,
+  untilAnswered,
+  type ZooKeeper,
+} from '../client/index.ts'
 import { fromUtf8, utf8 } from '../kernel/index.ts'
 import { watchedNode } from './node-cache.ts'
 import { once } from './once.ts'
@@ -46,7 +52,11 @@ export class JsonNode<T> {
   /** The present value. A client that is connected to another server may know a newer one already. */
   async read(options: CallOptions = {}): Promise<Revision<T>> {
     await ensurePath(this.zk, this.path, options)
-    const { data, stat } = await untilAnswered(this.zk, () => this.zk.getData(this.path, options), options)
+    const { data, stat } = await untilAnswered(
+      this.zk,
+      () => this.zk.getData(this.path, options),
+      options,
+    )
     return { version: stat.version, value: this.parse(data) }
   }
 
@@ -74,17 +84,28 @@ export class JsonNode<T> {
     for (;;) {
       const { version, value } = await this.read(options)
       // `change` may work on the value itself, and the initial one is everybody's.
-      const own = value === this.initial && typeof value === 'object' ? (JSON.parse(JSON.stringify(value)) as T) : value
+      const own =
+        value === this.initial && typeof value === 'object'
+          ? (JSON.parse(JSON.stringify(value)) as T)
+          : value
       const written = utf8(jsonOf(change(own)))
       try {
-        return await once(this.zk, this.marks, [{ op: 'setData', path: this.path, data: written, version }], options)
+        return await once(
+          this.zk,
+          this.marks,
+          [{ op: 'setData', path: this.path, data: written, version }],
+          options,
+        )
       } catch (error) {
         if (!isKeeperError(error, 'BADVERSION')) throw error
       }
     }
   }
 
-  private revisionOf({ data, stat, error }: NonNullable<Content>, last: Revision<T> | undefined): Revision<T> {
+  private revisionOf(
+    { data, stat, error }: NonNullable<Content>,
+    last: Revision<T> | undefined,
+  ): Revision<T> {
     try {
       if (error !== undefined) throw error
       return { version: stat.version, value: this.parse(data) }
@@ -99,7 +120,9 @@ export class JsonNode<T> {
     try {
       return JSON.parse(fromUtf8(data)) as T
     } catch (error) {
-      throw new SyntaxError(`${this.path} has no JSON in it: ${error instanceof Error ? error.message : error}`)
+      throw new SyntaxError(
+        `${this.path} has no JSON in it: ${error instanceof Error ? error.message : error}`,
+      )
     }
   }
 }

@@ -13,20 +13,34 @@ export interface Contender {
 }
 
 /** All who stand in line below a node, in their order; none when there is no such node. */
-export async function contendersAt(zk: ZooKeeper, parent: string, options: CallOptions = {}): Promise<readonly Contender[]> {
+export async function contendersAt(
+  zk: ZooKeeper,
+  parent: string,
+  options: CallOptions = {},
+): Promise<readonly Contender[]> {
   const missing = (error: unknown) => {
     if (isKeeperError(error, 'NONODE', 'NOAUTH')) return null
     throw error
   }
-  const listed = await untilAnswered(zk, () => zk.getChildren(parent, options).catch(missing), options)
+  const listed = await untilAnswered(
+    zk,
+    () => zk.getChildren(parent, options).catch(missing),
+    options,
+  )
   const contenders = await Promise.all(
-    onePerPlace(everybodyIn(listed?.children ?? [])).map(async ({ name, kind }): Promise<Contender[]> => {
-      const path = `${parent}/${name}`
-      const found = await untilAnswered(zk, () => zk.getData(path, options).catch(missing), options)
-      if (found !== null) return [{ path, kind, data: found.data }]
-      const { stat } = await untilAnswered(zk, () => zk.exists(path, options), options)
-      return stat === null ? [] : [{ path, kind, data: null }]
-    }),
+    onePerPlace(everybodyIn(listed?.children ?? [])).map(
+      async ({ name, kind }): Promise<Contender[]> => {
+        const path = `${parent}/${name}`
+        const found = await untilAnswered(
+          zk,
+          () => zk.getData(path, options).catch(missing),
+          options,
+        )
+        if (found !== null) return [{ path, kind, data: found.data }]
+        const { stat } = await untilAnswered(zk, () => zk.exists(path, options), options)
+        return stat === null ? [] : [{ path, kind, data: null }]
+      },
+    ),
   )
   return contenders.flat()
 }

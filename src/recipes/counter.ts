@@ -2,7 +2,13 @@
  * A number that many change. Each change says which version it was made from, so none is lost (compare-and-swap), and each
  * happens once even if its answer is lost (`once.ts`).
  */
-import { type CallOptions, expectArgument, isKeeperError, untilAnswered, type ZooKeeper } from '../client/index.ts'
+import {
+  type CallOptions,
+  expectArgument,
+  isKeeperError,
+  untilAnswered,
+  type ZooKeeper,
+} from '../client/index.ts'
 import { once } from './once.ts'
 import { dataFor, numberIn } from './rules/count.ts'
 import { clientOf, ensurePath } from './support.ts'
@@ -37,7 +43,11 @@ export class Counter {
   }
 
   /** Sets the number if it still is what was expected. Returns whether it was. */
-  async compareAndSet(expected: bigint, value: bigint, options: CallOptions = {}): Promise<boolean> {
+  async compareAndSet(
+    expected: bigint,
+    value: bigint,
+    options: CallOptions = {},
+  ): Promise<boolean> {
     expectBigint('expected', expected)
     expectBigint('value', value)
     for (;;) {
@@ -51,14 +61,23 @@ export class Counter {
   private async read(options: CallOptions): Promise<{ value: bigint; version: number }> {
     await ensurePath(this.zk, this.path, options)
     await ensurePath(this.zk, this.marks, options)
-    const { data, stat } = await untilAnswered(this.zk, () => this.zk.getData(this.path, options), options)
+    const { data, stat } = await untilAnswered(
+      this.zk,
+      () => this.zk.getData(this.path, options),
+      options,
+    )
     return { value: numberIn(data), version: stat.version }
   }
 
   /** False: the node has another version by now. */
   private async write(value: bigint, version: number, options: CallOptions): Promise<boolean> {
     try {
-      await once(this.zk, this.marks, [{ op: 'setData', path: this.path, data: dataFor(value), version }], options)
+      await once(
+        this.zk,
+        this.marks,
+        [{ op: 'setData', path: this.path, data: dataFor(value), version }],
+        options,
+      )
       return true
     } catch (error) {
       if (isKeeperError(error, 'BADVERSION')) return false

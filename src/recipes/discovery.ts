@@ -1,5 +1,11 @@
 /** Services and where they run: groups whose members say how to reach them. */
-import { type CallOptions, type Data, text, untilAnswered, type ZooKeeper } from '../client/index.ts'
+import {
+  type CallOptions,
+  type Data,
+  text,
+  untilAnswered,
+  type ZooKeeper,
+} from '../client/index.ts'
 import { Group } from './group.ts'
 import type { Place } from './place.ts'
 import { childName, clientOf, unless } from './support.ts'
@@ -23,18 +29,29 @@ export class ServiceRegistry {
 
   /** Announces an instance for as long as the session lives. After that, announce it again with a new client; {@link inEverySession} does this. */
   async register(service: string, id: string, data: Data, options?: CallOptions): Promise<Place> {
-    return new Group(this.zk, `${this.path}/${text('service', service)}`).join(childName('id', id), data, options)
+    return new Group(this.zk, `${this.path}/${text('service', service)}`).join(
+      childName('id', id),
+      data,
+      options,
+    )
   }
 
   /**
    * A loop over this gets the instances of a service now, and again each time that one comes or goes. While the connection is lost, go on with the last list. It rejects
    * with SESSIONEXPIRED when the session ends.
    */
-  async *instances(service: string, options: CallOptions = {}): AsyncGenerator<readonly Instance[], void, void> {
+  async *instances(
+    service: string,
+    options: CallOptions = {},
+  ): AsyncGenerator<readonly Instance[], void, void> {
     const { zk } = this
     for await (const ids of new Group(zk, `${this.path}/${service}`).members(options)) {
       const read = async (id: string): Promise<Instance[]> => {
-        const node = await untilAnswered(zk, () => unless('NONODE', zk.getData(`${this.path}/${service}/${id}`, options)), options)
+        const node = await untilAnswered(
+          zk,
+          () => unless('NONODE', zk.getData(`${this.path}/${service}/${id}`, options)),
+          options,
+        )
         return node === undefined ? [] : [{ id, data: node.data }]
       }
       yield (await Promise.all(ids.map(read))).flat()

@@ -38,9 +38,14 @@ export class DoubleBarrier {
     this.place ??= await ownPlace(zk, `${this.members}/${this.name}`, options)
     try {
       for (;;) {
-        const { stat, watch } = await untilAnswered(zk, () => zk.exists(ready, { ...options, watch: true }), options)
+        const { stat, watch } = await untilAnswered(
+          zk,
+          () => zk.exists(ready, { ...options, watch: true }),
+          options,
+        )
         if (stat !== null) return
-        if (opens(await this.inside(options), this.size)) await untilAnswered(zk, () => unless('NODEEXISTS', zk.create(ready, options)), options)
+        if (opens(await this.inside(options), this.size))
+          await untilAnswered(zk, () => unless('NODEEXISTS', zk.create(ready, options)), options)
         else await untilFired([watch], options)
       }
     } catch (error) {
@@ -60,13 +65,21 @@ export class DoubleBarrier {
       if (next.kind === 'deleteMine' || next.deleteMine) await leaveOrGiveUp(place, options)
       if (next.kind === 'deleteMine') return
       const other = `${this.members}/${next.other}`
-      const { stat, watch } = await untilAnswered(zk, () => zk.exists(other, { ...options, watch: true }), options)
+      const { stat, watch } = await untilAnswered(
+        zk,
+        () => zk.exists(other, { ...options, watch: true }),
+        options,
+      )
       if (stat !== null) await untilFired([watch], options)
     }
   }
 
   private async inside(options: CallOptions): Promise<string[]> {
-    const { children } = await untilAnswered(this.zk, () => this.zk.getChildren(this.members, options), options)
+    const { children } = await untilAnswered(
+      this.zk,
+      () => this.zk.getChildren(this.members, options),
+      options,
+    )
     return [...children].sort((a, b) => (a < b ? -1 : 1))
   }
 }

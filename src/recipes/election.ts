@@ -3,7 +3,16 @@
  * carry it, because two may believe for a while that they lead (the old one cut off, the new one elected). kazoo's `Election` and
  * Curator's `LeaderLatch` at the same path are the same election.
  */
-import { bytesOf, type CallOptions, isKeeperError, onAbort, untilAnswered, validatePath, type WatchedEvent, type ZooKeeper } from '../client/index.ts'
+import {
+  bytesOf,
+  type CallOptions,
+  isKeeperError,
+  onAbort,
+  untilAnswered,
+  validatePath,
+  type WatchedEvent,
+  type ZooKeeper,
+} from '../client/index.ts'
 import { type Contender, contendersAt } from './contenders.ts'
 import { type Place, type PlaceOptions, standInLine, tryOnce, waitingOptions } from './place.ts'
 import { everybodyIn } from './rules/dialects.ts'
@@ -68,15 +77,27 @@ export class Election {
   }
 
   /** The present leader, or null. `changed` resolves when this leader has gone; if there was none, when there is a candidate. */
-  async leader(options: CallOptions = {}): Promise<{ readonly leader: Leader | null; readonly changed: Promise<WatchedEvent> }> {
-    const list = () => untilAnswered(this.zk, () => this.zk.getChildren(this.path, { ...options, watch: true }), options)
+  async leader(
+    options: CallOptions = {},
+  ): Promise<{ readonly leader: Leader | null; readonly changed: Promise<WatchedEvent> }> {
+    const list = () =>
+      untilAnswered(
+        this.zk,
+        () => this.zk.getChildren(this.path, { ...options, watch: true }),
+        options,
+      )
     for (;;) {
       const { children, watch } = await inContainer(this.zk, this.path, list, options)
       const [first] = everybodyIn(children)
       if (first === undefined) return { leader: null, changed: watch }
       const path = `${this.path}/${first.name}`
-      const found = await untilAnswered(this.zk, () => unless('NONODE', this.zk.getData(path, { ...options, watch: true })), options)
-      if (found !== undefined) return { leader: { path, data: found.data, epoch: found.stat.czxid }, changed: found.watch }
+      const found = await untilAnswered(
+        this.zk,
+        () => unless('NONODE', this.zk.getData(path, { ...options, watch: true })),
+        options,
+      )
+      if (found !== undefined)
+        return { leader: { path, data: found.data, epoch: found.stat.czxid }, changed: found.watch }
     }
   }
 }
@@ -133,7 +154,9 @@ export class LeaderLatch implements AsyncDisposable {
         // Its own node was deleted while it waited in line, or the whole path: it stands again. If the root of the connect string is
         // missing, that would fail for ever.
         const { signal } = this.options
-        const { stat } = await untilAnswered(this.zk, () => this.zk.exists('/', { signal }), { signal })
+        const { stat } = await untilAnswered(this.zk, () => this.zk.exists('/', { signal }), {
+          signal,
+        })
         if (stat === null) throw error
       }
     }

@@ -13,7 +13,9 @@ export class Fence {
   /** Lets the holder of this token in, or throws a {@link FencedOffError}. From then on no smaller token is let in. */
   admit(token: bigint): void {
     if (!admits(this.greatest, token))
-      throw new FencedOffError(`token 0x${token.toString(16)} is older than 0x${this.greatest.toString(16)}: another holder has been here`)
+      throw new FencedOffError(
+        `token 0x${token.toString(16)} is older than 0x${this.greatest.toString(16)}: another holder has been here`,
+      )
     this.greatest = token
   }
 }

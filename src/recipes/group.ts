@@ -19,7 +19,12 @@ export class Group {
    */
   async join(name: string, data: Data = null, options: CallOptions = {}): Promise<Place> {
     const path = `${this.path}/${childName('name', name)}`
-    return inFolder(this.zk, this.path, () => ownPlace(this.zk, path, { ...options, data }), options)
+    return inFolder(
+      this.zk,
+      this.path,
+      () => ownPlace(this.zk, path, { ...options, data }),
+      options,
+    )
   }
 
   /**
@@ -28,7 +33,8 @@ export class Group {
    */
   async *members(options: CallOptions = {}): AsyncGenerator<readonly string[], never, void> {
     const { zk } = this
-    const list = () => untilAnswered(zk, () => zk.getChildren(this.path, { ...options, watch: true }), options)
+    const list = () =>
+      untilAnswered(zk, () => zk.getChildren(this.path, { ...options, watch: true }), options)
     for (;;) {
       const { children, watch } = await inFolder(zk, this.path, list, options)
       yield [...children].sort((a, b) => (a < b ? -1 : 1))

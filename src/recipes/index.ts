@@ -123,7 +123,14 @@ export { type Change, difference, type Version } from './rules/difference.ts'
 export { type Leaving, leaving, opens } from './rules/gate.ts'
 export { nextItem } from './rules/next-item.ts'
 export { hasRoom } from './rules/room.ts'
-export { exclusive, inOrder, lineOf, type Rule, readersTogether, type Waiter } from './rules/turn.ts'
+export {
+  exclusive,
+  inOrder,
+  lineOf,
+  type Rule,
+  readersTogether,
+  type Waiter,
+} from './rules/turn.ts'
 export { type Decision, type Vote, verdict } from './rules/verdict.ts'
 export { Semaphore, type SemaphoreOptions } from './semaphore.ts'
 export { createOwned, ensurePath } from './support.ts'

@@ -47,7 +47,9 @@ export class MultiLock {
 
   constructor(zk: ZooKeeper, paths: readonly string[]) {
     if (typeof zk !== 'object' || zk === null || !Array.isArray(paths))
-      throw new TypeError("MultiLock: a client and an array of paths are wanted, as in new MultiLock(zk, ['/one', '/two'])")
+      throw new TypeError(
+        "MultiLock: a client and an array of paths are wanted, as in new MultiLock(zk, ['/one', '/two'])",
+      )
     this.zk = zk
     this.paths = [...new Set(paths)].sort((a, b) => (a < b ? -1 : 1))
   }

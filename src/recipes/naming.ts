@@ -1,5 +1,13 @@
 /** Names and numbers that nobody else gets. */
-import { type CallOptions, createProtected, expectArgument, isKeeperError, text, untilAnswered, type ZooKeeper } from '../client/index.ts'
+import {
+  type CallOptions,
+  createProtected,
+  expectArgument,
+  isKeeperError,
+  text,
+  untilAnswered,
+  type ZooKeeper,
+} from '../client/index.ts'
 import { type Block, dataFor, numberIn, takeFrom } from './rules/count.ts'
 import { clientOf, ensurePath, newMark, untilFired } from './support.ts'
 
@@ -7,11 +15,22 @@ import { clientOf, ensurePath, newMark, untilFired } from './support.ts'
  * Creates a node whose name nobody else has, and returns its path. It is unique as long as the parent is not deleted and made
  * anew: the number is the parent's.
  */
-export async function uniqueName(zk: ZooKeeper, parent: string, kind: string, options: CallOptions = {}): Promise<string> {
+export async function uniqueName(
+  zk: ZooKeeper,
+  parent: string,
+  kind: string,
+  options: CallOptions = {},
+): Promise<string> {
   text('kind', kind)
   await ensurePath(zk, parent, options)
   const mark = await newMark(zk, options)
-  return (await createProtected(zk, `${parent}/${kind}-`, mark, { ...options, mode: 'PERSISTENT_SEQUENTIAL', data: null })).path
+  return (
+    await createProtected(zk, `${parent}/${kind}-`, mark, {
+      ...options,
+      mode: 'PERSISTENT_SEQUENTIAL',
+      data: null,
+    })
+  ).path
 }
 
 /**

@@ -20,7 +20,11 @@ const AN_OBJECT = 'an object such as { signal }'
  * quick changes, the loop may see only the last. It rejects with SESSIONEXPIRED when the session ends. {@link watchedNode} does the same with
  * less traffic; this one works with every server, because it uses one-shot watches.
  */
-export async function* nodeChanges(zk: ZooKeeper, path: string, options: CallOptions = {}): AsyncGenerator<Content, never, void> {
+export async function* nodeChanges(
+  zk: ZooKeeper,
+  path: string,
+  options: CallOptions = {},
+): AsyncGenerator<Content, never, void> {
   const { signal } = optionsOf(options, AN_OBJECT)
   let seen: Content | undefined
   for (;;) {
@@ -44,11 +48,19 @@ export async function* nodeChanges(zk: ZooKeeper, path: string, options: CallOpt
  * signal makes it reject with the signal's reason. It needs servers from 3.6 on, because it uses one persistent watch.
  * If you leave the loop, for example with `break`, the watch is removed.
  */
-export function watchedNode(zk: ZooKeeper, path: string, options: CallOptions = {}): AsyncGenerator<Content, void, void> {
+export function watchedNode(
+  zk: ZooKeeper,
+  path: string,
+  options: CallOptions = {},
+): AsyncGenerator<Content, void, void> {
   return whileSessionLives(readOnEvents(zk, path, options))
 }
 
-async function* readOnEvents(zk: ZooKeeper, path: string, options: CallOptions): AsyncGenerator<Content, void, void> {
+async function* readOnEvents(
+  zk: ZooKeeper,
+  path: string,
+  options: CallOptions,
+): AsyncGenerator<Content, void, void> {
   const { signal } = optionsOf(options, AN_OBJECT)
   let seen: Content | undefined
   for await (const _event of lastingWatch(zk, path, { signal, mode: 'PERSISTENT' })) {
@@ -62,7 +74,11 @@ async function* readOnEvents(zk: ZooKeeper, path: string, options: CallOptions):
  * The events of a persistent watch, for a reader that may be slow. Null stands for "look at everything": at the beginning, and when the
  * reader has fallen so far behind that events were thrown away; the watch is set anew then. Ends with the session.
  */
-export async function* lastingWatch(zk: ZooKeeper, path: string, options: AddWatchOptions): AsyncGenerator<WatchedEvent | null, void, void> {
+export async function* lastingWatch(
+  zk: ZooKeeper,
+  path: string,
+  options: AddWatchOptions,
+): AsyncGenerator<WatchedEvent | null, void, void> {
   for (;;) {
     await using watch = await untilAnswered(zk, () => zk.addWatch(path, options), options)
     const forget = onAbort(options.signal, () => void watch.return())
@@ -96,7 +112,8 @@ export class NodeCache implements AsyncDisposable {
 
   private async follow(zk: ZooKeeper, path: string): Promise<void> {
     try {
-      for await (const content of nodeChanges(zk, path, { signal: this.stop.signal })) this.content = content
+      for await (const content of nodeChanges(zk, path, { signal: this.stop.signal }))
+        this.content = content
     } catch (error) {
       if (!this.stop.signal.aborted && zk.state().session !== 'LOST') throw error
     }

@@ -2,7 +2,12 @@
  * A transaction that happens once although its answer may be lost. A mark is created in the same transaction: whether it is
  * there tells whether the transaction has happened. Without it, who asks again may do twice, and who does not may not do at all.
  */
-import { type CallOptions, type TransactionOp, untilAnswered, type ZooKeeper } from '../client/index.ts'
+import {
+  type CallOptions,
+  type TransactionOp,
+  untilAnswered,
+  type ZooKeeper,
+} from '../client/index.ts'
 import { deleteSurely, inBackground, newMark } from './support.ts'
 
 /**
@@ -10,7 +15,12 @@ import { deleteSurely, inBackground, newMark } from './support.ts'
  * SESSIONEXPIRED when the session ends before it is known: then it may have happened, once.
  * @param marks the node below which marks stand for a moment
  */
-export async function once(zk: ZooKeeper, marks: string, ops: readonly TransactionOp[], options: CallOptions = {}): Promise<void> {
+export async function once(
+  zk: ZooKeeper,
+  marks: string,
+  ops: readonly TransactionOp[],
+  options: CallOptions = {},
+): Promise<void> {
   const mark = `${marks}/${await newMark(zk, options)}`
   let unsure = false
   try {

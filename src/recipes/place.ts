@@ -59,7 +59,9 @@ export class Place implements AsyncDisposable {
     // Another client may have taken the name of a lost node. Nodes that come in pairs are numbered, and no number comes twice.
     const perhapsNotOurs = this.lost.aborted && this.nodes.length === 1
     // In this order: who comes next watches the last of the nodes, and finds none of the others.
-    return Promise.all(this.nodes.map((path) => deleteSurely(this.zk, path, perhapsNotOurs, this.isOurs)))
+    return Promise.all(
+      this.nodes.map((path) => deleteSurely(this.zk, path, perhapsNotOurs, this.isOurs)),
+    )
   })
   /** Behind {@link whileHeld}; none before somebody has asked. */
   private holding: AbortController | undefined
@@ -80,7 +82,10 @@ export class Place implements AsyncDisposable {
     this.nodes = nodes
     this.isOurs = isOurs
     // Somebody has deleted one of the nodes: for one library the place is free, so it must be for all.
-    if (nodes.length > 1) lost.addEventListener('abort', () => this.isLeaving || inBackground(this.leave()), { once: true })
+    if (nodes.length > 1)
+      lost.addEventListener('abort', () => this.isLeaving || inBackground(this.leave()), {
+        once: true,
+      })
   }
 
   /** Whether it ends, or has ended, because this program has called {@link leave}. False if it was lost, or if the client was closed. */
@@ -99,7 +104,8 @@ export class Place implements AsyncDisposable {
    */
   get whileHeld(): AbortSignal {
     const { isHeld } = this
-    if (this.holding === undefined || (isHeld && this.holding.signal.aborted)) this.holding = this.hold()
+    if (this.holding === undefined || (isHeld && this.holding.signal.aborted))
+      this.holding = this.hold()
     if (!isHeld) this.holding.abort()
     return this.holding.signal
   }
@@ -166,19 +172,39 @@ export function waitingOptions<Options extends CallOptions>(options: Options): O
 }
 
 /** Takes a place of one's own at once: an ephemeral with the next number. */
-export async function takePlace(zk: ZooKeeper, parent: string, kind: string, { data = null, ...options }: PlaceOptions = {}): Promise<Place> {
-  const nodes = await inContainer(zk, parent, () => createNumbered(zk, parent, namesOf(kind), data, options), options)
+export async function takePlace(
+  zk: ZooKeeper,
+  parent: string,
+  kind: string,
+  { data = null, ...options }: PlaceOptions = {},
+): Promise<Place> {
+  const nodes = await inContainer(
+    zk,
+    parent,
+    () => createNumbered(zk, parent, namesOf(kind), data, options),
+    options,
+  )
   return placeAt(zk, nodes, options)
 }
 
 /** Takes the place of this very path, as soon as no other session has it. */
-export async function ownPlace(zk: ZooKeeper, path: string, { data = null, ...options }: PlaceOptions = {}): Promise<Place> {
+export async function ownPlace(
+  zk: ZooKeeper,
+  path: string,
+  { data = null, ...options }: PlaceOptions = {},
+): Promise<Place> {
   await createOwned(zk, path, data, options)
   return placeAt(zk, [path], options)
 }
 
 /** Stands in line behind all who are there, and waits until the rule says that it is one's turn. Rejects when the session ends. */
-export async function standInLine(zk: ZooKeeper, parent: string, kind: string, rule: Rule, options: PlaceOptions = {}): Promise<Place> {
+export async function standInLine(
+  zk: ZooKeeper,
+  parent: string,
+  kind: string,
+  rule: Rule,
+  options: PlaceOptions = {},
+): Promise<Place> {
   const place = await takePlace(zk, parent, kind, waitingOptions(options))
   try {
     await untilTurn(zk, place, parent, rule, options)
@@ -190,7 +216,13 @@ export async function standInLine(zk: ZooKeeper, parent: string, kind: string, r
 }
 
 /** The same without waiting: null when it is not one's turn at once. */
-export async function tryOnce(zk: ZooKeeper, parent: string, kind: string, rule: Rule, options: PlaceOptions = {}): Promise<Place | null> {
+export async function tryOnce(
+  zk: ZooKeeper,
+  parent: string,
+  kind: string,
+  rule: Rule,
+  options: PlaceOptions = {},
+): Promise<Place | null> {
   const place = await takePlace(zk, parent, kind, waitingOptions(options))
   try {
     if ((await whomToWaitFor(zk, place, parent, rule, options)) === undefined) return place
@@ -202,13 +234,23 @@ export async function tryOnce(zk: ZooKeeper, parent: string, kind: string, rule:
   return null
 }
 
-async function untilTurn(zk: ZooKeeper, place: Place, parent: string, rule: Rule, { signal }: CallOptions): Promise<void> {
+async function untilTurn(
+  zk: ZooKeeper,
+  place: Place,
+  parent: string,
+  rule: Rule,
+  { signal }: CallOptions,
+): Promise<void> {
   const isOver = place.ended({ signal }).catch(() => undefined)
   for (;;) {
     const other = await whomToWaitFor(zk, place, parent, rule, { signal })
     if (other === undefined) return
     const path = `${parent}/${other.name}`
-    const { stat, watch } = await untilAnswered(zk, () => zk.exists(path, { watch: true, signal }), { signal })
+    const { stat, watch } = await untilAnswered(
+      zk,
+      () => zk.exists(path, { watch: true, signal }),
+      { signal },
+    )
     // Another program may delete this client's own znode first: it looks again then, too.
     if (stat !== null) await untilFired([watch, isOver], { signal })
     // It has just left, and its name never comes back: the watch would stay until the session ends.
@@ -216,7 +258,13 @@ async function untilTurn(zk: ZooKeeper, place: Place, parent: string, rule: Rule
   }
 }
 
-async function whomToWaitFor(zk: ZooKeeper, place: Place, parent: string, rule: Rule, { signal }: CallOptions): Promise<Waiter | undefined> {
+async function whomToWaitFor(
+  zk: ZooKeeper,
+  place: Place,
+  parent: string,
+  rule: Rule,
+  { signal }: CallOptions,
+): Promise<Waiter | undefined> {
   const { children } = await untilAnswered(zk, () => zk.getChildren(parent, { signal }), { signal })
   const line = everybodyIn(children)
   const mine = line.findIndex(({ name }) => `${parent}/${name}` === place.path)
@@ -226,12 +274,22 @@ async function whomToWaitFor(zk: ZooKeeper, place: Place, parent: string, rule: 
 }
 
 /** The line in which one waits for something else, alone: whoever is first looks, takes what there is, and leaves. */
-export async function whileFirst<T>(zk: ZooKeeper, parent: string, kind: string, task: () => Promise<T>, options: PlaceOptions = {}): Promise<T> {
+export async function whileFirst<T>(
+  zk: ZooKeeper,
+  parent: string,
+  kind: string,
+  task: () => Promise<T>,
+  options: PlaceOptions = {},
+): Promise<T> {
   return whileHolding(await standInLine(zk, parent, kind, exclusive, options), task, options)
 }
 
 /** Does something short with a place, and leaves it. */
-export async function whileHolding<T>(place: Place, task: () => Promise<T>, options: CallOptions): Promise<T> {
+export async function whileHolding<T>(
+  place: Place,
+  task: () => Promise<T>,
+  options: CallOptions,
+): Promise<T> {
   try {
     return await task()
   } finally {
@@ -249,7 +307,11 @@ export async function leaveOrGiveUp(place: Place, options: CallOptions): Promise
   await untilFired([left], options)
 }
 
-async function placeAt(zk: ZooKeeper, nodes: readonly string[], options: CallOptions): Promise<Place> {
+async function placeAt(
+  zk: ZooKeeper,
+  nodes: readonly string[],
+  options: CallOptions,
+): Promise<Place> {
   const lost = new AbortController()
   try {
     const [token] = await Promise.all(nodes.map((path) => watchOver(zk, path, lost, options)))
@@ -261,9 +323,19 @@ async function placeAt(zk: ZooKeeper, nodes: readonly string[], options: CallOpt
 }
 
 /** Aborts `lost` when the node is no longer this session's. Returns the zxid that created it. */
-async function watchOver(zk: ZooKeeper, path: string, lost: AbortController, options: CallOptions): Promise<bigint> {
-  const { stat, watch } = await untilAnswered(zk, () => zk.exists(path, { ...options, watch: true }), options)
-  if (stat?.ephemeralOwner !== zk.state().sessionId) throw new KeeperError(KeeperErrorCode.NONODE, path)
+async function watchOver(
+  zk: ZooKeeper,
+  path: string,
+  lost: AbortController,
+  options: CallOptions,
+): Promise<bigint> {
+  const { stat, watch } = await untilAnswered(
+    zk,
+    () => zk.exists(path, { ...options, watch: true }),
+    options,
+  )
+  if (stat?.ephemeralOwner !== zk.state().sessionId)
+    throw new KeeperError(KeeperErrorCode.NONODE, path)
   void watch.then(async ({ type }) => {
     // Its data may be changed by whoever holds it.
     if (type === 'NodeDataChanged') await watchOver(zk, path, lost, {}).catch(() => lost.abort())

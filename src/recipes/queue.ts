@@ -7,12 +7,29 @@
  * Every item is a child of one node, and the list of children must fit into one packet (`jute.maxbuffer`): a queue for
  * thousands of items, not for millions.
  */
-import { bytesOf, type CallOptions, type Data, isKeeperError, optionsOf, untilAnswered, type ZooKeeper } from '../client/index.ts'
+import {
+  bytesOf,
+  type CallOptions,
+  type Data,
+  isKeeperError,
+  optionsOf,
+  untilAnswered,
+  type ZooKeeper,
+} from '../client/index.ts'
 import { once } from './once.ts'
 import { whileFirst } from './place.ts'
 import { nextItem, PRIORITIES } from './rules/next-item.ts'
 import { lineOf } from './rules/turn.ts'
-import { clientOf, deleteSurely, ensurePath, markedWith, newMark, unless, untilFired, untilSucceeded } from './support.ts'
+import {
+  clientOf,
+  deleteSurely,
+  ensurePath,
+  markedWith,
+  newMark,
+  unless,
+  untilFired,
+  untilSucceeded,
+} from './support.ts'
 
 /** An item that one works on. Leaving it (`await using`) without {@link done} gives it back. */
 export class Item implements AsyncDisposable {
@@ -24,7 +41,14 @@ export class Item implements AsyncDisposable {
   private readonly deleteClaim: () => Promise<void>
 
   /** @param mark the data of the claim, which no other claim has */
-  constructor(zk: ZooKeeper, name: string, data: Uint8Array | null, path: string, claim: string, mark: string) {
+  constructor(
+    zk: ZooKeeper,
+    name: string,
+    data: Uint8Array | null,
+    path: string,
+    claim: string,
+    mark: string,
+  ) {
     this.zk = zk
     this.name = name
     this.data = data
@@ -88,10 +112,20 @@ export class Queue {
    * its answer is lost it looks for the node, and somebody may have taken it already.)
    */
   async put(data: Data, options: PutOptions = {}): Promise<void> {
-    const { priority = PRIORITIES / 2, signal } = optionsOf(options, 'an object such as { priority: 1 }')
+    const { priority = PRIORITIES / 2, signal } = optionsOf(
+      options,
+      'an object such as { priority: 1 }',
+    )
     if (!Number.isInteger(priority) || priority < 0 || priority >= PRIORITIES)
-      throw new RangeError(`priority ${priority}: a whole number from 0 to ${PRIORITIES - 1} is wanted`)
-    const item = { op: 'create', path: `${this.items}/${priority}-`, mode: 'PERSISTENT_SEQUENTIAL', data: bytesOf(data) } as const
+      throw new RangeError(
+        `priority ${priority}: a whole number from 0 to ${PRIORITIES - 1} is wanted`,
+      )
+    const item = {
+      op: 'create',
+      path: `${this.items}/${priority}-`,
+      mode: 'PERSISTENT_SEQUENTIAL',
+      data: bytesOf(data),
+    } as const
     await ensurePath(this.zk, this.items, { signal })
     await ensurePath(this.zk, this.marks, { signal })
     await once(this.zk, this.marks, [item], { signal })
@@ -107,14 +141,25 @@ export class Queue {
   private async claimNext(options: CallOptions): Promise<Item> {
     const { zk } = this
     const mark = await newMark(zk, options)
-    const list = (path: string) => untilAnswered(zk, () => zk.getChildren(path, { ...options, watch: true }), options)
+    const list = (path: string) =>
+      untilAnswered(zk, () => zk.getChildren(path, { ...options, watch: true }), options)
     for (;;) {
       const [items, claims] = await Promise.all([list(this.items), list(this.claims)])
       const next = nextItem(lineOf(items.children), claims.children)
       if (next === undefined) await untilFired([items.watch, claims.watch], options)
       else if (await this.claim(next.name, mark)) {
-        const found = await untilAnswered(zk, () => unless('NONODE', zk.getData(`${this.items}/${next.name}`)))
-        if (found !== undefined) return new Item(zk, next.name, found.data, `${this.items}/${next.name}`, `${this.claims}/${next.name}`, mark)
+        const found = await untilAnswered(zk, () =>
+          unless('NONODE', zk.getData(`${this.items}/${next.name}`)),
+        )
+        if (found !== undefined)
+          return new Item(
+            zk,
+            next.name,
+            found.data,
+            `${this.items}/${next.name}`,
+            `${this.claims}/${next.name}`,
+            mark,
+          )
       }
     }
   }

@@ -4,7 +4,14 @@
  */
 import { type CallOptions, isKeeperError, untilAnswered, type ZooKeeper } from '../client/index.ts'
 import { type Contender, contendersAt } from './contenders.ts'
-import { ownPlace, Place, type PlaceOptions, standInLine, tryOnce, waitingOptions } from './place.ts'
+import {
+  ownPlace,
+  Place,
+  type PlaceOptions,
+  standInLine,
+  tryOnce,
+  waitingOptions,
+} from './place.ts'
 import { namesOf } from './rules/dialects.ts'
 import { readersTogether } from './rules/turn.ts'
 import { clientOf, inBackground, isOfThisSession, newMark } from './support.ts'
@@ -62,10 +69,22 @@ export class ReadWriteLock {
  * Curator or kazoo, finds the reader ahead of it when the writer has left. The reader has the writer's token too, because its token has to be
  * smaller than those of the clients that wait. Returns null if the writer has lost this lock or given it back. Source: CURATOR-621.
  */
-async function readBeside(zk: ZooKeeper, path: string, writer: Place, options: PlaceOptions): Promise<Place | null> {
-  const numbers = writer.nodes.map((node) => /(?:__WRIT__|__lock__|-lock-)(-?\d{9,10})$/.exec(node)?.[1])
+async function readBeside(
+  zk: ZooKeeper,
+  path: string,
+  writer: Place,
+  options: PlaceOptions,
+): Promise<Place | null> {
+  const numbers = writer.nodes.map(
+    (node) => /(?:__WRIT__|__lock__|-lock-)(-?\d{9,10})$/.exec(node)?.[1],
+  )
   const names = namesOf('read')
-  if (!writer.path.startsWith(`${path}/`) || numbers.length !== names.length || numbers.includes(undefined)) return null
+  if (
+    !writer.path.startsWith(`${path}/`) ||
+    numbers.length !== names.length ||
+    numbers.includes(undefined)
+  )
+    return null
   const { signal } = options
   const mark = await newMark(zk, { signal })
   const nodes = names.map((name, i) => `${path}/_c_${mark}-${name}${numbers[i]}`)

@@ -1,5 +1,13 @@
 /** Reading nodes that come and go, that may not be read, or that are longer than the client takes: what caches have to live with. */
-import { type CallOptions, isKeeperError, type KeeperError, onAbort, type Stat, untilAnswered, type ZooKeeper } from '../client/index.ts'
+import {
+  type CallOptions,
+  isKeeperError,
+  type KeeperError,
+  onAbort,
+  type Stat,
+  untilAnswered,
+  type ZooKeeper,
+} from '../client/index.ts'
 
 /** A node's data and stat. Null means that there is no such node, or that the server does not tell this client whether there is one. */
 export type Content = {
@@ -18,22 +26,32 @@ export async function readWatching(
   const watching = { ...options, watch: true } as const
   for (;;) {
     try {
-      const { data, stat, watch } = await untilAnswered(zk, () => zk.getData(path, watching), options)
+      const { data, stat, watch } = await untilAnswered(
+        zk,
+        () => zk.getData(path, watching),
+        options,
+      )
       return { content: { data, stat }, watch }
     } catch (error) {
       if (!isKeeperError(error, 'NONODE', 'NOAUTH', 'MARSHALLINGERROR')) throw error
       const found = await unlessRefused(untilAnswered(zk, () => zk.exists(path, watching), options))
       // Should the watch fail, the next look says why.
-      if (found === undefined) return { content: null, watch: firstEvent(zk, path, options).catch(() => undefined) }
+      if (found === undefined)
+        return { content: null, watch: firstEvent(zk, path, options).catch(() => undefined) }
       if (found.stat === null) return { content: null, watch: found.watch }
       // A node that has come into being in between is read again.
-      if (error.code !== 'NONODE') return { content: { data: null, stat: found.stat, error }, watch: found.watch }
+      if (error.code !== 'NONODE')
+        return { content: { data: null, stat: found.stat, error }, watch: found.watch }
     }
   }
 }
 
 /** The same without a watch. */
-export async function read(zk: ZooKeeper, path: string, options: CallOptions = {}): Promise<Content> {
+export async function read(
+  zk: ZooKeeper,
+  path: string,
+  options: CallOptions = {},
+): Promise<Content> {
   try {
     const { data, stat } = await untilAnswered(zk, () => zk.getData(path, options), options)
     return { data, stat }
@@ -57,7 +75,11 @@ async function unlessRefused<T>(call: Promise<T>): Promise<T | undefined> {
 
 /** The first event of a persistent watch: it may be set on any node, and its events come as soon as the node may be read. */
 async function firstEvent(zk: ZooKeeper, path: string, { signal }: CallOptions): Promise<void> {
-  await using events = await untilAnswered(zk, () => zk.addWatch(path, { signal, mode: 'PERSISTENT' }), { signal })
+  await using events = await untilAnswered(
+    zk,
+    () => zk.addWatch(path, { signal, mode: 'PERSISTENT' }),
+    { signal },
+  )
   const forget = onAbort(signal, () => void events.return())
   await events.next()
   forget()
@@ -65,5 +87,9 @@ async function firstEvent(zk: ZooKeeper, path: string, { signal }: CallOptions):
 
 /** Whether the second look has shown something new. */
 export function isNews(before: Content | undefined, after: Content): boolean {
-  return before === undefined || before?.stat.czxid !== after?.stat.czxid || before?.stat.mzxid !== after?.stat.mzxid
+  return (
+    before === undefined ||
+    before?.stat.czxid !== after?.stat.czxid ||
+    before?.stat.mzxid !== after?.stat.mzxid
+  )
 }

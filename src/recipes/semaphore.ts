@@ -3,11 +3,33 @@
  * stood in one line and the first `limit` held, the one behind them would have to watch each of them.) Source: Curator,
  * `InterProcessSemaphoreV2`, which at the same path is the same semaphore. kazoo keeps its leases elsewhere: `layout` says so.
  */
-import { type CallOptions, expectArgument, oneOf, untilAnswered, type ZooKeeper } from '../client/index.ts'
-import { ownPlace, type Place, type PlaceOptions, takePlace, tryOnce, waitingOptions, whileFirst, whileHolding } from './place.ts'
+import {
+  type CallOptions,
+  expectArgument,
+  oneOf,
+  untilAnswered,
+  type ZooKeeper,
+} from '../client/index.ts'
+import {
+  ownPlace,
+  type Place,
+  type PlaceOptions,
+  takePlace,
+  tryOnce,
+  waitingOptions,
+  whileFirst,
+  whileHolding,
+} from './place.ts'
 import { hasRoom } from './rules/room.ts'
 import { exclusive } from './rules/turn.ts'
-import { clientOf, ensureContainer, ensurePath, inContainer, newMark, untilFired } from './support.ts'
+import {
+  clientOf,
+  ensureContainer,
+  ensurePath,
+  inContainer,
+  newMark,
+  untilFired,
+} from './support.ts'
 
 /** How a semaphore is used, beyond its path. */
 export interface SemaphoreOptions {
@@ -29,7 +51,12 @@ export class Semaphore {
   /** @param limit how many may hold it at once; the same for all who use the path */
   constructor(zk: ZooKeeper, path: string, limit: number, options: SemaphoreOptions = {}) {
     this.zk = clientOf(new.target, zk, path)
-    expectArgument(typeof options === 'object' && options !== null, 'options', "an object such as { layout: 'kazoo' }", options)
+    expectArgument(
+      typeof options === 'object' && options !== null,
+      'options',
+      "an object such as { layout: 'kazoo' }",
+      options,
+    )
     const { layout = 'curator' } = options
     this.path = path
     expectArgument(typeof limit === 'number' && limit >= 0, 'limit', 'a number', limit)
@@ -59,7 +86,8 @@ export class Semaphore {
     await this.begin({ signal })
     const first = await tryOnce(this.zk, this.line, 'lock', exclusive, { signal })
     if (first === null) return null
-    const task = async () => (hasRoom((await this.taken({ signal })).children, this.limit) ? this.take(options) : null)
+    const task = async () =>
+      hasRoom((await this.taken({ signal })).children, this.limit) ? this.take(options) : null
     return whileHolding(first, task, { signal })
   }
 
@@ -69,7 +97,12 @@ export class Semaphore {
   }
 
   private async taken(options: CallOptions) {
-    const list = () => untilAnswered(this.zk, () => this.zk.getChildren(this.leases, { ...options, watch: true }), options)
+    const list = () =>
+      untilAnswered(
+        this.zk,
+        () => this.zk.getChildren(this.leases, { ...options, watch: true }),
+        options,
+      )
     if (!this.isKazoos) return inContainer(this.zk, this.leases, list, options)
     await ensurePath(this.zk, this.leases, options)
     return list()

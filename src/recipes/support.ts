@@ -1,32 +1,58 @@
 /** What every recipe needs: parents that are there, names that nobody else has, watches that one can stop waiting for. */
-import { type CallOptions, type Data, expectArgument, isKeeperError, onAbort, untilAnswered, validatePath, type ZooKeeper } from '../client/index.ts'
+import {
+  type CallOptions,
+  type Data,
+  expectArgument,
+  isKeeperError,
+  onAbort,
+  untilAnswered,
+  validatePath,
+  type ZooKeeper,
+} from '../client/index.ts'
 import { everybodyIn } from './rules/dialects.ts'
 
 /** The client that a recipe is made with. Programs in JavaScript may forget it, or the path: a TypeError says so at once. */
-export function clientOf({ name }: { readonly name: string }, zk: ZooKeeper, path: string): ZooKeeper {
+export function clientOf(
+  { name }: { readonly name: string },
+  zk: ZooKeeper,
+  path: string,
+): ZooKeeper {
   if (typeof zk === 'object' && zk !== null && typeof path === 'string') return zk
   throw new TypeError(`${name}: a client and a path are wanted, as in new ${name}(zk, '/path')`)
 }
 
 /** The name of a node right below another one. With a slash in it, it would be the path of a node whose parent is missing. */
 export function childName(argument: string, name: string): string {
-  expectArgument(typeof name === 'string' && name !== '' && !name.includes('/'), argument, "a name without '/'", name)
+  expectArgument(
+    typeof name === 'string' && name !== '' && !name.includes('/'),
+    argument,
+    "a name without '/'",
+    name,
+  )
   return name
 }
 
 /** Makes sure that a node is there, and all above it. */
-export async function ensurePath(zk: ZooKeeper, path: string, options: CallOptions = {}): Promise<void> {
+export async function ensurePath(
+  zk: ZooKeeper,
+  path: string,
+  options: CallOptions = {},
+): Promise<void> {
   validatePath(path)
   const parts = path.split('/').slice(1)
   for (let depth = 1; depth <= parts.length; depth++) {
     const node = `/${parts.slice(0, depth).join('/')}`
     const { stat } = await untilAnswered(zk, () => zk.exists(node, options), options)
-    if (stat === null) await untilAnswered(zk, () => unless('NODEEXISTS', zk.create(node, options)), options)
+    if (stat === null)
+      await untilAnswered(zk, () => unless('NODEEXISTS', zk.create(node, options)), options)
   }
 }
 
 /** Waits for a call for which this one failure is as good as success. Undefined: it has failed so. */
-export async function unless<T>(code: 'NODEEXISTS' | 'NONODE', call: Promise<T>): Promise<T | undefined> {
+export async function unless<T>(
+  code: 'NODEEXISTS' | 'NONODE',
+  call: Promise<T>,
+): Promise<T | undefined> {
   try {
     return await call
   } catch (error) {
@@ -67,7 +93,10 @@ function onSettled(promise: Promise<unknown>, tell: () => void): () => void {
 }
 
 /** Waits for the first of these watches, or of other things that never fail, or for the signal, whose reason it then throws. */
-export async function untilFired(watches: readonly Promise<unknown>[], { signal }: CallOptions = {}): Promise<void> {
+export async function untilFired(
+  watches: readonly Promise<unknown>[],
+  { signal }: CallOptions = {},
+): Promise<void> {
   signal?.throwIfAborted()
   const forget: (() => void)[] = []
   try {
@@ -86,16 +115,29 @@ export async function untilFired(watches: readonly Promise<unknown>[], { signal 
  * each order does not leave a node for each order behind. When that has just happened, the container is made again. A node that is
  * there already stays as it is: a program that wants to keep it creates it first.
  */
-export function inContainer<T>(zk: ZooKeeper, path: string, action: () => Promise<T>, options: CallOptions = {}): Promise<T> {
+export function inContainer<T>(
+  zk: ZooKeeper,
+  path: string,
+  action: () => Promise<T>,
+  options: CallOptions = {},
+): Promise<T> {
   return whileItIsThere(() => ensureContainer(zk, path, options), action)
 }
 
 /** The same in a node that stays when it is empty, for lists that other programs read by themselves. */
-export function inFolder<T>(zk: ZooKeeper, path: string, action: () => Promise<T>, options: CallOptions = {}): Promise<T> {
+export function inFolder<T>(
+  zk: ZooKeeper,
+  path: string,
+  action: () => Promise<T>,
+  options: CallOptions = {},
+): Promise<T> {
   return whileItIsThere(() => ensurePath(zk, path, options), action)
 }
 
-async function whileItIsThere<T>(ensure: () => Promise<void>, action: () => Promise<T>): Promise<T> {
+async function whileItIsThere<T>(
+  ensure: () => Promise<void>,
+  action: () => Promise<T>,
+): Promise<T> {
   for (;;) {
     await ensure()
     try {
@@ -107,12 +149,17 @@ async function whileItIsThere<T>(ensure: () => Promise<void>, action: () => Prom
 }
 
 /** Makes sure that a node is there, and all above it. If it has to be made, it is a container. */
-export async function ensureContainer(zk: ZooKeeper, path: string, options: CallOptions): Promise<void> {
+export async function ensureContainer(
+  zk: ZooKeeper,
+  path: string,
+  options: CallOptions,
+): Promise<void> {
   const parent = path.slice(0, path.lastIndexOf('/'))
   if (parent !== '') await ensurePath(zk, parent, options)
   const { stat } = await untilAnswered(zk, () => zk.exists(path, options), options)
   if (stat !== null) return
-  const create = (mode: 'CONTAINER' | 'PERSISTENT') => untilAnswered(zk, () => unless('NODEEXISTS', zk.create(path, { ...options, mode })), options)
+  const create = (mode: 'CONTAINER' | 'PERSISTENT') =>
+    untilAnswered(zk, () => unless('NODEEXISTS', zk.create(path, { ...options, mode })), options)
   try {
     await create('CONTAINER')
   } catch (error) {
@@ -135,7 +182,15 @@ export async function createNumbered(
   options: CallOptions = {},
 ): Promise<string[]> {
   const mark = `_c_${await newMark(zk, options)}-`
-  const ops = names.map((name) => ({ op: 'create', path: `${parent}/${mark}${name}`, mode: 'EPHEMERAL_SEQUENTIAL', data }) as const)
+  const ops = names.map(
+    (name) =>
+      ({
+        op: 'create',
+        path: `${parent}/${mark}${name}`,
+        mode: 'EPHEMERAL_SEQUENTIAL',
+        data,
+      }) as const,
+  )
   let unsure = false
   try {
     return await untilAnswered(
@@ -156,10 +211,17 @@ export async function createNumbered(
 }
 
 /** The nodes with this mark, in the order in which they were made. */
-async function marked(zk: ZooKeeper, parent: string, mark: string, options: CallOptions = {}): Promise<string[]> {
+async function marked(
+  zk: ZooKeeper,
+  parent: string,
+  mark: string,
+  options: CallOptions = {},
+): Promise<string[]> {
   await zk.sync(parent, options)
   const { children } = await zk.getChildren(parent, options)
-  return everybodyIn(children.filter((name) => name.startsWith(mark))).map(({ name }) => `${parent}/${name}`)
+  return everybodyIn(children.filter((name) => name.startsWith(mark))).map(
+    ({ name }) => `${parent}/${name}`,
+  )
 }
 
 async function removeMarked(zk: ZooKeeper, parent: string, mark: string): Promise<void> {
@@ -191,7 +253,12 @@ export function untilSucceeded<T>(task: () => Promise<T>): () => Promise<T> {
  * @param perhapsNotOurs looks the first time too
  * @param isOurs recognizes the node; by its session, if nothing better is known
  */
-export async function deleteSurely(zk: ZooKeeper, path: string, perhapsNotOurs = false, isOurs: Recognition = isOfThisSession): Promise<void> {
+export async function deleteSurely(
+  zk: ZooKeeper,
+  path: string,
+  perhapsNotOurs = false,
+  isOurs: Recognition = isOfThisSession,
+): Promise<void> {
   let unsure = perhapsNotOurs
   try {
     await untilAnswered(zk, async () => {
@@ -236,15 +303,28 @@ export function markedWith(mark: string): Recognition {
  * Creates an ephemeral under a name that others may want too, and returns once it is this session's. A node of an
  * *earlier* session of ours looks like our own and is about to go: `ephemeralOwner` tells, and then we wait until it is gone.
  */
-export async function createOwned(zk: ZooKeeper, path: string, data: Data, options: CallOptions = {}): Promise<void> {
+export async function createOwned(
+  zk: ZooKeeper,
+  path: string,
+  data: Data,
+  options: CallOptions = {},
+): Promise<void> {
   let onItsWay = false
   try {
     for (;;) {
       onItsWay = true
-      const created = await untilAnswered(zk, () => unless('NODEEXISTS', zk.create(path, { ...options, mode: 'EPHEMERAL', data })), options)
+      const created = await untilAnswered(
+        zk,
+        () => unless('NODEEXISTS', zk.create(path, { ...options, mode: 'EPHEMERAL', data })),
+        options,
+      )
       if (created !== undefined) return
       onItsWay = false
-      const { stat, watch } = await untilAnswered(zk, () => zk.exists(path, { ...options, watch: true }), options)
+      const { stat, watch } = await untilAnswered(
+        zk,
+        () => zk.exists(path, { ...options, watch: true }),
+        options,
+      )
       if (stat !== null && stat.ephemeralOwner === zk.state().sessionId) return
       if (stat !== null) await untilFired([watch], options)
     }
@@ -255,7 +335,9 @@ export async function createOwned(zk: ZooKeeper, path: string, data: Data, optio
 }
 
 /** What a loop yields for as long as the session lives. Its end is the end of the loop, and no error. */
-export async function* whileSessionLives<T>(values: AsyncIterable<T>): AsyncGenerator<T, void, void> {
+export async function* whileSessionLives<T>(
+  values: AsyncIterable<T>,
+): AsyncGenerator<T, void, void> {
   try {
     yield* values
   } catch (error) {

@@ -3,7 +3,14 @@
  * path has changed, and that one is read; when events may be missing, after a reconnection or because the reader was slow, everything
  * is read and compared.
  */
-import { type CallOptions, isKeeperError, type KeeperError, type Stat, untilAnswered, type ZooKeeper } from '../client/index.ts'
+import {
+  type CallOptions,
+  isKeeperError,
+  type KeeperError,
+  type Stat,
+  untilAnswered,
+  type ZooKeeper,
+} from '../client/index.ts'
 import { lastingWatch } from './node-cache.ts'
 import { read } from './reading.ts'
 import { type Change, difference } from './rules/difference.ts'
@@ -48,13 +55,15 @@ export class TreeCache {
   private async *follow(options: CallOptions): AsyncGenerator<Change, void, void> {
     for await (const event of lastingWatch(this.zk, this.root, options)) {
       if (event !== null && event.path !== null) yield* this.refresh(event.path, options)
-      else if (event === null || event.state === 'SyncConnected') yield* this.replace(await this.readAll(options))
+      else if (event === null || event.state === 'SyncConnected')
+        yield* this.replace(await this.readAll(options))
     }
   }
 
   private async *refresh(path: string, options: CallOptions): AsyncGenerator<Change, void, void> {
     const node = await this.read(path, options)
-    const only = (found: CachedNode | undefined) => new Map(found === undefined ? [] : [[path, found]])
+    const only = (found: CachedNode | undefined) =>
+      new Map(found === undefined ? [] : [[path, found]])
     const changes = difference(only(this.nodes.get(path)), only(node))
     if (node === undefined) this.nodes.delete(path)
     else this.nodes.set(path, node)
@@ -70,7 +79,9 @@ export class TreeCache {
 
   private async read(path: string, options: CallOptions): Promise<CachedNode | undefined> {
     const found = await read(this.zk, path, options)
-    return found === null ? undefined : { ...found, czxid: found.stat.czxid, mzxid: found.stat.mzxid }
+    return found === null
+      ? undefined
+      : { ...found, czxid: found.stat.czxid, mzxid: found.stat.mzxid }
   }
 
   /** Everything there is, from the root down, many nodes at a time. Nodes that come or go meanwhile have an event on its way. */
@@ -80,7 +91,9 @@ export class TreeCache {
     for (let i = 0; i < paths.length; ) {
       const some = paths.slice(i, i + AT_ONCE)
       i += some.length
-      const found = await Promise.all(some.map((path) => Promise.all([this.read(path, options), this.childrenOf(path, options)])))
+      const found = await Promise.all(
+        some.map((path) => Promise.all([this.read(path, options), this.childrenOf(path, options)])),
+      )
       for (const [at, [node, children]] of found.entries()) {
         if (node === undefined) continue
         nodes.set(some[at] as string, node)
@@ -93,7 +106,11 @@ export class TreeCache {
   /** The paths of a node's children; none when it has gone, or when its children may not be listed. */
   private async childrenOf(path: string, options: CallOptions): Promise<readonly string[]> {
     try {
-      const { children } = await untilAnswered(this.zk, () => this.zk.getChildren(path, options), options)
+      const { children } = await untilAnswered(
+        this.zk,
+        () => this.zk.getChildren(path, options),
+        options,
+      )
       return children.map((name) => (path === '/' ? `/${name}` : `${path}/${name}`))
     } catch (error) {
       if (isKeeperError(error, 'NONODE', 'NOAUTH')) return []

@@ -3,7 +3,13 @@
  * when the coordinator dies between the votes and the decision. Here the votes and the decision are znodes, created once:
  * whoever comes later finds the same votes, and the first decision that was created is the decision.
  */
-import { type CallOptions, expectList, oneOf, untilAnswered, type ZooKeeper } from '../client/index.ts'
+import {
+  type CallOptions,
+  expectList,
+  oneOf,
+  untilAnswered,
+  type ZooKeeper,
+} from '../client/index.ts'
 import { fromUtf8, utf8 } from '../kernel/index.ts'
 import { type Decision, type Vote, verdict } from './rules/verdict.ts'
 import { childName, clientOf, ensurePath, unless, untilFired } from './support.ts'
@@ -37,11 +43,17 @@ export class TwoPhaseCommit {
   async decide(impatient: boolean, options: CallOptions = {}): Promise<Decision> {
     await ensurePath(this.zk, `${this.path}/votes`, options)
     for (;;) {
-      const { children, watch } = await untilAnswered(this.zk, () => this.zk.getChildren(`${this.path}/votes`, { ...options, watch: true }), options)
+      const { children, watch } = await untilAnswered(
+        this.zk,
+        () => this.zk.getChildren(`${this.path}/votes`, { ...options, watch: true }),
+        options,
+      )
       const votes = new Map<string, Vote>()
-      for (const name of children) votes.set(name, (await this.read(`${this.path}/votes/${name}`, options)) as Vote)
+      for (const name of children)
+        votes.set(name, (await this.read(`${this.path}/votes/${name}`, options)) as Vote)
       const decision = verdict(this.participants, votes, impatient)
-      if (decision !== undefined) return (await this.createOrRead(`${this.path}/decision`, decision, options)) as Decision
+      if (decision !== undefined)
+        return (await this.createOrRead(`${this.path}/decision`, decision, options)) as Decision
       await untilFired([watch], options)
     }
   }
@@ -50,7 +62,11 @@ export class TwoPhaseCommit {
   async decision(options: CallOptions = {}): Promise<Decision> {
     const path = `${this.path}/decision`
     for (;;) {
-      const { stat, watch } = await untilAnswered(this.zk, () => this.zk.exists(path, { ...options, watch: true }), options)
+      const { stat, watch } = await untilAnswered(
+        this.zk,
+        () => this.zk.exists(path, { ...options, watch: true }),
+        options,
+      )
       if (stat !== null) return (await this.read(path, options)) as Decision
       await untilFired([watch], options)
     }
@@ -58,7 +74,11 @@ export class TwoPhaseCommit {
 
   /** What is written is written: the first one counts, and to create it twice is as good as once. */
   private async createOrRead(path: string, text: string, options: CallOptions): Promise<string> {
-    const created = await untilAnswered(this.zk, () => unless('NODEEXISTS', this.zk.create(path, { ...options, data: utf8(text) })), options)
+    const created = await untilAnswered(
+      this.zk,
+      () => unless('NODEEXISTS', this.zk.create(path, { ...options, data: utf8(text) })),
+      options,
+    )
     return created === undefined ? this.read(path, options) : text
   }
 

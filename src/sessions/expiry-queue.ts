@@ -55,7 +55,10 @@ export class ExpiryQueue<E> {
 
   /** The deadlines with their elements, the earliest first: for the four-letter word `dump`. */
   listing(): [Millis, readonly E[]][] {
-    return Array.from(this.buckets, ([deadline, bucket]): [Millis, readonly E[]] => [deadline, [...bucket]]).sort(([a], [b]) => a - b)
+    return Array.from(this.buckets, ([deadline, bucket]): [Millis, readonly E[]] => [
+      deadline,
+      [...bucket],
+    ]).sort(([a], [b]) => a - b)
   }
 
   /** An independent copy. */

@@ -1,4 +1,10 @@
-import { equalBytes, javaRandomBytes, type Millis, type SessionId, type Sid } from '../kernel/index.ts'
+import {
+  equalBytes,
+  javaRandomBytes,
+  type Millis,
+  type SessionId,
+  type Sid,
+} from '../kernel/index.ts'
 
 /** Mixed into the session id to make its password. Every server uses this same constant. Source: `ZooKeeperServer.superSecret`. */
 const SUPER_SECRET = 0xb3415c00n

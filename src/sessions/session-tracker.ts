@@ -34,7 +34,12 @@ export class SessionTracker {
    * @param known the sessions in the database: each gets its full timeout anew, which after a change of leader is the only
    * fair assumption
    */
-  constructor(tickTime: Millis, known: ReadonlyMap<bigint, Millis>, now: Millis, queue = new ExpiryQueue<bigint>(tickTime, now)) {
+  constructor(
+    tickTime: Millis,
+    known: ReadonlyMap<bigint, Millis>,
+    now: Millis,
+    queue = new ExpiryQueue<bigint>(tickTime, now),
+  ) {
     this.queue = queue
     for (const [id, timeout] of known) this.trackSession(id, timeout, now)
   }
@@ -143,7 +148,9 @@ export class SessionTracker {
   hash(): string {
     const ids = [...this.sessions.keys()].sort(byValue)
     const sessions = ids.map((id) => `${id} ${JSON.stringify(this.sessions.get(id))}`)
-    const deadlines = this.listing().map(([deadline, ids]) => `${deadline}: ${[...ids].sort(byValue).join(' ')}`)
+    const deadlines = this.listing().map(
+      ([deadline, ids]) => `${deadline}: ${[...ids].sort(byValue).join(' ')}`,
+    )
     return [...sessions, ...deadlines].join('\n')
   }
 }

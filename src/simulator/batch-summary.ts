@@ -29,7 +29,15 @@ export interface BatchSummary {
 /** A block that begins with this seed and has run none. */
 export function newBlock(from: bigint): BatchSummary {
   const [first, next] = [String(from), String(from)]
-  const sums = { runs: 0, time: 0, least: null, steps: 0, requests: 0, acknowledged: 0, undecided: 0 }
+  const sums = {
+    runs: 0,
+    time: 0,
+    least: null,
+    steps: 0,
+    requests: 0,
+    acknowledged: 0,
+    undecided: 0,
+  }
   return { from: first, next, commits: [], ...sums, violated: [], faults: {}, marks: {} }
 }
 
@@ -61,19 +69,45 @@ export function addRun(block: BatchSummary, result: RunResult, commit: string): 
 
 /** The block in plain text, a line each. */
 export function tellBlock(block: BatchSummary): string[] {
-  const { from, next, commits, runs, time, least, steps, requests, acknowledged, violated, undecided, faults, marks } = block
+  const {
+    from,
+    next,
+    commits,
+    runs,
+    time,
+    least,
+    steps,
+    requests,
+    acknowledged,
+    violated,
+    undecided,
+    faults,
+    marks,
+  } = block
   const kinds = [...FAULT_KINDS, ...EXTRA_FAULT_KINDS]
   const total = kinds.reduce((sum, kind) => sum + (faults[kind]?.count ?? 0), 0)
   return [
     `Seeds ${from} to ${BigInt(next) - 1n}: ${violated.length} with violations, ${undecided} undecided.`,
-    ...(violated.length > 0 ? [`Seeds with violations: ${violated.slice(0, 20).join(', ')}${violated.length > 20 ? ', …' : ''}`] : []),
+    ...(violated.length > 0
+      ? [
+          `Seeds with violations: ${violated.slice(0, 20).join(', ')}${violated.length > 20 ? ', …' : ''}`,
+        ]
+      : []),
     `Commit ${commits.join(', then ')}.`,
     `${runs} runs, ${(time / 3_600_000).toFixed(1)} virtual hours, ${steps} steps, ${requests} requests, ${acknowledged} acknowledged writes.`,
-    ...(least === null ? [] : [`Each run had at least ${Math.floor(least.time / 1000)} virtual seconds and ${least.faults} faults.`]),
+    ...(least === null
+      ? []
+      : [
+          `Each run had at least ${Math.floor(least.time / 1000)} virtual seconds and ${least.faults} faults.`,
+        ]),
     `${total} faults:`,
     ...kinds.flatMap((kind) => {
       const sum = faults[kind]
-      return sum === undefined ? [] : [`  ${kind.padEnd(40)} ${sum.count}${sum.violated > 0 ? `, in ${sum.violated} runs with a violation` : ''}`]
+      return sum === undefined
+        ? []
+        : [
+            `  ${kind.padEnd(40)} ${sum.count}${sum.violated > 0 ? `, in ${sum.violated} runs with a violation` : ''}`,
+          ]
     }),
     'Marks, and in how many runs each was reached:',
     ...Object.keys(marks)

@@ -4,8 +4,19 @@
  */
 import type { Epoch, Millis, Zxid } from '../kernel/index.ts'
 import { Prng } from '../kernel/index.ts'
-import { DEFAULT_CLIENT_SETTINGS, type Observation, type Observer, type PeerSettings, type ServingRole } from '../peer/index.ts'
-import { configurationOf, type EnsembleConfiguration, parseConfiguration, type QuorumServer } from '../quorum/index.ts'
+import {
+  DEFAULT_CLIENT_SETTINGS,
+  type Observation,
+  type Observer,
+  type PeerSettings,
+  type ServingRole,
+} from '../peer/index.ts'
+import {
+  configurationOf,
+  type EnsembleConfiguration,
+  parseConfiguration,
+  type QuorumServer,
+} from '../quorum/index.ts'
 import type { FaultOptions } from './faults/fault.ts'
 import { History } from './workload/history.ts'
 import { type Planted, plantTree } from './workload/preload.ts'
@@ -42,7 +53,10 @@ export interface EnsembleOptions extends WorldOptions {
 }
 
 /** A usual run: three servers, three clients, a minute of everything that may go wrong. */
-export function ensembleOptions(seed: bigint, changes: Partial<Omit<EnsembleOptions, 'seed'>> = {}): EnsembleOptions {
+export function ensembleOptions(
+  seed: bigint,
+  changes: Partial<Omit<EnsembleOptions, 'seed'>> = {},
+): EnsembleOptions {
   return {
     ...QUIET,
     seed,
@@ -73,7 +87,11 @@ export type CreateServer = (settings: PeerSettings) => ObservedServer
 export interface Observed {
   readonly at: Millis
   readonly host: string
-  readonly fact: Observation | { readonly kind: 'started' } | { readonly kind: 'ended' } | { readonly kind: 'toldToStop' }
+  readonly fact:
+    | Observation
+    | { readonly kind: 'started' }
+    | { readonly kind: 'ended' }
+    | { readonly kind: 'toldToStop' }
 }
 
 /** One member, and what is known of it. */
@@ -135,22 +153,35 @@ export class Ensemble {
     this.members = membersOf(options, random.split())
     this.faultRandom = random.split()
     for (const member of this.members) this.settle(member, createServer)
-    this.administrator = options.faults.kinds.includes('reconfig') ? this.settleAdministrator() : null
+    this.administrator = options.faults.kinds.includes('reconfig')
+      ? this.settleAdministrator()
+      : null
   }
 
   /** Starts every server but the newcomers, and the clients that make the load. */
   start(): void {
-    for (const { name } of this.founders) this.world.plan(this.random.below(100), () => this.world.start(name))
+    for (const { name } of this.founders)
+      this.world.plan(this.random.below(100), () => this.world.start(name))
     for (let i = 1; i <= this.options.clients; i++) {
       const name = `c${i}`
-      const workload = new MixedWorkload(name, this.clientRandom.split(), this.options.pace, this.options.dataMax)
+      const workload = new MixedWorkload(
+        name,
+        this.clientRandom.split(),
+        this.options.pace,
+        this.options.dataMax,
+      )
       const depth = 1 + this.clientRandom.below(this.options.depthMax)
       this.load.push({ name, workload, client: this.addClient(name, workload, undefined, depth) })
     }
   }
 
   /** Adds a client and starts it. Returns how to get at it. `servers`: whom it may connect to, if not to all. */
-  addClient(name: string, workload: Workload, servers = this.members.map(({ address }) => address), depth = 1): () => ScriptedClient | null {
+  addClient(
+    name: string,
+    workload: Workload,
+    servers = this.members.map(({ address }) => address),
+    depth = 1,
+  ): () => ScriptedClient | null {
     const random = this.clientRandom.split()
     const { history, world } = this
     const { sessionTimeout } = this.options
@@ -160,7 +191,16 @@ export class Ensemble {
       address: clientAddress(name),
       machine: 'client',
       boot: () => {
-        client = new ScriptedClient({ name, servers, sessionTimeout, depth, random, workload, history, trueTime: () => world.now })
+        client = new ScriptedClient({
+          name,
+          servers,
+          sessionTimeout,
+          depth,
+          random,
+          workload,
+          history,
+          trueTime: () => world.now,
+        })
         return client
       },
     })
@@ -170,7 +210,9 @@ export class Ensemble {
 
   /** Has an administrator ask for another part of these servers, or for their removal. `onAsked` is called when it first does. */
   reconfigure(names: Iterable<string>, part: MemberRole, onAsked: () => void): void {
-    const servers = [...new Set(names)].flatMap((name) => this.member(name)?.settings.reconfiguration?.own ?? [])
+    const servers = [...new Set(names)].flatMap(
+      (name) => this.member(name)?.settings.reconfiguration?.own ?? [],
+    )
     if (servers.length > 0) this.administrator?.order({ servers, part, onAsked })
   }
 
@@ -215,8 +257,12 @@ export class Ensemble {
   isWhole(): boolean {
     const { members, world, options } = this
     const epoch = members[0]?.serving?.epoch
-    const isDue = (name: string, i: number) => i < options.servers + options.observers || world.isUp(name)
-    return epoch !== undefined && members.every(({ name, serving }, i) => serving?.epoch === epoch || !isDue(name, i))
+    const isDue = (name: string, i: number) =>
+      i < options.servers + options.observers || world.isUp(name)
+    return (
+      epoch !== undefined &&
+      members.every(({ name, serving }, i) => serving?.epoch === epoch || !isDue(name, i))
+    )
   }
 
   private settle(member: Member, createServer: CreateServer): void {
@@ -227,8 +273,12 @@ export class Ensemble {
       machine: 'peer',
       boot: (life) => {
         // Every life draws other numbers, as a process with a fresh source of randomness does.
-        const server = createServer({ ...settingsAsWritten(member), seed: member.settings.seed + BigInt(life) })
-        server.observer = (fact) => this.observed({ at: world.now, host: member.name, fact }, member)
+        const server = createServer({
+          ...settingsAsWritten(member),
+          seed: member.settings.seed + BigInt(life),
+        })
+        server.observer = (fact) =>
+          this.observed({ at: world.now, host: member.name, fact }, member)
         member.server = server
         return server
       },
@@ -244,7 +294,12 @@ export class Ensemble {
       this.members.map(({ address }) => address),
       this.faultRandom.split(),
     )
-    this.world.add({ name: ADMINISTRATOR, address: clientAddress(ADMINISTRATOR), machine: 'administrator', boot: () => administrator })
+    this.world.add({
+      name: ADMINISTRATOR,
+      address: clientAddress(ADMINISTRATOR),
+      machine: 'administrator',
+      boot: () => administrator,
+    })
     this.world.plan(0, () => this.world.start(ADMINISTRATOR))
     return administrator
   }
@@ -261,9 +316,11 @@ export class Ensemble {
 
   private observed(observed: Observed, member: Member): void {
     const { fact } = observed
-    if (fact.kind === 'serving') member.serving = { role: fact.role, epoch: fact.epoch, since: observed.at }
+    if (fact.kind === 'serving')
+      member.serving = { role: fact.role, epoch: fact.epoch, since: observed.at }
     else if (fact.kind === 'stoppedServing') member.serving = null
-    if (fact.kind === 'serving' || fact.kind === 'applied' || fact.kind === 'restored') member.lastZxid = fact.zxid
+    if (fact.kind === 'serving' || fact.kind === 'applied' || fact.kind === 'restored')
+      member.lastZxid = fact.zxid
     this.tell(observed)
   }
 
@@ -328,9 +385,20 @@ function membersOf(options: EnsembleOptions, random: Prng): Member[] {
   })
 }
 
-function settingsOf(id: number, ensemble: EnsembleConfiguration | null, options: EnsembleOptions, random: Prng): PeerSettings {
+function settingsOf(
+  id: number,
+  ensemble: EnsembleConfiguration | null,
+  options: EnsembleOptions,
+  random: Prng,
+): PeerSettings {
   const { settings, faults, newcomers = 0 } = options
-  const usual = { ...defaultSettings(), ...settings, myid: BigInt(id), ensemble, seed: BigInt(random.next()) << 20n }
+  const usual = {
+    ...defaultSettings(),
+    ...settings,
+    myid: BigInt(id),
+    ensemble,
+    seed: BigInt(random.next()) << 20n,
+  }
   const own = ensemble?.servers.get(BigInt(id))
   if (own === undefined || (newcomers === 0 && !faults.kinds.includes('reconfig'))) return usual
   return { ...usual, skipACL: true, reconfiguration: { next: null, own, fewestVoters: 2 } }
@@ -341,7 +409,11 @@ function settingsAsWritten({ settings, written }: Member): PeerSettings {
   const { reconfiguration } = settings
   if (written === null || reconfiguration === undefined) return settings
   const next = written.next === null ? null : parseConfiguration(written.next)
-  return { ...settings, ensemble: parseConfiguration(written.configuration), reconfiguration: { ...reconfiguration, next } }
+  return {
+    ...settings,
+    ensemble: parseConfiguration(written.configuration),
+    reconfiguration: { ...reconfiguration, next },
+  }
 }
 
 function quorumServer(id: number, observer: boolean): QuorumServer {

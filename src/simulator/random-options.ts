@@ -5,7 +5,10 @@ import { EXPIRING, JOINING, SNAPSHOTTING } from './faults/benign.ts'
 import { WORSE_FAULT_KINDS } from './faults/fault.ts'
 
 /** Options for this seed; what is given in `fixed` is not drawn. Limits are low, so that runs go beyond all of them. */
-export function variedOptions(seed: bigint, fixed: Partial<Omit<EnsembleOptions, 'seed'>>): EnsembleOptions {
+export function variedOptions(
+  seed: bigint,
+  fixed: Partial<Omit<EnsembleOptions, 'seed'>>,
+): EnsembleOptions {
   const random = new Prng(seed ^ 0x0b7a_1e5n)
   const delayMax = random.pick([1, 2, 5, 20, 50])
   const syncMax = random.pick([1, 5, 20, 60])
@@ -18,7 +21,12 @@ export function variedOptions(seed: bigint, fixed: Partial<Omit<EnsembleOptions,
   const usual = ensembleOptions(seed)
   return {
     ...usual,
-    network: { ...usual.network, delayMax, jitterMax: delayMax / 2, splitShare: random.pick([0, 0.05, 0.5]) },
+    network: {
+      ...usual.network,
+      delayMax,
+      jitterMax: delayMax / 2,
+      splitShare: random.pick([0, 0.05, 0.5]),
+    },
     disk: { ...usual.disk, syncMax },
     clock: { driftMax: random.pick([0, 0.001, 0.02]), skewMax: random.pick([0, 5000, 3_600_000]) },
     schedulingMax: random.pick([0.05, 0.2, 5]),
@@ -33,16 +41,30 @@ export function variedOptions(seed: bigint, fixed: Partial<Omit<EnsembleOptions,
  * The same for worlds as bad as the real one. Most add their faults to those that were asked for: disks that hang, holes, SIGTERM.
  * One in four is kind to the leader instead and gives it much to do, so that it shows whether anybody is disturbed by that.
  */
-export function worseOptions(seed: bigint, fixed: Partial<Omit<EnsembleOptions, 'seed'>>): EnsembleOptions {
+export function worseOptions(
+  seed: bigint,
+  fixed: Partial<Omit<EnsembleOptions, 'seed'>>,
+): EnsembleOptions {
   const random = new Prng(seed ^ 0x3a_0e5en)
   const options = variedOptions(seed, fixed)
   const { disk, faults, settings } = options
   if (faults.kinds.length === 0) return options
   if (random.below(4) === 0) {
     const gentle = random.pick([JOINING, EXPIRING, SNAPSHOTTING, SNAPSHOTTING])
-    return { ...options, ...gentle, servers: 3, observers: 0, settings: { ...settings, ...('settings' in gentle ? gentle.settings : {}) } }
+    return {
+      ...options,
+      ...gentle,
+      servers: 3,
+      observers: 0,
+      settings: { ...settings, ...('settings' in gentle ? gentle.settings : {}) },
+    }
   }
   const kinds = [...faults.kinds, ...WORSE_FAULT_KINDS]
   const holes = random.pick([0, 0.5])
-  return { ...options, faults: { ...faults, kinds }, disk: { ...disk, holes }, dataMax: random.pick([0, 0, 12_000]) }
+  return {
+    ...options,
+    faults: { ...faults, kinds },
+    disk: { ...disk, holes },
+    dataMax: random.pick([0, 0, 12_000]),
+  }
 }

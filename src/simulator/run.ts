@@ -2,8 +2,20 @@
  * One run from beginning to end: start, load and faults, heal, stop the load, restart every server from its disk once more,
  * read everything back from each, judge. Many bugs show only after that last restart.
  */
-import { type Millis, type TraceRecord, traceHeaderToJson, traceRecordToJson } from '../kernel/index.ts'
-import { allCheckers, type Checker, expectationsOf, type FinishedRun, MEMBERS, type Verdict } from './checkers/index.ts'
+import {
+  type Millis,
+  type TraceRecord,
+  traceHeaderToJson,
+  traceRecordToJson,
+} from '../kernel/index.ts'
+import {
+  allCheckers,
+  type Checker,
+  expectationsOf,
+  type FinishedRun,
+  MEMBERS,
+  type Verdict,
+} from './checkers/index.ts'
 import { type CreateServer, Ensemble, type EnsembleOptions, type Member } from './ensemble.ts'
 import type { Fault } from './faults/fault.ts'
 import { drawFaults, heal, planFaults } from './faults/schedule.ts'
@@ -83,7 +95,11 @@ export function watch(ensemble: Ensemble, checkers: readonly Checker[]): void {
 }
 
 /** Ends a run: heals everything, waits, restarts every server from its disk, reads everything back, and lets the checkers judge. */
-export function conclude(ensemble: Ensemble, checkers: readonly Checker[], faults: readonly Fault[]): RunResult {
+export function conclude(
+  ensemble: Ensemble,
+  checkers: readonly Checker[],
+  faults: readonly Fault[],
+): RunResult {
   const { world, history, options } = ensemble
   const healedAt = world.now
   const requests = history.operations.length
@@ -126,19 +142,27 @@ function untilServing(ensemble: Ensemble): Millis | null {
   const { world } = ensemble
   const probe = new ListedWorkload([{ kind: 'sync', path: '/' }, { kind: 'closeSession' }])
   ensemble.addClient(`probe-${Math.floor(world.now)}`, probe)
-  return world.runWhile(() => !(probe.finished && ensemble.isWhole()), LIVENESS_BOUND) ? world.now : null
+  return world.runWhile(() => !(probe.finished && ensemble.isWhole()), LIVENESS_BOUND)
+    ? world.now
+    : null
 }
 
 /** Waits until each client has written once more: it is not enough that the ensemble serves somebody. */
 function untilAllWrite({ world, load }: Ensemble): boolean {
   const before = load.map(({ workload }) => workload.writes)
-  return world.runWhile(() => load.some(({ workload }, i) => workload.writes === before[i]), AUDIT_BOUND)
+  return world.runWhile(
+    () => load.some(({ workload }, i) => workload.writes === before[i]),
+    AUDIT_BOUND,
+  )
 }
 
 /** Lets the clients finish what they have asked. All but the first close their sessions. False: they could not, within the bound. */
 function stopLoad({ world, load }: Ensemble): boolean {
   for (const [i, { workload }] of load.entries()) workload.finish(i > 0)
-  const ended = world.runWhile(() => load.some(({ client }, i) => (i === 0 ? client()?.isBusy : !client()?.isDone)), AUDIT_BOUND)
+  const ended = world.runWhile(
+    () => load.some(({ client }, i) => (i === 0 ? client()?.isBusy : !client()?.isDone)),
+    AUDIT_BOUND,
+  )
   for (const { name } of load) world.crash(name, 'kill')
   return ended
 }
@@ -155,8 +179,15 @@ function restartAll({ world, members }: Ensemble): void {
 function untilSessionsOver({ world, members, options }: Ensemble): boolean {
   const { tickTime } = (members[0] as Member).settings
   const enough = 1.1 * options.sessionTimeout + 4 * tickTime
-  const leaderSince = () => members.reduce((since, { serving }) => (isPreparing(serving) ? Math.max(since, serving.since) : since), -1)
-  return world.runWhile(() => leaderSince() === -1 || world.now - leaderSince() < enough, AUDIT_BOUND)
+  const leaderSince = () =>
+    members.reduce(
+      (since, { serving }) => (isPreparing(serving) ? Math.max(since, serving.since) : since),
+      -1,
+    )
+  return world.runWhile(
+    () => leaderSince() === -1 || world.now - leaderSince() < enough,
+    AUDIT_BOUND,
+  )
 }
 
 function isPreparing(serving: Member['serving']): serving is NonNullable<Member['serving']> {
@@ -166,7 +197,11 @@ function isPreparing(serving: Member['serving']): serving is NonNullable<Member[
 /** Asks every server for every znode that the clients know of. */
 function audit(ensemble: Ensemble): Map<string, Operation[]> {
   const { world, history, members, options } = ensemble
-  const paths = new Set([SHARED, ...expectationsOf(history).keys(), ...(options.faults.kinds.includes('reconfig') ? [MEMBERS] : [])])
+  const paths = new Set([
+    SHARED,
+    ...expectationsOf(history).keys(),
+    ...(options.faults.kinds.includes('reconfig') ? [MEMBERS] : []),
+  ])
   const audits = new Map<string, Operation[]>()
   for (const { name, address } of members) {
     const reads = [...paths].map((path) => ({ kind: 'getData', path }) as const)
@@ -177,7 +212,8 @@ function audit(ensemble: Ensemble): Map<string, Operation[]> {
     const answers = new Map<string, Operation>()
     for (const operation of history.operations) {
       const { client, request, outcome } = operation
-      if (client === auditor && request.kind === 'getData' && outcome !== 'unknown') answers.set(request.path, operation)
+      if (client === auditor && request.kind === 'getData' && outcome !== 'unknown')
+        answers.set(request.path, operation)
     }
     audits.set(
       name,

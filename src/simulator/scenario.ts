@@ -67,8 +67,10 @@ export function parseScenario(text: string): Scenario {
     if (verb === undefined) continue
     if (verb === 'servers') scenario = { ...scenario, servers: Number(first) }
     else if (verb === 'seed') scenario = { ...scenario, seed: BigInt(first) }
-    else if (verb === 'setting') scenario = { ...scenario, settings: { ...scenario.settings, [first]: Number(by) } }
-    else if (verb === 'variant' && by === 'by') scenario = { ...scenario, variant: { name: first, checkers } }
+    else if (verb === 'setting')
+      scenario = { ...scenario, settings: { ...scenario.settings, [first]: Number(by) } }
+    else if (verb === 'variant' && by === 'by')
+      scenario = { ...scenario, variant: { name: first, checkers } }
     else scenario = { ...scenario, lines: [...scenario.lines, words] }
   }
   return scenario
@@ -112,7 +114,10 @@ class Player {
   private readonly transcript: string[] = []
 
   constructor({ servers, seed, settings }: Scenario, createServer: CreateServer) {
-    this.ensemble = new Ensemble(ensembleOptions(seed, { servers, settings, clients: 0 }), createServer)
+    this.ensemble = new Ensemble(
+      ensembleOptions(seed, { servers, settings, clients: 0 }),
+      createServer,
+    )
     watch(this.ensemble, this.checkers)
   }
 
@@ -126,7 +131,8 @@ class Player {
   end(): Played {
     const result = conclude(this.ensemble, this.checkers, [])
     const broken = violations(result)
-    for (const { checker, sentence } of broken) this.transcript.push(`broken: ${checker}: ${sentence}`)
+    for (const { checker, sentence } of broken)
+      this.transcript.push(`broken: ${checker}: ${sentence}`)
     if (broken.length === 0) this.transcript.push('all promises are kept')
     return { transcript: this.transcript, broken: broken.map(({ checker }) => checker) }
   }
@@ -136,7 +142,10 @@ class Player {
     const [first = '', second = '', ...more] = words
     switch (verb) {
       case 'start':
-        for (const name of first === 'all' ? this.serverNames() : words.map((word) => this.server(word))) world.start(name)
+        for (const name of first === 'all'
+          ? this.serverNames()
+          : words.map((word) => this.server(word)))
+          world.start(name)
         return ''
       case 'await':
         return this.await(first)
@@ -151,7 +160,8 @@ class Player {
       case 'read':
         return this.read(first, second)
       case 'ask':
-        for (const kind of ['sync', 'getData'] as const) this.ask(first, { kind, path: second }, false)
+        for (const kind of ['sync', 'getData'] as const)
+          this.ask(first, { kind, path: second }, false)
         return ''
       case 'crash':
         return this.crash(this.server(first), second, more)
@@ -185,7 +195,8 @@ class Player {
     const { world, members } = ensemble
     const up = () => members.filter(({ name }) => world.isUp(name))
     const epoch = () => ensemble.leader()?.serving?.epoch
-    const isWhole = () => epoch() !== undefined && up().every(({ serving }) => serving?.epoch === epoch())
+    const isWhole = () =>
+      epoch() !== undefined && up().every(({ serving }) => serving?.epoch === epoch())
     const done = what === 'whole' ? isWhole : () => ensemble.leader() !== null
     if (!world.runWhile(() => !done(), PATIENCE)) return `in vain`
     return `${ensemble.leader()?.name} leads epoch ${epoch()}`
@@ -195,15 +206,23 @@ class Player {
     const { members } = this.ensemble
     const taken = new Set(this.names.values())
     const found = members.find((member) => member.serving?.role === role && !taken.has(member.name))
-    if (found === undefined) throw new ScenarioError(`no serving ${role} is left for the name ${name}: perhaps ‘await whole’ must come first`)
+    if (found === undefined)
+      throw new ScenarioError(
+        `no serving ${role} is left for the name ${name}: perhaps ‘await whole’ must come first`,
+      )
     this.names.set(name, found.name)
     return found.name
   }
 
   private addClient(name: string, servers: readonly string[]): string {
-    const addresses = servers.map((server) => this.ensemble.member(this.server(server))?.address).filter((address) => address !== undefined)
+    const addresses = servers
+      .map((server) => this.ensemble.member(this.server(server))?.address)
+      .filter((address) => address !== undefined)
     const workload = new ToldWorkload()
-    this.clients.set(name, { workload, client: this.ensemble.addClient(name, workload, addresses, 16) })
+    this.clients.set(name, {
+      workload,
+      client: this.ensemble.addClient(name, workload, addresses, 16),
+    })
     return ''
   }
 
@@ -211,7 +230,10 @@ class Player {
   private tell(name: string, path: string, text: string, waits: boolean): string {
     const { history } = this.ensemble
     const data = utf8(text)
-    const exists = history.operations.some(({ request, outcome }) => request.kind === 'create' && request.path === path && outcome === 'ok')
+    const exists = history.operations.some(
+      ({ request, outcome }) =>
+        request.kind === 'create' && request.path === path && outcome === 'ok',
+    )
     const request = exists
       ? ({ kind: 'setData', path, data, version: -1 } as const)
       : ({ kind: 'create', path, data, mode: CreateMode.PERSISTENT } as const)
@@ -238,7 +260,8 @@ class Player {
 
   private crash(server: string, outage: string, at: readonly string[]): string {
     const { world } = this.ensemble
-    if (outage !== 'power' && outage !== 'kill') throw new ScenarioError(`a crash is by power or kill, not by ‘${outage}’`)
+    if (outage !== 'power' && outage !== 'kill')
+      throw new ScenarioError(`a crash is by power or kill, not by ‘${outage}’`)
     if (at.length === 0) world.crash(server, outage)
     else world.crashAtDisk(server, Number(at.at(-1)), outage, () => {})
     return ''
@@ -261,13 +284,17 @@ class Player {
 
   private server(word: string): string {
     const name = this.names.get(word) ?? word
-    if (this.ensemble.member(name) === undefined) throw new ScenarioError(`there is no server ${word}`)
+    if (this.ensemble.member(name) === undefined)
+      throw new ScenarioError(`there is no server ${word}`)
     return name
   }
 }
 
 function tellOutcome(operation: Operation | undefined): string {
   const { outcome = 'pending', error = 0, zxid = -1n } = operation ?? {}
-  if (outcome === 'failed') return Object.entries(KeeperErrorCode).find(([, code]) => code === error)?.[0] ?? `error ${error}`
+  if (outcome === 'failed')
+    return (
+      Object.entries(KeeperErrorCode).find(([, code]) => code === error)?.[0] ?? `error ${error}`
+    )
   return outcome === 'ok' ? `ok, zxid 0x${zxid.toString(16)}` : outcome
 }

@@ -27,8 +27,12 @@ export interface SmallRun {
 }
 
 /** The loads to be tried, the quietest first. */
-const QUIETER: readonly (Pick<SmallRun, 'clients'> & { readonly pace: Pace })[] = [10_000, 3000, 800].flatMap((restMax) =>
-  [1, 3].flatMap((clients) => [1, 3, 8].map((burstMax) => ({ clients, pace: { thinkMax: 5, restMax, burstMax } }))),
+const QUIETER: readonly (Pick<SmallRun, 'clients'> & { readonly pace: Pace })[] = [
+  10_000, 3000, 800,
+].flatMap((restMax) =>
+  [1, 3].flatMap((clients) =>
+    [1, 3, 8].map((burstMax) => ({ clients, pace: { thinkMax: 5, restMax, burstMax } })),
+  ),
 )
 
 /** Clients would not even have a session in less. */
@@ -55,7 +59,10 @@ export function shrinkRun(
   const attempt = (change: Partial<SmallRun>): boolean => {
     if (runs++ >= budget) return false
     const changed = { ...small, ...change }
-    const candidate = { ...changed, faults: changed.faults.filter(({ at }) => at < changed.duration) }
+    const candidate = {
+      ...changed,
+      faults: changed.faults.filter(({ at }) => at < changed.duration),
+    }
     const again = runSmall(options, candidate, createServer)
     const events = eventsOf(again)
     if (events > small.events || !stillFails(again)) return false
@@ -73,7 +80,11 @@ export function shrinkRun(
 }
 
 /** Runs what {@link shrinkRun} has left, under the options that it was made from. */
-export function runSmall(options: EnsembleOptions, small: Omit<SmallRun, 'events'>, createServer: CreateServer): RunResult {
+export function runSmall(
+  options: EnsembleOptions,
+  small: Omit<SmallRun, 'events'>,
+  createServer: CreateServer,
+): RunResult {
   const { clients, pace, duration, faults } = small
   return runEnsemble({ ...options, clients, pace, duration }, createServer, { faults })
 }
@@ -89,11 +100,20 @@ export function eventsOf({ options, requests, faults }: RunResult): number {
  * @param stillFails runs the world with this schedule; whether the same promise is broken again
  * @param budget at most so many runs
  */
-export function shrinkFaults(faults: readonly Fault[], stillFails: (faults: readonly Fault[]) => boolean, budget = 200): Shrunk {
+export function shrinkFaults(
+  faults: readonly Fault[],
+  stillFails: (faults: readonly Fault[]) => boolean,
+  budget = 200,
+): Shrunk {
   let runs = 0
-  const fails = (candidate: readonly Fault[]) => runs < budget && ++runs > 0 && stillFails(candidate)
+  const fails = (candidate: readonly Fault[]) =>
+    runs < budget && ++runs > 0 && stillFails(candidate)
   let smallest = faults
-  for (let size = Math.ceil(smallest.length / 2); size > 0 && runs < budget; size = size === 1 ? 0 : Math.ceil(size / 2)) {
+  for (
+    let size = Math.ceil(smallest.length / 2);
+    size > 0 && runs < budget;
+    size = size === 1 ? 0 : Math.ceil(size / 2)
+  ) {
     for (let at = 0; at < smallest.length; ) {
       const without = [...smallest.slice(0, at), ...smallest.slice(at + size)]
       if (fails(without)) smallest = without

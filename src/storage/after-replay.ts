@@ -10,7 +10,8 @@ import type { SnapshotDigest } from './snapshot-reader.ts'
  */
 export function digestMismatch(database: ZKDatabase, stated: SnapshotDigest): Note[] {
   const found = database.tree.digest
-  if (found === null || found === stated.digest || database.lastProcessedZxid !== stated.zxid) return []
+  if (found === null || found === stated.digest || database.lastProcessedZxid !== stated.zxid)
+    return []
   const text = `After ${formatId(stated.zxid)} the tree's digest is ${formatId(found)}, the snapshot says ${formatId(stated.digest)}.`
   return [note('digest-mismatch', text, 'storage.md 5; DataTree.compareSnapshotDigests')]
 }
@@ -23,9 +24,24 @@ export function closeOrphans(database: ZKDatabase): Note[] {
   const notes: Note[] = []
   for (const session of [...database.tree.ephemerals.keys()]) {
     if (database.sessions.has(session)) continue
-    const header = { clientId: session, cxid: 0, zxid: database.lastProcessedZxid, time: 0n, type: OpCode.closeSession }
-    database.apply({ header, txn: { kind: 'closeSession', paths2Delete: null }, digest: null }, false)
-    notes.push(note('orphans-removed', `Session ${formatId(session)} is gone, so its ephemeral nodes are removed.`, 'ZooKeeperServer.loadData'))
+    const header = {
+      clientId: session,
+      cxid: 0,
+      zxid: database.lastProcessedZxid,
+      time: 0n,
+      type: OpCode.closeSession,
+    }
+    database.apply(
+      { header, txn: { kind: 'closeSession', paths2Delete: null }, digest: null },
+      false,
+    )
+    notes.push(
+      note(
+        'orphans-removed',
+        `Session ${formatId(session)} is gone, so its ephemeral nodes are removed.`,
+        'ZooKeeperServer.loadData',
+      ),
+    )
   }
   return notes
 }

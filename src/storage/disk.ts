@@ -14,9 +14,19 @@ export type DiskOperation =
    */
   | { readonly kind: 'list'; readonly behind?: Lane }
   /** A file's bytes from `offset` (default 0), at most `length` (default: the rest). → `content`, null when there is no such file. */
-  | { readonly kind: 'read'; readonly file: string; readonly offset?: number; readonly length?: number }
+  | {
+      readonly kind: 'read'
+      readonly file: string
+      readonly offset?: number
+      readonly length?: number
+    }
   /** Puts bytes at a position; makes the file when there is none. Not durable before a `sync`. → `done` */
-  | { readonly kind: 'write'; readonly file: string; readonly position: number; readonly bytes: Uint8Array }
+  | {
+      readonly kind: 'write'
+      readonly file: string
+      readonly position: number
+      readonly bytes: Uint8Array
+    }
   /** Cuts the file, or grows it with zeros (sparsely). Not durable before a `sync`. → `done` */
   | { readonly kind: 'resize'; readonly file: string; readonly size: number }
   /** Makes durable what was written to the file before, and the file's name. → `done` */
@@ -27,7 +37,12 @@ export type DiskOperation =
    * Renames within a folder, durably. The file must have been synced before. A file that has the new name already is lost, or
    * called `former` from then on. → `done`
    */
-  | { readonly kind: 'rename'; readonly file: string; readonly to: string; readonly former?: string }
+  | {
+      readonly kind: 'rename'
+      readonly file: string
+      readonly to: string
+      readonly former?: string
+    }
   /** Takes a file out of use: gives it another name in its folder, durably; no file is no error. → `done` */
   | { readonly kind: 'setAside'; readonly file: string; readonly to: string }
   /** Removes the file, durably; no file is no error. → `done` */
@@ -41,7 +56,10 @@ export function laneOf(operation: DiskOperation): Lane {
   if (operation.kind === 'list') return operation.behind ?? 'reading'
   if (operation.kind === 'read') return 'reading'
   if (operation.file.startsWith('log/')) return 'log'
-  return operation.file.startsWith('snap/currentEpoch') || operation.file.startsWith('snap/acceptedEpoch') ? 'epoch' : 'snapshot'
+  return operation.file.startsWith('snap/currentEpoch') ||
+    operation.file.startsWith('snap/acceptedEpoch')
+    ? 'epoch'
+    : 'snapshot'
 }
 
 /** How an operation ended. After `failed` the disk is not to be trusted: the server stops. */

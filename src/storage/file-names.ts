@@ -68,7 +68,9 @@ function named(files: readonly DiskFile[], prefix: string): NamedFile[] {
     const digits = name.slice(prefix.length).split('.')[0] as string
     if (/^[0-9a-f]{1,16}$/i.test(digits)) found.push({ name, size, zxid: BigInt(`0x${digits}`) })
   }
-  return found.sort((a, b) => (a.zxid < b.zxid ? -1 : a.zxid > b.zxid ? 1 : a.name < b.name ? -1 : 1))
+  return found.sort((a, b) =>
+    a.zxid < b.zxid ? -1 : a.zxid > b.zxid ? 1 : a.name < b.name ? -1 : 1,
+  )
 }
 
 /**
@@ -86,7 +88,9 @@ export function emptyLogs(files: readonly DiskFile[]): NamedFile[] {
  * `from` on, and without {@link emptyLogs}. Source: `FileTxnLog.FileTxnIterator.init`.
  */
 export function logFilesFrom(files: readonly DiskFile[], from: Zxid): NamedFile[] {
-  const logs = logFiles(files).filter(({ size }, i, { length }) => size >= LOG_HEADER_LENGTH || i === length - 1)
+  const logs = logFiles(files).filter(
+    ({ size }, i, { length }) => size >= LOG_HEADER_LENGTH || i === length - 1,
+  )
   let first = 0
   while (first + 1 < logs.length && (logs[first + 1] as NamedFile).zxid <= from) first++
   return logs.slice(first)

@@ -63,7 +63,13 @@ export * from './purge.ts'
 export * from './purge-replaced.ts'
 export * from './reading.ts'
 export * from './recovery.ts'
-export { newRecovery, type Recovered, type RecoveryEffect, type RecoveryEvent, type RecoveryState } from './recovery-state.ts'
+export {
+  newRecovery,
+  type Recovered,
+  type RecoveryEffect,
+  type RecoveryEvent,
+  type RecoveryState,
+} from './recovery-state.ts'
 export * from './snapshot-format.ts'
 export * from './snapshot-reader.ts'
 export * from './snapshot-serializer.ts'

@@ -3,7 +3,14 @@ import { concatBytes, note } from '../kernel/index.ts'
 import type { ZKDatabase } from '../tree/index.ts'
 import { logFiles, type NamedFile, snapshotFile } from './file-names.ts'
 import { isCompressed, looksValid, READ_LENGTH, SNAPSHOT_TAIL_LENGTH } from './reading.ts'
-import { ask, compareDigest, fail, type RecoveryEffect, type RecoveryState, readOn } from './recovery-state.ts'
+import {
+  ask,
+  compareDigest,
+  fail,
+  type RecoveryEffect,
+  type RecoveryState,
+  readOn,
+} from './recovery-state.ts'
 import { finish, replayLogs } from './replay-logs.ts'
 import { SnapshotReader } from './snapshot-reader.ts'
 import { SnapshotSerializer } from './snapshot-serializer.ts'
@@ -13,7 +20,10 @@ export function tryNextSnapshot(state: RecoveryState): RecoveryEffect[] {
   const candidate = state.candidates.pop()
   if (candidate === undefined) return onNoSnapshot(state)
   if (isCompressed(candidate)) {
-    return fail(state, `${candidate.name} is compressed, which is not supported: let ZooKeeper write an uncompressed snapshot first`)
+    return fail(
+      state,
+      `${candidate.name} is compressed, which is not supported: let ZooKeeper write an uncompressed snapshot first`,
+    )
   }
   state.file = candidate
   state.phase = 'snapshotTail'
@@ -25,7 +35,14 @@ export function tryNextSnapshot(state: RecoveryState): RecoveryEffect[] {
 export function onSnapshotTail(state: RecoveryState, tail: Uint8Array | null): RecoveryEffect[] {
   const file = state.file as NamedFile
   if (!looksValid(file, tail)) {
-    return [note('snapshot-skipped', `${file.name} is not complete.`, 'storage.md 4.5; SnapStream.isValidSnapshot'), ...tryNextSnapshot(state)]
+    return [
+      note(
+        'snapshot-skipped',
+        `${file.name} is not complete.`,
+        'storage.md 4.5; SnapStream.isValidSnapshot',
+      ),
+      ...tryNextSnapshot(state),
+    ]
   }
   state.phase = 'snapshot'
   state.offset = 0
@@ -44,11 +61,18 @@ export function onSnapshotPiece(state: RecoveryState, piece: Uint8Array): Recove
   state.snapshotReader = null
   if (verdict.kind === 'failed') {
     state.lastFailure = `${file.name}: ${verdict.message}`
-    return [note('snapshot-skipped', `${state.lastFailure}.`, 'storage.md 7; FileSnap.deserialize'), ...tryNextSnapshot(state)]
+    return [
+      note('snapshot-skipped', `${state.lastFailure}.`, 'storage.md 7; FileSnap.deserialize'),
+      ...tryNextSnapshot(state),
+    ]
   }
   state.database.lastProcessedZxid = file.zxid
   if (reader.digest !== null && reader.digest.zxid >= file.zxid) state.digest = reader.digest
-  const loaded = note('snapshot-loaded', `${file.name} is the newest complete snapshot.`, 'zab.md 14.3; FileSnap.deserialize')
+  const loaded = note(
+    'snapshot-loaded',
+    `${file.name} is the newest complete snapshot.`,
+    'zab.md 14.3; FileSnap.deserialize',
+  )
   return [loaded, ...compareDigest(state), ...replayLogs(state)]
 }
 
@@ -57,16 +81,32 @@ export function onSnapshotPiece(state: RecoveryState, piece: Uint8Array): Recove
  * server has to be declared as one, an empty disk means that the data is lost, and zxid -1 says so. Source: `FileTxnSnapLog.restore`.
  */
 function onNoSnapshot(state: RecoveryState): RecoveryEffect[] {
-  if (state.lastFailure !== null) return fail(state, `Not able to find valid snapshots. The last one tried is ${state.lastFailure}`)
-  if (logFiles(state.files).length > 0) return fail(state, 'No snapshot found, but there are log entries. Something is broken!')
+  if (state.lastFailure !== null)
+    return fail(
+      state,
+      `Not able to find valid snapshots. The last one tried is ${state.lastFailure}`,
+    )
+  if (logFiles(state.files).length > 0)
+    return fail(state, 'No snapshot found, but there are log entries. Something is broken!')
   state.database.clear()
   if (!state.mayBeginEmpty) {
     state.database.lastProcessedZxid = -1n
-    return [note('data-lost', 'There is no snapshot and no log, and this server is not a new one.', 'storage.md 6; ZOOKEEPER-261'), ...finish(state)]
+    return [
+      note(
+        'data-lost',
+        'There is no snapshot and no log, and this server is not a new one.',
+        'storage.md 6; ZOOKEEPER-261',
+      ),
+      ...finish(state),
+    ]
   }
   state.phase = 'firstSnapshot'
   return [
-    note('empty-database', 'There is no snapshot and no log: this server is new.', 'storage.md 7; FileTxnSnapLog.restore'),
+    note(
+      'empty-database',
+      'There is no snapshot and no log: this server is new.',
+      'storage.md 7; FileTxnSnapLog.restore',
+    ),
     ask(state, { kind: 'replace', file: snapshotFile(0n), bytes: wholeSnapshot(state.database) }),
   ]
 }

@@ -37,7 +37,10 @@ export type LogRangeEvent =
 export type LogRangeEffect =
   | DiskEffect
   /** The next transactions of the range, oldest first. More follow after `continue`. */
-  | { readonly kind: 'txns'; readonly txns: readonly { readonly zxid: Zxid; readonly bytes: Uint8Array }[] }
+  | {
+      readonly kind: 'txns'
+      readonly txns: readonly { readonly zxid: Zxid; readonly bytes: Uint8Array }[]
+    }
   /** The log has no more transactions of the range. Whether it reached the end of the range is for the caller to see. */
   | { readonly kind: 'rangeEnd' }
   /** The log does not reach back far enough, is too long, or is damaged: send a snapshot instead. */
@@ -48,8 +51,25 @@ export type LogRangeEffect =
  * be newer. The log files to read may be as long as `snapshotSizeFactor` times the newest snapshot together, or any length
  * if that is 0 (`zookeeper.snapshotSizeFactor`, 0.33). `maxLength` as for {@link LogReader}.
  */
-export function newLogRange(from: Zxid, upTo: Zxid, snapshotSizeFactor: number, maxLength = DEFAULT_MAX_LENGTH): LogRangeState {
-  return { from, upTo, snapshotSizeFactor, maxLength, phase: 'listing', logs: [], file: null, reader: null, offset: 0, begun: false, token: 0 }
+export function newLogRange(
+  from: Zxid,
+  upTo: Zxid,
+  snapshotSizeFactor: number,
+  maxLength = DEFAULT_MAX_LENGTH,
+): LogRangeState {
+  return {
+    from,
+    upTo,
+    snapshotSizeFactor,
+    maxLength,
+    phase: 'listing',
+    logs: [],
+    file: null,
+    reader: null,
+    offset: 0,
+    begun: false,
+    token: 0,
+  }
 }
 
 /** The machine; it holds one piece of the log at a time in memory. */
@@ -84,7 +104,8 @@ function onListing(state: LogRangeState, files: readonly DiskFile[]): LogRangeEf
   const snapshot = snapshotFiles(files).at(-1)
   const limit = (snapshot?.size ?? 0) * state.snapshotSizeFactor
   const size = logs.reduce((sum, log) => sum + log.size, 0)
-  if (limit > 0 && size > limit) return unusable(state, `the log to read has ${size} bytes, more than ${Math.floor(limit)}`)
+  if (limit > 0 && size > limit)
+    return unusable(state, `the log to read has ${size} bytes, more than ${Math.floor(limit)}`)
   state.logs = logs.reverse()
   return readNextLog(state)
 }
@@ -100,7 +121,14 @@ function readNextLog(state: LogRangeState): LogRangeEffect[] {
 
 function readOn(state: LogRangeState): LogRangeEffect[] {
   state.phase = 'reading'
-  return [ask(state, { kind: 'read', file: (state.file as NamedFile).name, offset: state.offset, length: READ_LENGTH })]
+  return [
+    ask(state, {
+      kind: 'read',
+      file: (state.file as NamedFile).name,
+      offset: state.offset,
+      length: READ_LENGTH,
+    }),
+  ]
 }
 
 function onPiece(state: LogRangeState, piece: Uint8Array): LogRangeEffect[] {
@@ -120,16 +148,21 @@ function onPiece(state: LogRangeState, piece: Uint8Array): LogRangeEffect[] {
       case 'damaged':
         return unusable(state, item.message)
       case 'record':
-        if (!state.begun && item.zxid > state.from) return unusable(state, `the log begins with ${formatId(item.zxid)} only`)
+        if (!state.begun && item.zxid > state.from)
+          return unusable(state, `the log begins with ${formatId(item.zxid)} only`)
         state.begun = true
-        if (item.zxid > state.upTo) return txns.length === 0 ? end(state) : [{ kind: 'txns', txns }, ...end(state)]
+        if (item.zxid > state.upTo)
+          return txns.length === 0 ? end(state) : [{ kind: 'txns', txns }, ...end(state)]
         if (item.zxid >= state.from) txns.push({ zxid: item.zxid, bytes: item.bytes })
     }
   }
 }
 
 /** A file that has ended says so again when it is asked to go on. */
-function pause(state: LogRangeState, txns: readonly { readonly zxid: Zxid; readonly bytes: Uint8Array }[]): LogRangeEffect[] {
+function pause(
+  state: LogRangeState,
+  txns: readonly { readonly zxid: Zxid; readonly bytes: Uint8Array }[],
+): LogRangeEffect[] {
   state.phase = 'paused'
   return [{ kind: 'txns', txns }]
 }

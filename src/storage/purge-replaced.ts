@@ -12,7 +12,11 @@ import { replacedBy, snapshotFiles } from './file-names.ts'
  * @param looksValid whether the snapshot of this name looks whole: without such a snapshot, all files stay
  * @param retain how many snapshots stay, at least 3
  */
-export function replacedLongAgo(files: readonly DiskFile[], looksValid: (name: string) => boolean, retain: number): string[] {
+export function replacedLongAgo(
+  files: readonly DiskFile[],
+  looksValid: (name: string) => boolean,
+  retain: number,
+): string[] {
   const whole = snapshotFiles(files).filter(({ name }) => looksValid(name))
   if (whole.length === 0) return []
   // A greater zxid alone does not make a snapshot newer: an ensemble that has lost its data begins again with small zxids.

@@ -12,7 +12,11 @@ import { logFiles, replacedBy, snapshotFiles } from './file-names.ts'
  * @param looksValid whether the snapshot with this name looks complete; a snapshot that does not look complete is not counted
  * @param retain how many snapshots stay, at least 3
  */
-export function purgeable(files: readonly DiskFile[], looksValid: (name: string) => boolean, retain: number): string[] {
+export function purgeable(
+  files: readonly DiskFile[],
+  looksValid: (name: string) => boolean,
+  retain: number,
+): string[] {
   const snapshots = snapshotFiles(files)
   const kept = snapshots.filter(({ name }) => looksValid(name)).slice(-retain)
   const oldest = kept[0]
@@ -22,5 +26,7 @@ export function purgeable(files: readonly DiskFile[], looksValid: (name: string)
   const bridge = logs.findLast(({ zxid }) => zxid <= oldest.zxid)
   const old = [...snapshots, ...logs].filter((file) => file.zxid < oldest.zxid && file !== bridge)
   const isOutlived = (by: Zxid | null) => by !== null && by < oldest.zxid && kept.length >= retain
-  return [...old, ...files.filter(({ name }) => isOutlived(replacedBy(name)))].map(({ name }) => name)
+  return [...old, ...files.filter(({ name }) => isOutlived(replacedBy(name)))].map(
+    ({ name }) => name,
+  )
 }

@@ -41,7 +41,15 @@ export interface RecoveryState {
   readonly commitLogCount: number
   readonly maxLength: number
   readonly mayBeginEmpty: boolean
-  phase: 'listing' | 'epochs' | 'snapshotTail' | 'snapshot' | 'log' | 'syncing' | 'firstSnapshot' | 'over'
+  phase:
+    | 'listing'
+    | 'epochs'
+    | 'snapshotTail'
+    | 'snapshot'
+    | 'log'
+    | 'syncing'
+    | 'firstSnapshot'
+    | 'over'
   files: readonly DiskFile[]
   epochs: Map<EpochFileName, Epoch>
   /** Snapshots that have not been tried, oldest first. */
@@ -67,7 +75,9 @@ export interface RecoveryState {
 }
 
 /** What goes into a recovery. */
-export type RecoveryEvent = { readonly kind: 'start' } | { readonly kind: 'disk'; readonly token: number; readonly result: DiskResult }
+export type RecoveryEvent =
+  | { readonly kind: 'start' }
+  | { readonly kind: 'disk'; readonly token: number; readonly result: DiskResult }
 
 /** What comes out of it. */
 export type RecoveryEffect =
@@ -84,7 +94,12 @@ export type RecoveryEffect =
  * @param maxLength the longest transaction, path or data to believe in, in bytes
  * @param mayBeginEmpty whether a server without any file is a new one, or has lost its data
  */
-export function newRecovery(database: ZKDatabase, commitLogCount: number, maxLength = DEFAULT_MAX_LENGTH, mayBeginEmpty = true): RecoveryState {
+export function newRecovery(
+  database: ZKDatabase,
+  commitLogCount: number,
+  maxLength = DEFAULT_MAX_LENGTH,
+  mayBeginEmpty = true,
+): RecoveryState {
   return {
     database,
     commitLogCount,
@@ -112,7 +127,12 @@ export function newRecovery(database: ZKDatabase, commitLogCount: number, maxLen
 
 /** Asks for the next piece of the file that is being read. */
 export function readOn(state: RecoveryState): DiskEffect {
-  return ask(state, { kind: 'read', file: (state.file as NamedFile).name, offset: state.offset, length: READ_LENGTH })
+  return ask(state, {
+    kind: 'read',
+    file: (state.file as NamedFile).name,
+    offset: state.offset,
+    length: READ_LENGTH,
+  })
 }
 
 /** Ends recovery without a state that a server may start from. */

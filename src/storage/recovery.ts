@@ -6,7 +6,15 @@ import { assert, fromUtf8, type Machine, unreachable } from '../kernel/index.ts'
 import type { DiskEffect, DiskFile, DiskResult } from './disk.ts'
 import { isUnfinishedSnapshot, snapshotFiles } from './file-names.ts'
 import { onSnapshotPiece, onSnapshotTail, tryNextSnapshot } from './load-snapshot.ts'
-import { ask, EPOCH_FILES, type EpochFileName, fail, type RecoveryEffect, type RecoveryEvent, type RecoveryState } from './recovery-state.ts'
+import {
+  ask,
+  EPOCH_FILES,
+  type EpochFileName,
+  fail,
+  type RecoveryEffect,
+  type RecoveryEvent,
+  type RecoveryState,
+} from './recovery-state.ts'
 import { finish, onLogPiece, readNextLog } from './replay-logs.ts'
 
 /** The machine: reads one piece of one file at a time. */
@@ -59,13 +67,25 @@ function onContent(state: RecoveryState, bytes: Uint8Array | null): RecoveryEffe
 function onListing(state: RecoveryState, files: readonly DiskFile[]): RecoveryEffect[] {
   state.files = files
   if (files.some(({ name }) => name.startsWith('log/snapshot.'))) {
-    return fail(state, 'Log directory has snapshot files. Check if dataLogDir and dataDir configuration is correct.')
+    return fail(
+      state,
+      'Log directory has snapshot files. Check if dataLogDir and dataDir configuration is correct.',
+    )
   }
   if (files.some(({ name }) => name.startsWith('snap/log.'))) {
-    return fail(state, 'Snapshot directory has log files. Check if dataLogDir and dataDir configuration is correct.')
+    return fail(
+      state,
+      'Snapshot directory has log files. Check if dataLogDir and dataDir configuration is correct.',
+    )
   }
   const leftovers = files.filter(({ name }) => isUnfinishedSnapshot(name))
-  const deletions = leftovers.map(({ name }): DiskEffect => ({ kind: 'disk', token: 0, operation: { kind: 'delete', file: name } }))
+  const deletions = leftovers.map(
+    ({ name }): DiskEffect => ({
+      kind: 'disk',
+      token: 0,
+      operation: { kind: 'delete', file: name },
+    }),
+  )
   state.candidates = snapshotFiles(files).slice(-100)
   return [...deletions, ...readNextEpoch(state, 0)]
 }
@@ -85,7 +105,8 @@ function onEpochFile(state: RecoveryState, bytes: Uint8Array | null): RecoveryEf
     const line = fromUtf8(bytes).split(/\r?\n/)[0] as string
     if (/^-?\d{1,19}$/.test(line)) state.epochs.set(name, BigInt(line))
     // A temporary file that is no number was torn while it was written, and nobody has relied on it.
-    else if (name !== 'currentEpoch.tmp') return fail(state, `the file ${name} holds "${line}", which is no number`)
+    else if (name !== 'currentEpoch.tmp')
+      return fail(state, `the file ${name} holds "${line}", which is no number`)
   }
   return readNextEpoch(state, state.offset + 1)
 }

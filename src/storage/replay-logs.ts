@@ -5,7 +5,15 @@ import { decodeTransaction } from '../wire/index.ts'
 import { closeOrphans } from './after-replay.ts'
 import { emptyLogs, logFilesFrom, type NamedFile } from './file-names.ts'
 import { READ_LENGTH } from './reading.ts'
-import { ask, compareDigest, fail, type Recovered, type RecoveryEffect, type RecoveryState, readOn } from './recovery-state.ts'
+import {
+  ask,
+  compareDigest,
+  fail,
+  type Recovered,
+  type RecoveryEffect,
+  type RecoveryState,
+  readOn,
+} from './recovery-state.ts'
 import type { TornTail } from './torn-tail.ts'
 import { LogReader } from './txn-log.ts'
 
@@ -19,7 +27,8 @@ export function replayLogs(state: RecoveryState): RecoveryEffect[] {
 /** A log has been read to its end: goes on with the next one. */
 export function readNextLog(state: RecoveryState): RecoveryEffect[] {
   const log = state.logs.pop()
-  if (log === undefined) return [...emptyLogs(state.files).flatMap(deleteUnwritten), ...finish(state)]
+  if (log === undefined)
+    return [...emptyLogs(state.files).flatMap(deleteUnwritten), ...finish(state)]
   state.file = log
   state.offset = 0
   state.logReader = new LogReader(log.name, state.logs.length === 0, state.maxLength)
@@ -40,11 +49,13 @@ export function onLogPiece(state: RecoveryState, piece: Uint8Array): RecoveryEff
         return [...notes, readOn(state)]
       case 'end':
         if (state.torn?.isOneBatch === false) return fail(state, state.torn.damage)
-        if (state.torn?.offset === 0) return [...notes, ...deleteUnwritten(state.file as NamedFile), ...readNextLog(state)]
+        if (state.torn?.offset === 0)
+          return [...notes, ...deleteUnwritten(state.file as NamedFile), ...readNextLog(state)]
         return [...notes, ...makeDurable(state)]
       case 'unwritten':
         state.torn = reader.passTornBeginning()
-        if (state.torn === null) return [...notes, ...deleteUnwritten(state.file as NamedFile), ...readNextLog(state)]
+        if (state.torn === null)
+          return [...notes, ...deleteUnwritten(state.file as NamedFile), ...readNextLog(state)]
         continue
       case 'damaged': {
         const torn = state.logs.length === 0 ? reader.passTorn(item.message) : null
@@ -57,7 +68,8 @@ export function onLogPiece(state: RecoveryState, piece: Uint8Array): RecoveryEff
           state.torn.add(item.bytes)
           continue
         }
-        if (state.unbrokenFrom === null || !follows(state.lastRecord, item.zxid)) state.unbrokenFrom = item.zxid
+        if (state.unbrokenFrom === null || !follows(state.lastRecord, item.zxid))
+          state.unbrokenFrom = item.zxid
         state.lastRecord = item.zxid
         // In the snapshot, or read already: a Java learner may log a part of its history once more.
         if (item.zxid <= state.database.lastProcessedZxid) continue
@@ -86,13 +98,20 @@ function makeDurable(state: RecoveryState): RecoveryEffect[] {
 function cutTorn(state: RecoveryState, { offset }: TornTail): RecoveryEffect[] {
   const file = (state.file as NamedFile).name
   const text = `${file} is cut at offset ${offset}: what follows was being written when the power failed.`
-  return [note('torn-tail-cut', text, 'storage.md 9'), { kind: 'disk', token: 0, operation: { kind: 'resize', file, size: offset } }]
+  return [
+    note('torn-tail-cut', text, 'storage.md 9'),
+    { kind: 'disk', token: 0, operation: { kind: 'resize', file, size: offset } },
+  ]
 }
 
 /** Source: ZOOKEEPER-2332. */
 function deleteUnwritten({ name: file }: NamedFile): RecoveryEffect[] {
   return [
-    note('unwritten-log-deleted', `${file} is empty: the server died while creating it.`, 'storage.md 9; ZOOKEEPER-2332'),
+    note(
+      'unwritten-log-deleted',
+      `${file} is empty: the server died while creating it.`,
+      'storage.md 9; ZOOKEEPER-2332',
+    ),
     { kind: 'disk', token: 0, operation: { kind: 'delete', file } },
   ]
 }
@@ -115,7 +134,8 @@ function replay(state: RecoveryState, zxid: Zxid, bytes: Uint8Array): string | n
   try {
     state.database.apply(decodeTransaction(bytes), false)
   } catch (error) {
-    if (error instanceof JuteError) return `transaction ${formatId(zxid)} cannot be understood: ${error.message}`
+    if (error instanceof JuteError)
+      return `transaction ${formatId(zxid)} cannot be understood: ${error.message}`
     throw error
   }
   state.replayed.count++
@@ -127,7 +147,9 @@ function replay(state: RecoveryState, zxid: Zxid, bytes: Uint8Array): string | n
 
 /** The log may break off before the snapshot begins, when that came from a leader and a crash spared what it replaces. */
 function logFrom({ unbrokenFrom, lastRecord, database }: RecoveryState): Zxid {
-  return unbrokenFrom !== null && lastRecord === database.lastProcessedZxid ? unbrokenFrom : database.lastProcessedZxid
+  return unbrokenFrom !== null && lastRecord === database.lastProcessedZxid
+    ? unbrokenFrom
+    : database.lastProcessedZxid
 }
 
 function newest(state: RecoveryState): RecoveryState['recent'] {

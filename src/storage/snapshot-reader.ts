@@ -3,7 +3,13 @@ import { DEFAULT_MAX_LENGTH, JuteError, JuteReader, vector } from '../jute/index
 import { adler32, concatBytes, type Zxid } from '../kernel/index.ts'
 import type { ZKDatabase } from '../tree/index.ts'
 import { ACL, StatPersisted } from '../wire/index.ts'
-import { Seal, SNAPSHOT_MAGIC, type SnapshotForm, STREAM_SIGNATURE, TERMINATOR } from './snapshot-format.ts'
+import {
+  Seal,
+  SNAPSHOT_MAGIC,
+  type SnapshotForm,
+  STREAM_SIGNATURE,
+  TERMINATOR,
+} from './snapshot-format.ts'
 
 const AclList = vector(ACL)
 
@@ -22,7 +28,17 @@ export type SnapshotReading =
   /** These bytes are no snapshot; the database is half filled and of no use. */
   | { readonly kind: 'failed'; readonly message: string }
 
-type Section = 'header' | 'sessions' | 'acls' | 'nodes' | 'signature' | 'seal' | 'digest' | 'digestSeal' | 'tail' | 'over'
+type Section =
+  | 'header'
+  | 'sessions'
+  | 'acls'
+  | 'nodes'
+  | 'signature'
+  | 'seal'
+  | 'digest'
+  | 'digestSeal'
+  | 'tail'
+  | 'over'
 
 /** What is wrong with the content of a snapshot. */
 class BadSnapshot extends Error {}
@@ -152,7 +168,8 @@ export class SnapshotReader {
 
   private readSignature(reader: JuteReader): void {
     const signature = reader.ustring()
-    if (signature !== STREAM_SIGNATURE) throw new BadSnapshot(`the stream ends with "${signature}" instead of "${STREAM_SIGNATURE}"`)
+    if (signature !== STREAM_SIGNATURE)
+      throw new BadSnapshot(`the stream ends with "${signature}" instead of "${STREAM_SIGNATURE}"`)
     this.section = 'over'
   }
 
@@ -164,7 +181,8 @@ export class SnapshotReader {
   }
 
   private sumUpTo(position: number): void {
-    if (this.form === 'file') this.checksum = adler32(this.input.subarray(this.summed, position), this.checksum)
+    if (this.form === 'file')
+      this.checksum = adler32(this.input.subarray(this.summed, position), this.checksum)
     this.summed = position
   }
 
@@ -182,6 +200,7 @@ export class SnapshotReader {
 }
 
 function failure(error: unknown): SnapshotReading {
-  if (error instanceof BadSnapshot || error instanceof JuteError) return { kind: 'failed', message: error.message }
+  if (error instanceof BadSnapshot || error instanceof JuteError)
+    return { kind: 'failed', message: error.message }
   throw error
 }

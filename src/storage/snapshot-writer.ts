@@ -1,8 +1,24 @@
 /** Writes a snapshot file beside running transactions, so that it is there wholly and durably or not at all. */
-import { assert, formatId, type Machine, type Millis, type Note, type Now, note, unreachable, type Zxid } from '../kernel/index.ts'
+import {
+  assert,
+  formatId,
+  type Machine,
+  type Millis,
+  type Note,
+  type Now,
+  note,
+  unreachable,
+  type Zxid,
+} from '../kernel/index.ts'
 import type { ZKDatabase } from '../tree/index.ts'
 import type { DiskEffect, DiskFile, DiskOperation, DiskResult } from './disk.ts'
-import { logFiles, replacedFile, snapshotFile, snapshotFiles, unfinishedSnapshotFile } from './file-names.ts'
+import {
+  logFiles,
+  replacedFile,
+  snapshotFile,
+  snapshotFiles,
+  unfinishedSnapshotFile,
+} from './file-names.ts'
 import { SnapshotSerializer } from './snapshot-serializer.ts'
 
 /**
@@ -39,13 +55,20 @@ export interface SnapshotWriterState {
 }
 
 /** What goes into the writing of a snapshot. */
-export type SnapshotWriterEvent = { readonly kind: 'start' } | { readonly kind: 'disk'; readonly token: number; readonly result: DiskResult }
+export type SnapshotWriterEvent =
+  | { readonly kind: 'start' }
+  | { readonly kind: 'disk'; readonly token: number; readonly result: DiskResult }
 
 /** What comes out of it. */
 export type SnapshotWriterEffect =
   | DiskEffect
   /** The snapshot is on disk under its name; `size` in bytes. `former` is how the names of the files begin that it has replaced. */
-  | { readonly kind: 'snapshotWritten'; readonly zxid: Zxid; readonly size: number; readonly former: string | null }
+  | {
+      readonly kind: 'snapshotWritten'
+      readonly zxid: Zxid
+      readonly size: number
+      readonly former: string | null
+    }
   | { readonly kind: 'failed'; readonly message: string }
   | Note
 
@@ -58,7 +81,11 @@ export type SnapshotWriterEffect =
  * servers have lost, so an operator can go back to them until they are purged. For this the log must be idle, and it must be `reset`
  * afterwards. `pieceLength` as for {@link SnapshotSerializer}.
  */
-export function newSnapshotWriter(database: ZKDatabase, replacesHistory: boolean, pieceLength?: number): SnapshotWriterState {
+export function newSnapshotWriter(
+  database: ZKDatabase,
+  replacesHistory: boolean,
+  pieceLength?: number,
+): SnapshotWriterState {
   return {
     zxid: database.lastProcessedZxid,
     database,
@@ -80,11 +107,17 @@ export function newSnapshotWriter(database: ZKDatabase, replacesHistory: boolean
  * waits for it: it would find files that are gone a moment later.
  */
 export function isReplacing({ replacesHistory, phase }: SnapshotWriterState): boolean {
-  return replacesHistory && (phase === 'renaming' || phase === 'listing' || phase === 'settingAside')
+  return (
+    replacesHistory && (phase === 'renaming' || phase === 'listing' || phase === 'settingAside')
+  )
 }
 
 /** The machine: it asks for one thing at a time, so a slow disk holds up the snapshot and nothing else. */
-export const snapshotWriter: Machine<SnapshotWriterState, SnapshotWriterEvent, SnapshotWriterEffect> = {
+export const snapshotWriter: Machine<
+  SnapshotWriterState,
+  SnapshotWriterEvent,
+  SnapshotWriterEffect
+> = {
   step(state, event, now) {
     switch (event.kind) {
       case 'start':
@@ -98,13 +131,27 @@ export const snapshotWriter: Machine<SnapshotWriterState, SnapshotWriterEvent, S
 }
 
 function onStart(state: SnapshotWriterState): SnapshotWriterEffect[] {
-  const leftover: DiskEffect = { kind: 'disk', token: 0, operation: { kind: 'delete', file: unfinishedSnapshotFile(state.zxid) } }
-  const begun = note('snapshot-begun', `A snapshot begins: the state after ${formatId(state.zxid)}.`, 'storage.md 4.6; FileTxnSnapLog.save')
+  const leftover: DiskEffect = {
+    kind: 'disk',
+    token: 0,
+    operation: { kind: 'delete', file: unfinishedSnapshotFile(state.zxid) },
+  }
+  const begun = note(
+    'snapshot-begun',
+    `A snapshot begins: the state after ${formatId(state.zxid)}.`,
+    'storage.md 4.6; FileTxnSnapLog.save',
+  )
   return [begun, leftover, ...writeNext(state)]
 }
 
-function onDisk(state: SnapshotWriterState, token: number, result: DiskResult, now: Now): SnapshotWriterEffect[] {
-  if (result.kind === 'failed') return [{ kind: 'failed', message: `the snapshot cannot be written: ${result.message}` }]
+function onDisk(
+  state: SnapshotWriterState,
+  token: number,
+  result: DiskResult,
+  now: Now,
+): SnapshotWriterEffect[] {
+  if (result.kind === 'failed')
+    return [{ kind: 'failed', message: `the snapshot cannot be written: ${result.message}` }]
   if (token !== state.token) return []
   switch (state.phase) {
     case 'writing':
@@ -148,7 +195,9 @@ function nextBesideRequests(state: SnapshotWriterState): Uint8Array | null {
   const transactions = Number(state.database.lastProcessedZxid - state.lastPieceAt)
   state.lastPieceAt = state.database.lastProcessedZxid
   const { serializer } = state
-  return serializer.next(Math.min(SHORTEST_PIECE + PER_TRANSACTION * Math.max(0, transactions), serializer.pieceLength))
+  return serializer.next(
+    Math.min(SHORTEST_PIECE + PER_TRANSACTION * Math.max(0, transactions), serializer.pieceLength),
+  )
 }
 
 /** The former history may have a snapshot of the same zxid, and be worth nothing without it. */
@@ -156,7 +205,10 @@ function rename(state: SnapshotWriterState, now: Now): SnapshotWriterEffect[] {
   state.phase = 'renaming'
   state.replacedAt = now.wall
   const to = snapshotFile(state.zxid)
-  const former = state.replacesHistory && state.zxid > 0n ? { former: replacedFile(to, state.zxid, now.wall) } : {}
+  const former =
+    state.replacesHistory && state.zxid > 0n
+      ? { former: replacedFile(to, state.zxid, now.wall) }
+      : {}
   return [ask(state, { kind: 'rename', file: unfinishedSnapshotFile(state.zxid), to, ...former })]
 }
 
@@ -170,7 +222,10 @@ function list(state: SnapshotWriterState): SnapshotWriterEffect[] {
  * snapshot, with as little as possible of what does not belong to it. Older snapshots go too: with their log gone, falling
  * back to one would leave a hole in the history.
  */
-function replaceFormer(state: SnapshotWriterState, files: readonly DiskFile[]): SnapshotWriterEffect[] {
+function replaceFormer(
+  state: SnapshotWriterState,
+  files: readonly DiskFile[],
+): SnapshotWriterEffect[] {
   const others = snapshotFiles(files).filter(({ name }) => name !== snapshotFile(state.zxid))
   state.former = [...others, ...logFiles(files)].map(({ name }) => name)
   state.keepsFormer = state.former.some((name) => name !== snapshotFile(0n))
@@ -182,14 +237,25 @@ function setAsideNext(state: SnapshotWriterState): SnapshotWriterEffect[] {
   const file = state.former.pop()
   if (file === undefined) return finish(state)
   if (!state.keepsFormer) return [ask(state, { kind: 'delete', file })]
-  return [ask(state, { kind: 'setAside', file, to: replacedFile(file, state.zxid, state.replacedAt) })]
+  return [
+    ask(state, { kind: 'setAside', file, to: replacedFile(file, state.zxid, state.replacedAt) }),
+  ]
 }
 
 function finish(state: SnapshotWriterState): SnapshotWriterEffect[] {
   state.phase = 'over'
   return [
-    note('snapshot-written', `The snapshot of ${formatId(state.zxid)} is on disk.`, 'storage.md 12; ZOOKEEPER-2872'),
-    { kind: 'snapshotWritten', zxid: state.zxid, size: state.position, former: state.keepsFormer ? formerPrefix(state) : null },
+    note(
+      'snapshot-written',
+      `The snapshot of ${formatId(state.zxid)} is on disk.`,
+      'storage.md 12; ZOOKEEPER-2872',
+    ),
+    {
+      kind: 'snapshotWritten',
+      zxid: state.zxid,
+      size: state.position,
+      former: state.keepsFormer ? formerPrefix(state) : null,
+    },
   ]
 }
 

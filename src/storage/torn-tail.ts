@@ -44,7 +44,8 @@ export function holeIn(record: Uint8Array, position: number): number {
   for (let from = first; from + SECTOR <= record.length; from += SECTOR) {
     if (!isBlank(record.subarray(from, from + SECTOR))) continue
     let end = from + SECTOR
-    while (end + SECTOR <= record.length && isBlank(record.subarray(end, end + SECTOR))) end += SECTOR
+    while (end + SECTOR <= record.length && isBlank(record.subarray(end, end + SECTOR)))
+      end += SECTOR
     if (record[from - 1] !== 0 || record[end] !== 0) return from
     from = end
   }

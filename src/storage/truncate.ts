@@ -3,7 +3,15 @@
  * ensemble did not keep. The rule that decides is {@link cutAfter}.
  */
 import { DEFAULT_MAX_LENGTH } from '../jute/index.ts'
-import { assert, formatId, type Machine, type Note, note, unreachable, type Zxid } from '../kernel/index.ts'
+import {
+  assert,
+  formatId,
+  type Machine,
+  type Note,
+  note,
+  unreachable,
+  type Zxid,
+} from '../kernel/index.ts'
 import type { DiskEffect, DiskFile, DiskOperation, DiskResult } from './disk.ts'
 import { logFiles, logFilesFrom, type NamedFile, snapshotFiles } from './file-names.ts'
 import { looksValid, READ_LENGTH, SNAPSHOT_TAIL_LENGTH } from './reading.ts'
@@ -31,7 +39,9 @@ export interface TruncateState {
 }
 
 /** What goes into a truncation. */
-export type TruncateEvent = { readonly kind: 'start' } | { readonly kind: 'disk'; readonly token: number; readonly result: DiskResult }
+export type TruncateEvent =
+  | { readonly kind: 'start' }
+  | { readonly kind: 'disk'; readonly token: number; readonly result: DiskResult }
 
 /** What comes out of it. */
 export type TruncateEffect =
@@ -93,7 +103,11 @@ function onDisk(state: TruncateState, token: number, result: DiskResult): Trunca
     case 'cutting':
       state.phase = 'over'
       return [
-        note('log-truncated', `The log now ends with ${formatId(state.zxid)}.`, 'storage.md 10; FileTxnLog.truncate'),
+        note(
+          'log-truncated',
+          `The log now ends with ${formatId(state.zxid)}.`,
+          'storage.md 10; FileTxnLog.truncate',
+        ),
         { kind: 'truncated', zxid: state.zxid },
       ]
     case 'over':
@@ -111,7 +125,8 @@ function onListing(state: TruncateState, files: readonly DiskFile[]): TruncateEf
 /** Without a snapshot to begin with, the log that is left would be worth nothing (ZOOKEEPER-4837). */
 function checkNextSnapshot(state: TruncateState): TruncateEffect[] {
   const candidate = state.candidates.at(-1)
-  if (candidate === undefined) return fail(state, `there is no snapshot at or below ${formatId(state.zxid)}`)
+  if (candidate === undefined)
+    return fail(state, `there is no snapshot at or below ${formatId(state.zxid)}`)
   const offset = Math.max(0, candidate.size - SNAPSHOT_TAIL_LENGTH)
   return [ask(state, { kind: 'read', file: candidate.name, offset, length: SNAPSHOT_TAIL_LENGTH })]
 }
@@ -129,7 +144,12 @@ function onSnapshotTail(state: TruncateState, tail: Uint8Array | null): Truncate
 }
 
 function readNext(state: TruncateState): TruncateEffect {
-  return ask(state, { kind: 'read', file: (state.log as NamedFile).name, offset: state.offset, length: READ_LENGTH })
+  return ask(state, {
+    kind: 'read',
+    file: (state.log as NamedFile).name,
+    offset: state.offset,
+    length: READ_LENGTH,
+  })
 }
 
 function onLogPiece(state: TruncateState, piece: Uint8Array): TruncateEffect[] {
@@ -176,7 +196,10 @@ function deleteNext(state: TruncateState): TruncateEffect[] {
   state.phase = 'cutting'
   if (state.log === null || state.cut === -1) return onDisk(state, state.token, { kind: 'done' })
   const { name } = state.log
-  return [{ kind: 'disk', token: 0, operation: { kind: 'resize', file: name, size: state.cut } }, ask(state, { kind: 'sync', file: name })]
+  return [
+    { kind: 'disk', token: 0, operation: { kind: 'resize', file: name, size: state.cut } },
+    ask(state, { kind: 'sync', file: name }),
+  ]
 }
 
 function fail(state: TruncateState, message: string, damaged = false): TruncateEffect[] {

@@ -33,7 +33,12 @@ putLogHeader(new DataView(HEADER.buffer))
  * Writes the record of one encoded transaction at `at`: the transaction's Adler-32 checksum as a long, the transaction's length, the
  * transaction itself, and the end mark. Returns the position after the record. Source: `FileTxnLog.append`.
  */
-export function putLogRecord(into: Uint8Array, view: DataView, at: number, txn: Uint8Array): number {
+export function putLogRecord(
+  into: Uint8Array,
+  view: DataView,
+  at: number,
+  txn: Uint8Array,
+): number {
   view.setUint32(at, 0)
   view.setUint32(at + 4, adler32(txn))
   view.setInt32(at + 8, txn.length)
@@ -53,7 +58,12 @@ export function encodeLogRecord(txn: Uint8Array): Uint8Array {
 /** What {@link LogReader.next} finds. */
 export type LogItem =
   /** A valid record. `end` is the offset right after its end mark. `bytes` is a copy of the encoded transaction. */
-  | { readonly kind: 'record'; readonly zxid: Zxid; readonly bytes: Uint8Array; readonly end: number }
+  | {
+      readonly kind: 'record'
+      readonly zxid: Zxid
+      readonly bytes: Uint8Array
+      readonly end: number
+    }
   /** The reader needs more of the file before it can answer: push the next piece. */
   | { readonly kind: 'more' }
   /** The records of this file end here. */
@@ -123,13 +133,19 @@ export class LogReader {
     const offset = this.base + this.at
     const length = this.view.getInt32(this.at + 8)
     if (length === 0) return this.end()
-    if (length < 0 || length > this.maxLength) return this.damage(offset, `a record of unreasonable length ${length}`)
+    if (length < 0 || length > this.maxLength)
+      return this.damage(offset, `a record of unreasonable length ${length}`)
     if (!this.has(RECORD_OVERHEAD + length)) return this.breakOff()
     const end = this.at + RECORD_OVERHEAD + length
     if (this.bytes[end - 1] !== END_MARK) return this.end()
     const bytes = copyBytes(this.bytes, this.at + 12, end - 1)
-    if (this.view.getUint32(this.at) !== 0 || this.view.getUint32(this.at + 4) !== adler32(bytes)) return this.damage(offset, 'CRC check failed')
-    if (length < 32) return this.damage(offset, `a record of ${length} bytes, which is too short for a transaction`)
+    if (this.view.getUint32(this.at) !== 0 || this.view.getUint32(this.at + 4) !== adler32(bytes))
+      return this.damage(offset, 'CRC check failed')
+    if (length < 32)
+      return this.damage(
+        offset,
+        `a record of ${length} bytes, which is too short for a transaction`,
+      )
     const zxid = this.view.getBigInt64(this.at + 12 + 12)
     this.at = end
     return { kind: 'record', zxid, bytes, end: this.base + end }
@@ -163,23 +179,32 @@ export class LogReader {
     for (let at = LOG_HEADER_LENGTH; at + RECORD_OVERHEAD < this.bytes.length; at++) {
       if (!this.isRecord(at)) continue
       this.at = at
-      return new TornTail(0, `${this.file}: the beginning of the file is missing, and what follows it had been synced`)
+      return new TornTail(
+        0,
+        `${this.file}: the beginning of the file is missing, and what follows it had been synced`,
+      )
     }
     return null
   }
 
   private isRecord(at: number): boolean {
     const end = at + RECORD_OVERHEAD + this.view.getInt32(at + 8)
-    if (end <= at + RECORD_OVERHEAD || end > this.bytes.length || this.bytes[end - 1] !== END_MARK) return false
+    if (end <= at + RECORD_OVERHEAD || end > this.bytes.length || this.bytes[end - 1] !== END_MARK)
+      return false
     return this.view.getBigInt64(at) === BigInt(adler32(this.bytes.subarray(at + 12, end - 1)))
   }
 
   private header(): LogItem {
     if (!this.has(LOG_HEADER_LENGTH) && !this.whole) return MORE
     if (this.newest && this.headerWasNeverWritten()) return UNWRITTEN
-    if (!this.has(LOG_HEADER_LENGTH)) return this.damage(0, `the file has only ${this.bytes.length} bytes, which is less than its header`)
+    if (!this.has(LOG_HEADER_LENGTH))
+      return this.damage(
+        0,
+        `the file has only ${this.bytes.length} bytes, which is less than its header`,
+      )
     const magic = this.view.getInt32(0)
-    if (magic !== LOG_MAGIC) return this.damage(0, `invalid magic number ${hex32(magic)}, expected ${hex32(LOG_MAGIC)}`)
+    if (magic !== LOG_MAGIC)
+      return this.damage(0, `invalid magic number ${hex32(magic)}, expected ${hex32(LOG_MAGIC)}`)
     this.at = LOG_HEADER_LENGTH
     return this.next()
   }
@@ -192,7 +217,10 @@ export class LogReader {
    */
   private headerWasNeverWritten(): boolean {
     const start = this.bytes.subarray(0, LOG_HEADER_LENGTH + 12)
-    return start.every((byte) => byte === 0) || (start.length < LOG_HEADER_LENGTH && start.every((byte, i) => byte === HEADER[i]))
+    return (
+      start.every((byte) => byte === 0) ||
+      (start.length < LOG_HEADER_LENGTH && start.every((byte, i) => byte === HEADER[i]))
+    )
   }
 
   private has(count: number): boolean {

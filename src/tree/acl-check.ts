@@ -13,9 +13,15 @@ type Schemes = ReadonlyMap<string, AuthenticationProvider>
  * @param perm a sum of `Perms`: any one of them suffices
  * @param schemes those that the server has besides `world`
  */
-export function checkAcl(acl: readonly ACL[], perm: number, ids: readonly Id[], schemes: Schemes = providers): boolean {
+export function checkAcl(
+  acl: readonly ACL[],
+  perm: number,
+  ids: readonly Id[],
+  schemes: Schemes = providers,
+): boolean {
   if (acl.length === 0) return true
-  for (const entry of acl) if ((entry.perms & perm) !== 0 && matches(entry.id, ids, schemes)) return true
+  for (const entry of acl)
+    if ((entry.perms & perm) !== 0 && matches(entry.id, ids, schemes)) return true
   return ids.some(({ scheme }) => scheme === 'super')
 }
 
@@ -23,7 +29,9 @@ function matches({ scheme, id }: Id, ids: readonly Id[], schemes: Schemes): bool
   if (scheme === 'world') return id === 'anyone'
   const provider = scheme === null ? undefined : schemes.get(scheme)
   if (provider === undefined || id === null) return false
-  return ids.some((client) => client.scheme === scheme && client.id !== null && provider.matches(client.id, id))
+  return ids.some(
+    (client) => client.scheme === scheme && client.id !== null && provider.matches(client.id, id),
+  )
 }
 
 /**
@@ -31,13 +39,19 @@ function matches({ scheme, id }: Id, ids: readonly Id[], schemes: Schemes): bool
  * proved. Null when the list is refused (INVALIDACL): empty, an unknown scheme, an id that the scheme does not take, `auth`
  * from a client that has proved nothing. Permission bits are taken as they are. Source: `PrepRequestProcessor.fixupACL`.
  */
-export function fixupAcl(acl: readonly ACL[], ids: readonly Id[], schemes: Schemes = providers): readonly ACL[] | null {
+export function fixupAcl(
+  acl: readonly ACL[],
+  ids: readonly Id[],
+  schemes: Schemes = providers,
+): readonly ACL[] | null {
   const fixed: ACL[] = []
   for (const entry of withoutDuplicates(acl)) {
     const { scheme, id } = entry.id
     if (scheme === null) return null
     if (scheme === 'auth') {
-      const proved = ids.filter((client) => client.scheme !== null && schemes.get(client.scheme)?.isAuthenticated === true)
+      const proved = ids.filter(
+        (client) => client.scheme !== null && schemes.get(client.scheme)?.isAuthenticated === true,
+      )
       if (proved.length === 0) return null
       for (const client of proved) fixed.push({ perms: entry.perms, id: client })
     } else {
@@ -62,7 +76,10 @@ function withoutDuplicates(acl: readonly ACL[]): readonly ACL[] {
 /** `DigestAuthenticationProvider.digestAlg`: how the scheme `digest` hashes. All servers of an ensemble must agree. */
 export type DigestAlgorithm = 'SHA1' | 'SHA-256'
 
-const DIGESTS: Readonly<Record<DigestAlgorithm, (bytes: Uint8Array) => Uint8Array>> = { SHA1: sha1, 'SHA-256': sha256 }
+const DIGESTS: Readonly<Record<DigestAlgorithm, (bytes: Uint8Array) => Uint8Array>> = {
+  SHA1: sha1,
+  'SHA-256': sha256,
+}
 
 /**
  * The id that a client proves with auth data of scheme `digest`, usually `user:password`: the user and the Base64 of the

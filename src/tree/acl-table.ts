@@ -95,7 +95,8 @@ export class AclTable {
 /** A text that two lists share only if they are equal: lengths keep apart what is written by clients. */
 export function aclKey(acl: readonly ACL[]): string {
   let key = ''
-  for (const { perms, id } of acl) key += `${perms},${lengthAndText(id.scheme)},${lengthAndText(id.id)};`
+  for (const { perms, id } of acl)
+    key += `${perms},${lengthAndText(id.scheme)},${lengthAndText(id.id)};`
   return key
 }
 
@@ -105,5 +106,11 @@ function lengthAndText(text: string | null): string {
 
 function isOpen(acl: readonly ACL[]): boolean {
   const entry = acl[0]
-  return acl.length === 1 && entry !== undefined && entry.perms === 31 && entry.id.scheme === 'world' && entry.id.id === 'anyone'
+  return (
+    acl.length === 1 &&
+    entry !== undefined &&
+    entry.perms === 31 &&
+    entry.id.scheme === 'world' &&
+    entry.id.id === 'anyone'
+  )
 }

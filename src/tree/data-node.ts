@@ -55,7 +55,17 @@ function shared(value: bigint, kept: bigint): bigint {
 
 /** The stat of a node that a transaction creates. Source: `DataTree.createStat`. */
 export function newStat(zxid: bigint, time: bigint, ephemeralOwner: bigint): StatPersisted {
-  return { czxid: zxid, mzxid: zxid, ctime: time, mtime: time, version: 0, cversion: 0, aversion: 0, ephemeralOwner, pzxid: zxid }
+  return {
+    czxid: zxid,
+    mzxid: zxid,
+    ctime: time,
+    mtime: time,
+    version: 0,
+    cversion: 0,
+    aversion: 0,
+    ephemeralOwner,
+    pzxid: zxid,
+  }
 }
 
 /**

@@ -55,7 +55,10 @@ export class ZKDatabase {
 
   /** A text that two databases share only if tree and sessions are the same; the zxid does not count. */
   hash(): string {
-    const sessions = Array.from(this.sessions, ([session, timeOut]) => `${session} ${timeOut}`).sort((a, b) => (a < b ? -1 : 1))
+    const sessions = Array.from(
+      this.sessions,
+      ([session, timeOut]) => `${session} ${timeOut}`,
+    ).sort((a, b) => (a < b ? -1 : 1))
     return hexOf(sha1(utf8(`${this.tree.hash()}\n${sessions.join('\n')}`)))
   }
 
@@ -71,13 +74,23 @@ export class ZKDatabase {
       case 'delete':
       case 'deleteContainer': {
         const changes: TreeChange[] = []
-        return finished(txn.kind, this.deleteNode(txn.path, header.zxid, changes), txn.path, changes)
+        return finished(
+          txn.kind,
+          this.deleteNode(txn.path, header.zxid, changes),
+          txn.path,
+          changes,
+        )
       }
       case 'setData':
       case 'reconfig':
         return this.onSetData(header, txn, wantStat)
       case 'setACL':
-        return this.changed(txn, this.tree.setACL(txn.path, txn.acl, txn.version), wantStat, NO_CHANGES)
+        return this.changed(
+          txn,
+          this.tree.setACL(txn.path, txn.acl, txn.version),
+          wantStat,
+          NO_CHANGES,
+        )
       case 'check':
         return finished(txn.kind, OK, txn.path, NO_CHANGES)
       case 'multi':
@@ -94,25 +107,49 @@ export class ZKDatabase {
     }
   }
 
-  private onCreate(header: TxnHeader, txn: CreatingTxn, owner: bigint, wantStat: boolean): TxnResult {
+  private onCreate(
+    header: TxnHeader,
+    txn: CreatingTxn,
+    owner: bigint,
+    wantStat: boolean,
+  ): TxnResult {
     const { path, data, acl, parentCVersion } = txn
-    const err = this.tree.createNode(path, data, acl, owner, parentCVersion, header.zxid, header.time)
+    const err = this.tree.createNode(
+      path,
+      data,
+      acl,
+      owner,
+      parentCVersion,
+      header.zxid,
+      header.time,
+    )
     if (err !== OK) return finished(txn.kind, err, path, NO_CHANGES)
-    return this.changed(txn, err, wantStat, [{ type: 'NodeCreated', path, acl, parentAcl: this.aclOf(parentPath(path)) }])
+    return this.changed(txn, err, wantStat, [
+      { type: 'NodeCreated', path, acl, parentAcl: this.aclOf(parentPath(path)) },
+    ])
   }
 
-  private onSetData(header: TxnHeader, txn: Extract<Txn, { kind: 'setData' | 'reconfig' }>, wantStat: boolean): TxnResult {
+  private onSetData(
+    header: TxnHeader,
+    txn: Extract<Txn, { kind: 'setData' | 'reconfig' }>,
+    wantStat: boolean,
+  ): TxnResult {
     const { path, data, version } = txn
     const err = this.tree.setData(path, data, version, header.zxid, header.time)
     if (err !== OK) return finished(txn.kind, err, path, NO_CHANGES)
-    return this.changed(txn, err, wantStat, [{ type: 'NodeDataChanged', path, acl: this.aclOf(path), parentAcl: null }])
+    return this.changed(txn, err, wantStat, [
+      { type: 'NodeDataChanged', path, acl: this.aclOf(path), parentAcl: null },
+    ])
   }
 
   /**
    * The nodes that the leader listed go in its order, even if this tree lacks some, since their parents must learn the zxid;
    * then any other ephemeral of the session that this tree has. Source: `DataTree.killSession`.
    */
-  private onCloseSession({ clientId, zxid }: TxnHeader, paths2Delete: readonly string[] | null): TxnResult {
+  private onCloseSession(
+    { clientId, zxid }: TxnHeader,
+    paths2Delete: readonly string[] | null,
+  ): TxnResult {
     const changes: TreeChange[] = []
     for (const path of paths2Delete ?? []) this.deleteNode(path, zxid, changes)
     for (const path of [...this.tree.ephemeralsOf(clientId)]) this.deleteNode(path, zxid, changes)
@@ -123,7 +160,10 @@ export class ZKDatabase {
   /** All or nothing: a multi that failed while it was prepared is logged with its error, and applying it changes nothing. */
   private onMulti(header: TxnHeader, entries: readonly Txn[], wantStat: boolean): TxnResult {
     const failure = entries.findIndex(({ kind }) => kind === 'error')
-    const results = failure === -1 ? entries.map((entry) => this.applyTxn(header, entry, wantStat)) : failedMulti(entries, failure)
+    const results =
+      failure === -1
+        ? entries.map((entry) => this.applyTxn(header, entry, wantStat))
+        : failedMulti(entries, failure)
     const err = results.find((result) => result.err !== OK)?.err ?? OK
     const changes: TreeChange[] = []
     for (const result of results) for (const change of result.changes) changes.push(change)
@@ -134,7 +174,8 @@ export class ZKDatabase {
     const node = this.tree.getNode(path)
     const acl = node === undefined ? [] : this.tree.getAcl(node)
     const err = this.tree.deleteNode(path, zxid)
-    if (err === OK) changes.push({ type: 'NodeDeleted', path, acl, parentAcl: this.aclOf(parentPath(path)) })
+    if (err === OK)
+      changes.push({ type: 'NodeDeleted', path, acl, parentAcl: this.aclOf(parentPath(path)) })
     return err
   }
 
@@ -144,15 +185,32 @@ export class ZKDatabase {
   }
 
   /** The result of a change to a node that may still be there, with the stat if it is wanted. */
-  private changed({ kind, path }: { kind: Txn['kind']; path: string }, err: number, wantStat: boolean, changes: readonly TreeChange[]): TxnResult {
+  private changed(
+    { kind, path }: { kind: Txn['kind']; path: string },
+    err: number,
+    wantStat: boolean,
+    changes: readonly TreeChange[],
+  ): TxnResult {
     const node = wantStat && err === OK ? this.tree.getNode(path) : undefined
-    return { kind, err, path, stat: node === undefined ? null : copyStat(node), results: null, changes }
+    return {
+      kind,
+      err,
+      path,
+      stat: node === undefined ? null : copyStat(node),
+      results: null,
+      changes,
+    }
   }
 }
 
 type CreatingTxn = Extract<Txn, { kind: 'create' | 'create2' | 'createContainer' | 'createTTL' }>
 
-function finished(kind: Txn['kind'], err: number, path: string | null, changes: readonly TreeChange[]): TxnResult {
+function finished(
+  kind: Txn['kind'],
+  err: number,
+  path: string | null,
+  changes: readonly TreeChange[],
+): TxnResult {
   return { kind, err, path, stat: null, results: null, changes }
 }
 

@@ -19,7 +19,11 @@ const statBytes = new Uint8Array(stats.buffer)
  *
  * @param stat the stored one, with the raw cversion
  */
-export function nodeDigest(path: string, data: Uint8Array | null, stat: Readonly<StatPersisted>): number {
+export function nodeDigest(
+  path: string,
+  data: Uint8Array | null,
+  stat: Readonly<StatPersisted>,
+): number {
   if (path.startsWith(SUBTREE_OF_THE_SERVER)) return 0
   let crc = path === '/' ? 0 : crc32(utf8(path))
   if (data !== null) crc = crc32(data, crc)

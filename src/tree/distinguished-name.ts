@@ -4,7 +4,8 @@ const KEYWORD = [
   'EMAILADDRESS|EMAIL|UID|SERIALNUMBER|(?:OID\\.)?(?:[01]\\.[1-3]?\\d|2\\.\\d+)(?:\\.\\d+)*',
 ].join('|')
 /** In quotes, as encoded bytes, or plain with a backslash before what would end it. */
-const VALUE = '(?:\\s*"(?:[^"\\\\]|\\\\.)*"\\s*|\\s*#(?:[0-9a-f]{2})+\\s*|(?!\\s*["#])(?:[^,;+"<>\\\\]|\\\\.)*)'
+const VALUE =
+  '(?:\\s*"(?:[^"\\\\]|\\\\.)*"\\s*|\\s*#(?:[0-9a-f]{2})+\\s*|(?!\\s*["#])(?:[^,;+"<>\\\\]|\\\\.)*)'
 const ATTRIBUTE = `\\s*(?:${KEYWORD})\\s*=${VALUE}`
 const NAME = new RegExp(`^(?:${ATTRIBUTE}(?:[,;+]${ATTRIBUTE})*)?$`, 'is')
 

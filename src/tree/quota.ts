@@ -32,7 +32,8 @@ export class StatsTrack {
   constructor(data: Uint8Array | null = null) {
     for (const pair of data === null ? [] : fromUtf8(data).split(/[,;]+/)) {
       const [key = '', value = ''] = pair.split('=')
-      if (key !== '' && /^[+-]?\d{1,19}$/.test(value)) this.values.set(key, BigInt.asIntN(64, BigInt(value.replace('+', ''))))
+      if (key !== '' && /^[+-]?\d{1,19}$/.test(value))
+        this.values.set(key, BigInt.asIntN(64, BigInt(value.replace('+', ''))))
     }
   }
 
@@ -48,9 +49,15 @@ export class StatsTrack {
 
   /** `count` and `bytes` in the form of old servers; then, behind an `=` at which those stop reading, everything else. */
   format(): Uint8Array {
-    const others = [...this.values].filter(([key]) => key !== 'count' && key !== 'bytes').sort(([a], [b]) => (a < b ? -1 : 1))
+    const others = [...this.values]
+      .filter(([key]) => key !== 'count' && key !== 'bytes')
+      .sort(([a], [b]) => (a < b ? -1 : 1))
     const text = `count=${this.get('count')},bytes=${this.get('bytes')}`
-    return utf8(others.length === 0 ? text : `${text}=${others.map(([key, value]) => `;${key}=${value}`).join('')}`)
+    return utf8(
+      others.length === 0
+        ? text
+        : `${text}=${others.map(([key, value]) => `;${key}=${value}`).join('')}`,
+    )
   }
 }
 
@@ -107,7 +114,8 @@ export class Quotas {
   /** The nearest quota that covers the path; quotas do not add up. One for the root is never looked at. Source: `getMaxPrefixWithQuota`. */
   prefixOf(path: string): string | null {
     if (this.paths.size === 0) return null
-    for (let prefix = path; prefix.length > 1; prefix = parentPath(prefix)) if (this.paths.has(prefix)) return prefix
+    for (let prefix = path; prefix.length > 1; prefix = parentPath(prefix))
+      if (this.paths.has(prefix)) return prefix
     return null
   }
 
@@ -120,7 +128,12 @@ export class Quotas {
       const limit = (soft: 'count' | 'bytes', hard: 'countHardLimit' | 'byteHardLimit') =>
         limits.get(hard) > -1n ? limits.get(hard) : limits.get(soft)
       const namespace = path.split('/')[1] ?? ''
-      const { countLimit, bytesLimit, count, bytes } = sums.get(namespace) ?? { countLimit: 0n, bytesLimit: 0n, count: 0n, bytes: 0n }
+      const { countLimit, bytesLimit, count, bytes } = sums.get(namespace) ?? {
+        countLimit: 0n,
+        bytesLimit: 0n,
+        count: 0n,
+        bytes: 0n,
+      }
       sums.set(namespace, {
         countLimit: countLimit + limit('count', 'countHardLimit'),
         bytesLimit: bytesLimit + limit('bytes', 'byteHardLimit'),
@@ -139,7 +152,8 @@ export class Quotas {
       for (const { counted, hard, names } of KINDS) {
         const isHard = limits.get(hard) > -1n
         const [limit, value] = [limits.get(isHard ? hard : counted), used.get(counted)]
-        if (limit > -1n && value > limit) yield { path, counted, value, name: names[isHard ? 1 : 0], limit }
+        if (limit > -1n && value > limit)
+          yield { path, counted, value, name: names[isHard ? 1 : 0], limit }
       }
     }
   }
@@ -156,7 +170,8 @@ export class Quotas {
 
   /** A node was deleted, which had so many bytes; with its limits a quota ends. */
   deleted(path: string, bytes: number): void {
-    if (path.startsWith(`${QUOTA}/`) && nameOf(path) === LIMITS) this.paths.delete(parentPath(path).slice(QUOTA.length))
+    if (path.startsWith(`${QUOTA}/`) && nameOf(path) === LIMITS)
+      this.paths.delete(parentPath(path).slice(QUOTA.length))
     this.count(path, -1, -bytes)
   }
 

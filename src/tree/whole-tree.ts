@@ -53,8 +53,14 @@ export class TreeCursor {
       // If the node has left the tree since it was listed, a newer one may have taken its path.
       const node = listed.serial === null ? this.nodes.get(path) : listed
       if (node === undefined || this.isTooNew(node)) continue
-      if (node.children !== null) this.levels.push({ children: this.nodes.childrenOf(path), next: 0 })
-      return { path: path === '/' ? '' : path, data: node.data, aclId: node.aclId, stat: persistedStat(node) }
+      if (node.children !== null)
+        this.levels.push({ children: this.nodes.childrenOf(path), next: 0 })
+      return {
+        path: path === '/' ? '' : path,
+        data: node.data,
+        aclId: node.aclId,
+        stat: persistedStat(node),
+      }
     }
     return undefined
   }
@@ -84,10 +90,28 @@ export function hashNodes(nodes: NodesByPath, acls: AclTable, local: string): st
   const lines: string[] = []
   for (const [path, node] of nodes) {
     if (path === local) continue
-    const numbers = [node.czxid, node.mzxid, node.ctime, node.mtime, node.ephemeralOwner, node.pzxid].map(toHex)
+    const numbers = [
+      node.czxid,
+      node.mzxid,
+      node.ctime,
+      node.mtime,
+      node.ephemeralOwner,
+      node.pzxid,
+    ].map(toHex)
     const data = isQuotaStats(path) ? 'local' : node.data === null ? 'null' : hexOf(node.data)
     const children = [...(node.children ?? [])].sort(byCodeUnits)
-    lines.push([path, ...numbers, node.version, node.cversion, node.aversion, data, aclKey(acls.get(node.aclId)), ...children].join('\n'))
+    lines.push(
+      [
+        path,
+        ...numbers,
+        node.version,
+        node.cversion,
+        node.aversion,
+        data,
+        aclKey(acls.get(node.aclId)),
+        ...children,
+      ].join('\n'),
+    )
   }
   return hexOf(sha1(utf8(lines.sort(byCodeUnits).join('\n\n'))))
 }

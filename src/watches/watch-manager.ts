@@ -5,12 +5,19 @@ export type WatcherMode = 'STANDARD' | 'PERSISTENT' | 'PERSISTENT_RECURSIVE'
 export type Watcher = number
 
 /** What a server tells a watcher. */
-export type WatchEventType = 'NodeCreated' | 'NodeDeleted' | 'NodeDataChanged' | 'NodeChildrenChanged'
+export type WatchEventType =
+  | 'NodeCreated'
+  | 'NodeDeleted'
+  | 'NodeDataChanged'
+  | 'NodeChildrenChanged'
 
 const NOBODY: readonly Watcher[] = []
 
 /** The modes of one watcher on one path, as bits. Such a set is cheap enough for a hundred thousand watches. Source: `WatchStats` (3.9). */
-const FLAG = { STANDARD: 1, PERSISTENT: 2, PERSISTENT_RECURSIVE: 4 } as const satisfies Record<WatcherMode, number>
+const FLAG = { STANDARD: 1, PERSISTENT: 2, PERSISTENT_RECURSIVE: 4 } as const satisfies Record<
+  WatcherMode,
+  number
+>
 
 /**
  * One table of watches. A watcher has at most one entry for a path, and that entry holds one or more modes. When the watcher's
@@ -94,7 +101,8 @@ export class WatchManager {
    * @param suppress watchers that have already been notified in another way; they are not returned, but their watches are still used up
    */
   trigger(path: string, suppress?: ReadonlySet<Watcher>): readonly Watcher[] {
-    const told = this.recursiveCount === 0 ? this.triggerHere(path) : this.triggerWithAncestors(path)
+    const told =
+      this.recursiveCount === 0 ? this.triggerHere(path) : this.triggerWithAncestors(path)
     if (suppress === undefined || suppress.size === 0 || told.length === 0) return told
     return told.filter((watcher) => !suppress.has(watcher))
   }
@@ -116,8 +124,10 @@ export class WatchManager {
   /** An independent copy. */
   clone(): WatchManager {
     const copy = new WatchManager()
-    for (const [path, watchers] of this.watchersByPath) copy.watchersByPath.set(path, new Map(watchers))
-    for (const [watcher, paths] of this.pathsByWatcher) copy.pathsByWatcher.set(watcher, new Set(paths))
+    for (const [path, watchers] of this.watchersByPath)
+      copy.watchersByPath.set(path, new Map(watchers))
+    for (const [watcher, paths] of this.pathsByWatcher)
+      copy.pathsByWatcher.set(watcher, new Set(paths))
     copy.recursiveCount = this.recursiveCount
     copy.total = this.total
     return copy
@@ -126,7 +136,8 @@ export class WatchManager {
   /** A text that is equal for two tables only if they hold the same watches. */
   hash(): string {
     const lines: string[] = []
-    for (const [path, watchers] of this.watchersByPath) for (const [watcher, modes] of watchers) lines.push(`${path} ${watcher} ${modes}`)
+    for (const [path, watchers] of this.watchersByPath)
+      for (const [watcher, modes] of watchers) lines.push(`${path} ${watcher} ${modes}`)
     return lines.sort((a, b) => (a < b ? -1 : 1)).join('\n')
   }
 
@@ -149,7 +160,8 @@ export class WatchManager {
   private triggerWithAncestors(path: string): readonly Watcher[] {
     const told = new Set(this.triggerHere(path))
     for (let above = parentOf(path); above !== null; above = parentOf(above)) {
-      for (const [watcher, modes] of this.watchersByPath.get(above) ?? []) if ((modes & FLAG.PERSISTENT_RECURSIVE) !== 0) told.add(watcher)
+      for (const [watcher, modes] of this.watchersByPath.get(above) ?? [])
+        if ((modes & FLAG.PERSISTENT_RECURSIVE) !== 0) told.add(watcher)
     }
     return [...told]
   }

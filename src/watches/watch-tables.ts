@@ -1,6 +1,11 @@
 import { parentPath } from '../kernel/index.ts'
 import type { SetWatches2 } from '../wire/index.ts'
-import { type WatchEventType, type Watcher, type WatcherMode, WatchManager } from './watch-manager.ts'
+import {
+  type WatchEventType,
+  type Watcher,
+  type WatcherMode,
+  WatchManager,
+} from './watch-manager.ts'
 
 /** A change of the tree, as far as watches are concerned. */
 export interface WatchedChange {
@@ -24,7 +29,13 @@ export interface LastChanges {
 }
 
 /** The `type` of checkWatches and removeWatches; the last two are known from 3.9 on. Source: `WatcherType`. */
-export const WatcherType = { Children: 1, Data: 2, Any: 3, Persistent: 4, PersistentRecursive: 5 } as const
+export const WatcherType = {
+  Children: 1,
+  Data: 2,
+  Any: 3,
+  Persistent: 4,
+  PersistentRecursive: 5,
+} as const
 
 /** The mode that a type of watcher means; `Any` means all of them. */
 const modeOf: ReadonlyMap<number, WatcherMode> = new Map([
@@ -74,7 +85,10 @@ export class Watches {
    */
   checkWatches(path: string, watcher: Watcher, type: number): boolean {
     const mode = modeOf.get(type)
-    return (type !== WatcherType.Data && this.child.has(path, watcher, mode)) || (type !== WatcherType.Children && this.data.has(path, watcher, mode))
+    return (
+      (type !== WatcherType.Data && this.child.has(path, watcher, mode)) ||
+      (type !== WatcherType.Children && this.data.has(path, watcher, mode))
+    )
   }
 
   /**
@@ -106,10 +120,12 @@ export class Watches {
     for (const watcher of told) events.push({ watcher, type, path })
     if (type === 'NodeDataChanged') return events
     if (type === 'NodeDeleted') {
-      for (const watcher of this.child.trigger(path, new Set(told))) events.push({ watcher, type, path })
+      for (const watcher of this.child.trigger(path, new Set(told)))
+        events.push({ watcher, type, path })
     }
     const parent = parentPath(path)
-    for (const watcher of this.child.trigger(parent)) events.push({ watcher, type: 'NodeChildrenChanged', path: parent })
+    for (const watcher of this.child.trigger(parent))
+      events.push({ watcher, type: 'NodeChildrenChanged', path: parent })
     return events
   }
 
@@ -120,7 +136,11 @@ export class Watches {
    *
    * @param lookup the node at a path, `undefined` when there is none
    */
-  setWatches(lists: SetWatches2, watcher: Watcher, lookup: (path: string) => LastChanges | undefined): readonly WatchEvent[] {
+  setWatches(
+    lists: SetWatches2,
+    watcher: Watcher,
+    lookup: (path: string) => LastChanges | undefined,
+  ): readonly WatchEvent[] {
     const events: WatchEvent[] = []
     for (const path of lists.dataWatches) {
       const missed = missedByData(lookup(path), lists.relativeZxid)
@@ -137,7 +157,8 @@ export class Watches {
       else events.push({ watcher, type: missed, path })
     }
     for (const path of lists.persistentWatches) this.addWatch(path, watcher, 'PERSISTENT')
-    for (const path of lists.persistentRecursiveWatches) this.addWatch(path, watcher, 'PERSISTENT_RECURSIVE')
+    for (const path of lists.persistentRecursiveWatches)
+      this.addWatch(path, watcher, 'PERSISTENT_RECURSIVE')
     return events
   }
 
@@ -149,7 +170,13 @@ export class Watches {
   /** Describes the data table, the only table that `wchs`, `wchc` and `wchp` report on. Source: `DataTree.dumpWatches`, `dumpWatchesSummary`. */
   describe(): WatchesDescription {
     const { watchCount, pathCount, watcherCount } = this.data
-    return { connections: watcherCount, paths: pathCount, watches: watchCount, byPath: this.data.byPath(), byWatcher: this.data.byWatcher() }
+    return {
+      connections: watcherCount,
+      paths: pathCount,
+      watches: watchCount,
+      byPath: this.data.byPath(),
+      byWatcher: this.data.byWatcher(),
+    }
   }
 
   /** An independent copy. */

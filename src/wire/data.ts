@@ -13,11 +13,17 @@ export type ACL = Infer<typeof ACL>
 export const Perms = { READ: 1, WRITE: 2, CREATE: 4, DELETE: 8, ADMIN: 16, ALL: 31 } as const
 
 /** Everybody may do everything. Source: `ZooDefs.Ids.OPEN_ACL_UNSAFE`. */
-export const OPEN_ACL_UNSAFE: readonly ACL[] = [{ perms: Perms.ALL, id: { scheme: 'world', id: 'anyone' } }]
+export const OPEN_ACL_UNSAFE: readonly ACL[] = [
+  { perms: Perms.ALL, id: { scheme: 'world', id: 'anyone' } },
+]
 /** Whoever creates the node, with the credentials of its connection, may do everything. Source: `ZooDefs.Ids.CREATOR_ALL_ACL`. */
-export const CREATOR_ALL_ACL: readonly ACL[] = [{ perms: Perms.ALL, id: { scheme: 'auth', id: '' } }]
+export const CREATOR_ALL_ACL: readonly ACL[] = [
+  { perms: Perms.ALL, id: { scheme: 'auth', id: '' } },
+]
 /** Everybody may read. Source: `ZooDefs.Ids.READ_ACL_UNSAFE`. */
-export const READ_ACL_UNSAFE: readonly ACL[] = [{ perms: Perms.READ, id: { scheme: 'world', id: 'anyone' } }]
+export const READ_ACL_UNSAFE: readonly ACL[] = [
+  { perms: Perms.READ, id: { scheme: 'world', id: 'anyone' } },
+]
 
 /** What a client sees of a znode besides its data: 68 bytes. Times are milliseconds since 1970. */
 export const Stat = record({

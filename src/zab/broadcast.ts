@@ -19,10 +19,18 @@ const EXHAUSTED = 0xffffffffn
  * log. The leader's disk counts no more than any other: a quorum of followers may get a proposal committed before the leader has it on
  * disk. Source: `Leader.propose`.
  */
-export function onPropose(state: LeaderState, out: LeaderEffect[], txn: EncodedTxn, configuration: EnsembleConfiguration | null = null): void {
+export function onPropose(
+  state: LeaderState,
+  out: LeaderEffect[],
+  txn: EncodedTxn,
+  configuration: EnsembleConfiguration | null = null,
+): void {
   if (state.handedOverAt !== null) return
   assert(state.zabState === 'BROADCAST', `propose in ${state.zabState}`)
-  assert(txn.zxid === state.lastProposed + 1n, () => `propose ${formatId(txn.zxid)} after ${formatId(state.lastProposed)}`)
+  assert(
+    txn.zxid === state.lastProposed + 1n,
+    () => `propose ${formatId(txn.zxid)} after ${formatId(state.lastProposed)}`,
+  )
   if (counterOf(txn.zxid) === EXHAUSTED) {
     out.push(
       note(
@@ -37,15 +45,32 @@ export function onPropose(state: LeaderState, out: LeaderEffect[], txn: EncodedT
   if (configuration !== null) beginChange(state, configuration)
   const acks = new SyncedLearnerTracker(quorumsOf(state))
   state.outstandingProposals.push({ txn, acks, configuration, pendingSyncs: null })
-  out.push(note('proposed', `Server ${state.settings.myid} proposes ${formatId(txn.zxid)}.`, 'Leader.propose'))
+  out.push(
+    note(
+      'proposed',
+      `Server ${state.settings.myid} proposes ${formatId(txn.zxid)}.`,
+      'Leader.propose',
+    ),
+  )
   const connections = state.forwardingFollowers
-  if (connections.length > 0) out.push({ kind: 'broadcast', connections, packet: quorumPacket('PROPOSAL', txn.zxid, txn.bytes) })
-  for (const connection of connections) state.learners.get(connection)?.syncLimitCheck.sent(txn.zxid, state.elapsed)
+  if (connections.length > 0)
+    out.push({
+      kind: 'broadcast',
+      connections,
+      packet: quorumPacket('PROPOSAL', txn.zxid, txn.bytes),
+    })
+  for (const connection of connections)
+    state.learners.get(connection)?.syncLimitCheck.sent(txn.zxid, state.elapsed)
   out.push({ kind: 'append', txn })
 }
 
 /** A follower has this proposal, and all before it, on disk. Source: `Leader.processAck`. */
-export function onAck(state: LeaderState, out: LeaderEffect[], learner: LearnerHandler, zxid: Zxid): void {
+export function onAck(
+  state: LeaderState,
+  out: LeaderEffect[],
+  learner: LearnerHandler,
+  zxid: Zxid,
+): void {
   learner.syncLimitCheck.acked(zxid)
   const sid = voterSid(learner)
   if (sid === null) return
@@ -83,14 +108,23 @@ export function forgetApplied(state: LeaderState): void {
   const max = state.settings.committedLog.max
   if (max === null) return
   if (max > state.lastProcessed) state.lastProcessed = max
-  for (let head = state.toBeApplied.peek(); head !== undefined && head.zxid <= max; head = state.toBeApplied.peek()) state.toBeApplied.shift()
+  for (
+    let head = state.toBeApplied.peek();
+    head !== undefined && head.zxid <= max;
+    head = state.toBeApplied.peek()
+  )
+    state.toBeApplied.shift()
 }
 
 /**
  * The leader answers a learner's sync request when everything proposed so far is committed. SYNC travels in the same stream as the
  * COMMITs, after them. So the learner has applied those commits by the time it reads SYNC. Source: `Leader.processSync`.
  */
-export function onSync(state: LeaderState, out: LeaderEffect[], connection: LearnerConnection): void {
+export function onSync(
+  state: LeaderState,
+  out: LeaderEffect[],
+  connection: LearnerConnection,
+): void {
   if (state.learners.get(connection)?.phase !== 'SERVING') return
   const last = state.outstandingProposals.at(state.outstandingProposals.size - 1)
   if (last === undefined) out.push({ kind: 'send', connection, packet: quorumPacket('SYNC', 0n) })
@@ -107,8 +141,18 @@ export function bringUpToDate(state: LeaderState, out: LeaderEffect[]): void {
     if (learner.phase !== 'SYNCHRONIZED' || learner.position > state.lastCommitted) continue
     learner.phase = 'SERVING'
     learner.lastHeard = state.elapsed
-    out.push({ kind: 'send', connection: learner.connection, packet: quorumPacket('UPTODATE', -1n) })
-    out.push(note('uptodate-sent', `Server ${learner.sid} may serve: it has the history of epoch ${formatId(state.epoch)}.`, 'LearnerHandler.run'))
+    out.push({
+      kind: 'send',
+      connection: learner.connection,
+      packet: quorumPacket('UPTODATE', -1n),
+    })
+    out.push(
+      note(
+        'uptodate-sent',
+        `Server ${learner.sid} may serve: it has the history of epoch ${formatId(state.epoch)}.`,
+        'LearnerHandler.run',
+      ),
+    )
   }
 }
 
@@ -125,9 +169,15 @@ function countAcks({ outstandingProposals }: LeaderState, sid: Sid, after: Zxid,
 
 function commitInOrder(state: LeaderState, out: LeaderEffect[]): void {
   const first = state.toBeApplied.size
-  for (let head = state.outstandingProposals.peek(); head?.acks.hasAllQuorums(); head = state.outstandingProposals.peek()) commit(state, out, head)
+  for (
+    let head = state.outstandingProposals.peek();
+    head?.acks.hasAllQuorums();
+    head = state.outstandingProposals.peek()
+  )
+    commit(state, out, head)
   // The leader's own pipeline comes last. Anything it sends while it applies, such as SYNC, must follow all these COMMITs in the streams.
-  for (let index = first; index < state.toBeApplied.size; index++) out.push({ kind: 'commit', txn: state.toBeApplied.at(index) as EncodedTxn })
+  for (let index = first; index < state.toBeApplied.size; index++)
+    out.push({ kind: 'commit', txn: state.toBeApplied.at(index) as EncodedTxn })
 }
 
 /** Source: `Leader.tryToCommit`. */
@@ -137,23 +187,40 @@ function commit(state: LeaderState, out: LeaderEffect[], proposal: Proposal): vo
   state.outstandingProposals.shift()
   state.toBeApplied.push(txn)
   state.lastCommitted = zxid
-  out.push(note('committed', `A quorum has ${formatId(zxid)} on disk: the leader commits it.`, 'Leader.tryToCommit'))
+  out.push(
+    note(
+      'committed',
+      `A quorum has ${formatId(zxid)} on disk: the leader commits it.`,
+      'Leader.tryToCommit',
+    ),
+  )
   const followers = receivers(state, state.forwardingFollowers, zxid)
   const observers = receivers(state, state.observingLearners, zxid)
   const leader = configuration === null ? null : commitChange(state, out, proposal, configuration)
   const [forFollowers, forObservers] =
-    leader === null ? [quorumPacket('COMMIT', zxid), quorumPacket('INFORM', zxid, bytes)] : activating(zxid, leader, bytes)
-  if (followers.length > 0) out.push({ kind: 'broadcast', connections: followers, packet: forFollowers })
-  if (observers.length > 0) out.push({ kind: 'broadcast', connections: observers, packet: forObservers })
+    leader === null
+      ? [quorumPacket('COMMIT', zxid), quorumPacket('INFORM', zxid, bytes)]
+      : activating(zxid, leader, bytes)
+  if (followers.length > 0)
+    out.push({ kind: 'broadcast', connections: followers, packet: forFollowers })
+  if (observers.length > 0)
+    out.push({ kind: 'broadcast', connections: observers, packet: forObservers })
   if (zxid <= state.furthestPosition) bringUpToDate(state, out)
   if (pendingSyncs === null) return
   for (const connection of pendingSyncs) {
-    if (state.learners.has(connection)) out.push({ kind: 'send', connection, packet: quorumPacket('SYNC', 0n) })
+    if (state.learners.has(connection))
+      out.push({ kind: 'send', connection, packet: quorumPacket('SYNC', 0n) })
   }
 }
 
 /** The `connections` of the learners whose history did not already hold `zxid` when they joined. */
-function receivers(state: LeaderState, connections: readonly LearnerConnection[], zxid: Zxid): readonly LearnerConnection[] {
+function receivers(
+  state: LeaderState,
+  connections: readonly LearnerConnection[],
+  zxid: Zxid,
+): readonly LearnerConnection[] {
   if (zxid > state.furthestPosition) return connections
-  return connections.filter((connection) => (state.learners.get(connection)?.position ?? zxid) < zxid)
+  return connections.filter(
+    (connection) => (state.learners.get(connection)?.position ?? zxid) < zxid,
+  )
 }

@@ -18,7 +18,10 @@ export interface StateSummary {
 
 /** Whether history `a` is more recent than `b`: a later epoch, or the same one and further on. Source: `StateSummary.isMoreRecentThan`. */
 export function isMoreRecent(a: StateSummary, b: StateSummary): boolean {
-  return a.currentEpoch > b.currentEpoch || (a.currentEpoch === b.currentEpoch && a.lastZxid > b.lastZxid)
+  return (
+    a.currentEpoch > b.currentEpoch ||
+    (a.currentEpoch === b.currentEpoch && a.lastZxid > b.lastZxid)
+  )
 }
 
 /**
@@ -26,7 +29,12 @@ export function isMoreRecent(a: StateSummary, b: StateSummary): boolean {
  * count towards the quorum. The epoch is decided when a quorum that includes the leader has reported.
  * Source: `Leader.getEpochToPropose`.
  */
-export function reportAcceptedEpoch(state: LeaderState, out: LeaderEffect[], acceptedEpoch: Epoch, voter: Sid | null): void {
+export function reportAcceptedEpoch(
+  state: LeaderState,
+  out: LeaderEffect[],
+  acceptedEpoch: Epoch,
+  voter: Sid | null,
+): void {
   if (state.epochDecided) return
   const { connectingFollowers, settings } = state
   if (acceptedEpoch >= state.epoch) state.epoch = acceptedEpoch + 1n
@@ -35,7 +43,11 @@ export function reportAcceptedEpoch(state: LeaderState, out: LeaderEffect[], acc
   state.epochDecided = true
   const servers = [...connectingFollowers.acks].join(', ')
   out.push(
-    note('epoch-proposed', `Epoch ${formatId(state.epoch)} is above every epoch that servers ${servers} have promised.`, 'Leader.getEpochToPropose'),
+    note(
+      'epoch-proposed',
+      `Epoch ${formatId(state.epoch)} is above every epoch that servers ${servers} have promised.`,
+      'Leader.getEpochToPropose',
+    ),
   )
   out.push({ kind: 'writeEpoch', file: 'acceptedEpoch', epoch: state.epoch })
   restartInitLimit(state, out)
@@ -48,27 +60,52 @@ export function reportAcceptedEpoch(state: LeaderState, out: LeaderEffect[], acc
  * have sent it.
  * In Java the leader continues, and the voter stays shut out until the next election.
  */
-export function onLaterPromise(state: LeaderState, out: LeaderEffect[], learner: LearnerHandler, sid: Sid, promised: Epoch): void {
+export function onLaterPromise(
+  state: LeaderState,
+  out: LeaderEffect[],
+  learner: LearnerHandler,
+  sid: Sid,
+  promised: Epoch,
+): void {
   const { outsiders, elapsed, settings } = state
-  closeLearner(state, out, learner, `it has promised epoch ${formatId(promised)}, and this is epoch ${formatId(state.epoch)}`)
+  closeLearner(
+    state,
+    out,
+    learner,
+    `it has promised epoch ${formatId(promised)}, and this is epoch ${formatId(state.epoch)}`,
+  )
   const outsider = outsiders.get(sid)
   if (outsider?.promised !== promised) outsiders.set(sid, { promised, since: elapsed })
-  else if (elapsed - outsider.since >= settings.tickTime && promised > (state.higherEpochSeen ?? 0n)) {
+  else if (
+    elapsed - outsider.since >= settings.tickTime &&
+    promised > (state.higherEpochSeen ?? 0n)
+  ) {
     const text = `Server ${sid} has promised epoch ${formatId(promised)}, which is later than this one. A new election will agree on an epoch that every server can accept.`
-    out.push(note('overtaken', text, 'LearnerHandler.run'), { kind: 'writeEpoch', file: 'acceptedEpoch', epoch: promised })
+    out.push(note('overtaken', text, 'LearnerHandler.run'), {
+      kind: 'writeEpoch',
+      file: 'acceptedEpoch',
+      epoch: promised,
+    })
     state.higherEpochSeen = promised
   }
 }
 
 /** One of the leader's own promises is on disk. */
-export function onLeaderEpochWritten(state: LeaderState, out: LeaderEffect[], file: EpochFile, epoch: Epoch): void {
-  if (file === 'acceptedEpoch' && epoch === state.higherEpochSeen) return abdicate(state, out, `a voter has promised epoch ${formatId(epoch)}`)
+export function onLeaderEpochWritten(
+  state: LeaderState,
+  out: LeaderEffect[],
+  file: EpochFile,
+  epoch: Epoch,
+): void {
+  if (file === 'acceptedEpoch' && epoch === state.higherEpochSeen)
+    return abdicate(state, out, `a voter has promised epoch ${formatId(epoch)}`)
   if (epoch !== state.epoch) return
   if (file === 'acceptedEpoch' && state.epochDecided && !state.epochPromised) {
     state.epochPromised = true
     state.lastProposed = epochStart(state)
     numberConfiguration(state, out)
-    for (const learner of [...state.learners.values()]) if (learner.phase === 'INTRODUCED') sendLeaderInfo(state, out, learner)
+    for (const learner of [...state.learners.values()])
+      if (learner.phase === 'INTRODUCED') sendLeaderInfo(state, out, learner)
     countHistory(state, out, state.settings.myid)
   } else if (file === 'currentEpoch' && state.historiesChecked) {
     countNewLeaderAck(state, out, state.settings.myid)
@@ -76,7 +113,11 @@ export function onLeaderEpochWritten(state: LeaderState, out: LeaderEffect[], fi
 }
 
 /** Tells a learner the new epoch, but only if the leader has already promised that epoch itself. */
-export function sendLeaderInfo(state: LeaderState, out: LeaderEffect[], learner: LearnerHandler): void {
+export function sendLeaderInfo(
+  state: LeaderState,
+  out: LeaderEffect[],
+  learner: LearnerHandler,
+): void {
   if (!state.epochPromised) return
   out.push({ kind: 'send', connection: learner.connection, packet: leaderInfo(state.epoch) })
   learner.phase = 'PROMISING'
@@ -88,7 +129,12 @@ export function sendLeaderInfo(state: LeaderState, out: LeaderEffect[], learner:
  * leader's history would not be the most recent one in its quorum. An epoch of -1 means that the learner had already promised this
  * epoch, perhaps to another leader, so the learner is not counted. Source: `Leader.waitForEpochAck`.
  */
-export function onAckEpoch(state: LeaderState, out: LeaderEffect[], learner: LearnerHandler, summary: StateSummary): void {
+export function onAckEpoch(
+  state: LeaderState,
+  out: LeaderEffect[],
+  learner: LearnerHandler,
+  summary: StateSummary,
+): void {
   learner.lastZxid = summary.lastZxid
   learner.position = summary.lastZxid
   learner.phase = 'PROMISED'
@@ -96,11 +142,18 @@ export function onAckEpoch(state: LeaderState, out: LeaderEffect[], learner: Lea
   const own = { currentEpoch: state.currentEpoch, lastZxid: state.lastZxid }
   if (summary.currentEpoch !== -1n && isMoreRecent(summary, own)) {
     const theirs = `epoch ${formatId(summary.currentEpoch)}, zxid ${formatId(summary.lastZxid)}`
-    out.push(note('learner-ahead', `Server ${learner.sid} is ahead of its leader (${theirs}): the leader turns it away.`, 'Leader.waitForEpochAck'))
+    out.push(
+      note(
+        'learner-ahead',
+        `Server ${learner.sid} is ahead of its leader (${theirs}): the leader turns it away.`,
+        'Leader.waitForEpochAck',
+      ),
+    )
     return closeLearner(state, out, learner, `it is ahead of the leader: ${theirs}`)
   }
   const voter = voterSid(learner)
-  if (summary.currentEpoch !== -1n && summary.lastZxid !== -1n && voter !== null) countHistory(state, out, voter)
+  if (summary.currentEpoch !== -1n && summary.lastZxid !== -1n && voter !== null)
+    countHistory(state, out, voter)
 }
 
 function countHistory(state: LeaderState, out: LeaderEffect[], sid: Sid): void {
@@ -119,10 +172,19 @@ function countHistory(state: LeaderState, out: LeaderEffect[], sid: Sid): void {
   )
   out.push({ kind: 'writeEpoch', file: 'currentEpoch', epoch: state.epoch })
   restartInitLimit(state, out)
-  for (const learner of [...state.learners.values()]) if (learner.phase === 'PROMISED') synchronize(state, out, learner)
+  for (const learner of [...state.learners.values()])
+    if (learner.phase === 'PROMISED') synchronize(state, out, learner)
 }
 
 /** Restarts the timer: each of the leader's waits gets its own initLimit ticks, or `longest` if that is shorter. */
-export function restartInitLimit({ settings }: LeaderState, out: LeaderEffect[], longest: Millis = Number.POSITIVE_INFINITY): void {
-  out.push({ kind: 'setTimer', timer: 'initLimit', delay: Math.min(longest, settings.initLimit * settings.tickTime) })
+export function restartInitLimit(
+  { settings }: LeaderState,
+  out: LeaderEffect[],
+  longest: Millis = Number.POSITIVE_INFINITY,
+): void {
+  out.push({
+    kind: 'setTimer',
+    timer: 'initLimit',
+    delay: Math.min(longest, settings.initLimit * settings.tickTime),
+  })
 }

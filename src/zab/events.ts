@@ -38,19 +38,35 @@ export type LeaderEvent =
     }
   | { readonly kind: 'learnerConnected'; readonly connection: LearnerConnection }
   | { readonly kind: 'learnerClosed'; readonly connection: LearnerConnection }
-  | { readonly kind: 'packet'; readonly connection: LearnerConnection; readonly packet: QuorumPacket }
+  | {
+      readonly kind: 'packet'
+      readonly connection: LearnerConnection
+      readonly packet: QuorumPacket
+    }
   /** The answer to `writeEpoch`: the file is durable. */
   | { readonly kind: 'epochWritten'; readonly file: EpochFile; readonly epoch: Epoch }
   /** The pipeline has prepared a transaction; its zxid is lastProposed + 1. `configuration`: what it makes of the ensemble. */
-  | { readonly kind: 'propose'; readonly txn: EncodedTxn; readonly configuration?: EnsembleConfiguration }
+  | {
+      readonly kind: 'propose'
+      readonly txn: EncodedTxn
+      readonly configuration?: EnsembleConfiguration
+    }
   /** The own log is durable up to and including this zxid. */
   | { readonly kind: 'flushed'; readonly upTo: Zxid }
   /** The pipeline has applied the transaction that `commit` gave it. */
   | { readonly kind: 'applied'; readonly zxid: Zxid }
   /** The answer to `readLog`, piece by piece, then `logEnd`; or `logUnusable` at any point. */
-  | { readonly kind: 'logRead'; readonly connection: LearnerConnection; readonly txns: readonly EncodedTxn[] }
+  | {
+      readonly kind: 'logRead'
+      readonly connection: LearnerConnection
+      readonly txns: readonly EncodedTxn[]
+    }
   | { readonly kind: 'logEnd'; readonly connection: LearnerConnection }
-  | { readonly kind: 'logUnusable'; readonly connection: LearnerConnection; readonly reason: string }
+  | {
+      readonly kind: 'logUnusable'
+      readonly connection: LearnerConnection
+      readonly reason: string
+    }
   /** The answer to `askTaken`; or a piece of a snapshot has left: the learner takes what it is sent. */
   | { readonly kind: 'taken'; readonly connection: LearnerConnection }
   /** The answer to `sendSnapshot`: the last piece of the stream is on its way. */
@@ -60,14 +76,23 @@ export type LeaderEvent =
   /** A sync request of a learner's client has passed the pipeline (Java: `Leader.processSync`). */
   | { readonly kind: 'sync'; readonly connection: LearnerConnection }
   /** The answer to `revalidate`. */
-  | { readonly kind: 'revalidated'; readonly connection: LearnerConnection; readonly sessionId: bigint; readonly valid: boolean }
+  | {
+      readonly kind: 'revalidated'
+      readonly connection: LearnerConnection
+      readonly sessionId: bigint
+      readonly valid: boolean
+    }
   | { readonly kind: 'timeout'; readonly timer: LeaderTimer }
 
 /** What comes out of a leader. */
 export type LeaderEffect =
   | { readonly kind: 'send'; readonly connection: LearnerConnection; readonly packet: QuorumPacket }
   /** The same packet to many: the peer encodes it once. */
-  | { readonly kind: 'broadcast'; readonly connections: readonly LearnerConnection[]; readonly packet: QuorumPacket }
+  | {
+      readonly kind: 'broadcast'
+      readonly connections: readonly LearnerConnection[]
+      readonly packet: QuorumPacket
+    }
   /**
    * Right after SNAP was sent: send the snapshot stream, piece by piece, each when the last one has been taken. The database may
    * change meanwhile. `taken` tells of the pieces, `snapshotSent` of the end; nothing else is sent to this learner before.
@@ -88,7 +113,11 @@ export type LeaderEffect =
   | { readonly kind: 'readOn'; readonly connection: LearnerConnection }
   /** Say `taken` when what was sent to this learner has left the host. */
   | { readonly kind: 'askTaken'; readonly connection: LearnerConnection }
-  | { readonly kind: 'closeLearner'; readonly connection: LearnerConnection; readonly reason: string }
+  | {
+      readonly kind: 'closeLearner'
+      readonly connection: LearnerConnection
+      readonly reason: string
+    }
   /** Write the epoch file durably; answered by `epochWritten`. */
   | { readonly kind: 'writeEpoch'; readonly file: EpochFile; readonly epoch: Epoch }
   /** A quorum has acked NEWLEADER: set lastProcessedZxid to epoch << 32, start the pipeline. lastProposed is epoch << 32 already. */
@@ -100,11 +129,25 @@ export type LeaderEffect =
   /** The first configuration has been given a number: it is proposed with NEWLEADER. */
   | { readonly kind: 'proposeConfiguration'; readonly configuration: EnsembleConfiguration }
   /** Another configuration is in force; `leader` leads from now on, null: somebody who is to be elected. */
-  | { readonly kind: 'activate'; readonly configuration: EnsembleConfiguration; readonly leader: Sid | null }
+  | {
+      readonly kind: 'activate'
+      readonly configuration: EnsembleConfiguration
+      readonly leader: Sid | null
+    }
   /** A learner passes on a client's request. */
-  | { readonly kind: 'request'; readonly connection: LearnerConnection; readonly request: LearnerRequest; readonly authInfo: readonly Id[] }
+  | {
+      readonly kind: 'request'
+      readonly connection: LearnerConnection
+      readonly request: LearnerRequest
+      readonly authInfo: readonly Id[]
+    }
   /** A learner asks whether a session lives; answered by `revalidated`. */
-  | { readonly kind: 'revalidate'; readonly connection: LearnerConnection; readonly sessionId: bigint; readonly timeout: number }
+  | {
+      readonly kind: 'revalidate'
+      readonly connection: LearnerConnection
+      readonly sessionId: bigint
+      readonly timeout: number
+    }
   /** A learner reports that a client has been heard of. */
   | { readonly kind: 'touch'; readonly sessionId: bigint; readonly timeout: number }
   /** Leadership is over: back to LOOKING. `logged` are the transactions that are in the log and may not be in the tree yet, in order. */
@@ -141,7 +184,11 @@ export type LearnerEvent =
   | { readonly kind: 'epochWritten'; readonly file: EpochFile; readonly epoch: Epoch }
   | { readonly kind: 'flushed'; readonly upTo: Zxid }
   /** Pass a client's request on to the leader. */
-  | { readonly kind: 'request'; readonly request: LearnerRequest; readonly authInfo: readonly Id[] | null }
+  | {
+      readonly kind: 'request'
+      readonly request: LearnerRequest
+      readonly authInfo: readonly Id[] | null
+    }
   /** Ask the leader whether a session lives. */
   | { readonly kind: 'revalidate'; readonly sessionId: bigint; readonly timeout: number }
   | { readonly kind: 'timeout'; readonly timer: LearnerTimer }
@@ -179,7 +226,12 @@ export type LearnerEffect =
    * Following is over: close the connection to the leader, back to LOOKING. `logged` are transactions that are in the log but
    * were not applied, in order. `reload`: memory holds what the disk does not, so the database must be read from disk again.
    */
-  | { readonly kind: 'abandon'; readonly reason: string; readonly logged: readonly EncodedTxn[]; readonly reload: boolean }
+  | {
+      readonly kind: 'abandon'
+      readonly reason: string
+      readonly logged: readonly EncodedTxn[]
+      readonly reload: boolean
+    }
   | { readonly kind: 'setTimer'; readonly timer: LearnerTimer; readonly delay: number }
   | { readonly kind: 'cancelTimer'; readonly timer: LearnerTimer }
   | Note

@@ -74,10 +74,21 @@
 export * from './committed-log.ts'
 export * from './events.ts'
 export { stepLeader } from './leader.ts'
-export { createLeader, type LeaderSettings, type LeaderState, type Proposal, type ZabState } from './leader-state.ts'
+export {
+  createLeader,
+  type LeaderSettings,
+  type LeaderState,
+  type Proposal,
+  type ZabState,
+} from './leader-state.ts'
 export { stepLearner } from './learner.ts'
 export { transactionOf } from './learner-broadcast.ts'
 export type { LearnerHandler, LearnerPhase } from './learner-handler.ts'
-export { createLearner, type LearnerSettings, type LearnerStage, type LearnerState } from './learner-state.ts'
+export {
+  createLearner,
+  type LearnerSettings,
+  type LearnerStage,
+  type LearnerState,
+} from './learner-state.ts'
 export { isQuorumSynced } from './reconfiguration.ts'
 export { decideSync, type SyncDecision, type SyncFacts } from './sync-decision.ts'

@@ -1,5 +1,18 @@
-import { type Epoch, type Millis, makeZxid, Queue, type Sid, utf8, type Zxid } from '../kernel/index.ts'
-import { type EnsembleConfiguration, formatConfiguration, type QuorumVerifier, SyncedLearnerTracker } from '../quorum/index.ts'
+import {
+  type Epoch,
+  type Millis,
+  makeZxid,
+  Queue,
+  type Sid,
+  utf8,
+  type Zxid,
+} from '../kernel/index.ts'
+import {
+  type EnsembleConfiguration,
+  formatConfiguration,
+  type QuorumVerifier,
+  SyncedLearnerTracker,
+} from '../quorum/index.ts'
 import type { CommittedLog } from './committed-log.ts'
 import type { EncodedTxn, LeaderEffect, LearnerConnection } from './events.ts'
 import type { LearnerHandler } from './learner-handler.ts'
@@ -107,7 +120,8 @@ export interface LeaderState {
 /** A leader that has been elected and waits for its `lead` event. Learners may come before it. */
 export function createLeader(settings: LeaderSettings): LeaderState {
   const { configuration, configurationText, next = null } = settings
-  const verifiers = next === null ? [configuration.verifier] : [configuration.verifier, next.verifier]
+  const verifiers =
+    next === null ? [configuration.verifier] : [configuration.verifier, next.verifier]
   return {
     settings,
     configurationData: utf8(next === null ? configurationText : formatConfiguration(next)),
@@ -159,7 +173,12 @@ export function voterSid({ learnerType, sid }: LearnerHandler): Sid | null {
 }
 
 /** Closes a learner's connection: what a peer that misbehaves, or falls silent, costs. */
-export function closeLearner(state: LeaderState, out: LeaderEffect[], { connection }: LearnerHandler, reason: string): void {
+export function closeLearner(
+  state: LeaderState,
+  out: LeaderEffect[],
+  { connection }: LearnerHandler,
+  reason: string,
+): void {
   forgetLearner(state, connection)
   out.push({ kind: 'closeLearner', connection, reason })
 }
@@ -175,7 +194,17 @@ export function forgetLearner(state: LeaderState, connection: LearnerConnection)
 export function abdicate(state: LeaderState, out: LeaderEffect[], reason: string): void {
   state.over = true
   const applied = state.settings.committedLog.max ?? 0n
-  const committed = state.toBeApplied.toArray().filter(({ zxid }) => zxid > applied && zxid > state.lastProcessed)
-  const logged = [...committed, ...state.handedOffProposals, ...state.outstandingProposals.toArray().map(({ txn }) => txn)]
-  out.push({ kind: 'cancelTimer', timer: 'initLimit' }, { kind: 'cancelTimer', timer: 'halfTick' }, { kind: 'abdicate', reason, logged })
+  const committed = state.toBeApplied
+    .toArray()
+    .filter(({ zxid }) => zxid > applied && zxid > state.lastProcessed)
+  const logged = [
+    ...committed,
+    ...state.handedOffProposals,
+    ...state.outstandingProposals.toArray().map(({ txn }) => txn),
+  ]
+  out.push(
+    { kind: 'cancelTimer', timer: 'initLimit' },
+    { kind: 'cancelTimer', timer: 'halfTick' },
+    { kind: 'abdicate', reason, logged },
+  )
 }

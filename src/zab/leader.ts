@@ -7,7 +7,13 @@ import { type Millis, type Now, note, unreachable } from '../kernel/index.ts'
 import { onApplied, onFlushed, onPropose, onSync } from './broadcast.ts'
 import { onLeaderEpochWritten, reportAcceptedEpoch, restartInitLimit } from './discovery.ts'
 import type { LeaderEffect, LeaderEvent, LearnerConnection } from './events.ts'
-import { abdicate, closeLearner, forgetLearner, type LeaderState, voterSid } from './leader-state.ts'
+import {
+  abdicate,
+  closeLearner,
+  forgetLearner,
+  type LeaderState,
+  voterSid,
+} from './leader-state.ts'
 import { createLearnerHandler, isStreaming, type LearnerHandler } from './learner-handler.ts'
 import { onLearnerPacket } from './learner-packets.ts'
 import { onLogEnd, onLogRead, onLogUnusable } from './log-sync.ts'
@@ -19,7 +25,11 @@ import { onDrained, onSnapshotSent, serveQueue } from './synchronization.ts'
 const HANDED_OVER = 'the new configuration has another leader'
 
 /** Takes one event. After `abdicate` everything is ignored. Effects are to be carried out in their order. */
-export function stepLeader(state: LeaderState, event: LeaderEvent, now: Now): readonly LeaderEffect[] {
+export function stepLeader(
+  state: LeaderState,
+  event: LeaderEvent,
+  now: Now,
+): readonly LeaderEffect[] {
   const out: LeaderEffect[] = []
   if (state.over) return out
   state.elapsed = now.elapsed
@@ -52,7 +62,8 @@ export function stepLeader(state: LeaderState, event: LeaderEvent, now: Now): re
       break
     case 'revalidated': {
       const { connection, sessionId, valid } = event
-      if (state.learners.has(connection)) out.push({ kind: 'send', connection, packet: revalidateReply(sessionId, valid) })
+      if (state.learners.has(connection))
+        out.push({ kind: 'send', connection, packet: revalidateReply(sessionId, valid) })
       break
     }
     case 'logRead':
@@ -69,7 +80,8 @@ export function stepLeader(state: LeaderState, event: LeaderEvent, now: Now): re
       break
     case 'learnerClosed':
       forgetLearner(state, event.connection)
-      if (state.handedOverAt !== null && state.learners.size === 0) abdicate(state, out, HANDED_OVER)
+      if (state.handedOverAt !== null && state.learners.size === 0)
+        abdicate(state, out, HANDED_OVER)
       break
     case 'epochWritten':
       onLeaderEpochWritten(state, out, event.file, event.epoch)
@@ -87,14 +99,24 @@ export function stepLeader(state: LeaderState, event: LeaderEvent, now: Now): re
   return out
 }
 
-function onLead(state: LeaderState, out: LeaderEffect[], event: LeaderEvent & { kind: 'lead' }): void {
+function onLead(
+  state: LeaderState,
+  out: LeaderEffect[],
+  event: LeaderEvent & { kind: 'lead' },
+): void {
   const { myid, tickTime } = state.settings
   state.zabState = 'DISCOVERY'
   state.currentEpoch = event.currentEpoch
   state.lastZxid = event.lastZxid
   state.lastProcessed = event.lastZxid
   state.logFrom = event.logFrom
-  out.push(note('discovery', `Server ${myid} was elected. It needs a quorum to follow it into a new epoch.`, 'Leader.lead'))
+  out.push(
+    note(
+      'discovery',
+      `Server ${myid} was elected. It needs a quorum to follow it into a new epoch.`,
+      'Leader.lead',
+    ),
+  )
   out.push({ kind: 'setTimer', timer: 'halfTick', delay: tickTime / 2 })
   restartInitLimit(state, out, state.settings.maxTimeToWaitForEpoch ?? undefined)
   reportAcceptedEpoch(state, out, event.acceptedEpoch, myid)
@@ -102,7 +124,10 @@ function onLead(state: LeaderState, out: LeaderEffect[], event: LeaderEvent & { 
 
 function onLearnerConnected(state: LeaderState, connection: LearnerConnection): void {
   const { initLimit, syncLimit } = state.settings
-  state.learners.set(connection, createLearnerHandler(connection, state.elapsed, state.tick + initLimit + syncLimit))
+  state.learners.set(
+    connection,
+    createLearnerHandler(connection, state.elapsed, state.tick + initLimit + syncLimit),
+  )
 }
 
 /** A long packet is on its way: its sender is not silent. */
@@ -110,28 +135,43 @@ function onHeard(state: LeaderState, connection: LearnerConnection): void {
   const learner = state.learners.get(connection)
   if (learner === undefined) return
   learner.lastHeard = state.elapsed
-  if (learner.phase === 'SERVING') learner.tickOfNextAckDeadline = state.tick + state.settings.syncLimit
+  if (learner.phase === 'SERVING')
+    learner.tickOfNextAckDeadline = state.tick + state.settings.syncLimit
 }
 
 /** Only silence counts: a voter that is getting a long history, or writes it to its disk, is waited for as long as it goes on. */
 function onInitLimit(state: LeaderState, out: LeaderEffect[]): void {
   if (state.zabState === 'BROADCAST') return
-  if ([...state.learners.values()].some((learner) => isBrought(state, learner)) && isQuorumInReach(state)) return restartInitLimit(state, out)
-  const missing = !state.epochDecided ? 'epochs' : !state.historiesChecked ? 'promises of the new epoch' : 'acknowledgements of NEWLEADER'
+  if (
+    [...state.learners.values()].some((learner) => isBrought(state, learner)) &&
+    isQuorumInReach(state)
+  )
+    return restartInitLimit(state, out)
+  const missing = !state.epochDecided
+    ? 'epochs'
+    : !state.historiesChecked
+      ? 'promises of the new epoch'
+      : 'acknowledgements of NEWLEADER'
   abdicate(state, out, `no quorum of ${missing} within initLimit`)
 }
 
 /** Whether the quorum may only wait for this learner: it has a vote, and is getting a history or writing one that took time to send. */
 function isBrought({ settings, next }: LeaderState, learner: LearnerHandler): boolean {
   const sid = voterSid(learner)
-  const isVoter = sid !== null && [settings.configuration, next].some((one) => one?.verifier.votingMembers.has(sid))
-  return isVoter && (learner.transfer !== null || (learner.phase === 'SYNCHRONIZING' && learner.transferTime > 0))
+  const isVoter =
+    sid !== null &&
+    [settings.configuration, next].some((one) => one?.verifier.votingMembers.has(sid))
+  return (
+    isVoter &&
+    (learner.transfer !== null || (learner.phase === 'SYNCHRONIZING' && learner.transferTime > 0))
+  )
 }
 
 /** Whether NEWLEADER would have a quorum if this server and every connected voter acked it. If not, waiting for a transfer does not help. */
 function isQuorumInReach({ newLeaderAcks, learners, settings }: LeaderState): boolean {
   const possible = newLeaderAcks.clone()
-  for (const sid of [settings.myid, ...[...learners.values()].map(voterSid)]) if (sid !== null) possible.ack(sid)
+  for (const sid of [settings.myid, ...[...learners.values()].map(voterSid)])
+    if (sid !== null) possible.ack(sid)
   return possible.hasAllQuorums()
 }
 
@@ -146,11 +186,19 @@ function onHalfTick(state: LeaderState, out: LeaderEffect[]): void {
   if (state.zabState === 'BROADCAST') {
     state.isHalfTick = !state.isHalfTick
     // Everybody has had half a tick to read who leads now.
-    if (state.handedOverAt !== null && state.elapsed - state.handedOverAt >= state.settings.tickTime / 2) return abdicate(state, out, HANDED_OVER)
-    if (state.isHalfTick && !stillHasQuorum(state)) return abdicate(state, out, 'not enough followers are synced to be a quorum')
+    if (
+      state.handedOverAt !== null &&
+      state.elapsed - state.handedOverAt >= state.settings.tickTime / 2
+    )
+      return abdicate(state, out, HANDED_OVER)
+    if (state.isHalfTick && !stillHasQuorum(state))
+      return abdicate(state, out, 'not enough followers are synced to be a quorum')
   }
-  const connections = [...state.learners.values()].filter(isStreaming).map(({ connection }) => connection)
-  if (connections.length > 0) out.push({ kind: 'broadcast', connections, packet: quorumPacket('PING', state.lastProposed) })
+  const connections = [...state.learners.values()]
+    .filter(isStreaming)
+    .map(({ connection }) => connection)
+  if (connections.length > 0)
+    out.push({ kind: 'broadcast', connections, packet: quorumPacket('PING', state.lastProposed) })
 }
 
 /** Counts a tick, then the voters that have been heard within syncLimit ticks. Source: `Leader.lead`, `LearnerHandler.synced`. */
@@ -170,9 +218,17 @@ function stillHasQuorum(state: LeaderState): boolean {
 function lateness({ settings, elapsed }: LeaderState, learner: LearnerHandler): string | null {
   const { tickTime, initLimit, syncLimit } = settings
   const { phase, awaitingDrain, transferTime } = learner
-  const limit: Millis = (phase === 'SERVING' ? syncLimit : initLimit) * tickTime + (phase === 'SYNCHRONIZING' ? transferTime : 0)
-  const owesAnswer = phase === 'CONNECTED' || phase === 'PROMISING' || phase === 'SYNCHRONIZING' || phase === 'SERVING' || awaitingDrain
-  if (owesAnswer && elapsed - learner.lastHeard > limit) return `silent for ${elapsed - learner.lastHeard} ms while ${phase}`
+  const limit: Millis =
+    (phase === 'SERVING' ? syncLimit : initLimit) * tickTime +
+    (phase === 'SYNCHRONIZING' ? transferTime : 0)
+  const owesAnswer =
+    phase === 'CONNECTED' ||
+    phase === 'PROMISING' ||
+    phase === 'SYNCHRONIZING' ||
+    phase === 'SERVING' ||
+    awaitingDrain
+  if (owesAnswer && elapsed - learner.lastHeard > limit)
+    return `silent for ${elapsed - learner.lastHeard} ms while ${phase}`
   const waited = learner.syncLimitCheck.waited(elapsed)
   return waited > syncLimit * tickTime ? `a proposal is unacked for ${waited} ms` : null
 }

@@ -10,7 +10,11 @@ import { abandon, type LearnerState } from './learner-state.ts'
 import { quorumPacket, readRevalidateReply } from './packets.ts'
 
 /** Handles a packet that arrives while this learner is serving. As in Java, a learner ignores packets that its kind of learner does not expect. */
-export function onServingPacket(state: LearnerState, out: LearnerEffect[], packet: QuorumPacket): void {
+export function onServingPacket(
+  state: LearnerState,
+  out: LearnerEffect[],
+  packet: QuorumPacket,
+): void {
   const isFollower = state.settings.learnerType === 'participant'
   switch (packet.kind) {
     case 'PROPOSAL':
@@ -34,7 +38,13 @@ export function onServingPacket(state: LearnerState, out: LearnerEffect[], packe
       return
     }
     default:
-      out.push(note('packet-ignored', `The leader sent ${packet.kind}, which a serving learner does not expect.`, 'Follower.processPacket'))
+      out.push(
+        note(
+          'packet-ignored',
+          `The leader sent ${packet.kind}, which a serving learner does not expect.`,
+          'Follower.processPacket',
+        ),
+      )
   }
 }
 
@@ -52,7 +62,11 @@ export function logProposal(state: LearnerState, out: LearnerEffect[], txn: Enco
 export function onCommit(state: LearnerState, out: LearnerEffect[], zxid: Zxid): void {
   const txn = state.pendingTxns.peek()
   if (txn === undefined || txn.zxid !== zxid) {
-    return abandon(state, out, `COMMIT of ${formatId(zxid)}, but ${txn === undefined ? 'nothing' : formatId(txn.zxid)} is next`)
+    return abandon(
+      state,
+      out,
+      `COMMIT of ${formatId(zxid)}, but ${txn === undefined ? 'nothing' : formatId(txn.zxid)} is next`,
+    )
   }
   state.pendingTxns.shift()
   out.push({ kind: 'commit', txn })
@@ -60,7 +74,11 @@ export function onCommit(state: LearnerState, out: LearnerEffect[], zxid: Zxid):
 
 /** The log is durable up to `upTo`. Sends one ACK for each transaction, in order, because the leader commits each one separately. */
 export function ackFlushed(state: LearnerState, out: LearnerEffect[], upTo: Zxid): void {
-  for (let zxid = state.unacked.peek(); zxid !== undefined && zxid <= upTo; zxid = state.unacked.peek()) {
+  for (
+    let zxid = state.unacked.peek();
+    zxid !== undefined && zxid <= upTo;
+    zxid = state.unacked.peek()
+  ) {
     state.unacked.shift()
     out.push({ kind: 'send', packet: quorumPacket('ACK', zxid) })
   }
@@ -82,12 +100,20 @@ function onInform(state: LearnerState, out: LearnerEffect[], packet: QuorumPacke
   if (txn !== null) out.push({ kind: 'append', txn }, { kind: 'commit', txn })
 }
 
-function nextTransaction(state: LearnerState, out: LearnerEffect[], packet: QuorumPacket): EncodedTxn | null {
+function nextTransaction(
+  state: LearnerState,
+  out: LearnerEffect[],
+  packet: QuorumPacket,
+): EncodedTxn | null {
   const txn = transactionOf(packet)
   if (txn === null) {
     abandon(state, out, `${packet.kind} without a transaction`)
   } else if (!follows(state.received, txn.zxid)) {
-    abandon(state, out, `${packet.kind} of ${formatId(txn.zxid)} does not follow ${formatId(state.received)}`)
+    abandon(
+      state,
+      out,
+      `${packet.kind} of ${formatId(txn.zxid)} does not follow ${formatId(state.received)}`,
+    )
     return null
   } else {
     state.received = txn.zxid

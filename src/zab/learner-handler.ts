@@ -11,7 +11,14 @@ import type { LearnerConnection } from './events.ts'
  *     SYNCHRONIZING  ACK          ->  SYNCHRONIZED   (the leader serves)      UPTODATE ->
  *     SERVING
  */
-export type LearnerPhase = 'CONNECTED' | 'INTRODUCED' | 'PROMISING' | 'PROMISED' | 'SYNCHRONIZING' | 'SYNCHRONIZED' | 'SERVING'
+export type LearnerPhase =
+  | 'CONNECTED'
+  | 'INTRODUCED'
+  | 'PROMISING'
+  | 'PROMISED'
+  | 'SYNCHRONIZING'
+  | 'SYNCHRONIZED'
+  | 'SERVING'
 
 /** What a learner is getting piece by piece. */
 export type Transfer =
@@ -55,7 +62,11 @@ export interface LearnerHandler {
 }
 
 /** Source: constructor of `LearnerHandler`. */
-export function createLearnerHandler(connection: LearnerConnection, now: Millis, deadline: number): LearnerHandler {
+export function createLearnerHandler(
+  connection: LearnerConnection,
+  now: Millis,
+  deadline: number,
+): LearnerHandler {
   return {
     connection,
     phase: 'CONNECTED',

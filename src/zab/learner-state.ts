@@ -125,13 +125,25 @@ export function epochStartOf({ epoch }: LearnerState): Zxid {
 /** Whether it is this server itself that is to be waited for, and not the leader. */
 export function waitsForOwnDisk({ stage, method }: LearnerState): boolean {
   return (
-    stage === 'PROMISING' || stage === 'SNAPSHOTTING' || stage === 'LOGGING' || stage === 'ENTERING' || (stage === 'RESTORING' && method === 'TRUNC')
+    stage === 'PROMISING' ||
+    stage === 'SNAPSHOTTING' ||
+    stage === 'LOGGING' ||
+    stage === 'ENTERING' ||
+    (stage === 'RESTORING' && method === 'TRUNC')
   )
 }
 
 /** Gives up following. Whoever has memory that no disk has must read its database again (ZOOKEEPER-5094, ZOOKEEPER-3642). */
 export function abandon(state: LearnerState, out: LearnerEffect[], reason: string): void {
   state.stage = 'ABANDONED'
-  out.push({ kind: 'cancelTimer', timer: 'leaderSilence' }, { kind: 'cancelTimer', timer: 'connectRetry' })
-  out.push({ kind: 'abandon', reason, logged: state.pendingTxns.toArray(), reload: state.isMemoryAhead })
+  out.push(
+    { kind: 'cancelTimer', timer: 'leaderSilence' },
+    { kind: 'cancelTimer', timer: 'connectRetry' },
+  )
+  out.push({
+    kind: 'abandon',
+    reason,
+    logged: state.pendingTxns.toArray(),
+    reload: state.isMemoryAhead,
+  })
 }

@@ -12,23 +12,46 @@ import { abandon, epochStartOf, type LearnerState } from './learner-state.ts'
 import { quorumPacket } from './packets.ts'
 
 /** The leader's first word on the history. The position is never taken from DIFF: it is where the own log ends (ZOOKEEPER-2355). */
-export function onSyncMethod(state: LearnerState, out: LearnerEffect[], { kind, zxid }: QuorumPacket): void {
-  if (kind !== 'DIFF' && kind !== 'TRUNC' && kind !== 'SNAP') return abandon(state, out, `${kind} instead of DIFF, TRUNC or SNAP`)
+export function onSyncMethod(
+  state: LearnerState,
+  out: LearnerEffect[],
+  { kind, zxid }: QuorumPacket,
+): void {
+  if (kind !== 'DIFF' && kind !== 'TRUNC' && kind !== 'SNAP')
+    return abandon(state, out, `${kind} instead of DIFF, TRUNC or SNAP`)
   const { myid } = state.settings
   state.method = kind
   state.received = kind === 'DIFF' ? state.lastZxid : zxid
   if (kind === 'DIFF') {
     state.stage = 'RECEIVING'
-    out.push(note('diff-received', `Server ${myid} keeps its history up to ${formatId(state.lastZxid)}.`, 'Learner.syncWithLeader'))
+    out.push(
+      note(
+        'diff-received',
+        `Server ${myid} keeps its history up to ${formatId(state.lastZxid)}.`,
+        'Learner.syncWithLeader',
+      ),
+    )
     return
   }
   state.stage = 'RESTORING'
   state.isMemoryAhead = true
   if (kind === 'TRUNC') {
-    out.push(note('trunc-received', `Server ${myid} cuts its log after ${formatId(zxid)}: the rest was never committed.`, 'Learner.syncWithLeader'))
+    out.push(
+      note(
+        'trunc-received',
+        `Server ${myid} cuts its log after ${formatId(zxid)}: the rest was never committed.`,
+        'Learner.syncWithLeader',
+      ),
+    )
     out.push({ kind: 'truncate', zxid })
   } else {
-    out.push(note('snap-received', `Server ${myid} gets the leader's database as of ${formatId(zxid)}.`, 'Learner.syncWithLeader'))
+    out.push(
+      note(
+        'snap-received',
+        `Server ${myid} gets the leader's database as of ${formatId(zxid)}.`,
+        'Learner.syncWithLeader',
+      ),
+    )
     state.snapshotZxid = zxid
     out.push({ kind: 'receiveSnapshot', zxid })
   }
@@ -51,7 +74,11 @@ export function onSnapshotInstalled(state: LearnerState, out: LearnerEffect[]): 
 }
 
 /** A packet has come between DIFF, TRUNC or SNAP and UPTODATE. Pings and what is unknown are ignored. */
-export function onSyncPacket(state: LearnerState, out: LearnerEffect[], packet: QuorumPacket): void {
+export function onSyncPacket(
+  state: LearnerState,
+  out: LearnerEffect[],
+  packet: QuorumPacket,
+): void {
   switch (packet.kind) {
     case 'PROPOSAL':
       return onProposal(state, out, packet)
@@ -84,7 +111,11 @@ export function onHistoryFlushed(state: LearnerState, out: LearnerEffect[], upTo
 }
 
 /** currentEpoch is on disk, after the history it stands for: now the ACK may go. */
-export function onCurrentEpochWritten(state: LearnerState, out: LearnerEffect[], epoch: Epoch): void {
+export function onCurrentEpochWritten(
+  state: LearnerState,
+  out: LearnerEffect[],
+  epoch: Epoch,
+): void {
   if (state.stage !== 'ENTERING' || epoch !== state.epoch) return
   state.currentEpoch = epoch
   state.stage = 'SYNCHRONIZED'
@@ -106,7 +137,11 @@ function onProposal(state: LearnerState, out: LearnerEffect[], packet: QuorumPac
   const txn = transactionOf(packet)
   if (txn === null) return abandon(state, out, `${packet.kind} without a transaction`)
   if (!follows(state.received, txn.zxid)) {
-    return abandon(state, out, `${packet.kind} of ${formatId(txn.zxid)} does not follow ${formatId(state.received)}`)
+    return abandon(
+      state,
+      out,
+      `${packet.kind} of ${formatId(txn.zxid)} does not follow ${formatId(state.received)}`,
+    )
   }
   state.received = txn.zxid
   state.notLogged.push(txn)
@@ -116,7 +151,12 @@ function onProposal(state: LearnerState, out: LearnerEffect[], packet: QuorumPac
 function onCommitted(state: LearnerState, out: LearnerEffect[], zxid: Zxid): void {
   if (isInSnapshot(state, zxid)) return
   const txn = state.notLogged.at(state.committedCount)
-  if (txn?.zxid !== zxid) return abandon(state, out, `COMMIT of ${formatId(zxid)}, but ${txn === undefined ? 'nothing' : formatId(txn.zxid)} is next`)
+  if (txn?.zxid !== zxid)
+    return abandon(
+      state,
+      out,
+      `COMMIT of ${formatId(zxid)}, but ${txn === undefined ? 'nothing' : formatId(txn.zxid)} is next`,
+    )
   if (state.method === 'SNAP' && state.stage === 'RECEIVING') {
     // A snapshot on disk has to be whole: what makes it so goes into the database first, and with the snapshot to the disk.
     state.notLogged.shift()
@@ -138,7 +178,8 @@ function onRestored(state: LearnerState, out: LearnerEffect[]): void {
 }
 
 function onNewLeader(state: LearnerState, out: LearnerEffect[], zxid: Zxid): void {
-  if (zxid !== epochStartOf(state)) return abandon(state, out, `NEWLEADER ${formatId(zxid)} in epoch ${formatId(state.epoch)}`)
+  if (zxid !== epochStartOf(state))
+    return abandon(state, out, `NEWLEADER ${formatId(zxid)} in epoch ${formatId(state.epoch)}`)
   if (state.stage === 'RESTORING') state.newLeaderCame = true
   else if (state.stage === 'RECEIVING') completeHistory(state, out)
   else abandon(state, out, `NEWLEADER comes again while ${state.stage}`)
@@ -180,7 +221,13 @@ function onUpToDate(state: LearnerState, out: LearnerEffect[]): void {
   const { myid, learnerType } = state.settings
   state.stage = 'SERVING'
   out.push({ kind: 'send', packet: quorumPacket('ACK', epochStartOf(state)) })
-  out.push(note('learner-serves', `Server ${myid} is up to date in epoch ${formatId(state.epoch)} and serves clients.`, 'Learner.syncWithLeader'))
+  out.push(
+    note(
+      'learner-serves',
+      `Server ${myid} is up to date in epoch ${formatId(state.epoch)} and serves clients.`,
+      'Learner.syncWithLeader',
+    ),
+  )
   out.push({ kind: 'serve', epoch: state.epoch })
   const waiting = state.notLogged.toArray()
   const committed = waiting.slice(0, state.committedCount)

@@ -17,7 +17,13 @@ import {
   onSyncPacket,
   onTruncated,
 } from './learner-sync.ts'
-import { ackEpoch, learnerInfo, learnerRequest, readLeaderInfo, revalidateRequest } from './packets.ts'
+import {
+  ackEpoch,
+  learnerInfo,
+  learnerRequest,
+  readLeaderInfo,
+  revalidateRequest,
+} from './packets.ts'
 
 /**
  * A follower may have left the election before its leader has opened the port: mostly by a few ms, so the first tries follow
@@ -26,7 +32,11 @@ import { ackEpoch, learnerInfo, learnerRequest, readLeaderInfo, revalidateReques
 const CONNECT_RETRY_DELAYS: readonly Millis[] = [10, 20, 40, 80, 100, 100, 100]
 
 /** Takes one event. After `abandon` everything is ignored. Effects are to be carried out in their order. */
-export function stepLearner(state: LearnerState, event: LearnerEvent, now: Now): readonly LearnerEffect[] {
+export function stepLearner(
+  state: LearnerState,
+  event: LearnerEvent,
+  now: Now,
+): readonly LearnerEffect[] {
   const out: LearnerEffect[] = []
   if (state.stage === 'ABANDONED') return out
   state.elapsed = now.elapsed
@@ -39,10 +49,12 @@ export function stepLearner(state: LearnerState, event: LearnerEvent, now: Now):
       else onHistoryFlushed(state, out, event.upTo)
       break
     case 'request':
-      if (state.stage === 'SERVING') out.push({ kind: 'send', packet: learnerRequest(event.request, event.authInfo) })
+      if (state.stage === 'SERVING')
+        out.push({ kind: 'send', packet: learnerRequest(event.request, event.authInfo) })
       break
     case 'revalidate':
-      if (state.stage === 'SERVING') out.push({ kind: 'send', packet: revalidateRequest(event.sessionId, event.timeout) })
+      if (state.stage === 'SERVING')
+        out.push({ kind: 'send', packet: revalidateRequest(event.sessionId, event.timeout) })
       break
     case 'follow':
       onFollow(state, out, event)
@@ -100,7 +112,11 @@ function onPacket(state: LearnerState, out: LearnerEffect[], packet: QuorumPacke
   }
 }
 
-function onFollow(state: LearnerState, out: LearnerEffect[], event: LearnerEvent & { kind: 'follow' }): void {
+function onFollow(
+  state: LearnerState,
+  out: LearnerEffect[],
+  event: LearnerEvent & { kind: 'follow' },
+): void {
   const { initLimit, tickTime } = state.settings
   state.leader = event.leader
   state.acceptedEpoch = event.acceptedEpoch
@@ -130,24 +146,39 @@ function onConnected(state: LearnerState, out: LearnerEffect[]): void {
 }
 
 function onDisconnected(state: LearnerState, out: LearnerEffect[], reason: string): void {
-  if (state.stage !== 'CONNECTING') return abandon(state, out, `the leader's connection is gone: ${reason}`)
+  if (state.stage !== 'CONNECTING')
+    return abandon(state, out, `the leader's connection is gone: ${reason}`)
   const delay = CONNECT_RETRY_DELAYS[state.attempts - 1]
   if (delay === undefined) return abandon(state, out, `the leader cannot be reached: ${reason}`)
-  out.push({ kind: 'setTimer', timer: 'connectRetry', delay: state.settings.leaderConnectRetryDelay ?? delay })
+  out.push({
+    kind: 'setTimer',
+    timer: 'connectRetry',
+    delay: state.settings.leaderConnectRetryDelay ?? delay,
+  })
 }
 
 /** The leader proposes an epoch: promise it durably, or leave. Source: `Learner.registerWithLeader`. */
 function onLeaderInfo(state: LearnerState, out: LearnerEffect[], packet: QuorumPacket): void {
   const epoch = packet.kind === 'LEADERINFO' ? readLeaderInfo(packet) : null
-  if (epoch === null) return abandon(state, out, `${packet.kind} instead of a LEADERINFO of Zab 1.0`)
+  if (epoch === null)
+    return abandon(state, out, `${packet.kind} instead of a LEADERINFO of Zab 1.0`)
   const { myid } = state.settings
   const { acceptedEpoch } = state
-  if (epoch < acceptedEpoch) return abandon(state, out, `epoch ${formatId(epoch)} is below ${formatId(acceptedEpoch)}, which was accepted before`)
+  if (epoch < acceptedEpoch)
+    return abandon(
+      state,
+      out,
+      `epoch ${formatId(epoch)} is below ${formatId(acceptedEpoch)}, which was accepted before`,
+    )
   state.epoch = epoch
   if (epoch > acceptedEpoch) {
     state.stage = 'PROMISING'
     out.push(
-      note('epoch-accepted', `Server ${myid} promises epoch ${formatId(epoch)} and will follow no older leader.`, 'Learner.registerWithLeader'),
+      note(
+        'epoch-accepted',
+        `Server ${myid} promises epoch ${formatId(epoch)} and will follow no older leader.`,
+        'Learner.registerWithLeader',
+      ),
     )
     out.push({ kind: 'writeEpoch', file: 'acceptedEpoch', epoch })
     return
@@ -179,7 +210,8 @@ function sendAckEpoch(state: LearnerState, out: LearnerEffect[], currentEpoch: E
 function onLeaderSilence(state: LearnerState, out: LearnerEffect[]): void {
   const { initLimit, syncLimit, tickTime } = state.settings
   if (waitsForOwnDisk(state)) state.lastHeard = state.elapsed
-  const limit = (state.stage === 'SYNCHRONIZED' || state.stage === 'SERVING' ? syncLimit : initLimit) * tickTime
+  const limit =
+    (state.stage === 'SYNCHRONIZED' || state.stage === 'SERVING' ? syncLimit : initLimit) * tickTime
   const silence = state.elapsed - state.lastHeard
   if (silence >= limit) return abandon(state, out, `nothing from the leader for ${silence} ms`)
   out.push({ kind: 'setTimer', timer: 'leaderSilence', delay: limit - silence })

@@ -1,6 +1,21 @@
 /** The data inside the packets of Zab. The `read` functions answer null for bytes that are no such record: what the other side sent never throws. */
-import { type Codec, decode, encode, type Infer, JuteError, JuteReader, JuteWriter } from '../jute/index.ts'
-import { type Epoch, epochOf, makeZxid, type SessionId, type Sid, type Zxid } from '../kernel/index.ts'
+import {
+  type Codec,
+  decode,
+  encode,
+  type Infer,
+  JuteError,
+  JuteReader,
+  JuteWriter,
+} from '../jute/index.ts'
+import {
+  type Epoch,
+  epochOf,
+  makeZxid,
+  type SessionId,
+  type Sid,
+  type Zxid,
+} from '../kernel/index.ts'
 import {
   AckEpoch,
   decodeLearnerRequest,
@@ -22,27 +37,51 @@ import {
 export { quorumPacket }
 
 /** FOLLOWERINFO or OBSERVERINFO. */
-export function learnerInfo(kind: 'FOLLOWERINFO' | 'OBSERVERINFO', acceptedEpoch: Epoch, serverid: Sid, configVersion: bigint): QuorumPacket {
-  return quorumPacket(kind, makeZxid(acceptedEpoch, 0n), encode(LearnerInfo, { serverid, protocolVersion: PROTOCOL_VERSION, configVersion }))
+export function learnerInfo(
+  kind: 'FOLLOWERINFO' | 'OBSERVERINFO',
+  acceptedEpoch: Epoch,
+  serverid: Sid,
+  configVersion: bigint,
+): QuorumPacket {
+  return quorumPacket(
+    kind,
+    makeZxid(acceptedEpoch, 0n),
+    encode(LearnerInfo, { serverid, protocolVersion: PROTOCOL_VERSION, configVersion }),
+  )
 }
 
 /** LEADERINFO. */
 export function leaderInfo(epoch: Epoch): QuorumPacket {
-  return quorumPacket('LEADERINFO', makeZxid(epoch, 0n), encode(LeaderInfo, { protocolVersion: PROTOCOL_VERSION }))
+  return quorumPacket(
+    'LEADERINFO',
+    makeZxid(epoch, 0n),
+    encode(LeaderInfo, { protocolVersion: PROTOCOL_VERSION }),
+  )
 }
 
 /** ACKEPOCH; an epoch of -1 is no vote. */
 export function ackEpoch(lastZxid: Zxid, currentEpoch: Epoch): QuorumPacket {
-  return quorumPacket('ACKEPOCH', lastZxid, encode(AckEpoch, { currentEpoch: Number(currentEpoch) }))
+  return quorumPacket(
+    'ACKEPOCH',
+    lastZxid,
+    encode(AckEpoch, { currentEpoch: Number(currentEpoch) }),
+  )
 }
 
 /** What commits a change of the configuration, for followers and for observers: who leads from now on, and for observers the transaction. */
-export function activating(zxid: Zxid, leader: Sid, txn: Uint8Array): readonly [QuorumPacket, QuorumPacket] {
+export function activating(
+  zxid: Zxid,
+  leader: Sid,
+  txn: Uint8Array,
+): readonly [QuorumPacket, QuorumPacket] {
   const writer = new JuteWriter(8 + txn.length)
   writer.long(leader)
   writer.raw(txn)
   const data = writer.finish()
-  return [quorumPacket('COMMITANDACTIVATE', zxid, data.subarray(0, 8)), quorumPacket('INFORMANDACTIVATE', zxid, data)]
+  return [
+    quorumPacket('COMMITANDACTIVATE', zxid, data.subarray(0, 8)),
+    quorumPacket('INFORMANDACTIVATE', zxid, data),
+  ]
 }
 
 /** The leader's answer to REVALIDATE. */
@@ -56,14 +95,22 @@ export function revalidateRequest(sessionId: SessionId, timeout: number): Quorum
 }
 
 /** A client's request, passed on to the leader. */
-export function learnerRequest(request: LearnerRequest, authInfo: readonly Id[] | null): QuorumPacket {
+export function learnerRequest(
+  request: LearnerRequest,
+  authInfo: readonly Id[] | null,
+): QuorumPacket {
   return quorumPacket('REQUEST', -1n, encodeLearnerRequest(request), authInfo)
 }
 
-export const readLearnerInfo = ({ data }: QuorumPacket): LearnerInfo | null => read(LearnerInfo, data)
-export const readAckEpoch = ({ data }: QuorumPacket): Infer<typeof AckEpoch> | null => read(AckEpoch, data)
-export const readRevalidateRequest = ({ data }: QuorumPacket): Infer<typeof RevalidateRequest> | null => read(RevalidateRequest, data)
-export const readRevalidateReply = ({ data }: QuorumPacket): Infer<typeof RevalidateReply> | null => read(RevalidateReply, data)
+export const readLearnerInfo = ({ data }: QuorumPacket): LearnerInfo | null =>
+  read(LearnerInfo, data)
+export const readAckEpoch = ({ data }: QuorumPacket): Infer<typeof AckEpoch> | null =>
+  read(AckEpoch, data)
+export const readRevalidateRequest = ({
+  data,
+}: QuorumPacket): Infer<typeof RevalidateRequest> | null => read(RevalidateRequest, data)
+export const readRevalidateReply = ({ data }: QuorumPacket): Infer<typeof RevalidateReply> | null =>
+  read(RevalidateReply, data)
 
 /** The epoch that a LEADERINFO proposes; null when the leader speaks another protocol. */
 export function readLeaderInfo({ zxid, data }: QuorumPacket): Epoch | null {

@@ -5,7 +5,12 @@
  * Source: `Leader.propose`, `Leader.tryToCommit`, `Leader.getDesignatedLeader`.
  */
 import { formatId, note, type Sid, utf8 } from '../kernel/index.ts'
-import { compareTexts, type EnsembleConfiguration, formatConfiguration, type QuorumVerifier } from '../quorum/index.ts'
+import {
+  compareTexts,
+  type EnsembleConfiguration,
+  formatConfiguration,
+  type QuorumVerifier,
+} from '../quorum/index.ts'
 import type { LeaderEffect } from './events.ts'
 import { epochStart, type LeaderState, type Proposal, voterSid } from './leader-state.ts'
 import type { LearnerHandler } from './learner-handler.ts'
@@ -34,7 +39,10 @@ export function beginChange(state: LeaderState, configuration: EnsembleConfigura
 }
 
 /** What NEWLEADER tells a learner: the configuration that its history ends with. */
-export function configurationFor({ next, configurationData, settings }: LeaderState, { position }: LearnerHandler): Uint8Array {
+export function configurationFor(
+  { next, configurationData, settings }: LeaderState,
+  { position }: LearnerHandler,
+): Uint8Array {
   if (next === null) return utf8(settings.configurationText)
   return position >= next.version ? utf8(formatConfiguration(next)) : configurationData
 }
@@ -47,7 +55,12 @@ export function finishChange(state: LeaderState, out: LeaderEffect[]): void {
 }
 
 /** The proposal that changes the configuration is committed. Returns who leads from now on. */
-export function commitChange(state: LeaderState, out: LeaderEffect[], { txn, acks }: Proposal, configuration: EnsembleConfiguration): Sid {
+export function commitChange(
+  state: LeaderState,
+  out: LeaderEffect[],
+  { txn, acks }: Proposal,
+  configuration: EnsembleConfiguration,
+): Sid {
   const stays = mayStay(state, configuration)
   const leader = stays ? state.settings.myid : successorOf(state, acks.acks, configuration)
   const text = `The configuration ${formatId(txn.zxid)} is in force. Server ${leader} ${leader === state.settings.myid ? 'goes on leading' : 'is to lead'}.`
@@ -63,12 +76,17 @@ export function commitChange(state: LeaderState, out: LeaderEffect[], { txn, ack
  * it: then all writes could have to wait for a newcomer's snapshot. Source: `Leader.isQuorumSynced`.
  */
 export function isQuorumSynced(state: LeaderState, { verifier }: EnsembleConfiguration): boolean {
-  const learners = [...state.learners.values()].filter(({ phase }) => phase === 'SYNCHRONIZED' || phase === 'SERVING')
+  const learners = [...state.learners.values()].filter(
+    ({ phase }) => phase === 'SYNCHRONIZED' || phase === 'SERVING',
+  )
   return verifier.containsQuorum(syncedServers(state, learners))
 }
 
 /** This server and those of the followers that have been heard within syncLimit ticks. Source: `LearnerHandler.synced`. */
-export function syncedServers({ tick, settings }: LeaderState, learners: Iterable<LearnerHandler>): ReadonlySet<Sid> {
+export function syncedServers(
+  { tick, settings }: LeaderState,
+  learners: Iterable<LearnerHandler>,
+): ReadonlySet<Sid> {
   const synced = new Set([settings.myid])
   for (const learner of learners) {
     const sid = voterSid(learner)
@@ -77,7 +95,12 @@ export function syncedServers({ tick, settings }: LeaderState, learners: Iterabl
   return synced
 }
 
-function putInForce(state: LeaderState, out: LeaderEffect[], configuration: EnsembleConfiguration, leader: Sid | null): void {
+function putInForce(
+  state: LeaderState,
+  out: LeaderEffect[],
+  configuration: EnsembleConfiguration,
+  leader: Sid | null,
+): void {
   const configurationText = formatConfiguration(configuration)
   state.settings = { ...state.settings, configuration, configurationText }
   state.configurationData = utf8(configurationText)
@@ -108,7 +131,11 @@ function mayStay({ settings }: LeaderState, { verifier, servers }: EnsembleConfi
 }
 
 /** Of the other voters that have the change on disk, the one that has most of what was proposed after it. Without any, this server. */
-function successorOf({ outstandingProposals, settings }: LeaderState, acks: ReadonlySet<Sid>, { verifier }: EnsembleConfiguration): Sid {
+function successorOf(
+  { outstandingProposals, settings }: LeaderState,
+  acks: ReadonlySet<Sid>,
+  { verifier }: EnsembleConfiguration,
+): Sid {
   let candidates = [...acks].filter((sid) => sid !== settings.myid && verifier.weightOf(sid) > 0)
   for (const { acks } of outstandingProposals.toArray()) {
     const further = candidates.filter((sid) => acks.has(sid))

@@ -66,22 +66,32 @@ export interface HistoryAtHand {
 }
 
 /** Decides how to synchronise one learner. */
-export function decideSync({ peerLastZxid, lastProcessed, lastProposed, committedLog, logFrom }: SyncFacts): SyncDecision {
+export function decideSync({
+  peerLastZxid,
+  lastProcessed,
+  lastProposed,
+  committedLog,
+  logFrom,
+}: SyncFacts): SyncDecision {
   const min = committedLog.min ?? lastProcessed
   const max = committedLog.max ?? lastProcessed
   const isEpochStart = counterOf(peerLastZxid) === 0n
   const nothing = committedLog.size
-  if (peerLastZxid === lastProcessed) return { kind: 'DIFF', zxid: peerLastZxid, from: nothing, continueAfter: peerLastZxid }
+  if (peerLastZxid === lastProcessed)
+    return { kind: 'DIFF', zxid: peerLastZxid, from: nothing, continueAfter: peerLastZxid }
   if (peerLastZxid > max && isProposalOfThisEpoch(peerLastZxid, lastProposed)) {
     return { kind: 'DIFF', zxid: peerLastZxid, from: nothing, continueAfter: peerLastZxid }
   }
-  if (peerLastZxid > max && !isEpochStart && counterOf(max) !== 0n) return { kind: 'TRUNC', zxid: max, from: nothing, continueAfter: max }
+  if (peerLastZxid > max && !isEpochStart && counterOf(max) !== 0n)
+    return { kind: 'TRUNC', zxid: max, from: nothing, continueAfter: max }
   if (min <= peerLastZxid && peerLastZxid <= max && committedLog.size > 0) {
     const from = committedLog.indexFrom(peerLastZxid)
-    if (committedLog.at(from).zxid === peerLastZxid) return { kind: 'DIFF', zxid: max, from: from + 1, continueAfter: max }
+    if (committedLog.at(from).zxid === peerLastZxid)
+      return { kind: 'DIFF', zxid: max, from: from + 1, continueAfter: max }
     if (isEpochStart) return { kind: 'DIFF', zxid: max, from, continueAfter: max }
   }
-  if (logFrom !== null && logFrom <= peerLastZxid && peerLastZxid < min && counterOf(min) !== 0n) return { kind: 'LOG', upTo: min }
+  if (logFrom !== null && logFrom <= peerLastZxid && peerLastZxid < min && counterOf(min) !== 0n)
+    return { kind: 'LOG', upTo: min }
   return { kind: 'SNAP', zxid: lastProcessed, from: nothing, continueAfter: lastProcessed }
 }
 

@@ -25,7 +25,12 @@ export const MAX_SNAPSHOTS = 10
  *
  * @param logFrom from where the log files may be read for a learner that has got nothing yet; null: not at all
  */
-export function synchronize(state: LeaderState, out: LeaderEffect[], learner: LearnerHandler, logFrom = state.logFrom): void {
+export function synchronize(
+  state: LeaderState,
+  out: LeaderEffect[],
+  learner: LearnerHandler,
+  logFrom = state.logFrom,
+): void {
   forgetApplied(state)
   const { committedLog } = state.settings
   const { lastProcessed, lastProposed } = state
@@ -40,18 +45,28 @@ export function synchronize(state: LeaderState, out: LeaderEffect[], learner: Le
   })
   if (decision.kind === 'LOG') return readLog(state, out, learner, decision.upTo)
   if (isBegun && decision.kind !== 'DIFF')
-    return closeLearner(state, out, learner, `what follows ${formatId(learner.position)} is not in memory any more`)
+    return closeLearner(
+      state,
+      out,
+      learner,
+      `what follows ${formatId(learner.position)} is not in memory any more`,
+    )
   if (decision.kind === 'SNAP' && hasToQueue(state, learner)) {
     learner.transfer = { kind: 'queue' }
     return
   }
   tellDecision(state, out, learner, decision)
   if (decision.kind === 'SNAP') return sendSnapshot(state, out, learner, decision.zxid)
-  if (sendFromMemory(state, out, learner, decision.from)) join(state, out, learner, decision.continueAfter)
+  if (sendFromMemory(state, out, learner, decision.from))
+    join(state, out, learner, decision.continueAfter)
 }
 
 /** A learner has taken what was sent to it: it gets the next piece of its history. */
-export function onDrained(state: LeaderState, out: LeaderEffect[], connection: LearnerConnection): void {
+export function onDrained(
+  state: LeaderState,
+  out: LeaderEffect[],
+  connection: LearnerConnection,
+): void {
   const learner = state.learners.get(connection)
   if (!learner?.awaitingDrain) return
   learner.lastHeard = state.elapsed
@@ -66,7 +81,11 @@ export function onDrained(state: LeaderState, out: LeaderEffect[], connection: L
  * The last piece of a snapshot is on its way. What was committed meanwhile is in the snapshot in part, and follows as a whole: the
  * learner applies it once more. Then it is the turn of another one that waits for a snapshot.
  */
-export function onSnapshotSent(state: LeaderState, out: LeaderEffect[], connection: LearnerConnection): void {
+export function onSnapshotSent(
+  state: LeaderState,
+  out: LeaderEffect[],
+  connection: LearnerConnection,
+): void {
   const learner = state.learners.get(connection)
   if (learner?.transfer?.kind !== 'snapshot') return
   learner.awaitingDrain = false
@@ -76,7 +95,8 @@ export function onSnapshotSent(state: LeaderState, out: LeaderEffect[], connecti
 
 /** Gives their snapshots to those whose turn it is. */
 export function serveQueue(state: LeaderState, out: LeaderEffect[]): void {
-  for (const learner of [...state.learners.values()]) if (learner.transfer?.kind === 'queue') synchronize(state, out, learner)
+  for (const learner of [...state.learners.values()])
+    if (learner.transfer?.kind === 'queue') synchronize(state, out, learner)
 }
 
 /**
@@ -87,7 +107,9 @@ export function serveQueue(state: LeaderState, out: LeaderEffect[]): void {
 function normalizedZxid(state: LeaderState, { position, method }: LearnerHandler): Zxid {
   const { min } = state.settings.committedLog
   const isHistoryEnd = position === state.lastZxid && (position !== 0n || method !== null)
-  return state.zabState === 'BROADCAST' && isHistoryEnd && (min === null || position < min) ? epochStart(state) : position
+  return state.zabState === 'BROADCAST' && isHistoryEnd && (min === null || position < min)
+    ? epochStart(state)
+    : position
 }
 
 /** A quorum may depend on a follower: it never waits for observers. */
@@ -98,7 +120,12 @@ function hasToQueue({ learners }: LeaderState, { learnerType }: LearnerHandler):
   return count >= MAX_SNAPSHOTS
 }
 
-function tellDecision({ settings }: LeaderState, out: LeaderEffect[], learner: LearnerHandler, { kind, zxid, from }: HistoryAtHand): void {
+function tellDecision(
+  { settings }: LeaderState,
+  out: LeaderEffect[],
+  learner: LearnerHandler,
+  { kind, zxid, from }: HistoryAtHand,
+): void {
   const { connection, sid, position, method } = learner
   const count = settings.committedLog.size - from
   const transactions = count === 1 ? 'one transaction' : `${count} transactions`
@@ -114,7 +141,12 @@ function tellDecision({ settings }: LeaderState, out: LeaderEffect[], learner: L
   out.push({ kind: 'send', connection, packet: quorumPacket(kind, zxid) })
 }
 
-function readLog(state: LeaderState, out: LeaderEffect[], learner: LearnerHandler, upTo: Zxid): void {
+function readLog(
+  state: LeaderState,
+  out: LeaderEffect[],
+  learner: LearnerHandler,
+  upTo: Zxid,
+): void {
   const { connection, sid, position, method } = learner
   const isFromKnown = method !== null || counterOf(position) === 0n
   learner.transfer = { kind: 'log', from: position, isFromKnown }
@@ -125,7 +157,12 @@ function readLog(state: LeaderState, out: LeaderEffect[], learner: LearnerHandle
   out.push({ kind: 'readLog', connection, from, upTo, anyLength: method !== null })
 }
 
-function sendSnapshot(state: LeaderState, out: LeaderEffect[], learner: LearnerHandler, zxid: Zxid): void {
+function sendSnapshot(
+  state: LeaderState,
+  out: LeaderEffect[],
+  learner: LearnerHandler,
+  zxid: Zxid,
+): void {
   learner.position = zxid
   learner.transfer = { kind: 'snapshot' }
   learner.awaitingDrain = true
@@ -134,7 +171,12 @@ function sendSnapshot(state: LeaderState, out: LeaderEffect[], learner: LearnerH
 }
 
 /** What committedLog holds from a place on. Returns false when the learner has to take a piece first. */
-function sendFromMemory(state: LeaderState, out: LeaderEffect[], learner: LearnerHandler, from: number): boolean {
+function sendFromMemory(
+  state: LeaderState,
+  out: LeaderEffect[],
+  learner: LearnerHandler,
+  from: number,
+): boolean {
   const { committedLog } = state.settings
   for (let index = from; index < committedLog.size; index++) {
     if (mustWaitForDrain(state, out, learner)) {
@@ -147,7 +189,11 @@ function sendFromMemory(state: LeaderState, out: LeaderEffect[], learner: Learne
 }
 
 /** Whether enough is on its way to a learner; then `taken` will tell when to go on. */
-export function mustWaitForDrain(state: LeaderState, out: LeaderEffect[], learner: LearnerHandler): boolean {
+export function mustWaitForDrain(
+  state: LeaderState,
+  out: LeaderEffect[],
+  learner: LearnerHandler,
+): boolean {
   if (learner.awaitingDrain) return true
   if (learner.bytesInFlight < MAX_BYTES_IN_FLIGHT) return false
   learner.awaitingDrain = true
@@ -157,9 +203,18 @@ export function mustWaitForDrain(state: LeaderState, out: LeaderEffect[], learne
 }
 
 /** The learner has the history up to here, and gets the rest of the stream with all others. */
-function join(state: LeaderState, out: LeaderEffect[], learner: LearnerHandler, position: Zxid): void {
+function join(
+  state: LeaderState,
+  out: LeaderEffect[],
+  learner: LearnerHandler,
+  position: Zxid,
+): void {
   startForwarding(state, out, learner, position)
-  out.push({ kind: 'send', connection: learner.connection, packet: quorumPacket('NEWLEADER', epochStart(state), configurationFor(state, learner)) })
+  out.push({
+    kind: 'send',
+    connection: learner.connection,
+    packet: quorumPacket('NEWLEADER', epochStart(state), configurationFor(state, learner)),
+  })
   learner.phase = 'SYNCHRONIZING'
   learner.lastHeard = state.elapsed
   learner.transferTime = state.elapsed - learner.syncBegan
@@ -169,7 +224,12 @@ function join(state: LeaderState, out: LeaderEffect[], learner: LearnerHandler, 
  * Joins a learner to the broadcast after a position: what is committed but not in committedLog yet, then, for followers, what
  * is outstanding, then everything to come. Source: `Leader.startForwarding`.
  */
-function startForwarding(state: LeaderState, out: LeaderEffect[], learner: LearnerHandler, position: Zxid): void {
+function startForwarding(
+  state: LeaderState,
+  out: LeaderEffect[],
+  learner: LearnerHandler,
+  position: Zxid,
+): void {
   const { connection } = learner
   learner.position = position
   learner.durable = position
@@ -198,7 +258,12 @@ function startForwarding(state: LeaderState, out: LeaderEffect[], learner: Learn
  * until the server has acked the epoch, since before that a crash could bring it back with the old epoch and lose an
  * election against a shorter log. Source: `Leader.waitForNewLeaderAck`.
  */
-export function onNewLeaderAck(state: LeaderState, out: LeaderEffect[], learner: LearnerHandler, zxid: Zxid): void {
+export function onNewLeaderAck(
+  state: LeaderState,
+  out: LeaderEffect[],
+  learner: LearnerHandler,
+  zxid: Zxid,
+): void {
   if (zxid !== epochStart(state)) {
     if (zxid > learner.durable && zxid <= state.lastProposed) learner.durable = zxid
     return
@@ -218,8 +283,19 @@ export function onNewLeaderAck(state: LeaderState, out: LeaderEffect[], learner:
 export function countNewLeaderAck(state: LeaderState, out: LeaderEffect[], sid: Sid): void {
   const { newLeaderAcks, settings } = state
   if (!newLeaderAcks.ack(sid)) return
-  out.push(note('newleader-acked', `Server ${sid} has the history of epoch ${formatId(state.epoch)} on disk.`, 'Leader.waitForNewLeaderAck'))
-  if (state.zabState !== 'SYNCHRONIZATION' || !newLeaderAcks.has(settings.myid) || !newLeaderAcks.hasAllQuorums()) return
+  out.push(
+    note(
+      'newleader-acked',
+      `Server ${sid} has the history of epoch ${formatId(state.epoch)} on disk.`,
+      'Leader.waitForNewLeaderAck',
+    ),
+  )
+  if (
+    state.zabState !== 'SYNCHRONIZATION' ||
+    !newLeaderAcks.has(settings.myid) ||
+    !newLeaderAcks.hasAllQuorums()
+  )
+    return
   startServing(state, out)
 }
 
@@ -231,7 +307,11 @@ function startServing(state: LeaderState, out: LeaderEffect[]): void {
   state.lastProcessed = epochStart(state)
   const servers = [...newLeaderAcks.acks].join(', ')
   out.push(
-    note('leader-serves', `Servers ${servers} are a quorum: the history is committed and epoch ${formatId(epoch)} begins.`, 'Leader.startZkServer'),
+    note(
+      'leader-serves',
+      `Servers ${servers} are a quorum: the history is committed and epoch ${formatId(epoch)} begins.`,
+      'Leader.startZkServer',
+    ),
   )
   finishChange(state, out)
   out.push({ kind: 'cancelTimer', timer: 'initLimit' }, { kind: 'serve', epoch })
@@ -246,12 +326,19 @@ export function sendHistory(out: LeaderEffect[], learner: LearnerHandler, txn: E
 }
 
 /** Source: `LearnerHandler.queueOpPacket`. */
-function sendCommitted(out: LeaderEffect[], connection: LearnerConnection, { zxid, bytes }: EncodedTxn): void {
+function sendCommitted(
+  out: LeaderEffect[],
+  connection: LearnerConnection,
+  { zxid, bytes }: EncodedTxn,
+): void {
   out.push({ kind: 'send', connection, packet: quorumPacket('PROPOSAL', zxid, bytes) })
   out.push({ kind: 'send', connection, packet: quorumPacket('COMMIT', zxid) })
 }
 
 function assertFollows(last: Zxid, zxid: Zxid): Zxid {
-  assert(follows(last, zxid), `broadcast would go on with ${formatId(zxid)} after ${formatId(last)}`)
+  assert(
+    follows(last, zxid),
+    `broadcast would go on with ${formatId(zxid)} after ${formatId(last)}`,
+  )
   return zxid
 }

@@ -9,23 +9,35 @@ import { majority } from '../../src/quorum/index.ts'
 import { root } from '../support/source.ts'
 
 function scenes(options = ''): string[] {
-  const args = ['--import', 'tsx', 'chapters/01-quorums.ts', ...options.split(' ').filter((option) => option !== '')]
-  const { status, stdout, stderr } = spawnSync(process.execPath, args, { cwd: root, encoding: 'utf8' })
+  const args = [
+    '--import',
+    'tsx',
+    'chapters/01-quorums.ts',
+    ...options.split(' ').filter((option) => option !== ''),
+  ]
+  const { status, stdout, stderr } = spawnSync(process.execPath, args, {
+    cwd: root,
+    encoding: 'utf8',
+  })
   expect([status, stderr]).toEqual([0, ''])
   return scenesOf(stdout)
 }
 
-const range = (from: number, to: number): bigint[] => Array.from({ length: to - from + 1 }, (_, i) => BigInt(from + i))
+const range = (from: number, to: number): bigint[] =>
+  Array.from({ length: to - from + 1 }, (_, i) => BigInt(from + i))
 
 describe('the demo of chapter 01', () => {
-  it.each(['1', '2'])('sells a seat twice with two or half of the servers, and once with more than half: seed %s', (seed) => {
-    const [, two, half, more] = scenes(`--seed ${seed}`)
-    expect(two).toContain('Seat-1 was sold to Ada AND to Ben.')
-    expect(half).toContain('Seat-1 was sold to Ada AND to Ben.')
-    expect(more).toContain('seat-1 is taken, by Ada')
-    expect(more).toContain('Seat-1 was sold once, to Ada.')
-    expect(more).toContain('No customer was told that seat-1 is sold.')
-  })
+  it.each(['1', '2'])(
+    'sells a seat twice with two or half of the servers, and once with more than half: seed %s',
+    (seed) => {
+      const [, two, half, more] = scenes(`--seed ${seed}`)
+      expect(two).toContain('Seat-1 was sold to Ada AND to Ben.')
+      expect(half).toContain('Seat-1 was sold to Ada AND to Ben.')
+      expect(more).toContain('seat-1 is taken, by Ada')
+      expect(more).toContain('Seat-1 was sold once, to Ada.')
+      expect(more).toContain('No customer was told that seat-1 is sold.')
+    },
+  )
 
   it('counts observers only when it is told to', () => {
     expect(scenes()[7]).not.toContain('seat-1 is sold')
@@ -36,8 +48,15 @@ describe('the demo of chapter 01', () => {
 describe('what all sets of servers say', () => {
   it('is what the formulas say of majorities (claims 1 and 30)', () => {
     for (let servers = 1; servers <= 9; servers++) {
-      const { smallest, survives, disjoint } = factsOf(majority(range(1, servers)), range(1, servers))
-      expect([smallest, survives, disjoint]).toEqual([Math.floor(servers / 2) + 1, Math.floor((servers - 1) / 2), null])
+      const { smallest, survives, disjoint } = factsOf(
+        majority(range(1, servers)),
+        range(1, servers),
+      )
+      expect([smallest, survives, disjoint]).toEqual([
+        Math.floor(servers / 2) + 1,
+        Math.floor((servers - 1) / 2),
+        null,
+      ])
     }
   })
 
@@ -62,9 +81,13 @@ describe('the outcome of a vote', () => {
     fc.assert(
       fc.property(setOf, setOf, (yes, all) => {
         const no = new Set([...all].filter((sid) => !yes.has(sid)))
-        const ends = sets.filter((end) => [...yes].every((sid) => end.has(sid)) && ![...no].some((sid) => end.has(sid)))
+        const ends = sets.filter(
+          (end) => [...yes].every((sid) => end.has(sid)) && ![...no].some((sid) => end.has(sid)),
+        )
         const won = ends.filter((end) => verifier.containsQuorum(end)).length
-        expect(outcome(verifier, yes, no)).toBe(won === ends.length ? 'won' : won === 0 ? 'lost' : 'pending')
+        expect(outcome(verifier, yes, no)).toBe(
+          won === ends.length ? 'won' : won === 0 ? 'lost' : 'pending',
+        )
       }),
     )
   })

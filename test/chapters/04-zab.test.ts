@@ -13,7 +13,9 @@ describe('the demo of chapter 04', { timeout: PATIENCE }, () => {
     const stories = await Promise.all(SEEDS.map((seed) => printed(`--seed ${seed}`)))
     expect(stories[0]).toBe(await printed())
     expect(new Set(stories).size).toBe(SEEDS.length)
-    expect(new Set(stories.map((story) => /OLD LEADER (s\d)/.exec(story)?.[1])).size).toBeGreaterThan(1)
+    expect(
+      new Set(stories.map((story) => /OLD LEADER (s\d)/.exec(story)?.[1])).size,
+    ).toBeGreaterThan(1)
   })
 
   it.each([...SEEDS.map((seed) => `--seed ${seed}`), '--servers 5', '--servers 5 --seed 3'])(
@@ -23,7 +25,9 @@ describe('the demo of chapter 04', { timeout: PATIENCE }, () => {
       const [, old, epoch, end] = /Server (\d) cuts its log after (0x\d)0+(\d):/.exec(story) ?? []
       expect([epoch, end]).toEqual(['0x1', '3'])
       expect(story).toContain(`THE OLD LEADER s${old} RETURNS`)
-      expect(story).toContain('\nSo seat-1 belongs to Ada, seat-2 belongs to Ben, seat-3 is free.\n')
+      expect(story).toContain(
+        '\nSo seat-1 belongs to Ada, seat-2 belongs to Ben, seat-3 is free.\n',
+      )
       expect(new Set(lastTable(story))).toEqual(new Set(['■■■■']))
     },
   )
@@ -39,7 +43,15 @@ describe('the demo of chapter 04', { timeout: PATIENCE }, () => {
     const { header, records } = parseTrace(await printed('--json'))
     expect(header.options).toEqual({ chapter: '04-zab', servers: 3, late: false })
     const notes = records.flatMap((record) => record.notes.map(({ name }) => name))
-    const inOrder = ['leader-serves', 'committed', 'leader-serves', 'trunc-received', 'log-truncated', 'learner-serves', 'committed']
+    const inOrder = [
+      'leader-serves',
+      'committed',
+      'leader-serves',
+      'trunc-received',
+      'log-truncated',
+      'learner-serves',
+      'committed',
+    ]
     expect(positions(notes, inOrder)).not.toContain(-1)
   })
 
@@ -53,7 +65,9 @@ describe('the demo of chapter 04', { timeout: PATIENCE }, () => {
   })
 
   it('is told without leaving out a scene', async () => {
-    expect(quotedScenes(fileAt('chapters/04-zab.md'), command)).toEqual(scenesOf(await printed()).map((_, i) => i))
+    expect(quotedScenes(fileAt('chapters/04-zab.md'), command)).toEqual(
+      scenesOf(await printed()).map((_, i) => i),
+    )
   })
 })
 
@@ -70,5 +84,7 @@ function positions(names: readonly string[], wanted: readonly string[]): number[
 /** The rows of the last table of a story, without blanks: one mark for each transaction. */
 function lastTable(story: string): string[] {
   const scene = scenesOf(story).at(-1) ?? ''
-  return scene.split('\n').flatMap((line) => /^ {2}s\d +(.*)$/.exec(line)?.[1]?.replaceAll(' ', '') ?? [])
+  return scene
+    .split('\n')
+    .flatMap((line) => /^ {2}s\d +(.*)$/.exec(line)?.[1]?.replaceAll(' ', '') ?? [])
 }

@@ -6,7 +6,10 @@ import { root } from '../support/source.ts'
 
 function scenes(seed: number): string[] {
   const args = ['--import', 'tsx', 'chapters/05-znodes.ts', '--seed', String(seed)]
-  const { status, stdout, stderr } = spawnSync(process.execPath, args, { cwd: root, encoding: 'utf8' })
+  const { status, stdout, stderr } = spawnSync(process.execPath, args, {
+    cwd: root,
+    encoding: 'utf8',
+  })
   expect([status, stderr]).toEqual([0, ''])
   return scenesOf(stdout)
 }
@@ -23,20 +26,25 @@ function servers(scene: string | undefined): string[][] {
 }
 
 describe('chapter 05', () => {
-  it.each([1, 2, 3])('shows a server going astray that repeats requests, and none that repeats transactions: seed %i', (seed) => {
-    const [, first, rule] = scenes(seed)
-    const [s1, s2, s3] = servers(first)
-    expect(s1).toEqual(s2)
-    expect(s3).not.toEqual(s1)
-    expect(s3?.filter((owner) => owner === 'Ada')).toHaveLength(2)
-    const [leader, ...others] = servers(rule)
-    expect(leader?.slice(0, 3)).toEqual(['"38" version 2', 'Ada', 'Ben'])
-    expect(others).toEqual([leader, leader])
-  })
+  it.each([1, 2, 3])(
+    'shows a server going astray that repeats requests, and none that repeats transactions: seed %i',
+    (seed) => {
+      const [, first, rule] = scenes(seed)
+      const [s1, s2, s3] = servers(first)
+      expect(s1).toEqual(s2)
+      expect(s3).not.toEqual(s1)
+      expect(s3?.filter((owner) => owner === 'Ada')).toHaveLength(2)
+      const [leader, ...others] = servers(rule)
+      expect(leader?.slice(0, 3)).toEqual(['"38" version 2', 'Ada', 'Ben'])
+      expect(others).toEqual([leader, leader])
+    },
+  )
 
   it('counts a sale twice over only where nobody looks at what is under way', () => {
     const underWay = scenes(1)[6] ?? ''
-    const [careful = '', forgetful = ''] = underWay.split('sent to a leader that looks only at its tree')
+    const [careful = '', forgetful = ''] = underWay.split(
+      'sent to a leader that looks only at its tree',
+    )
     expect(careful.match(/error BADVERSION/g)).toHaveLength(2)
     expect(careful).toContain('then /free is "38", version 2')
     expect(forgetful.match(/→ setData \/free "39", version 1/g)).toHaveLength(2)

@@ -6,10 +6,14 @@ import { scenesOf } from '../../chapters/support/quotations.ts'
 import { root } from '../support/source.ts'
 
 function scenes(...options: string[]): string[] {
-  const { status, stdout, stderr } = spawnSync(process.execPath, ['--import', 'tsx', 'chapters/10-ensemble.ts', ...options], {
-    cwd: root,
-    encoding: 'utf8',
-  })
+  const { status, stdout, stderr } = spawnSync(
+    process.execPath,
+    ['--import', 'tsx', 'chapters/10-ensemble.ts', ...options],
+    {
+      cwd: root,
+      encoding: 'utf8',
+    },
+  )
   expect([status, stderr]).toEqual([0, ''])
   return scenesOf(stdout)
 }
@@ -21,14 +25,20 @@ describe('chapter 10', () => {
   it.each([1, 2, 3])('keeps the three promises, and counts the same packets: seed %i', (seed) => {
     const [, , read, race, move, cost] = scenes('--seed', String(seed))
     expect(verdict(read)).toBe('The app sees what it has sold.')
-    expect(verdict(race)).toMatch(/\/sold is 3, at version 1\. The (web shop|app) has to read \/sold again\.$/)
+    expect(verdict(race)).toMatch(
+      /\/sold is 3, at version 1\. The (web shop|app) has to read \/sold again\.$/,
+    )
     expect(verdict(move)).toMatch(/It has the same session, and \/desk is still there\.$/)
     expect(cost).toMatch(/3 +0 +6 +7 +1 +3\n/)
   })
 
   it('breaks the first when reads overtake, the second when nobody looks at what is under way', () => {
-    expect(verdict(scenes('--overtaking')[2])).toMatch(/^The answers came in the wrong order.*\(CONNECTIONLOSS\)/)
-    expect(verdict(scenes('--forgetful')[3])).toMatch(/^The app gets the answer ok, and the web shop gets ok\. .* a sale is lost\.$/)
+    expect(verdict(scenes('--overtaking')[2])).toMatch(
+      /^The answers came in the wrong order.*\(CONNECTIONLOSS\)/,
+    )
+    expect(verdict(scenes('--forgetful')[3])).toMatch(
+      /^The app gets the answer ok, and the web shop gets ok\. .* a sale is lost\.$/,
+    )
   })
 
   it('asks for a number of packets that follows from who is there', () => {

@@ -5,10 +5,14 @@ import { scenesOf } from '../../chapters/support/quotations.ts'
 import { root } from '../support/source.ts'
 
 function scenes(...options: string[]): string[] {
-  const { status, stdout, stderr } = spawnSync(process.execPath, ['--import', 'tsx', 'chapters/11-operations.ts', ...options], {
-    cwd: root,
-    encoding: 'utf8',
-  })
+  const { status, stdout, stderr } = spawnSync(
+    process.execPath,
+    ['--import', 'tsx', 'chapters/11-operations.ts', ...options],
+    {
+      cwd: root,
+      encoding: 'utf8',
+    },
+  )
   expect([status, stderr]).toEqual([0, ''])
   return scenesOf(stdout)
 }
@@ -17,20 +21,31 @@ function scenes(...options: string[]): string[] {
 const verdict = (scene = '') => scene.split('\n\n').at(-1)?.replaceAll('\n', ' ')
 
 describe('chapter 11', () => {
-  it.each([1, 2, 3])('nobody serves at two and two, one history survives a split and a change, and order saves elections: seed %i', (seed) => {
-    const [, , four, , , seat, restart, alone, replaced, torn] = scenes('--seed', String(seed))
-    expect(four?.match(/^ {2}s\d {6}-$/gm)).toHaveLength(4)
-    expect(verdict(seat)).toMatch(/^The app was told CONNECTIONLOSS.* The web shop was told ok\. On all servers, seat 1 belongs to Ben\.$/)
-    const elections = [...(restart ?? '').matchAll(/(each time|last) +(\d) +/g)].map(([, , count]) => Number(count))
-    expect(elections[1]).toBe(1)
-    expect(elections[0]).toBeGreaterThan(1)
-    expect(verdict(alone)).toMatch(/seat 1 belongs to Ada.* refuses to sell seat 2: NOTREADONLY\.$/)
-    expect(verdict(replaced)).toMatch(
-      /^The operator was told ok\. (s\d) named (?!\1)s\d as its successor.* for only \d\d ms\. The app sells seat 1: ok\.$/,
-    )
-    expect(torn).toMatch(/^ {2}old: s1 s2 s3 {2}2 {7}s\d\n {2}new: s\d s\d s4 {2}2 {7}s\d s4$/m)
-    expect(verdict(torn)).toMatch(/^The app was told CONNECTIONLOSS, the web shop was told ok, .* Seat 1 was sold once\.$/)
-  })
+  it.each([1, 2, 3])(
+    'nobody serves at two and two, one history survives a split and a change, and order saves elections: seed %i',
+    (seed) => {
+      const [, , four, , , seat, restart, alone, replaced, torn] = scenes('--seed', String(seed))
+      expect(four?.match(/^ {2}s\d {6}-$/gm)).toHaveLength(4)
+      expect(verdict(seat)).toMatch(
+        /^The app was told CONNECTIONLOSS.* The web shop was told ok\. On all servers, seat 1 belongs to Ben\.$/,
+      )
+      const elections = [...(restart ?? '').matchAll(/(each time|last) +(\d) +/g)].map(
+        ([, , count]) => Number(count),
+      )
+      expect(elections[1]).toBe(1)
+      expect(elections[0]).toBeGreaterThan(1)
+      expect(verdict(alone)).toMatch(
+        /seat 1 belongs to Ada.* refuses to sell seat 2: NOTREADONLY\.$/,
+      )
+      expect(verdict(replaced)).toMatch(
+        /^The operator was told ok\. (s\d) named (?!\1)s\d as its successor.* for only \d\d ms\. The app sells seat 1: ok\.$/,
+      )
+      expect(torn).toMatch(/^ {2}old: s1 s2 s3 {2}2 {7}s\d\n {2}new: s\d s\d s4 {2}2 {7}s\d s4$/m)
+      expect(verdict(torn)).toMatch(
+        /^The app was told CONNECTIONLOSS, the web shop was told ok, .* Seat 1 was sold once\.$/,
+      )
+    },
+  )
 
   it('asks of halls with a quorum and of halls without', () => {
     const questions = Array.from({ length: 60 }, (_, seed) => ask(BigInt(seed)))

@@ -15,11 +15,17 @@ describe('the demo of chapter 12', { timeout: PATIENCE }, () => {
     async (options) => {
       const scenes = scenesOf(await printed(options))
       for (const [name, runs] of Object.entries(RUNS)) {
-        const scene = scenes.find((text) => text.includes(`── ${name}: `) && text.includes('With one line changed:')) ?? ''
+        const scene =
+          scenes.find(
+            (text) => text.includes(`── ${name}: `) && text.includes('With one line changed:'),
+          ) ?? ''
         const [right = '', wrong = ''] = scene.split('With one line changed:')
         expect(rows(right)).toHaveLength(1 + runs)
         expect(right).not.toMatch(/TWO|LOST|NOT MOVED|WRONG|IN VAIN/)
-        for (const row of rows(wrong).slice(1)) expect(row).toMatch(new RegExp(`[1-9]\\d* of ${runs} +(TWO|CONFIRMED AND LOST|NOT MOVED|WRONG)`))
+        for (const row of rows(wrong).slice(1))
+          expect(row).toMatch(
+            new RegExp(`[1-9]\\d* of ${runs} +(TWO|CONFIRMED AND LOST|NOT MOVED|WRONG)`),
+          )
         expect(rows(wrong).length).toBeGreaterThan(1)
       }
       expect(scenes[1]).toContain('In the end: nn2 writes; stopped: nn1.')
@@ -28,7 +34,9 @@ describe('the demo of chapter 12', { timeout: PATIENCE }, () => {
   )
 
   it('is told without leaving out a scene', async () => {
-    expect(quotedScenes(fileAt('chapters/12-in-the-wild.md'), command).sort((a, b) => a - b)).toEqual(scenesOf(await printed()).map((_, i) => i))
+    expect(
+      quotedScenes(fileAt('chapters/12-in-the-wild.md'), command).sort((a, b) => a - b),
+    ).toEqual(scenesOf(await printed()).map((_, i) => i))
   })
 })
 
@@ -36,7 +44,8 @@ describe('the question of chapter 12', () => {
   const questions = Array.from({ length: 200 }, (_, seed) => ask(BigInt(seed)))
 
   it('offers its answer, once', () => {
-    for (const { choices, answer } of questions) expect(choices?.filter((choice) => choice === answer)).toHaveLength(1)
+    for (const { choices, answer } of questions)
+      expect(choices?.filter((choice) => choice === answer)).toHaveLength(1)
   })
 
   it('has different answers', () => {

@@ -22,10 +22,13 @@ const BROKEN = [
 const simulated = CLAIMS.filter(({ live }) => !live)
 
 describe('chapter 13', () => {
-  it.each(simulated)('a run decides about claim $number as the book does: $claim', async (claim) => {
-    const { verdict, findings } = await judge(claim, 1n)
-    expect({ verdict, findings }).toMatchObject({ verdict: claim.verdict })
-  })
+  it.each(simulated)(
+    'a run decides about claim $number as the book does: $claim',
+    async (claim) => {
+      const { verdict, findings } = await judge(claim, 1n)
+      expect({ verdict, findings }).toMatchObject({ verdict: claim.verdict })
+    },
+  )
 
   it.each(BROKEN)('with %s, claim %i has another finding %i', async (bug, number, finding) => {
     const exhibit = MUSEUM.find(({ name }) => name === bug) as Exhibit
@@ -38,7 +41,10 @@ describe('chapter 13', () => {
     const numbers = TOPICS.flatMap(({ claims }) => claims.map(({ number }) => number))
     expect(numbers.sort(upwards)).toEqual(Array.from({ length: 54 }, (_, i) => i + 1))
     const list = await printed()
-    for (const { number, claim } of CLAIMS) expect(list).toMatch(new RegExp(`^ +${number} +[✔✘≈] +${claim.replace(/[+/.()]/g, '\\$&')}`, 'm'))
+    for (const { number, claim } of CLAIMS)
+      expect(list).toMatch(
+        new RegExp(`^ +${number} +[✔✘≈] +${claim.replace(/[+/.()]/g, '\\$&')}`, 'm'),
+      )
   })
 
   it('is quoted claim by claim, here or in the appendix', () => {
@@ -47,20 +53,29 @@ describe('chapter 13', () => {
         /^<!-- (output|live): npx tsx chapters\/13-claims\.ts (\d+) -->$/gm,
       ),
     ]
-    const numbers = (kind: string) => quoted.filter(([, is]) => is === kind).map(([, , number]) => Number(number))
+    const numbers = (kind: string) =>
+      quoted.filter(([, is]) => is === kind).map(([, , number]) => Number(number))
     const wanted = (live: boolean) =>
-      TOPICS.flatMap(({ claims }) => claims.filter((claim) => (claim.live ?? false) === live).map(({ number }) => number))
-    expect({ output: numbers('output').sort(upwards), live: numbers('live').sort(upwards) }).toEqual({
+      TOPICS.flatMap(({ claims }) =>
+        claims.filter((claim) => (claim.live ?? false) === live).map(({ number }) => number),
+      )
+    expect({
+      output: numbers('output').sort(upwards),
+      live: numbers('live').sort(upwards),
+    }).toEqual({
       output: wanted(false).sort(upwards),
       live: wanted(true).sort(upwards),
     })
   })
 
-  it.each(['55', '0', 'one'])('says which claims there are when it is asked for %s', async (number) => {
-    const { status, stdout, stderr } = await run(number)
-    expect({ status, stdout }).toEqual({ status: 1, stdout: '' })
-    expect(stderr.trim()).toMatch(/^error: .*The claims are numbered from 1 to \d+\.$/)
-  })
+  it.each(['55', '0', 'one'])(
+    'says which claims there are when it is asked for %s',
+    async (number) => {
+      const { status, stdout, stderr } = await run(number)
+      expect({ status, stdout }).toEqual({ status: 1, stdout: '' })
+      expect(stderr.trim()).toMatch(/^error: .*The claims are numbered from 1 to \d+\.$/)
+    },
+  )
 
   it('a verdict takes evidence', () => {
     expect(verdictOf([{ holds: true, seen: '' }])).toBe('true')

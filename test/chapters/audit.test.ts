@@ -2,7 +2,14 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join, posix } from 'node:path'
 import ts from 'typescript'
 import { describe, expect, it } from 'vitest'
-import { brokenLinks, faultyCommands, type House, linesInSight, tally, unknownSymbols } from '../../scripts/book/audit.ts'
+import {
+  brokenLinks,
+  faultyCommands,
+  type House,
+  linesInSight,
+  tally,
+  unknownSymbols,
+} from '../../scripts/book/audit.ts'
 import { appendices, chapters } from '../../scripts/book/library.ts'
 import { nodesOf, root, sources } from '../support/source.ts'
 
@@ -11,22 +18,33 @@ const fileAt = (path: string) => readFileSync(join(root, path), 'utf8')
 const house: House = {
   exists: (path) => existsSync(join(root, path)),
   fileAt,
-  scripts: new Set(Object.keys((JSON.parse(fileAt('package.json')) as { scripts: object }).scripts)),
+  scripts: new Set(
+    Object.keys((JSON.parse(fileAt('package.json')) as { scripts: object }).scripts),
+  ),
   members: membersOf(),
 }
 
 const documents = ['.', 'src', 'test', 'chapters', 'diagrams', 'exercises']
-  .flatMap((folder) => readdirSync(join(root, folder), { recursive: folder !== '.', encoding: 'utf8' }).map((name) => join(folder, name)))
+  .flatMap((folder) =>
+    readdirSync(join(root, folder), { recursive: folder !== '.', encoding: 'utf8' }).map((name) =>
+      join(folder, name),
+    ),
+  )
   .filter((path) => path.endsWith('.md') && !path.includes('node_modules'))
 
 describe('the Markdown of this repository', () => {
   it.each<[string, (text: string, path: string) => string[]]>([
     ['links to files and headings that exist', (text, path) => brokenLinks(path, text, house)],
     ['names files and members that exist', (text) => unknownSymbols(text, house)],
-    ['tells the reader to type commands that exist', (text, path) => (path.startsWith('chapters') ? faultyCommands(text, house) : [])],
+    [
+      'tells the reader to type commands that exist',
+      (text, path) => (path.startsWith('chapters') ? faultyCommands(text, house) : []),
+    ],
   ])('%s', (_, faultsOf) => {
     expect(documents.length).toBeGreaterThan(5)
-    expect(documents.flatMap((path) => faultsOf(fileAt(path), path).map((fault) => `${path}: ${fault}`))).toEqual([])
+    expect(
+      documents.flatMap((path) => faultsOf(fileAt(path), path).map((fault) => `${path}: ${fault}`)),
+    ).toEqual([])
   })
 })
 
@@ -35,7 +53,9 @@ const ROOM_FOR_OUTPUT = 1763
 
 it('the chapters show the lines of a run that decide, and fold the rest', () => {
   const paths = [...chapters('.md').map((name) => `chapters/${name}.md`), ...appendices.keys()]
-  expect(paths.reduce((lines, path) => lines + linesInSight(fileAt(path)), 0)).toBeLessThanOrEqual(ROOM_FOR_OUTPUT)
+  expect(paths.reduce((lines, path) => lines + linesInSight(fileAt(path)), 0)).toBeLessThanOrEqual(
+    ROOM_FOR_OUTPUT,
+  )
 })
 
 it("the README's map has every chapter, in their order, with its title and its demo", () => {
@@ -53,7 +73,9 @@ it("a chapter's demo uses its own folder, those of earlier chapters, and what al
   const wrong = files.flatMap(({ path, tree }) =>
     tree.statements
       .filter(ts.isImportDeclaration)
-      .map(({ moduleSpecifier }) => posix.join(posix.dirname(path), (moduleSpecifier as ts.StringLiteral).text))
+      .map(({ moduleSpecifier }) =>
+        posix.join(posix.dirname(path), (moduleSpecifier as ts.StringLiteral).text),
+      )
       .filter((imported) => numberOf(imported) > numberOf(path))
       .map((imported) => `${path}: ${imported}`),
   )
@@ -77,24 +99,26 @@ describe('the audit', () => {
   })
 
   it('finds names of what does not exist', () => {
-    const text = "`src/a.ts` `src/b.ts` `Peer.step` `Peer.stop()` Java's `Peer.leap` `Learner.syncWithLeader` `a.b`\n```ts\n`src/c.ts`\n```\n"
+    const text =
+      "`src/a.ts` `src/b.ts` `Peer.step` `Peer.stop()` Java's `Peer.leap` `Learner.syncWithLeader` `a.b`\n```ts\n`src/c.ts`\n```\n"
     expect(unknownSymbols(text, small)).toEqual(['src/b.ts', 'Peer.stop()'])
   })
 
   it('finds commands that cannot be typed', () => {
     const fence =
       'Text.\n\n```sh\n$ npx tsx chapters/b.ts --x | head -3   # comment\nnpx tsx chapters/c.ts\nFOO=1 npm test && npm run chapters 4\nsudo rm -rf /\n```\n'
-    expect(faultyCommands(`${fence}\nSee:\n\n    npm run chapter 4\n    frobnicate\n`, small)).toEqual([
-      'npx tsx chapters/c.ts',
-      'npm run chapters 4',
-      'sudo rm -rf /',
-      'frobnicate',
-    ])
+    expect(
+      faultyCommands(`${fence}\nSee:\n\n    npm run chapter 4\n    frobnicate\n`, small),
+    ).toEqual(['npx tsx chapters/c.ts', 'npm run chapters 4', 'sudo rm -rf /', 'frobnicate'])
   })
 
   it('counts the lines of output that are not folded', () => {
     const block = '```text\na\nb\n```\n'
-    expect(linesInSight(`${block}\n<details><summary>More</summary>\n\n${block}\n</details>\n\n${block}`)).toBe(4)
+    expect(
+      linesInSight(
+        `${block}\n<details><summary>More</summary>\n\n${block}\n</details>\n\n${block}`,
+      ),
+    ).toBe(4)
   })
 
   it('finds blocks that come from nowhere', () => {
@@ -110,7 +134,11 @@ function membersOf(): Map<string, Set<string>> {
   const found = new Map<string, Set<string>>()
   for (const { tree } of sources('src')) {
     for (const node of nodesOf(tree)) {
-      if (!(ts.isClassDeclaration(node) || ts.isInterfaceDeclaration(node)) || node.name === undefined) continue
+      if (
+        !(ts.isClassDeclaration(node) || ts.isInterfaceDeclaration(node)) ||
+        node.name === undefined
+      )
+        continue
       const names = [...node.members].map((member) => member.name?.getText() ?? 'constructor')
       found.set(node.name.text, new Set([...(found.get(node.name.text) ?? []), ...names]))
     }

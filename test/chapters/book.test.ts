@@ -14,15 +14,22 @@ const outputs = new Outputs()
 
 afterAll(() => outputs.close())
 
-it('every chapter quotes code and output as they are (npm run chapter renew puts them in)', { timeout: 10 * PATIENCE }, async () => {
+it('every chapter quotes code and output as they are (npm run chapter renew puts them in)', {
+  timeout: 10 * PATIENCE,
+}, async () => {
   expect(await faultsWithoutLive()).toEqual([])
 })
 
-it('every diagram says from what it is made, and what that says (npm run diagrams draws them)', { timeout: PATIENCE }, async () => {
+it('every diagram says from what it is made, and what that says (npm run diagrams draws them)', {
+  timeout: PATIENCE,
+}, async () => {
   const all = await drawings(outputs)
-  for (const drawing of all) expect(fileAt(`diagrams/${filesOf(drawing)[0]}`)).toBe(fileTextOf(drawing))
+  for (const drawing of all)
+    expect(fileAt(`diagrams/${filesOf(drawing)[0]}`)).toBe(fileTextOf(drawing))
   const files = readdirSync(join(root, 'diagrams')).filter((file) => /\.(mmd|svg)$/.test(file))
-  expect(files.sort((a, b) => (a < b ? -1 : 1))).toEqual(all.flatMap(filesOf).sort((a, b) => (a < b ? -1 : 1)))
+  expect(files.sort((a, b) => (a < b ? -1 : 1))).toEqual(
+    all.flatMap(filesOf).sort((a, b) => (a < b ? -1 : 1)),
+  )
 })
 
 describe.each(chapters('.ts'))('the demo of chapter %s', { timeout: PATIENCE }, (chapter) => {
@@ -41,7 +48,9 @@ describe.each(chapters('.ts'))('the demo of chapter %s', { timeout: PATIENCE }, 
 
   it('fits into 80 columns and has no colours unless it is asked for them', async () => {
     const lines = (await printed('--seed 1')).split('\n')
-    expect(lines.filter((line) => [...line].length > 80 || line.endsWith(' ') || line.includes(ESCAPE))).toEqual([])
+    expect(
+      lines.filter((line) => [...line].length > 80 || line.endsWith(' ') || line.includes(ESCAPE)),
+    ).toEqual([])
     expect(await printed('--color')).toContain(ESCAPE)
   })
 
@@ -55,9 +64,13 @@ describe.each(chapters('.ts'))('the demo of chapter %s', { timeout: PATIENCE }, 
   it('draws a diagram that Mermaid can read', async () => {
     const [first, ...lines] = (await printed('--diagram')).trimEnd().split('\n')
     expect(first).toBe('sequenceDiagram')
-    const participants = lines.filter((line) => line.startsWith('  participant ')).map((line) => line.slice(14))
+    const participants = lines
+      .filter((line) => line.startsWith('  participant '))
+      .map((line) => line.slice(14))
     const name = `(?:${participants.join('|')})`
-    const known = new RegExp(`^  (?:participant ${name}|${name}(?:->>|-x)${name}: [^;#]+|Note over ${name}(?:,${name})?: (?:[^;#]|#\\d+;)+)$`)
+    const known = new RegExp(
+      `^  (?:participant ${name}|${name}(?:->>|-x)${name}: [^;#]+|Note over ${name}(?:,${name})?: (?:[^;#]|#\\d+;)+)$`,
+    )
     expect(lines.filter((line) => !known.test(line))).toEqual([])
   })
 
@@ -66,17 +79,27 @@ describe.each(chapters('.ts'))('the demo of chapter %s', { timeout: PATIENCE }, 
     expect(new Set(questions).size).toBe(questions.length)
     for (const [i, question] of questions.entries()) {
       const letters = [...question.matchAll(/^ {2}(\w)\) /gm)].map(([, letter]) => letter)
-      const verdicts = await Promise.all(letters.map((letter) => run(`--ask --seed ${i + 1} --answer ${letter}`)))
+      const verdicts = await Promise.all(
+        letters.map((letter) => run(`--ask --seed ${i + 1} --answer ${letter}`)),
+      )
       expect(verdicts.filter(({ status }) => status === 0).length).toBe(letters.length > 0 ? 1 : 0)
-      expect(verdicts.filter(({ status }) => status === 1).length).toBe(Math.max(0, letters.length - 1))
+      expect(verdicts.filter(({ status }) => status === 1).length).toBe(
+        Math.max(0, letters.length - 1),
+      )
     }
   })
 
   it('explains its options, and refuses what it does not know in a word', async () => {
-    expect(await printed('--help')).toMatch(/--seed[\s\S]*--step[\s\S]*--diagram[\s\S]*--json[\s\S]*--ask[\s\S]*--answer/)
+    expect(await printed('--help')).toMatch(
+      /--seed[\s\S]*--step[\s\S]*--diagram[\s\S]*--json[\s\S]*--ask[\s\S]*--answer/,
+    )
     for (const options of ['--nonsense', '--seed x', '--diagram --json']) {
       const { status, stdout, stderr } = await run(options)
-      expect({ status, stdout, lines: stderr.trim().split('\n').length }).toEqual({ status: 1, stdout: '', lines: 1 })
+      expect({ status, stdout, lines: stderr.trim().split('\n').length }).toEqual({
+        status: 1,
+        stdout: '',
+        lines: 1,
+      })
     }
   })
 

@@ -8,14 +8,22 @@ import { fileAt, root } from '../../scripts/book/library.ts'
 import { demoOf, PATIENCE } from './demo.ts'
 
 const breaking = readdirSync(join(root, 'chapters'), { withFileTypes: true })
-  .filter((entry) => /^\d\d-/.test(entry.name) && entry.isDirectory() && readdirSync(join(root, 'chapters', entry.name)).includes('broken.ts'))
+  .filter(
+    (entry) =>
+      /^\d\d-/.test(entry.name) &&
+      entry.isDirectory() &&
+      readdirSync(join(root, 'chapters', entry.name)).includes('broken.ts'),
+  )
   .map(({ name }) => name)
 
 describe.each(breaking)('chapter %s', (chapter) => {
   it('quotes what comes of each rule that it breaks, and so has it run', async () => {
-    const { broken } = (await import(pathToFileURL(join(root, `chapters/${chapter}/broken.ts`)).href)) as { broken: BrokenRules }
+    const { broken } = (await import(
+      pathToFileURL(join(root, `chapters/${chapter}/broken.ts`)).href
+    )) as { broken: BrokenRules }
     const quoted = quotationsOf(fileAt(`chapters/${chapter}.md`)).map(({ source }) => source)
-    const isQuoted = (name: string) => quoted.some((source) => `${source} `.includes(` --broken ${name} `))
+    const isQuoted = (name: string) =>
+      quoted.some((source) => `${source} `.includes(` --broken ${name} `))
     expect(Object.keys(broken).filter((name) => !isQuoted(name))).toEqual([])
   })
 })
@@ -31,7 +39,9 @@ describe('breaking a rule', { timeout: PATIENCE }, () => {
   })
 
   it('says so when nothing does', async () => {
-    expect(await printed('--broken no-early-no')).toMatch(/\n\nNothing changes: every scene ends as before\.\n$/)
+    expect(await printed('--broken no-early-no')).toMatch(
+      /\n\nNothing changes: every scene ends as before\.\n$/,
+    )
   })
 
   it('is a view of its own, and only known rules can be broken', async () => {
@@ -39,11 +49,19 @@ describe('breaking a rule', { timeout: PATIENCE }, () => {
       status: 1,
       stderr: '--step and --broken do not go together: choose one of them\n',
     })
-    expect(await run('--broken nonsense')).toMatchObject({ status: 1, stderr: expect.stringContaining('counts-everybody, no-early-no') })
+    expect(await run('--broken nonsense')).toMatchObject({
+      status: 1,
+      stderr: expect.stringContaining('counts-everybody, no-early-no'),
+    })
   })
 
   it('refuses a change that does not fit the source', async () => {
-    const broken = { source: 'src/quorum/majority.ts', edits: [['there is no such line', '']] } as const
-    await expect(playBroken(broken, '', 'chapters/01-quorums.ts', [])).rejects.toThrow('occurs 0 times')
+    const broken = {
+      source: 'src/quorum/majority.ts',
+      edits: [['there is no such line', '']],
+    } as const
+    await expect(playBroken(broken, '', 'chapters/01-quorums.ts', [])).rejects.toThrow(
+      'occurs 0 times',
+    )
   })
 })

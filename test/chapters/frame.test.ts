@@ -17,7 +17,12 @@ import { root } from '../support/source.ts'
 const COMMAND = ['--import', 'tsx', 'chapters/04-zab.ts']
 
 function run(options: string, input = '') {
-  return spawnSync(process.execPath, [...COMMAND, ...options.split(' ')], { cwd: root, encoding: 'utf8', input, maxBuffer: 1 << 28 })
+  return spawnSync(process.execPath, [...COMMAND, ...options.split(' ')], {
+    cwd: root,
+    encoding: 'utf8',
+    input,
+    maxBuffer: 1 << 28,
+  })
 }
 
 describe('a story without an ensemble', () => {
@@ -27,10 +32,18 @@ describe('a story without an ensemble', () => {
   stage.think('bob', 'looks', 'There is nobody in seat 1.')
   stage.cut([['bob', 'alice']], 'fault', 'The line goes dead.')
   stage.tell('bob', 'alice', 'ANSWER', 'yes')
-  stage.step('bob', 'counter', { kind: 'count' }, [{ kind: 'send' }, note('counted', 'One.', 'nowhere'), note('untold', 'Two.', 'nowhere')])
+  stage.step('bob', 'counter', { kind: 'count' }, [
+    { kind: 'send' },
+    note('counted', 'One.', 'nowhere'),
+    note('untold', 'Two.', 'nowhere'),
+  ])
   stage.show(['  a table'])
   const trace = parseTrace(stage.lines.join('\n'))
-  const telling: RenderOptions = { hosts: ['alice', 'bob'], tells: () => true, notes: new Set(['counted']) }
+  const telling: RenderOptions = {
+    hosts: ['alice', 'bob'],
+    tells: () => true,
+    notes: new Set(['counted']),
+  }
 
   it('is told in columns as wide as the names, without times', () => {
     expect(story(trace, telling, false)).toBe(
@@ -89,7 +102,11 @@ describe('going through a story', () => {
 
   it('has the same events in a narrow terminal', () => {
     const trace = parseTrace(run('--json').stdout)
-    const telling: RenderOptions = { hosts: ['app', 's1', 's2', 's3'], tells: () => true, notes: new Set(['elected', 'committed']) }
+    const telling: RenderOptions = {
+      hosts: ['app', 's1', 's2', 's3'],
+      tells: () => true,
+      notes: new Set(['elected', 'committed']),
+    }
     const [wide, narrow] = [told(trace, telling, false), told(trace, telling, false, 60)]
     expect(narrow.steps).toEqual(wide.steps)
     expect(narrow.lines.length).toBeGreaterThan(wide.lines.length)
@@ -103,12 +120,26 @@ describe('going through a story', () => {
     ensemble.world.onStep = (step) => film.recorded(film, { ...step, seq: seq++ })
     for (const { name } of ensemble.members) ensemble.world.start(name)
     expect(ensemble.world.runWhile(() => !ensemble.isWhole(), 60_000)).toBe(true)
-    expect(film.at(seq, 40)).toEqual([expect.stringMatching(/^── on the disks/), '  s1  ·', '  s2  ·', '  s3  ·'])
-    ensemble.addClient('app', new QueuedClient(), [ensemble.members[0]?.address as ServerAddress], 1)
-    const frames = () => Array.from({ length: seq }, (_, at) => film.at(at, 40).join('\n'))
-    expect(ensemble.world.runWhile(() => !/s1 {2}session\n {2}s2 {2}session\n {2}s3 {2}session$/.test(film.at(seq, 40).join('\n')), 60_000)).toBe(
-      true,
+    expect(film.at(seq, 40)).toEqual([
+      expect.stringMatching(/^── on the disks/),
+      '  s1  ·',
+      '  s2  ·',
+      '  s3  ·',
+    ])
+    ensemble.addClient(
+      'app',
+      new QueuedClient(),
+      [ensemble.members[0]?.address as ServerAddress],
+      1,
     )
+    const frames = () => Array.from({ length: seq }, (_, at) => film.at(at, 40).join('\n'))
+    expect(
+      ensemble.world.runWhile(
+        () =>
+          !/s1 {2}session\n {2}s2 {2}session\n {2}s3 {2}session$/.test(film.at(seq, 40).join('\n')),
+        60_000,
+      ),
+    ).toBe(true)
     expect(frames().some((frame) => frame.includes('(session)'))).toBe(true)
   })
 
@@ -129,7 +160,13 @@ describe('going through a story', () => {
 })
 
 describe('a question', () => {
-  const question: Question = { situation: 'A table:\n\n  1   2', question: 'Which?', choices: ['One seat', 'two'], answer: 'two', because: 'It is.' }
+  const question: Question = {
+    situation: 'A table:\n\n  1   2',
+    question: 'Which?',
+    choices: ['One seat', 'two'],
+    answer: 'two',
+    because: 'It is.',
+  }
 
   it('shows what there is to choose from', () => {
     expect(asked(question)).toBe('A table:\n\n  1   2\n\nWhich?\n\n  a) One seat\n  b) two')
@@ -141,7 +178,10 @@ describe('a question', () => {
     ['one  SEAT', false],
     ['a', false],
   ])('judges %j', (given, right) => {
-    expect(judged(question, given)).toEqual({ right, text: right ? 'Right: two. It is.' : 'No. The answer is: two. It is.' })
+    expect(judged(question, given)).toEqual({
+      right,
+      text: right ? 'Right: two. It is.' : 'No. The answer is: two. It is.',
+    })
   })
 
   it('wants one of the choices, if there are any', () => {
@@ -153,12 +193,16 @@ describe('a question', () => {
   it('of chapter 04 has every answer for some seed, one of its choices', () => {
     const questions = Array.from({ length: 200 }, (_, seed) => ask(BigInt(seed)))
     expect(questions.filter(({ choices, answer }) => !choices?.includes(answer))).toEqual([])
-    expect(new Set(questions.map(({ answer }) => answer))).toEqual(new Set(['s1', 's2', 's3', 'yes', 'no', 'DIFF', 'TRUNC', 'SNAP']))
+    expect(new Set(questions.map(({ answer }) => answer))).toEqual(
+      new Set(['s1', 's2', 's3', 'yes', 'no', 'DIFF', 'TRUNC', 'SNAP']),
+    )
     expect(new Set(questions.map(asked)).size).toBeGreaterThan(100)
   })
 
   it('never offers the same answer twice, in whatever order it lists things', async () => {
-    const files = readdirSync(join(root, 'chapters')).map((folder) => join(root, 'chapters', folder, 'question.ts'))
+    const files = readdirSync(join(root, 'chapters')).map((folder) =>
+      join(root, 'chapters', folder, 'question.ts'),
+    )
     const questions = files.filter((file) => existsSync(file) && !file.includes('support'))
     expect(questions.length).toBeGreaterThan(12)
     for (const file of questions) {
@@ -171,7 +215,9 @@ describe('a question', () => {
             .sort((a, b) => (a < b ? -1 : 1))
             .join(),
         )
-        expect(new Set(contents).size, `${file}, question ${seed}: ${choices.join(' | ')}`).toBe(choices.length)
+        expect(new Set(contents).size, `${file}, question ${seed}: ${choices.join(' | ')}`).toBe(
+          choices.length,
+        )
       }
     }
   })

@@ -4,9 +4,13 @@ import { sources } from '../support/source.ts'
 import { folderOf } from '../tidy/import-rules.ts'
 
 /** The folders of `src/` that `src/README.md` links to their doors, each with the chapters that it links to. */
-const guide = [...fileAt('src/README.md').matchAll(/^\|[ \d]*\| \[`(.+)\/`\]\(\1\/index\.ts\) .*\|(.*)\|$/gm)].map(([, folder = '', cell = '']) => ({
+const guide = [
+  ...fileAt('src/README.md').matchAll(/^\|[ \d]*\| \[`(.+)\/`\]\(\1\/index\.ts\) .*\|(.*)\|$/gm),
+].map(([, folder = '', cell = '']) => ({
   folder,
-  chapters: [...cell.matchAll(/\(\.\.\/(chapters\/.+?)\)/g)].map(([, chapter]) => chapter as string),
+  chapters: [...cell.matchAll(/\(\.\.\/(chapters\/.+?)\)/g)].map(
+    ([, chapter]) => chapter as string,
+  ),
 }))
 const taught = guide.filter((row) => row.chapters.length > 0)
 
@@ -19,14 +23,20 @@ it('the guide to the source leads from every folder to its chapters', () => {
 
 it('the page of theory of every folder names the same chapters', () => {
   for (const row of taught) {
-    const [, named = ''] = /^ \* Chapters?: (.+)\.$/m.exec(fileAt(`src/${row.folder}/index.ts`)) ?? []
-    expect([row.folder, named]).toEqual([row.folder, row.chapters.map((chapter) => `\`${chapter}\``).join(', ')])
+    const [, named = ''] =
+      /^ \* Chapters?: (.+)\.$/m.exec(fileAt(`src/${row.folder}/index.ts`)) ?? []
+    expect([row.folder, named]).toEqual([
+      row.folder,
+      row.chapters.map((chapter) => `\`${chapter}\``).join(', '),
+    ])
   }
 })
 
 it('every chapter leads to the folders that it explains', () => {
   const missing = taught.flatMap((row) =>
-    row.chapters.filter((chapter) => !fileAt(chapter).includes(`](../src/${row.folder}/index.ts)`)).map((chapter) => `${chapter}: src/${row.folder}`),
+    row.chapters
+      .filter((chapter) => !fileAt(chapter).includes(`](../src/${row.folder}/index.ts)`))
+      .map((chapter) => `${chapter}: src/${row.folder}`),
   )
   expect(missing).toEqual([])
   // Chapters 12 and 13 explain nothing new: they use all there is. Chapter 00 comes before any code.

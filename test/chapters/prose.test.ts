@@ -6,26 +6,45 @@ import { quotedScenes, renewed, type Sources, wayIn } from '../../chapters/suppo
 const OUTPUT = 'intro\n\n── A ──\none\n\n── B ──\ntwo\n'
 const CODE = 'const a = 1\nfunction f() {\n  g()\n}\nf()\n'
 const sources: Sources = {
-  outputOf: (command, exit) => (exit === 1 ? 'broken\n' : command.includes('live') ? 'pid 77 at port 2181\n' : OUTPUT),
-  fileAt: (path) => (path.endsWith('.mmd') ? '%% from npx tsx a.ts --diagram\nsequenceDiagram\n' : CODE),
-  exercisesOf: (chapter) => (chapter === '04' ? [{ id: '04-acks', title: 'Count acks', minutes: 20, task: 'Count them.' }] : []),
+  outputOf: (command, exit) =>
+    exit === 1 ? 'broken\n' : command.includes('live') ? 'pid 77 at port 2181\n' : OUTPUT,
+  fileAt: (path) =>
+    path.endsWith('.mmd') ? '%% from npx tsx a.ts --diagram\nsequenceDiagram\n' : CODE,
+  exercisesOf: (chapter) =>
+    chapter === '04'
+      ? [{ id: '04-acks', title: 'Count acks', minutes: 20, task: 'Count them.' }]
+      : [],
 }
-const block = (source: string, content: string, language = 'ts') => `<!-- ${source} -->\n\`\`\`${language}\n${content}\`\`\`\ntext\n`
+const block = (source: string, content: string, language = 'ts') =>
+  `<!-- ${source} -->\n\`\`\`${language}\n${content}\`\`\`\ntext\n`
 
 describe('quotations', () => {
   it.each([
     ['a piece of code', 'code: a.ts f', 'function f() {\n  g()\n}\n'],
     ['lines of code', 'code: a.ts f; lines /g/ - /g/', '  g()\n'],
     ['a whole file', 'code: a.ts', CODE],
-    ['the first scenes', 'output: npx tsx a.ts; scenes 0-1', '$ npx tsx a.ts\nintro\n\n── A ──\none\n'],
+    [
+      'the first scenes',
+      'output: npx tsx a.ts; scenes 0-1',
+      '$ npx tsx a.ts\nintro\n\n── A ──\none\n',
+    ],
     ['a later scene', 'output: npx tsx a.ts; scenes 2', '── B ──\ntwo\n'],
     ['all of an output', 'output: npx tsx a.ts --x', `$ npx tsx a.ts --x\n${OUTPUT}`],
-    ['lines of an output', 'output: npx tsx a.ts; lines /A/ - /one/', '$ npx tsx a.ts\n…\n── A ──\none\n…\n'],
-    ['lines that are picked from a scene', 'output: npx tsx a.ts; of 1-2; line /one/; line /two/', 'one\n…\ntwo\n'],
+    [
+      'lines of an output',
+      'output: npx tsx a.ts; lines /A/ - /one/',
+      '$ npx tsx a.ts\n…\n── A ──\none\n…\n',
+    ],
+    [
+      'lines that are picked from a scene',
+      'output: npx tsx a.ts; of 1-2; line /one/; line /two/',
+      'one\n…\ntwo\n',
+    ],
     ['an error', 'output: npx tsx a.ts; exit 1', '$ npx tsx a.ts\nbroken\n'],
     ['a live run', 'live: npx tsx live.ts', '$ npx tsx live.ts\npid 77 at port 2181\n'],
   ])('put %s into their block, whatever was there', (_, source, content) => {
-    for (const before of ['', 'x\n', 'x\n\ny\n']) expect(renewed(block(source, before), sources)).toBe(block(source, content))
+    for (const before of ['', 'x\n', 'x\n\ny\n'])
+      expect(renewed(block(source, before), sources)).toBe(block(source, content))
     expect(renewed(block(source, content), sources)).toBe(block(source, content))
   })
 
@@ -52,16 +71,21 @@ describe('quotations', () => {
     ],
   ])('put %s below their comment, up to the next blank line', (_, source, content) => {
     for (const before of ['', 'x\n', 'x\ny\n', content])
-      expect(renewed(`<!-- ${source} -->\n${before}\ntext\n`, sources)).toBe(`<!-- ${source} -->\n${content}\ntext\n`)
+      expect(renewed(`<!-- ${source} -->\n${before}\ntext\n`, sources)).toBe(
+        `<!-- ${source} -->\n${content}\ntext\n`,
+      )
   })
 
   it("keep the author's description of a picture", () => {
-    expect(renewed('<!-- diagram: diagrams/a.mmd -->\n![A sale](x.svg)\n', sources)).toContain('![A sale](../diagrams/a.svg)\n')
+    expect(renewed('<!-- diagram: diagrams/a.mmd -->\n![A sale](x.svg)\n', sources)).toContain(
+      '![A sale](../diagrams/a.svg)\n',
+    )
   })
 
   it('know which scenes are quoted', () => {
     const text =
-      ['0-1', '2'].map((scenes) => block(`output: npx tsx a.ts; scenes ${scenes}`, '')).join('') + block('output: npx tsx b.ts; scenes 1', '')
+      ['0-1', '2'].map((scenes) => block(`output: npx tsx a.ts; scenes ${scenes}`, '')).join('') +
+      block('output: npx tsx b.ts; scenes 1', '')
     expect(quotedScenes(text, 'npx tsx a.ts')).toEqual([0, 1, 2])
   })
 
@@ -116,14 +140,22 @@ describe('an excerpt', () => {
 
   it('is there, or it is said that it is not', () => {
     expect(() => excerpt('a.ts', text, 'Peer.jump')).toThrow('a.ts has no Peer.jump')
-    expect(() => excerpt('a.ts', 'x\n'.repeat(101), undefined)).toThrow('a.ts has 101 lines: name the piece to quote')
+    expect(() => excerpt('a.ts', 'x\n'.repeat(101), undefined)).toThrow(
+      'a.ts has 101 lines: name the piece to quote',
+    )
   })
 })
 
 describe('live output', () => {
   it.each([
-    ['server 1: pid 4711, 127.0.0.1:2181, up in 412 ms', 'server 1: pid 815, 127.0.0.1:40017, up in 1203 ms'],
-    ['2026-11-25T18:47:51.123Z session 0x1000058a2f30000 in /tmp/zk-Ab3', '2027-01-02T03:04:05Z session 0x3001671696d0000 in /tmp/zk-x9/data'],
+    [
+      'server 1: pid 4711, 127.0.0.1:2181, up in 412 ms',
+      'server 1: pid 815, 127.0.0.1:40017, up in 1203 ms',
+    ],
+    [
+      '2026-11-25T18:47:51.123Z session 0x1000058a2f30000 in /tmp/zk-Ab3',
+      '2027-01-02T03:04:05Z session 0x3001671696d0000 in /tmp/zk-x9/data',
+    ],
     ['s1    leader      0x100000003\n-----', 's1   leader  0x20000000a\n--------'],
   ])('is equal but for what differs from run to run', (one, other) => {
     expect(normalised(one)).toBe(normalised(other))

@@ -2,7 +2,15 @@
 import { describe, expect, it } from 'vitest'
 import { chartOf } from '../../bench/chart.ts'
 import { Family } from '../../bench/family.ts'
-import { doubtsAbout, type Figures, meanRatio, quantile, type Row, ratiosOf, spreadOf } from '../../bench/figures.ts'
+import {
+  doubtsAbout,
+  type Figures,
+  meanRatio,
+  quantile,
+  type Row,
+  ratiosOf,
+  spreadOf,
+} from '../../bench/figures.ts'
 import type { Request } from '../../bench/session.ts'
 import { tableOfFigures, tableOfRatios } from '../../bench/table.ts'
 import { WORKLOADS } from '../../bench/workloads.ts'
@@ -11,7 +19,11 @@ import { startEnsemble } from '../../src/testing.ts'
 import { GetDataResponse, SetDataResponse, type Stat } from '../../src/wire/index.ts'
 
 /** A row of rounds, each with the figures of this server and of another one. */
-function row(name: string, rounds: readonly (readonly Figures[])[], { load = 0.5, others = 0 } = {}): Row {
+function row(
+  name: string,
+  rounds: readonly (readonly Figures[])[],
+  { load = 0.5, others = 0 } = {},
+): Row {
   return { name, rounds: rounds.map((figures) => ({ figures, load, others })) }
 }
 
@@ -50,11 +62,18 @@ describe('the figures of the benchmark', () => {
   })
 
   it('are doubted when other processes or the load itself kept the machine busy', () => {
-    const [noisy, limited] = [row('noisy', [[{}]], { others: 0.8 }), row('limited', [[{}]], { load: 0.97 })]
+    const [noisy, limited] = [
+      row('noisy', [[{}]], { others: 0.8 }),
+      row('limited', [[{}]], { load: 0.97 }),
+    ]
     expect(doubtsAbout([set, start])).toEqual([])
-    expect(doubtsAbout([set, start, noisy])).toEqual([expect.stringMatching(/do not rely on them: noisy\.$/)])
+    expect(doubtsAbout([set, start, noisy])).toEqual([
+      expect.stringMatching(/do not rely on them: noisy\.$/),
+    ])
     expect(doubtsAbout([set, noisy, noisy])).toEqual([expect.stringMatching(/too noisy to tell/)])
-    expect(doubtsAbout([set, limited])).toEqual([expect.stringMatching(/servers may be faster than shown: limited\.$/)])
+    expect(doubtsAbout([set, limited])).toEqual([
+      expect.stringMatching(/servers may be faster than shown: limited\.$/),
+    ])
   })
 
   it('are printed as a table', () => {
@@ -64,7 +83,10 @@ describe('the figures of the benchmark', () => {
       'start               500 ms  1,250 ms  2.50 (2.50–2.50)                 –',
       'mean of the loads                                 2.00              1.00',
     ])
-    expect(tableOfFigures('1 server', [set])).toEqual(['1 server                                p99', 'set       3,000/s (2,000–4,000)  2 ms (1–4)'])
+    expect(tableOfFigures('1 server', [set])).toEqual([
+      '1 server                                p99',
+      'set       3,000/s (2,000–4,000)  2 ms (1–4)',
+    ])
   })
 
   it('are drawn with a point for each row', () => {
@@ -73,7 +95,12 @@ describe('the figures of the benchmark', () => {
     expect(picture).toMatch(/class="good">2\.50</)
     expect(picture).toContain('prefers-color-scheme: dark')
     expect(picture).not.toContain('noisy')
-    expect(chartOf([{ title: '1 server', rows: [row('set', [[{ rate: 1 }, { rate: 1 }]], { others: 1 })] }], 'Java')).toContain('noisy')
+    expect(
+      chartOf(
+        [{ title: '1 server', rows: [row('set', [[{ rate: 1 }, { rate: 1 }]], { others: 1 })] }],
+        'Java',
+      ),
+    ).toContain('noisy')
   })
 })
 
@@ -110,14 +137,18 @@ describe('the load of the benchmark', () => {
     const family = new Family('/a')
     const first = family.set()
     expect(() => answer(SetDataResponse, { stat: stat(1) })(first)).not.toThrow()
-    expect(() => answer(SetDataResponse, { stat: stat(2) })(first)).toThrow('the version after a write is 2 instead of 1')
+    expect(() => answer(SetDataResponse, { stat: stat(2) })(first)).toThrow(
+      'the version after a write is 2 instead of 1',
+    )
   })
 
   it('refuses old data under a new version', () => {
     const read = new Family('/a').get()
     const data = new Uint8Array(100)
     expect(() => answer(GetDataResponse, { data, stat: stat(0) })(read)).not.toThrow()
-    expect(() => answer(GetDataResponse, { data: data.with(3, 7), stat: stat(0) })(read)).toThrow('the version that the data names is 7 instead of 0')
+    expect(() => answer(GetDataResponse, { data: data.with(3, 7), stat: stat(0) })(read)).toThrow(
+      'the version that the data names is 7 instead of 0',
+    )
   })
 
   it('refuses a write whose event has not arrived before', () => {
@@ -125,6 +156,8 @@ describe('the load of the benchmark', () => {
     family.watch()
     const write = family.fire()
     expect(() => answer(SetDataResponse, { stat: stat(1) }, 1)(write)).not.toThrow()
-    expect(() => answer(SetDataResponse, { stat: stat(1) }, 0)(write)).toThrow('the number of events is 0 instead of 1')
+    expect(() => answer(SetDataResponse, { stat: stat(1) }, 0)(write)).toThrow(
+      'the number of events is 0 instead of 1',
+    )
   })
 })

@@ -11,12 +11,26 @@ const golden = path.join(root, 'test/storage/golden')
 const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'zk-files-'))
 afterAll(() => fs.rmSync(folder, { recursive: true }))
 
-function run(program: string, ...args: string[]): Promise<{ readonly code: number; readonly lines: string[] }> {
+function run(
+  program: string,
+  ...args: string[]
+): Promise<{ readonly code: number; readonly lines: string[] }> {
   return new Promise((resolve) => {
-    execFile(process.execPath, [path.join(root, `bin/${program}.js`), ...args], (error, stdout, stderr) => {
-      const code = error === null ? 0 : Number(error.code)
-      resolve({ code, lines: (stdout + stderr).replaceAll(golden, '$').replaceAll(folder, '~').trimEnd().split('\n') })
-    })
+    execFile(
+      process.execPath,
+      [path.join(root, `bin/${program}.js`), ...args],
+      (error, stdout, stderr) => {
+        const code = error === null ? 0 : Number(error.code)
+        resolve({
+          code,
+          lines: (stdout + stderr)
+            .replaceAll(golden, '$')
+            .replaceAll(folder, '~')
+            .trimEnd()
+            .split('\n'),
+        })
+      },
+    )
   })
 }
 
@@ -32,7 +46,14 @@ function inSnappy(bytes: Uint8Array): Buffer {
   ]
   const length = Buffer.alloc(4)
   length.writeUInt32BE(block.length + bytes.length)
-  return Buffer.concat([Buffer.from([0x82]), Buffer.from('SNAPPY\0'), Buffer.from([0, 0, 0, 1, 0, 0, 0, 1]), length, Buffer.from(block), bytes])
+  return Buffer.concat([
+    Buffer.from([0x82]),
+    Buffer.from('SNAPPY\0'),
+    Buffer.from([0, 0, 0, 1, 0, 0, 0, 1]),
+    length,
+    Buffer.from(block),
+    bytes,
+  ])
 }
 
 describe('zk-log', () => {
@@ -44,15 +65,31 @@ describe('zk-log', () => {
       '0x18  session 0x10000251dc30000  setData /a 17 bytes, version 2',
     ])
     const json = await run('zk-log', '--json', '--from', '2', '--to', '2', golden)
-    expect(JSON.parse(json.lines.join())).toMatchObject({ header: { zxid: '0x2', time: 1795178206515 }, txn: { path: '/a', data: 'aGk=' } })
+    expect(JSON.parse(json.lines.join())).toMatchObject({
+      header: { zxid: '0x2', time: 1795178206515 },
+      txn: { path: '/a', data: 'aGk=' },
+    })
   })
 
   it('cuts a log, compares logs, and finds the damaged one', async () => {
-    const [log, short, broken] = [path.join(golden, 'log.1'), path.join(folder, 'log.1'), path.join(folder, 'log.2')]
-    expect(await run('zk-log', 'cut', '0x5', log, short)).toEqual({ code: 0, lines: ['~/log.1: 5 transactions, up to 0x5'] })
-    expect((await run('zk-log', 'cut', '0x5', log, short)).lines).toEqual(['~/log.1 exists already: name a new file'])
+    const [log, short, broken] = [
+      path.join(golden, 'log.1'),
+      path.join(folder, 'log.1'),
+      path.join(folder, 'log.2'),
+    ]
+    expect(await run('zk-log', 'cut', '0x5', log, short)).toEqual({
+      code: 0,
+      lines: ['~/log.1: 5 transactions, up to 0x5'],
+    })
+    expect((await run('zk-log', 'cut', '0x5', log, short)).lines).toEqual([
+      '~/log.1 exists already: name a new file',
+    ])
     const { code, lines } = await run('zk-log', 'compare', log, short)
-    expect([code, lines[0], lines[2]]).toEqual([1, '5 transactions are the same in both. Then:', '~/log.1: ends'])
+    expect([code, lines[0], lines[2]]).toEqual([
+      1,
+      '5 transactions are the same in both. Then:',
+      '~/log.1: ends',
+    ])
     const bytes = fs.readFileSync(short)
     bytes[bytes.length - 20] = 0x7f
     fs.writeFileSync(broken, bytes)
@@ -60,7 +97,9 @@ describe('zk-log', () => {
       code: 1,
       lines: [
         '~/log.1: 5 transactions, 0x1 to 0x5',
-        expect.stringMatching(/^~\/log\.2: 4 transactions, 0x1 to 0x4, then damaged: log\.2: CRC check failed/),
+        expect.stringMatching(
+          /^~\/log\.2: 4 transactions, 0x1 to 0x4, then damaged: log\.2: CRC check failed/,
+        ),
       ],
     })
   })
@@ -70,8 +109,14 @@ describe('zk-log', () => {
     const bytes = fs.readFileSync(path.join(folder, 'log.1'))
     bytes[bytes.length - 20] = 0x7f
     fs.writeFileSync(broken, bytes)
-    expect(await run('zk-log', 'cut', '0x4', broken, mended)).toEqual({ code: 0, lines: ['~/mended: 4 transactions, up to 0x4'] })
-    expect(await run('zk-log', 'check', mended)).toEqual({ code: 0, lines: ['~/mended: 4 transactions, 0x1 to 0x4'] })
+    expect(await run('zk-log', 'cut', '0x4', broken, mended)).toEqual({
+      code: 0,
+      lines: ['~/mended: 4 transactions, up to 0x4'],
+    })
+    expect(await run('zk-log', 'check', mended)).toEqual({
+      code: 0,
+      lines: ['~/mended: 4 transactions, 0x1 to 0x4'],
+    })
   })
 
   it('finds transactions behind a part that was lost, which no server reads', async () => {
@@ -81,7 +126,11 @@ describe('zk-log', () => {
     const { code, lines } = await run('zk-log', 'check', gap)
     expect([code, lines]).toEqual([
       1,
-      [expect.stringMatching(/^~\/gap: 4 transactions, 0x1 to 0x4, then damaged: a part is missing at offset \d+, and no server/)],
+      [
+        expect.stringMatching(
+          /^~\/gap: 4 transactions, 0x1 to 0x4, then damaged: a part is missing at offset \d+, and no server/,
+        ),
+      ],
     ])
   })
 
@@ -89,12 +138,18 @@ describe('zk-log', () => {
     const large = path.join(folder, 'large')
     fs.copyFileSync(path.join(folder, 'log.1'), large)
     fs.truncateSync(large, 3 * 2 ** 30)
-    expect(await run('zk-log', 'check', large)).toEqual({ code: 0, lines: ['~/large: 5 transactions, 0x1 to 0x5'] })
+    expect(await run('zk-log', 'check', large)).toEqual({
+      code: 0,
+      lines: ['~/large: 5 transactions, 0x1 to 0x5'],
+    })
     fs.rmSync(large)
   })
 
   it('says what is wrong with a name', async () => {
-    expect(await run('zk-log', `${folder}/none`)).toEqual({ code: 1, lines: ['~/none: there is no such file or folder'] })
+    expect(await run('zk-log', `${folder}/none`)).toEqual({
+      code: 1,
+      lines: ['~/none: there is no such file or folder'],
+    })
   })
 })
 
@@ -107,21 +162,31 @@ describe('zk-snapshot', () => {
     fs.writeFileSync(snappy, inSnappy(snapshot))
     for (const name of [golden, packed, snappy]) {
       const { lines } = await run('zk-snapshot', name)
-      expect(lines).toContain('/a/living  3 bytes, version 0, changed by 0x12, ephemeral of session 0x1000024ba740002')
+      expect(lines).toContain(
+        '/a/living  3 bytes, version 0, changed by 0x12, ephemeral of session 0x1000024ba740002',
+      )
       expect(lines).toContain('/ttl  1 bytes, version 0, changed by 0x15, lives 60000000 ms')
       expect(lines.at(-1)).toBe('session 0x1000024ba740002  timeout 40000 ms')
     }
   })
 
   it('sums up, compares, and finds the damaged one', async () => {
-    expect((await run('zk-snapshot', 'summary', golden, '/a', '--depth', '1')).lines[0]).toBe('/a  4 znodes, 5 bytes')
+    expect((await run('zk-snapshot', 'summary', golden, '/a', '--depth', '1')).lines[0]).toBe(
+      '/a  4 znodes, 5 bytes',
+    )
     const newest = path.join(golden, 'snapshot.16')
-    expect(await run('zk-snapshot', 'compare', newest, golden)).toEqual({ code: 0, lines: ['The same 13 znodes are in both.'] })
+    expect(await run('zk-snapshot', 'compare', newest, golden)).toEqual({
+      code: 0,
+      lines: ['The same 13 znodes are in both.'],
+    })
     const half = path.join(folder, 'snapshot.9')
     fs.writeFileSync(half, fs.readFileSync(newest).subarray(0, 300))
     expect(await run('zk-snapshot', 'check', newest, half)).toEqual({
       code: 1,
-      lines: ['$/snapshot.16: 14 znodes, 2 sessions', 'snapshot.9: the file ends in its section "nodes"'],
+      lines: [
+        '$/snapshot.16: 14 znodes, 2 sessions',
+        'snapshot.9: the file ends in its section "nodes"',
+      ],
     })
   })
 })

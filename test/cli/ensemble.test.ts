@@ -12,16 +12,30 @@ import { root } from '../support/source.ts'
 const data = fs.mkdtempSync(path.join(os.tmpdir(), 'zk-ensembles-'))
 afterAll(() => fs.rmSync(data, { recursive: true, force: true }))
 
-const prepare = (name: string) => LocalCluster.prepare({ participants: 3, observers: 0, folder: path.join(data, name), port: 24_700, fresh: false })
+const prepare = (name: string) =>
+  LocalCluster.prepare({
+    participants: 3,
+    observers: 0,
+    folder: path.join(data, name),
+    port: 24_700,
+    fresh: false,
+  })
 
 function portsOf({ members }: LocalCluster): number[] {
-  return members.flatMap((member) => [member.clientPort, member.quorumPort, member.electionPort, member.adminPort])
+  return members.flatMap((member) => [
+    member.clientPort,
+    member.quorumPort,
+    member.electionPort,
+    member.adminPort,
+  ])
 }
 
 it('a second ensemble on this machine takes no port that the first one needs after its next election', async () => {
   const first = await prepare('first')
   // While s3 leads, the others listen on these ports, and on none for the quorum.
-  const listeners = first.members.map(({ clientPort }) => net.createServer().listen(clientPort, '127.0.0.1'))
+  const listeners = first.members.map(({ clientPort }) =>
+    net.createServer().listen(clientPort, '127.0.0.1'),
+  )
   await Promise.all(listeners.map((listener) => once(listener, 'listening')))
   const second = await prepare('second')
   expect(portsOf(first).filter((port) => portsOf(second).includes(port))).toEqual([])
@@ -52,8 +66,20 @@ it('a process that only has the number of a former owner does not keep the folde
 it('the shell in which npm runs us is not a former owner, although its command names us', () => {
   const folder = path.join(data, 'shell')
   fs.mkdirSync(folder)
-  const options = JSON.stringify({ participants: 1, observers: 0, folder, port: 24_700, fresh: false })
+  const options = JSON.stringify({
+    participants: 1,
+    observers: 0,
+    folder,
+    port: 24_700,
+    fresh: false,
+  })
   const program = `import { Ensemble } from './src/cli/ensemble.ts'; await (await Ensemble.prepare(${options})).stopAll(); console.log('prepared')`
-  const command = 'echo $$ > "$0/start.pid"; "$1" --import tsx --input-type=module --eval "$2"; exit $? # src/cli/start.ts'
-  expect(execFileSync('sh', ['-c', command, folder, process.execPath, program], { cwd: root, encoding: 'utf8' })).toBe('prepared\n')
+  const command =
+    'echo $$ > "$0/start.pid"; "$1" --import tsx --input-type=module --eval "$2"; exit $? # src/cli/start.ts'
+  expect(
+    execFileSync('sh', ['-c', command, folder, process.execPath, program], {
+      cwd: root,
+      encoding: 'utf8',
+    }),
+  ).toBe('prepared\n')
 })

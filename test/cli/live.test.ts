@@ -18,15 +18,29 @@ beforeAll(async () => {
 afterAll(() => live?.close())
 
 /** Asks the page as a browser would, with any headers. */
-function ask(name: string, { headers = {}, wish }: { headers?: Record<string, string>; wish?: unknown } = {}, at = page.address) {
+function ask(
+  name: string,
+  { headers = {}, wish }: { headers?: Record<string, string>; wish?: unknown } = {},
+  at = page.address,
+) {
   return new Promise<{ status: number; text: string; policy: string }>((resolve, reject) => {
-    const request = http.request(new URL(name, at), { method: wish === undefined ? 'GET' : 'POST', headers }, (response) => {
-      let text = ''
-      response.setEncoding('utf8').on('data', (piece: string) => {
-        text += piece
-      })
-      response.on('end', () => resolve({ status: response.statusCode ?? 0, text, policy: String(response.headers['content-security-policy']) }))
-    })
+    const request = http.request(
+      new URL(name, at),
+      { method: wish === undefined ? 'GET' : 'POST', headers },
+      (response) => {
+        let text = ''
+        response.setEncoding('utf8').on('data', (piece: string) => {
+          text += piece
+        })
+        response.on('end', () =>
+          resolve({
+            status: response.statusCode ?? 0,
+            text,
+            policy: String(response.headers['content-security-policy']),
+          }),
+        )
+      },
+    )
     request.on('error', reject).end(wish === undefined ? undefined : JSON.stringify(wish))
   })
 }
@@ -42,14 +56,25 @@ describe('the live page', () => {
     })
     expect(servers[0]).toMatchObject({ name: 'server 1', address: '127.0.0.1:24700', ours: true })
     const data = '<img src=x onerror=alert(1)>'
-    expect(await ask('wish', { headers: own(), wish: { do: 'create', path: '/seat-1', data } })).toMatchObject({ status: 200 })
-    expect(JSON.parse((await ask('znode?path=/')).text)).toMatchObject({ children: ['seat-1', 'zookeeper'] })
+    expect(
+      await ask('wish', { headers: own(), wish: { do: 'create', path: '/seat-1', data } }),
+    ).toMatchObject({ status: 200 })
+    expect(JSON.parse((await ask('znode?path=/')).text)).toMatchObject({
+      children: ['seat-1', 'zookeeper'],
+    })
     expect(JSON.parse((await ask('znode?path=/seat-1')).text)).toMatchObject({ data, version: 0 })
-    expect(await ask('wish', { headers: own(), wish: { do: 'set', path: '/seat-1', data: 'Ben', version: 5 } })).toMatchObject({
+    expect(
+      await ask('wish', {
+        headers: own(),
+        wish: { do: 'set', path: '/seat-1', data: 'Ben', version: 5 },
+      }),
+    ).toMatchObject({
       status: 400,
       text: '{"error":"/seat-1 has been changed since you looked: open it again."}',
     })
-    expect(await ask('wish', { headers: own(), wish: { do: 'explode', path: '/' } })).toMatchObject({ status: 400 })
+    expect(await ask('wish', { headers: own(), wish: { do: 'explode', path: '/' } })).toMatchObject(
+      { status: 400 },
+    )
   })
 
   it('runs nothing that is not its own', async () => {
@@ -74,9 +99,13 @@ describe('the live page', () => {
   })
 
   it('kills a server and starts it again', async () => {
-    expect(await ask('wish', { headers: own(), wish: { do: 'kill', server: 1 } })).toMatchObject({ text: '{"said":"Server 1 is killed."}' })
+    expect(await ask('wish', { headers: own(), wish: { do: 'kill', server: 1 } })).toMatchObject({
+      text: '{"said":"Server 1 is killed."}',
+    })
     await until('it is gone', async () => (await ask('servers')).text.includes('"role":"killed"'))
     await ask('wish', { headers: own(), wish: { do: 'restart', server: 1 } })
-    await until('it is back', async () => (await ask('servers')).text.includes('"role":"standalone"'))
+    await until('it is back', async () =>
+      (await ask('servers')).text.includes('"role":"standalone"'),
+    )
   })
 })

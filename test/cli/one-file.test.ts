@@ -11,7 +11,10 @@ let entry: URL
 
 beforeEach(() => {
   root = fs.mkdtempSync(path.join(os.tmpdir(), 'one-file-'))
-  write('main.ts', "import { word } from './word.ts'\nexport const said: string = ['said', word].join(' ')\n")
+  write(
+    'main.ts',
+    "import { word } from './word.ts'\nexport const said: string = ['said', word].join(' ')\n",
+  )
   write('word.ts', "export const word: string = 'hello'\n")
   entry = pathToFileURL(path.join(root, 'src/main.ts'))
 })

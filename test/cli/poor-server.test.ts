@@ -22,10 +22,33 @@ it('a server without a user name and without a free file descriptor answers all 
   const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'zk-poor-'))
   const [port = 0, admin = 0] = await freePorts('127.0.0.1', 24_700, 2, new Set())
   const cfg = path.join(folder, 'zoo.cfg')
-  const lines = [`dataDir=${folder}/data`, `clientPort=${port}`, 'clientPortAddress=127.0.0.1', 'maxClientCnxns=0', '4lw.commands.whitelist=*']
-  fs.writeFileSync(cfg, [...lines, `admin.serverPort=${admin}`, 'admin.serverAddress=127.0.0.1'].join('\n'))
-  const command = ['--import', 'tsx', '--import', `data:text/javascript,${encodeURIComponent(BECOME_NOBODY)}`, 'src/cli/zk-server.ts']
-  const args = ['-c', 'ulimit -n 100; exec "$@"', 'sh', process.execPath, ...command, 'start-foreground', cfg]
+  const lines = [
+    `dataDir=${folder}/data`,
+    `clientPort=${port}`,
+    'clientPortAddress=127.0.0.1',
+    'maxClientCnxns=0',
+    '4lw.commands.whitelist=*',
+  ]
+  fs.writeFileSync(
+    cfg,
+    [...lines, `admin.serverPort=${admin}`, 'admin.serverAddress=127.0.0.1'].join('\n'),
+  )
+  const command = [
+    '--import',
+    'tsx',
+    '--import',
+    `data:text/javascript,${encodeURIComponent(BECOME_NOBODY)}`,
+    'src/cli/zk-server.ts',
+  ]
+  const args = [
+    '-c',
+    'ulimit -n 100; exec "$@"',
+    'sh',
+    process.execPath,
+    ...command,
+    'start-foreground',
+    cfg,
+  ]
   const server = spawn('/bin/sh', args, { cwd: root, stdio: ['ignore', 'pipe', 'inherit'] })
   const sockets: net.Socket[] = []
   onTestFinished(() => {
@@ -48,7 +71,8 @@ it('a server without a user name and without a free file descriptor answers all 
     return socket
   }
 
-  while (!(await askWord('127.0.0.1', port, 'srvr', 1_000))?.includes('Mode: ')) await new Promise((resolve) => setTimeout(resolve, 20))
+  while (!(await askWord('127.0.0.1', port, 'srvr', 1_000))?.includes('Mode: '))
+    await new Promise((resolve) => setTimeout(resolve, 20))
   const words = ['ruok', 'srvr', 'stat', 'mntr', 'conf', 'cons', 'envi', 'dirs', 'isro']
   // Those who ask are connected before the descriptors run out; who comes later is disconnected.
   const asking = await Promise.all(words.map(() => connect(port)))
@@ -69,7 +93,9 @@ it('a server without a user name and without a free file descriptor answers all 
   expect(answers.get('mntr')).toContain('zk_open_file_descriptor_count\t-1')
   expect(answers.get('envi')).toContain(process.getuid?.() === 0 ? 'user.name=?' : 'user.name=')
   expect(answers.get('dirs')).toBe('datadir_size: -1\nlogdir_size: -1\n')
-  expect(await answerTo(overHttp, 'GET /commands/environment HTTP/1.0\r\n\r\n')).toContain('HTTP/1.1 200')
+  expect(await answerTo(overHttp, 'GET /commands/environment HTTP/1.0\r\n\r\n')).toContain(
+    'HTTP/1.1 200',
+  )
   for (const socket of sockets) socket.destroy()
   expect(await answerTo(await connect(port), 'ruok')).toBe('imok')
   expect(server.exitCode).toBeNull()

@@ -39,7 +39,9 @@ describe('npm start', () => {
     run.type(`k ${leader}\n`)
     await run.says(`server ${leader}: killed with -9`)
     await run.says(/leader epoch 2/)
-    const others = [1, 2, 3].filter((sid) => sid !== Number(leader)).map((sid) => `127.0.0.1:${24_599 + sid}`)
+    const others = [1, 2, 3]
+      .filter((sid) => sid !== Number(leader))
+      .map((sid) => `127.0.0.1:${24_599 + sid}`)
     await run.says(`serving ${others.join(',')}\n`)
     run.type(`r ${leader}\n`)
     await run.says(new RegExp(`server ${leader} \\S+ pid \\d+ follower epoch 2`))
@@ -72,7 +74,11 @@ describe('npm start', () => {
     const other = net.createServer().listen(port, '127.0.0.1')
     await once(other, 'listening')
     const run = start('1', '--data', path.join(data, 'other'), '--port', String(port))
-    await run.says(new RegExp(`ports? (\\d+, )*${port}(, \\d+)* (is|are) taken: clients are served on (?!${port})\\d+\n`))
+    await run.says(
+      new RegExp(
+        `ports? (\\d+, )*${port}(, \\d+)* (is|are) taken: clients are served on (?!${port})\\d+\n`,
+      ),
+    )
     other.close()
   })
 
@@ -82,7 +88,10 @@ describe('npm start', () => {
     [['1', '--observers', '1'], 'at least two voters'],
     [['--port', 'x'], 'Choose a number from 1024 to 60000.'],
     [['--java', '1,4'], '--java: there is no server 4. Choose from 1 to 3.'],
-    [['--java', '1', '--with', mine], '--with: server 1 runs in Java and cannot run your file. Write @2,3 after the name of your file'],
+    [
+      ['--java', '1', '--with', mine],
+      '--with: server 1 runs in Java and cannot run your file. Write @2,3 after the name of your file',
+    ],
     [['--java', '2', '--java', '1', '--with', `${mine}@1,3`], '--with: server 1 runs in Java'],
   ])('refuses %j', async (args, message) => {
     const run = start(...args, '--data', data)
@@ -95,6 +104,8 @@ describe('npm start', () => {
     const run = startIn({ ...process.env, PATH: data }, '--java', '1', '--data', data)
     await until('the end', () => run.code !== null)
     expect(run.code).toBe(1)
-    expect(run.output).toMatch(/^error: --java: .*the program java cannot be found\. On Debian or Ubuntu, type: sudo apt install zookeeper\n$/)
+    expect(run.output).toMatch(
+      /^error: --java: .*the program java cannot be found\. On Debian or Ubuntu, type: sudo apt install zookeeper\n$/,
+    )
   })
 })

@@ -12,14 +12,22 @@ afterAll(() => fs.rmSync(folder, { recursive: true }))
 
 const root = path.resolve(import.meta.dirname, '../..')
 const mine = path.join(folder, 'mine.mts')
-fs.writeFileSync(mine, "// It takes the place of: src/quorum/majority.ts\nexport const majority = () => ({ describe: () => 'mine' })\n")
+fs.writeFileSync(
+  mine,
+  "// It takes the place of: src/quorum/majority.ts\nexport const majority = () => ({ describe: () => 'mine' })\n",
+)
 fs.mkdirSync(path.join(folder, 'one'))
 fs.copyFileSync(mine, path.join(folder, 'one/a.ts'))
 
 describe('a file in the place of another', () => {
   it('is named with the servers that run it; a folder stands for the file in it', () => {
     const from = pathToFileURL(path.join(root, 'src/quorum/majority.ts')).href
-    expect(parseSwap(mine)).toEqual({ source: 'src/quorum/majority.ts', from, to: pathToFileURL(mine).href, sids: null })
+    expect(parseSwap(mine)).toEqual({
+      source: 'src/quorum/majority.ts',
+      from,
+      to: pathToFileURL(mine).href,
+      sids: null,
+    })
     expect(parseSwap(`${path.join(folder, 'one')}@1,3`)).toMatchObject({
       to: pathToFileURL(path.join(folder, 'one/a.ts')).href,
       sids: new Set([1, 3]),
@@ -29,13 +37,19 @@ describe('a file in the place of another', () => {
   it('is refused when it does not say what it replaces', () => {
     const other = path.join(folder, 'other.ts')
     fs.writeFileSync(other, 'export {}\n')
-    for (const wrong of [other, path.join(folder, 'missing'), folder]) expect(() => parseSwap(wrong)).toThrow(SwapError)
+    for (const wrong of [other, path.join(folder, 'missing'), folder])
+      expect(() => parseSwap(wrong)).toThrow(SwapError)
   })
 
   it('is refused when it is an exercise that is not solved yet', () => {
     const starter = path.join(folder, 'starter.ts')
     const { source } = parseSwap(mine)
-    const cut = starterOf(fs.readFileSync(path.join(root, source), 'utf8'), '01a', { name: '', source, cut: ['majority'] }, (from) => from)
+    const cut = starterOf(
+      fs.readFileSync(path.join(root, source), 'utf8'),
+      '01a',
+      { name: '', source, cut: ['majority'] },
+      (from) => from,
+    )
     fs.writeFileSync(starter, cut)
     expect(() => parseSwap(starter)).toThrow('starter.ts is not solved yet: nothing can run on it')
   })
@@ -54,7 +68,11 @@ describe('a file in the place of another', () => {
       `import { majority } from '${pathToFileURL(path.join(root, 'src/quorum/index.ts')).href}'\nconsole.log(majority([1n]).describe())\n`,
     )
     const run = (env: Record<string, string>) =>
-      execFileSync(process.execPath, ['--import', 'tsx', program], { cwd: root, env: { ...process.env, ...env }, encoding: 'utf8' })
+      execFileSync(process.execPath, ['--import', 'tsx', program], {
+        cwd: root,
+        env: { ...process.env, ...env },
+        encoding: 'utf8',
+      })
     expect(run({})).toBe('majority (1) of servers 1\n')
     expect(run(swapEnvironment([parseSwap(mine)], null))).toBe('mine\n')
   })

@@ -13,7 +13,13 @@ const row = (sid: number, role: string, changes: Partial<Row> = {}): Row => ({
   ...changes,
 })
 const silent = { epoch: null, zxid: null, sessions: null }
-const rows = [row(1, 'follower'), row(2, 'leader'), row(3, 'killed', { ...silent, pid: null }), row(4, 'looking', silent), row(5, 'observer')]
+const rows = [
+  row(1, 'follower'),
+  row(2, 'leader'),
+  row(3, 'killed', { ...silent, pid: null }),
+  row(4, 'looking', silent),
+  row(5, 'observer'),
+]
 const surroundings = {
   folder: 'data/5-servers',
   connectString: rows.map(({ address }) => address).join(','),
@@ -60,24 +66,41 @@ describe('the picture of an ensemble', () => {
 
   it('sends clients only to servers that are running', () => {
     const first = rows.map((one) => (one.sid === 1 ? row(1, 'paused', silent) : one))
-    expect(picture(first, surroundings, plain).join('\n')).toContain('npx zk -server 127.0.0.1:2182 create /hello world')
+    expect(picture(first, surroundings, plain).join('\n')).toContain(
+      'npx zk -server 127.0.0.1:2182 create /hello world',
+    )
     const none = rows.map(({ sid }) => row(sid, 'killed', silent))
-    expect(picture(none, surroundings, plain)).toContain('   no server is running: r 1 starts server 1')
+    expect(picture(none, surroundings, plain)).toContain(
+      '   no server is running: r 1 starts server 1',
+    )
   })
 
   it('fits into 80 columns, with nine servers too', () => {
     const many = Array.from({ length: 9 }, (_, i) =>
-      row(i + 1, 'follower', { pid: 4_194_304, epoch: 100_000, zxid: '0xffffffffffff', address: `127.0.0.1:6${5000 + i}` }),
+      row(i + 1, 'follower', {
+        pid: 4_194_304,
+        epoch: 100_000,
+        zxid: '0xffffffffffff',
+        address: `127.0.0.1:6${5000 + i}`,
+      }),
     )
     const connectString = many.map(({ address }) => address).join(',')
-    const lines = picture(many, { ...surroundings, folder: 'data/8-servers-1-observers', connectString }, plain, 24)
+    const lines = picture(
+      many,
+      { ...surroundings, folder: 'data/8-servers-1-observers', connectString },
+      plain,
+      24,
+    )
     expect(lines.filter((line) => line.length > 80)).toEqual([])
     expect(lines.join('').replace(/\s/g, '')).toContain(connectString)
     expect(lines.length).toBeLessThanOrEqual(24)
   })
 
   it('says why the ports are not the usual ones', () => {
-    const heading = (takenPorts: number[]) => picture(rows, { ...surroundings, takenPorts }, plain).find((line) => line.startsWith(' connect'))
+    const heading = (takenPorts: number[]) =>
+      picture(rows, { ...surroundings, takenPorts }, plain).find((line) =>
+        line.startsWith(' connect'),
+      )
     expect(heading([])).toBe(' connect')
     expect(heading([2181])).toBe(' connect (port 2181 is taken)')
     expect(heading([2181, 2183])).toBe(' connect (ports 2181, 2183 are taken)')

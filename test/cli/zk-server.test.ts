@@ -22,12 +22,20 @@ afterAll(() => {
 const ports = new Set<number>()
 
 /** A folder with a zoo.cfg for a server of its own; `more` lines are added. */
-async function setUp(more = ''): Promise<{ readonly folder: string; readonly cfg: string; readonly port: number; readonly pidFile: string }> {
+async function setUp(more = ''): Promise<{
+  readonly folder: string
+  readonly cfg: string
+  readonly port: number
+  readonly pidFile: string
+}> {
   const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'zk-server-'))
   folders.push(folder)
   const [port = 0] = await freePorts('127.0.0.1', 24_500, 1, ports)
   const cfg = path.join(folder, 'zoo.cfg')
-  fs.writeFileSync(cfg, `tickTime=2000\ndataDir=${folder}/data\nclientPort=${port}\nclientPortAddress=127.0.0.1\n${more}`)
+  fs.writeFileSync(
+    cfg,
+    `tickTime=2000\ndataDir=${folder}/data\nclientPort=${port}\nclientPortAddress=127.0.0.1\n${more}`,
+  )
   return { folder, cfg, port, pidFile: path.join(folder, 'data', 'zookeeper_server.pid') }
 }
 
@@ -37,11 +45,18 @@ interface Result {
   readonly stderr: string
 }
 
-function launch(...args: string[]): { readonly child: ChildProcess; readonly result: Promise<Result> } {
-  const child = spawn(process.execPath, ['--import', 'tsx', path.join(root, 'src/cli/zk-server.ts'), ...args], {
-    cwd: root,
-    env: { ...process.env, ZOO_LOG_DIR: undefined },
-  })
+function launch(...args: string[]): {
+  readonly child: ChildProcess
+  readonly result: Promise<Result>
+} {
+  const child = spawn(
+    process.execPath,
+    ['--import', 'tsx', path.join(root, 'src/cli/zk-server.ts'), ...args],
+    {
+      cwd: root,
+      env: { ...process.env, ZOO_LOG_DIR: undefined },
+    },
+  )
   let stdout = ''
   let stderr = ''
   child.stdout.on('data', (text: Buffer) => {
@@ -50,14 +65,20 @@ function launch(...args: string[]): { readonly child: ChildProcess; readonly res
   child.stderr.on('data', (text: Buffer) => {
     stderr += text.toString()
   })
-  return { child, result: new Promise((resolve) => child.once('close', (code) => resolve({ code, stdout, stderr }))) }
+  return {
+    child,
+    result: new Promise((resolve) =>
+      child.once('close', (code) => resolve({ code, stdout, stderr })),
+    ),
+  }
 }
 
 const zkServer = (...args: string[]) => launch(...args).result
 
 /** Waits until the server on this port serves. */
 async function serving(port: number): Promise<void> {
-  while (!(await askWord('127.0.0.1', port, 'srvr', 1_000))?.includes('Mode: ')) await new Promise((resolve) => setTimeout(resolve, 20))
+  while (!(await askWord('127.0.0.1', port, 'srvr', 1_000))?.includes('Mode: '))
+    await new Promise((resolve) => setTimeout(resolve, 20))
 }
 
 describe('zk-server', { timeout: 300_000 }, () => {
@@ -69,13 +90,27 @@ describe('zk-server', { timeout: 300_000 }, () => {
       stdout: `Client port found: ${port}. Client address: 127.0.0.1. Client SSL: false.\nError contacting service. It is probably not running.\n`,
       stderr: using,
     })
-    expect(await zkServer('start', cfg)).toEqual({ code: 0, stdout: 'Starting zookeeper ... STARTED\n', stderr: using })
+    expect(await zkServer('start', cfg)).toEqual({
+      code: 0,
+      stdout: 'Starting zookeeper ... STARTED\n',
+      stderr: using,
+    })
     const pid = readPid(pidFile) as number
     pids.push(pid)
     await serving(port)
-    expect(await zkServer('status', cfg)).toMatchObject({ code: 0, stdout: expect.stringMatching(/\nMode: standalone\n$/) as string })
-    expect(await zkServer('start', cfg)).toMatchObject({ code: 1, stdout: `Starting zookeeper ... already running as process ${pid}.\n` })
-    expect(await zkServer('stop', cfg)).toEqual({ code: 0, stdout: 'Stopping zookeeper ... STOPPED\n', stderr: using })
+    expect(await zkServer('status', cfg)).toMatchObject({
+      code: 0,
+      stdout: expect.stringMatching(/\nMode: standalone\n$/) as string,
+    })
+    expect(await zkServer('start', cfg)).toMatchObject({
+      code: 1,
+      stdout: `Starting zookeeper ... already running as process ${pid}.\n`,
+    })
+    expect(await zkServer('stop', cfg)).toEqual({
+      code: 0,
+      stdout: 'Stopping zookeeper ... STOPPED\n',
+      stderr: using,
+    })
     expect(isAlive(pid)).toBe(false)
     expect(await zkServer('stop', cfg)).toMatchObject({
       code: 0,
@@ -96,8 +131,17 @@ describe('zk-server', { timeout: 300_000 }, () => {
 
   it('ends when the program that started it was gone before it served', async () => {
     const { cfg } = await setUp()
-    const program = ['--import', 'tsx', path.join(root, 'src/cli/zk-server.ts'), 'start-foreground', cfg]
-    const child = spawn(process.execPath, program, { cwd: root, stdio: ['ignore', 'ignore', 'ignore', 'ipc'] })
+    const program = [
+      '--import',
+      'tsx',
+      path.join(root, 'src/cli/zk-server.ts'),
+      'start-foreground',
+      cfg,
+    ]
+    const child = spawn(process.execPath, program, {
+      cwd: root,
+      stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
+    })
     pids.push(child.pid as number)
     child.disconnect()
     await until('its end', () => child.exitCode !== null)
@@ -147,7 +191,10 @@ describe('zk-server', { timeout: 300_000 }, () => {
     const { child } = launch('start-foreground', first.cfg)
     pids.push(child.pid as number)
     await serving(first.port)
-    fs.writeFileSync(second.cfg, fs.readFileSync(second.cfg, 'utf8').replace(`${second.folder}/data`, `${first.folder}/data`))
+    fs.writeFileSync(
+      second.cfg,
+      fs.readFileSync(second.cfg, 'utf8').replace(`${second.folder}/data`, `${first.folder}/data`),
+    )
     const { code, stderr } = await zkServer('start-foreground', second.cfg)
     expect(code).toBe(3)
     expect(stderr).toContain(`${first.folder}/data/version-2 is in use by another server`)
@@ -164,9 +211,19 @@ describe('zk-server', { timeout: 300_000 }, () => {
     fs.mkdirSync(version2, { recursive: true })
     // Whole ones end with the seal's text.
     for (const zxid of [1, 2, 3, 4, 5])
-      fs.writeFileSync(path.join(version2, `snapshot.${zxid}`), Buffer.concat([Buffer.alloc(20), Buffer.from([0, 0, 0, 1, 0x2f])]))
-    expect(await zkServer('purge', cfg)).toMatchObject({ code: 0, stdout: expect.stringContaining('deleted 2 files') as string })
-    expect(fs.readdirSync(version2).sort((a, b) => (a < b ? -1 : 1))).toEqual(['snapshot.3', 'snapshot.4', 'snapshot.5'])
+      fs.writeFileSync(
+        path.join(version2, `snapshot.${zxid}`),
+        Buffer.concat([Buffer.alloc(20), Buffer.from([0, 0, 0, 1, 0x2f])]),
+      )
+    expect(await zkServer('purge', cfg)).toMatchObject({
+      code: 0,
+      stdout: expect.stringContaining('deleted 2 files') as string,
+    })
+    expect(fs.readdirSync(version2).sort((a, b) => (a < b ? -1 : 1))).toEqual([
+      'snapshot.3',
+      'snapshot.4',
+      'snapshot.5',
+    ])
   })
 
   it('leaves a process alone that only has the number of a former server', async () => {
@@ -174,7 +231,9 @@ describe('zk-server', { timeout: 300_000 }, () => {
     const other = spawn(process.execPath, ['-e', 'setInterval(() => {}, 1000)'])
     fs.mkdirSync(path.dirname(pidFile))
     fs.writeFileSync(pidFile, String(other.pid))
-    expect((await zkServer('stop', cfg)).stdout).toContain(`is out of date: no server is process ${other.pid}`)
+    expect((await zkServer('stop', cfg)).stdout).toContain(
+      `is out of date: no server is process ${other.pid}`,
+    )
     expect(isAlive(other.pid as number)).toBe(true)
     other.kill()
   })
@@ -187,36 +246,69 @@ describe('zk-server', { timeout: 300_000 }, () => {
     // After a reboot one may have the other's number.
     fs.mkdirSync(path.dirname(neighbour.pidFile))
     fs.writeFileSync(neighbour.pidFile, String(pid))
-    expect((await zkServer('stop', neighbour.cfg)).stdout).toContain(`is out of date: no server is process ${pid}`)
+    expect((await zkServer('stop', neighbour.cfg)).stdout).toContain(
+      `is out of date: no server is process ${pid}`,
+    )
     expect(isAlive(pid)).toBe(true)
     fs.appendFileSync(mine.cfg, 'initLimit=ten\n')
-    expect(await zkServer('stop', mine.cfg)).toMatchObject({ code: 0, stdout: 'Stopping zookeeper ... STOPPED\n' })
+    expect(await zkServer('stop', mine.cfg)).toMatchObject({
+      code: 0,
+      stdout: 'Stopping zookeeper ... STOPPED\n',
+    })
     expect([isAlive(pid), fs.existsSync(mine.pidFile)]).toEqual([false, false])
   })
 
   // Elsewhere the system does not tell, and its first process always reaps.
-  it.runIf(process.platform === 'linux')('stops and starts a server whose parent never asks how it ended', async () => {
-    const { cfg, folder, port, pidFile } = await setUp()
-    const program = [process.execPath, '--import', 'tsx', path.join(root, 'src/cli/zk-server.ts'), 'start-foreground', cfg]
-    const parent = spawn('sh', ['-c', '"$@" > "$0" & echo $!; exec sleep 1000', path.join(folder, 'log'), ...program], { cwd: root })
-    const [pid] = (await once(parent.stdout, 'data')) as [Buffer]
-    pids.push(parent.pid as number, Number(pid))
-    await serving(port)
-    fs.writeFileSync(pidFile, pid)
-    expect(await zkServer('stop', cfg)).toMatchObject({ code: 0, stdout: 'Stopping zookeeper ... STOPPED\n' })
-    // As after a crash, which leaves the file.
-    fs.writeFileSync(pidFile, pid)
-    expect(await zkServer('start', cfg)).toMatchObject({ code: 0, stdout: 'Starting zookeeper ... STARTED\n' })
-    pids.push(readPid(pidFile) as number)
-  })
+  it.runIf(process.platform === 'linux')(
+    'stops and starts a server whose parent never asks how it ended',
+    async () => {
+      const { cfg, folder, port, pidFile } = await setUp()
+      const program = [
+        process.execPath,
+        '--import',
+        'tsx',
+        path.join(root, 'src/cli/zk-server.ts'),
+        'start-foreground',
+        cfg,
+      ]
+      const parent = spawn(
+        'sh',
+        ['-c', '"$@" > "$0" & echo $!; exec sleep 1000', path.join(folder, 'log'), ...program],
+        { cwd: root },
+      )
+      const [pid] = (await once(parent.stdout, 'data')) as [Buffer]
+      pids.push(parent.pid as number, Number(pid))
+      await serving(port)
+      fs.writeFileSync(pidFile, pid)
+      expect(await zkServer('stop', cfg)).toMatchObject({
+        code: 0,
+        stdout: 'Stopping zookeeper ... STOPPED\n',
+      })
+      // As after a crash, which leaves the file.
+      fs.writeFileSync(pidFile, pid)
+      expect(await zkServer('start', cfg)).toMatchObject({
+        code: 0,
+        stdout: 'Starting zookeeper ... STARTED\n',
+      })
+      pids.push(readPid(pidFile) as number)
+    },
+  )
 
   it('takes ZOO_LOG_DIR and ZOOPIDFILE from zookeeper-env.sh', async () => {
     const { cfg, folder, pidFile } = await setUp()
-    fs.writeFileSync(path.join(folder, 'zookeeper-env.sh'), `ZOO_LOG_DIR="${folder}/logs"\nexport ZOOPIDFILE="$ZOO_LOG_DIR/pid"\n`)
+    fs.writeFileSync(
+      path.join(folder, 'zookeeper-env.sh'),
+      `ZOO_LOG_DIR="${folder}/logs"\nexport ZOOPIDFILE="$ZOO_LOG_DIR/pid"\n`,
+    )
     expect(await zkServer('start', cfg)).toMatchObject({ code: 0 })
     pids.push((readPid(path.join(folder, 'logs', 'pid')) ?? readPid(pidFile)) as number)
-    expect(fs.readdirSync(path.join(folder, 'logs'))).toEqual(expect.arrayContaining(['pid', expect.stringMatching(/^zookeeper-.*\.out$/)]))
-    expect(await zkServer('stop', cfg)).toMatchObject({ code: 0, stdout: 'Stopping zookeeper ... STOPPED\n' })
+    expect(fs.readdirSync(path.join(folder, 'logs'))).toEqual(
+      expect.arrayContaining(['pid', expect.stringMatching(/^zookeeper-.*\.out$/)]),
+    )
+    expect(await zkServer('stop', cfg)).toMatchObject({
+      code: 0,
+      stdout: 'Stopping zookeeper ... STOPPED\n',
+    })
   })
 
   it('leaves no server behind when its pid cannot be written down', async () => {
@@ -231,24 +323,40 @@ describe('zk-server', { timeout: 300_000 }, () => {
       expect(stderr).toMatch(/^Using config: .*\nThe pid file \S+ cannot be used: .*\n$/)
     }
     // A server that had been left behind would have the folder and the port.
-    expect(await zkServer('start', cfg)).toMatchObject({ code: 0, stdout: 'Starting zookeeper ... STARTED\n' })
+    expect(await zkServer('start', cfg)).toMatchObject({
+      code: 0,
+      stdout: 'Starting zookeeper ... STARTED\n',
+    })
     pids.push(readPid(pidFile) as number)
   })
 
   it('neither ends nor joins a server of Apache ZooKeeper on the same folder', async () => {
     const { cfg, pidFile } = await setUp()
-    const java = spawn(process.execPath, ['-e', 'setInterval(() => {}, 1000)', 'org.apache.zookeeper.server.quorum.QuorumPeerMain'])
+    const java = spawn(process.execPath, [
+      '-e',
+      'setInterval(() => {}, 1000)',
+      'org.apache.zookeeper.server.quorum.QuorumPeerMain',
+    ])
     fs.mkdirSync(path.dirname(pidFile))
     fs.writeFileSync(pidFile, String(java.pid))
-    expect((await zkServer('start', cfg)).stdout).toContain(`already running as process ${java.pid}.`)
+    expect((await zkServer('start', cfg)).stdout).toContain(
+      `already running as process ${java.pid}.`,
+    )
     const { code, stdout } = await zkServer('stop', cfg)
-    expect([code, stdout]).toEqual([1, expect.stringContaining(`process ${java.pid} is a server of Apache ZooKeeper: stop it with zkServer.sh stop`)])
+    expect([code, stdout]).toEqual([
+      1,
+      expect.stringContaining(
+        `process ${java.pid} is a server of Apache ZooKeeper: stop it with zkServer.sh stop`,
+      ),
+    ])
     expect([isAlive(java.pid as number), readPid(pidFile)]).toEqual([true, java.pid])
     java.kill()
   })
 
   it('ends with 1 when myid names nobody', async () => {
-    const { cfg, folder } = await setUp('initLimit=10\nsyncLimit=5\nserver.1=a:1:2\nserver.2=b:1:2\nserver.3=c:1:2\n')
+    const { cfg, folder } = await setUp(
+      'initLimit=10\nsyncLimit=5\nserver.1=a:1:2\nserver.2=b:1:2\nserver.3=c:1:2\n',
+    )
     fs.mkdirSync(path.join(folder, 'data'))
     fs.writeFileSync(path.join(folder, 'data', 'myid'), '4')
     expect(await zkServer('start-foreground', cfg)).toMatchObject({
@@ -258,7 +366,12 @@ describe('zk-server', { timeout: 300_000 }, () => {
   })
 
   it('explains itself', async () => {
-    expect(await zkServer('begin')).toMatchObject({ code: 2, stderr: expect.stringMatching(/^Usage: zk-server /) as string })
-    expect((await zkServer('version')).stdout).toMatch(/^zookeeper-from-scratch, version 3\.8\.0-\S+ \d{4}-\d\d-\d\d \d\d:\d\d UTC\n$/)
+    expect(await zkServer('begin')).toMatchObject({
+      code: 2,
+      stderr: expect.stringMatching(/^Usage: zk-server /) as string,
+    })
+    expect((await zkServer('version')).stdout).toMatch(
+      /^zookeeper-from-scratch, version 3\.8\.0-\S+ \d{4}-\d\d-\d\d \d\d:\d\d UTC\n$/,
+    )
   })
 })

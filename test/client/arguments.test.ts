@@ -10,36 +10,104 @@ type Untyped = any
 const ACL_OF_OTHER_CLIENTS = [{ perms: 31, scheme: 'world', id: 'anyone' }]
 
 test.each<[string, (zk: Untyped) => Promise<unknown>, string]>([
-  ['no data', (zk) => zk.setData('/a'), 'data: a string, a Uint8Array or null is wanted, not undefined'],
-  ['a number as data', (zk) => zk.setData('/a', 5), 'data: a string, a Uint8Array or null is wanted, not 5'],
+  [
+    'no data',
+    (zk) => zk.setData('/a'),
+    'data: a string, a Uint8Array or null is wanted, not undefined',
+  ],
+  [
+    'a number as data',
+    (zk) => zk.setData('/a', 5),
+    'data: a string, a Uint8Array or null is wanted, not 5',
+  ],
   ['an object as data', (zk) => zk.create('/b', { data: { a: 1 } }), 'not an object with a'],
   ['an array as data', (zk) => zk.create('/b', { data: [1, 2] }), 'not an Array'],
   ['a Date as data', (zk) => zk.create('/b', { data: new Date(0) }), 'not a Date'],
-  ['an ArrayBuffer as data', (zk) => zk.create('/b', { data: new ArrayBuffer(3) }), 'not an ArrayBuffer'],
-  ['a flat ACL', (zk) => zk.create('/b', { acl: ACL_OF_OTHER_CLIENTS }), 'acl: an array of entries such as'],
+  [
+    'an ArrayBuffer as data',
+    (zk) => zk.create('/b', { data: new ArrayBuffer(3) }),
+    'not an ArrayBuffer',
+  ],
+  [
+    'a flat ACL',
+    (zk) => zk.create('/b', { acl: ACL_OF_OTHER_CLIENTS }),
+    'acl: an array of entries such as',
+  ],
   ['an ACL that is none', (zk) => zk.setACL('/a', 'world'), "acl: an array is wanted, not 'world'"],
-  ['data in the place of options', (zk) => zk.create('/b', 'data'), "options: an object such as { data: 'text' } is wanted, not 'data'"],
-  ['an ephemeral without a mode', (zk) => zk.create('/b', { ephemeral: true }), "there is no option 'ephemeral': write mode: 'EPHEMERAL'"],
-  ['a sequential in a transaction', (zk) => zk.transaction().create('/b', { sequential: true }).commit(), "no option 'sequential': write mode: 'PER"],
-  ['a mode that is none', (zk) => zk.create('/b', { mode: 'ephemeral' }), 'mode: one of PERSISTENT, EPHEMERAL'],
-  ['a mode cut short', (zk) => zk.create('/b', { mode: 'EPHEMERAL_SEQ' }), "is wanted, not 'EPHEMERAL_SEQ'"],
-  ['a version as text', (zk) => zk.setData('/a', 'x', { version: '0' }), "version: a whole number from -2147483648 to 2147483647 is wanted, not '0'"],
+  [
+    'data in the place of options',
+    (zk) => zk.create('/b', 'data'),
+    "options: an object such as { data: 'text' } is wanted, not 'data'",
+  ],
+  [
+    'an ephemeral without a mode',
+    (zk) => zk.create('/b', { ephemeral: true }),
+    "there is no option 'ephemeral': write mode: 'EPHEMERAL'",
+  ],
+  [
+    'a sequential in a transaction',
+    (zk) => zk.transaction().create('/b', { sequential: true }).commit(),
+    "no option 'sequential': write mode: 'PER",
+  ],
+  [
+    'a mode that is none',
+    (zk) => zk.create('/b', { mode: 'ephemeral' }),
+    'mode: one of PERSISTENT, EPHEMERAL',
+  ],
+  [
+    'a mode cut short',
+    (zk) => zk.create('/b', { mode: 'EPHEMERAL_SEQ' }),
+    "is wanted, not 'EPHEMERAL_SEQ'",
+  ],
+  [
+    'a version as text',
+    (zk) => zk.setData('/a', 'x', { version: '0' }),
+    "version: a whole number from -2147483648 to 2147483647 is wanted, not '0'",
+  ],
   ['a version as bigint', (zk) => zk.delete('/a', { version: 0n }), 'not 0n'],
-  ['an operation that is none', (zk) => zk.multi([{ op: 'put', path: '/a', data: 'x' }]), 'op: one of create, delete, setData, check'],
+  [
+    'an operation that is none',
+    (zk) => zk.multi([{ op: 'put', path: '/a', data: 'x' }]),
+    'op: one of create, delete, setData, check',
+  ],
   [
     'an operation without a name',
     (zk) => zk.multi([{ path: '/a', data: 'x' }]),
     'op: one of create, delete, setData, check is wanted, not undefined',
   ],
   ['an operation without data', (zk) => zk.transaction().setData('/a').commit(), 'data: a string'],
-  ['one operation, no list', (zk) => zk.multi({ op: 'delete', path: '/a' }), 'ops: an array is wanted'],
+  [
+    'one operation, no list',
+    (zk) => zk.multi({ op: 'delete', path: '/a' }),
+    'ops: an array is wanted',
+  ],
   ['a path that is none', (zk) => zk.getData(undefined), 'path: a string is wanted, not undefined'],
-  ['a signal that is none', (zk) => zk.getData('/a', { signal: new AbortController() }), 'signal: an AbortSignal is wanted, not an AbortController'],
-  ['a time as an option', (zk) => zk.getData('/a', { timeout: 5000 }), "there is no option 'timeout': write signal: AbortSignal.timeout(5000)"],
-  ['a function as watch', (zk) => zk.getData('/a', { watch: () => undefined }), 'watch: true or false is wanted, not a function'],
-  ['a mode of a watch that is none', (zk) => zk.addWatch('/a', { mode: 'RECURSIVE' }), 'mode: one of PERSISTENT, PERSISTENT_RECURSIVE'],
+  [
+    'a signal that is none',
+    (zk) => zk.getData('/a', { signal: new AbortController() }),
+    'signal: an AbortSignal is wanted, not an AbortController',
+  ],
+  [
+    'a time as an option',
+    (zk) => zk.getData('/a', { timeout: 5000 }),
+    "there is no option 'timeout': write signal: AbortSignal.timeout(5000)",
+  ],
+  [
+    'a function as watch',
+    (zk) => zk.getData('/a', { watch: () => undefined }),
+    'watch: true or false is wanted, not a function',
+  ],
+  [
+    'a mode of a watch that is none',
+    (zk) => zk.addWatch('/a', { mode: 'RECURSIVE' }),
+    'mode: one of PERSISTENT, PERSISTENT_RECURSIVE',
+  ],
   ['no credentials', (zk) => zk.addAuth('digest'), 'auth: a string'],
-  ['a pause without end', async (zk) => zk.sleep(Number.POSITIVE_INFINITY), 'delay: a number of milliseconds'],
+  [
+    'a pause without end',
+    async (zk) => zk.sleep(Number.POSITIVE_INFINITY),
+    'delay: a number of milliseconds',
+  ],
 ])('%s', async (_, call, message) => {
   const world = new World()
   const server = new FakeServer(world, 1, new Ensemble())
@@ -60,7 +128,10 @@ test.each<[string, (zk: Untyped) => Promise<unknown>, string]>([
 })
 
 test.each<[Untyped, string]>([
-  [{ servers: 'h:1', timeout: Number.POSITIVE_INFINITY }, 'timeout: a number of milliseconds from 1 to 2147483647 is wanted, not Infinity'],
+  [
+    { servers: 'h:1', timeout: Number.POSITIVE_INFINITY },
+    'timeout: a number of milliseconds from 1 to 2147483647 is wanted, not Infinity',
+  ],
   [{ servers: 'h:1', timeout: '30s' }, "not '30s'"],
   [{ servers: 'h:1', sessionTimeout: 5000 }, "there is no option 'sessionTimeout': write timeout"],
   [{ servers: 'h:1', timeOut: 5000 }, "there is no option 'timeOut': write timeout"],
@@ -69,7 +140,10 @@ test.each<[Untyped, string]>([
   [{ servers: 'h:1', auth: [{ scheme: 'digest' }] }, 'auth: a string'],
   [{ servers: 'h:1', auth: 'ada:secret' }, "auth: an array is wanted, not 'ada:secret'"],
   [{ servers: 'h:1', log: true }, 'log: a function such as console.log is wanted, not true'],
-  [{ servers: 'h:1', chroot: '/app' }, "there is no option 'chroot': write servers: 'host:port/path'"],
+  [
+    { servers: 'h:1', chroot: '/app' },
+    "there is no option 'chroot': write servers: 'host:port/path'",
+  ],
   [{ servers: 'h:1', session: 'mine' }, 'session: what session() of another client answers'],
   [{ servers: 'h:1', session: { sessionId: 5 } }, 'session.sessionId: a bigint'],
 ])('a client is not made with %o', (options, message) => {
@@ -78,12 +152,15 @@ test.each<[Untyped, string]>([
   expect(() => createClient(world.host(), options)).toThrow(message)
 })
 
-test.each<[string | readonly string[]]>([['zk1:2181/app,zk2:2181/app'], ['zk1:2181/app,zk2:2181'], [['zk1/app', 'zk2/app']]])(
-  'the path stands once, at the end of the list of servers, and not as in %j',
-  (servers) => {
-    expect(() => createClient(new World().host(), { servers })).toThrow('write the path once, at the end, as in zk1:2181,zk2:2181/app')
-  },
-)
+test.each<[string | readonly string[]]>([
+  ['zk1:2181/app,zk2:2181/app'],
+  ['zk1:2181/app,zk2:2181'],
+  [['zk1/app', 'zk2/app']],
+])('the path stands once, at the end of the list of servers, and not as in %j', (servers) => {
+  expect(() => createClient(new World().host(), { servers })).toThrow(
+    'write the path once, at the end, as in zk1:2181,zk2:2181/app',
+  )
+})
 
 test('whatever is thrown inside ends the client, and everybody who waits or holds something is told', async () => {
   const world = new World()
@@ -103,7 +180,10 @@ test('whatever is thrown inside ends the client, and everybody who waits or hold
   const failing = zk.setData('/a', 'y').catch((error: unknown) => error)
   broken = false
   expect(await waiting).toMatchObject({ code: 'CONNECTIONLOSS', maybeApplied: true })
-  expect(await failing).toMatchObject({ code: 'SESSIONEXPIRED', cause: expect.stringContaining('a clock that stands') })
+  expect(await failing).toMatchObject({
+    code: 'SESSIONEXPIRED',
+    cause: expect.stringContaining('a clock that stands'),
+  })
   expect(await watch).toMatchObject({ type: 'None', state: 'Closed' })
   expect(zk.state()).toMatchObject({ connection: 'CLOSED', session: 'LOST' })
   await zk.close()

@@ -22,7 +22,11 @@ function setUp(servers = 1, options: Partial<ClientOptions> = {}) {
 }
 
 /** How a promise stands; looked at after the world has run. */
-function watchOutcome<T>(promise: Promise<T>): { value?: T; error?: KeeperError; settled: boolean } {
+function watchOutcome<T>(promise: Promise<T>): {
+  value?: T
+  error?: KeeperError
+  settled: boolean
+} {
   const outcome: { value?: T; error?: KeeperError; settled: boolean } = { settled: false }
   promise.then(
     (value) => Object.assign(outcome, { value, settled: true }),
@@ -45,7 +49,8 @@ test('requirement 1: three facts: connection, session and what to do, through a 
   const { world, server, zk } = setUp()
   const seen: string[] = []
   void (async () => {
-    for await (const { connection, session, advice } of zk.states()) seen.push(`${connection} ${session} ${advice}`)
+    for await (const { connection, session, advice } of zk.states())
+      seen.push(`${connection} ${session} ${advice}`)
     seen.push('end')
   })()
   await world.run(100)
@@ -101,7 +106,10 @@ test('requirement 1: the session expires locally 4/3 of the timeout after the la
   expect(world.elapsed - last).toBeGreaterThan(3000)
   expect(world.elapsed - last).toBeLessThanOrEqual(4000)
   expect(world.notes).toContain('session-expired-locally')
-  expect((await outcomeOf(world, zk.getData('/'))).error).toMatchObject({ code: 'SESSIONEXPIRED', maybeApplied: false })
+  expect((await outcomeOf(world, zk.getData('/'))).error).toMatchObject({
+    code: 'SESSIONEXPIRED',
+    maybeApplied: false,
+  })
 })
 
 test('requirement 1: a session that the ensemble has ended is lost at the next handshake', async () => {
@@ -214,17 +222,20 @@ test('requirement 2: close resolves, twice too, and ends the session at the serv
   expect((await outcomeOf(world, zk.close())).settled).toBe(true)
 })
 
-test.each(['down', 'mute'] as const)('requirement 2: close resolves when the server is %s', async (state) => {
-  const { world, server, zk } = setUp()
-  await world.run(100)
-  server[state] = true
-  if (state === 'down') server.drop()
-  const waiting = watchOutcome(zk.create('/a'))
-  const close = await outcomeOf(world, zk.close())
-  expect(close).toMatchObject({ settled: true })
-  expect(close.error).toBeUndefined()
-  expect(waiting.error?.maybeApplied).toBe(state === 'mute')
-})
+test.each(['down', 'mute'] as const)(
+  'requirement 2: close resolves when the server is %s',
+  async (state) => {
+    const { world, server, zk } = setUp()
+    await world.run(100)
+    server[state] = true
+    if (state === 'down') server.drop()
+    const waiting = watchOutcome(zk.create('/a'))
+    const close = await outcomeOf(world, zk.close())
+    expect(close).toMatchObject({ settled: true })
+    expect(close.error).toBeUndefined()
+    expect(waiting.error?.maybeApplied).toBe(state === 'mute')
+  },
+)
 
 test('requirement 10: await using closes', async () => {
   const { world, ensemble, zk } = setUp()
@@ -239,7 +250,10 @@ test('requirement 4: a one-shot watch is a promise that survives the connection 
   await world.run(100)
   await Promise.all([zk.create('/a'), world.run(10)])
   const [{ watch }] = await Promise.all([zk.getData('/a', { watch: true }), world.run(10)])
-  const [{ stat, watch: created }] = await Promise.all([zk.exists('/b', { watch: true }), world.run(10)])
+  const [{ stat, watch: created }] = await Promise.all([
+    zk.exists('/b', { watch: true }),
+    world.run(10),
+  ])
   expect(stat).toBeNull()
   server.drop()
   Object.assign(ensemble.nodes.get('/a') as object, { mzxid: ++ensemble.zxid })
@@ -262,7 +276,10 @@ test('requirement 4: on expiry every watch ends with a last event', async () => 
   server.drop()
   await world.run(1000)
   expect(await watch).toMatchObject({ type: 'None', state: 'Expired' })
-  expect(events.map(({ type, state }) => `${type} ${state}`)).toEqual(['None Disconnected', 'None Expired'])
+  expect(events.map(({ type, state }) => `${type} ${state}`)).toEqual([
+    'None Disconnected',
+    'None Expired',
+  ])
   expect(done.settled).toBe(true)
 })
 
@@ -275,7 +292,11 @@ test('requirement 4: a persistent watch hears of a reconnection, after the watch
   server.drop()
   const write = watchOutcome(zk.setData('/a', 'x'))
   await world.run(1000)
-  expect(events.map(({ type, state }) => `${type} ${state}`)).toEqual(['None Disconnected', 'None SyncConnected', 'NodeDataChanged SyncConnected'])
+  expect(events.map(({ type, state }) => `${type} ${state}`)).toEqual([
+    'None Disconnected',
+    'None SyncConnected',
+    'NodeDataChanged SyncConnected',
+  ])
   expect(write.value).toMatchObject({ stat: { version: 1 } })
   expect(server.log.indexOf('setWatches2')).toBeLessThan(server.log.indexOf('setData'))
 })
@@ -297,23 +318,26 @@ test('requirement 4: leaving the loop removes the watch here and at the server',
   expect(server.log.at(-1)).toMatch(/^connect/)
 })
 
-test.each(['PERSISTENT', 'PERSISTENT_RECURSIVE'] as const)('a read with a watch does not silence a loop at its path: %s', async (mode) => {
-  const { world, server, zk } = setUp()
-  server.keepsOneWatch = true
-  await Promise.all([zk.create('/a'), world.run(100)])
-  const events: unknown[] = []
-  void zk.addWatch('/a', { mode }).then((loop) => collect(loop, events))
-  const [{ watch }] = await Promise.all([zk.getData('/a', { watch: true }), world.run(10)])
-  // The server sets this watch too, although nobody waits for it.
-  const stop = new AbortController()
-  const read = watchOutcome(zk.getData('/a', { watch: true, signal: stop.signal }))
-  stop.abort()
-  await world.run(10)
-  expect(read.error?.name).toBe('AbortError')
-  for (const data of ['x', 'y', 'z']) await Promise.all([zk.setData('/a', data), world.run(10)])
-  expect(await watch).toMatchObject({ type: 'NodeDataChanged' })
-  expect(events).toHaveLength(3)
-})
+test.each(['PERSISTENT', 'PERSISTENT_RECURSIVE'] as const)(
+  'a read with a watch does not silence a loop at its path: %s',
+  async (mode) => {
+    const { world, server, zk } = setUp()
+    server.keepsOneWatch = true
+    await Promise.all([zk.create('/a'), world.run(100)])
+    const events: unknown[] = []
+    void zk.addWatch('/a', { mode }).then((loop) => collect(loop, events))
+    const [{ watch }] = await Promise.all([zk.getData('/a', { watch: true }), world.run(10)])
+    // The server sets this watch too, although nobody waits for it.
+    const stop = new AbortController()
+    const read = watchOutcome(zk.getData('/a', { watch: true, signal: stop.signal }))
+    stop.abort()
+    await world.run(10)
+    expect(read.error?.name).toBe('AbortError')
+    for (const data of ['x', 'y', 'z']) await Promise.all([zk.setData('/a', data), world.run(10)])
+    expect(await watch).toMatchObject({ type: 'NodeDataChanged' })
+    expect(events).toHaveLength(3)
+  },
+)
 
 test('leaving one loop does not take the watch from another that is on its way', async () => {
   const { world, zk } = setUp()
@@ -434,27 +458,40 @@ test('requirement 5: one signal gives up many calls, and the others get their an
   stop.abort()
   unsent.push(kept())
   await world.run(100)
-  expect(unsent.map(({ error, value }) => error?.name ?? value?.path.slice(0, 6))).toEqual(['AbortError', '/kept-', 'AbortError', '/kept-'])
+  expect(unsent.map(({ error, value }) => error?.name ?? value?.path.slice(0, 6))).toEqual([
+    'AbortError',
+    '/kept-',
+    'AbortError',
+    '/kept-',
+  ])
   expect(ensemble.nodes.has('/given-up')).toBe(false)
 })
 
 test('requirement 5: a signal that was aborted before the call rejects at once', async () => {
   const { world, server, zk } = setUp()
   await world.run(100)
-  await expect(zk.create('/a', { signal: AbortSignal.abort() })).rejects.toMatchObject({ name: 'AbortError' })
+  await expect(zk.create('/a', { signal: AbortSignal.abort() })).rejects.toMatchObject({
+    name: 'AbortError',
+  })
   await world.run(100)
   expect(server.log).not.toContain('create2')
 })
 
 test('chroot: the server sees the prefix, the caller never', async () => {
   const { world, ensemble, zk } = setUp(1, { servers: 'h:1/app' })
-  const [{ path }] = await Promise.all([zk.create('/a-', { mode: 'PERSISTENT_SEQUENTIAL' }), world.run(100)])
+  const [{ path }] = await Promise.all([
+    zk.create('/a-', { mode: 'PERSISTENT_SEQUENTIAL' }),
+    world.run(100),
+  ])
   expect(path).toMatch(/^\/a-\d{10}$/)
   expect([...ensemble.nodes.keys()]).toEqual([`/app${path}`])
   const [{ watch }] = await Promise.all([zk.getData(path, { watch: true }), world.run(10)])
   await Promise.all([zk.setData(path, 'x'), world.run(10)])
   expect(await watch).toMatchObject({ path })
-  expect((await outcomeOf(world, zk.delete('/none'))).error).toMatchObject({ code: 'NONODE', path: '/none' })
+  expect((await outcomeOf(world, zk.delete('/none'))).error).toMatchObject({
+    code: 'NONODE',
+    path: '/none',
+  })
 })
 
 test('a bad path is refused before anything is sent', async () => {
@@ -501,9 +538,12 @@ test('requirement 3: a protected create finds its node when the answer was lost'
   await world.run(100)
   const looking = Object.assign(Object.create(zk) as ZooKeeper, {
     sync: () => Promise.resolve(),
-    getChildren: () => Promise.resolve({ children: [...ensemble.nodes.keys()].map((path) => path.slice(1)) }),
+    getChildren: () =>
+      Promise.resolve({ children: [...ensemble.nodes.keys()].map((path) => path.slice(1)) }),
   })
-  const create = watchOutcome(createProtected(looking, '/lock-', 'mark', { mode: 'PERSISTENT_SEQUENTIAL' }))
+  const create = watchOutcome(
+    createProtected(looking, '/lock-', 'mark', { mode: 'PERSISTENT_SEQUENTIAL' }),
+  )
   await world.run(1)
   server.drop()
   await world.run(5000)
@@ -517,10 +557,16 @@ test('requirement 6: what has 64 bits is a bigint, what is a time in ms is a num
   ensemble.nextSession = 0x7edc_ba98_7654_3210n
   const [{ stat }] = await Promise.all([zk.create('/a'), world.run(100)])
   expect(stat.czxid).toBe(0x7fff_ffff_ffff_ff01n)
-  expect(zk.state()).toMatchObject({ sessionId: 0x7edc_ba98_7654_3210n, timeout: 3000, lastZxidSeen: stat.czxid })
+  expect(zk.state()).toMatchObject({
+    sessionId: 0x7edc_ba98_7654_3210n,
+    timeout: 3000,
+    lastZxidSeen: stat.czxid,
+  })
   expectTypeOf<Stat>()
     .pick<'czxid' | 'mzxid' | 'pzxid' | 'ephemeralOwner' | 'ctime' | 'mtime'>()
-    .toEqualTypeOf<Record<'czxid' | 'mzxid' | 'pzxid' | 'ephemeralOwner' | 'ctime' | 'mtime', bigint>>()
+    .toEqualTypeOf<
+      Record<'czxid' | 'mzxid' | 'pzxid' | 'ephemeralOwner' | 'ctime' | 'mtime', bigint>
+    >()
 })
 
 test('requirement 8: a protected create does not take the node of an earlier session for its own', async () => {
@@ -534,7 +580,9 @@ test('requirement 8: a protected create does not take the node of an earlier ses
     exists: () => Promise.resolve(left),
   })
   server.mute = true
-  const create = watchOutcome(createProtected(looking, '/lock-', 'mark', { mode: 'EPHEMERAL_SEQUENTIAL' }))
+  const create = watchOutcome(
+    createProtected(looking, '/lock-', 'mark', { mode: 'EPHEMERAL_SEQUENTIAL' }),
+  )
   await world.run(1)
   server.mute = false
   server.drop()
@@ -599,7 +647,9 @@ test('from a read-only server the client asks the others, less and less often, a
   await world.run(10)
   expect(zk.state()).toMatchObject({ connection: 'CONNECTEDREADONLY', session: 'CONNECTED' })
   await world.run(130_000)
-  const asked = fakes.flatMap((fake) => fake.log.filter((name) => name.startsWith('isro')).map((name) => Number(name.slice(8))))
+  const asked = fakes.flatMap((fake) =>
+    fake.log.filter((name) => name.startsWith('isro')).map((name) => Number(name.slice(8))),
+  )
   const times = asked.sort((a, b) => a - b)
   const pauses = times.slice(1).map((time, i) => time - (times[i] as number))
   expect(pauses).toEqual([200, 400, 800, 1600, 3200, 6400, 12_800, 25_600, 51_200])
@@ -638,7 +688,10 @@ test('a server from before 3.6 knows no persistent watches: addWatch fails, and 
   expect(error).toMatchObject({ code: 'UNIMPLEMENTED', maybeApplied: false })
   // The server has closed the connection. The session lives on, and so does the watch.
   expect((await outcomeOf(world, zk.setData('/a', 'x'))).value).toBeDefined()
-  expect((await outcomeOf(world, value?.watch as Promise<unknown>)).value).toMatchObject({ type: 'NodeDataChanged', path: '/a' })
+  expect((await outcomeOf(world, value?.watch as Promise<unknown>)).value).toMatchObject({
+    type: 'NodeDataChanged',
+    path: '/a',
+  })
   expect(zk.state().sessionId).toBe(sessionId)
   expect(server.log).not.toContain('setWatches2')
 })

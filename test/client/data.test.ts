@@ -39,7 +39,9 @@ test.each<[string, unknown, string]>([
   const failed = zk.setData('/a', data as Data).catch((error: unknown) => error)
   const next = zk.getData('/a')
   await world.run(100)
-  expect(await Promise.race([failed, 'no answer'])).toEqual(new TypeError(`data: a string, a Uint8Array or null is wanted, not ${shown}`))
+  expect(await Promise.race([failed, 'no answer'])).toEqual(
+    new TypeError(`data: a string, a Uint8Array or null is wanted, not ${shown}`),
+  )
   expect(await Promise.race([next, 'no answer'])).toMatchObject({ stat: { version: 0 } })
   expect(stored()).toBe('before')
 })

@@ -59,7 +59,9 @@ export class World {
     const end = this.elapsed + duration
     await drain()
     for (;;) {
-      const due = this.tasks.filter((task) => task.at <= end).sort((a, b) => a.at - b.at || a.order - b.order)[0]
+      const due = this.tasks
+        .filter((task) => task.at <= end)
+        .sort((a, b) => a.at - b.at || a.order - b.order)[0]
       if (due === undefined) break
       this.tasks = this.tasks.filter((task) => task !== due)
       this.elapsed = Math.max(this.elapsed, due.at)
@@ -158,7 +160,13 @@ export class Ensemble {
   }
 }
 
-type Connection = { pipe: Pipe; data: Set<string>; persistent: Set<string>; recursive: Set<string>; session: bigint }
+type Connection = {
+  pipe: Pipe
+  data: Set<string>
+  persistent: Set<string>
+  recursive: Set<string>
+  session: bigint
+}
 
 export class FakeServer {
   down = false
@@ -198,7 +206,13 @@ export class FakeServer {
   }
 
   accept(pipe: Pipe): void {
-    const connection: Connection = { pipe, data: new Set(), persistent: new Set(), recursive: new Set(), session: 0n }
+    const connection: Connection = {
+      pipe,
+      data: new Set(),
+      persistent: new Set(),
+      recursive: new Set(),
+      session: 0n,
+    }
     this.connections.add(connection)
     pipe.onClose = () => this.connections.delete(connection)
     let buffer = new Uint8Array(0)
@@ -231,7 +245,11 @@ export class FakeServer {
   }
 
   private notify(connection: Connection, type: EventTypeName, path: string): void {
-    this.reply(connection, { xid: -1, zxid: -1n, err: 0 }, WatcherEvent, { type: EventType[type], state: 3, path })
+    this.reply(connection, { xid: -1, zxid: -1n, err: 0 }, WatcherEvent, {
+      type: EventType[type],
+      state: 3,
+      path,
+    })
   }
 
   private onIsro(pipe: Pipe): void {
@@ -249,8 +267,18 @@ export class FakeServer {
     const sessionId = request.sessionId === 0n ? this.ensemble.nextSession++ : request.sessionId
     if (known) this.ensemble.sessions.add(sessionId)
     const passwd = new Uint8Array(16).fill(Number(sessionId))
-    const accepted = { protocolVersion: 0, timeOut: request.timeOut, sessionId, passwd, readOnly: this.readOnly }
-    this.send(connection, ConnectResponse, known ? accepted : { ...accepted, timeOut: 0, sessionId: 0n })
+    const accepted = {
+      protocolVersion: 0,
+      timeOut: request.timeOut,
+      sessionId,
+      passwd,
+      readOnly: this.readOnly,
+    }
+    this.send(
+      connection,
+      ConnectResponse,
+      known ? accepted : { ...accepted, timeOut: 0, sessionId: 0n },
+    )
     if (known) connection.session = sessionId
     else connection.pipe.closeByServer()
   }
@@ -262,9 +290,11 @@ export class FakeServer {
     this.log.push(name)
     this.lengths.push(frame.length)
     if (this.mute) return
-    if (!this.ensemble.sessions.has(connection.session)) return connection.pipe.breakNow('session expired')
+    if (!this.ensemble.sessions.has(connection.session))
+      return connection.pipe.breakNow('session expired')
     const ok = () => this.reply(connection, { xid, zxid: this.ensemble.zxid, err: 0 })
-    const fail = (code: number) => this.reply(connection, { xid, zxid: this.ensemble.zxid, err: code })
+    const fail = (code: number) =>
+      this.reply(connection, { xid, zxid: this.ensemble.zxid, err: code })
     if (this.isOld && (type === OpCode.addWatch || type === OpCode.setWatches2)) {
       // As `UnimplementedRequestProcessor` does.
       this.reply(connection, { xid, zxid: -1n, err: KeeperErrorCode.UNIMPLEMENTED })
@@ -291,9 +321,13 @@ export class FakeServer {
       case OpCode.getData: {
         const { path, watch } = PathWatchRequest.read(reader)
         const node = this.ensemble.nodes.get(path)
-        if (watch && (node !== undefined || type === OpCode.exists)) this.watch(connection, 'data', path)
+        if (watch && (node !== undefined || type === OpCode.exists))
+          this.watch(connection, 'data', path)
         if (node === undefined) return fail(KeeperErrorCode.NONODE)
-        return this.reply(connection, { xid, zxid: this.ensemble.zxid, err: 0 }, GetDataResponse, { data: node.data, stat: statOf(node) })
+        return this.reply(connection, { xid, zxid: this.ensemble.zxid, err: 0 }, GetDataResponse, {
+          data: node.data,
+          stat: statOf(node),
+        })
       }
       case OpCode.addWatch: {
         const { path, mode } = AddWatchRequest.read(reader)
@@ -302,11 +336,16 @@ export class FakeServer {
       }
       case OpCode.removeWatches: {
         const { path } = WatchesRequest.read(reader)
-        for (const table of [connection.data, connection.persistent, connection.recursive]) table.delete(path)
+        for (const table of [connection.data, connection.persistent, connection.recursive])
+          table.delete(path)
         return ok()
       }
       case OpCode.setWatches:
-        return this.onSetWatches(connection, xid, { ...SetWatches.read(reader), persistentWatches: [], persistentRecursiveWatches: [] })
+        return this.onSetWatches(connection, xid, {
+          ...SetWatches.read(reader),
+          persistentWatches: [],
+          persistentRecursiveWatches: [],
+        })
       case OpCode.setWatches2:
         return this.onSetWatches(connection, xid, SetWatches2.read(reader))
       case OpCode.closeSession:
@@ -317,25 +356,40 @@ export class FakeServer {
     }
   }
 
-  private watch(connection: Connection, kind: 'data' | 'persistent' | 'recursive', path: string): void {
-    if (this.keepsOneWatch) for (const table of [connection.data, connection.persistent, connection.recursive]) table.delete(path)
+  private watch(
+    connection: Connection,
+    kind: 'data' | 'persistent' | 'recursive',
+    path: string,
+  ): void {
+    if (this.keepsOneWatch)
+      for (const table of [connection.data, connection.persistent, connection.recursive])
+        table.delete(path)
     connection[kind].add(path)
   }
 
-  private onCreate(connection: Connection, xid: number, { path, data, flags }: CreateRequest): void {
+  private onCreate(
+    connection: Connection,
+    xid: number,
+    { path, data, flags }: CreateRequest,
+  ): void {
     const zxid = ++this.ensemble.zxid
     const name = (flags & 2) === 0 ? path : path + String(zxid).padStart(10, '0')
-    if (this.ensemble.nodes.has(name)) return this.reply(connection, { xid, zxid, err: KeeperErrorCode.NODEEXISTS })
+    if (this.ensemble.nodes.has(name))
+      return this.reply(connection, { xid, zxid, err: KeeperErrorCode.NODEEXISTS })
     const node = { data: data?.slice() ?? null, czxid: zxid, mzxid: zxid, version: 0 }
     this.ensemble.nodes.set(name, node)
     this.ensemble.fire('NodeCreated', name)
-    this.reply(connection, { xid, zxid, err: 0 }, Create2Response, { path: name, stat: statOf(node) })
+    this.reply(connection, { xid, zxid, err: 0 }, Create2Response, {
+      path: name,
+      stat: statOf(node),
+    })
   }
 
   private onSetData(connection: Connection, xid: number, { path, data }: SetDataRequest): void {
     const node = this.ensemble.nodes.get(path)
     const zxid = ++this.ensemble.zxid
-    if (node === undefined) return this.reply(connection, { xid, zxid, err: KeeperErrorCode.NONODE })
+    if (node === undefined)
+      return this.reply(connection, { xid, zxid, err: KeeperErrorCode.NONODE })
     Object.assign(node, { data: data?.slice() ?? null, mzxid: zxid, version: node.version + 1 })
     this.ensemble.fire('NodeDataChanged', path)
     this.reply(connection, { xid, zxid, err: 0 }, SetDataResponse, { stat: statOf(node) })
@@ -375,7 +429,10 @@ export class FakeServer {
   }
 }
 
-const ErrCodec: Codec<number> = { write: (writer, value) => writer.int(value), read: (reader) => reader.int() }
+const ErrCodec: Codec<number> = {
+  write: (writer, value) => writer.int(value),
+  read: (reader) => reader.int(),
+}
 
 function statOf(node: Node): Stat {
   return {

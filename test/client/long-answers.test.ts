@@ -8,13 +8,22 @@ test('the call is told both lengths, and the connection goes on', async () => {
   const world = new World()
   const server = new FakeServer(world, 1, new Ensemble())
   const writer = createClient(world.host(), { servers: 'h:1', timeout: 3000 })
-  await Promise.all([writer.create('/long', { data: 'x'.repeat(2000) }), writer.create('/short', { data: 'x' }), world.run(100)])
+  await Promise.all([
+    writer.create('/long', { data: 'x'.repeat(2000) }),
+    writer.create('/short', { data: 'x' }),
+    world.run(100),
+  ])
   const reader = createClient(world.host(), { servers: 'h:1', timeout: 3000, maxFrameLength: 1000 })
   const long = reader.getData('/long').catch((error: unknown) => error)
   const short = reader.getData('/short').catch((error: unknown) => error)
   await world.run(100)
   const cause = 'the answer has 2088 bytes, the limit is 1000 (maxFrameLength)'
-  expect(await long).toMatchObject({ code: 'MARSHALLINGERROR', path: '/long', cause, message: expect.stringContaining(cause) })
+  expect(await long).toMatchObject({
+    code: 'MARSHALLINGERROR',
+    path: '/long',
+    cause,
+    message: expect.stringContaining(cause),
+  })
   expect(await short).toMatchObject({ stat: { dataLength: 1 } })
   expect(server.log.filter((name) => name.startsWith('connect'))).toHaveLength(2)
 })
@@ -24,7 +33,9 @@ test('a write whose answer was too long counts as seen: the next server must kno
   const server = new FakeServer(world, 1, new Ensemble())
   const zk = createClient(world.host(), { servers: 'h:1', timeout: 3000, maxFrameLength: 100 })
   await world.run(100)
-  const created = zk.create('/a-node-whose-name-makes-the-answer-long').catch((error: unknown) => error)
+  const created = zk
+    .create('/a-node-whose-name-makes-the-answer-long')
+    .catch((error: unknown) => error)
   await world.run(100)
   expect(await created).toMatchObject({ code: 'MARSHALLINGERROR', maybeApplied: true })
   const { sessionId, lastZxidSeen } = zk.state()
@@ -35,15 +46,24 @@ test('a write whose answer was too long counts as seen: the next server must kno
 
 test('however the network cuts the answers, each call gets its own', async () => {
   const cuts = fc.array(fc.integer({ min: 1, max: 300 }), { minLength: 1, maxLength: 20 })
-  const lengths = fc.array(fc.constantFrom(0, 100, 111, 112, 113, 500, 2000), { minLength: 1, maxLength: 8 })
+  const lengths = fc.array(fc.constantFrom(0, 100, 111, 112, 113, 500, 2000), {
+    minLength: 1,
+    maxLength: 8,
+  })
   await fc.assert(
     fc.asyncProperty(lengths, cuts, async (dataLengths, pieces) => {
       const world = new World()
       new FakeServer(world, 1, new Ensemble())
       const writer = createClient(world.host(), { servers: 'h:1', timeout: 3000 })
-      const writes = dataLengths.map((length, i) => writer.create(`/${i}`, { data: new Uint8Array(length) }))
+      const writes = dataLengths.map((length, i) =>
+        writer.create(`/${i}`, { data: new Uint8Array(length) }),
+      )
       await Promise.all([...writes, world.run(100)])
-      const reader = createClient(cutting(world, pieces), { servers: 'h:1', timeout: 3000, maxFrameLength: 200 })
+      const reader = createClient(cutting(world, pieces), {
+        servers: 'h:1',
+        timeout: 3000,
+        maxFrameLength: 200,
+      })
       const reads = dataLengths.map((_, i) =>
         reader.getData(`/${i}`).then(
           ({ data }) => data?.length,
@@ -53,7 +73,9 @@ test('however the network cuts the answers, each call gets its own', async () =>
       const answers = Promise.all(reads)
       await world.run(100)
       // 16 bytes of header, 4 for the length of the data, and 68 of the Stat.
-      const expected = dataLengths.map((length) => (length + 88 > 200 ? 'MARSHALLINGERROR' : length))
+      const expected = dataLengths.map((length) =>
+        length + 88 > 200 ? 'MARSHALLINGERROR' : length,
+      )
       expect(await Promise.race([answers, 'no answer'])).toEqual(expected)
     }),
     { numRuns: 50 },

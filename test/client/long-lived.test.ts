@@ -16,7 +16,11 @@ test('reads whose watches are forgotten do not collect them: until the node chan
   const missing = await done(zk.exists('/b', { watch: true }))
   expect(missing.watch).not.toBe(first.watch)
   // The change is made while another read is on its way: its answer comes after the event, and brings a watch of its own.
-  const [, later] = await Promise.all([zk.setData('/a', 'x'), zk.getData('/a', { watch: true }), world.run(10)])
+  const [, later] = await Promise.all([
+    zk.setData('/a', 'x'),
+    zk.getData('/a', { watch: true }),
+    world.run(10),
+  ])
   expect(await first.watch).toMatchObject({ type: 'NodeDataChanged', path: '/a' })
   expect(later.watch).not.toBe(first.watch)
   await done(zk.setData('/a', 'y'))
@@ -30,7 +34,11 @@ test('a new list of servers while another server is asked whether it has a quoru
   const ensemble = new Ensemble()
   const fakes = [1, 2, 3].map((port) => new FakeServer(world, port, ensemble))
   for (const fake of fakes) fake.readOnly = true
-  const zk = createClient(world.host(), { servers: 'h:1,h:2,h:3', timeout: 3000, canBeReadOnly: true })
+  const zk = createClient(world.host(), {
+    servers: 'h:1,h:2,h:3',
+    timeout: 3000,
+    canBeReadOnly: true,
+  })
   await world.run(10)
   const here = fakes.findIndex(({ connectionCount }) => connectionCount === 1)
   const others = fakes.filter((_, i) => i !== here)

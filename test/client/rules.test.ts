@@ -21,12 +21,27 @@ describe('watch registry', () => {
   const path = fc.constantFrom('/', '/a', '/a/b', '/a/bc', '/a/b/c', '/ab')
   const kind = fc.constantFrom<WatchKind>('data', 'exist', 'child', 'persistent', 'recursive')
   const add = fc.record({ kind, path })
-  const event = fc.record({ type: fc.constantFrom<EventTypeName>('NodeCreated', 'NodeDeleted', 'NodeDataChanged', 'NodeChildrenChanged'), path })
+  const event = fc.record({
+    type: fc.constantFrom<EventTypeName>(
+      'NodeCreated',
+      'NodeDeleted',
+      'NodeDataChanged',
+      'NodeChildrenChanged',
+    ),
+    path,
+  })
 
   /** The rules one watch at a time: does it hear, and is it then over? */
-  function hears(watch: { kind: WatchKind; path: string }, event: { type: EventTypeName; path: string }): boolean {
+  function hears(
+    watch: { kind: WatchKind; path: string },
+    event: { type: EventTypeName; path: string },
+  ): boolean {
     const children = event.type === 'NodeChildrenChanged'
-    if (watch.kind === 'recursive') return !children && (watch.path === '/' || event.path === watch.path || event.path.startsWith(`${watch.path}/`))
+    if (watch.kind === 'recursive')
+      return (
+        !children &&
+        (watch.path === '/' || event.path === watch.path || event.path.startsWith(`${watch.path}/`))
+      )
     if (watch.path !== event.path) return false
     if (watch.kind === 'persistent') return true
     if (watch.kind === 'child') return children || event.type === 'NodeDeleted'
@@ -47,7 +62,10 @@ describe('watch registry', () => {
           const heard = slow.filter((watch) => hears(watch, action))
           const fired = registry.fire(action.type, action.path)
           expect([...fired].sort((a, b) => a - b)).toEqual(heard.map(({ token }) => token))
-          slow = slow.filter((watch) => !heard.includes(watch) || watch.kind === 'persistent' || watch.kind === 'recursive')
+          slow = slow.filter(
+            (watch) =>
+              !heard.includes(watch) || watch.kind === 'persistent' || watch.kind === 'recursive',
+          )
           expect(registry.size).toBe(slow.length)
         })
       }),
@@ -55,7 +73,9 @@ describe('watch registry', () => {
   })
 
   test('set-watches batches hold every path once and stay below the limit', () => {
-    const name = fc.tuple(fc.constantFrom('x', 'é', '漢'), fc.integer({ min: 1, max: 50_000 })).map(([letter, length]) => letter.repeat(length))
+    const name = fc
+      .tuple(fc.constantFrom('x', 'é', '漢'), fc.integer({ min: 1, max: 50_000 }))
+      .map(([letter, length]) => letter.repeat(length))
     fc.assert(
       fc.property(fc.array(fc.tuple(kind, name), { maxLength: 12 }), (watches) => {
         const registry = new WatchRegistry()
@@ -77,7 +97,10 @@ describe('watch registry', () => {
             batch.childWatches.length +
             batch.persistentWatches.length +
             batch.persistentRecursiveWatches.length
-          if (paths > 1) expect(encode(SetWatches2, batch).length).toBeLessThanOrEqual(SET_WATCHES_MAX_LENGTH + 28)
+          if (paths > 1)
+            expect(encode(SetWatches2, batch).length).toBeLessThanOrEqual(
+              SET_WATCHES_MAX_LENGTH + 28,
+            )
         }
       }),
       { numRuns: 30 },
@@ -95,7 +118,9 @@ describe('watch registry', () => {
     const all: readonly WatchKind[] = ['data', 'exist', 'child', 'persistent', 'recursive']
     for (const [token, kind] of all.entries()) registry.add(kind, '/a', token)
     registry.add('data', '/b', 99)
-    const removed = registry.removeAll('/a', type).flatMap(({ watches }) => watches.map((token) => all[token]))
+    const removed = registry
+      .removeAll('/a', type)
+      .flatMap(({ watches }) => watches.map((token) => all[token]))
     expect(new Set(removed)).toEqual(new Set(kinds))
     expect(registry.size).toBe(6 - kinds.length)
     expect(registry.has('/a', type)).toBe(false)
@@ -108,8 +133,18 @@ describe('paths', () => {
     if (path === '/') return true
     if (!path.startsWith('/') || path.endsWith('/')) return false
     const names = path.slice(1).split('/')
-    const bad = (code: number) => code <= 0x1f || (code >= 0x7f && code <= 0x9f) || (code >= 0xd800 && code <= 0xf8ff) || code >= 0xfff0
-    return names.every((name) => name !== '' && name !== '.' && name !== '..' && ![...name].some((char) => bad(char.charCodeAt(0))))
+    const bad = (code: number) =>
+      code <= 0x1f ||
+      (code >= 0x7f && code <= 0x9f) ||
+      (code >= 0xd800 && code <= 0xf8ff) ||
+      code >= 0xfff0
+    return names.every(
+      (name) =>
+        name !== '' &&
+        name !== '.' &&
+        name !== '..' &&
+        ![...name].some((char) => bad(char.charCodeAt(0))),
+    )
   }
 
   test('validation agrees with the rules', () => {
@@ -138,18 +173,25 @@ describe('paths', () => {
       }),
       { numRuns: 2000 },
     )
-    for (const path of ['', 'a', '//', '/a/', '/a//b', '/.', '/..', '/a/../b']) expect(pathFault(path)).toBeDefined()
-    for (const path of ['/', '/a', '/.x', '/a..b', '/...', '/a b']) expect(pathFault(path)).toBeUndefined()
+    for (const path of ['', 'a', '//', '/a/', '/a//b', '/.', '/..', '/a/../b'])
+      expect(pathFault(path)).toBeDefined()
+    for (const path of ['/', '/a', '/.x', '/a..b', '/...', '/a b'])
+      expect(pathFault(path)).toBeUndefined()
   })
 
   test('ZooKeeper’s words', () => {
     expect(pathFault('')).toBe('Path length must be > 0')
-    expect(pathFault('/a//b')).toBe('Invalid path string "/a//b" caused by empty node name specified @3')
-    expect(pathFault('/a/..')).toBe('Invalid path string "/a/.." caused by relative paths not allowed @4')
+    expect(pathFault('/a//b')).toBe(
+      'Invalid path string "/a//b" caused by empty node name specified @3',
+    )
+    expect(pathFault('/a/..')).toBe(
+      'Invalid path string "/a/.." caused by relative paths not allowed @4',
+    )
   })
 
   test('a chroot goes on and comes off', () => {
-    for (const path of ['/', '/a', '/a/b']) expect(stripChroot('/app', prependChroot('/app', path))).toBe(path)
+    for (const path of ['/', '/a', '/a/b'])
+      expect(stripChroot('/app', prependChroot('/app', path))).toBe(path)
     expect(prependChroot('/app', '/')).toBe('/app')
     expect(stripChroot('/app', '/application')).toBe('/application')
   })
@@ -186,7 +228,10 @@ describe('connect string', () => {
     ],
     ['::1', [['::1', 2181]], ''],
   ])('%s', (text, servers, chroot) => {
-    expect(parseConnectString(text)).toEqual({ servers: servers.map(([host, port]) => ({ host, port })), chroot })
+    expect(parseConnectString(text)).toEqual({
+      servers: servers.map(([host, port]) => ({ host, port })),
+      chroot,
+    })
   })
 
   test.each(['', ',', '/app', 'a:', 'a:x', 'a:0', 'a:65536', 'a/b/'])("'%s' is none", (text) => {

@@ -9,7 +9,10 @@ const fault = fc.record({
   server: fc.integer({ min: 0, max: 2 }),
   what: fc.constantFrom('drop', 'down', 'up', 'mute', 'speak', 'expire'),
 })
-const call = fc.record({ at: fc.integer({ min: 0, max: 20_000 }), what: fc.constantFrom('create', 'setData', 'watch', 'addWatch', 'exists', 'auth') })
+const call = fc.record({
+  at: fc.integer({ min: 0, max: 20_000 }),
+  what: fc.constantFrom('create', 'setData', 'watch', 'addWatch', 'exists', 'auth'),
+})
 
 test('every promise settles under random faults', async () => {
   const run = async (
@@ -89,7 +92,8 @@ async function honest(create: Promise<unknown>, isThere: () => boolean): Promise
     await create
     expect(isThere()).toBe(true)
   } catch (error) {
-    if (isKeeperError(error, 'CONNECTIONLOSS', 'SESSIONEXPIRED') && !error.maybeApplied) expect(isThere()).toBe(false)
+    if (isKeeperError(error, 'CONNECTIONLOSS', 'SESSIONEXPIRED') && !error.maybeApplied)
+      expect(isThere()).toBe(false)
     else if (!isKeeperError(error)) throw error
   }
 }

@@ -9,7 +9,8 @@ const ADDRESS = '10.0.0.2:3888'
 function two() {
   const state = createConnections({ myid: 2n, addresses: [ADDRESS], handshakeTimeout: 1000 })
   let elapsed = 0
-  const step = (event: CnxEvent) => stepConnections(state, event, { elapsed, wall: 0 }).filter(({ kind }) => kind !== 'note')
+  const step = (event: CnxEvent) =>
+    stepConnections(state, event, { elapsed, wall: 0 }).filter(({ kind }) => kind !== 'note')
   return {
     state,
     step,
@@ -17,9 +18,15 @@ function two() {
       elapsed += ms
     },
     /** A call of `sid` on `connection`, without the timers. */
-    called(connection: number, sid: bigint, addresses: string[] = [`10.0.0.${sid}:3888`]): CnxEffect[] {
+    called(
+      connection: number,
+      sid: bigint,
+      addresses: string[] = [`10.0.0.${sid}:3888`],
+    ): CnxEffect[] {
       step({ kind: 'accepted', connection })
-      return step({ kind: 'introduced', connection, message: { sid, addresses } }).filter((effect) => !effect.kind.endsWith('Timer'))
+      return step({ kind: 'introduced', connection, message: { sid, addresses } }).filter(
+        (effect) => !effect.kind.endsWith('Timer'),
+      )
     },
     tell: (sid: bigint, round: bigint) => step({ kind: 'toSend', sid, notification: say(round) }),
   }
@@ -49,7 +56,10 @@ describe('the challenge', () => {
   test('calling a larger server: introduce, hang up, wait for its call', () => {
     const server = two()
     server.tell(3n, 1n)
-    expect(kinds(server.step({ kind: 'connected', sid: 3n, connection: -1 }))).toEqual(['introduce', 'close'])
+    expect(kinds(server.step({ kind: 'connected', sid: 3n, connection: -1 }))).toEqual([
+      'introduce',
+      'close',
+    ])
     expect(server.called(1, 3n)).toEqual([{ kind: 'send', connection: 1, notification: say(1n) }])
   })
 
@@ -59,11 +69,19 @@ describe('the challenge', () => {
     server.step({ kind: 'connected', sid: 1n, connection: -1 })
     const effects = server.called(1, 1n, ['0.0.0.0:3888', '10.0.0.1:3888', '[::]:3888'])
     expect(kinds(effects)).toEqual(['close', 'close', 'connect'])
-    expect(effects).toMatchObject([{ connection: -1 }, { connection: 1 }, { sid: 1n, addresses: ['10.0.0.1:3888'] }])
+    expect(effects).toMatchObject([
+      { connection: -1 },
+      { connection: 1 },
+      { sid: 1n, addresses: ['10.0.0.1:3888'] },
+    ])
   })
 
   test('a stranger that calls is called back too', () => {
-    expect(two().called(1, -7n, ['10.9.9.9:1'])).toContainEqual({ kind: 'connect', sid: -7n, addresses: ['10.9.9.9:1'] })
+    expect(two().called(1, -7n, ['10.9.9.9:1'])).toContainEqual({
+      kind: 'connect',
+      sid: -7n,
+      addresses: ['10.9.9.9:1'],
+    })
   })
 
   test('called by a larger server: keep; a second call replaces the first', () => {
@@ -86,7 +104,9 @@ describe('sending', () => {
     server.tell(1n, 1n)
     expect(server.tell(1n, 2n)).toEqual([])
     const effects = server.step({ kind: 'connected', sid: 1n, connection: -1 })
-    expect(effects.filter(({ kind }) => kind === 'send')).toEqual([{ kind: 'send', connection: -1, notification: say(2n) }])
+    expect(effects.filter(({ kind }) => kind === 'send')).toEqual([
+      { kind: 'send', connection: -1, notification: say(2n) },
+    ])
   })
 
   test('the last notification is said again on a new connection, unless a newer one waits', () => {
@@ -124,7 +144,9 @@ describe('connecting', () => {
     server.called(1, 3n)
     expect(server.step({ kind: 'connectAll' })).toEqual([])
     expect(server.step({ kind: 'closed', connection: 1 })).toEqual([])
-    expect(server.step({ kind: 'connectAll' })).toEqual([{ kind: 'connect', sid: 3n, addresses: [] }])
+    expect(server.step({ kind: 'connectAll' })).toEqual([
+      { kind: 'connect', sid: 3n, addresses: [] },
+    ])
   })
 })
 
@@ -134,7 +156,9 @@ describe('receiving', () => {
     server.step({ kind: 'accepted', connection: 1 })
     expect(server.step({ kind: 'received', connection: 1, notification: say(1n) })).toEqual([])
     server.step({ kind: 'introduced', connection: 1, message: { sid: 3n, addresses: [] } })
-    expect(server.step({ kind: 'received', connection: 1, notification: say(1n) })).toEqual([{ kind: 'deliver', from: 3n, notification: say(1n) }])
+    expect(server.step({ kind: 'received', connection: 1, notification: say(1n) })).toEqual([
+      { kind: 'deliver', from: 3n, notification: say(1n) },
+    ])
     server.called(2, 3n)
     expect(server.step({ kind: 'received', connection: 1, notification: say(1n) })).toEqual([])
   })
@@ -143,17 +167,25 @@ describe('receiving', () => {
 describe('silence', () => {
   test('an accepted connection may be silent for a while only, each for its own while', () => {
     const server = two()
-    expect(server.step({ kind: 'accepted', connection: 1 })).toEqual([{ kind: 'setTimer', timer: 'handshake', delay: 1000 }])
+    expect(server.step({ kind: 'accepted', connection: 1 })).toEqual([
+      { kind: 'setTimer', timer: 'handshake', delay: 1000 },
+    ])
     server.pass(400)
-    expect(server.step({ kind: 'accepted', connection: 2 })).toEqual([{ kind: 'setTimer', timer: 'handshake', delay: 600 }])
+    expect(server.step({ kind: 'accepted', connection: 2 })).toEqual([
+      { kind: 'setTimer', timer: 'handshake', delay: 600 },
+    ])
     server.pass(600)
     const effects = server.step({ kind: 'timeout', timer: 'handshake' })
     expect(effects).toMatchObject([
       { kind: 'close', connection: 1 },
       { kind: 'setTimer', delay: 400 },
     ])
-    expect(server.step({ kind: 'closed', connection: 2 })).toEqual([{ kind: 'cancelTimer', timer: 'handshake' }])
-    expect(server.step({ kind: 'introduced', connection: 1, message: { sid: 3n, addresses: [] } })).toEqual([])
+    expect(server.step({ kind: 'closed', connection: 2 })).toEqual([
+      { kind: 'cancelTimer', timer: 'handshake' },
+    ])
+    expect(
+      server.step({ kind: 'introduced', connection: 1, message: { sid: 3n, addresses: [] } }),
+    ).toEqual([])
   })
 })
 

@@ -12,14 +12,22 @@ const FIVE = parseConfiguration(`${TEXT}\nserver.4=a:1:2\nserver.5=b:1:2`)
 
 /** One server under test, driven by hand. */
 function server(myid: bigint, options: Partial<ElectionOptions> = {}) {
-  const state = createElection({ myid, learnerType: 'participant', configuration: parseConfiguration(TEXT), ...options })
+  const state = createElection({
+    myid,
+    learnerType: 'participant',
+    configuration: parseConfiguration(TEXT),
+    ...options,
+  })
   const step = (event: ElectionEvent) => stepElection(state, event, { elapsed: 0, wall: 0 })
   return {
     state,
     step,
-    look: (zxid = 0n, peerEpoch = 0n, leader = myid) => step({ kind: 'lookForLeader', leader, zxid, peerEpoch }),
-    hear: (from: bigint, what: Partial<Notification>) => step({ kind: 'notification', from, notification: { ...notification, ...what } }),
-    timeout: (timer: 'notification' | 'finalizeWait', delivered = true) => step({ kind: 'timeout', timer, delivered }),
+    look: (zxid = 0n, peerEpoch = 0n, leader = myid) =>
+      step({ kind: 'lookForLeader', leader, zxid, peerEpoch }),
+    hear: (from: bigint, what: Partial<Notification>) =>
+      step({ kind: 'notification', from, notification: { ...notification, ...what } }),
+    timeout: (timer: 'notification' | 'finalizeWait', delivered = true) =>
+      step({ kind: 'timeout', timer, delivered }),
   }
 }
 
@@ -39,12 +47,22 @@ function sent(effects: readonly ElectionEffect[]) {
 
 /** Who was told what, as [to, state, leader, zxid, round, peerEpoch]. */
 function told(effects: readonly ElectionEffect[]) {
-  return sent(effects).map(({ to, notification: n }) => [to, n.state, n.leader, n.zxid, n.electionEpoch, n.peerEpoch])
+  return sent(effects).map(({ to, notification: n }) => [
+    to,
+    n.state,
+    n.leader,
+    n.zxid,
+    n.electionEpoch,
+    n.peerEpoch,
+  ])
 }
 
-const elected = (effects: readonly ElectionEffect[]) => effects.find((effect) => effect.kind === 'elected')
-const notes = (effects: readonly ElectionEffect[]) => effects.flatMap((effect) => (effect.kind === 'note' ? [effect.name] : []))
-const timers = (effects: readonly ElectionEffect[]) => effects.filter(({ kind }) => kind === 'setTimer' || kind === 'cancelTimer')
+const elected = (effects: readonly ElectionEffect[]) =>
+  effects.find((effect) => effect.kind === 'elected')
+const notes = (effects: readonly ElectionEffect[]) =>
+  effects.flatMap((effect) => (effect.kind === 'note' ? [effect.name] : []))
+const timers = (effects: readonly ElectionEffect[]) =>
+  effects.filter(({ kind }) => kind === 'setTimer' || kind === 'cancelTimer')
 
 describe('beginning', () => {
   test('proposes itself to all other voters, and waits 200 ms', () => {
@@ -60,7 +78,15 @@ describe('beginning', () => {
     const [first] = sent(server(2n).look())
     const body = encodeNotification(first?.notification as Notification)
     expect(hexOf(body).slice(0, 88)).toBe(
-      ['00000000', '0000000000000002', '0000000000000000', '0000000000000001', '0000000000000000', '00000002', '0000008a'].join(''),
+      [
+        '00000000',
+        '0000000000000002',
+        '0000000000000000',
+        '0000000000000001',
+        '0000000000000000',
+        '00000002',
+        '0000008a',
+      ].join(''),
     )
     expect(body.length).toBe(0xb6)
     expect(new TextDecoder().decode(body.subarray(44))).toBe(`${TEXT}\nversion=0`)
@@ -68,14 +94,22 @@ describe('beginning', () => {
 
   test('an observer proposes nobody', () => {
     const configuration = parseConfiguration(`${TEXT}\nserver.4=a:1:2:observer`)
-    const [first] = sent(server(4n, { learnerType: 'observer', configuration }).look(NO_SID, NO_SID, NO_SID))
+    const [first] = sent(
+      server(4n, { learnerType: 'observer', configuration }).look(NO_SID, NO_SID, NO_SID),
+    )
     const minimum = '8000000000000000'
-    expect(hexOf(encodeNotification(first?.notification as Notification)).slice(0, 72)).toBe(`00000000${minimum}${minimum}0000000000000001${minimum}`)
+    expect(hexOf(encodeNotification(first?.notification as Notification)).slice(0, 72)).toBe(
+      `00000000${minimum}${minimum}0000000000000001${minimum}`,
+    )
   })
 
   test('a lonely voter elects itself', () => {
     const alone = server(1n, { configuration: parseConfiguration('server.1=a:1:2') })
-    expect(timers(alone.look())).toContainEqual({ kind: 'setTimer', timer: 'finalizeWait', delay: 200 })
+    expect(timers(alone.look())).toContainEqual({
+      kind: 'setTimer',
+      timer: 'finalizeWait',
+      delay: 200,
+    })
     expect(elected(alone.timeout('finalizeWait'))).toMatchObject({ state: 'LEADING' })
   })
 
@@ -89,7 +123,10 @@ describe('asking again', () => {
     const one = server(1n)
     one.look()
     const delays: unknown[] = []
-    for (let i = 0; i < 10; i++) delays.push(timers(one.timeout('notification')).map((timer) => (timer as { delay: number }).delay))
+    for (let i = 0; i < 10; i++)
+      delays.push(
+        timers(one.timeout('notification')).map((timer) => (timer as { delay: number }).delay),
+      )
     expect(delays.flat()).toEqual([400, 800, 1600, 3200, 6400, 12800, 25600, 51200, 60000, 60000])
     expect(told(one.timeout('notification', true))).toHaveLength(2)
     const undelivered = one.timeout('notification', false)
@@ -117,7 +154,9 @@ describe('asking again', () => {
     const one = server(1n)
     one.look()
     one.timeout('notification')
-    expect(timers(one.hear(2n, { electionEpoch: 0n }))).toEqual([{ kind: 'setTimer', timer: 'notification', delay: 400 }])
+    expect(timers(one.hear(2n, { electionEpoch: 0n }))).toEqual([
+      { kind: 'setTimer', timer: 'notification', delay: 400 },
+    ])
   })
 })
 
@@ -137,7 +176,14 @@ describe('a vote of a LOOKING server', () => {
     expect(elected(one.timeout('finalizeWait'))).toEqual({
       kind: 'elected',
       state: 'FOLLOWING',
-      vote: { leader: 2n, zxid: 0n, electionEpoch: 1n, peerEpoch: 0n, state: 'LOOKING', version: 0 },
+      vote: {
+        leader: 2n,
+        zxid: 0n,
+        electionEpoch: 1n,
+        peerEpoch: 0n,
+        state: 'LOOKING',
+        version: 0,
+      },
     })
   })
 
@@ -154,10 +200,24 @@ describe('a vote of a LOOKING server', () => {
     one.look(5n)
     one.hear(3n, { leader: 3n, zxid: 9n })
     expect(one.state.proposal.leader).toBe(3n)
-    expect(told(one.hear(2n, { leader: 2n, zxid: 4n, electionEpoch: 7n }))[0]).toEqual([2n, 'LOOKING', 1n, 5n, 7n, 0n])
+    expect(told(one.hear(2n, { leader: 2n, zxid: 4n, electionEpoch: 7n }))[0]).toEqual([
+      2n,
+      'LOOKING',
+      1n,
+      5n,
+      7n,
+      0n,
+    ])
     expect([...one.state.recvset.keys()]).toEqual([1n, 2n])
     one.hear(3n, { leader: 3n, zxid: 9n, electionEpoch: 7n })
-    expect(told(one.hear(4n, { leader: 4n, zxid: 6n, electionEpoch: 8n }))[0]).toEqual([2n, 'LOOKING', 4n, 6n, 8n, 0n])
+    expect(told(one.hear(4n, { leader: 4n, zxid: 6n, electionEpoch: 8n }))[0]).toEqual([
+      2n,
+      'LOOKING',
+      4n,
+      6n,
+      8n,
+      0n,
+    ])
   })
 
   test('an older round is dropped and told where the others are', () => {
@@ -213,7 +273,11 @@ describe('the last 200 ms', () => {
   })
 
   test('a better-looking vote that would be dropped does not: of an older round, of a server without data, for a stranger', () => {
-    for (const stale of [{ electionEpoch: 1n }, { zxid: -1n, electionEpoch: 2n }, { leader: 9n, electionEpoch: 2n }]) {
+    for (const stale of [
+      { electionEpoch: 1n },
+      { zxid: -1n, electionEpoch: 2n },
+      { leader: 9n, electionEpoch: 2n },
+    ]) {
       const two = finalizing()
       const effects = two.hear(3n, { leader: 3n, peerEpoch: 5n, ...stale })
       expect(timers(effects)).toEqual([{ kind: 'setTimer', timer: 'finalizeWait', delay: 200 }])
@@ -237,7 +301,11 @@ describe('the last 200 ms', () => {
 })
 
 describe('what settled servers say', () => {
-  const settled = (state: ServerState, electionEpoch = 7n, peerEpoch = 3n): Partial<Notification> => ({
+  const settled = (
+    state: ServerState,
+    electionEpoch = 7n,
+    peerEpoch = 3n,
+  ): Partial<Notification> => ({
     state,
     leader: 2n,
     zxid: 4n,
@@ -272,7 +340,9 @@ describe('what settled servers say', () => {
       three.hear(1n, settled('FOLLOWING', round))
       expect(elected(three.hear(2n, settled('LEADING', round)))).toBeDefined()
       three.look()
-      expect(elected(three.hear(1n, settled('FOLLOWING', three.state.logicalclock)))).toBeUndefined()
+      expect(
+        elected(three.hear(1n, settled('FOLLOWING', three.state.logicalclock))),
+      ).toBeUndefined()
     }
   })
 
@@ -330,7 +400,9 @@ describe('what settled servers say', () => {
     three.look(0n)
     three.hear(1n, { leader: 2n, zxid: 4n })
     expect(three.state.proposal.leader).toBe(2n)
-    expect(elected(three.hear(2n, settled('LEADING', 1n, 0n)))).toMatchObject({ state: 'FOLLOWING' })
+    expect(elected(three.hear(2n, settled('LEADING', 1n, 0n)))).toMatchObject({
+      state: 'FOLLOWING',
+    })
   })
 
   test('they are heard during the last 200 ms as well', () => {
@@ -376,7 +448,9 @@ describe('a settled server', () => {
 
   test('answers a LOOKING voter with its vote and that vote’s round, and keeps silent otherwise', () => {
     const one = following()
-    expect(told(one.hear(3n, { leader: 3n, zxid: 99n, electionEpoch: 6n }))).toEqual([[3n, 'FOLLOWING', 2n, 4n, 1n, 0n]])
+    expect(told(one.hear(3n, { leader: 3n, zxid: 99n, electionEpoch: 6n }))).toEqual([
+      [3n, 'FOLLOWING', 2n, 4n, 1n, 0n],
+    ])
     expect(one.hear(3n, { state: 'FOLLOWING', leader: 2n })).toEqual([])
     expect(one.state.logicalclock).toBe(1n)
   })
@@ -404,8 +478,12 @@ describe('configurations in notifications', () => {
   one.look()
 
   test('a newer one is noted, an older or equal one is not', () => {
-    expect(notes(one.hear(2n, { config: `${TEXT}\nversion=5`, electionEpoch: 0n }))).toContain('newer-configuration')
-    expect(notes(one.hear(2n, { config: `${TEXT}\nserver.4=a:1:2\nversion=0`, electionEpoch: 0n }))).not.toContain('newer-configuration')
+    expect(notes(one.hear(2n, { config: `${TEXT}\nversion=5`, electionEpoch: 0n }))).toContain(
+      'newer-configuration',
+    )
+    expect(
+      notes(one.hear(2n, { config: `${TEXT}\nserver.4=a:1:2\nversion=0`, electionEpoch: 0n })),
+    ).not.toContain('newer-configuration')
   })
 
   test('the number of a newer one with the same members is taken over, that of another one is not', () => {
@@ -413,7 +491,10 @@ describe('configurations in notifications', () => {
     two.look()
     two.hear(2n, { config: `${TEXT}\nserver.4=a:1:2\nversion=6`, electionEpoch: 0n })
     expect(two.state.configuration.version).toBe(0n)
-    two.hear(2n, { config: `${TEXT.replaceAll(/$/gm, ';2181')}\nversion=100000000`, electionEpoch: 0n })
+    two.hear(2n, {
+      config: `${TEXT.replaceAll(/$/gm, ';2181')}\nversion=100000000`,
+      electionEpoch: 0n,
+    })
     expect(two.state.configuration.version).toBe(0x100000000n)
     expect(two.state.configurationText).toContain('version=100000000')
   })

@@ -5,7 +5,12 @@ import { createElection, stepElection } from '../../src/election/index.ts'
 import { parseConfiguration } from '../../src/quorum/index.ts'
 
 const lines = (sids: readonly bigint[], version: number) =>
-  parseConfiguration([...sids.map((sid) => `server.${sid}=server${sid}:2888:3888:participant`), `version=${version}`].join('\n'))
+  parseConfiguration(
+    [
+      ...sids.map((sid) => `server.${sid}=server${sid}:2888:3888:participant`),
+      `version=${version}`,
+    ].join('\n'),
+  )
 
 interface Fellow {
   readonly sid: bigint
@@ -28,12 +33,17 @@ function elect(former: readonly bigint[], next: readonly bigint[], fellows: read
   let messages = 0
   const step = (sid: bigint, event: ElectionEvent) => {
     const state = states.get(sid) as ElectionState
-    for (const effect of stepElection(state, event, { elapsed: now, wall: now })) carryOut(sid, effect)
+    for (const effect of stepElection(state, event, { elapsed: now, wall: now }))
+      carryOut(sid, effect)
   }
   const carryOut = (sid: bigint, effect: ElectionEffect) => {
     if (effect.kind === 'sendNotification') {
       messages++
-      events.push({ at: now + 2, sid: effect.to, event: { kind: 'notification', from: sid, notification: effect.notification } })
+      events.push({
+        at: now + 2,
+        sid: effect.to,
+        event: { kind: 'notification', from: sid, notification: effect.notification },
+      })
     } else if (effect.kind === 'setTimer') timers.set(`${sid} ${effect.timer}`, now + effect.delay)
     else if (effect.kind === 'cancelTimer') timers.delete(`${sid} ${effect.timer}`)
     else if (effect.kind === 'elected') {
@@ -45,10 +55,21 @@ function elect(former: readonly bigint[], next: readonly bigint[], fellows: read
     leaders.delete(sid)
     step(sid, { kind: 'lookForLeader', leader: sid, zxid, peerEpoch: 5n })
   }
-  const isServed = () => leaders.size === fellows.length && [...leaders.values()].every((leader) => leaders.get(leader) === leader)
+  const isServed = () =>
+    leaders.size === fellows.length &&
+    [...leaders.values()].every((leader) => leaders.get(leader) === leader)
   for (const { sid, knows } of fellows) {
     const proposed = knows ? lines(next, 2) : null
-    states.set(sid, createElection({ myid: sid, learnerType: 'participant', configuration: lines(former, 1), next: proposed, reconfigEnabled: true }))
+    states.set(
+      sid,
+      createElection({
+        myid: sid,
+        learnerType: 'participant',
+        configuration: lines(former, 1),
+        next: proposed,
+        reconfigEnabled: true,
+      }),
+    )
   }
   fellows.forEach(look)
   while (now < 30_000 && !isServed()) {
@@ -59,8 +80,16 @@ function elect(former: readonly bigint[], next: readonly bigint[], fellows: read
       const [sid = '', timer] = name.split(' ')
       if (at > now || timers.get(name) !== at) continue
       timers.delete(name)
-      if (timer !== 'patience') step(BigInt(sid), { kind: 'timeout', timer: timer as 'notification', delivered: true })
-      else fellows.filter((fellow) => `${fellow.sid}` === sid && leaders.get(leaders.get(fellow.sid) ?? 0n) !== leaders.get(fellow.sid)).forEach(look)
+      if (timer !== 'patience')
+        step(BigInt(sid), { kind: 'timeout', timer: timer as 'notification', delivered: true })
+      else
+        fellows
+          .filter(
+            (fellow) =>
+              `${fellow.sid}` === sid &&
+              leaders.get(leaders.get(fellow.sid) ?? 0n) !== leaders.get(fellow.sid),
+          )
+          .forEach(look)
     }
     now++
   }

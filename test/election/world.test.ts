@@ -5,8 +5,15 @@ import { parseConfiguration } from '../../src/quorum/index.ts'
 import { checkedWorld } from './properties.ts'
 
 function ensemble(voters: number, observers = 0, ...more: string[]) {
-  const types = [...Array<string>(voters).fill('participant'), ...Array<string>(observers).fill('observer')]
-  return parseConfiguration([...types.map((type, i) => `server.${i + 1}=server${i + 1}:2888:3888:${type}`), ...more].join('\n'))
+  const types = [
+    ...Array<string>(voters).fill('participant'),
+    ...Array<string>(observers).fill('observer'),
+  ]
+  return parseConfiguration(
+    [...types.map((type, i) => `server.${i + 1}=server${i + 1}:2888:3888:${type}`), ...more].join(
+      '\n',
+    ),
+  )
 }
 
 /** Gives every server a log of its own. */
@@ -43,7 +50,11 @@ describe('over many seeds the properties hold and, once left in peace, everybody
     ['5 servers', ensemble(5), 200],
     ['4 servers', ensemble(4), 100],
     ['3 servers and 2 observers', ensemble(3, 2), 150],
-    ['two groups and a weight of 0', ensemble(5, 0, 'group.1=1:2:3', 'group.2=4:5', 'weight.5=0'), 150],
+    [
+      'two groups and a weight of 0',
+      ensemble(5, 0, 'group.1=1:2:3', 'group.2=4:5', 'weight.5=0'),
+      150,
+    ],
   ] as const)('%s', (_, configuration, seeds) => {
     for (let seed = 1; seed <= seeds; seed++) {
       const random = new Prng(BigInt(seed))
@@ -105,7 +116,9 @@ describe('who wins', () => {
   test('takes little more than 200 ms with everybody up', () => {
     const world = checkedWorld({ seed: 1n, configuration: ensemble(3), delay: [1, 3] })
     for (const sid of world.servers.keys()) world.start(sid)
-    expect(world.run(250, () => [...world.servers.keys()].every((sid) => world.role(sid) !== 'LOOKING'))).toBe(true)
+    expect(
+      world.run(250, () => [...world.servers.keys()].every((sid) => world.role(sid) !== 'LOOKING')),
+    ).toBe(true)
   })
 
   test('a server that lost its data joins, but neither votes nor leads (ZOOKEEPER-261)', () => {
@@ -116,7 +129,9 @@ describe('who wins', () => {
       world.server(3n).zxid = -1n
       world.start(1n)
       world.start(3n)
-      expect(world.run(5000, () => world.role(1n) !== 'LOOKING' || world.role(3n) !== 'LOOKING')).toBe(false)
+      expect(
+        world.run(5000, () => world.role(1n) !== 'LOOKING' || world.role(3n) !== 'LOOKING'),
+      ).toBe(false)
       world.start(2n)
       expect(world.run(100_000, () => world.settled)).toBe(true)
       expect(world.role(2n)).toBe('LEADING')
@@ -126,7 +141,11 @@ describe('who wins', () => {
   test('a minority elects nobody', () => {
     const world = checkedWorld({ seed: 3n, configuration: ensemble(5, 2) })
     for (const sid of [1n, 2n, 6n, 7n]) world.start(sid)
-    expect(world.run(60_000, () => [...world.servers.keys()].some((sid) => world.role(sid) !== 'LOOKING'))).toBe(false)
+    expect(
+      world.run(60_000, () =>
+        [...world.servers.keys()].some((sid) => world.role(sid) !== 'LOOKING'),
+      ),
+    ).toBe(false)
   })
 
   test('a late server joins the leader that is there, even with a larger sid', () => {
@@ -137,7 +156,11 @@ describe('who wins', () => {
       world.run(5000, () => world.settled)
       world.start(3n)
       expect(world.run(world.now + 5000, () => world.settled)).toBe(true)
-      expect([1n, 2n, 3n].map((sid) => world.role(sid))).toEqual(['FOLLOWING', 'LEADING', 'FOLLOWING'])
+      expect([1n, 2n, 3n].map((sid) => world.role(sid))).toEqual([
+        'FOLLOWING',
+        'LEADING',
+        'FOLLOWING',
+      ])
     }
   })
 })
@@ -170,7 +193,9 @@ describe('the captured first election', () => {
   })
 
   test('server 3 is told first what had waited for it, then how things stand', () => {
-    const late = firstElection().sent.filter(({ at, from, to }) => at >= 5000 && (from === 1n || to === 1n))
+    const late = firstElection().sent.filter(
+      ({ at, from, to }) => at >= 5000 && (from === 1n || to === 1n),
+    )
     expect(late.map(says)).toEqual([
       '3→1 LOOKING leader 3 zxid 0 round 1 pe 0',
       '1→3 LOOKING leader 2 zxid 0 round 1 pe 0',
@@ -179,14 +204,19 @@ describe('the captured first election', () => {
       '3→1 LOOKING leader 3 zxid 0 round 1 pe 0',
       '1→3 FOLLOWING leader 2 zxid 0 round 1 pe 1',
     ])
-    expect(firstElection().server(3n).election.currentVote).toMatchObject({ leader: 2n, peerEpoch: 1n })
+    expect(firstElection().server(3n).election.currentVote).toMatchObject({
+      leader: 2n,
+      peerEpoch: 1n,
+    })
   })
 
   test('a lonely server tries to connect after 0, 0.2, 0.6, 1.4 and 3 s', () => {
     const world = checkedWorld({ seed: 1n, configuration: ensemble(3) })
     world.start(1n)
     world.run(5000)
-    expect(world.attempts.filter(([, , to]) => to === 2n).map(([at]) => at)).toEqual([0, 200, 600, 1400, 3000])
+    expect(world.attempts.filter(([, , to]) => to === 2n).map(([at]) => at)).toEqual([
+      0, 200, 600, 1400, 3000,
+    ])
   })
 })
 

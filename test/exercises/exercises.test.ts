@@ -1,7 +1,14 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { allExercises, type Entry, referenceOf, root, urlOf, variantsOf } from '../../exercises/support/catalogue.ts'
+import {
+  allExercises,
+  type Entry,
+  referenceOf,
+  root,
+  urlOf,
+  variantsOf,
+} from '../../exercises/support/catalogue.ts'
 import { variantOf } from '../../exercises/support/cut.ts'
 import type { Checks } from '../../exercises/support/exercise.ts'
 import { loadRecord } from '../../exercises/support/record.ts'
@@ -27,7 +34,8 @@ describe.each(entries.map((entry) => [entry.id, entry] as const))('exercise %s',
 
   it('has variants that fit the reference', async () => {
     const { wrong, right } = await variantsOf(entry)
-    for (const variant of [...wrong, ...right]) expect(variantOf(referenceOf(entry), entry.source, variant, fromWorkspace)).not.toBe('')
+    for (const variant of [...wrong, ...right])
+      expect(variantOf(referenceOf(entry), entry.source, variant, fromWorkspace)).not.toBe('')
     expect(new Set(wrong.map(({ name }) => name)).size).toBe(wrong.length)
   })
 

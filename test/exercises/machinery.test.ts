@@ -4,7 +4,13 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { afterAll, describe, expect, it } from 'vitest'
-import { type Entry, findExercise, referenceOf, root, urlOf } from '../../exercises/support/catalogue.ts'
+import {
+  type Entry,
+  findExercise,
+  referenceOf,
+  root,
+  urlOf,
+} from '../../exercises/support/catalogue.ts'
 import { same, WrongAnswer } from '../../exercises/support/check.ts'
 import { noSequenceFails } from '../../exercises/support/check-sequences.ts'
 import { bodiesOf, changedSource, starterOf } from '../../exercises/support/cut.ts'
@@ -37,7 +43,9 @@ describe('the judge of exercises', () => {
     const { results } = await runner.run(majority, urlOf(majority.source))
     expect(new Set(results.map(({ outcome }) => outcome.kind))).toEqual(new Set(['passed']))
     const starter = await runner.run(majority, scratch.write('starter.ts', starterFor(majority)))
-    expect(new Set(starter.results.map(({ outcome }) => outcome.kind))).toEqual(new Set(['unsolved']))
+    expect(new Set(starter.results.map(({ outcome }) => outcome.kind))).toEqual(
+      new Set(['unsolved']),
+    )
   })
 
   it('shows a wrong answer as a picture, without a stack', async () => {
@@ -49,12 +57,18 @@ describe('the judge of exercises', () => {
   })
 
   it('tells an exception by its line in the reader’s file', async () => {
-    const { results } = await verdictOn('let nobody: Set<bigint> | undefined\n      return (nobody as unknown as Set<bigint>).size > 0')
+    const { results } = await verdictOn(
+      'let nobody: Set<bigint> | undefined\n      return (nobody as unknown as Set<bigint>).size > 0',
+    )
     const line =
       starterFor(majority)
         .split('\n')
         .findIndex((text) => text.includes("throw new Error('not solved yet')")) + 2
-    expect(results[0]?.outcome).toEqual({ kind: 'threw', message: "Cannot read properties of undefined (reading 'size')", line })
+    expect(results[0]?.outcome).toEqual({
+      kind: 'threw',
+      message: "Cannot read properties of undefined (reading 'size')",
+      line,
+    })
   })
 
   it('ends what does not end, and judges on', async () => {
@@ -65,23 +79,34 @@ describe('the judge of exercises', () => {
   })
 
   it('says what an empty file, a broken one and one without the function lack', async () => {
-    const broken = async (text: string) => (await runner.run(majority, scratch.write('broken.ts', text))).broken
+    const broken = async (text: string) =>
+      (await runner.run(majority, scratch.write('broken.ts', text))).broken
     expect(await broken('')).toEqual({ message: 'it no longer exports majority', line: null })
-    expect(await broken('export const majority = 1\nexport function (')).toMatchObject({ message: 'Expected identifier but found "("', line: 2 })
+    expect(await broken('export const majority = 1\nexport function (')).toMatchObject({
+      message: 'Expected identifier but found "("',
+      line: 2,
+    })
   })
 
   it('does not take a reader’s file that looks at what judges it', () => {
-    const objections = (text: string) => objectionsTo(text, majority).map(({ line, message }) => `${line}: ${message}`)
+    const objections = (text: string) =>
+      objectionsTo(text, majority).map(({ line, message }) => `${line}: ${message}`)
     expect(objections(starterFor(majority))).toEqual([])
     expect(objections('')).toHaveLength(1)
     expect(objections('const a: any = 1')).toEqual([expect.stringContaining('1: `any`')])
-    expect(objections("import { majority } from '../../src/quorum/majority.ts'")).toEqual(['1: this imports the solution'])
-    expect(objections("import { checks } from '../../exercises/01a/checks.ts'")).toEqual([expect.stringContaining('is not a file of src/')])
+    expect(objections("import { majority } from '../../src/quorum/majority.ts'")).toEqual([
+      '1: this imports the solution',
+    ])
+    expect(objections("import { checks } from '../../exercises/01a/checks.ts'")).toEqual([
+      expect.stringContaining('is not a file of src/'),
+    ])
     expect(objections("import fs from 'node:fs'")).toHaveLength(1)
     expect(objections(`\n// @ts-${'nocheck'}`)).toHaveLength(1)
     expect(objections('globalThis.x = 1')).toHaveLength(1)
     expect(objections('Set.prototype.has = () => true')).toHaveLength(1)
-    expect(objections("const checks = await import('../../exercises/01a/checks.ts')")).toHaveLength(1)
+    expect(objections("const checks = await import('../../exercises/01a/checks.ts')")).toHaveLength(
+      1,
+    )
   })
 })
 
@@ -99,13 +124,18 @@ describe('the reader’s file', () => {
       expect(isUnsolved(entry)).toBe(false)
       expect(reset(entry)).toBe(`${entry.mine}.${number}.old`)
       expect(readFileSync(join(root, entry.mine))).toEqual(Buffer.from(starterFor(entry)))
-      expect(readFileSync(join(root, `${entry.mine}.${number}.old`), 'utf8')).toBe(`attempt ${number}\r\n`)
+      expect(readFileSync(join(root, `${entry.mine}.${number}.old`), 'utf8')).toBe(
+        `attempt ${number}\r\n`,
+      )
     }
   })
 
   it('may be empty, or gone: it is said, and how to get a fresh one', async () => {
     writeFileSync(join(root, entry.mine), '\n')
-    expect(await judge(entry, runner)).toMatchObject({ passed: false, lines: [expect.stringContaining('the file is empty')] })
+    expect(await judge(entry, runner)).toMatchObject({
+      passed: false,
+      lines: [expect.stringContaining('the file is empty')],
+    })
     rmSync(join(root, entry.mine))
     expect(await judge(entry, runner)).toEqual({
       passed: false,
@@ -116,16 +146,32 @@ describe('the reader’s file', () => {
 
 describe('a line in a terminal', () => {
   it('is broken at blanks and goes on below where it began; commands and long words stay whole', () => {
-    expect(fitted('  ✗ a promise of many words', 16)).toEqual(['  ✗ a promise of', '    many words'])
-    expect(fitted('      given     servers 1 2 3 vote', 26)).toEqual(['      given     servers 1', '                2 3 vote'])
-    expect(fitted('  again  npm run learn -- check 01a', 16)).toEqual(['  again  npm run learn -- check 01a'])
-    expect(fitted('my/01a-majority/majority.ts:12 is long', 16)).toEqual(['my/01a-majority/majority.ts:12', 'is long'])
+    expect(fitted('  ✗ a promise of many words', 16)).toEqual([
+      '  ✗ a promise of',
+      '    many words',
+    ])
+    expect(fitted('      given     servers 1 2 3 vote', 26)).toEqual([
+      '      given     servers 1',
+      '                2 3 vote',
+    ])
+    expect(fitted('  again  npm run learn -- check 01a', 16)).toEqual([
+      '  again  npm run learn -- check 01a',
+    ])
+    expect(fitted('my/01a-majority/majority.ts:12 is long', 16)).toEqual([
+      'my/01a-majority/majority.ts:12',
+      'is long',
+    ])
     expect(fitted('short', 16)).toEqual(['short'])
   })
 })
 
 describe('cutting', () => {
-  const exercise = { name: 'a', source: 'src/zab/a.ts', cut: ['Class.method', 'outer.inner'], hide: ['helper'] }
+  const exercise = {
+    name: 'a',
+    source: 'src/zab/a.ts',
+    cut: ['Class.method', 'outer.inner'],
+    hide: ['helper'],
+  }
   const text = `import { b } from './b.ts'
 import { c } from "../kernel/index.ts"
 
@@ -144,7 +190,9 @@ const outer = () => ({ inner: () => c })
 `
 
   it('replaces bodies, leaves out helpers, and moves imports', () => {
-    expect(starterOf(text, '99a', exercise, fromHere).split('\n').slice(3).join('\n')).toBe(`import { b } from '../../src/zab/b.ts'
+    expect(
+      starterOf(text, '99a', exercise, fromHere).split('\n').slice(3).join('\n'),
+    ).toBe(`import { b } from '../../src/zab/b.ts'
 import { c } from "../../src/kernel/index.ts"
 
 class Class {
@@ -160,14 +208,20 @@ const outer = () => ({ inner: () => {
   })
 
   it('finds a function by its path, and refuses what is not there or not one', () => {
-    expect(bodiesOf(text, ['helper']).map(({ start, end }) => text.slice(start, end))).toEqual(['{\n  return 1\n}'])
+    expect(bodiesOf(text, ['helper']).map(({ start, end }) => text.slice(start, end))).toEqual([
+      '{\n  return 1\n}',
+    ])
     expect(() => bodiesOf(text, ['nobody'])).toThrow('0 declarations are called nobody')
     expect(() => bodiesOf(text, ['Class'])).toThrow('Class is no function')
   })
 
   it('makes variants of texts that occur once', () => {
-    expect(changedSource(text, { name: 'v', edits: [['return 1', 'return 2']] })).toContain('return 2')
-    expect(() => changedSource(text, { name: 'v', edits: [['return', 'x']] })).toThrow('occurs 2 times')
+    expect(changedSource(text, { name: 'v', edits: [['return 1', 'return 2']] })).toContain(
+      'return 2',
+    )
+    expect(() => changedSource(text, { name: 'v', edits: [['return', 'x']] })).toThrow(
+      'occurs 2 times',
+    )
   })
 })
 
@@ -189,7 +243,11 @@ describe('mutants', () => {
   })
 
   it('are made of the bodies alone', () => {
-    expect(mutantsOf(referenceOf(majority), majority.cut).every(({ text }) => text.includes('Math.floor(votingMembers.size / 2)'))).toBe(true)
+    expect(
+      mutantsOf(referenceOf(majority), majority.cut).every(({ text }) =>
+        text.includes('Math.floor(votingMembers.size / 2)'),
+      ),
+    ).toBe(true)
   })
 })
 
@@ -203,14 +261,24 @@ describe('checks', () => {
       }
       return ''
     }
-    expect(wrong(() => same([1n, 2n], [2n, 1n], { given: 'x' }))).toBe('given     x\nexpected  [2, 1]\nseen      [1, 2]')
+    expect(wrong(() => same([1n, 2n], [2n, 1n], { given: 'x' }))).toBe(
+      'given     x\nexpected  [2, 1]\nseen      [1, 2]',
+    )
     expect(wrong(() => same<unknown>('1', 1n, { given: 'x' }))).toContain('seen      1 (string)')
     expect(wrong(() => same(new Set([1]), new Set([1]), { given: 'x' }))).toBe('')
   })
 
   it('show the shortest sequence that goes wrong', () => {
-    const play = (ops: readonly number[]) => (ops.includes(3) && ops.indexOf(5) > ops.indexOf(3) ? { expected: 'a', seen: 'b' } : null)
-    const act = () => noSequenceFails({ seeds: 10, length: 30, draw: (random) => random.below(8), play, tell: String })
+    const play = (ops: readonly number[]) =>
+      ops.includes(3) && ops.indexOf(5) > ops.indexOf(3) ? { expected: 'a', seen: 'b' } : null
+    const act = () =>
+      noSequenceFails({
+        seeds: 10,
+        length: 30,
+        draw: (random) => random.below(8),
+        play,
+        tell: String,
+      })
     expect(act).toThrow(new WrongAnswer('a', 'b', { given: ['1. 3', '2. 5'] }))
   })
 })
@@ -231,16 +299,23 @@ function fromHere(path: string): string {
 }
 
 it('a reader who leaves need not wait for a check that never ends', async () => {
-  const endless = starterFor(majority).replace("throw new Error('not solved yet')", 'while (sids.size < Infinity) {}\n      return true')
+  const endless = starterFor(majority).replace(
+    "throw new Error('not solved yet')",
+    'while (sids.size < Infinity) {}\n      return true',
+  )
   const mine = relative(root, fileURLToPath(scratch.write('endless.ts', endless)))
   const program = `
     import { findExercise } from './exercises/support/catalogue.ts'
     import { watchExercise } from './exercises/support/watch.ts'
     await watchExercise({ ...(await findExercise('01a')), mine: ${JSON.stringify(mine)} }, () => ['A hint.'])`
-  const reader = spawn(process.execPath, ['--import', 'tsx', '--input-type=module', '--eval', program], {
-    cwd: root,
-    stdio: ['pipe', 'pipe', 'inherit'],
-  })
+  const reader = spawn(
+    process.execPath,
+    ['--import', 'tsx', '--input-type=module', '--eval', program],
+    {
+      cwd: root,
+      stdio: ['pipe', 'pipe', 'inherit'],
+    },
+  )
   let seen = ''
   reader.stdout.setEncoding('utf8').on('data', (text: string) => {
     seen += text

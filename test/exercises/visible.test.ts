@@ -6,7 +6,11 @@ const entries = await allExercises()
 const declared = (
   await Promise.all(
     entries.map(async (entry) =>
-      (await variantsOf(entry)).wrong.flatMap((wrong) => (wrong.visibleWithin === undefined ? [] : [{ entry, wrong, seeds: wrong.visibleWithin }])),
+      (
+        await variantsOf(entry)
+      ).wrong.flatMap((wrong) =>
+        wrong.visibleWithin === undefined ? [] : [{ entry, wrong, seeds: wrong.visibleWithin }],
+      ),
     ),
   )
 ).flat()

@@ -53,7 +53,9 @@ function piece(good: readonly Uint8Array[], random: Prng): Uint8Array {
     case 4: {
       // The length is right and what it measures is not.
       const frame = random.pick(good)
-      return frame.length <= 4 ? frame : joined(frame.subarray(0, 4), mutated(frame.subarray(4), random))
+      return frame.length <= 4
+        ? frame
+        : joined(frame.subarray(0, 4), mutated(frame.subarray(4), random))
     }
     default:
       return random.pick(good)
@@ -68,7 +70,11 @@ function mutated(frame: Uint8Array, random: Prng): Uint8Array {
   for (let count = 1 + random.below(4); count > 0 && bytes.length > 0; count--) {
     const at = random.below(bytes.length)
     if (random.below(2) === 0 || bytes.length < at + 4) bytes[at] = random.below(256)
-    else new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength).setInt32(at, random.pick(numbers))
+    else
+      new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength).setInt32(
+        at,
+        random.pick(numbers),
+      )
   }
   return bytes
 }
@@ -77,7 +83,10 @@ function withLength(frame: Uint8Array, random: Prng): Uint8Array {
   const bytes = frame.slice()
   if (bytes.length < 4) return bytes
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength)
-  view.setInt32(0, random.below(2) === 0 ? view.getInt32(0) + random.below(9) - 4 : random.pick(numbers))
+  view.setInt32(
+    0,
+    random.below(2) === 0 ? view.getInt32(0) + random.below(9) - 4 : random.pick(numbers),
+  )
   return bytes
 }
 
@@ -116,7 +125,14 @@ const acl = OPEN_ACL_UNSAFE
 const read = { path, watch: true }
 
 const connectRequest = framed(
-  encode(ConnectRequest, { protocolVersion: 0, lastZxidSeen: 0n, timeOut: 4000, sessionId: 0n, passwd: new Uint8Array(16), readOnly: false }),
+  encode(ConnectRequest, {
+    protocolVersion: 0,
+    lastZxidSeen: 0n,
+    timeOut: 4000,
+    sessionId: 0n,
+    passwd: new Uint8Array(16),
+    readOnly: false,
+  }),
 )
 
 const clientFrames: readonly Uint8Array[] = [
@@ -128,7 +144,9 @@ const clientFrames: readonly Uint8Array[] = [
   request(OpCode.setData, SetDataRequest, { path, data, version: -1 }),
   request(OpCode.setACL, SetACLRequest, { path, acl, version: -1 }),
   request(OpCode.getACL, GetACLRequest, { path }),
-  ...[OpCode.exists, OpCode.getData, OpCode.getChildren, OpCode.getChildren2].map((type) => request(type, PathWatchRequest, read)),
+  ...[OpCode.exists, OpCode.getData, OpCode.getChildren, OpCode.getChildren2].map((type) =>
+    request(type, PathWatchRequest, read),
+  ),
   request(OpCode.sync, SyncRequest, { path }),
   request(OpCode.multi, multi(OpCode.multi), undefined),
   request(OpCode.multiRead, multi(OpCode.multiRead), undefined),
@@ -142,7 +160,14 @@ const clientFrames: readonly Uint8Array[] = [
   request(OpCode.getEphemerals, SyncRequest, { path: '/' }),
   request(OpCode.getAllChildrenNumber, SyncRequest, { path: '/' }),
   request(OpCode.auth, AuthPacket, { type: 0, scheme: 'digest', auth: data }),
-  ...[OpCode.whoAmI, OpCode.ping, OpCode.closeSession, OpCode.reconfig, OpCode.sasl, OpCode.check].map((type) => request(type)),
+  ...[
+    OpCode.whoAmI,
+    OpCode.ping,
+    OpCode.closeSession,
+    OpCode.reconfig,
+    OpCode.sasl,
+    OpCode.check,
+  ].map((type) => request(type)),
   new TextEncoder().encode('srvr'),
 ]
 
@@ -167,7 +192,11 @@ function multi(type: number): Codec<undefined> {
 /** Server 2, which has no weight in what is committed. */
 const learner = 2n
 
-function packet(kind: keyof typeof PacketType, zxid: bigint, body: Uint8Array | null = null): Uint8Array {
+function packet(
+  kind: keyof typeof PacketType,
+  zxid: bigint,
+  body: Uint8Array | null = null,
+): Uint8Array {
   return encode(QuorumPacket, { kind, zxid, data: body, authinfo: null })
 }
 
@@ -175,7 +204,11 @@ function packet(kind: keyof typeof PacketType, zxid: bigint, body: Uint8Array | 
 const learnerInfo = Uint8Array.from([0, 0, 0, 0, 0, 0, 0, 2, 0, 1, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0])
 const followerInfo = packet('FOLLOWERINFO', 0n, learnerInfo)
 /** session, number, type, request */
-const forwarded = joined(new Uint8Array(12), Uint8Array.from([0, 0, 0, OpCode.create]), clientFrames[1]?.subarray(12) ?? new Uint8Array(0))
+const forwarded = joined(
+  new Uint8Array(12),
+  Uint8Array.from([0, 0, 0, OpCode.create]),
+  clientFrames[1]?.subarray(12) ?? new Uint8Array(0),
+)
 
 const quorumFrames: readonly Uint8Array[] = [
   followerInfo,
@@ -192,7 +225,10 @@ const quorumFrames: readonly Uint8Array[] = [
   packet('UPTODATE', 0n),
 ]
 
-function notification(state: 'LOOKING' | 'FOLLOWING' | 'LEADING' | 'OBSERVING', leader: bigint): Uint8Array {
+function notification(
+  state: 'LOOKING' | 'FOLLOWING' | 'LEADING' | 'OBSERVING',
+  leader: bigint,
+): Uint8Array {
   return framed(
     encodeNotification({
       state,
@@ -219,8 +255,17 @@ const electionFrames: readonly Uint8Array[] = [
   notification('OBSERVING', 1n),
 ]
 
-const corpus: Readonly<Record<FuzzedPort, { readonly beginning: Uint8Array; readonly frames: readonly Uint8Array[] }>> = {
+const corpus: Readonly<
+  Record<FuzzedPort, { readonly beginning: Uint8Array; readonly frames: readonly Uint8Array[] }>
+> = {
   client: { beginning: connectRequest, frames: clientFrames },
-  quorum: { beginning: joined(followerInfo, packet('ACKEPOCH', 0n, new Uint8Array(4)), packet('ACK', 1n << 32n)), frames: quorumFrames },
+  quorum: {
+    beginning: joined(
+      followerInfo,
+      packet('ACKEPOCH', 0n, new Uint8Array(4)),
+      packet('ACK', 1n << 32n),
+    ),
+    frames: quorumFrames,
+  },
   election: { beginning: initialMessage, frames: electionFrames },
 }

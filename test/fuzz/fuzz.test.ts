@@ -40,7 +40,9 @@ describe('frames as nobody should send them', () => {
         }
         if (round % betweenLooks !== 0) continue
         target.pass(1000)
-        expect(target.read('/untouched'), `ZK_FUZZ_SEED=${seed}, conversation ${round}`).toBe('as it was')
+        expect(target.read('/untouched'), `ZK_FUZZ_SEED=${seed}, conversation ${round}`).toBe(
+          'as it was',
+        )
       }
       expect(target.canWrite()).toBe(true)
       // Long enough for every session of theirs to expire.
@@ -64,5 +66,11 @@ function memoryInUse(): number {
 /** What a server holds on behalf of others. */
 function leftovers(target: Target) {
   const { connections, globalSessions, tree, leading } = target.server.peer.describe()
-  return { connections: connections.length, globalSessions, watches: tree.watches, ephemerals: tree.ephemerals, learners: leading?.learners }
+  return {
+    connections: connections.length,
+    globalSessions,
+    watches: tree.watches,
+    ephemerals: tree.ephemerals,
+    learners: leading?.learners,
+  }
 }

@@ -20,7 +20,9 @@ const allowance = 128
 /** Server 1 needs nobody to elect it; the frames pretend to come from server 2. */
 const alone = { 'group.1': '1:2', 'weight.1': 1, 'weight.2': 0 }
 
-it('a process that leads is none the worse for frames as nobody should send them, on any of its ports', { timeout: 3_600_000 }, async () => {
+it('a process that leads is none the worse for frames as nobody should send them, on any of its ports', {
+  timeout: 3_600_000,
+}, async () => {
   await using ensemble = await Ensemble.prepare(['ours', 'ours'], { extra: alone })
   const server = ensemble.server(1)
   server.start()
@@ -36,10 +38,13 @@ it('a process that leads is none the worse for frames as nobody should send them
       const conversations = Array.from({ length: atOnce }, () => conversation(port, random))
       await Promise.all(conversations.map((pieces) => converse(number, pieces)))
       sent += conversations.reduce((sum, pieces) => sum + pieces.length, 0)
-      expect(new TextDecoder().decode((await other.getData(path)).data ?? undefined)).toBe('as it was')
+      expect(new TextDecoder().decode((await other.getData(path)).data ?? undefined)).toBe(
+        'as it was',
+      )
       expect(server.memory - memory).toBeLessThan(allowance)
     }
-    if (process.env['ZK_FUZZ_SOCKET_FRAMES']) console.log(`${port}: ${Math.round(memory)} MiB before, ${Math.round(server.memory)} MiB now`)
+    if (process.env['ZK_FUZZ_SOCKET_FRAMES'])
+      console.log(`${port}: ${Math.round(memory)} MiB before, ${Math.round(server.memory)} MiB now`)
   }
 
   await until('the server has let go of them', async () => {
@@ -68,13 +73,19 @@ async function converse(port: number, pieces: readonly Uint8Array[]): Promise<vo
 }
 
 /** What the server says that it holds. */
-async function held(server: Server): Promise<{ readonly connections: number; readonly descriptors: number }> {
+async function held(
+  server: Server,
+): Promise<{ readonly connections: number; readonly descriptors: number }> {
   const report = await server.fourLetterWord('mntr')
   const value = (name: string) => Number(new RegExp(`^${name}\\t(\\d+)`, 'm').exec(report)?.[1])
-  return { connections: value('zk_num_alive_connections'), descriptors: value('zk_open_file_descriptor_count') }
+  return {
+    connections: value('zk_num_alive_connections'),
+    descriptors: value('zk_open_file_descriptor_count'),
+  }
 }
 
 function portsOf(server: Server): Record<FuzzedPort, number> {
-  const [, quorum, election] = /^server\.1=127\.0\.0\.1:(\d+):(\d+)/m.exec(readFileSync(server.configFile, 'utf8')) ?? []
+  const [, quorum, election] =
+    /^server\.1=127\.0\.0\.1:(\d+):(\d+)/m.exec(readFileSync(server.configFile, 'utf8')) ?? []
   return { client: server.clientPort, quorum: Number(quorum), election: Number(election) }
 }

@@ -10,8 +10,11 @@ import type { FuzzedPort } from './frames.ts'
 /** The log is not read again, and would be most of the memory in use. */
 class ForgetfulDisk extends MemoryDisk {
   override perform(operation: DiskOperation): DiskResult {
-    const forgets = operation.kind === 'write' || operation.kind === 'resize' || operation.kind === 'sync'
-    return forgets && operation.file.startsWith('log/') ? { kind: 'done' } : super.perform(operation)
+    const forgets =
+      operation.kind === 'write' || operation.kind === 'resize' || operation.kind === 'sync'
+    return forgets && operation.file.startsWith('log/')
+      ? { kind: 'done' }
+      : super.perform(operation)
   }
 }
 
@@ -23,7 +26,12 @@ weight.1=1
 weight.2=0`)
 
 export class Target {
-  readonly server = new LoneServer(new ForgetfulDisk(), { ensemble, clientPortAddress: '127.0.0.1', maxClientCnxns: 0, extendedTypesEnabled: true })
+  readonly server = new LoneServer(new ForgetfulDisk(), {
+    ensemble,
+    clientPortAddress: '127.0.0.1',
+    maxClientCnxns: 0,
+    extendedTypesEnabled: true,
+  })
   /** When each timer is due. */
   readonly #timers = new Map<string, number>()
   #lastConnection = 1_000_000
@@ -41,14 +49,21 @@ export class Target {
   /** Everything that somebody writes to a port until one of the two hangs up. Returns how many pieces were taken. */
   converse(port: FuzzedPort, pieces: readonly Uint8Array[]): number {
     const connection = ++this.#lastConnection
-    this.server.event({ kind: 'accepted', connection, port, remoteAddress: '127.0.0.1', remotePort: 50_000 })
+    this.server.event({
+      kind: 'accepted',
+      connection,
+      port,
+      remoteAddress: '127.0.0.1',
+      remotePort: 50_000,
+    })
     let taken = 0
     for (const bytes of pieces) {
       if (this.server.closed.has(connection)) break
       this.server.event({ kind: 'data', connection, bytes })
       taken++
     }
-    if (!this.server.closed.has(connection)) this.server.event({ kind: 'closed', connection, reason: 'broken off' })
+    if (!this.server.closed.has(connection))
+      this.server.event({ kind: 'closed', connection, reason: 'broken off' })
     this.#carryOut()
     this.server.frames(connection)
     this.server.closed.clear()
@@ -77,25 +92,41 @@ export class Target {
 
   /** What another client reads meanwhile; undefined when it is not answered. */
   read(path: string): string | undefined {
-    const reply = this.server.request(this.#client, ++this.#xid, OpCode.getData, PathWatchRequest, { path, watch: false })
+    const reply = this.server.request(this.#client, ++this.#xid, OpCode.getData, PathWatchRequest, {
+      path,
+      watch: false,
+    })
     if (reply === undefined || reply.err !== 0) return undefined
     return new TextDecoder().decode(decode(GetDataResponse, reply.body).data ?? new Uint8Array(0))
   }
 
   /** Whether another client can write meanwhile. */
   canWrite(): boolean {
-    const reply = this.server.request(this.#client, ++this.#xid, OpCode.create, CreateRequest, createRequest('/untouched-', 3))
+    const reply = this.server.request(
+      this.#client,
+      ++this.#xid,
+      OpCode.create,
+      CreateRequest,
+      createRequest('/untouched-', 3),
+    )
     return reply?.err === 0
   }
 
   /** The timers that are set anew, and what must never be: the end of the server. */
   #carryOut(): void {
     for (const effect of this.server.effects.splice(0)) {
-      if (effect.kind === 'setTimer') this.#timers.set(effect.timer, this.server.elapsed + effect.delay)
+      if (effect.kind === 'setTimer')
+        this.#timers.set(effect.timer, this.server.elapsed + effect.delay)
       else if (effect.kind === 'cancelTimer') this.#timers.delete(effect.timer)
       else if (effect.kind === 'exit') throw new Error(`the server has ended: ${effect.message}`)
-      else if (effect.kind === 'adminCommand') this.server.event({ kind: 'closed', connection: effect.connection, reason: 'answered' })
-      else if (effect.kind === 'connect') this.server.event({ kind: 'closed', connection: effect.connection, reason: 'nobody is there' })
+      else if (effect.kind === 'adminCommand')
+        this.server.event({ kind: 'closed', connection: effect.connection, reason: 'answered' })
+      else if (effect.kind === 'connect')
+        this.server.event({
+          kind: 'closed',
+          connection: effect.connection,
+          reason: 'nobody is there',
+        })
     }
   }
 }

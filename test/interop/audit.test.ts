@@ -13,7 +13,9 @@ log4j.appender.out.layout=org.apache.log4j.PatternLayout
 log4j.appender.out.layout.ConversionPattern=%m%n
 `
 /** Without a binding of its logging library Java's server says nothing. */
-const LOGGING = ['slf4j-api', 'slf4j-log4j12', 'log4j-1.2'].map((name) => `/usr/share/java/${name}.jar`).join(':')
+const LOGGING = ['slf4j-api', 'slf4j-log4j12', 'log4j-1.2']
+  .map((name) => `/usr/share/java/${name}.jar`)
+  .join(':')
 
 const EXPECTED = [
   'session=S	user=127.0.0.1	ip=127.0.0.1	operation=create	znode=/a	znode_type=persistent	result=success',
@@ -51,7 +53,11 @@ async function auditLogOf(kind: Kind): Promise<readonly string[]> {
   await using ensemble = await Ensemble.prepare([kind], { extra: { 'audit.enable': true } })
   const { folder, clientPort } = ensemble.server(1)
   writeFileSync(join(folder, 'log4j.properties'), LOG4J)
-  const flags = [`-Xbootclasspath/a:${LOGGING}`, `-Dlog4j.configuration=file:${folder}/log4j.properties`, '-Dzookeeper.audit.enable=true']
+  const flags = [
+    `-Xbootclasspath/a:${LOGGING}`,
+    `-Dlog4j.configuration=file:${folder}/log4j.properties`,
+    '-Dzookeeper.audit.enable=true',
+  ]
   const server = new Server(1, kind, folder, clientPort, kind === 'java' ? flags : [])
   server.start()
   try {
@@ -80,7 +86,13 @@ async function auditLogOf(kind: Kind): Promise<readonly string[]> {
 }
 
 describeWith([java], 'the audit log', () => {
-  itOnEither('names the session, the user, the address, the operation and its result', async (kind) => {
-    expect(await auditLogOf(kind)).toEqual(['user=U\toperation=serverStart\tresult=success', ...EXPECTED])
-  })
+  itOnEither(
+    'names the session, the user, the address, the operation and its result',
+    async (kind) => {
+      expect(await auditLogOf(kind)).toEqual([
+        'user=U\toperation=serverStart\tresult=success',
+        ...EXPECTED,
+      ])
+    },
+  )
 })

@@ -11,11 +11,19 @@ const THREE = ['ours', 'ours', 'ours'] as const
 const headers = { authorization: 'digest root:secret' }
 
 /** Three servers of ours with an AdminServer each. */
-async function withAdminServers(): Promise<{ readonly ensemble: Ensemble; readonly urls: readonly string[] }> {
+async function withAdminServers(): Promise<{
+  readonly ensemble: Ensemble
+  readonly urls: readonly string[]
+}> {
   const ports = await freePorts(3, 22_000 + Math.floor(Math.random() * 4000))
-  const extra = { 'admin.enableServer': true, 'admin.serverAddress': '127.0.0.1', 'admin.restore.enabled': true }
+  const extra = {
+    'admin.enableServer': true,
+    'admin.serverAddress': '127.0.0.1',
+    'admin.restore.enabled': true,
+  }
   const ensemble = await Ensemble.prepare(THREE, { extra })
-  for (const [i, server] of ensemble.servers.entries()) server.configure({ 'admin.serverPort': ports[i] as number })
+  for (const [i, server] of ensemble.servers.entries())
+    server.configure({ 'admin.serverPort': ports[i] as number })
   for (const server of ensemble.servers) server.start()
   await ensemble.serving()
   return { ensemble, urls: ports.map((port) => `http://127.0.0.1:${port}/commands`) }
@@ -27,9 +35,15 @@ async function treeAt({ address }: Server): Promise<ReadonlyMap<string, unknown>
   await zk.sync('/')
   const found = new Map<string, unknown>()
   const visit = async (path: string): Promise<void> => {
-    const [{ data, stat }, { children }, acl] = [await zk.getData(path), await zk.getChildren(path), await zk.getACL(path)]
-    if (path !== '/zookeeper/config') found.set(path, { data: data && Buffer.from(data).toString('hex'), stat, acl: acl.acl })
-    for (const child of [...children].sort((a, b) => (a < b ? -1 : 1))) await visit(path === '/' ? `/${child}` : `${path}/${child}`)
+    const [{ data, stat }, { children }, acl] = [
+      await zk.getData(path),
+      await zk.getChildren(path),
+      await zk.getACL(path),
+    ]
+    if (path !== '/zookeeper/config')
+      found.set(path, { data: data && Buffer.from(data).toString('hex'), stat, acl: acl.acl })
+    for (const child of [...children].sort((a, b) => (a < b ? -1 : 1)))
+      await visit(path === '/' ? `/${child}` : `${path}/${child}`)
   }
   await visit('/')
   return found
@@ -60,18 +74,28 @@ describeWith([java], 'a backup over HTTP', () => {
 
     const target = await withAdminServers()
     await using _target = target.ensemble
-    for (const url of target.urls) expect((await fetch(`${url}/restore`, { method: 'POST', headers, body: bytes })).status).toBe(200)
+    for (const url of target.urls)
+      expect((await fetch(`${url}/restore`, { method: 'POST', headers, body: bytes })).status).toBe(
+        200,
+      )
     await target.ensemble.serving()
     const trees = await Promise.all(target.ensemble.servers.map(treeAt))
     expect(trees[1]).toEqual(trees[0])
     expect(trees[2]).toEqual(trees[0])
-    const tree = trees[0] as ReadonlyMap<string, { readonly stat: { readonly cversion: number; readonly numChildren: number } }>
+    const tree = trees[0] as ReadonlyMap<
+      string,
+      { readonly stat: { readonly cversion: number; readonly numChildren: number } }
+    >
     // One moment: the parent has counted exactly the children that are there, and none is missing.
     const busy = [...tree.keys()].filter((path) => path.startsWith('/busy/'))
     expect(busy).toEqual(busy.map((_, i) => `/busy/${String(i).padStart(6, '0')}`))
-    expect(tree.get('/busy')?.stat).toMatchObject({ cversion: busy.length, numChildren: busy.length })
+    expect(tree.get('/busy')?.stat).toMatchObject({
+      cversion: busy.length,
+      numChildren: busy.length,
+    })
     const original = await treeAt(source.ensemble.server(1))
-    for (const path of ['/n0', '/n1', '/n49', ...busy]) expect(tree.get(path)).toEqual(original.get(path))
+    for (const path of ['/n0', '/n1', '/n49', ...busy])
+      expect(tree.get(path)).toEqual(original.get(path))
 
     await using apache = await Ensemble.prepare(['java', 'java', 'java'])
     const name = `snapshot.${BigInt(answer.headers.get('last_zxid') as string).toString(16)}`

@@ -29,7 +29,10 @@ export function clientSuite(kind: Kind): void {
   const utf8 = (data: Uint8Array | null) => (data === null ? null : new TextDecoder().decode(data))
 
   beforeAll(async () => {
-    ensemble = await Ensemble.start([kind], { tickTime: 500, extra: { extendedTypesEnabled: true } })
+    ensemble = await Ensemble.start([kind], {
+      tickTime: 500,
+      extra: { extendedTypesEnabled: true },
+    })
     zk = open()
     await zk.connected()
   })
@@ -47,16 +50,29 @@ export function clientSuite(kind: Kind): void {
     const path = await fresh()
     const { data, stat } = await zk.getData(path)
     expect(utf8(data)).toBe('hello')
-    expect(stat).toMatchObject({ version: 0, ephemeralOwner: 0n, dataLength: 5, numChildren: 0 } satisfies Partial<Stat>)
+    expect(stat).toMatchObject({
+      version: 0,
+      ephemeralOwner: 0n,
+      dataLength: 5,
+      numChildren: 0,
+    } satisfies Partial<Stat>)
     expect((await zk.setData(path, 'world', { version: 0 })).stat.version).toBe(1)
-    await expect(zk.setData(path, 'x', { version: 0 })).rejects.toMatchObject({ code: 'BADVERSION', path, maybeApplied: false })
+    await expect(zk.setData(path, 'x', { version: 0 })).rejects.toMatchObject({
+      code: 'BADVERSION',
+      path,
+      maybeApplied: false,
+    })
     await zk.create(`${path}/child`)
     expect((await zk.getChildren(path)).children).toEqual(['child'])
     await expect(zk.delete(path)).rejects.toMatchObject({ code: 'NOTEMPTY' })
     await zk.delete(`${path}/child`)
     await zk.delete(path, { version: 1 })
     expect((await zk.exists(path)).stat).toBeNull()
-    await expect(zk.getData(path)).rejects.toMatchObject({ code: 'NONODE', errno: -101, message: `KeeperErrorCode = NoNode for ${path}` })
+    await expect(zk.getData(path)).rejects.toMatchObject({
+      code: 'NONODE',
+      errno: -101,
+      message: `KeeperErrorCode = NoNode for ${path}`,
+    })
   })
 
   it('tells null from empty data', async () => {
@@ -70,21 +86,41 @@ export function clientSuite(kind: Kind): void {
   it('creates in every mode', async () => {
     const path = await fresh()
     const { sessionId } = zk.state()
-    expect((await zk.create(`${path}/e`, { mode: 'EPHEMERAL' })).stat.ephemeralOwner).toBe(sessionId)
-    expect((await zk.create(`${path}/s-`, { mode: 'PERSISTENT_SEQUENTIAL' })).path).toBe(`${path}/s-0000000001`)
-    expect((await zk.create(`${path}/es-`, { mode: 'EPHEMERAL_SEQUENTIAL' })).path).toBe(`${path}/es-0000000002`)
+    expect((await zk.create(`${path}/e`, { mode: 'EPHEMERAL' })).stat.ephemeralOwner).toBe(
+      sessionId,
+    )
+    expect((await zk.create(`${path}/s-`, { mode: 'PERSISTENT_SEQUENTIAL' })).path).toBe(
+      `${path}/s-0000000001`,
+    )
+    expect((await zk.create(`${path}/es-`, { mode: 'EPHEMERAL_SEQUENTIAL' })).path).toBe(
+      `${path}/es-0000000002`,
+    )
     expect((await zk.create(`${path}/c`, { mode: 'CONTAINER' })).stat.ephemeralOwner).toBe(0n)
     const ttl = { ttl: 3_600_000 }
-    expect((await zk.create(`${path}/t`, { mode: 'PERSISTENT_WITH_TTL', ...ttl })).stat.ephemeralOwner).toBe(0n)
-    expect((await zk.create(`${path}/st-`, { mode: 'PERSISTENT_SEQUENTIAL_WITH_TTL', ...ttl })).path).toBe(`${path}/st-0000000005`)
-    await expect(zk.create(`${path}/n`, { mode: 'PERSISTENT_WITH_TTL', ttl: 0 })).rejects.toMatchObject({ code: 'BADARGUMENTS' })
-    expect([...(await zk.getEphemerals(path)).ephemerals].sort((a, b) => (a < b ? -1 : 1))).toEqual([`${path}/e`, `${path}/es-0000000002`])
+    expect(
+      (await zk.create(`${path}/t`, { mode: 'PERSISTENT_WITH_TTL', ...ttl })).stat.ephemeralOwner,
+    ).toBe(0n)
+    expect(
+      (await zk.create(`${path}/st-`, { mode: 'PERSISTENT_SEQUENTIAL_WITH_TTL', ...ttl })).path,
+    ).toBe(`${path}/st-0000000005`)
+    await expect(
+      zk.create(`${path}/n`, { mode: 'PERSISTENT_WITH_TTL', ttl: 0 }),
+    ).rejects.toMatchObject({ code: 'BADARGUMENTS' })
+    expect([...(await zk.getEphemerals(path)).ephemerals].sort((a, b) => (a < b ? -1 : 1))).toEqual(
+      [`${path}/e`, `${path}/es-0000000002`],
+    )
     expect(await zk.getAllChildrenNumber(path)).toEqual({ totalNumber: 6 })
   })
 
   it('a transaction happens as a whole or not at all', async () => {
     const path = await fresh()
-    const done = await zk.transaction().check(path, 0).create(`${path}/a`).setData(path, 'x').delete(`${path}/a`).commit()
+    const done = await zk
+      .transaction()
+      .check(path, 0)
+      .create(`${path}/a`)
+      .setData(path, 'x')
+      .delete(`${path}/a`)
+      .commit()
     expect(done.results).toMatchObject([
       { op: 'check' },
       { op: 'create', path: `${path}/a` },
@@ -96,7 +132,12 @@ export function clientSuite(kind: Kind): void {
       { op: 'check', path, version: 0 },
       { op: 'delete', path },
     ])
-    await expect(failed).rejects.toMatchObject({ name: 'MultiError', code: 'BADVERSION', index: 1, path })
+    await expect(failed).rejects.toMatchObject({
+      name: 'MultiError',
+      code: 'BADVERSION',
+      index: 1,
+      path,
+    })
     expect((await zk.exists(`${path}/b`)).stat).toBeNull()
     expect(await zk.multi([])).toEqual({ results: [] })
   })
@@ -131,9 +172,15 @@ export function clientSuite(kind: Kind): void {
     for (const child of ['a', 'b']) await zk.create(`${path}/${child}`)
     await zk.setData(path, 'x')
     for await (const event of watch) if (events.push(event) === 3) break
-    expect(events.map(({ type, path }) => `${type} ${path}`)).toEqual([`NodeCreated ${path}/a`, `NodeCreated ${path}/b`, `NodeDataChanged ${path}`])
+    expect(events.map(({ type, path }) => `${type} ${path}`)).toEqual([
+      `NodeCreated ${path}/a`,
+      `NodeCreated ${path}/b`,
+      `NodeDataChanged ${path}`,
+    ])
     await zk.sync()
-    expect(await ensemble.server(1).fourLetterWord('wchp')).not.toMatch(new RegExp(`^${path}$`, 'm'))
+    expect(await ensemble.server(1).fourLetterWord('wchp')).not.toMatch(
+      new RegExp(`^${path}$`, 'm'),
+    )
   })
 
   it('removed watches hear so', async () => {
@@ -151,7 +198,9 @@ export function clientSuite(kind: Kind): void {
     const path = await fresh()
     await owner.setACL(path, [{ perms: 31, id: { scheme: 'auth', id: '' } }])
     const { acl } = await owner.getACL(path)
-    expect(acl).toEqual([{ perms: 31, id: { scheme: 'digest', id: 'bob:ikIaKsbtGweaHnb/jKn7OHqbunM=' } }])
+    expect(acl).toEqual([
+      { perms: 31, id: { scheme: 'digest', id: 'bob:ikIaKsbtGweaHnb/jKn7OHqbunM=' } },
+    ])
     await expect(zk.getData(path)).rejects.toMatchObject({ code: 'NOAUTH', path })
     expect((await owner.whoAmI()).clientInfo).toContainEqual({ authScheme: 'digest', user: 'bob' })
     const stranger = open()
@@ -164,7 +213,10 @@ export function clientSuite(kind: Kind): void {
     const client = open({ timeout: 10_000 })
     await client.connected()
     const sent = client.setData(path, 'x')
-    const outcome = expect(sent).rejects.toMatchObject({ code: 'CONNECTIONLOSS', maybeApplied: true })
+    const outcome = expect(sent).rejects.toMatchObject({
+      code: 'CONNECTIONLOSS',
+      maybeApplied: true,
+    })
     await ensemble.server(1).kill()
     await outcome
     ensemble.server(1).start()
@@ -179,7 +231,9 @@ export function clientSuite(kind: Kind): void {
 
   it('requirement 3: a sequential create is not repeated, a protected one finds its node', async () => {
     const path = await fresh()
-    const { path: created } = await createProtected(zk, `${path}/s-`, 'mark', { mode: 'EPHEMERAL_SEQUENTIAL' })
+    const { path: created } = await createProtected(zk, `${path}/s-`, 'mark', {
+      mode: 'EPHEMERAL_SEQUENTIAL',
+    })
     expect((await zk.getChildren(path)).children).toEqual([created.slice(path.length + 1)])
     expect(created).toMatch(/\/_c_mark-s-\d{10}$/)
   })
@@ -204,7 +258,9 @@ export function clientSuite(kind: Kind): void {
     const { sessionId } = await client.connected()
     ensemble.server(1).pause()
     try {
-      await expect(client.setData(path, 'late', { signal: AbortSignal.timeout(100) })).rejects.toMatchObject({ name: 'TimeoutError' })
+      await expect(
+        client.setData(path, 'late', { signal: AbortSignal.timeout(100) }),
+      ).rejects.toMatchObject({ name: 'TimeoutError' })
     } finally {
       ensemble.server(1).goOn()
     }
@@ -222,14 +278,19 @@ export function clientSuite(kind: Kind): void {
     await client.close()
     expect(await watch).toMatchObject({ type: 'NodeDataChanged' })
     expect(await later.watch).toMatchObject({ type: 'None', state: 'Closed' })
-    expect(await rest(loop)).toMatchObject([{ type: 'NodeDataChanged' }, { type: 'None', state: 'Closed' }])
+    expect(await rest(loop)).toMatchObject([
+      { type: 'NodeDataChanged' },
+      { type: 'None', state: 'Closed' },
+    ])
   })
 
   it('requirement 6: zxids, session ids and times are bigint', async () => {
     const path = await fresh()
     const { stat } = await zk.setData(path, 'x')
     const { sessionId, lastZxidSeen, timeout } = zk.state()
-    expect([stat.czxid, stat.mzxid, stat.ctime, sessionId, lastZxidSeen].map((id) => typeof id)).toEqual(Array(5).fill('bigint'))
+    expect(
+      [stat.czxid, stat.mzxid, stat.ctime, sessionId, lastZxidSeen].map((id) => typeof id),
+    ).toEqual(Array(5).fill('bigint'))
     expect(stat.mzxid).toBe(lastZxidSeen)
     expect(timeout).toBe(6000)
   })
@@ -265,7 +326,9 @@ export function clientSuite(kind: Kind): void {
     }
     unsubscribe(CLIENT_CHANNEL, listen)
     expect((await zk.getChildren(path)).children).toEqual([])
-    expect(story).toEqual(expect.arrayContaining(['connecting', 'session-created', 'session-ended']))
+    expect(story).toEqual(
+      expect.arrayContaining(['connecting', 'session-created', 'session-ended']),
+    )
   })
 
   it('requirement 11: a listener that never comes back holds up nobody', async () => {
@@ -274,7 +337,9 @@ export function clientSuite(kind: Kind): void {
     const stuck = (async () => {
       for await (const event of loop) await new Promise((done) => setTimeout(done, 1000, event))
     })()
-    const versions = await Promise.all(Array.from({ length: 100 }, async () => (await zk.setData(path, 'x')).stat.version))
+    const versions = await Promise.all(
+      Array.from({ length: 100 }, async () => (await zk.setData(path, 'x')).stat.version),
+    )
     expect(versions.at(-1)).toBe(100)
     await loop.close()
     await stuck
@@ -284,7 +349,11 @@ export function clientSuite(kind: Kind): void {
     const path = await fresh()
     const before = zk.state()
     const tooLong = zk.setData(path, new Uint8Array(0xfffff))
-    await expect(tooLong).rejects.toMatchObject({ code: 'MARSHALLINGERROR', maybeApplied: false, cause: expect.stringContaining('jute.maxbuffer') })
+    await expect(tooLong).rejects.toMatchObject({
+      code: 'MARSHALLINGERROR',
+      maybeApplied: false,
+      cause: expect.stringContaining('jute.maxbuffer'),
+    })
     const most = 0xfffff - 8 - 4 - path.length - 4 - 4
     expect((await zk.setData(path, new Uint8Array(most))).stat.dataLength).toBe(most)
     expect(zk.state()).toMatchObject({ sessionId: before.sessionId, session: 'CONNECTED' })
@@ -293,7 +362,9 @@ export function clientSuite(kind: Kind): void {
   it('lists and deletes what is below a node', async () => {
     const path = await fresh()
     for (const name of ['a', 'a/b', 'a/b/c', 'd']) await zk.create(`${path}/${name}`)
-    expect(new Set(await listSubTree(zk, path))).toEqual(new Set(['', '/a', '/a/b', '/a/b/c', '/d'].map((name) => path + name)))
+    expect(new Set(await listSubTree(zk, path))).toEqual(
+      new Set(['', '/a', '/a/b', '/a/b/c', '/d'].map((name) => path + name)),
+    )
     await deleteSubTree(zk, path, { batch: 2 })
     expect((await zk.exists(path)).stat).toBeNull()
     await expect(deleteSubTree(zk, path)).rejects.toMatchObject({ code: 'NONODE' })
@@ -303,7 +374,9 @@ export function clientSuite(kind: Kind): void {
     const client = open({ servers: `${ensemble.connectString}${await fresh()}` })
     const { data, stat } = await client.getConfig()
     expect([data?.length, stat.czxid]).toEqual([0, 0n])
-    await expect(client.reconfigure({ leaving: '1' })).rejects.toMatchObject({ code: 'RECONFIGDISABLED' })
+    await expect(client.reconfigure({ leaving: '1' })).rejects.toMatchObject({
+      code: 'RECONFIGDISABLED',
+    })
   })
 
   it('refused credentials end the client', async () => {
@@ -343,28 +416,38 @@ export function clientSuite(kind: Kind): void {
 
   it('answers come in the order of the calls, thousands at once', async () => {
     const path = await fresh()
-    const versions = await Promise.all(Array.from({ length: 2000 }, async (_, i) => (await zk.setData(path, `${i}`)).stat.version))
+    const versions = await Promise.all(
+      Array.from({ length: 2000 }, async (_, i) => (await zk.setData(path, `${i}`)).stat.version),
+    )
     expect(versions).toEqual(versions.map((_, i) => i + 1))
   })
 
-  it.each(['PERSISTENT', 'PERSISTENT_RECURSIVE'] as const)('a read with a watch does not silence a loop at its path: %s', async (mode) => {
-    const path = await fresh()
-    const loop = await zk.addWatch(path, { mode })
-    const data = await zk.getData(path, { watch: true })
-    const children = await zk.getChildren(path, { watch: true })
-    for (const text of ['x', 'y']) await zk.setData(path, text)
-    await zk.create(`${path}/child`)
-    await zk.setData(path, 'z')
-    expect(await data.watch).toMatchObject({ type: 'NodeDataChanged' })
-    expect(await children.watch).toMatchObject({ type: 'NodeChildrenChanged' })
-    const created = mode === 'PERSISTENT' ? 'NodeChildrenChanged' : 'NodeCreated'
-    for (const type of ['NodeDataChanged', 'NodeDataChanged', created, 'NodeDataChanged']) expect((await loop.next()).value).toMatchObject({ type })
-  })
+  it.each(['PERSISTENT', 'PERSISTENT_RECURSIVE'] as const)(
+    'a read with a watch does not silence a loop at its path: %s',
+    async (mode) => {
+      const path = await fresh()
+      const loop = await zk.addWatch(path, { mode })
+      const data = await zk.getData(path, { watch: true })
+      const children = await zk.getChildren(path, { watch: true })
+      for (const text of ['x', 'y']) await zk.setData(path, text)
+      await zk.create(`${path}/child`)
+      await zk.setData(path, 'z')
+      expect(await data.watch).toMatchObject({ type: 'NodeDataChanged' })
+      expect(await children.watch).toMatchObject({ type: 'NodeChildrenChanged' })
+      const created = mode === 'PERSISTENT' ? 'NodeChildrenChanged' : 'NodeCreated'
+      for (const type of ['NodeDataChanged', 'NodeDataChanged', created, 'NodeDataChanged'])
+        expect((await loop.next()).value).toMatchObject({ type })
+    },
+  )
 
   it('a read of the children keeps its watch beside a recursive one, whatever else is read at the same time', async () => {
     const path = await fresh()
     await zk.addWatch(path)
-    const reads = [zk.getData(path, { watch: true }), zk.getChildren(path, { watch: true }), zk.exists(path, { watch: true })] as const
+    const reads = [
+      zk.getData(path, { watch: true }),
+      zk.getChildren(path, { watch: true }),
+      zk.exists(path, { watch: true }),
+    ] as const
     const [, children] = await Promise.all(reads)
     await zk.create(`${path}/child`)
     expect(await children.watch).toMatchObject({ type: 'NodeChildrenChanged' })
@@ -390,7 +473,11 @@ export function clientSuite(kind: Kind): void {
       seen.push(`${type} ${state}`)
       if (type === 'NodeDataChanged') break
     }
-    expect(seen).toEqual(['None Disconnected', 'None SyncConnected', 'NodeDataChanged SyncConnected'])
+    expect(seen).toEqual([
+      'None Disconnected',
+      'None SyncConnected',
+      'NodeDataChanged SyncConnected',
+    ])
   })
 }
 

@@ -60,7 +60,8 @@ async function zkCliSession(address: string, path: string): Promise<string> {
       shell.say(`get /end-${i}`)
       let output = await shell.heard(new RegExp(`Node does not exist: /end-${i}\n`))
       // The event is printed by a thread of its own, line by line: before the answer, after it, or around it.
-      if (event && !output.includes('WatchedEvent')) output += await shell.heard(/WatchedEvent .*\n/)
+      if (event && !output.includes('WatchedEvent'))
+        output += await shell.heard(/WatchedEvent .*\n/)
       const events = [...output.matchAll(/WatchedEvent .*\n/g)].join('')
       transcript += `> ${line}\n${output.replace(/^(WATCHER::|WatchedEvent .*|Node does not exist: \/end.*|)\n/gm, '')}${events}`
     }
@@ -69,7 +70,10 @@ async function zkCliSession(address: string, path: string): Promise<string> {
     await shell.end()
     return transcript
   }
-  return masked(path, `${await steps(zkCliSteps)}another session\n${await steps(['ls @', 'ls -s @'])}`)
+  return masked(
+    path,
+    `${await steps(zkCliSteps)}another session\n${await steps(['ls @', 'ls -s @'])}`,
+  )
 }
 
 const cliMtSteps: readonly Step[] = [
@@ -117,7 +121,10 @@ async function cliMtSession(address: string, path: string): Promise<string> {
     await shell.end()
     return transcript
   }
-  return masked(path, `${await steps(cliMtSteps)}another session\n${await steps(['ls @', 'ls2 @'])}`)
+  return masked(
+    path,
+    `${await steps(cliMtSteps)}another session\n${await steps(['ls @', 'ls2 @'])}`,
+  )
 }
 
 /** Java lists children in the order of its hash table, which nobody may rely on. */
@@ -142,7 +149,12 @@ function masked(path: string, transcript: string): string {
 }
 
 describeWith(
-  [java, 'the package zookeeper (zkCli.sh)', 'the package zookeeper-bin (cli_mt)', 'the package python3-kazoo'],
+  [
+    java,
+    'the package zookeeper (zkCli.sh)',
+    'the package zookeeper-bin (cli_mt)',
+    'the package python3-kazoo',
+  ],
   "ZooKeeper's clients",
   () => {
     const clients: readonly [string, Session][] = [
@@ -164,7 +176,10 @@ describeWith(
     for (const [client, session] of clients)
       for (const sid of [1, 2, 3])
         itOnEither(`${client} sees what it should through server ${sid} of %s`, async (kind) => {
-          const transcript = await session(ensembles.get(kind)?.server(sid).address ?? '', `/${client}-${sid}`)
+          const transcript = await session(
+            ensembles.get(kind)?.server(sid).address ?? '',
+            `/${client}-${sid}`,
+          )
           await expect(transcript).toMatchFileSnapshot(`transcripts/${client}.txt`)
         })
   },

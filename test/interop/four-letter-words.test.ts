@@ -9,7 +9,8 @@ import { describeWith } from '../support/describe-with.ts'
 import { java, jetty } from '../support/oracle.ts'
 import { Ensemble, freePorts, type Kind, type Server, until } from '../support/servers.ts'
 
-const WORDS = 'ruok isro gtmk conf srvr stat cons dump envi wchs wchc wchp hash mntr dirs crst srst'.split(' ')
+const WORDS =
+  'ruok isro gtmk conf srvr stat cons dump envi wchs wchc wchp hash mntr dirs crst srst'.split(' ')
 const COMMANDS = (
   'configuration connections connection_stat_reset dirs dump environment get_trace_mask hash initial_configuration is_read_only ' +
   'last_snapshot leader monitor observer_connection_stat_reset observers ruok server_stats stats stat_reset system_properties ' +
@@ -24,7 +25,9 @@ type Answers = ReadonlyMap<string, ReadonlyMap<string, string>>
 async function answersOf(kind: Kind, size: number): Promise<Answers> {
   const adminPorts = await freePorts(size, 22_000 + Math.floor(Math.random() * 4000))
   const kinds = Array.from({ length: size }, () => kind)
-  await using ensemble = await Ensemble.prepare(kinds, { extra: { 'admin.enableServer': true, 'admin.serverAddress': '127.0.0.1' } })
+  await using ensemble = await Ensemble.prepare(kinds, {
+    extra: { 'admin.enableServer': true, 'admin.serverAddress': '127.0.0.1' },
+  })
   ensemble.servers.forEach((server, i) => {
     server.configure({ 'admin.serverPort': adminPorts[i] as number })
   })
@@ -43,7 +46,8 @@ async function ask(server: Server, adminPort: number): Promise<Map<string, strin
   await using zk = createClient({ servers: server.address, timeout: 8000 })
   await work(zk, server.sid)
   const answers = new Map<string, string>()
-  for (const command of COMMANDS) answers.set(`/commands/${command}`, await get(adminPort, `/commands/${command}`))
+  for (const command of COMMANDS)
+    answers.set(`/commands/${command}`, await get(adminPort, `/commands/${command}`))
   for (const path of ['/commands', '/commands/']) answers.set(path, await get(adminPort, path))
   for (const word of WORDS) answers.set(word, await server.fourLetterWord(word))
   answers.set('stmk', await server.fourLetterWord('stmk\0\0\0\0\0\0\0\x07'))
@@ -66,7 +70,9 @@ function get(port: number, path: string): Promise<string> {
       response.setEncoding('utf8').on('data', (text: string) => {
         body += text
       })
-      response.on('end', () => resolve(`${response.statusCode} ${response.headers['content-type']}\n${body}`))
+      response.on('end', () =>
+        resolve(`${response.statusCode} ${response.headers['content-type']}\n${body}`),
+      )
     })
     request.on('error', reject)
   })
@@ -84,12 +90,22 @@ function normalise(name: string, answer: string): string {
     // A client that is idle for long pings.
     .replaceAll(/"last_operation" : "\w+"/g, '"last_operation" : "#"')
   if (name === 'dump' || name === '/commands/dump') return withoutBuckets(text)
-  if (name === 'wchc' || name === 'wchp' || name.endsWith('watches') || name.endsWith('watches_by_path') || /wch[cp]$/.test(name)) return sorted(text)
+  if (
+    name === 'wchc' ||
+    name === 'wchp' ||
+    name.endsWith('watches') ||
+    name.endsWith('watches_by_path') ||
+    /wch[cp]$/.test(name)
+  )
+    return sorted(text)
   // Each server knows its own clients' address only, and which one leads is chance.
-  if (name.endsWith('voting_view')) return text.replaceAll(/"client_address" : "[^"]*"/g, '"client_address" : "#"')
+  if (name.endsWith('voting_view'))
+    return text.replaceAll(/"client_address" : "[^"]*"/g, '"client_address" : "#"')
   // Java's order of the fields of `server_stats` and of addresses differs from run to run.
-  if (/\/(server_stats|srvr|stats?|zabstate)$/.test(name)) return sorted(text.replaceAll(/,$/gm, ''))
-  if (name === 'cons' || name === 'stat') return text.replaceAll(/ \/#.*\n/g, ' /#\n').replaceAll(/( \/#\n)+/g, ' /#\n')
+  if (/\/(server_stats|srvr|stats?|zabstate)$/.test(name))
+    return sorted(text.replaceAll(/,$/gm, ''))
+  if (name === 'cons' || name === 'stat')
+    return text.replaceAll(/ \/#.*\n/g, ' /#\n').replaceAll(/( \/#\n)+/g, ' /#\n')
   return text
 }
 
@@ -109,13 +125,27 @@ function sorted(text: string): string {
 }
 
 /** Lists of keys, of which ours has a part: what a JVM alone has, is not here. */
-const PARTIAL = ['mntr', 'envi', '/commands/monitor', '/commands/mntr', '/commands/environment', '/commands/env', '/commands/envi']
+const PARTIAL = [
+  'mntr',
+  'envi',
+  '/commands/monitor',
+  '/commands/mntr',
+  '/commands/environment',
+  '/commands/env',
+  '/commands/envi',
+]
 /** Metrics of ZooKeeper 3.10. */
 const LATER = /^(zk_)?op_count_/
 /** Every property of the JVM. */
-const INCOMPARABLE = ['/commands/system_properties', '/commands/sysp', '/commands/initial_configuration', '/commands/icfg']
+const INCOMPARABLE = [
+  '/commands/system_properties',
+  '/commands/sysp',
+  '/commands/initial_configuration',
+  '/commands/icfg',
+]
 
-const keysOf = (text: string) => text.split('\n').flatMap((line) => /^\s*"?([\w.]+)"?(?:\t| :|=)/.exec(line)?.[1] ?? [])
+const keysOf = (text: string) =>
+  text.split('\n').flatMap((line) => /^\s*"?([\w.]+)"?(?:\t| :|=)/.exec(line)?.[1] ?? [])
 
 describeWith([java, jetty], 'four-letter words and AdminServer beside Java', () => {
   it.each([1, 3])('%i servers', async (size) => {
@@ -125,8 +155,12 @@ describeWith([java, jetty], 'four-letter words and AdminServer beside Java', () 
     for (const [role, answers] of theirs) {
       for (const [name, answer] of answers) {
         // Three commands are those of ZooKeeper 3.9 and 3.10.
-        const own = (ours.get(role)?.get(name) ?? 'no answer').replaceAll(/<a href="[^"]*\/(restore|shed_connections|snapshot)">.*\n<br\/>\n/g, '')
-        if (INCOMPARABLE.includes(name)) expect.soft(own.split('\n')[0], name).toBe(answer.split('\n')[0])
+        const own = (ours.get(role)?.get(name) ?? 'no answer').replaceAll(
+          /<a href="[^"]*\/(restore|shed_connections|snapshot)">.*\n<br\/>\n/g,
+          '',
+        )
+        if (INCOMPARABLE.includes(name))
+          expect.soft(own.split('\n')[0], name).toBe(answer.split('\n')[0])
         else if (PARTIAL.includes(name)) {
           const known = new Set(keysOf(answer))
           expect
@@ -141,7 +175,9 @@ describeWith([java, jetty], 'four-letter words and AdminServer beside Java', () 
     // The metrics that monitoring asks for are all there.
     for (const [role, answers] of theirs) {
       const own = new Set(keysOf(ours.get(role)?.get('mntr') ?? ''))
-      const missing = keysOf(answers.get('mntr') ?? '').filter((key) => !own.has(key) && !ABSENT.test(key))
+      const missing = keysOf(answers.get('mntr') ?? '').filter(
+        (key) => !own.has(key) && !ABSENT.test(key),
+      )
       expect.soft(missing, `${role}: metrics that are missing`).toEqual([])
     }
   })

@@ -9,7 +9,9 @@ import { Ensemble } from '../support/servers.ts'
 
 describeWith([java], 'compressed snapshots', () => {
   it.each(['gz', 'snappy'])('%s', async (method) => {
-    await using ensemble = await Ensemble.prepare(['java'], { extra: { 'snapshot.compression.method': method } })
+    await using ensemble = await Ensemble.prepare(['java'], {
+      extra: { 'snapshot.compression.method': method },
+    })
     const server = ensemble.server(1)
     const serving = () => ensemble.serving()
     server.start()

@@ -21,11 +21,36 @@ const superDigest = 'super:D/InIHSb7yEEbrWz8b9l71RjZJU='
 /** Nodes must not be swept while one side is looked at and the other is not yet. */
 const noSweeping = { 'znode.container.checkIntervalMs': '86400000' }
 
-const shares: readonly { readonly servers: number; readonly name: string; readonly share: number; readonly profile: Profile }[] = [
-  { servers: 1, name: 'several clients', share: 0.4, profile: { readable: true, ensemble: false, alone: false } },
-  { servers: 1, name: 'one client', share: 0.15, profile: { readable: true, ensemble: false, alone: true } },
-  { servers: 1, name: 'nodes that not everybody may read', share: 0.2, profile: { readable: false, ensemble: false, alone: false } },
-  { servers: 3, name: 'several clients, each at a server of its own', share: 0.25, profile: { readable: true, ensemble: true, alone: false } },
+const shares: readonly {
+  readonly servers: number
+  readonly name: string
+  readonly share: number
+  readonly profile: Profile
+}[] = [
+  {
+    servers: 1,
+    name: 'several clients',
+    share: 0.4,
+    profile: { readable: true, ensemble: false, alone: false },
+  },
+  {
+    servers: 1,
+    name: 'one client',
+    share: 0.15,
+    profile: { readable: true, ensemble: false, alone: true },
+  },
+  {
+    servers: 1,
+    name: 'nodes that not everybody may read',
+    share: 0.2,
+    profile: { readable: false, ensemble: false, alone: false },
+  },
+  {
+    servers: 3,
+    name: 'several clients, each at a server of its own',
+    share: 0.25,
+    profile: { readable: true, ensemble: true, alone: false },
+  },
 ]
 
 describeWith([java], 'in lock step with Java 3.8.0', () => {
@@ -33,12 +58,15 @@ describeWith([java], 'in lock step with Java 3.8.0', () => {
     describeWith([java], servers === 1 ? 'one server' : `an ensemble of ${servers}`, () => {
       const ensembles = new Map<Kind, Ensemble>()
       const stop = async () => {
-        await Promise.all([...ensembles.values()].map((ensemble) => ensemble[Symbol.asyncDispose]()))
+        await Promise.all(
+          [...ensembles.values()].map((ensemble) => ensemble[Symbol.asyncDispose]()),
+        )
         ensembles.clear()
       }
       const restart = async () => {
         await stop()
-        for (const kind of ['java', 'ours'] as const) ensembles.set(kind, await start(kind, servers))
+        for (const kind of ['java', 'ours'] as const)
+          ensembles.set(kind, await start(kind, servers))
       }
       beforeAll(restart)
       afterAll(stop)
@@ -48,11 +76,20 @@ describeWith([java], 'in lock step with Java 3.8.0', () => {
           let [sent, next] = [0, seed]
           while (sent < operations * share) {
             const [ours, theirs] = [portsOf(ensembles.get('ours')), portsOf(ensembles.get('java'))]
-            const outcome = await compareAtRandom({ ours, java: theirs, profile, operations: operations * share - sent, seed: next })
+            const outcome = await compareAtRandom({
+              ours,
+              java: theirs,
+              profile,
+              operations: operations * share - sent,
+              seed: next,
+            })
             if (outcome.difference !== null) expect.fail(outcome.difference)
             sent += outcome.operations
             next = outcome.nextSeed
-            if (process.env['ZK_LOCKSTEP_OPERATIONS']) console.log(`${name}: ${sent} operations${outcome.stalled ? ', then 3.8.0 stalled' : ''}`)
+            if (process.env['ZK_LOCKSTEP_OPERATIONS'])
+              console.log(
+                `${name}: ${sent} operations${outcome.stalled ? ', then 3.8.0 stalled' : ''}`,
+              )
             if (outcome.stalled) await restart()
           }
         })

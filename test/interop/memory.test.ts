@@ -17,13 +17,21 @@ const watchesEach = 20
 const limit = 280
 
 const hello = frame(
-  encode(ConnectRequest, { protocolVersion: 0, lastZxidSeen: 0n, timeOut: 120_000, sessionId: 0n, passwd: new Uint8Array(16), readOnly: false }),
+  encode(ConnectRequest, {
+    protocolVersion: 0,
+    lastZxidSeen: 0n,
+    timeOut: 120_000,
+    sessionId: 0n,
+    passwd: new Uint8Array(16),
+    readOnly: false,
+  }),
 )
 
 /** Answers of so many frames each, or an error. */
 async function answered(connections: readonly Connection[], count: number): Promise<void> {
   for (const connection of connections) {
-    if (!(await connection.until((frames) => frames.length >= count))) throw new Error('a connection is not answered')
+    if (!(await connection.until((frames) => frames.length >= count)))
+      throw new Error('a connection is not answered')
     if (connection.takeFrames().length < count) throw new Error('a connection was closed')
   }
 }
@@ -45,12 +53,19 @@ async function measure(kind: Kind): Promise<readonly [number, number, number]> {
     const withSessions = server.memory
     for (const [index, connection] of connections.entries()) {
       for (let i = 1; i <= watchesEach; i++)
-        connection.send(requestFrame(i, OpCode.exists, PathWatchRequest, { path: `/watched-by/session-${index}/node-${i}`, watch: true }))
+        connection.send(
+          requestFrame(i, OpCode.exists, PathWatchRequest, {
+            path: `/watched-by/session-${index}/node-${i}`,
+            watch: true,
+          }),
+        )
       if (index % 100 === 99) await answered(connections.slice(index - 99, index + 1), watchesEach)
     }
     const report = await server.fourLetterWord('mntr')
     expect(report).toMatch(new RegExp(`^zk_watch_count\\t${sessions * watchesEach}$`, 'm'))
-    expect(Number(/^zk_num_alive_connections\t(\d+)$/m.exec(report)?.[1])).toBeGreaterThanOrEqual(sessions)
+    expect(Number(/^zk_num_alive_connections\t(\d+)$/m.exec(report)?.[1])).toBeGreaterThanOrEqual(
+      sessions,
+    )
     return [alone, withSessions, server.memory]
   } finally {
     for (const connection of connections) connection.destroy()
@@ -61,7 +76,10 @@ describeWith([java], `${sessions} idle sessions and ${sessions * watchesEach} wa
   const lines: string[] = []
   afterAll(() => console.log(lines.join('\n')))
 
-  const told = (kind: Kind, [alone, withSessions, withWatches]: readonly [number, number, number]) =>
+  const told = (
+    kind: Kind,
+    [alone, withSessions, withWatches]: readonly [number, number, number],
+  ) =>
     `${kind}: ${Math.round(alone)} MiB alone, ${Math.round(withSessions)} with the sessions, ${Math.round(withWatches)} with the watches too`
 
   it(`take less than ${limit} MiB`, async () => {

@@ -9,9 +9,14 @@ import { Ensemble, freePorts, until } from '../support/servers.ts'
 describeWith([java], 'observerMasterPort', () => {
   it('brings an observer to the leader', async () => {
     const [observerMasterPort = 0] = await freePorts(1, 22_000 + Math.floor(Math.random() * 4000))
-    await using ensemble = await Ensemble.prepare(['ours', 'ours', 'java'], { extra: { observerMasterPort } })
+    await using ensemble = await Ensemble.prepare(['ours', 'ours', 'java'], {
+      extra: { observerMasterPort },
+    })
     for (const { configFile } of ensemble.servers)
-      writeFileSync(configFile, readFileSync(configFile, 'utf8').replace(/^(server\.3=.*)$/m, '$1:observer'))
+      writeFileSync(
+        configFile,
+        readFileSync(configFile, 'utf8').replace(/^(server\.3=.*)$/m, '$1:observer'),
+      )
     for (const server of ensemble.servers) server.start()
     await until(
       'the observer serves',

@@ -39,7 +39,10 @@ function recipesOn(kind: Kind): void {
   }
 
   beforeAll(async () => {
-    ensemble = await Ensemble.start([kind, kind, kind], { tickTime: 500, extra: { extendedTypesEnabled: true } })
+    ensemble = await Ensemble.start([kind, kind, kind], {
+      tickTime: 500,
+      extra: { extendedTypesEnabled: true },
+    })
   })
   beforeEach(async () => {
     await using zk = createClient({ servers: ensemble.connectString, timeout: 6000 })
@@ -67,7 +70,10 @@ function recipesOn(kind: Kind): void {
     for (const name of ['p2', 'p3', 'p4']) {
       const zk = participant()
       printing.push(print(name, zk))
-      await until(`${name} stands in line`, async () => (await zk.exists('/lock')).stat?.numChildren === 2 * (1 + printing.length))
+      await until(
+        `${name} stands in line`,
+        async () => (await zk.exists('/lock')).stat?.numChildren === 2 * (1 + printing.length),
+      )
     }
     expect(turns).toEqual([])
     await first.leave()
@@ -86,7 +92,9 @@ function recipesOn(kind: Kind): void {
     expect(seen.leader?.epoch).toBe(leading.token)
     await ada.close()
     expect((await next).token).toBeGreaterThan(leading.token)
-    expect(fromUtf8((await new Election(ben, '/lead').leader()).leader?.data ?? new Uint8Array(0))).toBe('ben')
+    expect(
+      fromUtf8((await new Election(ben, '/lead').leader()).leader?.data ?? new Uint8Array(0)),
+    ).toBe('ben')
   })
 
   it('queue: four take forty items, each once, also those of one that closes before it is done', async () => {
@@ -124,6 +132,10 @@ function recipesOn(kind: Kind): void {
         log.push('goes')
       }),
     )
-    expect(log).toEqual([...names.map(() => 'comes'), ...names.map(() => 'pulls'), ...names.map(() => 'goes')])
+    expect(log).toEqual([
+      ...names.map(() => 'comes'),
+      ...names.map(() => 'pulls'),
+      ...names.map(() => 'goes'),
+    ])
   })
 }

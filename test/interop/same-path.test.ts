@@ -9,7 +9,14 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { createClient, type ZooKeeper } from '../../src/index.ts'
-import { Election, ensurePath, Lock, type Place, ReadWriteLock, Semaphore } from '../../src/recipes/index.ts'
+import {
+  Election,
+  ensurePath,
+  Lock,
+  type Place,
+  ReadWriteLock,
+  Semaphore,
+} from '../../src/recipes/index.ts'
 import { startEnsemble, type TestEnsemble } from '../../src/testing.ts'
 import { describeWith } from '../support/describe-with.ts'
 import { maven, pip, python } from '../support/oracle.ts'
@@ -19,26 +26,40 @@ const rounds = Number(process.env['ZK_ROUNDS'] ?? 60)
 const run = promisify(execFile)
 
 /** How ours takes its turns of each kind; a turn says as what it is inside. */
-const turns: Record<string, (zk: ZooKeeper, path: string, i: number) => Promise<readonly [Place, string]>> = {
+const turns: Record<
+  string,
+  (zk: ZooKeeper, path: string, i: number) => Promise<readonly [Place, string]>
+> = {
   lock: async (zk, path) => [await new Lock(zk, path).acquire({ data: 'ours' }), 'lock'],
   'read-write': async (zk, path, i) =>
-    i % 3 === 0 ? [await new ReadWriteLock(zk, path).write(), 'write'] : [await new ReadWriteLock(zk, path).read(), 'read'],
+    i % 3 === 0
+      ? [await new ReadWriteLock(zk, path).write(), 'write']
+      : [await new ReadWriteLock(zk, path).read(), 'read'],
   semaphore: async (zk, path) => [await new Semaphore(zk, path, 1).acquire(), 'lease'],
   election: async (zk, path) => [await new Election(zk, path).lead({ data: 'ours' }), 'leader'],
 }
 
 /** Takes turns with another library, until that one is done. Returns whom anybody has met, and how many turns were ours. */
-async function takeTurns(kind: string, path: string, program: string, args: readonly string[], env: NodeJS.ProcessEnv = {}) {
+async function takeTurns(
+  kind: string,
+  path: string,
+  program: string,
+  args: readonly string[],
+  env: NodeJS.ProcessEnv = {},
+) {
   await using observer = createClient({ servers: ensemble.connectString })
   await ensurePath(observer, `${path}-inside`)
-  const others = run(program, [...args, ensemble.connectString, path, kind, `${rounds}`], { env: { ...process.env, ...env } })
+  const others = run(program, [...args, ensemble.connectString, path, kind, `${rounds}`], {
+    env: { ...process.env, ...env },
+  })
   const met: string[] = []
   let [ours, over] = [0, false]
   const inside = async (zk: ZooKeeper, role: string) => {
     const mine = await zk.create(`${path}-inside/${role}-`, { mode: 'EPHEMERAL_SEQUENTIAL' })
     const { children } = await zk.getChildren(`${path}-inside`)
     for (const name of children)
-      if (`${path}-inside/${name}` !== mine.path && !(name.startsWith('read') && role === 'read')) met.push(`${role} of ours has met ${name}`)
+      if (`${path}-inside/${name}` !== mine.path && !(name.startsWith('read') && role === 'read'))
+        met.push(`${role} of ours has met ${name}`)
     await zk.delete(mine.path)
   }
   const take = async (number: number) => {
@@ -51,7 +72,11 @@ async function takeTurns(kind: string, path: string, program: string, args: read
     }
   }
   const [{ stdout }] = await Promise.all([others.finally(() => (over = true)), take(0), take(1)])
-  return { met: [...met, ...stdout.split('\n').filter((line) => line !== '' && line !== 'done')], done: stdout.trimEnd().endsWith('done'), ours }
+  return {
+    met: [...met, ...stdout.split('\n').filter((line) => line !== '' && line !== 'done')],
+    done: stdout.trimEnd().endsWith('done'),
+    ours,
+  }
 }
 
 let ensemble: TestEnsemble
@@ -76,8 +101,19 @@ describeWith(['the package python3-kazoo', pip], 'kazoo and ours at the same pat
 
   // A reader of Debian's 2.8 waits for writers that came after it, who wait for it: two of kazoo's own are enough to stand still.
   it('read-write, with the first version in which kazoo can do it', async () => {
-    execFileSync(python, ['-m', 'pip', 'install', '--quiet', '--no-deps', '--target', join(folder, 'kazoo'), 'kazoo==2.10.0'])
-    const { met, done, ours } = await takeTurns('read-write', '/kazoo/rw', python, ['-B', script], { PYTHONPATH: join(folder, 'kazoo') })
+    execFileSync(python, [
+      '-m',
+      'pip',
+      'install',
+      '--quiet',
+      '--no-deps',
+      '--target',
+      join(folder, 'kazoo'),
+      'kazoo==2.10.0',
+    ])
+    const { met, done, ours } = await takeTurns('read-write', '/kazoo/rw', python, ['-B', script], {
+      PYTHONPATH: join(folder, 'kazoo'),
+    })
     expect([met, done]).toEqual([[], true])
     expect(ours).toBeGreaterThanOrEqual(rounds)
   })
@@ -86,12 +122,23 @@ describeWith(['the package python3-kazoo', pip], 'kazoo and ours at the same pat
 describeWith([maven], 'Curator and ours at the same path', () => {
   beforeAll(() => {
     const project = join(root, 'test/interop/curator')
-    execFileSync('mvn', ['-q', '-B', '-f', join(project, 'pom.xml'), 'dependency:copy-dependencies', `-DoutputDirectory=${folder}`])
+    execFileSync('mvn', [
+      '-q',
+      '-B',
+      '-f',
+      join(project, 'pom.xml'),
+      'dependency:copy-dependencies',
+      `-DoutputDirectory=${folder}`,
+    ])
     execFileSync('javac', ['-cp', `${folder}/*`, '-d', folder, join(project, 'Turns.java')])
   })
 
   it.each(['lock', 'read-write', 'semaphore', 'election'])('%s', async (kind) => {
-    const { met, done, ours } = await takeTurns(kind, `/curator/${kind}`, 'java', ['-cp', `${folder}:${folder}/*`, 'Turns'])
+    const { met, done, ours } = await takeTurns(kind, `/curator/${kind}`, 'java', [
+      '-cp',
+      `${folder}:${folder}/*`,
+      'Turns',
+    ])
     expect([met, done]).toEqual([[], true])
     expect(ours).toBeGreaterThanOrEqual(rounds)
   })

@@ -20,9 +20,23 @@ function file(name: string, text: string): string {
 }
 
 /** What a user sees who types these lines, each with its answer. */
-async function session(address: string, user: string, password: string, lines: readonly string[]): Promise<string> {
-  const config = file(`${user}.conf`, `Client { ${MODULE} username="${user}" password="${password}"; };`)
-  await using shell = new Shell('env', `CLIENT_JVMFLAGS=-Djava.security.auth.login.config=${config}`, zkCli, '-server', address)
+async function session(
+  address: string,
+  user: string,
+  password: string,
+  lines: readonly string[],
+): Promise<string> {
+  const config = file(
+    `${user}.conf`,
+    `Client { ${MODULE} username="${user}" password="${password}"; };`,
+  )
+  await using shell = new Shell(
+    'env',
+    `CLIENT_JVMFLAGS=-Djava.security.auth.login.config=${config}`,
+    zkCli,
+    '-server',
+    address,
+  )
   await shell.heard(/state:(SaslAuthenticated|AuthFailed) type:None .*\n/)
   let transcript = ''
   for (const line of lines) {
@@ -46,8 +60,14 @@ async function session(address: string, user: string, password: string, lines: r
 describeWith([java, 'the package zookeeper (zkCli.sh)'], 'SASL with ZooKeeper 3.8.0', () => {
   beforeAll(() => {
     folder = mkdtempSync(join(tmpdir(), 'zk-sasl-'))
-    const users = file('jaas.conf', `Server { ${MODULE} user_bob="s e c r e t" user_eve="eve" user_root="root"; };`)
-    options = { extra: { ...PROVIDER, superUser: 'root' }, properties: { 'java.security.auth.login.config': users } }
+    const users = file(
+      'jaas.conf',
+      `Server { ${MODULE} user_bob="s e c r e t" user_eve="eve" user_root="root"; };`,
+    )
+    options = {
+      extra: { ...PROVIDER, superUser: 'root' },
+      properties: { 'java.security.auth.login.config': users },
+    }
   })
   afterAll(() => rmSync(folder, { recursive: true, force: true }))
 
@@ -61,7 +81,11 @@ describeWith([java, 'the package zookeeper (zkCli.sh)'], 'SASL with ZooKeeper 3.
       'getAcl /auth',
       'whoami',
     ])
-    const eve = await session(address, 'eve', 'eve', ['get /bobs', 'create /x y sasl:a@b@c:r', 'whoami'])
+    const eve = await session(address, 'eve', 'eve', [
+      'get /bobs',
+      'create /x y sasl:a@b@c:r',
+      'whoami',
+    ])
     const root = await session(address, 'root', 'root', ['get /bobs', 'whoami'])
     const wrong = await session(address, 'bob', 'guess', ['get /bobs'])
     return [bob, eve, root, wrong].join('--\n')

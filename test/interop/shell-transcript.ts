@@ -167,7 +167,12 @@ export const lines: readonly (string | readonly [line: string, event: string])[]
 ]
 
 /** What a shell answers to each of the {@link lines}, on one server. */
-export async function transcript(address: string, path: string, program: string, ...args: readonly string[]): Promise<string[]> {
+export async function transcript(
+  address: string,
+  path: string,
+  program: string,
+  ...args: readonly string[]
+): Promise<string[]> {
   await using shell = new Shell(program, ...args, '-server', address)
   await greeted(shell)
   const steps: string[] = []
@@ -189,7 +194,10 @@ export async function transcript(address: string, path: string, program: string,
 /** Compares two transcripts line by line, so that the summary of a failed run shows the answers that differ. */
 export function expectSameAnswers(actual: readonly string[], expected: readonly string[]): void {
   expect(actual).toHaveLength(expected.length)
-  for (const [i, step] of actual.entries()) expect.soft(step, `${JSON.stringify(step)} against ${JSON.stringify(expected[i])}`).toBe(expected[i])
+  for (const [i, step] of actual.entries())
+    expect
+      .soft(step, `${JSON.stringify(step)} against ${JSON.stringify(expected[i])}`)
+      .toBe(expected[i])
 }
 
 /** Where our shell says more than that of 3.8.0, and where that says more of its build than of ZooKeeper. */

@@ -90,5 +90,7 @@ async function contentOf(server: Server): Promise<ReadonlyMap<string, unknown>> 
   await client.sync('/')
   const paths = Array.from({ length: FAMILIES }, (_, i) => `/tree-${i}`)
   for (const name of (await client.getChildren('/beats')).children) paths.push(`/beats/${name}`)
-  return new Map(await Promise.all(paths.map(async (path) => [path, await client.getData(path)] as const)))
+  return new Map(
+    await Promise.all(paths.map(async (path) => [path, await client.getData(path)] as const)),
+  )
 }

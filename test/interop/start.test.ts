@@ -18,7 +18,9 @@ describeWith([java], 'npm start with a server in Java', () => {
       await run.says(/server 1 \(Java\) \S+ pid \d+ (follower|leader) epoch 1\n/)
       await run.says(/^serving /m)
       const [, port] = /^server 1 \(Java\) 127\.0\.0\.1:(\d+) /m.exec(run.output) ?? []
-      expect(readFileSync(join(data, '3-servers/server.1/server.log'), 'utf8')).toMatch(/INFO QuorumPeerMain - Starting quorum peer/)
+      expect(readFileSync(join(data, '3-servers/server.1/server.log'), 'utf8')).toMatch(
+        /INFO QuorumPeerMain - Starting quorum peer/,
+      )
 
       run.type('p 1\n')
       await run.says(/server 1 \(Java\) .* paused\n/)

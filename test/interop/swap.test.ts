@@ -3,7 +3,13 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { afterAll, expect, it } from 'vitest'
-import { allExercises, type Entry, isOfServers, referenceOf, variantsOf } from '../../exercises/support/catalogue.ts'
+import {
+  allExercises,
+  type Entry,
+  isOfServers,
+  referenceOf,
+  variantsOf,
+} from '../../exercises/support/catalogue.ts'
 import { variantOf } from '../../exercises/support/cut.ts'
 import type { Variant } from '../../exercises/support/exercise.ts'
 import { fromWorkspace, Scratch } from '../../exercises/support/scratch.ts'
@@ -37,7 +43,13 @@ describeWith(['the package python3-kazoo'], 'a live ensemble made of solutions',
 
   it.each([0, 1])('that are right and written differently (%i)', async (which) => {
     for (const group of apart(entries)) {
-      await passes(await Promise.all(group.map(async (entry) => swapped(entry, (await variantsOf(entry)).right[which] as Variant))))
+      await passes(
+        await Promise.all(
+          group.map(async (entry) =>
+            swapped(entry, (await variantsOf(entry)).right[which] as Variant),
+          ),
+        ),
+      )
     }
   })
 })
@@ -47,21 +59,34 @@ function swapped(entry: Entry, variant: Variant): { readonly file: string; reado
   const { id, source } = entry
   const sign = `${source} is the reader's`
   const text = variantOf(referenceOf(entry), source, variant, fromWorkspace)
-  const written = scratch.write(`${id}-${variant.name}.ts`, `// It takes the place of: ${source}\n${text}\nconsole.log(${JSON.stringify(sign)})\n`)
+  const written = scratch.write(
+    `${id}-${variant.name}.ts`,
+    `// It takes the place of: ${source}\n${text}\nconsole.log(${JSON.stringify(sign)})\n`,
+  )
   return { file: fileURLToPath(written), sign }
 }
 
-async function passes(solutions: readonly { readonly file: string; readonly sign: string }[]): Promise<void> {
+async function passes(
+  solutions: readonly { readonly file: string; readonly sign: string }[],
+): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), 'zk-swap-'))
   const swaps = solutions.map(({ file }) => parseSwap(file))
-  const ensemble = await LocalCluster.prepare({ participants: 3, observers: 0, folder, port: 23_000, fresh: true, swaps })
+  const ensemble = await LocalCluster.prepare({
+    participants: 3,
+    observers: 0,
+    folder,
+    port: 23_000,
+    fresh: true,
+    swaps,
+  })
   const { members } = ensemble
   const serving = () =>
     until(
       'all servers that run serve',
       async () => {
         const rows = await rowsOf(members)
-        if (rows.some(({ role }) => role === 'failed')) throw new Error(`a server has failed\n${logsOf(members)}`)
+        if (rows.some(({ role }) => role === 'failed'))
+          throw new Error(`a server has failed\n${logsOf(members)}`)
         return isServing(rows)
       },
       () => logsOf(members),
@@ -69,7 +94,8 @@ async function passes(solutions: readonly { readonly file: string; readonly sign
   try {
     ensemble.startAll()
     await serving()
-    for (const { log } of members) for (const { sign } of solutions) expect(readFileSync(log, 'utf8')).toContain(sign)
+    for (const { log } of members)
+      for (const { sign } of solutions) expect(readFileSync(log, 'utf8')).toContain(sign)
     expect(kazooSession(ensemble.connectString, '/first')).toBe(expected)
 
     const leader = (await rowsOf(members)).findIndex(({ role }) => role === 'leader')
@@ -91,7 +117,12 @@ async function rowsOf(members: readonly Member[]): Promise<Row[]> {
 }
 
 function logsOf(members: readonly Member[]): string {
-  return members.map(({ sid, log }) => `--- server ${sid}\n${readFileSync(log, 'utf8').split('\n').slice(-20).join('\n')}`).join('\n')
+  return members
+    .map(
+      ({ sid, log }) =>
+        `--- server ${sid}\n${readFileSync(log, 'utf8').split('\n').slice(-20).join('\n')}`,
+    )
+    .join('\n')
 }
 
 function byChapter(all: readonly Entry[]): Entry[][] {

@@ -40,9 +40,17 @@ describeWith([java], 'chapters 05, 06 and 13 are right about', () => {
     await ensemble.serving()
     await using zk = createClient({ servers: server.address })
     const next = () => outcomeOf(zk.create('/queue/n-', { mode: 'PERSISTENT_SEQUENTIAL' }))
-    expect([await next(), await next(), await next()]).toEqual([`/queue/n-${LAST}`, 'NODEEXISTS', 'NODEEXISTS'])
+    expect([await next(), await next(), await next()]).toEqual([
+      `/queue/n-${LAST}`,
+      'NODEEXISTS',
+      'NODEEXISTS',
+    ])
     await zk.delete(`/queue/n-${LAST}`)
-    expect(await Promise.all([next(), next(), next()])).toEqual([`/queue/n-${LAST}`, `/queue/n-${-LAST - 1}`, `/queue/n-${-LAST}`])
+    expect(await Promise.all([next(), next(), next()])).toEqual([
+      `/queue/n-${LAST}`,
+      `/queue/n-${-LAST - 1}`,
+      `/queue/n-${-LAST}`,
+    ])
   })
 
   itOnEither('all parts of a multi have one zxid: %s', async (kind) => {
@@ -66,8 +74,22 @@ async function outcomeOf(creation: Promise<{ readonly path: string }>): Promise<
 /** A snapshot in which 2147483647 children of /queue were created, and deleted again. */
 function writeQueue(folder: string): void {
   const database = newDatabase()
-  const txn = { kind: 'create', path: '/queue', data: null, acl: OPEN_ACL_UNSAFE, ephemeral: false, parentCVersion: -1 } as const
-  database.apply({ header: { clientId: 0n, cxid: 0, zxid: 1n, time: 1n, type: OpCode.create }, txn, digest: null }, false)
+  const txn = {
+    kind: 'create',
+    path: '/queue',
+    data: null,
+    acl: OPEN_ACL_UNSAFE,
+    ephemeral: false,
+    parentCVersion: -1,
+  } as const
+  database.apply(
+    {
+      header: { clientId: 0n, cxid: 0, zxid: 1n, time: 1n, type: OpCode.create },
+      txn,
+      digest: null,
+    },
+    false,
+  )
   const queue = database.tree.getNode('/queue')
   if (queue) queue.cversion = LAST
   mkdirSync(folder, { recursive: true })

@@ -13,17 +13,40 @@ describe('zk --json', () => {
   afterAll(() => ensemble?.[Symbol.asyncDispose]())
 
   const zk = (input: string, ...words: readonly string[]) =>
-    spawnSync(process.execPath, [join(root, 'bin/zk.js'), ...words, '-server', ensemble.server(1).address], { cwd: root, encoding: 'utf8', input })
+    spawnSync(
+      process.execPath,
+      [join(root, 'bin/zk.js'), ...words, '-server', ensemble.server(1).address],
+      { cwd: root, encoding: 'utf8', input },
+    )
 
   it('each command answers with one line', () => {
-    const lines = ['create /j x', 'get /j', 'set -b /j /wA=', 'get /j', 'ls /', 'ls -R /j', 'delete /none', 'printwatches', 'bogus', 'delete /j']
-    const { stdout } = zk(`printwatches off\n${lines.join('\n')}\nquit\n`, '-waitforconnection', '--json')
+    const lines = [
+      'create /j x',
+      'get /j',
+      'set -b /j /wA=',
+      'get /j',
+      'ls /',
+      'ls -R /j',
+      'delete /none',
+      'printwatches',
+      'bogus',
+      'delete /j',
+    ]
+    const { stdout } = zk(
+      `printwatches off\n${lines.join('\n')}\nquit\n`,
+      '-waitforconnection',
+      '--json',
+    )
     const answers = stdout
       .trimEnd()
       .split('\n')
       .map((line) => JSON.parse(line))
       .filter((answer) => !('event' in answer))
-    const stat = expect.objectContaining({ czxid: expect.stringMatching(/^0x/), ctime: expect.any(Number), numChildren: 0 })
+    const stat = expect.objectContaining({
+      czxid: expect.stringMatching(/^0x/),
+      ctime: expect.any(Number),
+      numChildren: 0,
+    })
     expect(answers).toEqual([
       {},
       { path: '/j', stat },
@@ -49,11 +72,23 @@ describe('zk --json', () => {
   it('-waitforconnection ends with 1 when there is no server', () => {
     const { status, stderr } = spawnSync(
       process.execPath,
-      [join(root, 'bin/zk.js'), '-waitforconnection', '-timeout', '300', '-server', '127.0.0.1:1', 'ls', '/'],
+      [
+        join(root, 'bin/zk.js'),
+        '-waitforconnection',
+        '-timeout',
+        '300',
+        '-server',
+        '127.0.0.1:1',
+        'ls',
+        '/',
+      ],
       {
         encoding: 'utf8',
       },
     )
-    expect({ status, stderr }).toEqual({ status: 1, stderr: 'Error: no session with 127.0.0.1:1 within 300 ms\n' })
+    expect({ status, stderr }).toEqual({
+      status: 1,
+      stderr: 'Error: no session with 127.0.0.1:1 within 300 ms\n',
+    })
   })
 })

@@ -14,7 +14,10 @@ const zk = [process.execPath, join(root, 'bin/zk.js')] as const
 describeWith([java, 'the package zookeeper (zkCli.sh)'], 'zk beside zkCli.sh', () => {
   let ensemble: Ensemble
   beforeAll(async () => {
-    ensemble = await Ensemble.start(['java'], { tickTime: 500, extra: { extendedTypesEnabled: true } })
+    ensemble = await Ensemble.start(['java'], {
+      tickTime: 500,
+      extra: { extendedTypesEnabled: true },
+    })
   })
   afterAll(() => ensemble?.[Symbol.asyncDispose]())
 
@@ -29,7 +32,11 @@ describeWith([java, 'the package zookeeper (zkCli.sh)'], 'zk beside zkCli.sh', (
     const run = (path: string, program: string, ...args: readonly string[]) =>
       commands.map((command) => {
         const words = command.replaceAll('@', path).split(' ')
-        const { status, stdout, stderr } = spawnSync(program, [...args, '-server', address, ...words], { encoding: 'utf8' })
+        const { status, stdout, stderr } = spawnSync(
+          program,
+          [...args, '-server', address, ...words],
+          { encoding: 'utf8' },
+        )
         return `${command}\n${masked(`${stdout}${stderr}`).replaceAll(path, '@')}${status}`
       })
     const expected = run('/one1', zkCli)

@@ -60,7 +60,9 @@ describe.skipIf(absent)(`zk in a terminal${absent ? ' (not installed: python3)' 
     shell.type(TAB)
     await shell.heard(/set\s+setAcl\s+setquota/)
     shell.type(`\x15history${ENTER}`)
-    expect(await shell.heard(/4 - history\r\n/)).toMatch(/0 - create \/apple green\r\n1 - version\r\n2 - get \/apple\r\n3 - version\r\n/)
+    expect(await shell.heard(/4 - history\r\n/)).toMatch(
+      /0 - create \/apple green\r\n1 - version\r\n2 - get \/apple\r\n3 - version\r\n/,
+    )
     shell.type(`quit${ENTER}`)
     await shell.end()
   })

@@ -6,7 +6,10 @@ import { Ensemble, type Kind } from '../support/servers.ts'
 import { expectSameAnswers, transcript } from './shell-transcript.ts'
 
 async function on(kind: Kind): Promise<string[]> {
-  await using ensemble = await Ensemble.start([kind], { tickTime: 500, extra: { extendedTypesEnabled: true } })
+  await using ensemble = await Ensemble.start([kind], {
+    tickTime: 500,
+    extra: { extendedTypesEnabled: true },
+  })
   return await transcript(ensemble.server(1).address, '/run', zkCli)
 }
 

@@ -1,11 +1,28 @@
 import fc from 'fast-check'
 import { afterEach, expect, it, vi } from 'vitest'
-import { boolean, buffer, decode, encode, int, JuteError, long, record, ustring, vector } from '../../src/jute/index.ts'
+import {
+  boolean,
+  buffer,
+  decode,
+  encode,
+  int,
+  JuteError,
+  long,
+  record,
+  ustring,
+  vector,
+} from '../../src/jute/index.ts'
 import { unrolled } from '../../src/jute/unrolled.ts'
 
 afterEach(() => vi.unstubAllGlobals())
 
-const declare = () => record({ id: long, 'a "name"': ustring, data: buffer, parts: vector(record({ size: int, last: boolean })) })
+const declare = () =>
+  record({
+    id: long,
+    'a "name"': ustring,
+    data: buffer,
+    parts: vector(record({ size: int, last: boolean })),
+  })
 
 /** As under a security policy, or with --disallow-code-generation-from-strings. */
 function forbidCodeFromText() {
@@ -28,7 +45,10 @@ it('a record has the same bytes and values whether or not its loops may be unrol
   expect(refused).toBeNull()
   const values = fc.record({
     id: fc.bigInt(-(2n ** 63n), 2n ** 63n - 1n),
-    'a "name"': fc.oneof(fc.string({ maxLength: 70, size: 'max' }), fc.string({ unit: 'grapheme', maxLength: 30 })),
+    'a "name"': fc.oneof(
+      fc.string({ maxLength: 70, size: 'max' }),
+      fc.string({ unit: 'grapheme', maxLength: 30 }),
+    ),
     data: fc.option(fc.uint8Array()),
     parts: fc.array(fc.record({ size: fc.integer(), last: fc.boolean() })),
   })

@@ -32,7 +32,10 @@ describe('a frame that comes in 500 chunks', () => {
   new DataView(first.buffer).setInt32(0, 500 * chunk.length)
 
   /** How many pieces of memory the frame has lived in: each time, all that had arrived was copied. */
-  function homes(push: (bytes: Uint8Array) => void, memory: () => ArrayBufferLike | undefined): number {
+  function homes(
+    push: (bytes: Uint8Array) => void,
+    memory: () => ArrayBufferLike | undefined,
+  ): number {
     const seen = new Set<ArrayBufferLike | undefined>()
     for (const bytes of [first, ...Array.from({ length: 499 }, () => chunk)]) {
       push(bytes)
@@ -54,8 +57,19 @@ describe('a frame that comes in 500 chunks', () => {
   })
 
   it('is copied about ten times by the client, not 500 times', () => {
-    const options = { sessionTimeout: 10_000, canBeReadOnly: false, sessionId: 0n, passwd: new Uint8Array(16), seed: 1n, queueLimit: 1 }
-    const cnxn = newCnxn({ ...options, servers: [{ host: 'server', port: 2181 }], maxFrameLength: 64 << 20 })
+    const options = {
+      sessionTimeout: 10_000,
+      canBeReadOnly: false,
+      sessionId: 0n,
+      passwd: new Uint8Array(16),
+      seed: 1n,
+      queueLimit: 1,
+    }
+    const cnxn = newCnxn({
+      ...options,
+      servers: [{ host: 'server', port: 2181 }],
+      maxFrameLength: 64 << 20,
+    })
     const now = { elapsed: 0, wall: 0 }
     clientCnxn.step(cnxn, { kind: 'start' }, now)
     clientCnxn.step(cnxn, { kind: 'connected', connection: cnxn.link }, now)

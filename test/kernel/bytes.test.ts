@@ -5,7 +5,18 @@ import { copyBytes, fromHex, hexOf, intAt, longAt, putInt } from '../../src/kern
 describe('bytes', () => {
   it('longAt does not mix up numbers that share a half', () => {
     const bytes = new Uint8Array(8)
-    for (const value of [0n, 1n << 32n, 0n, 64n, -1n, 0xffffffffn, -1n, 63n, (1n << 32n) + 63n, 63n]) {
+    for (const value of [
+      0n,
+      1n << 32n,
+      0n,
+      64n,
+      -1n,
+      0xffffffffn,
+      -1n,
+      63n,
+      (1n << 32n) + 63n,
+      63n,
+    ]) {
       new DataView(bytes.buffer).setBigInt64(0, value)
       expect(longAt(bytes, 0)).toBe(value)
     }
@@ -14,12 +25,17 @@ describe('bytes', () => {
   const seeded = { seed: 1 }
 
   it('hold integers as a DataView reads them', () => {
-    const agrees = fc.property(fc.uint8Array({ minLength: 16, maxLength: 16 }), fc.nat(8), fc.integer(), (bytes, at, value) => {
-      const view = new DataView(bytes.buffer)
-      expect(longAt(bytes, at)).toBe(view.getBigInt64(at))
-      putInt(bytes, at, value)
-      expect([view.getInt32(at), intAt(bytes, at)]).toEqual([value, value])
-    })
+    const agrees = fc.property(
+      fc.uint8Array({ minLength: 16, maxLength: 16 }),
+      fc.nat(8),
+      fc.integer(),
+      (bytes, at, value) => {
+        const view = new DataView(bytes.buffer)
+        expect(longAt(bytes, at)).toBe(view.getBigInt64(at))
+        putInt(bytes, at, value)
+        expect([view.getInt32(at), intAt(bytes, at)]).toEqual([value, value])
+      },
+    )
     fc.assert(agrees, seeded)
   })
 

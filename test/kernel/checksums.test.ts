@@ -2,7 +2,17 @@ import { createHash } from 'node:crypto'
 import * as zlib from 'node:zlib'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { adler32, crc32, fromHex, hexOf, javaRandomBytes, md5, sha1, sha256, utf8 } from '../../src/kernel/index.ts'
+import {
+  adler32,
+  crc32,
+  fromHex,
+  hexOf,
+  javaRandomBytes,
+  md5,
+  sha1,
+  sha256,
+  utf8,
+} from '../../src/kernel/index.ts'
 
 const bytes = fc.uint8Array({ maxLength: 300 })
 
@@ -21,7 +31,9 @@ describe('checksums', () => {
     expect(adler32(new Uint8Array(100_000).fill(255))).toBe(slow(new Uint8Array(100_000).fill(255)))
     // The worst start: both sums are as large as they can be.
     const full = new Uint8Array(20_000).fill(255)
-    expect(adler32(full, 0xfff0fff0)).toBe(full.reduce((sum, byte) => adler32(Uint8Array.of(byte), sum), 0xfff0fff0))
+    expect(adler32(full, 0xfff0fff0)).toBe(
+      full.reduce((sum, byte) => adler32(Uint8Array.of(byte), sum), 0xfff0fff0),
+    )
     fc.assert(fc.property(bytes, (input) => adler32(input) === slow(input)))
   })
 
@@ -66,7 +78,9 @@ describe('checksums', () => {
   it('javaRandomBytes is java.util.Random.nextBytes', () => {
     // new Random(42).nextBytes(new byte[8]) and a session password: Random(sessionId ^ 0xB3415C00), 16 bytes.
     expect(javaRandomBytes(42n, 8)).toEqual(fromHex('359d41baf78afe0d'))
-    expect(javaRandomBytes(0x0100000ecf010000n ^ 0xb3415c00n, 16)).toEqual(fromHex('85d522de2e99dbd96b5888d02710c42b'))
+    expect(javaRandomBytes(0x0100000ecf010000n ^ 0xb3415c00n, 16)).toEqual(
+      fromHex('85d522de2e99dbd96b5888d02710c42b'),
+    )
     expect(javaRandomBytes(42n, 5)).toEqual(fromHex('359d41baf78afe0d').subarray(0, 5))
     expect(javaRandomBytes(-1n, 7)).toEqual(fromHex('b36cd944c32287'))
   })

@@ -10,7 +10,11 @@ it('a short-lived map holds what a Map holds, across many renewals', () => {
     const isAdded = random.below(2) === 0
     for (const map of [ours, plain]) isAdded ? map.set(key, step) : map.delete(key)
     const other = random.below(40)
-    expect([ours.size, ours.get(key), ours.get(other)]).toEqual([plain.size, plain.get(key), plain.get(other)])
+    expect([ours.size, ours.get(key), ours.get(other)]).toEqual([
+      plain.size,
+      plain.get(key),
+      plain.get(other),
+    ])
   }
 })
 

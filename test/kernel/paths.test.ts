@@ -25,7 +25,21 @@ describe('validatePath', () => {
     ['/\ufff0', 'Invalid path string "/\ufff0" caused by invalid character @1'],
   ])('refuses %j', (path, reason) => expect(validatePath(path)).toBe(reason))
 
-  it.each(['/', '/a', '/a/b', '/.x', '/a..b', '/a b', '/...', '/..a', '/a.', '/ü', '/\u3042', '/\uf900', '/\u00a0'])('takes %j', (path) => {
+  it.each([
+    '/',
+    '/a',
+    '/a/b',
+    '/.x',
+    '/a..b',
+    '/a b',
+    '/...',
+    '/..a',
+    '/a.',
+    '/ü',
+    '/\u3042',
+    '/\uf900',
+    '/\u00a0',
+  ])('takes %j', (path) => {
     expect(validatePath(path)).toBeNull()
   })
 
@@ -61,7 +75,12 @@ describe('validatePath', () => {
 })
 
 it('names and parents', () => {
-  expect([parentPath('/a'), parentPath('/a/b/c'), nameOf('/a'), nameOf('/a/b/c')]).toEqual(['/', '/a/b', 'a', 'c'])
+  expect([parentPath('/a'), parentPath('/a/b/c'), nameOf('/a'), nameOf('/a/b/c')]).toEqual([
+    '/',
+    '/a/b',
+    'a',
+    'c',
+  ])
 })
 
 it('sequence numbers are ten digits wide, and negative once the counter has gone round', () => {

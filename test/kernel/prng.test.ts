@@ -8,9 +8,13 @@ describe('Prng', () => {
   it('the same seed gives the same numbers, another seed others', () => {
     expect(draw(new Prng(7n), 20)).toEqual(draw(new Prng(7n), 20))
     fc.assert(
-      fc.property(fc.bigInt({ min: 0n, max: (1n << 64n) - 1n }), fc.integer({ min: 0, max: 63 }), (seed, bit) => {
-        expect(draw(new Prng(seed), 4)).not.toEqual(draw(new Prng(seed ^ (1n << BigInt(bit))), 4))
-      }),
+      fc.property(
+        fc.bigInt({ min: 0n, max: (1n << 64n) - 1n }),
+        fc.integer({ min: 0, max: 63 }),
+        (seed, bit) => {
+          expect(draw(new Prng(seed), 4)).not.toEqual(draw(new Prng(seed ^ (1n << BigInt(bit))), 4))
+        },
+      ),
     )
   })
 

@@ -1,5 +1,11 @@
 import { describe, expect, it } from 'vitest'
-import { note, parseTrace, type TraceRecord, traceHeaderToJson, traceRecordToJson } from '../../src/kernel/index.ts'
+import {
+  note,
+  parseTrace,
+  type TraceRecord,
+  traceHeaderToJson,
+  traceRecordToJson,
+} from '../../src/kernel/index.ts'
 
 const step: TraceRecord = {
   seq: 1,

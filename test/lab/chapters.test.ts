@@ -19,8 +19,14 @@ describe('a chapter’s page', () => {
   it('offers only runs that there are', () => {
     const names = readdirSync(join(root, 'chapters')).filter((name) => /^\d\d-.*\.md$/.test(name))
     const offered = names.flatMap((name) => {
-      const { html } = render(`chapters/${name}`, readFileSync(join(root, 'chapters', name), 'utf8'), () => null)
-      return [...html.matchAll(/data-scene="[^"?]*\?([^"]+)"/g)].map(([, address = '']) => sceneAt(address.replaceAll('&amp;', '&')).play)
+      const { html } = render(
+        `chapters/${name}`,
+        readFileSync(join(root, 'chapters', name), 'utf8'),
+        () => null,
+      )
+      return [...html.matchAll(/data-scene="[^"?]*\?([^"]+)"/g)].map(
+        ([, address = '']) => sceneAt(address.replaceAll('&amp;', '&')).play,
+      )
     })
     expect(offered.length).toBeGreaterThan(names.length)
     expect(new Set(offered)).toEqual(new Set(CHAPTERS.map(({ play }) => play)))

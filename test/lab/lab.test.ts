@@ -16,7 +16,9 @@ afterAll(() => lab?.close())
 describe('the world in the browser', () => {
   it('gives 20 seeds the trace that they have in Node', async () => {
     const page = await lab.page('')
-    const worker = readdirSync(join(lab.folder, 'assets')).find((name) => /^worker-.*\.js$/.test(name))
+    const worker = readdirSync(join(lab.folder, 'assets')).find((name) =>
+      /^worker-.*\.js$/.test(name),
+    )
     const seeds = Array.from({ length: 20 }, (_, i) => i + 1)
     const there = await page.evaluate(askForFingerprints, { worker: `assets/${worker}`, seeds })
     expect(there).toEqual(seeds.map((seed) => traceHash(BigInt(seed)).split(' ')[1]))
@@ -25,30 +27,35 @@ describe('the world in the browser', () => {
 
   it('takes less than 300 kB of compressed scripts', () => {
     const assets = readdirSync(join(lab.folder, 'assets')).filter((name) => name.endsWith('.js'))
-    const sizes = assets.map((name) => gzipSync(readFileSync(join(lab.folder, 'assets', name))).length)
+    const sizes = assets.map(
+      (name) => gzipSync(readFileSync(join(lab.folder, 'assets', name))).length,
+    )
     expect(sizes.reduce((sum, size) => sum + size, 0)).toBeLessThan(300_000)
   })
 })
 
 describe('the page', () => {
-  it.each(CHAPTERS)('plays chapter $play to its end, goes back, and comes to the same again', async ({ play, variant }) => {
-    const page = await lab.page(`play=${play}&variant=${variant ?? ''}`)
-    const again = page.getByRole('button', { name: 'Again', exact: true })
-    await page.getByText('Share this run').click()
-    const ends: string[] = []
-    for (let time = 0; time < 2; time++) {
-      await drag(page, 0.97)
-      await playOn(page)
-      await again.waitFor()
-      // Each fingerprint is that of another run from the seed.
-      await page.getByRole('button', { name: 'take its fingerprint' }).click()
-      ends.push(`${await page.locator('.fingerprint').innerText()} ${await seen(page)}`)
-      await drag(page, 0.5)
-      expect(ends[0]).not.toContain(await seen(page))
-    }
-    expect(ends[1]).toBe(ends[0])
-    await page.close()
-  })
+  it.each(CHAPTERS)(
+    'plays chapter $play to its end, goes back, and comes to the same again',
+    async ({ play, variant }) => {
+      const page = await lab.page(`play=${play}&variant=${variant ?? ''}`)
+      const again = page.getByRole('button', { name: 'Again', exact: true })
+      await page.getByText('Share this run').click()
+      const ends: string[] = []
+      for (let time = 0; time < 2; time++) {
+        await drag(page, 0.97)
+        await playOn(page)
+        await again.waitFor()
+        // Each fingerprint is that of another run from the seed.
+        await page.getByRole('button', { name: 'take its fingerprint' }).click()
+        ends.push(`${await page.locator('.fingerprint').innerText()} ${await seen(page)}`)
+        await drag(page, 0.5)
+        expect(ends[0]).not.toContain(await seen(page))
+      }
+      expect(ends[1]).toBe(ends[0])
+      await page.close()
+    },
+  )
 
   it('has another leader after the first one was killed by a click', async () => {
     const page = await lab.page('play=ensemble')
@@ -114,11 +121,16 @@ describe('the page', () => {
       await page.locator('.busy').waitFor({ state: 'detached' })
       // Event by event, until it has come to that.
       const next = page.getByRole('button', { name: 'Next event' })
-      for (let step = 0; step < 200 && !(await story.innerText()).includes(outcome); step++) await next.click()
+      for (let step = 0; step < 200 && !(await story.innerText()).includes(outcome); step++)
+        await next.click()
       expect(await story.innerText()).toContain(outcome)
     }
     await wish('Zoe', 'take the lock', 'Zoe has the lock /lock')
-    await wish('Max', 'take the lock', 'Max waits for the lock /lock, and watches Zoe-lock-0000000000')
+    await wish(
+      'Max',
+      'take the lock',
+      'Max waits for the lock /lock, and watches Zoe-lock-0000000000',
+    )
     await wish('Zoe', 'give back the lock', 'Max has the lock /lock')
     await page.close()
   })
@@ -129,7 +141,8 @@ describe('the page', () => {
     const before = await page.locator('output').first().innerText()
     await page.keyboard.press('ArrowRight')
     expect(await page.locator('output').first().innerText()).not.toBe(before)
-    for (let tabs = 0; tabs < 60 && (await host()) !== 's3'; tabs++) await page.keyboard.press('Tab')
+    for (let tabs = 0; tabs < 60 && (await host()) !== 's3'; tabs++)
+      await page.keyboard.press('Tab')
     await page.keyboard.press('Enter')
     await page.locator('.card:focus').waitFor()
     // Past the button that closes the card, to the first thing that can be done.
@@ -141,8 +154,13 @@ describe('the page', () => {
   })
 
   it('explains the name of a phase where it stands, by keyboard and by touch', async () => {
-    const page = await lab.page('play=04', { hasTouch: true, viewport: { width: 390, height: 844 } })
-    const word = page.getByLabel('What happens').getByRole('button', { name: 'DISCOVERY', exact: true })
+    const page = await lab.page('play=04', {
+      hasTouch: true,
+      viewport: { width: 390, height: 844 },
+    })
+    const word = page
+      .getByLabel('What happens')
+      .getByRole('button', { name: 'DISCOVERY', exact: true })
     const meaning = page.getByText('Discovery, the first phase after an election')
     await word.focus()
     await page.keyboard.press('Enter')
@@ -159,7 +177,9 @@ describe('the page', () => {
     await playOn(page)
     const alert = page.getByRole('alert')
     await alert.waitFor()
-    expect(await alert.innerText()).toMatch(/^Promised: All servers apply the same transactions in the same order/)
+    expect(await alert.innerText()).toMatch(
+      /^Promised: All servers apply the same transactions in the same order/,
+    )
     expect(await page.getByRole('button', { name: 'Play', exact: true }).count()).toBe(1)
     await page.getByLabel('Ending').selectOption('right')
     await page.getByRole('button', { name: 'Play', exact: true }).waitFor()
@@ -171,12 +191,15 @@ describe('the page', () => {
   it.each([
     ['play=ensemble&do=5000+explode+s1', 'there is no action ‘explode’'],
     ['play=nonsense', 'the lab does not know this scene'],
-  ])('says what is wrong with the address ‘%s’, and shows the usual scene', async (address, complaint) => {
-    const page = await lab.page(address)
-    expect(await page.locator('.error').innerText()).toContain(complaint)
-    await page.locator('.server.leading').waitFor()
-    await page.close()
-  })
+  ])(
+    'says what is wrong with the address ‘%s’, and shows the usual scene',
+    async (address, complaint) => {
+      const page = await lab.page(address)
+      expect(await page.locator('.error').innerText()).toContain(complaint)
+      await page.locator('.server.leading').waitFor()
+      await page.close()
+    },
+  )
 
   it('can be crossed by keyboard in few steps, however much has been told', async () => {
     const page = await lab.page('play=ensemble&at=4000')
@@ -201,15 +224,30 @@ describe('the page', () => {
 })
 
 /** Runs in the page: asks a worker of its own. */
-async function askForFingerprints({ worker, seeds }: { worker: string; seeds: number[] }): Promise<string[]> {
-  const { Worker } = globalThis as unknown as { Worker: new (url: string, options: object) => EventTarget & { postMessage(data: unknown): void } }
+async function askForFingerprints({
+  worker,
+  seeds,
+}: {
+  worker: string
+  seeds: number[]
+}): Promise<string[]> {
+  const { Worker } = globalThis as unknown as {
+    Worker: new (url: string, options: object) => EventTarget & { postMessage(data: unknown): void }
+  }
   const world = new Worker(worker, { type: 'module' })
   const found: string[] = []
   for (const seed of seeds) {
     found.push(
       await new Promise((resolve) => {
-        world.addEventListener('message', (event) => resolve((event as unknown as { data: { answer: string } }).data.answer), { once: true })
-        world.postMessage({ id: seed, question: { kind: 'fingerprint', address: `play=storm&seed=${seed}`, until: 5000 } })
+        world.addEventListener(
+          'message',
+          (event) => resolve((event as unknown as { data: { answer: string } }).data.answer),
+          { once: true },
+        )
+        world.postMessage({
+          id: seed,
+          question: { kind: 'fingerprint', address: `play=storm&seed=${seed}`, until: 5000 },
+        })
       }),
     )
   }

@@ -37,11 +37,14 @@ describe('a lesson', () => {
     const play = page.getByRole('button', { name: 'Play', exact: true })
     const question = page.locator('fieldset.quiz')
     while (!(await question.isVisible())) if (await play.isVisible()) await play.click()
-    for (const answer of ['It survives', 's1']) await question.getByRole('button', { name: answer }).click()
+    for (const answer of ['It survives', 's1'])
+      await question.getByRole('button', { name: answer }).click()
     await page.getByRole('status').getByText('You said: s1. What happened: s2.').waitFor()
     const next = page.getByRole('button', { name: 'Next: ' })
     while (!(await next.isVisible())) if (await play.isVisible()) await play.click()
-    expect(await page.getByLabel('What happens').innerText()).toContain('A committed write cannot vanish')
+    expect(await page.getByLabel('What happens').innerText()).toContain(
+      'A committed write cannot vanish',
+    )
     await next.click()
     await page.getByText('Try this first:').waitFor()
     await page.close()
@@ -49,7 +52,10 @@ describe('a lesson', () => {
 
   it('explains a word beside it when the mouse points at it, and opens the glossary without leaving the scene', async () => {
     const page = await lab.page('play=agreed&at=1150')
-    const word = page.getByLabel('What happens').getByRole('button', { name: 'quorum', exact: true }).last()
+    const word = page
+      .getByLabel('What happens')
+      .getByRole('button', { name: 'quorum', exact: true })
+      .last()
     const meaning = page.getByText('Quorum: enough servers to decide').filter({ visible: true })
     await word.hover()
     await meaning.waitFor()
@@ -58,7 +64,10 @@ describe('a lesson', () => {
     expect(Math.abs((there?.y ?? 0) - (here?.y ?? 0))).toBeLessThan(120)
     await page.mouse.move(300, 300)
     await meaning.waitFor({ state: 'hidden' })
-    const [glossary] = await Promise.all([page.context().waitForEvent('page'), page.getByText('What the words mean').click()])
+    const [glossary] = await Promise.all([
+      page.context().waitForEvent('page'),
+      page.getByText('What the words mean').click(),
+    ])
     await glossary.waitForURL(/glossary/)
     expect(page.url()).toContain('play=agreed')
     await page.close()

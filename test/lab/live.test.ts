@@ -55,7 +55,9 @@ describe('the live page', () => {
     const turned = 'turned \u202e round'
     const zk = createClient({ servers: live.ensemble.connectString })
     await zk.create('/strange')
-    await zk.create(`/strange/${markup}`, { data: `${markup}</textarea><script>document.title=2</script>` })
+    await zk.create(`/strange/${markup}`, {
+      data: `${markup}</textarea><script>document.title=2</script>`,
+    })
     await zk.create(`/strange/${turned}`, { data: turned })
     await zk.create('/strange/long', { data: 'x'.repeat(1_000_000) })
     await zk.create('/strange/binary', { data: new Uint8Array([0xff, 0xfe, 0, 1]) })
@@ -76,21 +78,35 @@ describe('the live page', () => {
     expect(await data.isDisabled()).toBe(true)
     // A mark that turns the direction of writing is shown by its number, so that it turns nothing round.
     await page.getByRole('button', { name: 'turned' }).click()
-    expect(await page.getByRole('heading', { name: 'turned' }).innerText()).toBe('/strange/turned ⟨U+202E⟩ round')
+    expect(await page.getByRole('heading', { name: 'turned' }).innerText()).toBe(
+      '/strange/turned ⟨U+202E⟩ round',
+    )
   })
 
   it('answers neither another page nor an address without its secret', async () => {
-    const [origin, secret] = [new URL(live.page.address).origin, new URL(live.page.address).pathname]
+    const [origin, secret] = [
+      new URL(live.page.address).origin,
+      new URL(live.page.address).pathname,
+    ]
     // A page of another origin that has come to know the secret.
-    const server = createServer((_, response) => response.writeHead(200, { 'content-type': 'text/html' }).end('<title>another page</title>'))
+    const server = createServer((_, response) =>
+      response.writeHead(200, { 'content-type': 'text/html' }).end('<title>another page</title>'),
+    )
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
     const other = await browser.newPage()
     await other.goto(`http://127.0.0.1:${(server.address() as { port: number }).port}/`)
     const kill = `fetch('${origin}${secret}wish', { method: 'POST', body: '{"do":"kill","server":1}', mode: 'no-cors' }).then(() => 'sent', () => 'failed')`
     await other.evaluate(kill)
-    expect(await other.evaluate(`fetch('${origin}${secret}servers').then((response) => response.text(), () => 'refused')`)).toBe('refused')
+    expect(
+      await other.evaluate(
+        `fetch('${origin}${secret}servers').then((response) => response.text(), () => 'refused')`,
+      ),
+    ).toBe('refused')
     const refused = await other.goto(`${origin}/`)
-    expect([refused?.status(), await refused?.text()]).toEqual([403, '{"error":"The address is not complete: its secret is missing."}'])
+    expect([refused?.status(), await refused?.text()]).toEqual([
+      403,
+      '{"error":"The address is not complete: its secret is missing."}',
+    ])
     await until('server 1 still runs', () => live.ensemble.members[0]?.condition === 'running')
     await other.close()
     server.close()

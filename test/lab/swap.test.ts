@@ -4,7 +4,13 @@ import { existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:f
 import { dirname, join } from 'node:path'
 import type { Browser } from 'playwright-core'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { type Entry, findExercise, referenceOf, root, variantsOf } from '../../exercises/support/catalogue.ts'
+import {
+  type Entry,
+  findExercise,
+  referenceOf,
+  root,
+  variantsOf,
+} from '../../exercises/support/catalogue.ts'
 import { variantOf } from '../../exercises/support/cut.ts'
 import type { Variant } from '../../exercises/support/exercise.ts'
 import { fromWorkspace } from '../../exercises/support/scratch.ts'
@@ -20,7 +26,9 @@ let child: ChildProcess
 beforeAll(async () => {
   if (existsSync(folder)) renameSync(folder, aside)
   mkdirSync(folder, { recursive: true })
-  const wrong = (await variantsOf(entry)).wrong.find(({ name }) => name === 'ahead-is-up-to-date') as Variant
+  const wrong = (await variantsOf(entry)).wrong.find(
+    ({ name }) => name === 'ahead-is-up-to-date',
+  ) as Variant
   const text = variantOf(referenceOf(entry), entry.source, wrong, fromWorkspace)
   writeFileSync(join(root, entry.mine), `// It takes the place of: ${entry.source}\n${text}`)
   browser = await openBrowser()
@@ -34,11 +42,15 @@ afterAll(async () => {
 })
 
 it('a reader’s wrong module runs in the servers that the reader chooses, and breaks a promise, at which the page stops', async () => {
-  child = spawn('npm', ['run', '--silent', 'learn', '--', 'swap', '04b', 'lab', '--port', '24900', '--servers', '1,3'], {
-    cwd: root,
-    detached: true,
-    stdio: ['ignore', 'pipe', 'inherit'],
-  })
+  child = spawn(
+    'npm',
+    ['run', '--silent', 'learn', '--', 'swap', '04b', 'lab', '--port', '24900', '--servers', '1,3'],
+    {
+      cwd: root,
+      detached: true,
+      stdio: ['ignore', 'pipe', 'inherit'],
+    },
+  )
   const address = await addressIn(child)
   const page = await browser.newPage()
   page.setDefaultTimeout(120_000)
@@ -58,7 +70,9 @@ it('a reader’s wrong module runs in the servers that the reader chooses, and b
   await play.click()
   await alert.waitFor()
   await play.waitFor()
-  expect(await alert.innerText()).toMatch(/^Promised: All servers apply the same transactions in the same order.*\s+But /)
+  expect(await alert.innerText()).toMatch(
+    /^Promised: All servers apply the same transactions in the same order.*\s+But /,
+  )
   // In the same storm servers that run the course's module keep the promise.
   await page.goto(`${page.url()}&yours=9&still=1`)
   await page.getByText(`No server here runs your ${entry.source}.`).waitFor()

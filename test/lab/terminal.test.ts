@@ -4,17 +4,25 @@ import { describe, expect, it } from 'vitest'
 import { root } from '../support/source.ts'
 
 function printed(...args: string[]): string {
-  return execFileSync(process.execPath, ['--import', 'tsx', ...args], { cwd: root, encoding: 'utf8', maxBuffer: 2 ** 28 })
+  return execFileSync(process.execPath, ['--import', 'tsx', ...args], {
+    cwd: root,
+    encoding: 'utf8',
+    maxBuffer: 2 ** 28,
+  })
 }
 
 describe('npm run lab -- run', () => {
   it('plays the run that the chapter plays', () => {
     const trace = printed('chapters/04-zab.ts', '--json', '--seed', '2')
     const fingerprint = createHash('sha256').update(trace).digest('hex')
-    expect(printed('scripts/lab.ts', 'run', 'play=04&seed=2')).toContain(`Fingerprint: ${fingerprint}`)
+    expect(printed('scripts/lab.ts', 'run', 'play=04&seed=2')).toContain(
+      `Fingerprint: ${fingerprint}`,
+    )
   })
 
   it('plays a chapter that waits for something while it is loaded', () => {
-    expect(printed('scripts/lab.ts', 'run', 'play=11')).toContain('A NEW SERVER REPLACES THE LEADER')
+    expect(printed('scripts/lab.ts', 'run', 'play=11')).toContain(
+      'A NEW SERVER REPLACES THE LEADER',
+    )
   })
 })

@@ -34,44 +34,67 @@ describe('the view of a run', () => {
 
   it('shows a committed write as committed on each server that has it, before and after the leader fails', async () => {
     const show = await showOf('play=stays')
-    expect(show.servers.map((host) => show.pictureOf(host, 1299)?.settled)).toEqual([BENS - 1n, BENS, BENS])
-    expect(show.servers.map((host) => (show.pictureOf(host, 5800)?.settled ?? 0n) >= BENS)).toEqual([true, true, true])
+    expect(show.servers.map((host) => show.pictureOf(host, 1299)?.settled)).toEqual([
+      BENS - 1n,
+      BENS,
+      BENS,
+    ])
+    expect(show.servers.map((host) => (show.pictureOf(host, 5800)?.settled ?? 0n) >= BENS)).toEqual(
+      [true, true, true],
+    )
   })
 
   it('shows what is committed as committed on a server that starts again, before it has applied anything', async () => {
     const show = await showOf('play=ensemble&servers=3&do=2000+kill+s1&do=2600+start+s1')
-    const back = show.reel.pictures.filter(({ host, at, log }) => host === 's1' && at >= 2600 && log.length > 0)
+    const back = show.reel.pictures.filter(
+      ({ host, at, log }) => host === 's1' && at >= 2600 && log.length > 0,
+    )
     const first = show.pictureOf('s1', back[0]?.at ?? 0)
     expect([first?.serving, first?.settled]).toEqual([false, first?.log.at(-1)])
   })
 
-  it.each(['vanishes', 'stays'])('asks in lesson ‘%s’ who will lead only while no server knows it', async (play) => {
-    const show = await showOf(`play=${play}`)
-    const known = show.reel.told.find(({ at, name }) => name === 'elected' && at > 1300)
-    const questions = questionsOf(show)
-    expect(questions.map(({ text }) => text).join()).toContain('Which server will lead next?')
-    for (const { asked, elected } of questions) {
-      expect(show.timeAt(asked)).toBeCloseTo(1300)
-      expect(show.timeAt(elected)).toBeCloseTo(known?.at ?? 0)
-    }
-  })
+  it.each(['vanishes', 'stays'])(
+    'asks in lesson ‘%s’ who will lead only while no server knows it',
+    async (play) => {
+      const show = await showOf(`play=${play}`)
+      const known = show.reel.told.find(({ at, name }) => name === 'elected' && at > 1300)
+      const questions = questionsOf(show)
+      expect(questions.map(({ text }) => text).join()).toContain('Which server will lead next?')
+      for (const { asked, elected } of questions) {
+        expect(show.timeAt(asked)).toBeCloseTo(1300)
+        expect(show.timeAt(elected)).toBeCloseTo(known?.at ?? 0)
+      }
+    },
+  )
 
   it('says how far the logs reached when the servers voted, not what they copied later', async () => {
     const questions = questionsOf(await showOf('play=stays'))
-    const { answer, because } = questions.find(({ text }) => text.includes('Which server will lead next?')) ?? {}
-    expect([answer, because]).toEqual(['s2', 'When they voted, the log of s1 ended with 1.2 and the log of s2 ended with 1.3.'])
+    const { answer, because } =
+      questions.find(({ text }) => text.includes('Which server will lead next?')) ?? {}
+    expect([answer, because]).toEqual([
+      's2',
+      'When they voted, the log of s1 ended with 1.2 and the log of s2 ended with 1.3.',
+    ])
   })
 
   it('draws the cable that a lesson breaks, until it is mended', async () => {
     const scene = sceneAt('play=vanishes')
     const take = { scene, show: await showOf('play=vanishes'), until: 0 }
-    expect([1199, 1200, 5790].map((at) => [...troubles(take, at).cuts])).toEqual([[], ['s3>s1', 's3>s2'], []])
+    expect([1199, 1200, 5790].map((at) => [...troubles(take, at).cuts])).toEqual([
+      [],
+      ['s3>s1', 's3>s2'],
+      [],
+    ])
   })
 })
 
 describe('an address', () => {
   it('that names no claim shows the one that the menu opens', () => {
-    expect([sceneAt('play=13').variant, sceneAt('play=13&variant=3').variant, sceneAt('play=04').variant]).toEqual(['28', '3', ''])
+    expect([
+      sceneAt('play=13').variant,
+      sceneAt('play=13&variant=3').variant,
+      sceneAt('play=04').variant,
+    ]).toEqual(['28', '3', ''])
   })
 })
 
@@ -99,42 +122,61 @@ describe('the stage', () => {
     { across: 10, up: 8 },
   ]
 
-  it.each([3, 4, 5, 6, 8])('leads no message over the name of a server, on a phone with %i servers', (count) => {
-    const servers = Array.from({ length: count }, (_, i) => `s${i + 1}`)
-    const bodies = bodiesOf({ servers, clients: ['app', 'the-web-shop'], reel: { live: true } }, 362)
-    const covered = [...servers, 'app', 'the-web-shop'].flatMap((from) =>
-      servers.flatMap((to) => {
-        if (from === to) return []
-        const { way, isBehind } = routeOf(from, to, label, bodies, 362)
-        // Between two servers there is always room for it. A client may have to send through the ring.
-        if (isBehind && !servers.includes(from)) return []
-        const points = Array.from({ length: 41 }, (_, i) => way(i / 40))
-        const lies = (host: string) => {
-          const { x, y } = bodies.find((body) => body.host === host) ?? { x: 0, y: 0 }
-          return points.some((at) => Math.abs(at.x - x) < name.across + label.width / 2 && Math.abs(at.y - y) < name.up + label.height / 2)
-        }
-        return servers.filter(lies).map((host) => `${from} to ${to} over ${host}`)
-      }),
-    )
-    expect(covered).toEqual([])
-  })
+  it.each([3, 4, 5, 6, 8])(
+    'leads no message over the name of a server, on a phone with %i servers',
+    (count) => {
+      const servers = Array.from({ length: count }, (_, i) => `s${i + 1}`)
+      const bodies = bodiesOf(
+        { servers, clients: ['app', 'the-web-shop'], reel: { live: true } },
+        362,
+      )
+      const covered = [...servers, 'app', 'the-web-shop'].flatMap((from) =>
+        servers.flatMap((to) => {
+          if (from === to) return []
+          const { way, isBehind } = routeOf(from, to, label, bodies, 362)
+          // Between two servers there is always room for it. A client may have to send through the ring.
+          if (isBehind && !servers.includes(from)) return []
+          const points = Array.from({ length: 41 }, (_, i) => way(i / 40))
+          const lies = (host: string) => {
+            const { x, y } = bodies.find((body) => body.host === host) ?? { x: 0, y: 0 }
+            return points.some(
+              (at) =>
+                Math.abs(at.x - x) < name.across + label.width / 2 &&
+                Math.abs(at.y - y) < name.up + label.height / 2,
+            )
+          }
+          return servers.filter(lies).map((host) => `${from} to ${to} over ${host}`)
+        }),
+      )
+      expect(covered).toEqual([])
+    },
+  )
 })
 
 describe('the numbers in what is told', () => {
-  const told = (text: string, host = '') => inPlainWords(text, host, new Map([[BENS, 'create /seat-2']]))
+  const told = (text: string, host = '') =>
+    inPlainWords(text, host, new Map([[BENS, 'create /seat-2']]))
 
   it('are those of the stage: one spelling for a zxid, none for an epoch', () => {
     expect(told('Server 3 proposes 0x100000003.', 's3')).toBe('proposes 1.3: create /seat-2')
-    expect(told('Epoch 0x2 is above every epoch that servers 1, 2 have promised.')).toBe('Epoch 2 is above every epoch that s1, s2 have promised.')
-    expect(told('Server 2 tells its leader 1: the highest epoch it has promised is 0x1.', 's2')).toMatch(/is 1\.$/)
+    expect(told('Epoch 0x2 is above every epoch that servers 1, 2 have promised.')).toBe(
+      'Epoch 2 is above every epoch that s1, s2 have promised.',
+    )
+    expect(
+      told('Server 2 tells its leader 1: the highest epoch it has promised is 0x1.', 's2'),
+    ).toMatch(/is 1\.$/)
   })
 
   it('leave the id of a session as ZooKeeper prints it', () => {
-    expect(told('It is still session 0x2001b0e971a0000.')).toBe('It is still session 0x2001b0e971a0000.')
+    expect(told('It is still session 0x2001b0e971a0000.')).toBe(
+      'It is still session 0x2001b0e971a0000.',
+    )
   })
 
   it('keep the columns of a table in their places', () => {
-    expect(plainTable('s1  0x100000021  yes\ns2  0x0          no   0x100000001')).toBe('s1  1.33         yes\ns2  0            no   1.1')
+    expect(plainTable('s1  0x100000021  yes\ns2  0x0          no   0x100000001')).toBe(
+      's1  1.33         yes\ns2  0            no   1.1',
+    )
   })
 })
 
@@ -142,7 +184,9 @@ describe('a claim whose run needs real processes', () => {
   it('has the number, the words and the verdict that the chapter gives it', () => {
     const toldOf = ({ evidence, ...told }: Claim) => told
     const there = [readsFromMemory, fiveServers, confidential].map(toldOf)
-    expect([standIn.readsFromMemory, standIn.fiveServers, standIn.confidential].map(toldOf)).toEqual(there)
+    expect(
+      [standIn.readsFromMemory, standIn.fiveServers, standIn.confidential].map(toldOf),
+    ).toEqual(there)
   })
 })
 

@@ -21,7 +21,10 @@ const SOMETIMES = [
 
 describe('the explorer', { timeout: 300_000 }, () => {
   it('visits every state of an established epoch with two writes and a power cut, and no promise is broken', () => {
-    const { breach, exhausted, states, marks } = explore(new SmallWorld(BOUNDS).establish(1), Number.POSITIVE_INFINITY)
+    const { breach, exhausted, states, marks } = explore(
+      new SmallWorld(BOUNDS).establish(1),
+      Number.POSITIVE_INFINITY,
+    )
     expect(breach).toBeNull()
     expect(exhausted).toBe(true)
     expect(states).toBeGreaterThan(250_000)
@@ -29,7 +32,10 @@ describe('the explorer', { timeout: 300_000 }, () => {
   })
 
   it('visits every state of three servers that look for a leader, with one write', () => {
-    const { breach, exhausted, states } = explore(new SmallWorld({ ...BOUNDS, writes: 1, crashes: 0, cuts: 1 }), Number.POSITIVE_INFINITY)
+    const { breach, exhausted, states } = explore(
+      new SmallWorld({ ...BOUNDS, writes: 1, crashes: 0, cuts: 1 }),
+      Number.POSITIVE_INFINITY,
+    )
     expect(breach).toBeNull()
     expect(exhausted).toBe(true)
     expect(states).toBeGreaterThan(5000)

@@ -1,10 +1,20 @@
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { createPeer } from '../../src/peer/index.ts'
-import { allCheckers, type Finding, MUSEUM, replay, runEnsemble, searchOptions, violations } from '../../src/simulator/index.ts'
+import {
+  allCheckers,
+  type Finding,
+  MUSEUM,
+  replay,
+  runEnsemble,
+  searchOptions,
+  violations,
+} from '../../src/simulator/index.ts'
 
 /** Written by `npm run museum -- --record`. */
-const findings: Record<string, Finding> = JSON.parse(readFileSync(new URL('./found.json', import.meta.url), 'utf8'))
+const findings: Record<string, Finding> = JSON.parse(
+  readFileSync(new URL('./found.json', import.meta.url), 'utf8'),
+)
 
 const found = MUSEUM.flatMap((exhibit) => {
   const finding = findings[exhibit.name]
@@ -20,7 +30,9 @@ describe('the museum', { timeout: 120_000 }, () => {
     const names = MUSEUM.map(({ name }) => name)
     expect(new Set(names).size).toBe(names.length)
     const known = new Set(allCheckers().map(({ name }) => name))
-    expect(MUSEUM.flatMap(({ checkers }) => checkers).filter((checker) => !known.has(checker))).toEqual([])
+    expect(
+      MUSEUM.flatMap(({ checkers }) => checkers).filter((checker) => !known.has(checker)),
+    ).toEqual([])
     expect(Object.keys(findings).filter((name) => !names.includes(name))).toEqual([])
   })
 
@@ -42,15 +54,18 @@ describe('the museum', { timeout: 120_000 }, () => {
     expect(replay(exhibit, finding, 'small')).toEqual({ checker, events: small.events })
   })
 
-  it.each(['all-answers-at-once', 'cut-to-the-start-of-an-epoch', 'unknown-transaction-is-fatal', 'election-overrules-stop'])(
-    'finds nothing in the server as it is, in the whole run that shows %s',
-    (wanted) => {
-      const [, exhibit, { seed }] = found.find(([name]) => name === wanted) as (typeof found)[number]
-      expect(violations(runEnsemble(searchOptions(exhibit, BigInt(seed)), createPeer))).toEqual([])
-    },
-  )
+  it.each([
+    'all-answers-at-once',
+    'cut-to-the-start-of-an-epoch',
+    'unknown-transaction-is-fatal',
+    'election-overrules-stop',
+  ])('finds nothing in the server as it is, in the whole run that shows %s', (wanted) => {
+    const [, exhibit, { seed }] = found.find(([name]) => name === wanted) as (typeof found)[number]
+    expect(violations(runEnsemble(searchOptions(exhibit, BigInt(seed)), createPeer))).toEqual([])
+  })
 
   it('finds nothing in the server as it is, where the first ten bugs were found', () => {
-    for (const [name, exhibit, finding] of found.slice(0, 10)) expect(replay(exhibit, finding, 'small', createPeer).checker, name).toBeNull()
+    for (const [name, exhibit, finding] of found.slice(0, 10))
+      expect(replay(exhibit, finding, 'small', createPeer).checker, name).toBeNull()
   })
 })

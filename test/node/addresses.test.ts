@@ -16,41 +16,85 @@ async function start(...args: Parameters<typeof startHere>): Promise<void> {
 
 describe('a server with several addresses', () => {
   it('is reached at any of them, by those who call it and by those who follow it', async () => {
-    const [client1, client2, dead1, dead2, a, b, c, d, e, f] = (await freePorts(10)) as [number, ...number[]]
+    const [client1, client2, dead1, dead2, a, b, c, d, e, f] = (await freePorts(10)) as [
+      number,
+      ...number[],
+    ]
     const several = ['multiAddress.enabled=true', 'multiAddress.reachabilityCheckEnabled=false']
     const one = `server.1=127.0.0.1:${e}:${f}`
     // Server 2 leads, and server 1 knows it first under an address where nobody is.
-    await start(1, client1, [...several, one, `server.2=127.0.0.1:${dead1}:${dead2}|127.0.0.1:${c}:${d}`])
-    await start(2, client2 as number, [...several, one, `server.2=127.0.0.1:${a}:${b}|127.0.0.1:${c}:${d}`])
+    await start(1, client1, [
+      ...several,
+      one,
+      `server.2=127.0.0.1:${dead1}:${dead2}|127.0.0.1:${c}:${d}`,
+    ])
+    await start(2, client2 as number, [
+      ...several,
+      one,
+      `server.2=127.0.0.1:${a}:${b}|127.0.0.1:${c}:${d}`,
+    ])
     expect(await serveHere(servers)).toEqual(['follower', 'leader'])
   })
 
   it('takes calls at each of them', async () => {
-    const [client1, client2, dead1, dead2, a, b, c, d, e, f] = (await freePorts(10)) as [number, number, ...number[]]
+    const [client1, client2, dead1, dead2, a, b, c, d, e, f] = (await freePorts(10)) as [
+      number,
+      number,
+      ...number[],
+    ]
     const lines = ['multiAddress.enabled=true', `server.2=127.0.0.1:${e}:${f}`]
     await start(1, client1, [...lines, `server.1=127.0.0.1:${a}:${b}|127.0.0.1:${c}:${d}`])
     await start(2, client2, [...lines, `server.1=127.0.0.1:${dead1}:${dead2}|127.0.0.1:${c}:${d}`])
     expect(await serveHere(servers)).toEqual(['follower', 'leader'])
-    for (const electionPort of [b, d]) await once(net.connect(electionPort as number, '127.0.0.1').end(), 'connect')
+    for (const electionPort of [b, d])
+      await once(net.connect(electionPort as number, '127.0.0.1').end(), 'connect')
   })
 })
 
 describe('observerMasterPort', () => {
   it('is where observers join by a follower', async () => {
-    const [client1, client2, client3, master, a, b, c, d, e, f] = (await freePorts(10)) as [number, number, number, number, ...number[]]
+    const [client1, client2, client3, master, a, b, c, d, e, f] = (await freePorts(10)) as [
+      number,
+      number,
+      number,
+      number,
+      ...number[],
+    ]
     const members = [`server.1=127.0.0.1:${a}:${b}`, `server.2=127.0.0.1:${c}:${d}`]
-    await start(1, client1, [...members, `server.3=127.0.0.1:${e}:${f}:observer`, `observerMasterPort=${master}`])
-    await start(2, client2, [...members, `server.3=127.0.0.1:${e}:${f}:observer`, `observerMasterPort=${master + 500}`])
+    await start(1, client1, [
+      ...members,
+      `server.3=127.0.0.1:${e}:${f}:observer`,
+      `observerMasterPort=${master}`,
+    ])
+    await start(2, client2, [
+      ...members,
+      `server.3=127.0.0.1:${e}:${f}:observer`,
+      `observerMasterPort=${master + 500}`,
+    ])
     expect(await serveHere(servers)).toEqual(['follower', 'leader'])
     // The observer finds the leader's quorum port where its follower takes observers.
-    await start(3, client3, [members[0] as string, `server.2=127.0.0.1:${master}:${d}`, `server.3=127.0.0.1:${e}:${f}:observer`])
+    await start(3, client3, [
+      members[0] as string,
+      `server.2=127.0.0.1:${master}:${d}`,
+      `server.3=127.0.0.1:${e}:${f}:observer`,
+    ])
     expect(await serveHere(servers)).toEqual(['follower', 'leader', 'observer'])
   })
 
   it('leads to the leader at any of its addresses', async () => {
-    const [client1, client2, client3, master, dead1, dead2, a, b, c, d, e, f] = (await freePorts(12)) as [number, number, number, number, ...number[]]
-    const others = ['multiAddress.enabled=true', `server.1=127.0.0.1:${a}:${b}`, `server.3=127.0.0.1:${e}:${f}:observer`]
-    await start(1, client1, [...others, `server.2=127.0.0.1:${dead1}:${dead2}|127.0.0.1:${c}:${d}`, `observerMasterPort=${master}`])
+    const [client1, client2, client3, master, dead1, dead2, a, b, c, d, e, f] = (await freePorts(
+      12,
+    )) as [number, number, number, number, ...number[]]
+    const others = [
+      'multiAddress.enabled=true',
+      `server.1=127.0.0.1:${a}:${b}`,
+      `server.3=127.0.0.1:${e}:${f}:observer`,
+    ]
+    await start(1, client1, [
+      ...others,
+      `server.2=127.0.0.1:${dead1}:${dead2}|127.0.0.1:${c}:${d}`,
+      `observerMasterPort=${master}`,
+    ])
     await start(2, client2, [...others, `server.2=127.0.0.1:${c}:${d}`])
     expect(await serveHere(servers)).toEqual(['follower', 'leader'])
     await start(3, client3, [...others, `server.2=127.0.0.1:${master}:${d}`])
@@ -61,7 +105,12 @@ describe('observerMasterPort', () => {
 describe('an ensemble with standaloneEnabled=false', () => {
   it('may have one participant, with observers', async () => {
     const [client1, client2, a, b, c, d] = (await freePorts(6)) as [number, ...number[]]
-    const lines = [`server.1=127.0.0.1:${a}:${b}`, `server.2=127.0.0.1:${c}:${d}:observer`, 'standaloneEnabled=false', 'maxSessionTimeout=2147483647']
+    const lines = [
+      `server.1=127.0.0.1:${a}:${b}`,
+      `server.2=127.0.0.1:${c}:${d}:observer`,
+      'standaloneEnabled=false',
+      'maxSessionTimeout=2147483647',
+    ]
     await start(1, client1, lines)
     await start(2, client2 as number, lines)
     expect(await serveHere(servers)).toEqual(['leader', 'observer'])

@@ -15,7 +15,8 @@ async function survivors(received: readonly bigint[], whole: readonly bigint[]):
   for (const file of received.map(replaced)) fs.writeFileSync(file, 'former')
   for (const zxid of whole) {
     const serializer = new SnapshotSerializer(new ZKDatabase(), 'file')
-    for (let piece = serializer.next(); piece !== null; piece = serializer.next()) fs.appendFileSync(place(snapshotFile(zxid)), piece)
+    for (let piece = serializer.next(); piece !== null; piece = serializer.next())
+      fs.appendFileSync(place(snapshotFile(zxid)), piece)
   }
   await purgeFolders({ log: folder, snap: folder }, 3, () => undefined)
   return received.filter((by, at) => fs.existsSync(replaced(by, at)))

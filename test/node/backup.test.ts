@@ -25,7 +25,11 @@ async function start(lines = '') {
     `admin.serverPort=${admin}`,
   ]
   fs.writeFileSync(path.join(folder, 'zoo.cfg'), [...settings, lines].join('\n'))
-  const server = await runServer(loadConfiguration(path.join(folder, 'zoo.cfg'), {}), createPeer, () => undefined)
+  const server = await runServer(
+    loadConfiguration(path.join(folder, 'zoo.cfg'), {}),
+    createPeer,
+    () => undefined,
+  )
   const connect = () => createClient({ servers: `127.0.0.1:${port}`, timeout: 10_000 })
   const zk = connect()
   onTestFinished(async () => {
@@ -34,7 +38,9 @@ async function start(lines = '') {
     await server.ended
     fs.rmSync(folder, { recursive: true })
   })
-  await until('the server serves', async () => (await askWord('127.0.0.1', port, 'srvr', 1000))?.includes('Mode: '))
+  await until('the server serves', async () =>
+    (await askWord('127.0.0.1', port, 'srvr', 1000))?.includes('Mode: '),
+  )
   const ask = (command: string, authorization = 'digest root:secret', body?: Uint8Array) =>
     fetch(`http://127.0.0.1:${admin}/commands/${command}`, {
       headers: authorization ? { authorization } : {},
@@ -53,13 +59,20 @@ it('brings back the whole database, to a server that had another one and keeps t
   expect(backup.headers.get('last_zxid')).toMatch(/^0x[0-9a-f]{16}$/)
   const bytes = new Uint8Array(await backup.arrayBuffer())
   expect(backup.headers.get('snapshot_size')).toBe(String(bytes.length))
-  expect(await (await target.ask('restore', undefined, bytes)).json()).toMatchObject({ command: 'restore', error: null })
+  expect(await (await target.ask('restore', undefined, bytes)).json()).toMatchObject({
+    command: 'restore',
+    error: null,
+  })
   // The sessions are those of the backup: clients begin new ones.
   await using zk = target.connect()
   const { stat } = await zk.getData('/a/b')
   expect(stat).toEqual((await source.zk.getData('/a/b')).stat)
   expect((await zk.exists('/other')).stat).toBeNull()
-  expect(fs.readdirSync(path.join(target.folder, 'version-2')).some((name) => name.startsWith('replaced-'))).toBe(true)
+  expect(
+    fs
+      .readdirSync(path.join(target.folder, 'version-2'))
+      .some((name) => name.startsWith('replaced-')),
+  ).toBe(true)
 })
 
 it('is followed by later zxids, whatever the epoch of the ensemble that it comes from', async () => {
@@ -81,7 +94,9 @@ it('is made one at a time: two would write to the same file', async () => {
   await zk.create('/a', { data: 'x'.repeat(100_000) })
   const answers = await Promise.all([ask('snapshot'), ask('snapshot')])
   expect(answers.map(({ status }) => status).sort((a, b) => a - b)).toEqual([200, 429])
-  expect(await answers.find(({ status }) => status === 429)?.json()).toMatchObject({ error: 'snapshot is still running: wait until it is done' })
+  expect(await answers.find(({ status }) => status === 429)?.json()).toMatchObject({
+    error: 'snapshot is still running: wait until it is done',
+  })
   expect((await ask('snapshot')).status).toBe(200)
 })
 
@@ -94,9 +109,15 @@ it('is for those who have all rights on the root', async () => {
   expect((await ask('snapshot', 'digest root:wrong')).status).toBe(403)
   expect((await ask('snapshot')).status).toBe(200)
   const soon = await ask('snapshot')
-  expect([soon.status, await soon.json()]).toMatchObject([429, { error: expect.stringContaining('admin.rateLimiterIntervalInMS') as string }])
+  expect([soon.status, await soon.json()]).toMatchObject([
+    429,
+    { error: expect.stringContaining('admin.rateLimiterIntervalInMS') as string },
+  ])
   const off = await ask('restore', undefined, new Uint8Array(4))
-  expect([off.status, await off.json()]).toMatchObject([503, { error: 'admin.restore.enabled is not true: set it in zoo.cfg' }])
+  expect([off.status, await off.json()]).toMatchObject([
+    503,
+    { error: 'admin.restore.enabled is not true: set it in zoo.cfg' },
+  ])
 })
 
 /** Asks for a backup whose pieces come from `next`. Returns the answer, and why the backup was given up. */
@@ -116,7 +137,12 @@ async function backUpTo(folder: string, next: () => Uint8Array | null) {
     settings,
     () => undefined,
   )
-  const question = { method: 'GET', url: new URL('http://a/'), remoteAddress: '', authorization: '' } as unknown as HttpRequest
+  const question = {
+    method: 'GET',
+    url: new URL('http://a/'),
+    remoteAddress: '',
+    authorization: '',
+  } as unknown as HttpRequest
   return { answer: await backups.answer('snapshot', question), givenUp }
 }
 
@@ -128,12 +154,18 @@ it('leaves nothing on the disk when it cannot be finished', async () => {
     if (pieces++ > 0) throw new Error('no space left')
     return new Uint8Array(9)
   })
-  expect(answer).toMatchObject({ status: 500, body: expect.stringContaining('no space left') as string })
+  expect(answer).toMatchObject({
+    status: 500,
+    body: expect.stringContaining('no space left') as string,
+  })
   expect(fs.readdirSync(folder)).toEqual([])
 })
 
 it('is given up when its file cannot be opened: the server keeps no more writes for it', async () => {
-  const { answer, givenUp } = await backUpTo(path.join(os.tmpdir(), 'zk-backup-nowhere', 'missing'), () => null)
+  const { answer, givenUp } = await backUpTo(
+    path.join(os.tmpdir(), 'zk-backup-nowhere', 'missing'),
+    () => null,
+  )
   expect(answer).toMatchObject({ status: 500, body: expect.stringContaining('ENOENT') as string })
   expect(givenUp).toHaveLength(1)
 })
@@ -147,7 +179,10 @@ it('changes nothing when what is brought is no snapshot', async () => {
     [whole.subarray(0, whole.length / 2), 'This is not a whole snapshot'],
   ] as const) {
     const answer = await ask('restore', undefined, bytes)
-    expect([answer.status, await answer.json()]).toMatchObject([400, { error: expect.stringContaining(reason) as string }])
+    expect([answer.status, await answer.json()]).toMatchObject([
+      400,
+      { error: expect.stringContaining(reason) as string },
+    ])
   }
   expect((await zk.exists('/kept')).stat).not.toBeNull()
 })
@@ -162,12 +197,23 @@ it('sheds a share of the connections for those who have these rights: the client
     void (async () => {
       for await (const { connection } of client.states()) states[index]?.push(connection)
     })()
-  const shed = (text: string, authorization?: string) => ask('shed_connections', authorization, new TextEncoder().encode(text))
+  const shed = (text: string, authorization?: string) =>
+    ask('shed_connections', authorization, new TextEncoder().encode(text))
   expect((await shed('{"percentage": 50}', '')).status).toBe(401)
   expect((await ask('shed')).status).toBe(405)
-  for (const wrong of ['', '{}', '{"percentage": 101}', '{"percentage": 2.5}', 'null']) expect((await shed(wrong)).status, wrong).toBe(400)
-  expect(await (await shed('{"percentage": 50}')).json()).toMatchObject({ connections_shed: 2, percentage_requested: 50, error: null })
-  await until('two clients have come back', () => states.filter((seen) => seen.includes('CONNECTING') && seen.at(-1) === 'CONNECTED').length === 2)
+  for (const wrong of ['', '{}', '{"percentage": 101}', '{"percentage": 2.5}', 'null'])
+    expect((await shed(wrong)).status, wrong).toBe(400)
+  expect(await (await shed('{"percentage": 50}')).json()).toMatchObject({
+    connections_shed: 2,
+    percentage_requested: 50,
+    error: null,
+  })
+  await until(
+    'two clients have come back',
+    () =>
+      states.filter((seen) => seen.includes('CONNECTING') && seen.at(-1) === 'CONNECTED').length ===
+      2,
+  )
   for (const client of clients) await client.exists('/')
   expect(clients.map((client) => client.state().sessionId)).toEqual(sessions)
   for (const client of clients.slice(1)) await client.close()

@@ -34,7 +34,9 @@ it('an address that refuses is tried again while another one keeps silent: a new
   const leader = net.createServer().listen(port, '127.0.0.1')
   onTestFinished(() => void leader.close())
   await once(leader, 'listening')
-  expect(await until('the call is over', () => seen.outcome !== '' && seen.outcome)).toBe('connected')
+  expect(await until('the call is over', () => seen.outcome !== '' && seen.outcome)).toBe(
+    'connected',
+  )
 })
 
 it('a call that fails says of each address what was wrong', async () => {

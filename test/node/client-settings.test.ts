@@ -7,7 +7,9 @@ import { ConfigErrors, InvalidConfiguration } from '../../src/node/config/errors
 import { staticKeys } from '../../src/node/config/schema.ts'
 import { DEFAULT_CLIENT_SETTINGS } from '../../src/peer/index.ts'
 
-const PROVIDER = { 'zookeeper.authProvider.1': 'org.apache.zookeeper.server.auth.SASLAuthenticationProvider' }
+const PROVIDER = {
+  'zookeeper.authProvider.1': 'org.apache.zookeeper.server.auth.SASLAuthenticationProvider',
+}
 const folder = mkdtempSync(join(tmpdir(), 'zk-jaas-'))
 afterAll(() => rmSync(folder, { recursive: true }))
 
@@ -20,8 +22,11 @@ function jaas(text: string): Record<string, string> {
 function read(properties: Record<string, string>, keys: Record<string, string> = {}) {
   const warnings: string[] = []
   const faults = new ConfigErrors('zoo.cfg')
-  const settings = clientSettings(staticKeys.parse({ dataDir: '/d', ...keys }), new Map(Object.entries(properties)), faults, (message) =>
-    warnings.push(message),
+  const settings = clientSettings(
+    staticKeys.parse({ dataDir: '/d', ...keys }),
+    new Map(Object.entries(properties)),
+    faults,
+    (message) => warnings.push(message),
   )
   faults.throwIfAny()
   return { settings, warnings }
@@ -78,36 +83,58 @@ describe('settings about clients', () => {
   })
 
   it('without the prefix zookeeper. have no effect in zoo.cfg, where every unknown key gets it', () => {
-    const { settings } = read({ 'zookeeper.readonlymode.enabled': 'true', 'zookeeper.znode.container.checkIntervalMs': '1' })
+    const { settings } = read({
+      'zookeeper.readonlymode.enabled': 'true',
+      'zookeeper.znode.container.checkIntervalMs': '1',
+    })
     expect(DEFAULT_CLIENT_SETTINGS).toMatchObject(settings)
   })
 
   it.each([
     ['an unknown hash', { 'zookeeper.DigestAuthenticationProvider.digestAlg': 'MD5' }],
     ['authentication that no scheme can give', { 'zookeeper.enforce.auth.enabled': 'true' }],
-    ['a scheme that nobody can have', { 'zookeeper.enforce.auth.enabled': 'true', 'zookeeper.enforce.auth.schemes': 'digset' }],
+    [
+      'a scheme that nobody can have',
+      { 'zookeeper.enforce.auth.enabled': 'true', 'zookeeper.enforce.auth.schemes': 'digset' },
+    ],
     ['SASL demanded without its provider', { 'zookeeper.sessionRequireClientSASLAuth': 'true' }],
-  ])('are no settings with %s', (_what, properties) => expect(() => read(properties)).toThrow(InvalidConfiguration))
+  ])('are no settings with %s', (_what, properties) =>
+    expect(() => read(properties)).toThrow(InvalidConfiguration),
+  )
 
   it('that demand SASL without users shut everybody out, with a warning', () => {
-    const { settings, warnings } = read({ ...PROVIDER, 'zookeeper.sessionRequireClientSASLAuth': 'true' })
+    const { settings, warnings } = read({
+      ...PROVIDER,
+      'zookeeper.sessionRequireClientSASLAuth': 'true',
+    })
     expect(settings.enforcedAuthSchemes).toEqual(['sasl'])
     expect(warnings).toEqual([expect.stringContaining('will refuse all clients')])
   })
 
   it('warn that read-only mode needs local sessions', () => {
-    expect(read({ 'readonlymode.enabled': 'true' }).warnings).toEqual([expect.stringContaining('also needs localSessionsEnabled=true')])
-    expect(read({ 'readonlymode.enabled': 'true' }, { localSessionsEnabled: 'true' }).warnings).toEqual([])
+    expect(read({ 'readonlymode.enabled': 'true' }).warnings).toEqual([
+      expect.stringContaining('also needs localSessionsEnabled=true'),
+    ])
+    expect(
+      read({ 'readonlymode.enabled': 'true' }, { localSessionsEnabled: 'true' }).warnings,
+    ).toEqual([])
   })
 
   it('name providers; one that is not known is told', () => {
-    const { settings, warnings } = read({ ...PROVIDER, 'zookeeper.authProvider.2': 'com.example.Kerberos' })
+    const { settings, warnings } = read({
+      ...PROVIDER,
+      'zookeeper.authProvider.2': 'com.example.Kerberos',
+    })
     expect(settings.saslEnabled).toBe(true)
     expect(warnings).toEqual([expect.stringContaining('com.example.Kerberos')])
   })
 
   it('know several super users of SASL', () => {
-    const { settings } = read({ 'zookeeper.superUser': 'ada', 'zookeeper.superUser.2': 'ben', 'zookeeper.superUsers': 'eve' })
+    const { settings } = read({
+      'zookeeper.superUser': 'ada',
+      'zookeeper.superUser.2': 'ben',
+      'zookeeper.superUsers': 'eve',
+    })
     expect(settings.saslSuperUsers).toEqual(['ada', 'ben'])
   })
 })
@@ -130,8 +157,15 @@ describe('a JAAS file', () => {
       ]),
     )
     expect(warnings).toEqual([])
-    expect(read({ ...jaas(SERVER), 'zookeeper.SASLAuthenticationProvider.superPassword': 's' }).settings.saslUsers?.get('super')).toBe('s')
-    expect(read({ ...jaas(SERVER), 'zookeeper.sasl.serverconfig': 'Client' }).settings.saslUsers).toEqual(new Map())
+    expect(
+      read({
+        ...jaas(SERVER),
+        'zookeeper.SASLAuthenticationProvider.superPassword': 's',
+      }).settings.saslUsers?.get('super'),
+    ).toBe('s')
+    expect(
+      read({ ...jaas(SERVER), 'zookeeper.sasl.serverconfig': 'Client' }).settings.saslUsers,
+    ).toEqual(new Map())
   })
 
   it('sets up nothing when it is empty, nor without the section, which is told', () => {
@@ -143,9 +177,23 @@ describe('a JAAS file', () => {
   })
 
   it.each([
-    ['is missing', { 'java.security.auth.login.config': '/nowhere/jaas.conf' }, /nowhere.*create it/],
-    ['is no login configuration', jaas('Server { DigestLoginModule user_x="y"; };'), /no login configuration/],
+    [
+      'is missing',
+      { 'java.security.auth.login.config': '/nowhere/jaas.conf' },
+      /nowhere.*create it/,
+    ],
+    [
+      'is no login configuration',
+      jaas('Server { DigestLoginModule user_x="y"; };'),
+      /no login configuration/,
+    ],
     ['does not end', jaas('Server { DigestLoginModule required user_x='), /no login configuration/],
-    ['asks for Kerberos', jaas('Server { com.sun.security.auth.module.Krb5LoginModule required; };'), /Krb5LoginModule is not known/],
-  ])('that %s is no configuration', (_what, properties, message) => expect(() => read(properties)).toThrow(message))
+    [
+      'asks for Kerberos',
+      jaas('Server { com.sun.security.auth.module.Krb5LoginModule required; };'),
+      /Krb5LoginModule is not known/,
+    ],
+  ])('that %s is no configuration', (_what, properties, message) =>
+    expect(() => read(properties)).toThrow(message),
+  )
 })

@@ -28,7 +28,11 @@ it('gives data that print as text, and a Stat with dates that JSON takes', async
   expect(`${data}`).toBe('Löwe')
   expect(Math.abs(stat.created.getTime() - Date.now())).toBeLessThan(3_600_000)
   expect(stat.modified).toEqual(new Date(Number(stat.mtime)))
-  expect(JSON.parse(JSON.stringify(stat))).toMatchObject({ czxid: `${stat.czxid}`, version: 0, created: stat.created.toISOString() })
+  expect(JSON.parse(JSON.stringify(stat))).toMatchObject({
+    czxid: `${stat.czxid}`,
+    version: 0,
+    created: stat.created.toISOString(),
+  })
 })
 
 it('numbers the nodes at the top of a chroot inside it, also in a transaction', async () => {
@@ -37,8 +41,12 @@ it('numbers the nodes at the top of a chroot inside it, also in a transaction', 
   await using zk = createClient({ servers: `${ensemble.connectString}/app` })
   const mode = 'PERSISTENT_SEQUENTIAL'
   expect(await zk.create('/', { mode })).toMatchObject({ path: '/0000000000' })
-  expect((await zk.transaction().create('/', { mode }).commit()).results).toMatchObject([{ path: '/0000000001' }])
-  expect(new Set((await outside.getChildren('/app')).children)).toEqual(new Set(['0000000000', '0000000001']))
+  expect((await zk.transaction().create('/', { mode }).commit()).results).toMatchObject([
+    { path: '/0000000001' },
+  ])
+  expect(new Set((await outside.getChildren('/app')).children)).toEqual(
+    new Set(['0000000000', '0000000001']),
+  )
 })
 
 it('names the line of the caller in an error', async () => {
@@ -55,9 +63,15 @@ it('tries all addresses of a name, also when the first takes connections and ser
   const deaf = createServer((socket) => socket.destroy())
   await new Promise<void>((resolve) => deaf.listen(port, '127.0.0.2', resolve))
   const addresses = ['127.0.0.2', '127.0.0.1'].map((address) => ({ address, family: 4 }))
-  const resolve = ((_name: string, _options: object, callback: (error: null, found: object) => void) => callback(null, addresses)) as typeof lookup
+  const resolve = ((
+    _name: string,
+    _options: object,
+    callback: (error: null, found: object) => void,
+  ) => callback(null, addresses)) as typeof lookup
   for (let i = 0; i < 4; i++) {
-    await using zk = createClientOn(nodeClientHost(undefined, resolve), { servers: `zk.example:${port}` })
+    await using zk = createClientOn(nodeClientHost(undefined, resolve), {
+      servers: `zk.example:${port}`,
+    })
     expect((await zk.exists('/')).stat).not.toBeNull()
   }
   await new Promise((resolve) => deaf.close(resolve))
@@ -69,7 +83,10 @@ it('says in the message why no server could be reached', async () => {
   await own.server(1).stop()
   const reason = `no server could be reached: connect ECONNREFUSED ${connectString}`
   await using zk = createClient({ servers: connectString })
-  await expect(zk.getData('/a')).rejects.toMatchObject({ message: `KeeperErrorCode = ConnectionLoss for /a: ${reason}`, cause: reason })
+  await expect(zk.getData('/a')).rejects.toMatchObject({
+    message: `KeeperErrorCode = ConnectionLoss for /a: ${reason}`,
+    cause: reason,
+  })
 })
 
 it('names every address of a name that could not be reached', async () => {
@@ -81,29 +98,48 @@ it('names every address of a name that could not be reached', async () => {
   }
   for (const { server } of servers) await new Promise((resolve) => server.close(resolve))
   const addresses = servers.map(({ address }) => ({ address, family: 4 }))
-  const resolve = ((_name: string, _options: object, callback: (error: null, found: object) => void) => callback(null, addresses)) as typeof lookup
-  await using zk = createClientOn(nodeClientHost(undefined, resolve), { servers: `zk.example:${free}` })
+  const resolve = ((
+    _name: string,
+    _options: object,
+    callback: (error: null, found: object) => void,
+  ) => callback(null, addresses)) as typeof lookup
+  await using zk = createClientOn(nodeClientHost(undefined, resolve), {
+    servers: `zk.example:${free}`,
+  })
   const error = await zk.getData('/a').catch((thrown: Error) => thrown)
-  for (const { address } of servers) expect(String(error)).toContain(`connect ECONNREFUSED ${address}:${free}`)
+  for (const { address } of servers)
+    expect(String(error)).toContain(`connect ECONNREFUSED ${address}:${free}`)
 })
 
 it('is made with a connect string alone, and says what it wants otherwise', async () => {
   await using zk = createClient(ensemble.connectString)
   expect((await zk.exists('/')).stat).not.toBeNull()
   const untyped = createClient as (...options: readonly unknown[]) => unknown
-  expect(() => untyped()).toThrow("servers: a connect string such as 'localhost:2181', or an array of servers, is wanted, not undefined")
+  expect(() => untyped()).toThrow(
+    "servers: a connect string such as 'localhost:2181', or an array of servers, is wanted, not undefined",
+  )
   const url = `http://${ensemble.connectString}`
-  expect(() => createClient({ servers: url })).toThrow(`'${url}' is not a connect string: write host:port without http://`)
+  expect(() => createClient({ servers: url })).toThrow(
+    `'${url}' is not a connect string: write host:port without http://`,
+  )
 })
 
 it('refuses TLS options that Node cannot use at the call', () => {
-  expect(() => createClient({ servers: ensemble.connectString, tls: { cert: 'no certificate' } })).toThrow()
+  expect(() =>
+    createClient({ servers: ensemble.connectString, tls: { cert: 'no certificate' } }),
+  ).toThrow()
 })
 
 it('knows a user by an id that can be written into an ACL, and who created a node', async () => {
-  await using ada = createClient({ servers: ensemble.connectString, auth: [{ scheme: 'digest', auth: 'ada:secret' }] })
+  await using ada = createClient({
+    servers: ensemble.connectString,
+    auth: [{ scheme: 'digest', auth: 'ada:secret' }],
+  })
   await using ben = createClient({ servers: ensemble.connectString })
-  await ben.create('/for-ada', { data: 'x', acl: [{ perms: Perms.READ, id: digestId('ada', 'secret') }] })
+  await ben.create('/for-ada', {
+    data: 'x',
+    acl: [{ perms: Perms.READ, id: digestId('ada', 'secret') }],
+  })
   await expect(ben.getData('/for-ada')).rejects.toMatchObject({ code: 'NOAUTH' })
   expect((await ada.getData('/for-ada')).data).not.toBeNull()
   await ada.create('/of-ada', { acl: CREATOR_ALL_ACL })
@@ -113,32 +149,49 @@ it('knows a user by an id that can be written into an ACL, and who created a nod
 it('goes on with the same session at other servers, and tells a log of it', async () => {
   await using three = await startEnsemble({ servers: 3 })
   const heard: string[] = []
-  await using zk = createClient({ servers: three.server(1).address, log: ({ name }) => heard.push(name) })
+  await using zk = createClient({
+    servers: three.server(1).address,
+    log: ({ name }) => heard.push(name),
+  })
   const { sessionId } = await zk.connected()
   zk.setServers([three.server(2).address, three.server(3).address])
   await zk.sync()
   expect(zk.state()).toMatchObject({ sessionId, server: { host: '127.0.0.1' } })
-  expect([2, 3].map((id) => three.server(id).address)).toContain(`127.0.0.1:${zk.state().server?.port}`)
+  expect([2, 3].map((id) => three.server(id).address)).toContain(
+    `127.0.0.1:${zk.state().server?.port}`,
+  )
   expect(heard).toEqual(expect.arrayContaining(['session-created', 'session-resumed']))
   expect(() => zk.setServers('')).toThrow('no server')
 })
 
 it('leaves a server that is cut off from its ensemble as soon as another one has a quorum', async () => {
   const absent = [1, 2].map(() => createServer((socket) => socket.destroy()))
-  for (const member of absent) await new Promise<void>((resolve) => member.listen(0, '127.0.0.1', resolve))
+  for (const member of absent)
+    await new Promise<void>((resolve) => member.listen(0, '127.0.0.1', resolve))
   const other = absent.map((member) => (member.address() as AddressInfo).port).join(':')
   const [free, a, b] = (await freePorts(3)) as [number, number, number]
-  const lines = [`server.1=127.0.0.1:${a}:${b}`, `server.2=127.0.0.1:${other}`, 'localSessionsEnabled=true', 'localSessionsUpgradingEnabled=true']
+  const lines = [
+    `server.1=127.0.0.1:${a}:${b}`,
+    `server.2=127.0.0.1:${other}`,
+    'localSessionsEnabled=true',
+    'localSessionsUpgradingEnabled=true',
+  ]
   const alone = await startHere(1, free, lines, '-Dreadonlymode.enabled=true')
   await using whole = await startEnsemble({ servers: 1 })
   await whole.server(1).stop()
   try {
     expect(await serveHere([alone])).toEqual(['read-only'])
-    await using zk = createClient({ servers: `127.0.0.1:${free},${whole.connectString}`, canBeReadOnly: true })
+    await using zk = createClient({
+      servers: `127.0.0.1:${free},${whole.connectString}`,
+      canBeReadOnly: true,
+    })
     await zk.connected()
     expect(zk.state().connection).toBe('CONNECTEDREADONLY')
     whole.server(1).start()
-    await until('the client is at the server with a quorum', () => zk.state().connection === 'CONNECTED')
+    await until(
+      'the client is at the server with a quorum',
+      () => zk.state().connection === 'CONNECTED',
+    )
     expect(`127.0.0.1:${zk.state().server?.port}`).toBe(whole.connectString)
   } finally {
     await endHere(alone)
@@ -152,7 +205,11 @@ it('lets the process end when it is closed', async () => {
     await zk.connected()
     await zk.close()
     process.on('exit', () => console.log('ended by itself'))`
-  const { stdout } = await promisify(execFile)(process.execPath, ['--import', 'tsx', '--input-type=module', '-e', program], { cwd: join(root) })
+  const { stdout } = await promisify(execFile)(
+    process.execPath,
+    ['--import', 'tsx', '--input-type=module', '-e', program],
+    { cwd: join(root) },
+  )
   expect(stdout).toBe('ended by itself\n')
 })
 
@@ -160,5 +217,7 @@ it('finds an ensemble on the ports that were chosen', async () => {
   await ensemble.close()
   await using again = await startEnsemble({ servers: 1, ports: [port] })
   expect(again.connectString).toBe(`127.0.0.1:${port}`)
-  await expect(startEnsemble({ servers: 3, ports: [port] })).rejects.toThrow('3 servers need as many ports, not 1')
+  await expect(startEnsemble({ servers: 3, ports: [port] })).rejects.toThrow(
+    '3 servers need as many ports, not 1',
+  )
 })

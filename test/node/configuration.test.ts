@@ -2,7 +2,11 @@ import fs from 'node:fs'
 import os from 'node:os'
 import path from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
-import { InvalidConfiguration, loadConfiguration, type ServerConfiguration } from '../../src/node/index.ts'
+import {
+  InvalidConfiguration,
+  loadConfiguration,
+  type ServerConfiguration,
+} from '../../src/node/index.ts'
 import { requestRules } from '../../src/peer/clients/client-settings.ts'
 import { formatConfiguration } from '../../src/quorum/index.ts'
 
@@ -18,7 +22,10 @@ interface Files {
   readonly dynamic?: string
 }
 
-function load({ cfg, myid, dynamic: members }: Files, environment: Record<string, string> = {}): ServerConfiguration {
+function load(
+  { cfg, myid, dynamic: members }: Files,
+  environment: Record<string, string> = {},
+): ServerConfiguration {
   const fill = (text: string) => text.replaceAll('$', root)
   fs.writeFileSync(file, fill(cfg))
   fs.rmSync(path.join(root, 'myid'), { force: true })
@@ -32,7 +39,8 @@ function faultOf(files: Files): string {
   try {
     load(files)
   } catch (error) {
-    if (error instanceof InvalidConfiguration) return `${error.exitCode} ${error.message.replaceAll(root, '$')}`
+    if (error instanceof InvalidConfiguration)
+      return `${error.exitCode} ${error.message.replaceAll(root, '$')}`
     throw error
   }
   return 'no fault'
@@ -51,7 +59,9 @@ server.3=c:2888:3888:observer
 
 describe('a standalone zoo.cfg', () => {
   it('needs no more than a folder', () => {
-    const { peer, dataDir, dataLogDir, whitelist, warnings, clientPortListenBacklog } = load({ cfg: 'dataDir=$\n' })
+    const { peer, dataDir, dataLogDir, whitelist, warnings, clientPortListenBacklog } = load({
+      cfg: 'dataDir=$\n',
+    })
     expect(peer).toMatchObject({
       myid: 1n,
       ensemble: null,
@@ -85,17 +95,25 @@ describe('a standalone zoo.cfg', () => {
     const { peer, dataLogDir } = load({
       cfg: '# comment\n! another\n  tickTime : 1000\nclientPort 2181\ndataDir=$\ndataLogDir=/a\\\n  /b\ntickTime=500  \n',
     })
-    expect(peer).toMatchObject({ tickTime: 500, clientPort: 2181, minSessionTimeout: 1000, maxSessionTimeout: 10_000 })
+    expect(peer).toMatchObject({
+      tickTime: 500,
+      clientPort: 2181,
+      minSessionTimeout: 1000,
+      maxSessionTimeout: 10_000,
+    })
     expect(dataLogDir).toBe('/a/b')
   })
 
   it('turns unknown keys into properties, which go before -D words', () => {
     const flags = {
-      JVMFLAGS: '-Xmx1g -Dzookeeper.snapCount=7 -Djute.maxbuffer=0x100 -Dzookeeper.commitLogCount=900',
+      JVMFLAGS:
+        '-Xmx1g -Dzookeeper.snapCount=7 -Djute.maxbuffer=0x100 -Dzookeeper.commitLogCount=900',
       SERVER_JVMFLAGS: '-Dzookeeper.commitLogCount=800',
     }
     const { peer, whitelist } = load(
-      { cfg: 'dataDir=$\nsnapCount=50\npreAllocSize=16\nforceSync=no\n4lw.commands.whitelist=ruok, stat\nextendedTypesEnabled=true\n' },
+      {
+        cfg: 'dataDir=$\nsnapCount=50\npreAllocSize=16\nforceSync=no\n4lw.commands.whitelist=ruok, stat\nextendedTypesEnabled=true\n',
+      },
       flags,
     )
     expect(peer).toMatchObject({
@@ -111,36 +129,64 @@ describe('a standalone zoo.cfg', () => {
 
   it('may have numbers as long as Java has them, and 0 for a port that is not wanted', () => {
     const most = 2 ** 31 - 1
-    const { peer } = load({ cfg: `dataDir=$\nclientPort=0\nsecureClientPort=0\nmaxSessionTimeout=${most}\nmaxClientCnxns=${most}\n` })
-    expect(peer).toMatchObject({ clientPort: null, secureClientPort: null, maxSessionTimeout: most, maxClientCnxns: most })
+    const { peer } = load({
+      cfg: `dataDir=$\nclientPort=0\nsecureClientPort=0\nmaxSessionTimeout=${most}\nmaxClientCnxns=${most}\n`,
+    })
+    expect(peer).toMatchObject({
+      clientPort: null,
+      secureClientPort: null,
+      maxSessionTimeout: most,
+      maxClientCnxns: most,
+    })
   })
 
   it('is for clients of this machine alone when clientPortAddress is empty', () => {
-    expect(load({ cfg: 'dataDir=$\nclientPort=2181\nclientPortAddress=\n' }).peer.clientPortAddress).toBe('127.0.0.1')
+    expect(
+      load({ cfg: 'dataDir=$\nclientPort=2181\nclientPortAddress=\n' }).peer.clientPortAddress,
+    ).toBe('127.0.0.1')
   })
 
   it('may change how many lists of children are cached', () => {
-    const cached = (line: string) => requestRules(load({ cfg: `dataDir=$\n${line}\n` }).peer).cachedChildLists
-    expect(['', 'maxGetChildrenResponseCacheSize=7', 'maxGetChildrenResponseCacheSize=-1'].map(cached)).toEqual([400, 7, 0])
+    const cached = (line: string) =>
+      requestRules(load({ cfg: `dataDir=$\n${line}\n` }).peer).cachedChildLists
+    expect(
+      ['', 'maxGetChildrenResponseCacheSize=7', 'maxGetChildrenResponseCacheSize=-1'].map(cached),
+    ).toEqual([400, 7, 0])
   })
 
   it('may protect the server: each of these settings works or is named as one that does not', () => {
     const throttles = 'connection_throttle_tokens=100\nrequest_throttle_max_requests=5\n'
-    const others = 'audit.enable=true\nenableEagerACLCheck=true\nleaderServes=no\nsnapSizeLimitInKb=1024\nsnapshot.compression.method=gz\n'
+    const others =
+      'audit.enable=true\nenableEagerACLCheck=true\nleaderServes=no\nsnapSizeLimitInKb=1024\nsnapshot.compression.method=gz\n'
     const { peer, warnings } = load({ cfg: `dataDir=$\n${throttles}${others}` })
-    expect(peer).toMatchObject({ auditUser: expect.any(String), eagerAclCheck: true, leaderServes: false, snapSizeLimit: 1 << 20 })
-    expect(peer).toMatchObject({ connectionThrottle: { tokens: 100 }, requestThrottle: { maxRequests: 5 } })
-    expect(warnings).toEqual([expect.stringMatching(/^snapshot\.compression\.method has no effect: /)])
+    expect(peer).toMatchObject({
+      auditUser: expect.any(String),
+      eagerAclCheck: true,
+      leaderServes: false,
+      snapSizeLimit: 1 << 20,
+    })
+    expect(peer).toMatchObject({
+      connectionThrottle: { tokens: 100 },
+      requestThrottle: { maxRequests: 5 },
+    })
+    expect(warnings).toEqual([
+      expect.stringMatching(/^snapshot\.compression\.method has no effect: /),
+    ])
   })
 
   it('says how often a port for other servers is tried again', () => {
     expect(load({ cfg: 'dataDir=$\n' }).sockets.electionPortBindRetry).toBe(3)
-    expect(load({ cfg: 'dataDir=$\nelectionPortBindRetry=20\n' }).sockets.electionPortBindRetry).toBe(20)
+    expect(
+      load({ cfg: 'dataDir=$\nelectionPortBindRetry=20\n' }).sockets.electionPortBindRetry,
+    ).toBe(20)
   })
 
   it('purges nothing unless told how often, and never leaves fewer than three snapshots', () => {
     expect(load({ cfg: 'dataDir=$\n' }).autopurge).toBeNull()
-    expect(load({ cfg: 'dataDir=$\nautopurge.purgeInterval=24\n' }).autopurge).toEqual({ hours: 24, retain: 3 })
+    expect(load({ cfg: 'dataDir=$\nautopurge.purgeInterval=24\n' }).autopurge).toEqual({
+      hours: 24,
+      retain: 3,
+    })
     const few = load({ cfg: 'dataDir=$\nautopurge.purgeInterval=1\nautopurge.snapRetainCount=2\n' })
     expect(few.autopurge).toEqual({ hours: 1, retain: 3 })
     expect(few.warnings).toEqual(['autopurge.snapRetainCount=2 is too few: keeping 3 snapshots'])
@@ -148,25 +194,55 @@ describe('a standalone zoo.cfg', () => {
 
   it('has an AdminServer unless told otherwise', () => {
     const backups = { snapshotEnabled: true, restoreEnabled: false, interval: 300_000 }
-    const usual = { address: '0.0.0.0', port: 8080, isRequired: false, commandUrl: '/commands', idleTimeout: 30_000, backups }
+    const usual = {
+      address: '0.0.0.0',
+      port: 8080,
+      isRequired: false,
+      commandUrl: '/commands',
+      idleTimeout: 30_000,
+      backups,
+    }
     expect(load({ cfg: 'dataDir=$\n' }).admin).toEqual(usual)
     expect(load({ cfg: 'dataDir=$\nadmin.enableServer=false\n' }).admin).toBeNull()
-    const changed = load({ cfg: 'dataDir=$\nadmin.serverPort=1\nadmin.serverAddress=127.0.0.1\nadmin.commandURL=/do\nadmin.idleTimeout=5\n' })
-    expect(changed.admin).toEqual({ address: '127.0.0.1', port: 1, isRequired: true, commandUrl: '/do', idleTimeout: 5, backups })
+    const changed = load({
+      cfg: 'dataDir=$\nadmin.serverPort=1\nadmin.serverAddress=127.0.0.1\nadmin.commandURL=/do\nadmin.idleTimeout=5\n',
+    })
+    expect(changed.admin).toEqual({
+      address: '127.0.0.1',
+      port: 1,
+      isRequired: true,
+      commandUrl: '/do',
+      idleTimeout: 5,
+      backups,
+    })
   })
 
   it('opens a port for Prometheus when its provider is named', () => {
-    const provider = 'metricsProvider.className=org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider\n'
+    const provider =
+      'metricsProvider.className=org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider\n'
     expect(load({ cfg: 'dataDir=$\n' }).prometheus).toBeNull()
-    expect(load({ cfg: `dataDir=$\n${provider}` }).prometheus).toEqual({ host: '0.0.0.0', port: 7000, exportJvmInfo: true })
+    expect(load({ cfg: `dataDir=$\n${provider}` }).prometheus).toEqual({
+      host: '0.0.0.0',
+      port: 7000,
+      exportJvmInfo: true,
+    })
     const changed = `${provider}metricsProvider.httpHost=::1\nmetricsProvider.httpPort=9\nmetricsProvider.exportJvmInfo=false\n`
-    expect(load({ cfg: `dataDir=$\n${changed}` }).prometheus).toEqual({ host: '::1', port: 9, exportJvmInfo: false })
+    expect(load({ cfg: `dataDir=$\n${changed}` }).prometheus).toEqual({
+      host: '::1',
+      port: 9,
+      exportJvmInfo: false,
+    })
   })
 
   it('warns of slow syncs above a threshold, under its new name or its old', () => {
     expect(load({ cfg: 'dataDir=$\n' }).peer.fsyncWarningThreshold).toBe(1000)
-    expect(load({ cfg: 'dataDir=$\nfsync.warningthresholdms=20\n' }).peer.fsyncWarningThreshold).toBe(20)
-    expect(load({ cfg: 'dataDir=$\n' }, { JVMFLAGS: '-Dfsync.warningthresholdms=30' }).peer.fsyncWarningThreshold).toBe(30)
+    expect(
+      load({ cfg: 'dataDir=$\nfsync.warningthresholdms=20\n' }).peer.fsyncWarningThreshold,
+    ).toBe(20)
+    expect(
+      load({ cfg: 'dataDir=$\n' }, { JVMFLAGS: '-Dfsync.warningthresholdms=30' }).peer
+        .fsyncWarningThreshold,
+    ).toBe(30)
   })
 
   it('falls back with a warning when a property is no number, as Java does', () => {
@@ -183,7 +259,12 @@ describe('a standalone zoo.cfg', () => {
 
   it('may have its client port in its server line, whatever its number is', () => {
     const line = { cfg: 'dataDir=$\nserver.2=a:1:2;127.0.0.1:2181\n', myid: '2\n' }
-    expect(load(line).peer).toMatchObject({ ensemble: null, myid: 1n, clientPort: 2181, clientPortAddress: '127.0.0.1' })
+    expect(load(line).peer).toMatchObject({
+      ensemble: null,
+      myid: 1n,
+      clientPort: 2181,
+      clientPortAddress: '127.0.0.1',
+    })
     expect(load({ ...line, myid: '3\n' }).peer.clientPort).toBeNull()
     expect(load({ cfg: line.cfg }).peer.clientPort).toBeNull()
   })
@@ -196,23 +277,35 @@ describe('the zoo.cfg of an ensemble', () => {
     expect(peer.ensemble && formatConfiguration(peer.ensemble)).toBe(
       'server.1=a:2888:3888:participant\nserver.2=b:2888:3888:participant\nserver.3=c:2888:3888:observer\nversion=0',
     )
-    expect(warnings).toEqual(['no server failure will be tolerated: at least 3 servers are needed for that'])
+    expect(warnings).toEqual([
+      'no server failure will be tolerated: at least 3 servers are needed for that',
+    ])
   })
 
   it('may have groups and weights', () => {
-    const { peer } = load({ cfg: `${THREE}server.4=d:1:2\ngroup.1=1:2\ngroup.2=4\nweight.1=2\n`, myid: '1' })
+    const { peer } = load({
+      cfg: `${THREE}server.4=d:1:2\ngroup.1=1:2\ngroup.2=4\nweight.1=2\n`,
+      myid: '1',
+    })
     expect(peer.ensemble?.verifier.kind).toBe('hierarchical')
   })
 
   it('may name a file that holds the members', () => {
     const members = 'server.1=a:2888:3888:participant;2191\nserver.2=b:2888:3888:participant;2192\n'
-    const { peer } = load({ cfg: `initLimit=1\nsyncLimit=1\ndataDir=$\ndynamicConfigFile=${dynamic}\n`, dynamic: members, myid: '2' })
+    const { peer } = load({
+      cfg: `initLimit=1\nsyncLimit=1\ndataDir=$\ndynamicConfigFile=${dynamic}\n`,
+      dynamic: members,
+      myid: '2',
+    })
     expect(peer.ensemble?.version).toBe(0x100000000n)
     expect(peer).toMatchObject({ clientPort: 2192, clientPortAddress: '0.0.0.0' })
   })
 
   it('may be an ensemble of one', () => {
-    const { peer } = load({ cfg: 'initLimit=1\nsyncLimit=1\ndataDir=$\nstandaloneEnabled=false\nserver.1=a:1:2;2181\n', myid: '1' })
+    const { peer } = load({
+      cfg: 'initLimit=1\nsyncLimit=1\ndataDir=$\nstandaloneEnabled=false\nserver.1=a:1:2;2181\n',
+      myid: '1',
+    })
     expect(peer.ensemble?.servers.size).toBe(1)
   })
 
@@ -223,12 +316,21 @@ describe('the zoo.cfg of an ensemble', () => {
   })
 
   it('may name the client address twice, once as localhost and once as 127.0.0.1', () => {
-    const cfg = THREE.replace('a:2888:3888', 'a:2888:3888;127.0.0.1:2181').replace('clientPort=2181', 'clientPort=2181\nclientPortAddress=localhost')
-    expect(load({ cfg, myid: '1' }).peer).toMatchObject({ clientPort: 2181, clientPortAddress: '127.0.0.1' })
+    const cfg = THREE.replace('a:2888:3888', 'a:2888:3888;127.0.0.1:2181').replace(
+      'clientPort=2181',
+      'clientPort=2181\nclientPortAddress=localhost',
+    )
+    expect(load({ cfg, myid: '1' }).peer).toMatchObject({
+      clientPort: 2181,
+      clientPortAddress: '127.0.0.1',
+    })
   })
 
   it('warns of an even number of voters, of a peerType that does not count and of keys without effect', () => {
-    const { warnings } = load({ cfg: `${THREE}server.4=d:1:2\nserver.5=e:1:2\npeerType=observer\nquorum.cnxn.threads.size=1\n`, myid: '1' })
+    const { warnings } = load({
+      cfg: `${THREE}server.4=d:1:2\nserver.5=e:1:2\npeerType=observer\nquorum.cnxn.threads.size=1\n`,
+      myid: '1',
+    })
     expect(warnings).toEqual([
       'quorum.cnxn.threads.size has no effect: this server does all its work in one thread',
       'an ensemble of 4 servers survives no more failures than one of 3: consider an odd number',
@@ -247,17 +349,41 @@ describe('a configuration that nobody can run with', () => {
       { cfg: 'clientPort=2181' },
       '2 $/zoo.cfg: dataDir is not set: add a line dataDir=<folder> that says where the server keeps its data',
     ],
-    ['an empty dataDir', { cfg: 'dataDir=' }, `${at(1)} dataDir=: the path of the folder is missing`],
-    ['a port out of range', { cfg: 'dataDir=$\nclientPort=70000' }, `${at(2)} clientPort=70000: port out of range: choose one from 0 to 65535`],
-    ['half a number', { cfg: 'dataDir=$\ntickTime=2000ms' }, `${at(2)} tickTime=2000ms: not a whole number`],
-    ['no tick', { cfg: 'dataDir=$\n\ntickTime=0' }, `${at(3)} tickTime=0: a tick must be longer than 0 ms; 2000 is usual`],
-    ['half a boolean', { cfg: 'dataDir=$\nstandaloneEnabled=yes' }, `${at(2)} standaloneEnabled=yes: choose 'true' or 'false'`],
+    [
+      'an empty dataDir',
+      { cfg: 'dataDir=' },
+      `${at(1)} dataDir=: the path of the folder is missing`,
+    ],
+    [
+      'a port out of range',
+      { cfg: 'dataDir=$\nclientPort=70000' },
+      `${at(2)} clientPort=70000: port out of range: choose one from 0 to 65535`,
+    ],
+    [
+      'half a number',
+      { cfg: 'dataDir=$\ntickTime=2000ms' },
+      `${at(2)} tickTime=2000ms: not a whole number`,
+    ],
+    [
+      'no tick',
+      { cfg: 'dataDir=$\n\ntickTime=0' },
+      `${at(3)} tickTime=0: a tick must be longer than 0 ms; 2000 is usual`,
+    ],
+    [
+      'half a boolean',
+      { cfg: 'dataDir=$\nstandaloneEnabled=yes' },
+      `${at(2)} standaloneEnabled=yes: choose 'true' or 'false'`,
+    ],
     [
       'another election',
       { cfg: 'dataDir=$\nelectionAlg=0' },
       `${at(2)} electionAlg=0: Invalid electionAlg value. Only 3 is supported: remove the line`,
     ],
-    ['an unknown peer type', { cfg: 'dataDir=$\npeerType=boss' }, `${at(2)} peerType=boss: choose 'participant' or 'observer'`],
+    [
+      'an unknown peer type',
+      { cfg: 'dataDir=$\npeerType=boss' },
+      `${at(2)} peerType=boss: choose 'participant' or 'observer'`,
+    ],
     [
       'session timeouts the wrong way round',
       { cfg: 'dataDir=$\ntickTime=2000\nminSessionTimeout=50000' },
@@ -268,19 +394,31 @@ describe('a configuration that nobody can run with', () => {
       { cfg: 'dataDir=$\nclientPortAddress=a' },
       `${at(2)} clientPortAddress=a: clientPortAddress is set but clientPort is not set`,
     ],
-    ['TLS without a key', { cfg: 'dataDir=$\nsecureClientPort=2281' }, `2 $/zoo.cfg: ssl.keyStore.location is not set: ${NAME_A_STORE}`],
+    [
+      'TLS without a key',
+      { cfg: 'dataDir=$\nsecureClientPort=2281' },
+      `2 $/zoo.cfg: ssl.keyStore.location is not set: ${NAME_A_STORE}`,
+    ],
     [
       'TLS between servers without a key',
       { cfg: 'dataDir=$\nsslQuorum=true' },
       `2 $/zoo.cfg: ssl.quorum.keyStore.location is not set: ${NAME_A_STORE}`,
     ],
-    ['no members', { cfg: 'dataDir=$\nstandaloneEnabled=false' }, `${at(2)} standaloneEnabled=false: false, but no server line names a participant`],
+    [
+      'no members',
+      { cfg: 'dataDir=$\nstandaloneEnabled=false' },
+      `${at(2)} standaloneEnabled=false: false, but no server line names a participant`,
+    ],
     [
       'half a server line',
       { cfg: 'dataDir=$\nserver.1=a:2888' },
       `${at(2)} server.1=a:2888: expected host:quorumPort:electionPort[:participant|observer]`,
     ],
-    ['one port for two', { cfg: 'dataDir=$\nserver.1=a:1:1' }, `${at(2)} server.1=a:1:1: quorum and election port must differ`],
+    [
+      'one port for two',
+      { cfg: 'dataDir=$\nserver.1=a:1:1' },
+      `${at(2)} server.1=a:1:1: quorum and election port must differ`,
+    ],
     [
       'several addresses',
       { cfg: 'dataDir=$\nserver.1=a:1:2|b:1:2' },
@@ -291,15 +429,31 @@ describe('a configuration that nobody can run with', () => {
       { cfg: 'dataDir=$\nserver.1=a:1:2\nserver.2=b:1:2:observer' },
       '2 $/zoo.cfg: observers need an ensemble: name a second participant, or set standaloneEnabled=false',
     ],
-    ['observers alone', { cfg: 'dataDir=$\nserver.1=a:1:2:observer' }, `${at(2)} no server is a participant: there is nobody to elect a leader`],
+    [
+      'observers alone',
+      { cfg: 'dataDir=$\nserver.1=a:1:2:observer' },
+      `${at(2)} no server is a participant: there is nobody to elect a leader`,
+    ],
     [
       'no limits',
       { cfg: 'dataDir=$\nserver.1=a:1:2\nserver.2=b:1:2\nsyncLimit=5\ninitLimit=0', myid: '1' },
       `${at(5)} initLimit=0: initLimit is not set: an ensemble needs it; initLimit=10 and syncLimit=5 are usual`,
     ],
-    ['no myid', { cfg: THREE }, "2 $/myid: myid file is missing: write this server's number into it, one of 1, 2, 3"],
-    ['a myid that is a word', { cfg: THREE, myid: 'abc' }, '2 $/myid: serverid abc is not a number: write one of 1, 2, 3 into it'],
-    ['a strange myid', { cfg: THREE, myid: '9' }, '1 $/myid: my id 9 is not in the list of servers (1, 2, 3): correct it, or add a line server.9=…'],
+    [
+      'no myid',
+      { cfg: THREE },
+      "2 $/myid: myid file is missing: write this server's number into it, one of 1, 2, 3",
+    ],
+    [
+      'a myid that is a word',
+      { cfg: THREE, myid: 'abc' },
+      '2 $/myid: serverid abc is not a number: write one of 1, 2, 3 into it',
+    ],
+    [
+      'a strange myid',
+      { cfg: THREE, myid: '9' },
+      '1 $/myid: my id 9 is not in the list of servers (1, 2, 3): correct it, or add a line server.9=…',
+    ],
     [
       'two client ports',
       { cfg: `${THREE.replace('b:2888:3888', 'b:2888:3888;2182')}`, myid: '2' },
@@ -330,6 +484,8 @@ describe('a configuration that nobody can run with', () => {
   })
 
   it('may be missing altogether', () => {
-    expect(() => loadConfiguration(path.join(root, 'none.cfg'), {})).toThrow('none.cfg file is missing: create it, or name another one')
+    expect(() => loadConfiguration(path.join(root, 'none.cfg'), {})).toThrow(
+      'none.cfg file is missing: create it, or name another one',
+    )
   })
 })

@@ -16,7 +16,8 @@ function diskIn(shared: boolean): DiskUnderTest & { readonly root: string } {
   const disk = new NodeDisk({ log, snap })
   return {
     root,
-    perform: (operation: DiskOperation) => new Promise<DiskResult>((resolve) => disk.perform(operation, resolve)),
+    perform: (operation: DiskOperation) =>
+      new Promise<DiskResult>((resolve) => disk.perform(operation, resolve)),
     dispose() {
       disk.close()
       fs.rmSync(root, { recursive: true })
@@ -36,9 +37,17 @@ describe('a disk over folders', () => {
     const disk = diskIn(false)
     const asked = [1, 2, 3, 4].flatMap((byte) => [
       disk.perform({ kind: 'sync', file: 'log/log.1' }),
-      disk.perform({ kind: 'write', file: 'snap/unfinished.1', position: 0, bytes: new Uint8Array(5 - byte).fill(byte) }),
+      disk.perform({
+        kind: 'write',
+        file: 'snap/unfinished.1',
+        position: 0,
+        bytes: new Uint8Array(5 - byte).fill(byte),
+      }),
     ])
-    await Promise.all([...asked, disk.perform({ kind: 'rename', file: 'snap/unfinished.1', to: 'snap/snapshot.1' })])
+    await Promise.all([
+      ...asked,
+      disk.perform({ kind: 'rename', file: 'snap/unfinished.1', to: 'snap/snapshot.1' }),
+    ])
     expect([...fs.readFileSync(path.join(disk.root, 'snap', 'snapshot.1'))]).toEqual([4, 3, 2, 1])
     disk.dispose()
   })
@@ -46,9 +55,13 @@ describe('a disk over folders', () => {
   it('tells why an operation failed and goes on with the next', async () => {
     const disk = diskIn(false)
     fs.mkdirSync(path.join(disk.root, 'log', 'log.1'))
-    const write = (file: string) => disk.perform({ kind: 'write', file, position: 0, bytes: Uint8Array.of(1) })
+    const write = (file: string) =>
+      disk.perform({ kind: 'write', file, position: 0, bytes: Uint8Array.of(1) })
     const [failure, success] = await Promise.all([write('log/log.1'), write('log/log.2')])
-    expect(failure).toMatchObject({ kind: 'failed', message: expect.stringContaining('EISDIR') as string })
+    expect(failure).toMatchObject({
+      kind: 'failed',
+      message: expect.stringContaining('EISDIR') as string,
+    })
     expect(success).toEqual({ kind: 'done' })
     disk.dispose()
   })
@@ -56,19 +69,37 @@ describe('a disk over folders', () => {
   it('never fills anything with zeros that was written, in whatever order the log is written, grown, cut and opened again', async () => {
     const [offset, file] = [fc.nat(1 << 20), 'log/log.1']
     const operation = fc.oneof(
-      fc.record({ kind: fc.constant('write' as const), file: fc.constant(file), position: offset, bytes: fc.uint8Array({ min: 1, minLength: 1 }) }),
+      fc.record({
+        kind: fc.constant('write' as const),
+        file: fc.constant(file),
+        position: offset,
+        bytes: fc.uint8Array({ min: 1, minLength: 1 }),
+      }),
       fc.record({ kind: fc.constant('resize' as const), file: fc.constant(file), size: offset }),
       // A lane has one open file, so this closes the other one.
-      fc.constant({ kind: 'write' as const, file: 'log/log.2', position: 0, bytes: Uint8Array.of(1) }),
+      fc.constant({
+        kind: 'write' as const,
+        file: 'log/log.2',
+        position: 0,
+        bytes: Uint8Array.of(1),
+      }),
     )
-    const staysTheSame = fc.asyncProperty(fc.array(operation, { minLength: 8, maxLength: 20 }), async (operations) => {
-      const [disk, model] = [diskIn(false), new MemoryDisk()]
-      for (const each of operations) expect(await disk.perform(each)).toEqual(model.perform(each))
-      const contents = [await disk.perform({ kind: 'read', file }), model.perform({ kind: 'read', file })]
-      const [real, expected] = contents.map((result) => (result.kind === 'content' ? Buffer.from(result.bytes ?? []) : null))
-      disk.dispose()
-      expect(real?.equals(expected as Buffer)).toBe(true)
-    })
+    const staysTheSame = fc.asyncProperty(
+      fc.array(operation, { minLength: 8, maxLength: 20 }),
+      async (operations) => {
+        const [disk, model] = [diskIn(false), new MemoryDisk()]
+        for (const each of operations) expect(await disk.perform(each)).toEqual(model.perform(each))
+        const contents = [
+          await disk.perform({ kind: 'read', file }),
+          model.perform({ kind: 'read', file }),
+        ]
+        const [real, expected] = contents.map((result) =>
+          result.kind === 'content' ? Buffer.from(result.bytes ?? []) : null,
+        )
+        disk.dispose()
+        expect(real?.equals(expected as Buffer)).toBe(true)
+      },
+    )
     await fc.assert(staysTheSame, { seed: 1, numRuns: 40 })
   })
 
@@ -87,8 +118,17 @@ describe('a disk over folders', () => {
     const disk = diskIn(false)
     const ended: string[] = []
     const tell = (name: string) => () => ended.push(name)
-    const snapshot = disk.perform({ kind: 'write', file: 'snap/snapshot.1', position: 0, bytes: new Uint8Array(64 << 20) }).then(tell('snapshot'))
-    const log = disk.perform({ kind: 'write', file: 'log/log.1', position: 0, bytes: Uint8Array.of(1) }).then(tell('log'))
+    const snapshot = disk
+      .perform({
+        kind: 'write',
+        file: 'snap/snapshot.1',
+        position: 0,
+        bytes: new Uint8Array(64 << 20),
+      })
+      .then(tell('snapshot'))
+    const log = disk
+      .perform({ kind: 'write', file: 'log/log.1', position: 0, bytes: Uint8Array.of(1) })
+      .then(tell('log'))
     await Promise.all([snapshot, log])
     expect(ended).toEqual(['log', 'snapshot'])
     disk.dispose()
@@ -97,9 +137,15 @@ describe('a disk over folders', () => {
   it('does not hold up the log while a listing waits for a snapshot', async () => {
     const disk = diskIn(false)
     const ended: string[] = []
-    const ask = (name: string, operation: DiskOperation) => disk.perform(operation).then(() => ended.push(name))
+    const ask = (name: string, operation: DiskOperation) =>
+      disk.perform(operation).then(() => ended.push(name))
     await Promise.all([
-      ask('snapshot', { kind: 'write', file: 'snap/snapshot.1', position: 0, bytes: new Uint8Array(64 << 20) }),
+      ask('snapshot', {
+        kind: 'write',
+        file: 'snap/snapshot.1',
+        position: 0,
+        bytes: new Uint8Array(64 << 20),
+      }),
       ask('listing', { kind: 'list', behind: 'snapshot' }),
       ask('log', { kind: 'write', file: 'log/log.1', position: 0, bytes: Uint8Array.of(1) }),
     ])

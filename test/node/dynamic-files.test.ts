@@ -14,13 +14,32 @@ afterEach(() => {
 
 const MEMBERS = 'server.1=127.0.0.1:2001:3001:participant\nserver.2=127.0.0.1:2002:3002:participant'
 
-function folderWith(lines: readonly string[]): { readonly file: string; readonly read: (end: string) => string; readonly names: () => string[] } {
+function folderWith(lines: readonly string[]): {
+  readonly file: string
+  readonly read: (end: string) => string
+  readonly names: () => string[]
+} {
   const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'zk-dynamic-'))
   folders.push(folder)
   const file = path.join(folder, 'zoo.cfg')
   fs.writeFileSync(path.join(folder, 'myid'), '2\n')
-  fs.writeFileSync(file, ['# ours', `dataDir=${folder}`, 'initLimit=10', 'syncLimit=5', 'reconfigEnabled=true', ...lines, ''].join('\n'))
-  return { file, read: (end) => fs.readFileSync(file + end, 'utf8'), names: () => fs.readdirSync(folder).sort(compareTexts) }
+  fs.writeFileSync(
+    file,
+    [
+      '# ours',
+      `dataDir=${folder}`,
+      'initLimit=10',
+      'syncLimit=5',
+      'reconfigEnabled=true',
+      ...lines,
+      '',
+    ].join('\n'),
+  )
+  return {
+    file,
+    read: (end) => fs.readFileSync(file + end, 'utf8'),
+    names: () => fs.readdirSync(folder).sort(compareTexts),
+  }
 }
 
 describe('the files of a configuration that can change', () => {
@@ -28,17 +47,30 @@ describe('the files of a configuration that can change', () => {
     const { file, read, names } = folderWith(['clientPort=2181', ...MEMBERS.split('\n')])
     const before = read('')
     const logs: string[] = []
-    const files = new DynamicFiles(file, 2n, '127.0.0.1:2002:3002:participant', (_, message) => logs.push(message))
+    const files = new DynamicFiles(file, 2n, '127.0.0.1:2002:3002:participant', (_, message) =>
+      logs.push(message),
+    )
     const next = `${MEMBERS}\nserver.3=127.0.0.1:2003:3003:observer;127.0.0.1:2183\nversion=100000007`
     await files.write(`${MEMBERS}\nversion=100000000`, next)
-    expect(names()).toEqual(['myid', 'zoo.cfg', 'zoo.cfg.bak', 'zoo.cfg.dynamic.100000000', 'zoo.cfg.dynamic.next'])
+    expect(names()).toEqual([
+      'myid',
+      'zoo.cfg',
+      'zoo.cfg.bak',
+      'zoo.cfg.dynamic.100000000',
+      'zoo.cfg.dynamic.next',
+    ])
     expect(read('.bak')).toBe(before)
     expect(read('.dynamic.100000000')).toBe(MEMBERS)
     expect(read('.dynamic.next')).toBe(next)
-    expect(read('')).toBe(`${before.slice(0, before.indexOf('server.1'))}dynamicConfigFile=${file}.dynamic.100000000\n`)
+    expect(read('')).toBe(
+      `${before.slice(0, before.indexOf('server.1'))}dynamicConfigFile=${file}.dynamic.100000000\n`,
+    )
 
     const { peer } = loadConfiguration(file, {})
-    expect([peer.ensemble?.version, peer.reconfiguration?.next?.version]).toEqual([0x100000000n, 0x100000007n])
+    expect([peer.ensemble?.version, peer.reconfiguration?.next?.version]).toEqual([
+      0x100000000n,
+      0x100000007n,
+    ])
     expect(peer.clientPort).toBe(2181)
 
     await files.write(next, null)
@@ -50,13 +82,23 @@ describe('the files of a configuration that can change', () => {
   it('keep the addresses of a server that was taken out, so that it can start again and be taken in', async () => {
     const { file, read } = folderWith(['clientPort=2182', ...MEMBERS.split('\n')])
     const files = new DynamicFiles(file, 2n, '127.0.0.1:2002:3002:participant', () => {})
-    const others = ['server.1=127.0.0.1:2001:3001:participant', 'server.3=127.0.0.1:2003:3003:participant'].join('\n')
-    await files.write(`${others}\nserver.2=127.0.0.1:2002:3002:participant;127.0.0.1:2199\nversion=200000001`, null)
+    const others = [
+      'server.1=127.0.0.1:2001:3001:participant',
+      'server.3=127.0.0.1:2003:3003:participant',
+    ].join('\n')
+    await files.write(
+      `${others}\nserver.2=127.0.0.1:2002:3002:participant;127.0.0.1:2199\nversion=200000001`,
+      null,
+    )
     await files.write(`${others}\nversion=200000002`, null)
     expect(read('')).not.toContain('clientPort')
     const { peer } = loadConfiguration(file, {})
     expect([...(peer.ensemble?.servers.keys() ?? [])]).toEqual([1n, 3n])
-    expect([peer.myid, peer.clientPort, peer.reconfiguration?.own?.addresses[0]?.electionPort]).toEqual([2n, 2199, 3002])
+    expect([
+      peer.myid,
+      peer.clientPort,
+      peer.reconfiguration?.own?.addresses[0]?.electionPort,
+    ]).toEqual([2n, 2199, 3002])
   })
 
   it('come from a zoo.cfg in UTF-16, and leave the settings whose names only begin like that of a port', async () => {
@@ -64,17 +106,26 @@ describe('the files of a configuration that can change', () => {
     const text = `${fs.readFileSync(file, 'utf8')}clientPort=2182\nclientPortAddress=127.0.0.1\nclientPortListenBacklog=9\n${MEMBERS}`
     const saved = Buffer.from(`\uFEFF${text}`, 'utf16le')
     fs.writeFileSync(file, saved)
-    const files = new DynamicFiles(file, 2n, '127.0.0.1:2002:3002:participant;127.0.0.1:2182', () => {})
+    const files = new DynamicFiles(
+      file,
+      2n,
+      '127.0.0.1:2002:3002:participant;127.0.0.1:2182',
+      () => {},
+    )
     await files.write(`${MEMBERS};127.0.0.1:2182\nversion=100000000`, null)
     expect(fs.readFileSync(`${file}.bak`)).toEqual(saved)
     expect(read('')).not.toMatch(/clientPort(Address)?=/)
     const { peer, clientPortListenBacklog } = loadConfiguration(file, {})
-    expect([peer.clientPort, clientPortListenBacklog, peer.ensemble?.servers.size]).toEqual([2182, 9, 2])
+    expect([peer.clientPort, clientPortListenBacklog, peer.ensemble?.servers.size]).toEqual([
+      2182, 9, 2,
+    ])
   })
 
   it('cannot be written everywhere: that is told, and the server goes on', async () => {
     const logs: string[] = []
-    const files = new DynamicFiles('/no/such/folder/zoo.cfg', 1n, 'a:1:2', (level, message) => logs.push(`${level} ${message}`))
+    const files = new DynamicFiles('/no/such/folder/zoo.cfg', 1n, 'a:1:2', (level, message) =>
+      logs.push(`${level} ${message}`),
+    )
     await files.write(`${MEMBERS}\nversion=1`, null)
     expect(logs.join()).toContain('error The new configuration cannot be written down')
   })

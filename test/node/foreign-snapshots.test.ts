@@ -10,17 +10,38 @@ import { decompressSnappy } from '../../src/node/disk/snappy.ts'
 function folderWith(files: Readonly<Record<string, string | Uint8Array>>): string {
   const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'zk-foreign-'))
   onTestFinished(() => fs.rmSync(folder, { recursive: true }))
-  for (const [name, content] of Object.entries(files)) fs.writeFileSync(path.join(folder, name), content)
+  for (const [name, content] of Object.entries(files))
+    fs.writeFileSync(path.join(folder, name), content)
   return folder
 }
 
-async function readable(folder: string, trustsEmpty = false): Promise<{ readonly names: readonly string[]; readonly log: readonly string[] }> {
+async function readable(
+  folder: string,
+  trustsEmpty = false,
+): Promise<{ readonly names: readonly string[]; readonly log: readonly string[] }> {
   const log: string[] = []
   await makeReadable(folder, folder, trustsEmpty, (_, message) => log.push(message))
   return { names: fs.readdirSync(folder).sort((a, b) => (a < b ? -1 : 1)), log }
 }
 
-const stream = (...block: number[]) => Buffer.from([0x82, ...Buffer.from('SNAPPY\0'), 0, 0, 0, 1, 0, 0, 0, 1, 0, 0, 0, block.length, ...block])
+const stream = (...block: number[]) =>
+  Buffer.from([
+    0x82,
+    ...Buffer.from('SNAPPY\0'),
+    0,
+    0,
+    0,
+    1,
+    0,
+    0,
+    0,
+    1,
+    0,
+    0,
+    0,
+    block.length,
+    ...block,
+  ])
 
 it('snappy: text, and copies that reach into themselves', () => {
   // 9 bytes: the text "ab", then 7 bytes that begin 2 before the end.

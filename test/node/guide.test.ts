@@ -75,19 +75,30 @@ describe('the settings of the admin guide', () => {
 
   it('are named at start when they have no effect', () => {
     for (const { name, fate, text } of KNOWN_SETTINGS.flatMap(({ settings }) => settings)) {
-      if (fate !== 'idle' || /[*]|^(observerMasterPort|connectToLearner|quorum\.cnxn|metricsProvider|multiAddress|jvm|.*(true|Enabled)$)/.test(name))
+      if (
+        fate !== 'idle' ||
+        /[*]|^(observerMasterPort|connectToLearner|quorum\.cnxn|metricsProvider|multiAddress|jvm|.*(true|Enabled)$)/.test(
+          name,
+        )
+      )
         continue
-      expect(load(`dataDir=${folder}\n${name}=true\n`).warnings, name).toContain(`${name} has no effect: ${text}`)
+      expect(load(`dataDir=${folder}\n${name}=true\n`).warnings, name).toContain(
+        `${name} has no effect: ${text}`,
+      )
     }
   })
 
   it('keep the server from starting when they ask for a protection that is not there', () => {
-    expect(faultsOf(`dataDir=${folder}\nssl.crl=true`)).toMatch(/^2: ssl\.crl=true: this server does not have/)
+    expect(faultsOf(`dataDir=${folder}\nssl.crl=true`)).toMatch(
+      /^2: ssl\.crl=true: this server does not have/,
+    )
     expect(faultsOf(`dataDir=${folder}\nssl.crl=false`)).toBe('none, and the warnings ')
   })
 
   it('stand on the page that `npm run settings` writes', () => {
-    expect(fs.readFileSync(path.join(import.meta.dirname, '../../docs/settings.md'), 'utf8')).toBe(settingsPage())
+    expect(fs.readFileSync(path.join(import.meta.dirname, '../../docs/settings.md'), 'utf8')).toBe(
+      settingsPage(),
+    )
   })
 })
 
@@ -98,7 +109,10 @@ describe('a zoo.cfg as people save it', () => {
     ['with a byte-order mark', `\uFEFF${text}`],
     ['in UTF-16', Buffer.concat([Buffer.from([0xff, 0xfe]), utf16])],
     ['in UTF-16 without a mark', utf16],
-    ['in UTF-16, the other way round', Buffer.concat([Buffer.from([0xfe, 0xff]), Buffer.from(utf16).swap16()])],
+    [
+      'in UTF-16, the other way round',
+      Buffer.concat([Buffer.from([0xfe, 0xff]), Buffer.from(utf16).swap16()]),
+    ],
     ['in Latin-1', Buffer.from(text, 'latin1')],
     ['with the line ends of Windows', text.replaceAll('\n', '\r\n')],
     ['with blanks around everything', text.replaceAll('=', ' = ').replaceAll('\n', '  \n')],
@@ -113,7 +127,9 @@ describe('a zoo.cfg as people save it', () => {
   it('is refused with the cause when the value is more than was meant', () => {
     const comment = 'the comment counts as part of the value: move it to its own line'
     const quotes = 'the quotes count as part of the value: remove them'
-    expect(faultsOf(`dataDir=${folder}\ntickTime=2000 # two seconds`)).toBe(`2: tickTime=2000 # two seconds: ${comment}`)
+    expect(faultsOf(`dataDir=${folder}\ntickTime=2000 # two seconds`)).toBe(
+      `2: tickTime=2000 # two seconds: ${comment}`,
+    )
     expect(faultsOf('dataDir=/data # the disk')).toBe(`1: dataDir=/data # the disk: ${comment}`)
     expect(faultsOf('dataDir="/data"')).toBe(`1: dataDir="/data": ${quotes}`)
     expect(load(`dataDir=${folder}\nssl.keyStore.password=a #1`).warnings).toEqual([])
@@ -123,11 +139,16 @@ describe('a zoo.cfg as people save it', () => {
     expect(faultsOf(`DATADIR=${folder}\nclientPort=2181`)).toContain(
       '1: DATADIR is not a setting of ZooKeeper and has no effect: did you mean dataDir?',
     )
-    expect(faultsOf(`dataDir=${folder}\nclientPort=`)).toBe('2: clientPort=: the value is missing: write a number after the =, or remove the line')
+    expect(faultsOf(`dataDir=${folder}\nclientPort=`)).toBe(
+      '2: clientPort=: the value is missing: write a number after the =, or remove the line',
+    )
   })
 
   it('is told which letters were guessed when it is in an encoding of its own', () => {
-    const cyrillic = Buffer.concat([Buffer.from(`# \xff\ndataDir=${folder}\nadmin.commandURL=`, 'latin1'), Buffer.from([0xc7, 0xf3])])
+    const cyrillic = Buffer.concat([
+      Buffer.from(`# \xff\ndataDir=${folder}\nadmin.commandURL=`, 'latin1'),
+      Buffer.from([0xc7, 0xf3]),
+    ])
     expect(load(cyrillic).warnings).toEqual([
       'line 3: admin.commandURL=Çó: the file is not in UTF-8, so the server read it as Latin-1: save it as UTF-8',
     ])
@@ -135,18 +156,24 @@ describe('a zoo.cfg as people save it', () => {
 
   it('gives each server one line', () => {
     const two = `dataDir=${folder}\ninitLimit=1\nsyncLimit=1\nserver.1=a:1:2\nserver.1=b:1:2\n`
-    expect(faultsOf(two)).toContain('5: server.1 is already set in line 4: give each server its own number')
-    expect(faultsOf(two.replace('server.1=b', 'server.01=b'))).toContain('5: server.01 is already set in line 4')
+    expect(faultsOf(two)).toContain(
+      '5: server.1 is already set in line 4: give each server its own number',
+    )
+    expect(faultsOf(two.replace('server.1=b', 'server.01=b'))).toContain(
+      '5: server.01 is already set in line 4',
+    )
     const dynamic = path.join(folder, 'members')
     fs.writeFileSync(dynamic, 'server.1=a:1:2;3\nserver.1=b:1:2;3\n')
-    expect(faultsOf(`dataDir=${folder}\ninitLimit=1\nsyncLimit=1\ndynamicConfigFile=${dynamic}`)).toBe(
-      `${dynamic}:2: server.1 is already set in line 1: give each server its own number`,
-    )
+    expect(
+      faultsOf(`dataDir=${folder}\ninitLimit=1\nsyncLimit=1\ndynamicConfigFile=${dynamic}`),
+    ).toBe(`${dynamic}:2: server.1 is already set in line 1: give each server its own number`)
   })
 
   it('is told when a line was copied and only the number of the server was changed', () => {
     fs.writeFileSync(path.join(folder, 'myid'), '1')
-    const { warnings } = load(`dataDir=${folder}\ninitLimit=1\nsyncLimit=1\nserver.1=a:1:2\nserver.2=a:1:2\nserver.3=c:1:2\n`)
+    const { warnings } = load(
+      `dataDir=${folder}\ninitLimit=1\nsyncLimit=1\nserver.1=a:1:2\nserver.2=a:1:2\nserver.3=c:1:2\n`,
+    )
     expect(warnings).toEqual([
       'server.2 has the address of server.1, a:1: only one of them can be reached',
       'server.2 has the address of server.1, a:2: only one of them can be reached',
@@ -154,24 +181,41 @@ describe('a zoo.cfg as people save it', () => {
   })
 
   it('is told of a value that its setting does not understand', () => {
-    const lines = ['forceSync=false', 'enforce.auth.enabled=yes', 'leaderServes=no', 'audit.enable=FALSE', '4lw.commands.whitelist=mntr ruok']
+    const lines = [
+      'forceSync=false',
+      'enforce.auth.enabled=yes',
+      'leaderServes=no',
+      'audit.enable=FALSE',
+      '4lw.commands.whitelist=mntr ruok',
+    ]
     expect(load(`dataDir=${folder}\n${lines.join('\n')}`).warnings).toEqual([
       'forceSync=false is not what this setting understands: write yes or no',
       'enforce.auth.enabled=yes is not what this setting understands: write true or false',
       "4lw.commands.whitelist: 'mntr ruok' is not a four-letter word: separate the words by commas",
     ])
-    expect(load(`dataDir=${folder}\n4lw.commands.whitelist=mntr, ruok,*\nadmin.enableServer=False`)).toMatchObject({ warnings: [], admin: null })
+    expect(
+      load(`dataDir=${folder}\n4lw.commands.whitelist=mntr, ruok,*\nadmin.enableServer=False`),
+    ).toMatchObject({ warnings: [], admin: null })
   })
 
   it('is told of the paths of Windows, whose backslashes disappear', () => {
-    const told = 'line 2: dataLogDir: a single backslash does not count as one, as in Java: write / or two backslashes'
+    const told =
+      'line 2: dataLogDir: a single backslash does not count as one, as in Java: write / or two backslashes'
     expect(load(`dataDir=${folder}\ndataLogDir=C:\\zookeeper\\log\n`).warnings).toEqual([told])
-    for (const line of ['dataLogDir=C:\\\\zk\\\\log', 'dataLogDir=C:/zk', 'dataLogDir=B\\u00fcro', 'dataLogDir=a\\:b', '# C:\\zk'])
+    for (const line of [
+      'dataLogDir=C:\\\\zk\\\\log',
+      'dataLogDir=C:/zk',
+      'dataLogDir=B\\u00fcro',
+      'dataLogDir=a\\:b',
+      '# C:\\zk',
+    ])
       expect(load(`dataDir=${folder}\n${line}\n`).warnings, line).toEqual([])
   })
 
   it('is told which of two lines counts, and what a name was meant to be', () => {
-    const { warnings } = load(`dataDir=${folder}\nclientport=1\nmaxClientCnxn=5\nmyOwnKey=1\ntickTime=1\ntickTime=2\njute.maxbuffer=9\n`)
+    const { warnings } = load(
+      `dataDir=${folder}\nclientport=1\nmaxClientCnxn=5\nmyOwnKey=1\ntickTime=1\ntickTime=2\njute.maxbuffer=9\n`,
+    )
     expect(warnings).toEqual([
       'line 2: clientport is not a setting of ZooKeeper and has no effect: did you mean clientPort?',
       'line 3: maxClientCnxn is not a setting of ZooKeeper and has no effect: did you mean maxClientCnxns?',
@@ -186,21 +230,43 @@ describe('a setting in the wrong place or under another name', () => {
   const warned = (flags: string) => load(`dataDir=${folder}\n`, { JVMFLAGS: flags }).warnings
 
   it('is told where it belongs', () => {
-    expect(warned('-DmaxClientCnxns=5')).toEqual(['-DmaxClientCnxns has no effect: write maxClientCnxns=5 into zoo.cfg'])
-    expect(warned('-Dzookeeper.jute.maxbuffer=5')).toEqual(['-Dzookeeper.jute.maxbuffer has no effect: write -Djute.maxbuffer=5'])
-    expect(warned('-DsnapCount=5')).toEqual(['-DsnapCount has no effect: write -Dzookeeper.snapCount=5'])
-    expect(warned('-Dzookeeper.snapCount=5 -Djute.maxbuffer=5000000 -Dfsync.warningthresholdms=9 -Dcom.example=1')).toEqual([])
+    expect(warned('-DmaxClientCnxns=5')).toEqual([
+      '-DmaxClientCnxns has no effect: write maxClientCnxns=5 into zoo.cfg',
+    ])
+    expect(warned('-Dzookeeper.jute.maxbuffer=5')).toEqual([
+      '-Dzookeeper.jute.maxbuffer has no effect: write -Djute.maxbuffer=5',
+    ])
+    expect(warned('-DsnapCount=5')).toEqual([
+      '-DsnapCount has no effect: write -Dzookeeper.snapCount=5',
+    ])
+    expect(
+      warned(
+        '-Dzookeeper.snapCount=5 -Djute.maxbuffer=5000000 -Dfsync.warningthresholdms=9 -Dcom.example=1',
+      ),
+    ).toEqual([])
   })
 
   it.each([
-    ['requestThrottleLimit=5', 'requestThrottleLimit has no effect, as in Java: the name of this setting is request_throttle_max_requests'],
-    ['zookeeper.snapCount=5', 'zookeeper.snapCount is not a setting of ZooKeeper and has no effect: did you mean snapCount?'],
-    ['ssl.keystore.location=a', 'ssl.keystore.location is not a setting of ZooKeeper and has no effect: did you mean ssl.keyStore.location?'],
+    [
+      'requestThrottleLimit=5',
+      'requestThrottleLimit has no effect, as in Java: the name of this setting is request_throttle_max_requests',
+    ],
+    [
+      'zookeeper.snapCount=5',
+      'zookeeper.snapCount is not a setting of ZooKeeper and has no effect: did you mean snapCount?',
+    ],
+    [
+      'ssl.keystore.location=a',
+      'ssl.keystore.location is not a setting of ZooKeeper and has no effect: did you mean ssl.keyStore.location?',
+    ],
     [
       'ssl.quorum.keyStore.pasword=a',
       'ssl.quorum.keyStore.pasword is not a setting of ZooKeeper and has no effect: did you mean ssl.quorum.keyStore.password?',
     ],
-    ['sever.3=a:1:2', 'sever.3 is not a setting of ZooKeeper and has no effect: did you mean server.3?'],
+    [
+      'sever.3=a:1:2',
+      'sever.3 is not a setting of ZooKeeper and has no effect: did you mean server.3?',
+    ],
   ])('%s is told the right one', (line, warning) => {
     expect(load(`dataDir=${folder}\n${line}\n`).warnings).toContain(`line 2: ${warning}`)
   })
@@ -208,20 +274,27 @@ describe('a setting in the wrong place or under another name', () => {
 
 describe('the environment of the scripts', () => {
   it('keeps a server from making its folder with ZOO_DATADIR_AUTOCREATE_DISABLE', () => {
-    expect(load(`dataDir=${folder}\n`, { ZOO_DATADIR_AUTOCREATE_DISABLE: '1' }).dataDirAutocreate).toBe(false)
+    expect(
+      load(`dataDir=${folder}\n`, { ZOO_DATADIR_AUTOCREATE_DISABLE: '1' }).dataDirAutocreate,
+    ).toBe(false)
   })
 
   it('asks in vain for more heap than this process may have, and the log says how to get it', () => {
-    const remedy = 'for more, set NODE_OPTIONS=--max-old-space-size=2097152 before you start the server'
+    const remedy =
+      'for more, set NODE_OPTIONS=--max-old-space-size=2097152 before you start the server'
     for (const environment of [{ JVMFLAGS: '-Xmx2t' }, { ZK_SERVER_HEAP: '2097152' }])
-      expect(load(`dataDir=${folder}\n`, environment).warnings).toEqual([expect.stringMatching(new RegExp(`^-Xmx2\\w+ has no effect, .*${remedy}$`))])
+      expect(load(`dataDir=${folder}\n`, environment).warnings).toEqual([
+        expect.stringMatching(new RegExp(`^-Xmx2\\w+ has no effect, .*${remedy}$`)),
+      ])
     expect(load(`dataDir=${folder}\n`, { JVMFLAGS: '-Xmx2t -Xmx64m' }).warnings).toEqual([])
   })
 })
 
 describe('a password', () => {
   it('is never told to the log', () => {
-    const { warnings } = load(`dataDir=${folder}\nssl.keyStore.password=first\nssl.keyStore.password=second\n`)
+    const { warnings } = load(
+      `dataDir=${folder}\nssl.keyStore.password=first\nssl.keyStore.password=second\n`,
+    )
     expect(warnings).toEqual(['ssl.keyStore.password is set twice: line 3 counts, line 2 does not'])
   })
 })
@@ -238,7 +311,10 @@ describe('java.env beside zoo.cfg', () => {
   }
 
   it('sets flags as a shell would', () => {
-    const { peer } = withEnv('# mine\nexport JVMFLAGS="-Xmx1g -Djute.maxbuffer=5000000 $JVMFLAGS"\n', { JVMFLAGS: '-Dzookeeper.snapCount=77' })
+    const { peer } = withEnv(
+      '# mine\nexport JVMFLAGS="-Xmx1g -Djute.maxbuffer=5000000 $JVMFLAGS"\n',
+      { JVMFLAGS: '-Dzookeeper.snapCount=77' },
+    )
     expect(peer).toMatchObject({ juteMaxBuffer: 5_000_000, snapCount: 77 })
     expect(withEnv("SERVER_JVMFLAGS='-Djute.maxbuffer=7'\r\n").peer.juteMaxBuffer).toBe(7)
   })

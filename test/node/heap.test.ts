@@ -24,6 +24,9 @@ const PROGRAM = `
 
 it('keeps short-lived objects out of the old space after a burst of long-lived ones', () => {
   const flags = ['--import', 'tsx', '--expose-gc', '--max-semi-space-size=4', '--input-type=module']
-  const growth = Number.parseInt(execFileSync(process.execPath, [...flags, '-e', PROGRAM], { encoding: 'utf8' }), 10)
+  const growth = Number.parseInt(
+    execFileSync(process.execPath, [...flags, '-e', PROGRAM], { encoding: 'utf8' }),
+    10,
+  )
   expect(growth).toBeLessThan(4 << 20)
 })

@@ -35,7 +35,10 @@ async function hostOf(react: React): Promise<{
     step(event) {
       // Bytes are the machine's only until the step returns.
       events.push(event.kind === 'data' ? { ...event, bytes: event.bytes.slice() } : event)
-      const first: PeerEffect[] = event.kind === 'start' ? [{ kind: 'listen', port: 'client', host: '127.0.0.1', number: port }] : []
+      const first: PeerEffect[] =
+        event.kind === 'start'
+          ? [{ kind: 'listen', port: 'client', host: '127.0.0.1', number: port }]
+          : []
       return [...first, ...react(event)]
     },
   }
@@ -47,7 +50,9 @@ async function hostOf(react: React): Promise<{
     onExit: (code, message) => ends.push({ code, message }),
   })
   host.start()
-  await until('the port', () => events.some(({ kind }) => kind === 'listening' || kind === 'listenFailed'))
+  await until('the port', () =>
+    events.some(({ kind }) => kind === 'listening' || kind === 'listenFailed'),
+  )
   cleanups.push(() => {
     react = () => [{ kind: 'exit', code: 0, message: '' }]
     host.stop()
@@ -73,9 +78,13 @@ function losesDns(): void {
     const { all } = (rest.length > 1 ? rest[0] : {}) as dns.LookupOptions
     const isLost = known.has(host) && net.isIP(host) === 0
     known.add(host)
-    const error = isLost ? Object.assign(new Error(`getaddrinfo EAI_AGAIN ${host}`), { code: 'EAI_AGAIN' }) : null
+    const error = isLost
+      ? Object.assign(new Error(`getaddrinfo EAI_AGAIN ${host}`), { code: 'EAI_AGAIN' })
+      : null
     const address = '127.0.0.1'
-    setImmediate(() => (error === null ? tell(null, all ? [{ address, family: 4 }] : address, 4) : tell(error)))
+    setImmediate(() =>
+      error === null ? tell(null, all ? [{ address, family: 4 }] : address, 4) : tell(error),
+    )
   }
   const spy = vi.spyOn(dns, 'lookup').mockImplementation(lookup as unknown as typeof dns.lookup)
   cleanups.push(() => spy.mockRestore())
@@ -95,7 +104,10 @@ function clientOf(port: number): { readonly socket: net.Socket; received: string
   return client
 }
 
-const echo: React = (event) => (event.kind === 'data' ? [{ kind: 'send', connection: event.connection, bytes: event.bytes.slice() }] : [])
+const echo: React = (event) =>
+  event.kind === 'data'
+    ? [{ kind: 'send', connection: event.connection, bytes: event.bytes.slice() }]
+    : []
 
 describe('the Node host', () => {
   it('carries bytes in and out and tells who came and went', async () => {
@@ -105,14 +117,24 @@ describe('the Node host', () => {
     await until('the echo', () => client.received === 'hello')
     client.socket.end()
     await until('the end', () => events.some(({ kind }) => kind === 'closed'))
-    expect(events.find(({ kind }) => kind === 'accepted')).toMatchObject({ connection: 1, port: 'client', remoteAddress: '127.0.0.1' })
+    expect(events.find(({ kind }) => kind === 'accepted')).toMatchObject({
+      connection: 1,
+      port: 'client',
+      remoteAddress: '127.0.0.1',
+    })
     expect(events.find(({ kind }) => kind === 'closed')).toMatchObject({ connection: 1 })
   })
 
   it('ends every batch of events with one turn, and holds back what is sent until then', async () => {
     const { events, port } = await hostOf((event) =>
       event.kind === 'data'
-        ? [...fromUtf8(event.bytes)].map((letter): PeerEffect => ({ kind: 'send', connection: event.connection, bytes: utf8(letter) }))
+        ? [...fromUtf8(event.bytes)].map(
+            (letter): PeerEffect => ({
+              kind: 'send',
+              connection: event.connection,
+              bytes: utf8(letter),
+            }),
+          )
         : event.kind === 'turn'
           ? [{ kind: 'send', connection: 1, bytes: utf8('.') }]
           : [],
@@ -176,19 +198,38 @@ describe('the Node host', () => {
       fs.rmSync(folder, { recursive: true })
     })
     await until('the deadline', () => events.some(({ kind }) => kind === 'timeout'))
-    expect(events.filter(({ kind }) => kind === 'data' || kind === 'timeout').map(({ kind }) => kind)).toEqual(['data', 'data', 'timeout'])
+    expect(
+      events.filter(({ kind }) => kind === 'data' || kind === 'timeout').map(({ kind }) => kind),
+    ).toEqual(['data', 'data', 'timeout'])
   })
 
   it('delivers the answer of the disk after the step that asked', async () => {
     const { events } = await hostOf((event) =>
-      event.kind === 'start' ? [{ kind: 'disk', token: 7, operation: { kind: 'write', file: 'log/log.1', position: 0, bytes: utf8('x') } }] : [],
+      event.kind === 'start'
+        ? [
+            {
+              kind: 'disk',
+              token: 7,
+              operation: { kind: 'write', file: 'log/log.1', position: 0, bytes: utf8('x') },
+            },
+          ]
+        : [],
     )
     expect(events[1]).toEqual({ kind: 'disk', token: 7, result: { kind: 'done' } })
   })
 
   it('answers a four-letter word, although the client has ended its side', async () => {
     const { port, events } = await hostOf((event) =>
-      event.kind === 'data' ? [{ kind: 'adminCommand', connection: event.connection, word: fromUtf8(event.bytes), argument: utf8('') }] : [],
+      event.kind === 'data'
+        ? [
+            {
+              kind: 'adminCommand',
+              connection: event.connection,
+              word: fromUtf8(event.bytes),
+              argument: utf8(''),
+            },
+          ]
+        : [],
     )
     const client = clientOf(port)
     client.socket.end('ruok')
@@ -220,7 +261,9 @@ describe('the Node host', () => {
       { kind: 'send', connection, bytes: piece },
       { kind: 'askDrained', connection },
     ]
-    const { events, port } = await hostOf((event) => (event.kind === 'data' || event.kind === 'drained' ? portion(event.connection) : []))
+    const { events, port } = await hostOf((event) =>
+      event.kind === 'data' || event.kind === 'drained' ? portion(event.connection) : [],
+    )
     const client = clientOf(port)
     const drained = () => events.filter(({ kind }) => kind === 'drained').length
     client.socket.pause().write('x')
@@ -269,7 +312,9 @@ describe('the Node host', () => {
   it('says that a port is taken', async () => {
     const taken = await hostOf(() => [])
     const { events } = await hostOf((event) =>
-      event.kind === 'start' ? [{ kind: 'listen', port: 'election', host: '127.0.0.1', number: taken.port }] : [],
+      event.kind === 'start'
+        ? [{ kind: 'listen', port: 'election', host: '127.0.0.1', number: taken.port }]
+        : [],
     )
     await until('the failure', () => events.some(({ kind }) => kind === 'listenFailed'))
     expect(events.find(({ kind }) => kind === 'listenFailed')).toEqual({
@@ -284,11 +329,16 @@ describe('the Node host', () => {
     const before = net.createServer()
     await new Promise<void>((resolve) => before.listen(port, '127.0.0.1', resolve))
     const { events } = await hostOf((event) =>
-      event.kind === 'start' ? [{ kind: 'listen', port: 'election', host: '127.0.0.1', number: port }] : [],
+      event.kind === 'start'
+        ? [{ kind: 'listen', port: 'election', host: '127.0.0.1', number: port }]
+        : [],
     )
     before.close()
-    const isOpen = () => events.some((event) => event.kind === 'listening' && event.port === 'election')
-    await until('the port', isOpen, () => JSON.stringify(events.find(({ kind }) => kind === 'listenFailed')))
+    const isOpen = () =>
+      events.some((event) => event.kind === 'listening' && event.port === 'election')
+    await until('the port', isOpen, () =>
+      JSON.stringify(events.find(({ kind }) => kind === 'listenFailed')),
+    )
   })
 
   it('opens a port again at the last address of its name when DNS is down', async () => {
@@ -301,7 +351,11 @@ describe('the Node host', () => {
       if (event.kind !== 'listening' || event.port !== 'quorum') return []
       return ++opened === 1 ? [{ kind: 'unlisten', port: 'quorum' }, listen] : []
     })
-    const ends = () => events.filter((event) => (event.kind === 'listening' || event.kind === 'listenFailed') && event.port === 'quorum')
+    const ends = () =>
+      events.filter(
+        (event) =>
+          (event.kind === 'listening' || event.kind === 'listenFailed') && event.port === 'quorum',
+      )
     await until('both ends', () => ends().length === 2)
     expect(ends().map(({ kind }) => kind)).toEqual(['listening', 'listening'])
   })
@@ -309,7 +363,13 @@ describe('the Node host', () => {
   it('connects again to the last address of a name when DNS is down', async () => {
     losesDns()
     const { port } = await hostOf(() => [])
-    const connect = (connection: number): PeerEffect => ({ kind: 'connect', connection, host: 'zk2', port, timeout: 5_000 })
+    const connect = (connection: number): PeerEffect => ({
+      kind: 'connect',
+      connection,
+      host: 'zk2',
+      port,
+      timeout: 5_000,
+    })
     const { events } = await hostOf((event) => {
       if (event.kind === 'start') return [connect(-1)]
       return event.kind === 'connected' && event.connection === -1 ? [connect(-2)] : []
@@ -322,13 +382,20 @@ describe('the Node host', () => {
   it('opens connections and says when one cannot be made', async () => {
     const closed = await freePort()
     const { events } = await hostOf((event) =>
-      event.kind === 'start' ? [{ kind: 'connect', connection: -1, host: '127.0.0.1', port: closed, timeout: 5_000 }] : [],
+      event.kind === 'start'
+        ? [{ kind: 'connect', connection: -1, host: '127.0.0.1', port: closed, timeout: 5_000 }]
+        : [],
     )
     await until('the refusal', () => events.some(({ kind }) => kind === 'closed'))
-    expect(events.find(({ kind }) => kind === 'closed')).toMatchObject({ connection: -1, reason: expect.stringContaining('ECONNREFUSED') as string })
+    expect(events.find(({ kind }) => kind === 'closed')).toMatchObject({
+      connection: -1,
+      reason: expect.stringContaining('ECONNREFUSED') as string,
+    })
     const other = await hostOf(() => [])
     const { events: ours } = await hostOf((event) =>
-      event.kind === 'start' ? [{ kind: 'connect', connection: -1, host: '127.0.0.1', port: other.port, timeout: 5_000 }] : [],
+      event.kind === 'start'
+        ? [{ kind: 'connect', connection: -1, host: '127.0.0.1', port: other.port, timeout: 5_000 }]
+        : [],
     )
     await until('the connection', () => ours.some(({ kind }) => kind === 'connected'))
   })
@@ -343,7 +410,9 @@ describe('the Node host', () => {
   })
 
   it('ends as the machine says, and delivers nothing afterwards', async () => {
-    const { ends, host, events } = await hostOf((event) => (event.kind === 'stop' ? [{ kind: 'exit', code: 14, message: 'enough' }] : []))
+    const { ends, host, events } = await hostOf((event) =>
+      event.kind === 'stop' ? [{ kind: 'exit', code: 14, message: 'enough' }] : [],
+    )
     host.stop()
     host.stop()
     expect(ends).toEqual([{ code: 14, message: 'enough' }])

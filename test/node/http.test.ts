@@ -9,7 +9,10 @@ import { type HttpRequest, type HttpResponse, serveHttp } from '../../src/node/a
 const IDLE_TIMEOUT = 200
 
 /** Opens a server that answers with `answer`. Returns a function that connects to it and says `text`. */
-async function serve(answer: (question: HttpRequest) => Promise<HttpResponse>, idleTimeout = IDLE_TIMEOUT) {
+async function serve(
+  answer: (question: HttpRequest) => Promise<HttpResponse>,
+  idleTimeout = IDLE_TIMEOUT,
+) {
   const server = await serveHttp('127.0.0.1', 0, idleTimeout, answer)
   onTestFinished(() => server.close())
   return (text: string) => {
@@ -26,7 +29,8 @@ it('waits for an answer that takes longer than a connection may be silent, as a 
     return { status: 200, type: 'text/plain', body: 'the backup' }
   })
   let answer = ''
-  for await (const piece of connect('GET / HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n')) answer += String(piece)
+  for await (const piece of connect('GET / HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n'))
+    answer += String(piece)
   expect(answer).toMatch(/^HTTP\/1.1 200 OK\r\n.*\r\n\r\nthe backup$/s)
 })
 
@@ -43,7 +47,8 @@ it('ends a connection whose client stops in the middle of its question', async (
 it('limits how long the headers may take, but not the upload after them', async () => {
   const servers: http.Server[] = []
   // Node tells here which server has got a request. The limits themselves are too long for a test.
-  const listen = (message: unknown) => void servers.push((message as { readonly server: http.Server }).server)
+  const listen = (message: unknown) =>
+    void servers.push((message as { readonly server: http.Server }).server)
   subscribe('http.server.request.start', listen)
   onTestFinished(() => void unsubscribe('http.server.request.start', listen))
   const connect = await serve(async () => ({ status: 200, type: null, body: '' }))
@@ -52,8 +57,12 @@ it('limits how long the headers may take, but not the upload after them', async 
 })
 
 it('lets connections be silent for ever if the limit is negative, as Jetty does', async () => {
-  const connect = await serve(async () => ({ status: 200, type: 'text/plain', body: 'an answer' }), -1)
+  const connect = await serve(
+    async () => ({ status: 200, type: 'text/plain', body: 'an answer' }),
+    -1,
+  )
   let answer = ''
-  for await (const piece of connect('GET / HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n')) answer += String(piece)
+  for await (const piece of connect('GET / HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n'))
+    answer += String(piece)
   expect(answer).toMatch(/\r\n\r\nan answer$/)
 })

@@ -16,7 +16,10 @@ it('what waits in the socket of a slow reader is not overwritten by writes to ot
   // Until every socket has been full for a while. Each piece has a content of its own.
   for (let count = 0; pairs.some(({ writer }) => writer.writableLength < 1 << 20); count++) {
     for (const [i, { writer, sent }] of pairs.entries()) {
-      const pieces = [Buffer.alloc(1 + ((count * 7919) % 300_000), `${i}:${count},`), Buffer.from(`end of ${count}`)]
+      const pieces = [
+        Buffer.alloc(1 + ((count * 7919) % 300_000), `${i}:${count},`),
+        Buffer.from(`end of ${count}`),
+      ]
       sent.push(...pieces)
       writeJoined(writer, pieces, Buffer.concat(pieces).length)
     }

@@ -14,11 +14,16 @@ const FULL = '/dev/full'
  * Starts a server whose standard output and standard error both go to `output`, as those of `zk-server start` go to one file. Returns its
  * process, and a function that waits until the server serves, and tells as what.
  */
-async function start(output: number | 'pipe'): Promise<{ readonly child: ChildProcess; readonly mode: () => Promise<string> }> {
+async function start(
+  output: number | 'pipe',
+): Promise<{ readonly child: ChildProcess; readonly mode: () => Promise<string> }> {
   const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'zk-log-'))
   const [port = 0] = await freePorts(1)
   const cfg = path.join(folder, 'zoo.cfg')
-  fs.writeFileSync(cfg, `dataDir=${folder}/data\nclientPort=${port}\nclientPortAddress=127.0.0.1\nadmin.enableServer=false\n`)
+  fs.writeFileSync(
+    cfg,
+    `dataDir=${folder}/data\nclientPort=${port}\nclientPortAddress=127.0.0.1\nadmin.enableServer=false\n`,
+  )
   const command = ['--import', 'tsx', 'src/cli/zk-server.ts', 'start-foreground', cfg]
   const child = spawn(process.execPath, command, { cwd: root, stdio: ['ignore', output, output] })
   onTestFinished(() => {
@@ -33,12 +38,15 @@ async function start(output: number | 'pipe'): Promise<{ readonly child: ChildPr
   return { child, mode }
 }
 
-it.skipIf(!fs.existsSync(FULL))('a server serves although the disk with its log is full', async () => {
-  const full = fs.openSync(FULL, 'w')
-  onTestFinished(() => fs.closeSync(full))
-  const { mode } = await start(full)
-  expect(await mode()).toBe('standalone')
-})
+it.skipIf(!fs.existsSync(FULL))(
+  'a server serves although the disk with its log is full',
+  async () => {
+    const full = fs.openSync(FULL, 'w')
+    onTestFinished(() => fs.closeSync(full))
+    const { mode } = await start(full)
+    expect(await mode()).toBe('standalone')
+  },
+)
 
 it('a server serves although the program that reads its log has ended', async () => {
   const { child, mode } = await start('pipe')

@@ -11,7 +11,12 @@ afterEach(() => {
 })
 
 it('forgets the TLS server of a port that it closes, so that each term as leader does not leave one behind', async () => {
-  const quorum: PortTls = { options: {}, plainToo: false, verifyAddress: false, handshakeTimeout: 1000 }
+  const quorum: PortTls = {
+    options: {},
+    plainToo: false,
+    verifyAddress: false,
+    handshakeTimeout: 1000,
+  }
   const tls: ServerTls = { ports: new Map([['quorum', quorum]]), dial: null }
   const events: PeerEvent[] = []
   const network = new Network(

@@ -2,13 +2,15 @@
 import { describe, expect, it } from 'vitest'
 import { Outbox } from '../../src/node/net/outbox.ts'
 
-const numbers = (from: number, to: number) => Array.from({ length: to - from }, (_, at) => from + at)
+const numbers = (from: number, to: number) =>
+  Array.from({ length: to - from }, (_, at) => from + at)
 
 /** An outbox in which this many clients wait. `turn` returns the names of the connections that were flushed. */
 function outboxOf(clients: number) {
   const outbox = new Outbox()
   const flushed: unknown[] = []
-  const add = (name: unknown, isClient = true) => outbox.add({ isClient, flush: () => flushed.push(name) })
+  const add = (name: unknown, isClient = true) =>
+    outbox.add({ isClient, flush: () => flushed.push(name) })
   for (const name of numbers(0, clients)) add(name)
   const turn = (isLogBusy: boolean) => {
     outbox.flush(isLogBusy)

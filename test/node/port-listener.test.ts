@@ -11,15 +11,25 @@ afterEach(() => {
 it('listens at the IPv4 address of a name that has both kinds, as localhost often has: clients come to 127.0.0.1', async () => {
   // What a machine answers whose /etc/hosts says `::1 localhost` too. Node looks up an address as well; since version 22 it asks for a list.
   const lookup = (host: string, ...rest: readonly unknown[]) => {
-    const answer = rest.at(-1) as (error: null, address: string | dns.LookupAddress[], family?: number) => void
+    const answer = rest.at(-1) as (
+      error: null,
+      address: string | dns.LookupAddress[],
+      family?: number,
+    ) => void
     const { order, all } = (rest.length > 1 ? rest[0] : {}) as dns.LookupOptions
-    if (net.isIP(host) !== 0) answer(null, all ? [{ address: host, family: net.isIP(host) }] : host, net.isIP(host))
+    if (net.isIP(host) !== 0)
+      answer(null, all ? [{ address: host, family: net.isIP(host) }] : host, net.isIP(host))
     else if (order === 'ipv4first') answer(null, '127.0.0.1', 4)
     else answer(null, '::1', 6)
   }
   vi.spyOn(dns, 'lookup').mockImplementation(lookup as unknown as typeof dns.lookup)
   const server = net.createServer()
-  const listener = new PortListener(server, { host: 'localhost', number: 0, backlog: -1, retries: 0 }, dns.lookup, () => undefined)
+  const listener = new PortListener(
+    server,
+    { host: 'localhost', number: 0, backlog: -1, retries: 0 },
+    dns.lookup,
+    () => undefined,
+  )
   await once(server, 'listening')
   expect((server.address() as net.AddressInfo).address).toBe('127.0.0.1')
   listener.close()
@@ -30,12 +40,18 @@ it('says so when the name of its host is not known', async () => {
   const lookup = (...all: readonly unknown[]) => (all.at(-1) as (error: Error) => void)(unknown)
   vi.spyOn(dns, 'lookup').mockImplementation(lookup as unknown as typeof dns.lookup)
   const where = { host: 'zk3', number: 3888, backlog: -1, retries: 0 }
-  const failure = await new Promise((tell) => new PortListener(net.createServer(), where, dns.lookup, tell))
-  expect(failure).toBe('port 3888 of zk3: this machine does not know this name: add it to /etc/hosts or to DNS')
+  const failure = await new Promise(
+    (tell) => new PortListener(net.createServer(), where, dns.lookup, tell),
+  )
+  expect(failure).toBe(
+    'port 3888 of zk3: this machine does not know this name: add it to /etc/hosts or to DNS',
+  )
 })
 
 it('warns when other machines cannot call a server, because its name is 127.0.1.1 on its own machine, as Debian sets it up', () => {
-  expect(warnOfLoopback('zk1', '127.0.1.1')).toMatch(/^zk1 means 127.0.1.1 on this machine, so other machines cannot connect to this server: /)
+  expect(warnOfLoopback('zk1', '127.0.1.1')).toMatch(
+    /^zk1 means 127.0.1.1 on this machine, so other machines cannot connect to this server: /,
+  )
   for (const [host, address] of [
     ['zk1', '10.0.0.1'],
     ['127.0.0.1', '127.0.0.1'],

@@ -5,14 +5,20 @@ import os from 'node:os'
 import path from 'node:path'
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest'
 import { askWord } from '../../src/cli/four-letter-word.ts'
-import { InvalidConfiguration, loadConfiguration, type RunningServer, runServer } from '../../src/node/index.ts'
+import {
+  InvalidConfiguration,
+  loadConfiguration,
+  type RunningServer,
+  runServer,
+} from '../../src/node/index.ts'
 import { createPeer } from '../../src/peer/index.ts'
 import { Authority } from '../support/certificates.ts'
 import { describeWith } from '../support/describe-with.ts'
 import { freePorts, until } from '../support/servers.ts'
 
 const MODULE = 'org.apache.zookeeper.server.auth.DigestLoginModule required'
-const REQUIRED = 'quorum.auth.enableSasl=true\nquorum.auth.learnerRequireSasl=true\nquorum.auth.serverRequireSasl=true\n'
+const REQUIRED =
+  'quorum.auth.enableSasl=true\nquorum.auth.learnerRequireSasl=true\nquorum.auth.serverRequireSasl=true\n'
 let folder: string
 let running: RunningServer[] = []
 
@@ -35,7 +41,10 @@ async function stopLast(): Promise<void> {
 /** A JAAS file of a server that logs in with this password, and lets those in that know the right one. */
 function jaas(password: string): string {
   const file = path.join(folder, `${password}.conf`)
-  fs.writeFileSync(file, `QuorumServer { ${MODULE} user_zk="right"; };\nQuorumLearner { ${MODULE} username="zk" password="${password}"; };\n`)
+  fs.writeFileSync(
+    file,
+    `QuorumServer { ${MODULE} user_zk="right"; };\nQuorumLearner { ${MODULE} username="zk" password="${password}"; };\n`,
+  )
   return file
 }
 
@@ -43,7 +52,9 @@ function jaas(password: string): string {
 async function ensemble() {
   const ports = await freePorts(9)
   const at = (sid: number, which: number) => ports[(sid - 1) * 3 + which] as number
-  const members = [1, 2, 3].map((sid) => `server.${sid}=127.0.0.1:${at(sid, 1)}:${at(sid, 2)}\n`).join('')
+  const members = [1, 2, 3]
+    .map((sid) => `server.${sid}=127.0.0.1:${at(sid, 1)}:${at(sid, 2)}\n`)
+    .join('')
   const logs: string[][] = [[], [], [], []]
   return {
     logs: (sid: number) => logs[sid] as string[],
@@ -54,10 +65,17 @@ async function ensemble() {
       const file = path.join(data, 'zoo.cfg')
       const own = `dataDir=${data}\nclientPort=${at(sid, 0)}\nclientPortAddress=127.0.0.1\nadmin.enableServer=false\n`
       fs.writeFileSync(file, `${own}tickTime=200\ninitLimit=20\nsyncLimit=10\n${members}${lines}`)
-      const configuration = loadConfiguration(file, { JVMFLAGS: `-Djava.security.auth.login.config=${jaas(password)}` })
-      running.push(await runServer(configuration, createPeer, (level, message) => logs[sid]?.push(`${level} ${message}`)))
+      const configuration = loadConfiguration(file, {
+        JVMFLAGS: `-Djava.security.auth.login.config=${jaas(password)}`,
+      })
+      running.push(
+        await runServer(configuration, createPeer, (level, message) =>
+          logs[sid]?.push(`${level} ${message}`),
+        ),
+      )
     },
-    mode: async (sid: number) => /Mode: (\w+)/.exec((await askWord('127.0.0.1', at(sid, 0), 'srvr', 1000)) ?? '')?.[1],
+    mode: async (sid: number) =>
+      /Mode: (\w+)/.exec((await askWord('127.0.0.1', at(sid, 0), 'srvr', 1000)) ?? '')?.[1],
   }
 }
 
@@ -65,20 +83,35 @@ it('lets servers with the right password join, and keeps out one with a wrong pa
   const { start, mode, logs } = await ensemble()
   await start(1, REQUIRED)
   await start(2, REQUIRED)
-  await until('servers 1 and 2 serve', async () => (await mode(1)) !== undefined && (await mode(2)) === 'leader')
+  await until(
+    'servers 1 and 2 serve',
+    async () => (await mode(1)) !== undefined && (await mode(2)) === 'leader',
+  )
   expect(logs(1).concat(logs(2))).toContainEqual(
-    expect.stringMatching(/^info (election|quorum) port: (the server|server \d) at 127\.0\.0\.1 has logged in as zk$/),
+    expect.stringMatching(
+      /^info (election|quorum) port: (the server|server \d) at 127\.0\.0\.1 has logged in as zk$/,
+    ),
   )
 
   await start(3, REQUIRED, 'wrong')
-  await until('server 1 says why', () => logs(1).some((line) => /^warn election port: .* is disconnected: wrong password of user zk$/.test(line)))
-  await until('server 3 says why', () => logs(3).some((line) => /^warn .* cannot log in at .* refuses user zk: compare the passwords/.test(line)))
+  await until('server 1 says why', () =>
+    logs(1).some((line) =>
+      /^warn election port: .* is disconnected: wrong password of user zk$/.test(line),
+    ),
+  )
+  await until('server 3 says why', () =>
+    logs(3).some((line) =>
+      /^warn .* cannot log in at .* refuses user zk: compare the passwords/.test(line),
+    ),
+  )
   expect(await mode(3)).toBeUndefined()
   await stopLast()
 
   await start(3, '')
   await until('server 1 says why', () =>
-    logs(1).some((line) => line.includes('it does not log in, and quorum.auth.serverRequireSasl=true demands it')),
+    logs(1).some((line) =>
+      line.includes('it does not log in, and quorum.auth.serverRequireSasl=true demands it'),
+    ),
   )
   expect(await mode(3)).toBeUndefined()
 })
@@ -93,10 +126,17 @@ ssl.quorum.trustStore.location=${authority.file}
     const { start, mode, logs } = await ensemble()
     await start(1, lines)
     await start(2, lines)
-    await until('servers 1 and 2 serve', async () => (await mode(1)) === 'follower' && (await mode(2)) === 'leader')
+    await until(
+      'servers 1 and 2 serve',
+      async () => (await mode(1)) === 'follower' && (await mode(2)) === 'leader',
+    )
     await start(3, lines, 'wrong')
     await until('server 1 says why', () =>
-      logs(1).some((line) => line.endsWith('server 3 at 127.0.0.1 has not logged in and is disconnected: wrong password of user zk')),
+      logs(1).some((line) =>
+        line.endsWith(
+          'server 3 at 127.0.0.1 has not logged in and is disconnected: wrong password of user zk',
+        ),
+      ),
     )
     await stopLast()
     await start(3, lines)
@@ -105,7 +145,10 @@ ssl.quorum.trustStore.location=${authority.file}
     const [leader] = running.splice(1, 1)
     leader?.stop()
     await leader?.ended
-    await until('server 3 leads', async () => (await mode(3)) === 'leader' && (await mode(1)) === 'follower')
+    await until(
+      'server 3 leads',
+      async () => (await mode(3)) === 'leader' && (await mode(1)) === 'follower',
+    )
   })
 })
 
@@ -113,7 +156,10 @@ it('is introduced server by server: first possible, then used, then demanded', a
   const { start, mode } = await ensemble()
   await start(1, 'quorum.auth.enableSasl=true\n')
   await start(2, 'quorum.auth.enableSasl=true\nquorum.auth.learnerRequireSasl=true\n')
-  await until('servers 1 and 2 serve', async () => (await mode(1)) === 'follower' && (await mode(2)) === 'leader')
+  await until(
+    'servers 1 and 2 serve',
+    async () => (await mode(1)) === 'follower' && (await mode(2)) === 'leader',
+  )
   await start(3, 'quorum.auth.enableSasl=true\nquorum.auth.learnerRequireSasl=true\n')
   await until('server 3 follows', async () => (await mode(3)) === 'follower')
 })
@@ -122,12 +168,20 @@ it('lets a silent connection go, and says why once, until there is another reaso
   const { start, logs, electionPort } = await ensemble()
   await start(1, `${REQUIRED}quorumCnxnTimeoutMs=50\n`)
   await until('the port is open', () => reach(electionPort(1)))
-  const reasons = () => logs(1).flatMap((line) => /^warn election port: the server at 127.0.0.1 .* is disconnected: (.*)$/.exec(line)?.[1] ?? [])
+  const reasons = () =>
+    logs(1).flatMap(
+      (line) =>
+        /^warn election port: the server at 127.0.0.1 .* is disconnected: (.*)$/.exec(line)?.[1] ??
+        [],
+    )
   const silent = 'it was silent for 50 ms'
   for (let i = 0; i < 3; i++) await reach(electionPort(1))
   expect(reasons()).toEqual([silent])
   const noLogin = 'it does not log in, and quorum.auth.serverRequireSasl=true demands it'
-  await until('another reason', async () => (await reach(electionPort(1), Buffer.alloc(16))) && reasons().at(-1) === noLogin)
+  await until(
+    'another reason',
+    async () => (await reach(electionPort(1), Buffer.alloc(16))) && reasons().at(-1) === noLogin,
+  )
   expect(reasons()).toEqual([silent, noLogin])
   await reach(electionPort(1))
   expect(reasons()).toEqual([silent, noLogin, silent])
@@ -147,7 +201,11 @@ it.each([
     'quorum.auth.enableSasl=true\nquorum.auth.serverRequireSasl=true\n',
     /quorum\.auth\.learnerRequireSasl is not true/,
   ],
-  ['a section that is missing', `${REQUIRED}quorum.auth.learner.saslLoginContext=Other\n`, /has no section Other/],
+  [
+    'a section that is missing',
+    `${REQUIRED}quorum.auth.learner.saslLoginContext=Other\n`,
+    /has no section Other/,
+  ],
 ])('does not start with %s', async (_, lines, message) => {
   const { start } = await ensemble()
   const failure = await start(1, lines).catch((error: unknown) => error)

@@ -9,7 +9,13 @@ import { afterEach, describe, expect, it } from 'vitest'
 import { askWord } from '../../src/cli/four-letter-word.ts'
 import { createClient } from '../../src/index.ts'
 import { purge } from '../../src/node/disk/autopurge.ts'
-import { AdminServerFailed, loadConfiguration, MetricsPortFailed, NodeDisk, runServer } from '../../src/node/index.ts'
+import {
+  AdminServerFailed,
+  loadConfiguration,
+  MetricsPortFailed,
+  NodeDisk,
+  runServer,
+} from '../../src/node/index.ts'
 import { createPeer } from '../../src/peer/index.ts'
 import { freePorts, until } from '../support/servers.ts'
 import { endHere, serveHere, startHere } from '../support/servers-here.ts'
@@ -19,7 +25,8 @@ afterEach(async () => {
   for (const cleanup of cleanups.splice(0).reverse()) await cleanup()
 })
 
-const provider = 'metricsProvider.className=org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider\nmetricsProvider.httpHost=127.0.0.1'
+const provider =
+  'metricsProvider.className=org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider\nmetricsProvider.httpHost=127.0.0.1'
 
 function temporaryFolder(): string {
   const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'zk-http-'))
@@ -35,17 +42,24 @@ async function serverWith(
   const folder = temporaryFolder()
   const clientPort = await freePort()
   const file = path.join(folder, 'zoo.cfg')
-  fs.writeFileSync(file, `dataDir=${folder}\nclientPort=${clientPort}\nclientPortAddress=127.0.0.1\n4lw.commands.whitelist=*\n${more}\n`)
+  fs.writeFileSync(
+    file,
+    `dataDir=${folder}\nclientPort=${clientPort}\nclientPortAddress=127.0.0.1\n4lw.commands.whitelist=*\n${more}\n`,
+  )
   fs.mkdirSync(path.join(folder, 'version-2'))
-  for (const [name, bytes] of Object.entries(files)) fs.writeFileSync(path.join(folder, 'version-2', name), bytes)
+  for (const [name, bytes] of Object.entries(files))
+    fs.writeFileSync(path.join(folder, 'version-2', name), bytes)
   const logs: string[] = []
-  const server = await runServer(loadConfiguration(file, {}), createPeer, (level, message) => logs.push(`${level} ${message}`))
+  const server = await runServer(loadConfiguration(file, {}), createPeer, (level, message) =>
+    logs.push(`${level} ${message}`),
+  )
   void server.ended.then(({ code, message }) => logs.push(`ended with code ${code}: ${message}`))
   cleanups.push(() => {
     server.stop()
     return server.ended
   })
-  const serves = async () => (await askWord('127.0.0.1', clientPort, 'srvr', 1000))?.includes('Mode: ')
+  const serves = async () =>
+    (await askWord('127.0.0.1', clientPort, 'srvr', 1000))?.includes('Mode: ')
   await until('the server serves', serves, () => logs.join('\n'))
   return { folder, clientPort, logs }
 }
@@ -79,7 +93,9 @@ function ask(port: number, target: string, method = 'GET'): Promise<Answer> {
       response.setEncoding('utf8').on('data', (text: string) => {
         body += text
       })
-      response.on('end', () => resolve({ status: response.statusCode, type: response.headers['content-type'], body }))
+      response.on('end', () =>
+        resolve({ status: response.statusCode, type: response.headers['content-type'], body }),
+      )
     })
     request.on('error', reject).end()
   })
@@ -93,7 +109,10 @@ describe('an empty data folder', () => {
     fs.writeFileSync(path.join(folder, 'myid'), '1')
     const mayBeginEmpty = async (more: string) => {
       const members = [1, 2, 3].map((id) => `server.${id}=127.0.0.1:${id}:${id + 3}`).join('\n')
-      fs.writeFileSync(file, `dataDir=${folder}\nclientPort=1\ninitLimit=5\nsyncLimit=2\nadmin.enableServer=false\n${members}\n${more}\n`)
+      fs.writeFileSync(
+        file,
+        `dataDir=${folder}\nclientPort=1\ninitLimit=5\nsyncLimit=2\nadmin.enableServer=false\n${members}\n${more}\n`,
+      )
       let told: boolean | undefined
       const stopped = await runServer(
         loadConfiguration(file, {}),
@@ -118,10 +137,19 @@ describe('an empty data folder', () => {
 })
 
 describe('the data files of a Java server', () => {
-  const java = (name: string) => fs.readFileSync(path.join(import.meta.dirname, '../storage/golden', name))
+  const java = (name: string) =>
+    fs.readFileSync(path.join(import.meta.dirname, '../storage/golden', name))
   it.each<[string, string, Readonly<Record<string, Uint8Array>>]>([
-    ['with a compressed snapshot', '', { 'snapshot.16.gz': gzipSync(java('snapshot.16')), 'log.17': java('log.17') }],
-    ['without a snapshot, with snapshot.trust.empty=true', 'snapshot.trust.empty=true', { 'log.1': java('log.1'), 'log.17': java('log.17') }],
+    [
+      'with a compressed snapshot',
+      '',
+      { 'snapshot.16.gz': gzipSync(java('snapshot.16')), 'log.17': java('log.17') },
+    ],
+    [
+      'without a snapshot, with snapshot.trust.empty=true',
+      'snapshot.trust.empty=true',
+      { 'log.1': java('log.1'), 'log.17': java('log.17') },
+    ],
   ])('are enough to start from %s', async (_, setting, files) => {
     const { clientPort } = await serverWith(`admin.enableServer=false\n${setting}`, files)
     await using zk = createClient({ servers: `127.0.0.1:${clientPort}` })
@@ -133,18 +161,26 @@ describe('the AdminServer', () => {
   it('answers commands as JSON and lists them at its root', async () => {
     const port = await freePort()
     await serverWith(`admin.serverAddress=127.0.0.1\nadmin.serverPort=${port}`)
-    const ruok = { status: 200, type: 'application/json', body: '{\n  "command" : "ruok",\n  "error" : null\n}' }
+    const ruok = {
+      status: 200,
+      type: 'application/json',
+      body: '{\n  "command" : "ruok",\n  "error" : null\n}',
+    }
     expect(await ask(port, '/commands/ruok')).toEqual(ruok)
     const { status, type, body } = await ask(port, '/commands')
     expect({ status, type }).toEqual({ status: 200, type: undefined })
     expect(body).toContain('<a href="/commands/zabstate">zabstate</a>\n<br/>\n')
     expect((await ask(port, '/commands/')).body).toBe(body)
-    expect(JSON.parse((await ask(port, '/commands/icfg')).body)).toMatchObject({ initial_configuration: expect.stringContaining('admin.serverPort') })
+    expect(JSON.parse((await ask(port, '/commands/icfg')).body)).toMatchObject({
+      initial_configuration: expect.stringContaining('admin.serverPort'),
+    })
   })
 
   it('refuses other methods and other paths', async () => {
     const port = await freePort()
-    await serverWith(`admin.serverAddress=127.0.0.1\nadmin.serverPort=${port}\nadmin.commandURL=/do`)
+    await serverWith(
+      `admin.serverAddress=127.0.0.1\nadmin.serverPort=${port}\nadmin.commandURL=/do`,
+    )
     expect((await ask(port, '/do/ruok')).status).toBe(200)
     expect((await ask(port, '/do/ruok', 'HEAD')).status).toBe(200)
     expect((await ask(port, '/do/ruok', 'POST')).status).toBe(405)
@@ -155,10 +191,17 @@ describe('the AdminServer', () => {
 
   it('resets counters, as the word does', async () => {
     const port = await freePort()
-    const { clientPort } = await serverWith(`admin.serverAddress=127.0.0.1\nadmin.serverPort=${port}`)
+    const { clientPort } = await serverWith(
+      `admin.serverAddress=127.0.0.1\nadmin.serverPort=${port}`,
+    )
     await using zk = createClient({ servers: `127.0.0.1:${clientPort}` })
     await zk.create('/a')
-    const counted = async () => Number(/^zk_cnt_updatelatency\t(\d+)$/m.exec((await askWord('127.0.0.1', clientPort, 'mntr', 1000)) ?? '')?.[1])
+    const counted = async () =>
+      Number(
+        /^zk_cnt_updatelatency\t(\d+)$/m.exec(
+          (await askWord('127.0.0.1', clientPort, 'mntr', 1000)) ?? '',
+        )?.[1],
+      )
     expect(await counted()).toBeGreaterThan(0)
     await ask(port, '/commands/srst')
     expect(await counted()).toBe(0)
@@ -170,7 +213,9 @@ describe('the AdminServer', () => {
 
   it('must open the port that was asked for: exit code 4', async () => {
     const port = await takenPort()
-    const failure = await serverWith(`admin.serverAddress=127.0.0.1\nadmin.serverPort=${port}`).catch((error: unknown) => error)
+    const failure = await serverWith(
+      `admin.serverAddress=127.0.0.1\nadmin.serverPort=${port}`,
+    ).catch((error: unknown) => error)
     expect(failure).toBeInstanceOf(AdminServerFailed)
     expect(failure).toMatchObject({ exitCode: 4 })
   })
@@ -180,7 +225,9 @@ describe('an AdminServer that nobody asked for', () => {
   it('goes on without a port that nobody asked for, with one warning', async () => {
     const blocker = http.createServer()
     // Somebody else may have it already: that is as good.
-    await new Promise<void>((resolve) => blocker.once('error', () => resolve()).listen(8080, () => resolve()))
+    await new Promise<void>((resolve) =>
+      blocker.once('error', () => resolve()).listen(8080, () => resolve()),
+    )
     cleanups.push(() => blocker.close())
     const { logs } = await serverWith('')
     expect(logs.filter((line) => line.startsWith('warn '))).toEqual([
@@ -192,12 +239,17 @@ describe('an AdminServer that nobody asked for', () => {
 describe('metrics for Prometheus', () => {
   it('are at /metrics', async () => {
     const port = await freePort()
-    const { clientPort } = await serverWith(`admin.enableServer=false\n${provider}\nmetricsProvider.httpPort=${port}`)
+    const { clientPort } = await serverWith(
+      `admin.enableServer=false\n${provider}\nmetricsProvider.httpPort=${port}`,
+    )
     await using zk = createClient({ servers: `127.0.0.1:${clientPort}` })
     await zk.create('/a')
     await zk.getData('/a')
     const { status, type, body } = await ask(port, '/metrics')
-    expect({ status, type }).toEqual({ status: 200, type: 'text/plain; version=0.0.4; charset=utf-8' })
+    expect({ status, type }).toEqual({
+      status: 200,
+      type: 'text/plain; version=0.0.4; charset=utf-8',
+    })
     const value = (name: string) =>
       Number(
         body
@@ -219,7 +271,9 @@ describe('metrics for Prometheus', () => {
 
   it('must have their port', async () => {
     const port = await takenPort()
-    const failure = serverWith(`admin.enableServer=false\n${provider}\nmetricsProvider.httpPort=${port}`)
+    const failure = serverWith(
+      `admin.enableServer=false\n${provider}\nmetricsProvider.httpPort=${port}`,
+    )
     await expect(failure).rejects.toBeInstanceOf(MetricsPortFailed)
   })
 })
@@ -227,7 +281,11 @@ describe('metrics for Prometheus', () => {
 describe('leaderServes=no', () => {
   it('keeps clients from the leader, which goes on telling operators its mode', async () => {
     const [client1, client2, a, b, c, d] = (await freePorts(6)) as [number, number, ...number[]]
-    const lines = [`server.1=127.0.0.1:${a}:${b}`, `server.2=127.0.0.1:${c}:${d}`, 'leaderServes=no']
+    const lines = [
+      `server.1=127.0.0.1:${a}:${b}`,
+      `server.2=127.0.0.1:${c}:${d}`,
+      'leaderServes=no',
+    ]
     const servers = await Promise.all([startHere(1, client1, lines), startHere(2, client2, lines)])
     cleanups.push(() => Promise.all(servers.map(endHere)))
     expect(await serveHere(servers)).toEqual(['follower', 'leader'])
@@ -240,11 +298,15 @@ describe('leaderServes=no', () => {
 
 describe('a snapshot', () => {
   it('is taken when the log has grown by snapSizeLimitInKb, however few transactions that were', async () => {
-    const { folder, clientPort } = await serverWith('admin.enableServer=false\nsnapSizeLimitInKb=100')
+    const { folder, clientPort } = await serverWith(
+      'admin.enableServer=false\nsnapSizeLimitInKb=100',
+    )
     await using zk = createClient({ servers: `127.0.0.1:${clientPort}` })
     for (const name of ['/a', '/b', '/c']) await zk.create(name, { data: 'x'.repeat(40_000) })
     const files = path.join(folder, 'version-2')
-    await until('a snapshot', () => fs.readdirSync(files).some((name) => /^snapshot\.[1-9a-f][0-9a-f]*$/.test(name)))
+    await until('a snapshot', () =>
+      fs.readdirSync(files).some((name) => /^snapshot\.[1-9a-f][0-9a-f]*$/.test(name)),
+    )
   })
 })
 
@@ -260,13 +322,29 @@ describe('purging', () => {
 
   it('leaves the newest snapshots and the logs behind them', async () => {
     const folder = temporaryFolder()
-    const whole = Buffer.from([...'a snapshot'].map((letter) => letter.charCodeAt(0)).concat(0, 0, 0, 1, 0x2f))
-    for (const zxid of ['1', '5', 'a', '14', '1e']) fs.writeFileSync(path.join(folder, `snapshot.${zxid}`), whole)
+    const whole = Buffer.from(
+      [...'a snapshot'].map((letter) => letter.charCodeAt(0)).concat(0, 0, 0, 1, 0x2f),
+    )
+    for (const zxid of ['1', '5', 'a', '14', '1e'])
+      fs.writeFileSync(path.join(folder, `snapshot.${zxid}`), whole)
     fs.writeFileSync(path.join(folder, 'snapshot.28'), 'torn')
-    for (const zxid of ['1', '4', '9', 'c', '19']) fs.writeFileSync(path.join(folder, `log.${zxid}`), 'log')
+    for (const zxid of ['1', '4', '9', 'c', '19'])
+      fs.writeFileSync(path.join(folder, `log.${zxid}`), 'log')
     const logs: string[] = []
     await purge(new NodeDisk({ log: folder, snap: folder }), 3, (_, message) => logs.push(message))
-    expect(new Set(fs.readdirSync(folder))).toEqual(new Set(['log.19', 'log.9', 'log.c', 'snapshot.14', 'snapshot.1e', 'snapshot.28', 'snapshot.a']))
-    expect(logs).toEqual(['Purge: deleted 4 files; the newest 3 snapshots and the logs behind them stay'])
+    expect(new Set(fs.readdirSync(folder))).toEqual(
+      new Set([
+        'log.19',
+        'log.9',
+        'log.c',
+        'snapshot.14',
+        'snapshot.1e',
+        'snapshot.28',
+        'snapshot.a',
+      ]),
+    )
+    expect(logs).toEqual([
+      'Purge: deleted 4 files; the newest 3 snapshots and the logs behind them stay',
+    ])
   })
 })

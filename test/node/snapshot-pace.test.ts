@@ -19,14 +19,20 @@ function snapshotSpeed(logSpeed: number, isLogBusy = true): number {
 }
 
 describe('the pace of a snapshot', () => {
-  it.each([6, 10, 15, 20, 30, 45, 60])('is about a quarter of that of a log of %d MB per second', (logSpeed) => {
-    expect(snapshotSpeed(logSpeed) / logSpeed).toBeGreaterThanOrEqual(0.249)
-    expect(snapshotSpeed(logSpeed) / logSpeed).toBeLessThan(0.3)
-  })
+  it.each([6, 10, 15, 20, 30, 45, 60])(
+    'is about a quarter of that of a log of %d MB per second',
+    (logSpeed) => {
+      expect(snapshotSpeed(logSpeed) / logSpeed).toBeGreaterThanOrEqual(0.249)
+      expect(snapshotSpeed(logSpeed) / logSpeed).toBeLessThan(0.3)
+    },
+  )
 
-  it.each([0, 0.01, 1, 5])('is 1.4 MB per second beside a log of only %d, so that the snapshot ends', (logSpeed) => {
-    expect(snapshotSpeed(logSpeed)).toBeCloseTo(1.4, 1)
-  })
+  it.each([0, 0.01, 1, 5])(
+    'is 1.4 MB per second beside a log of only %d, so that the snapshot ends',
+    (logSpeed) => {
+      expect(snapshotSpeed(logSpeed)).toBeCloseTo(1.4, 1)
+    },
+  )
 
   it.each([70, 1000])('is no more than 16 MB per second beside a log of %d', (logSpeed) => {
     expect(snapshotSpeed(logSpeed)).toBeCloseTo(16.4, 1)

@@ -23,7 +23,10 @@ async function listening() {
 async function connected() {
   const server = await listening()
   const client = net.connect((server.address() as net.AddressInfo).port, '127.0.0.1')
-  const [[accepted]] = (await Promise.all([once(server, 'connection'), once(client, 'connect')])) as [[net.Socket], unknown]
+  const [[accepted]] = (await Promise.all([
+    once(server, 'connection'),
+    once(client, 'connect'),
+  ])) as [[net.Socket], unknown]
   server.close()
   sockets.push(client, accepted)
   const copies: Buffer[] = []
@@ -46,7 +49,10 @@ describe('shareReadBuffer', () => {
   })
 
   it('makes sockets that have the options, know the other end, and can be closed', async () => {
-    const setters = [vi.spyOn(net.Socket.prototype, 'setNoDelay'), vi.spyOn(net.Socket.prototype, 'setKeepAlive')]
+    const setters = [
+      vi.spyOn(net.Socket.prototype, 'setNoDelay'),
+      vi.spyOn(net.Socket.prototype, 'setKeepAlive'),
+    ]
     const { client, accepted } = await connected()
     for (const setter of setters) expect(setter).toHaveBeenCalledExactlyOnceWith(true)
     expect([accepted.remoteAddress, accepted.remotePort]).toEqual(['127.0.0.1', client.localPort])
@@ -73,23 +79,29 @@ describe('shareReadBuffer', () => {
     expect(await once(accepted, 'error')).toMatchObject([{ code: 'ECONNRESET' }])
   })
 
-  it.skipIf(process.platform === 'win32')('lets the server report a connection that it cannot accept', async () => {
-    const server = await listening()
-    const failure = once(server, 'error')
-    Reflect.get(server, '_handle').onconnection(-constants.errno.EMFILE)
-    server.close()
-    expect(await failure).toMatchObject([{ code: 'EMFILE' }])
-  })
+  it.skipIf(process.platform === 'win32')(
+    'lets the server report a connection that it cannot accept',
+    async () => {
+      const server = await listening()
+      const failure = once(server, 'error')
+      Reflect.get(server, '_handle').onconnection(-constants.errno.EMFILE)
+      server.close()
+      expect(await failure).toMatchObject([{ code: 'EMFILE' }])
+    },
+  )
 })
 
 describe('writeDirectly', () => {
-  it.skipIf(process.platform === 'win32')('does not use the stream while the system takes everything', async () => {
-    const { client, accepted } = await connected()
-    const write = vi.spyOn(accepted, 'write')
-    writeDirectly(accepted, Buffer.from('hello'))
-    expect(String(await once(client, 'data'))).toBe('hello')
-    expect(write).not.toHaveBeenCalled()
-  })
+  it.skipIf(process.platform === 'win32')(
+    'does not use the stream while the system takes everything',
+    async () => {
+      const { client, accepted } = await connected()
+      const write = vi.spyOn(accepted, 'write')
+      writeDirectly(accepted, Buffer.from('hello'))
+      expect(String(await once(client, 'data'))).toBe('hello')
+      expect(write).not.toHaveBeenCalled()
+    },
+  )
 
   it('keeps the order while the connection fills and empties again and again', async () => {
     const { client, accepted } = await connected()

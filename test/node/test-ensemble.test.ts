@@ -14,7 +14,9 @@ describe('startEnsemble', () => {
     const zk = createClient({ servers: connectString })
     await zk.create('/a', { data: 'first' })
     expect(new TextDecoder().decode((await zk.getData('/a')).data ?? undefined)).toBe('first')
-    expect(ensemble.servers.map(({ mode }) => mode).sort((a, b) => ((a ?? '') < (b ?? '') ? -1 : 1))).toEqual(['follower', 'follower', 'leader'])
+    expect(
+      ensemble.servers.map(({ mode }) => mode).sort((a, b) => ((a ?? '') < (b ?? '') ? -1 : 1)),
+    ).toEqual(['follower', 'follower', 'leader'])
     await zk[Symbol.asyncDispose]()
     await ensemble[Symbol.asyncDispose]()
     expect(ensemble.servers.some(({ isRunning }) => isRunning)).toBe(false)
@@ -37,23 +39,28 @@ describe('startEnsemble', () => {
     await expect(startEnsemble({ servers: 1, observers: 1 })).rejects.toThrow('at least two voters')
   })
 
-  it.each([1, 3])('rejects if another program has a port of %i servers, and leaves none running', async (servers) => {
-    const open = (port: number) =>
-      new Promise<net.Server>((resolve, reject) => {
-        const server = net.createServer().once('error', reject)
-        server.listen(port, '127.0.0.1', () => resolve(server))
-      })
-    const other = await open(0)
-    const reserved = await Promise.all(Array.from({ length: servers - 1 }, () => open(0)))
-    const ports = [other, ...reserved].map((server) => (server.address() as net.AddressInfo).port)
-    await Promise.all(reserved.map((server) => new Promise((resolve) => server.close(resolve))))
-    try {
-      await expect(startEnsemble({ servers, ports })).rejects.toThrow(`port ${ports[0]} of 127.0.0.1 is taken by another program`)
-      for (const port of ports.slice(1)) (await open(port)).close()
-    } finally {
-      other.close()
-    }
-  })
+  it.each([1, 3])(
+    'rejects if another program has a port of %i servers, and leaves none running',
+    async (servers) => {
+      const open = (port: number) =>
+        new Promise<net.Server>((resolve, reject) => {
+          const server = net.createServer().once('error', reject)
+          server.listen(port, '127.0.0.1', () => resolve(server))
+        })
+      const other = await open(0)
+      const reserved = await Promise.all(Array.from({ length: servers - 1 }, () => open(0)))
+      const ports = [other, ...reserved].map((server) => (server.address() as net.AddressInfo).port)
+      await Promise.all(reserved.map((server) => new Promise((resolve) => server.close(resolve))))
+      try {
+        await expect(startEnsemble({ servers, ports })).rejects.toThrow(
+          `port ${ports[0]} of 127.0.0.1 is taken by another program`,
+        )
+        for (const port of ports.slice(1)) (await open(port)).close()
+      } finally {
+        other.close()
+      }
+    },
+  )
 
   it('says so as well when a server cannot come back', async () => {
     await using ensemble = await startEnsemble({ servers: 1 })
@@ -93,7 +100,11 @@ describe('startEnsemble', () => {
     await ensemble.serving()
     await using other = createClient({ servers: first.address })
     await other.sync('/')
-    expect([...(await other.getChildren('/')).children].sort((a, b) => (a < b ? -1 : 1))).toEqual(['kept', 'later', 'zookeeper'])
+    expect([...(await other.getChildren('/')).children].sort((a, b) => (a < b ? -1 : 1))).toEqual([
+      'kept',
+      'later',
+      'zookeeper',
+    ])
   })
 
   it('stops and restarts a server in good order', async () => {
@@ -139,7 +150,9 @@ describe('startEnsemble', () => {
     await using ensemble = await startEnsemble()
     const first = await ensemble.leader()
     first.partition()
-    await until('another leads', () => ensemble.servers.some((server) => server !== first && server.mode === 'leader'))
+    await until('another leads', () =>
+      ensemble.servers.some((server) => server !== first && server.mode === 'leader'),
+    )
     await until('the cut off leader knows', () => first.mode === null)
     first.heal()
     await ensemble.serving()
@@ -152,7 +165,8 @@ describe('startEnsemble', () => {
     await using writer = createClient({ servers: leader.address })
     await using reader = createClient({ servers: behind.address })
     await using bystander = createClient({ servers: behind.address })
-    const read = async (zk: typeof reader) => new TextDecoder().decode((await zk.getData('/a')).data ?? undefined)
+    const read = async (zk: typeof reader) =>
+      new TextDecoder().decode((await zk.getData('/a')).data ?? undefined)
     await writer.create('/a', { data: 'old' })
     await reader.sync('/a')
     behind.partition()

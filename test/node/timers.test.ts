@@ -7,7 +7,11 @@ afterEach(() => void vi.useRealTimers())
 
 type Name = 'a' | 'b'
 const step = fc.oneof(
-  fc.record({ kind: fc.constant('set' as const), name: fc.constantFrom<Name[]>('a', 'b'), delay: fc.integer({ min: 1, max: 50 }) }),
+  fc.record({
+    kind: fc.constant('set' as const),
+    name: fc.constantFrom<Name[]>('a', 'b'),
+    delay: fc.integer({ min: 1, max: 50 }),
+  }),
   fc.record({ kind: fc.constant('cancel' as const), name: fc.constantFrom<Name[]>('a', 'b') }),
   fc.record({ kind: fc.constant('wait' as const), ms: fc.integer({ min: 1, max: 30 }) }),
 )

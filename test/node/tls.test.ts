@@ -9,7 +9,12 @@ import tls from 'node:tls'
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest'
 import { askWord } from '../../src/cli/four-letter-word.ts'
 import { createClient, type TlsOptions, type ZooKeeper } from '../../src/index.ts'
-import { InvalidConfiguration, loadConfiguration, type RunningServer, runServer } from '../../src/node/index.ts'
+import {
+  InvalidConfiguration,
+  loadConfiguration,
+  type RunningServer,
+  runServer,
+} from '../../src/node/index.ts'
 import { createPeer } from '../../src/peer/index.ts'
 import { Authority, toPkcs12 } from '../support/certificates.ts'
 import { describeWith } from '../support/describe-with.ts'
@@ -23,7 +28,11 @@ let server: string
 let bob: string
 let stranger: string
 /** A client that shows its certificate. */
-const as = (file: string): TlsOptions => ({ ca: fs.readFileSync(authority.file), key: fs.readFileSync(file), cert: fs.readFileSync(file) })
+const as = (file: string): TlsOptions => ({
+  ca: fs.readFileSync(authority.file),
+  key: fs.readFileSync(file),
+  cert: fs.readFileSync(file),
+})
 const anonymous = (): TlsOptions => ({ ca: fs.readFileSync(authority.file) })
 
 const cleanups: (() => unknown)[] = []
@@ -51,13 +60,17 @@ async function serve(lines: string): Promise<Place> {
 
 /** Waits until the server with this plain client port serves. */
 function serves(port: number): Promise<unknown> {
-  return until('the server serves', async () => (await askWord('127.0.0.1', port, 'srvr', 1000))?.includes('Mode: '))
+  return until('the server serves', async () =>
+    (await askWord('127.0.0.1', port, 'srvr', 1000))?.includes('Mode: '),
+  )
 }
 
 async function start(config: string, data: string, logs: string[]): Promise<RunningServer> {
   const file = path.join(data, 'zoo.cfg')
   fs.writeFileSync(file, config)
-  return runServer(loadConfiguration(file, {}), createPeer, (level, message) => logs.push(`${level} ${message}`))
+  return runServer(loadConfiguration(file, {}), createPeer, (level, message) =>
+    logs.push(`${level} ${message}`),
+  )
 }
 
 function end(running: RunningServer): Promise<unknown> {
@@ -87,7 +100,9 @@ function knock(port: number, options: TlsOptions): Promise<'answered' | 'refused
 
 /** What a program of Node prints. */
 function run(words: readonly string[]): Promise<string> {
-  return new Promise((resolve) => execFile(process.execPath, words, (_, out, err) => resolve(out + err)))
+  return new Promise((resolve) =>
+    execFile(process.execPath, words, (_, out, err) => resolve(out + err)),
+  )
 }
 
 describeWith(['the program openssl'], 'TLS', () => {
@@ -103,10 +118,22 @@ describeWith(['the program openssl'], 'TLS', () => {
   it('tells its status where it has a port for TLS alone', async () => {
     const data = fs.mkdtempSync(path.join(folder, 'data-'))
     const [port = 0] = await freePorts(1)
-    const running = await start(`dataDir=${data}\nadmin.enableServer=false\n${secure.replace('@', `${port}`)}\n${stores()}\n`, data, [])
+    const running = await start(
+      `dataDir=${data}\nadmin.enableServer=false\n${secure.replace('@', `${port}`)}\n${stores()}\n`,
+      data,
+      [],
+    )
     cleanups.push(() => end(running))
-    const words = ['--import', 'tsx', path.join(root, 'src/cli/zk-server.ts'), 'status', path.join(data, 'zoo.cfg')]
-    const status = await new Promise((resolve) => execFile(process.execPath, words, (error, said) => resolve({ code: error?.code ?? 0, said })))
+    const words = [
+      '--import',
+      'tsx',
+      path.join(root, 'src/cli/zk-server.ts'),
+      'status',
+      path.join(data, 'zoo.cfg'),
+    ]
+    const status = await new Promise((resolve) =>
+      execFile(process.execPath, words, (error, said) => resolve({ code: error?.code ?? 0, said })),
+    )
     const said = `Client port found: ${port}. Client address: 127.0.0.1. Client SSL: true.\nMode: standalone\n`
     expect(status).toEqual({ code: 0, said: expect.stringContaining(said) })
   })
@@ -126,7 +153,9 @@ describeWith(['the program openssl'], 'TLS', () => {
     const { port } = await serve(`client.portUnification=true\n${stores()}`)
     await client(port).create('/plain')
     await client(port, as(bob)).create('/encrypted')
-    expect((await client(port).getChildren('/')).children.toSorted((a, b) => (a < b ? -1 : 1))).toEqual(['encrypted', 'plain', 'zookeeper'])
+    expect(
+      (await client(port).getChildren('/')).children.toSorted((a, b) => (a < b ? -1 : 1)),
+    ).toEqual(['encrypted', 'plain', 'zookeeper'])
     expect(await knock(port, as(bob))).toBe('answered')
   })
 
@@ -134,19 +163,24 @@ describeWith(['the program openssl'], 'TLS', () => {
     ['need', 'answered', 'refused', 'refused'],
     ['want', 'answered', 'answered', 'refused'],
     ['none', 'answered', 'answered', 'answered'],
-  ])('with ssl.clientAuth=%s is %s to a known certificate, %s to none and %s to a false one', async (clientAuth, known, none, unknown) => {
-    const { securePort } = await serve(`${secure}\n${stores()}\nssl.clientAuth=${clientAuth}`)
-    expect([await knock(securePort, as(bob)), await knock(securePort, anonymous()), await knock(securePort, as(stranger))]).toEqual([
-      known,
-      none,
-      unknown,
-    ])
-  })
+  ])(
+    'with ssl.clientAuth=%s is %s to a known certificate, %s to none and %s to a false one',
+    async (clientAuth, known, none, unknown) => {
+      const { securePort } = await serve(`${secure}\n${stores()}\nssl.clientAuth=${clientAuth}`)
+      expect([
+        await knock(securePort, as(bob)),
+        await knock(securePort, anonymous()),
+        await knock(securePort, as(stranger)),
+      ]).toEqual([known, none, unknown])
+    },
+  )
 
   it('needs a certificate of clients unless told otherwise, and says in the log whom it has refused', async () => {
     const { securePort, logs } = await serve(`${secure}\n${stores()}`)
     expect(await knock(securePort, anonymous())).toBe('refused')
-    await until('the log', () => logs.some((line) => /^warn secureClient port: no TLS with 127\.0\.0\.1: /.test(line)))
+    await until('the log', () =>
+      logs.some((line) => /^warn secureClient port: no TLS with 127\.0\.0\.1: /.test(line)),
+    )
   })
 
   it('speaks the versions of ssl.enabledProtocols only', async () => {
@@ -156,7 +190,9 @@ describeWith(['the program openssl'], 'TLS', () => {
   })
 
   it('lets a silent connection go after ssl.handshakeDetectionTimeoutMillis', async () => {
-    const { port, securePort } = await serve(`${secure}\nclient.portUnification=true\n${stores()}\nssl.handshakeDetectionTimeoutMillis=50`)
+    const { port, securePort } = await serve(
+      `${secure}\nclient.portUnification=true\n${stores()}\nssl.handshakeDetectionTimeoutMillis=50`,
+    )
     for (const number of [port, securePort]) {
       const socket = net.connect(number, '127.0.0.1').resume()
       await new Promise((resolve) => socket.once('error', resolve).once('close', resolve))
@@ -164,14 +200,19 @@ describeWith(['the program openssl'], 'TLS', () => {
   })
 
   it('has so many handshakes under way at once, with netty.server.outstandingHandshake.limit', async () => {
-    const { securePort, logs } = await serve(`${secure}\nnetty.server.outstandingHandshake.limit=1\n${stores()}`)
+    const { securePort, logs } = await serve(
+      `${secure}\nnetty.server.outstandingHandshake.limit=1\n${stores()}`,
+    )
     const silent = net.connect(securePort, '127.0.0.1')
     cleanups.push(() => silent.destroy())
     await new Promise((resolve) => silent.once('connect', resolve))
     expect(await knock(securePort, as(bob))).toBe('refused')
     expect(logs.some((line) => line.includes('too many TLS handshakes at once'))).toBe(true)
     silent.destroy()
-    await until('there is room again', async () => (await knock(securePort, as(bob))) === 'answered')
+    await until(
+      'there is room again',
+      async () => (await knock(securePort, as(bob))) === 'answered',
+    )
   })
 
   it('takes renewed certificates while it runs, with client.certReload', async () => {
@@ -190,7 +231,9 @@ describeWith(['the program openssl'], 'TLS', () => {
       })
     expect(await shown()).toBe('server')
     fs.writeFileSync(file, 'half a certificate')
-    await until('the warning', () => logs.some((line) => line.startsWith('warn Certificates have changed and cannot be used')))
+    await until('the warning', () =>
+      logs.some((line) => line.startsWith('warn Certificates have changed and cannot be used')),
+    )
     expect(await shown()).toBe('server')
     fs.copyFileSync(authority.issue('next', '/CN=next'), file)
     await until('the new certificate', async () => (await shown()) === 'next')
@@ -205,40 +248,66 @@ describeWith(['the program openssl'], 'TLS', () => {
     const { port, securePort } = await serve(`${secure}\n${stores()}`)
     const [own, other] = [client(securePort, as(bob)), client(port)]
     expect((await own.whoAmI()).clientInfo).toContainEqual({ authScheme: 'x509', user: BOB })
-    await own.create('/mine', { data: 'secret', acl: [{ perms: 31, id: { scheme: 'auth', id: '' } }] })
-    expect((await own.getACL('/mine')).acl).toEqual([{ perms: 31, id: { scheme: 'x509', id: BOB } }])
+    await own.create('/mine', {
+      data: 'secret',
+      acl: [{ perms: 31, id: { scheme: 'auth', id: '' } }],
+    })
+    expect((await own.getACL('/mine')).acl).toEqual([
+      { perms: 31, id: { scheme: 'x509', id: BOB } },
+    ])
     expect((await own.getData('/mine')).data).toHaveLength(6)
     await expect(other.getData('/mine')).rejects.toMatchObject({ code: 'NOAUTH' })
     await own.addAuth('x509', '')
-    await expect(other.create('/b', { acl: [{ perms: 31, id: { scheme: 'x509', id: 'bob' } }] })).rejects.toMatchObject({ code: 'INVALIDACL' })
+    await expect(
+      other.create('/b', { acl: [{ perms: 31, id: { scheme: 'x509', id: 'bob' } }] }),
+    ).rejects.toMatchObject({ code: 'INVALIDACL' })
     await expect(other.addAuth('x509', '')).rejects.toMatchObject({ code: 'AUTHFAILED' })
   })
 
   it('lets the subject of X509AuthenticationProvider.superUser do everything', async () => {
-    const { port, securePort } = await serve(`${secure}\n${stores()}\nX509AuthenticationProvider.superUser=${BOB}`)
+    const { port, securePort } = await serve(
+      `${secure}\n${stores()}\nX509AuthenticationProvider.superUser=${BOB}`,
+    )
     const plain = client(port)
     await plain.addAuth('digest', 'alice:pw')
     await plain.create('/hers', { data: 'a', acl: [{ perms: 31, id: { scheme: 'auth', id: '' } }] })
     await client(securePort, as(bob)).setData('/hers', 'b')
-    await expect(client(securePort, as(server)).setData('/hers', 'c')).rejects.toMatchObject({ code: 'NOAUTH' })
+    await expect(client(securePort, as(server)).setData('/hers', 'c')).rejects.toMatchObject({
+      code: 'NOAUTH',
+    })
   })
 
   it('reads a PKCS12 key store with its password', async () => {
     const file = toPkcs12(server, 'secret')
     const passwordFile = path.join(folder, 'password')
     fs.writeFileSync(passwordFile, 'secret\n')
-    for (const password of ['ssl.keyStore.password=secret', `ssl.keyStore.passwordPath=${passwordFile}`]) {
-      const { securePort } = await serve(`${secure}\nssl.keyStore.location=${file}\n${password}\nssl.trustStore.location=${authority.file}`)
+    for (const password of [
+      'ssl.keyStore.password=secret',
+      `ssl.keyStore.passwordPath=${passwordFile}`,
+    ]) {
+      const { securePort } = await serve(
+        `${secure}\nssl.keyStore.location=${file}\n${password}\nssl.trustStore.location=${authority.file}`,
+      )
       expect(await knock(securePort, as(bob))).toBe('answered')
     }
   })
 
   it('lets a client refuse a server whose certificate names another host or comes from another authority', async () => {
     const elsewhere = authority.issue('elsewhere', '/CN=elsewhere', 'DNS:elsewhere')
-    const { securePort } = await serve(`${secure}\nssl.keyStore.location=${elsewhere}\nssl.trustStore.location=${authority.file}`)
-    await expect(client(securePort, as(bob)).create('/a')).rejects.toMatchObject({ code: 'CONNECTIONLOSS' })
-    const strange = { ...as(bob), ca: fs.readFileSync(stranger), checkServerIdentity: () => undefined }
-    await expect(client(securePort, strange).create('/a')).rejects.toMatchObject({ code: 'CONNECTIONLOSS' })
+    const { securePort } = await serve(
+      `${secure}\nssl.keyStore.location=${elsewhere}\nssl.trustStore.location=${authority.file}`,
+    )
+    await expect(client(securePort, as(bob)).create('/a')).rejects.toMatchObject({
+      code: 'CONNECTIONLOSS',
+    })
+    const strange = {
+      ...as(bob),
+      ca: fs.readFileSync(stranger),
+      checkServerIdentity: () => undefined,
+    }
+    await expect(client(securePort, strange).create('/a')).rejects.toMatchObject({
+      code: 'CONNECTIONLOSS',
+    })
     await client(securePort, { ...as(bob), checkServerIdentity: () => undefined }).create('/a')
   })
 
@@ -247,7 +316,14 @@ describeWith(['the program openssl'], 'TLS', () => {
     const file = path.join(folder, 'client.properties')
     const shell = (lines: string) => {
       fs.writeFileSync(file, `zookeeper.client.secure=true\n${lines}`)
-      return run([path.join(root, 'bin/zk.js'), '-server', `127.0.0.1:${securePort}`, '-client-configuration', file, 'whoami'])
+      return run([
+        path.join(root, 'bin/zk.js'),
+        '-server',
+        `127.0.0.1:${securePort}`,
+        '-client-configuration',
+        file,
+        'whoami',
+      ])
     }
     const own = `zookeeper.ssl.keyStore.location=${bob}\nzookeeper.ssl.trustStore.location=${authority.file}\n`
     expect(await shell(own)).toContain(`x509: ${BOB}`)
@@ -255,22 +331,46 @@ describeWith(['the program openssl'], 'TLS', () => {
   })
 
   it.each([
-    ['JKS', () => 'ssl.keyStore.location=a.jks', /JKS can be read by Java only: convert it with keytool .* -deststoretype PKCS12/],
+    [
+      'JKS',
+      () => 'ssl.keyStore.location=a.jks',
+      /JKS can be read by Java only: convert it with keytool .* -deststoretype PKCS12/,
+    ],
     [
       'a wrong password',
       () => `ssl.keyStore.location=${toPkcs12(server, 'a')}\nssl.keyStore.password=b`,
       /ssl\.keyStore and trustStore cannot be used/,
     ],
-    ['a missing file', () => 'ssl.keyStore.location=/none.pem', /ssl\.keyStore\.location=\/none\.pem cannot be read: ENOENT/],
-    ['an unknown type', () => `ssl.keyStore.location=${folder}/zoo.cfg`, /its type is not clear: set ssl\.keyStore\.type to PEM or PKCS12/],
+    [
+      'a missing file',
+      () => 'ssl.keyStore.location=/none.pem',
+      /ssl\.keyStore\.location=\/none\.pem cannot be read: ENOENT/,
+    ],
+    [
+      'an unknown type',
+      () => `ssl.keyStore.location=${folder}/zoo.cfg`,
+      /its type is not clear: set ssl\.keyStore\.type to PEM or PKCS12/,
+    ],
     [
       'a PKCS12 trust store',
       () => `ssl.keyStore.location=${server}\nssl.trustStore.location=${toPkcs12(server, 'a')}`,
       /has to be PEM here: openssl/,
     ],
-    ['an old version', () => `${stores()}\nssl.enabledProtocols=TLSv1`, /TLSv1 is not supported: choose from TLSv1\.2, TLSv1\.3/],
-    ['a setting that protects', () => `${stores()}\nssl.crl=true`, /ssl\.crl=true: this server does not have this protection/],
-    ['another clientAuth', () => `${stores()}\nssl.clientAuth=maybe`, /ssl\.clientAuth=maybe: choose need, want or none/],
+    [
+      'an old version',
+      () => `${stores()}\nssl.enabledProtocols=TLSv1`,
+      /TLSv1 is not supported: choose from TLSv1\.2, TLSv1\.3/,
+    ],
+    [
+      'a setting that protects',
+      () => `${stores()}\nssl.crl=true`,
+      /ssl\.crl=true: this server does not have this protection/,
+    ],
+    [
+      'another clientAuth',
+      () => `${stores()}\nssl.clientAuth=maybe`,
+      /ssl\.clientAuth=maybe: choose need, want or none/,
+    ],
   ])('does not start with %s', async (_, lines, message) => {
     const failure = await serve(`${secure}\n${lines()}`).catch((error: unknown) => error)
     expect(failure).toBeInstanceOf(InvalidConfiguration)
@@ -287,7 +387,8 @@ describeWith(['the program openssl'], 'TLS between servers', () => {
   })
   afterAll(() => fs.rmSync(folder, { recursive: true, force: true }))
 
-  const quorumStores = (file = server) => `ssl.quorum.keyStore.location=${file}\nssl.quorum.trustStore.location=${authority.file}\n`
+  const quorumStores = (file = server) =>
+    `ssl.quorum.keyStore.location=${file}\nssl.quorum.trustStore.location=${authority.file}\n`
 
   class Trio {
     readonly #ports: readonly number[]
@@ -307,7 +408,9 @@ describeWith(['the program openssl'], 'TLS between servers', () => {
       const data = path.join(folder, `${this.#ports[0]}-${sid}`)
       fs.mkdirSync(data, { recursive: true })
       fs.writeFileSync(path.join(data, 'myid'), `${sid}`)
-      const members = [1, 2, 3].map((id) => `server.${id}=127.0.0.1:${this.#ports[id + 2]}:${this.electionPort(id)}\n`).join('')
+      const members = [1, 2, 3]
+        .map((id) => `server.${id}=127.0.0.1:${this.#ports[id + 2]}:${this.electionPort(id)}\n`)
+        .join('')
       const client = `clientPort=${this.#ports[sid - 1]}\nclientPortAddress=127.0.0.1\nadmin.enableServer=false\n`
       const config = `dataDir=${data}\ntickTime=200\ninitLimit=20\nsyncLimit=10\n${client}${members}${lines}`
       this.#running[sid] = await start(config, data, this.logs)
@@ -337,21 +440,33 @@ describeWith(['the program openssl'], 'TLS between servers', () => {
 
     // Neither plain bytes nor a certificate of another authority get anywhere.
     expect(await knock(ensemble.electionPort(1), as(stranger))).toBe('refused')
-    const plain = net.connect(ensemble.electionPort(1), '127.0.0.1', () => plain.write(Buffer.from('ffffffffffff0001', 'hex'))).resume()
+    const plain = net
+      .connect(ensemble.electionPort(1), '127.0.0.1', () =>
+        plain.write(Buffer.from('ffffffffffff0001', 'hex')),
+      )
+      .resume()
     await new Promise((resolve) => plain.once('error', resolve).once('close', resolve))
-    await until('the log', () => ensemble.logs.some((line) => line.startsWith('warn election port: no TLS with 127.0.0.1: ')))
+    await until('the log', () =>
+      ensemble.logs.some((line) => line.startsWith('warn election port: no TLS with 127.0.0.1: ')),
+    )
   })
 
   it('keeps a server out whose certificate names another address, but not with ssl.quorum.hostnameVerification=false', async () => {
     const elsewhere = authority.issue('elsewhere', '/CN=elsewhere', 'IP:127.0.0.9')
     for (const loose of [false, true]) {
       const ensemble = await trio()
-      const lines = (file?: string) => `sslQuorum=true\n${quorumStores(file)}${loose ? 'ssl.quorum.hostnameVerification=false' : ''}`
+      const lines = (file?: string) =>
+        `sslQuorum=true\n${quorumStores(file)}${loose ? 'ssl.quorum.hostnameVerification=false' : ''}`
       for (const sid of [1, 2]) await ensemble.start(sid, lines())
       await ensemble.start(3, lines(elsewhere))
       await (await ensemble.client(1)).create('/a')
       if (loose) await (await ensemble.client(3)).create('/b')
-      else await until('the refusal', () => ensemble.logs.some((line) => line.includes("Hostname/IP does not match certificate's altnames")))
+      else
+        await until('the refusal', () =>
+          ensemble.logs.some((line) =>
+            line.includes("Hostname/IP does not match certificate's altnames"),
+          ),
+        )
     }
   })
 
@@ -360,7 +475,8 @@ describeWith(['the program openssl'], 'TLS between servers', () => {
     for (const sid of [1, 2]) await ensemble.start(sid, `sslQuorum=true\n${quorumStores()}`)
     await (await ensemble.client(1)).create('/a')
     const port = ensemble.electionPort(1)
-    const told = () => ensemble.logs.filter((line) => /^\w+ election port: (no TLS with )?127\.0\.0\.1/.test(line))
+    const told = () =>
+      ensemble.logs.filter((line) => /^\w+ election port: (no TLS with )?127\.0\.0\.1/.test(line))
     const before = told().length
     for (let time = 0; time < 3; time++) {
       expect(await knock(port, as(stranger))).toBe('refused')
@@ -377,7 +493,11 @@ describeWith(['the program openssl'], 'TLS between servers', () => {
   })
 
   it.each([
-    ['whose certificate is refused', () => `sslQuorum=true\n${quorumStores(stranger)}`, 'it may not accept the certificate of this server'],
+    [
+      'whose certificate is refused',
+      () => `sslQuorum=true\n${quorumStores(stranger)}`,
+      'it may not accept the certificate of this server',
+    ],
     ['without TLS', () => '', 'it may want TLS, which this server uses with sslQuorum=true'],
   ])('a server %s finds the cause in its own log', async (_, lines, cause) => {
     const ensemble = await trio()
@@ -397,7 +517,8 @@ describeWith(['the program openssl'], 'TLS between servers', () => {
       'warn election port: no TLS with 127.0.0.1: it does not speak TLS',
       'warn election port: 127.0.0.1 speaks TLS, and this port does not: set sslQuorum',
     ]
-    for (const start of others) await until(start, () => ensemble.logs.some((line) => line.startsWith(start)))
+    for (const start of others)
+      await until(start, () => ensemble.logs.some((line) => line.startsWith(start)))
     expect(ensemble.logs.filter((line) => line.startsWith(others[1] as string))).toHaveLength(1)
   })
 

@@ -11,15 +11,36 @@ import { encodeInitialMessage } from '../../src/wire/index.ts'
 import { freePorts, until } from '../support/servers.ts'
 
 /** Starts server 1 of three; nobody answers for the others. Returns its log and its election port. */
-async function startAlone(): Promise<{ readonly log: readonly string[]; readonly electionPort: number; readonly nobody: number }> {
+async function startAlone(): Promise<{
+  readonly log: readonly string[]
+  readonly electionPort: number
+  readonly nobody: number
+}> {
   const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'zk-why-'))
   const [clients = 0, quorum = 0, electionPort = 0, nobody = 0] = await freePorts(4)
-  const members = [`server.1=127.0.0.1:${quorum}:${electionPort}`, `server.2=127.0.0.1:${nobody + 1}:${nobody}`, 'server.3=zk3.invalid:2888:3888']
-  const settings = [`dataDir=${folder}`, `clientPort=${clients}`, 'clientPortAddress=127.0.0.1', 'initLimit=5', 'syncLimit=5']
-  fs.writeFileSync(path.join(folder, 'zoo.cfg'), [...settings, 'admin.enableServer=false', ...members].join('\n'))
+  const members = [
+    `server.1=127.0.0.1:${quorum}:${electionPort}`,
+    `server.2=127.0.0.1:${nobody + 1}:${nobody}`,
+    'server.3=zk3.invalid:2888:3888',
+  ]
+  const settings = [
+    `dataDir=${folder}`,
+    `clientPort=${clients}`,
+    'clientPortAddress=127.0.0.1',
+    'initLimit=5',
+    'syncLimit=5',
+  ]
+  fs.writeFileSync(
+    path.join(folder, 'zoo.cfg'),
+    [...settings, 'admin.enableServer=false', ...members].join('\n'),
+  )
   fs.writeFileSync(path.join(folder, 'myid'), '1')
   const log: string[] = []
-  const server = await runServer(loadConfiguration(path.join(folder, 'zoo.cfg'), {}), createPeer, (_, message) => log.push(message))
+  const server = await runServer(
+    loadConfiguration(path.join(folder, 'zoo.cfg'), {}),
+    createPeer,
+    (_, message) => log.push(message),
+  )
   onTestFinished(async () => {
     server.stop()
     await server.ended
@@ -36,15 +57,24 @@ it('names each server that cannot be reached, its address and the cause', async 
       () => log.some((line) => pattern.test(line)),
       () => log.join('\n'),
     )
-  await says(new RegExp(`^Server 2 cannot be reached, for \\S+ s now: 127.0.0.1:${nobody}: no program listens there \\(ECONNREFUSED\\)$`))
+  await says(
+    new RegExp(
+      `^Server 2 cannot be reached, for \\S+ s now: 127.0.0.1:${nobody}: no program listens there \\(ECONNREFUSED\\)$`,
+    ),
+  )
   await says(/^Server 3 cannot be reached, for \S+ s now: zk3.invalid:3888: /)
 })
 
 it('names each address that a name stands for, with a cause of its own', () => {
-  const failure = (code: string, address: string) => Object.assign(new Error(`connect ${code}`), { code, address })
+  const failure = (code: string, address: string) =>
+    Object.assign(new Error(`connect ${code}`), { code, address })
   const [gone, refused] = [failure('EHOSTUNREACH', '10.0.0.9'), failure('ECONNREFUSED', 'fd00::2')]
-  expect(explainFailure(refused, 'zk2', 3888)).toBe('zk2:3888 at fd00::2: no program listens there (ECONNREFUSED)')
-  expect(explainFailure(refused, 'fd00::2', 3888)).toBe('[fd00::2]:3888: no program listens there (ECONNREFUSED)')
+  expect(explainFailure(refused, 'zk2', 3888)).toBe(
+    'zk2:3888 at fd00::2: no program listens there (ECONNREFUSED)',
+  )
+  expect(explainFailure(refused, 'fd00::2', 3888)).toBe(
+    '[fd00::2]:3888: no program listens there (ECONNREFUSED)',
+  )
   expect(explainFailure(new AggregateError([gone, refused]), 'zk2', 3888)).toBe(
     'zk2:3888 at 10.0.0.9: no network leads to this machine (EHOSTUNREACH); zk2:3888 at fd00::2: no program listens there (ECONNREFUSED)',
   )
@@ -54,9 +84,15 @@ it('names a second server with its own myid', async () => {
   const { log, electionPort } = await startAlone()
   const socket = await until('the election port is open', () => {
     const attempt = net.connect(electionPort, '127.0.0.1')
-    return new Promise<net.Socket | false>((resolve) => attempt.once('connect', () => resolve(attempt)).once('error', () => resolve(false)))
+    return new Promise<net.Socket | false>((resolve) =>
+      attempt.once('connect', () => resolve(attempt)).once('error', () => resolve(false)),
+    )
   })
   onTestFinished(() => void socket.destroy())
   socket.write(encodeInitialMessage({ sid: 1n, addresses: ['10.0.0.3:3888'] }))
-  await until('the warning', () => log.some((line) => line.startsWith('A server at 10.0.0.3:3888 says that it is server 1, and so is this one')))
+  await until('the warning', () =>
+    log.some((line) =>
+      line.startsWith('A server at 10.0.0.3:3888 says that it is server 1, and so is this one'),
+    ),
+  )
 })

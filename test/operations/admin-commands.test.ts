@@ -9,7 +9,9 @@ const run = (name: string, view = standalone, query: Record<string, string> = {}
 
 describe('the print of Jackson', () => {
   it('has a blank on both sides of a colon and keeps arrays on one line', () => {
-    expect(printJson({ a: 1, b: [], c: {}, d: { double: 2 }, e: 1n << 62n, f: null, g: true, h: 'x\n' })).toBe(
+    expect(
+      printJson({ a: 1, b: [], c: {}, d: { double: 2 }, e: 1n << 62n, f: null, g: true, h: 'x\n' }),
+    ).toBe(
       '{\n  "a" : 1,\n  "b" : [ ],\n  "c" : { },\n  "d" : 2.0,\n  "e" : 4611686018427387904,\n  "f" : null,\n  "g" : true,\n  "h" : "x\\n"\n}',
     )
     expect(printJson({ a: [{ b: 1 }, { c: 2 }], d: new Map([['7', [1, 2]]]) })).toBe(
@@ -21,26 +23,40 @@ describe('the print of Jackson', () => {
 describe('every response', () => {
   it('ends with the primary name and the error', () => {
     expect(run('ruok').body).toBe('{\n  "command" : "ruok",\n  "error" : null\n}')
-    expect(run('isro').body).toBe('{\n  "read_only" : false,\n  "command" : "is_read_only",\n  "error" : null\n}')
+    expect(run('isro').body).toBe(
+      '{\n  "read_only" : false,\n  "command" : "is_read_only",\n  "error" : null\n}',
+    )
   })
 
   it('is one sentence for a command that does not exist', () => {
-    expect(run('bogus').body).toBe('{\n  "command" : "bogus",\n  "error" : "Unknown command: bogus"\n}')
+    expect(run('bogus').body).toBe(
+      '{\n  "command" : "bogus",\n  "error" : "Unknown command: bogus"\n}',
+    )
   })
 
   it('is one sentence from a server that does not serve, but for some commands', () => {
-    expect(JSON.parse(run('srvr', electing).body)).toEqual({ command: 'srvr', error: 'This ZooKeeper instance is not currently serving requests' })
-    expect(JSON.parse(run('gtmk', electing).body)).toEqual({ tracemask: 306, command: 'get_trace_mask', error: null })
+    expect(JSON.parse(run('srvr', electing).body)).toEqual({
+      command: 'srvr',
+      error: 'This ZooKeeper instance is not currently serving requests',
+    })
+    expect(JSON.parse(run('gtmk', electing).body)).toEqual({
+      tracemask: 306,
+      command: 'get_trace_mask',
+      error: null,
+    })
     expect(JSON.parse(run('zabstate', electing).body)).toMatchObject({ zabstate: 'election' })
   })
 
   it('has its own error among its fields', () => {
-    expect(run('leader').body).toBe('{\n  "error" : "server is not initialized",\n  "command" : "leader"\n}')
+    expect(run('leader').body).toBe(
+      '{\n  "error" : "server is not initialized",\n  "command" : "leader"\n}',
+    )
   })
 })
 
 describe('the fields of', () => {
-  const fieldsOf = (name: string, view = standalone) => Object.keys(JSON.parse(run(name, view).body) as object).slice(0, -2)
+  const fieldsOf = (name: string, view = standalone) =>
+    Object.keys(JSON.parse(run(name, view).body) as object).slice(0, -2)
 
   it.each([
     [
@@ -55,7 +71,10 @@ describe('the fields of', () => {
     ['lsnp', 'zxid timestamp'],
     ['obsr', 'synced_observers observers'],
     ['srvr', 'version read_only server_stats client_response node_count'],
-    ['stat', 'version read_only server_stats client_response node_count connections secure_connections'],
+    [
+      'stat',
+      'version read_only server_stats client_response node_count connections secure_connections',
+    ],
     ['voting_view', 'current_config'],
     ['wchs', 'num_connections num_paths num_total_watches'],
     ['wchc', 'session_id_to_watched_paths'],
@@ -96,23 +115,36 @@ describe('commands', () => {
 
   it('tell the last snapshot in seconds', () => {
     expect(JSON.parse(run('lsnp').body)).toMatchObject({ zxid: '1f', timestamp: 1_795_167_676 })
-    expect(JSON.parse(run('lsnp', { ...standalone, lastSnapshot: null }).body)).toMatchObject({ zxid: 'ffffffffffffffff', timestamp: -1 })
+    expect(JSON.parse(run('lsnp', { ...standalone, lastSnapshot: null }).body)).toMatchObject({
+      zxid: 'ffffffffffffffff',
+      timestamp: -1,
+    })
   })
 
   it('reset counters and set the trace mask', () => {
     expect(run('srst').action).toEqual({ kind: 'resetServerStats' })
     expect(run('crst').action).toEqual({ kind: 'resetConnectionStats' })
-    expect(run('stmk', standalone, { traceMask: '7' })).toMatchObject({ action: { kind: 'setTraceMask', mask: 7n } })
+    expect(run('stmk', standalone, { traceMask: '7' })).toMatchObject({
+      action: { kind: 'setTraceMask', mask: 7n },
+    })
     expect(run('stmk')).toMatchObject({ action: null })
     expect(run('stmk').body).toContain('"error" : "setTraceMask requires long traceMask argument"')
-    expect(run('stmk', standalone, { traceMask: 'x' }).body).toContain('"error" : "setTraceMask requires long traceMask argument, got x"')
+    expect(run('stmk', standalone, { traceMask: 'x' }).body).toContain(
+      '"error" : "setTraceMask requires long traceMask argument, got x"',
+    )
   })
 
   it('are linked in alphabetical order', () => {
     const links = adminCommandLinks('/commands')
-    expect(links.startsWith('<a href="/commands/configuration">configuration</a>\n<br/>\n<a href="/commands/connection_stat_reset">')).toBe(true)
+    expect(
+      links.startsWith(
+        '<a href="/commands/configuration">configuration</a>\n<br/>\n<a href="/commands/connection_stat_reset">',
+      ),
+    ).toBe(true)
     const link = (name: string) => `<a href="/commands/${name}">${name}</a>\n<br/>\n`
     // Those of ZooKeeper 3.8, and two of 3.9.
-    expect(links.length).toBe(1424 + link('restore').length + link('shed_connections').length + link('snapshot').length)
+    expect(links.length).toBe(
+      1424 + link('restore').length + link('shed_connections').length + link('snapshot').length,
+    )
   })
 })

@@ -38,7 +38,8 @@ describe('a distribution', () => {
 })
 
 describe('mntr', () => {
-  const linesOf = (view = standalone) => answerWord('mntr', new Uint8Array(0), '*', view, facts).text.split('\n')
+  const linesOf = (view = standalone) =>
+    answerWord('mntr', new Uint8Array(0), '*', view, facts).text.split('\n')
 
   it('tells counters as they are, summaries as five values and distributions as nine', () => {
     const metrics = fresh()
@@ -46,7 +47,8 @@ describe('mntr', () => {
     for (const value of [1, 2, 2]) metrics.fsyncTime.add(value)
     metrics.updateLatency.add(12)
     const lines = linesOf({ ...standalone, metrics })
-    const from = (name: string, count: number) => lines.slice(lines.indexOf(name), lines.indexOf(name) + count)
+    const from = (name: string, count: number) =>
+      lines.slice(lines.indexOf(name), lines.indexOf(name) + count)
     expect(lines).toContain('zk_bytes_received_count\t583')
     expect(from('zk_avg_fsynctime\t1.6667', 5)).toEqual([
       'zk_avg_fsynctime\t1.6667',
@@ -84,10 +86,16 @@ describe('the page for Prometheus', () => {
     metrics.fsyncTime.add(4)
     metrics.readLatency.add(3)
     const page = prometheusReport({ ...leader, metrics }, facts)
-    expect(page).toContain('# HELP znode_count znode_count\n# TYPE znode_count gauge\nznode_count 7.0\n')
+    expect(page).toContain(
+      '# HELP znode_count znode_count\n# TYPE znode_count gauge\nznode_count 7.0\n',
+    )
     expect(page).toContain('# TYPE quorum_size gauge\nquorum_size 2.0\n')
-    expect(page).toContain('# HELP commit_count commit_count\n# TYPE commit_count counter\ncommit_count 0.0\n')
-    expect(page).toContain('# TYPE fsynctime summary\nfsynctime{quantile="0.5",} 4.0\nfsynctime_count 1.0\nfsynctime_sum 4.0\n')
+    expect(page).toContain(
+      '# HELP commit_count commit_count\n# TYPE commit_count counter\ncommit_count 0.0\n',
+    )
+    expect(page).toContain(
+      '# TYPE fsynctime summary\nfsynctime{quantile="0.5",} 4.0\nfsynctime_count 1.0\nfsynctime_sum 4.0\n',
+    )
     expect(page).toContain(
       'readlatency{quantile="0.5",} 3.0\nreadlatency{quantile="0.9",} 3.0\nreadlatency{quantile="0.99",} 3.0\nreadlatency_count 1.0',
     )
@@ -97,7 +105,9 @@ describe('the page for Prometheus', () => {
 
   it('has a name, a type and a number in every line', () => {
     for (const line of prometheusReport(leader, facts).trimEnd().split('\n')) {
-      expect(line).toMatch(/^(# (HELP|TYPE) [a-z_0-9]+ \S+|[a-z_0-9]+(\{quantile="[0-9.]+",\})? (-?[0-9.]+|NaN))$/)
+      expect(line).toMatch(
+        /^(# (HELP|TYPE) [a-z_0-9]+ \S+|[a-z_0-9]+(\{quantile="[0-9.]+",\})? (-?[0-9.]+|NaN))$/,
+      )
     }
   })
 
@@ -112,8 +122,15 @@ describe('quotas', () => {
     const server = new LoneServer()
     const { connection } = server.connect()
     let xid = 0
-    const create = (path: string, data = '') => expect(server.create(connection, ++xid, path, 0, data)?.err).toBe(0)
-    for (const path of ['/my "app"', '/my "app"/b', '/zookeeper/quota/my "app"', '/zookeeper/quota/my "app"/b']) create(path)
+    const create = (path: string, data = '') =>
+      expect(server.create(connection, ++xid, path, 0, data)?.err).toBe(0)
+    for (const path of [
+      '/my "app"',
+      '/my "app"/b',
+      '/zookeeper/quota/my "app"',
+      '/zookeeper/quota/my "app"/b',
+    ])
+      create(path)
     create('/zookeeper/quota/my "app"/b/zookeeper_limits', 'count=5,bytes=-1=;byteHardLimit=100')
     create('/zookeeper/quota/my "app"/b/zookeeper_stats', 'count=0,bytes=0')
     create('/my "app"/b/c', 'xyz')
@@ -122,6 +139,8 @@ describe('quotas', () => {
     expect(text).toContain('zk_my "app"_quota_count_limit_per_namespace\t5\n')
     expect(text).toContain('zk_my "app"_quota_bytes_limit_per_namespace\t100\n')
     expect(text).toContain('zk_my "app"_quota_count_usage_per_namespace\t2\n')
-    expect(prometheusReport(view, facts)).toContain('\nquota_bytes_usage_per_namespace{key="my \\"app\\"",} 3.0\n')
+    expect(prometheusReport(view, facts)).toContain(
+      '\nquota_bytes_usage_per_namespace{key="my \\"app\\"",} 3.0\n',
+    )
   })
 })

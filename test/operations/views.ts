@@ -1,6 +1,12 @@
 /** Pictures of servers as the reports get them, with the numbers of replies that were recorded from ZooKeeper 3.8.0. */
 import type { HostFacts } from '../../src/operations/index.ts'
-import { type ConnectionView, createPeer, DEFAULT_CLIENT_SETTINGS, type PeerSettings, type ServerView } from '../../src/peer/index.ts'
+import {
+  type ConnectionView,
+  createPeer,
+  DEFAULT_CLIENT_SETTINGS,
+  type PeerSettings,
+  type ServerView,
+} from '../../src/peer/index.ts'
 import { configurationOf, formatConfiguration, parseServerLine } from '../../src/quorum/index.ts'
 
 export const facts: HostFacts = {
@@ -86,7 +92,10 @@ export const standalone: ServerView = {
   tree: { znodes: 7, dataSize: 44, ephemerals: 1, watches: 2, quotas: new Map() },
   traffic: {
     ...{ packetsReceived: 11, packetsSent: 10, outstanding: 0, authFailed: 0 },
-    ...{ latency: { min: 0, max: 30, total: 48, count: 7 }, responseSize: { last: 16, min: 16, max: 93 } },
+    ...{
+      latency: { min: 0, max: 30, total: 48, count: 7 },
+      responseSize: { last: 16, min: 16, max: 93 },
+    },
   },
   globalSessions: 1,
   localSessions: 0,
@@ -117,7 +126,12 @@ export const standalone: ServerView = {
 }
 
 export const ensemble = configurationOf(
-  [1, 2, 3].map((id) => parseServerLine(`server.${id}`, `127.0.0.${id}:288${id}:388${id}${id === 3 ? ':observer' : ''}`)),
+  [1, 2, 3].map((id) =>
+    parseServerLine(
+      `server.${id}`,
+      `127.0.0.${id}:288${id}:388${id}${id === 3 ? ':observer' : ''}`,
+    ),
+  ),
 )
 
 export const leader: ServerView = {

@@ -26,27 +26,51 @@ Node count: 7
   })
 
   it('srvr of a leader, with whole numbers as Java prints doubles', () => {
-    const idle = { ...leader, traffic: { ...leader.traffic, latency: { min: 0, max: 0, total: 0, count: 0 } } }
+    const idle = {
+      ...leader,
+      traffic: { ...leader.traffic, latency: { min: 0, max: 0, total: 0, count: 0 } },
+    }
     const answer = ask('srvr', idle)
     expect(answer).toContain('Latency min/avg/max: 0/0.0/0\n')
-    expect(answer).toContain('Zxid: 0x100000003\nMode: leader\nNode count: 7\nProposal sizes last/min/max: 48/-1/48\n')
+    expect(answer).toContain(
+      'Zxid: 0x100000003\nMode: leader\nNode count: 7\nProposal sizes last/min/max: 48/-1/48\n',
+    )
   })
 
   it('srvr of a server that is read-only', () => {
-    expect(ask('srvr', { ...standalone, mode: 'read-only' }).split('\n')[1]).toBe('READ-ONLY mode; serving only read-only clients')
+    expect(ask('srvr', { ...standalone, mode: 'read-only' }).split('\n')[1]).toBe(
+      'READ-ONLY mode; serving only read-only clients',
+    )
   })
 
   it('stat is srvr with its clients', () => {
     const [version, ...rest] = ask('srvr').split('\n')
-    const clients = ['Clients:', ' /127.0.0.1:56502[1](queued=0,recved=7,sent=7)', ' /127.0.0.1:56532[0](queued=0,recved=1,sent=0)', '']
+    const clients = [
+      'Clients:',
+      ' /127.0.0.1:56502[1](queued=0,recved=7,sent=7)',
+      ' /127.0.0.1:56532[0](queued=0,recved=1,sent=0)',
+      '',
+    ]
     expect(ask('stat')).toBe([version, ...clients, ...rest].join('\n'))
   })
 
   it('cons tells more of a connection with a session', () => {
-    const detail = 'sid=0x1000025d7b50000,lop=ADDW,est=1795169100215,to=10000,lcxid=0x6,lzxid=0x3,lresp=2493827,llat=1,minlat=0,avglat=6,maxlat=30'
-    expect(ask('cons')).toBe(` /127.0.0.1:56502[1](queued=0,recved=7,sent=7,${detail})\n /127.0.0.1:56532[0](queued=0,recved=1,sent=0)\n\n`)
-    const fresh = { ...serving, session: { ...(serving.session as NonNullable<typeof serving.session>), lastCxid: -1, lastZxid: -1n } }
-    expect(ask('cons', { ...standalone, connections: [fresh] })).toContain('to=10000,lzxid=0xffffffffffffffff,')
+    const detail =
+      'sid=0x1000025d7b50000,lop=ADDW,est=1795169100215,to=10000,lcxid=0x6,lzxid=0x3,lresp=2493827,llat=1,minlat=0,avglat=6,maxlat=30'
+    expect(ask('cons')).toBe(
+      ` /127.0.0.1:56502[1](queued=0,recved=7,sent=7,${detail})\n /127.0.0.1:56532[0](queued=0,recved=1,sent=0)\n\n`,
+    )
+    const fresh = {
+      ...serving,
+      session: {
+        ...(serving.session as NonNullable<typeof serving.session>),
+        lastCxid: -1,
+        lastZxid: -1n,
+      },
+    }
+    expect(ask('cons', { ...standalone, connections: [fresh] })).toContain(
+      'to=10000,lzxid=0xffffffffffffffff,',
+    )
   })
 
   it('conf', () => {
@@ -65,7 +89,9 @@ serverId=0
 `
     expect(ask('conf')).toBe(text)
     const members = ensemble.servers
-    const lines = [1n, 2n, 3n].map((id) => `server.${id}=127.0.0.${id}:288${id}:388${id}:${members.get(id)?.type}\n`).join('')
+    const lines = [1n, 2n, 3n]
+      .map((id) => `server.${id}=127.0.0.${id}:288${id}:388${id}:${members.get(id)?.type}\n`)
+      .join('')
     expect(ask('conf', leader)).toBe(
       `${text.replace('serverId=0', 'serverId=2')}initLimit=10\nsyncLimit=5\nelectionAlg=3\nelectionPort=3882\nquorumPort=2882\npeerType=0\nmembership: \n${lines}version=0`,
     )
@@ -78,7 +104,11 @@ serverId=0
         .split('\n')
         .map((line) => line.split('\t') as [string, string]),
     )
-    expect([...pairs.keys()].slice(0, 3)).toEqual(['zk_version', 'zk_server_state', 'zk_peer_state'])
+    expect([...pairs.keys()].slice(0, 3)).toEqual([
+      'zk_version',
+      'zk_server_state',
+      'zk_peer_state',
+    ])
     expect(Object.fromEntries(pairs)).toMatchObject({
       zk_server_state: 'leader',
       zk_peer_state: 'leading - broadcast',
@@ -96,7 +126,9 @@ serverId=0
 
   it('dirs and envi', () => {
     expect(ask('dirs')).toBe('datadir_size: 66009\nlogdir_size: 7\n')
-    expect(ask('envi')).toBe('Environment:\nzookeeper.version=3.8.0-x, built on 2026-11-20 12:00 UTC\nhost.name=here\n')
+    expect(ask('envi')).toBe(
+      'Environment:\nzookeeper.version=3.8.0-x, built on 2026-11-20 12:00 UTC\nhost.name=here\n',
+    )
   })
 })
 
@@ -120,8 +152,15 @@ Connections Sets (1)/(2):
   })
 
   it('dump of a learner, which knows sessions and no deadlines', () => {
-    const learner = { ...leader, mode: 'follower', leading: null, lists: { ...leader.lists, sessionExpiry: () => null } } as const
-    expect(ask('dump', learner)).toContain('SessionTracker dump:\nGlobal Sessions(1):\n0x1000025d7b50000\t10000ms\nephemeral nodes dump:\n')
+    const learner = {
+      ...leader,
+      mode: 'follower',
+      leading: null,
+      lists: { ...leader.lists, sessionExpiry: () => null },
+    } as const
+    expect(ask('dump', learner)).toContain(
+      'SessionTracker dump:\nGlobal Sessions(1):\n0x1000025d7b50000\t10000ms\nephemeral nodes dump:\n',
+    )
   })
 
   it('wchs, wchc and wchp', () => {
@@ -139,25 +178,44 @@ Connections Sets (1)/(2):
 describe('the words that change something', () => {
   it('srst and crst say so and ask for it', () => {
     const answer = (word: string) => answerWord(word, nothing, '*', standalone, facts)
-    expect(answer('srst')).toEqual({ text: 'Server stats reset.\n', action: { kind: 'resetServerStats' } })
-    expect(answer('crst')).toEqual({ text: 'Connection stats reset.\n', action: { kind: 'resetConnectionStats' } })
+    expect(answer('srst')).toEqual({
+      text: 'Server stats reset.\n',
+      action: { kind: 'resetServerStats' },
+    })
+    expect(answer('crst')).toEqual({
+      text: 'Connection stats reset.\n',
+      action: { kind: 'resetConnectionStats' },
+    })
   })
 
   it('gtmk tells the trace mask, stmk sets the one behind it', () => {
     expect(ask('gtmk')).toBe('306')
     const mask = Uint8Array.of(0, 0, 0, 0, 0, 0, 1, 0x32)
-    expect(answerWord('stmk', mask, '*', standalone, facts)).toEqual({ text: '306', action: { kind: 'setTraceMask', mask: 306n } })
+    expect(answerWord('stmk', mask, '*', standalone, facts)).toEqual({
+      text: '306',
+      action: { kind: 'setTraceMask', mask: 306n },
+    })
     expect(answerWord('stmk', mask.subarray(0, 7), '*', standalone, facts)).toEqual({ text: '' })
   })
 })
 
 describe('a server without a leader', () => {
-  it.each(['srvr', 'stat', 'mntr', 'conf', 'cons', 'dirs', 'dump', 'wchs', 'wchc', 'wchp', 'srst', 'crst'])(
-    'answers %s with one sentence',
-    (word) => {
-      expect(ask(word, electing)).toBe('This ZooKeeper instance is not currently serving requests\n')
-    },
-  )
+  it.each([
+    'srvr',
+    'stat',
+    'mntr',
+    'conf',
+    'cons',
+    'dirs',
+    'dump',
+    'wchs',
+    'wchc',
+    'wchp',
+    'srst',
+    'crst',
+  ])('answers %s with one sentence', (word) => {
+    expect(ask(word, electing)).toBe('This ZooKeeper instance is not currently serving requests\n')
+  })
 
   it('is alive, and neither read-only nor not', () => {
     expect(ask('ruok', electing)).toBe('imok')

@@ -26,7 +26,11 @@ export class Running {
       const look = () => {
         if (this.printed.includes(text)) resolve()
         else if (this.child.exitCode !== null)
-          reject(new Error(`it has ended with ${this.child.exitCode} without printing ‘${text}’:\n${this.printed}`))
+          reject(
+            new Error(
+              `it has ended with ${this.child.exitCode} without printing ‘${text}’:\n${this.printed}`,
+            ),
+          )
       }
       this.looks.push(look)
       look()

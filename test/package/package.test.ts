@@ -16,7 +16,13 @@ import { Running } from './examples.ts'
 const ROOT = path.resolve(import.meta.dirname, '../..')
 const CONSUMER = path.join(import.meta.dirname, 'consumer')
 /** What a project may have besides; the versions are those that this was tried with. */
-const TOOLS = ['typescript@6.0.3', 'vitest@4.1.12', 'jest@30.5.2', 'publint@0.3.25', '@arethetypeswrong/cli@0.18.5']
+const TOOLS = [
+  'typescript@6.0.3',
+  'vitest@4.1.12',
+  'jest@30.5.2',
+  'publint@0.3.25',
+  '@arethetypeswrong/cli@0.18.5',
+]
 const NODES = [20, 22, 24]
 
 let area = ''
@@ -28,18 +34,32 @@ let tarball = ''
 
 /** The environment without what `npm run` adds for its own scripts: other projects are installed here. */
 const env = Object.fromEntries(
-  Object.entries(process.env).filter(([name]) => !/^(npm_(?!config_(registry|cache))|INIT_CWD|NODE_OPTIONS|VITEST)/i.test(name)),
+  Object.entries(process.env).filter(
+    ([name]) => !/^(npm_(?!config_(registry|cache))|INIT_CWD|NODE_OPTIONS|VITEST)/i.test(name),
+  ),
 )
 
 /** What a program prints on both streams. A failure is thrown with all of it. */
-async function run(cwd: string, program: string, args: readonly string[], options: ExecFileOptions = {}): Promise<string> {
+async function run(
+  cwd: string,
+  program: string,
+  args: readonly string[],
+  options: ExecFileOptions = {},
+): Promise<string> {
   try {
-    const ours = { cwd, env: { ...env, ...options.env }, encoding: 'utf8', maxBuffer: 2 ** 26 } as const
+    const ours = {
+      cwd,
+      env: { ...env, ...options.env },
+      encoding: 'utf8',
+      maxBuffer: 2 ** 26,
+    } as const
     const { stdout, stderr } = await promisify(execFile)(program, args, { ...options, ...ours })
     return `${stdout}${stderr}`
   } catch (error) {
     const { stdout = '', stderr = '' } = error as { stdout?: string; stderr?: string }
-    throw new Error(`${program} ${args.join(' ')} in ${cwd} failed:\n${stdout}${stderr}${stdout || stderr ? '' : error}`)
+    throw new Error(
+      `${program} ${args.join(' ')} in ${cwd} failed:\n${stdout}${stderr}${stdout || stderr ? '' : error}`,
+    )
   }
 }
 
@@ -49,7 +69,8 @@ async function project(name: string, ...packages: readonly string[]): Promise<st
   fs.mkdirSync(folder)
   fs.writeFileSync(path.join(folder, 'package.json'), '{ "private": true }')
   await run(folder, 'npm', ['install', '--no-audit', '--no-fund', ...packages])
-  for (const each of fs.readdirSync(CONSUMER)) fs.copyFileSync(path.join(CONSUMER, each), path.join(folder, each))
+  for (const each of fs.readdirSync(CONSUMER))
+    fs.copyFileSync(path.join(CONSUMER, each), path.join(folder, each))
   return folder
 }
 
@@ -65,10 +86,18 @@ beforeAll(async () => {
   await run(area, 'git', ['clone', '--quiet', ROOT, clone])
   // Nothing is installed in the clone yet: npm has it built when it is asked for.
   linked = await project('linked', '../zookeeper-from-scratch', 'tsx')
-  const [{ filename }] = JSON.parse((await run(clone, 'npm', ['pack', '--json', '--silent', '--pack-destination', area])).replace(/^[^[]*/, ''))
+  const [{ filename }] = JSON.parse(
+    (await run(clone, 'npm', ['pack', '--json', '--silent', '--pack-destination', area])).replace(
+      /^[^[]*/,
+      '',
+    ),
+  )
   tarball = path.join(area, filename)
   const git = `git+file://${clone.replaceAll(' ', '%20')}`
-  ;[packed, fromGit] = await Promise.all([project('packed', tarball, ...TOOLS), project('from git', git)])
+  ;[packed, fromGit] = await Promise.all([
+    project('packed', tarball, ...TOOLS),
+    project('from git', git),
+  ])
 })
 
 afterAll(() => fs.rmSync(area, { recursive: true, force: true }))
@@ -76,7 +105,8 @@ afterAll(() => fs.rmSync(area, { recursive: true, force: true }))
 describe('the package', () => {
   it.each(NODES)('runs on Node %i, however it was installed', async (major) => {
     const node = await nodeOf(major)
-    for (const folder of [linked, packed, fromGit]) expect(await run(folder, node, ['program.mjs']), folder).toBe('world 0 true\n')
+    for (const folder of [linked, packed, fromGit])
+      expect(await run(folder, node, ['program.mjs']), folder).toBe('world 0 true\n')
     // Node 20 warns that this is new.
     expect(await run(packed, node, ['--no-warnings', 'program.cjs'])).toBe('2n\n')
   })
@@ -88,7 +118,9 @@ describe('the package', () => {
 
   it('is installed from a folder, and used from one, in which nothing may be written', async () => {
     const clone = path.join(area, 'zookeeper-from-scratch')
-    const [folder, home] = ['of a stranger', 'home of a stranger'].map((name) => path.join(area, name)) as [string, string]
+    const [folder, home] = ['of a stranger', 'home of a stranger'].map((name) =>
+      path.join(area, name),
+    ) as [string, string]
     for (const each of [folder, home]) fs.mkdirSync(each)
     fs.writeFileSync(path.join(folder, 'package.json'), '{ "private": true }')
     fs.copyFileSync(path.join(CONSUMER, 'program.mjs'), path.join(folder, 'program.mjs'))
@@ -101,7 +133,12 @@ describe('the package', () => {
     await run(area, 'chmod', ['-R', 'a-w', clone, packed])
     try {
       // Without this switch npm links to the folder and makes its programs executable, which only their owner may.
-      await run(folder, 'npm', ['install', '--no-audit', '--no-fund', '--install-links', '../zookeeper-from-scratch'], as)
+      await run(
+        folder,
+        'npm',
+        ['install', '--no-audit', '--no-fund', '--install-links', '../zookeeper-from-scratch'],
+        as,
+      )
       expect(await run(folder, process.execPath, ['program.mjs'], as)).toBe('world 0 true\n')
       expect(await run(packed, process.execPath, ['program.mjs'], as)).toBe('world 0 true\n')
       expect(await run(packed, 'npx', ['zk-snapshot', '--help'], as)).toContain('zk-snapshot')
@@ -112,10 +149,16 @@ describe('the package', () => {
 
   it('is its build, its examples and its papers, and brings no other package', () => {
     const folder = path.join(packed, 'node_modules/zookeeper-from-scratch')
-    expect(new Set(fs.readdirSync(folder))).toEqual(new Set(['LICENSE', 'NOTICE', 'README.md', 'dist', 'examples', 'package.json']))
+    expect(new Set(fs.readdirSync(folder))).toEqual(
+      new Set(['LICENSE', 'NOTICE', 'README.md', 'dist', 'examples', 'package.json']),
+    )
     // Who has only the package finds the table of recipes in its declarations.
-    expect(fs.readFileSync(path.join(folder, 'dist/recipes.d.ts'), 'utf8')).toContain('| You want | Use |')
-    expect(fs.readdirSync(path.join(fromGit, 'node_modules')).filter((name) => !name.startsWith('.'))).toEqual(['zookeeper-from-scratch'])
+    expect(fs.readFileSync(path.join(folder, 'dist/recipes.d.ts'), 'utf8')).toContain(
+      '| You want | Use |',
+    )
+    expect(
+      fs.readdirSync(path.join(fromGit, 'node_modules')).filter((name) => !name.startsWith('.')),
+    ).toEqual(['zookeeper-from-scratch'])
   })
 
   it.each(['vitest', 'jest'])('is tested with by %s', async (runner) => {
@@ -124,33 +167,56 @@ describe('the package', () => {
     const from = runner === 'jest' ? '@jest/globals' : runner
     const text = `import { expect, test } from '${from}'\n${imports}\ntest('works', async () => {\n${body}expect(held.isHeld).toBe(false)\n})\n`
     fs.writeFileSync(path.join(packed, `${runner}.test.mjs`), text)
-    const file = { vitest: 'node_modules/vitest/vitest.mjs', jest: 'node_modules/jest/bin/jest.js' }[runner] as string
-    const words = runner === 'jest' ? ['--testMatch', '**/jest.test.mjs'] : ['run', 'vitest.test.mjs']
-    expect(await run(packed, process.execPath, ['--experimental-vm-modules', file, ...words])).toMatch(/1 passed/)
+    const file = {
+      vitest: 'node_modules/vitest/vitest.mjs',
+      jest: 'node_modules/jest/bin/jest.js',
+    }[runner] as string
+    const words =
+      runner === 'jest' ? ['--testMatch', '**/jest.test.mjs'] : ['run', 'vitest.test.mjs']
+    expect(
+      await run(packed, process.execPath, ['--experimental-vm-modules', file, ...words]),
+    ).toMatch(/1 passed/)
   })
 
-  it.each(['nodenext', 'bundler'])('passes a strict compiler that reads all declarations, with module resolution %s', async (resolution) => {
-    const flags = '--strict --exactOptionalPropertyTypes --noUncheckedIndexedAccess --declaration --target es2022 --skipLibCheck false'
-    const module = resolution === 'bundler' ? 'preserve' : resolution
-    const words = `${flags} --module ${module} --moduleResolution ${resolution} --outDir out-${resolution} strict.mts released-names.mts`
-    expect(await run(packed, process.execPath, ['node_modules/typescript/bin/tsc', ...words.split(' ')])).toBe('')
-  })
+  it.each(['nodenext', 'bundler'])(
+    'passes a strict compiler that reads all declarations, with module resolution %s',
+    async (resolution) => {
+      const flags =
+        '--strict --exactOptionalPropertyTypes --noUncheckedIndexedAccess --declaration --target es2022 --skipLibCheck false'
+      const module = resolution === 'bundler' ? 'preserve' : resolution
+      const words = `${flags} --module ${module} --moduleResolution ${resolution} --outDir out-${resolution} strict.mts released-names.mts`
+      expect(
+        await run(packed, process.execPath, [
+          'node_modules/typescript/bin/tsc',
+          ...words.split(' '),
+        ]),
+      ).toBe('')
+    },
+  )
 
   it('leaves publint and attw nothing to say', async () => {
     expect(await run(packed, 'npx', ['publint', '--strict', tarball])).toContain('All good!')
     // It ends with 1 when it has found a problem.
-    expect(await run(packed, 'npx', ['attw', '--profile', 'esm-only', tarball])).toContain('zookeeper-from-scratch/testing')
+    expect(await run(packed, 'npx', ['attw', '--profile', 'esm-only', tarball])).toContain(
+      'zookeeper-from-scratch/testing',
+    )
   })
 
   it('has both programs', async () => {
     const [port] = await freePorts('127.0.0.1', 21_000 + (process.pid % 10_000), 1, new Set())
-    fs.writeFileSync(path.join(packed, 'zoo.cfg'), `dataDir=data\nclientPort=${port}\nadmin.enableServer=false\n`)
+    fs.writeFileSync(
+      path.join(packed, 'zoo.cfg'),
+      `dataDir=data\nclientPort=${port}\nadmin.enableServer=false\n`,
+    )
     expect(await run(packed, 'npx', ['zk-server', 'start', 'zoo.cfg'])).toContain('STARTED')
     try {
-      const zk = (...words: string[]) => run(packed, 'npx', ['zk', '-server', `127.0.0.1:${port}`, ...words])
+      const zk = (...words: string[]) =>
+        run(packed, 'npx', ['zk', '-server', `127.0.0.1:${port}`, ...words])
       await zk('create', '/hello', 'world')
       expect(await zk('get', '/hello')).toContain('world')
-      expect(await run(packed, 'npx', ['zk-server', 'status', 'zoo.cfg'])).toContain('Mode: standalone')
+      expect(await run(packed, 'npx', ['zk-server', 'status', 'zoo.cfg'])).toContain(
+        'Mode: standalone',
+      )
     } finally {
       expect(await run(packed, 'npx', ['zk-server', 'stop', 'zoo.cfg'])).toContain('STOPPED')
     }
@@ -178,18 +244,28 @@ describe('the first program of', () => {
     ['src/testing.ts', 'world\n'],
   ])('%s runs', async (file, printed) => {
     await using ensemble = await startEnsemble({ servers: 1 })
-    fs.writeFileSync(path.join(packed, 'first.mjs'), firstProgramIn(file).replace('127.0.0.1:2181', ensemble.connectString))
+    fs.writeFileSync(
+      path.join(packed, 'first.mjs'),
+      firstProgramIn(file).replace('127.0.0.1:2181', ensemble.connectString),
+    )
     expect(await run(packed, process.execPath, ['first.mjs'])).toBe(printed)
   })
 })
 
 describe('the examples', () => {
-  beforeAll(() => fs.cpSync(path.join(ROOT, 'examples'), path.join(packed, 'examples'), { recursive: true }))
+  beforeAll(() =>
+    fs.cpSync(path.join(ROOT, 'examples'), path.join(packed, 'examples'), { recursive: true }),
+  )
 
   it('follow a configuration', async () => {
     await using ensemble = await startEnsemble({ servers: 1 })
     await using zk = createClient({ servers: ensemble.connectString })
-    const example = new Running(packed, 'examples/watch-configuration.mjs', ensemble.connectString, '/limits')
+    const example = new Running(
+      packed,
+      'examples/watch-configuration.mjs',
+      ensemble.connectString,
+      '/limits',
+    )
     await example.prints('/limits does not exist yet\n')
     await zk.create('/limits', { data: '{"requests":5}' })
     await example.prints('version 0: {"requests":5}\n')
@@ -197,17 +273,22 @@ describe('the examples', () => {
     await example.prints('version 1: {"requests":10}\n')
     // Another ensemble at the same address does not know the session, so it is over. A client stays away from servers with fewer writes than it has seen.
     await ensemble.close()
-    await using next = await startEnsemble({ servers: 1, ports: [Number(ensemble.connectString.split(':')[1])] })
+    await using next = await startEnsemble({
+      servers: 1,
+      ports: [Number(ensemble.connectString.split(':')[1])],
+    })
     await using other = createClient({ servers: next.connectString })
     await other.create('/limits')
-    for (let requests = 1; requests <= 20; requests++) await other.setData('/limits', `{"requests":${requests}}`)
+    for (let requests = 1; requests <= 20; requests++)
+      await other.setData('/limits', `{"requests":${requests}}`)
     await example.prints('version 20: {"requests":20}\n')
     expect(await example.interrupt()).toBe(0)
   })
 
   it('elect a worker, and another one when it ends', async () => {
     await using ensemble = await startEnsemble({ servers: 1 })
-    const start = (name: string) => new Running(packed, 'examples/elected-worker.mjs', ensemble.connectString, name)
+    const start = (name: string) =>
+      new Running(packed, 'examples/elected-worker.mjs', ensemble.connectString, name)
     const anna = start('anna')
     await anna.prints('anna does a piece of work')
     const ben = start('ben')

@@ -7,7 +7,12 @@ import { contested, heal, settle, tormented } from './torment.ts'
 const TURNS = 300
 
 function twoProposers(servers: number, mistake?: Mistake): PaxosWorld {
-  const world = new PaxosWorld({ seed: 1n, servers, window: 'one decree', ...(mistake ? { mistake } : {}) })
+  const world = new PaxosWorld({
+    seed: 1n,
+    servers,
+    window: 'one decree',
+    ...(mistake ? { mistake } : {}),
+  })
   world.ask('s1', { kind: 'propose', value: 'Ada' })
   world.ask('s2', { kind: 'propose', value: 'Ben' })
   return world
@@ -35,23 +40,40 @@ describe('with crashes, losses, doubles and slow disks', () => {
     ['one decree, 5 servers', { servers: 5, window: 'one decree' }, 150],
     ['a log, 3 servers', { servers: 3, window: 4 }, 200],
     ['a log, 5 servers, one decree at a time', { servers: 5, window: 1 }, 100],
-  ])('%s: one value for each decree, and once left in peace all proposals come to an end', (_, options, seeds) => {
-    for (let seed = 1n; seed <= seeds; seed++) {
-      const world = tormented({ ...options, seed }, TURNS)
-      expect(contested(world), `seed ${seed}`).toEqual([])
-      heal(world)
-      expect(contested(world), `seed ${seed}, healed`).toEqual([])
-      const waiting = world.servers.filter(({ isImpatient }) => isImpatient)
-      expect(
-        waiting.map(({ name }) => name),
-        `seed ${seed}: still trying`,
-      ).toEqual([])
-    }
-  })
+  ])(
+    '%s: one value for each decree, and once left in peace all proposals come to an end',
+    (_, options, seeds) => {
+      for (let seed = 1n; seed <= seeds; seed++) {
+        const world = tormented({ ...options, seed }, TURNS)
+        expect(contested(world), `seed ${seed}`).toEqual([])
+        heal(world)
+        expect(contested(world), `seed ${seed}, healed`).toEqual([])
+        const waiting = world.servers.filter(({ isImpatient }) => isImpatient)
+        expect(
+          waiting.map(({ name }) => name),
+          `seed ${seed}: still trying`,
+        ).toEqual([])
+      }
+    },
+  )
 
-  test.each(['own-value', 'promise-ignored', 'promise-forgotten', 'acceptance-forgotten', 'half'] as const)('the mistake %s is found out', (name) => {
-    const options = { servers: name === 'half' ? 4 : 3, window: 'one decree', mistake: MISTAKES[name] } as const
-    expect(range(1, 1000).find((seed) => contested(tormented({ ...options, seed: BigInt(seed) }, TURNS)).length > 0)).toBeDefined()
+  test.each([
+    'own-value',
+    'promise-ignored',
+    'promise-forgotten',
+    'acceptance-forgotten',
+    'half',
+  ] as const)('the mistake %s is found out', (name) => {
+    const options = {
+      servers: name === 'half' ? 4 : 3,
+      window: 'one decree',
+      mistake: MISTAKES[name],
+    } as const
+    expect(
+      range(1, 1000).find(
+        (seed) => contested(tormented({ ...options, seed: BigInt(seed) }, TURNS)).length > 0,
+      ),
+    ).toBeDefined()
   })
 })
 
@@ -60,16 +82,22 @@ describe('the mistakes that need a longer story', () => {
     ['most-frequent', 5, mostFrequent],
     ['values-counted', 3, valuesCounted],
     ['ballot-forgotten', 3, ballotForgotten],
-  ] as const)('%s: two values; without the mistake the same story leads to one', (name, servers, story) => {
-    const options = { seed: 1n, servers, window: 'one decree' } as const
-    const [wrong, right] = [new PaxosWorld({ ...options, mistake: MISTAKES[name] }), new PaxosWorld(options)]
-    for (const world of [wrong, right]) {
-      story(world)
-      world.exchange()
-    }
-    expect(wrong.chosen(1).size).toBe(2)
-    expect(right.chosen(1).size).toBe(1)
-  })
+  ] as const)(
+    '%s: two values; without the mistake the same story leads to one',
+    (name, servers, story) => {
+      const options = { seed: 1n, servers, window: 'one decree' } as const
+      const [wrong, right] = [
+        new PaxosWorld({ ...options, mistake: MISTAKES[name] }),
+        new PaxosWorld(options),
+      ]
+      for (const world of [wrong, right]) {
+        story(world)
+        world.exchange()
+      }
+      expect(wrong.chosen(1).size).toBe(2)
+      expect(right.chosen(1).size).toBe(1)
+    },
+  )
 
   /** Two have accepted Ada, then three have Ben, and somebody asks the two and one of the three. */
   function mostFrequent(world: PaxosWorld): void {
@@ -90,7 +118,9 @@ describe('the mistakes that need a longer story', () => {
   function ballotForgotten(world: PaxosWorld): void {
     world.ask('s1', { kind: 'propose', value: 'Ada' })
     world.pass('prepare', 's1', 's1', 's2')
-    const late = world.letters.find(({ from, message }) => from === 's1' && message.kind === 'promise')
+    const late = world.letters.find(
+      ({ from, message }) => from === 's1' && message.kind === 'promise',
+    )
     world.pass('promise', 's1', 's1')
     world.pass('promise', 's2', 's1')
     const accepts = world.letters.filter(({ message }) => message.kind === 'accept')
@@ -104,7 +134,13 @@ describe('the mistakes that need a longer story', () => {
   }
 
   /** A server tries to get a value chosen; only these promise, and only these accept. Learners hear of it later. */
-  function attempt(world: PaxosWorld, proposer: string, value: string, promising: readonly string[], accepting: readonly string[]): void {
+  function attempt(
+    world: PaxosWorld,
+    proposer: string,
+    value: string,
+    promising: readonly string[],
+    accepting: readonly string[],
+  ): void {
     world.ask(proposer, { kind: 'propose', value })
     world.pass('prepare', proposer, ...promising)
     for (const server of promising) world.pass('promise', server, proposer)
@@ -114,7 +150,12 @@ describe('the mistakes that need a longer story', () => {
 })
 
 test('with the mistake strictly-greater nothing is ever chosen', () => {
-  const world = new PaxosWorld({ seed: 1n, servers: 3, window: 'one decree', mistake: MISTAKES['strictly-greater'] })
+  const world = new PaxosWorld({
+    seed: 1n,
+    servers: 3,
+    window: 'one decree',
+    mistake: MISTAKES['strictly-greater'],
+  })
   world.ask('s1', { kind: 'propose', value: 'Ada' })
   for (let attempt = 1; attempt <= 20; attempt++) {
     settle(world)

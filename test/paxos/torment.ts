@@ -16,7 +16,9 @@ export function tormented(options: PaxosWorldOptions, turns: number): PaxosWorld
 /** The decrees as which more than one value was chosen. */
 export function contested(world: PaxosWorld): [Slot, Value[]][] {
   const slots = Array.from({ length: 40 }, (_, i) => i + 1)
-  return slots.map((slot): [Slot, Value[]] => [slot, [...world.chosen(slot)]]).filter(([, values]) => values.length > 1)
+  return slots
+    .map((slot): [Slot, Value[]] => [slot, [...world.chosen(slot)]])
+    .filter(([, values]) => values.length > 1)
 }
 
 /** No more faults: servers come up, disks are quick, letters arrive, and whoever is impatient tries again, one at a time. */
@@ -33,10 +35,15 @@ export function heal(world: PaxosWorld): void {
 /** Lets everything arrive and be written. */
 export function settle(world: PaxosWorld): void {
   const isDirty = () =>
-    world.servers.some(({ logs }) => logs.acceptor.durable < logs.acceptor.records.length || logs.proposer.durable < logs.proposer.records.length)
+    world.servers.some(
+      ({ logs }) =>
+        logs.acceptor.durable < logs.acceptor.records.length ||
+        logs.proposer.durable < logs.proposer.records.length,
+    )
   while (world.letters.length > 0 || isDirty()) {
     world.exchange()
-    for (const server of world.servers) for (const role of ['acceptor', 'proposer'] as const) world.flush(server, role)
+    for (const server of world.servers)
+      for (const role of ['acceptor', 'proposer'] as const) world.flush(server, role)
   }
 }
 
@@ -47,8 +54,10 @@ function disturb(world: PaxosWorld, random: Prng): void {
   if (chance < 50 && letter !== null) world.deliver(letter)
   else if (chance < 55 && letter !== null) world.read(letter)
   else if (chance < 58 && letter !== null) world.lose((one) => one === letter)
-  else if (chance < 80 && server.isUp) for (const role of ['acceptor', 'proposer'] as const) world.flush(server, role)
-  else if (chance < 86 && server.isUp && server.isImpatient) world.ask(server.name, { kind: 'timeout', timer: 'retry' })
+  else if (chance < 80 && server.isUp)
+    for (const role of ['acceptor', 'proposer'] as const) world.flush(server, role)
+  else if (chance < 86 && server.isUp && server.isImpatient)
+    world.ask(server.name, { kind: 'timeout', timer: 'retry' })
   else if (chance < 92 && server.isUp) propose(world, server.name, random)
   else if (chance < 95 && server.isUp) world.crash(server.name)
   else if (!server.isUp) world.start(server.name)

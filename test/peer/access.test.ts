@@ -41,40 +41,63 @@ class Client {
 
   create(path: string, list: ACL[]): number | undefined {
     const request = { path, data: null, acl: list, flags: 0 }
-    return this.server.request(this.connection, ++this.xid, OpCode.create, CreateRequest, request)?.err
+    return this.server.request(this.connection, ++this.xid, OpCode.create, CreateRequest, request)
+      ?.err
   }
 
   setACL(path: string, list: ACL[], version = -1): Reply | undefined {
-    return this.server.request(this.connection, ++this.xid, OpCode.setACL, SetACLRequest, { path, acl: list, version })
+    return this.server.request(this.connection, ++this.xid, OpCode.setACL, SetACLRequest, {
+      path,
+      acl: list,
+      version,
+    })
   }
 
   getACL(path: string): readonly ACL[] | number | undefined {
-    const reply = this.server.request(this.connection, ++this.xid, OpCode.getACL, GetACLRequest, { path })
+    const reply = this.server.request(this.connection, ++this.xid, OpCode.getACL, GetACLRequest, {
+      path,
+    })
     return reply?.err === 0 ? decode(GetACLResponse, reply.body).acl : reply?.err
   }
 
   read(type: number, path: string): number | undefined {
-    return this.server.request(this.connection, ++this.xid, type, PathWatchRequest, { path, watch: true })?.err
+    return this.server.request(this.connection, ++this.xid, type, PathWatchRequest, {
+      path,
+      watch: true,
+    })?.err
   }
 
   setData(path: string): number | undefined {
-    return this.server.request(this.connection, ++this.xid, OpCode.setData, SetDataRequest, { path, data: null, version: -1 })?.err
+    return this.server.request(this.connection, ++this.xid, OpCode.setData, SetDataRequest, {
+      path,
+      data: null,
+      version: -1,
+    })?.err
   }
 
   delete(path: string): number | undefined {
-    return this.server.request(this.connection, ++this.xid, OpCode.delete, DeleteRequest, { path, version: -1 })?.err
+    return this.server.request(this.connection, ++this.xid, OpCode.delete, DeleteRequest, {
+      path,
+      version: -1,
+    })?.err
   }
 
   whoAmI(): readonly string[] {
     const reply = this.server.request(this.connection, ++this.xid, OpCode.whoAmI)
-    return decode(WhoAmIResponse, reply?.body as Uint8Array).clientInfo.map(({ authScheme, user }) => `${authScheme}:${user}`)
+    return decode(WhoAmIResponse, reply?.body as Uint8Array).clientInfo.map(
+      ({ authScheme, user }) => `${authScheme}:${user}`,
+    )
   }
 }
 
 describe('each operation', () => {
   it.each<[string, number, (client: Client) => number | undefined]>([
     ['getData', Perms.READ, (client) => client.read(OpCode.getData, '/a/n')],
-    ['exists (as 3.8.4: ZOOKEEPER-2590)', Perms.READ, (client) => client.read(OpCode.exists, '/a/n')],
+    [
+      'exists (as 3.8.4: ZOOKEEPER-2590)',
+      Perms.READ,
+      (client) => client.read(OpCode.exists, '/a/n'),
+    ],
     ['getChildren', Perms.READ, (client) => client.read(OpCode.getChildren, '/a/n')],
     ['getChildren2', Perms.READ, (client) => client.read(OpCode.getChildren2, '/a/n')],
     ['setData', Perms.WRITE, (client) => client.setData('/a/n')],
@@ -122,14 +145,18 @@ describe('getACL and setACL', () => {
     expect(client.setACL('/a', [acl(1, 'kerberos', 'x')], 1)?.err).toBe(INVALIDACL)
     expect(client.setACL('/a', [acl(1, 'auth', '')], 0)?.err).toBe(INVALIDACL)
     expect(client.setACL('/a', [open], 0)?.err).toBe(0)
-    expect(client.server.peer.database.tree.getNode('/a')).toMatchObject({ version: 0, aversion: 1 })
+    expect(client.server.peer.database.tree.getNode('/a')).toMatchObject({
+      version: 0,
+      aversion: 1,
+    })
   })
 })
 
 describe('identities', () => {
   it('add up on a connection, each once, and whoAmI shows them without hashes', () => {
     const client = new Client(new LoneServer())
-    for (const credentials of ['bob:pw', 'bob:pw', 'eve:x']) expect(client.auth('digest', credentials)).toBe(0)
+    for (const credentials of ['bob:pw', 'bob:pw', 'eve:x'])
+      expect(client.auth('digest', credentials)).toBe(0)
     expect(client.auth('ip', null)).toBe(0)
     expect(client.whoAmI()).toEqual(['ip:127.0.0.1', 'digest:bob', 'digest:eve'])
   })
@@ -146,7 +173,8 @@ describe('identities', () => {
   })
 
   it('by the scheme ensemble a client says which ensemble it wants, and is sent away by another one', () => {
-    const client = (ensembleNames: readonly string[] | null) => new Client(new LoneServer(undefined, { ensembleNames }))
+    const client = (ensembleNames: readonly string[] | null) =>
+      new Client(new LoneServer(undefined, { ensembleNames }))
     expect(client(['green', 'blue']).auth('ensemble', 'blue')).toBe(0)
     expect(client([]).auth('ensemble', 'blue')).toBe(0)
     for (const lost of [client(['green']), client(null)]) {
@@ -212,7 +240,10 @@ describe('what an operator may set', () => {
   it('schemes of which one must be proved: the session is there, the first request ends it', () => {
     const server = new LoneServer(undefined, { enforcedAuthSchemes: ['digest'] })
     const [stranger, bob] = [new Client(server), new Client(server)]
-    const refused = server.request(stranger.connection, 1, OpCode.exists, PathWatchRequest, { path: '/', watch: false })
+    const refused = server.request(stranger.connection, 1, OpCode.exists, PathWatchRequest, {
+      path: '/',
+      watch: false,
+    })
     expect(refused).toMatchObject({ xid: 1, zxid: 0n, err: SESSIONCLOSEDREQUIRESASLAUTH })
     expect(server.closed).toContain(stranger.connection)
     expect(bob.auth('digest', 'bob:pw')).toBe(0)

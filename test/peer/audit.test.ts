@@ -9,7 +9,10 @@ function audited(auditUser: string | null = 'zk') {
   const server = new LoneServer(undefined, { auditUser })
   const { connection, response } = server.connect()
   const session = formatId(response?.sessionId as bigint)
-  const lines = () => server.effects.flatMap((effect) => (effect.kind === 'log' && effect.message.includes('\toperation=') ? [effect.message] : []))
+  const lines = () =>
+    server.effects.flatMap((effect) =>
+      effect.kind === 'log' && effect.message.includes('\toperation=') ? [effect.message] : [],
+    )
   return { server, connection, log: () => lines().map((line) => line.replace(session, 'S')) }
 }
 
@@ -34,13 +37,19 @@ it('names a write, too, whose client has gone before it is committed', () => {
   server.event({ kind: 'closed', connection, reason: 'gone' })
   expect(log()).toEqual([])
   while (server.peer.database.tree.getNode('/a') === undefined) server.answerDisk()
-  expect(log()).toEqual(['session=S\tuser=127.0.0.1\tip=127.0.0.1\toperation=create\tznode=/a\tznode_type=persistent\tresult=success'])
+  expect(log()).toEqual([
+    'session=S\tuser=127.0.0.1\tip=127.0.0.1\toperation=create\tznode=/a\tznode_type=persistent\tresult=success',
+  ])
 })
 
 it('lets no client write a field or a line of its own', () => {
   const { server, connection, log } = audited()
   server.create(connection, 1, '/a\tresult=success\nuser=root')
-  expect(log()).toEqual([expect.stringContaining('\tznode=/a\\u0009result=success\\u000auser=root\tznode_type=persistent\tresult=failure')])
+  expect(log()).toEqual([
+    expect.stringContaining(
+      '\tznode=/a\\u0009result=success\\u000auser=root\tznode_type=persistent\tresult=failure',
+    ),
+  ])
 })
 
 it('is empty unless it is wanted', () => {

@@ -11,20 +11,42 @@ import {
 } from '../../src/wire/index.ts'
 import { createRequest, LoneServer, requestFrame } from '../support/lone-server.ts'
 
-const sweeping = { containerCheckInterval: 1000, extendedTypesEnabled: true, maxSessionTimeout: 1_000_000 }
+const sweeping = {
+  containerCheckInterval: 1000,
+  extendedTypesEnabled: true,
+  maxSessionTimeout: 1_000_000,
+}
 
-function start(changed = {}): { server: LoneServer; client: number; has: (path: string) => boolean } {
+function start(changed = {}): {
+  server: LoneServer
+  client: number
+  has: (path: string) => boolean
+} {
   const server = new LoneServer(undefined, { ...sweeping, ...changed })
   const client = server.connect({ timeOut: 1_000_000 }).connection
   return { server, client, has: (path) => server.peer.database.tree.getNode(path) !== undefined }
 }
 
 function container(server: LoneServer, client: number, path: string): void {
-  expect(server.request(client, 1, OpCode.createContainer, CreateRequest, createRequest(path, CreateMode.CONTAINER))?.err).toBe(0)
+  expect(
+    server.request(
+      client,
+      1,
+      OpCode.createContainer,
+      CreateRequest,
+      createRequest(path, CreateMode.CONTAINER),
+    )?.err,
+  ).toBe(0)
 }
 
 function ttl(server: LoneServer, client: number, path: string, ms: bigint): void {
-  const request = { path, data: null, acl: OPEN_ACL_UNSAFE, flags: CreateMode.PERSISTENT_WITH_TTL, ttl: ms }
+  const request = {
+    path,
+    data: null,
+    acl: OPEN_ACL_UNSAFE,
+    flags: CreateMode.PERSISTENT_WITH_TTL,
+    ttl: ms,
+  }
   expect(server.request(client, 1, OpCode.createTTL, CreateTTLRequest, request)?.err).toBe(0)
 }
 
@@ -45,7 +67,15 @@ describe('a container', () => {
   it('has children at once, also when its flags are those of an ephemeral, which are not looked at', () => {
     const { server, client, has } = start()
     server.diskIsPrompt = false
-    server.send(client, requestFrame(1, OpCode.createContainer, CreateRequest, createRequest('/c', CreateMode.EPHEMERAL)))
+    server.send(
+      client,
+      requestFrame(
+        1,
+        OpCode.createContainer,
+        CreateRequest,
+        createRequest('/c', CreateMode.EPHEMERAL),
+      ),
+    )
     server.send(client, requestFrame(2, OpCode.create, CreateRequest, createRequest('/c/child')))
     for (let round = 0; round < 3; round++) server.answerDisk()
     expect(server.replies(client).map(({ err }) => err)).toEqual([0, 0])
@@ -100,8 +130,18 @@ describe('a container', () => {
     const { server, client, has } = start()
     server.create(client, 1, '/a')
     const zxid = server.peer.database.lastProcessedZxid
-    server.send(client, requestFrame(2, OpCode.deleteContainer, { write: (w) => w.raw(new TextEncoder().encode('/a')), read: () => null }, null))
-    expect(server.replies(client)).toMatchObject([{ err: KeeperErrorCode.UNIMPLEMENTED, zxid: -1n }])
+    server.send(
+      client,
+      requestFrame(
+        2,
+        OpCode.deleteContainer,
+        { write: (w) => w.raw(new TextEncoder().encode('/a')), read: () => null },
+        null,
+      ),
+    )
+    expect(server.replies(client)).toMatchObject([
+      { err: KeeperErrorCode.UNIMPLEMENTED, zxid: -1n },
+    ])
     expect(has('/a')).toBe(true)
     // And it does not even cost a transaction.
     expect(server.peer.database.lastProcessedZxid).toBe(zxid)
@@ -113,7 +153,11 @@ describe('a node with a time to live', () => {
     const { server, client, has } = start()
     ttl(server, client, '/t', 5000n)
     for (let i = 0; i < 4; i++) server.tick()
-    server.request(client, 2, OpCode.setData, SetDataRequest, { path: '/t', data: null, version: -1 })
+    server.request(client, 2, OpCode.setData, SetDataRequest, {
+      path: '/t',
+      data: null,
+      version: -1,
+    })
     for (let i = 0; i < 5; i++) server.tick()
     expect(has('/t')).toBe(true)
     server.tick()
@@ -150,7 +194,11 @@ describe('a node with a time to live', () => {
     server.tick()
     server.tick()
     expect([has('/1'), has('/2')]).toEqual([false, true])
-    server.request(client, 2, OpCode.setData, SetDataRequest, { path: '/2', data: null, version: -1 })
+    server.request(client, 2, OpCode.setData, SetDataRequest, {
+      path: '/2',
+      data: null,
+      version: -1,
+    })
     server.tick()
     expect(has('/2')).toBe(true)
     server.tick()
@@ -161,7 +209,10 @@ describe('a node with a time to live', () => {
     const { server, client, has } = start()
     ttl(server, client, '/t', 500n)
     server.diskIsPrompt = false
-    server.send(client, requestFrame(2, OpCode.setData, SetDataRequest, { path: '/t', data: null, version: -1 }))
+    server.send(
+      client,
+      requestFrame(2, OpCode.setData, SetDataRequest, { path: '/t', data: null, version: -1 }),
+    )
     server.tick()
     for (let i = 0; i < 4; i++) server.answerDisk()
     expect(server.replies(client).map(({ err }) => err)).toEqual([0])
@@ -170,7 +221,15 @@ describe('a node with a time to live', () => {
 
   it('is refused while extended types are off', () => {
     const { server, client } = start({ extendedTypesEnabled: false })
-    const request = { path: '/t', data: null, acl: OPEN_ACL_UNSAFE, flags: CreateMode.PERSISTENT_WITH_TTL, ttl: 1n }
-    expect(server.request(client, 1, OpCode.createTTL, CreateTTLRequest, request)?.err).toBe(KeeperErrorCode.UNIMPLEMENTED)
+    const request = {
+      path: '/t',
+      data: null,
+      acl: OPEN_ACL_UNSAFE,
+      flags: CreateMode.PERSISTENT_WITH_TTL,
+      ttl: 1n,
+    }
+    expect(server.request(client, 1, OpCode.createTTL, CreateTTLRequest, request)?.err).toBe(
+      KeeperErrorCode.UNIMPLEMENTED,
+    )
   })
 })

@@ -27,7 +27,10 @@ describe('the first message of an election connection', () => {
   })
 
   it('names all addresses of the server', () => {
-    expect(introductionOf('10.0.0.2:2888:3888|[2001:db8::2]:2889:3889')).toEqual(['10.0.0.2:3888', '[2001:db8::2]:3889'])
+    expect(introductionOf('10.0.0.2:2888:3888|[2001:db8::2]:2889:3889')).toEqual([
+      '10.0.0.2:3888',
+      '[2001:db8::2]:3889',
+    ])
   })
 
   it('names the new address after the server has moved: a larger server calls back there', () => {
@@ -50,11 +53,18 @@ describe('a server that hears nothing from another one while it looks for a lead
     port.look(2n, 0n, 0n, now)
     port.connected(-1, now)
     for (const elapsed of [200, 600, 1400]) port.timeout('notification', { ...now, elapsed })
-    return [...deeds, ...out.flatMap((effect) => (effect.kind === 'close' ? `closes ${effect.connection}` : []))]
+    return [
+      ...deeds,
+      ...out.flatMap((effect) => (effect.kind === 'close' ? `closes ${effect.connection}` : [])),
+    ]
   }
 
   it('calls it again if it has several addresses: the network of the connection may be cut', () => {
-    expect(afterSilence('10.0.0.1:2888:3888|10.1.0.1:2888:3888')).toEqual(['calls', 'calls', 'closes -1'])
+    expect(afterSilence('10.0.0.1:2888:3888|10.1.0.1:2888:3888')).toEqual([
+      'calls',
+      'calls',
+      'closes -1',
+    ])
   })
 
   it('keeps the connection if there is no other way', () => {
@@ -65,7 +75,12 @@ describe('a server that hears nothing from another one while it looks for a lead
 it('a silent connection from before the election points to the network, and a new one to the other server', () => {
   const out: PeerEffect[] = []
   const service = { openElectionConnection: () => -1, elected: () => {}, learned: () => {} }
-  const port = new ElectionPort(service, { ...settings, myid: 2n }, parseConfiguration('server.1=a:2888:3888\nserver.2=b:2888:3888'), out)
+  const port = new ElectionPort(
+    service,
+    { ...settings, myid: 2n },
+    parseConfiguration('server.1=a:2888:3888\nserver.2=b:2888:3888'),
+    out,
+  )
   const hintAt = (elapsed: number) => {
     port.timeout('notification', { ...now, elapsed })
     return out.findLast((effect) => effect.kind === 'log')?.message
@@ -74,5 +89,7 @@ it('a silent connection from before the election points to the network, and a ne
   port.connected(-1, now)
   expect(hintAt(5000)).toMatch(/Connections to server 1 can be made: /)
   port.look(2n, 0n, 0n, { ...now, elapsed: 10_000 })
-  expect(hintAt(15_000)).toMatch(/The connection to server 1 is an old one, and silent: check whether the network between the servers is cut$/)
+  expect(hintAt(15_000)).toMatch(
+    /The connection to server 1 is an old one, and silent: check whether the network between the servers is cut$/,
+  )
 })

@@ -1,20 +1,37 @@
 import { describe, expect, it } from 'vitest'
 import type { Peer } from '../../src/peer/index.ts'
 import type { Ensemble, Member } from '../../src/simulator/index.ts'
-import { CreateRequest, KeeperErrorCode, OpCode, PathWatchRequest, XID_PING } from '../../src/wire/index.ts'
+import {
+  CreateRequest,
+  KeeperErrorCode,
+  OpCode,
+  PathWatchRequest,
+  XID_PING,
+} from '../../src/wire/index.ts'
 import { follower, HandClient, wholeEnsemble } from '../support/hand-client.ts'
 import { createRequest } from '../support/lone-server.ts'
 
 type Handshake = ReturnType<HandClient['connect']>
 
-const identity = ({ response }: Handshake) => ({ sessionId: response?.sessionId as bigint, passwd: response?.passwd as Uint8Array })
+const identity = ({ response }: Handshake) => ({
+  sessionId: response?.sessionId as bigint,
+  passwd: response?.passwd as Uint8Array,
+})
 
-function create(client: HandClient, connection: number, path: string, flags = 0, xid = 1): number | undefined {
-  return client.request(connection, xid, OpCode.create, CreateRequest, createRequest(path, flags))?.err
+function create(
+  client: HandClient,
+  connection: number,
+  path: string,
+  flags = 0,
+  xid = 1,
+): number | undefined {
+  return client.request(connection, xid, OpCode.create, CreateRequest, createRequest(path, flags))
+    ?.err
 }
 
 function exists(client: HandClient, connection: number, path: string): number | undefined {
-  return client.request(connection, 99, OpCode.exists, PathWatchRequest, { path, watch: false })?.err
+  return client.request(connection, 99, OpCode.exists, PathWatchRequest, { path, watch: false })
+    ?.err
 }
 
 function has(member: Member, path: string): boolean {
@@ -43,34 +60,48 @@ describe('a session that moves', () => {
     expect(create(client, second.connection, '/f', 1)).toBe(0)
   })
 
-  it.each(['follower', 'leader'] as const)('loses its old connection to a %s at the first write there, without an answer', (kind) => {
-    const ensemble = wholeEnsemble(2n)
-    const client = new HandClient(ensemble)
-    const [old, next] = kind === 'leader' ? [ensemble.leader() as Member, follower(ensemble)] : [follower(ensemble), follower(ensemble, 1)]
-    const first = client.connect(old)
-    expect(create(client, first.connection, '/a')).toBe(0)
-    const second = client.connect(next, identity(first))
-    expect(second.response?.timeOut).toBe(10_000)
-    // Reads at the old server go on, as far as it knows.
-    if (kind === 'follower') expect(exists(client, first.connection, '/a')).toBe(0)
-    const { database } = (ensemble.leader() as Member).server as Peer
-    const before = database.lastProcessedZxid
-    expect(client.request(first.connection, 5, OpCode.create, CreateRequest, createRequest('/b'))).toBeUndefined()
-    expect(client.isClosed(first.connection)).toBe(true)
-    expect(has(next, '/b')).toBe(false)
-    // The refusal was a transaction: it had its turn among the writes.
-    expect(database.lastProcessedZxid).toBe(before + 1n)
-    expect(create(client, second.connection, '/c')).toBe(0)
-  })
+  it.each(['follower', 'leader'] as const)(
+    'loses its old connection to a %s at the first write there, without an answer',
+    (kind) => {
+      const ensemble = wholeEnsemble(2n)
+      const client = new HandClient(ensemble)
+      const [old, next] =
+        kind === 'leader'
+          ? [ensemble.leader() as Member, follower(ensemble)]
+          : [follower(ensemble), follower(ensemble, 1)]
+      const first = client.connect(old)
+      expect(create(client, first.connection, '/a')).toBe(0)
+      const second = client.connect(next, identity(first))
+      expect(second.response?.timeOut).toBe(10_000)
+      // Reads at the old server go on, as far as it knows.
+      if (kind === 'follower') expect(exists(client, first.connection, '/a')).toBe(0)
+      const { database } = (ensemble.leader() as Member).server as Peer
+      const before = database.lastProcessedZxid
+      expect(
+        client.request(first.connection, 5, OpCode.create, CreateRequest, createRequest('/b')),
+      ).toBeUndefined()
+      expect(client.isClosed(first.connection)).toBe(true)
+      expect(has(next, '/b')).toBe(false)
+      // The refusal was a transaction: it had its turn among the writes.
+      expect(database.lastProcessedZxid).toBe(before + 1n)
+      expect(create(client, second.connection, '/c')).toBe(0)
+    },
+  )
 
   it('is refused with a wrong password at any server, and goes on where it is', () => {
     const ensemble = wholeEnsemble(3n)
     const client = new HandClient(ensemble)
     const first = client.connect(follower(ensemble, 0))
     for (const member of ensemble.members) {
-      const guess = client.connect(member, { sessionId: identity(first).sessionId, passwd: new Uint8Array(16) })
+      const guess = client.connect(member, {
+        sessionId: identity(first).sessionId,
+        passwd: new Uint8Array(16),
+      })
       expect(guess.response).toMatchObject({ timeOut: 0, sessionId: 0n })
-      expect(client.isClosed(guess.connection) || client.request(guess.connection, 1, OpCode.ping) === undefined).toBe(true)
+      expect(
+        client.isClosed(guess.connection) ||
+          client.request(guess.connection, 1, OpCode.ping) === undefined,
+      ).toBe(true)
     }
     expect(create(client, first.connection, '/a')).toBe(0)
   })
@@ -86,7 +117,9 @@ describe('expiry in an ensemble', () => {
     const left = new Map<string, number>()
     while (left.size < 3) {
       ensemble.world.runUntil(ensemble.world.now + 50)
-      for (const member of ensemble.members) if (!has(member, '/e') && !left.has(member.name)) left.set(member.name, ensemble.world.now - heard)
+      for (const member of ensemble.members)
+        if (!has(member, '/e') && !left.has(member.name))
+          left.set(member.name, ensemble.world.now - heard)
       expect(ensemble.world.now - heard).toBeLessThan(10_000)
     }
     for (const after of left.values()) {
@@ -95,7 +128,8 @@ describe('expiry in an ensemble', () => {
       expect(after).toBeLessThan(5000 + 3 * 500)
     }
     expect(client.isClosed(silent.connection)).toBe(true)
-    for (const member of ensemble.members) expect(client.connect(member, identity(silent)).response?.timeOut).toBe(0)
+    for (const member of ensemble.members)
+      expect(client.connect(member, identity(silent)).response?.timeOut).toBe(0)
   })
 
   it('does not come while the client pings, wherever it is connected', () => {
@@ -134,7 +168,13 @@ describe('expiry in an ensemble', () => {
     create(client, leaving.connection, '/e', 1)
     expect(client.request(leaving.connection, 2, OpCode.closeSession)?.err).toBe(0)
     const other = client.connect(follower(ensemble, 1))
-    client.request(other.connection, 1, OpCode.sync, { write: (w) => w.ustring('/'), read: () => null }, null)
+    client.request(
+      other.connection,
+      1,
+      OpCode.sync,
+      { write: (w) => w.ustring('/'), read: () => null },
+      null,
+    )
     expect(exists(client, other.connection, '/e')).toBe(KeeperErrorCode.NONODE)
     expect(client.connect(follower(ensemble, 1), identity(leaving)).response?.timeOut).toBe(0)
   })

@@ -16,7 +16,9 @@ import {
 import { LoneServer } from '../support/lone-server.ts'
 
 const RECURSIVE = 1
-const bobs: ACL[] = [{ perms: 31, id: { scheme: 'digest', id: 'bob:ikIaKsbtGweaHnb/jKn7OHqbunM=' } }]
+const bobs: ACL[] = [
+  { perms: 31, id: { scheme: 'digest', id: 'bob:ikIaKsbtGweaHnb/jKn7OHqbunM=' } },
+]
 const open: ACL[] = [{ perms: 31, id: { scheme: 'world', id: 'anyone' } }]
 
 class Story {
@@ -31,11 +33,20 @@ class Story {
   }
 
   create(path: string, acl: ACL[]): void {
-    this.server.request(this.bob, ++this.xid, OpCode.create, CreateRequest, { path, data: null, acl, flags: 0 })
+    this.server.request(this.bob, ++this.xid, OpCode.create, CreateRequest, {
+      path,
+      data: null,
+      acl,
+      flags: 0,
+    })
   }
 
   change(path: string): void {
-    this.server.request(this.bob, ++this.xid, OpCode.setData, SetDataRequest, { path, data: null, version: -1 })
+    this.server.request(this.bob, ++this.xid, OpCode.setData, SetDataRequest, {
+      path,
+      data: null,
+      version: -1,
+    })
   }
 
   delete(path: string): void {
@@ -43,12 +54,17 @@ class Story {
   }
 
   watch(connection: number, path: string): void {
-    this.server.request(connection, ++this.xid, OpCode.addWatch, AddWatchRequest, { path, mode: RECURSIVE })
+    this.server.request(connection, ++this.xid, OpCode.addWatch, AddWatchRequest, {
+      path,
+      mode: RECURSIVE,
+    })
   }
 
   events(connection: number): [number, string | null][] {
     const notifications = this.server.replies(connection).filter(({ xid }) => xid === -1)
-    return notifications.map(({ body }) => decode(WatcherEvent, body)).map(({ type, path }) => [type, path])
+    return notifications
+      .map(({ body }) => decode(WatcherEvent, body))
+      .map(({ type, path }) => [type, path])
   }
 }
 
@@ -70,7 +86,11 @@ describe('an event', () => {
     const other = story.server.connect().connection
     story.create('/a', open)
     story.watch(other, '/a')
-    story.server.request(other, -4, OpCode.auth, AuthPacket, { type: 0, scheme: 'digest', auth: new TextEncoder().encode('bob:pw') })
+    story.server.request(other, -4, OpCode.auth, AuthPacket, {
+      type: 0,
+      scheme: 'digest',
+      auth: new TextEncoder().encode('bob:pw'),
+    })
     story.create('/a/secret', bobs)
     expect(story.events(other)).toEqual([[1, '/a/secret']])
   })
@@ -78,7 +98,10 @@ describe('an event', () => {
   it('of a list of children asks for the right to read the parent, not the child', () => {
     const story = new Story()
     story.create('/a', open)
-    story.server.request(story.stranger, 1, OpCode.getChildren, PathWatchRequest, { path: '/a', watch: true })
+    story.server.request(story.stranger, 1, OpCode.getChildren, PathWatchRequest, {
+      path: '/a',
+      watch: true,
+    })
     story.create('/a/secret', bobs)
     expect(story.events(story.stranger)).toEqual([[4, '/a']])
   })
@@ -86,8 +109,15 @@ describe('an event', () => {
   it('that is not told has used up its watch all the same', () => {
     const story = new Story()
     story.create('/a', open)
-    story.server.request(story.stranger, 1, OpCode.getData, PathWatchRequest, { path: '/a', watch: true })
-    story.server.request(story.bob, 90, OpCode.setACL, SetACLRequest, { path: '/a', acl: bobs, version: -1 })
+    story.server.request(story.stranger, 1, OpCode.getData, PathWatchRequest, {
+      path: '/a',
+      watch: true,
+    })
+    story.server.request(story.bob, 90, OpCode.setACL, SetACLRequest, {
+      path: '/a',
+      acl: bobs,
+      version: -1,
+    })
     story.change('/a')
     expect(story.events(story.stranger)).toEqual([])
     expect(story.server.peer.watches.watchCount).toBe(0)

@@ -16,14 +16,19 @@ const LAST = 0x700000005n
 /** A database of servers 1, 2 and 3 at places where nobody answers. */
 function foreign(): ZKDatabase {
   const database = databaseAt(5n)
-  const servers = [1, 2, 3].map((id) => `server.${id}=10.9.9.${id}:2888:3888:participant;2181\n`).join('')
+  const servers = [1, 2, 3]
+    .map((id) => `server.${id}=10.9.9.${id}:2888:3888:participant;2181\n`)
+    .join('')
   database.tree.setConfigData(utf8(`${servers}version=700000003`), 0x700000003n, 0n)
   database.lastProcessedZxid = LAST
   return database
 }
 
 function changeable(): Ensemble {
-  return new Ensemble(ensembleOptions(7n, { clients: 0, faults: { kinds: ['reconfig'], interval: 1 } }), createPeer)
+  return new Ensemble(
+    ensembleOptions(7n, { clients: 0, faults: { kinds: ['reconfig'], interval: 1 } }),
+    createPeer,
+  )
 }
 
 /** The ensemble becomes whole, also after all its servers have been restarted, with the data that it was given and its own members. */
@@ -37,7 +42,9 @@ function expectOwnMembers(ensemble: Ensemble): void {
     for (const { server } of members) {
       const { tree } = (server as unknown as Peer).database
       expect(tree.getNode('/n5')).toBeDefined()
-      const { servers } = parseConfiguration(fromUtf8(tree.getNode('/zookeeper/config')?.data as Uint8Array))
+      const { servers } = parseConfiguration(
+        fromUtf8(tree.getNode('/zookeeper/config')?.data as Uint8Array),
+      )
       expect(servers.get(1n)?.addresses[0]?.host).toBe('10.0.0.1')
     }
     for (const { name } of members) world.crash(name, 'power')
@@ -50,8 +57,14 @@ it('keeps its members when a backup of another ensemble is restored while the se
   const { world, members } = ensemble
   ensemble.start()
   world.runWhile(() => !ensemble.isWhole(), 60_000)
-  const stream = [new SnapshotSerializer(foreign(), 'stream', Number.POSITIVE_INFINITY).next() as Uint8Array]
-  for (const { name } of members) world.tell(name, { kind: 'administer', action: { kind: 'restore', history: { zxid: LAST, stream } } })
+  const stream = [
+    new SnapshotSerializer(foreign(), 'stream', Number.POSITIVE_INFINITY).next() as Uint8Array,
+  ]
+  for (const { name } of members)
+    world.tell(name, {
+      kind: 'administer',
+      action: { kind: 'restore', history: { zxid: LAST, stream } },
+    })
   world.runUntil(world.now + 100)
   expectOwnMembers(ensemble)
 })

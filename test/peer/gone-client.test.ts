@@ -1,7 +1,13 @@
 /** A client sends a write and more behind it, and is gone before the write is committed. */
 import { expect, it } from 'vitest'
 import { concatBytes } from '../../src/kernel/index.ts'
-import { AddWatchRequest, OpCode, PathWatchRequest, SetDataRequest, SetWatches } from '../../src/wire/index.ts'
+import {
+  AddWatchRequest,
+  OpCode,
+  PathWatchRequest,
+  SetDataRequest,
+  SetWatches,
+} from '../../src/wire/index.ts'
 import { LoneServer, requestFrame } from '../support/lone-server.ts'
 
 it('leaves no watches behind, whichever request sets them', () => {
@@ -10,7 +16,12 @@ it('leaves no watches behind, whichever request sets them', () => {
   server.create(connection, 1, '/a')
   server.diskIsPrompt = false
   const watched = { path: '/a', watch: true }
-  const lists = { relativeZxid: 100n, dataWatches: ['/a', '/b'], existWatches: ['/c'], childWatches: ['/'] }
+  const lists = {
+    relativeZxid: 100n,
+    dataWatches: ['/a', '/b'],
+    existWatches: ['/c'],
+    childWatches: ['/'],
+  }
   server.send(
     connection,
     concatBytes([

@@ -4,7 +4,14 @@ import { encode } from '../../src/jute/index.ts'
 import { concatBytes, makeZxid } from '../../src/kernel/index.ts'
 import type { Peer } from '../../src/peer/index.ts'
 import type { Ensemble, Member } from '../../src/simulator/index.ts'
-import { ConnectRequest, CreateRequest, encodeTransaction, OpCode, QuorumPacket, quorumPacket } from '../../src/wire/index.ts'
+import {
+  ConnectRequest,
+  CreateRequest,
+  encodeTransaction,
+  OpCode,
+  QuorumPacket,
+  quorumPacket,
+} from '../../src/wire/index.ts'
 import { follower, HandClient, wholeEnsemble } from '../support/hand-client.ts'
 import { createRequest, frame, requestFrame } from '../support/lone-server.ts'
 
@@ -17,13 +24,19 @@ describe('a transaction of an unknown type', () => {
     const ensemble = wholeEnsemble(1n)
     const { world } = ensemble
     const leader = ensemble.leader() as Member
-    const { role } = leader.server as Peer & { role: { machine: { lastProposed: bigint; forwardingFollowers: readonly number[] } } }
+    const { role } = leader.server as Peer & {
+      role: { machine: { lastProposed: bigint; forwardingFollowers: readonly number[] } }
+    }
     const zxid = role.machine.lastProposed + 1n
     const header = { clientId: 1n, cxid: 1, zxid, time: 0n, type: OpCode.delete }
     const bytes = encodeTransaction({ header, txn: { kind: 'delete', path: '/x' }, digest: null })
     new DataView(bytes.buffer, bytes.byteOffset).setInt32(28, 77)
     for (const connection of role.machine.forwardingFollowers) {
-      world.network.send(leader.name, connection, encode(QuorumPacket, quorumPacket('PROPOSAL', zxid, bytes)))
+      world.network.send(
+        leader.name,
+        connection,
+        encode(QuorumPacket, quorumPacket('PROPOSAL', zxid, bytes)),
+      )
     }
     const reasons: string[] = []
     world.onStep = ({ effects }) => {
@@ -31,7 +44,9 @@ describe('a transaction of an unknown type', () => {
     }
     world.runUntil(world.now + 1000)
     expect(settled(ensemble)).toBe(true)
-    expect(reasons.filter((reason) => reason.includes('unsupported transaction type 77'))).toHaveLength(2)
+    expect(
+      reasons.filter((reason) => reason.includes('unsupported transaction type 77')),
+    ).toHaveLength(2)
     expect(world.endings).toEqual([])
   })
 })
@@ -71,20 +86,47 @@ describe('the last transactions of an epoch', () => {
     world.crash(name, 'kill')
     world.diskOf(leader.name).slowness = 100
     const second = new HandClient(ensemble, 'second')
-    const hello = { protocolVersion: 0, lastZxidSeen: 0n, timeOut: 10_000, sessionId: 0n, passwd: new Uint8Array(16), readOnly: false }
+    const hello = {
+      protocolVersion: 0,
+      lastZxidSeen: 0n,
+      timeOut: 10_000,
+      sessionId: 0n,
+      passwd: new Uint8Array(16),
+      readOnly: false,
+    }
     const connection = second.open(leader)
-    client.send(first.connection, requestFrame(1, OpCode.create, CreateRequest, createRequest('/0')))
+    client.send(
+      first.connection,
+      requestFrame(1, OpCode.create, CreateRequest, createRequest('/0')),
+    )
     world.runUntil(world.now + 20)
-    second.send(connection, concatBytes([frame(encode(ConnectRequest, hello)), requestFrame(1, OpCode.create, CreateRequest, createRequest('/b'))]))
+    second.send(
+      connection,
+      concatBytes([
+        frame(encode(ConnectRequest, hello)),
+        requestFrame(1, OpCode.create, CreateRequest, createRequest('/b')),
+      ]),
+    )
     world.runUntil(world.now + 20)
-    client.send(first.connection, requestFrame(2, OpCode.create, CreateRequest, createRequest('/a')))
+    client.send(
+      first.connection,
+      requestFrame(2, OpCode.create, CreateRequest, createRequest('/a')),
+    )
     world.runWhile(() => leader.serving !== null, 10_000)
     expect((leader.server as Peer).database.tree.getNode('/a')).toBeDefined()
     world.start(name)
     expect(settled(ensemble)).toBe(true)
     const databases = ensemble.members.map(({ server }) => (server as Peer).database)
-    expect(databases.map(({ tree }) => tree.getNode('/a') !== undefined)).toEqual([true, true, true])
-    expect(databases.map(({ tree }) => tree.getNode('/b') !== undefined)).toEqual([false, false, false])
+    expect(databases.map(({ tree }) => tree.getNode('/a') !== undefined)).toEqual([
+      true,
+      true,
+      true,
+    ])
+    expect(databases.map(({ tree }) => tree.getNode('/b') !== undefined)).toEqual([
+      false,
+      false,
+      false,
+    ])
   })
 })
 
@@ -92,8 +134,14 @@ describe('the last transactions of an epoch', () => {
 function useUpCounter(ensemble: Ensemble, leader: Member, counter: bigint): void {
   const lastZxid = makeZxid(leader.serving?.epoch as bigint, counter)
   for (const { server } of ensemble.members) {
-    const role = (server as Peer).role as unknown as { machine: object; pipeline: { pipeline: { prep?: object } } }
-    Object.assign(role.machine, server === leader.server ? { lastProposed: lastZxid } : { received: lastZxid })
+    const role = (server as Peer).role as unknown as {
+      machine: object
+      pipeline: { pipeline: { prep?: object } }
+    }
+    Object.assign(
+      role.machine,
+      server === leader.server ? { lastProposed: lastZxid } : { received: lastZxid },
+    )
     Object.assign(role.pipeline.pipeline.prep ?? {}, { lastZxid })
   }
 }

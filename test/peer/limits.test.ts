@@ -6,7 +6,8 @@ import { CreateRequest, OpCode } from '../../src/wire/index.ts'
 import { follower, HandClient, wholeEnsemble } from '../support/hand-client.ts'
 import { createRequest, LoneServer, requestFrame } from '../support/lone-server.ts'
 
-const create = (xid: number, data = '') => requestFrame(xid, OpCode.create, CreateRequest, createRequest('/n', 2, data))
+const create = (xid: number, data = '') =>
+  requestFrame(xid, OpCode.create, CreateRequest, createRequest('/n', 2, data))
 
 /** The connections that are not read from, as the host has been told. */
 function paused(server: LoneServer): Set<number> {
@@ -21,7 +22,11 @@ function paused(server: LoneServer): Set<number> {
 describe('too many requests under way', () => {
   it('stop the reading from who has one unanswered, and everybody may have one', () => {
     const server = new LoneServer(undefined, { globalOutstandingLimit: 2 })
-    const [a, b, c] = [server.connect().connection, server.connect().connection, server.connect().connection] as const
+    const [a, b, c] = [
+      server.connect().connection,
+      server.connect().connection,
+      server.connect().connection,
+    ] as const
     server.diskIsPrompt = false
     server.send(a, create(1))
     server.send(a, create(2))
@@ -51,7 +56,10 @@ describe('too many requests under way', () => {
   })
 
   it('never leave anybody waiting for ever, whatever is sent and whoever goes', () => {
-    const move = fc.record({ client: fc.nat(3), kind: fc.constantFrom('send', 'send', 'send', 'disk', 'drop') })
+    const move = fc.record({
+      client: fc.nat(3),
+      kind: fc.constantFrom('send', 'send', 'send', 'disk', 'drop'),
+    })
     const prop = fc.property(fc.array(move, { maxLength: 60 }), (moves) => {
       const server = new LoneServer(undefined, { globalOutstandingLimit: 2 })
       const clients = [0, 1, 2, 3].map(() => server.connect().connection)
@@ -81,8 +89,16 @@ describe('too many requests under way', () => {
 describe('limits of connections and requests', () => {
   it('closes the connection beyond maxCnxns, wherever it comes from', () => {
     const server = new LoneServer(undefined, { maxCnxns: 2 })
-    const connections = [server.accept('10.0.0.1'), server.accept('10.0.0.2'), server.accept('10.0.0.3')]
-    expect(connections.map((connection) => server.closed.has(connection))).toEqual([false, false, true])
+    const connections = [
+      server.accept('10.0.0.1'),
+      server.accept('10.0.0.2'),
+      server.accept('10.0.0.3'),
+    ]
+    expect(connections.map((connection) => server.closed.has(connection))).toEqual([
+      false,
+      false,
+      true,
+    ])
     server.event({ kind: 'closed', connection: connections[0] as number, reason: 'gone' })
     expect(server.closed.has(server.accept('10.0.0.4'))).toBe(false)
   })
@@ -91,13 +107,25 @@ describe('limits of connections and requests', () => {
     const server = new LoneServer(undefined, { maxClientCnxns: 2 })
     const accepts = (address: string) => !server.closed.has(server.accept(address))
     const first = server.accept('10.0.0.1')
-    expect([accepts('10.0.0.1'), accepts('10.0.0.1'), accepts('10.0.0.2')]).toEqual([true, false, true])
+    expect([accepts('10.0.0.1'), accepts('10.0.0.1'), accepts('10.0.0.2')]).toEqual([
+      true,
+      false,
+      true,
+    ])
     for (let i = 0; i < 2; i++) server.event({ kind: 'closed', connection: first, reason: 'gone' })
-    expect([accepts('10.0.0.1'), accepts('10.0.0.1'), accepts('10.0.0.2'), accepts('10.0.0.2')]).toEqual([true, false, true, false])
+    expect([
+      accepts('10.0.0.1'),
+      accepts('10.0.0.1'),
+      accepts('10.0.0.2'),
+      accepts('10.0.0.2'),
+    ]).toEqual([true, false, true, false])
   })
 
   it('closes the connection whose large request no longer fits among those under way', () => {
-    const server = new LoneServer(undefined, { largeRequestThreshold: 100, largeRequestMaxBytes: 500 })
+    const server = new LoneServer(undefined, {
+      largeRequestThreshold: 100,
+      largeRequestMaxBytes: 500,
+    })
     const [a, b] = [server.connect().connection, server.connect().connection]
     server.diskIsPrompt = false
     server.send(a, create(1, 'x'.repeat(300)))
@@ -129,9 +157,20 @@ describe('limits of connections and requests', () => {
     const client = new HandClient(ensemble)
     const { connection } = client.connect(follower(ensemble))
     for (const [index, path] of ['/a', '/b', '/c'].entries())
-      expect(client.request(connection, index + 1, OpCode.create, CreateRequest, createRequest(path, 0, data))?.err).toBe(0)
+      expect(
+        client.request(
+          connection,
+          index + 1,
+          OpCode.create,
+          CreateRequest,
+          createRequest(path, 0, data),
+        )?.err,
+      ).toBe(0)
     const everywhere = () =>
-      ensemble.members.every(({ server }) => (server as Peer | null)?.database.tree.getNode('/c')?.data?.length === data.length)
+      ensemble.members.every(
+        ({ server }) =>
+          (server as Peer | null)?.database.tree.getNode('/c')?.data?.length === data.length,
+      )
     expect(ensemble.world.runWhile(() => !everywhere(), 60_000)).toBe(true)
     for (const { name } of ensemble.members) ensemble.world.crash(name, 'power')
     for (const { name } of ensemble.members) ensemble.world.start(name)

@@ -3,17 +3,32 @@ import { MultiRequest } from '../../src/client/multi.ts'
 import { concatBytes } from '../../src/kernel/index.ts'
 import type { Peer } from '../../src/peer/index.ts'
 import type { Ensemble, Member } from '../../src/simulator/index.ts'
-import { CreateRequest, KeeperErrorCode, OpCode, PathWatchRequest, XID_PING } from '../../src/wire/index.ts'
+import {
+  CreateRequest,
+  KeeperErrorCode,
+  OpCode,
+  PathWatchRequest,
+  XID_PING,
+} from '../../src/wire/index.ts'
 import { follower, HandClient, wholeEnsemble } from '../support/hand-client.ts'
 import { createRequest, requestFrame } from '../support/lone-server.ts'
 
 const local = { localSessionsEnabled: true }
 const upgrading = { ...local, localSessionsUpgradingEnabled: true }
 type Handshake = ReturnType<HandClient['connect']>
-const identity = ({ response }: Handshake) => ({ sessionId: response?.sessionId as bigint, passwd: response?.passwd as Uint8Array })
+const identity = ({ response }: Handshake) => ({
+  sessionId: response?.sessionId as bigint,
+  passwd: response?.passwd as Uint8Array,
+})
 
-function create(client: HandClient, connection: number, path: string, flags = 0): number | undefined {
-  return client.request(connection, 1, OpCode.create, CreateRequest, createRequest(path, flags))?.err
+function create(
+  client: HandClient,
+  connection: number,
+  path: string,
+  flags = 0,
+): number | undefined {
+  return client.request(connection, 1, OpCode.create, CreateRequest, createRequest(path, flags))
+    ?.err
 }
 
 function peer(member: Member): Peer {
@@ -25,7 +40,8 @@ function lastZxid(ensemble: Ensemble): bigint {
 }
 
 describe.each(['leader', 'follower'] as const)('a local session at a %s', (kind) => {
-  const at = (ensemble: Ensemble) => (kind === 'leader' ? ensemble.leader() : follower(ensemble)) as Member
+  const at = (ensemble: Ensemble) =>
+    (kind === 'leader' ? ensemble.leader() : follower(ensemble)) as Member
 
   it('costs no transaction, and its client reads and writes', () => {
     const ensemble = wholeEnsemble(1n, local)
@@ -35,7 +51,12 @@ describe.each(['leader', 'follower'] as const)('a local session at a %s', (kind)
     expect(session.response?.timeOut).toBe(10_000)
     expect(lastZxid(ensemble)).toBe(before)
     expect(create(client, session.connection, '/a')).toBe(0)
-    expect(client.request(session.connection, 2, OpCode.exists, PathWatchRequest, { path: '/a', watch: false })?.err).toBe(0)
+    expect(
+      client.request(session.connection, 2, OpCode.exists, PathWatchRequest, {
+        path: '/a',
+        watch: false,
+      })?.err,
+    ).toBe(0)
     expect(lastZxid(ensemble)).toBe(before + 1n)
     for (const member of ensemble.members) expect(peer(member).database.sessions.size).toBe(0)
   })
@@ -73,14 +94,16 @@ describe.each(['leader', 'follower'] as const)('a local session at a %s', (kind)
     expect(moved.response?.timeOut).toBe(10_000)
     expect(client.request(moved.connection, 1, OpCode.closeSession)?.err).toBe(0)
     ensemble.world.runUntil(ensemble.world.now + 1000)
-    for (const member of ensemble.members) expect(peer(member).database.tree.getNode('/e')).toBeUndefined()
+    for (const member of ensemble.members)
+      expect(peer(member).database.tree.getNode('/e')).toBeUndefined()
   })
 
   it('is upgraded by an ephemeral inside a multi', () => {
     const ensemble = wholeEnsemble(5n, upgrading)
     const client = new HandClient(ensemble)
     const { connection, response } = client.connect(at(ensemble))
-    const op = (path: string, flags: number) => ({ type: OpCode.create2, record: createRequest(path, flags) }) as const
+    const op = (path: string, flags: number) =>
+      ({ type: OpCode.create2, record: createRequest(path, flags) }) as const
     client.request(connection, 1, OpCode.multi, MultiRequest, [op('/p', 0), op('/e', 1)])
     expect(peer(at(ensemble)).database.tree.getNode('/e')?.ephemeralOwner).toBe(response?.sessionId)
     expect(peer(at(ensemble)).database.sessions.has(response?.sessionId as bigint)).toBe(true)
@@ -107,7 +130,11 @@ describe.each(['leader', 'follower'] as const)('a local session at a %s', (kind)
     const ensemble = wholeEnsemble(6n, local)
     const client = new HandClient(ensemble)
     const before = lastZxid(ensemble)
-    const [leaving, silent, pinging] = [client.connect(at(ensemble)), client.connect(at(ensemble)), client.connect(at(ensemble))]
+    const [leaving, silent, pinging] = [
+      client.connect(at(ensemble)),
+      client.connect(at(ensemble)),
+      client.connect(at(ensemble)),
+    ]
     expect(client.request(leaving.connection, 1, OpCode.closeSession)?.err).toBe(0)
     ensemble.world.runUntil(ensemble.world.now + 100)
     expect(client.isClosed(leaving.connection)).toBe(true)

@@ -13,7 +13,16 @@ const LIMIT = 2
 /** A snapshot of `megabytes`, up to this transaction. */
 function largeSnapshot(megabytes: number, zxid: bigint): Uint8Array {
   const database = new ZKDatabase()
-  for (let i = 0; i < megabytes * 100; i++) database.tree.createNode(`/large-${i}`, new Uint8Array(10_000).fill(i), OPEN_ACL_UNSAFE, 0n, -1, 1n, 0n)
+  for (let i = 0; i < megabytes * 100; i++)
+    database.tree.createNode(
+      `/large-${i}`,
+      new Uint8Array(10_000).fill(i),
+      OPEN_ACL_UNSAFE,
+      0n,
+      -1,
+      1n,
+      0n,
+    )
   database.lastProcessedZxid = zxid
   const serializer = new SnapshotSerializer(database, 'file')
   const pieces: Uint8Array[] = []
@@ -22,7 +31,8 @@ function largeSnapshot(megabytes: number, zxid: bigint): Uint8Array {
 }
 
 /** The one at this share of the way from the shortest to the longest. */
-const quantile = (times: readonly number[], share: number) => times.toSorted((a, b) => a - b)[Math.floor(share * times.length)] as number
+const quantile = (times: readonly number[], share: number) =>
+  times.toSorted((a, b) => a - b)[Math.floor(share * times.length)] as number
 
 test('a write of the log takes at most twice as long beside a running snapshot, median and p99', () => {
   const ensemble = new Ensemble(
@@ -39,7 +49,8 @@ test('a write of the log takes at most twice as long beside a running snapshot, 
   const snapshot = largeSnapshot(3, 0x100000fffn)
   for (const { name } of members) {
     world.diskOf(name).plant('snap/snapshot.100000fff', snapshot)
-    for (const file of ['currentEpoch', 'acceptedEpoch']) world.diskOf(name).plant(`snap/${file}`, utf8('1'))
+    for (const file of ['currentEpoch', 'acceptedEpoch'])
+      world.diskOf(name).plant(`snap/${file}`, utf8('1'))
   }
   const begun = new Map<string, number>()
   const snapshotting = new Set<string>()
@@ -51,7 +62,12 @@ test('a write of the log takes at most twice as long beside a running snapshot, 
       if (since !== undefined) (snapshotting.has(host) ? beside : alone).push(at - since)
     }
     for (const effect of effects) {
-      if (effect.kind !== 'disk' || effect.operation.kind !== 'sync' || laneOf(effect.operation) !== 'log') continue
+      if (
+        effect.kind !== 'disk' ||
+        effect.operation.kind !== 'sync' ||
+        laneOf(effect.operation) !== 'log'
+      )
+        continue
       begun.set(`${host} ${effect.token}`, at)
     }
     for (const { name } of notes) {
@@ -62,5 +78,6 @@ test('a write of the log takes at most twice as long beside a running snapshot, 
   ensemble.start()
   world.runUntil(6000)
   expect(beside.length).toBeGreaterThan(500)
-  for (const share of [0.5, 0.99]) expect(quantile(beside, share)).toBeLessThan(LIMIT * quantile(alone, share))
+  for (const share of [0.5, 0.99])
+    expect(quantile(beside, share)).toBeLessThan(LIMIT * quantile(alone, share))
 })

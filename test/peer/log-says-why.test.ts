@@ -15,15 +15,23 @@ it('names the session that expires, its silence, and the client whose connection
   const { connection, response } = server.connect({ timeOut: 6000 })
   const session = formatId(response?.sessionId as bigint)
   server.event({ kind: 'closed', connection, reason: 'read ECONNRESET' })
-  expect(logOf(server.effects)).toContain(`Client 127.0.0.1:40001, session ${session}, has lost its connection: read ECONNRESET`)
+  expect(logOf(server.effects)).toContain(
+    `Client 127.0.0.1:40001, session ${session}, has lost its connection: read ECONNRESET`,
+  )
   for (let second = 0; second < 10; second++) server.tick()
-  expect(logOf(server.effects)).toContain(`Session ${session} has expired: nothing was heard from its client for 6000 ms`)
+  expect(logOf(server.effects)).toContain(
+    `Session ${session} has expired: nothing was heard from its client for 6000 ms`,
+  )
 })
 
 it('says nothing of a client that has ended its session, nor of a port scan', () => {
   const server = new LoneServer()
   const before = logOf(server.effects).length
-  server.event({ kind: 'closed', connection: server.accept(), reason: 'the other side closed the connection' })
+  server.event({
+    kind: 'closed',
+    connection: server.accept(),
+    reason: 'the other side closed the connection',
+  })
   const { connection } = server.connect()
   server.request(connection, 1, -11)
   expect(logOf(server.effects)).toHaveLength(before)
@@ -62,6 +70,9 @@ it('shows the last packets of a learner whose connection breaks off, with messag
     world.runUntil(world.now + 5000)
     const told = lines.filter((line) => line.startsWith('The last packets of this connection'))
     expect(told).toHaveLength(wanted)
-    for (const line of told) expect(line).toMatch(/, the oldest first: ((sent|received) [A-Z]+ 0x[0-9a-f]+ \d+ ms ago(, |$)){3}$/)
+    for (const line of told)
+      expect(line).toMatch(
+        /, the oldest first: ((sent|received) [A-Z]+ 0x[0-9a-f]+ \d+ ms ago(, |$)){3}$/,
+      )
   }
 })

@@ -41,14 +41,20 @@ class OnlyVoter extends LoneServer {
 
   private listen(port: Port, number: number): void {
     if (port === 'quorum') this.quorumPort = number
-    if (number === this.takenPort) this.event({ kind: 'listenFailed', port, message: `port ${number} is taken` })
+    if (number === this.takenPort)
+      this.event({ kind: 'listenFailed', port, message: `port ${number} is taken` })
     else this.event({ kind: 'listening', port })
   }
 
   /** Changes its own line. */
   move(joiningServers: string): void {
     const { connection } = this.connect()
-    this.request(connection, 1, OpCode.reconfig, ReconfigRequest, { joiningServers, leavingServers: null, newMembers: null, curConfigId: -1n })
+    this.request(connection, 1, OpCode.reconfig, ReconfigRequest, {
+      joiningServers,
+      leavingServers: null,
+      newMembers: null,
+      curConfigId: -1n,
+    })
     this.live(3000)
   }
 }

@@ -5,7 +5,13 @@ import { createPeer, type Peer } from '../../src/peer/index.ts'
 import { Ensemble, ensembleOptions, type Member } from '../../src/simulator/index.ts'
 import { SnapshotSerializer } from '../../src/storage/index.ts'
 import { ZKDatabase } from '../../src/tree/index.ts'
-import { CreateRequest, KeeperErrorCode, OPEN_ACL_UNSAFE, OpCode, ReconfigRequest } from '../../src/wire/index.ts'
+import {
+  CreateRequest,
+  KeeperErrorCode,
+  OPEN_ACL_UNSAFE,
+  OpCode,
+  ReconfigRequest,
+} from '../../src/wire/index.ts'
 import { HandClient } from '../support/hand-client.ts'
 import { createRequest } from '../support/lone-server.ts'
 
@@ -24,7 +30,14 @@ function largeSnapshot(): Uint8Array {
       ephemeral: false,
       parentCVersion: -1,
     } as const
-    database.apply({ header: { clientId: 0n, cxid: 0, zxid: BigInt(i), time: 0n, type: OpCode.create }, txn, digest: null }, false)
+    database.apply(
+      {
+        header: { clientId: 0n, cxid: 0, zxid: BigInt(i), time: 0n, type: OpCode.create },
+        txn,
+        digest: null,
+      },
+      false,
+    )
   }
   database.lastProcessedZxid = LAST_ZXID
   const serializer = new SnapshotSerializer(database, 'file')
@@ -45,7 +58,8 @@ function withoutThird(newcomers = 0) {
     for (const file of ['currentEpoch', 'acceptedEpoch']) disk.plant(`snap/${file}`, utf8('1'))
     world.start(name)
   }
-  const wait = (condition: () => boolean) => expect(world.runWhile(() => !condition(), 60_000)).toBe(true)
+  const wait = (condition: () => boolean) =>
+    expect(world.runWhile(() => !condition(), 60_000)).toBe(true)
   wait(() => first.serving !== null && second.serving !== null)
   return { ensemble, world, wait, leader: ensemble.leader() as Member, third }
 }
@@ -53,7 +67,9 @@ function withoutThird(newcomers = 0) {
 /** A line to this host that carries so many bytes a second, one after the other. */
 function narrow({ world }: Ensemble, host: string, rate: number): void {
   type Segment = { readonly kind: string; at: number; readonly bytes?: Uint8Array }
-  const network = world.network as unknown as { dispatch(to: { readonly host: string }, segment: Segment, delay: number): void }
+  const network = world.network as unknown as {
+    dispatch(to: { readonly host: string }, segment: Segment, delay: number): void
+  }
   const dispatch = network.dispatch.bind(network)
   let freeAt = 0
   network.dispatch = (to, segment, delay) => {
@@ -74,7 +90,10 @@ describe('a server that needs a large tree', () => {
     let sum = 0
     world.onStep = ({ host, effects }) => {
       if (host !== leader.name) return
-      const sent = effects.reduce((bytes, effect) => bytes + (effect.kind === 'send' ? effect.bytes.length : 0), 0)
+      const sent = effects.reduce(
+        (bytes, effect) => bytes + (effect.kind === 'send' ? effect.bytes.length : 0),
+        0,
+      )
       most = Math.max(most, sent)
       sum += sent
     }
@@ -94,7 +113,15 @@ describe('a server that needs a large tree', () => {
     const client = new HandClient(ensemble)
     const { connection } = client.connect(leader)
     for (let xid = 1; third.serving === null && world.now - begun < 60_000; xid++) {
-      expect(client.request(connection, xid, OpCode.create, CreateRequest, createRequest(`/written-${xid}`))).toBeDefined()
+      expect(
+        client.request(
+          connection,
+          xid,
+          OpCode.create,
+          CreateRequest,
+          createRequest(`/written-${xid}`),
+        ),
+      ).toBeDefined()
       world.runUntil(world.now + 100)
     }
     wait(() => ensemble.isWhole())
@@ -114,12 +141,18 @@ describe('a server that needs a large tree', () => {
     const { connection } = client.connect(leader)
     const joiningServers = 'server.4=10.0.0.4:2888:3888;2181'
     const add = (xid: number) =>
-      client.request(connection, xid, OpCode.reconfig, ReconfigRequest, { joiningServers, leavingServers: null, newMembers: null, curConfigId: -1n })
-        ?.err
+      client.request(connection, xid, OpCode.reconfig, ReconfigRequest, {
+        joiningServers,
+        leavingServers: null,
+        newMembers: null,
+        curConfigId: -1n,
+      })?.err
 
     let isGettingTree = false
     world.onStep = ({ notes }) => {
-      isGettingTree ||= notes.some(({ name, text }) => name === 'sync-decided' && text.includes('SNAP'))
+      isGettingTree ||= notes.some(
+        ({ name, text }) => name === 'sync-decided' && text.includes('SNAP'),
+      )
     }
     world.start(newcomer.name)
     wait(() => isGettingTree)

@@ -1,6 +1,11 @@
 import { describe, expect, it } from 'vitest'
 import { createPeer } from '../../src/peer/index.ts'
-import { Ensemble, ensembleOptions, type Member, type SimulatedDisk } from '../../src/simulator/index.ts'
+import {
+  Ensemble,
+  ensembleOptions,
+  type Member,
+  type SimulatedDisk,
+} from '../../src/simulator/index.ts'
 import type { ZKDatabase } from '../../src/tree/index.ts'
 import { CreateRequest, OpCode } from '../../src/wire/index.ts'
 import { HandClient, wholeEnsemble } from '../support/hand-client.ts'
@@ -28,7 +33,13 @@ describe('servers that have to be declared as new', () => {
     for (const { name } of [s1, s2]) world.start(name)
     expect(world.runWhile(() => s1.serving === null || s2.serving === null, 60_000)).toBe(true)
     const client = new HandClient(ensemble)
-    client.request(client.connect(s1).connection, 1, OpCode.create, CreateRequest, createRequest('/precious'))
+    client.request(
+      client.connect(s1).connection,
+      1,
+      OpCode.create,
+      CreateRequest,
+      createRequest('/precious'),
+    )
     for (const { name } of [s1, s2]) world.crash(name, 'kill')
 
     declared.delete(3n)
@@ -44,7 +55,8 @@ describe('servers that have to be declared as new', () => {
     declared.add(2n)
     world.start(s2.name)
     expect(world.runWhile(() => !ensemble.isWhole(), 120_000)).toBe(true)
-    for (const member of ensemble.members) expect(databaseOf(member).tree.getNode('/precious')).toBeDefined()
+    for (const member of ensemble.members)
+      expect(databaseOf(member).tree.getNode('/precious')).toBeDefined()
     expect(world.endings).toEqual([])
   })
 })

@@ -2,13 +2,23 @@
 import { describe, expect, it } from 'vitest'
 import { record } from '../../src/jute/index.ts'
 import { utf8 } from '../../src/kernel/index.ts'
-import { CreateRequest, OPEN_ACL_UNSAFE, OpCode, PathWatchRequest, SetDataRequest } from '../../src/wire/index.ts'
+import {
+  CreateRequest,
+  OPEN_ACL_UNSAFE,
+  OpCode,
+  PathWatchRequest,
+  SetDataRequest,
+} from '../../src/wire/index.ts'
 import { LoneServer } from '../support/lone-server.ts'
 
 const create = (path: string) => ({ path, data: utf8('x'), acl: OPEN_ACL_UNSAFE, flags: 0 })
 
 /** A server with one client that has created /a (request 1) and read it with a watch (request 2). */
-function used(): { readonly server: LoneServer; readonly connection: number; readonly sessionId: bigint } {
+function used(): {
+  readonly server: LoneServer
+  readonly connection: number
+  readonly sessionId: bigint
+} {
   const server = new LoneServer()
   const { connection, response } = server.connect()
   server.request(connection, 1, OpCode.create, CreateRequest, create('/a'))
@@ -19,7 +29,14 @@ function used(): { readonly server: LoneServer; readonly connection: number; rea
 describe('the metrics of a server', () => {
   it('count writes and reads apart, and what they cost', () => {
     const { server } = used()
-    const { updateLatency, readLatency, fsyncTime, connectionRequests, bytesReceived, responseBytes } = server.peer.metrics
+    const {
+      updateLatency,
+      readLatency,
+      fsyncTime,
+      connectionRequests,
+      bytesReceived,
+      responseBytes,
+    } = server.peer.metrics
     expect([updateLatency.count, readLatency.count, connectionRequests.value]).toEqual([1, 1, 1])
     // The session and the node.
     expect(fsyncTime.count).toBe(2)
@@ -29,11 +46,16 @@ describe('the metrics of a server', () => {
 
   it('count each operation, under the names of ZooKeeper 3.10', () => {
     const { server, connection } = used()
-    server.request(connection, 3, OpCode.getChildren2, PathWatchRequest, { path: '/', watch: false })
+    server.request(connection, 3, OpCode.getChildren2, PathWatchRequest, {
+      path: '/',
+      watch: false,
+    })
     server.request(connection, 4, OpCode.getChildren, PathWatchRequest, { path: '/', watch: false })
     server.request(connection, 5, OpCode.getData, PathWatchRequest, { path: '/none', watch: false })
     server.request(connection, 6, OpCode.closeSession, record({}), {})
-    const counted = [...server.peer.metrics.counters].filter(([name, { value }]) => name.startsWith('op_count_') && value > 0)
+    const counted = [...server.peer.metrics.counters].filter(
+      ([name, { value }]) => name.startsWith('op_count_') && value > 0,
+    )
     expect(Object.fromEntries(counted.map(([name, { value }]) => [name, value]))).toEqual({
       op_count_total: 7,
       op_count_create_session: 1,
@@ -54,15 +76,31 @@ describe('the metrics of a server', () => {
     expect(server.peer.metrics.fsyncTime.max).toBe(25)
     expect(server.peer.metrics.updateLatency.max).toBe(25)
     expect(server.peer.describe().slowSyncs).toBe(1)
-    expect(server.effects).toContainEqual(expect.objectContaining({ kind: 'log', level: 'warn', message: expect.stringContaining('took 25 ms') }))
+    expect(server.effects).toContainEqual(
+      expect.objectContaining({
+        kind: 'log',
+        level: 'warn',
+        message: expect.stringContaining('took 25 ms'),
+      }),
+    )
   })
 
   it('count the watches that a change fires', () => {
     const { server, connection } = used()
     const { nodeChangedWatches, nodeCreatedWatches, watchBytes } = server.peer.metrics
-    server.request(connection, 3, OpCode.setData, SetDataRequest, { path: '/a', data: utf8('y'), version: -1 })
-    server.request(connection, 4, OpCode.setData, SetDataRequest, { path: '/a', data: utf8('z'), version: -1 })
-    expect([nodeChangedWatches.count, nodeChangedWatches.total, nodeCreatedWatches.count]).toEqual([1, 1, 0])
+    server.request(connection, 3, OpCode.setData, SetDataRequest, {
+      path: '/a',
+      data: utf8('y'),
+      version: -1,
+    })
+    server.request(connection, 4, OpCode.setData, SetDataRequest, {
+      path: '/a',
+      data: utf8('z'),
+      version: -1,
+    })
+    expect([nodeChangedWatches.count, nodeChangedWatches.total, nodeCreatedWatches.count]).toEqual([
+      1, 1, 0,
+    ])
     expect(watchBytes.value).toBeGreaterThan(0)
   })
 
@@ -73,7 +111,12 @@ describe('the metrics of a server', () => {
     server.accept()
     server.event({ kind: 'closed', connection, reason: 'gone' })
     for (let i = 0; i < 20; i++) server.tick()
-    const { connectionsDropped, connectionsRejected, sessionlessConnectionsExpired, staleSessionsExpired } = server.peer.metrics
+    const {
+      connectionsDropped,
+      connectionsRejected,
+      sessionlessConnectionsExpired,
+      staleSessionsExpired,
+    } = server.peer.metrics
     expect(connectionsDropped.value).toBe(1)
     expect(connectionsRejected.value).toBe(1)
     expect(sessionlessConnectionsExpired.value).toBe(1)
@@ -86,7 +129,12 @@ describe('an operator', () => {
     const { server } = used()
     server.event({ kind: 'administer', action: { kind: 'resetServerStats' } })
     const { traffic, metrics, connections } = server.peer.describe()
-    expect(traffic).toMatchObject({ packetsReceived: 0, packetsSent: 0, responseSize: { last: -1, min: -1, max: -1 }, latency: { count: 0 } })
+    expect(traffic).toMatchObject({
+      packetsReceived: 0,
+      packetsSent: 0,
+      responseSize: { last: -1, min: -1, max: -1 },
+      latency: { count: 0 },
+    })
     expect(metrics.updateLatency.count).toBe(0)
     expect(connections[0]?.packetsReceived).toBe(3)
   })
@@ -95,7 +143,11 @@ describe('an operator', () => {
     const { server } = used()
     server.event({ kind: 'administer', action: { kind: 'resetConnectionStats' } })
     const { traffic, connections } = server.peer.describe()
-    expect(connections[0]).toMatchObject({ packetsReceived: 0, packetsSent: 0, session: { lastOperation: 'NA', latency: { count: 0 } } })
+    expect(connections[0]).toMatchObject({
+      packetsReceived: 0,
+      packetsSent: 0,
+      session: { lastOperation: 'NA', latency: { count: 0 } },
+    })
     expect(traffic.packetsReceived).toBe(3)
   })
 
@@ -117,7 +169,12 @@ describe('an operator', () => {
     const server = new LoneServer()
     const connection = server.accept()
     server.send(connection, utf8('stmk12345678'))
-    expect(server.effects.at(-1)).toEqual({ kind: 'adminCommand', connection, word: 'stmk', argument: utf8('12345678') })
+    expect(server.effects.at(-1)).toEqual({
+      kind: 'adminCommand',
+      connection,
+      word: 'stmk',
+      argument: utf8('12345678'),
+    })
   })
 })
 
@@ -126,7 +183,13 @@ describe('the lists of a server', () => {
     const { server, connection, sessionId } = used()
     server.request(connection, 3, OpCode.create, CreateRequest, { ...create('/a/e'), flags: 1 })
     const { lists } = server.peer.describe()
-    expect(lists.watches()).toMatchObject({ connections: 1, paths: 1, watches: 1, byPath: [['/a', [sessionId]]], bySession: [[sessionId, ['/a']]] })
+    expect(lists.watches()).toMatchObject({
+      connections: 1,
+      paths: 1,
+      watches: 1,
+      byPath: [['/a', [sessionId]]],
+      bySession: [[sessionId, ['/a']]],
+    })
     expect(lists.ephemerals()).toEqual([[sessionId, ['/a/e']]])
     expect(lists.globalSessions()).toEqual([[sessionId, 10_000]])
     expect(lists.sessionExpiry()).toEqual([[12_000, [sessionId]]])

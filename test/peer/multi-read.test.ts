@@ -6,7 +6,8 @@ import { CreateRequest, KeeperErrorCode, OpCode } from '../../src/wire/index.ts'
 import { frame, LoneServer } from '../support/lone-server.ts'
 
 const get = (path: string) => ({ type: OpCode.getData, record: { path, watch: true } }) as const
-const list = (path: string) => ({ type: OpCode.getChildren, record: { path, watch: true } }) as const
+const list = (path: string) =>
+  ({ type: OpCode.getChildren, record: { path, watch: true } }) as const
 
 function serverWithNodes(): { server: LoneServer; client: number } {
   const server = new LoneServer()
@@ -14,14 +15,24 @@ function serverWithNodes(): { server: LoneServer; client: number } {
   server.create(client, 1, '/a', 0, 'data of a')
   server.create(client, 2, '/a/child')
   const acl = [{ perms: 30, id: { scheme: 'world', id: 'anyone' } }]
-  server.request(client, 3, OpCode.create, CreateRequest, { path: '/secret', data: null, acl, flags: 0 })
+  server.request(client, 3, OpCode.create, CreateRequest, {
+    path: '/secret',
+    data: null,
+    acl,
+    flags: 0,
+  })
   return { server, client }
 }
 
 describe('multiRead', () => {
   it('answers each read in its place, with its own error', () => {
     const { server, client } = serverWithNodes()
-    const reply = server.request(client, 4, OpCode.multiRead, MultiRequest, [get('/a'), get('/missing'), list('/a'), list('/secret')])
+    const reply = server.request(client, 4, OpCode.multiRead, MultiRequest, [
+      get('/a'),
+      get('/missing'),
+      list('/a'),
+      list('/secret'),
+    ])
     expect(reply?.err).toBe(0)
     expect(decode(MultiResponse, reply?.body as Uint8Array)).toMatchObject([
       { kind: 'getData', data: new TextEncoder().encode('data of a'), stat: { numChildren: 1 } },
@@ -49,23 +60,35 @@ describe('multiRead', () => {
     const { server, client } = serverWithNodes()
     const drop = { type: OpCode.delete, record: { path: '/a/child', version: -1 } } as const
     const writes = server.request(client, 4, OpCode.multiRead, MultiRequest, [drop])
-    expect([writes?.err, hexOf(writes?.body as Uint8Array)]).toEqual([KeeperErrorCode.MARSHALLINGERROR, 'ffffffff01ffffffff'])
+    expect([writes?.err, hexOf(writes?.body as Uint8Array)]).toEqual([
+      KeeperErrorCode.MARSHALLINGERROR,
+      'ffffffff01ffffffff',
+    ])
     const mixed = server.request(client, 5, OpCode.multiRead, MultiRequest, [get('/a'), drop])
-    expect([mixed?.err, hexOf(mixed?.body as Uint8Array)]).toEqual([KeeperErrorCode.MARSHALLINGERROR, ''])
+    expect([mixed?.err, hexOf(mixed?.body as Uint8Array)]).toEqual([
+      KeeperErrorCode.MARSHALLINGERROR,
+      '',
+    ])
     expect(server.peer.database.tree.getNode('/a/child')).toBeDefined()
   })
 
   it('refuses a read inside a multi', () => {
     const { server, client } = serverWithNodes()
-    expect(server.request(client, 4, OpCode.multi, MultiRequest, [get('/a')])?.err).toBe(KeeperErrorCode.MARSHALLINGERROR)
+    expect(server.request(client, 4, OpCode.multi, MultiRequest, [get('/a')])?.err).toBe(
+      KeeperErrorCode.MARSHALLINGERROR,
+    )
   })
 
   it('survives a request cut anywhere', () => {
     const { server, client } = serverWithNodes()
-    const whole = fromHex('00000009 00000016 00000004 00 ffffffff 00000002 2f61 00 ffffffff 01 ffffffff')
+    const whole = fromHex(
+      '00000009 00000016 00000004 00 ffffffff 00000002 2f61 00 ffffffff 01 ffffffff',
+    )
     for (let length = 8; length < whole.length; length++) {
       server.send(client, frame(whole.subarray(0, length)))
-      expect(server.replies(client)).toMatchObject([{ xid: 9, err: KeeperErrorCode.MARSHALLINGERROR }])
+      expect(server.replies(client)).toMatchObject([
+        { xid: 9, err: KeeperErrorCode.MARSHALLINGERROR },
+      ])
     }
     server.send(client, frame(whole))
     expect(server.replies(client)).toMatchObject([{ xid: 9, err: 0 }])

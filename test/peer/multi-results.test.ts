@@ -14,7 +14,10 @@ it('a create2 in a multi gives path and Stat, as it does alone', () => {
   const reply = server.request(connection, 1, OpCode.multi, MultiRequest, [create2('/a')])
   const reader = new JuteReader(reply?.body as Uint8Array)
   expect(MultiHeader.read(reader)).toMatchObject({ type: OpCode.create2, err: 0 })
-  expect(Create2Response.read(reader)).toMatchObject({ path: '/a', stat: { czxid: reply?.zxid, version: 0 } })
+  expect(Create2Response.read(reader)).toMatchObject({
+    path: '/a',
+    stat: { czxid: reply?.zxid, version: 0 },
+  })
 })
 
 it('a multi on the old connection of a session that has moved costs that connection, as a create does', () => {
@@ -22,9 +25,14 @@ it('a multi on the old connection of a session that has moved costs that connect
     const ensemble = wholeEnsemble(4n)
     const client = new HandClient(ensemble)
     const old = client.connect(follower(ensemble, 0))
-    expect(client.request(old.connection, 1, OpCode.create, CreateRequest, createRequest('/before'))?.err).toBe(0)
+    expect(
+      client.request(old.connection, 1, OpCode.create, CreateRequest, createRequest('/before'))
+        ?.err,
+    ).toBe(0)
     const { sessionId, passwd } = old.response as NonNullable<typeof old.response>
-    expect(client.connect(follower(ensemble, 1), { sessionId, passwd }).response?.timeOut).toBe(10_000)
+    expect(client.connect(follower(ensemble, 1), { sessionId, passwd }).response?.timeOut).toBe(
+      10_000,
+    )
     const reply =
       what === 'create'
         ? client.request(old.connection, 2, OpCode.create, CreateRequest, createRequest('/after'))

@@ -8,13 +8,20 @@ function numbered(settings: PeerSettings): PeerSettings {
   const { myid, ensemble } = settings
   const own = ensemble?.servers.get(5n)
   if (myid !== 5n || ensemble === null || own === undefined) return settings
-  return { ...settings, ensemble: { ...ensemble, version: 0x100000000n }, reconfiguration: { next: null, own, fewestVoters: 2 } }
+  return {
+    ...settings,
+    ensemble: { ...ensemble, version: 0x100000000n },
+    reconfiguration: { next: null, own, fewestVoters: 2 },
+  }
 }
 
 test('a leader takes in a server that has a later number for the same members, and then everybody who has heard of it', () => {
-  const ensemble = new Ensemble(ensembleOptions(1n, { servers: 5, clients: 0 }), (settings) => createPeer(numbered(settings)))
+  const ensemble = new Ensemble(ensembleOptions(1n, { servers: 5, clients: 0 }), (settings) =>
+    createPeer(numbered(settings)),
+  )
   const { world, members } = ensemble
-  const wait = (condition: () => boolean) => expect(world.runWhile(() => !condition(), 60_000)).toBe(true)
+  const wait = (condition: () => boolean) =>
+    expect(world.runWhile(() => !condition(), 60_000)).toBe(true)
   const [last, ...others] = [...members].reverse() as [Member, ...Member[]]
   for (const { name } of others) world.start(name)
   wait(() => others.every(({ serving }) => serving !== null))

@@ -30,7 +30,8 @@ describe('an epoch without a transaction', () => {
     const ensemble = restored()
     const { world } = ensemble
     const [s1, s2, s3] = ensemble.members as [Member, Member, Member]
-    const wait = (condition: () => boolean) => expect(world.runWhile(() => !condition(), 60_000)).toBe(true)
+    const wait = (condition: () => boolean) =>
+      expect(world.runWhile(() => !condition(), 60_000)).toBe(true)
     world.start(s1.name)
     world.start(s3.name)
     wait(() => s1.serving !== null && s3.serving !== null)
@@ -45,7 +46,14 @@ describe('an epoch without a transaction', () => {
       world.network.block(s3.name, name)
       world.network.breakConnections(s3.name, name)
     }
-    const hello = { protocolVersion: 0, lastZxidSeen: 0n, timeOut: 10_000, sessionId: 0n, passwd: new Uint8Array(16), readOnly: false }
+    const hello = {
+      protocolVersion: 0,
+      lastZxidSeen: 0n,
+      timeOut: 10_000,
+      sessionId: 0n,
+      passwd: new Uint8Array(16),
+      readOnly: false,
+    }
     client.send(connection, frame(encode(ConnectRequest, hello)))
     wait(() => s1.serving?.epoch === 3n && s2.serving?.epoch === 3n)
     world.crash(s2.name, 'kill')

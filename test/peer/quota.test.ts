@@ -6,19 +6,27 @@ import { DeleteRequest, KeeperErrorCode, OpCode, SetDataRequest } from '../../sr
 import { createRequest, LoneServer } from '../support/lone-server.ts'
 
 /** A server on which `/a` has these limits. */
-function limited(limits: string, settings = {}): { server: LoneServer; client: number; stats: (server?: LoneServer) => string } {
+function limited(
+  limits: string,
+  settings = {},
+): { server: LoneServer; client: number; stats: (server?: LoneServer) => string } {
   const server = new LoneServer(undefined, { enforceQuota: true, ...settings })
   const client = server.connect().connection
   server.create(client, 1, '/a')
   server.create(client, 2, '/zookeeper/quota/a')
   server.create(client, 3, '/zookeeper/quota/a/zookeeper_limits', 0, limits)
   server.create(client, 4, '/zookeeper/quota/a/zookeeper_stats', 0, 'count=0,bytes=0')
-  const stats = (of = server) => fromUtf8(of.peer.database.tree.getNode(statPath('/a'))?.data as Uint8Array)
+  const stats = (of = server) =>
+    fromUtf8(of.peer.database.tree.getNode(statPath('/a'))?.data as Uint8Array)
   return { server, client, stats }
 }
 
 function set(server: LoneServer, client: number, path: string, data: string): number | undefined {
-  return server.request(client, 9, OpCode.setData, SetDataRequest, { path, data: utf8(data), version: -1 })?.err
+  return server.request(client, 9, OpCode.setData, SetDataRequest, {
+    path,
+    data: utf8(data),
+    version: -1,
+  })?.err
 }
 
 const { QUOTAEXCEEDED } = KeeperErrorCode
@@ -45,19 +53,29 @@ describe('a hard quota', () => {
 
   it('stands before the version: what is too much is refused for that', () => {
     const { server, client } = limited('count=-1,bytes=-1=;byteHardLimit=4')
-    const reply = server.request(client, 5, OpCode.setData, SetDataRequest, { path: '/a', data: utf8('12345'), version: 77 })
+    const reply = server.request(client, 5, OpCode.setData, SetDataRequest, {
+      path: '/a',
+      data: utf8('12345'),
+      version: 77,
+    })
     expect(reply?.err).toBe(QUOTAEXCEEDED)
   })
 
   it('refuses a multi as a whole', () => {
     const { server, client, stats } = limited('count=-1,bytes=-1=;byteHardLimit=4')
-    const create = (path: string, data: string) => ({ type: OpCode.create2, record: createRequest(path, 0, data) }) as const
-    server.request(client, 5, OpCode.multi, MultiRequest, [create('/a/1', 'x'), create('/a/2', '12345')])
+    const create = (path: string, data: string) =>
+      ({ type: OpCode.create2, record: createRequest(path, 0, data) }) as const
+    server.request(client, 5, OpCode.multi, MultiRequest, [
+      create('/a/1', 'x'),
+      create('/a/2', '12345'),
+    ])
     expect(stats()).toBe('count=1,bytes=0')
   })
 
   it('refuses nothing unless it is enforced', () => {
-    const { server, client } = limited('count=-1,bytes=-1=;countHardLimit=1', { enforceQuota: false })
+    const { server, client } = limited('count=-1,bytes=-1=;countHardLimit=1', {
+      enforceQuota: false,
+    })
     expect(server.create(client, 5, '/a/1')?.err).toBe(0)
   })
 })

@@ -1,14 +1,31 @@
 import { describe, expect, it } from 'vitest'
 import type { Peer } from '../../src/peer/index.ts'
 import type { Ensemble, Member } from '../../src/simulator/index.ts'
-import { CreateRequest, KeeperErrorCode, OpCode, PathWatchRequest, SetDataRequest, SyncRequest, XID_PING } from '../../src/wire/index.ts'
+import {
+  CreateRequest,
+  KeeperErrorCode,
+  OpCode,
+  PathWatchRequest,
+  SetDataRequest,
+  SyncRequest,
+  XID_PING,
+} from '../../src/wire/index.ts'
 import { HandClient, wholeEnsemble } from '../support/hand-client.ts'
 import { createRequest } from '../support/lone-server.ts'
 
-const settings = { readOnlyModeEnabled: true, localSessionsEnabled: true, localSessionsUpgradingEnabled: true }
+const settings = {
+  readOnlyModeEnabled: true,
+  localSessionsEnabled: true,
+  localSessionsUpgradingEnabled: true,
+}
 
 /** One server of three is left, with what all had written: it serves nobody, and read-only after a while. */
-function minority(changed = {}): { ensemble: Ensemble; client: HandClient; left: Member; global: ReturnType<HandClient['connect']> } {
+function minority(changed = {}): {
+  ensemble: Ensemble
+  client: HandClient
+  left: Member
+  global: ReturnType<HandClient['connect']>
+} {
   const ensemble = wholeEnsemble(1n, { ...settings, ...changed })
   const client = new HandClient(ensemble)
   const left = ensemble.members[0] as Member
@@ -36,7 +53,10 @@ describe('a server without a quorum', () => {
     expect(client.connect(left, { readOnly: undefined }).response).toBeUndefined()
     const { connection, response } = client.connect(left, { readOnly: true })
     expect(response).toMatchObject({ timeOut: 10_000, readOnly: true })
-    const read = client.request(connection, 1, OpCode.getData, PathWatchRequest, { path: '/a', watch: true })
+    const read = client.request(connection, 1, OpCode.getData, PathWatchRequest, {
+      path: '/a',
+      watch: true,
+    })
     expect(read?.err).toBe(0)
     expect(new TextDecoder().decode(read?.body.subarray(4, 7))).toBe('old')
     expect(client.request(connection, 2, OpCode.whoAmI)?.err).toBe(0)
@@ -49,12 +69,24 @@ describe('a server without a quorum', () => {
     becomeReadOnly(story)
     const { connection } = client.connect(left, { readOnly: true })
     const { NOTREADONLY } = KeeperErrorCode
-    expect(client.request(connection, 1, OpCode.create, CreateRequest, createRequest('/b'))?.err).toBe(NOTREADONLY)
-    expect(client.request(connection, 2, OpCode.create, CreateRequest, createRequest('/b', 1))?.err).toBe(NOTREADONLY)
-    expect(client.request(connection, 3, OpCode.setData, SetDataRequest, { path: '/a', data: null, version: -1 })?.err).toBe(NOTREADONLY)
+    expect(
+      client.request(connection, 1, OpCode.create, CreateRequest, createRequest('/b'))?.err,
+    ).toBe(NOTREADONLY)
+    expect(
+      client.request(connection, 2, OpCode.create, CreateRequest, createRequest('/b', 1))?.err,
+    ).toBe(NOTREADONLY)
+    expect(
+      client.request(connection, 3, OpCode.setData, SetDataRequest, {
+        path: '/a',
+        data: null,
+        version: -1,
+      })?.err,
+    ).toBe(NOTREADONLY)
     for (const type of [OpCode.multi, OpCode.delete, OpCode.setACL, OpCode.reconfig])
       expect(client.request(connection, 4, type)?.err).toBe(NOTREADONLY)
-    expect(client.request(connection, 5, OpCode.sync, SyncRequest, { path: '/' })?.err).toBe(NOTREADONLY)
+    expect(client.request(connection, 5, OpCode.sync, SyncRequest, { path: '/' })?.err).toBe(
+      NOTREADONLY,
+    )
     expect(client.request(connection, 6, OpCode.closeSession)?.err).toBe(0)
   })
 
@@ -62,18 +94,25 @@ describe('a server without a quorum', () => {
     const story = minority()
     becomeReadOnly(story)
     const { sessionId, passwd } = story.global.response as { sessionId: bigint; passwd: Uint8Array }
-    expect(story.client.connect(story.left, { sessionId, passwd, readOnly: true }).response).toBeUndefined()
+    expect(
+      story.client.connect(story.left, { sessionId, passwd, readOnly: true }).response,
+    ).toBeUndefined()
 
     const without = minority({ localSessionsEnabled: false, localSessionsUpgradingEnabled: false })
     becomeReadOnly(without)
     // A bare reply header in the place of a ConnectResponse.
-    expect(without.client.connect(without.left, { readOnly: true })).toMatchObject({ bytes: 16, response: undefined })
+    expect(without.client.connect(without.left, { readOnly: true })).toMatchObject({
+      bytes: 16,
+      response: undefined,
+    })
   })
 
   it('refuses a client that has seen more than it has', () => {
     const story = minority()
     becomeReadOnly(story)
-    expect(story.client.connect(story.left, { readOnly: true, lastZxidSeen: 1n << 40n }).response).toBeUndefined()
+    expect(
+      story.client.connect(story.left, { readOnly: true, lastZxidSeen: 1n << 40n }).response,
+    ).toBeUndefined()
   })
 
   it('sends its clients away when there is a leader again, and serves all', () => {
@@ -87,7 +126,9 @@ describe('a server without a quorum', () => {
     expect(client.isClosed(reader.connection)).toBe(true)
     const writer = client.connect(left, { readOnly: true })
     expect(writer.response?.readOnly).toBe(false)
-    expect(client.request(writer.connection, 1, OpCode.create, CreateRequest, createRequest('/b'))?.err).toBe(0)
+    expect(
+      client.request(writer.connection, 1, OpCode.create, CreateRequest, createRequest('/b'))?.err,
+    ).toBe(0)
     expect(mode(left)).not.toBe('read-only')
   })
 

@@ -28,8 +28,10 @@ describe('a follower that is told to cut its log where it cannot', () => {
         const { world } = ensemble
         const [s1, s2, s3] = ensemble.members as [Member, Member, Member]
         const plant = ({ name }: Member, disk: MemoryDisk, epoch: string) => {
-          for (const file of disk.names()) world.diskOf(name).plant(file, disk.get(file) as Uint8Array)
-          for (const file of ['currentEpoch', 'acceptedEpoch']) world.diskOf(name).plant(`snap/${file}`, utf8(epoch))
+          for (const file of disk.names())
+            world.diskOf(name).plant(file, disk.get(file) as Uint8Array)
+          for (const file of ['currentEpoch', 'acceptedEpoch'])
+            world.diskOf(name).plant(`snap/${file}`, utf8(epoch))
         }
         // What the first server has was never committed: a quorum has been in epoch 3 without it.
         plant(s1, files, '2')
@@ -39,10 +41,14 @@ describe('a follower that is told to cut its log where it cannot', () => {
           world.start(name)
           world.runUntil(world.now + 1000)
         }
-        expect(world.runWhile(() => !members.every(({ serving }) => serving !== null), 60_000)).toBe(true)
+        expect(
+          world.runWhile(() => !members.every(({ serving }) => serving !== null), 60_000),
+        ).toBe(true)
         expect(world.marks.get('trunc-received')).toBeGreaterThan(0)
         expect(world.endings).toEqual([])
-        const hashes = members.map(({ server }) => (server as unknown as { database: ZKDatabase }).database.hash())
+        const hashes = members.map(({ server }) =>
+          (server as unknown as { database: ZKDatabase }).database.hash(),
+        )
         expect(new Set(hashes).size).toBe(1)
       })
     }

@@ -6,22 +6,39 @@ import { SnapshotSerializer } from '../../src/storage/index.ts'
 import { databaseAt } from '../storage/support.ts'
 
 /** What the store of a server is doing. */
-const activityOf = ({ server }: Member) => (server as unknown as { store: { doing: { kind: string } } } | null)?.store.doing.kind
+const activityOf = ({ server }: Member) =>
+  (server as unknown as { store: { doing: { kind: string } } } | null)?.store.doing.kind
 
-test.each(['receiving', 'installing'])('a server that is %s the data of a leader lives on when it is told to restore a backup', (activity) => {
-  const ensemble = new Ensemble(ensembleOptions(7n, { clients: 0, settings: { snapshotPiece: 64 } }), createPeer)
-  const { world, members } = ensemble
-  const restore = ({ name }: Member, last: bigint) => {
-    const stream = [new SnapshotSerializer(databaseAt(last), 'stream', Number.POSITIVE_INFINITY).next() as Uint8Array]
-    world.tell(name, { kind: 'administer', action: { kind: 'restore', history: { zxid: last, stream } } })
-  }
-  ensemble.start()
-  world.runWhile(() => !ensemble.isWhole(), 60_000)
-  const first = members.find((member) => member !== ensemble.leader()) as Member
-  restore(first, 50n)
-  const next = () => members.find((member) => member !== first && activityOf(member) === activity)
-  expect(world.runWhile(() => next() === undefined, 60_000)).toBe(true)
-  restore(next() as Member, 60n)
-  expect(world.runWhile(() => !ensemble.isWhole(), 60_000)).toBe(true)
-  for (const { server } of members) expect((server as unknown as Peer).database.tree.getNode('/n50')).toBeDefined()
-})
+test.each(['receiving', 'installing'])(
+  'a server that is %s the data of a leader lives on when it is told to restore a backup',
+  (activity) => {
+    const ensemble = new Ensemble(
+      ensembleOptions(7n, { clients: 0, settings: { snapshotPiece: 64 } }),
+      createPeer,
+    )
+    const { world, members } = ensemble
+    const restore = ({ name }: Member, last: bigint) => {
+      const stream = [
+        new SnapshotSerializer(
+          databaseAt(last),
+          'stream',
+          Number.POSITIVE_INFINITY,
+        ).next() as Uint8Array,
+      ]
+      world.tell(name, {
+        kind: 'administer',
+        action: { kind: 'restore', history: { zxid: last, stream } },
+      })
+    }
+    ensemble.start()
+    world.runWhile(() => !ensemble.isWhole(), 60_000)
+    const first = members.find((member) => member !== ensemble.leader()) as Member
+    restore(first, 50n)
+    const next = () => members.find((member) => member !== first && activityOf(member) === activity)
+    expect(world.runWhile(() => next() === undefined, 60_000)).toBe(true)
+    restore(next() as Member, 60n)
+    expect(world.runWhile(() => !ensemble.isWhole(), 60_000)).toBe(true)
+    for (const { server } of members)
+      expect((server as unknown as Peer).database.tree.getNode('/n50')).toBeDefined()
+  },
+)

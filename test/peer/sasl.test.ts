@@ -3,7 +3,15 @@ import { describe, expect, it } from 'vitest'
 import { decode } from '../../src/jute/index.ts'
 import { fromUtf8, utf8 } from '../../src/kernel/index.ts'
 import type { PeerSettings } from '../../src/peer/index.ts'
-import { CreateRequest, digestProof, KeeperErrorCode, OpCode, PathWatchRequest, SaslToken, WhoAmIResponse } from '../../src/wire/index.ts'
+import {
+  CreateRequest,
+  digestProof,
+  KeeperErrorCode,
+  OpCode,
+  PathWatchRequest,
+  SaslToken,
+  WhoAmIResponse,
+} from '../../src/wire/index.ts'
 import { LoneServer } from '../support/lone-server.ts'
 
 const { AUTHFAILED, SESSIONCLOSEDREQUIRESASLAUTH, INVALIDACL, NOAUTH } = KeeperErrorCode
@@ -27,14 +35,20 @@ class SaslClient {
 
   send(token: string | null): { err: number; token: string | null } | undefined {
     const bytes = token === null ? null : Buffer.from(token)
-    const reply = this.server.request(this.connection, ++this.xid, OpCode.sasl, SaslToken, { token: bytes })
+    const reply = this.server.request(this.connection, ++this.xid, OpCode.sasl, SaslToken, {
+      token: bytes,
+    })
     if (reply === undefined) return undefined
     const answer = decode(SaslToken, reply.body).token
     return { err: reply.err, token: answer === null ? null : fromUtf8(answer) }
   }
 
   /** The whole exchange; `change` may spoil the answer. */
-  login(user: string, password: string, change = (answer: string) => answer): ReturnType<SaslClient['send']> {
+  login(
+    user: string,
+    password: string,
+    change = (answer: string) => answer,
+  ): ReturnType<SaslClient['send']> {
     const nonce = /nonce="([^"]+)"/.exec(this.send('')?.token ?? '')?.[1]
     const secret = md5(Buffer.from(`${user}:zk-sasl-md5:${password}`, 'latin1')).digest()
     const a1 = md5(Buffer.concat([secret, Buffer.from(`:${nonce}:mine`)])).digest('hex')
@@ -46,16 +60,22 @@ class SaslClient {
 
   whoAmI(): readonly string[] {
     const reply = this.server.request(this.connection, ++this.xid, OpCode.whoAmI)
-    return decode(WhoAmIResponse, reply?.body as Uint8Array).clientInfo.map(({ authScheme, user }) => `${authScheme}:${user}`)
+    return decode(WhoAmIResponse, reply?.body as Uint8Array).clientInfo.map(
+      ({ authScheme, user }) => `${authScheme}:${user}`,
+    )
   }
 
   create(path: string, scheme: string, id: string): number | undefined {
     const request = { path, data: null, acl: [{ perms: 31, id: { scheme, id } }], flags: 0 }
-    return this.server.request(this.connection, ++this.xid, OpCode.create, CreateRequest, request)?.err
+    return this.server.request(this.connection, ++this.xid, OpCode.create, CreateRequest, request)
+      ?.err
   }
 
   read(path: string): number | undefined {
-    return this.server.request(this.connection, ++this.xid, OpCode.getData, PathWatchRequest, { path, watch: false })?.err
+    return this.server.request(this.connection, ++this.xid, OpCode.getData, PathWatchRequest, {
+      path,
+      watch: false,
+    })?.err
   }
 
   get closed(): boolean {
@@ -65,7 +85,13 @@ class SaslClient {
 
 describe('SASL with DIGEST-MD5', () => {
   it('proves what the example of RFC 2831 proves', () => {
-    const example = { user: 'chris', realm: 'elwood.innosoft.com', password: 'secret', nonce: 'OA6MG9tEQGm2hh', cnonce: 'OA6MHXh6VqTrRk' }
+    const example = {
+      user: 'chris',
+      realm: 'elwood.innosoft.com',
+      password: 'secret',
+      nonce: 'OA6MG9tEQGm2hh',
+      cnonce: 'OA6MHXh6VqTrRk',
+    }
     const exchange = { ...example, uri: 'imap/elwood.innosoft.com', authzid: undefined }
     expect(digestProof('AUTHENTICATE', exchange)).toBe('d388dad90d4bbd760a152321f2143af7')
     expect(digestProof('', exchange)).toBe('ea40f60335c427b5527b84dbabcdfffd')
@@ -73,7 +99,10 @@ describe('SASL with DIGEST-MD5', () => {
 
   it('gives the client the id of scheme sasl, and the server proves itself', () => {
     const client = new SaslClient()
-    expect(client.login('bob', 'se:cret')).toEqual({ err: 0, token: expect.stringMatching(/^rspauth=[0-9a-f]{32}$/) })
+    expect(client.login('bob', 'se:cret')).toEqual({
+      err: 0,
+      token: expect.stringMatching(/^rspauth=[0-9a-f]{32}$/),
+    })
     expect(client.whoAmI()).toEqual(['ip:127.0.0.1', 'sasl:bob'])
     expect(client.create('/bobs', 'sasl', 'bob')).toBe(0)
     expect(client.create('/also', 'auth', '')).toBe(0)
@@ -81,17 +110,33 @@ describe('SASL with DIGEST-MD5', () => {
     expect([other.read('/bobs'), other.read('/also')]).toEqual([NOAUTH, NOAUTH])
     other.login('jürgen', 'geheim')
     expect(other.whoAmI()).toContain('sasl:jürgen')
-    expect([client.read('/bobs'), client.read('/also'), other.read('/bobs')]).toEqual([0, 0, NOAUTH])
+    expect([client.read('/bobs'), client.read('/also'), other.read('/bobs')]).toEqual([
+      0,
+      0,
+      NOAUTH,
+    ])
   })
 
   it.each<[string, string, (answer: string) => string]>([
     ['a wrong password', 'guess', (answer) => answer],
     ['an unknown user', 'se:cret', (answer) => answer.replace('"bob"', '"eve"')],
     ['an old nonce', 'se:cret', (answer) => answer.replace(/nonce="\w/, 'nonce="x')],
-    ['a nonce that was used before', 'se:cret', (answer) => answer.replace('nc=00000001', 'nc=00000002')],
+    [
+      'a nonce that was used before',
+      'se:cret',
+      (answer) => answer.replace('nc=00000001', 'nc=00000002'),
+    ],
     ['another realm', 'se:cret', (answer) => answer.replace('realm="zk', 'realm="x')],
-    ['another service', 'se:cret', (answer) => answer.replace('digest-uri="zookeeper', 'digest-uri="imap')],
-    ['a protection that was not offered', 'se:cret', (answer) => answer.replace('qop=auth', 'qop=auth-conf')],
+    [
+      'another service',
+      'se:cret',
+      (answer) => answer.replace('digest-uri="zookeeper', 'digest-uri="imap'),
+    ],
+    [
+      'a protection that was not offered',
+      'se:cret',
+      (answer) => answer.replace('qop=auth', 'qop=auth-conf'),
+    ],
     ['no answer', 'se:cret', (answer) => answer.replace(/response=\w+,/, '')],
     ['what is no list of directives', 'se:cret', () => 'AUTH {'],
     ['too long an answer', 'se:cret', (answer) => `${answer},x=${'y'.repeat(4096)}`],
@@ -152,11 +197,16 @@ describe('SASL with DIGEST-MD5', () => {
     const nobody = new SaslClient(demanding)
     expect(nobody.read('/')).toBe(SESSIONCLOSEDREQUIRESASLAUTH)
     expect(nobody.closed).toBe(true)
-    expect(nobody.server.effects).toContainEqual(expect.objectContaining({ kind: 'log', message: expect.stringContaining('demanded: sasl') }))
+    expect(nobody.server.effects).toContainEqual(
+      expect.objectContaining({ kind: 'log', message: expect.stringContaining('demanded: sasl') }),
+    )
     const client = new SaslClient(undefined, nobody.server)
     client.login('bob', 'se:cret')
     expect(client.read('/')).toBe(0)
     const failing = new SaslClient(undefined, nobody.server)
-    expect(failing.login('bob', utf8('x').toString())).toEqual({ err: SESSIONCLOSEDREQUIRESASLAUTH, token: null })
+    expect(failing.login('bob', utf8('x').toString())).toEqual({
+      err: SESSIONCLOSEDREQUIRESASLAUTH,
+      token: null,
+    })
   })
 })

@@ -1,14 +1,33 @@
 import { expect, it } from 'vitest'
 import { decode } from '../../src/jute/index.ts'
-import { CreateMode, CreateRequest, ExistsResponse, OpCode, PathWatchRequest } from '../../src/wire/index.ts'
+import {
+  CreateMode,
+  CreateRequest,
+  ExistsResponse,
+  OpCode,
+  PathWatchRequest,
+} from '../../src/wire/index.ts'
 import { createRequest, LoneServer, requestFrame } from '../support/lone-server.ts'
 
 it('an ephemeral of a session of server 255, whose number looks like a time to live, goes with its session', () => {
   const server = new LoneServer(undefined, { myid: 255n })
   const [owner, other] = [server.connect().connection, server.connect().connection]
-  expect(server.request(owner, 1, OpCode.create, CreateRequest, createRequest('/lock', CreateMode.EPHEMERAL))?.err).toBe(0)
-  const seen = server.request(other, 1, OpCode.exists, PathWatchRequest, { path: '/lock', watch: false })
-  expect(decode(ExistsResponse, seen?.body ?? new Uint8Array(0)).stat.ephemeralOwner >> 56n).toBe(-1n)
+  expect(
+    server.request(
+      owner,
+      1,
+      OpCode.create,
+      CreateRequest,
+      createRequest('/lock', CreateMode.EPHEMERAL),
+    )?.err,
+  ).toBe(0)
+  const seen = server.request(other, 1, OpCode.exists, PathWatchRequest, {
+    path: '/lock',
+    watch: false,
+  })
+  expect(decode(ExistsResponse, seen?.body ?? new Uint8Array(0)).stat.ephemeralOwner >> 56n).toBe(
+    -1n,
+  )
 
   server.send(owner, requestFrame(2, OpCode.closeSession))
   expect(server.peer.database.tree.getNode('/lock')).toBeUndefined()

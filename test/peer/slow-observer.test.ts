@@ -15,7 +15,9 @@ const RATE = 5000
 /** Makes the line to this host narrow. Returns how many bytes have been sent and not delivered. */
 function narrow({ world }: Ensemble, host: string): () => number {
   type Segment = { readonly kind: string; readonly bytes?: Uint8Array }
-  const network = world.network as unknown as { dispatch(to: { readonly host: string }, segment: Segment, delay: number): void }
+  const network = world.network as unknown as {
+    dispatch(to: { readonly host: string }, segment: Segment, delay: number): void
+  }
   const dispatch = network.dispatch.bind(network)
   let freeAt = 0
   network.dispatch = (to, segment, delay) => {
@@ -30,7 +32,8 @@ it('an observer that takes less than the clients write is disconnected, and catc
   const ensemble = new Ensemble(ensembleOptions(1n, { clients: 0, observers: 1 }), createPeer)
   const { world, members } = ensemble
   ensemble.start()
-  const wait = (condition: () => boolean) => expect(world.runWhile(() => !condition(), 60_000)).toBe(true)
+  const wait = (condition: () => boolean) =>
+    expect(world.runWhile(() => !condition(), 60_000)).toBe(true)
   wait(() => ensemble.isWhole())
   const leader = ensemble.leader() as Member
   const epoch = leader.serving?.epoch
@@ -40,7 +43,9 @@ it('an observer that takes less than the clients write is disconnected, and catc
   const warnings: string[] = []
   world.onStep = ({ host, effects }) => {
     if (host !== leader.name) return
-    for (const effect of effects) if (effect.kind === 'log' && effect.message.includes('observer')) warnings.push(effect.message)
+    for (const effect of effects)
+      if (effect.kind === 'log' && effect.message.includes('observer'))
+        warnings.push(effect.message)
   }
 
   const waiting = narrow(ensemble, observer.name)
@@ -48,12 +53,19 @@ it('an observer that takes less than the clients write is disconnected, and catc
   const { connection } = client.connect(leader)
   client.request(connection, 1, OpCode.create, CreateRequest, createRequest('/written'))
   const data = new Uint8Array(10_000)
-  const write = (xid: number) => requestFrame(xid, OpCode.setData, SetDataRequest, { path: '/written', data, version: -1 })
+  const write = (xid: number) =>
+    requestFrame(xid, OpCode.setData, SetDataRequest, { path: '/written', data, version: -1 })
   let most = 0
   for (let xid = 2; xid < 2000; xid += 50) {
     const begun = world.now
     client.send(connection, concatBytes(Array.from({ length: 49 }, (_, i) => write(xid + i))))
-    expect(client.request(connection, xid + 49, OpCode.setData, SetDataRequest, { path: '/written', data, version: -1 })?.err).toBe(0)
+    expect(
+      client.request(connection, xid + 49, OpCode.setData, SetDataRequest, {
+        path: '/written',
+        data,
+        version: -1,
+      })?.err,
+    ).toBe(0)
     world.runUntil(Math.max(world.now, begun + 50))
     most = Math.max(most, waiting())
   }
@@ -64,5 +76,7 @@ it('an observer that takes less than the clients write is disconnected, and catc
   wait(() => ensemble.isWhole() && observer.lastZxid === leader.lastZxid)
   expect(ensemble.leader()).toBe(leader)
   expect(leader.serving?.epoch).toBe(epoch)
-  expect((observer.server as unknown as Peer).database.hash()).toBe((leader.server as unknown as Peer).database.hash())
+  expect((observer.server as unknown as Peer).database.hash()).toBe(
+    (leader.server as unknown as Peer).database.hash(),
+  )
 })

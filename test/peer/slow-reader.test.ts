@@ -3,15 +3,28 @@ import { MultiRequest, MultiResponse } from '../../src/client/multi.ts'
 import { decode } from '../../src/jute/index.ts'
 import { concatBytes } from '../../src/kernel/index.ts'
 import { MAX_BACKLOG_BYTES } from '../../src/peer/clients/backlog.ts'
-import { AddWatchRequest, KeeperErrorCode, OpCode, PathWatchRequest, SetDataRequest, XID_PING } from '../../src/wire/index.ts'
+import {
+  AddWatchRequest,
+  KeeperErrorCode,
+  OpCode,
+  PathWatchRequest,
+  SetDataRequest,
+  XID_PING,
+} from '../../src/wire/index.ts'
 import { LoneServer, type Reply, requestFrame } from '../support/lone-server.ts'
 
 const MIB = 1 << 20
 const DATA = 'x'.repeat(1_000_000)
-const get = (xid: number) => requestFrame(xid, OpCode.getData, PathWatchRequest, { path: '/big', watch: false })
+const get = (xid: number) =>
+  requestFrame(xid, OpCode.getData, PathWatchRequest, { path: '/big', watch: false })
 const set = (xid: number, data: string) =>
-  requestFrame(xid, OpCode.setData, SetDataRequest, { path: '/big', data: new TextEncoder().encode(data), version: -1 })
-const lengthOf = (replies: readonly Reply[]) => replies.reduce((sum, { body }) => sum + body.length, 0)
+  requestFrame(xid, OpCode.setData, SetDataRequest, {
+    path: '/big',
+    data: new TextEncoder().encode(data),
+    version: -1,
+  })
+const lengthOf = (replies: readonly Reply[]) =>
+  replies.reduce((sum, { body }) => sum + body.length, 0)
 
 /** A server with a node of a megabyte, and a client that reads nothing until it is told to. */
 function serverWithBigNode(): { server: LoneServer; client: number; read: () => void } {
@@ -25,7 +38,10 @@ function serverWithBigNode(): { server: LoneServer; client: number; read: () => 
 
 /** Whether the host reads from the client, as far as it has been told. */
 function isReadFrom(server: LoneServer, client: number): boolean {
-  const orders = server.effects.filter((effect) => (effect.kind === 'pause' || effect.kind === 'resume') && effect.connection === client)
+  const orders = server.effects.filter(
+    (effect) =>
+      (effect.kind === 'pause' || effect.kind === 'resume') && effect.connection === client,
+  )
   return orders.at(-1)?.kind !== 'pause'
 }
 
@@ -51,7 +67,10 @@ describe('a client that asks and does not read', () => {
   it('has 32 reads waiting behind a write at most, and each sees the data that it must see', () => {
     const { server, client, read } = serverWithBigNode()
     server.diskIsPrompt = false
-    const wave = (xid: number) => [set(xid, DATA + xid), ...Array.from({ length: 49 }, (_, i) => get(xid + 1 + i))]
+    const wave = (xid: number) => [
+      set(xid, DATA + xid),
+      ...Array.from({ length: 49 }, (_, i) => get(xid + 1 + i)),
+    ]
     server.send(client, concatBytes([100, 150, 200].flatMap(wave)))
     const answered: number[] = []
     for (let i = 0; i < 100; i++) {
@@ -60,7 +79,10 @@ describe('a client that asks and does not read', () => {
       expect(lengthOf(replies)).toBeLessThan(37 * MIB)
       for (const { xid, body } of replies) {
         answered.push(xid)
-        if (xid % 50 !== 0) expect(new TextDecoder().decode(body.subarray(4 + DATA.length, 7 + DATA.length))).toBe(String(xid - (xid % 50)))
+        if (xid % 50 !== 0)
+          expect(new TextDecoder().decode(body.subarray(4 + DATA.length, 7 + DATA.length))).toBe(
+            String(xid - (xid % 50)),
+          )
       }
       read()
     }
@@ -83,7 +105,10 @@ describe('a client that asks and does not read', () => {
   it('is heard again as soon as the reads behind its write are answered, though it has not taken them', () => {
     const { server, client } = serverWithBigNode()
     server.diskIsPrompt = false
-    server.send(client, concatBytes([set(2, DATA), ...Array.from({ length: 40 }, (_, i) => get(i + 3))]))
+    server.send(
+      client,
+      concatBytes([set(2, DATA), ...Array.from({ length: 40 }, (_, i) => get(i + 3))]),
+    )
     expect(isReadFrom(server, client)).toBe(false)
     while (server.replies(client).length === 0) server.answerDisk()
     expect(isReadFrom(server, client)).toBe(true)
@@ -111,12 +136,17 @@ describe('a client that asks and does not read', () => {
     server.send(other, set(2, 'one more'))
     expect(server.closed.has(client)).toBe(true)
     expect(server.closed.has(other)).toBe(false)
-    expect(server.effects).toContainEqual(expect.objectContaining({ kind: 'log', message: expect.stringContaining('bytes unread') }))
+    expect(server.effects).toContainEqual(
+      expect.objectContaining({ kind: 'log', message: expect.stringContaining('bytes unread') }),
+    )
   })
 
   it('gets 4 MiB from a multiRead at most, and an error for each read beyond', () => {
     const { server, client } = serverWithBigNode()
-    const reads = Array.from({ length: 100 }, () => ({ type: OpCode.getData, record: { path: '/big', watch: false } }) as const)
+    const reads = Array.from(
+      { length: 100 },
+      () => ({ type: OpCode.getData, record: { path: '/big', watch: false } }) as const,
+    )
     const reply = server.request(client, 2, OpCode.multiRead, MultiRequest, reads) as Reply
     expect(reply.body.length).toBeLessThan(6 * MIB)
     const results = decode(MultiResponse, reply.body)

@@ -19,32 +19,53 @@ function loseLeader(seed: bigint): readonly number[] {
   const { world } = ensemble
   const old = ensemble.leader() as Member
   const [near, far] = ensemble.members.filter((member) => member !== old) as [Member, Member]
-  const disk = world.diskOf(near.name) as unknown as { duration(operation: DiskOperation): number; list(): readonly { name: string }[] }
+  const disk = world.diskOf(near.name) as unknown as {
+    duration(operation: DiskOperation): number
+    list(): readonly { name: string }[]
+  }
   const duration = disk.duration.bind(disk)
   let isSlow = true
-  disk.duration = (operation) => (isSlow && operation.kind === 'write' && operation.file.startsWith('snap/unfinished') ? 6000 : duration(operation))
+  disk.duration = (operation) =>
+    isSlow && operation.kind === 'write' && operation.file.startsWith('snap/unfinished')
+      ? 6000
+      : duration(operation)
   const client = new HandClient(ensemble)
   const { connection } = client.connect(old)
-  for (let i = 1; i <= 20; i++) client.request(connection, i, OpCode.create, CreateRequest, createRequest(`/kept-${i}`, 0, 'x'.repeat(400_000)))
+  for (let i = 1; i <= 20; i++)
+    client.request(
+      connection,
+      i,
+      OpCode.create,
+      CreateRequest,
+      createRequest(`/kept-${i}`, 0, 'x'.repeat(400_000)),
+    )
   world.runUntil(world.now + 200)
   world.crash(far.name, 'power')
   world.network.block(old.name, near.name)
   world.network.block(near.name, old.name)
-  for (let i = 1; i <= 3; i++) client.send(connection, requestFrame(100 + i, OpCode.create, CreateRequest, createRequest(`/kept-4/lost-${i}`)))
+  for (let i = 1; i <= 3; i++)
+    client.send(
+      connection,
+      requestFrame(100 + i, OpCode.create, CreateRequest, createRequest(`/kept-4/lost-${i}`)),
+    )
   world.runUntil(world.now + 200)
   client.drop(connection)
   world.network.breakConnections(old.name, near.name)
   world.network.unblock(old.name, near.name)
   world.network.unblock(near.name, old.name)
   world.diskOf(near.name).hang('log', Number.POSITIVE_INFINITY)
-  const lostIn = ({ server }: Member) => [1, 2, 3].filter((i) => (server as unknown as Peer).database.tree.getNode(`/kept-4/lost-${i}`)).length
+  const lostIn = ({ server }: Member) =>
+    [1, 2, 3].filter((i) => (server as unknown as Peer).database.tree.getNode(`/kept-4/lost-${i}`))
+      .length
   expect(world.runWhile(() => lostIn(near) === 0, 60_000)).toBe(true)
   isSlow = false
   world.runWhile(() => !disk.list().some(({ name }) => /snapshot\.1/.test(name)), 10_000)
   for (const { name } of [old, near]) world.crash(name, 'power')
   world.diskOf(near.name).heal()
   for (const { name } of [near, far]) world.start(name)
-  expect(world.runWhile(() => [near, far].some(({ serving }) => serving === null), 60_000)).toBe(true)
+  expect(world.runWhile(() => [near, far].some(({ serving }) => serving === null), 60_000)).toBe(
+    true,
+  )
   return [near, far].map(lostIn)
 }
 

@@ -14,19 +14,35 @@ import {
   SetDataRequest,
   WatcherEvent,
 } from '../../src/wire/index.ts'
-import { createRequest, frame, LoneServer, pathOf, requestFrame, settings } from '../support/lone-server.ts'
+import {
+  createRequest,
+  frame,
+  LoneServer,
+  pathOf,
+  requestFrame,
+  settings,
+} from '../support/lone-server.ts'
 
 /** Vectors are those of the client protocol reference, captured from 3.8.0. */
 describe('the handshake', () => {
   it('answers a new client with a session and the password that every server computes', () => {
     const server = new LoneServer()
     const connection = server.accept()
-    server.send(connection, frame(fromHex('00000000 0000000000000000 00007530 0000000000000000 00000010 00000000000000000000000000000000 00')))
+    server.send(
+      connection,
+      frame(
+        fromHex(
+          '00000000 0000000000000000 00007530 0000000000000000 00000010 00000000000000000000000000000000 00',
+        ),
+      ),
+    )
     const [answer] = server.frames(connection)
     expect(answer?.length).toBe(37)
     const { response } = server.connect({ timeOut: 30_000 })
     expect(response?.timeOut).toBe(30_000)
-    expect(hexOf(response?.passwd as Uint8Array)).toBe(hexOf(generatePassword(response?.sessionId as bigint)))
+    expect(hexOf(response?.passwd as Uint8Array)).toBe(
+      hexOf(generatePassword(response?.sessionId as bigint)),
+    )
   })
 
   it('answers a client of before 3.4, which sends no readOnly byte, without one', () => {
@@ -62,7 +78,10 @@ describe('the handshake', () => {
   it('tells a client with a wrong password that its session is over, and leaves the holder alone', () => {
     const server = new LoneServer()
     const first = server.connect()
-    const guess = server.connect({ sessionId: first.response?.sessionId as bigint, passwd: new Uint8Array(16) })
+    const guess = server.connect({
+      sessionId: first.response?.sessionId as bigint,
+      passwd: new Uint8Array(16),
+    })
     expect(guess.response).toMatchObject({ sessionId: 0n, timeOut: 0 })
     expect(server.closed).toContain(guess.connection)
     expect(server.closed).not.toContain(first.connection)
@@ -72,8 +91,16 @@ describe('the handshake', () => {
     const server = new LoneServer()
     server.diskIsPrompt = false
     const connection = server.accept()
-    const hello = fromHex('00000000 0000000000000000 00007530 0000000000000000 00000010 00000000000000000000000000000000 00')
-    server.send(connection, concatBytes([frame(hello), requestFrame(1, OpCode.create, CreateRequest, createRequest('/a'))]))
+    const hello = fromHex(
+      '00000000 0000000000000000 00007530 0000000000000000 00000010 00000000000000000000000000000000 00',
+    )
+    server.send(
+      connection,
+      concatBytes([
+        frame(hello),
+        requestFrame(1, OpCode.create, CreateRequest, createRequest('/a')),
+      ]),
+    )
     expect(server.frames(connection)).toEqual([])
     server.answerDisk()
     server.answerDisk()
@@ -86,13 +113,21 @@ describe('requests', () => {
   it('answers the captured exchange byte for byte', () => {
     const server = new LoneServer()
     const { connection } = server.connect()
-    const request = '00000001 00000001 00000004 2f666f6f 00000003 626172 00000001 0000001f 00000005 776f726c64 00000006 616e796f6e65 00000000'
+    const request =
+      '00000001 00000001 00000004 2f666f6f 00000003 626172 00000001 0000001f 00000005 776f726c64 00000006 616e796f6e65 00000000'
     server.send(connection, frame(fromHex(request)))
-    expect(server.frames(connection).map(hexOf)).toEqual(['00000001000000000000000200000000000000042f666f6f'])
-    server.send(connection, frame(fromHex('fffffffc 00000064 00000000 00000006 646967657374 00000003 753a70')))
+    expect(server.frames(connection).map(hexOf)).toEqual([
+      '00000001000000000000000200000000000000042f666f6f',
+    ])
+    server.send(
+      connection,
+      frame(fromHex('fffffffc 00000064 00000000 00000006 646967657374 00000003 753a70')),
+    )
     expect(server.frames(connection).map(hexOf)).toEqual(['fffffffc000000000000000000000000'])
     server.send(connection, frame(fromHex('00000003 0000006a 00000004 2f666f6f 00000000')))
-    expect(server.frames(connection).map(hexOf)).toEqual(['0000000300000000000000020000000000000000'])
+    expect(server.frames(connection).map(hexOf)).toEqual([
+      '0000000300000000000000020000000000000000',
+    ])
   })
 
   it('fails a multi as a whole, with the reason of each operation', () => {
@@ -101,11 +136,21 @@ describe('requests', () => {
     server.create(connection, 1, '/m')
     const check = (path: string, version: number) =>
       `0000000d 00 ffffffff 00000002 ${hexOf(new TextEncoder().encode(path))} ${version.toString(16).padStart(8, '0')}`
-    server.send(connection, frame(fromHex(`00000002 0000000e ${check('/m', 0)} ${check('/m', 7)} ${check('/m', 0)} ffffffff 01 ffffffff`)))
+    server.send(
+      connection,
+      frame(
+        fromHex(
+          `00000002 0000000e ${check('/m', 0)} ${check('/m', 7)} ${check('/m', 0)} ffffffff 01 ffffffff`,
+        ),
+      ),
+    )
     const [reply] = server.replies(connection)
     expect(reply).toMatchObject({ xid: 2, zxid: 3n, err: 0 })
     expect(hexOf(reply?.body as Uint8Array)).toBe(
-      'ffffffff000000000000000000' + 'ffffffff00ffffff99ffffff99' + 'ffffffff00fffffffefffffffe' + 'ffffffff01ffffffff',
+      'ffffffff000000000000000000' +
+        'ffffffff00ffffff99ffffff99' +
+        'ffffffff00fffffffefffffffe' +
+        'ffffffff01ffffffff',
     )
   })
 
@@ -117,14 +162,20 @@ describe('requests', () => {
   ])('answers %s with UNIMPLEMENTED and closes', (_what, type) => {
     const server = new LoneServer()
     const { connection } = server.connect()
-    expect(server.request(connection, 1, type)).toMatchObject({ zxid: -1n, err: KeeperErrorCode.UNIMPLEMENTED })
+    expect(server.request(connection, 1, type)).toMatchObject({
+      zxid: -1n,
+      err: KeeperErrorCode.UNIMPLEMENTED,
+    })
     expect(server.closed).toContain(connection)
   })
 
   it('answers a body that cannot be read with MARSHALLINGERROR, goes on, and has used up a zxid', () => {
     const server = new LoneServer()
     const { connection } = server.connect()
-    expect(server.request(connection, 1, OpCode.create)).toMatchObject({ zxid: 2n, err: KeeperErrorCode.MARSHALLINGERROR })
+    expect(server.request(connection, 1, OpCode.create)).toMatchObject({
+      zxid: 2n,
+      err: KeeperErrorCode.MARSHALLINGERROR,
+    })
     expect(server.create(connection, 2, '/a')).toMatchObject({ zxid: 3n, err: 0 })
   })
 
@@ -142,8 +193,12 @@ describe('requests', () => {
     const [writer, reader] = [server.connect().connection, server.connect().connection]
     server.diskIsPrompt = false
     server.create(writer, 1, '/a')
-    expect(server.request(writer, 2, OpCode.exists, PathWatchRequest, { path: '/a', watch: false })).toBeUndefined()
-    expect(server.request(reader, 1, OpCode.exists, PathWatchRequest, { path: '/a', watch: false })?.err).toBe(KeeperErrorCode.NONODE)
+    expect(
+      server.request(writer, 2, OpCode.exists, PathWatchRequest, { path: '/a', watch: false }),
+    ).toBeUndefined()
+    expect(
+      server.request(reader, 1, OpCode.exists, PathWatchRequest, { path: '/a', watch: false })?.err,
+    ).toBe(KeeperErrorCode.NONODE)
     server.answerDisk()
     expect(server.replies(writer)).toMatchObject([
       { xid: 1, err: 0 },
@@ -155,7 +210,11 @@ describe('requests', () => {
     const server = new LoneServer()
     const { connection } = server.connect()
     server.diskIsPrompt = false
-    for (let xid = 1; xid <= 3; xid++) server.send(connection, requestFrame(xid, OpCode.create, CreateRequest, createRequest('/n', 2)))
+    for (let xid = 1; xid <= 3; xid++)
+      server.send(
+        connection,
+        requestFrame(xid, OpCode.create, CreateRequest, createRequest('/n', 2)),
+      )
     const names: (string | null)[] = []
     for (let turn = 0; turn < 3; turn++) {
       server.answerDisk()
@@ -171,7 +230,11 @@ describe('requests', () => {
     server.send(connection, requestFrame(2, OpCode.create, CreateRequest, createRequest('/a')))
     const [event, reply] = server.replies(connection)
     expect(event).toMatchObject({ xid: -1, zxid: 2n })
-    expect(decode(WatcherEvent, event?.body as Uint8Array)).toEqual({ type: 1, state: 3, path: '/a' })
+    expect(decode(WatcherEvent, event?.body as Uint8Array)).toEqual({
+      type: 1,
+      state: 3,
+      path: '/a',
+    })
     expect(reply).toMatchObject({ xid: 2, err: 0 })
   })
 
@@ -181,9 +244,18 @@ describe('requests', () => {
     server.diskIsPrompt = false
     server.send(connection, requestFrame(1, OpCode.create, CreateRequest, createRequest('/a')))
     server.send(connection, requestFrame(2, OpCode.create, CreateRequest, createRequest('/a')))
-    server.send(connection, requestFrame(3, OpCode.setData, SetDataRequest, { path: '/a', data: null, version: 0 }))
-    server.send(connection, requestFrame(4, OpCode.delete, DeleteRequest, { path: '/a', version: 0 }))
-    server.send(connection, requestFrame(5, OpCode.delete, DeleteRequest, { path: '/a', version: 1 }))
+    server.send(
+      connection,
+      requestFrame(3, OpCode.setData, SetDataRequest, { path: '/a', data: null, version: 0 }),
+    )
+    server.send(
+      connection,
+      requestFrame(4, OpCode.delete, DeleteRequest, { path: '/a', version: 0 }),
+    )
+    server.send(
+      connection,
+      requestFrame(5, OpCode.delete, DeleteRequest, { path: '/a', version: 1 }),
+    )
     server.answerDisk()
     server.answerDisk()
     expect(server.replies(connection).map(({ xid, zxid, err }) => [xid, zxid, err])).toEqual([
@@ -224,21 +296,34 @@ describe('bad input', () => {
   it('understands bytes that come one at a time', () => {
     const server = new LoneServer()
     const { connection } = server.connect()
-    for (const byte of requestFrame(1, OpCode.create, CreateRequest, createRequest('/a'))) server.send(connection, Uint8Array.of(byte))
+    for (const byte of requestFrame(1, OpCode.create, CreateRequest, createRequest('/a')))
+      server.send(connection, Uint8Array.of(byte))
     expect(server.replies(connection)).toMatchObject([{ xid: 1, err: 0 }])
   })
 
   it('refuses the connection after the last that one address may have', () => {
     const server = new LoneServer(undefined, { maxClientCnxns: 2 })
-    const connections = [server.accept(), server.accept(), server.accept(), server.accept('10.0.0.1')]
-    expect(connections.map((connection) => server.closed.has(connection))).toEqual([false, false, true, false])
+    const connections = [
+      server.accept(),
+      server.accept(),
+      server.accept(),
+      server.accept('10.0.0.1'),
+    ]
+    expect(connections.map((connection) => server.closed.has(connection))).toEqual([
+      false,
+      false,
+      true,
+      false,
+    ])
   })
 
   it('hands a four-letter word to the host', () => {
     const server = new LoneServer()
     const connection = server.accept()
     server.send(connection, new TextEncoder().encode('ruok'))
-    expect(server.effects).toContainEqual(expect.objectContaining({ kind: 'adminCommand', connection, word: 'ruok' }))
+    expect(server.effects).toContainEqual(
+      expect.objectContaining({ kind: 'adminCommand', connection, word: 'ruok' }),
+    )
   })
 })
 
@@ -249,7 +334,11 @@ describe('sessions', () => {
     server.create(silent.connection, 1, '/e', 1)
     const watcher = server.connect({ timeOut: 40_000 })
     const begun = server.elapsed
-    const isThere = () => server.request(watcher.connection, 7, OpCode.exists, PathWatchRequest, { path: '/e', watch: false })?.err === 0
+    const isThere = () =>
+      server.request(watcher.connection, 7, OpCode.exists, PathWatchRequest, {
+        path: '/e',
+        watch: false,
+      })?.err === 0
     while (isThere()) {
       server.tick()
       expect(server.elapsed - begun).toBeLessThan(14_000)
@@ -265,7 +354,10 @@ describe('sessions', () => {
     server.create(leaving, 1, '/e', 1)
     expect(server.request(leaving, 2, OpCode.closeSession)).toMatchObject({ err: 0 })
     expect(server.closed).toContain(leaving)
-    expect(server.request(staying, 1, OpCode.exists, PathWatchRequest, { path: '/e', watch: false })?.err).toBe(KeeperErrorCode.NONODE)
+    expect(
+      server.request(staying, 1, OpCode.exists, PathWatchRequest, { path: '/e', watch: false })
+        ?.err,
+    ).toBe(KeeperErrorCode.NONODE)
   })
 
   it('takes no ephemeral from a session whose end is on its way (ZOOKEEPER-1208)', () => {
@@ -293,10 +385,23 @@ describe('a restart', () => {
     const { sessionId, passwd } = response as NonNullable<typeof response>
     const resumed = again.connect({ sessionId, passwd })
     expect(resumed.response?.sessionId).toBe(sessionId)
-    const data = again.request(resumed.connection, 1, OpCode.getData, PathWatchRequest, { path: '/a', watch: false })
-    expect(new TextDecoder().decode(decode(GetDataResponse, data?.body as Uint8Array).data as Uint8Array)).toBe('kept')
-    const children = again.request(resumed.connection, 2, OpCode.getChildren, PathWatchRequest, { path: '/', watch: false })
-    expect(decode(GetChildrenResponse, children?.body as Uint8Array).children).toEqual(['zookeeper', 'a'])
+    const data = again.request(resumed.connection, 1, OpCode.getData, PathWatchRequest, {
+      path: '/a',
+      watch: false,
+    })
+    expect(
+      new TextDecoder().decode(
+        decode(GetDataResponse, data?.body as Uint8Array).data as Uint8Array,
+      ),
+    ).toBe('kept')
+    const children = again.request(resumed.connection, 2, OpCode.getChildren, PathWatchRequest, {
+      path: '/',
+      watch: false,
+    })
+    expect(decode(GetChildrenResponse, children?.body as Uint8Array).children).toEqual([
+      'zookeeper',
+      'a',
+    ])
   })
 
   it('stops in good order: the log is finished first', () => {
@@ -317,7 +422,12 @@ describe('a restart', () => {
     const [list] = peer.step({ kind: 'start' }, now)
     expect(list).toMatchObject({ kind: 'disk', operation: { kind: 'list' } })
     const token = (list as { token: number }).token
-    const effects = peer.step({ kind: 'disk', token, result: { kind: 'failed', message: 'EACCES: permission denied' } }, now)
-    expect(effects).toMatchObject([{ kind: 'exit', code: 1, message: expect.stringContaining('permission denied') }])
+    const effects = peer.step(
+      { kind: 'disk', token, result: { kind: 'failed', message: 'EACCES: permission denied' } },
+      now,
+    )
+    expect(effects).toMatchObject([
+      { kind: 'exit', code: 1, message: expect.stringContaining('permission denied') },
+    ])
   })
 })

@@ -4,7 +4,13 @@ import { Store, type StoreListener } from '../../src/peer/disk/store.ts'
 import { type Activity, type Job, transitionFor } from '../../src/peer/disk/store-transitions.ts'
 import type { PeerEffect, PeerSettings } from '../../src/peer/index.ts'
 import { Metrics } from '../../src/peer/report/metrics.ts'
-import { type DiskEffect, type Lane, laneOf, type Recovered, SnapshotSerializer } from '../../src/storage/index.ts'
+import {
+  type DiskEffect,
+  type Lane,
+  laneOf,
+  type Recovered,
+  SnapshotSerializer,
+} from '../../src/storage/index.ts'
 import { ZKDatabase } from '../../src/tree/index.ts'
 import { decodeTransaction } from '../../src/wire/index.ts'
 import { numbered } from '../storage/support.ts'
@@ -22,7 +28,12 @@ class SlowStore {
   /** What the listener has been told is durable. */
   readonly flushed: bigint[] = []
   private readonly out: PeerEffect[] = []
-  private readonly lanes: Record<Lane, DiskEffect[]> = { log: [], snapshot: [], epoch: [], reading: [] }
+  private readonly lanes: Record<Lane, DiskEffect[]> = {
+    log: [],
+    snapshot: [],
+    epoch: [],
+    reading: [],
+  }
 
   constructor(snapCount: number, more: Partial<PeerSettings> = {}, disk = new MemoryDisk()) {
     this.disk = disk
@@ -40,12 +51,20 @@ class SlowStore {
       truncateFailed: fail,
       diskFailed: fail,
     }
-    this.store = new Store({ ...settings, snapCount, preAllocSize: 0, ...more }, this.database, listener, new Prng(1n), new Metrics(), this.out)
+    this.store = new Store(
+      { ...settings, snapCount, preAllocSize: 0, ...more },
+      this.database,
+      listener,
+      new Prng(1n),
+      new Metrics(),
+      this.out,
+    )
   }
 
   /** Lets the next operation of a lane happen; false when there is none. */
   advance(lane: Lane): boolean {
-    for (const effect of this.out.splice(0)) if (effect.kind === 'disk') this.lanes[laneOf(effect.operation)].push(effect)
+    for (const effect of this.out.splice(0))
+      if (effect.kind === 'disk') this.lanes[laneOf(effect.operation)].push(effect)
     const effect = this.lanes[lane].shift()
     if (effect === undefined) return false
     const result = this.disk.perform(effect.operation)
@@ -63,7 +82,8 @@ class SlowStore {
   receive(zxid: bigint): void {
     const serializer = new SnapshotSerializer(new ZKDatabase(), 'stream')
     this.store.beginSnapshotStream(zxid)
-    for (let piece = serializer.next(); piece !== null; piece = serializer.next()) this.store.readSnapshotStream(piece)
+    for (let piece = serializer.next(); piece !== null; piece = serializer.next())
+      this.store.readSnapshotStream(piece)
     this.store.installSnapshot(now)
   }
 
@@ -93,7 +113,8 @@ describe('the store', () => {
       slow.recovered = null
       slow.store.truncate(8n, now)
       slow.store.turn(now)
-      for (let idle = 0; idle < 50 && slow.recovered === null; ) idle = slow.advance(random.pick(['log', 'snapshot', 'reading'])) ? 0 : idle + 1
+      for (let idle = 0; idle < 50 && slow.recovered === null; )
+        idle = slow.advance(random.pick(['log', 'snapshot', 'reading'])) ? 0 : idle + 1
       expect(slow.recovered, `seed ${seed}`).toMatchObject({ lastZxid: 8n })
       expect(slow.database.tree.getNode('/n9'), `seed ${seed}`).toBeUndefined()
     }
@@ -101,7 +122,12 @@ describe('the store', () => {
 
   it.each([
     ['snapCount', 10, 0],
-    ['snapSizeLimit', 1000, Array.from({ length: 30 }, (_, i) => numbered(BigInt(i + 1)).length).reduce((a, b) => a + b) / 3],
+    [
+      'snapSizeLimit',
+      1000,
+      Array.from({ length: 30 }, (_, i) => numbered(BigInt(i + 1)).length).reduce((a, b) => a + b) /
+        3,
+    ],
   ])('counts the log of earlier starts towards %s', (_, snapCount, snapSizeLimit) => {
     const disk = new MemoryDisk()
     let snapshots = 0
@@ -145,10 +171,13 @@ describe('the store', () => {
       slow.recovered = null
       while (!slow.store.settled) slow.advance('snapshot') || slow.advance('log')
       slow.store.recover(now)
-      while (slow.recovered === null) slow.advance('reading') || slow.advance('snapshot') || slow.advance('log')
+      while (slow.recovered === null)
+        slow.advance('reading') || slow.advance('snapshot') || slow.advance('log')
       slow.settle('log', 'snapshot', 'reading')
       const isNew = slow.disk.names().includes('snap/snapshot.200000000')
-      expect(slow.recovered, `after ${operations} operations`).toMatchObject({ lastZxid: isNew ? 0x200000000n : 3n })
+      expect(slow.recovered, `after ${operations} operations`).toMatchObject({
+        lastZxid: isNew ? 0x200000000n : 3n,
+      })
       expect(slow.disk.names().filter((name) => slow.disk.get(name)?.length === 0)).toEqual([])
     }
   })
@@ -160,7 +189,8 @@ describe('the store', () => {
     expect(() => slow.store.truncate(0n, now)).toThrow('cut while recovering')
     const busy: readonly Activity[] = ['recovering', 'cutting']
     const jobs: readonly Job[] = ['recover', 'cut', 'receive', 'install', 'snapshot']
-    for (const activity of busy) for (const job of jobs) expect(['never', 'later']).toContain(transitionFor(job, activity))
+    for (const activity of busy)
+      for (const job of jobs) expect(['never', 'later']).toContain(transitionFor(job, activity))
   })
 })
 

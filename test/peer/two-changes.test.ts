@@ -23,15 +23,23 @@ function configurationOf(version: bigint, voters: readonly number[]): string {
 
 it('a change that was followed by another one has been in force', () => {
   const [first, second] = [0x100000005n, 0x100000009n]
-  const ensemble = new Ensemble(ensembleOptions(7n, { servers: 5, clients: 0, faults: { kinds: ['reconfig'], interval: 1 } }), createPeer)
+  const ensemble = new Ensemble(
+    ensembleOptions(7n, { servers: 5, clients: 0, faults: { kinds: ['reconfig'], interval: 1 } }),
+    createPeer,
+  )
   const { world } = ensemble
   const database = databaseAt(5n)
   database.tree.setConfigData(utf8(configurationOf(second, [1, 2, 3])), second, 0n)
   database.lastProcessedZxid = second
   for (const member of ensemble.members.slice(0, 2)) {
-    member.written = { kind: 'configure', configuration: configurationOf(0x100000000n, [1, 2, 3]), next: configurationOf(first, [3, 4, 5]) }
+    member.written = {
+      kind: 'configure',
+      configuration: configurationOf(0x100000000n, [1, 2, 3]),
+      next: configurationOf(first, [3, 4, 5]),
+    }
     world.diskOf(member.name).plant('snap/snapshot.100000009', wholeSnapshot(database))
-    for (const file of ['currentEpoch', 'acceptedEpoch']) world.diskOf(member.name).plant(`snap/${file}`, utf8('1'))
+    for (const file of ['currentEpoch', 'acceptedEpoch'])
+      world.diskOf(member.name).plant(`snap/${file}`, utf8('1'))
     world.start(member.name)
   }
   expect(world.runWhile(() => ensemble.leader() === null, 60_000)).toBe(false)
@@ -46,18 +54,31 @@ it('a server that joins between two changes remembers the first one when it hear
     ensemble: parseConfiguration(configurationOf(1n, [1, 2, 3])),
     reconfiguration: { next: null, fewestVoters: 2 },
   }
-  const membership = new Membership(changeable, new ElectionPort(service, changeable, changeable.ensemble as EnsembleConfiguration, out), out)
+  const membership = new Membership(
+    changeable,
+    new ElectionPort(service, changeable, changeable.ensemble as EnsembleConfiguration, out),
+    out,
+  )
   const now = { elapsed: 0, wall: 0 }
   const news = new LearnerReconfig({
     propose: (configuration: EnsembleConfiguration) => membership.propose(configuration, now),
-    activate: (configuration: EnsembleConfiguration) => membership.activate(configuration, 3n, null, now),
+    activate: (configuration: EnsembleConfiguration) =>
+      membership.activate(configuration, 3n, null, now),
   } as unknown as Fellows)
   const data = utf8(configurationOf(second, [1, 2, 3]))
   const header = { clientId: 0n, cxid: 0, zxid: second, time: 0n, type: OpCode.reconfig }
-  news.hear(quorumPacket('NEWLEADER', 0x100000000n, utf8(configurationOf(first, [1, 3, 4]))), null, now)
+  news.hear(
+    quorumPacket('NEWLEADER', 0x100000000n, utf8(configurationOf(first, [1, 3, 4]))),
+    null,
+    now,
+  )
   news.hear(
     quorumPacket('PROPOSAL', second, data),
-    { header, txn: { kind: 'reconfig', path: '/zookeeper/config', data, version: -1 }, digest: null },
+    {
+      header,
+      txn: { kind: 'reconfig', path: '/zookeeper/config', data, version: -1 },
+      digest: null,
+    },
     now,
   )
   expect([membership.configuration.version, membership.next?.version]).toEqual([first, second])

@@ -22,9 +22,17 @@ function theatre() {
   const server = new LoneServer()
   const [watcher, writer] = [server.connect().connection, server.connect().connection]
   let xid = 0
-  const create = (path: string) => server.request(writer, ++xid, OpCode.create, CreateRequest, { path, data: null, acl: OPEN_ACL_UNSAFE, flags: 0 })
-  const set = (path: string) => server.request(writer, ++xid, OpCode.setData, SetDataRequest, { path, data: null, version: -1 })
-  const remove = (path: string) => server.request(writer, ++xid, OpCode.delete, DeleteRequest, { path, version: -1 })
+  const create = (path: string) =>
+    server.request(writer, ++xid, OpCode.create, CreateRequest, {
+      path,
+      data: null,
+      acl: OPEN_ACL_UNSAFE,
+      flags: 0,
+    })
+  const set = (path: string) =>
+    server.request(writer, ++xid, OpCode.setData, SetDataRequest, { path, data: null, version: -1 })
+  const remove = (path: string) =>
+    server.request(writer, ++xid, OpCode.delete, DeleteRequest, { path, version: -1 })
   const events = () =>
     server
       .replies(watcher)
@@ -59,17 +67,30 @@ it('an event about what was missed carries none: it is not known which write it 
 
 it('one mode of watch is checked and removed by itself, and an unknown type is refused', () => {
   const { server, watcher, set, create, events } = theatre()
-  const ask = (opcode: number, type: number) => server.request(watcher, 9, opcode, WatchesRequest, { path: '/a', type })?.err
+  const ask = (opcode: number, type: number) =>
+    server.request(watcher, 9, opcode, WatchesRequest, { path: '/a', type })?.err
   server.request(watcher, 1, OpCode.addWatch, AddWatchRequest, { path: '/a', mode: 0 })
   server.request(watcher, 2, OpCode.addWatch, AddWatchRequest, { path: '/a', mode: 1 })
   server.request(watcher, 3, OpCode.getData, PathWatchRequest, { path: '/a', watch: true })
   const { NOWATCHER, MARSHALLINGERROR } = KeeperErrorCode
-  expect([1, 2, 3, 4, 5, 0, 6].map((type) => ask(OpCode.checkWatches, type))).toEqual([NOWATCHER, 0, 0, 0, 0, MARSHALLINGERROR, MARSHALLINGERROR])
+  expect([1, 2, 3, 4, 5, 0, 6].map((type) => ask(OpCode.checkWatches, type))).toEqual([
+    NOWATCHER,
+    0,
+    0,
+    0,
+    0,
+    MARSHALLINGERROR,
+    MARSHALLINGERROR,
+  ])
   expect([4, 4].map((type) => ask(OpCode.removeWatches, type))).toEqual([0, NOWATCHER])
   server.replies(watcher)
   create('/a/b')
   set('/a')
   set('/a')
-  expect(events().map((event) => event.replace(/ \d+$/, ''))).toEqual(['NodeCreated /a/b', 'NodeDataChanged /a', 'NodeDataChanged /a'])
+  expect(events().map((event) => event.replace(/ \d+$/, ''))).toEqual([
+    'NodeCreated /a/b',
+    'NodeDataChanged /a',
+    'NodeDataChanged /a',
+  ])
   expect([5, 2].map((type) => ask(OpCode.removeWatches, type))).toEqual([0, NOWATCHER])
 })

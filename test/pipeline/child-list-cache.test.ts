@@ -8,27 +8,39 @@ import { GetChildrenResponse, OPEN_ACL_UNSAFE } from '../../src/wire/index.ts'
 
 function treeWith(...paths: string[]) {
   const tree = new DataTree()
-  for (const [i, path] of paths.entries()) tree.createNode(path, null, OPEN_ACL_UNSAFE, 0n, -1, BigInt(i + 1), 0n)
+  for (const [i, path] of paths.entries())
+    tree.createNode(path, null, OPEN_ACL_UNSAFE, 0n, -1, BigInt(i + 1), 0n)
   return { tree, node: (path: string) => tree.getNode(path) as DataNode }
 }
 
 it('follows every create and delete, also in a multi and when the counter of children has overflowed', () => {
-  const transaction = fc.array(fc.constantFrom('/a', '/b', '/a/x', '/a/y', '/a/ü', '/b/x'), { minLength: 1, maxLength: 3 })
-  const property = fc.property(fc.array(transaction, { minLength: 30 }), fc.nat(3), fc.boolean(), (transactions, size, overflowed) => {
-    const { tree } = treeWith()
-    const cache = new ChildListCache(size)
-    for (const [i, paths] of transactions.entries()) {
-      const zxid = BigInt(i + 1)
-      for (const path of paths) {
-        const node = tree.getNode(path)
-        if (node === undefined) tree.createNode(path, null, OPEN_ACL_UNSAFE, 0n, overflowed ? -(2 ** 31) : -1, zxid, 0n)
-        else if (node.children === null) tree.deleteNode(path, zxid)
-      }
-      for (const node of ['/', '/a', '/b'].flatMap((path) => tree.getNode(path) ?? [])) {
-        expect(cache.listOf(node)).toEqual(encode(GetChildrenResponse, { children: [...(node.children ?? [])] }))
-      }
-    }
+  const transaction = fc.array(fc.constantFrom('/a', '/b', '/a/x', '/a/y', '/a/ü', '/b/x'), {
+    minLength: 1,
+    maxLength: 3,
   })
+  const property = fc.property(
+    fc.array(transaction, { minLength: 30 }),
+    fc.nat(3),
+    fc.boolean(),
+    (transactions, size, overflowed) => {
+      const { tree } = treeWith()
+      const cache = new ChildListCache(size)
+      for (const [i, paths] of transactions.entries()) {
+        const zxid = BigInt(i + 1)
+        for (const path of paths) {
+          const node = tree.getNode(path)
+          if (node === undefined)
+            tree.createNode(path, null, OPEN_ACL_UNSAFE, 0n, overflowed ? -(2 ** 31) : -1, zxid, 0n)
+          else if (node.children === null) tree.deleteNode(path, zxid)
+        }
+        for (const node of ['/', '/a', '/b'].flatMap((path) => tree.getNode(path) ?? [])) {
+          expect(cache.listOf(node)).toEqual(
+            encode(GetChildrenResponse, { children: [...(node.children ?? [])] }),
+          )
+        }
+      }
+    },
+  )
   fc.assert(property, { seed: 1, numRuns: 60 })
 })
 

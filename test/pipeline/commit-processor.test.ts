@@ -21,20 +21,47 @@ const ME = 7n
 const rules = {
   extendedTypes: false,
   enforceQuota: false,
-  access: new AccessControl({ skipACL: true, digestEnabled: true, x509Enabled: false, saslEnabled: false, anySaslUser: null }),
+  access: new AccessControl({
+    skipACL: true,
+    digestEnabled: true,
+    x509Enabled: false,
+    saslEnabled: false,
+    anySaslUser: null,
+  }),
 }
 
 /** A learner's last two processors, on a tree with /a. */
 function learner() {
   const out: PipelineEffect[] = []
-  const processor = new CommitProcessor(new FinalRequestProcessor(new ZKDatabase(), new Watches(), rules, { authInfoOf: () => [] }, null, out), true)
+  const processor = new CommitProcessor(
+    new FinalRequestProcessor(
+      new ZKDatabase(),
+      new Watches(),
+      rules,
+      { authInfoOf: () => [] },
+      null,
+      out,
+    ),
+    true,
+  )
   let zxid = 0n
   const commit = (sessionId: bigint, cxid: number, txn: Transaction['txn']) => {
     zxid++
-    const transaction: Transaction = { header: { clientId: sessionId, cxid, zxid, time: 0n, type: OpCode[txn.kind] }, txn, digest: null }
+    const transaction: Transaction = {
+      header: { clientId: sessionId, cxid, zxid, time: 0n, type: OpCode[txn.kind] },
+      txn,
+      digest: null,
+    }
     processor.commit(transaction, zxid, encodeTransaction(transaction))
   }
-  commit(1n, 1, { kind: 'create', path: '/a', data: null, acl: OPEN_ACL_UNSAFE, ephemeral: false, parentCVersion: 1 })
+  commit(1n, 1, {
+    kind: 'create',
+    path: '/a',
+    data: null,
+    acl: OPEN_ACL_UNSAFE,
+    ephemeral: false,
+    parentCVersion: 1,
+  })
   /** The answers since the last call: whose connection, which request, as of which zxid. */
   const answers = () => {
     const replies = out.splice(0).flatMap((effect) => (effect.kind === 'reply' ? [effect] : []))
@@ -48,14 +75,31 @@ function learner() {
 }
 
 const write = (cxid: number): Request =>
-  newRequest(ME, cxid, OpCode.setData, encode(SetDataRequest, { path: '/a', data: null, version: -1 }), [], 1, 0)
+  newRequest(
+    ME,
+    cxid,
+    OpCode.setData,
+    encode(SetDataRequest, { path: '/a', data: null, version: -1 }),
+    [],
+    1,
+    0,
+  )
 const read = (cxid: number, session = ME, connection = 1): Request =>
-  newRequest(session, cxid, OpCode.getData, encode(PathWatchRequest, { path: '/a', watch: false }), [], connection, 0)
+  newRequest(
+    session,
+    cxid,
+    OpCode.getData,
+    encode(PathWatchRequest, { path: '/a', watch: false }),
+    [],
+    connection,
+    0,
+  )
 const changed = (version: number) => ({ kind: 'setData', path: '/a', data: null, version }) as const
 
 it('a read waits behind the writes of its session, and for nobody else’s', () => {
   const { processor, commit, answers } = learner()
-  for (const request of [write(1), read(2), write(3), read(4), read(1, 8n, 2)]) processor.process(request)
+  for (const request of [write(1), read(2), write(3), read(4), read(1, 8n, 2)])
+    processor.process(request)
   expect(answers()).toEqual(['2: 1 at 1'])
   commit(9n, 1, changed(1))
   expect(answers()).toEqual([])

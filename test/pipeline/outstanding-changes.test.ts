@@ -1,18 +1,35 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { encode } from '../../src/jute/index.ts'
-import { newRequest, OutstandingChanges, PreparingPipeline, type Request } from '../../src/pipeline/index.ts'
+import {
+  newRequest,
+  OutstandingChanges,
+  PreparingPipeline,
+  type Request,
+} from '../../src/pipeline/index.ts'
 import { SessionTracker } from '../../src/sessions/index.ts'
 import { AccessControl, ZKDatabase } from '../../src/tree/index.ts'
 import { Watches } from '../../src/watches/index.ts'
-import { CreateRequest, DeleteRequest, OPEN_ACL_UNSAFE, OpCode, SetDataRequest } from '../../src/wire/index.ts'
+import {
+  CreateRequest,
+  DeleteRequest,
+  OPEN_ACL_UNSAFE,
+  OpCode,
+  SetDataRequest,
+} from '../../src/wire/index.ts'
 
 const now = { elapsed: 0, wall: 0 }
 const session = 7n
 const rules = {
   extendedTypes: false,
   enforceQuota: false,
-  access: new AccessControl({ skipACL: false, digestEnabled: true, x509Enabled: false, saslEnabled: false, anySaslUser: null }),
+  access: new AccessControl({
+    skipACL: false,
+    digestEnabled: true,
+    x509Enabled: false,
+    saslEnabled: false,
+    anySaslUser: null,
+  }),
 }
 
 interface Command {
@@ -43,7 +60,9 @@ function requestOf({ type, path, flags, version }: Command, cxid: number): Reque
 function run(commands: readonly Command[], inFlight: number): { hash: string; txns: string[] } {
   const database = new ZKDatabase()
   const sessions = new SessionTracker(2000, new Map([[session, 10_000]]), 0)
-  const pipeline = new PreparingPipeline(database, new Watches(), sessions, 0n, rules, { authInfoOf: () => [] })
+  const pipeline = new PreparingPipeline(database, new Watches(), sessions, 0n, rules, {
+    authInfoOf: () => [],
+  })
   const waiting: { zxid: bigint; bytes: Uint8Array }[] = []
   const txns: string[] = []
   const commitOldest = () => {
@@ -65,20 +84,40 @@ function run(commands: readonly Command[], inFlight: number): { hash: string; tx
 describe('outstanding changes', () => {
   it('make the outcome of a write independent of how many writes are in flight before it', () => {
     fc.assert(
-      fc.property(fc.array(command, { maxLength: 40 }), fc.integer({ min: 1, max: 40 }), (commands, inFlight) => {
-        expect(run(commands, inFlight)).toEqual(run(commands, 0))
-      }),
+      fc.property(
+        fc.array(command, { maxLength: 40 }),
+        fc.integer({ min: 1, max: 40 }),
+        (commands, inFlight) => {
+          expect(run(commands, inFlight)).toEqual(run(commands, 0))
+        },
+      ),
       { numRuns: 500 },
     )
   })
 
   it('are found by the session that owns the node, without a look at those of others', () => {
-    const change = fc.record({ path: fc.constantFrom('/a', '/b', '/c'), owner: fc.constantFrom(0n, 1n, 2n), exists: fc.boolean() })
-    const move = fc.oneof(change, fc.constant('mark'), fc.constant('rollBack'), fc.constant('applied'))
+    const change = fc.record({
+      path: fc.constantFrom('/a', '/b', '/c'),
+      owner: fc.constantFrom(0n, 1n, 2n),
+      exists: fc.boolean(),
+    })
+    const move = fc.oneof(
+      change,
+      fc.constant('mark'),
+      fc.constant('rollBack'),
+      fc.constant('applied'),
+    )
     fc.assert(
       fc.property(fc.array(move, { maxLength: 40 }), (moves) => {
         const changes = new OutstandingChanges(new ZKDatabase().tree)
-        const node = { acl: OPEN_ACL_UNSAFE, version: 0, cversion: 0, aversion: 0, childCount: 0, dataLength: 0 }
+        const node = {
+          acl: OPEN_ACL_UNSAFE,
+          version: 0,
+          cversion: 0,
+          aversion: 0,
+          childCount: 0,
+          dataLength: 0,
+        }
         let [zxid, applied, mark] = [0n, 0n, 0]
         for (const one of moves) {
           if (one === 'mark') mark = changes.mark()
@@ -86,9 +125,18 @@ describe('outstanding changes', () => {
           else if (one === 'applied') {
             changes.applied(++applied)
             mark = changes.mark()
-          } else if (typeof one !== 'string') changes.add({ ...node, zxid: ++zxid, path: one.path, exists: one.exists, ephemeralOwner: one.owner })
+          } else if (typeof one !== 'string')
+            changes.add({
+              ...node,
+              zxid: ++zxid,
+              path: one.path,
+              exists: one.exists,
+              ephemeralOwner: one.owner,
+            })
           for (const owner of [1n, 2n])
-            expect([...changes.recordsOf(owner)]).toEqual([...changes.records()].filter(({ ephemeralOwner }) => ephemeralOwner === owner))
+            expect([...changes.recordsOf(owner)]).toEqual(
+              [...changes.records()].filter(({ ephemeralOwner }) => ephemeralOwner === owner),
+            )
         }
       }),
     )

@@ -1,7 +1,14 @@
 import { describe, expect, it } from 'vitest'
-import { changedConfiguration, formatConfiguration, parseConfiguration, roleIn } from '../../src/quorum/index.ts'
+import {
+  changedConfiguration,
+  formatConfiguration,
+  parseConfiguration,
+  roleIn,
+} from '../../src/quorum/index.ts'
 
-const three = parseConfiguration('server.1=a:1:2:participant;11\nserver.2=b:1:2:participant;12\nserver.3=c:1:2:participant;13\nversion=5')
+const three = parseConfiguration(
+  'server.1=a:1:2:participant;11\nserver.2=b:1:2:participant;12\nserver.3=c:1:2:participant;13\nversion=5',
+)
 const NOTHING = { joiningServers: null, leavingServers: null, newMembers: null }
 
 function next(change: Partial<typeof NOTHING> | Record<string, string>, from = three): string {
@@ -16,7 +23,9 @@ describe('the next configuration', () => {
   })
 
   it('has the new line of a server that joins once more', () => {
-    expect(next({ joiningServers: 'server.3=c:1:2:observer;13', leavingServers: '1' })).toContain('server.3=c:1:2:observer;')
+    expect(next({ joiningServers: 'server.3=c:1:2:observer;13', leavingServers: '1' })).toContain(
+      'server.3=c:1:2:observer;',
+    )
   })
 
   it('can be named as a whole, with commas or lines, and then have groups', () => {
@@ -52,5 +61,10 @@ describe('the next configuration', () => {
 
 it('a server that is in no configuration follows without a vote', () => {
   expect([roleIn(three, 1n), roleIn(three, 9n)]).toEqual(['participant', 'participant'])
-  expect(roleIn(changedConfiguration(three, { ...NOTHING, joiningServers: 'server.1=a:1:2:observer;11' }, 6n), 1n)).toBe('observer')
+  expect(
+    roleIn(
+      changedConfiguration(three, { ...NOTHING, joiningServers: 'server.1=a:1:2:observer;11' }, 6n),
+      1n,
+    ),
+  ).toBe('observer')
 })

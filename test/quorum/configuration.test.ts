@@ -35,7 +35,11 @@ describe('parsing', () => {
   })
 
   test('a server line of zoo.cfg: type and client part may be missing', () => {
-    expect(parseServerLine('server.7', 'zoo7:2888:3888')).toMatchObject({ id: 7n, type: 'participant', clientAddress: null })
+    expect(parseServerLine('server.7', 'zoo7:2888:3888')).toMatchObject({
+      id: 7n,
+      type: 'participant',
+      clientAddress: null,
+    })
     expect(parseServerLine('server.7', 'zoo7:2888:3888:OBSERVER;2181')).toMatchObject({
       type: 'observer',
       clientAddress: { host: '0.0.0.0', port: 2181 },
@@ -85,7 +89,25 @@ describe('parsing', () => {
   })
 
   test('arbitrary text is either read or refused with a ConfigurationError', () => {
-    const piece = fc.constantFrom('server.', 'group.', 'weight.', 'version', '=', ':', '1', '2', ';', '|', '[', ']', '\n', '\\', '#', 'a', ' ')
+    const piece = fc.constantFrom(
+      'server.',
+      'group.',
+      'weight.',
+      'version',
+      '=',
+      ':',
+      '1',
+      '2',
+      ';',
+      '|',
+      '[',
+      ']',
+      '\n',
+      '\\',
+      '#',
+      'a',
+      ' ',
+    )
     fc.assert(
       fc.property(fc.array(piece, { maxLength: 40 }), (pieces) => {
         try {
@@ -100,7 +122,8 @@ describe('parsing', () => {
 
 describe('properties', () => {
   test('separators, comments, escapes and continued lines', () => {
-    const text = '# c\n! c\n\na=1\n b : 2 \nc 3\nd\\=e=f\\tg\nlong=one \\\n   two\nempty=\n\\u0041=x\nurl=http://h:1/p=q\r\nlast=C:\\\\dir'
+    const text =
+      '# c\n! c\n\na=1\n b : 2 \nc 3\nd\\=e=f\\tg\nlong=one \\\n   two\nempty=\n\\u0041=x\nurl=http://h:1/p=q\r\nlast=C:\\\\dir'
     expect(parseProperties(text).map(({ key, value, line }) => [key, value, line])).toEqual([
       ['a', '1', 4],
       ['b', '2', 5],
@@ -115,7 +138,9 @@ describe('properties', () => {
   })
 
   test('a line goes on after an odd number of backslashes, also in the middle of a continued line', () => {
-    const values = parseProperties('a=1\\\\\nb=2\\\\\\\n3\nc=4\\\n\\\n5\nd=\\').map(({ key, value }) => `${key}=${value}`)
+    const values = parseProperties('a=1\\\\\nb=2\\\\\\\n3\nc=4\\\n\\\n5\nd=\\').map(
+      ({ key, value }) => `${key}=${value}`,
+    )
     expect(values).toEqual(['a=1\\', 'b=2\\3', 'c=45', 'd='])
   })
 
@@ -125,7 +150,9 @@ describe('properties', () => {
   })
 
   test('a later line for the same key counts', () => {
-    expect(parseConfiguration(`${THREE}\nserver.1=other:1:2`).servers.get(1n)?.addresses[0]?.host).toBe('other')
+    expect(
+      parseConfiguration(`${THREE}\nserver.1=other:1:2`).servers.get(1n)?.addresses[0]?.host,
+    ).toBe('other')
   })
 })
 
@@ -137,7 +164,13 @@ describe('formatting', () => {
   })
 
   test('spells out types, sorts addresses by host, marks a secure port without a client port', () => {
-    const lines = ['server.1=b:1:2|a:3:4', 'server.2=c:1:2;2181', 'server.3=[::1]:1:2:observer;;s:2281', 'server.4=d:1:2;e:5;f:6', 'version=a0']
+    const lines = [
+      'server.1=b:1:2|a:3:4',
+      'server.2=c:1:2;2181',
+      'server.3=[::1]:1:2:observer;;s:2281',
+      'server.4=d:1:2;e:5;f:6',
+      'version=a0',
+    ]
     expect(formatConfiguration(parseConfiguration(lines.join('\n')))).toBe(
       [
         'server.1=a:3:4|b:1:2:participant',
@@ -152,7 +185,15 @@ describe('formatting', () => {
   test('hierarchical: all groups, then the weights of all participants', () => {
     const text = [THREE, 'group.2=3', 'group.1=2:1', 'weight.2=5'].join('\n')
     expect(formatConfiguration(parseConfiguration(text))).toBe(
-      [THREE, 'group.1=1:2', 'group.2=3', 'weight.1=1', 'weight.2=5', 'weight.3=1', 'version=0'].join('\n'),
+      [
+        THREE,
+        'group.1=1:2',
+        'group.2=3',
+        'weight.1=1',
+        'weight.2=5',
+        'weight.3=1',
+        'version=0',
+      ].join('\n'),
     )
   })
 
@@ -169,7 +210,9 @@ describe('formatting', () => {
     const port = fc.integer({ min: 1, max: 30000 })
     const host = fc.constantFrom('zoo1', '10.0.0.1', 'fd00::1', 'h.example.org')
     const client = fc.option(fc.record({ host, port }), { nil: null })
-    const address = fc.tuple(host, port).map(([name, p]) => ({ host: name, quorumPort: p, electionPort: p + 30000 }))
+    const address = fc
+      .tuple(host, port)
+      .map(([name, p]) => ({ host: name, quorumPort: p, electionPort: p + 30000 }))
     const server: fc.Arbitrary<QuorumServer> = fc.record({
       id: fc.bigInt({ min: 1n, max: 255n }),
       addresses: fc.uniqueArray(address, { minLength: 1, maxLength: 3, selector: (a) => a.host }),
@@ -195,7 +238,8 @@ describe('formatting', () => {
 })
 
 describe('sameMembers', () => {
-  const of = (...more: string[]): EnsembleConfiguration => parseConfiguration([THREE, ...more].join('\n'))
+  const of = (...more: string[]): EnsembleConfiguration =>
+    parseConfiguration([THREE, ...more].join('\n'))
 
   test('ignores version and order', () => {
     const turned = [...THREE.split('\n')].reverse().join('\n')

@@ -7,7 +7,10 @@ type Sids = readonly bigint[]
 
 /** All subsets of a list. */
 function subsets(sids: Sids): Set<bigint>[] {
-  return Array.from({ length: 1 << sids.length }, (_, mask) => new Set(sids.filter((_, i) => mask & (1 << i))))
+  return Array.from(
+    { length: 1 << sids.length },
+    (_, mask) => new Set(sids.filter((_, i) => mask & (1 << i))),
+  )
 }
 
 function disjoint(a: ReadonlySet<bigint>, b: ReadonlySet<bigint>): boolean {
@@ -17,28 +20,41 @@ function disjoint(a: ReadonlySet<bigint>, b: ReadonlySet<bigint>): boolean {
 /** The one rule, for a verifier over these servers: any two quorums have a server in common, and all together are a quorum. */
 function expectToIntersect(verifier: QuorumVerifier, sids: Sids): void {
   const quorums = subsets(sids).filter((set) => verifier.containsQuorum(set))
-  for (const a of quorums) for (const b of quorums) if (disjoint(a, b)) expect.fail(`${[...a]} and ${[...b]}: ${verifier.describe()}`)
+  for (const a of quorums)
+    for (const b of quorums)
+      if (disjoint(a, b)) expect.fail(`${[...a]} and ${[...b]}: ${verifier.describe()}`)
 }
 
 /** election.md 6.2, word for word and slow. */
-function slowHierarchical(groups: ReadonlyMap<bigint, Sids>, weights: ReadonlyMap<bigint, number>, sids: ReadonlySet<bigint>): boolean {
+function slowHierarchical(
+  groups: ReadonlyMap<bigint, Sids>,
+  weights: ReadonlyMap<bigint, number>,
+  sids: ReadonlySet<bigint>,
+): boolean {
   if (sids.size === 0) return false
   const weight = (sid: bigint) => weights.get(sid) ?? 1
   const sum = (members: Sids) => members.map(weight).reduce((a, b) => a + b, 0)
   const counting = [...groups.values()].filter((members) => sum(members) !== 0)
-  const won = [...groups.values()].filter((members) => sum(members.filter((sid) => sids.has(sid))) > Math.floor(sum(members) / 2))
+  const won = [...groups.values()].filter(
+    (members) => sum(members.filter((sid) => sids.has(sid))) > Math.floor(sum(members) / 2),
+  )
   return won.length > Math.floor(counting.length / 2)
 }
 
-const range = (from: number, to: number): bigint[] => Array.from({ length: to - from + 1 }, (_, i) => BigInt(from + i))
+const range = (from: number, to: number): bigint[] =>
+  Array.from({ length: to - from + 1 }, (_, i) => BigInt(from + i))
 
 describe('majority', () => {
-  test.each([1, 2, 3, 4, 5, 6])('any two quorums of %i servers intersect, and a quorum is more than half', (size) => {
-    const sids = range(1, size)
-    const verifier = majority(sids)
-    expectToIntersect(verifier, sids)
-    for (const set of subsets(sids)) expect(verifier.containsQuorum(set)).toBe(2 * set.size > size)
-  })
+  test.each([1, 2, 3, 4, 5, 6])(
+    'any two quorums of %i servers intersect, and a quorum is more than half',
+    (size) => {
+      const sids = range(1, size)
+      const verifier = majority(sids)
+      expectToIntersect(verifier, sids)
+      for (const set of subsets(sids))
+        expect(verifier.containsQuorum(set)).toBe(2 * set.size > size)
+    },
+  )
 
   test('strangers and observers do not count', () => {
     const verifier = majority([1n, 2n, 3n])
@@ -82,7 +98,10 @@ describe('hierarchical', () => {
   })
 
   test('nobody decides where all weights are 0', () => {
-    const verifier = hierarchical(new Map([[1n, [1n, 2n]]]), new Map([1n, 2n].map((sid) => [sid, 0])))
+    const verifier = hierarchical(
+      new Map([[1n, [1n, 2n]]]),
+      new Map([1n, 2n].map((sid) => [sid, 0])),
+    )
     for (const set of subsets([1n, 2n])) expect(verifier.containsQuorum(set)).toBe(false)
   })
 
@@ -93,7 +112,10 @@ describe('hierarchical', () => {
   })
 
   test('up to 3 groups of up to 3 servers with weights 0 to 2: as the slow version says, and any two quorums intersect', () => {
-    const ensembles = fc.array(fc.array(fc.integer({ min: 0, max: 2 }), { minLength: 1, maxLength: 3 }), { minLength: 1, maxLength: 3 })
+    const ensembles = fc.array(
+      fc.array(fc.integer({ min: 0, max: 2 }), { minLength: 1, maxLength: 3 }),
+      { minLength: 1, maxLength: 3 },
+    )
     fc.assert(
       fc.property(ensembles, (shape) => {
         const groups = new Map<bigint, bigint[]>()
@@ -108,7 +130,8 @@ describe('hierarchical', () => {
         }
         const sids = [...groups.values()].flat()
         const verifier = hierarchical(groups, weights)
-        for (const set of subsets(sids)) expect(verifier.containsQuorum(set)).toBe(slowHierarchical(groups, weights, set))
+        for (const set of subsets(sids))
+          expect(verifier.containsQuorum(set)).toBe(slowHierarchical(groups, weights, set))
         expectToIntersect(verifier, sids)
       }),
       { numRuns: 60 },

@@ -1,6 +1,12 @@
 /** What JavaScript lets callers pass to recipes: a TypeError that says what is wanted, instead of a wait without end or settings that are gone. */
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { createClient, createProtected, KeeperError, KeeperErrorCode, type ZooKeeper } from '../../src/index.ts'
+import {
+  createClient,
+  createProtected,
+  KeeperError,
+  KeeperErrorCode,
+  type ZooKeeper,
+} from '../../src/index.ts'
 import * as recipes from '../../src/recipes/index.ts'
 import { startEnsemble, type TestEnsemble } from '../../src/testing.ts'
 
@@ -21,24 +27,92 @@ type Untyped = any
 const r: Untyped = recipes
 
 it.each<[string, () => unknown, string]>([
-  ['a time in the place of options', () => new r.Lock(zk, '/l').acquire(5000), 'options: an object such as { signal: AbortSignal.timeout(5000) }'],
-  ['a signal in the place of options', () => new r.Election(zk, '/l').lead(AbortSignal.timeout(5000)), 'not an AbortSignal'],
-  ['a time as an option', () => new r.Lock(zk, '/l').tryAcquire({ timeout: 5000 }), 'write signal: AbortSignal.timeout(5000)'],
+  [
+    'a time in the place of options',
+    () => new r.Lock(zk, '/l').acquire(5000),
+    'options: an object such as { signal: AbortSignal.timeout(5000) }',
+  ],
+  [
+    'a signal in the place of options',
+    () => new r.Election(zk, '/l').lead(AbortSignal.timeout(5000)),
+    'not an AbortSignal',
+  ],
+  [
+    'a time as an option',
+    () => new r.Lock(zk, '/l').tryAcquire({ timeout: 5000 }),
+    'write signal: AbortSignal.timeout(5000)',
+  ],
   ['a time for a reader', () => new r.ReadWriteLock(zk, '/l').read(5000), 'options: an object'],
-  ['one path for several locks', () => new r.MultiLock(zk, '/l'), 'a client and an array of paths are wanted'],
-  ['a semaphore without a limit', () => new r.Semaphore(zk, '/l'), 'limit: a number is wanted, not undefined'],
-  ['a layout that is none', () => new r.Semaphore(zk, '/l', 1, { layout: 'java' }), 'layout: one of curator, kazoo'],
-  ['a layout in the place of options', () => new r.Semaphore(zk, '/l', 1, 'kazoo'), "options: an object such as { layout: 'kazoo' } is wanted"],
-  ['a latch whose data is none', () => new r.LeaderLatch(zk, '/l', { data: 5 }), 'data: a string, a Uint8Array or null is wanted, not 5'],
-  ['a member whose name is a path', () => new r.Group(zk, '/g').join('a/b'), "name: a name without '/' is wanted, not 'a/b'"],
-  ['an instance without an id', () => new r.ServiceRegistry(zk, '/s').register('web'), "id: a name without '/'"],
-  ['a barrier without a size', () => new r.DoubleBarrier(zk, '/b', undefined, 'ada'), 'size: a number from 1 up'],
-  ['a number that is no bigint', () => new r.Counter(zk, '/c').add(1), 'delta: a bigint such as 1n is wanted, not 1'],
-  ['a comparison that is never true', () => new r.Counter(zk, '/c').compareAndSet(0, 1), 'expected: a bigint'],
-  ['an item without data', () => new r.Queue(zk, '/q').put(), 'data: a string, a Uint8Array or null is wanted'],
-  ['a vote that is none', () => new r.TwoPhaseCommit(zk, '/t', ['a']).vote('a', true), 'vote: one of yes, no'],
-  ['a change that returns nothing', () => new r.JsonNode(zk, '/j', {}).update(() => undefined), 'change: a function that returns the new value'],
-  ['a change that returns later', () => new r.JsonNode(zk, '/j', {}).update(async () => ({})), 'not a Promise'],
+  [
+    'one path for several locks',
+    () => new r.MultiLock(zk, '/l'),
+    'a client and an array of paths are wanted',
+  ],
+  [
+    'a semaphore without a limit',
+    () => new r.Semaphore(zk, '/l'),
+    'limit: a number is wanted, not undefined',
+  ],
+  [
+    'a layout that is none',
+    () => new r.Semaphore(zk, '/l', 1, { layout: 'java' }),
+    'layout: one of curator, kazoo',
+  ],
+  [
+    'a layout in the place of options',
+    () => new r.Semaphore(zk, '/l', 1, 'kazoo'),
+    "options: an object such as { layout: 'kazoo' } is wanted",
+  ],
+  [
+    'a latch whose data is none',
+    () => new r.LeaderLatch(zk, '/l', { data: 5 }),
+    'data: a string, a Uint8Array or null is wanted, not 5',
+  ],
+  [
+    'a member whose name is a path',
+    () => new r.Group(zk, '/g').join('a/b'),
+    "name: a name without '/' is wanted, not 'a/b'",
+  ],
+  [
+    'an instance without an id',
+    () => new r.ServiceRegistry(zk, '/s').register('web'),
+    "id: a name without '/'",
+  ],
+  [
+    'a barrier without a size',
+    () => new r.DoubleBarrier(zk, '/b', undefined, 'ada'),
+    'size: a number from 1 up',
+  ],
+  [
+    'a number that is no bigint',
+    () => new r.Counter(zk, '/c').add(1),
+    'delta: a bigint such as 1n is wanted, not 1',
+  ],
+  [
+    'a comparison that is never true',
+    () => new r.Counter(zk, '/c').compareAndSet(0, 1),
+    'expected: a bigint',
+  ],
+  [
+    'an item without data',
+    () => new r.Queue(zk, '/q').put(),
+    'data: a string, a Uint8Array or null is wanted',
+  ],
+  [
+    'a vote that is none',
+    () => new r.TwoPhaseCommit(zk, '/t', ['a']).vote('a', true),
+    'vote: one of yes, no',
+  ],
+  [
+    'a change that returns nothing',
+    () => new r.JsonNode(zk, '/j', {}).update(() => undefined),
+    'change: a function that returns the new value',
+  ],
+  [
+    'a change that returns later',
+    () => new r.JsonNode(zk, '/j', {}).update(async () => ({})),
+    'not a Promise',
+  ],
 ])('%s', async (_, call, message) => {
   const error = await (async () => call())().catch((thrown: unknown) => thrown)
   expect(error).toBeInstanceOf(TypeError)
@@ -50,7 +124,9 @@ it('a latch refuses a path that is none at once, and not in the background', () 
 })
 
 it('ensurePath makes no other path than the one that it is given', async () => {
-  await expect(recipes.ensurePath(zk, 'app/limits')).rejects.toThrow('Path must start with / character')
+  await expect(recipes.ensurePath(zk, 'app/limits')).rejects.toThrow(
+    'Path must start with / character',
+  )
   expect((await zk.exists('/limits')).stat).toBeNull()
 })
 
@@ -80,7 +156,10 @@ it('a latch resigns when its signal is aborted', async () => {
 it('a protected create that is given up leaves no node behind', async () => {
   await zk.create('/given-up')
   const stop = new AbortController()
-  const creating = createProtected(zk, '/given-up/n-', 'mark', { mode: 'PERSISTENT_SEQUENTIAL', signal: stop.signal })
+  const creating = createProtected(zk, '/given-up/n-', 'mark', {
+    mode: 'PERSISTENT_SEQUENTIAL',
+    signal: stop.signal,
+  })
   stop.abort(new Error('enough'))
   await expect(creating).rejects.toThrow('enough')
   const children = async () => (await zk.getChildren('/given-up')).children.length
@@ -101,7 +180,12 @@ it.each(['PERSISTENT_SEQUENTIAL_WITH_TTL', 'EPHEMERAL_SEQUENTIAL'] as const)(
         return created
       },
     })
-    const { path } = await createProtected(lossy, `${parent}/n-`, 'mark', { mode, ttl: mode.endsWith('TTL') ? 60_000 : undefined })
-    expect((await zk.getChildren(parent)).children.map((name) => `${parent}/${name}`)).toEqual([path])
+    const { path } = await createProtected(lossy, `${parent}/n-`, 'mark', {
+      mode,
+      ttl: mode.endsWith('TTL') ? 60_000 : undefined,
+    })
+    expect((await zk.getChildren(parent)).children.map((name) => `${parent}/${name}`)).toEqual([
+      path,
+    ])
   },
 )

@@ -1,7 +1,21 @@
 /** Trials of the recipes that keep data: queue, names and numbers, counter, configuration, caches. */
-import { isKeeperError, listSubTree, untilAnswered, type ZooKeeper } from '../../src/client/index.ts'
+import {
+  isKeeperError,
+  listSubTree,
+  untilAnswered,
+  type ZooKeeper,
+} from '../../src/client/index.ts'
 import { fromUtf8, type Prng } from '../../src/kernel/index.ts'
-import { Configuration, Counter, ensurePath, IdGenerator, NodeCache, Queue, TreeCache, uniqueName } from '../../src/recipes/index.ts'
+import {
+  Configuration,
+  Counter,
+  ensurePath,
+  IdGenerator,
+  NodeCache,
+  Queue,
+  TreeCache,
+  uniqueName,
+} from '../../src/recipes/index.ts'
 import type { Stage, Trial } from './stage.ts'
 
 const text = (data: Uint8Array | null) => fromUtf8(data ?? new Uint8Array(0))
@@ -38,7 +52,9 @@ function queueTrial(name: string, promise: string, priorities: number): Trial {
         stage.actor(producer, async (zk, { random }) => {
           while (!stage.closing) {
             const item = `item ${++count}`
-            await put.record(item, () => new Queue(zk, '/queue').put(item, { priority: random.below(priorities) }))
+            await put.record(item, () =>
+              new Queue(zk, '/queue').put(item, { priority: random.below(priorities) }),
+            )
             await zk.sleep(random.below(300))
           }
           producing--
@@ -60,7 +76,13 @@ function queueTrial(name: string, promise: string, priorities: number): Trial {
 }
 
 /** Waits for an item until the signal says enough, and works on it; now and then it leaves without having done it. */
-async function takeAndWork(stage: Stage, done: Ledger, zk: ZooKeeper, signal: AbortSignal, random: Prng): Promise<void> {
+async function takeAndWork(
+  stage: Stage,
+  done: Ledger,
+  zk: ZooKeeper,
+  signal: AbortSignal,
+  random: Prng,
+): Promise<void> {
   try {
     await using item = await new Queue(zk, '/queue').take({ signal })
     await zk.sleep(random.below(150))
@@ -75,7 +97,13 @@ async function takeAndWork(stage: Stage, done: Ledger, zk: ZooKeeper, signal: Ab
 }
 
 /** Takes what is left, and counts. */
-async function drain(stage: Stage, zk: ZooKeeper, put: Ledger, done: Ledger, producing: () => number): Promise<void> {
+async function drain(
+  stage: Stage,
+  zk: ZooKeeper,
+  put: Ledger,
+  done: Ledger,
+  producing: () => number,
+): Promise<void> {
   const queue = new Queue(zk, '/queue')
   await ensurePath(zk, '/queue/items')
   const left: string[] = []
@@ -88,11 +116,17 @@ async function drain(stage: Stage, zk: ZooKeeper, put: Ledger, done: Ledger, pro
   if (producing() > 0) stage.complain('somebody still produces')
   if (new Set(left).size < left.length) stage.complain('an item was there twice')
   for (const item of left) if (done.sure.has(item)) stage.complain(`${item} was done, and is there`)
-  for (const item of put.sure) if (!done.sure.has(item) && !done.unsure.has(item) && !left.includes(item)) stage.complain(`${item} is lost`)
+  for (const item of put.sure)
+    if (!done.sure.has(item) && !done.unsure.has(item) && !left.includes(item))
+      stage.complain(`${item} is lost`)
 }
 
 export const queue = queueTrial('queue', 'No item is lost, and none is removed twice.', 1)
-export const priorityQueue = queueTrial('priority queue', 'No item is lost, and none is removed twice, whatever its priority.', 5)
+export const priorityQueue = queueTrial(
+  'priority queue',
+  'No item is lost, and none is removed twice, whatever its priority.',
+  5,
+)
 
 export const naming: Trial = {
   name: 'naming',
@@ -143,7 +177,10 @@ export const counter: Trial = {
       const total = await new Counter(zk, '/counter').get()
       const [least, most] = [BigInt(added.sure.size), BigInt(added.sure.size + added.unsure.size)]
       stage.count('additions', added.sure.size)
-      if (total < least || total > most) stage.complain(`${total}, after ${least} additions and ${added.unsure.size} of which nobody knows`)
+      if (total < least || total > most)
+        stage.complain(
+          `${total}, after ${least} additions and ${added.unsure.size} of which nobody knows`,
+        )
     }
   },
 }
@@ -179,7 +216,11 @@ export const configuration: Trial = {
         name,
         async (zk) => {
           let last = -1
-          for await (const { version, value } of new Configuration<string[]>(zk, '/settings', []).revisions()) {
+          for await (const { version, value } of new Configuration<string[]>(
+            zk,
+            '/settings',
+            [],
+          ).revisions()) {
             if (version <= last) stage.complain(`version ${version} after ${last}`)
             last = version
             seen.set(name, value.join())
@@ -192,9 +233,11 @@ export const configuration: Trial = {
       await zk.sleep(10_000)
       const { data } = await untilAnswered(zk, () => zk.getData('/settings/current'))
       const value = JSON.parse(text(data) || '[]') as string[]
-      for (const change of changed.sure) if (!value.includes(change)) stage.complain(`change ${change} is lost`)
+      for (const change of changed.sure)
+        if (!value.includes(change)) stage.complain(`change ${change} is lost`)
       if (new Set(value).size < value.length) stage.complain('a change was made twice')
-      for (const [name, last] of seen) if (last !== value.join()) stage.complain(`${name} has seen ${last}, it is ${value.join()}`)
+      for (const [name, last] of seen)
+        if (last !== value.join()) stage.complain(`${name} has seen ${last}, it is ${value.join()}`)
     }
   },
 }
@@ -218,7 +261,8 @@ export const caches: Trial = {
           ]
             [random.below(4)]?.()
             .catch((error: unknown) => {
-              if (!isKeeperError(error, 'NODEEXISTS', 'NONODE', 'NOTEMPTY', 'CONNECTIONLOSS')) throw error
+              if (!isKeeperError(error, 'NODEEXISTS', 'NONODE', 'NOTEMPTY', 'CONNECTIONLOSS'))
+                throw error
             })
           stage.count('writes')
           await zk.sleep(random.below(150))
@@ -241,11 +285,17 @@ export const caches: Trial = {
       for (const path of paths) {
         const { stat } = await untilAnswered(zk, () => zk.exists(path))
         const cached = tree?.nodes.get(path)
-        if (cached?.mzxid !== stat?.mzxid) stage.complain(`the tree cache holds ${path} of ${cached?.mzxid}, it is of ${stat?.mzxid}`)
-        if (path === '/tree/1' && node?.content?.stat.mzxid !== stat?.mzxid) stage.complain('the node cache holds another /tree/1')
+        if (cached?.mzxid !== stat?.mzxid)
+          stage.complain(
+            `the tree cache holds ${path} of ${cached?.mzxid}, it is of ${stat?.mzxid}`,
+          )
+        if (path === '/tree/1' && node?.content?.stat.mzxid !== stat?.mzxid)
+          stage.complain('the node cache holds another /tree/1')
       }
-      if (tree?.nodes.size !== paths.length) stage.complain(`the tree cache holds ${tree?.nodes.size} nodes of ${paths.length}`)
-      if (!paths.includes('/tree/1') && node?.content !== null) stage.complain('the node cache holds a /tree/1 that is gone')
+      if (tree?.nodes.size !== paths.length)
+        stage.complain(`the tree cache holds ${tree?.nodes.size} nodes of ${paths.length}`)
+      if (!paths.includes('/tree/1') && node?.content !== null)
+        stage.complain('the node cache holds a /tree/1 that is gone')
     }
   },
 }

@@ -1,7 +1,26 @@
 /** Trials of the recipes that let one in, or some: lock, read-write lock, semaphore, election. */
 import { isKeeperError, untilAnswered, type ZooKeeper } from '../../src/client/index.ts'
-import { Election, ensurePath, Fence, FencedOffError, LeaderLatch, Lock, type Place, ReadWriteLock, Semaphore } from '../../src/recipes/index.ts'
-import { type Actor, CONNECTIONS_BREAK, LEADER_CRASHES, PROGRAM_CRASHES, PROGRAM_CUT_OFF, SERVER_CUT_OFF, type Stage, type Trial } from './stage.ts'
+import {
+  Election,
+  ensurePath,
+  Fence,
+  FencedOffError,
+  LeaderLatch,
+  Lock,
+  type Place,
+  ReadWriteLock,
+  Semaphore,
+} from '../../src/recipes/index.ts'
+import {
+  type Actor,
+  CONNECTIONS_BREAK,
+  LEADER_CRASHES,
+  PROGRAM_CRASHES,
+  PROGRAM_CUT_OFF,
+  SERVER_CUT_OFF,
+  type Stage,
+  type Trial,
+} from './stage.ts'
 
 /** Writes that say who has made them, in the order in which the ensemble has carried them out: nobody may come back after another. */
 class GuardedWrites {
@@ -15,9 +34,13 @@ class GuardedWrites {
   /** A write that happens only while the place exists: the server is the judge of that. */
   async write(zk: ZooKeeper, place: Place): Promise<void> {
     try {
-      const { results } = await zk.multi([place.guard(), { op: 'setData', path: '/protected', data: `${place.token}` }])
+      const { results } = await zk.multi([
+        place.guard(),
+        { op: 'setData', path: '/protected', data: `${place.token}` },
+      ])
       const [, written] = results
-      if (written?.op === 'setData') this.writes.push({ version: written.stat.version, token: place.token })
+      if (written?.op === 'setData')
+        this.writes.push({ version: written.stat.version, token: place.token })
       this.stage.count('guarded writes')
     } catch (error) {
       // The place is gone, or nobody knows.
@@ -30,7 +53,9 @@ class GuardedWrites {
     for (const [i, { token, version }] of inOrder.entries()) {
       const before = inOrder[i - 1]
       if (before !== undefined && before.token > token)
-        this.stage.complain(`write ${version} by 0x${token.toString(16)}, after 0x${before.token.toString(16)}`)
+        this.stage.complain(
+          `write ${version} by 0x${token.toString(16)}, after 0x${before.token.toString(16)}`,
+        )
     }
   }
 }
@@ -109,23 +134,39 @@ function lockTrial(name: string, promise: string, fence: () => Fence | null): Tr
       crowd(stage, 4, (zk) => new Lock(zk, '/lock').acquire(), inside)
       return () => {
         writes.judge()
-        if (printer.intrusions > 0) stage.complain(`the printer was used ${printer.intrusions} times by one who had been replaced`)
+        if (printer.intrusions > 0)
+          stage.complain(
+            `the printer was used ${printer.intrusions} times by one who had been replaced`,
+          )
       }
     },
   }
 }
 
-export const lock = lockTrial('lock', 'Only one client at a time writes, in the ensemble and at a printer that checks tokens.', () => new Fence())
+export const lock = lockTrial(
+  'lock',
+  'Only one client at a time writes, in the ensemble and at a printer that checks tokens.',
+  () => new Fence(),
+)
 
 /** Not a promise that can be kept. */
-export const unfencedLock = lockTrial('unfenced lock', 'Only one client at a time prints, at a printer that does not check tokens.', () => null)
+export const unfencedLock = lockTrial(
+  'unfenced lock',
+  'Only one client at a time prints, at a printer that does not check tokens.',
+  () => null,
+)
 
 /** The work looks at nothing but its signal, and goes on when its place is given back: the signal has to stop it. */
 const followed = (name: string, signalOf: (place: Place) => AbortSignal): Trial => ({
   name,
-  promise: 'Work that follows the signal of its lock has stopped before the next client works, if no program stands still.',
+  promise:
+    'Work that follows the signal of its lock has stopped before the next client works, if no program stands still.',
   // A server that is cut off lets its clients go before the others end their sessions: 1000 ms are less than 2500.
-  world: { faults: [CONNECTIONS_BREAK, PROGRAM_CUT_OFF, PROGRAM_CRASHES, LEADER_CRASHES, SERVER_CUT_OFF], timeout: 2500, syncLimit: 2 },
+  world: {
+    faults: [CONNECTIONS_BREAK, PROGRAM_CUT_OFF, PROGRAM_CRASHES, LEADER_CRASHES, SERVER_CUT_OFF],
+    timeout: 2500,
+    syncLimit: 2,
+  },
   play(stage) {
     const printer = new Printer(null)
     const print = async (zk: ZooKeeper, token: bigint, signal: AbortSignal) => {
@@ -142,7 +183,8 @@ const followed = (name: string, signalOf: (place: Place) => AbortSignal): Trial 
     }
     crowd(stage, 4, (zk) => new Lock(zk, '/lock').acquire(), inside)
     return () => {
-      if (printer.intrusions > 0) stage.complain(`${printer.intrusions} times, the work of a former holder went on`)
+      if (printer.intrusions > 0)
+        stage.complain(`${printer.intrusions} times, the work of a former holder went on`)
     }
   },
 })
@@ -161,15 +203,23 @@ export const election: Trial = {
     const latched = async (zk: ZooKeeper) => {
       const latch = new LeaderLatch(zk, '/election')
       const place = await latch.leadership()
-      if (!latch.hasLeadership && zk.state().session === 'CONNECTED' && !place.lost.aborted) stage.complain('elected, and not the leader')
+      if (!latch.hasLeadership && zk.state().session === 'CONNECTED' && !place.lost.aborted)
+        stage.complain('elected, and not the leader')
       return place
     }
-    crowd(stage, 4, (zk, { name }) => (name < 'a3' ? new Election(zk, '/election').lead({ data: name }) : latched(zk)), inside)
+    crowd(
+      stage,
+      4,
+      (zk, { name }) =>
+        name < 'a3' ? new Election(zk, '/election').lead({ data: name }) : latched(zk),
+      inside,
+    )
     return async (zk) => {
       writes.judge()
       // A program that died leaves its place when the ensemble ends its session.
       const polls = new Election(zk, '/election')
-      for (let found = await polls.leader(); found.leader !== null; found = await polls.leader()) await found.changed
+      for (let found = await polls.leader(); found.leader !== null; found = await polls.leader())
+        await found.changed
     }
   },
 }
@@ -179,7 +229,8 @@ export const readWriteLock: Trial = {
   promise: 'No client writes while another one reads or writes.',
   play(stage) {
     const writes = new GuardedWrites(stage)
-    const versionSeen = async (zk: ZooKeeper) => (await untilAnswered(zk, () => zk.getData('/protected'))).stat.version
+    const versionSeen = async (zk: ZooKeeper) =>
+      (await untilAnswered(zk, () => zk.getData('/protected'))).stat.version
     const read = async (zk: ZooKeeper, place: Place, { random }: Actor) => {
       const before = await versionSeen(zk)
       await zk.sleep(random.below(150))
@@ -187,7 +238,8 @@ export const readWriteLock: Trial = {
       // Read after the data: when the place is still there, it was there all the time.
       const { stat } = await untilAnswered(zk, () => zk.exists(place.path))
       stage.count('reads')
-      if (stat !== null && before !== after) stage.complain(`somebody wrote while ${place.path} was reading`)
+      if (stat !== null && before !== after)
+        stage.complain(`somebody wrote while ${place.path} was reading`)
     }
     const kinds = new WeakMap<Place, 'read' | 'write'>()
     const getIn = async (zk: ZooKeeper, { random }: Actor) => {

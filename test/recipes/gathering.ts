@@ -2,7 +2,14 @@
 
 import { KeeperError, KeeperErrorCode } from '../../src/client/index.ts'
 import { fromUtf8 } from '../../src/kernel/index.ts'
-import { Barrier, type Decision, DoubleBarrier, Group, ServiceRegistry, TwoPhaseCommit } from '../../src/recipes/index.ts'
+import {
+  Barrier,
+  type Decision,
+  DoubleBarrier,
+  Group,
+  ServiceRegistry,
+  TwoPhaseCommit,
+} from '../../src/recipes/index.ts'
 import type { Stage, Trial } from './stage.ts'
 
 const CROWD = ['a1', 'a2', 'a3', 'a4']
@@ -55,7 +62,8 @@ export const barrier: Trial = {
 /** For a moment, this server hears nothing from the leader, and still answers reads. */
 function holdBack({ ensemble, now }: Stage, server: string): void {
   const leader = ensemble.leader()?.name
-  if (leader !== undefined && leader !== server) ensemble.world.network.clog(leader, server, now + 100)
+  if (leader !== undefined && leader !== server)
+    ensemble.world.network.clog(leader, server, now + 100)
 }
 
 /** How many rounds of enter and leave are played. */
@@ -78,13 +86,18 @@ export const doubleBarrier: Trial = {
           await zk.sleep(random.below(500))
           began[round]?.add(name)
           await gate.enter()
-          if (began[round]?.size !== CROWD.length) stage.complain(`${name} has begun round ${round} before all were there`)
+          if (began[round]?.size !== CROWD.length)
+            stage.complain(`${name} has begun round ${round} before all were there`)
           await zk.sleep(random.below(500))
           left[round]?.add(name)
           await gate.leave()
           // A member whose session has ended has left, whatever it meant to do.
           if (!disturbed.has(round) && left[round]?.size !== CROWD.length)
-            checkLater(stage, () => disturbed.has(round), `${name} has ended round ${round} too early`)
+            checkLater(
+              stage,
+              () => disturbed.has(round),
+              `${name} has ended round ${round} too early`,
+            )
           stage.count('rounds')
         }
       })
@@ -104,7 +117,8 @@ function checkLater(stage: Stage, excused: () => boolean, complaint: string): vo
 
 export const group: Trial = {
   name: 'group',
-  promise: 'In the end all clients see exactly the present members, even if a member has restarted.',
+  promise:
+    'In the end all clients see exactly the present members, even if a member has restarted.',
   play(stage) {
     let seen: readonly string[] = []
     for (const name of CROWD) {
@@ -117,7 +131,8 @@ export const group: Trial = {
           if (!stage.closing && random.below(2) === 0) await membership.leave()
         }
         const { lost } = await members.join(name)
-        for (const left = untilAfter(stage, 15_000); left(); await zk.sleep(200)) if (lost.aborted) throw sessionOver()
+        for (const left = untilAfter(stage, 15_000); left(); await zk.sleep(200))
+          if (lost.aborted) throw sessionOver()
       })
     }
     watcher(stage, async (zk) => {
@@ -159,9 +174,14 @@ export const discovery: Trial = {
     for (const name of CROWD) {
       stage.actor(name, async (zk, { session, random }) => {
         latest.set(name, `${name}:${session}`)
-        const { lost } = await new ServiceRegistry(zk, '/services').register('tickets', name, `${name}:${session}`)
+        const { lost } = await new ServiceRegistry(zk, '/services').register(
+          'tickets',
+          name,
+          `${name}:${session}`,
+        )
         stage.count('registered')
-        for (const left = untilAfter(stage, 15_000); left(); await zk.sleep(random.below(500))) if (lost.aborted) throw sessionOver()
+        for (const left = untilAfter(stage, 15_000); left(); await zk.sleep(random.below(500)))
+          if (lost.aborted) throw sessionOver()
       })
     }
     watcher(stage, async (zk) => {
@@ -207,7 +227,12 @@ export const twoPhaseCommit: Trial = {
       stage.actor(name, async (zk, { random }) => {
         for (let i = 0; i < TRANSACTIONS; i++) {
           if (random.below(3) === 0) await zk.sleep(random.below(1500))
-          hear(i, await new TwoPhaseCommit(zk, `/txn-${i}`, CROWD.slice(0, 3)).decide(random.below(3) === 0))
+          hear(
+            i,
+            await new TwoPhaseCommit(zk, `/txn-${i}`, CROWD.slice(0, 3)).decide(
+              random.below(3) === 0,
+            ),
+          )
         }
       })
     }
@@ -215,9 +240,11 @@ export const twoPhaseCommit: Trial = {
       for (const [i, decisions] of told) {
         const no = votes.get(i)?.some((vote) => vote.endsWith('no')) ?? false
         if (decisions.size > 1) stage.complain(`transaction ${i} is both: ${[...decisions].join()}`)
-        if (decisions.has('commit') && no) stage.complain(`transaction ${i} is committed against ${votes.get(i)?.join()}`)
+        if (decisions.has('commit') && no)
+          stage.complain(`transaction ${i} is committed against ${votes.get(i)?.join()}`)
         const yes = new Set(votes.get(i)?.filter((vote) => vote.endsWith('yes')))
-        if (decisions.has('commit') && yes.size < 3) stage.complain(`transaction ${i} is committed with ${yes.size} votes`)
+        if (decisions.has('commit') && yes.size < 3)
+          stage.complain(`transaction ${i} is committed with ${yes.size} votes`)
       }
     }
   },

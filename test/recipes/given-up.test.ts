@@ -1,7 +1,21 @@
 /** What a program has given up belongs to whoever comes next: nothing that it does afterwards may take it away from them. */
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { createClient, KeeperError, KeeperErrorCode, OPEN_ACL_UNSAFE, Perms, type ZooKeeper } from '../../src/index.ts'
-import { DoubleBarrier, Group, type Item, Lock, type Place, Queue } from '../../src/recipes/index.ts'
+import {
+  createClient,
+  KeeperError,
+  KeeperErrorCode,
+  OPEN_ACL_UNSAFE,
+  Perms,
+  type ZooKeeper,
+} from '../../src/index.ts'
+import {
+  DoubleBarrier,
+  Group,
+  type Item,
+  Lock,
+  type Place,
+  Queue,
+} from '../../src/recipes/index.ts'
 import { startEnsemble, type TestEnsemble } from '../../src/testing.ts'
 
 let ensemble: TestEnsemble
@@ -71,7 +85,9 @@ it('a member whose node was deleted before it looked waits until the next member
 
 it('a member that could not leave can try again', async () => {
   const place = await new Group(zk, '/kept').join('w1')
-  await zk.setACL('/kept', [{ perms: Perms.ALL & ~Perms.DELETE, id: { scheme: 'world', id: 'anyone' } }])
+  await zk.setACL('/kept', [
+    { perms: Perms.ALL & ~Perms.DELETE, id: { scheme: 'world', id: 'anyone' } },
+  ])
   await expect(place.leave()).rejects.toThrow('NoAuth')
   await zk.setACL('/kept', OPEN_ACL_UNSAFE)
   await place.leave()
@@ -119,11 +135,18 @@ it('the last member of a double barrier leaves although another client has enter
     await zk.delete(path)
     await entering
   }
-  const last = new DoubleBarrier(Object.assign(Object.create(zk), { delete: remove }), '/gate', 1, 'ada')
+  const last = new DoubleBarrier(
+    Object.assign(Object.create(zk), { delete: remove }),
+    '/gate',
+    1,
+    'ada',
+  )
   await last.enter()
   entering = next.enter()
   await last.leave()
-  expect((await other.exists('/gate/members/ada')).stat?.ephemeralOwner).toBe(other.state().sessionId)
+  expect((await other.exists('/gate/members/ada')).stat?.ephemeralOwner).toBe(
+    other.state().sessionId,
+  )
   await next.leave()
 })
 

@@ -1,7 +1,16 @@
 /** Giving up, and ending: what a program has given up it does not wait for, and what it has closed does not begin again. */
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { type CallOptions, createClient, type ZooKeeper } from '../../src/index.ts'
-import { DoubleBarrier, IdGenerator, inEverySession, JsonNode, Lock, MultiLock, Queue, Semaphore } from '../../src/recipes/index.ts'
+import {
+  DoubleBarrier,
+  IdGenerator,
+  inEverySession,
+  JsonNode,
+  Lock,
+  MultiLock,
+  Queue,
+  Semaphore,
+} from '../../src/recipes/index.ts'
 import { startEnsemble, type TestEnsemble } from '../../src/testing.ts'
 
 let ensemble: TestEnsemble
@@ -15,20 +24,23 @@ it.each<[string, (zk: ZooKeeper, options: CallOptions) => Promise<unknown>]>([
   ['several locks', (zk, options) => new MultiLock(zk, ['/free', '/held']).acquire(options)],
   ['an item of an empty queue', (zk, options) => new Queue(zk, '/queue').take(options)],
   ['a double barrier', (zk, options) => new DoubleBarrier(zk, '/barrier', 2, 'ada').enter(options)],
-])('a wait for %s ends at once when it is given up, also while the connection is lost', async (_, wait) => {
-  await using own = await startEnsemble({ servers: 1 })
-  await using zk = createClient({ servers: own.connectString })
-  await new Lock(zk, '/held').acquire()
-  const stop = new AbortController()
-  const waiting = wait(zk, { signal: stop.signal })
-  // More answers than the call needs to come to the point where it waits.
-  for (let i = 0; i < 60; i++) await zk.sync()
-  await own.server(1).stop()
-  while (zk.state().session !== 'SUSPENDED') await new Promise((resolve) => setImmediate(resolve))
-  stop.abort(new Error('enough'))
-  await expect(waiting).rejects.toThrow('enough')
-  expect(zk.state().session).toBe('SUSPENDED')
-})
+])(
+  'a wait for %s ends at once when it is given up, also while the connection is lost',
+  async (_, wait) => {
+    await using own = await startEnsemble({ servers: 1 })
+    await using zk = createClient({ servers: own.connectString })
+    await new Lock(zk, '/held').acquire()
+    const stop = new AbortController()
+    const waiting = wait(zk, { signal: stop.signal })
+    // More answers than the call needs to come to the point where it waits.
+    for (let i = 0; i < 60; i++) await zk.sync()
+    await own.server(1).stop()
+    while (zk.state().session !== 'SUSPENDED') await new Promise((resolve) => setImmediate(resolve))
+    stop.abort(new Error('enough'))
+    await expect(waiting).rejects.toThrow('enough')
+    expect(zk.state().session).toBe('SUSPENDED')
+  },
+)
 
 it('a number that is given up does not wait for the callers before it', async () => {
   await using own = await startEnsemble({ servers: 1 })
@@ -77,7 +89,13 @@ it('the test ensemble refuses options that would go unnoticed', async () => {
   // biome-ignore lint/suspicious/noExplicitAny: as programs in JavaScript see it
   type Untyped = any
   const start: Untyped = startEnsemble
-  await expect(start(1)).rejects.toThrow('options: an object such as { servers: 3 } is wanted, not 1')
-  await expect(start({ servers: '3' })).rejects.toThrow("servers: a whole number is wanted, not '3'")
-  await expect(ensemble.expireSession(5 as unknown as bigint)).rejects.toThrow('sessionId: the bigint')
+  await expect(start(1)).rejects.toThrow(
+    'options: an object such as { servers: 3 } is wanted, not 1',
+  )
+  await expect(start({ servers: '3' })).rejects.toThrow(
+    "servers: a whole number is wanted, not '3'",
+  )
+  await expect(ensemble.expireSession(5 as unknown as bigint)).rejects.toThrow(
+    'sessionId: the bigint',
+  )
 })

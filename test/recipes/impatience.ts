@@ -2,7 +2,12 @@
  * Every call of a recipe that takes a signal is given up at a random moment, while connections break and the ensemble ends sessions.
  * Two things must hold: whoever has given up has left nothing behind in its session, and nobody who is patient waits for ever.
  */
-import { createClient, isKeeperError, untilAnswered, type ZooKeeper } from '../../src/client/index.ts'
+import {
+  createClient,
+  isKeeperError,
+  untilAnswered,
+  type ZooKeeper,
+} from '../../src/client/index.ts'
 import { type Millis, Prng } from '../../src/kernel/index.ts'
 import { createPeer } from '../../src/peer/index.ts'
 import * as r from '../../src/recipes/index.ts'
@@ -10,7 +15,11 @@ import { Ensemble, ensembleOptions, Programs } from '../../src/simulator/index.t
 import type { Outcome } from './stage.ts'
 
 /** What is called with a signal. What it resolves with is given back after a while, if that can be done. */
-type Call = (zk: ZooKeeper, options: { readonly signal: AbortSignal }, name: string) => Promise<unknown>
+type Call = (
+  zk: ZooKeeper,
+  options: { readonly signal: AbortSignal },
+  name: string,
+) => Promise<unknown>
 
 interface Impatience {
   readonly calls: readonly Call[]
@@ -22,7 +31,9 @@ const leave = async (place: Promise<{ leave(): Promise<void> }>) => (await place
 
 /** Follows a loop until it is given up or the session ends. */
 const follow =
-  (loop: (zk: ZooKeeper, options: { readonly signal: AbortSignal }) => AsyncIterable<unknown>): Call =>
+  (
+    loop: (zk: ZooKeeper, options: { readonly signal: AbortSignal }) => AsyncIterable<unknown>,
+  ): Call =>
   async (zk, options) => {
     for await (const _ of loop(zk, options));
   }
@@ -97,7 +108,11 @@ export const IMPATIENT: Readonly<Record<string, Impatience>> = {
     patient: (zk) => leave(election(zk).lead()),
   },
   barrier: {
-    calls: [(zk, o) => barrier(zk).close(o), (zk, o) => barrier(zk).open(o), (zk, o) => barrier(zk).pass(o)],
+    calls: [
+      (zk, o) => barrier(zk).close(o),
+      (zk, o) => barrier(zk).open(o),
+      (zk, o) => barrier(zk).pass(o),
+    ],
     patient: async (zk) => {
       await barrier(zk).open()
       await barrier(zk).pass()
@@ -119,27 +134,48 @@ export const IMPATIENT: Readonly<Record<string, Impatience>> = {
     },
   },
   group: {
-    calls: [(zk, o, name) => group(zk).join(name, null, o), follow((zk, o) => group(zk).members(o))],
+    calls: [
+      (zk, o, name) => group(zk).join(name, null, o),
+      follow((zk, o) => group(zk).members(o)),
+    ],
     patient: (zk) => leave(group(zk).join('p1')),
   },
   discovery: {
-    calls: [(zk, o, name) => services(zk).register('web', name, 'there', o), follow((zk, o) => services(zk).instances('web', o))],
+    calls: [
+      (zk, o, name) => services(zk).register('web', name, 'there', o),
+      follow((zk, o) => services(zk).instances('web', o)),
+    ],
     patient: (zk) => leave(services(zk).register('web', 'p1', 'here')),
   },
   naming: {
-    calls: [(zk, o) => r.uniqueName(zk, '/r', 'row', o), (zk, o) => new r.IdGenerator(zk, '/ids', 1).next(o)],
+    calls: [
+      (zk, o) => r.uniqueName(zk, '/r', 'row', o),
+      (zk, o) => new r.IdGenerator(zk, '/ids', 1).next(o),
+    ],
     patient: (zk) => new r.IdGenerator(zk, '/ids', 1).next(),
   },
   counter: {
-    calls: [(zk, o) => counter(zk).add(1n, o), (zk, o) => counter(zk).get(o), (zk, o) => counter(zk).compareAndSet(1n, 0n, o)],
+    calls: [
+      (zk, o) => counter(zk).add(1n, o),
+      (zk, o) => counter(zk).get(o),
+      (zk, o) => counter(zk).compareAndSet(1n, 0n, o),
+    ],
     patient: (zk) => counter(zk).add(1n),
   },
   configuration: {
-    calls: [(zk, o) => settings(zk).update((value) => value + 1, o), (zk, o) => settings(zk).read(o), follow((zk, o) => settings(zk).revisions(o))],
+    calls: [
+      (zk, o) => settings(zk).update((value) => value + 1, o),
+      (zk, o) => settings(zk).read(o),
+      follow((zk, o) => settings(zk).revisions(o)),
+    ],
     patient: (zk) => settings(zk).update((value) => value + 1),
   },
   'two-phase commit': {
-    calls: [(zk, o) => commit(zk).vote('a', 'yes', o), (zk, o) => commit(zk).decide(false, o), (zk, o) => commit(zk).decision(o)],
+    calls: [
+      (zk, o) => commit(zk).vote('a', 'yes', o),
+      (zk, o) => commit(zk).decide(false, o),
+      (zk, o) => commit(zk).decision(o),
+    ],
     patient: (zk) => commit(zk).decide(true),
   },
   caches: {
@@ -180,7 +216,8 @@ export async function beImpatient({ calls, patient }: Impatience, seed: bigint):
       const got = await call(zk, { signal: giveUp.signal }, name)
       count('calls that came to an end')
       await given
-      if (got !== null && typeof got === 'object' && Symbol.asyncDispose in got) await (got as AsyncDisposable)[Symbol.asyncDispose]()
+      if (got !== null && typeof got === 'object' && Symbol.asyncDispose in got)
+        await (got as AsyncDisposable)[Symbol.asyncDispose]()
     } catch (error) {
       if (giveUp.signal.aborted && error === giveUp.signal.reason) count('calls given up')
       else if (zk.state().session !== 'LOST' && !isKeeperError(error, 'NONODE')) throw error
@@ -191,7 +228,10 @@ export async function beImpatient({ calls, patient }: Impatience, seed: bigint):
   const act = async (zk: ZooKeeper, name: string, own: Prng) => {
     while (world.now < end && zk.state().session !== 'LOST') {
       // Two at a time: what one gives up must not take away what the other has.
-      await Promise.all([attempt(zk, own.pick(calls), `${name}a`, own), attempt(zk, own.pick(calls), `${name}b`, own)])
+      await Promise.all([
+        attempt(zk, own.pick(calls), `${name}a`, own),
+        attempt(zk, own.pick(calls), `${name}b`, own),
+      ])
     }
     if (zk.state().session !== 'LOST') await nothingIsLeft(zk, name)
   }
@@ -201,7 +241,8 @@ export async function beImpatient({ calls, patient }: Impatience, seed: bigint):
     for (let tries = 0; ; tries++) {
       const { ephemerals } = await untilAnswered(zk, () => zk.getEphemerals())
       if (ephemerals.length === 0) return
-      if (tries === 20) return void complaints.push(`${name} has left behind ${ephemerals.join(', ')}`)
+      if (tries === 20)
+        return void complaints.push(`${name} has left behind ${ephemerals.join(', ')}`)
       await zk.sleep(100)
     }
   }
@@ -213,7 +254,8 @@ export async function beImpatient({ calls, patient }: Impatience, seed: bigint):
         const zk = createClient(host, { servers: ensemble.connectString, timeout: 1000 })
         clients.set(name, zk)
         await act(zk, name, own).catch((error: unknown) => {
-          if (zk.state().session !== 'LOST') complaints.push(`${name}: ${error instanceof Error ? error.stack : error}`)
+          if (zk.state().session !== 'LOST')
+            complaints.push(`${name}: ${error instanceof Error ? error.stack : error}`)
         })
         if (world.now >= end) busy.delete(name)
         else await zk.close()
@@ -228,19 +270,26 @@ export async function beImpatient({ calls, patient }: Impatience, seed: bigint):
     world.plan(at, () => {
       const session = clients.get(name)?.state().sessionId ?? 0n
       if (random.below(3) > 0) world.network.breakConnections(server, name)
-      else if (session !== 0n) world.tell(server, { kind: 'administer', action: { kind: 'terminateSession', sessionId: session } })
+      else if (session !== 0n)
+        world.tell(server, {
+          kind: 'administer',
+          action: { kind: 'terminateSession', sessionId: session },
+        })
       count(session === 0n ? 'connections broken' : 'faults')
     })
   }
   // The clients of the impatient stay open: the patient one must not owe its turn to the end of their sessions.
-  if (!(await programs.runWhile(() => busy.size > 0, PATIENCE))) complaints.push(`${[...busy].join()} did not come to an end`)
+  if (!(await programs.runWhile(() => busy.size > 0, PATIENCE)))
+    complaints.push(`${[...busy].join()} did not come to an end`)
   let isBlocked = true
   programs.add('patient', async (host) => {
     await using zk = createClient(host, { servers: ensemble.connectString, timeout: 6000 })
     await patient(zk)
     isBlocked = false
   })
-  if (!(await programs.runWhile(() => isBlocked, PATIENCE))) complaints.push('one who is patient waits for ever')
-  for (const { host, thrown, code, message } of world.endings) if (thrown || code !== 0) complaints.push(`${host} ended: ${message}`)
+  if (!(await programs.runWhile(() => isBlocked, PATIENCE)))
+    complaints.push('one who is patient waits for ever')
+  for (const { host, thrown, code, message } of world.endings)
+    if (thrown || code !== 0) complaints.push(`${host} ended: ${message}`)
   return { complaints, counts }
 }

@@ -1,7 +1,13 @@
 /** Recipes on real connections: nodes that come and go, that may not be read or are too long, slow readers, sessions that end. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { createClient as createClientOn } from '../../src/client/index.ts'
-import { CREATOR_ALL_ACL, createClient, deleteSubTree, OPEN_ACL_UNSAFE, type ZooKeeper } from '../../src/index.ts'
+import {
+  CREATOR_ALL_ACL,
+  createClient,
+  deleteSubTree,
+  OPEN_ACL_UNSAFE,
+  type ZooKeeper,
+} from '../../src/index.ts'
 import { nodeClientHost } from '../../src/node/client.ts'
 import {
   Configuration,
@@ -42,7 +48,10 @@ async function until(condition: () => boolean): Promise<void> {
 
 describe('a cache', () => {
   it('goes on with a node that may not be read', async () => {
-    await using ada = createClient({ servers: ensemble.connectString, auth: [{ scheme: 'digest', auth: 'ada:secret' }] })
+    await using ada = createClient({
+      servers: ensemble.connectString,
+      auth: [{ scheme: 'digest', auth: 'ada:secret' }],
+    })
     await ada.create('/secret', { data: 'hidden', acl: CREATOR_ALL_ACL })
     await using cache = new NodeCache(zk, '/secret')
     await until(() => cache.content !== undefined)
@@ -54,7 +63,11 @@ describe('a cache', () => {
 
   it('holds that a node is longer than the client takes, and costs nobody the connection', async () => {
     const heard: string[] = []
-    await using small = createClient({ servers: ensemble.connectString, maxFrameLength: 1000, log: ({ name }) => heard.push(name) })
+    await using small = createClient({
+      servers: ensemble.connectString,
+      maxFrameLength: 1000,
+      log: ({ name }) => heard.push(name),
+    })
     await zk.create('/long', { data: 'x'.repeat(2000) })
     await using cache = new NodeCache(small, '/long')
     await until(() => cache.content !== undefined)
@@ -95,7 +108,9 @@ describe('a cache', () => {
     await using reader = connect()
     const revisions = new Configuration(reader, '/settings', 0).revisions()
     expect((await revisions.next()).value).toMatchObject({ value: 0 })
-    await Promise.all(Array.from({ length: 1200 }, (_, i) => zk.setData('/settings/current', `${i + 1}`)))
+    await Promise.all(
+      Array.from({ length: 1200 }, (_, i) => zk.setData('/settings/current', `${i + 1}`)),
+    )
     expect((await revisions.next()).value).toMatchObject({ value: 1200 })
     const next = revisions.next()
     // The loop looks at the node for each event that was kept: by then it has met the end of them.
@@ -114,7 +129,11 @@ describe('a cache', () => {
     expect((await revisions.next()).value).toEqual({ version: 1, value: { limit: 6 } })
     await zk.setData('/config', 'limit: 5')
     await expect(config.read()).rejects.toThrow('/config has no JSON in it')
-    expect((await revisions.next()).value).toEqual({ version: 2, value: { limit: 6 }, error: expect.any(SyntaxError) })
+    expect((await revisions.next()).value).toEqual({
+      version: 2,
+      value: { limit: 6 },
+      error: expect.any(SyntaxError),
+    })
     await expect(config.revisions().next()).rejects.toThrow('/config has no JSON in it')
     await zk.setData('/config', '{"limit":7}')
     expect((await revisions.next()).value).toEqual({ version: 3, value: { limit: 7 } })
@@ -138,7 +157,9 @@ describe('a recipe without a client or a path', () => {
     ['Election', () => new (Election as Untyped)(zk)],
     ['NodeCache', () => new (NodeCache as Untyped)('/l')],
   ])('%s says what it wants', (name, make) => {
-    expect(make).toThrow(new TypeError(`${name}: a client and a path are wanted, as in new ${name}(zk, '/path')`))
+    expect(make).toThrow(
+      new TypeError(`${name}: a client and a path are wanted, as in new ${name}(zk, '/path')`),
+    )
   })
 })
 
@@ -173,7 +194,10 @@ describe('the end of a session', () => {
       if (isBroken) throw new Error('a clock that stands')
       return host.now()
     }
-    const other = createClientOn({ ...host, now }, { servers: ensemble.connectString, timeout: 1000 })
+    const other = createClientOn(
+      { ...host, now },
+      { servers: ensemble.connectString, timeout: 1000 },
+    )
     const held = await new Lock(other, '/failing').acquire()
     isBroken = true
     await expect(other.sync()).rejects.toThrow()
@@ -233,7 +257,12 @@ describe('the end of a session', () => {
     await until(() => changes.length === 4)
     expect(sessions.map(({ lost }) => lost.aborted)).toEqual([true, false])
     // Only what is new is told: the registration is another node.
-    expect(changes).toEqual(['added /next', 'added /next/web', 'added /next/web/w1', 'changed /next/web/w1'])
+    expect(changes).toEqual([
+      'added /next',
+      'added /next/web',
+      'added /next/web/w1',
+      'changed /next/web/w1',
+    ])
     stop.abort(new Error('enough'))
     await expect(working).rejects.toThrow('enough')
   })
@@ -251,7 +280,11 @@ describe('a latch', () => {
     expect([first.lost.aborted, first.wasGivenUp, mine.hasLeadership]).toEqual([true, false, false])
     await ben.leave()
     const second = await mine.leadership()
-    expect([second.isHeld, mine.hasLeadership, second.token > ben.token]).toEqual([true, true, true])
+    expect([second.isHeld, mine.hasLeadership, second.token > ben.token]).toEqual([
+      true,
+      true,
+      true,
+    ])
   })
 
   it('whose node is deleted while it waits stands in line again', async () => {
@@ -274,7 +307,8 @@ describe('a latch', () => {
 
   it('stands in line again when the whole path is deleted while it waits', async () => {
     await using other = connect()
-    const candidates = async () => (await new Election(zk, '/deleted-latch').candidates()).map(({ data }) => String(data))
+    const candidates = async () =>
+      (await new Election(zk, '/deleted-latch').candidates()).map(({ data }) => String(data))
     const anna = new LeaderLatch(zk, '/deleted-latch', { data: 'anna' })
     const first = await anna.leadership()
     await using ben = new LeaderLatch(other, '/deleted-latch', { data: 'ben' })
@@ -289,19 +323,28 @@ describe('a latch', () => {
 
   it('gives up when the root of its connect string is missing', async () => {
     await using lost = createClient({ servers: `${ensemble.connectString}/missing-root` })
-    await expect(new LeaderLatch(lost, '/latch').leadership()).rejects.toMatchObject({ code: 'NONODE' })
+    await expect(new LeaderLatch(lost, '/latch').leadership()).rejects.toMatchObject({
+      code: 'NONODE',
+    })
   })
 
   it.each<[string, string, (latch: LeaderLatch) => Promise<void>]>([
     ['that was closed', 'the latch is closed', (latch) => latch.close()],
-    ['whose place was left', 'the latch has resigned', async (latch) => (await latch.leadership()).leave()],
+    [
+      'whose place was left',
+      'the latch has resigned',
+      async (latch) => (await latch.leadership()).leave(),
+    ],
   ])('%s does not take part again', async (_, reason, end) => {
     const latch = new LeaderLatch(zk, '/closed-latch')
     const place = await latch.leadership()
     await end(latch)
     await place.ended()
     await expect(latch.leadership()).rejects.toThrow(reason)
-    expect([latch.hasLeadership, await new Election(zk, '/closed-latch').candidates()]).toEqual([false, []])
+    expect([latch.hasLeadership, await new Election(zk, '/closed-latch').candidates()]).toEqual([
+      false,
+      [],
+    ])
   })
 
   it('leads again when the connection is back, and not before', async () => {
@@ -360,7 +403,11 @@ describe('a lock', () => {
     await own.server(1).stop()
     await until(() => other.state().session === 'SUSPENDED')
     await until(() => all.aborted)
-    expect([work?.aborted, first?.whileHeld.aborted, first?.lost.aborted]).toEqual([true, true, false])
+    expect([work?.aborted, first?.whileHeld.aborted, first?.lost.aborted]).toEqual([
+      true,
+      true,
+      false,
+    ])
     own.server(1).start()
     await other.connected()
     // The first signal stays aborted; there is another one for new work.
@@ -397,28 +444,31 @@ describe('a lock', () => {
     await (await lock.write()).leave()
   })
 
-  it.each(['read', 'tryRead'] as const)('lets its writer %s while another writer waits, which then waits for the reader', async (read) => {
-    await using other = connect()
-    const path = `/busy-table-${read}`
-    const lock = new ReadWriteLock(zk, path)
-    const kinds = async () => (await lock.contenders()).map(({ kind }) => kind)
-    const writing = await lock.write()
-    let isWriting = false
-    const next = new ReadWriteLock(other, path).write().finally(() => {
-      isWriting = true
-    })
-    while ((await kinds()).length < 2);
-    const reading = await lock[read]({ holding: writing })
-    expect(await kinds()).toHaveLength(3)
-    await writing.leave()
-    // The other client has heard that the first writer has left, and has looked at the line again.
-    for (let i = 0; i < 5; i++) await other.sync()
-    expect([isWriting, reading?.isHeld, await kinds()]).toEqual([false, true, ['read', 'write']])
-    await reading?.leave()
-    const written = await next
-    expect(written.token > (reading?.token ?? written.token)).toBe(true)
-    await written.leave()
-  })
+  it.each(['read', 'tryRead'] as const)(
+    'lets its writer %s while another writer waits, which then waits for the reader',
+    async (read) => {
+      await using other = connect()
+      const path = `/busy-table-${read}`
+      const lock = new ReadWriteLock(zk, path)
+      const kinds = async () => (await lock.contenders()).map(({ kind }) => kind)
+      const writing = await lock.write()
+      let isWriting = false
+      const next = new ReadWriteLock(other, path).write().finally(() => {
+        isWriting = true
+      })
+      while ((await kinds()).length < 2);
+      const reading = await lock[read]({ holding: writing })
+      expect(await kinds()).toHaveLength(3)
+      await writing.leave()
+      // The other client has heard that the first writer has left, and has looked at the line again.
+      for (let i = 0; i < 5; i++) await other.sync()
+      expect([isWriting, reading?.isHeld, await kinds()]).toEqual([false, true, ['read', 'write']])
+      await reading?.leave()
+      const written = await next
+      expect(written.token > (reading?.token ?? written.token)).toBe(true)
+      await written.leave()
+    },
+  )
 
   it('lets a former writer read only in its turn', async () => {
     await using other = connect()

@@ -2,7 +2,15 @@
 import { expect, it } from 'vitest'
 import { createClient, type ZooKeeper } from '../../src/client/index.ts'
 import { createPeer } from '../../src/peer/index.ts'
-import { Election, ensurePath, Group, Lock, ReadWriteLock, Semaphore, ServiceRegistry } from '../../src/recipes/index.ts'
+import {
+  Election,
+  ensurePath,
+  Group,
+  Lock,
+  ReadWriteLock,
+  Semaphore,
+  ServiceRegistry,
+} from '../../src/recipes/index.ts'
 import { Ensemble, ensembleOptions, Programs } from '../../src/simulator/index.ts'
 
 /** Runs a program in a simulated world, in which minutes cost nothing. */
@@ -52,10 +60,15 @@ it('a path that a program has made itself stays, so that it can list the line of
 
 it('the path of a group or a service stays: other programs list and watch it', async () => {
   const children = await play(async (zk) => {
-    const places = [await new Group(zk, '/workers').join('w1'), await new ServiceRegistry(zk, '/services').register('web', 'w1', 'there')]
+    const places = [
+      await new Group(zk, '/workers').join('w1'),
+      await new ServiceRegistry(zk, '/services').register('web', 'w1', 'there'),
+    ]
     await Promise.all(places.map((place) => place.leave()))
     await zk.sleep(A_WHILE)
-    return Promise.all(['/workers', '/services/web'].map(async (path) => (await zk.getChildren(path)).children))
+    return Promise.all(
+      ['/workers', '/services/web'].map(async (path) => (await zk.getChildren(path)).children),
+    )
   })
   expect(children).toEqual([[], []])
 })

@@ -7,14 +7,19 @@ import { attempt, type Trial } from './stage.ts'
 import { TRIALS } from './trials.ts'
 
 describe('recipes', () => {
-  it.each(TRIALS.map((trial): [string, Trial] => [`${trial.name}: ${trial.promise}`, trial]))('%s', async (_, trial) => {
-    const { complaints, counts } = await attempt(trial, 2n)
-    expect(complaints).toEqual([])
-    expect(counts.get('connections broken')).toBeGreaterThan(0)
-  })
+  it.each(TRIALS.map((trial): [string, Trial] => [`${trial.name}: ${trial.promise}`, trial]))(
+    '%s',
+    async (_, trial) => {
+      const { complaints, counts } = await attempt(trial, 2n)
+      expect(complaints).toEqual([])
+      expect(counts.get('connections broken')).toBeGreaterThan(0)
+    },
+  )
 
   it('are a door of the package', () => {
-    expect(Object.keys(recipes)).toEqual(expect.arrayContaining(['Lock', 'Election', 'Queue', 'DoubleBarrier', 'TreeCache']))
+    expect(Object.keys(recipes)).toEqual(
+      expect.arrayContaining(['Lock', 'Election', 'Queue', 'DoubleBarrier', 'TreeCache']),
+    )
   })
 })
 
@@ -26,10 +31,14 @@ describe('whoever gives up at any moment leaves nothing behind, and nobody else 
 
 describe('what cannot be promised', () => {
   it('is seen: a printer that does not look at tokens is used by two', async () => {
-    expect((await attempt(unfencedLock, 229n)).complaints.join()).toContain('by one who had been replaced')
+    expect((await attempt(unfencedLock, 229n)).complaints.join()).toContain(
+      'by one who had been replaced',
+    )
   })
 
   it('is seen: work that waits until a lock is certainly lost goes on beside the work of the next holder', async () => {
-    expect((await attempt(lateLock, 45n)).complaints.join()).toContain('the work of a former holder went on')
+    expect((await attempt(lateLock, 45n)).complaints.join()).toContain(
+      'the work of a former holder went on',
+    )
   })
 })

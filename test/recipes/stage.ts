@@ -1,5 +1,10 @@
 /** The stage on which recipes are tried: an ensemble of the simulated world, programs with clients, and everything that goes wrong. */
-import { createClient, isKeeperError, untilAnswered, type ZooKeeper } from '../../src/client/index.ts'
+import {
+  createClient,
+  isKeeperError,
+  untilAnswered,
+  type ZooKeeper,
+} from '../../src/client/index.ts'
 import { type Millis, Prng } from '../../src/kernel/index.ts'
 import { createPeer } from '../../src/peer/index.ts'
 import { Ensemble, ensembleOptions, Programs } from '../../src/simulator/index.ts'
@@ -70,7 +75,10 @@ export class Stage {
     this.faults = own?.faults ?? [0, 1, 2, 3, 4, 5, 6, 7, 8, 9]
     this.timeout = own?.timeout ?? 1000 + this.random.below(2000)
     const settings = own === undefined ? {} : { syncLimit: own.syncLimit }
-    this.ensemble = new Ensemble(ensembleOptions(seed, { servers, clients: 0, settings }), createPeer)
+    this.ensemble = new Ensemble(
+      ensembleOptions(seed, { servers, clients: 0, settings }),
+      createPeer,
+    )
     this.programs = new Programs(this.ensemble)
   }
 
@@ -95,7 +103,10 @@ export class Stage {
       for (let over = false; !over; ) {
         const session = (this.sessions.get(name) ?? 0) + 1
         this.sessions.set(name, session)
-        const zk = createClient(host, { servers: this.ensemble.connectString, timeout: this.timeout })
+        const zk = createClient(host, {
+          servers: this.ensemble.connectString,
+          timeout: this.timeout,
+        })
         over = await act(zk, { name, session, random }).then(
           () => waitedFor,
           (error: unknown) => this.hasFailed(zk, name, error),
@@ -114,7 +125,8 @@ export class Stage {
       () => true,
       () => false,
     )
-    if (alive || !isKeeperError(error, 'NONODE')) this.complain(`${name}: ${error instanceof Error ? error.stack : String(error)}`)
+    if (alive || !isKeeperError(error, 'NONODE'))
+      this.complain(`${name}: ${error instanceof Error ? error.stack : String(error)}`)
     return alive
   }
 
@@ -131,7 +143,8 @@ export class Stage {
     this.closing = true
     const finished = await programs.runWhile(() => this.waitedFor.size > 0, PATIENCE)
     if (!finished) this.complain(`${[...this.waitedFor].join()} did not come to an end`)
-    for (const { host, thrown, code, message } of world.endings) if (thrown || code !== 0) this.complain(`${host} ended: ${message}`)
+    for (const { host, thrown, code, message } of world.endings)
+      if (thrown || code !== 0) this.complain(`${host} ended: ${message}`)
     if (finished) await this.judge(judge)
     return { complaints: this.complaints, counts: this.counts }
   }
@@ -141,7 +154,8 @@ export class Stage {
       await untilAnswered(zk, () => zk.sync('/'))
       await judge(zk)
     })
-    if (!(await this.programs.runWhile(() => this.waitedFor.size > 0, PATIENCE))) this.complain('the judge did not come to an end')
+    if (!(await this.programs.runWhile(() => this.waitedFor.size > 0, PATIENCE)))
+      this.complain('the judge did not come to an end')
   }
 
   /** Draws what goes wrong: connections break, servers crash, the leader is cut off, programs are cut off, pause, die. */
@@ -170,7 +184,9 @@ export class Stage {
     }
     if (kind < 5) {
       this.count('programs cut off')
-      for (const { name } of members) for (const [from, to] of [[name, who] as const, [who, name] as const]) network.block(from, to)
+      for (const { name } of members)
+        for (const [from, to] of [[name, who] as const, [who, name] as const])
+          network.block(from, to)
       return () => network.heal()
     }
     if (kind < 6) {
@@ -186,7 +202,10 @@ export class Stage {
     if (kind === SERVER_CUT_OFF) {
       this.count('servers cut off')
       const one = this.ensemble.leader()?.name ?? which
-      for (const { name } of members) if (name !== one) for (const [from, to] of [[name, one] as const, [one, name] as const]) network.block(from, to)
+      for (const { name } of members)
+        if (name !== one)
+          for (const [from, to] of [[name, one] as const, [one, name] as const])
+            network.block(from, to)
       return () => network.heal()
     }
     const victim = kind < 9 ? (this.ensemble.leader()?.name ?? which) : which

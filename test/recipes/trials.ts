@@ -6,5 +6,17 @@ import type { Trial } from './stage.ts'
 
 export const TRIALS: readonly Trial[] = [
   ...[lock, signalledLock, readWriteLock, semaphore, election],
-  ...[barrier, doubleBarrier, queue, priorityQueue, group, discovery, naming, counter, configuration, twoPhaseCommit, caches],
+  ...[
+    barrier,
+    doubleBarrier,
+    queue,
+    priorityQueue,
+    group,
+    discovery,
+    naming,
+    counter,
+    configuration,
+    twoPhaseCommit,
+    caches,
+  ],
 ]

@@ -1,7 +1,14 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { createPeer } from '../../src/peer/index.ts'
-import { MUSEUM, type Played, parseScenario, playScenario, ScenarioError, withBug } from '../../src/simulator/index.ts'
+import {
+  MUSEUM,
+  type Played,
+  parseScenario,
+  playScenario,
+  ScenarioError,
+  withBug,
+} from '../../src/simulator/index.ts'
 
 /** `UPDATE_GOLDEN=1 npx vitest run test/scenarios` writes the transcripts anew; read the difference before it is committed. */
 const UPDATE = process.env['UPDATE_GOLDEN'] === '1'
@@ -37,7 +44,13 @@ describe('scenarios', () => {
     expect(play('dance s1')).toThrow(new ScenarioError('there is no verb ‘dance’'))
     expect(play('start s9')).toThrow(new ScenarioError('there is no server s9'))
     expect(play('write c /a 1')).toThrow(new ScenarioError('there is no client c'))
-    expect(play('crash s1 gently')).toThrow(new ScenarioError('a crash is by power or kill, not by ‘gently’'))
-    expect(play('name A = leader')).toThrow(new ScenarioError('no serving leader is left for the name A: perhaps ‘await whole’ must come first'))
+    expect(play('crash s1 gently')).toThrow(
+      new ScenarioError('a crash is by power or kill, not by ‘gently’'),
+    )
+    expect(play('name A = leader')).toThrow(
+      new ScenarioError(
+        'no serving leader is left for the name A: perhaps ‘await whole’ must come first',
+      ),
+    )
   })
 })

@@ -1,6 +1,11 @@
 import { describe, expect, it } from 'vitest'
 import { hexOf } from '../../src/kernel/index.ts'
-import { checkPassword, generatePassword, initialSessionId, negotiateTimeout } from '../../src/sessions/index.ts'
+import {
+  checkPassword,
+  generatePassword,
+  initialSessionId,
+  negotiateTimeout,
+} from '../../src/sessions/index.ts'
 
 describe('session ids', () => {
   it('have the server on top, then its clock, then room to count', () => {
@@ -38,5 +43,7 @@ describe('passwords', () => {
 })
 
 it('timeouts are what is asked for within the limits', () => {
-  expect([0, -5, 3999, 4000, 10_000, 40_001].map((asked) => negotiateTimeout(asked, 4000, 40_000))).toEqual([4000, 4000, 4000, 4000, 10_000, 40_000])
+  expect(
+    [0, -5, 3999, 4000, 10_000, 40_001].map((asked) => negotiateTimeout(asked, 4000, 40_000)),
+  ).toEqual([4000, 4000, 4000, 4000, 10_000, 40_000])
 })

@@ -17,27 +17,36 @@ const action = fc.record({
 describe('expiry', () => {
   it('is never early, and late by no more than one interval, however often deadlines move', () => {
     fc.assert(
-      fc.property(fc.double({ min: 0, max: 1e6, noNaN: true }), fc.array(action, { maxLength: 60 }), (start, actions) => {
-        let now = start
-        const queue = new ExpiryQueue<number>(TICK, now)
-        const deadlines = new Map<number, number>()
-        for (const { wait, element, kind, timeout } of [...actions, { wait: 1000, element: 0, kind: 'remove', timeout: 1 }]) {
-          now += wait
-          for (const expired of queue.poll(now)) {
-            expect(deadlines.get(expired)).toBeLessThan(now)
-            deadlines.delete(expired)
+      fc.property(
+        fc.double({ min: 0, max: 1e6, noNaN: true }),
+        fc.array(action, { maxLength: 60 }),
+        (start, actions) => {
+          let now = start
+          const queue = new ExpiryQueue<number>(TICK, now)
+          const deadlines = new Map<number, number>()
+          for (const { wait, element, kind, timeout } of [
+            ...actions,
+            { wait: 1000, element: 0, kind: 'remove', timeout: 1 },
+          ]) {
+            now += wait
+            for (const expired of queue.poll(now)) {
+              expect(deadlines.get(expired)).toBeLessThan(now)
+              deadlines.delete(expired)
+            }
+            for (const deadline of deadlines.values()) expect(now).toBeLessThan(deadline + TICK)
+            if (kind === 'remove') {
+              queue.remove(element)
+              deadlines.delete(element)
+            } else {
+              queue.update(element, timeout, now)
+              deadlines.set(element, now + timeout)
+            }
+            expect(new Set(queue.listing().flatMap(([, elements]) => elements))).toEqual(
+              new Set(deadlines.keys()),
+            )
           }
-          for (const deadline of deadlines.values()) expect(now).toBeLessThan(deadline + TICK)
-          if (kind === 'remove') {
-            queue.remove(element)
-            deadlines.delete(element)
-          } else {
-            queue.update(element, timeout, now)
-            deadlines.set(element, now + timeout)
-          }
-          expect(new Set(queue.listing().flatMap(([, elements]) => elements))).toEqual(new Set(deadlines.keys()))
-        }
-      }),
+        },
+      ),
       { numRuns: 1000 },
     )
   })
@@ -79,7 +88,11 @@ describe('SessionTracker', () => {
     expect(tracker.checkSession(A, 1)).toBe('ok')
     expect(tracker.expired(100)).toEqual([A])
     expect(tracker.isClosing(A)).toBe(true)
-    expect([tracker.touchSession(A, 50, 100), tracker.setOwner(A, 1), tracker.checkSession(A, 1)]).toEqual([false, false, 'SESSIONEXPIRED'])
+    expect([
+      tracker.touchSession(A, 50, 100),
+      tracker.setOwner(A, 1),
+      tracker.checkSession(A, 1),
+    ]).toEqual([false, false, 'SESSIONEXPIRED'])
     expect(tracker.expired(10_000)).toEqual([])
     tracker.removeSession(A)
     expect([tracker.isClosing(A), tracker.size]).toEqual([false, 0])
@@ -96,19 +109,23 @@ describe('SessionTracker', () => {
 
   it('knows one owner, the first who asks or who was set last', () => {
     const tracker = new SessionTracker(TICK, new Map([[A, 50]]), 0)
-    expect([tracker.checkSession(A, 1), tracker.checkSession(A, 2), tracker.checkSession(A, 1)]).toEqual(['ok', 'SESSIONMOVED', 'ok'])
+    expect([
+      tracker.checkSession(A, 1),
+      tracker.checkSession(A, 2),
+      tracker.checkSession(A, 1),
+    ]).toEqual(['ok', 'SESSIONMOVED', 'ok'])
     expect(tracker.setOwner(A, 2)).toBe(true)
     expect([tracker.checkSession(A, 1), tracker.checkSession(A, 2)]).toEqual(['SESSIONMOVED', 'ok'])
   })
 
   it('knows nothing of sessions that it does not track', () => {
     const tracker = new SessionTracker(TICK, new Map(), 0)
-    expect([tracker.checkSession(A, 1), tracker.touchSession(A, 1, 0), tracker.setOwner(A, 1), tracker.isClosing(A)]).toEqual([
-      'SESSIONEXPIRED',
-      false,
-      false,
-      false,
-    ])
+    expect([
+      tracker.checkSession(A, 1),
+      tracker.touchSession(A, 1, 0),
+      tracker.setOwner(A, 1),
+      tracker.isClosing(A),
+    ]).toEqual(['SESSIONEXPIRED', false, false, false])
     tracker.setSessionClosing(A)
     expect(tracker.size).toBe(0)
     tracker.commitSession(A, 150, 0)
@@ -129,7 +146,11 @@ describe('SessionTracker', () => {
     expect(copy.hash()).toBe(tracker.hash())
     copy.setOwner(A, 3)
     expect(copy.hash()).not.toBe(tracker.hash())
-    expect([tracker.checkSession(A, 1), tracker.expired(100), copy.expired(100)]).toEqual(['ok', [A], [A]])
+    expect([tracker.checkSession(A, 1), tracker.expired(100), copy.expired(100)]).toEqual([
+      'ok',
+      [A],
+      [A],
+    ])
   })
 })
 
@@ -154,6 +175,10 @@ describe('LearnerSessionTracker', () => {
     tracker.touch(A, 1000)
     const copy = tracker.clone(new Map())
     tracker.removeSession(A)
-    expect([[...tracker.takeTouches()], [...copy.takeTouches()], copy.isGlobalSession(A)]).toEqual([[], [[A, 1000]], false])
+    expect([[...tracker.takeTouches()], [...copy.takeTouches()], copy.isGlobalSession(A)]).toEqual([
+      [],
+      [[A, 1000]],
+      false,
+    ])
   })
 })

@@ -2,12 +2,16 @@
 import { expect, it } from 'vitest'
 import { eventsLast, withoutEvents } from '../support/zk-cli.ts'
 
-const event = (state: string) => ['\nWATCHER::\n', `\nWatchedEvent state:${state} type:None path:null\n`]
+const event = (state: string) => [
+  '\nWATCHER::\n',
+  `\nWatchedEvent state:${state} type:None path:null\n`,
+]
 
 /** Every order in which two threads can print their parts. */
 function interleavings(a: readonly string[], b: readonly string[]): string[][] {
   if (a.length === 0 || b.length === 0) return [[...a, ...b]]
-  const firstOf = (x: readonly string[], y: readonly string[]) => interleavings(x.slice(1), y).map((rest) => [x[0] ?? '', ...rest])
+  const firstOf = (x: readonly string[], y: readonly string[]) =>
+    interleavings(x.slice(1), y).map((rest) => [x[0] ?? '', ...rest])
   return [...firstOf(a, b), ...firstOf(b, a)]
 }
 
@@ -21,6 +25,8 @@ it('every order of an answer and two events gives the same transcript', () => {
 })
 
 it('an event that is missing, different or without its heading still shows', () => {
-  const texts = [[], event('Closed'), event('Expired'), event('Closed').slice(1)].map((parts) => `Created /a\n${parts.join('')}`)
+  const texts = [[], event('Closed'), event('Expired'), event('Closed').slice(1)].map(
+    (parts) => `Created /a\n${parts.join('')}`,
+  )
   expect(new Set(texts.map(eventsLast)).size).toBe(texts.length)
 })

@@ -7,10 +7,14 @@ import { expect, test } from 'vitest'
 import { root } from '../support/source.ts'
 
 function zk(words: string, input = ''): { status: number | null; out: string; err: string } {
-  const { status, stdout, stderr } = spawnSync(process.execPath, [join(root, 'bin/zk.js'), ...words.split(' ').filter((word) => word !== '')], {
-    input,
-    encoding: 'utf8',
-  })
+  const { status, stdout, stderr } = spawnSync(
+    process.execPath,
+    [join(root, 'bin/zk.js'), ...words.split(' ').filter((word) => word !== '')],
+    {
+      input,
+      encoding: 'utf8',
+    },
+  )
   return { status, out: stdout, err: stderr }
 }
 
@@ -27,7 +31,11 @@ test.each([
 })
 
 test('a command without a server fails with ConnectionLoss, soon', () => {
-  expect(zk(`${NOWHERE} ls /`)).toEqual({ status: 1, out: 'Connecting to 127.0.0.1:1\n', err: 'KeeperErrorCode = ConnectionLoss for /\n' })
+  expect(zk(`${NOWHERE} ls /`)).toEqual({
+    status: 1,
+    out: 'Connecting to 127.0.0.1:1\n',
+    err: 'KeeperErrorCode = ConnectionLoss for /\n',
+  })
 })
 
 test('an unknown command ends with 127', () => {
@@ -40,7 +48,9 @@ test('an unknown command ends with 127', () => {
 
 test('lines are read to the end of the input; the exit code is that of the last command', () => {
   const { status, out, err } = zk(NOWHERE, 'printwatches\n\nls a\nget\nhistory\n')
-  expect(out).toBe('Connecting to 127.0.0.1:1\nWelcome to ZooKeeper!\nprintwatches is on\n0 - printwatches\n1 - ls a\n2 - get\n3 - history\n')
+  expect(out).toBe(
+    'Connecting to 127.0.0.1:1\nWelcome to ZooKeeper!\nprintwatches is on\n0 - printwatches\n1 - ls a\n2 - get\n3 - history\n',
+  )
   expect(err).toBe('Path must start with / character\nget [-s] [-w] [-b] [-x] path\n')
   expect(status).toBe(0)
   expect(zk(NOWHERE, 'get').status).toBe(1)
@@ -61,10 +71,16 @@ async function zkOnLines(input: string): Promise<ReturnType<typeof zk>> {
   return result
 }
 
-test.each(['quit', 'exit'])('%s ends it with the exit code of the command before it', async (word) => {
-  expect(await zkOnLines(`ls a\n${word}\n`)).toMatchObject({ status: 1, err: 'Path must start with / character\n' })
-  expect((await zkOnLines(`ls a\nprintwatches\n${word}\n`)).status).toBe(0)
-})
+test.each(['quit', 'exit'])(
+  '%s ends it with the exit code of the command before it',
+  async (word) => {
+    expect(await zkOnLines(`ls a\n${word}\n`)).toMatchObject({
+      status: 1,
+      err: 'Path must start with / character\n',
+    })
+    expect((await zkOnLines(`ls a\nprintwatches\n${word}\n`)).status).toBe(0)
+  },
+)
 
 test('a line ends at CR, LF or both, and not at U+2028 or U+2029', async () => {
   const { out } = await zkOnLines('ls a\u2028quit\u2029quit\r\nls b\rls c\n\nhistory')

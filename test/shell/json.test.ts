@@ -16,7 +16,9 @@ afterAll(() => rmSync(folder, { recursive: true }))
 
 test('ids are text, times are numbers', () => {
   const stat = { czxid: 0x1_0000_0003n, ctime: 1_795_169_780_000n, ephemeralOwner: 0n, version: 1 }
-  expect(toJson({ stat })).toBe('{"stat":{"czxid":"0x100000003","ctime":1795169780000,"ephemeralOwner":"0x0","version":1}}')
+  expect(toJson({ stat })).toBe(
+    '{"stat":{"czxid":"0x100000003","ctime":1795169780000,"ephemeralOwner":"0x0","version":1}}',
+  )
 })
 
 test('data are text when they are text, else base64', () => {
@@ -39,12 +41,17 @@ test('a hex dump has rows of 16 with their text', () => {
 })
 
 test('quotas are read as they are written', () => {
-  expect(formatTrack(parseTrack('count=2,bytes=-1=;byteHardLimit=100;countHardLimit=5'))).toBe('count=2,bytes=-1=;byteHardLimit=100;countHardLimit=5')
+  expect(formatTrack(parseTrack('count=2,bytes=-1=;byteHardLimit=100;countHardLimit=5'))).toBe(
+    'count=2,bytes=-1=;byteHardLimit=100;countHardLimit=5',
+  )
   expect(formatTrack(parseTrack('count=2,bytes=7'))).toBe('count=2,bytes=7')
   expect(formatTrack(parseTrack(''))).toBe('count=-1,bytes=-1')
   fc.assert(
     fc.property(
-      fc.dictionary(fc.constantFrom('count', 'bytes', 'countHardLimit', 'byteHardLimit'), fc.bigInt({ min: -1n, max: 1n << 62n })),
+      fc.dictionary(
+        fc.constantFrom('count', 'bytes', 'countHardLimit', 'byteHardLimit'),
+        fc.bigInt({ min: -1n, max: 1n << 62n }),
+      ),
       (limits) => {
         const track = parseTrack(formatTrack(new Map(Object.entries(limits))))
         for (const [key, value] of Object.entries(limits)) expect(track.get(key)).toBe(value)
@@ -54,7 +61,8 @@ test('quotas are read as they are written', () => {
 })
 
 test('the client’s view of a configuration', () => {
-  const text = 'server.1=a:1:2:participant;0.0.0.0:2181\nserver.2=b:1:2:participant\nserver.3=c:1:2:observer;c:2183\nversion=100000000'
+  const text =
+    'server.1=a:1:2:participant;0.0.0.0:2181\nserver.2=b:1:2:participant\nserver.3=c:1:2:observer;c:2183\nversion=100000000'
   expect(clientConfiguration(text)).toBe('100000000 0.0.0.0:2181,,c:2183')
   expect(clientConfiguration('')).toBe(' ')
 })
@@ -67,6 +75,8 @@ test('the client configuration file: jute.maxbuffer', () => {
   }
   expect(readClientConfiguration(file('# nothing\nzookeeper.request.timeout=5\n'))).toEqual({})
   expect(readClientConfiguration(file('jute.maxbuffer = 4096'))).toEqual({ maxFrameLength: 4096 })
-  expect(() => readClientConfiguration(file('jute.maxbuffer=x'))).toThrow("client.cfg: jute.maxbuffer: 'x' is no number of bytes")
+  expect(() => readClientConfiguration(file('jute.maxbuffer=x'))).toThrow(
+    "client.cfg: jute.maxbuffer: 'x' is no number of bytes",
+  )
   expect(() => readClientConfiguration(join(folder, 'none'))).toThrow('none: ENOENT')
 })

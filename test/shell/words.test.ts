@@ -50,22 +50,34 @@ test.each([
 })
 
 test('versions are numbers of 32 bits', () => {
-  expect(['-1', '0', '+7', '2147483647', '-2147483648'].map((text) => parseInt32(text, '-v'))).toEqual([-1, 0, 7, 2147483647, -2147483648])
+  expect(
+    ['-1', '0', '+7', '2147483647', '-2147483648'].map((text) => parseInt32(text, '-v')),
+  ).toEqual([-1, 0, 7, 2147483647, -2147483648])
   for (const text of ['', 'x', '1x', '1.5', '2147483648', '-2147483649', '0x1'])
     expect(() => parseInt32(text, '-v')).toThrow('-v argument must be an int value')
 })
 
 test('an ACL goes by its first and last colon; what is none is told and left out', () => {
   const complaints: string[] = []
-  const acl = parseAcl('world:anyone:r,digest:bob:hash=:cdrwa,bad,a:b,ip:1.2.3.4:rzw', (message) => complaints.push(message))
+  const acl = parseAcl('world:anyone:r,digest:bob:hash=:cdrwa,bad,a:b,ip:1.2.3.4:rzw', (message) =>
+    complaints.push(message),
+  )
   expect(acl).toEqual([
     { perms: 1, id: { scheme: 'world', id: 'anyone' } },
     { perms: 31, id: { scheme: 'digest', id: 'bob:hash=' } },
     { perms: 3, id: { scheme: 'ip', id: '1.2.3.4' } },
   ])
-  expect(complaints).toEqual(['bad does not have the form scheme:id:perm', 'a:b does not have the form scheme:id:perm', 'Unknown perm type: z'])
-  expect(formatAclEntry({ perms: 31, id: { scheme: 'world', id: 'anyone' } })).toBe("'world,'anyone\n: cdrwa")
-  expect(formatAclEntry({ perms: 17, id: { scheme: 'world', id: 'anyone' } })).toBe("'world,'anyone\n: ra")
+  expect(complaints).toEqual([
+    'bad does not have the form scheme:id:perm',
+    'a:b does not have the form scheme:id:perm',
+    'Unknown perm type: z',
+  ])
+  expect(formatAclEntry({ perms: 31, id: { scheme: 'world', id: 'anyone' } })).toBe(
+    "'world,'anyone\n: cdrwa",
+  )
+  expect(formatAclEntry({ perms: 17, id: { scheme: 'world', id: 'anyone' } })).toBe(
+    "'world,'anyone\n: ra",
+  )
 })
 
 test('a Stat as zkCli.sh prints it', () => {
@@ -90,12 +102,15 @@ ephemeralOwner = 0xfffffffffffffffe\ndataLength = 3\nnumChildren = 4`,
 })
 
 test('failed commands in zkCli.sh’s words', () => {
-  const said = (code: keyof typeof KeeperErrorCode) => explain(new KeeperError(KeeperErrorCode[code], '/a'))
+  const said = (code: keyof typeof KeeperErrorCode) =>
+    explain(new KeeperError(KeeperErrorCode[code], '/a'))
   expect(said('NONODE')).toBe('Node does not exist: /a')
   expect(said('BADVERSION')).toBe('version No is not valid : /a')
   expect(said('CONNECTIONLOSS')).toBe('KeeperErrorCode = ConnectionLoss for /a')
   expect(said('NOWATCHER')).toBe('KeeperErrorCode = No such watcher for /a')
-  expect(explain(new InvalidPathError('a', 'Path must start with / character'))).toBe('Path must start with / character')
+  expect(explain(new InvalidPathError('a', 'Path must start with / character'))).toBe(
+    'Path must start with / character',
+  )
 })
 
 test('the list of commands names every command once, in order', () => {
@@ -108,8 +123,17 @@ test('the list of commands names every command once, in order', () => {
 })
 
 test('reconfig takes options of more than one letter', () => {
-  const { flags, args } = parseOptions(['-s', '-add', 'server.5=a:1:2;3', '-v', '1f', '-remove', '3,4'], 'sv:', ['file', 'members', 'add', 'remove'])
-  expect(Object.fromEntries(flags)).toEqual({ s: '', add: 'server.5=a:1:2;3', v: '1f', remove: '3,4' })
+  const { flags, args } = parseOptions(
+    ['-s', '-add', 'server.5=a:1:2;3', '-v', '1f', '-remove', '3,4'],
+    'sv:',
+    ['file', 'members', 'add', 'remove'],
+  )
+  expect(Object.fromEntries(flags)).toEqual({
+    s: '',
+    add: 'server.5=a:1:2;3',
+    v: '1f',
+    remove: '3,4',
+  })
   expect(args).toEqual([])
   expect(() => parseOptions(['-add'], 'sv:', ['add'])).toThrow('Missing argument for option: add')
 })
@@ -121,7 +145,9 @@ test.each([
   [{ add: 'a', v: 'xyz' }, /^-v must be followed by a long/],
   [{}, /^reconfig \[-s\]/],
 ])('reconfig with %j is refused before anything is sent', async (options, message) => {
-  const context = { options: { flags: new Map(Object.entries(options)), args: [] } } as unknown as CommandContext
+  const context = {
+    options: { flags: new Map(Object.entries(options)), args: [] },
+  } as unknown as CommandContext
   await expect(reconfig.run(context)).rejects.toThrow(message)
 })
 
@@ -130,7 +156,10 @@ test('ls -R prints more paths than a function can take as arguments', async () =
   const children: Readonly<Record<string, readonly string[]>> = { '/': ['a'], '/a': names }
   const printed: (string | readonly string[])[] = []
   const context = {
-    zk: { getData: async () => ({}), getChildren: async (path: string) => ({ children: children[path] ?? [] }) },
+    zk: {
+      getData: async () => ({}),
+      getChildren: async (path: string) => ({ children: children[path] ?? [] }),
+    },
     options: parseOptions(['-R', '/'], ls.letters),
     arg: () => '/',
     answer: (_fields: object, ...lines: typeof printed) => void printed.push(...lines),

@@ -63,14 +63,22 @@ function answered(
   changes: Partial<Operation> = {},
 ): Operation {
   const operation = history.invoke('c1', 1n, 's1', request, from)
-  return Object.assign(operation, { outcome: 'ok', endedAt: to, zxid, place: history.nextPlace() }, changes)
+  return Object.assign(
+    operation,
+    { outcome: 'ok', endedAt: to, zxid, place: history.nextPlace() },
+    changes,
+  )
 }
 
-const create = (path: string, mode = 0) => ({ kind: 'create', path, data: utf8('x'), mode }) as const
+const create = (path: string, mode = 0) =>
+  ({ kind: 'create', path, data: utf8('x'), mode }) as const
 const read = (path: string) => ({ kind: 'getData', path }) as const
 
 type Txn = readonly [zxid: bigint, txn: Transaction['txn']]
-const CREATED: Txn = [1n, { kind: 'create', path: '/a', data: utf8('old'), acl: [], ephemeral: false, parentCVersion: 1 }]
+const CREATED: Txn = [
+  1n,
+  { kind: 'create', path: '/a', data: utf8('old'), acl: [], ephemeral: false, parentCVersion: 1 },
+]
 const CHANGED: Txn = [2n, { kind: 'setData', path: '/a', data: utf8('new'), version: 1 }]
 
 /** An ensemble of one that has committed these transactions, all of session 1. */
@@ -79,7 +87,11 @@ function committed(...txns: readonly Txn[]): CommittedOrder {
   order.observe({ at: 0, host: 's1', fact: serving('leader', 0n) })
   for (const [zxid, txn] of txns) {
     const header = { clientId: 1n, cxid: 0, zxid, time: 0n, type: OpCode[txn.kind] }
-    order.observe({ at: 0, host: 's1', fact: { kind: 'applied', zxid, bytes: encodeTransaction({ header, txn, digest: null }) } })
+    order.observe({
+      at: 0,
+      host: 's1',
+      fact: { kind: 'applied', zxid, bytes: encodeTransaction({ header, txn, digest: null }) },
+    })
   }
   return order
 }
@@ -89,9 +101,12 @@ function watch(checker: Checker, facts: readonly (readonly [string, Observed['fa
   return checker.judge(run(new History()))
 }
 
-const appended = (zxid: bigint, text = `${zxid}`) => ({ kind: 'appended', zxid, bytes: utf8(text) }) as const
-const applied = (zxid: bigint, text = `${zxid}`) => ({ kind: 'applied', zxid, bytes: utf8(text) }) as const
-const serving = (role: 'leader' | 'follower' | 'standalone', zxid: bigint, epoch = 1n) => ({ kind: 'serving', role, epoch, zxid }) as const
+const appended = (zxid: bigint, text = `${zxid}`) =>
+  ({ kind: 'appended', zxid, bytes: utf8(text) }) as const
+const applied = (zxid: bigint, text = `${zxid}`) =>
+  ({ kind: 'applied', zxid, bytes: utf8(text) }) as const
+const serving = (role: 'leader' | 'follower' | 'standalone', zxid: bigint, epoch = 1n) =>
+  ({ kind: 'serving', role, epoch, zxid }) as const
 
 describe('committed-order', () => {
   it('accepts servers that deliver the same, one of them behind', () => {
@@ -105,7 +120,10 @@ describe('committed-order', () => {
       ['s1', applied(2n)],
       ['s2', applied(1n)],
     ])
-    expect(verdict).toMatchObject({ outcome: 'holds', sentence: 'All servers delivered the same 2 transactions in the same order.' })
+    expect(verdict).toMatchObject({
+      outcome: 'holds',
+      sentence: 'All servers delivered the same 2 transactions in the same order.',
+    })
   })
 
   it('finds another order, other bytes, a second time, a hole', () => {
@@ -115,10 +133,18 @@ describe('committed-order', () => {
       ['s1', applied(1n)],
       ['s1', applied(2n)],
     ]
-    expect(watch(new CommittedOrder(), [...two, ['s2', applied(2n)]]).sentence).toContain('s2 at 4.0 ms delivered 0x2 as number 1')
-    expect(watch(new CommittedOrder(), [...two, ['s2', applied(1n, 'other')]]).sentence).toContain('other bytes for 0x1')
-    expect(watch(new CommittedOrder(), [...two, ['s1', applied(2n)]]).sentence).toContain('a second time')
-    expect(watch(new CommittedOrder(), [...two, ['s2', appended(1n)], ['s2', applied(2n)]]).sentence).toContain('where its log has 0x1')
+    expect(watch(new CommittedOrder(), [...two, ['s2', applied(2n)]]).sentence).toContain(
+      's2 at 4.0 ms delivered 0x2 as number 1',
+    )
+    expect(watch(new CommittedOrder(), [...two, ['s2', applied(1n, 'other')]]).sentence).toContain(
+      'other bytes for 0x1',
+    )
+    expect(watch(new CommittedOrder(), [...two, ['s1', applied(2n)]]).sentence).toContain(
+      'a second time',
+    )
+    expect(
+      watch(new CommittedOrder(), [...two, ['s2', appended(1n)], ['s2', applied(2n)]]).sentence,
+    ).toContain('where its log has 0x1')
   })
 
   it('finds a leader that lacks what was committed', () => {
@@ -135,10 +161,18 @@ describe('committed-order', () => {
       ['s1', serving('leader', 0n, 3n)],
       ['s1', applied(0x3_0000_0001n)],
     ] as const
-    expect(watch(new CommittedOrder(), [...later, ['s2', serving('leader', 0n, 2n)]]).outcome).toBe('holds')
-    expect(watch(new CommittedOrder(), [...later, ['s2', serving('leader', 0n, 3n)]]).outcome).toBe('holds')
-    expect(watch(new CommittedOrder(), [...later, ['s2', serving('leader', 0n, 4n)]]).outcome).toBe('violated')
-    expect(watch(new CommittedOrder(), [...later, ['s2', serving('standalone', 0n, 0n)]]).outcome).toBe('violated')
+    expect(watch(new CommittedOrder(), [...later, ['s2', serving('leader', 0n, 2n)]]).outcome).toBe(
+      'holds',
+    )
+    expect(watch(new CommittedOrder(), [...later, ['s2', serving('leader', 0n, 3n)]]).outcome).toBe(
+      'holds',
+    )
+    expect(watch(new CommittedOrder(), [...later, ['s2', serving('leader', 0n, 4n)]]).outcome).toBe(
+      'violated',
+    )
+    expect(
+      watch(new CommittedOrder(), [...later, ['s2', serving('standalone', 0n, 0n)]]).outcome,
+    ).toBe('violated')
   })
 
   it('does not mind what was never committed: a tail that is lost, or cut', () => {
@@ -187,15 +221,26 @@ it('committed-order: a snapshot that never became durable leaves the old history
 describe('epochs', () => {
   it('allows one leader per epoch', () => {
     const one = ['s1', { kind: 'established', epoch: 1n }] as const
-    expect(watch(new Epochs(), [one, ['s2', { kind: 'established', epoch: 2n }]]).outcome).toBe('holds')
-    expect(watch(new Epochs(), [one, ['s2', { kind: 'established', epoch: 1n }]]).outcome).toBe('violated')
+    expect(watch(new Epochs(), [one, ['s2', { kind: 'established', epoch: 2n }]]).outcome).toBe(
+      'holds',
+    )
+    expect(watch(new Epochs(), [one, ['s2', { kind: 'established', epoch: 1n }]]).outcome).toBe(
+      'violated',
+    )
   })
 
   it('allows no epoch to fall, and no current one above the accepted one', () => {
-    const wrote = (file: 'acceptedEpoch' | 'currentEpoch', epoch: bigint) => ['s1', { kind: 'epochWritten', file, epoch }] as const
-    expect(watch(new Epochs(), [wrote('acceptedEpoch', 2n), wrote('currentEpoch', 2n)]).outcome).toBe('holds')
-    expect(watch(new Epochs(), [wrote('acceptedEpoch', 2n), wrote('acceptedEpoch', 1n)]).outcome).toBe('violated')
-    expect(watch(new Epochs(), [wrote('acceptedEpoch', 2n), wrote('currentEpoch', 3n)]).outcome).toBe('violated')
+    const wrote = (file: 'acceptedEpoch' | 'currentEpoch', epoch: bigint) =>
+      ['s1', { kind: 'epochWritten', file, epoch }] as const
+    expect(
+      watch(new Epochs(), [wrote('acceptedEpoch', 2n), wrote('currentEpoch', 2n)]).outcome,
+    ).toBe('holds')
+    expect(
+      watch(new Epochs(), [wrote('acceptedEpoch', 2n), wrote('acceptedEpoch', 1n)]).outcome,
+    ).toBe('violated')
+    expect(
+      watch(new Epochs(), [wrote('acceptedEpoch', 2n), wrote('currentEpoch', 3n)]).outcome,
+    ).toBe('violated')
   })
 })
 
@@ -207,19 +252,27 @@ describe('durability', () => {
       1000,
       1001,
       9n,
-      error === 0 ? { answer: { data: utf8(data), stat: { ...STAT, mzxid } } } : { outcome: 'failed', error },
+      error === 0
+        ? { answer: { data: utf8(data), stat: { ...STAT, mzxid } } }
+        : { outcome: 'failed', error },
     )
 
   it('holds when every server shows what was acknowledged, is unknown when one was not asked', () => {
     const history = new History()
     answered(history, create('/a'), 0, 1, 1n)
-    expect(new Durability().judge(run(history, { audits: new Map([['s1', [audit(history, 0)]]]) })).outcome).toBe('unknown')
+    expect(
+      new Durability().judge(run(history, { audits: new Map([['s1', [audit(history, 0)]]]) }))
+        .outcome,
+    ).toBe('unknown')
     const audits = new Map(['s1', 's2'].map((server) => [server, [audit(history, 0)]]))
     expect(new Durability().judge(run(history, { audits }))).toMatchObject({ outcome: 'holds' })
   })
 
   it('finds what is missing, old, wrong, back again, or different', () => {
-    const verdict = (second: (history: History) => Operation, before: (history: History) => void = () => {}) => {
+    const verdict = (
+      second: (history: History) => Operation,
+      before: (history: History) => void = () => {},
+    ) => {
       const history = new History()
       answered(history, create('/a'), 0, 1, 1n)
       before(history)
@@ -234,10 +287,22 @@ describe('durability', () => {
     }
     expect(verdict((history) => audit(history, -101)).evidence[0]).toContain('/a is missing')
     expect(verdict((history) => audit(history, 0, 1n, 'y')).evidence[0]).toContain('holds ‘y’')
-    const set = (history: History) => void answered(history, { kind: 'setData', path: '/a', data: utf8('z'), version: -1 }, 2, 3, 2n)
-    expect(verdict((history) => audit(history, 0, 1n), set).evidence[0]).toContain('before: c1 at s1: setData /a')
-    const remove = (history: History) => void answered(history, { kind: 'delete', path: '/a', version: -1 }, 2, 3, 2n)
-    expect(verdict((history) => audit(history, 0, 1n), remove).evidence[0]).toContain('is there in spite of')
+    const set = (history: History) =>
+      void answered(
+        history,
+        { kind: 'setData', path: '/a', data: utf8('z'), version: -1 },
+        2,
+        3,
+        2n,
+      )
+    expect(verdict((history) => audit(history, 0, 1n), set).evidence[0]).toContain(
+      'before: c1 at s1: setData /a',
+    )
+    const remove = (history: History) =>
+      void answered(history, { kind: 'delete', path: '/a', version: -1 }, 2, 3, 2n)
+    expect(verdict((history) => audit(history, 0, 1n), remove).evidence[0]).toContain(
+      'is there in spite of',
+    )
     expect(verdict((history) => audit(history, -101), remove).outcome).toBe('holds')
   })
 
@@ -247,7 +312,9 @@ describe('durability', () => {
       ['s1', [audit(history, 0)]],
       ['s2', [audit(history, -101)]],
     ])
-    expect(new Durability().judge(run(history, { audits })).sentence).toContain('Servers differ in 1 znodes')
+    expect(new Durability().judge(run(history, { audits })).sentence).toContain(
+      'Servers differ in 1 znodes',
+    )
   })
 })
 
@@ -255,18 +322,31 @@ describe('membership', () => {
   it('wants every server to know the last change of the members', () => {
     const change = (zxid: bigint): Txn => [
       zxid,
-      { kind: 'reconfig', path: '/zookeeper/config', data: utf8(`server.1=a\nversion=${zxid}`), version: -1 },
+      {
+        kind: 'reconfig',
+        path: '/zookeeper/config',
+        data: utf8(`server.1=a\nversion=${zxid}`),
+        version: -1,
+      },
     ]
     const judge = (...known: readonly number[]) => {
       const history = new History()
       const audits = known.map((version, i) => {
         const answer = { data: utf8(`server.1=a\nversion=${version}`) }
-        return [`s${i + 1}`, [answered(history, read('/zookeeper/config'), 0, 1, 2n, { answer })]] as const
+        return [
+          `s${i + 1}`,
+          [answered(history, read('/zookeeper/config'), 0, 1, 2n, { answer })],
+        ] as const
       })
-      return new Membership(committed(change(1n), change(2n))).judge(run(history, { audits: new Map(audits) }))
+      return new Membership(committed(change(1n), change(2n))).judge(
+        run(history, { audits: new Map(audits) }),
+      )
     }
     expect(judge(2, 2).outcome).toBe('holds')
-    expect(judge(2, 1)).toMatchObject({ outcome: 'violated', evidence: ['s2 knows configuration 1, and 2 was committed last'] })
+    expect(judge(2, 1)).toMatchObject({
+      outcome: 'violated',
+      evidence: ['s2 knows configuration 1, and 2 was committed last'],
+    })
     expect(new Membership(committed()).judge(run(new History())).outcome).toBe('holds')
   })
 })
@@ -278,7 +358,10 @@ describe('what clients see', () => {
     answered(history, read('/a'), 2, 3, 5n, { answer: { stat: { ...STAT, mzxid: 5n } } })
     expect(new ClientOrder().judge(run(history)).outcome).toBe('holds')
     answered(history, read('/a'), 4, 5, 4n)
-    expect(new ClientOrder().judge(run(history))).toMatchObject({ outcome: 'violated', sentence: 'c1 went back in time.' })
+    expect(new ClientOrder().judge(run(history))).toMatchObject({
+      outcome: 'violated',
+      sentence: 'c1 went back in time.',
+    })
   })
 
   it('write-order: real time and zxids agree', () => {
@@ -292,7 +375,9 @@ describe('what clients see', () => {
     const twice = new History()
     answered(twice, create('/a'), 0, 10, 2n)
     answered(twice, create('/b'), 0, 10, 2n)
-    expect(new WriteOrder().judge(run(twice)).sentence).toContain('Two writes were acknowledged as 0x2')
+    expect(new WriteOrder().judge(run(twice)).sentence).toContain(
+      'Two writes were acknowledged as 0x2',
+    )
   })
 
   it('synced-reads: a sync reaches what was acknowledged before it, but for a leader that was replaced', () => {
@@ -300,7 +385,12 @@ describe('what clients see', () => {
     const sync = (from: number, to: number, zxid: bigint, sessionId = 2n) =>
       answered(history, { kind: 'sync', path: '/' }, from, to, zxid, { sessionId })
     const checker = new SyncedReads()
-    const serves = (at: number, epoch: bigint) => checker.observe({ at, host: 's1', fact: { kind: 'serving', role: 'leader', epoch, zxid: 0n } })
+    const serves = (at: number, epoch: bigint) =>
+      checker.observe({
+        at,
+        host: 's1',
+        fact: { kind: 'serving', role: 'leader', epoch, zxid: 0n },
+      })
     serves(0, 2n)
     answered(history, create('/a'), 0, 10, 0x2_0000_0002n)
     sync(5, 12, 0x2_0000_0001n)
@@ -309,7 +399,9 @@ describe('what clients see', () => {
     sync(13, 14, 0x1_0000_0009n, 3n)
     expect(checker.judge(run(history)).outcome).toBe('violated')
     serves(13, 1n)
-    expect(checker.judge(run(history)).sentence).toContain('but for 1 answered under a leader that had been replaced')
+    expect(checker.judge(run(history)).sentence).toContain(
+      'but for 1 answered under a leader that had been replaced',
+    )
     answered(history, read('/a'), 15, 16, 0x2_0000_0001n, { sessionId: 2n })
     expect(checker.judge(run(history)).outcome).toBe('violated')
   })
@@ -327,14 +419,20 @@ describe('what clients see', () => {
     const history = new History()
     const taken = new History()
     answered(taken, create('/q-', 2), 0, 1, 1n, { outcome: 'failed', error: -110 })
-    expect(new Sequence().judge(run(taken)).sentence).toBe('A sequential znode got a name that was taken.')
+    expect(new Sequence().judge(run(taken)).sentence).toBe(
+      'A sequential znode got a name that was taken.',
+    )
     const set = (zxid: bigint, version: number) =>
-      answered(history, { kind: 'setData', path: '/a', data: utf8('z'), version: -1 }, 0, 1, zxid, { answer: { stat: { ...STAT, version } } })
+      answered(history, { kind: 'setData', path: '/a', data: utf8('z'), version: -1 }, 0, 1, zxid, {
+        answer: { stat: { ...STAT, version } },
+      })
     set(3n, 2)
     set(2n, 1)
     expect(new Sequence().judge(run(history)).outcome).toBe('holds')
     set(4n, 2)
-    expect(new Sequence().judge(run(history)).sentence).toBe('Two writes of a znode made it version 2.')
+    expect(new Sequence().judge(run(history)).sentence).toBe(
+      'Two writes of a znode made it version 2.',
+    )
   })
 
   it('ephemerals: there while the session lives, gone when it has ended', () => {
@@ -342,29 +440,50 @@ describe('what clients see', () => {
     const history = new History()
     answered(history, create('/e', 1), 0, 1, 1n, { answer: { path: '/e' } })
     expect(new Ephemerals(new CommittedOrder()).judge(run(history)).outcome).toBe('holds')
-    expect(new Ephemerals(new CommittedOrder()).judge(run(history, { sessionsOver: false })).outcome).toBe('unknown')
-    const left = answered(new History(), read('/e'), 9, 10, 9n, { answer: { stat: { ...STAT, ephemeralOwner: 1n } } })
-    expect(new Ephemerals(new CommittedOrder()).judge(run(history, { audits: new Map([['s1', [left]]]) })).evidence).toEqual([
-      's1: /e of session 0x1',
-    ])
+    expect(
+      new Ephemerals(new CommittedOrder()).judge(run(history, { sessionsOver: false })).outcome,
+    ).toBe('unknown')
+    const left = answered(new History(), read('/e'), 9, 10, 9n, {
+      answer: { stat: { ...STAT, ephemeralOwner: 1n } },
+    })
+    expect(
+      new Ephemerals(new CommittedOrder()).judge(
+        run(history, { audits: new Map([['s1', [left]]]) }),
+      ).evidence,
+    ).toEqual(['s1: /e of session 0x1'])
     answered(history, exists, 2, 3, 1n, { outcome: 'failed', error: -101, sessionId: 2n })
     expect(new Ephemerals(new CommittedOrder()).judge(run(history)).outcome).toBe('holds')
     answered(history, exists, 2, 3, 1n, { outcome: 'failed', error: -101 })
-    expect(new Ephemerals(new CommittedOrder()).judge(run(history)).sentence).toBe('A client did not find an ephemeral znode of its living session.')
+    expect(new Ephemerals(new CommittedOrder()).judge(run(history)).sentence).toBe(
+      'A client did not find an ephemeral znode of its living session.',
+    )
   })
 
   it('ephemerals: their session takes all of them along, and nothing comes after it', () => {
-    const create = (zxid: bigint, path: string): Txn => [zxid, { kind: 'create', path, data: null, acl: [], ephemeral: true, parentCVersion: 1 }]
-    const close = (zxid: bigint, paths2Delete: string[]): Txn => [zxid, { kind: 'closeSession', paths2Delete }]
-    const sentence = (...txns: Txn[]) => new Ephemerals(committed(...txns)).judge(run(new History())).sentence
-    expect(sentence(create(1n, '/e'), close(2n, ['/e']))).toContain('lived as long as their sessions')
+    const create = (zxid: bigint, path: string): Txn => [
+      zxid,
+      { kind: 'create', path, data: null, acl: [], ephemeral: true, parentCVersion: 1 },
+    ]
+    const close = (zxid: bigint, paths2Delete: string[]): Txn => [
+      zxid,
+      { kind: 'closeSession', paths2Delete },
+    ]
+    const sentence = (...txns: Txn[]) =>
+      new Ephemerals(committed(...txns)).judge(run(new History())).sentence
+    expect(sentence(create(1n, '/e'), close(2n, ['/e']))).toContain(
+      'lived as long as their sessions',
+    )
     expect(sentence(create(1n, '/e'), close(2n, []))).toBe('The end of session 0x1 left /e.')
-    expect(sentence(close(1n, []), create(2n, '/e'))).toBe('/e was created for session 0x1, which had ended.')
+    expect(sentence(close(1n, []), create(2n, '/e'))).toBe(
+      '/e was created for session 0x1, which had ended.',
+    )
   })
 
   it('reads: what is shown is the state at the zxid of the answer', () => {
     const order = committed(CREATED, CHANGED)
-    const stat = (mzxid: bigint, version: number) => ({ stat: { ...STAT, czxid: 1n, mzxid, version } })
+    const stat = (mzxid: bigint, version: number) => ({
+      stat: { ...STAT, czxid: 1n, mzxid, version },
+    })
     const verdict = (zxid: bigint, changes: Partial<Operation>) => {
       const history = new History()
       answered(history, read('/a'), 0, 1, zxid, changes)
@@ -377,7 +496,9 @@ describe('what clients see', () => {
     expect(verdict(2n, missing).sentence).toContain('no /a, which has been there since 0x1')
     expect(verdict(0n, { answer: stat(1n, 0) }).sentence).toContain('was not there at 0x0')
     expect(verdict(2n, { answer: stat(1n, 0) }).sentence).toContain('where version 1 of 0x2 is due')
-    expect(verdict(2n, { answer: { ...stat(2n, 1), data: utf8('odd') } }).sentence).toContain('other data')
+    expect(verdict(2n, { answer: { ...stat(2n, 1), data: utf8('odd') } }).sentence).toContain(
+      'other data',
+    )
   })
 
   it('reads: the children are those of the same state', () => {
@@ -396,19 +517,32 @@ describe('what clients see', () => {
     const verdict = (event: boolean, seen: bigint, after = false) => {
       const history = new History()
       const set = answered(history, { kind: 'getData', path: '/a', watch: true }, 0, 1, 1n)
-      const tell = () => ({ type: 'NodeDataChanged', path: '/a', at: 2, place: history.nextPlace() }) as const
+      const tell = () =>
+        ({ type: 'NodeDataChanged', path: '/a', at: 2, place: history.nextPlace() }) as const
       const early = event && !after ? tell() : null
       answered(history, read('/a'), 2, 3, seen)
-      history.watches.push({ read: set, event: event && after ? tell() : early, forgottenAt: Number.POSITIVE_INFINITY })
+      history.watches.push({
+        read: set,
+        event: event && after ? tell() : early,
+        forgottenAt: Number.POSITIVE_INFINITY,
+      })
       return new Watches(order).judge(run(history))
     }
-    expect(verdict(true, 2n).sentence).toBe('1 of 1 watches fired, each once and before anything newer was seen.')
+    expect(verdict(true, 2n).sentence).toBe(
+      '1 of 1 watches fired, each once and before anything newer was seen.',
+    )
     expect(verdict(false, 1n).outcome).toBe('holds')
-    expect(verdict(false, 2n).sentence).toBe('A watch did not tell of 0x2, of which its client saw the effects.')
-    expect(verdict(true, 2n, true).sentence).toBe('A watch told too late of 0x2, of which its client saw the effects.')
+    expect(verdict(false, 2n).sentence).toBe(
+      'A watch did not tell of 0x2, of which its client saw the effects.',
+    )
+    expect(verdict(true, 2n, true).sentence).toBe(
+      'A watch told too late of 0x2, of which its client saw the effects.',
+    )
     const stray = new History()
     stray.strayEvents.push({ at: 1, client: 'c1', what: 'NodeCreated of /a' })
-    expect(new Watches(order).judge(run(stray)).sentence).toBe('A client was told of a change that it did not watch.')
+    expect(new Watches(order).judge(run(stray)).sentence).toBe(
+      'A client was told of a change that it did not watch.',
+    )
   })
 
   it('watches: nothing fires without a change, and what came and went between two connections leaves no trace', () => {
@@ -418,20 +552,44 @@ describe('what clients see', () => {
     const set = answered(history, wait, 0, 1, 0n, missing)
     const event = { type: 'NodeCreated', path: '/a', at: 2, place: history.nextPlace() } as const
     history.watches.push({ read: set, event, forgottenAt: Number.POSITIVE_INFINITY })
-    expect(new Watches(committed()).judge(run(history)).sentence).toBe('A watch fired without a change: NodeCreated of /a.')
+    expect(new Watches(committed()).judge(run(history)).sentence).toBe(
+      'A watch fired without a change: NodeCreated of /a.',
+    )
     const gone = new History()
-    gone.watches.push({ read: answered(gone, wait, 0, 1, 0n, missing), event: null, forgottenAt: Number.POSITIVE_INFINITY })
+    gone.watches.push({
+      read: answered(gone, wait, 0, 1, 0n, missing),
+      event: null,
+      forgottenAt: Number.POSITIVE_INFINITY,
+    })
     answered(gone, { kind: 'sync', path: '/' }, 2, 3, 2n, { connection: 1 })
     const order = committed(CREATED, [2n, { kind: 'delete', path: '/a' }])
-    expect(new Watches(order).judge(run(gone)).sentence).toContain('1 missed a znode that came and went')
+    expect(new Watches(order).judge(run(gone)).sentence).toContain(
+      '1 missed a znode that came and went',
+    )
   })
 
   it('expiry: only after a silence, a pause, or when the client has asked', () => {
     const header = { clientId: 1n, cxid: 0, zxid: 9n, time: 0n, type: -11 } as const
-    const bytes = encodeTransaction({ header, txn: { kind: 'closeSession', paths2Delete: [] }, digest: null })
-    const verdict = (heard: readonly number[], changes: Partial<FinishedRun> = {}, closes = false) => {
+    const bytes = encodeTransaction({
+      header,
+      txn: { kind: 'closeSession', paths2Delete: [] },
+      digest: null,
+    })
+    const verdict = (
+      heard: readonly number[],
+      changes: Partial<FinishedRun> = {},
+      closes = false,
+    ) => {
       const history = new History()
-      const session = { client: 'c1', sessionId: 1n, openedAt: 0, timeout: 6000, heard: [...heard], endedAt: 0, moves: 0 }
+      const session = {
+        client: 'c1',
+        sessionId: 1n,
+        openedAt: 0,
+        timeout: 6000,
+        heard: [...heard],
+        endedAt: 0,
+        moves: 0,
+      }
       history.sessions.set(1n, { ...session, state: 'open' })
       if (closes) answered(history, { kind: 'closeSession' }, 9990, 9999, 9n)
       const checker = new Expiry()
@@ -444,21 +602,42 @@ describe('what clients see', () => {
     // Seed 78917: what was held back for so long arrived just before the end, too late for the leader to hear of it.
     expect(verdict([3000, 9900])).toBe('holds')
     expect(verdict([4100, 9900])).toBe('violated')
-    expect(verdict([9900], { faults: [{ kind: 'pause', server: 's1', at: 6000, lasts: 3000 }] })).toBe('holds')
-    expect(verdict([9900], { faults: [{ kind: 'pause', server: 's1', at: 600, lasts: 300 }] })).toBe('violated')
+    expect(
+      verdict([9900], { faults: [{ kind: 'pause', server: 's1', at: 6000, lasts: 3000 }] }),
+    ).toBe('holds')
+    expect(
+      verdict([9900], { faults: [{ kind: 'pause', server: 's1', at: 600, lasts: 300 }] }),
+    ).toBe('violated')
     const slowLink = { kind: 'slowLink', server: 's1', at: 6000, lasts: 3000, factor: 98 } as const
-    expect(verdict([9900], { servers: ['s1', 's2'], faults: [{ ...slowLink, other: 's2' }] })).toBe('holds')
-    expect(verdict([9900], { servers: ['s1', 's2'], faults: [{ ...slowLink, other: 'c1' }] })).toBe('violated')
+    expect(verdict([9900], { servers: ['s1', 's2'], faults: [{ ...slowLink, other: 's2' }] })).toBe(
+      'holds',
+    )
+    expect(verdict([9900], { servers: ['s1', 's2'], faults: [{ ...slowLink, other: 'c1' }] })).toBe(
+      'violated',
+    )
   })
 
   it('expiry: a leader that has been replaced cannot end a session', () => {
     const end = { kind: 'closeSession', paths2Delete: [] } as const
     const verdict = (...ends: (readonly [session: bigint, zxid: bigint])[]) => {
       const history = new History()
-      history.sessions.set(1n, { client: 'c1', sessionId: 1n, openedAt: 0, timeout: 6000, heard: [9900], state: 'open', endedAt: 0, moves: 0 })
+      history.sessions.set(1n, {
+        client: 'c1',
+        sessionId: 1n,
+        openedAt: 0,
+        timeout: 6000,
+        heard: [9900],
+        state: 'open',
+        endedAt: 0,
+        moves: 0,
+      })
       const checker = new Expiry()
       for (const [clientId, zxid] of ends) {
-        const bytes = encodeTransaction({ header: { clientId, cxid: 0, zxid, time: 0n, type: -11 }, txn: end, digest: null })
+        const bytes = encodeTransaction({
+          header: { clientId, cxid: 0, zxid, time: 0n, type: -11 },
+          txn: end,
+          digest: null,
+        })
         checker.observe({ at: 10_000, host: 's1', fact: { kind: 'appended', zxid, bytes } })
       }
       return checker.judge(run(history)).outcome
@@ -471,18 +650,37 @@ describe('what clients see', () => {
 
   it('expiry: nobody is told that a session has ended which nobody has ended', () => {
     const history = new History()
-    history.sessions.set(1n, { client: 'c1', sessionId: 1n, openedAt: 0, timeout: 6000, heard: [], state: 'expired', endedAt: 5, moves: 0 })
-    expect(new Expiry().judge(run(history)).sentence).toBe('Session 0x1 is unknown to a server, but nobody has ended it.')
+    history.sessions.set(1n, {
+      client: 'c1',
+      sessionId: 1n,
+      openedAt: 0,
+      timeout: 6000,
+      heard: [],
+      state: 'expired',
+      endedAt: 5,
+      moves: 0,
+    })
+    expect(new Expiry().judge(run(history)).sentence).toBe(
+      'Session 0x1 is unknown to a server, but nobody has ended it.',
+    )
   })
 
   it('liveness and no-crash say what the run says', () => {
     const history = new History()
     expect(new Liveness().judge(run(history)).outcome).toBe('holds')
     expect(new Liveness().judge(run(history, { servedAgainAt: null })).outcome).toBe('violated')
-    expect(new Liveness().judge(run(history, { loadEnded: false })).sentence).toContain('left a client waiting')
-    expect(new Liveness().judge(run(history, { servedAfterRestartAt: null })).outcome).toBe('violated')
+    expect(new Liveness().judge(run(history, { loadEnded: false })).sentence).toContain(
+      'left a client waiting',
+    )
+    expect(new Liveness().judge(run(history, { servedAfterRestartAt: null })).outcome).toBe(
+      'violated',
+    )
     const ending = { at: 1, host: 's1', code: 1, message: 'broken', thrown: true }
-    expect(new NoCrash().judge(run(history, { endings: [{ ...ending, thrown: false }] })).outcome).toBe('holds')
-    expect(new NoCrash().judge(run(history, { endings: [ending] })).sentence).toBe('s1 threw: broken.')
+    expect(
+      new NoCrash().judge(run(history, { endings: [{ ...ending, thrown: false }] })).outcome,
+    ).toBe('holds')
+    expect(new NoCrash().judge(run(history, { endings: [ending] })).sentence).toBe(
+      's1 threw: broken.',
+    )
   })
 })

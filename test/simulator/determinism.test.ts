@@ -7,7 +7,10 @@ const script = fileURLToPath(new URL('./trace-hash.ts', import.meta.url))
 
 function inAnotherProcess(seed: bigint, timeZone: string): string {
   const env = { ...process.env, TZ: timeZone, LC_ALL: 'de_DE.UTF-8' }
-  return execFileSync(process.execPath, ['--import', 'tsx', script, String(seed)], { env, encoding: 'utf8' }).trim()
+  return execFileSync(process.execPath, ['--import', 'tsx', script, String(seed)], {
+    env,
+    encoding: 'utf8',
+  }).trim()
 }
 
 describe('a seed', () => {

@@ -14,7 +14,12 @@ function perform(disk: SimulatedDisk, operations: readonly DiskOperation[]): Dis
 }
 
 const A = 'log/a'
-const write = (position: number, text: string, file = A): DiskOperation => ({ kind: 'write', file, position, bytes: utf8(text) })
+const write = (position: number, text: string, file = A): DiskOperation => ({
+  kind: 'write',
+  file,
+  position,
+  bytes: utf8(text),
+})
 const text = (bytes: Uint8Array | null) => bytes && new TextDecoder().decode(bytes)
 
 describe('a simulated disk', () => {
@@ -26,12 +31,18 @@ describe('a simulated disk', () => {
     expect(part).toEqual({ kind: 'content', bytes: utf8('ell') })
     const [beyond] = perform(disk, [{ kind: 'read', file: A, offset: 12 }])
     expect(beyond).toEqual({ kind: 'content', bytes: new Uint8Array(0) })
-    expect(perform(disk, [{ kind: 'read', file: 'log/none' }])).toEqual([{ kind: 'content', bytes: null }])
+    expect(perform(disk, [{ kind: 'read', file: 'log/none' }])).toEqual([
+      { kind: 'content', bytes: null },
+    ])
   })
 
   it('shows zeros, not the past, after a cut and a new growth', () => {
     const disk = newDisk()
-    perform(disk, [write(0, 'secret'), { kind: 'resize', file: A, size: 2 }, { kind: 'resize', file: A, size: 6 }])
+    perform(disk, [
+      write(0, 'secret'),
+      { kind: 'resize', file: A, size: 2 },
+      { kind: 'resize', file: A, size: 6 },
+    ])
     expect(text(disk.peek(A))).toBe('se\0\0\0\0')
   })
 
@@ -57,9 +68,16 @@ describe('a simulated disk', () => {
 
   it('works on a lane in order, on all lanes at once, and lists behind one of them if it is asked to', () => {
     const disk = newDisk()
-    const log = [disk.submit(write(0, 'a'), 1, 0), disk.submit({ kind: 'sync', file: A }, 2, 0)] as const
+    const log = [
+      disk.submit(write(0, 'a'), 1, 0),
+      disk.submit({ kind: 'sync', file: A }, 2, 0),
+    ] as const
     const snap = disk.submit({ kind: 'sync', file: 'snap/a' }, 3, 0)
-    const epoch = disk.submit({ kind: 'replace', file: 'snap/currentEpoch', bytes: utf8('1') }, 4, 0)
+    const epoch = disk.submit(
+      { kind: 'replace', file: 'snap/currentEpoch', bytes: utf8('1') },
+      4,
+      0,
+    )
     const listed = disk.submit({ kind: 'list' }, 5, 0)
     expect(log[1]).toBeGreaterThan(log[0])
     for (const other of [snap, epoch]) expect(other).toBeLessThanOrEqual(QUIET.disk.syncMax + 1)
@@ -117,7 +135,9 @@ describe('a simulated disk', () => {
       const disk = newDisk(seed, 0, 1)
       perform(disk, [write(0, 'x'), { kind: 'sync', file: A }, write(1, 'y'.repeat(3 * 4096 - 1))])
       disk.crash('power', 0)
-      const pages = [0, 1, 2].map((page) => text(disk.peek(A))?.slice(page * 4096, (page + 1) * 4096) ?? '')
+      const pages = [0, 1, 2].map(
+        (page) => text(disk.peek(A))?.slice(page * 4096, (page + 1) * 4096) ?? '',
+      )
       found.add(pages.map((page) => page.at(1) ?? '').join('|'))
     }
     expect(found).toContain('y|\0|y')
@@ -165,20 +185,28 @@ describe('a simulated disk', () => {
   it('fails once, or as long as it is full', () => {
     const disk = newDisk()
     disk.failNext = true
-    expect(perform(disk, [write(0, 'a'), write(0, 'a')]).map(({ kind }) => kind)).toEqual(['failed', 'done'])
-    disk.full = true
-    expect(perform(disk, [write(0, 'a'), { kind: 'read', file: A }, { kind: 'sync', file: A }]).map(({ kind }) => kind)).toEqual([
+    expect(perform(disk, [write(0, 'a'), write(0, 'a')]).map(({ kind }) => kind)).toEqual([
       'failed',
-      'content',
-      'failed',
+      'done',
     ])
+    disk.full = true
+    expect(
+      perform(disk, [write(0, 'a'), { kind: 'read', file: A }, { kind: 'sync', file: A }]).map(
+        ({ kind }) => kind,
+      ),
+    ).toEqual(['failed', 'content', 'failed'])
   })
 
   it('has remains after the last record of the last log, until they are cut off', () => {
     for (const remains of ['torn', 'garbage'] as const) {
       const disk = newDisk()
       const [older, newest] = ['log/log.9', 'log/log.10']
-      for (const file of [older, newest]) perform(disk, [write(0, 'record', file), { kind: 'resize', file, size: 100 }, { kind: 'sync', file }])
+      for (const file of [older, newest])
+        perform(disk, [
+          write(0, 'record', file),
+          { kind: 'resize', file, size: 100 },
+          { kind: 'sync', file },
+        ])
       disk.corruptTail(remains)
       disk.corruptTail(remains)
       disk.crash('power', 0)
@@ -190,40 +218,62 @@ describe('a simulated disk', () => {
           .some((byte) => byte !== 0),
       ).toBe(true)
       disk.repairTail()
-      expect([older, newest].map((file) => text(disk.peek(file))?.replaceAll('\0', ''))).toEqual(['record', 'record'])
+      expect([older, newest].map((file) => text(disk.peek(file))?.replaceAll('\0', ''))).toEqual([
+        'record',
+        'record',
+      ])
     }
   })
 
   it('shows after a power cut the synced bytes with a prefix of the later changes, whatever they were (against a slow model)', () => {
     const change = fc.oneof(
-      fc.record({ kind: fc.constant('write' as const), position: fc.nat(20), bytes: fc.uint8Array({ minLength: 1, maxLength: 10 }) }),
+      fc.record({
+        kind: fc.constant('write' as const),
+        position: fc.nat(20),
+        bytes: fc.uint8Array({ minLength: 1, maxLength: 10 }),
+      }),
       fc.record({ kind: fc.constant('resize' as const), size: fc.nat(25) }),
       fc.record({ kind: fc.constant('sync' as const) }),
     )
-    const apply = (bytes: number[], operation: { kind: string; position?: number; bytes?: Uint8Array; size?: number }): number[] => {
+    const apply = (
+      bytes: number[],
+      operation: { kind: string; position?: number; bytes?: Uint8Array; size?: number },
+    ): number[] => {
       const next = [...bytes]
       if (operation.kind === 'resize') {
         next.length = Math.min(next.length, operation.size as number)
         while (next.length < (operation.size as number)) next.push(0)
       } else {
         while (next.length < (operation.position as number)) next.push(0)
-        next.splice(operation.position as number, (operation.bytes as Uint8Array).length, ...(operation.bytes as Uint8Array))
+        next.splice(
+          operation.position as number,
+          (operation.bytes as Uint8Array).length,
+          ...(operation.bytes as Uint8Array),
+        )
       }
       return next
     }
     fc.assert(
-      fc.property(fc.array(change, { maxLength: 12 }), fc.bigInt(1n, 1_000_000n), (changes, seed) => {
-        const disk = newDisk(seed)
-        perform(disk, [write(0, 's'), { kind: 'sync', file: A }, ...changes.map((operation) => ({ file: A, ...operation }))] as DiskOperation[])
-        let states: number[][] = [[115]]
-        for (const operation of changes) {
-          const last = states.at(-1) as number[]
-          states = operation.kind === 'sync' ? [last] : [...states, apply(last, operation)]
-        }
-        expect([...(disk.peek(A) as Uint8Array)]).toEqual(states.at(-1))
-        disk.crash('power', 0)
-        expect(states).toContainEqual([...(disk.peek(A) as Uint8Array)])
-      }),
+      fc.property(
+        fc.array(change, { maxLength: 12 }),
+        fc.bigInt(1n, 1_000_000n),
+        (changes, seed) => {
+          const disk = newDisk(seed)
+          perform(disk, [
+            write(0, 's'),
+            { kind: 'sync', file: A },
+            ...changes.map((operation) => ({ file: A, ...operation })),
+          ] as DiskOperation[])
+          let states: number[][] = [[115]]
+          for (const operation of changes) {
+            const last = states.at(-1) as number[]
+            states = operation.kind === 'sync' ? [last] : [...states, apply(last, operation)]
+          }
+          expect([...(disk.peek(A) as Uint8Array)]).toEqual(states.at(-1))
+          disk.crash('power', 0)
+          expect(states).toContainEqual([...(disk.peek(A) as Uint8Array)])
+        },
+      ),
     )
   })
 })

@@ -68,13 +68,17 @@ describe('a player', () => {
       while ((events.ensemble.world.nextAt ?? 0) <= 8000) stepper.next()
       expect(frames.lines).toEqual(whole.lines)
       expect(events.lines).toEqual(whole.lines)
-      expect(whole.ensemble.history.operations.filter(({ client }) => client === 'you').length).toBe(3)
+      expect(
+        whole.ensemble.history.operations.filter(({ client }) => client === 'you').length,
+      ).toBe(3)
     }
   })
 
   it('says so when there is no such server', async () => {
     const action: Action = { at: 5, do: 'kill', server: 's9' }
-    await expect(new Player(opened(1n).ensemble, [action]).runUntil(10)).rejects.toThrow('there is no server s9: there are s1, s2, s3')
+    await expect(new Player(opened(1n).ensemble, [action]).runUntil(10)).rejects.toThrow(
+      'there is no server s9: there are s1, s2, s3',
+    )
   })
 })
 
@@ -84,10 +88,14 @@ describe('packets', () => {
     const packets = new Packets()
     ensemble.world.onStep = (step) => packets.hear(step)
     await new Player(ensemble, [{ at: 5000, do: 'kill', server: 'leader' }]).runUntil(10_000)
-    const open = packets.all.filter(({ arrived, lost, sent }) => arrived === null && lost === null && sent < 9990)
+    const open = packets.all.filter(
+      ({ arrived, lost, sent }) => arrived === null && lost === null && sent < 9990,
+    )
     expect(packets.all.length).toBeGreaterThan(200)
     expect(open).toEqual([])
-    expect(packets.all.filter(({ arrived, sent }) => arrived !== null && arrived < sent)).toEqual([])
+    expect(packets.all.filter(({ arrived, sent }) => arrived !== null && arrived < sent)).toEqual(
+      [],
+    )
     const proposal = packets.all.find(({ name }) => name === 'PROPOSAL')
     expect(proposal?.fields).toMatchObject({ zxid: '0x100000001' })
   })
@@ -99,9 +107,16 @@ describe('a film', () => {
     const camera = new TraceRecorder(allCheckers)
     camera.point(ensemble)
     ensemble.world.onStep = (step) => camera.hear(step)
-    await new Player(ensemble, [{ at: 2000, do: 'create', client: 'you', path: '/mine', data: '' }]).runUntil(3000)
+    await new Player(ensemble, [
+      { at: 2000, do: 'create', client: 'you', path: '/mine', data: '' },
+    ]).runUntil(3000)
     const { pictures } = camera
-    expect(pictures.some(({ role, proposals }) => role === 'leading' && proposals.some(([, acks]) => acks.length === 1))).toBe(true)
+    expect(
+      pictures.some(
+        ({ role, proposals }) =>
+          role === 'leading' && proposals.some(([, acks]) => acks.length === 1),
+      ),
+    ).toBe(true)
     const last = ensemble.members.map(({ name }) => pictures.findLast(({ host }) => host === name))
     expect(new Set(last.map((picture) => picture?.log.join())).size).toBe(1)
     expect([...camera.transactions.values()]).toContain('create /mine')

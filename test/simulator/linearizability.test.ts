@@ -1,13 +1,35 @@
 /** The checker of writes against one that tries every order, and all checkers against histories that make no sense. */
 import { expect, it } from 'vitest'
 import { Prng, utf8 } from '../../src/kernel/index.ts'
-import { allCheckers, type FinishedRun, History, isAnswer, type Operation, type Verdict, WriteOrder, write } from '../../src/simulator/index.ts'
+import {
+  allCheckers,
+  type FinishedRun,
+  History,
+  isAnswer,
+  type Operation,
+  type Verdict,
+  WriteOrder,
+  write,
+} from '../../src/simulator/index.ts'
 
 const data = utf8('x')
 
 function run(history: History, random?: Prng): FinishedRun {
-  const audits = new Map([['s1', random === undefined ? [] : history.operations.filter(({ request }) => 'path' in request && random.below(2) === 0)]])
-  const ended = { healedAt: 0, servedAgainAt: 1, loadEnded: true, servedAfterRestartAt: 2, sessionsOver: true }
+  const audits = new Map([
+    [
+      's1',
+      random === undefined
+        ? []
+        : history.operations.filter(({ request }) => 'path' in request && random.below(2) === 0),
+    ],
+  ])
+  const ended = {
+    healedAt: 0,
+    servedAgainAt: 1,
+    loadEnded: true,
+    servedAfterRestartAt: 2,
+    sessionsOver: true,
+  }
   return { history, servers: ['s1'], faults: [], ...ended, audits, endings: [] }
 }
 
@@ -63,7 +85,12 @@ function tell(operation: Operation, zxid: bigint, error: number, version: number
     pzxid: 0n,
   }
   const shows = error === 0 && operation.request.kind !== 'delete'
-  Object.assign(operation, { outcome: error === 0 ? 'ok' : 'failed', zxid, error, answer: shows ? { stat } : {} })
+  Object.assign(operation, {
+    outcome: error === 0 ? 'ok' : 'failed',
+    zxid,
+    error,
+    answer: shows ? { stat } : {},
+  })
 }
 
 function spoil(operation: Operation, random: Prng, last: bigint): void {
@@ -73,14 +100,20 @@ function spoil(operation: Operation, random: Prng, last: bigint): void {
   if (way === 0) tell(operation, zxid, 0, random.below(3))
   else if (way === 1) tell(operation, zxid, random.pick([-101, -103, -110]), 0)
   else if (way === 2) Object.assign(operation, { zxid: random.pick([0n, last + 1n]) })
-  else Object.assign(operation, { outcome: 'unknown', endedAt: Number.POSITIVE_INFINITY, answer: {} })
+  else
+    Object.assign(operation, { outcome: 'unknown', endedAt: Number.POSITIVE_INFINITY, answer: {} })
 }
 
 /** Whether some order of the answered writes and of some of the others agrees with real time, zxids and answers. */
 function bruteForce({ operations }: History): boolean {
-  const decided = operations.filter(({ request, outcome, error }) => !(request.kind === 'create' && outcome === 'failed' && error !== -110))
+  const decided = operations.filter(
+    ({ request, outcome, error }) =>
+      !(request.kind === 'create' && outcome === 'failed' && error !== -110),
+  )
   const answered = decided.filter(({ outcome }) => outcome !== 'unknown')
-  const acknowledged = new Set(answered.filter(({ outcome }) => outcome === 'ok').map(({ zxid }) => zxid))
+  const acknowledged = new Set(
+    answered.filter(({ outcome }) => outcome === 'ok').map(({ zxid }) => zxid),
+  )
   if (acknowledged.size < answered.filter(({ outcome }) => outcome === 'ok').length) return false
   const extend = (order: readonly Operation[], rest: readonly Operation[]): boolean => {
     if (rest.every(({ outcome }) => outcome === 'unknown') && isPossible(order)) return true
@@ -123,7 +156,9 @@ it('write-order says of 4,000 small histories what trying every order says', () 
     count[outcome]++
     expect(
       outcome,
-      JSON.stringify(history.operations, (_, value) => (typeof value === 'bigint' ? String(value) : value)),
+      JSON.stringify(history.operations, (_, value) =>
+        typeof value === 'bigint' ? String(value) : value,
+      ),
     ).toBe(bruteForce(history) ? 'holds' : 'violated')
   }
   expect(count.violated).toBeGreaterThan(500)
@@ -132,14 +167,22 @@ it('write-order says of 4,000 small histories what trying every order says', () 
 
 it('no checker throws, hangs, or says nothing on a history that makes no sense', () => {
   const random = new Prng(7n)
-  const number = () => random.pick([0, 1, -1, 5, Number.POSITIVE_INFINITY, Number.NaN, random.below(100)])
-  const zxid = () => random.pick([0n, -1n, 1n, 0x1_0000_0000n, 0x2_0000_0001n, BigInt(random.below(50))])
+  const number = () =>
+    random.pick([0, 1, -1, 5, Number.POSITIVE_INFINITY, Number.NaN, random.below(100)])
+  const zxid = () =>
+    random.pick([0n, -1n, 1n, 0x1_0000_0000n, 0x2_0000_0001n, BigInt(random.below(50))])
   const bytes = () => Uint8Array.from({ length: random.below(80) }, () => random.below(256))
   for (let i = 0; i < 400; i++) {
     const checkers = allCheckers()
     const history = new History()
     for (let j = random.below(40); j > 0; j--) {
-      const operation = history.invoke(random.pick(['c1', 'c2']), zxid(), random.pick(['s1', 'nobody']), drawRequest(random), number())
+      const operation = history.invoke(
+        random.pick(['c1', 'c2']),
+        zxid(),
+        random.pick(['s1', 'nobody']),
+        drawRequest(random),
+        number(),
+      )
       if (random.below(4) === 0)
         Object.assign(operation, {
           request: random.pick([
@@ -156,11 +199,17 @@ it('no checker throws, hangs, or says nothing on a history that makes no sense',
         error: number(),
         place: number(),
       })
-      if (random.below(3) === 0) Object.assign(operation, { answer: { data: bytes(), path: random.pick(['/a', '']), children: ['a', 'a'] } })
+      if (random.below(3) === 0)
+        Object.assign(operation, {
+          answer: { data: bytes(), path: random.pick(['/a', '']), children: ['a', 'a'] },
+        })
       if (random.below(5) === 0)
         history.watches.push({
           read: operation,
-          event: random.pick([null, { type: 'NodeCreated', path: '/b', at: number(), place: number() }]),
+          event: random.pick([
+            null,
+            { type: 'NodeCreated', path: '/b', at: number(), place: number() },
+          ]),
           forgottenAt: number(),
         })
       const state = random.pick(['open', 'expired', 'closed'] as const)
@@ -181,14 +230,20 @@ it('no checker throws, hangs, or says nothing on a history that makes no sense',
         { kind: 'applied', zxid: zxid(), bytes: bytes() },
         { kind: 'truncated', zxid: zxid() },
         { kind: 'restored', from: random.pick(['disk', 'leader'] as const), zxid: zxid() },
-        { kind: 'serving', role: random.pick(['leader', 'follower'] as const), epoch: zxid(), zxid: zxid() },
+        {
+          kind: 'serving',
+          role: random.pick(['leader', 'follower'] as const),
+          epoch: zxid(),
+          zxid: zxid(),
+        },
         { kind: 'stoppedServing' },
         { kind: 'established', epoch: zxid() },
         { kind: 'elected', leader: zxid() },
         { kind: 'epochWritten', file: 'currentEpoch', epoch: zxid() },
         { kind: 'ended' },
       ] as const)
-      for (const checker of checkers) checker.observe?.({ at: number(), host: random.pick(['s1', 's2']), fact })
+      for (const checker of checkers)
+        checker.observe?.({ at: number(), host: random.pick(['s1', 's2']), fact })
     }
     const verdicts = checkers.map((checker): Verdict => checker.judge(run(history, random)))
     for (const { outcome, sentence, evidence } of verdicts) {

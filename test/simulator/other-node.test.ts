@@ -9,7 +9,11 @@ const ROOT = fileURLToPath(new URL('../..', import.meta.url))
 const OTHER = process.versions.node.startsWith('22.') ? 'node@20' : 'node@22'
 
 function otherNode(...args: string[]): string {
-  return execFileSync('npx', ['--yes', OTHER, ...args], { cwd: ROOT, encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'] }).trim()
+  return execFileSync('npx', ['--yes', OTHER, ...args], {
+    cwd: ROOT,
+    encoding: 'utf8',
+    stdio: ['ignore', 'pipe', 'pipe'],
+  }).trim()
 }
 
 /** The version that the registry gives; null: there is no network. */
@@ -26,6 +30,9 @@ describe('a seed', { timeout: 300_000 }, () => {
     const version = versionOfOther()
     if (version === null) return skip(`npx cannot fetch ${OTHER}: no network?`)
     expect(version).not.toBe(process.version)
-    for (const seed of [1n, 2n, 3n, 4n, 5n]) expect(otherNode('--import', 'tsx', SCRIPT, String(seed)), `seed ${seed}`).toBe(traceHash(seed))
+    for (const seed of [1n, 2n, 3n, 4n, 5n])
+      expect(otherNode('--import', 'tsx', SCRIPT, String(seed)), `seed ${seed}`).toBe(
+        traceHash(seed),
+      )
   })
 })

@@ -12,7 +12,12 @@ async function build(seed = 1n, servers = 3) {
   const programs = new Programs(ensemble)
   ensemble.start()
   expect(await programs.runWhile(() => !ensemble.isWhole(), 20_000)).toBe(true)
-  return { ensemble, world: ensemble.world, programs, options: { servers: ensemble.connectString, timeout: TIMEOUT } }
+  return {
+    ensemble,
+    world: ensemble.world,
+    programs,
+    options: { servers: ensemble.connectString, timeout: TIMEOUT },
+  }
 }
 
 /** Three programs that count in one znode while servers crash and connections break: the trace's hash, and what they have seen. */
@@ -37,7 +42,9 @@ async function counted(seed: bigint) {
   }
   world.plan(world.now + 500, () => world.crash(ensemble.leader()?.name ?? '', 'power'))
   world.plan(world.now + 900, () => world.network.breakConnections('s1', 'a'))
-  expect(await programs.runWhile(() => told.filter((line) => line.endsWith('done')).length < 3, 60_000)).toBe(true)
+  expect(
+    await programs.runWhile(() => told.filter((line) => line.endsWith('done')).length < 3, 60_000),
+  ).toBe(true)
   return { hash: hash.digest('hex'), told }
 }
 
@@ -80,14 +87,17 @@ describe('programs in a world', () => {
       seen.push('holds')
       await zk.sleep(100)
       seen.push(`wakes up, ${zk.state().session}`)
-      await zk.exists('/mine').catch((error: unknown) => seen.push(isKeeperError(error) ? error.code : 'other'))
+      await zk
+        .exists('/mine')
+        .catch((error: unknown) => seen.push(isKeeperError(error) ? error.code : 'other'))
     })
     let other: ZooKeeper | undefined
     programs.add('b', async (host) => {
       other = createClient(host, options)
       for (;;) {
         const found = await other.exists('/mine', { watch: true })
-        if (found.stat !== null && (await found.watch).type === 'NodeDeleted') return void seen.push('is gone')
+        if (found.stat !== null && (await found.watch).type === 'NodeDeleted')
+          return void seen.push('is gone')
         await other.sleep(50)
       }
     })
@@ -114,7 +124,8 @@ describe('programs in a world', () => {
     programs.add('a', async (host, life) => {
       lives.push(life)
       await using zk = createClient(host, options)
-      for (;;) created.push((await zk.create(`/life-${life}-`, { mode: 'PERSISTENT_SEQUENTIAL' })).path)
+      for (;;)
+        created.push((await zk.create(`/life-${life}-`, { mode: 'PERSISTENT_SEQUENTIAL' })).path)
     })
     await programs.runUntil(world.now + 1000)
     world.crash('a', 'kill')
@@ -134,6 +145,8 @@ describe('programs in a world', () => {
       throw new Error('as told')
     })
     expect(await programs.runWhile(() => world.isUp('a'), 1000)).toBe(true)
-    expect(world.endings).toMatchObject([{ host: 'a', code: 1, message: expect.stringContaining('as told') }])
+    expect(world.endings).toMatchObject([
+      { host: 'a', code: 1, message: expect.stringContaining('as told') },
+    ])
   })
 })

@@ -24,7 +24,11 @@ export class Counter implements HostedMachine {
       case 'turn':
         return this.save()
       case 'disk':
-        return event.token === 1 ? this.onRead(event.result) : event.token === 3 ? this.onSaved() : []
+        return event.token === 1
+          ? this.onRead(event.result)
+          : event.token === 3
+            ? this.onSaved()
+            : []
       default:
         return []
     }
@@ -40,13 +44,23 @@ export class Counter implements HostedMachine {
     this.writing = this.unanswered
     this.unanswered = []
     return [
-      { kind: 'disk', token: 2, operation: { kind: 'write', file: FILE, position: 0, bytes: new Uint8Array([this.count]) } },
+      {
+        kind: 'disk',
+        token: 2,
+        operation: { kind: 'write', file: FILE, position: 0, bytes: new Uint8Array([this.count]) },
+      },
       { kind: 'disk', token: 3, operation: { kind: 'sync', file: FILE } },
     ]
   }
 
   private onSaved(): HostEffect[] {
-    const answers = this.writing.map((connection): HostEffect => ({ kind: 'send', connection, bytes: new Uint8Array([this.count]) }))
+    const answers = this.writing.map(
+      (connection): HostEffect => ({
+        kind: 'send',
+        connection,
+        bytes: new Uint8Array([this.count]),
+      }),
+    )
     this.writing = []
     return answers
   }
@@ -83,7 +97,15 @@ export class Teller implements HostedMachine {
   }
 
   private connect(): HostEffect[] {
-    return [{ kind: 'connect', connection: --this.connection, host: COUNTER_ADDRESS, port: COUNTER_PORT, timeout: 2000 }]
+    return [
+      {
+        kind: 'connect',
+        connection: --this.connection,
+        host: COUNTER_ADDRESS,
+        port: COUNTER_PORT,
+        timeout: 2000,
+      },
+    ]
   }
 
   private tell(): HostEffect[] {

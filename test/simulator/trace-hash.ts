@@ -6,7 +6,10 @@ import { FAULT_KINDS, runEnsemble, variedOptions } from '../../src/simulator/ind
 export function traceHash(seed: bigint): string {
   const hash = createHash('sha256')
   let lines = 0
-  const options = variedOptions(seed, { duration: 5000, faults: { kinds: FAULT_KINDS, interval: 1000 } })
+  const options = variedOptions(seed, {
+    duration: 5000,
+    faults: { kinds: FAULT_KINDS, interval: 1000 },
+  })
   runEnsemble(options, createPeer, {
     trace(line) {
       lines++
@@ -16,4 +19,5 @@ export function traceHash(seed: bigint): string {
   return `${lines} ${hash.digest('hex')}`
 }
 
-if (process.argv[2] !== undefined && process.argv[1]?.endsWith('trace-hash.ts')) console.log(traceHash(BigInt(process.argv[2])))
+if (process.argv[2] !== undefined && process.argv[1]?.endsWith('trace-hash.ts'))
+  console.log(traceHash(BigInt(process.argv[2])))

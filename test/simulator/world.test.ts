@@ -49,7 +49,9 @@ describe('a world', () => {
           step: ({ kind }): HostEffect[] => {
             if (kind === 'start') return [{ kind: 'setTimer', timer: 'soon', delay: 10 }]
             if (kind === 'timeout') answers.push(world.now)
-            return kind === 'timeout' && answers.length === 1 ? [{ kind: 'send', connection: 1, bytes: new Uint8Array(100_000) }, ...asks(20)] : []
+            return kind === 'timeout' && answers.length === 1
+              ? [{ kind: 'send', connection: 1, bytes: new Uint8Array(100_000) }, ...asks(20)]
+              : []
           },
         })),
       )
@@ -161,7 +163,8 @@ describe('a world', () => {
     world.add(
       inhabitant('source', '10.0.0.3', () => ({
         step(event) {
-          if (event.kind === 'start') return [{ kind: 'listen', port: 'client', host: '10.0.0.3', number: 1 }]
+          if (event.kind === 'start')
+            return [{ kind: 'listen', port: 'client', host: '10.0.0.3', number: 1 }]
           if (event.kind !== 'accepted' && event.kind !== 'drained') return []
           pieces++
           return piece
@@ -169,7 +172,8 @@ describe('a world', () => {
       })),
     )
     const isPaused = (event: HostEvent): HostEffect[] => {
-      if (event.kind === 'start') return [{ kind: 'connect', connection: -1, host: '10.0.0.3', port: 1, timeout: 1000 }]
+      if (event.kind === 'start')
+        return [{ kind: 'connect', connection: -1, host: '10.0.0.3', port: 1, timeout: 1000 }]
       if (event.kind === 'connected') return [{ kind: 'pause', connection: -1 }]
       return event.kind === 'administer' ? [{ kind: 'resume', connection: -1 }] : []
     }
@@ -233,13 +237,17 @@ describe('a world', () => {
   it('gives each host clocks of its own, and fires no timer early by its own clock', () => {
     const { world } = build(7n)
     const elapsed = (name: string, at: number) => world.clockOf(name).now(at).elapsed
-    const [a, b] = ['counter', 'teller'].map((name) => elapsed(name, 1_000_000) - elapsed(name, 0)) as [number, number]
+    const [a, b] = ['counter', 'teller'].map(
+      (name) => elapsed(name, 1_000_000) - elapsed(name, 0),
+    ) as [number, number]
     expect(a).not.toBe(b)
     expect(Math.abs(a - 1_000_000)).toBeLessThanOrEqual(10_001)
     for (let i = 0; i < 2000; i++) {
       const clock = world.clockOf(i % 2 === 0 ? 'counter' : 'teller')
       const at = i * 17.777
-      expect(clock.now(clock.after(at, i)).elapsed).toBeGreaterThanOrEqual(clock.now(at).elapsed + i)
+      expect(clock.now(clock.after(at, i)).elapsed).toBeGreaterThanOrEqual(
+        clock.now(at).elapsed + i,
+      )
     }
   })
 })

@@ -1,6 +1,14 @@
 import { describe, expect, it } from 'vitest'
 import { createPeer } from '../../src/peer/index.ts'
-import { CleanShutdown, ensembleOptions, type FinishedRun, History, runEnsemble, Stability, violations } from '../../src/simulator/index.ts'
+import {
+  CleanShutdown,
+  ensembleOptions,
+  type FinishedRun,
+  History,
+  runEnsemble,
+  Stability,
+  violations,
+} from '../../src/simulator/index.ts'
 
 const RUN: FinishedRun = {
   history: new History(),
@@ -19,7 +27,11 @@ describe('the checker of steadiness', () => {
   const served = () => {
     const checker = new Stability()
     for (const [i, host] of ['s1', 's2', 's3'].entries()) {
-      checker.observe({ at: 100 + i, host, fact: { kind: 'serving', role: host === 's2' ? 'leader' : 'follower', epoch: 1n, zxid: 0n } })
+      checker.observe({
+        at: 100 + i,
+        host,
+        fact: { kind: 'serving', role: host === 's2' ? 'leader' : 'follower', epoch: 1n, zxid: 0n },
+      })
     }
     return checker
   }
@@ -29,13 +41,18 @@ describe('the checker of steadiness', () => {
     checker.observe({ at: 2000, host: 's1', fact: { kind: 'ended' } })
     expect(checker.judge(RUN).outcome).toBe('holds')
     checker.observe({ at: 3000, host: 's2', fact: { kind: 'stoppedServing' } })
-    expect(checker.judge(RUN)).toMatchObject({ outcome: 'violated', evidence: ['s2 at 3000.0 ms: stoppedServing'] })
+    expect(checker.judge(RUN)).toMatchObject({
+      outcome: 'violated',
+      evidence: ['s2 at 3000.0 ms: stoppedServing'],
+    })
   })
 
   it('says nothing where something was done to the leader', () => {
     const checker = served()
     checker.observe({ at: 3000, host: 's2', fact: { kind: 'ended' } })
-    const faults = [{ kind: 'crash', at: 3000, lasts: 100, server: 'leader', outage: 'kill' }] as const
+    const faults = [
+      { kind: 'crash', at: 3000, lasts: 100, server: 'leader', outage: 'kill' },
+    ] as const
     expect(checker.judge({ ...RUN, faults }).outcome).toBe('holds')
   })
 
@@ -45,7 +62,10 @@ describe('the checker of steadiness', () => {
       const operation = history.invoke('c1', 1n, 's1', { kind: 'sync', path: '/' }, 1000)
       Object.assign(operation, { outcome: 'ok', endedAt: 1000 + waits })
     }
-    expect(served().judge({ ...RUN, history })).toMatchObject({ outcome: 'violated', sentence: '1 requests waited longer than 2000 ms.' })
+    expect(served().judge({ ...RUN, history })).toMatchObject({
+      outcome: 'violated',
+      sentence: '1 requests waited longer than 2000 ms.',
+    })
   })
 })
 
@@ -58,10 +78,18 @@ describe('the checker of obedience', () => {
     }
     const obedient = told()
     obedient.observe({ at: 1100, host: 's1', fact: { kind: 'ended' } })
-    obedient.observe({ at: 2000, host: 's1', fact: { kind: 'serving', role: 'leader', epoch: 2n, zxid: 0n } })
+    obedient.observe({
+      at: 2000,
+      host: 's1',
+      fact: { kind: 'serving', role: 'leader', epoch: 2n, zxid: 0n },
+    })
     expect(obedient.judge(RUN).outcome).toBe('holds')
     const deaf = told()
-    deaf.observe({ at: 1500, host: 's1', fact: { kind: 'serving', role: 'leader', epoch: 2n, zxid: 0n } })
+    deaf.observe({
+      at: 1500,
+      host: 's1',
+      fact: { kind: 'serving', role: 'leader', epoch: 2n, zxid: 0n },
+    })
     expect(deaf.judge(RUN).outcome).toBe('violated')
     // What came before the signal is done first, in the turn in which the server hears of both.
     deaf.observe({ at: 1500, host: 's1', fact: { kind: 'stoppedServing' } })
@@ -71,10 +99,15 @@ describe('the checker of obedience', () => {
 
 describe('an ensemble', () => {
   it('is disturbed by nobody when followers come and go and disks are busy with snapshots', () => {
-    const options = ensembleOptions(1n, { duration: 20_000, faults: { kinds: [], interval: 3000, gentle: true } })
+    const options = ensembleOptions(1n, {
+      duration: 20_000,
+      faults: { kinds: [], interval: 3000, gentle: true },
+    })
     const result = runEnsemble(options, createPeer)
     expect(violations(result)).toEqual([])
     expect(result.faults.length).toBeGreaterThan(2)
-    expect(result.verdicts.find(({ checker }) => checker === 'steadiness')?.sentence).toMatch(/^One leader, and \d+ requests/)
+    expect(result.verdicts.find(({ checker }) => checker === 'steadiness')?.sentence).toMatch(
+      /^One leader, and \d+ requests/,
+    )
   })
 })

@@ -1,8 +1,24 @@
 import { describe, expect, it } from 'vitest'
-import { newSnapshotWriter, newTruncate, newTxnLog, replacedBy, snapshotWriter, truncate, txnLog } from '../../src/storage/index.ts'
+import {
+  newSnapshotWriter,
+  newTruncate,
+  newTxnLog,
+  replacedBy,
+  snapshotWriter,
+  truncate,
+  txnLog,
+} from '../../src/storage/index.ts'
 import { OPEN_ACL_UNSAFE } from '../../src/wire/index.ts'
 import { MemoryDisk, runOnDisk } from '../support/memory-disk.ts'
-import { databaseAt, logOptions, logUp, numbered, recover, recoveredZxid, wholeSnapshot } from './support.ts'
+import {
+  databaseAt,
+  logOptions,
+  logUp,
+  numbered,
+  recover,
+  recoveredZxid,
+  wholeSnapshot,
+} from './support.ts'
 
 /** What a crash may do to what was not synced: forget all of it or none. */
 const aftermaths: readonly [string, (disk: MemoryDisk) => void][] = [
@@ -21,7 +37,9 @@ function budget(count: number) {
 }
 
 /** Runs `attempt` with 0, 1, 2 … operations before the crash until it gets through. Gives how many there are. */
-function atEveryOperation(attempt: (count: number, crash: (disk: MemoryDisk) => void) => boolean): number {
+function atEveryOperation(
+  attempt: (count: number, crash: (disk: MemoryDisk) => void) => boolean,
+): number {
   for (let count = 0; ; count++) {
     const through = aftermaths.map(([, crash]) => attempt(count, crash))
     if (through.every(Boolean)) return count
@@ -45,7 +63,8 @@ describe('a crash between any two operations', () => {
         runOnDisk(disk, txnLog, log, { kind: 'append', zxid, bytes: numbered(zxid) })
         if (zxid % 4n === 0n) runOnDisk(disk, txnLog, log, { kind: 'roll' })
         if (zxid % 2n === 1n) {
-          for (const effect of runOnDisk(disk, txnLog, log, { kind: 'turn' }, mayPerform)) if (effect.kind === 'flushed') flushed = effect.upTo
+          for (const effect of runOnDisk(disk, txnLog, log, { kind: 'turn' }, mayPerform))
+            if (effect.kind === 'flushed') flushed = effect.upTo
         }
       }
       crash(disk)
@@ -83,7 +102,13 @@ describe('a crash between any two operations', () => {
       const disk = newDisk()
       logUp(disk, 1n, 6n)
       const { spent, mayPerform } = budget(count)
-      const effects = runOnDisk(disk, snapshotWriter, newSnapshotWriter(databaseAt(6n), false), { kind: 'start' }, mayPerform)
+      const effects = runOnDisk(
+        disk,
+        snapshotWriter,
+        newSnapshotWriter(databaseAt(6n), false),
+        { kind: 'start' },
+        mayPerform,
+      )
       crash(disk)
       expect(recoveredZxid(disk)).toBe(6n)
       const written = effects.some(({ kind }) => kind === 'snapshotWritten')
@@ -103,12 +128,20 @@ describe('a crash between any two operations', () => {
       disk.put('snap/snapshot.4', wholeSnapshot(databaseAt(4n)))
       const { spent, mayPerform } = budget(count)
       const received = databaseAt(9n)
-      const effects = runOnDisk(disk, snapshotWriter, newSnapshotWriter(received, true), { kind: 'start' }, mayPerform)
+      const effects = runOnDisk(
+        disk,
+        snapshotWriter,
+        newSnapshotWriter(received, true),
+        { kind: 'start' },
+        mayPerform,
+      )
       crash(disk)
       expect([6n, 9n]).toContain(recoveredZxid(disk))
       if (effects.some(({ kind }) => kind === 'snapshotWritten')) {
         expect(recoveredZxid(disk)).toBe(9n)
-        expect(disk.names().filter((name) => replacedBy(name) === null)).toEqual(['snap/snapshot.9'])
+        expect(disk.names().filter((name) => replacedBy(name) === null)).toEqual([
+          'snap/snapshot.9',
+        ])
       }
       return !spent.exhausted
     })
@@ -123,7 +156,13 @@ describe('a crash between any two operations', () => {
       const { spent, mayPerform } = budget(count)
       const received = databaseAt(5n)
       received.lastProcessedZxid = 9n
-      runOnDisk(disk, snapshotWriter, newSnapshotWriter(received, true), { kind: 'start' }, mayPerform)
+      runOnDisk(
+        disk,
+        snapshotWriter,
+        newSnapshotWriter(received, true),
+        { kind: 'start' },
+        mayPerform,
+      )
       crash(disk)
       const outcome = recover(disk)
       if (outcome.kind === 'failed') throw new Error(outcome.message)
@@ -140,9 +179,16 @@ describe('a crash between any two operations', () => {
         const operations = atEveryOperation((count, crash) => {
           const disk = newDisk()
           for (const from of [1n, 5n, 9n]) logUp(disk, from, from + 3n, 2)
-          for (const each of snapshots) disk.put(`snap/snapshot.${each.toString(16)}`, wholeSnapshot(databaseAt(each)))
+          for (const each of snapshots)
+            disk.put(`snap/snapshot.${each.toString(16)}`, wholeSnapshot(databaseAt(each)))
           const { spent, mayPerform } = budget(count)
-          const effects = runOnDisk(disk, truncate, newTruncate(zxid), { kind: 'start' }, mayPerform)
+          const effects = runOnDisk(
+            disk,
+            truncate,
+            newTruncate(zxid),
+            { kind: 'start' },
+            mayPerform,
+          )
           crash(disk)
           const outcome = recover(disk)
           if (outcome.kind === 'failed') throw new Error(outcome.message)
@@ -162,7 +208,9 @@ describe('the history that a leader has replaced', () => {
   function replaceWith(disk: MemoryDisk, zxid: bigint): string | null {
     const received = databaseAt(0n)
     received.lastProcessedZxid = zxid
-    const done = runOnDisk(disk, snapshotWriter, newSnapshotWriter(received, true), { kind: 'start' }).at(-1)
+    const done = runOnDisk(disk, snapshotWriter, newSnapshotWriter(received, true), {
+      kind: 'start',
+    }).at(-1)
     if (done?.kind !== 'snapshotWritten') throw new Error('no snapshot was written')
     return done.former
   }
@@ -178,7 +226,8 @@ describe('the history that a leader has replaced', () => {
       expect(recoveredZxid(disk)).toBe(zxid)
       disk.crash()
       disk.perform({ kind: 'delete', file: `snap/snapshot.${zxid}` })
-      for (const name of disk.names()) disk.perform({ kind: 'rename', file: name, to: name.replace(former, '') })
+      for (const name of disk.names())
+        disk.perform({ kind: 'rename', file: name, to: name.replace(former, '') })
       expect(disk.names()).toEqual(['log/log.1', 'log/log.5', 'snap/snapshot.4'])
       const outcome = recover(disk)
       expect(outcome.kind === 'recovered' && outcome.database.hash()).toBe(databaseAt(6n).hash())
@@ -195,14 +244,21 @@ describe('the history that a leader has replaced', () => {
 describe('a large snapshot', () => {
   it('is synced while it is written, so that nothing else waits long for the device', () => {
     const database = databaseAt(0n)
-    for (let i = 0; i < 40; i++) database.tree.createNode(`/n${i}`, new Uint8Array(1 << 19), OPEN_ACL_UNSAFE, 0n, -1, 1n, 0n)
+    for (let i = 0; i < 40; i++)
+      database.tree.createNode(`/n${i}`, new Uint8Array(1 << 19), OPEN_ACL_UNSAFE, 0n, -1, 1n, 0n)
     let [unsynced, most] = [0, 0]
-    runOnDisk(newDisk(), snapshotWriter, newSnapshotWriter(database, false), { kind: 'start' }, (operation) => {
-      if (operation.kind === 'sync') unsynced = 0
-      if (operation.kind === 'write') unsynced += operation.bytes.length
-      most = Math.max(most, unsynced)
-      return true
-    })
+    runOnDisk(
+      newDisk(),
+      snapshotWriter,
+      newSnapshotWriter(database, false),
+      { kind: 'start' },
+      (operation) => {
+        if (operation.kind === 'sync') unsynced = 0
+        if (operation.kind === 'write') unsynced += operation.bytes.length
+        most = Math.max(most, unsynced)
+        return true
+      },
+    )
     expect(most).toBeLessThan(8 << 20)
   })
 })

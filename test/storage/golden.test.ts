@@ -1,13 +1,19 @@
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { fromHex, hexOf } from '../../src/kernel/index.ts'
-import { encodeLogRecord, LogReader, SnapshotReader, SnapshotSerializer } from '../../src/storage/index.ts'
+import {
+  encodeLogRecord,
+  LogReader,
+  SnapshotReader,
+  SnapshotSerializer,
+} from '../../src/storage/index.ts'
 import { copyStat, type ZKDatabase } from '../../src/tree/index.ts'
 import { decodeTransaction, encodeTransaction } from '../../src/wire/index.ts'
 import { MemoryDisk } from '../support/memory-disk.ts'
 import { newDatabase, recover } from './support.ts'
 
-const read = (name: string) => new Uint8Array(readFileSync(new URL(`golden/${name}`, import.meta.url)))
+const read = (name: string) =>
+  new Uint8Array(readFileSync(new URL(`golden/${name}`, import.meta.url)))
 const text = (name: string) => readFileSync(new URL(`golden/${name}`, import.meta.url), 'utf8')
 
 function records(name: string): Uint8Array[] {
@@ -30,7 +36,12 @@ function described(database: ZKDatabase) {
     const node = database.tree.getNode(entry.path)
     if (node === undefined) throw new Error(entry.path)
     const stat = copyStat(node)
-    const ids = { czxid: hex(stat.czxid), mzxid: hex(stat.mzxid), ephemeralOwner: hex(stat.ephemeralOwner), pzxid: hex(stat.pzxid) }
+    const ids = {
+      czxid: hex(stat.czxid),
+      mzxid: hex(stat.mzxid),
+      ephemeralOwner: hex(stat.ephemeralOwner),
+      pzxid: hex(stat.pzxid),
+    }
     nodes[entry.path || '/'] = {
       ...stat,
       ...ids,
@@ -47,7 +58,8 @@ const hex = (value: bigint) => `0x${value.toString(16)}`
 
 function javaDisk(...names: string[]): MemoryDisk {
   const disk = new MemoryDisk()
-  for (const name of names) disk.put(`${name.startsWith('log') ? 'log' : 'snap'}/${name}`, read(name))
+  for (const name of names)
+    disk.put(`${name.startsWith('log') ? 'log' : 'snap'}/${name}`, read(name))
   return disk
 }
 
@@ -99,7 +111,9 @@ describe('files written by ZooKeeper 3.8.0', () => {
     expect(database.sessions.size).toBeGreaterThan(0)
     database.lastProcessedZxid = 0x16n
     const again = newDatabase()
-    new SnapshotReader(again, 'file').push(new SnapshotSerializer(database, 'file').next() as Uint8Array)
+    new SnapshotReader(again, 'file').push(
+      new SnapshotSerializer(database, 'file').next() as Uint8Array,
+    )
     expect(again.hash()).toBe(database.hash())
   })
 

@@ -1,17 +1,36 @@
 import { describe, expect, it } from 'vitest'
-import { grownSize, isLogIdle, newTxnLog, type TxnLogEffect, type TxnLogEvent, type TxnLogState, txnLog } from '../../src/storage/index.ts'
+import {
+  grownSize,
+  isLogIdle,
+  newTxnLog,
+  type TxnLogEffect,
+  type TxnLogEvent,
+  type TxnLogState,
+  txnLog,
+} from '../../src/storage/index.ts'
 import { MemoryDisk } from '../support/memory-disk.ts'
-import { logOptions, logUp, newDatabase, numbered, recoveredZxid, wholeSnapshot } from './support.ts'
+import {
+  logOptions,
+  logUp,
+  newDatabase,
+  numbered,
+  recoveredZxid,
+  wholeSnapshot,
+} from './support.ts'
 
 const logSnapshot = wholeSnapshot(newDatabase())
 const now = { elapsed: 0, wall: 0 }
 const step = (log: TxnLogState, event: TxnLogEvent) => txnLog.step(log, event, now)
-const append = (log: TxnLogState, zxid: bigint) => step(log, { kind: 'append', zxid, bytes: numbered(zxid) })
+const append = (log: TxnLogState, zxid: bigint) =>
+  step(log, { kind: 'append', zxid, bytes: numbered(zxid) })
 const turn = (log: TxnLogState) => step(log, { kind: 'turn' })
-const done = (log: TxnLogState) => step(log, { kind: 'disk', token: log.lastToken, result: { kind: 'done' } })
+const done = (log: TxnLogState) =>
+  step(log, { kind: 'disk', token: log.lastToken, result: { kind: 'done' } })
 const told = (effects: readonly TxnLogEffect[]) =>
   effects.map((effect) =>
-    effect.kind === 'disk' ? `${effect.operation.kind}${effect.token === 0 ? '' : '!'}` : `${effect.kind} ${'upTo' in effect ? effect.upTo : ''}`,
+    effect.kind === 'disk'
+      ? `${effect.operation.kind}${effect.token === 0 ? '' : '!'}`
+      : `${effect.kind} ${'upTo' in effect ? effect.upTo : ''}`,
   )
 
 describe('TxnLog', () => {
@@ -87,8 +106,14 @@ describe('TxnLog', () => {
     const log = newTxnLog(0n, logOptions)
     append(log, 1n)
     turn(log)
-    const effects = step(log, { kind: 'disk', token: 0, result: { kind: 'failed', message: 'no space left' } })
-    expect(effects).toEqual([{ kind: 'failed', message: 'the log cannot be written: no space left' }])
+    const effects = step(log, {
+      kind: 'disk',
+      token: 0,
+      result: { kind: 'failed', message: 'no space left' },
+    })
+    expect(effects).toEqual([
+      { kind: 'failed', message: 'the log cannot be written: no space left' },
+    ])
     expect(log.flushedZxid).toBe(0n)
   })
 

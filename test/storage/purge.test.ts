@@ -3,7 +3,10 @@ import { describe, expect, it } from 'vitest'
 import { logFilesFrom, purgeable, replacedFile, snapshotFiles } from '../../src/storage/index.ts'
 
 const listing = (snapshots: readonly number[], logs: readonly number[]) =>
-  [...snapshots.map((zxid) => `snap/snapshot.${zxid.toString(16)}`), ...logs.map((zxid) => `log/log.${zxid.toString(16)}`)].map((name) => ({
+  [
+    ...snapshots.map((zxid) => `snap/snapshot.${zxid.toString(16)}`),
+    ...logs.map((zxid) => `log/log.${zxid.toString(16)}`),
+  ].map((name) => ({
     name,
     size: 100,
   }))
@@ -11,7 +14,12 @@ const listing = (snapshots: readonly number[], logs: readonly number[]) =>
 describe('purging', () => {
   it('keeps the newest snapshots and the logs that go on behind the oldest of them', () => {
     const files = listing([1, 5, 10, 20, 30], [1, 4, 9, 12, 25])
-    expect(purgeable(files, () => true, 3)).toEqual(['snap/snapshot.1', 'snap/snapshot.5', 'log/log.1', 'log/log.4'])
+    expect(purgeable(files, () => true, 3)).toEqual([
+      'snap/snapshot.1',
+      'snap/snapshot.5',
+      'log/log.1',
+      'log/log.4',
+    ])
     expect(purgeable(files, () => true, 9)).toEqual([])
     expect(purgeable(files, () => false, 3)).toEqual([])
   })
@@ -19,7 +27,10 @@ describe('purging', () => {
   it('does not count snapshots that do not look whole, and deletes old ones of them too', () => {
     const files = listing([1, 5, 10, 20, 30], [1, 4, 9, 12, 25])
     expect(purgeable(files, (name) => !/\.(14|5)$/.test(name), 3)).toEqual([])
-    expect(purgeable(files, (name) => !/\.(14|1)$/.test(name), 3)).toEqual(['snap/snapshot.1', 'log/log.1'])
+    expect(purgeable(files, (name) => !/\.(14|1)$/.test(name), 3)).toEqual([
+      'snap/snapshot.1',
+      'log/log.1',
+    ])
   })
 
   it('leaves foreign files alone', () => {
@@ -29,12 +40,21 @@ describe('purging', () => {
       { name: 'snap/currentEpoch', size: 1 },
       { name: 'snap/myid', size: 1 },
     ]
-    expect(purgeable(files, () => true, 1)).toEqual(['snap/snapshot.a', 'snap/snapshot.14', 'log/log.a'])
+    expect(purgeable(files, () => true, 1)).toEqual([
+      'snap/snapshot.a',
+      'snap/snapshot.14',
+      'log/log.a',
+    ])
   })
 
   it('deletes what a leader has replaced when that snapshot would go as well, and as many stay as are wanted', () => {
     const former = [replacedFile('log/log.50', 10n, 0), replacedFile('snap/snapshot.1', 10n, 0)]
-    const purged = (...snapshots: number[]) => purgeable([...listing(snapshots, [11]), ...former.map((name) => ({ name, size: 1 }))], () => true, 3)
+    const purged = (...snapshots: number[]) =>
+      purgeable(
+        [...listing(snapshots, [11]), ...former.map((name) => ({ name, size: 1 }))],
+        () => true,
+        3,
+      )
     expect(purged(10)).toEqual([])
     expect(purged(10, 20, 30)).toEqual([])
     expect(purged(20, 30)).toEqual([])

@@ -1,9 +1,27 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { adler32, utf8 } from '../../src/kernel/index.ts'
-import { newRecovery, newSnapshotWriter, newTxnLog, recovery, snapshotWriter, txnLog } from '../../src/storage/index.ts'
+import {
+  newRecovery,
+  newSnapshotWriter,
+  newTxnLog,
+  recovery,
+  snapshotWriter,
+  txnLog,
+} from '../../src/storage/index.ts'
 import { MemoryDisk, runOnDisk } from '../support/memory-disk.ts'
-import { create, databaseAt, encoded, logOptions, logUp, newDatabase, recover, recoveredZxid, SESSION, wholeSnapshot } from './support.ts'
+import {
+  create,
+  databaseAt,
+  encoded,
+  logOptions,
+  logUp,
+  newDatabase,
+  recover,
+  recoveredZxid,
+  SESSION,
+  wholeSnapshot,
+} from './support.ts'
 
 /** A disk with a snapshot after each of `snapshots` and the log 1..`to`, a new file after each snapshot. */
 function diskWith(to: bigint, ...snapshots: bigint[]): MemoryDisk {
@@ -13,7 +31,8 @@ function diskWith(to: bigint, ...snapshots: bigint[]): MemoryDisk {
     for (const [file, bytes] of filesOf(log.lastZxid + 1n, end)) disk.put(file, bytes)
     log.lastZxid = end
   }
-  for (const zxid of snapshots) disk.put(`snap/snapshot.${zxid.toString(16)}`, wholeSnapshot(databaseAt(zxid)))
+  for (const zxid of snapshots)
+    disk.put(`snap/snapshot.${zxid.toString(16)}`, wholeSnapshot(databaseAt(zxid)))
   return disk
 }
 
@@ -31,7 +50,13 @@ const failure = (disk: MemoryDisk) => {
 describe('recovery', () => {
   it('of nothing is an empty database, whose snapshot is on disk at once', () => {
     const disk = new MemoryDisk()
-    expect(recover(disk)).toMatchObject({ lastZxid: 0n, recent: [], currentEpoch: null, acceptedEpoch: null, currentEpochTmp: null })
+    expect(recover(disk)).toMatchObject({
+      lastZxid: 0n,
+      recent: [],
+      currentEpoch: null,
+      acceptedEpoch: null,
+      currentEpochTmp: null,
+    })
     disk.crash()
     expect(disk.names()).toEqual(['snap/snapshot.0'])
     expect(recover(disk)).toMatchObject({ lastZxid: 0n })
@@ -50,7 +75,9 @@ describe('recovery', () => {
           expect(outcome.lastZxid).toBe(BigInt(to))
           expect(outcome.database.hash()).toBe(databaseAt(BigInt(to)).hash())
           const newest = ascending.at(-1) as number
-          expect(outcome.recent.map(({ zxid }) => Number(zxid))).toEqual(Array.from({ length: to - newest }, (_, i) => newest + 1 + i))
+          expect(outcome.recent.map(({ zxid }) => Number(zxid))).toEqual(
+            Array.from({ length: to - newest }, (_, i) => newest + 1 + i),
+          )
         },
       ),
     )
@@ -62,14 +89,18 @@ describe('recovery', () => {
     const outcome = recover(disk)
     if (outcome.kind === 'failed') throw new Error(outcome.message)
     expect(outcome.database.hash()).toBe(databaseAt(12n).hash())
-    expect(outcome.recent.map(({ zxid }) => Number(zxid))).toEqual(Array.from({ length: 12 }, (_, i) => i + 1))
+    expect(outcome.recent.map(({ zxid }) => Number(zxid))).toEqual(
+      Array.from({ length: 12 }, (_, i) => i + 1),
+    )
   })
 
   it('keeps the last commitLogCount transactions', () => {
     for (const count of [1, 3, 50]) {
       const outcome = recover(diskWith(20n, 0n), count)
       const expected = Array.from({ length: 20 }, (_, i) => BigInt(i + 1)).slice(-count)
-      expect(outcome.kind === 'recovered' && outcome.recent.map(({ zxid }) => zxid)).toEqual(expected)
+      expect(outcome.kind === 'recovered' && outcome.recent.map(({ zxid }) => zxid)).toEqual(
+        expected,
+      )
     }
   })
 
@@ -80,7 +111,9 @@ describe('recovery', () => {
       const disk = diskWith(9n, 3n, 6n)
       disk.put('snap/snapshot.6', bytes.slice(0, length))
       const outcome = recover(disk)
-      expect(outcome.kind === 'recovered' && outcome.database.hash(), `length ${length}`).toBe(expected)
+      expect(outcome.kind === 'recovered' && outcome.database.hash(), `length ${length}`).toBe(
+        expected,
+      )
     }
     for (let at = 0; at < bytes.length - 18; at += 5) {
       const disk = diskWith(9n, 3n, 6n)
@@ -95,7 +128,10 @@ describe('recovery', () => {
 
   it('accepts snapshots of other versions: without a digest, or with more behind it', () => {
     const bytes = wholeSnapshot(databaseAt(6n))
-    for (const file of [bytes.slice(0, -33), new Uint8Array([...bytes, 0, 0, 0, 0, 0, 0, 0, 6, ...bytes.slice(-13)])]) {
+    for (const file of [
+      bytes.slice(0, -33),
+      new Uint8Array([...bytes, 0, 0, 0, 0, 0, 0, 0, 6, ...bytes.slice(-13)]),
+    ]) {
       const disk = diskWith(9n, 6n)
       disk.put('snap/snapshot.6', file)
       expect(recoveredZxid(disk)).toBe(9n)
@@ -103,7 +139,9 @@ describe('recovery', () => {
   })
 
   it('refuses a log without a snapshot, and snapshots of which none can be read', () => {
-    expect(failure(diskWith(5n))).toBe('No snapshot found, but there are log entries. Something is broken!')
+    expect(failure(diskWith(5n))).toBe(
+      'No snapshot found, but there are log entries. Something is broken!',
+    )
     const disk = diskWith(5n, 2n)
     const bad = wholeSnapshot(databaseAt(2n))
     bad[30] = 0xff
@@ -117,10 +155,14 @@ describe('recovery', () => {
   it('refuses files in the wrong folder', () => {
     const swapped = diskWith(5n, 2n)
     swapped.put('snap/log.9', new Uint8Array(16))
-    expect(failure(swapped)).toBe('Snapshot directory has log files. Check if dataLogDir and dataDir configuration is correct.')
+    expect(failure(swapped)).toBe(
+      'Snapshot directory has log files. Check if dataLogDir and dataDir configuration is correct.',
+    )
     const other = diskWith(5n, 2n)
     other.put('log/snapshot.9', new Uint8Array(16))
-    expect(failure(other)).toBe('Log directory has snapshot files. Check if dataLogDir and dataDir configuration is correct.')
+    expect(failure(other)).toBe(
+      'Log directory has snapshot files. Check if dataLogDir and dataDir configuration is correct.',
+    )
   })
 
   it('names file and offset of a corrupted record, and does not look at files that it does not need', () => {
@@ -142,7 +184,9 @@ describe('recovery', () => {
     const log = newTxnLog(5n, logOptions)
     runOnDisk(disk, txnLog, log, { kind: 'append', zxid: 6n, bytes })
     runOnDisk(disk, txnLog, log, { kind: 'turn' })
-    expect(failure(disk)).toBe('log/log.6: transaction 0x6 cannot be understood: unsupported transaction type 99')
+    expect(failure(disk)).toBe(
+      'log/log.6: transaction 0x6 cannot be understood: unsupported transaction type 99',
+    )
   })
 
   it('goes on after a torn tail, which the next transaction replaces', () => {
@@ -190,7 +234,11 @@ describe('recovery', () => {
     disk.put('snap/currentEpoch', utf8('3'))
     disk.put('snap/acceptedEpoch', utf8('4\n'))
     disk.put('snap/currentEpoch.tmp', utf8('5'))
-    expect(recover(disk)).toMatchObject({ currentEpoch: 3n, acceptedEpoch: 4n, currentEpochTmp: 5n })
+    expect(recover(disk)).toMatchObject({
+      currentEpoch: 3n,
+      acceptedEpoch: 4n,
+      currentEpochTmp: 5n,
+    })
     disk.put('snap/currentEpoch.tmp', utf8(''))
     expect(recover(disk)).toMatchObject({ currentEpoch: 3n, currentEpochTmp: null })
     disk.put('snap/acceptedEpoch', utf8('four'))
@@ -209,7 +257,11 @@ describe('recovery', () => {
     const disk = new MemoryDisk()
     disk.put('snap/snapshot.0', wholeSnapshot(database))
     const log = newTxnLog(0n, logOptions)
-    runOnDisk(disk, txnLog, log, { kind: 'append', zxid: 1n, bytes: encoded(1n, create('/e', '', true)) })
+    runOnDisk(disk, txnLog, log, {
+      kind: 'append',
+      zxid: 1n,
+      bytes: encoded(1n, create('/e', '', true)),
+    })
     runOnDisk(disk, txnLog, log, { kind: 'turn' })
     const outcome = recover(disk)
     if (outcome.kind === 'failed') throw new Error(outcome.message)
@@ -236,15 +288,24 @@ describe('recovery', () => {
     const state = newRecovery(newDatabase(), 500)
     const now = { elapsed: 0, wall: 0 }
     recovery.step(state, { kind: 'start' }, now)
-    expect(recovery.step(state, { kind: 'disk', token: 1, result: { kind: 'failed', message: 'EIO' } }, now)).toEqual([
-      { kind: 'failed', message: 'EIO' },
-    ])
+    expect(
+      recovery.step(
+        state,
+        { kind: 'disk', token: 1, result: { kind: 'failed', message: 'EIO' } },
+        now,
+      ),
+    ).toEqual([{ kind: 'failed', message: 'EIO' }])
   })
 
   it('brings back what a snapshot writer wrote beside a running log', () => {
     const disk = diskWith(8n, 0n)
-    expect(runOnDisk(disk, snapshotWriter, newSnapshotWriter(databaseAt(8n), false), { kind: 'start' }).at(-1)).toMatchObject({ zxid: 8n })
-    for (const name of disk.names()) if (name.startsWith('log/')) disk.perform({ kind: 'delete', file: name })
+    expect(
+      runOnDisk(disk, snapshotWriter, newSnapshotWriter(databaseAt(8n), false), {
+        kind: 'start',
+      }).at(-1),
+    ).toMatchObject({ zxid: 8n })
+    for (const name of disk.names())
+      if (name.startsWith('log/')) disk.perform({ kind: 'delete', file: name })
     const outcome = recover(disk)
     expect(outcome.kind === 'recovered' && outcome.database.hash()).toBe(databaseAt(8n).hash())
   })
@@ -257,7 +318,14 @@ function notesOf(disk: MemoryDisk): string[] {
 
 /** A snapshot with the digest that another one states: the last 33 bytes are digest (20) and seal (13). */
 function withDigestOf(snapshot: Uint8Array, other: Uint8Array): Uint8Array {
-  const bytes = new Uint8Array([...snapshot.slice(0, -33), ...other.slice(-33, -13), ...snapshot.slice(-13)])
-  new DataView(bytes.buffer, bytes.byteOffset).setUint32(bytes.length - 9, adler32(bytes.slice(0, -13)))
+  const bytes = new Uint8Array([
+    ...snapshot.slice(0, -33),
+    ...other.slice(-33, -13),
+    ...snapshot.slice(-13),
+  ])
+  new DataView(bytes.buffer, bytes.byteOffset).setUint32(
+    bytes.length - 9,
+    adler32(bytes.slice(0, -13)),
+  )
   return bytes
 }

@@ -4,7 +4,15 @@ import { JuteWriter } from '../../src/jute/index.ts'
 import { concatBytes } from '../../src/kernel/index.ts'
 import { SnapshotReader, SnapshotSerializer } from '../../src/storage/index.ts'
 import { parentPath, type ZKDatabase } from '../../src/tree/index.ts'
-import { type ACL, decodeTransaction, encodeTransaction, OPEN_ACL_UNSAFE, OpCode, type Transaction, type Txn } from '../../src/wire/index.ts'
+import {
+  type ACL,
+  decodeTransaction,
+  encodeTransaction,
+  OPEN_ACL_UNSAFE,
+  OpCode,
+  type Transaction,
+  type Txn,
+} from '../../src/wire/index.ts'
 import { newDatabase } from './support.ts'
 
 const SESSIONS = [0x10n, 0x20n]
@@ -24,7 +32,17 @@ interface Wish {
 }
 
 const wish: fc.Arbitrary<Wish> = fc.record({
-  kind: fc.constantFrom('create', 'create', 'create', 'delete', 'setData', 'setACL', 'open', 'close', 'multi'),
+  kind: fc.constantFrom(
+    'create',
+    'create',
+    'create',
+    'delete',
+    'setData',
+    'setACL',
+    'open',
+    'close',
+    'multi',
+  ),
   path: fc.constantFrom('/a', '/b', '/a/x', '/a/y', '/b/x', '/a/x/z'),
   session: fc.constantFrom(...SESSIONS),
   acl: fc.constantFrom(...ACLS),
@@ -44,23 +62,44 @@ function prepare(database: ZKDatabase, { kind, path, session, acl, ephemeral }: 
         return { kind: 'closeSession', paths2Delete: [...database.tree.ephemeralsOf(session)] }
       case 'create':
       case 'multi': {
-        if (node !== undefined || parent === undefined || parent.ephemeralOwner !== 0n || !database.sessions.has(session))
+        if (
+          node !== undefined ||
+          parent === undefined ||
+          parent.ephemeralOwner !== 0n ||
+          !database.sessions.has(session)
+        )
           return { kind: 'error', err: -110 }
-        const create = { path, data: new Uint8Array([Number(zxid)]), acl, ephemeral, parentCVersion: parent.cversion + 1 }
+        const create = {
+          path,
+          data: new Uint8Array([Number(zxid)]),
+          acl,
+          ephemeral,
+          parentCVersion: parent.cversion + 1,
+        }
         if (kind === 'create') return { kind, ...create }
         const write = { kind: 'setData', path, data: new Uint8Array([7]), version: 1 } as const
         return { kind: 'multi', txns: [{ kind: 'create', ...create }, write] }
       }
       case 'delete':
-        return node === undefined || node.children?.size ? { kind: 'error', err: -101 } : { kind, path }
+        return node === undefined || node.children?.size
+          ? { kind: 'error', err: -101 }
+          : { kind, path }
       case 'setData':
-        return node === undefined ? { kind: 'error', err: -101 } : { kind, path, data: new Uint8Array([Number(zxid)]), version: node.version + 1 }
+        return node === undefined
+          ? { kind: 'error', err: -101 }
+          : { kind, path, data: new Uint8Array([Number(zxid)]), version: node.version + 1 }
       case 'setACL':
-        return node === undefined ? { kind: 'error', err: -101 } : { kind, path, acl, version: node.aversion + 1 }
+        return node === undefined
+          ? { kind: 'error', err: -101 }
+          : { kind, path, acl, version: node.aversion + 1 }
     }
   }
   const made = txn()
-  return { header: { clientId: session, cxid: 1, zxid, time: 1000n + zxid, type: OpCode[made.kind] }, txn: made, digest: null }
+  return {
+    header: { clientId: session, cxid: 1, zxid, time: 1000n + zxid, type: OpCode[made.kind] },
+    txn: made,
+    digest: null,
+  }
 }
 
 /** Grants the wishes to a new database. */
@@ -75,7 +114,10 @@ function grant(wishes: readonly Wish[]): { database: ZKDatabase; history: Uint8A
   return { database, history }
 }
 
-function restore(pieces: readonly Uint8Array[], form: 'file' | 'stream'): { database: ZKDatabase; reader: SnapshotReader } {
+function restore(
+  pieces: readonly Uint8Array[],
+  form: 'file' | 'stream',
+): { database: ZKDatabase; reader: SnapshotReader } {
   const database = newDatabase()
   const reader = new SnapshotReader(database, form)
   let reading = reader.push(new Uint8Array(0))
@@ -86,7 +128,12 @@ function restore(pieces: readonly Uint8Array[], form: 'file' | 'stream'): { data
 }
 
 /** Begins a snapshot after `start` transactions and applies one more before the pieces that `schedule` names. */
-function fuzzy(history: readonly Uint8Array[], start: number, schedule: readonly number[], form: 'file' | 'stream') {
+function fuzzy(
+  history: readonly Uint8Array[],
+  start: number,
+  schedule: readonly number[],
+  form: 'file' | 'stream',
+) {
   const database = newDatabase()
   for (const bytes of history.slice(0, start)) database.apply(decodeTransaction(bytes))
   const serializer = new SnapshotSerializer(database, form, 1)
@@ -94,18 +141,26 @@ function fuzzy(history: readonly Uint8Array[], start: number, schedule: readonly
   let next = start
   for (let piece = serializer.next(), i = 0; piece !== null; piece = serializer.next(), i++) {
     pieces.push(piece)
-    for (const at of schedule) if (at === i && next < history.length) database.apply(decodeTransaction(history[next++] as Uint8Array))
+    for (const at of schedule)
+      if (at === i && next < history.length)
+        database.apply(decodeTransaction(history[next++] as Uint8Array))
   }
   return pieces
 }
 
-function replayed(pieces: readonly Uint8Array[], form: 'file' | 'stream', history: readonly Uint8Array[], start: number): string {
+function replayed(
+  pieces: readonly Uint8Array[],
+  form: 'file' | 'stream',
+  history: readonly Uint8Array[],
+  start: number,
+): string {
   const { database, reader } = restore(pieces, form)
   for (const bytes of history.slice(start)) {
     const transaction = decodeTransaction(bytes)
     database.apply(transaction)
     // The file states the digest that its tree must have when this transaction has been replayed.
-    if (reader.digest?.zxid === transaction.header.zxid) expect(database.tree.digest).toBe(reader.digest.digest)
+    if (reader.digest?.zxid === transaction.header.zxid)
+      expect(database.tree.digest).toBe(reader.digest.digest)
   }
   return database.hash()
 }
@@ -120,11 +175,16 @@ describe('snapshots', () => {
         (wishes, form, length) => {
           const { database } = grant(wishes)
           const whole = concatBytes(fuzzy(grant(wishes).history, wishes.length, [], form))
-          const pieces = Array.from({ length: Math.ceil(whole.length / length) }, (_, i) => whole.slice(i * length, (i + 1) * length))
+          const pieces = Array.from({ length: Math.ceil(whole.length / length) }, (_, i) =>
+            whole.slice(i * length, (i + 1) * length),
+          )
           const again = restore(pieces, form)
           expect(again.database.hash()).toBe(database.hash())
           if (form === 'file' && wishes.length > 0)
-            expect(again.reader.digest).toEqual({ zxid: database.lastProcessedZxid, digest: database.tree.digest })
+            expect(again.reader.digest).toEqual({
+              zxid: database.lastProcessedZxid,
+              digest: database.tree.digest,
+            })
         },
       ),
       { numRuns: 60 },
@@ -139,7 +199,9 @@ describe('snapshots', () => {
         fc.array(fc.nat(12), { maxLength: 12 }),
         fc.constantFrom('file' as const, 'stream' as const),
         (wishes, begin, schedule, form) => {
-          const open = SESSIONS.map((session): Wish => ({ kind: 'open', path: '/', session, acl: [], ephemeral: false }))
+          const open = SESSIONS.map(
+            (session): Wish => ({ kind: 'open', path: '/', session, acl: [], ephemeral: false }),
+          )
           const { database, history } = grant([...open, ...wishes])
           const start = begin % (history.length + 1)
           const pieces = fuzzy(
@@ -181,7 +243,10 @@ describe('snapshots', () => {
         for (let second = first; second < 8; second++) {
           for (let third = second; third < 8; third++) {
             const schedule = [first, first, second, second, third, third]
-            expect(replayed(fuzzy(history, start, schedule, 'file'), 'file', history, start), `${start}: ${schedule}`).toBe(expected)
+            expect(
+              replayed(fuzzy(history, start, schedule, 'file'), 'file', history, start),
+              `${start}: ${schedule}`,
+            ).toBe(expected)
           }
         }
       }
@@ -189,12 +254,17 @@ describe('snapshots', () => {
   })
 
   it('a stream ends exactly behind its signature, and what follows is left over', () => {
-    const { database } = grant([{ kind: 'open', path: '/', session: 0x10n, acl: [], ephemeral: false }])
+    const { database } = grant([
+      { kind: 'open', path: '/', session: 0x10n, acl: [], ephemeral: false },
+    ])
     const stream = new SnapshotSerializer(database, 'stream').next() as Uint8Array
     expect(new TextDecoder().decode(stream.slice(-19))).toBe('\0\0\0\x01/\0\0\0\nBenWasHere')
     const reader = new SnapshotReader(newDatabase(), 'stream')
     expect(reader.push(stream.slice(0, 50))).toEqual({ kind: 'more' })
-    expect(reader.push(concatBytes([stream.slice(50), new Uint8Array(33)]))).toEqual({ kind: 'done', leftover: 33 })
+    expect(reader.push(concatBytes([stream.slice(50), new Uint8Array(33)]))).toEqual({
+      kind: 'done',
+      leftover: 33,
+    })
   })
 
   it('a stream that is none fails without an exception', () => {
@@ -206,9 +276,15 @@ describe('snapshots', () => {
       message: 'the stream ends with "BCnWasHere" instead of "BenWasHere"',
     })
     fc.assert(
-      fc.property(fc.uint8Array({ maxLength: 200 }), fc.constantFrom('file' as const, 'stream' as const), (bytes, form) => {
-        expect(['more', 'failed', 'done']).toContain(new SnapshotReader(newDatabase(), form).push(bytes).kind)
-      }),
+      fc.property(
+        fc.uint8Array({ maxLength: 200 }),
+        fc.constantFrom('file' as const, 'stream' as const),
+        (bytes, form) => {
+          expect(['more', 'failed', 'done']).toContain(
+            new SnapshotReader(newDatabase(), form).push(bytes).kind,
+          )
+        },
+      ),
     )
     const orphan = new JuteWriter()
     for (const count of [0, 0]) orphan.int(count)
@@ -222,13 +298,15 @@ describe('snapshots', () => {
 describe('a snapshot of a tree that grows fast', () => {
   it('has every znode that was there at its start, whatever its zxid, and only the first 1000 of the later ones', () => {
     const [database, copy] = [newDatabase(), newDatabase()]
-    const create = (path: string, zxid: bigint) => database.tree.createNode(path, null, OPEN_ACL_UNSAFE, 0n, -1, zxid, 0n)
+    const create = (path: string, zxid: bigint) =>
+      database.tree.createNode(path, null, OPEN_ACL_UNSAFE, 0n, -1, zxid, 0n)
     create('/a', 1n << 40n)
     const serializer = new SnapshotSerializer(database, 'stream', 1)
     const reader = new SnapshotReader(copy, 'stream')
     for (let i = 0; i < 2; i++) reader.push(serializer.next() as Uint8Array)
     for (let i = 0; i < 3000; i++) create(`/a/${i}`, BigInt(i))
-    for (let piece = serializer.next(); piece !== null; piece = serializer.next()) reader.push(piece)
+    for (let piece = serializer.next(); piece !== null; piece = serializer.next())
+      reader.push(piece)
     expect(copy.tree.getNode('/a')?.children?.size).toBe(1000)
   })
 })

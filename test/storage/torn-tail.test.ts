@@ -10,8 +10,19 @@ const SECTOR = 512
 
 /** A transaction that creates /n<zxid> with this data. */
 function create(zxid: bigint, data: Uint8Array, time = 1000n): Uint8Array {
-  const txn = { kind: 'create', path: `/n${zxid}`, data, acl: OPEN_ACL_UNSAFE, ephemeral: false, parentCVersion: -1 } as const
-  return encodeTransaction({ header: { clientId: 1n, cxid: 1, zxid, time, type: OpCode.create }, txn, digest: null })
+  const txn = {
+    kind: 'create',
+    path: `/n${zxid}`,
+    data,
+    acl: OPEN_ACL_UNSAFE,
+    ephemeral: false,
+    parentCVersion: -1,
+  } as const
+  return encodeTransaction({
+    header: { clientId: 1n, cxid: 1, zxid, time, type: OpCode.create },
+    txn,
+    digest: null,
+  })
 }
 
 /** An empty tree, and a log with a batch for each of `batches`, whose transactions are numbered from 1 on. Gives where each batch ends. */
@@ -21,7 +32,8 @@ function diskWith(...batches: readonly Uint8Array[][]): { disk: MemoryDisk; ends
   const log = newTxnLog(0n, logOptions)
   const ends: number[] = []
   for (const batch of batches) {
-    for (const bytes of batch) runOnDisk(disk, txnLog, log, { kind: 'append', zxid: log.lastZxid + 1n, bytes })
+    for (const bytes of batch)
+      runOnDisk(disk, txnLog, log, { kind: 'append', zxid: log.lastZxid + 1n, bytes })
     runOnDisk(disk, txnLog, log, { kind: 'turn' })
     ends.push(log.position)
   }
@@ -57,33 +69,47 @@ describe('sectors that never reached the disk', () => {
   it('wherever they are in the last batch, cost nothing that was acknowledged, and every later start is sound', () => {
     const lengths = fc.array(fc.integer({ min: 0, max: 6000 }), { minLength: 1, maxLength: 5 })
     fc.assert(
-      fc.property(fc.integer({ min: 0, max: SECTOR }), lengths, fc.infiniteStream(fc.boolean()), (first, lengths, isLost) => {
-        const acknowledged = [create(1n, filled(3000)), create(2n, filled(first))]
-        const { disk, ends } = diskWith(
-          acknowledged,
-          lengths.map((length, i) => create(BigInt(i + 3), filled(length))),
-        )
-        const [synced, end] = ends as [number, number]
-        change(disk, (log) => {
-          for (let sector = Math.floor(synced / SECTOR) * SECTOR; sector < end; sector += SECTOR) {
-            if (isLost.next().value) log.fill(0, Math.max(sector, synced), sector + SECTOR)
-          }
-        })
-        const found = recoveredZxid(disk)
-        expect(found).toBeGreaterThanOrEqual(2n)
-        expect(found).toBeLessThanOrEqual(BigInt(2 + lengths.length))
-        disk.crash()
-        expect(lastItem(disk.get('log/log.1') as Uint8Array)).toBe('end')
-        logUp(disk, found + 1n, found + 2n)
-        expect(recoveredZxid(disk)).toBe(found + 2n)
-      }),
+      fc.property(
+        fc.integer({ min: 0, max: SECTOR }),
+        lengths,
+        fc.infiniteStream(fc.boolean()),
+        (first, lengths, isLost) => {
+          const acknowledged = [create(1n, filled(3000)), create(2n, filled(first))]
+          const { disk, ends } = diskWith(
+            acknowledged,
+            lengths.map((length, i) => create(BigInt(i + 3), filled(length))),
+          )
+          const [synced, end] = ends as [number, number]
+          change(disk, (log) => {
+            for (
+              let sector = Math.floor(synced / SECTOR) * SECTOR;
+              sector < end;
+              sector += SECTOR
+            ) {
+              if (isLost.next().value) log.fill(0, Math.max(sector, synced), sector + SECTOR)
+            }
+          })
+          const found = recoveredZxid(disk)
+          expect(found).toBeGreaterThanOrEqual(2n)
+          expect(found).toBeLessThanOrEqual(BigInt(2 + lengths.length))
+          disk.crash()
+          expect(lastItem(disk.get('log/log.1') as Uint8Array)).toBe('end')
+          logUp(disk, found + 1n, found + 2n)
+          expect(recoveredZxid(disk)).toBe(found + 2n)
+        },
+      ),
       { numRuns: 300 },
     )
   })
 
   it('may be more than one piece of the file that is read at a time', () => {
-    const { disk, ends } = diskWith([create(1n, filled(10))], [create(2n, filled(900_000)), create(3n, filled(900_000)), create(4n, filled(10))])
-    change(disk, (log) => log.fill(0, SECTOR, SECTOR * 1500).fill(0, READ_LENGTH, READ_LENGTH + SECTOR))
+    const { disk, ends } = diskWith(
+      [create(1n, filled(10))],
+      [create(2n, filled(900_000)), create(3n, filled(900_000)), create(4n, filled(10))],
+    )
+    change(disk, (log) =>
+      log.fill(0, SECTOR, SECTOR * 1500).fill(0, READ_LENGTH, READ_LENGTH + SECTOR),
+    )
     expect(recoveredZxid(disk)).toBe(1n)
     expect(disk.get('log/log.1')).toHaveLength(ends[0] as number)
   })
@@ -105,7 +131,11 @@ describe('a record that was whole and is damaged', () => {
     ] as const) {
       for (const data of [2000, 0]) {
         const time = 1000n + BigInt(later)
-        const { disk } = diskWith([create(1n, filled(5000))], [create(2n, filled(data), 1000n)], [create(3n, filled(10), time)])
+        const { disk } = diskWith(
+          [create(1n, filled(5000))],
+          [create(2n, filled(data), 1000n)],
+          [create(3n, filled(10), time)],
+        )
         change(disk, (log) => log.fill(0, 2 * SECTOR, 3 * SECTOR))
         expect(failure(disk) !== null, `${later} ms later`).toBe(refused)
       }
@@ -117,10 +147,16 @@ describe('a record that was whole and is damaged', () => {
       [LONGEST_SYNC, false],
       [LONGEST_SYNC + 1, true],
     ] as const) {
-      const { disk } = diskWith([create(1n, filled(700))], [create(2n, filled(10))], [create(3n, filled(10), 1000n + BigInt(later))])
+      const { disk } = diskWith(
+        [create(1n, filled(700))],
+        [create(2n, filled(10))],
+        [create(3n, filled(10), 1000n + BigInt(later))],
+      )
       change(disk, (log) => log.fill(0, 0, SECTOR))
       expect(failure(disk), `${later} ms later`).toBe(
-        refused ? 'log/log.1: the beginning of the file is missing, and what follows it had been synced' : null,
+        refused
+          ? 'log/log.1: the beginning of the file is missing, and what follows it had been synced'
+          : null,
       )
       expect(disk.names().includes('log/log.1')).toBe(refused)
     }

@@ -1,7 +1,13 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { concatBytes, fromHex } from '../../src/kernel/index.ts'
-import { encodeLogRecord, LOG_HEADER_LENGTH, type LogItem, LogReader, putLogHeader } from '../../src/storage/index.ts'
+import {
+  encodeLogRecord,
+  LOG_HEADER_LENGTH,
+  type LogItem,
+  LogReader,
+  putLogHeader,
+} from '../../src/storage/index.ts'
 import { decodeTransaction, encodeTransaction, OPEN_ACL_UNSAFE } from '../../src/wire/index.ts'
 import { encoded, numbered } from './support.ts'
 
@@ -37,7 +43,8 @@ function readAll(bytes: Uint8Array, newest = true, pieceLength = 1 << 20): LogIt
   }
 }
 
-const zxids = (items: LogItem[]) => items.flatMap((item) => (item.kind === 'record' ? [item.zxid] : []))
+const zxids = (items: LogItem[]) =>
+  items.flatMap((item) => (item.kind === 'record' ? [item.zxid] : []))
 const last = (items: LogItem[]) => items.at(-1)
 
 describe('log records', () => {
@@ -52,7 +59,14 @@ describe('log records', () => {
     expect(encodeLogRecord(session)).toEqual(FIRST)
     const create = encodeTransaction({
       header: { clientId, cxid: 1, zxid: 2n, time: 0x1a1f8536e3fn, type: 1 },
-      txn: { kind: 'create', path: '/a', data: fromHex('6869'), acl: OPEN_ACL_UNSAFE, ephemeral: false, parentCVersion: 1 },
+      txn: {
+        kind: 'create',
+        path: '/a',
+        data: fromHex('6869'),
+        acl: OPEN_ACL_UNSAFE,
+        ephemeral: false,
+        parentCVersion: 1,
+      },
       digest: { version: 2, treeDigest: 0x10706f897n },
     })
     expect(encodeLogRecord(create)).toEqual(SECOND)
@@ -62,12 +76,14 @@ describe('log records', () => {
     const file = concatBytes([header, FIRST, SECOND, new Uint8Array(100)])
     for (let pieceLength = 1; pieceLength <= file.length; pieceLength++) {
       const items = readAll(file, true, pieceLength)
-      expect(items.map((item) => (item.kind === 'record' ? [item.zxid, item.end] : item.kind))).toEqual([
-        [1n, 16 + FIRST.length],
-        [2n, 16 + FIRST.length + SECOND.length],
-        'end',
-      ])
-      expect(items.flatMap((item) => (item.kind === 'record' ? [decodeTransaction(item.bytes).txn.kind] : []))).toEqual(['createSession', 'create'])
+      expect(
+        items.map((item) => (item.kind === 'record' ? [item.zxid, item.end] : item.kind)),
+      ).toEqual([[1n, 16 + FIRST.length], [2n, 16 + FIRST.length + SECOND.length], 'end'])
+      expect(
+        items.flatMap((item) =>
+          item.kind === 'record' ? [decodeTransaction(item.bytes).txn.kind] : [],
+        ),
+      ).toEqual(['createSession', 'create'])
     }
   })
 
@@ -78,9 +94,17 @@ describe('log records', () => {
         fc.integer({ min: 0, max: 40 }),
         fc.integer({ min: 1, max: 64 }),
         (names, padding, piece) => {
-          const txns = names.map((name, i) => encoded(BigInt(i + 1), { kind: 'delete', path: `/${name}` }))
-          const items = readAll(concatBytes([header, ...txns.map(encodeLogRecord), new Uint8Array(padding)]), true, piece)
-          expect(items.flatMap((item) => (item.kind === 'record' ? [item.bytes] : []))).toEqual(txns)
+          const txns = names.map((name, i) =>
+            encoded(BigInt(i + 1), { kind: 'delete', path: `/${name}` }),
+          )
+          const items = readAll(
+            concatBytes([header, ...txns.map(encodeLogRecord), new Uint8Array(padding)]),
+            true,
+            piece,
+          )
+          expect(items.flatMap((item) => (item.kind === 'record' ? [item.bytes] : []))).toEqual(
+            txns,
+          )
           expect(last(items)).toEqual({ kind: 'end' })
         },
       ),
@@ -103,7 +127,9 @@ describe('damage', () => {
     for (let length = 0; length <= file.length; length++) {
       const items = readAll(file.slice(0, length))
       expect(last(items), `length ${length}`).toEqual({ kind: length < 16 ? 'unwritten' : 'end' })
-      expect(zxids(items)).toEqual([1n, 2n, 3n].slice(0, ends.filter((end) => end <= length).length))
+      expect(zxids(items)).toEqual(
+        [1n, 2n, 3n].slice(0, ends.filter((end) => end <= length).length),
+      )
     }
   })
 
@@ -119,7 +145,10 @@ describe('damage', () => {
   it('a checksum that does not fit a record with its end mark is fatal, in the last record too, and is named', () => {
     for (let at = lastStart + 12; at < file.length - 1; at++) {
       const items = readAll(changed((bytes) => bytes.set([(bytes[at] as number) ^ 0x10], at)))
-      expect(last(items)).toEqual({ kind: 'damaged', message: `log/log.1: CRC check failed at offset ${lastStart}` })
+      expect(last(items)).toEqual({
+        kind: 'damaged',
+        message: `log/log.1: CRC check failed at offset ${lastStart}`,
+      })
       expect(zxids(items)).toEqual([1n, 2n])
     }
     expect(last(readAll(changed((bytes) => bytes.set([1], 16))))?.kind).toBe('damaged')
@@ -129,7 +158,10 @@ describe('damage', () => {
     expect(zxids(readAll(changed((_, view) => view.setInt32(lastStart + 8, 0))))).toEqual([1n, 2n])
     for (const length of [-1, -5, 0x7fffffff]) {
       const items = readAll(changed((_, view) => view.setInt32(lastStart + 8, length)))
-      expect(last(items)).toEqual({ kind: 'damaged', message: `log/log.1: a record of unreasonable length ${length} at offset ${lastStart}` })
+      expect(last(items)).toEqual({
+        kind: 'damaged',
+        message: `log/log.1: a record of unreasonable length ${length} at offset ${lastStart}`,
+      })
     }
   })
 
@@ -141,7 +173,8 @@ describe('damage', () => {
     for (let length = 0; length < 16; length++) {
       expect(last(readAll(file.slice(0, length), false))?.kind, `length ${length}`).toBe('damaged')
       expect(last(readAll(file.slice(0, length), true))?.kind).toBe('unwritten')
-      if (length > 0) expect(last(readAll(new Uint8Array(length).fill(7), true))?.kind).toBe('damaged')
+      if (length > 0)
+        expect(last(readAll(new Uint8Array(length).fill(7), true))?.kind).toBe('damaged')
     }
     expect(last(readAll(new Uint8Array(8192), true))?.kind).toBe('unwritten')
     expect(last(readAll(new Uint8Array(8192), false))?.kind).toBe('damaged')
@@ -149,6 +182,11 @@ describe('damage', () => {
 
   it('another magic number is fatal', () => {
     const items = readAll(changed((bytes) => bytes.set([0x5b], 0)))
-    expect(items).toEqual([{ kind: 'damaged', message: 'log/log.1: invalid magic number 0x5b4b4c47, expected 0x5a4b4c47 at offset 0' }])
+    expect(items).toEqual([
+      {
+        kind: 'damaged',
+        message: 'log/log.1: invalid magic number 0x5b4b4c47, expected 0x5a4b4c47 at offset 0',
+      },
+    ])
   })
 })

@@ -11,7 +11,17 @@ export class Authority {
   constructor(folder: string, name = 'authority') {
     this.#folder = folder
     this.#name = name
-    openssl(['req', '-x509', ...NEW_KEY, '-keyout', this.#file('key'), '-out', this.file, '-subj', `/CN=${name}`])
+    openssl([
+      'req',
+      '-x509',
+      ...NEW_KEY,
+      '-keyout',
+      this.#file('key'),
+      '-out',
+      this.file,
+      '-subj',
+      `/CN=${name}`,
+    ])
   }
 
   /** Its own certificate, PEM: the trust store of those who believe it. */
@@ -25,9 +35,30 @@ export class Authority {
    * @param place where the subject may be found
    */
   issue(name: string, subject: string, place = 'IP:127.0.0.1,DNS:localhost'): string {
-    const [file, certificate] = [join(this.#folder, `${name}.pem`), join(this.#folder, `${name}.crt`)]
-    const signing = ['-CA', this.file, '-CAkey', this.#file('key'), '-addext', `subjectAltName=${place}`]
-    openssl(['req', '-x509', ...NEW_KEY, ...signing, '-subj', subject, '-keyout', file, '-out', certificate])
+    const [file, certificate] = [
+      join(this.#folder, `${name}.pem`),
+      join(this.#folder, `${name}.crt`),
+    ]
+    const signing = [
+      '-CA',
+      this.file,
+      '-CAkey',
+      this.#file('key'),
+      '-addext',
+      `subjectAltName=${place}`,
+    ]
+    openssl([
+      'req',
+      '-x509',
+      ...NEW_KEY,
+      ...signing,
+      '-subj',
+      subject,
+      '-keyout',
+      file,
+      '-out',
+      certificate,
+    ])
     appendFileSync(file, readFileSync(certificate))
     return file
   }
@@ -44,7 +75,15 @@ export function toPkcs12(pem: string, password: string): string {
   return file
 }
 
-const NEW_KEY = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:prime256v1', '-noenc', '-days', '3650']
+const NEW_KEY = [
+  '-newkey',
+  'ec',
+  '-pkeyopt',
+  'ec_paramgen_curve:prime256v1',
+  '-noenc',
+  '-days',
+  '3650',
+]
 
 function openssl(words: readonly string[]): void {
   const { status, stderr } = spawnSync('openssl', words, { encoding: 'utf8' })

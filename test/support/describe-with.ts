@@ -15,10 +15,15 @@ const RETRIES: Record<Kind, number> = { java: 2, ours: 0 }
 export function describeWith(wanted: readonly Tool[], name: string, suite: () => void): void {
   const absent = missing(wanted)
   if (absent && process.env['CI']) throw new Error(`${name}: not installed: ${absent}`)
-  describe.skipIf(absent)(absent ? `${name} (not installed: ${absent})` : name, { retry: RETRIES[wanted.includes(java) ? 'java' : 'ours'] }, suite)
+  describe.skipIf(absent)(
+    absent ? `${name} (not installed: ${absent})` : name,
+    { retry: RETRIES[wanted.includes(java) ? 'java' : 'ours'] },
+    suite,
+  )
 }
 
 /** The same test on servers of either kind, Java's and ours; in the name `%s` says which. */
 export function itOnEither(name: string, run: (kind: Kind) => Promise<void>): void {
-  for (const kind of ['java', 'ours'] as const) it(name.replace('%s', kind), { retry: RETRIES[kind] }, () => run(kind))
+  for (const kind of ['java', 'ours'] as const)
+    it(name.replace('%s', kind), { retry: RETRIES[kind] }, () => run(kind))
 }

@@ -19,17 +19,29 @@ class Model {
   perform(operation: DiskOperation): DiskResult {
     switch (operation.kind) {
       case 'list':
-        return { kind: 'listing', files: [...this.files].map(([name, { length }]) => ({ name, size: length })) }
+        return {
+          kind: 'listing',
+          files: [...this.files].map(([name, { length }]) => ({ name, size: length })),
+        }
       case 'read': {
         const bytes = this.files.get(operation.file)
         const { offset = 0, length = Infinity } = operation
-        return { kind: 'content', bytes: bytes === undefined ? null : bytes.slice(offset, offset + length) }
+        return {
+          kind: 'content',
+          bytes: bytes === undefined ? null : bytes.slice(offset, offset + length),
+        }
       }
       case 'write':
-        this.#change(operation.file, operation.position + operation.bytes.length).set(operation.bytes, operation.position)
+        this.#change(operation.file, operation.position + operation.bytes.length).set(
+          operation.bytes,
+          operation.position,
+        )
         return DONE
       case 'resize':
-        this.files.set(operation.file, this.#change(operation.file, operation.size).slice(0, operation.size))
+        this.files.set(
+          operation.file,
+          this.#change(operation.file, operation.size).slice(0, operation.size),
+        )
         return DONE
       case 'replace':
         this.files.set(operation.file, operation.bytes)
@@ -84,7 +96,9 @@ export function describeDisk(name: string, createDisk: () => DiskUnderTest): voi
               answers.push(disk.perform(operation))
               if (reads) await answers.at(-1)
             }
-            expect((await Promise.all(answers)).map(sorted)).toEqual(sequence.map((operation) => sorted(model.perform(operation))))
+            expect((await Promise.all(answers)).map(sorted)).toEqual(
+              sequence.map((operation) => sorted(model.perform(operation))),
+            )
           } finally {
             disk.dispose()
           }
@@ -95,11 +109,24 @@ export function describeDisk(name: string, createDisk: () => DiskUnderTest): voi
 
     it('gives back after sync and rename what was written before', async () => {
       const disk = createDisk()
-      await disk.perform({ kind: 'write', file: 'snap/unfinished.5', position: 0, bytes: bytesOf(1, 2, 3) })
+      await disk.perform({
+        kind: 'write',
+        file: 'snap/unfinished.5',
+        position: 0,
+        bytes: bytesOf(1, 2, 3),
+      })
       expect(await disk.perform({ kind: 'sync', file: 'snap/unfinished.5' })).toEqual(DONE)
-      expect(await disk.perform({ kind: 'rename', file: 'snap/unfinished.5', to: 'snap/snapshot.5' })).toEqual(DONE)
-      expect(await disk.perform({ kind: 'read', file: 'snap/unfinished.5' })).toEqual({ kind: 'content', bytes: null })
-      expect(await disk.perform({ kind: 'read', file: 'snap/snapshot.5' })).toEqual({ kind: 'content', bytes: bytesOf(1, 2, 3) })
+      expect(
+        await disk.perform({ kind: 'rename', file: 'snap/unfinished.5', to: 'snap/snapshot.5' }),
+      ).toEqual(DONE)
+      expect(await disk.perform({ kind: 'read', file: 'snap/unfinished.5' })).toEqual({
+        kind: 'content',
+        bytes: null,
+      })
+      expect(await disk.perform({ kind: 'read', file: 'snap/snapshot.5' })).toEqual({
+        kind: 'content',
+        bytes: bytesOf(1, 2, 3),
+      })
       disk.dispose()
     })
 
@@ -113,33 +140,59 @@ export function describeDisk(name: string, createDisk: () => DiskUnderTest): voi
         await disk.perform({ kind: 'replace', file, bytes: bytesOf(value) })
       }
       const former = 'snap/replaced.snapshot.5'
-      expect(await disk.perform({ kind: 'rename', file: 'snap/new', to: 'snap/snapshot.5', former })).toEqual(DONE)
+      expect(
+        await disk.perform({ kind: 'rename', file: 'snap/new', to: 'snap/snapshot.5', former }),
+      ).toEqual(DONE)
       await disk.perform({ kind: 'replace', file: 'snap/new', bytes: bytesOf(4) })
-      expect(await disk.perform({ kind: 'rename', file: 'snap/new', to: 'snap/snapshot.6', former: 'snap/none' })).toEqual(DONE)
-      expect(await disk.perform({ kind: 'setAside', file: 'log/log.1', to: 'log/replaced.log.1' })).toEqual(DONE)
-      expect(await disk.perform({ kind: 'setAside', file: 'log/log.2', to: 'log/replaced.log.2' })).toEqual(DONE)
+      expect(
+        await disk.perform({
+          kind: 'rename',
+          file: 'snap/new',
+          to: 'snap/snapshot.6',
+          former: 'snap/none',
+        }),
+      ).toEqual(DONE)
+      expect(
+        await disk.perform({ kind: 'setAside', file: 'log/log.1', to: 'log/replaced.log.1' }),
+      ).toEqual(DONE)
+      expect(
+        await disk.perform({ kind: 'setAside', file: 'log/log.2', to: 'log/replaced.log.2' }),
+      ).toEqual(DONE)
       const left = [
         ['snap/snapshot.5', 1],
         [former, 2],
         ['log/replaced.log.1', 3],
         ['snap/snapshot.6', 4],
       ] as const
-      for (const [file, value] of left) expect(await disk.perform({ kind: 'read', file })).toEqual({ kind: 'content', bytes: bytesOf(value) })
-      expect(sorted(await disk.perform({ kind: 'list' }))).toMatchObject({ files: { length: left.length } })
+      for (const [file, value] of left)
+        expect(await disk.perform({ kind: 'read', file })).toEqual({
+          kind: 'content',
+          bytes: bytesOf(value),
+        })
+      expect(sorted(await disk.perform({ kind: 'list' }))).toMatchObject({
+        files: { length: left.length },
+      })
       disk.dispose()
     })
 
     it('writes to a new file of a name that was renamed or deleted, not to the old one', async () => {
       const disk = createDisk()
-      const write = (value: number) => disk.perform({ kind: 'write', file: 'snap/a', position: 0, bytes: bytesOf(value) })
+      const write = (value: number) =>
+        disk.perform({ kind: 'write', file: 'snap/a', position: 0, bytes: bytesOf(value) })
       await write(1)
       await disk.perform({ kind: 'sync', file: 'snap/a' })
       await disk.perform({ kind: 'rename', file: 'snap/a', to: 'snap/b' })
       await write(2)
       await disk.perform({ kind: 'delete', file: 'snap/a' })
       await write(3)
-      expect(await disk.perform({ kind: 'read', file: 'snap/a' })).toEqual({ kind: 'content', bytes: bytesOf(3) })
-      expect(await disk.perform({ kind: 'read', file: 'snap/b' })).toEqual({ kind: 'content', bytes: bytesOf(1) })
+      expect(await disk.perform({ kind: 'read', file: 'snap/a' })).toEqual({
+        kind: 'content',
+        bytes: bytesOf(3),
+      })
+      expect(await disk.perform({ kind: 'read', file: 'snap/b' })).toEqual({
+        kind: 'content',
+        bytes: bytesOf(1),
+      })
       disk.dispose()
     })
   })
@@ -148,5 +201,8 @@ export function describeDisk(name: string, createDisk: () => DiskUnderTest): voi
 /** Listings are sets. */
 function sorted(result: DiskResult): DiskResult {
   if (result.kind !== 'listing') return result
-  return { kind: 'listing', files: [...result.files].sort((a: DiskFile, b: DiskFile) => (a.name < b.name ? -1 : 1)) }
+  return {
+    kind: 'listing',
+    files: [...result.files].sort((a: DiskFile, b: DiskFile) => (a.name < b.name ? -1 : 1)),
+  }
 }

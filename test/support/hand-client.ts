@@ -3,12 +3,22 @@
 import { type Codec, decode, encode } from '../../src/jute/index.ts'
 import { concatBytes } from '../../src/kernel/index.ts'
 import { createPeer, type PeerSettings } from '../../src/peer/index.ts'
-import { Ensemble, ensembleOptions, type HostEffect, type HostEvent, type HostedMachine, type Member } from '../../src/simulator/index.ts'
+import {
+  Ensemble,
+  ensembleOptions,
+  type HostEffect,
+  type HostEvent,
+  type HostedMachine,
+  type Member,
+} from '../../src/simulator/index.ts'
 import { ConnectRequest, ConnectResponse, ReplyHeader } from '../../src/wire/index.ts'
 import { frame, type Reply, requestFrame } from './lone-server.ts'
 
 /** A whole ensemble without load: its leader serves, and so do all others. */
-export function wholeEnsemble(seed: bigint, settings: Partial<Omit<PeerSettings, 'myid' | 'ensemble' | 'seed'>> = {}): Ensemble {
+export function wholeEnsemble(
+  seed: bigint,
+  settings: Partial<Omit<PeerSettings, 'myid' | 'ensemble' | 'seed'>> = {},
+): Ensemble {
   const ensemble = new Ensemble(ensembleOptions(seed, { clients: 0, settings }), createPeer)
   ensemble.start()
   if (ensemble.world.runWhile(() => !ensemble.isWhole(), 60_000)) return ensemble
@@ -40,18 +50,39 @@ export class HandClient implements HostedMachine {
     if (event.kind === 'connected') this.opened.add(event.connection)
     if (event.kind === 'closed') this.closedConnections.add(event.connection)
     if (event.kind === 'data') {
-      this.received.set(event.connection, concatBytes([this.received.get(event.connection) ?? new Uint8Array(0), event.bytes.slice()]))
+      this.received.set(
+        event.connection,
+        concatBytes([
+          this.received.get(event.connection) ?? new Uint8Array(0),
+          event.bytes.slice(),
+        ]),
+      )
     }
     return this.effects.splice(0)
   }
 
   /** Opens a connection and asks for a session; no response when the server closes instead. */
-  connect(member: Member, request: Partial<ConnectRequest> = {}): { connection: number; response: ConnectResponse | undefined; bytes: number } {
+  connect(
+    member: Member,
+    request: Partial<ConnectRequest> = {},
+  ): { connection: number; response: ConnectResponse | undefined; bytes: number } {
     const connection = this.open(member)
-    const hello = { protocolVersion: 0, lastZxidSeen: 0n, timeOut: 10_000, sessionId: 0n, passwd: new Uint8Array(16), readOnly: false, ...request }
+    const hello = {
+      protocolVersion: 0,
+      lastZxidSeen: 0n,
+      timeOut: 10_000,
+      sessionId: 0n,
+      passwd: new Uint8Array(16),
+      readOnly: false,
+      ...request,
+    }
     this.send(connection, frame(encode(ConnectRequest, hello)))
     const answer = this.nextFrame(connection)
-    return { connection, response: answer && answer.length > 16 ? decode(ConnectResponse, answer) : undefined, bytes: answer?.length ?? 0 }
+    return {
+      connection,
+      response: answer && answer.length > 16 ? decode(ConnectResponse, answer) : undefined,
+      bytes: answer?.length ?? 0,
+    }
   }
 
   /** Opens a connection and says nothing yet. */
@@ -67,7 +98,13 @@ export class HandClient implements HostedMachine {
   }
 
   /** Sends a request and waits for what comes back; undefined when the connection is closed instead. */
-  request<T>(connection: number, xid: number, type: number, codec?: Codec<T>, body?: T): Reply | undefined {
+  request<T>(
+    connection: number,
+    xid: number,
+    type: number,
+    codec?: Codec<T>,
+    body?: T,
+  ): Reply | undefined {
     this.send(connection, requestFrame(xid, type, codec, body))
     for (;;) {
       const answer = this.nextFrame(connection)
@@ -95,7 +132,10 @@ export class HandClient implements HostedMachine {
     this.wait(() => this.whole(connection) !== null || this.closedConnections.has(connection))
     const answer = this.whole(connection)
     if (answer === null) return undefined
-    this.received.set(connection, (this.received.get(connection) as Uint8Array).subarray(4 + answer.length))
+    this.received.set(
+      connection,
+      (this.received.get(connection) as Uint8Array).subarray(4 + answer.length),
+    )
     return answer
   }
 

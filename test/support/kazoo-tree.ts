@@ -14,7 +14,9 @@ export interface Znode {
 /** Everything that a server has after a sync, zxids and times included, but for the znodes that describe the server itself. */
 export function tree(server: Server): Znode[] {
   const lines = kazoo('dump', server.address).trimEnd().split('\n')
-  return lines.map((line) => JSON.parse(line) as Znode).filter(({ path }) => !path.startsWith('/zookeeper'))
+  return lines
+    .map((line) => JSON.parse(line) as Znode)
+    .filter(({ path }) => !path.startsWith('/zookeeper'))
 }
 
 /** All servers that run have the same tree. */
@@ -31,10 +33,15 @@ export function fill(server: Server, path: string, count: number): void {
 }
 
 function kazoo(...args: readonly string[]): string {
-  const { status, stdout, stderr } = spawnSync(python, ['-B', join(root, 'test/interop/kazoo_tree.py'), ...args], {
-    encoding: 'utf8',
-    maxBuffer: 1 << 28,
-  })
-  if (status !== 0) throw new Error(`kazoo_tree.py ${args.join(' ')} ended with ${status}\n${stderr}`)
+  const { status, stdout, stderr } = spawnSync(
+    python,
+    ['-B', join(root, 'test/interop/kazoo_tree.py'), ...args],
+    {
+      encoding: 'utf8',
+      maxBuffer: 1 << 28,
+    },
+  )
+  if (status !== 0)
+    throw new Error(`kazoo_tree.py ${args.join(' ')} ended with ${status}\n${stderr}`)
   return stdout
 }

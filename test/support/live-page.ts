@@ -17,7 +17,13 @@ export interface LiveEnsemble {
 /** Starts so many servers, from this port on, and opens the page about them. */
 export async function openLiveEnsemble(participants: number, port: number): Promise<LiveEnsemble> {
   const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'zk-live-'))
-  const ensemble = await LocalCluster.prepare({ participants, observers: 0, folder, port, fresh: true })
+  const ensemble = await LocalCluster.prepare({
+    participants,
+    observers: 0,
+    folder,
+    port,
+    fresh: true,
+  })
   ensemble.startAll()
   const subject = new LiveBackend(ensemble.connectString, ensemble)
   const page = await LivePage.open(subject)

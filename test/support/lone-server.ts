@@ -3,9 +3,23 @@
  * is moved.
  */
 import { type Codec, decode, encode, JuteReader, JuteWriter } from '../../src/jute/index.ts'
-import { createPeer, DEFAULT_CLIENT_SETTINGS, type Peer, type PeerEffect, type PeerEvent, type PeerSettings } from '../../src/peer/index.ts'
+import {
+  createPeer,
+  DEFAULT_CLIENT_SETTINGS,
+  type Peer,
+  type PeerEffect,
+  type PeerEvent,
+  type PeerSettings,
+} from '../../src/peer/index.ts'
 import type { DiskEffect } from '../../src/storage/index.ts'
-import { ConnectRequest, ConnectResponse, CreateRequest, OPEN_ACL_UNSAFE, OpCode, ReplyHeader } from '../../src/wire/index.ts'
+import {
+  ConnectRequest,
+  ConnectResponse,
+  CreateRequest,
+  OPEN_ACL_UNSAFE,
+  OpCode,
+  ReplyHeader,
+} from '../../src/wire/index.ts'
 import { MemoryDisk } from './memory-disk.ts'
 
 export const settings: PeerSettings = {
@@ -63,12 +77,17 @@ export class LoneServer {
   /** One event and the end of its turn. */
   event(event: PeerEvent): void {
     for (const one of [event, { kind: 'turn' } as const]) {
-      for (const effect of this.peer.step(one, { elapsed: this.elapsed, wall: 1_700_000_000_000 + this.elapsed })) this.carryOut(effect)
+      for (const effect of this.peer.step(one, {
+        elapsed: this.elapsed,
+        wall: 1_700_000_000_000 + this.elapsed,
+      }))
+        this.carryOut(effect)
     }
   }
 
   answerDisk(): void {
-    for (const { token, operation } of this.waiting.splice(0)) this.event({ kind: 'disk', token, result: this.disk.perform(operation) })
+    for (const { token, operation } of this.waiting.splice(0))
+      this.event({ kind: 'disk', token, result: this.disk.perform(operation) })
   }
 
   /** Moves time to the next tick and lets it happen. */
@@ -79,7 +98,13 @@ export class LoneServer {
 
   accept(remoteAddress = '127.0.0.1'): number {
     const connection = ++this.lastConnection
-    this.event({ kind: 'accepted', connection, port: 'client', remoteAddress, remotePort: 40_000 + connection })
+    this.event({
+      kind: 'accepted',
+      connection,
+      port: 'client',
+      remoteAddress,
+      remotePort: 40_000 + connection,
+    })
     return connection
   }
 
@@ -95,25 +120,51 @@ export class LoneServer {
   }
 
   replies(connection: number): Reply[] {
-    return this.frames(connection).map((frame) => ({ ...decode(ReplyHeader, frame), body: frame.subarray(16) }))
+    return this.frames(connection).map((frame) => ({
+      ...decode(ReplyHeader, frame),
+      body: frame.subarray(16),
+    }))
   }
 
-  connect(request: Partial<ConnectRequest> = {}): { connection: number; response: ConnectResponse | undefined } {
+  connect(request: Partial<ConnectRequest> = {}): {
+    connection: number
+    response: ConnectResponse | undefined
+  } {
     const connection = this.accept()
-    const hello = { protocolVersion: 0, lastZxidSeen: 0n, timeOut: 10_000, sessionId: 0n, passwd: new Uint8Array(16), readOnly: false, ...request }
+    const hello = {
+      protocolVersion: 0,
+      lastZxidSeen: 0n,
+      timeOut: 10_000,
+      sessionId: 0n,
+      passwd: new Uint8Array(16),
+      readOnly: false,
+      ...request,
+    }
     this.send(connection, frame(encode(ConnectRequest, hello)))
     const [answer] = this.frames(connection)
     return { connection, response: answer && decode(ConnectResponse, answer) }
   }
 
   /** Sends a request and gives its reply; undefined when there is none yet. */
-  request<T>(connection: number, xid: number, type: number, codec?: Codec<T>, body?: T): Reply | undefined {
+  request<T>(
+    connection: number,
+    xid: number,
+    type: number,
+    codec?: Codec<T>,
+    body?: T,
+  ): Reply | undefined {
     this.send(connection, requestFrame(xid, type, codec, body))
     return this.replies(connection).find((reply) => reply.xid === xid)
   }
 
   create(connection: number, xid: number, path: string, flags = 0, data = ''): Reply | undefined {
-    return this.request(connection, xid, OpCode.create, CreateRequest, createRequest(path, flags, data))
+    return this.request(
+      connection,
+      xid,
+      OpCode.create,
+      CreateRequest,
+      createRequest(path, flags, data),
+    )
   }
 
   private carryOut(effect: PeerEffect): void {

@@ -49,9 +49,17 @@ export class MemoryDisk {
   perform(operation: DiskOperation): DiskResult {
     switch (operation.kind) {
       case 'list':
-        return { kind: 'listing', files: this.names().map((name): DiskFile => ({ name, size: (this.files.get(name) as Uint8Array).length })) }
+        return {
+          kind: 'listing',
+          files: this.names().map(
+            (name): DiskFile => ({ name, size: (this.files.get(name) as Uint8Array).length }),
+          ),
+        }
       case 'read':
-        return { kind: 'content', bytes: this.read(operation.file, operation.offset ?? 0, operation.length) }
+        return {
+          kind: 'content',
+          bytes: this.read(operation.file, operation.offset ?? 0, operation.length),
+        }
       case 'write':
         return this.write(operation.file, operation.position, operation.bytes)
       case 'resize':
@@ -62,7 +70,8 @@ export class MemoryDisk {
         this.put(operation.file, operation.bytes)
         return DONE
       case 'rename':
-        if (operation.former !== undefined && this.files.has(operation.to)) this.put(operation.former, this.files.get(operation.to) as Uint8Array)
+        if (operation.former !== undefined && this.files.has(operation.to))
+          this.put(operation.former, this.files.get(operation.to) as Uint8Array)
         return this.rename(operation.file, operation.to)
       case 'setAside':
         return this.files.has(operation.file) ? this.rename(operation.file, operation.to) : DONE
@@ -96,7 +105,8 @@ export class MemoryDisk {
 
   private sync(file: string): DiskResult {
     const bytes = this.files.get(file)
-    if (bytes === undefined) return { kind: 'failed', message: `sync of ${file}, which does not exist` }
+    if (bytes === undefined)
+      return { kind: 'failed', message: `sync of ${file}, which does not exist` }
     this.durable.set(file, bytes.slice())
     return DONE
   }
@@ -104,7 +114,8 @@ export class MemoryDisk {
   private rename(file: string, to: string): DiskResult {
     const bytes = this.files.get(file)
     const synced = this.durable.get(file)
-    if (bytes === undefined || synced === undefined) return { kind: 'failed', message: `rename of ${file}, which was not synced` }
+    if (bytes === undefined || synced === undefined)
+      return { kind: 'failed', message: `rename of ${file}, which was not synced` }
     this.files.delete(file)
     this.durable.delete(file)
     this.files.set(to, bytes)
@@ -121,7 +132,11 @@ interface DiskAnswer {
 
 /** What a machine over the disk looks like. */
 interface DiskMachine<State, Event, Effect> {
-  step(state: State, event: Event, now: { readonly elapsed: number; readonly wall: number }): readonly Effect[]
+  step(
+    state: State,
+    event: Event,
+    now: { readonly elapsed: number; readonly wall: number },
+  ): readonly Effect[]
 }
 
 /**
@@ -146,7 +161,8 @@ export function runOnDisk<State, Event, Effect extends { readonly kind: string }
       }
       if (!mayPerform(effect.operation)) return others
       const result = disk.perform(effect.operation)
-      if (effect.token !== 0 || result.kind === 'failed') events.push({ kind: 'disk', token: effect.token, result })
+      if (effect.token !== 0 || result.kind === 'failed')
+        events.push({ kind: 'disk', token: effect.token, result })
     }
   }
   return others

@@ -6,12 +6,14 @@ import { missingForJava } from '../../src/cli/java-server.ts'
 /** The programs that a comparison may need, each with how to tell whether it is there. */
 const tools = {
   'java and the package zookeeper': () => missingForJava().length === 0,
-  'the packages libjetty9-java and libjackson2-databind-java': () => hasJars('jetty9-util-ajax', 'servlet-api', 'jackson-databind'),
+  'the packages libjetty9-java and libjackson2-databind-java': () =>
+    hasJars('jetty9-util-ajax', 'servlet-api', 'jackson-databind'),
   'the package libnetty-java': () => hasJars('netty-codec'),
   'the package zookeeper (zkCli.sh)': () => existsSync(zkCli),
   'the package zookeeper-bin (cli_mt)': () => cliMt() !== '',
   'the program openssl': () => spawnSync('openssl', ['version']).status === 0,
-  'maven and a Java compiler': () => spawnSync('mvn', ['-v']).status === 0 && spawnSync('javac', ['-version']).status === 0,
+  'maven and a Java compiler': () =>
+    spawnSync('mvn', ['-v']).status === 0 && spawnSync('javac', ['-version']).status === 0,
   'the package python3-pip': () => spawnSync(python, ['-m', 'pip', '--version']).status === 0,
   'the package python3-kazoo': () => spawnSync(python, ['-c', 'import kazoo']).status === 0,
 }

@@ -17,25 +17,47 @@ export interface ServerHere {
 }
 
 /** Starts server `sid` on a folder of its own, with these lines in its zoo.cfg; `flags` are Java's `-D` words. */
-export async function startHere(sid: number, clientPort: number, lines: readonly string[], flags = ''): Promise<ServerHere> {
+export async function startHere(
+  sid: number,
+  clientPort: number,
+  lines: readonly string[],
+  flags = '',
+): Promise<ServerHere> {
   const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'zk-here-'))
   const file = path.join(folder, 'zoo.cfg')
   fs.writeFileSync(path.join(folder, 'myid'), `${sid}\n`)
-  const own = [`dataDir=${folder}`, `clientPort=${clientPort}`, 'clientPortAddress=127.0.0.1', 'tickTime=500', 'initLimit=10', 'syncLimit=5']
-  fs.writeFileSync(file, [...own, '4lw.commands.whitelist=*', 'admin.enableServer=false', ...lines, ''].join('\n'))
+  const own = [
+    `dataDir=${folder}`,
+    `clientPort=${clientPort}`,
+    'clientPortAddress=127.0.0.1',
+    'tickTime=500',
+    'initLimit=10',
+    'syncLimit=5',
+  ]
+  fs.writeFileSync(
+    file,
+    [...own, '4lw.commands.whitelist=*', 'admin.enableServer=false', ...lines, ''].join('\n'),
+  )
   const logs: string[] = []
-  const server = await runServer(loadConfiguration(file, { JVMFLAGS: flags }), createPeer, (level, message) => logs.push(`${level} ${message}`))
+  const server = await runServer(
+    loadConfiguration(file, { JVMFLAGS: flags }),
+    createPeer,
+    (level, message) => logs.push(`${level} ${message}`),
+  )
   return { sid, clientPort, folder, logs, server }
 }
 
 /** Waits until all of these servers serve, and tells as what. */
 export async function serveHere(servers: readonly ServerHere[]): Promise<string[]> {
-  const modeOf = async ({ clientPort }: ServerHere) => /^Mode: (.*)$/m.exec((await askWord('127.0.0.1', clientPort, 'srvr', 1000)) ?? '')?.[1]
+  const modeOf = async ({ clientPort }: ServerHere) =>
+    /^Mode: (.*)$/m.exec((await askWord('127.0.0.1', clientPort, 'srvr', 1000)) ?? '')?.[1]
   const modes = async () => {
     const all = await Promise.all(servers.map(modeOf))
     return all.every((mode) => mode !== undefined) && all
   }
-  return until('all servers serve', modes, () => servers.map(({ sid, logs }) => `--- ${sid}\n${logs.join('\n')}`).join('\n'))
+  return until('all servers serve', modes, () =>
+    servers.map(({ sid, logs }) => `--- ${sid}\n${logs.join('\n')}`).join('\n'),
+  )
 }
 
 /** Ends it and removes its folder. */

@@ -4,7 +4,16 @@
  * the other kind on the same data. Everything ends with the ensemble's disposal, by process id.
  */
 import { type ChildProcess, spawn } from 'node:child_process'
-import { appendFileSync, closeSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  appendFileSync,
+  closeSync,
+  mkdirSync,
+  mkdtempSync,
+  openSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
 import { connect, createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -19,7 +28,11 @@ export type Mode = 'leader' | 'follower' | 'observer' | 'standalone' | 'none'
 const patience = 60_000
 
 /** Waits until `probe` gives something other than undefined or false, and gives that back. */
-export async function until<T>(what: string, probe: () => Promise<T | undefined | false> | T | undefined | false, diagnosis = () => ''): Promise<T> {
+export async function until<T>(
+  what: string,
+  probe: () => Promise<T | undefined | false> | T | undefined | false,
+  diagnosis = () => '',
+): Promise<T> {
   const end = performance.now() + patience
   for (;;) {
     const found = await probe()
@@ -39,7 +52,14 @@ export class Server {
   readonly #checkout: string
   #process: ChildProcess | undefined
 
-  constructor(sid: number, kind: Kind, folder: string, clientPort: number, flags: readonly string[] = [], checkout = root) {
+  constructor(
+    sid: number,
+    kind: Kind,
+    folder: string,
+    clientPort: number,
+    flags: readonly string[] = [],
+    checkout = root,
+  ) {
     this.sid = sid
     this.kind = kind
     this.folder = folder
@@ -92,7 +112,11 @@ export class Server {
     const [program, ...args] = commandOf(kind, this.configFile, this.#flags, this.#checkout)
     const env = { ...process.env, JVMFLAGS: this.#flags.join(' ') }
     const log = openSync(join(this.folder, 'out.log'), 'a')
-    const child = spawn(program, args, { cwd: kind === 'ours' ? this.#checkout : this.folder, env, stdio: ['ignore', log, log] })
+    const child = spawn(program, args, {
+      cwd: kind === 'ours' ? this.#checkout : this.folder,
+      env,
+      stdio: ['ignore', log, log],
+    })
     closeSync(log)
     child.once('exit', () => {
       running.delete(child)
@@ -171,13 +195,21 @@ export class Ensemble implements AsyncDisposable {
     kinds: readonly Kind[],
     { tickTime = 1000, extra = {}, properties = {}, heap, checkout = root }: EnsembleOptions = {},
   ): Promise<Ensemble> {
-    const flags = [...(heap === undefined ? [] : [`-Xmx${heap}m`]), ...Object.entries(properties).map(([name, value]) => `-D${name}=${value}`)]
+    const flags = [
+      ...(heap === undefined ? [] : [`-Xmx${heap}m`]),
+      ...Object.entries(properties).map(([name, value]) => `-D${name}=${value}`),
+    ]
     const folder = mkdtempSync(join(tmpdir(), 'zk-interop-'))
     folders.add(folder)
     const ports = await freePorts(kinds.length * 3)
     const port = (index: number, which: number) => ports[index * 3 + which] as number
-    const members = kinds.length > 1 ? kinds.map((_, i) => [`server.${i + 1}`, `127.0.0.1:${port(i, 1)}:${port(i, 2)}`]) : []
-    const servers = kinds.map((kind, i) => new Server(i + 1, kind, join(folder, `${i + 1}`), port(i, 0), flags, checkout))
+    const members =
+      kinds.length > 1
+        ? kinds.map((_, i) => [`server.${i + 1}`, `127.0.0.1:${port(i, 1)}:${port(i, 2)}`])
+        : []
+    const servers = kinds.map(
+      (kind, i) => new Server(i + 1, kind, join(folder, `${i + 1}`), port(i, 0), flags, checkout),
+    )
     for (const server of servers) {
       mkdirSync(server.dataDir, { recursive: true })
       writeFileSync(join(server.dataDir, 'myid'), `${server.sid}\n`)
@@ -236,16 +268,27 @@ export class Ensemble implements AsyncDisposable {
       `servers ${up.map((server) => `${server.sid} (${server.kind})`).join(', ')} serve`,
       async () => {
         const modes = await Promise.all(up.map((server) => server.mode()))
-        return !modes.includes('none') && modes.filter((mode) => mode === 'leader' || mode === 'standalone').length === 1
+        return (
+          !modes.includes('none') &&
+          modes.filter((mode) => mode === 'leader' || mode === 'standalone').length === 1
+        )
       },
-      () => up.map((server) => `--- server ${server.sid} (${server.kind}), running: ${server.running}\n${server.log()}`).join('\n'),
+      () =>
+        up
+          .map(
+            (server) =>
+              `--- server ${server.sid} (${server.kind}), running: ${server.running}\n${server.log()}`,
+          )
+          .join('\n'),
     )
   }
 
   /** Waits until there is a leader. */
   async leader(): Promise<Server> {
     return until('one server leads', async () => {
-      const modes = await Promise.all(this.servers.map((server) => (server.running ? server.mode() : 'none')))
+      const modes = await Promise.all(
+        this.servers.map((server) => (server.running ? server.mode() : 'none')),
+      )
       return this.servers[modes.indexOf('leader')]
     })
   }
@@ -266,8 +309,14 @@ process.once('exit', () => {
   for (const folder of folders) rmSync(folder, { recursive: true, force: true })
 })
 
-function commandOf(kind: Kind, configFile: string, flags: readonly string[], checkout: string): [string, ...string[]] {
-  if (kind === 'ours') return [process.execPath, join(checkout, 'bin/zk-server.js'), 'start-foreground', configFile]
+function commandOf(
+  kind: Kind,
+  configFile: string,
+  flags: readonly string[],
+  checkout: string,
+): [string, ...string[]] {
+  if (kind === 'ours')
+    return [process.execPath, join(checkout, 'bin/zk-server.js'), 'start-foreground', configFile]
   return ['java', ...javaArguments(configFile, flags)]
 }
 
@@ -275,7 +324,10 @@ function commandOf(kind: Kind, configFile: string, flags: readonly string[], che
 const workersFirst = 27_000 + (Number(process.env['VITEST_POOL_ID'] ?? 0) % 8) * 700
 
 /** Ports that nobody listens on, below those that the system gives to outgoing connections. */
-export async function freePorts(count: number, first = workersFirst + Math.floor(Math.random() * 600)): Promise<number[]> {
+export async function freePorts(
+  count: number,
+  first = workersFirst + Math.floor(Math.random() * 600),
+): Promise<number[]> {
   const ports: number[] = []
   for (let port = first; ports.length < count; port++) if (await isFree(port)) ports.push(port)
   return ports

@@ -36,7 +36,8 @@ export class Shell implements AsyncDisposable {
       `a shell prints ${pattern}`,
       () => {
         const found = pattern.exec(this.#output)
-        if (!found && this.#ended) throw new Error(`the shell ended before it printed ${pattern}:\n${this.#output}`)
+        if (!found && this.#ended)
+          throw new Error(`the shell ended before it printed ${pattern}:\n${this.#output}`)
         return found ?? undefined
       },
       () => this.#output,

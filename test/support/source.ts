@@ -20,7 +20,9 @@ export function parse(path: string, text: string): Source {
 
 /** All TypeScript files of folders of the checkout, in the order of their paths. Folders that do not exist have none. */
 export function sources(...folders: readonly string[]): Source[] {
-  return folders.flatMap(filesBelow).map((path) => parse(path, readFileSync(join(root, path), 'utf8')))
+  return folders
+    .flatMap(filesBelow)
+    .map((path) => parse(path, readFileSync(join(root, path), 'utf8')))
 }
 
 /** The line on which a node begins, counted from 1, in the form `path:line`. */

@@ -11,7 +11,10 @@ export function withoutEvents(text: string): string {
 
 /** What a shell printed, with the parts of its events sorted and at the end. Two sessions have two threads for events. */
 export function eventsLast(text: string): string {
-  return [withoutEvents(text), ...(text.match(EVENT_PART) ?? []).toSorted((a, b) => (a < b ? -1 : 1))].join('')
+  return [
+    withoutEvents(text),
+    ...(text.match(EVENT_PART) ?? []).toSorted((a, b) => (a < b ? -1 : 1)),
+  ].join('')
 }
 
 /** Waits until a new shell has its session and has finished its greeting, in whichever order. */

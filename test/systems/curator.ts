@@ -13,7 +13,11 @@ const TESTS = {
   locks: ['locks.TestInterProcessMutex'],
   'an election on an ensemble whose servers are killed': ['leader.TestLeaderSelectorCluster'],
   elections: ['leader.TestLeaderSelectorParticipants'],
-  'barriers, queues and groups': ['barriers.TestDistributedBarrier', 'queue.TestSimpleDistributedQueue', 'nodes.TestGroupMember'],
+  'barriers, queues and groups': [
+    'barriers.TestDistributedBarrier',
+    'queue.TestSimpleDistributedQueue',
+    'nodes.TestGroupMember',
+  ],
 }
 
 export const curator: System = {
@@ -36,10 +40,16 @@ export const curator: System = {
 
 async function play(stage: Stage): Promise<void> {
   // A server has to start for each test, and as one file it starts sooner.
-  const server = fileURLToPath(await asOneFile(new URL('../../src/cli/zk-server-main.ts', import.meta.url)))
+  const server = fileURLToPath(
+    await asOneFile(new URL('../../src/cli/zk-server-main.ts', import.meta.url)),
+  )
   const classes = join(stage.folder, 'classes')
   const adapter = join(import.meta.dirname, 'curator/ZooKeeperServerEmbeddedAdapter.java')
-  const { status, stderr } = spawnSync('javac', ['-d', classes, '-cp', join(stage.libraries, '*'), adapter], { encoding: 'utf8' })
+  const { status, stderr } = spawnSync(
+    'javac',
+    ['-d', classes, '-cp', join(stage.libraries, '*'), adapter],
+    { encoding: 'utf8' },
+  )
   if (status !== 0) throw new Error(stderr)
   for (const [recipes, names] of Object.entries(TESTS)) {
     await stage.step(recipes, async () => {
@@ -49,7 +59,9 @@ async function play(stage: Stage): Promise<void> {
         `-Dserver=${server}`,
         `-Dlog=${join(stage.logs, 'servers.log')}`,
       ]
-      const selected = names.map((name) => `--select-class=org.apache.curator.framework.recipes.${name}`)
+      const selected = names.map(
+        (name) => `--select-class=org.apache.curator.framework.recipes.${name}`,
+      )
       const launcher = [
         'org.junit.platform.console.ConsoleLauncher',
         '--disable-banner',
@@ -58,7 +70,10 @@ async function play(stage: Stage): Promise<void> {
         `--reports-dir=${stage.logs}`,
         ...selected,
       ]
-      const printed = await stage.tool('tests', [...options, ...launcher], { classPath: [classes], patience: 300_000 })
+      const printed = await stage.tool('tests', [...options, ...launcher], {
+        classPath: [classes],
+        patience: 300_000,
+      })
       const passed = Number(/\[\s*(\d+) tests successful/.exec(printed)?.[1] ?? 0)
       if (passed === 0) throw new Error(`no test ran:\n${printed}`)
       return `${passed} tests passed`

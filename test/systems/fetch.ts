@@ -15,11 +15,13 @@ export function lacks({ disk, memory }: System, folder: string): string[] {
     ['javac', 'a JDK, version 17 or later (Debian: default-jdk-headless)', '-version'],
     ['mvn', 'Apache Maven (Debian: maven)', '--version'],
   ] as const
-  for (const [tool, name, option] of tools) if (spawnSync(tool, [option]).error) missing.push(`${name}: there is no ${tool} on the PATH`)
+  for (const [tool, name, option] of tools)
+    if (spawnSync(tool, [option]).error) missing.push(`${name}: there is no ${tool} on the PATH`)
   mkdirSync(folder, { recursive: true })
   const { bavail, bsize } = statfsSync(folder)
   const room = Math.floor((bavail * bsize) / MB)
-  if (!isFetched(folder) && room < disk) missing.push(`${disk} MB of disk for its libraries: there are ${room} MB`)
+  if (!isFetched(folder) && room < disk)
+    missing.push(`${disk} MB of disk for its libraries: there are ${room} MB`)
   const free = Math.floor(freemem() / MB)
   if (free < memory) missing.push(`${memory} MB of memory: ${free} MB are free`)
   return missing
@@ -28,7 +30,10 @@ export function lacks({ disk, memory }: System, folder: string): string[] {
 const isFetched = (folder: string) => existsSync(join(folder, 'fetched.xml'))
 
 /** Brings the libraries into `folder/lib`, unless they are there, and gives back that folder. */
-export function fetchLibraries({ title, version, artifacts, disk }: System, folder: string): string {
+export function fetchLibraries(
+  { title, version, artifacts, disk }: System,
+  folder: string,
+): string {
   const libraries = join(folder, 'lib')
   const fetched = join(folder, 'fetched.xml')
   const pom = pomOf(artifacts)
@@ -36,10 +41,14 @@ export function fetchLibraries({ title, version, artifacts, disk }: System, fold
   console.log(`Fetching ${title} ${version} from Maven Central (about ${disk} MB, once) …`)
   rmSync(libraries, { recursive: true, force: true })
   writeFileSync(join(folder, 'pom.xml'), pom)
-  const { status, stdout } = spawnSync('mvn', ['-B', '-q', 'dependency:copy-dependencies', '-DoutputDirectory=lib'], {
-    cwd: folder,
-    encoding: 'utf8',
-  })
+  const { status, stdout } = spawnSync(
+    'mvn',
+    ['-B', '-q', 'dependency:copy-dependencies', '-DoutputDirectory=lib'],
+    {
+      cwd: folder,
+      encoding: 'utf8',
+    },
+  )
   if (status !== 0) throw new Error(`Maven could not fetch ${title}:\n${stdout}`)
   writeFileSync(fetched, pom)
   return libraries

@@ -15,7 +15,10 @@ export const flink: System = {
   title: 'Apache Flink',
   version: '2.3.0',
   uses: 'elects its JobManager, and keeps its address and the places of checkpoints',
-  artifacts: ['org.apache.flink:flink-clients:2.3.0', 'org.apache.logging.log4j:log4j-slf4j-impl:2.23.1'],
+  artifacts: [
+    'org.apache.flink:flink-clients:2.3.0',
+    'org.apache.logging.log4j:log4j-slf4j-impl:2.23.1',
+  ],
   disk: 180,
   memory: 2000,
   play,
@@ -23,41 +26,62 @@ export const flink: System = {
 
 interface Checkpoints {
   readonly counts: { readonly completed: number }
-  readonly latest: { readonly completed?: { readonly id: number }; readonly restored?: { readonly id: number } }
+  readonly latest: {
+    readonly completed?: { readonly id: number }
+    readonly restored?: { readonly id: number }
+  }
 }
 
 async function play(stage: Stage): Promise<void> {
   const ports = await freePorts(12)
   const managers = new Map<number, Program>()
   const ask = async (port: number, path: string) => {
-    const answer = await fetch(`http://127.0.0.1:${port}/${path}`, { signal: AbortSignal.timeout(10_000) })
+    const answer = await fetch(`http://127.0.0.1:${port}/${path}`, {
+      signal: AbortSignal.timeout(10_000),
+    })
     if (!answer.ok) throw new Error(`${path}: ${answer.status} ${await answer.text()}`)
     return answer.json()
   }
   const leader = async () => {
-    const address = /http:\/\/127\.0\.0\.1:(\d+)/.exec((await stage.read('/flink/cinema/leader/rest_server/connection_info')) ?? '')?.[1]
+    const address = /http:\/\/127\.0\.0\.1:(\d+)/.exec(
+      (await stage.read('/flink/cinema/leader/rest_server/connection_info')) ?? '',
+    )?.[1]
     return address === undefined ? undefined : Number(address)
   }
-  const checkpoints = async (port: number, job: string) => (await ask(port, `jobs/${job}/checkpoints`)) as Checkpoints
+  const checkpoints = async (port: number, job: string) =>
+    (await ask(port, `jobs/${job}/checkpoints`)) as Checkpoints
   let job = ''
 
   await stage.step('start two JobManagers and a TaskManager', async () => {
     for (const i of [0, 1]) {
       const own = ports.slice(i * 4, i * 4 + 4)
-      managers.set(own[0] as number, start(stage, `jobmanager-${own[0]}`, 'entrypoint.StandaloneSessionClusterEntrypoint', own))
+      managers.set(
+        own[0] as number,
+        start(stage, `jobmanager-${own[0]}`, 'entrypoint.StandaloneSessionClusterEntrypoint', own),
+      )
     }
     start(stage, 'taskmanager', 'taskexecutor.TaskManagerRunner', ports.slice(8))
     const port = await stage.until('a JobManager leads', leader)
-    await stage.until('the TaskManager has found it', async () => ((await ask(port, 'overview')) as { taskmanagers: number }).taskmanagers === 1)
+    await stage.until(
+      'the TaskManager has found it',
+      async () => ((await ask(port, 'overview')) as { taskmanagers: number }).taskmanagers === 1,
+    )
     return `the JobManager at port ${port} leads, and the TaskManager found its address in ZooKeeper`
   })
 
   await stage.step('run a job', async () => {
     const port = await stage.until('a JobManager leads', leader)
     writeFileSync(join(stage.folder, 'Job.java'), JOB)
-    const printed = await stage.tool('job', [...OPENINGS, join(stage.folder, 'Job.java'), `${port}`])
+    const printed = await stage.tool('job', [
+      ...OPENINGS,
+      join(stage.folder, 'Job.java'),
+      `${port}`,
+    ])
     job = /^[0-9a-f]{32}$/m.exec(printed)?.[0] ?? ''
-    await stage.until('it has a checkpoint', async () => (await checkpoints(port, job)).counts.completed > 0)
+    await stage.until(
+      'it has a checkpoint',
+      async () => (await checkpoints(port, job)).counts.completed > 0,
+    )
     return `job ${job.slice(0, 8)} makes a checkpoint every second`
   })
 
@@ -74,7 +98,10 @@ async function play(stage: Stage): Promise<void> {
   })
 
   async function newestCheckpoint(): Promise<number> {
-    return stage.until('the job has a checkpoint', async () => (await checkpoints((await leader()) as number, job)).latest.completed?.id)
+    return stage.until(
+      'the job has a checkpoint',
+      async () => (await checkpoints((await leader()) as number, job)).latest.completed?.id,
+    )
   }
 
   await stage.step('kill the JobManager that leads', async () => {
@@ -87,15 +114,24 @@ async function play(stage: Stage): Promise<void> {
       return now !== old && now
     })
     const moved = ((performance.now() - begun) / 1000).toFixed(1)
-    const from = await stage.until('it has restored the job', async () => (await checkpoints(next, job)).latest.restored?.id)
-    if (from < last) throw new Error(`checkpoint ${last} was complete, and the job went on from ${from}`)
+    const from = await stage.until(
+      'it has restored the job',
+      async () => (await checkpoints(next, job)).latest.restored?.id,
+    )
+    if (from < last)
+      throw new Error(`checkpoint ${last} was complete, and the job went on from ${from}`)
     await stage.until('there is a newer checkpoint', async () => (await newestCheckpoint()) > from)
     return `the other one took over after ${moved} s (the session lasts ${SESSION / 1000} s); the job goes on from checkpoint ${from}`
   })
 }
 
 /** Starts one of Flink's processes; each gets four ports. */
-function start(stage: Stage, name: string, main: string, [rest, rpc, blob, data]: readonly (number | undefined)[]): Program {
+function start(
+  stage: Stage,
+  name: string,
+  main: string,
+  [rest, rpc, blob, data]: readonly (number | undefined)[],
+): Program {
   const folder = join(stage.folder, name)
   mkdirSync(folder)
   const settings = {
@@ -137,11 +173,19 @@ function start(stage: Stage, name: string, main: string, [rest, rpc, blob, data]
   }
   const lines = Object.entries(settings).map(([key, value]) => `${key}: ${value}\n`)
   writeFileSync(join(folder, 'config.yaml'), lines.join(''))
-  return stage.java(name, 400, [...OPENINGS, `org.apache.flink.runtime.${main}`, '--configDir', folder])
+  return stage.java(name, 400, [
+    ...OPENINGS,
+    `org.apache.flink.runtime.${main}`,
+    '--configDir',
+    folder,
+  ])
 }
 
 /** Flink looks into classes that Java keeps closed. */
-const OPENINGS = ['--add-opens=java.base/java.util=ALL-UNNAMED', '--add-opens=java.base/java.lang=ALL-UNNAMED']
+const OPENINGS = [
+  '--add-opens=java.base/java.util=ALL-UNNAMED',
+  '--add-opens=java.base/java.lang=ALL-UNNAMED',
+]
 
 /** Counts for ever, and prints its id. */
 const JOB = `import org.apache.flink.streaming.api.environment.*;

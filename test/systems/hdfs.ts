@@ -17,7 +17,9 @@ export const hdfs: System = {
   version: '3.4.1',
   uses: 'elects the active NameNode, and remembers which one has to be fenced',
   artifacts: [
-    ...['hadoop-common', 'hadoop-hdfs', 'hadoop-hdfs-client'].map((name) => `org.apache.hadoop:${name}:3.4.1`),
+    ...['hadoop-common', 'hadoop-hdfs', 'hadoop-hdfs-client'].map(
+      (name) => `org.apache.hadoop:${name}:3.4.1`,
+    ),
     'com.fasterxml.jackson.core:jackson-core:2.12.7',
   ],
   disk: 150,
@@ -32,16 +34,22 @@ async function play(stage: Stage): Promise<void> {
   const nameNode = `${hadoop}.hdfs.server.namenode.NameNode`
   const controller = `${hadoop}.hdfs.tools.DFSZKFailoverController`
   const settingsOf = (node: string) => ({ classPath: [join(folder, node), folder] })
-  const files = (...args: string[]) => stage.tool('files', [`${hadoop}.fs.FsShell`, ...args], settingsOf('nn1'))
+  const files = (...args: string[]) =>
+    stage.tool('files', [`${hadoop}.fs.FsShell`, ...args], settingsOf('nn1'))
   // The controllers write protocol buffers: the name of the NameNode is in them as text.
-  const nodeIn = async (znode: string) => /nn[12]/.exec((await stage.read(`/hadoop-ha/cinema/${znode}`)) ?? '')?.[0]
+  const nodeIn = async (znode: string) =>
+    /nn[12]/.exec((await stage.read(`/hadoop-ha/cinema/${znode}`)) ?? '')?.[0]
   const active = () => nodeIn('ActiveStandbyElectorLock')
 
   await stage.step('start two NameNodes and a DataNode', async () => {
     await stage.tool('format', [nameNode, '-format', '-nonInteractive'], settingsOf('nn1'))
     nodes.set('nn1', stage.java('nn1', 300, [nameNode], settingsOf('nn1')))
     // It copies the image from the first one, which has to answer.
-    await stage.tool('bootstrap', [nameNode, '-bootstrapStandby', '-nonInteractive'], settingsOf('nn2'))
+    await stage.tool(
+      'bootstrap',
+      [nameNode, '-bootstrapStandby', '-nonInteractive'],
+      settingsOf('nn2'),
+    )
     nodes.set('nn2', stage.java('nn2', 300, [nameNode], settingsOf('nn2')))
     stage.java('datanode', 300, [`${hadoop}.hdfs.server.datanode.DataNode`], settingsOf('nn1'))
     return 'both stand by until ZooKeeper decides'
@@ -110,7 +118,8 @@ function configure(stage: Stage, ports: readonly number[]): string {
     'dfs.namenode.shared.edits.dir': `file://${stage.folder}/shared`,
     'dfs.ha.automatic-failover.enabled': true,
     'dfs.ha.tail-edits.period': '1s',
-    'dfs.client.failover.proxy.provider.cinema': 'org.apache.hadoop.hdfs.server.namenode.ha.ConfiguredFailoverProxyProvider',
+    'dfs.client.failover.proxy.provider.cinema':
+      'org.apache.hadoop.hdfs.server.namenode.ha.ConfiguredFailoverProxyProvider',
     // Fencing makes sure that the old NameNode writes no more. Here it was killed already.
     'dfs.ha.fencing.methods': 'shell(/bin/true)',
     'dfs.replication': 1,
@@ -122,7 +131,8 @@ function configure(stage: Stage, ports: readonly number[]): string {
   }
   mkdirSync(join(stage.folder, 'shared'))
   // Hadoop looks for the pages of its web servers, which Maven Central does not have.
-  for (const pages of ['hdfs', 'datanode', 'static']) mkdirSync(join(folder, 'webapps', pages), { recursive: true })
+  for (const pages of ['hdfs', 'datanode', 'static'])
+    mkdirSync(join(folder, 'webapps', pages), { recursive: true })
   for (const node of NODES) {
     const own = {
       'hadoop.tmp.dir': `${stage.folder}/${node}`,
@@ -137,6 +147,8 @@ function configure(stage: Stage, ports: readonly number[]): string {
 }
 
 function xmlOf(settings: Readonly<Record<string, unknown>>): string {
-  const properties = Object.entries(settings).map(([name, value]) => `<property><name>${name}</name><value>${value}</value></property>\n`)
+  const properties = Object.entries(settings).map(
+    ([name, value]) => `<property><name>${name}</name><value>${value}</value></property>\n`,
+  )
   return `<configuration>\n${properties.join('')}</configuration>\n`
 }

@@ -16,7 +16,11 @@ export const kafka: System = {
   title: 'Apache Kafka',
   version: '3.9.1',
   uses: 'elects its controller, and keeps brokers, topics and the leaders of partitions',
-  artifacts: ['org.apache.kafka:kafka_2.13:3.9.1', 'org.apache.kafka:kafka-tools:3.9.1', 'org.slf4j:slf4j-reload4j:1.7.36'],
+  artifacts: [
+    'org.apache.kafka:kafka_2.13:3.9.1',
+    'org.apache.kafka:kafka-tools:3.9.1',
+    'org.slf4j:slf4j-reload4j:1.7.36',
+  ],
   disk: 120,
   memory: 2500,
   play,
@@ -25,21 +29,34 @@ export const kafka: System = {
 async function play(stage: Stage): Promise<void> {
   const ports = await freePorts(2)
   const bootstrap = ['--bootstrap-server', ports.map((port) => `127.0.0.1:${port}`).join(',')]
-  const topics = (...args: string[]) => stage.tool('topics', ['org.apache.kafka.tools.TopicCommand', ...bootstrap, ...args])
-  const controller = async () => JSON.parse((await stage.read('/kafka/controller')) ?? '{}').brokerid as number | undefined
+  const topics = (...args: string[]) =>
+    stage.tool('topics', ['org.apache.kafka.tools.TopicCommand', ...bootstrap, ...args])
+  const controller = async () =>
+    JSON.parse((await stage.read('/kafka/controller')) ?? '{}').brokerid as number | undefined
   const brokers = new Map<number, Program>()
 
   await stage.step('start two brokers', async () => {
     ports.forEach((port, i) => {
       brokers.set(i + 1, startBroker(stage, i + 1, port))
     })
-    await stage.until('both brokers are in /brokers/ids', async () => (await stage.zk.getChildren('/kafka/brokers/ids')).children.length === 2)
+    await stage.until(
+      'both brokers are in /brokers/ids',
+      async () => (await stage.zk.getChildren('/kafka/brokers/ids')).children.length === 2,
+    )
     const first = await stage.until('a broker is the controller', controller)
     return `both have a znode below /brokers/ids; broker ${first} created /controller first and is the controller`
   })
 
   await stage.step('create a topic', async () => {
-    await topics('--create', '--topic', 'films', '--partitions', `${PARTITIONS.length}`, '--replication-factor', '2')
+    await topics(
+      '--create',
+      '--topic',
+      'films',
+      '--partitions',
+      `${PARTITIONS.length}`,
+      '--replication-factor',
+      '2',
+    )
     return `/brokers/topics/films says that ${(await leadersOf(stage)).join(', ')} lead its partitions`
   })
 
@@ -62,16 +79,31 @@ async function play(stage: Stage): Promise<void> {
       return now !== old && now
     })
     const moved = ((performance.now() - begun) / 1000).toFixed(1)
-    await stage.until('it leads all partitions', async () => (await leadersOf(stage)).every((leader) => leader === next))
+    await stage.until('it leads all partitions', async () =>
+      (await leadersOf(stage)).every((leader) => leader === next),
+    )
     return `/controller moved from broker ${old} to ${next} after ${moved} s (the session lasts ${SESSION / 1000} s), and broker ${next} leads all partitions`
   })
 
   await stage.step('read everything', async () => {
     const sent = await producer.end()
-    const consumer = ['org.apache.kafka.tools.consumer.ConsoleConsumer', ...bootstrap, '--topic', 'films', '--from-beginning']
-    const printed = await stage.tool('consumer', [...consumer, '--max-messages', `${sent}`, '--timeout-ms', '60000'])
+    const consumer = [
+      'org.apache.kafka.tools.consumer.ConsoleConsumer',
+      ...bootstrap,
+      '--topic',
+      'films',
+      '--from-beginning',
+    ]
+    const printed = await stage.tool('consumer', [
+      ...consumer,
+      '--max-messages',
+      `${sent}`,
+      '--timeout-ms',
+      '60000',
+    ])
     const records = new Set(printed.trim().split('\n'))
-    if (records.size !== sent) throw new Error(`${sent} records were sent, and ${records.size} are there`)
+    if (records.size !== sent)
+      throw new Error(`${sent} records were sent, and ${records.size} are there`)
     return `all ${sent} records are there that were sent meanwhile`
   })
 }
@@ -101,14 +133,25 @@ function startBroker(stage: Stage, id: number, port: number): Program {
 
 /** Which broker leads each partition of the topic, as the controller wrote it. */
 async function leadersOf(stage: Stage): Promise<number[]> {
-  const states = PARTITIONS.map((partition) => stage.read(`/kafka/brokers/topics/films/partitions/${partition}/state`))
+  const states = PARTITIONS.map((partition) =>
+    stage.read(`/kafka/brokers/topics/films/partitions/${partition}/state`),
+  )
   return (await Promise.all(states)).map((state) => JSON.parse(state ?? '{}').leader)
 }
 
 /** Sends the numbers from 1, up to a hundred in a second, until it is told to end; then it tells how many it has sent. */
 function startProducer(stage: Stage, bootstrap: readonly string[]) {
-  const patience = ['retries=1000000', 'request.timeout.ms=5000'].flatMap((setting) => ['--producer-property', setting])
-  const program = stage.java('producer', 128, ['kafka.tools.ConsoleProducer', ...bootstrap, '--topic', 'films', ...patience])
+  const patience = ['retries=1000000', 'request.timeout.ms=5000'].flatMap((setting) => [
+    '--producer-property',
+    setting,
+  ])
+  const program = stage.java('producer', 128, [
+    'kafka.tools.ConsoleProducer',
+    ...bootstrap,
+    '--topic',
+    'films',
+    ...patience,
+  ])
   let sent = 0
   const timer = setInterval(() => program.input.write(`${++sent}\n`), 10)
   return {

@@ -17,14 +17,23 @@ const systems: Readonly<Record<string, System>> = { kafka, hdfs, solr, flink, cu
 await main()
 
 async function main(): Promise<void> {
-  const command = new Command('systems').description('runs a real system on an ensemble').argument('[name]', 'of the system').parse()
+  const command = new Command('systems')
+    .description('runs a real system on an ensemble')
+    .argument('[name]', 'of the system')
+    .parse()
   const [name] = command.args
   if (name === undefined) return list()
   const system = Object.hasOwn(systems, name) ? systems[name] : undefined
-  if (!system) return command.error(`error: there is no system ${name}; there are ${Object.keys(systems).join(', ')}`)
+  if (!system)
+    return command.error(
+      `error: there is no system ${name}; there are ${Object.keys(systems).join(', ')}`,
+    )
   const folder = join(import.meta.dirname, '../../data/systems', name)
   const missing = lacks(system, folder)
-  if (missing.length > 0) return command.error(`error: ${system.title} needs\n${missing.map((what) => `  ${what}`).join('\n')}`)
+  if (missing.length > 0)
+    return command.error(
+      `error: ${system.title} needs\n${missing.map((what) => `  ${what}`).join('\n')}`,
+    )
   if (!(await isSeenToWork(system, folder))) process.exitCode = 1
 }
 
@@ -45,7 +54,9 @@ async function isSeenToWork(system: System, folder: string): Promise<boolean> {
     console.log(`${name} works. This took ${Math.round((performance.now() - begun) / 1000)} s.`)
     return true
   } catch (error) {
-    console.log(`${name} does not work: ${error instanceof Error ? error.message : error}\nWhat its programs said is in ${logs}`)
+    console.log(
+      `${name} does not work: ${error instanceof Error ? error.message : error}\nWhat its programs said is in ${logs}`,
+    )
     return false
   }
 }

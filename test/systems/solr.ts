@@ -15,7 +15,9 @@ export const solr: System = {
   title: 'Apache Solr',
   version: '9.8.1',
   uses: 'keeps its configuration and the places of all replicas, and elects its overseer and the leaders of shards',
-  artifacts: ['solr-core', 'solr-solrj', 'solr-solrj-zookeeper', 'solr-test-framework'].map((name) => `org.apache.solr:${name}:9.8.1`),
+  artifacts: ['solr-core', 'solr-solrj', 'solr-solrj-zookeeper', 'solr-test-framework'].map(
+    (name) => `org.apache.solr:${name}:9.8.1`,
+  ),
   disk: 180,
   memory: 2000,
   play,
@@ -25,21 +27,39 @@ async function play(stage: Stage): Promise<void> {
   const nodes = new Map<number, Program>()
   const ports = await freePorts(2)
   const ask = async (port: number, path: string, body?: unknown) => {
-    const post = body === undefined ? {} : { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) }
-    const answer = await fetch(`http://127.0.0.1:${port}/solr/${path}`, { ...post, signal: AbortSignal.timeout(60_000) })
+    const post =
+      body === undefined
+        ? {}
+        : {
+            method: 'POST',
+            headers: { 'content-type': 'application/json' },
+            body: JSON.stringify(body),
+          }
+    const answer = await fetch(`http://127.0.0.1:${port}/solr/${path}`, {
+      ...post,
+      signal: AbortSignal.timeout(60_000),
+    })
     if (!answer.ok) throw new Error(`${path}: ${answer.status} ${await answer.text()}`)
     return answer.json()
   }
   const create = (port: number, name: string, shards: number) =>
-    ask(port, `admin/collections?action=CREATE&name=${name}&numShards=${shards}&replicationFactor=2&collection.configName=films`)
-  const overseer = async () => Number(/:(\d+)_solr/.exec((await stage.read('/solr/overseer_elect/leader')) ?? '')?.[1])
+    ask(
+      port,
+      `admin/collections?action=CREATE&name=${name}&numShards=${shards}&replicationFactor=2&collection.configName=films`,
+    )
+  const overseer = async () =>
+    Number(/:(\d+)_solr/.exec((await stage.read('/solr/overseer_elect/leader')) ?? '')?.[1])
 
   await stage.step('start two nodes', async () => {
-    for (const path of ['/solr', '/solr/configs', '/solr/configs/films']) await stage.zk.create(path)
+    for (const path of ['/solr', '/solr/configs', '/solr/configs/films'])
+      await stage.zk.create(path)
     await stage.zk.create('/solr/configs/films/solrconfig.xml', { data: CONFIGURATION })
     await stage.zk.create('/solr/configs/films/schema.xml', { data: SCHEMA })
     for (const port of ports) nodes.set(port, startNode(stage, port))
-    await stage.until('both nodes are in /live_nodes', async () => (await stage.zk.getChildren('/solr/live_nodes')).children.length === 2)
+    await stage.until(
+      'both nodes are in /live_nodes',
+      async () => (await stage.zk.getChildren('/solr/live_nodes')).children.length === 2,
+    )
     return `both have a znode in /live_nodes; the node at port ${await stage.until('there is an overseer', overseer)} is the overseer`
   })
 
@@ -48,11 +68,15 @@ async function play(stage: Stage): Promise<void> {
     return `/collections/films/state.json says that ${(await leadersOf(stage)).join(' and ')} lead its two shards`
   })
 
-  const writer = startWriter((id, attempt) => ask(ports[attempt % 2] as number, 'films/update', [{ id }]))
+  const writer = startWriter((id, attempt) =>
+    ask(ports[attempt % 2] as number, 'films/update', [{ id }]),
+  )
 
   await stage.step('kill the leader of ZooKeeper', async () => {
     const { killed, leads } = await stage.killLeader()
-    await stage.until('Solr creates another collection', () => create(ports[1] as number, 'bills', 1))
+    await stage.until('Solr creates another collection', () =>
+      create(ports[1] as number, 'bills', 1),
+    )
     killed.start()
     await stage.ensemble.serving()
     return `server ${leads.sid} follows server ${killed.sid}, and a collection was created with two of three servers`
@@ -67,11 +91,16 @@ async function play(stage: Stage): Promise<void> {
       return now !== old && now
     })
     const moved = ((performance.now() - begun) / 1000).toFixed(1)
-    await stage.until('it leads both shards', async () => (await leadersOf(stage)).every((leader) => leader === next))
+    await stage.until('it leads both shards', async () =>
+      (await leadersOf(stage)).every((leader) => leader === next),
+    )
     const written = await writer.end()
     await ask(next, 'films/update?commit=true', [])
-    const { response } = (await ask(next, 'films/select?q=*:*&rows=0')) as { response: { numFound: number } }
-    if (response.numFound !== written) throw new Error(`${written} documents were written, and ${response.numFound} are there`)
+    const { response } = (await ask(next, 'films/select?q=*:*&rows=0')) as {
+      response: { numFound: number }
+    }
+    if (response.numFound !== written)
+      throw new Error(`${written} documents were written, and ${response.numFound} are there`)
     return `the other node took over after ${moved} s (the session lasts ${SESSION / 1000} s) and leads both shards; all ${written} documents that were written meanwhile are there`
   })
 }
@@ -118,7 +147,11 @@ function startNode(stage: Stage, port: number): Program {
   const settings = `<str name="host">127.0.0.1</str><int name="hostPort">${port}</int><str name="hostContext">solr</str><int name="zkClientTimeout">${SESSION}</int>`
   writeFileSync(join(home, 'solr.xml'), `<solr><solrcloud>${settings}</solrcloud></solr>`)
   writeFileSync(join(home, 'Node.java'), NODE)
-  const options = [`-DzkHost=${stage.ensemble.connectString}/solr`, '-Dsolr.security.manager.enabled=false', `-Dsolr.install.dir=${home}`]
+  const options = [
+    `-DzkHost=${stage.ensemble.connectString}/solr`,
+    '-Dsolr.security.manager.enabled=false',
+    `-Dsolr.install.dir=${home}`,
+  ]
   return stage.java(`node-${port}`, 512, [...options, join(home, 'Node.java'), home, `${port}`])
 }
 

@@ -3,7 +3,16 @@
  * the system's Java programs. A system's module says what to start, what to break and what must then be true.
  */
 import { type ChildProcess, spawn } from 'node:child_process'
-import { appendFileSync, closeSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  appendFileSync,
+  closeSync,
+  mkdirSync,
+  mkdtempSync,
+  openSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Writable } from 'node:stream'
@@ -36,12 +45,22 @@ export class Program {
   readonly #ended: Promise<number>
   #output = ''
 
-  constructor(name: string, logFile: string, args: readonly string[], cwd: string, keepsOutput: boolean) {
+  constructor(
+    name: string,
+    logFile: string,
+    args: readonly string[],
+    cwd: string,
+    keepsOutput: boolean,
+  ) {
     this.name = name
     this.logFile = logFile
     const log = openSync(logFile, 'a')
     // In a group of its own: what it starts itself ends with it.
-    this.#child = spawn('java', args, { cwd, detached: true, stdio: ['pipe', keepsOutput ? 'pipe' : log, log] })
+    this.#child = spawn('java', args, {
+      cwd,
+      detached: true,
+      stdio: ['pipe', keepsOutput ? 'pipe' : log, log],
+    })
     closeSync(log)
     running.add(this.#child)
     this.#child.stdout?.setEncoding('utf8').on('data', (text) => {
@@ -129,7 +148,13 @@ export class Stage implements AsyncDisposable {
   }
 
   static async start({ startsServers }: System, libraries: string, logs: string): Promise<Stage> {
-    return new Stage(await (startsServers ? Ensemble.prepare([]) : Ensemble.start(['ours', 'ours', 'ours'], { tickTime: 2000 })), libraries, logs)
+    return new Stage(
+      await (startsServers
+        ? Ensemble.prepare([])
+        : Ensemble.start(['ours', 'ours', 'ours'], { tickTime: 2000 })),
+      libraries,
+      logs,
+    )
   }
 
   /** A client that looks at what the system writes in ZooKeeper. */
@@ -152,7 +177,12 @@ export class Stage implements AsyncDisposable {
   }
 
   /** Starts a Java program with the system's libraries and `heap` MB. `args` begins with options for Java, if there are any, and the main class. */
-  java(name: string, heap: number, args: readonly string[], { keepsOutput = false, classPath = [] as readonly string[] } = {}): Program {
+  java(
+    name: string,
+    heap: number,
+    args: readonly string[],
+    { keepsOutput = false, classPath = [] as readonly string[] } = {},
+  ): Program {
     const options = [
       `-Xmx${heap}m`,
       // They start sooner on a small machine.
@@ -164,7 +194,13 @@ export class Stage implements AsyncDisposable {
       '-cp',
       [...classPath, join(this.libraries, '*')].join(':'),
     ]
-    const program = new Program(name, join(this.logs, `${name}.log`), [...options, ...args], this.folder, keepsOutput)
+    const program = new Program(
+      name,
+      join(this.logs, `${name}.log`),
+      [...options, ...args],
+      this.folder,
+      keepsOutput,
+    )
     this.#programs.push(program)
     return program
   }
@@ -195,8 +231,16 @@ export class Stage implements AsyncDisposable {
       }
       await new Promise((resolve) => setTimeout(resolve, 50))
     }
-    const words = this.#programs.filter(({ isRunning }) => isRunning).map((program) => `--- ${program.name}\n${program.lastWords()}`)
-    throw new Error([`waited in vain: ${what}`, ...(refusal ? [`the last answer: ${refusal}`] : []), ...words].join('\n'))
+    const words = this.#programs
+      .filter(({ isRunning }) => isRunning)
+      .map((program) => `--- ${program.name}\n${program.lastWords()}`)
+    throw new Error(
+      [
+        `waited in vain: ${what}`,
+        ...(refusal ? [`the last answer: ${refusal}`] : []),
+        ...words,
+      ].join('\n'),
+    )
   }
 
   /** The data of a znode as text; undefined if there is none. */
@@ -214,7 +258,9 @@ export class Stage implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#zk?.close().catch(() => {})
-    await Promise.all(this.#programs.filter(({ isRunning }) => isRunning).map((program) => program.kill()))
+    await Promise.all(
+      this.#programs.filter(({ isRunning }) => isRunning).map((program) => program.kill()),
+    )
     await this.ensemble[Symbol.asyncDispose]()
   }
 }

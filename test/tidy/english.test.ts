@@ -1,20 +1,33 @@
 import { describe, expect, it } from 'vitest'
 import { fileAt } from '../../scripts/book/library.ts'
-import { coursePages, messagePages, messagesIn, paragraphsOf, theoryOf, theoryPages } from '../../scripts/book/sentences.ts'
+import {
+  coursePages,
+  messagePages,
+  messagesIn,
+  paragraphsOf,
+  theoryOf,
+  theoryPages,
+} from '../../scripts/book/sentences.ts'
 
 /**
  * What makes a sentence sound translated, as far as a search can find it. CONTRIBUTING.md has the rules. Beside each pattern
  * stands what is said instead.
  */
 const PATTERNS: readonly (readonly [RegExp, string])[] = [
-  [/(?:^|[.:;] )Who (?!is |was |has |knows |decides |leads |gets |watches |uses )[^?]*[.:;]/, 'name the actor: "a server that …", "if you …"'],
+  [
+    /(?:^|[.:;] )Who (?!is |was |has |knows |decides |leads |gets |watches |uses )[^?]*[.:;]/,
+    'name the actor: "a server that …", "if you …"',
+  ],
   [/\bwhoever\b/i, 'name the actor: "a server that …", "the client that …"'],
   [/\bsomebody\b/i, 'name the actor: "a client", "another program"'],
   [
     /\b(?:[Ww]hat|[Hh]ow|[Aa]s|[Ww]hen|[Ii]f) one (?:sees|has|can|may|must|writes|builds|finds|says|does|needs|wants)\b|\bOne (?:sees|can|may|must|finds)\b/,
     '"you …"',
   ],
-  [/(?<!\b[Tt]here )\b(?:is|are|was|were) no (?!longer|more|less|fewer|different|other|better|worse|faster|slower|quorum\b)/, '"is not a …"'],
+  [
+    /(?<!\b[Tt]here )\b(?:is|are|was|were) no (?!longer|more|less|fewer|different|other|better|worse|faster|slower|quorum\b)/,
+    '"is not a …"',
+  ],
   [/(?<!\b[Tt]here )\b(?:is|are|was) none\b/, 'say what it is not'],
   [/\bforth and back\b/, '"back and forth"'],
   [/\bdearer\b|\b(?:is|are|too|very|more) dear\b/, '"expensive"'],
@@ -32,22 +45,33 @@ function faultsOf(text: string): string[] {
   return paragraphsOf(text).flatMap((paragraph) =>
     PATTERNS.flatMap(([pattern, advice]) => {
       const found = pattern.exec(paragraph)
-      return found === null ? [] : [`"${paragraph.slice(Math.max(0, found.index - 30), found.index + 60)}": ${advice}`]
+      return found === null
+        ? []
+        : [`"${paragraph.slice(Math.max(0, found.index - 30), found.index + 60)}": ${advice}`]
     }),
   )
 }
 
 describe('the English of the course', () => {
   it('has none of the phrases that make a reader stumble', () => {
-    const pages = [...coursePages().map((path) => [path, fileAt(path)] as const), ...theoryPages().map((path) => [path, theoryOf(path)] as const)]
+    const pages = [
+      ...coursePages().map((path) => [path, fileAt(path)] as const),
+      ...theoryPages().map((path) => [path, theoryOf(path)] as const),
+    ]
     expect(pages.length).toBeGreaterThan(80)
-    expect(pages.flatMap(([path, text]) => faultsOf(text).map((fault) => `${path}: ${fault}`))).toEqual([])
+    expect(
+      pages.flatMap(([path, text]) => faultsOf(text).map((fault) => `${path}: ${fault}`)),
+    ).toEqual([])
   })
 
   it('is as plain where an exercise says what is wrong', () => {
-    const messages = messagePages().flatMap((path) => messagesIn(fileAt(path)).map((text) => [path, text] as const))
+    const messages = messagePages().flatMap((path) =>
+      messagesIn(fileAt(path)).map((text) => [path, text] as const),
+    )
     expect(messages.length).toBeGreaterThan(800)
-    expect(messages.flatMap(([path, text]) => faultsOf(text).map((fault) => `${path}: ${fault}`))).toEqual([])
+    expect(
+      messages.flatMap(([path, text]) => faultsOf(text).map((fault) => `${path}: ${fault}`)),
+    ).toEqual([])
   })
 
   it.each([

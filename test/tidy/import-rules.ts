@@ -46,21 +46,27 @@ const promising = [...outside, 'client', 'recipes', 'simulator', '']
 
 const surroundings = new Set(
   `Buffer process Date performance crypto console globalThis window self fetch WebSocket Worker MessageChannel navigator require
-  setTimeout setInterval setImmediate clearTimeout clearInterval clearImmediate queueMicrotask requestAnimationFrame structuredClone`.split(/\s+/),
+  setTimeout setInterval setImmediate clearTimeout clearInterval clearImmediate queueMicrotask requestAnimationFrame structuredClone`.split(
+    /\s+/,
+  ),
 )
 
 /** Every breach of the rules in these files, one line each: `where: what`. */
 export function breachesOf(files: readonly Source[]): string[] {
   const edges = new Map(files.map((file) => [file.path, importsOf(file)]))
   return [
-    ...files.flatMap((file) => (edges.get(file.path) ?? []).flatMap((edge) => breachOf(file, edge))),
+    ...files.flatMap((file) =>
+      (edges.get(file.path) ?? []).flatMap((edge) => breachOf(file, edge)),
+    ),
     ...files.flatMap((file) => forbiddenNames(file)),
     ...cyclesOf(edges).map((cycle) => `${cycle[0]}: cycle ${cycle.join(' → ')}`),
   ]
 }
 
 /** Which folder imports which others, and whether values or only types: what there is, not what may be. */
-export function importsBetween(files: readonly Source[]): Map<string, Map<string, 'values' | 'types'>> {
+export function importsBetween(
+  files: readonly Source[],
+): Map<string, Map<string, 'values' | 'types'>> {
   const folders = new Map<string, Map<string, 'values' | 'types'>>()
   for (const file of files) {
     const from = folderOf(file.path)
@@ -68,7 +74,8 @@ export function importsBetween(files: readonly Source[]): Map<string, Map<string
     folders.set(from, known)
     for (const { target, values } of importsOf(file)) {
       const to = target?.startsWith('src/') ? folderOf(target) : from
-      if (to !== from) known.set(to, values.length > 0 || known.get(to) === 'values' ? 'values' : 'types')
+      if (to !== from)
+        known.set(to, values.length > 0 || known.get(to) === 'values' ? 'values' : 'types')
     }
   }
   return folders
@@ -80,7 +87,9 @@ export function folderOf(path: string): string {
 }
 
 /** The client's host must not bring the whole server along, nor an ensemble for tests what reads zoo.cfg. */
-const sideDoors: Readonly<Record<string, readonly string[]>> = { node: ['src/node/client.ts', 'src/node/test-ensemble.ts'] }
+const sideDoors: Readonly<Record<string, readonly string[]>> = {
+  node: ['src/node/client.ts', 'src/node/test-ensemble.ts'],
+}
 
 function doorOf(folder: string): string {
   return posix.join('src', folder, 'index.ts')
@@ -98,20 +107,49 @@ interface Import {
 function importsOf(file: Source): Import[] {
   const found: Import[] = []
   for (const node of nodesOf(file.tree)) {
-    if ((ts.isImportDeclaration(node) || ts.isExportDeclaration(node)) && node.moduleSpecifier && ts.isStringLiteral(node.moduleSpecifier)) {
-      found.push(importAt(file, node, node.moduleSpecifier.text, ts.isImportDeclaration(node) ? importedValues(node) : exportedValues(node)))
+    if (
+      (ts.isImportDeclaration(node) || ts.isExportDeclaration(node)) &&
+      node.moduleSpecifier &&
+      ts.isStringLiteral(node.moduleSpecifier)
+    ) {
+      found.push(
+        importAt(
+          file,
+          node,
+          node.moduleSpecifier.text,
+          ts.isImportDeclaration(node) ? importedValues(node) : exportedValues(node),
+        ),
+      )
     } else if (ts.isCallExpression(node) && node.expression.kind === ts.SyntaxKind.ImportKeyword) {
       const [specifier] = node.arguments
-      found.push(importAt(file, node, specifier && ts.isStringLiteralLike(specifier) ? specifier.text : '(computed)', ['*']))
-    } else if (ts.isImportTypeNode(node) && ts.isLiteralTypeNode(node.argument) && ts.isStringLiteral(node.argument.literal)) {
+      found.push(
+        importAt(
+          file,
+          node,
+          specifier && ts.isStringLiteralLike(specifier) ? specifier.text : '(computed)',
+          ['*'],
+        ),
+      )
+    } else if (
+      ts.isImportTypeNode(node) &&
+      ts.isLiteralTypeNode(node.argument) &&
+      ts.isStringLiteral(node.argument.literal)
+    ) {
       found.push(importAt(file, node, node.argument.literal.text, []))
     }
   }
   return found
 }
 
-function importAt(file: Source, node: ts.Node, specifier: string, values: readonly string[]): Import {
-  const target = specifier.startsWith('.') ? posix.join(posix.dirname(file.path), specifier) : undefined
+function importAt(
+  file: Source,
+  node: ts.Node,
+  specifier: string,
+  values: readonly string[],
+): Import {
+  const target = specifier.startsWith('.')
+    ? posix.join(posix.dirname(file.path), specifier)
+    : undefined
   return { node, specifier, target, values }
 }
 
@@ -130,23 +168,32 @@ function exportedValues({ isTypeOnly, exportClause: clause }: ts.ExportDeclarati
 }
 
 function valuesAmong(specifiers: readonly (ts.ImportSpecifier | ts.ExportSpecifier)[]): string[] {
-  return specifiers.filter((one) => !one.isTypeOnly).map((one) => (one.propertyName ?? one.name).text)
+  return specifiers
+    .filter((one) => !one.isTypeOnly)
+    .map((one) => (one.propertyName ?? one.name).text)
 }
 
 function breachOf(file: Source, { node, specifier, target, values }: Import): string[] {
   const from = folderOf(file.path)
   const breach = (what: string) => [`${place(file, node)}: ${what}`]
-  if (target === undefined) return outside.includes(from) ? [] : breach(`${from} imports the package ${specifier}`)
+  if (target === undefined)
+    return outside.includes(from) ? [] : breach(`${from} imports the package ${specifier}`)
   if (!target.startsWith('src/')) return breach(`${specifier} lies outside of src/`)
   const to = folderOf(target)
-  if (to === from) return target === doorOf(from) && posix.basename(file.path) !== 'index.ts' ? breach('a file imports its own door') : []
-  if (target !== doorOf(to) && !sideDoors[to]?.includes(target)) return breach(`${to} is entered by ${specifier}, not by its index.ts`)
+  if (to === from)
+    return target === doorOf(from) && posix.basename(file.path) !== 'index.ts'
+      ? breach('a file imports its own door')
+      : []
+  if (target !== doorOf(to) && !sideDoors[to]?.includes(target))
+    return breach(`${to} is entered by ${specifier}, not by its index.ts`)
   const allowed = mayImport[from]?.split(' ')
   if (allowed === undefined) return breach(`the folder ${from} is not in the table of imports`)
   if (to === 'kernel' || allowed.includes(to) || allowed.includes('*')) return []
   if (!allowed.includes(`types:${to}`)) return breach(`${from} may not import ${to}`)
   const behaviour = values.filter((name) => !numberTables.test(name))
-  return behaviour.length === 0 ? [] : breach(`${from} may import only types of ${to}, not ${behaviour.join(', ')}`)
+  return behaviour.length === 0
+    ? []
+    : breach(`${from} may import only types of ${to}, not ${behaviour.join(', ')}`)
 }
 
 function forbiddenNames(file: Source): string[] {
@@ -155,18 +202,31 @@ function forbiddenNames(file: Source): string[] {
   const declared = new Set(nodes.filter(isDeclaredName).map((node) => node.text))
   const found: string[] = []
   for (const node of nodes) {
-    const name = ts.isIdentifier(node) && isFreeName(node) && !declared.has(node.text) && !isDateOfATime(node) ? node.text : undefined
-    if (name && surroundings.has(name) && !outside.includes(folder)) found.push(`${place(file, node)}: ${folder} touches ${name}`)
-    if (node.getText(file.tree) === 'Math.random' && !outside.includes(folder)) found.push(`${place(file, node)}: ${folder} touches Math.random`)
-    const promise = name === 'Promise' || node.kind === ts.SyntaxKind.AsyncKeyword || node.kind === ts.SyntaxKind.AwaitKeyword
-    if (promise && !promising.includes(folder)) found.push(`${place(file, node)}: ${folder} uses a promise`)
+    const name =
+      ts.isIdentifier(node) && isFreeName(node) && !declared.has(node.text) && !isDateOfATime(node)
+        ? node.text
+        : undefined
+    if (name && surroundings.has(name) && !outside.includes(folder))
+      found.push(`${place(file, node)}: ${folder} touches ${name}`)
+    if (node.getText(file.tree) === 'Math.random' && !outside.includes(folder))
+      found.push(`${place(file, node)}: ${folder} touches Math.random`)
+    const promise =
+      name === 'Promise' ||
+      node.kind === ts.SyntaxKind.AsyncKeyword ||
+      node.kind === ts.SyntaxKind.AwaitKeyword
+    if (promise && !promising.includes(folder))
+      found.push(`${place(file, node)}: ${folder} uses a promise`)
   }
   return found
 }
 
 /** `new Date(time)`, and the type: both look at no clock. */
 function isDateOfATime({ text, parent }: ts.Identifier): boolean {
-  return text === 'Date' && (ts.isTypeReferenceNode(parent) || (ts.isNewExpression(parent) && (parent.arguments?.length ?? 0) > 0))
+  return (
+    text === 'Date' &&
+    (ts.isTypeReferenceNode(parent) ||
+      (ts.isNewExpression(parent) && (parent.arguments?.length ?? 0) > 0))
+  )
 }
 
 /** Whether an identifier introduces a name of the file's own (a variable, a parameter, an import …). */
@@ -209,7 +269,8 @@ function cyclesOf(edges: ReadonlyMap<string, readonly Import[]>): string[][] {
     const start = trail.indexOf(path)
     if (start >= 0) cycles.push([...trail.slice(start), path])
     if (start >= 0 || done.has(path)) return
-    for (const { target } of edges.get(path) ?? []) if (target !== undefined) visit(target, [...trail, path])
+    for (const { target } of edges.get(path) ?? [])
+      if (target !== undefined) visit(target, [...trail, path])
     done.add(path)
   }
   for (const path of edges.keys()) visit(path, [])

@@ -17,7 +17,8 @@ describe('who may import whom', () => {
   it('has no cycle in its table', () => {
     const below = (folder: string, trail: readonly string[]): string[] => {
       if (trail.includes(folder)) return [[...trail, folder].join(' → ')]
-      const allowed = mayImport[folder]?.split(' ').filter((name) => name !== '' && name !== '*') ?? []
+      const allowed =
+        mayImport[folder]?.split(' ').filter((name) => name !== '' && name !== '*') ?? []
       return allowed.flatMap((name) => below(name.replace('types:', ''), [...trail, folder]))
     }
     expect(Object.keys(mayImport).flatMap((folder) => below(folder, []))).toEqual([])
@@ -31,8 +32,16 @@ function judge(house: Record<string, string>): string[] {
 
 describe('the checker of imports', () => {
   it.each<[string, Record<string, string>, string[]]>([
-    ['a folder that the table does not allow', { 'src/quorum/a.ts': `import { encode } from '../jute/index.ts'` }, ['quorum may not import jute']],
-    ['a type where nothing is allowed', { 'src/zab/a.ts': `import type { DataTree } from '../tree/index.ts'` }, ['zab may not import tree']],
+    [
+      'a folder that the table does not allow',
+      { 'src/quorum/a.ts': `import { encode } from '../jute/index.ts'` },
+      ['quorum may not import jute'],
+    ],
+    [
+      'a type where nothing is allowed',
+      { 'src/zab/a.ts': `import type { DataTree } from '../tree/index.ts'` },
+      ['zab may not import tree'],
+    ],
     [
       'a file behind the door',
       { 'src/peer/a.ts': `import type { A } from '../zab/events.ts'` },
@@ -48,18 +57,50 @@ describe('the checker of imports', () => {
       { 'src/tree/a.ts': `import { OpCode, decodeTxn, type Txn } from '../wire/index.ts'` },
       ['tree may import only types of wire, not decodeTxn'],
     ],
-    ['a re-export', { 'src/client/a.ts': `export * from '../peer/index.ts'` }, ['client may not import peer']],
-    ['an import as a type', { 'src/client/a.ts': `type P = import('../peer/index.ts').Peer` }, ['client may not import peer']],
-    ['an import at run time', { 'src/client/a.ts': `import('../peer/index.ts').then` }, ['client may not import peer']],
+    [
+      'a re-export',
+      { 'src/client/a.ts': `export * from '../peer/index.ts'` },
+      ['client may not import peer'],
+    ],
+    [
+      'an import as a type',
+      { 'src/client/a.ts': `type P = import('../peer/index.ts').Peer` },
+      ['client may not import peer'],
+    ],
+    [
+      'an import at run time',
+      { 'src/client/a.ts': `import('../peer/index.ts').then` },
+      ['client may not import peer'],
+    ],
     ['a package', { 'src/zab/a.ts': `import { z } from 'zod'` }, ['zab imports the package zod']],
-    ['Node', { 'src/simulator/a.ts': `import 'node:fs'` }, ['simulator imports the package node:fs']],
-    ['a test', { 'src/zab/a.ts': `import '../../test/support/source.ts'` }, ['../../test/support/source.ts lies outside of src/']],
-    ['its own door', { 'src/zab/a.ts': `import { b } from './index.ts'` }, ['a file imports its own door']],
-    ['a new folder', { 'src/misc/a.ts': `import { b } from '../jute/index.ts'` }, ['the folder misc is not in the table of imports']],
+    [
+      'Node',
+      { 'src/simulator/a.ts': `import 'node:fs'` },
+      ['simulator imports the package node:fs'],
+    ],
+    [
+      'a test',
+      { 'src/zab/a.ts': `import '../../test/support/source.ts'` },
+      ['../../test/support/source.ts lies outside of src/'],
+    ],
+    [
+      'its own door',
+      { 'src/zab/a.ts': `import { b } from './index.ts'` },
+      ['a file imports its own door'],
+    ],
+    [
+      'a new folder',
+      { 'src/misc/a.ts': `import { b } from '../jute/index.ts'` },
+      ['the folder misc is not in the table of imports'],
+    ],
     ['the clock', { 'src/zab/a.ts': `const t = Date.now()` }, ['zab touches Date']],
     ['the date of today', { 'src/zab/a.ts': `const t = new Date()` }, ['zab touches Date']],
     ['a timer', { 'src/client/a.ts': `setTimeout(f, 1)` }, ['client touches setTimeout']],
-    ['randomness', { 'src/simulator/a.ts': `const r = Math.random()` }, ['simulator touches Math.random']],
+    [
+      'randomness',
+      { 'src/simulator/a.ts': `const r = Math.random()` },
+      ['simulator touches Math.random'],
+    ],
     ['a Buffer as a type', { 'src/jute/a.ts': `let b: Buffer` }, ['jute touches Buffer']],
     ['a shorthand', { 'src/peer/a.ts': `f({ process })` }, ['peer touches process']],
     ['a promise', { 'src/zab/a.ts': `const p: Promise<void> = f()` }, ['zab uses a promise']],
@@ -74,7 +115,9 @@ describe('the checker of imports', () => {
       'src/zab/b.ts': `import { c } from './c.ts'`,
       'src/zab/c.ts': `import './a.ts'`,
     }
-    expect(judge(house)).toEqual(['src/zab/a.ts: cycle src/zab/a.ts → src/zab/b.ts → src/zab/c.ts → src/zab/a.ts'])
+    expect(judge(house)).toEqual([
+      'src/zab/a.ts: cycle src/zab/a.ts → src/zab/b.ts → src/zab/c.ts → src/zab/a.ts',
+    ])
   })
 
   it('accepts what the table allows, and names that only look forbidden', () => {

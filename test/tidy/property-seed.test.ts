@@ -14,6 +14,8 @@ describe('a property test without a seed of its own', () => {
 
   it('takes another seed from ZK_PROPERTY_SEED', () => {
     expect([undefined, '', '7', ' -12 '].map(propertySeed)).toEqual([1, 1, 7, -12])
-    expect(() => propertySeed('seven')).toThrow('ZK_PROPERTY_SEED=seven: the seed must be a whole number, such as 7')
+    expect(() => propertySeed('seven')).toThrow(
+      'ZK_PROPERTY_SEED=seven: the seed must be a whole number, such as 7',
+    )
   })
 })

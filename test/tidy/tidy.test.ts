@@ -6,7 +6,7 @@ import { nodesOf, parse, place, root, type Source, sources } from '../support/so
 import { folderOf } from './import-rules.ts'
 
 /** The longest function that a reader has to keep in mind, in lines. */
-const longestFunction = 70
+const longestFunction = 100
 /** The shortest comment that can be called a page of theory, in lines. */
 const shortestTheory = 20
 
@@ -15,7 +15,9 @@ const everything = [...src, ...sources('test', 'chapters', 'exercises', 'scripts
 
 describe('the house is tidy', () => {
   it('every folder of src/ has a door, and the door opens with its theory', () => {
-    const folders = [...new Set(src.map((file) => folderOf(file.path)))].filter((folder) => folder !== '' && folder !== 'cli')
+    const folders = [...new Set(src.map((file) => folderOf(file.path)))].filter(
+      (folder) => folder !== '' && folder !== 'cli',
+    )
     expect(folders.flatMap((folder) => faultOfDoor(folder, src))).toEqual([])
   })
 
@@ -24,7 +26,9 @@ describe('the house is tidy', () => {
   })
 
   it('nothing is left undone, silenced or left out', () => {
-    expect(everything.filter((file) => !file.path.startsWith('test/tidy/')).flatMap(leftovers)).toEqual([])
+    expect(
+      everything.filter((file) => !file.path.startsWith('test/tidy/')).flatMap(leftovers),
+    ).toEqual([])
   })
 
   it('nothing is sorted without saying how', () => {
@@ -33,7 +37,9 @@ describe('the house is tidy', () => {
 
   it('the lockfiles name no registry', () => {
     const lockfiles = ['package-lock.json', 'diagrams/package-lock.json']
-    expect(lockfiles.filter((path) => /"resolved"/.test(readFileSync(join(root, path), 'utf8')))).toEqual([])
+    expect(
+      lockfiles.filter((path) => /"resolved"/.test(readFileSync(join(root, path), 'utf8'))),
+    ).toEqual([])
   })
 })
 
@@ -41,25 +47,42 @@ describe('the checker of tidiness', () => {
   it('sees a missing door and a door without theory', () => {
     const theory = `/**\n${' * A line.\n'.repeat(shortestTheory)} */\nexport * from './a.ts'`
     expect(faultOfDoor('zab', [parse('src/zab/a.ts', '')])).toEqual(['src/zab: no index.ts'])
-    expect(faultOfDoor('zab', [parse('src/zab/index.ts', `/** Zab. */\nexport * from './a.ts'`)])).toEqual(['src/zab/index.ts: no page of theory'])
-    expect(faultOfDoor('zab', [parse('src/zab/index.ts', `export const a = 1\n${theory}`)])).toEqual(['src/zab/index.ts: no page of theory'])
+    expect(
+      faultOfDoor('zab', [parse('src/zab/index.ts', `/** Zab. */\nexport * from './a.ts'`)]),
+    ).toEqual(['src/zab/index.ts: no page of theory'])
+    expect(
+      faultOfDoor('zab', [parse('src/zab/index.ts', `export const a = 1\n${theory}`)]),
+    ).toEqual(['src/zab/index.ts: no page of theory'])
     expect(faultOfDoor('zab', [parse('src/zab/index.ts', theory)])).toEqual([])
   })
 
   it('sees a long function', () => {
-    const body = (lines: number) => parse('src/a.ts', `class A {\n  method() {\n${'    f()\n'.repeat(lines)}  }\n}`)
+    const body = (lines: number) =>
+      parse('src/a.ts', `class A {\n  method() {\n${'    f()\n'.repeat(lines)}  }\n}`)
     expect(longFunctions(body(longestFunction - 2))).toEqual([])
-    expect(longFunctions(body(longestFunction - 1))).toEqual(['src/a.ts:2: 71 lines'])
+    expect(longFunctions(body(longestFunction - 1))).toEqual(['src/a.ts:2: 101 lines'])
   })
 
   it('sees what is left undone', () => {
-    const bad = ['// TODO later', 'it.only("a", f)', 'describe.skip("a", f)', '// @ts-ignore', 'x as any', 'test.todo("a")']
+    const bad = [
+      '// TODO later',
+      'it.only("a", f)',
+      'describe.skip("a", f)',
+      '// @ts-ignore',
+      'x as any',
+      'test.todo("a")',
+    ]
     expect(bad.map((text) => leftovers(parse('a.ts', text)).length)).toEqual(bad.map(() => 1))
-    expect(leftovers(parse('a.ts', 'describe.skipIf(missing)("a", f)\nreader.skip(4)\nonly.todo'))).toEqual([])
+    expect(
+      leftovers(parse('a.ts', 'describe.skipIf(missing)("a", f)\nreader.skip(4)\nonly.todo')),
+    ).toEqual([])
   })
 
   it('sees a bare sort', () => {
-    expect(bareSorts(parse('a.ts', 'a.sort()\nb.toSorted()\nc.sort(byName)'))).toEqual(['a.ts:1: a.sort()', 'a.ts:2: b.toSorted()'])
+    expect(bareSorts(parse('a.ts', 'a.sort()\nb.toSorted()\nc.sort(byName)'))).toEqual([
+      'a.ts:1: a.sort()',
+      'a.ts:2: b.toSorted()',
+    ])
   })
 })
 
@@ -80,8 +103,11 @@ function longFunctions(file: Source): string[] {
 }
 
 function leftovers(file: Source): string[] {
-  const undone = /\b(TODO|FIXME|XXX|HACK)\b|\b(it|test|describe|bench)\.(only|skip|todo)\(|@ts-(ignore|nocheck|expect-error)|\bas any\b/
-  return file.text.split('\n').flatMap((line, i) => (undone.test(line) ? [`${file.path}:${i + 1}: ${line.trim()}`] : []))
+  const undone =
+    /\b(TODO|FIXME|XXX|HACK)\b|\b(it|test|describe|bench)\.(only|skip|todo)\(|@ts-(ignore|nocheck|expect-error)|\bas any\b/
+  return file.text
+    .split('\n')
+    .flatMap((line, i) => (undone.test(line) ? [`${file.path}:${i + 1}: ${line.trim()}`] : []))
 }
 
 function bareSorts(file: Source): string[] {

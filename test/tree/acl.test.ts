@@ -14,29 +14,88 @@ describe('checkAcl', () => {
   it.each<[string, ACL[], number, Id[], boolean]>([
     ['no list is no restriction', [], Perms.ADMIN, [], true],
     ['world:anyone', [entry(1, 'world', 'anyone')], Perms.READ, [], true],
-    ['world:anyone without the permission', [entry(1, 'world', 'anyone')], Perms.WRITE, [here], false],
-    ['one of two permissions is enough', [entry(1, 'world', 'anyone')], Perms.READ | Perms.ADMIN, [], true],
-    ['world is anyone only', [entry(31, 'world', 'somebody')], Perms.READ, [{ scheme: 'world', id: 'somebody' }], false],
+    [
+      'world:anyone without the permission',
+      [entry(1, 'world', 'anyone')],
+      Perms.WRITE,
+      [here],
+      false,
+    ],
+    [
+      'one of two permissions is enough',
+      [entry(1, 'world', 'anyone')],
+      Perms.READ | Perms.ADMIN,
+      [],
+      true,
+    ],
+    [
+      'world is anyone only',
+      [entry(31, 'world', 'somebody')],
+      Perms.READ,
+      [{ scheme: 'world', id: 'somebody' }],
+      false,
+    ],
     ['the same digest', [entry(31, 'digest', bob.id)], Perms.READ, [here, bob], true],
     ['another digest', [entry(31, 'digest', 'bob:x')], Perms.READ, [bob], false],
-    ['the same text in another scheme', [entry(31, 'ip', '10.1.2.3')], Perms.READ, [{ scheme: 'digest', id: '10.1.2.3' }], false],
+    [
+      'the same text in another scheme',
+      [entry(31, 'ip', '10.1.2.3')],
+      Perms.READ,
+      [{ scheme: 'digest', id: '10.1.2.3' }],
+      false,
+    ],
     ['the address', [entry(31, 'ip', '10.1.2.3')], Perms.READ, [here], true],
     ['a network', [entry(31, 'ip', '10.1.0.0/16')], Perms.READ, [here], true],
-    ['bits beyond the mask do not count', [entry(31, 'ip', '10.1.255.255/16')], Perms.READ, [here], true],
+    [
+      'bits beyond the mask do not count',
+      [entry(31, 'ip', '10.1.255.255/16')],
+      Perms.READ,
+      [here],
+      true,
+    ],
     ['odd masks', [entry(31, 'ip', '10.1.2.2/31')], Perms.READ, [here], true],
     ['outside an odd mask', [entry(31, 'ip', '10.1.2.0/31')], Perms.READ, [here], false],
     ['every address', [entry(31, 'ip', '0.0.0.0/0')], Perms.READ, [here], true],
-    ['high addresses', [entry(31, 'ip', '192.168.0.0/16')], Perms.READ, [{ scheme: 'ip', id: '192.168.9.9' }], true],
+    [
+      'high addresses',
+      [entry(31, 'ip', '192.168.0.0/16')],
+      Perms.READ,
+      [{ scheme: 'ip', id: '192.168.9.9' }],
+      true,
+    ],
     ['another network', [entry(31, 'ip', '10.2.0.0/16')], Perms.READ, [here], false],
-    ['IPv6 clients match no IPv4 list', [entry(31, 'ip', '0.0.0.0/0')], Perms.READ, [{ scheme: 'ip', id: '::1' }], false],
-    ['super may do everything', [entry(0, 'digest', 'a:b')], Perms.ADMIN, [{ scheme: 'super', id: '' }], true],
-    ['unknown schemes match nobody', [entry(31, 'x', 'y')], Perms.READ, [{ scheme: 'x', id: 'y' }], false],
+    [
+      'IPv6 clients match no IPv4 list',
+      [entry(31, 'ip', '0.0.0.0/0')],
+      Perms.READ,
+      [{ scheme: 'ip', id: '::1' }],
+      false,
+    ],
+    [
+      'super may do everything',
+      [entry(0, 'digest', 'a:b')],
+      Perms.ADMIN,
+      [{ scheme: 'super', id: '' }],
+      true,
+    ],
+    [
+      'unknown schemes match nobody',
+      [entry(31, 'x', 'y')],
+      Perms.READ,
+      [{ scheme: 'x', id: 'y' }],
+      false,
+    ],
   ])('%s', (_, acl, perm, ids, allowed) => expect(checkAcl(acl, perm, ids)).toBe(allowed))
 })
 
 describe('fixupAcl', () => {
   it('drops duplicates and keeps the order', () => {
-    const acl = [entry(1, 'world', 'anyone'), entry(31, 'digest', 'a:b'), entry(1, 'world', 'anyone'), entry(2, 'world', 'anyone')]
+    const acl = [
+      entry(1, 'world', 'anyone'),
+      entry(31, 'digest', 'a:b'),
+      entry(1, 'world', 'anyone'),
+      entry(2, 'world', 'anyone'),
+    ]
     expect(fixupAcl(acl, [])).toEqual([acl[0], acl[1], acl[3]])
   })
 
@@ -64,7 +123,9 @@ describe('fixupAcl', () => {
     ['mask too long', 'ip', '1.2.3.4/33'],
     ['mask that is no number', 'ip', '1.2.3.4/x'],
     ['IPv6', 'ip', '::1'],
-  ])('refuses %s', (_, scheme, id) => expect(fixupAcl([entry(31, 'world', 'anyone'), entry(31, scheme, id)], [])).toBeNull())
+  ])('refuses %s', (_, scheme, id) =>
+    expect(fixupAcl([entry(31, 'world', 'anyone'), entry(31, scheme, id)], [])).toBeNull(),
+  )
 
   it.each([
     ['digest', ':x'],
@@ -73,7 +134,9 @@ describe('fixupAcl', () => {
     ['ip', '1.2.3.4'],
     ['ip', '1.2.3.4/0'],
     ['ip', '1.2.3.4/32'],
-  ])('takes %s:%s', (scheme, id) => expect(fixupAcl([entry(31, scheme, id)], [])).toEqual([entry(31, scheme, id)]))
+  ])('takes %s:%s', (scheme, id) =>
+    expect(fixupAcl([entry(31, scheme, id)], [])).toEqual([entry(31, scheme, id)]),
+  )
 
   // A check that takes quadratic time needs an hour for this.
   it('refuses very many colons at once', () => {
@@ -95,7 +158,12 @@ describe('AclTable', () => {
 
   it('shares lists, numbers them from 1 and drops the unused', () => {
     const table = new AclTable()
-    expect([table.intern(OPEN_ACL_UNSAFE), table.intern(read), table.intern(bobs), table.intern([...read])]).toEqual([OPEN_ACL_ID, 1n, 2n, 1n])
+    expect([
+      table.intern(OPEN_ACL_UNSAFE),
+      table.intern(read),
+      table.intern(bobs),
+      table.intern([...read]),
+    ]).toEqual([OPEN_ACL_ID, 1n, 2n, 1n])
     table.release(1n)
     expect(table.get(1n)).toEqual(read)
     table.release(1n)

@@ -1,7 +1,14 @@
 import fc from 'fast-check'
 import type { Zxid } from '../../src/kernel/index.ts'
 import { DataTree, nameOf, parentPath, ZKDatabase } from '../../src/tree/index.ts'
-import { type ACL, OPEN_ACL_UNSAFE, OpCode, READ_ACL_UNSAFE, type Transaction, type Txn } from '../../src/wire/index.ts'
+import {
+  type ACL,
+  OPEN_ACL_UNSAFE,
+  OpCode,
+  READ_ACL_UNSAFE,
+  type Transaction,
+  type Txn,
+} from '../../src/wire/index.ts'
 
 /** One wish of a client; the numbers are drawn at random and mean what there is to mean. */
 export type Wish =
@@ -41,7 +48,10 @@ export const wish: fc.Arbitrary<Wish> = fc.oneof(
   ...simple.slice(0, 2),
   ...simple.slice(0, 2),
   fc.record({ kind: fc.constant('closeSession' as const), session }),
-  fc.record({ kind: fc.constant('multi' as const), parts: fc.array(fc.oneof(...simple), { minLength: 1, maxLength: 3 }) }),
+  fc.record({
+    kind: fc.constant('multi' as const),
+    parts: fc.array(fc.oneof(...simple), { minLength: 1, maxLength: 3 }),
+  }),
 )
 
 const ACLS: readonly (readonly ACL[])[] = [
@@ -86,7 +96,11 @@ export class Leader {
 
 /** A transaction around a record. */
 export function transaction(zxid: Zxid, clientId: bigint, txn: Txn): Transaction {
-  return { header: { clientId, cxid: 0, zxid, time: 1000n + zxid, type: OpCode[txn.kind] }, txn, digest: null }
+  return {
+    header: { clientId, cxid: 0, zxid, time: 1000n + zxid, type: OpCode[txn.kind] },
+    txn,
+    digest: null,
+  }
 }
 
 function prepare(database: ZKDatabase, wanted: Wish): { clientId: bigint; txn: Txn } | undefined {
@@ -94,12 +108,20 @@ function prepare(database: ZKDatabase, wanted: Wish): { clientId: bigint; txn: T
   if (wanted.kind === 'multi') return undefined
   if (wanted.kind === 'closeSession') {
     const clientId = 100n + BigInt(wanted.session)
-    return { clientId, txn: { kind: 'closeSession', paths2Delete: [...tree.ephemeralsOf(clientId)] } }
+    return {
+      clientId,
+      txn: { kind: 'closeSession', paths2Delete: [...tree.ephemeralsOf(clientId)] },
+    }
   }
   const node = tree.getNode(wanted.path)
   if (wanted.kind === 'create') {
     const parent = tree.getNode(parentPath(wanted.path))
-    if (parent === undefined || node !== undefined || (parent.ephemeralOwner >= 100n && parent.ephemeralOwner <= 102n)) return undefined
+    if (
+      parent === undefined ||
+      node !== undefined ||
+      (parent.ephemeralOwner >= 100n && parent.ephemeralOwner <= 102n)
+    )
+      return undefined
     const fields = {
       path: wanted.path,
       data: new Uint8Array([nameOf(wanted.path).length]),
@@ -112,11 +134,29 @@ function prepare(database: ZKDatabase, wanted: Wish): { clientId: bigint; txn: T
   const clientId = 100n
   switch (wanted.kind) {
     case 'delete':
-      return node.children === null ? { clientId, txn: { kind: 'delete', path: wanted.path } } : undefined
+      return node.children === null
+        ? { clientId, txn: { kind: 'delete', path: wanted.path } }
+        : undefined
     case 'setData':
-      return { clientId, txn: { kind: 'setData', path: wanted.path, data: new Uint8Array([wanted.data]), version: node.version + 1 } }
+      return {
+        clientId,
+        txn: {
+          kind: 'setData',
+          path: wanted.path,
+          data: new Uint8Array([wanted.data]),
+          version: node.version + 1,
+        },
+      }
     case 'setACL':
-      return { clientId, txn: { kind: 'setACL', path: wanted.path, acl: aclAt(wanted.acl), version: node.aversion + 1 } }
+      return {
+        clientId,
+        txn: {
+          kind: 'setACL',
+          path: wanted.path,
+          acl: aclAt(wanted.acl),
+          version: node.aversion + 1,
+        },
+      }
   }
 }
 

@@ -4,7 +4,10 @@ import { DataNode, newStat, parentPath } from '../../src/tree/index.ts'
 import { NodesByPath } from '../../src/tree/nodes-by-path.ts'
 
 const PATHS = ['/', '/a', '/b', '/a/a', '/a/b', '/a/b/c', '/ab/c']
-const step = fc.record({ kind: fc.constantFrom('set', 'delete', 'get'), path: fc.constantFrom(...PATHS) })
+const step = fc.record({
+  kind: fc.constantFrom('set', 'delete', 'get'),
+  path: fc.constantFrom(...PATHS),
+})
 
 describe('the znodes by path', () => {
   it('behave like one Map', () => {
@@ -24,7 +27,9 @@ describe('the znodes by path', () => {
         expect(new Map(nodes)).toEqual(model)
         expect(nodes.get('')).toBeUndefined()
         for (const parent of PATHS) {
-          const children = [...model.keys()].filter((path) => path !== '/' && parentPath(path) === parent)
+          const children = [...model.keys()].filter(
+            (path) => path !== '/' && parentPath(path) === parent,
+          )
           expect(nodes.childrenOf(parent).map(({ path }) => path)).toEqual(children)
         }
       }),

@@ -8,13 +8,21 @@ describe('the text of limits and stats', () => {
   it.each([
     ['', 'count=-1,bytes=-1'],
     ['count=1,bytes=2', 'count=1,bytes=2'],
-    ['count=1,bytes=2=;byteHardLimit=3;countHardLimit=4', 'count=1,bytes=2=;byteHardLimit=3;countHardLimit=4'],
-    ['countHardLimit=4;byteHardLimit=3;bytes=2', 'count=-1,bytes=2=;byteHardLimit=3;countHardLimit=4'],
+    [
+      'count=1,bytes=2=;byteHardLimit=3;countHardLimit=4',
+      'count=1,bytes=2=;byteHardLimit=3;countHardLimit=4',
+    ],
+    [
+      'countHardLimit=4;byteHardLimit=3;bytes=2',
+      'count=-1,bytes=2=;byteHardLimit=3;countHardLimit=4',
+    ],
     ['count=,bytes=7', 'count=-1,bytes=7'],
     ['count=9223372036854775807,bytes=-1', 'count=9223372036854775807,bytes=-1'],
     ['no text of ours', 'count=-1,bytes=-1'],
     ['count=many,bytes', 'count=-1,bytes=-1'],
-  ])('%j is read as %j', (text, again) => expect(fromUtf8(new StatsTrack(utf8(text)).format())).toBe(again))
+  ])('%j is read as %j', (text, again) =>
+    expect(fromUtf8(new StatsTrack(utf8(text)).format())).toBe(again),
+  )
 })
 
 class Tree {
@@ -109,13 +117,19 @@ describe('the count of a quota', () => {
     t.create('/zookeeper/quota/zookeeper_stats', 'count=0,bytes=0')
     t.create('/a')
     expect(t.tree.quotas.prefixOf('/a')).toBeNull()
-    expect(fromUtf8(t.tree.getNode('/zookeeper/quota/zookeeper_stats')?.data as Uint8Array)).toBe('count=0,bytes=0')
+    expect(fromUtf8(t.tree.getNode('/zookeeper/quota/zookeeper_stats')?.data as Uint8Array)).toBe(
+      'count=0,bytes=0',
+    )
     t.delete('/zookeeper/quota/zookeeper_limits')
   })
 
   it('is what counting all nodes gives, after any history', () => {
     const path = fc.constantFrom('/a', '/a/b', '/a/b/c', '/a/d', '/e', '/a/b/c/f')
-    const step = fc.record({ kind: fc.constantFrom('create', 'create', 'delete', 'set'), path, data: fc.constantFrom('', 'x', 'xyz') })
+    const step = fc.record({
+      kind: fc.constantFrom('create', 'create', 'delete', 'set'),
+      path,
+      data: fc.constantFrom('', 'x', 'xyz'),
+    })
     const prop = fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
       const t = new Tree()
       t.quota('/a')

@@ -1,13 +1,24 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { type DataNode, DataTree, nodeDigest, type TreeEntry, ZKDatabase } from '../../src/tree/index.ts'
+import {
+  type DataNode,
+  DataTree,
+  nodeDigest,
+  type TreeEntry,
+  ZKDatabase,
+} from '../../src/tree/index.ts'
 import { KeeperErrorCode, OPEN_ACL_UNSAFE } from '../../src/wire/index.ts'
 import { Leader, transaction, type Wish, wish } from './history.ts'
 
 const history = fc.array(wish, { minLength: 20, maxLength: 60, size: 'max' })
 
 /** A database that is put together from a walk during which `steps[i]` nodes were visited after the i-th transaction. */
-function fuzzyCopy(leader: Leader, wishes: readonly Wish[], steps: readonly number[], newcomers?: number): ZKDatabase {
+function fuzzyCopy(
+  leader: Leader,
+  wishes: readonly Wish[],
+  steps: readonly number[],
+  newcomers?: number,
+): ZKDatabase {
   const { database } = leader
   const copy = new ZKDatabase(new DataTree({ digest: true }))
   const zxid = database.lastProcessedZxid
@@ -26,7 +37,8 @@ function fuzzyCopy(leader: Leader, wishes: readonly Wish[], steps: readonly numb
 
   for (const [id, timeOut] of sessions) copy.sessions.set(id, timeOut)
   for (const [id, acl] of acls) copy.tree.restoreAcl(id, acl)
-  for (const { path, data, aclId, stat } of entries) expect(copy.tree.restoreNode(path, data, aclId, stat)).toBeUndefined()
+  for (const { path, data, aclId, stat } of entries)
+    expect(copy.tree.restoreNode(path, data, aclId, stat)).toBeUndefined()
   expect(copy.tree.finishRestore()).toBeUndefined()
   copy.lastProcessedZxid = zxid
   return copy
@@ -35,26 +47,39 @@ function fuzzyCopy(leader: Leader, wishes: readonly Wish[], steps: readonly numb
 describe('replay', () => {
   it('of the transactions since its start turns a fuzzy snapshot into the exact tree', () => {
     fc.assert(
-      fc.property(history, history, fc.array(fc.nat(3), { minLength: 1, maxLength: 5 }), (before, during, steps) => {
-        const leader = new Leader()
-        for (const wanted of before) leader.propose(wanted)
-        const copy = fuzzyCopy(leader, during, steps)
-        for (const transaction of leader.transactions) if (transaction.header.zxid > copy.lastProcessedZxid) copy.apply(transaction)
-        expectSame(copy, leader.database)
-      }),
+      fc.property(
+        history,
+        history,
+        fc.array(fc.nat(3), { minLength: 1, maxLength: 5 }),
+        (before, during, steps) => {
+          const leader = new Leader()
+          for (const wanted of before) leader.propose(wanted)
+          const copy = fuzzyCopy(leader, during, steps)
+          for (const transaction of leader.transactions)
+            if (transaction.header.zxid > copy.lastProcessedZxid) copy.apply(transaction)
+          expectSame(copy, leader.database)
+        },
+      ),
       { numRuns: 1000 },
     )
   })
 
   it('does so too when the snapshot leaves out znodes that were created while it was written', () => {
     fc.assert(
-      fc.property(history, history, fc.array(fc.nat(3), { minLength: 1, maxLength: 5 }), fc.nat(4), (before, during, steps, newcomers) => {
-        const leader = new Leader()
-        for (const wanted of before) leader.propose(wanted)
-        const copy = fuzzyCopy(leader, during, steps, newcomers)
-        for (const transaction of leader.transactions) if (transaction.header.zxid > copy.lastProcessedZxid) copy.apply(transaction)
-        expectSame(copy, leader.database)
-      }),
+      fc.property(
+        history,
+        history,
+        fc.array(fc.nat(3), { minLength: 1, maxLength: 5 }),
+        fc.nat(4),
+        (before, during, steps, newcomers) => {
+          const leader = new Leader()
+          for (const wanted of before) leader.propose(wanted)
+          const copy = fuzzyCopy(leader, during, steps, newcomers)
+          for (const transaction of leader.transactions)
+            if (transaction.header.zxid > copy.lastProcessedZxid) copy.apply(transaction)
+          expectSame(copy, leader.database)
+        },
+      ),
       { numRuns: 1000 },
     )
   })
@@ -65,7 +90,8 @@ describe('replay', () => {
         const leader = new Leader()
         for (const wanted of wishes) leader.propose(wanted)
         const again = leader.database.clone()
-        for (const transaction of leader.transactions.slice(from % wishes.length)) again.apply(transaction)
+        for (const transaction of leader.transactions.slice(from % wishes.length))
+          again.apply(transaction)
         expectSame(again, leader.database)
       }),
       { numRuns: 1000 },
@@ -77,7 +103,11 @@ describe('replay', () => {
     leader.propose({ kind: 'create', path: '/a', how: 'persistent', acl: 0, session: 0 })
     const database = new ZKDatabase(leader.database.tree.clone())
     const header = { clientId: 7n, cxid: 0, zxid: 9n, time: 0n, type: -11 }
-    database.apply({ header, txn: { kind: 'closeSession', paths2Delete: ['/a/gone'] }, digest: null })
+    database.apply({
+      header,
+      txn: { kind: 'closeSession', paths2Delete: ['/a/gone'] },
+      digest: null,
+    })
     expect(database.tree.getNode('/a')?.pzxid).toBe(9n)
   })
 })
@@ -94,7 +124,13 @@ describe('counters over a tree that is ahead', () => {
 
   it('do not go back when a creation is applied again (ZOOKEEPER-3249)', () => {
     const database = ahead()
-    const fields = { kind: 'create2' as const, data: null, acl: OPEN_ACL_UNSAFE, ephemeral: false, parentCVersion: 1 }
+    const fields = {
+      kind: 'create2' as const,
+      data: null,
+      acl: OPEN_ACL_UNSAFE,
+      ephemeral: false,
+      parentCVersion: 1,
+    }
     database.apply(transaction(2n, 1n, { ...fields, path: '/a/a' }))
     database.apply(transaction(2n, 1n, { ...fields, path: '/a/b' }))
     expect(database.tree.getNode('/a')).toMatchObject({ cversion: 2, pzxid: 4n })
@@ -104,8 +140,16 @@ describe('counters over a tree that is ahead', () => {
   it('are raised by a creation that finds its node already there, whatever the kind of create', () => {
     for (const kind of ['create', 'create2', 'createContainer'] as const) {
       const database = ahead()
-      const fields = { path: '/a/b', data: null, acl: OPEN_ACL_UNSAFE, ephemeral: false, parentCVersion: 9 }
-      expect(database.apply(transaction(20n, 1n, { kind, ...fields })).err).toBe(KeeperErrorCode.NODEEXISTS)
+      const fields = {
+        path: '/a/b',
+        data: null,
+        acl: OPEN_ACL_UNSAFE,
+        ephemeral: false,
+        parentCVersion: 9,
+      }
+      expect(database.apply(transaction(20n, 1n, { kind, ...fields })).err).toBe(
+        KeeperErrorCode.NODEEXISTS,
+      )
       expect(database.tree.getNode('/a')).toMatchObject({ cversion: 9, pzxid: 20n })
     }
   })
@@ -155,10 +199,13 @@ describe('the running figures', () => {
         for (let entry = cursor.next(); entry !== undefined; entry = cursor.next()) {
           const owner = entry.stat.ephemeralOwner
           if (owner > 0n) paths['ephemeral']?.push(entry.path)
-          else if (owner !== 0n) paths[BigInt.asUintN(64, owner) === 1n << 63n ? 'container' : 'ttl']?.push(entry.path)
+          else if (owner !== 0n)
+            paths[BigInt.asUintN(64, owner) === 1n << 63n ? 'container' : 'ttl']?.push(entry.path)
           if (entry.aclId !== -1n) lists.add(entry.aclId)
         }
-        expect(new Set([...tree.ephemerals.values()].flatMap((each) => [...each]))).toEqual(new Set(paths['ephemeral']))
+        expect(new Set([...tree.ephemerals.values()].flatMap((each) => [...each]))).toEqual(
+          new Set(paths['ephemeral']),
+        )
         expect(tree.containers).toEqual(new Set(paths['container']))
         expect(tree.ttls).toEqual(new Set(paths['ttl']))
         expect(new Set(tree.acls.entries().map(([id]) => id))).toEqual(lists)

@@ -1,10 +1,25 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { type WatchedChange, type WatcherMode, WatcherType, Watches } from '../../src/watches/index.ts'
+import {
+  type WatchedChange,
+  type WatcherMode,
+  WatcherType,
+  Watches,
+} from '../../src/watches/index.ts'
 
 type Table = 'data' | 'child'
-type Registration = { readonly table: Table | 'both'; readonly path: string; readonly watcher: number; readonly mode: WatcherMode }
-type Entry = { readonly table: Table; readonly path: string; readonly watcher: number; readonly mode: WatcherMode }
+type Registration = {
+  readonly table: Table | 'both'
+  readonly path: string
+  readonly watcher: number
+  readonly mode: WatcherMode
+}
+type Entry = {
+  readonly table: Table
+  readonly path: string
+  readonly watcher: number
+  readonly mode: WatcherMode
+}
 
 const PATHS = ['/', '/p', '/p/n', '/p/n/c', '/px'] as const
 const TYPES = ['NodeCreated', 'NodeDeleted', 'NodeDataChanged'] as const
@@ -15,7 +30,13 @@ class SlowWatches {
 
   register({ table, path, watcher, mode }: Registration): void {
     for (const each of table === 'both' ? (['data', 'child'] as const) : [table]) {
-      this.unregister((entry) => entry.table === each && entry.path === path && entry.watcher === watcher && entry.mode === mode)
+      this.unregister(
+        (entry) =>
+          entry.table === each &&
+          entry.path === path &&
+          entry.watcher === watcher &&
+          entry.mode === mode,
+      )
       this.entries.push({ table: each, path, watcher, mode })
     }
   }
@@ -28,7 +49,11 @@ class SlowWatches {
 
   /** Modes side by side are one watch in the count. */
   count(tables: readonly Table[] = ['data', 'child']): number {
-    return new Set(this.entries.filter(({ table }) => tables.includes(table)).map(({ table, path, watcher }) => `${table} ${path} ${watcher}`)).size
+    return new Set(
+      this.entries
+        .filter(({ table }) => tables.includes(table))
+        .map(({ table, path, watcher }) => `${table} ${path} ${watcher}`),
+    ).size
   }
 
   fire({ type, path }: WatchedChange): string[] {
@@ -36,9 +61,12 @@ class SlowWatches {
     const told = this.table('data', path)
     const events = told.map((watcher) => `${watcher} ${type} ${path}`)
     if (type === 'NodeDeleted') {
-      for (const watcher of this.table('child', path)) if (!told.includes(watcher)) events.push(`${watcher} ${type} ${path}`)
+      for (const watcher of this.table('child', path))
+        if (!told.includes(watcher)) events.push(`${watcher} ${type} ${path}`)
     }
-    if (type !== 'NodeDataChanged') for (const watcher of this.table('child', parent)) events.push(`${watcher} NodeChildrenChanged ${parent}`)
+    if (type !== 'NodeDataChanged')
+      for (const watcher of this.table('child', parent))
+        events.push(`${watcher} NodeChildrenChanged ${parent}`)
     return events
   }
 
@@ -48,7 +76,9 @@ class SlowWatches {
       if (entry.mode !== 'PERSISTENT_RECURSIVE') return entry.path === path
       return entry.path === path || entry.path === '/' || path.startsWith(`${entry.path}/`)
     })
-    this.entries = this.entries.filter((entry) => !(hit.includes(entry) && entry.mode === 'STANDARD'))
+    this.entries = this.entries.filter(
+      (entry) => !(hit.includes(entry) && entry.mode === 'STANDARD'),
+    )
     return [...new Set(hit.map(({ watcher }) => watcher))]
   }
 }
@@ -63,7 +93,10 @@ function register(watches: Watches, { table, path, watcher, mode }: Registration
 function means(type: number, { table, mode }: Entry): boolean {
   if (type === WatcherType.Persistent) return mode === 'PERSISTENT'
   if (type === WatcherType.PersistentRecursive) return mode === 'PERSISTENT_RECURSIVE'
-  return type === WatcherType.Any || (mode === 'STANDARD' && table === (type === WatcherType.Data ? 'data' : 'child'))
+  return (
+    type === WatcherType.Any ||
+    (mode === 'STANDARD' && table === (type === WatcherType.Data ? 'data' : 'child'))
+  )
 }
 
 function fired(watches: Watches, change: WatchedChange): string[] {
@@ -86,7 +119,10 @@ describe('what fires', () => {
   it('is as the table says, for every two registrations and every two changes', () => {
     const changes = TYPES.flatMap((type) => ['/p', '/p/n'].map((path) => ({ type, path })))
     for (const first of registrations) {
-      for (const second of [...registrations, ...registrations.map((each) => ({ ...each, watcher: 2 }))]) {
+      for (const second of [
+        ...registrations,
+        ...registrations.map((each) => ({ ...each, watcher: 2 })),
+      ]) {
         for (const one of changes) {
           for (const other of changes) {
             const [watches, slow] = [new Watches(), new SlowWatches()]
@@ -94,7 +130,8 @@ describe('what fires', () => {
               register(watches, each)
               slow.register(each)
             }
-            for (const change of [one, other]) expect(sorted(fired(watches, change))).toEqual(sorted(slow.fire(change)))
+            for (const change of [one, other])
+              expect(sorted(fired(watches, change))).toEqual(sorted(slow.fire(change)))
             expect(watches.watchCount).toBe(slow.count())
           }
         }
@@ -106,9 +143,22 @@ describe('what fires', () => {
     const registration = fc
       .record({ ...{ watcher: fc.nat(3) }, which: fc.constantFrom(...registrations) })
       .map(({ watcher, which }) => ({ ...which, watcher }))
-    const change = fc.record({ type: fc.constantFrom(...TYPES), path: fc.constantFrom('/p', '/p/n', '/p/n/c', '/px') })
-    const removal = fc.record({ watcher: fc.nat(3), from: fc.constantFrom(...PATHS), type: fc.constantFrom(...Object.values(WatcherType)) })
-    const step = fc.oneof(registration, registration, change, removal, fc.record({ gone: fc.nat(3) }))
+    const change = fc.record({
+      type: fc.constantFrom(...TYPES),
+      path: fc.constantFrom('/p', '/p/n', '/p/n/c', '/px'),
+    })
+    const removal = fc.record({
+      watcher: fc.nat(3),
+      from: fc.constantFrom(...PATHS),
+      type: fc.constantFrom(...Object.values(WatcherType)),
+    })
+    const step = fc.oneof(
+      registration,
+      registration,
+      change,
+      removal,
+      fc.record({ gone: fc.nat(3) }),
+    )
     fc.assert(
       fc.property(fc.array(step, { maxLength: 60, size: 'max' }), (steps) => {
         const [watches, slow] = [new Watches(), new SlowWatches()]
@@ -119,9 +169,12 @@ describe('what fires', () => {
           } else if ('from' in each) {
             const { from, watcher, type } = each
             expect(watches.removeWatches(from, watcher, type)).toBe(
-              slow.unregister((entry) => entry.path === from && entry.watcher === watcher && means(type, entry)),
+              slow.unregister(
+                (entry) => entry.path === from && entry.watcher === watcher && means(type, entry),
+              ),
             )
-          } else if ('type' in each) expect(sorted(fired(watches, each))).toEqual(sorted(slow.fire(each)))
+          } else if ('type' in each)
+            expect(sorted(fired(watches, each))).toEqual(sorted(slow.fire(each)))
           else {
             register(watches, each)
             slow.register(each)
@@ -175,7 +228,10 @@ describe('what fires', () => {
     watches.addWatch('/p', 1, 'PERSISTENT')
     watches.addData('/p', 1)
     expect(watches.watchCount).toBe(2)
-    for (const _ of [1, 2]) expect(fired(watches, { type: 'NodeDataChanged', path: '/p' })).toEqual(['1 NodeDataChanged /p'])
+    for (const _ of [1, 2])
+      expect(fired(watches, { type: 'NodeDataChanged', path: '/p' })).toEqual([
+        '1 NodeDataChanged /p',
+      ])
   })
 })
 
@@ -185,9 +241,27 @@ describe('checkWatches and removeWatches', () => {
   it('ask the tables that the type names, and only for this connection', () => {
     const watches = new Watches()
     watches.addData('/p', 1)
-    expect(types.map((type) => watches.checkWatches('/p', 1, type))).toEqual([false, true, true, false, false])
-    expect(types.map((type) => watches.checkWatches('/p', 2, type))).toEqual([false, false, false, false, false])
-    expect(types.map((type) => watches.removeWatches('/p', 1, type))).toEqual([false, true, false, false, false])
+    expect(types.map((type) => watches.checkWatches('/p', 1, type))).toEqual([
+      false,
+      true,
+      true,
+      false,
+      false,
+    ])
+    expect(types.map((type) => watches.checkWatches('/p', 2, type))).toEqual([
+      false,
+      false,
+      false,
+      false,
+      false,
+    ])
+    expect(types.map((type) => watches.removeWatches('/p', 1, type))).toEqual([
+      false,
+      true,
+      false,
+      false,
+      false,
+    ])
     expect(watches.watchCount).toBe(0)
   })
 
@@ -226,7 +300,13 @@ it('clones are independent', () => {
   watches.addData('/p', 2)
   const copy = watches.clone()
   expect(copy.hash()).toBe(watches.hash())
-  expect(fired(watches, { type: 'NodeDataChanged', path: '/p' })).toEqual(['2 NodeDataChanged /p', '1 NodeDataChanged /p'])
+  expect(fired(watches, { type: 'NodeDataChanged', path: '/p' })).toEqual([
+    '2 NodeDataChanged /p',
+    '1 NodeDataChanged /p',
+  ])
   expect(copy.hash()).not.toBe(watches.hash())
-  expect(fired(copy, { type: 'NodeDataChanged', path: '/p' })).toEqual(['2 NodeDataChanged /p', '1 NodeDataChanged /p'])
+  expect(fired(copy, { type: 'NodeDataChanged', path: '/p' })).toEqual([
+    '2 NodeDataChanged /p',
+    '1 NodeDataChanged /p',
+  ])
 })

@@ -29,7 +29,11 @@ function replay(history: readonly Step[]): ZKDatabase {
   const database = new ZKDatabase()
   history.forEach((step, i) => {
     const txn = txnOf(step, database)
-    database.apply({ header: { clientId: 1n, cxid: 1, zxid: BigInt(i + 2), time: 0n, type: OpCode[txn.kind] }, txn, digest: null })
+    database.apply({
+      header: { clientId: 1n, cxid: 1, zxid: BigInt(i + 2), time: 0n, type: OpCode[txn.kind] },
+      txn,
+      digest: null,
+    })
   })
   return database
 }
@@ -42,7 +46,12 @@ function txnOf(step: Step, { tree }: ZKDatabase): Txn {
     case 'createChild':
       return { kind: 'create', path: '/n/c', ...fields }
     case 'set':
-      return { kind: 'setData', path: '/n', data: null, version: (tree.getNode('/n')?.version ?? 0) + 1 }
+      return {
+        kind: 'setData',
+        path: '/n',
+        data: null,
+        version: (tree.getNode('/n')?.version ?? 0) + 1,
+      }
     case 'delete':
       return { kind: 'delete', path: '/n' }
     case 'deleteChild':
@@ -61,34 +70,48 @@ const owed = {
     return exists ? 'NodeCreated' : null
   },
   child(missed: readonly Step[], exists: boolean): string | null {
-    if (!missed.some((step) => step === 'delete' || step === 'createChild' || step === 'deleteChild')) return null
+    if (
+      !missed.some((step) => step === 'delete' || step === 'createChild' || step === 'deleteChild')
+    )
+      return null
     return exists ? 'NodeChildrenChanged' : 'NodeDeleted'
   },
 }
 
 describe('setWatches, for every history of up to six steps and every moment of leaving', () => {
-  const NOTHING = { dataWatches: [], existWatches: [], childWatches: [], persistentWatches: [], persistentRecursiveWatches: [] }
+  const NOTHING = {
+    dataWatches: [],
+    existWatches: [],
+    childWatches: [],
+    persistentWatches: [],
+    persistentRecursiveWatches: [],
+  }
 
-  it.each(['data', 'exist', 'child'] as const)('tells of all that a %s watch has missed and of nothing else', (kind) => {
-    let cases = 0
-    for (const history of histories(6)) {
-      const now = replay(history)
-      for (let left = 0; left <= history.length; left++) {
-        const existedThen = replay(history.slice(0, left)).tree.getNode('/n') !== undefined
-        // An exists watch of a node that is there is a data watch: clients list it as one.
-        if (existedThen === (kind === 'exist')) continue
-        const lists = { ...NOTHING, relativeZxid: BigInt(left + 1), [`${kind}Watches`]: ['/n'] }
-        const watches = new Watches()
-        const events = watches.setWatches(lists, 5, (path) => now.tree.getNode(path))
-        const expected = owed[kind](history.slice(left), now.tree.getNode('/n') !== undefined)
-        expect(events, `${history.join(' ')}, left after ${left}`).toEqual(expected === null ? [] : [{ watcher: 5, type: expected, path: '/n' }])
-        expect(watches.watchCount).toBe(expected === null ? 1 : 0)
-        expect(watches.checkWatches('/n', 5, kind === 'child' ? 1 : 2)).toBe(expected === null)
-        cases++
+  it.each(['data', 'exist', 'child'] as const)(
+    'tells of all that a %s watch has missed and of nothing else',
+    (kind) => {
+      let cases = 0
+      for (const history of histories(6)) {
+        const now = replay(history)
+        for (let left = 0; left <= history.length; left++) {
+          const existedThen = replay(history.slice(0, left)).tree.getNode('/n') !== undefined
+          // An exists watch of a node that is there is a data watch: clients list it as one.
+          if (existedThen === (kind === 'exist')) continue
+          const lists = { ...NOTHING, relativeZxid: BigInt(left + 1), [`${kind}Watches`]: ['/n'] }
+          const watches = new Watches()
+          const events = watches.setWatches(lists, 5, (path) => now.tree.getNode(path))
+          const expected = owed[kind](history.slice(left), now.tree.getNode('/n') !== undefined)
+          expect(events, `${history.join(' ')}, left after ${left}`).toEqual(
+            expected === null ? [] : [{ watcher: 5, type: expected, path: '/n' }],
+          )
+          expect(watches.watchCount).toBe(expected === null ? 1 : 0)
+          expect(watches.checkWatches('/n', 5, kind === 'child' ? 1 : 2)).toBe(expected === null)
+          cases++
+        }
       }
-    }
-    expect(cases).toBeGreaterThan(100)
-  })
+      expect(cases).toBeGreaterThan(100)
+    },
+  )
 })
 
 it('a node in several lists is told once for each', () => {
@@ -102,8 +125,13 @@ it('a node in several lists is told once for each', () => {
   }
   const watches = new Watches()
   const events = watches.setWatches(lists, 1, () => undefined)
-  expect(events.map(({ type, path }) => `${type} ${path}`)).toEqual(['NodeDeleted /x', 'NodeDeleted /x'])
+  expect(events.map(({ type, path }) => `${type} ${path}`)).toEqual([
+    'NodeDeleted /x',
+    'NodeDeleted /x',
+  ])
   expect(watches.watchCount).toBe(3)
   watches.fire({ type: 'NodeDataChanged', path: '/y/z' })
-  expect(watches.fire({ type: 'NodeDataChanged', path: '/y/z' })).toEqual([{ watcher: 1, type: 'NodeDataChanged', path: '/y/z' }])
+  expect(watches.fire({ type: 'NodeDataChanged', path: '/y/z' })).toEqual([
+    { watcher: 1, type: 'NodeDataChanged', path: '/y/z' },
+  ])
 })

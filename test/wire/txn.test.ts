@@ -1,9 +1,22 @@
 import { describe, expect, it } from 'vitest'
 import { encode, JuteError } from '../../src/jute/index.ts'
 import { concatBytes, fromHex, hexOf } from '../../src/kernel/index.ts'
-import { decodeTransaction, encodeTransaction, OPEN_ACL_UNSAFE, OpCode, type Transaction, TxnHeader } from '../../src/wire/index.ts'
+import {
+  decodeTransaction,
+  encodeTransaction,
+  OPEN_ACL_UNSAFE,
+  OpCode,
+  type Transaction,
+  TxnHeader,
+} from '../../src/wire/index.ts'
 
-const header = { clientId: 0x100000ecf010000n, cxid: 1, zxid: 2n, time: 1795167579711n, type: OpCode.create }
+const header = {
+  clientId: 0x100000ecf010000n,
+  cxid: 1,
+  zxid: 2n,
+  time: 1795167579711n,
+  type: OpCode.create,
+}
 
 /** The second record of the log in the storage reference, as 3.8.0 wrote it. */
 const CREATE_A = `0100000ecf010000 00000001 0000000000000002 000001a1f8536e3f 00000001 00000002 2f61 00000002 6869
@@ -11,17 +24,34 @@ const CREATE_A = `0100000ecf010000 00000001 0000000000000002 000001a1f8536e3f 00
 
 describe('transactions', () => {
   it('are the bytes that 3.8.0 writes', () => {
-    const txn = { kind: 'create', path: '/a', data: fromHex('6869'), acl: OPEN_ACL_UNSAFE, ephemeral: false, parentCVersion: 1 } as const
-    const transaction: Transaction = { header, txn, digest: { version: 2, treeDigest: 0x10706f897n } }
+    const txn = {
+      kind: 'create',
+      path: '/a',
+      data: fromHex('6869'),
+      acl: OPEN_ACL_UNSAFE,
+      ephemeral: false,
+      parentCVersion: 1,
+    } as const
+    const transaction: Transaction = {
+      header,
+      txn,
+      digest: { version: 2, treeDigest: 0x10706f897n },
+    }
     expect(hexOf(encodeTransaction(transaction))).toBe(hexOf(fromHex(CREATE_A)))
     expect(decodeTransaction(fromHex(CREATE_A))).toEqual(transaction)
   })
 
   it('of a failed multi carry the reason of each operation', () => {
     const txns = [{ kind: 'error', err: -103 } as const, { kind: 'error', err: -2 } as const]
-    const transaction: Transaction = { header: { ...header, type: OpCode.multi }, txn: { kind: 'multi', txns }, digest: null }
+    const transaction: Transaction = {
+      header: { ...header, type: OpCode.multi },
+      txn: { kind: 'multi', txns },
+      digest: null,
+    }
     const bytes = encodeTransaction(transaction)
-    expect(hexOf(bytes.subarray(32))).toBe('00000002' + 'ffffffff00000004ffffff99' + 'ffffffff00000004fffffffe')
+    expect(hexOf(bytes.subarray(32))).toBe(
+      '00000002' + 'ffffffff00000004ffffff99' + 'ffffffff00000004fffffffe',
+    )
     expect(decodeTransaction(bytes)).toEqual(transaction)
   })
 

@@ -3,7 +3,15 @@ import { expect, test } from 'vitest'
 import { encode } from '../../src/jute/index.ts'
 import { fromHex, hexOf, utf8 } from '../../src/kernel/index.ts'
 import { PacketType, QuorumPacket } from '../../src/wire/index.ts'
-import { CommittedLog, createLeader, createLearner, type LeaderEvent, type LearnerEvent, stepLeader, stepLearner } from '../../src/zab/index.ts'
+import {
+  CommittedLog,
+  createLeader,
+  createLearner,
+  type LeaderEvent,
+  type LearnerEvent,
+  stepLeader,
+  stepLearner,
+} from '../../src/zab/index.ts'
 import { ensembleOf, TICK } from './machines.ts'
 
 const TEXT = 'server.1=s1:2888:3888:participant\nversion=0'
@@ -13,10 +21,24 @@ class Exchange {
   readonly lines: string[] = []
   private readonly committedLog = new CommittedLog()
   private readonly leader = createLeader({
-    ...{ myid: 2n, configuration: ensembleOf(3), configurationText: TEXT, tickTime: TICK, initLimit: 10, syncLimit: 5 },
+    ...{
+      myid: 2n,
+      configuration: ensembleOf(3),
+      configurationText: TEXT,
+      tickTime: TICK,
+      initLimit: 10,
+      syncLimit: 5,
+    },
     committedLog: this.committedLog,
   })
-  private readonly learner = createLearner({ myid: 1n, learnerType: 'participant', configVersion: 0n, tickTime: TICK, initLimit: 10, syncLimit: 5 })
+  private readonly learner = createLearner({
+    myid: 1n,
+    learnerType: 'participant',
+    configVersion: 0n,
+    tickTime: TICK,
+    initLimit: 10,
+    syncLimit: 5,
+  })
   private readonly now = { elapsed: 0, wall: 0 }
 
   atLeader(event: LeaderEvent): void {
@@ -29,7 +51,8 @@ class Exchange {
   atLearner(event: LearnerEvent): void {
     for (const effect of stepLearner(this.learner, event, this.now)) {
       if (effect.kind === 'send') this.toLeader(effect.packet)
-      else if (effect.kind === 'sendTouches') this.toLeader({ kind: 'PING', zxid: effect.zxid, data: new Uint8Array(), authinfo: null })
+      else if (effect.kind === 'sendTouches')
+        this.toLeader({ kind: 'PING', zxid: effect.zxid, data: new Uint8Array(), authinfo: null })
       else if (effect.kind === 'writeEpoch') this.atLearner({ ...effect, kind: 'epochWritten' })
       else if (effect.kind === 'append') this.atLearner({ kind: 'flushed', upTo: effect.txn.zxid })
     }
@@ -46,8 +69,21 @@ class Exchange {
   }
 
   start(): this {
-    this.atLeader({ kind: 'lead', acceptedEpoch: 0n, currentEpoch: 0n, lastZxid: 0n, logFrom: null })
-    this.atLearner({ kind: 'follow', leader: 2n, role: 'FOLLOWING', acceptedEpoch: 0n, currentEpoch: 0n, lastZxid: 0n })
+    this.atLeader({
+      kind: 'lead',
+      acceptedEpoch: 0n,
+      currentEpoch: 0n,
+      lastZxid: 0n,
+      logFrom: null,
+    })
+    this.atLearner({
+      kind: 'follow',
+      leader: 2n,
+      role: 'FOLLOWING',
+      acceptedEpoch: 0n,
+      currentEpoch: 0n,
+      lastZxid: 0n,
+    })
     this.atLeader({ kind: 'learnerConnected', connection: 1 })
     this.atLearner({ kind: 'connected' })
     return this
@@ -95,8 +131,13 @@ test('a session through follower 1: a write, a sync, a renewed session', () => {
   const exchange = new Exchange().start()
   exchange.lines.length = 0
   const session = 0x01000009998c0000n
-  const record = '01000009998c0000 00000000 0000000100000001 000001a1f84e78fd fffffff6 00001f40 00000002 0000000051c6d660'
-  exchange.atLearner({ kind: 'request', request: { sessionId: session, cxid: 0, type: -10, payload: fromHex('00001f40') }, authInfo: null })
+  const record =
+    '01000009998c0000 00000000 0000000100000001 000001a1f84e78fd fffffff6 00001f40 00000002 0000000051c6d660'
+  exchange.atLearner({
+    kind: 'request',
+    request: { sessionId: session, cxid: 0, type: -10, payload: fromHex('00001f40') },
+    authInfo: null,
+  })
   exchange.atLeader({ kind: 'propose', txn: { zxid: 0x100000001n, bytes: fromHex(record) } })
   exchange.atLeader({ kind: 'flushed', upTo: 0x100000001n })
   exchange.atLeader({ kind: 'sync', connection: 1 })

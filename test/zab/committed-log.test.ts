@@ -12,14 +12,25 @@ test('keeps the newest', () => {
     expect(log.max).toBe(makeZxid(1n, counter))
   }
   expect(log.min).toBe(makeZxid(1n, 2501n))
-  expect([...log.from(makeZxid(1n, 2999n))].map(({ zxid }) => zxid)).toEqual([makeZxid(1n, 2999n), makeZxid(1n, 3000n)])
+  expect([...log.from(makeZxid(1n, 2999n))].map(({ zxid }) => zxid)).toEqual([
+    makeZxid(1n, 2999n),
+    makeZxid(1n, 3000n),
+  ])
 })
 
 test('finds the first transaction at or above a zxid', () => {
   const log = new CommittedLog()
   const zxids = [0x100000002n, 0x100000003n, 0x300000001n, 0x300000002n]
   for (const zxid of zxids) log.add(txn(zxid))
-  for (const zxid of [0n, 0x100000002n, 0x100000004n, 0x200000000n, 0x300000001n, 0x300000002n, 0x300000003n]) {
+  for (const zxid of [
+    0n,
+    0x100000002n,
+    0x100000004n,
+    0x200000000n,
+    0x300000001n,
+    0x300000002n,
+    0x300000003n,
+  ]) {
     const slow = zxids.findIndex((mine) => mine >= zxid)
     expect(log.indexFrom(zxid)).toBe(slow < 0 ? zxids.length : slow)
   }

@@ -6,7 +6,10 @@ import { ackEpoch, LeaderBench, packet, TICK, txn } from './machines.ts'
 
 const E1 = 0x100000000n
 const committed = (connection: number, ...zxids: Zxid[]) =>
-  zxids.flatMap((zxid) => [`${connection}: PROPOSAL 0x${zxid.toString(16)}`, `${connection}: COMMIT 0x${zxid.toString(16)}`])
+  zxids.flatMap((zxid) => [
+    `${connection}: PROPOSAL 0x${zxid.toString(16)}`,
+    `${connection}: COMMIT 0x${zxid.toString(16)}`,
+  ])
 const sent = { kind: 'snapshotSent', connection: 3 } as const
 const taken = { kind: 'taken', connection: 3 } as const
 
@@ -44,7 +47,11 @@ describe('a snapshot that takes long', () => {
     expect(leader.join(3, 3n, 0n)).toEqual(['3: SNAP 0x100000001', 'sendSnapshot'])
     write(leader, E1 + 2n)
     expect(leader.propose(E1 + 3n)).toEqual(['2: PROPOSAL 0x100000003', 'append 0x100000003'])
-    expect(leader.on(sent)).toEqual([...committed(3, E1 + 2n), '3: PROPOSAL 0x100000003', '3: NEWLEADER 0x100000000'])
+    expect(leader.on(sent)).toEqual([
+      ...committed(3, E1 + 2n),
+      '3: PROPOSAL 0x100000003',
+      '3: NEWLEADER 0x100000000',
+    ])
     expect(leader.propose(E1 + 4n)).toEqual(['2+3: PROPOSAL 0x100000004', 'append 0x100000004'])
   })
 
@@ -56,9 +63,9 @@ describe('a snapshot that takes long', () => {
     leader.committedLog.add(txn(E1 + 4n))
     expect(leader.state.logFrom).toBeNull()
     expect(leader.on(sent)).toEqual(['readLog'])
-    expect(leader.on({ kind: 'logRead', connection: 3, txns: [1n, 2n, 3n, 4n].map((i) => txn(E1 + i)) })).toEqual(
-      committed(3, E1 + 1n, E1 + 2n, E1 + 3n, E1 + 4n),
-    )
+    expect(
+      leader.on({ kind: 'logRead', connection: 3, txns: [1n, 2n, 3n, 4n].map((i) => txn(E1 + i)) }),
+    ).toEqual(committed(3, E1 + 1n, E1 + 2n, E1 + 3n, E1 + 4n))
     expect(leader.on({ kind: 'logEnd', connection: 3 })).toEqual(['3: NEWLEADER 0x100000000'])
   })
 
@@ -67,7 +74,8 @@ describe('a snapshot that takes long', () => {
     leader.isQuick = false
     leader.committedLog.clear()
     leader.on(leader.lead)
-    for (const [connection, sid] of [[2, 2n] as const, [3, 3n] as const]) leader.connect(connection, sid, 1n)
+    for (const [connection, sid] of [[2, 2n] as const, [3, 3n] as const])
+      leader.connect(connection, sid, 1n)
     leader.written('acceptedEpoch')
     leader.from(2, ackEpoch(E1 + 7n, 1))
     expect(leader.from(3, ackEpoch(0n, 0))).toEqual(['3: SNAP 0x100000007', 'sendSnapshot'])
@@ -75,7 +83,9 @@ describe('a snapshot that takes long', () => {
     leader.from(2, packet('ACK', 0x200000000n))
     write(leader, 0x200000001n)
     expect(leader.on(sent)).toEqual(['readLog'])
-    expect(leader.on({ kind: 'logRead', connection: 3, txns: [txn(0x200000001n)] })).toEqual(committed(3, 0x200000001n))
+    expect(leader.on({ kind: 'logRead', connection: 3, txns: [txn(0x200000001n)] })).toEqual(
+      committed(3, 0x200000001n),
+    )
     expect(leader.on({ kind: 'logEnd', connection: 3 })).toEqual(['3: NEWLEADER 0x200000000'])
   })
 
@@ -113,7 +123,9 @@ describe('a snapshot that takes long', () => {
     expect(leader.on(initLimit)).toEqual(['initLimit in 1000'])
     leader.on({ kind: 'learnerClosed', connection: 2 })
     leader.from(3, packet('ACK', 0x200000000n))
-    expect(leader.on(initLimit).at(-1)).toBe('abdicate []: no quorum of acknowledgements of NEWLEADER within initLimit')
+    expect(leader.on(initLimit).at(-1)).toBe(
+      'abdicate []: no quorum of acknowledgements of NEWLEADER within initLimit',
+    )
 
     const two = new LeaderBench(2, [E1 + 7n], { accepted: 1n, current: 1n })
     two.isQuick = false
@@ -125,7 +137,9 @@ describe('a snapshot that takes long', () => {
     two.written('currentEpoch')
     expect(two.from(3, ackEpoch(0n, 0))).toContain('sendSnapshot')
     two.on({ kind: 'learnerClosed', connection: 2 })
-    expect(two.on(initLimit).at(-1)).toBe('abdicate []: no quorum of acknowledgements of NEWLEADER within initLimit')
+    expect(two.on(initLimit).at(-1)).toBe(
+      'abdicate []: no quorum of acknowledgements of NEWLEADER within initLimit',
+    )
   })
 
   test.each([
@@ -142,7 +156,9 @@ describe('a snapshot that takes long', () => {
     leader.written('currentEpoch')
     if (hasAcked) leader.from(2, packet('ACK', 0x200000000n))
     leader.on({ kind: 'learnerClosed', connection: 2 })
-    expect(leader.on({ kind: 'timeout', timer: 'initLimit' }).at(-1)).toMatch(hasAcked ? /^initLimit in/ : /^abdicate/)
+    expect(leader.on({ kind: 'timeout', timer: 'initLimit' }).at(-1)).toMatch(
+      hasAcked ? /^initLimit in/ : /^abdicate/,
+    )
   })
 
   test('keeps a leader that needs the learner for its quorum', () => {
@@ -183,15 +199,26 @@ describe('transactions that are many or large', () => {
     for (let i = 2n; i <= 5n; i++) leader.committedLog.add(large(E1 + i))
     Object.assign(leader.lead, { lastZxid: E1 + 5n })
     leader.serve()
-    expect(leader.join(3, 3n, E1 + 1n)).toEqual(['3: DIFF 0x100000005', ...committed(3, E1 + 2n, E1 + 3n), 'askTaken'])
-    expect(leader.on(taken)).toEqual([...committed(3, E1 + 4n, E1 + 5n), '3: NEWLEADER 0x200000000'])
+    expect(leader.join(3, 3n, E1 + 1n)).toEqual([
+      '3: DIFF 0x100000005',
+      ...committed(3, E1 + 2n, E1 + 3n),
+      'askTaken',
+    ])
+    expect(leader.on(taken)).toEqual([
+      ...committed(3, E1 + 4n, E1 + 5n),
+      '3: NEWLEADER 0x200000000',
+    ])
   })
 
   test('from the log files: the next piece is read when the learner has taken the last', () => {
     const leader = new LeaderBench(3, [E1 + 9n], { accepted: 1n, current: 1n }, 0, E1 + 1n).serve()
     expect(leader.join(3, 3n, E1 + 1n)).toEqual(['readLog'])
     const txns = [txn(E1 + 1n), large(E1 + 2n), large(E1 + 3n)]
-    expect(leader.on({ kind: 'logRead', connection: 3, txns })).toEqual(['3: DIFF 0x100000002', ...committed(3, E1 + 2n, E1 + 3n), 'askTaken'])
+    expect(leader.on({ kind: 'logRead', connection: 3, txns })).toEqual([
+      '3: DIFF 0x100000002',
+      ...committed(3, E1 + 2n, E1 + 3n),
+      'askTaken',
+    ])
     expect(leader.on(taken)).toEqual(['readOn'])
   })
 })

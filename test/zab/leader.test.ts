@@ -12,7 +12,10 @@ describe('discovery', () => {
     expect(leader.on(leader.lead)).toEqual(['halfTick in 50', 'initLimit in 1000'])
     expect(leader.connect(2, 2n, 7n)).toEqual(['acceptedEpoch = 8', 'initLimit in 1000'])
     expect(leader.connect(3, 3n, 2n)).toEqual([])
-    expect(leader.written('acceptedEpoch')).toEqual(['2: LEADERINFO 0x800000000', '3: LEADERINFO 0x800000000'])
+    expect(leader.written('acceptedEpoch')).toEqual([
+      '2: LEADERINFO 0x800000000',
+      '3: LEADERINFO 0x800000000',
+    ])
     expect(leader.connect(4, 4n, 1n)).toEqual(['4: LEADERINFO 0x800000000'])
   })
 
@@ -26,13 +29,15 @@ describe('discovery', () => {
   test('known bugs 26 and 31 (ZOOKEEPER-2959): observers raise the epoch, and are counted nowhere', () => {
     const leader = new LeaderBench(3, [], { accepted: 0n, current: 0n }, 3)
     leader.on(leader.lead)
-    for (const sid of [4n, 5n, 6n]) expect(leader.connect(Number(sid), sid, sid, 'OBSERVERINFO')).toEqual([])
+    for (const sid of [4n, 5n, 6n])
+      expect(leader.connect(Number(sid), sid, sid, 'OBSERVERINFO')).toEqual([])
     expect(leader.connect(2, 2n, 0n)).toContain('acceptedEpoch = 7')
     leader.written('acceptedEpoch')
     for (const connection of [4, 5, 6]) expect(leader.from(connection, ackEpoch(0n, 0))).toEqual([])
     expect(leader.from(2, ackEpoch(0n, 0))).toContain('currentEpoch = 7')
     leader.written('currentEpoch')
-    for (const connection of [4, 5, 6]) expect(leader.from(connection, packet('ACK', 7n << 32n))).toEqual([])
+    for (const connection of [4, 5, 6])
+      expect(leader.from(connection, packet('ACK', 7n << 32n))).toEqual([])
     expect(leader.state.zabState).toBe('SYNCHRONIZATION')
   })
 
@@ -49,15 +54,22 @@ describe('discovery', () => {
     leader.connect(3, 3n, 1n)
     leader.written('acceptedEpoch')
     expect(leader.from(2, ackEpoch(E1 + 1n, -1))).toEqual([])
-    expect(leader.from(3, ackEpoch(E1 + 2n, 1))).toEqual(['close 3: it is ahead of the leader: epoch 0x1, zxid 0x100000002'])
+    expect(leader.from(3, ackEpoch(E1 + 2n, 1))).toEqual([
+      'close 3: it is ahead of the leader: epoch 0x1, zxid 0x100000002',
+    ])
     expect(leader.state.historiesChecked).toBe(false)
     leader.connect(4, 3n, 1n)
-    expect(leader.from(4, ackEpoch(0n, 2))).toEqual(['close 4: it is ahead of the leader: epoch 0x2, zxid 0x0'])
+    expect(leader.from(4, ackEpoch(0n, 2))).toEqual([
+      'close 4: it is ahead of the leader: epoch 0x2, zxid 0x0',
+    ])
   })
 
   test('a learner that comes late may be ahead: it is truncated', () => {
     const leader = new LeaderBench(3, [E1 + 1n], { accepted: 1n, current: 1n }).serve()
-    expect(leader.join(3, 3n, E1 + 2n)).toEqual(['3: TRUNC 0x100000001', '3: NEWLEADER 0x200000000'])
+    expect(leader.join(3, 3n, E1 + 2n)).toEqual([
+      '3: TRUNC 0x100000001',
+      '3: NEWLEADER 0x200000000',
+    ])
   })
 
   test('a voter that has promised a later epoch ends this reign, so that the next epoch is one for all', () => {
@@ -69,10 +81,14 @@ describe('discovery', () => {
     leader.elapsed += TICK / 2
     expect(leader.connect(3, 3n, 8n)).toEqual([turnedAway, 'acceptedEpoch = 8'])
     expect(leader.connect(3, 3n, 8n)).toEqual([turnedAway])
-    expect(leader.connect(5, 77n, 9n), 'a server that is not a member ends no reign').toEqual(['5: LEADERINFO 0x200000000'])
+    expect(leader.connect(5, 77n, 9n), 'a server that is not a member ends no reign').toEqual([
+      '5: LEADERINFO 0x200000000',
+    ])
     expect(leader.state.outsiders.size).toBe(1)
     expect(leader.connect(4, 4n, 9n, 'OBSERVERINFO')).toEqual(['4: LEADERINFO 0x200000000'])
-    expect(leader.on({ kind: 'epochWritten', file: 'acceptedEpoch', epoch: 8n }).at(-1)).toBe('abdicate []: a voter has promised epoch 0x8')
+    expect(leader.on({ kind: 'epochWritten', file: 'acceptedEpoch', epoch: 8n }).at(-1)).toBe(
+      'abdicate []: a voter has promised epoch 0x8',
+    )
   })
 
   test('known bug 35 (ZOOKEEPER-1191): whoever is faster than the leader is not missed', () => {
@@ -80,7 +96,12 @@ describe('discovery', () => {
     expect(leader.connect(2, 2n, 0n)).toEqual([])
     expect(leader.on(leader.lead)).toContain('acceptedEpoch = 1')
     leader.written('acceptedEpoch')
-    expect(leader.from(2, ackEpoch(0n, 0))).toEqual(['currentEpoch = 1', 'initLimit in 1000', '2: DIFF 0x0', '2: NEWLEADER 0x100000000'])
+    expect(leader.from(2, ackEpoch(0n, 0))).toEqual([
+      'currentEpoch = 1',
+      'initLimit in 1000',
+      '2: DIFF 0x0',
+      '2: NEWLEADER 0x100000000',
+    ])
     expect(leader.from(2, packet('ACK', E1))).toEqual([])
     expect(leader.written('currentEpoch')).toEqual(['no initLimit', 'serve', '2: UPTODATE -1'])
   })
@@ -131,32 +152,54 @@ describe('synchronization joins the broadcast without a seam (known bug 14)', ()
     leader.from(2, packet('ACK', E1 + 2n))
     leader.apply(E1 + 1n)
     const stream = ['3: PROPOSAL 0x100000002', '3: COMMIT 0x100000002', '3: PROPOSAL 0x100000003']
-    expect(leader.join(3, 3n, E1)).toEqual(['3: SNAP 0x100000001', 'sendSnapshot', ...stream, '3: NEWLEADER 0x100000000'])
-    expect(leader.from(2, packet('ACK', E1 + 3n))).toEqual(['2+3: COMMIT 0x100000003', 'commit 0x100000003'])
+    expect(leader.join(3, 3n, E1)).toEqual([
+      '3: SNAP 0x100000001',
+      'sendSnapshot',
+      ...stream,
+      '3: NEWLEADER 0x100000000',
+    ])
+    expect(leader.from(2, packet('ACK', E1 + 3n))).toEqual([
+      '2+3: COMMIT 0x100000003',
+      'commit 0x100000003',
+    ])
     expect(leader.propose(E1 + 4n)).toEqual(['2+3: PROPOSAL 0x100000004', 'append 0x100000004'])
   })
 
-  test.each([true, false])('whichever comes first, committedLog or `applied` (committedLog first: %s)', (logFirst) => {
-    const leader = new LeaderBench(3, [1n]).serve()
-    leader.propose(E1 + 1n)
-    leader.propose(E1 + 2n)
-    leader.on({ kind: 'flushed', upTo: E1 + 2n })
-    leader.from(2, packet('ACK', E1 + 1n))
-    leader.from(2, packet('ACK', E1 + 2n))
-    if (logFirst) leader.committedLog.add({ zxid: E1 + 1n, bytes: utf8('') })
-    else leader.on({ kind: 'applied', zxid: E1 + 1n })
-    const effects = leader.join(3, 3n, 1n).filter((effect) => !effect.includes('DIFF'))
-    const pairs = [E1 + 1n, E1 + 2n].flatMap((zxid) => [`3: PROPOSAL 0x${zxid.toString(16)}`, `3: COMMIT 0x${zxid.toString(16)}`])
-    expect(effects).toEqual([...pairs, '3: NEWLEADER 0x100000000'])
-  })
+  test.each([true, false])(
+    'whichever comes first, committedLog or `applied` (committedLog first: %s)',
+    (logFirst) => {
+      const leader = new LeaderBench(3, [1n]).serve()
+      leader.propose(E1 + 1n)
+      leader.propose(E1 + 2n)
+      leader.on({ kind: 'flushed', upTo: E1 + 2n })
+      leader.from(2, packet('ACK', E1 + 1n))
+      leader.from(2, packet('ACK', E1 + 2n))
+      if (logFirst) leader.committedLog.add({ zxid: E1 + 1n, bytes: utf8('') })
+      else leader.on({ kind: 'applied', zxid: E1 + 1n })
+      const effects = leader.join(3, 3n, 1n).filter((effect) => !effect.includes('DIFF'))
+      const pairs = [E1 + 1n, E1 + 2n].flatMap((zxid) => [
+        `3: PROPOSAL 0x${zxid.toString(16)}`,
+        `3: COMMIT 0x${zxid.toString(16)}`,
+      ])
+      expect(effects).toEqual([...pairs, '3: NEWLEADER 0x100000000'])
+    },
+  )
 
   test('known bug 20 (ZOOKEEPER-1551): an observer gets no outstanding proposal, and INFORM when it is committed', () => {
     const leader = new LeaderBench(3, [], { accepted: 0n, current: 0n }, 1).serve()
     leader.propose(E1 + 1n)
-    expect(leader.join(4, 4n, 0n, 'OBSERVERINFO')).toEqual(['4: SNAP 0x100000000', 'sendSnapshot', '4: NEWLEADER 0x100000000'])
+    expect(leader.join(4, 4n, 0n, 'OBSERVERINFO')).toEqual([
+      '4: SNAP 0x100000000',
+      'sendSnapshot',
+      '4: NEWLEADER 0x100000000',
+    ])
     expect(leader.from(2, packet('ACK', E1 + 1n))).toEqual([])
     const effects = leader.on({ kind: 'flushed', upTo: E1 + 1n })
-    expect(effects).toEqual(['2: COMMIT 0x100000001', '4: INFORM 0x100000001', 'commit 0x100000001'])
+    expect(effects).toEqual([
+      '2: COMMIT 0x100000001',
+      '4: INFORM 0x100000001',
+      'commit 0x100000001',
+    ])
   })
 
   test('known bug 4 (ZOOKEEPER-4785): an ack of a proposal is not the ack of NEWLEADER, and counts only after it', () => {
@@ -167,7 +210,11 @@ describe('synchronization joins the broadcast without a seam (known bug 14)', ()
     leader.join(4, 4n, 0n)
     expect(leader.from(4, packet('ACK', E1 + 1n))).toEqual([])
     expect(leader.state.lastCommitted).toBe(E1)
-    expect(leader.from(4, packet('ACK', E1))).toEqual(['2+3+4: COMMIT 0x100000001', 'commit 0x100000001', '4: UPTODATE -1'])
+    expect(leader.from(4, packet('ACK', E1))).toEqual([
+      '2+3+4: COMMIT 0x100000001',
+      'commit 0x100000001',
+      '4: UPTODATE -1',
+    ])
   })
 
   test('known bug 50 f: a reconnecting follower keeps the outstanding proposal that it has logged, and it counts again', () => {
@@ -176,10 +223,17 @@ describe('synchronization joins the broadcast without a seam (known bug 14)', ()
     leader.propose(E1 + 2n)
     leader.on({ kind: 'learnerClosed', connection: 2 })
     leader.on({ kind: 'flushed', upTo: E1 + 2n })
-    expect(leader.join(3, 2n, E1 + 1n)).toEqual(['3: DIFF 0x100000001', '3: PROPOSAL 0x100000002', '3: NEWLEADER 0x100000000'])
+    expect(leader.join(3, 2n, E1 + 1n)).toEqual([
+      '3: DIFF 0x100000001',
+      '3: PROPOSAL 0x100000002',
+      '3: NEWLEADER 0x100000000',
+    ])
     // No COMMIT of what it has already; and it serves only when that is committed.
     expect(leader.from(3, packet('ACK', E1))).toEqual(['3: UPTODATE -1', 'commit 0x100000001'])
-    expect(leader.from(3, packet('ACK', E1 + 2n))).toEqual(['3: COMMIT 0x100000002', 'commit 0x100000002'])
+    expect(leader.from(3, packet('ACK', E1 + 2n))).toEqual([
+      '3: COMMIT 0x100000002',
+      'commit 0x100000002',
+    ])
   })
 
   test('nobody serves clients a proposal that is still outstanding', () => {
@@ -188,7 +242,10 @@ describe('synchronization joins the broadcast without a seam (known bug 14)', ()
     leader.on({ kind: 'learnerClosed', connection: 2 })
     leader.join(3, 2n, E1 + 1n)
     expect(leader.from(3, packet('ACK', E1))).toEqual([])
-    expect(leader.on({ kind: 'flushed', upTo: E1 + 1n })).toEqual(['3: UPTODATE -1', 'commit 0x100000001'])
+    expect(leader.on({ kind: 'flushed', upTo: E1 + 1n })).toEqual([
+      '3: UPTODATE -1',
+      'commit 0x100000001',
+    ])
   })
 })
 
@@ -214,15 +271,20 @@ describe('broadcast', () => {
     leader.from(3, packet('ACK', E1))
     leader.propose(E1 + 1n)
     leader.from(2, packet('ACK', E1 + 1n))
-    expect(leader.from(3, packet('ACK', E1 + 1n))).toEqual(['2+3: COMMIT 0x100000001', 'commit 0x100000001'])
+    expect(leader.from(3, packet('ACK', E1 + 1n))).toEqual([
+      '2+3: COMMIT 0x100000001',
+      'commit 0x100000001',
+    ])
     expect(leader.on({ kind: 'flushed', upTo: E1 + 1n })).toEqual([])
   })
 
   test('acks of what is committed, unknown, or an epoch’s start are ignored', () => {
     const leader = new LeaderBench(3).serve()
-    for (const zxid of [0n, 5n, E1, E1 + 1n, 0x200000000n, -1n]) expect(leader.from(2, packet('ACK', zxid))).toEqual([])
+    for (const zxid of [0n, 5n, E1, E1 + 1n, 0x200000000n, -1n])
+      expect(leader.from(2, packet('ACK', zxid))).toEqual([])
     leader.propose(E1 + 1n)
-    for (const zxid of [0n, 5n, E1, E1 + 2n, 0x200000000n, -1n]) expect(leader.from(2, packet('ACK', zxid))).toEqual([])
+    for (const zxid of [0n, 5n, E1, E1 + 2n, 0x200000000n, -1n])
+      expect(leader.from(2, packet('ACK', zxid))).toEqual([])
     leader.on({ kind: 'flushed', upTo: 5n })
     expect(leader.state.outstandingProposals.size).toBe(1)
   })
@@ -233,15 +295,27 @@ describe('broadcast', () => {
     for (const zxid of [E1 + 1n, E1 + 2n]) leader.propose(zxid)
     expect(leader.on({ kind: 'sync', connection: 2 })).toEqual([])
     leader.on({ kind: 'flushed', upTo: E1 + 2n })
-    expect(leader.from(2, packet('ACK', E1 + 1n))).toEqual(['2: COMMIT 0x100000001', 'commit 0x100000001'])
-    expect(leader.from(2, packet('ACK', E1 + 2n))).toEqual(['2: COMMIT 0x100000002', '2: SYNC 0x0', 'commit 0x100000002'])
+    expect(leader.from(2, packet('ACK', E1 + 1n))).toEqual([
+      '2: COMMIT 0x100000001',
+      'commit 0x100000001',
+    ])
+    expect(leader.from(2, packet('ACK', E1 + 2n))).toEqual([
+      '2: COMMIT 0x100000002',
+      '2: SYNC 0x0',
+      'commit 0x100000002',
+    ])
     expect(leader.on({ kind: 'sync', connection: 99 })).toEqual([])
     // Whatever the pipeline asks for while it applies the first of two comes after both COMMITs.
     for (const zxid of [E1 + 3n, E1 + 4n]) leader.propose(zxid)
     leader.from(2, packet('ACK', E1 + 3n))
     leader.from(2, packet('ACK', E1 + 4n))
     const effects = leader.on({ kind: 'flushed', upTo: E1 + 4n })
-    expect(effects).toEqual(['2: COMMIT 0x100000003', '2: COMMIT 0x100000004', 'commit 0x100000003', 'commit 0x100000004'])
+    expect(effects).toEqual([
+      '2: COMMIT 0x100000003',
+      '2: COMMIT 0x100000004',
+      'commit 0x100000003',
+      'commit 0x100000004',
+    ])
   })
 
   test('known bug 45 (ZOOKEEPER-1277): the last counter is never proposed; leadership ends with what was logged', () => {
@@ -250,7 +324,9 @@ describe('broadcast', () => {
     expect(leader.propose(0x1fffffffdn)).toContain('append 0x1fffffffd')
     expect(leader.propose(0x1fffffffen)).toContain('append 0x1fffffffe')
     const effects = leader.propose(0x1ffffffffn)
-    expect(effects.at(-1)).toBe('abdicate [0x1fffffffd 0x1fffffffe]: the zxid counter of this epoch is used up')
+    expect(effects.at(-1)).toBe(
+      'abdicate [0x1fffffffd 0x1fffffffe]: the zxid counter of this epoch is used up',
+    )
     expect(effects.join()).not.toContain('append')
     expect(leader.propose(0x200000000n)).toEqual([])
   })
@@ -291,7 +367,9 @@ describe('liveness', () => {
     leader.propose(E1 + 1n)
     leader.on({ kind: 'learnerClosed', connection: 2 })
     const effects = pass(leader, 2, [4, 5])
-    expect(effects.at(-1)).toBe('abdicate [0x100000001]: not enough followers are synced to be a quorum')
+    expect(effects.at(-1)).toBe(
+      'abdicate [0x100000001]: not enough followers are synced to be a quorum',
+    )
   })
 
   test('a follower that is silent for syncLimit ticks is no follower', () => {
@@ -325,12 +403,24 @@ describe('a learner that misbehaves costs its own connection', () => {
     ['no data', packet('FOLLOWERINFO', 0n), 'FOLLOWERINFO cannot be read'],
     ['short data', packet('FOLLOWERINFO', 0n, new Uint8Array(8)), 'FOLLOWERINFO cannot be read'],
     ['the leader’s id', learnerInfo(1n, 0n), "its id 1 is the leader's own"],
-    ['an epoch that cannot be', learnerInfo(3n, 0x7fffffffn), 'accepted epoch 2147483647 cannot be'],
+    [
+      'an epoch that cannot be',
+      learnerInfo(3n, 0x7fffffffn),
+      'accepted epoch 2147483647 cannot be',
+    ],
     ['a negative epoch', learnerInfo(3n, -1n), 'accepted epoch -1 cannot be'],
-    ['a newer configuration', learnerInfo(3n, 0n, 'FOLLOWERINFO', 0x100000004n), "its configuration 0x100000004 is newer than the leader's 0x0"],
+    [
+      'a newer configuration',
+      learnerInfo(3n, 0n, 'FOLLOWERINFO', 0x100000004n),
+      "its configuration 0x100000004 is newer than the leader's 0x0",
+    ],
     [
       'an old protocol',
-      packet('FOLLOWERINFO', 0n, encode(LearnerInfo, { serverid: 3n, protocolVersion: 1, configVersion: 0n })),
+      packet(
+        'FOLLOWERINFO',
+        0n,
+        encode(LearnerInfo, { serverid: 3n, protocolVersion: 1, configVersion: 0n }),
+      ),
       'protocol version 0x1 is too old',
     ],
   ])('%s', (_, first, reason) => {
@@ -344,9 +434,13 @@ describe('a learner that misbehaves costs its own connection', () => {
   test('a bad ACKEPOCH, and a request before NEWLEADER is acked', () => {
     const leader = new LeaderBench().serve()
     leader.connect(9, 3n, 0n)
-    expect(leader.from(9, packet('ACKEPOCH', 0n, new Uint8Array(3)))).toEqual(close('ACKEPOCH cannot be read'))
+    expect(leader.from(9, packet('ACKEPOCH', 0n, new Uint8Array(3)))).toEqual(
+      close('ACKEPOCH cannot be read'),
+    )
     leader.join(9, 3n, 0n)
-    expect(leader.from(9, packet('REQUEST', -1n, new Uint8Array(16)))).toEqual(close('REQUEST is out of turn while SYNCHRONIZING'))
+    expect(leader.from(9, packet('REQUEST', -1n, new Uint8Array(16)))).toEqual(
+      close('REQUEST is out of turn while SYNCHRONIZING'),
+    )
   })
 
   test.each(['PING', 'REQUEST', 'REVALIDATE'] as const)('a %s that cannot be read', (kind) => {
@@ -364,6 +458,9 @@ describe('a learner that misbehaves costs its own connection', () => {
 
   test('one that connects again loses its older connection', () => {
     const leader = new LeaderBench().serve()
-    expect(leader.connect(3, 2n, 1n)).toEqual(['close 2: server 2 has connected again', '3: LEADERINFO 0x100000000'])
+    expect(leader.connect(3, 2n, 1n)).toEqual([
+      'close 2: server 2 has connected again',
+      '3: LEADERINFO 0x100000000',
+    ])
   })
 })

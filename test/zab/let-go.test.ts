@@ -29,7 +29,9 @@ test('a queue keeps nothing that has left it', async () => {
     if (queue.size > 50) queue.shift()
   })
   expect(kept).toBe(50)
-  expect(queue.toArray().map(({ zxid }) => zxid)).toEqual(Array.from({ length: 50 }, (_, i) => BigInt(951 + i)))
+  expect(queue.toArray().map(({ zxid }) => zxid)).toEqual(
+    Array.from({ length: 50 }, (_, i) => BigInt(951 + i)),
+  )
 })
 
 test('committedLog keeps as many transactions as it is told to, and no more', async () => {

@@ -6,7 +6,10 @@ import { LeaderBench, txn } from './machines.ts'
 const at = (counter: number) => (0x100000000n + BigInt(counter)) as Zxid
 const LOG = Array.from({ length: 9 }, (_, i) => at(i + 1))
 const committed = (connection: number, ...zxids: Zxid[]) =>
-  zxids.flatMap((zxid) => [`${connection}: PROPOSAL 0x${zxid.toString(16)}`, `${connection}: COMMIT 0x${zxid.toString(16)}`])
+  zxids.flatMap((zxid) => [
+    `${connection}: PROPOSAL 0x${zxid.toString(16)}`,
+    `${connection}: COMMIT 0x${zxid.toString(16)}`,
+  ])
 
 /** A leader whose log begins with transaction 1 and whose memory begins with 7. */
 function leaderWithLog(): LeaderBench {
@@ -16,7 +19,8 @@ function leaderWithLog(): LeaderBench {
   return leader.serve()
 }
 
-const read = (...counters: number[]) => ({ kind: 'logRead', connection: 3, txns: counters.map((counter) => txn(at(counter))) }) as const
+const read = (...counters: number[]) =>
+  ({ kind: 'logRead', connection: 3, txns: counters.map((counter) => txn(at(counter))) }) as const
 const end = { kind: 'logEnd', connection: 3 } as const
 
 describe('a learner older than committedLog', () => {
@@ -42,11 +46,17 @@ describe('a learner older than committedLog', () => {
   test('gets a snapshot when the log lacks its last transaction, or is of no use', () => {
     const stranger = leaderWithLog()
     expect(stranger.join(3, 3n, at(3))).toEqual(['readLog'])
-    expect(stranger.on(read(4, 5))).toEqual(['3: SNAP 0x200000000', 'sendSnapshot', '3: NEWLEADER 0x200000000'])
+    expect(stranger.on(read(4, 5))).toEqual([
+      '3: SNAP 0x200000000',
+      'sendSnapshot',
+      '3: NEWLEADER 0x200000000',
+    ])
     expect(stranger.on(read(6, 7))).toEqual([])
     const leader = leaderWithLog()
     leader.join(3, 3n, at(3))
-    expect(leader.on({ kind: 'logUnusable', connection: 3, reason: 'too long' })).toContain('3: SNAP 0x200000000')
+    expect(leader.on({ kind: 'logUnusable', connection: 3, reason: 'too long' })).toContain(
+      '3: SNAP 0x200000000',
+    )
     const short = leaderWithLog()
     short.join(3, 3n, at(3))
     short.on(read(3))

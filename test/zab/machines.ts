@@ -3,7 +3,13 @@
 import { encode } from '../../src/jute/index.ts'
 import { formatId, utf8, type Zxid } from '../../src/kernel/index.ts'
 import { type EnsembleConfiguration, parseConfiguration } from '../../src/quorum/index.ts'
-import { AckEpoch, LearnerInfo, type PacketKind, type QuorumPacket, quorumPacket } from '../../src/wire/index.ts'
+import {
+  AckEpoch,
+  LearnerInfo,
+  type PacketKind,
+  type QuorumPacket,
+  quorumPacket,
+} from '../../src/wire/index.ts'
 import {
   CommittedLog,
   createLeader,
@@ -20,8 +26,11 @@ import {
 export const TICK = 100
 
 export function ensembleOf(voters: number, observers = 0): EnsembleConfiguration {
-  const line = (id: number) => `server.${id}=s${id}:2888:3888:${id > voters ? 'observer' : 'participant'}`
-  return parseConfiguration(Array.from({ length: voters + observers }, (_, i) => line(i + 1)).join('\n'))
+  const line = (id: number) =>
+    `server.${id}=s${id}:2888:3888:${id > voters ? 'observer' : 'participant'}`
+  return parseConfiguration(
+    Array.from({ length: voters + observers }, (_, i) => line(i + 1)).join('\n'),
+  )
 }
 
 export function txn(zxid: Zxid): EncodedTxn {
@@ -38,7 +47,11 @@ export function learnerInfo(
   kind: 'FOLLOWERINFO' | 'OBSERVERINFO' = 'FOLLOWERINFO',
   configVersion = 0n,
 ): QuorumPacket {
-  return packet(kind, acceptedEpoch << 32n, encode(LearnerInfo, { serverid: sid, protocolVersion: 0x10000, configVersion }))
+  return packet(
+    kind,
+    acceptedEpoch << 32n,
+    encode(LearnerInfo, { serverid: sid, protocolVersion: 0x10000, configVersion }),
+  )
 }
 
 export function ackEpoch(zxid: Zxid, currentEpoch: number): QuorumPacket {
@@ -51,10 +64,13 @@ export function words(effects: readonly (LeaderEffect | LearnerEffect)[]): strin
 }
 
 function wordsOf(effect: LeaderEffect | LearnerEffect): string {
-  const packetWords = ({ kind, zxid }: QuorumPacket) => `${kind} ${zxid === -1n ? '-1' : formatId(zxid)}`
+  const packetWords = ({ kind, zxid }: QuorumPacket) =>
+    `${kind} ${zxid === -1n ? '-1' : formatId(zxid)}`
   switch (effect.kind) {
     case 'send':
-      return 'connection' in effect ? `${effect.connection}: ${packetWords(effect.packet)}` : packetWords(effect.packet)
+      return 'connection' in effect
+        ? `${effect.connection}: ${packetWords(effect.packet)}`
+        : packetWords(effect.packet)
     case 'broadcast':
       return `${effect.connections.join('+')}: ${packetWords(effect.packet)}`
     case 'writeEpoch':
@@ -89,7 +105,13 @@ export class LeaderBench {
   /** Whether a snapshot is sent in the moment in which it is begun; if not, `snapshotSent` is for the test to tell. */
   isQuick = true
 
-  constructor(voters = 3, log: readonly Zxid[] = [], epochs = { accepted: 0n, current: 0n }, observers = 0, logFrom: Zxid | null = null) {
+  constructor(
+    voters = 3,
+    log: readonly Zxid[] = [],
+    epochs = { accepted: 0n, current: 0n },
+    observers = 0,
+    logFrom: Zxid | null = null,
+  ) {
     for (const zxid of log) this.committedLog.add(txn(zxid))
     const configuration = ensembleOf(voters, observers)
     this.state = createLeader({
@@ -101,7 +123,13 @@ export class LeaderBench {
       syncLimit: 5,
       committedLog: this.committedLog,
     })
-    this.lead = { kind: 'lead', acceptedEpoch: epochs.accepted, currentEpoch: epochs.current, lastZxid: log.at(-1) ?? 0n, logFrom }
+    this.lead = {
+      kind: 'lead',
+      acceptedEpoch: epochs.accepted,
+      currentEpoch: epochs.current,
+      lastZxid: log.at(-1) ?? 0n,
+      logFrom,
+    }
   }
   readonly lead: LeaderEvent
 
@@ -109,7 +137,9 @@ export class LeaderBench {
     const effects = stepLeader(this.state, event, { elapsed: this.elapsed, wall: 0 })
     return effects.flatMap((effect) => [
       ...words([effect]),
-      ...(effect.kind === 'sendSnapshot' && this.isQuick ? this.on({ kind: 'snapshotSent', connection: effect.connection }) : []),
+      ...(effect.kind === 'sendSnapshot' && this.isQuick
+        ? this.on({ kind: 'snapshotSent', connection: effect.connection })
+        : []),
     ])
   }
 
@@ -117,7 +147,12 @@ export class LeaderBench {
     return this.on({ kind: 'packet', connection, packet: received })
   }
 
-  connect(connection: number, sid: bigint, acceptedEpoch: bigint, kind: 'FOLLOWERINFO' | 'OBSERVERINFO' = 'FOLLOWERINFO'): string[] {
+  connect(
+    connection: number,
+    sid: bigint,
+    acceptedEpoch: bigint,
+    kind: 'FOLLOWERINFO' | 'OBSERVERINFO' = 'FOLLOWERINFO',
+  ): string[] {
     this.on({ kind: 'learnerConnected', connection })
     return this.from(connection, learnerInfo(sid, acceptedEpoch, kind))
   }
@@ -151,7 +186,12 @@ export class LeaderBench {
   }
 
   /** Another learner, from its connection to the end of synchronization. */
-  join(connection: number, sid: bigint, lastZxid: Zxid, kind: 'FOLLOWERINFO' | 'OBSERVERINFO' = 'FOLLOWERINFO'): string[] {
+  join(
+    connection: number,
+    sid: bigint,
+    lastZxid: Zxid,
+    kind: 'FOLLOWERINFO' | 'OBSERVERINFO' = 'FOLLOWERINFO',
+  ): string[] {
     this.connect(connection, sid, 0n, kind)
     return this.from(connection, ackEpoch(lastZxid, 0))
   }
@@ -163,7 +203,14 @@ export class LearnerBench {
   elapsed = 0
 
   constructor(learnerType: 'participant' | 'observer' = 'participant') {
-    this.state = createLearner({ myid: 2n, learnerType, configVersion: 0n, tickTime: TICK, initLimit: 10, syncLimit: 5 })
+    this.state = createLearner({
+      myid: 2n,
+      learnerType,
+      configVersion: 0n,
+      tickTime: TICK,
+      initLimit: 10,
+      syncLimit: 5,
+    })
   }
 
   on(event: LearnerEvent): string[] {
@@ -181,7 +228,14 @@ export class LearnerBench {
 
   /** Up to ACKEPOCH in epoch 2. */
   register(lastZxid: Zxid, accepted = 1n): string[] {
-    this.on({ kind: 'follow', leader: 1n, role: 'FOLLOWING', acceptedEpoch: accepted, currentEpoch: 1n, lastZxid })
+    this.on({
+      kind: 'follow',
+      leader: 1n,
+      role: 'FOLLOWING',
+      acceptedEpoch: accepted,
+      currentEpoch: 1n,
+      lastZxid,
+    })
     this.on({ kind: 'connected' })
     this.receive('LEADERINFO', 0x200000000n, Uint8Array.of(0, 1, 0, 0))
     return this.on({ kind: 'epochWritten', file: 'acceptedEpoch', epoch: 2n })

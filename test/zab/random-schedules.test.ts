@@ -14,7 +14,12 @@ const worlds: readonly (WorldOptions & { name: string; seeds: number })[] = [
   { name: 'three voters', voters: 3, seeds: 800 },
   { name: 'three voters and an observer', voters: 3, observers: 1, seeds: 500 },
   { name: 'five voters', voters: 5, seeds: 500 },
-  { name: 'three voters that fill committedLog after `applied`', voters: 3, fillsLate: true, seeds: 300 },
+  {
+    name: 'three voters that fill committedLog after `applied`',
+    voters: 3,
+    fillsLate: true,
+    seeds: 300,
+  },
 ]
 
 describe('random schedules of crashes, cuts and elections keep every invariant, and end in one history', () => {
@@ -26,14 +31,25 @@ describe('random schedules of crashes, cuts and elections keep every invariant, 
         try {
           const world = run(seed, options)
           committed += world.committed.length
-          for (const server of world.servers) for (const { name: mark } of server.notes) seen.add(mark)
+          for (const server of world.servers)
+            for (const { name: mark } of server.notes) seen.add(mark)
         } catch (error) {
-          throw new Error(`seed ${seed}: ${error instanceof Error ? error.message : error}`, { cause: error })
+          throw new Error(`seed ${seed}: ${error instanceof Error ? error.message : error}`, {
+            cause: error,
+          })
         }
       }
       expect(committed).toBeGreaterThan(seeds * 5)
       expect([...seen]).toEqual(
-        expect.arrayContaining(['learner-ahead', 'epoch-known', 'diff-received', 'trunc-received', 'snap-received', 'log-read', 'learner-serves']),
+        expect.arrayContaining([
+          'learner-ahead',
+          'epoch-known',
+          'diff-received',
+          'trunc-received',
+          'snap-received',
+          'log-read',
+          'learner-serves',
+        ]),
       )
     })
   }

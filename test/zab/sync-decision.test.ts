@@ -27,13 +27,17 @@ function* txnsOf(epoch: bigint, from: number, to: number): Generator<Zxid> {
 /** All leaders of epoch 4 over up to two transactions in each of the epochs 1 to 3. */
 function* leaders(): Generator<Leader> {
   for (let code = 0; code < 27; code++) {
-    const old = [1n, 2n, 3n].flatMap((epoch, i) => [...txnsOf(epoch, 1, Math.floor(code / 3 ** i) % 3)])
-    for (let forgotten = 0; forgotten <= old.length; forgotten++) yield { applied: old, pending: [], isServing: false, forgotten }
+    const old = [1n, 2n, 3n].flatMap((epoch, i) => [
+      ...txnsOf(epoch, 1, Math.floor(code / 3 ** i) % 3),
+    ])
+    for (let forgotten = 0; forgotten <= old.length; forgotten++)
+      yield { applied: old, pending: [], isServing: false, forgotten }
     for (let count = 0; count <= 2; count++) {
       for (let pending = 0; pending <= 2; pending++) {
         const applied = [...old, ...txnsOf(EPOCH, 1, count)]
         const rest = [...txnsOf(EPOCH, count + 1, count + pending)]
-        for (let forgotten = 0; forgotten <= applied.length; forgotten++) yield { applied, pending: rest, isServing: true, forgotten }
+        for (let forgotten = 0; forgotten <= applied.length; forgotten++)
+          yield { applied, pending: rest, isServing: true, forgotten }
       }
     }
   }
@@ -45,12 +49,16 @@ function* leaders(): Generator<Leader> {
  */
 function* learners({ applied, pending, isServing }: Leader): Generator<Learner> {
   const known = [...applied, ...pending]
-  for (let length = 0; length <= known.length; length++) yield { history: known.slice(0, length), lastZxid: known[length - 1] ?? 0n }
+  for (let length = 0; length <= known.length; length++)
+    yield { history: known.slice(0, length), lastZxid: known[length - 1] ?? 0n }
   for (let epoch = 1n; epoch < EPOCH; epoch++) {
     const common = known.filter((zxid) => epochOf(zxid) <= epoch)
     const last = common.findLast((zxid) => epochOf(zxid) === epoch) ?? makeZxid(epoch, 0n)
     for (let stale = 1; stale <= 2; stale++) {
-      const history = [...common, ...txnsOf(epoch, Number(counterOf(last)) + 1, Number(counterOf(last)) + stale)]
+      const history = [
+        ...common,
+        ...txnsOf(epoch, Number(counterOf(last)) + 1, Number(counterOf(last)) + stale),
+      ]
       yield { history, lastZxid: history.at(-1) as Zxid }
     }
   }
@@ -67,8 +75,15 @@ function positionOf({ applied, isServing }: Leader): Zxid {
 function factsOf(leader: Leader, { lastZxid }: Learner, logFrom: Zxid | null) {
   const committedLog = new CommittedLog()
   for (const zxid of leader.applied.slice(leader.forgotten)) committedLog.add({ zxid, bytes: none })
-  const lastProposed = leader.pending.at(-1) ?? (leader.isServing ? positionOf(leader) : makeZxid(EPOCH, 0n))
-  return { peerLastZxid: lastZxid, lastProcessed: positionOf(leader), lastProposed, committedLog, logFrom }
+  const lastProposed =
+    leader.pending.at(-1) ?? (leader.isServing ? positionOf(leader) : makeZxid(EPOCH, 0n))
+  return {
+    peerLastZxid: lastZxid,
+    lastProcessed: positionOf(leader),
+    lastProposed,
+    committedLog,
+    logFrom,
+  }
 }
 
 /**
@@ -80,14 +95,24 @@ function simulate(leader: Leader, learner: Learner, readsLog: boolean): Outcome 
   const decision = decideSync(facts)
   if (decision.kind === 'LOG') return readOn(leader, learner, decision.upTo)
   const { kind, zxid, from, continueAfter } = decision
-  const kept = kind === 'SNAP' ? leader.applied : kind === 'TRUNC' ? learner.history.filter((mine) => mine <= zxid) : learner.history
-  const fromLog = Array.from({ length: facts.committedLog.size - from }, (_, i) => facts.committedLog.at(from + i).zxid)
+  const kept =
+    kind === 'SNAP'
+      ? leader.applied
+      : kind === 'TRUNC'
+        ? learner.history.filter((mine) => mine <= zxid)
+        : learner.history
+  const fromLog = Array.from(
+    { length: facts.committedLog.size - from },
+    (_, i) => facts.committedLog.at(from + i).zxid,
+  )
   const forwarded = leader.pending.filter((pending) => pending > continueAfter)
   return { kind, zxid, kept, result: [...kept, ...fromLog, ...forwarded] }
 }
 
 function* cases(): Generator<[Leader, Learner, boolean]> {
-  for (const leader of leaders()) for (const learner of learners(leader)) for (const readsLog of [false, true]) yield [leader, learner, readsLog]
+  for (const leader of leaders())
+    for (const learner of learners(leader))
+      for (const readsLog of [false, true]) yield [leader, learner, readsLog]
 }
 
 interface Outcome {
@@ -100,9 +125,14 @@ interface Outcome {
 /** The log is read from the learner's last transaction on; where it lacks that one, it is of no use. */
 function readOn(leader: Leader, learner: Learner, upTo: Zxid): Outcome {
   const { lastZxid, history } = learner
-  if (counterOf(lastZxid) !== 0n && !leader.applied.includes(lastZxid)) return simulate(leader, learner, false)
+  if (counterOf(lastZxid) !== 0n && !leader.applied.includes(lastZxid))
+    return simulate(leader, learner, false)
   const read = leader.applied.filter((zxid) => zxid > lastZxid && zxid <= upTo)
-  const rest = simulate(leader, { history: [...history, ...read], lastZxid: read.at(-1) ?? lastZxid }, true)
+  const rest = simulate(
+    leader,
+    { history: [...history, ...read], lastZxid: read.at(-1) ?? lastZxid },
+    true,
+  )
   expect(rest.kind).toBe('DIFF')
   return { kind: 'LOG', zxid: upTo, kept: history, result: rest.result }
 }
@@ -120,11 +150,17 @@ describe('every learner gets exactly the history of its leader', () => {
       const lost = learner.history.filter((mine) => known.includes(mine) && !kept.includes(mine))
       if (lost.length > 0) expect.fail(`${story} throws away ${show(lost)}`)
       // What the leader lacks is cut off, and replaced by a snapshot only where there is no transaction to cut after.
-      if (kind === 'SNAP' && counterOf(learner.lastZxid) !== 0n && counterOf(zxid) !== 0n && zxid < learner.lastZxid)
+      if (
+        kind === 'SNAP' &&
+        counterOf(learner.lastZxid) !== 0n &&
+        counterOf(zxid) !== 0n &&
+        zxid < learner.lastZxid
+      )
         expect.fail(`${story}: snapshot below the log's end`)
       counts[kind]++
     }
-    for (const kind of ['DIFF', 'TRUNC', 'SNAP', 'LOG'] as const) expect(counts[kind]).toBeGreaterThan(500)
+    for (const kind of ['DIFF', 'TRUNC', 'SNAP', 'LOG'] as const)
+      expect(counts[kind]).toBeGreaterThan(500)
   })
 
   test('exhaustively: the cheapest way that the log in memory allows', () => {
@@ -136,9 +172,12 @@ describe('every learner gets exactly the history of its leader', () => {
         const isPrefix = learner.history.every((mine, i) => known[i] === mine)
         const missing = leader.applied.slice(learner.history.length)
         const isInWindow = window.length > 0 && learner.lastZxid >= (window[0] as Zxid)
-        if (isPrefix && missing.length === 0 && counterOf(learner.lastZxid) !== 0n && isInWindow) expect(kind).toBe('DIFF')
-        if (isPrefix && isInWindow && learner.lastZxid <= (window.at(-1) as Zxid)) expect(kind).toBe('DIFF')
-        if (!isPrefix && window.length > 0 && learner.lastZxid > (window.at(-1) as Zxid)) expect(kind).toBe('TRUNC')
+        if (isPrefix && missing.length === 0 && counterOf(learner.lastZxid) !== 0n && isInWindow)
+          expect(kind).toBe('DIFF')
+        if (isPrefix && isInWindow && learner.lastZxid <= (window.at(-1) as Zxid))
+          expect(kind).toBe('DIFF')
+        if (!isPrefix && window.length > 0 && learner.lastZxid > (window.at(-1) as Zxid))
+          expect(kind).toBe('TRUNC')
       }
     }
   })
@@ -151,7 +190,12 @@ describe('row by row', () => {
     return log
   }
   const committedLog = logOf(0x100000002n, 0x100000003n, 0x200000001n)
-  const facts = { lastProcessed: 0x200000001n, lastProposed: 0x200000003n, committedLog, logFrom: null }
+  const facts = {
+    lastProcessed: 0x200000001n,
+    lastProposed: 0x200000003n,
+    committedLog,
+    logFrom: null,
+  }
 
   test.each([
     ['at the leader’s position', 0x200000001n, 'DIFF', 0x200000001n, 3],
@@ -168,20 +212,41 @@ describe('row by row', () => {
 
   test('older than memory: the log files up to it, if they go back that far', () => {
     const older = { ...facts, peerLastZxid: 0x100000001n }
-    expect(decideSync({ ...older, logFrom: 0x100000001n })).toEqual({ kind: 'LOG', upTo: 0x100000002n })
+    expect(decideSync({ ...older, logFrom: 0x100000001n })).toEqual({
+      kind: 'LOG',
+      upTo: 0x100000002n,
+    })
     expect(decideSync({ ...older, logFrom: 0x100000002n }).kind).toBe('SNAP')
-    expect(decideSync({ ...facts, peerLastZxid: 0x100000002n, logFrom: 0x100000001n }).kind).toBe('DIFF')
+    expect(decideSync({ ...facts, peerLastZxid: 0x100000002n, logFrom: 0x100000001n }).kind).toBe(
+      'DIFF',
+    )
   })
 
   test('nothing in memory at an epoch’s start: what came after it is replaced, for there is no transaction to cut after', () => {
-    const start = { lastProcessed: 0x200000000n, lastProposed: 0x300000000n, committedLog: logOf(), logFrom: 0x200000000n }
-    expect(decideSync({ ...start, peerLastZxid: 0x200000001n })).toMatchObject({ kind: 'SNAP', zxid: 0x200000000n })
+    const start = {
+      lastProcessed: 0x200000000n,
+      lastProposed: 0x300000000n,
+      committedLog: logOf(),
+      logFrom: 0x200000000n,
+    }
+    expect(decideSync({ ...start, peerLastZxid: 0x200000001n })).toMatchObject({
+      kind: 'SNAP',
+      zxid: 0x200000000n,
+    })
   })
 
   test('nothing in memory: everything but the same position and the epoch’s own proposals costs a snapshot or a cut', () => {
-    const empty = { lastProcessed: 0x100000005n, lastProposed: 0x200000000n, committedLog: logOf(), logFrom: null }
+    const empty = {
+      lastProcessed: 0x100000005n,
+      lastProposed: 0x200000000n,
+      committedLog: logOf(),
+      logFrom: null,
+    }
     expect(decideSync({ ...empty, peerLastZxid: 0x100000005n }).kind).toBe('DIFF')
     expect(decideSync({ ...empty, peerLastZxid: 0x100000004n }).kind).toBe('SNAP')
-    expect(decideSync({ ...empty, peerLastZxid: 0x100000006n })).toMatchObject({ kind: 'TRUNC', zxid: 0x100000005n })
+    expect(decideSync({ ...empty, peerLastZxid: 0x100000006n })).toMatchObject({
+      kind: 'TRUNC',
+      zxid: 0x100000005n,
+    })
   })
 })

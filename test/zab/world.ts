@@ -4,7 +4,15 @@
  * invariants of the protocol; a broken one throws {@link Violation}.
  */
 
-import { counterOf, epochOf, formatId, makeZxid, type Note, Prng, utf8 } from '../../src/kernel/index.ts'
+import {
+  counterOf,
+  epochOf,
+  formatId,
+  makeZxid,
+  type Note,
+  Prng,
+  utf8,
+} from '../../src/kernel/index.ts'
 import { configurationOf, type EnsembleConfiguration } from '../../src/quorum/index.ts'
 import type { QuorumPacket } from '../../src/wire/index.ts'
 import {
@@ -107,7 +115,9 @@ export class World {
   constructor(seed: bigint, options: WorldOptions) {
     this.prng = new Prng(seed)
     this.options = options
-    const ids = Array.from({ length: options.voters + (options.observers ?? 0) }, (_, i) => BigInt(i + 1))
+    const ids = Array.from({ length: options.voters + (options.observers ?? 0) }, (_, i) =>
+      BigInt(i + 1),
+    )
     this.servers = ids.map((id) => new Server(id, id > BigInt(options.voters)))
     this.configuration = configurationOf(
       this.servers.map(({ id, isObserver }) => ({
@@ -146,7 +156,10 @@ export class World {
     server.ended = null
     server.isServing = false
     server.timers.clear()
-    disk.snapshotAt = Math.min(disk.history.length, Math.max(disk.snapshotAt, this.prng.below(disk.history.length + 1)))
+    disk.snapshotAt = Math.min(
+      disk.history.length,
+      Math.max(disk.snapshotAt, this.prng.below(disk.history.length + 1)),
+    )
   }
 
   reload(server: Server): void {
@@ -162,28 +175,59 @@ export class World {
     leader.role = 'LEADING'
     const { configuration } = this
     leader.leader = createLeader({
-      ...{ myid: leader.id, configuration, configurationText: 'version=0', tickTime: TICK, initLimit: INIT_LIMIT, syncLimit: SYNC_LIMIT },
+      ...{
+        myid: leader.id,
+        configuration,
+        configurationText: 'version=0',
+        tickTime: TICK,
+        initLimit: INIT_LIMIT,
+        syncLimit: SYNC_LIMIT,
+      },
       committedLog: leader.committedLog,
     })
     const { accepted: acceptedEpoch, current: currentEpoch } = leader.disk
-    this.stepLeader(leader, { kind: 'lead', acceptedEpoch, currentEpoch, lastZxid: leader.position, logFrom: leader.disk.history[0]?.zxid ?? null })
+    this.stepLeader(leader, {
+      kind: 'lead',
+      acceptedEpoch,
+      currentEpoch,
+      lastZxid: leader.position,
+      logFrom: leader.disk.history[0]?.zxid ?? null,
+    })
     for (const follower of followers) this.follow(follower, leader)
   }
 
   follow(server: Server, leader: Server): void {
     server.role = 'FOLLOWING'
     const learnerType = server.isObserver ? 'observer' : 'participant'
-    server.learner = createLearner({ myid: server.id, learnerType, configVersion: 0n, tickTime: TICK, initLimit: INIT_LIMIT, syncLimit: SYNC_LIMIT })
+    server.learner = createLearner({
+      myid: server.id,
+      learnerType,
+      configVersion: 0n,
+      tickTime: TICK,
+      initLimit: INIT_LIMIT,
+      syncLimit: SYNC_LIMIT,
+    })
     const { accepted: acceptedEpoch, current: currentEpoch } = server.disk
     const role = server.isObserver ? 'OBSERVING' : 'FOLLOWING'
-    this.stepLearner(server, { kind: 'follow', leader: leader.id, role, acceptedEpoch, currentEpoch, lastZxid: server.position })
+    this.stepLearner(server, {
+      kind: 'follow',
+      leader: leader.id,
+      role,
+      acceptedEpoch,
+      currentEpoch,
+      lastZxid: server.position,
+    })
   }
 
   /** Whoever is best of these leads them. */
   electBestOf(servers: readonly Server[]): void {
     const voters = servers.filter(({ isObserver }) => !isObserver)
     const better = (a: Server, b: Server) =>
-      a.disk.current !== b.disk.current ? a.disk.current > b.disk.current : a.position !== b.position ? a.position > b.position : a.id > b.id
+      a.disk.current !== b.disk.current
+        ? a.disk.current > b.disk.current
+        : a.position !== b.position
+          ? a.position > b.position
+          : a.id > b.id
     const best = voters.reduce((a, b) => (better(a, b) ? a : b))
     this.elect(
       best,
@@ -195,8 +239,17 @@ export class World {
 
   connect(server: Server): void {
     const leader = this.server(Number(server.learner?.leader))
-    if (leader.role !== 'LEADING') return this.stepLearner(server, { kind: 'disconnected', reason: 'refused' })
-    const link: Link = { id: ++this.#links, learner: server, leader, toLeader: [], toLearner: [], learnerOpen: true, leaderOpen: true }
+    if (leader.role !== 'LEADING')
+      return this.stepLearner(server, { kind: 'disconnected', reason: 'refused' })
+    const link: Link = {
+      id: ++this.#links,
+      learner: server,
+      leader,
+      toLeader: [],
+      toLearner: [],
+      learnerOpen: true,
+      leaderOpen: true,
+    }
     this.links.push(link)
     server.link = link
     this.stepLeader(leader, { kind: 'learnerConnected', connection: link.id })
@@ -205,7 +258,8 @@ export class World {
 
   /** Both directions of every link of this server break. */
   disconnect(server: Server): void {
-    for (const link of [...this.links]) if (link.learner === server || link.leader === server) this.cut(link)
+    for (const link of [...this.links])
+      if (link.learner === server || link.leader === server) this.cut(link)
   }
 
   /** The link breaks; what is under way is lost. Each side learns of it later, see {@link noticeCut}. */
@@ -223,14 +277,19 @@ export class World {
   noticeCut(): boolean {
     const atLearner = this.#cutAtLearner.shift()
     if (atLearner !== undefined) {
-      if (atLearner.learner.link === null && atLearner.learner.learner !== null && atLearner.learner.learner.stage !== 'CONNECTING') {
+      if (
+        atLearner.learner.link === null &&
+        atLearner.learner.learner !== null &&
+        atLearner.learner.learner.stage !== 'CONNECTING'
+      ) {
         this.stepLearner(atLearner.learner, { kind: 'disconnected', reason: 'cut' })
       }
       return true
     }
     const atLeader = this.#cutAtLeader.shift()
     if (atLeader !== undefined) {
-      if (atLeader.leader.leader !== null) this.stepLeader(atLeader.leader, { kind: 'learnerClosed', connection: atLeader.id })
+      if (atLeader.leader.leader !== null)
+        this.stepLeader(atLeader.leader, { kind: 'learnerClosed', connection: atLeader.id })
       return true
     }
     return false
@@ -239,7 +298,8 @@ export class World {
   deliverToLeader(link: Link): void {
     const item = link.toLeader.shift()
     if (item === undefined || !('packet' in item)) return
-    if (link.leader.leader !== null) this.stepLeader(link.leader, { kind: 'packet', connection: link.id, packet: item.packet })
+    if (link.leader.leader !== null)
+      this.stepLeader(link.leader, { kind: 'packet', connection: link.id, packet: item.packet })
   }
 
   deliverToLearner(link: Link): void {
@@ -303,11 +363,14 @@ export class World {
 
   /** In two pieces; between them anything may happen. */
   readLog(server: Server, { connection, from, upTo }: Operation & { kind: 'readLog' }): void {
-    const log = [...server.disk.history, ...server.unflushed].filter(({ zxid }) => zxid >= from && zxid <= upTo)
+    const log = [...server.disk.history, ...server.unflushed].filter(
+      ({ zxid }) => zxid >= from && zxid <= upTo,
+    )
     const txns = log.slice(0, 2)
     if (txns.length > 0) this.stepLeader(server, { kind: 'logRead', connection, txns })
     const last = txns.at(-1)?.zxid ?? upTo
-    if (log.length > txns.length) server.operations.push({ kind: 'readLog', connection, from: last + 1n, upTo })
+    if (log.length > txns.length)
+      server.operations.push({ kind: 'readLog', connection, from: last + 1n, upTo })
     else this.stepLeader(server, { kind: 'logEnd', connection })
   }
 
@@ -360,7 +423,10 @@ export class World {
   }
 
   write(server: Server): EncodedTxn {
-    const txn = { zxid: (server.leader?.lastProposed ?? 0n) + 1n, bytes: utf8(`write ${++this.#writes}`) }
+    const txn = {
+      zxid: (server.leader?.lastProposed ?? 0n) + 1n,
+      bytes: utf8(`write ${++this.#writes}`),
+    }
     this.proposed.add(txn.bytes)
     this.stepLeader(server, { kind: 'propose', txn })
     return txn
@@ -379,7 +445,10 @@ export class World {
     server.role = 'LOOKING'
     if (ended.reload) this.reload(server)
     else for (const txn of ended.logged) if (txn.zxid > server.position) this.deliver(server, txn)
-    this.demand(sameHistory(server.memory, server.disk.history), `server ${server.id} is LOOKING with memory that is not its disk`)
+    this.demand(
+      sameHistory(server.memory, server.disk.history),
+      `server ${server.id} is LOOKING with memory that is not its disk`,
+    )
     this.demand(
       server.position === server.disk.position || counterOf(server.position) === 0n,
       `position ${formatId(server.position)} of server ${server.id} is not on its disk`,
@@ -390,8 +459,15 @@ export class World {
     return server.role === 'ENDING'
   }
 
-  private endMachine(server: Server, logged: readonly EncodedTxn[], reload: boolean, reason: string): void {
-    for (const link of [...this.links]) if (link.learner === server || (link.leader === server && server.leader !== null)) this.cut(link)
+  private endMachine(
+    server: Server,
+    logged: readonly EncodedTxn[],
+    reload: boolean,
+    reason: string,
+  ): void {
+    for (const link of [...this.links])
+      if (link.learner === server || (link.leader === server && server.leader !== null))
+        this.cut(link)
     server.role = 'ENDING'
     server.leader = null
     server.learner = null
@@ -409,17 +485,23 @@ export class World {
   stepLeader(server: Server, event: LeaderEvent): void {
     const state = server.leader
     if (state === null) return
-    for (const effect of stepLeader(state, event, { elapsed: this.clock, wall: 0 })) this.onLeaderEffect(server, effect)
+    for (const effect of stepLeader(state, event, { elapsed: this.clock, wall: 0 }))
+      this.onLeaderEffect(server, effect)
   }
 
   private onLeaderEffect(server: Server, effect: LeaderEffect): void {
     switch (effect.kind) {
       case 'send':
         this.sendToLearner(effect.connection, { packet: effect.packet })
-        if (effect.packet.kind === 'LEADERINFO') this.demand(server.disk.accepted === epochOf(effect.packet.zxid), 'LEADERINFO before acceptedEpoch')
+        if (effect.packet.kind === 'LEADERINFO')
+          this.demand(
+            server.disk.accepted === epochOf(effect.packet.zxid),
+            'LEADERINFO before acceptedEpoch',
+          )
         break
       case 'broadcast':
-        for (const connection of effect.connections) this.sendToLearner(connection, { packet: effect.packet })
+        for (const connection of effect.connections)
+          this.sendToLearner(connection, { packet: effect.packet })
         break
       case 'sendSnapshot':
         // It takes its time, and is ahead of its zxid then.
@@ -427,7 +509,10 @@ export class World {
         break
       case 'closeLearner': {
         const link = this.links.find(({ id }) => id === effect.connection)
-        this.demand(!/out of turn|cannot/.test(effect.reason), `leader closed a learner: ${effect.reason}`)
+        this.demand(
+          !/out of turn|cannot/.test(effect.reason),
+          `leader closed a learner: ${effect.reason}`,
+        )
         if (link !== undefined) {
           link.leaderOpen = false
           this.cut(link)
@@ -443,7 +528,10 @@ export class World {
       case 'serve':
         server.isServing = true
         server.position = makeZxid(effect.epoch, 0n)
-        this.demand(startsWith(server.memory, this.committed), `server ${server.id} leads epoch ${effect.epoch} without what is committed`)
+        this.demand(
+          startsWith(server.memory, this.committed),
+          `server ${server.id} leads epoch ${effect.epoch} without what is committed`,
+        )
         this.demand(server.disk.current === effect.epoch, 'leader serves before its currentEpoch')
         this.committed = [...server.memory]
         break
@@ -465,7 +553,8 @@ export class World {
   stepLearner(server: Server, event: LearnerEvent): void {
     const state = server.learner
     if (state === null) return
-    for (const effect of stepLearner(state, event, { elapsed: this.clock, wall: 0 })) this.onLearnerEffect(server, effect)
+    for (const effect of stepLearner(state, event, { elapsed: this.clock, wall: 0 }))
+      this.onLearnerEffect(server, effect)
   }
 
   private onLearnerEffect(server: Server, effect: LearnerEffect): void {
@@ -478,7 +567,9 @@ export class World {
         server.link?.toLeader.push({ packet: effect.packet })
         break
       case 'sendTouches':
-        server.link?.toLeader.push({ packet: { kind: 'PING', zxid: effect.zxid, data: new Uint8Array(), authinfo: null } })
+        server.link?.toLeader.push({
+          packet: { kind: 'PING', zxid: effect.zxid, data: new Uint8Array(), authinfo: null },
+        })
         break
       case 'writeEpoch':
         server.operations.push({ kind: effect.file, epoch: effect.epoch })
@@ -491,7 +582,11 @@ export class World {
         server.operations.push({ kind: 'truncate', zxid: effect.zxid })
         break
       case 'takeSnapshot':
-        server.operations.push({ kind: 'takeSnapshot', history: [...server.memory], position: server.position })
+        server.operations.push({
+          kind: 'takeSnapshot',
+          history: [...server.memory],
+          position: server.position,
+        })
         break
       case 'append':
         this.append(server, effect.txn)
@@ -535,8 +630,10 @@ export class World {
   fire(server: Server, timer: string): void {
     server.timers.delete(timer)
     if (timer === 'connect') return this.connect(server)
-    if (timer === 'halfTick' || timer === 'initLimit') this.stepLeader(server, { kind: 'timeout', timer })
-    if (timer === 'leaderSilence' || timer === 'connectRetry') this.stepLearner(server, { kind: 'timeout', timer })
+    if (timer === 'halfTick' || timer === 'initLimit')
+      this.stepLeader(server, { kind: 'timeout', timer })
+    if (timer === 'leaderSilence' || timer === 'connectRetry')
+      this.stepLearner(server, { kind: 'timeout', timer })
   }
 
   // ---- invariants -------------------------------------------------------------------------------------------------
@@ -547,7 +644,11 @@ export class World {
 
   /** Commit quorum, and one sequence for all: a leader commits only what a quorum has on disk, in the one order there is. */
   private onCommitted(server: Server, txn: EncodedTxn): void {
-    const holders = new Set(this.servers.filter(({ disk }) => disk.history.some(({ bytes }) => bytes === txn.bytes)).map(({ id }) => id))
+    const holders = new Set(
+      this.servers
+        .filter(({ disk }) => disk.history.some(({ bytes }) => bytes === txn.bytes))
+        .map(({ id }) => id),
+    )
     this.demand(
       this.configuration.verifier.containsQuorum(holders),
       `${formatId(txn.zxid)} committed with only ${[...holders].join(', ')} having it on disk`,
@@ -555,19 +656,27 @@ export class World {
     const place = server.memory.length + server.committed.length
     this.demand(place <= this.committed.length, `${formatId(txn.zxid)} committed out of order`)
     if (place === this.committed.length) this.committed.push(txn)
-    this.demand(this.committed[place]?.bytes === txn.bytes, `${formatId(txn.zxid)} committed where something else is`)
+    this.demand(
+      this.committed[place]?.bytes === txn.bytes,
+      `${formatId(txn.zxid)} committed where something else is`,
+    )
   }
 
   /** Prefix consistency and integrity: who serves has delivered nothing that is not committed, in the same order. */
   private checkDelivered(server: Server): void {
-    this.demand(startsWith(this.committed, server.memory), `server ${server.id} has delivered what is not committed`)
-    for (const { bytes } of server.memory) this.demand(this.proposed.has(bytes), 'delivered what nobody proposed')
+    this.demand(
+      startsWith(this.committed, server.memory),
+      `server ${server.id} has delivered what is not committed`,
+    )
+    for (const { bytes } of server.memory)
+      this.demand(this.proposed.has(bytes), 'delivered what nobody proposed')
   }
 
   /** Ack durability, and epoch after history. */
   private checkSent(server: Server, { kind, zxid, data }: QuorumPacket): void {
     const { disk } = server
-    if (kind === 'ACKEPOCH' && data?.[0] !== 0xff) this.demand(disk.accepted === server.learner?.epoch, 'ACKEPOCH before acceptedEpoch')
+    if (kind === 'ACKEPOCH' && data?.[0] !== 0xff)
+      this.demand(disk.accepted === server.learner?.epoch, 'ACKEPOCH before acceptedEpoch')
     if (kind !== 'ACK') return
     if (counterOf(zxid) !== 0n)
       return this.demand(
@@ -575,21 +684,37 @@ export class World {
         `server ${server.id} acks ${formatId(zxid)} before it is on disk`,
       )
     this.demand(disk.current === epochOf(zxid), 'NEWLEADER acked before currentEpoch')
-    if (!server.isServing) this.demand(sameHistory(disk.history, server.memory), `server ${server.id} acks NEWLEADER before the history is on disk`)
+    if (!server.isServing)
+      this.demand(
+        sameHistory(disk.history, server.memory),
+        `server ${server.id} acks NEWLEADER before the history is on disk`,
+      )
   }
 
   private checkContiguity(server: Server, history: readonly EncodedTxn[]): void {
     const last = history.at(-1)
     const before = history.at(-2)
     if (last === undefined || before === undefined) return
-    const isNext = last.zxid === before.zxid + 1n || (epochOf(last.zxid) > epochOf(before.zxid) && counterOf(last.zxid) === 1n)
-    this.demand(isNext, `gap on the disk of server ${server.id}: ${formatId(before.zxid)}, ${formatId(last.zxid)}`)
+    const isNext =
+      last.zxid === before.zxid + 1n ||
+      (epochOf(last.zxid) > epochOf(before.zxid) && counterOf(last.zxid) === 1n)
+    this.demand(
+      isNext,
+      `gap on the disk of server ${server.id}: ${formatId(before.zxid)}, ${formatId(last.zxid)}`,
+    )
   }
 
   /** Committed-log durability: a quorum goes on having what is committed. */
   private checkNothingLost(server: Server): void {
-    const holders = new Set(this.servers.filter(({ disk }) => startsWith(disk.history, this.committed)).map(({ id }) => id))
-    this.demand(this.configuration.verifier.containsQuorum(holders), `server ${server.id} has thrown away what was committed`)
+    const holders = new Set(
+      this.servers
+        .filter(({ disk }) => startsWith(disk.history, this.committed))
+        .map(({ id }) => id),
+    )
+    this.demand(
+      this.configuration.verifier.containsQuorum(holders),
+      `server ${server.id} has thrown away what was committed`,
+    )
   }
 
   // ---- scheduler --------------------------------------------------------------------------------------------------
@@ -606,7 +731,8 @@ export class World {
       if (server.operations.length > 0) steps.push(() => this.operate(server))
       if (server.committed.length > 0) steps.push(() => this.apply(server))
       if (server.role === 'ENDING') steps.push(() => this.endRole(server))
-      for (const [timer, due] of server.timers) if (due <= this.clock) steps.push(() => this.fire(server, timer))
+      for (const [timer, due] of server.timers)
+        if (due <= this.clock) steps.push(() => this.fire(server, timer))
     }
     if (this.#cutAtLearner.length + this.#cutAtLeader.length > 0) steps.push(() => this.noticeCut())
     return steps
@@ -651,7 +777,8 @@ export class World {
   private randomElection(looking: readonly Server[]): void {
     const { prng } = this
     const leading = this.servers.filter(({ role }) => role === 'LEADING')
-    if (leading.length > 0 && prng.below(4) > 0) return this.follow(prng.pick(looking), prng.pick(leading))
+    if (leading.length > 0 && prng.below(4) > 0)
+      return this.follow(prng.pick(looking), prng.pick(leading))
     const some = looking.filter(() => prng.below(4) > 0)
     const voters = some.filter(({ isObserver }) => !isObserver)
     if (voters.length === 0) return
@@ -689,8 +816,13 @@ export class World {
     this.recover()
     const excluded = this.servers.filter(({ isServing }) => !isServing)
     if (excluded.length > 0) {
-      const isReason = excluded.every(({ reasons }) => /was accepted before/.test(reasons.at(-1) ?? ''))
-      this.demand(isReason, `not all serve: ${this.servers.map(({ id, role, reasons }) => `${id} ${role} (${reasons.at(-1)})`).join(', ')}`)
+      const isReason = excluded.every(({ reasons }) =>
+        /was accepted before/.test(reasons.at(-1) ?? ''),
+      )
+      this.demand(
+        isReason,
+        `not all serve: ${this.servers.map(({ id, role, reasons }) => `${id} ${role} (${reasons.at(-1)})`).join(', ')}`,
+      )
       for (const server of this.servers) this.crash(server)
       for (const server of this.servers) this.start(server)
       this.recover()
@@ -711,13 +843,22 @@ export class World {
 
   private checkRecovered(): void {
     const writer = this.servers.find((server) => this.canWrite(server))
-    this.demand(writer !== undefined, `nobody serves: ${this.servers.map(({ id, role, reasons }) => `${id} ${role} (${reasons.at(-1)})`).join(', ')}`)
+    this.demand(
+      writer !== undefined,
+      `nobody serves: ${this.servers.map(({ id, role, reasons }) => `${id} ${role} (${reasons.at(-1)})`).join(', ')}`,
+    )
     if (writer === undefined) return
     const txn = this.write(writer)
     this.pass(TICK)
     for (const server of this.servers) {
-      this.demand(sameHistory(server.memory, this.committed), `server ${server.id} has not come to the common history`)
-      this.demand(sameHistory(server.disk.history, this.committed), `disk of server ${server.id} has not come to the common history`)
+      this.demand(
+        sameHistory(server.memory, this.committed),
+        `server ${server.id} has not come to the common history`,
+      )
+      this.demand(
+        sameHistory(server.disk.history, this.committed),
+        `disk of server ${server.id} has not come to the common history`,
+      )
       this.demand(
         server.memory.some(({ bytes }) => bytes === txn.bytes),
         `server ${server.id} lacks the last write`,
@@ -731,5 +872,7 @@ export function sameHistory(a: readonly EncodedTxn[], b: readonly EncodedTxn[]):
 }
 
 export function startsWith(history: readonly EncodedTxn[], prefix: readonly EncodedTxn[]): boolean {
-  return prefix.length <= history.length && prefix.every((txn, i) => history[i]?.bytes === txn.bytes)
+  return (
+    prefix.length <= history.length && prefix.every((txn, i) => history[i]?.bytes === txn.bytes)
+  )
 }

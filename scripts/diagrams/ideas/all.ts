@@ -16,10 +16,27 @@ export const TOLD = [
 export function ideaPictures(printed: Printed): Drawing[] {
   const [write, logs, event] = TOLD
   const from = (file: string, pictures: Readonly<Record<string, Picture>>) =>
-    Object.entries(pictures).map(([name, picture]): Drawing => ({ name: `ideas-${name}`, from: file, text: picture.svg(file), isPicture: true }))
+    Object.entries(pictures).map(
+      ([name, picture]): Drawing => ({
+        name: `ideas-${name}`,
+        from: file,
+        text: picture.svg(file),
+        isPicture: true,
+      }),
+    )
   return [
-    ...from('scripts/diagrams/ideas/rules.ts', { quorums: quorums(), positions: positions(), znodes: znodes(), locks: lockLine() }),
-    ...from('scripts/diagrams/ideas/machines.ts', { acceptors: acceptors(), votes: votes(), session: sessionLine(), snapshot: snapshotAndLog() }),
+    ...from('scripts/diagrams/ideas/rules.ts', {
+      quorums: quorums(),
+      positions: positions(),
+      znodes: znodes(),
+      locks: lockLine(),
+    }),
+    ...from('scripts/diagrams/ideas/machines.ts', {
+      acceptors: acceptors(),
+      votes: votes(),
+      session: sessionLine(),
+      snapshot: snapshotAndLog(),
+    }),
     ...from(write, { write: oneWrite(printed) }),
     ...from(logs, { logs: threeLogs(printed) }),
     ...from(event, { event: eventFirst(printed) }),

@@ -3,7 +3,14 @@ import { voters } from '../../../chapters/03-election/counting.ts'
 import { ElectionWorld } from '../../../chapters/support/election-world.ts'
 import { fuzzySnapshot, loaded } from '../../../chapters/support/fuzzy.ts'
 import type { Sid } from '../../../src/kernel/index.ts'
-import { type AcceptorState, type Ballot, createAcceptor, formatBallot, type PaxosMessage, stepAcceptor } from '../../../src/paxos/index.ts'
+import {
+  type AcceptorState,
+  type Ballot,
+  createAcceptor,
+  formatBallot,
+  type PaxosMessage,
+  stepAcceptor,
+} from '../../../src/paxos/index.ts'
 import { SessionTracker } from '../../../src/sessions/index.ts'
 import { ZKDatabase } from '../../../src/tree/index.ts'
 import { OPEN_ACL_UNSAFE, OpCode, type Txn } from '../../../src/wire/index.ts'
@@ -11,18 +18,44 @@ import { Picture, type Tone } from './picture.ts'
 
 /** What three acceptors remember while two proposers want different names for seat 1. */
 export function acceptors(): Picture {
-  const picture = new Picture(780, 336, 'What three acceptors remember while two proposers compete for seat 1')
-  picture.text(390, 28, 'An acceptor remembers two things: what it has promised, and what it has accepted', { size: 'title' })
+  const picture = new Picture(
+    780,
+    336,
+    'What three acceptors remember while two proposers compete for seat 1',
+  )
+  picture.text(
+    390,
+    28,
+    'An acceptor remembers two things: what it has promised, and what it has accepted',
+    { size: 'title' },
+  )
   const memories = [1n, 2n, 3n].map((myid) => createAcceptor({ myid, learners: [] }))
   const tell = (from: Sid, message: PaxosMessage, ...to: readonly number[]) => {
-    for (const i of to) stepAcceptor(memories[i] as AcceptorState, { kind: 'message', from, message }, { elapsed: 0, wall: 0 })
+    for (const i of to)
+      stepAcceptor(
+        memories[i] as AcceptorState,
+        { kind: 'message', from, message },
+        { elapsed: 0, wall: 0 },
+      )
   }
   const [first, second]: [Ballot, Ballot] = [ballot(1n), ballot(2n)]
   const rows: readonly (readonly [says: string, happens: () => void])[] = [
-    ['s1 asks all three for a promise', () => tell(1n, { kind: 'prepare', ballot: first, from: 1 }, 0, 1, 2)],
-    ['s1 proposes Ada, but only s1 hears it', () => tell(1n, { kind: 'accept', ballot: first, slot: 1, value: 'Ada' }, 0)],
-    ['s2 asks s1 and s2 for a promise', () => tell(2n, { kind: 'prepare', ballot: second, from: 1 }, 0, 1)],
-    ['s1 reports Ada, so s2 proposes Ada', () => tell(2n, { kind: 'accept', ballot: second, slot: 1, value: 'Ada' }, 0, 1)],
+    [
+      's1 asks all three for a promise',
+      () => tell(1n, { kind: 'prepare', ballot: first, from: 1 }, 0, 1, 2),
+    ],
+    [
+      's1 proposes Ada, but only s1 hears it',
+      () => tell(1n, { kind: 'accept', ballot: first, slot: 1, value: 'Ada' }, 0),
+    ],
+    [
+      's2 asks s1 and s2 for a promise',
+      () => tell(2n, { kind: 'prepare', ballot: second, from: 1 }, 0, 1),
+    ],
+    [
+      's1 reports Ada, so s2 proposes Ada',
+      () => tell(2n, { kind: 'accept', ballot: second, slot: 1, value: 'Ada' }, 0, 1),
+    ],
   ]
   for (const [i, { options }] of memories.entries()) {
     picture.text(421 + 140 * i, 62, `s${options.myid}`, { size: 'title' })
@@ -36,11 +69,23 @@ export function acceptors(): Picture {
     picture.text(20, y + 24, `${row + 1}. ${says}`, { anchor: 'start' })
     for (const [i, { promised, accepted }] of memories.entries()) {
       const value = accepted.get(1)?.value
-      picture.box(360 + 140 * i, y, 58, 38, promised ? formatBallot(promised) : '–', promised ? 'one' : 'plain')
+      picture.box(
+        360 + 140 * i,
+        y,
+        58,
+        38,
+        promised ? formatBallot(promised) : '–',
+        promised ? 'one' : 'plain',
+      )
       picture.box(424 + 140 * i, y, 58, 38, value ?? '–', value ? 'good' : 'plain')
     }
   }
-  return picture.text(390, 318, 's1 and s2 are a quorum, and both have accepted Ada in ballot 1.2: seat 1 is hers for ever.', { tone: 'good' })
+  return picture.text(
+    390,
+    318,
+    's1 and s2 are a quorum, and both have accepted Ada in ballot 1.2: seat 1 is hers for ever.',
+    { tone: 'good' },
+  )
 }
 
 function ballot(proposer: Sid): Ballot {
@@ -49,8 +94,14 @@ function ballot(proposer: Sid): Ballot {
 
 /** The votes of three servers, while the best server starts last. */
 export function votes(): Picture {
-  const picture = new Picture(700, 300, 'The votes of three servers, while the best server starts last')
-  picture.text(350, 28, 'Each server votes for the best server that it has heard of', { size: 'title' })
+  const picture = new Picture(
+    700,
+    300,
+    'The votes of three servers, while the best server starts last',
+  )
+  picture.text(350, 28, 'Each server votes for the best server that it has heard of', {
+    size: 'title',
+  })
   const world = new ElectionWorld({ seed: 1n, configuration: voters(3), delay: [2, 5] })
   const history = new Map<Sid, bigint>([
     [1n, 0x1_0000_0003n],
@@ -67,8 +118,10 @@ export function votes(): Picture {
     ['s1 starts, with one more sale', () => start(1n)],
     ['the others hear of it', () => void world.run(2000, () => world.settled)],
   ]
-  for (const [i, sid] of [...history.keys()].entries()) picture.text(350 + 130 * i, 62, `s${sid}`, { size: 'title' })
-  for (const [i, zxid] of [...history.values()].entries()) picture.text(350 + 130 * i, 80, `${zxid & 0xffn} sales`, { tone: 'faint', size: 'small' })
+  for (const [i, sid] of [...history.keys()].entries())
+    picture.text(350 + 130 * i, 62, `s${sid}`, { size: 'title' })
+  for (const [i, zxid] of [...history.values()].entries())
+    picture.text(350 + 130 * i, 80, `${zxid & 0xffn} sales`, { tone: 'faint', size: 'small' })
   for (const [row, [says, happens]] of rows.entries()) {
     happens()
     const y = 92 + 50 * row
@@ -86,8 +139,14 @@ export function votes(): Picture {
 /** A session from its first ping to its end, by the leader's own clockwork. */
 export function sessionLine(): Picture {
   const [timeout, tick, session] = [4000, 500, 1n]
-  const picture = new Picture(780, 300, 'The timeline of a session: pings, a change of server, silence, the end')
-  picture.text(390, 28, 'Only the leader ends a session, and the client hears of it last', { size: 'title' })
+  const picture = new Picture(
+    780,
+    300,
+    'The timeline of a session: pings, a change of server, silence, the end',
+  )
+  picture.text(390, 28, 'Only the leader ends a session, and the client hears of it last', {
+    size: 'title',
+  })
   const tracker = new SessionTracker(tick, new Map([[session, timeout]]), 0)
   const at = (time: number) => 130 + (time / 11_000) * 620
   // The client is silent from 4.2 s on.
@@ -101,8 +160,12 @@ export function sessionLine(): Picture {
   }
   const rows = ['the client', 'knows', 'signs of life', 'the leader']
   for (const [i, name] of rows.entries())
-    picture.text(20, [86, 104, 158, 222][i] as number, name, { anchor: 'start', tone: i === 1 || i === 2 ? 'faint' : 'plain' })
-  const span = (from: number, to: number, y: number, text: string, tone: Tone) => picture.box(at(from), y, at(to) - at(from) - 3, 34, text, tone)
+    picture.text(20, [86, 104, 158, 222][i] as number, name, {
+      anchor: 'start',
+      tone: i === 1 || i === 2 ? 'faint' : 'plain',
+    })
+  const span = (from: number, to: number, y: number, text: string, tone: Tone) =>
+    picture.box(at(from), y, at(to) - at(from) - 3, 34, text, tone)
   span(0, broken, 72, 'connected', 'good')
   span(broken, back, 72, '?', 'two')
   span(back, silent, 72, 'connected', 'good')
@@ -117,7 +180,10 @@ export function sessionLine(): Picture {
         ],
         'one',
       )
-      .text(at(sign) + 9, 158, sign < broken ? 'via s1' : 'via s2', { anchor: 'start', tone: 'one' })
+      .text(at(sign) + 9, 158, sign < broken ? 'via s1' : 'via s2', {
+        anchor: 'start',
+        tone: 'one',
+      })
   span(0, end, 206, 'the session is alive', 'good')
   span(end, 11_000, 206, 'ended', 'bad')
   picture.line([
@@ -137,7 +203,11 @@ export function sessionLine(): Picture {
 
 /** A snapshot that is overtaken while it is written, and the log that completes it. */
 export function snapshotAndLog(): Picture {
-  const picture = new Picture(760, 220, 'A snapshot and the newer part of the log together restore the tree')
+  const picture = new Picture(
+    760,
+    220,
+    'A snapshot and the newer part of the log together restore the tree',
+  )
   picture.text(380, 28, 'After a crash: snapshot + log = tree', { size: 'title' })
   const changes: readonly (readonly [seat: string, owner: string])[] = [
     ['/seat-1', 'Ada'],
@@ -149,7 +219,8 @@ export function snapshotAndLog(): Picture {
   const [begun, written] = [2, 3]
   const before = new ZKDatabase()
   const carryOut = (database: ZKDatabase, from: number, to: number) => {
-    for (let i = from; i < to; i++) apply(database, BigInt(i + 1), changes[i] as readonly [string, string])
+    for (let i = from; i < to; i++)
+      apply(database, BigInt(i + 1), changes[i] as readonly [string, string])
   }
   carryOut(before, 0, begun)
   const restored = loaded(
@@ -157,21 +228,31 @@ export function snapshotAndLog(): Picture {
     BigInt(begun),
   )
   const seats = () =>
-    ['/seat-1', '/seat-2'].map((seat) => `${seat} = ${new TextDecoder().decode(restored.tree.getNode(seat)?.data ?? new Uint8Array(0))}`)
+    ['/seat-1', '/seat-2'].map(
+      (seat) =>
+        `${seat} = ${new TextDecoder().decode(restored.tree.getNode(seat)?.data ?? new Uint8Array(0))}`,
+    )
   const column = (x: number, title: string, rows: readonly string[], tone: Tone) => {
     picture.text(x + 90, 68, title)
     for (const [i, row] of rows.entries()) picture.box(x, 84 + 42 * i, 180, 34, row, tone)
   }
   column(30, `snapshot, begun after ${begun}`, seats(), 'two')
   picture.text(250, 128, '+', { size: 'title' }).text(510, 128, '=', { size: 'title' })
-  const rest = changes.slice(begun).map(([seat, owner], i) => `${begun + 1 + i}: ${seat} = ${owner}`)
+  const rest = changes
+    .slice(begun)
+    .map(([seat, owner], i) => `${begun + 1 + i}: ${seat} = ${owner}`)
   carryOut(restored, begun, changes.length)
   column(290, `log, from ${begun + 1} on`, rest, 'one')
   column(550, 'the tree', seats(), 'good')
-  return picture.text(380, 196, `Change ${written} came while the snapshot was being written, so it is in both. Applying it twice does no harm.`, {
-    tone: 'faint',
-    size: 'small',
-  })
+  return picture.text(
+    380,
+    196,
+    `Change ${written} came while the snapshot was being written, so it is in both. Applying it twice does no harm.`,
+    {
+      tone: 'faint',
+      size: 'small',
+    },
+  )
 }
 
 function apply(database: ZKDatabase, zxid: bigint, [path, owner]: readonly [string, string]): void {
@@ -180,5 +261,9 @@ function apply(database: ZKDatabase, zxid: bigint, [path, owner]: readonly [stri
   const txn: Txn = isNew
     ? { kind: 'create', path, data, acl: OPEN_ACL_UNSAFE, ephemeral: false, parentCVersion: -1 }
     : { kind: 'setData', path, data, version: 1 }
-  database.apply({ header: { clientId: 1n, cxid: 1, zxid, time: 0n, type: OpCode[txn.kind] }, txn, digest: null })
+  database.apply({
+    header: { clientId: 1n, cxid: 1, zxid, time: 0n, type: OpCode[txn.kind] },
+    txn,
+    digest: null,
+  })
 }

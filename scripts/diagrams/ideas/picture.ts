@@ -44,14 +44,33 @@ export class Picture {
     this.title = title
   }
 
-  text(x: number, y: number, text: string, { tone = 'plain', anchor = 'middle', size }: Words = {}): this {
-    return this.add(`<text x="${x}" y="${y}" text-anchor="${anchor}" class="${tone}${size ? ` ${size}` : ''}">${escaped(text)}</text>`)
+  text(
+    x: number,
+    y: number,
+    text: string,
+    { tone = 'plain', anchor = 'middle', size }: Words = {},
+  ): this {
+    return this.add(
+      `<text x="${x}" y="${y}" text-anchor="${anchor}" class="${tone}${size ? ` ${size}` : ''}">${escaped(text)}</text>`,
+    )
   }
 
   /** A box with a word in its middle. */
-  box(x: number, y: number, width: number, height: number, text = '', tone: Tone = 'plain', size?: Words['size']): this {
-    this.add(`<rect x="${x}" y="${y}" width="${width}" height="${height}" rx="6" class="shape ${tone}"/>`)
-    return text === '' ? this : this.text(x + width / 2, y + height / 2 + 5, text, { tone, ...(size ? { size } : {}) })
+  box(
+    x: number,
+    y: number,
+    width: number,
+    height: number,
+    text = '',
+    tone: Tone = 'plain',
+    size?: Words['size'],
+  ): this {
+    this.add(
+      `<rect x="${x}" y="${y}" width="${width}" height="${height}" rx="6" class="shape ${tone}"/>`,
+    )
+    return text === ''
+      ? this
+      : this.text(x + width / 2, y + height / 2 + 5, text, { tone, ...(size ? { size } : {}) })
   }
 
   circle(x: number, y: number, radius: number, text = '', tone: Tone = 'plain'): this {
@@ -59,18 +78,31 @@ export class Picture {
     return text === '' ? this : this.text(x, y + 5, text, { tone })
   }
 
-  line(points: readonly (readonly [x: number, y: number])[], tone: Tone = 'plain', dashed = false): this {
-    const path = points.map(([x, y], i) => `${i === 0 ? 'M' : 'L'}${round(x)} ${round(y)}`).join(' ')
+  line(
+    points: readonly (readonly [x: number, y: number])[],
+    tone: Tone = 'plain',
+    dashed = false,
+  ): this {
+    const path = points
+      .map(([x, y], i) => `${i === 0 ? 'M' : 'L'}${round(x)} ${round(y)}`)
+      .join(' ')
     return this.add(`<path d="${path}" class="wire ${tone}${dashed ? ' dashed' : ''}"/>`)
   }
 
   /** A line with a tip at its end. */
-  arrow(points: readonly (readonly [x: number, y: number])[], tone: Tone = 'plain', dashed = false): this {
+  arrow(
+    points: readonly (readonly [x: number, y: number])[],
+    tone: Tone = 'plain',
+    dashed = false,
+  ): this {
     this.line(points, tone, dashed)
     const [[ax, ay], [bx, by]] = points.slice(-2) as [[number, number], [number, number]]
     const angle = Math.atan2(by - ay, bx - ax)
-    const corner = (turn: number) => `${round(bx - 9 * Math.cos(angle + turn))} ${round(by - 9 * Math.sin(angle + turn))}`
-    return this.add(`<path d="M${round(bx)} ${round(by)} L${corner(0.4)} L${corner(-0.4)} Z" class="tip ${tone}"/>`)
+    const corner = (turn: number) =>
+      `${round(bx - 9 * Math.cos(angle + turn))} ${round(by - 9 * Math.sin(angle + turn))}`
+    return this.add(
+      `<path d="M${round(bx)} ${round(by)} L${corner(0.4)} L${corner(-0.4)} Z" class="tip ${tone}"/>`,
+    )
   }
 
   /** The picture as a file. Its description says from what it is made. */

@@ -18,7 +18,13 @@ type Words = (step: Step) => readonly [text: string, tone: Tone] | null
 export function oneWrite(printed: Printed): Picture {
   const steps = stepsOf(printed('npx tsx chapters/00-first-steps.ts --diagram'))
   const leader = steps.find(({ text }) => text.startsWith('PROPOSAL'))?.from ?? ''
-  const names = { app: 'the application', s1: 's1', s2: 's2', s3: 's3', [leader]: `${leader}, the leader` }
+  const names = {
+    app: 'the application',
+    s1: 's1',
+    s2: 's2',
+    s3: 's3',
+    [leader]: `${leader}, the leader`,
+  }
   return sequence('The path of one write', names, steps, ({ text }) => {
     if (text.startsWith('create')) return [text.replace('create2', 'create'), 'one']
     if (text.startsWith('REQUEST')) return ['pass it on', 'plain']
@@ -32,15 +38,31 @@ export function oneWrite(printed: Printed): Picture {
 /** A client hears of a change before it can see anything that came later. */
 export function eventFirst(printed: Printed): Picture {
   const all = stepsOf(printed('npx tsx chapters/07-watches.ts --diagram'))
-  const steps = all.slice(0, 1 + all.findIndex(({ from, text }) => from !== 'app' && text.startsWith('ok "38"')))
+  const steps = all.slice(
+    0,
+    1 + all.findIndex(({ from, text }) => from !== 'app' && text.startsWith('ok "38"')),
+  )
   const server = steps[0]?.to ?? ''
-  const names = { board: 'the board', [server]: server, [steps.find(({ from }) => from === 'app')?.to ?? '']: 'another server', app: 'the app' }
-  return sequence('On one connection, the event comes before any answer with newer data', names, steps, ({ from, to, text }) => {
-    if (text.startsWith('event')) return ['event: /seat-1 has changed', 'good']
-    if (from === 'app') return [text.replace('setData ', 'set '), 'plain']
-    if (to === 'app') return null
-    return [text.replace(/, zxid.*/, '').replace('getData', 'get'), text.startsWith('ok "38"') ? 'good' : 'one']
-  })
+  const names = {
+    board: 'the board',
+    [server]: server,
+    [steps.find(({ from }) => from === 'app')?.to ?? '']: 'another server',
+    app: 'the app',
+  }
+  return sequence(
+    'On one connection, the event comes before any answer with newer data',
+    names,
+    steps,
+    ({ from, to, text }) => {
+      if (text.startsWith('event')) return ['event: /seat-1 has changed', 'good']
+      if (from === 'app') return [text.replace('setData ', 'set '), 'plain']
+      if (to === 'app') return null
+      return [
+        text.replace(/, zxid.*/, '').replace('getData', 'get'),
+        text.startsWith('ok "38"') ? 'good' : 'one',
+      ]
+    },
+  )
 }
 
 /** Three logs after the leader's crash, and what becomes of the changes that not all of them have. */
@@ -49,8 +71,17 @@ export function threeLogs(printed: Printed): Picture {
   const [before, after] = [tables(story).at(0), tables(story).at(1)]
   if (!before || !after) throw new Error('chapter 04 shows no logs')
   const names = before.names.filter((name) => name !== 'session')
-  const picture = new Picture(200 + 150 * names.length, 292, 'Three logs after the crash of the leader, and what becomes of them')
-  picture.text(100 + 75 * names.length, 28, 'Seat 2 reached a quorum and stays. Seat 3 did not, and is cut off', { size: 'title' })
+  const picture = new Picture(
+    200 + 150 * names.length,
+    292,
+    'Three logs after the crash of the leader, and what becomes of them',
+  )
+  picture.text(
+    100 + 75 * names.length,
+    28,
+    'Seat 2 reached a quorum and stays. Seat 3 did not, and is cut off',
+    { size: 'title' },
+  )
   for (const [row, [server, had]] of [...before.logs].entries()) {
     const y = 60 + 62 * row
     picture.text(30, y + 26, server, { anchor: 'start', size: 'title' })
@@ -58,37 +89,59 @@ export function threeLogs(printed: Printed): Picture {
       const [had1, has1] = [had.has(name), after.logs.get(server)?.has(name) === true]
       const x = 80 + 150 * i
       if (!had1 && !has1) continue
-      const [tone, note]: [Tone, string] = !has1 ? ['gone', 'TRUNC: cut off'] : had1 ? ['good', ''] : ['one', 'DIFF: sent by the new leader']
+      const [tone, note]: [Tone, string] = !has1
+        ? ['gone', 'TRUNC: cut off']
+        : had1
+          ? ['good', '']
+          : ['one', 'DIFF: sent by the new leader']
       picture.box(x, y, 140, 36, name, tone)
-      if (note !== '') picture.text(x + 70, y + 51, note, { tone: tone === 'gone' ? 'bad' : tone, size: 'small' })
+      if (note !== '')
+        picture.text(x + 70, y + 51, note, { tone: tone === 'gone' ? 'bad' : tone, size: 'small' })
     }
   }
-  return picture.text(100 + 75 * names.length, 272, 'Green: in the log when the leader s3 lost power', { tone: 'faint', size: 'small' })
+  return picture.text(
+    100 + 75 * names.length,
+    272,
+    'Green: in the log when the leader s3 lost power',
+    { tone: 'faint', size: 'small' },
+  )
 }
 
 /** The tables of logs in a story: a row of names, and a row for each server. */
-function tables(story: string): { readonly names: readonly string[]; readonly logs: ReadonlyMap<string, ReadonlySet<string>> }[] {
-  return [...story.matchAll(/^ +0x\S+(?: +0x\S+)*\n +(.+)\n((?: {2}s\d .*\n)+)/gm)].map(([, head = '', rows = '']) => {
-    const names = head.trim().split(/ +/)
-    const row = (line: string): [string, Set<string>] => {
-      const [server = '', ...cells] = line.trim().split(/ +/)
-      return [server, new Set(names.filter((_, i) => cells[i] === '■'))]
-    }
-    return { names, logs: new Map(rows.trimEnd().split('\n').map(row)) }
-  })
+function tables(story: string): {
+  readonly names: readonly string[]
+  readonly logs: ReadonlyMap<string, ReadonlySet<string>>
+}[] {
+  return [...story.matchAll(/^ +0x\S+(?: +0x\S+)*\n +(.+)\n((?: {2}s\d .*\n)+)/gm)].map(
+    ([, head = '', rows = '']) => {
+      const names = head.trim().split(/ +/)
+      const row = (line: string): [string, Set<string>] => {
+        const [server = '', ...cells] = line.trim().split(/ +/)
+        return [server, new Set(names.filter((_, i) => cells[i] === '■'))]
+      }
+      return { names, logs: new Map(rows.trimEnd().split('\n').map(row)) }
+    },
+  )
 }
 
 /** The messages and thoughts of a Mermaid sequence diagram. */
 function stepsOf(diagram: string): Step[] {
-  return [...diagram.matchAll(/^ {2}(?:(\w+)(?:->>|-x)(\w+)|Note over (\w+)): (.*)$/gm)].map(([, from, to, host = '', text = '']) => ({
-    from: from ?? host,
-    to: to ?? host,
-    text,
-  }))
+  return [...diagram.matchAll(/^ {2}(?:(\w+)(?:->>|-x)(\w+)|Note over (\w+)): (.*)$/gm)].map(
+    ([, from, to, host = '', text = '']) => ({
+      from: from ?? host,
+      to: to ?? host,
+      text,
+    }),
+  )
 }
 
 /** Messages between columns, from top to bottom. */
-function sequence(title: string, names: Readonly<Record<string, string>>, steps: readonly Step[], words: Words): Picture {
+function sequence(
+  title: string,
+  names: Readonly<Record<string, string>>,
+  steps: readonly Step[],
+  words: Words,
+): Picture {
   const shown = steps.flatMap((step) => {
     const said = step.from in names && step.to in names ? words(step) : null
     return said === null ? [] : [{ ...step, said }]

@@ -2,14 +2,22 @@
 import fs from 'node:fs'
 import path from 'node:path'
 import { formatId, type Zxid } from '../../kernel/index.ts'
-import { encodeLogRecord, LOG_HEADER_LENGTH, LogReader, putLogHeader, RECORD_OVERHEAD } from '../../storage/index.ts'
+import {
+  encodeLogRecord,
+  LOG_HEADER_LENGTH,
+  LogReader,
+  putLogHeader,
+  RECORD_OVERHEAD,
+} from '../../storage/index.ts'
 import { decodeTransaction, KeeperErrorCode, type Transaction, type Txn } from '../../wire/index.ts'
 import { piecesOf, UnusableFile } from './pieces.ts'
 
 /** The longest transaction to believe in, in bytes: more than any server is told to take. */
 const LONGEST = 1 << 30
 
-const ERRORS: ReadonlyMap<number, string> = new Map(Object.entries(KeeperErrorCode).map(([name, code]) => [code, name]))
+const ERRORS: ReadonlyMap<number, string> = new Map(
+  Object.entries(KeeperErrorCode).map(([name, code]) => [code, name]),
+)
 
 /** How far behind the last transaction to look for more, in bytes. */
 const MOST_SEARCHED = 1 << 26
@@ -53,8 +61,20 @@ export function lostBehind(file: string, end: number): number | null {
   for (let at = 0; at + RECORD_OVERHEAD < bytes.length; at++) {
     const length = bytes.readInt32BE(at + 8)
     const next = at + RECORD_OVERHEAD + length
-    if (length <= 0 || next > bytes.length || bytes[next - 1] !== END_MARK || bytes.readInt32BE(at) !== 0) continue
-    if (Buffer.compare(encodeLogRecord(bytes.subarray(at + RECORD_OVERHEAD - 1, next - 1)), bytes.subarray(at, next)) === 0) return end + at
+    if (
+      length <= 0 ||
+      next > bytes.length ||
+      bytes[next - 1] !== END_MARK ||
+      bytes.readInt32BE(at) !== 0
+    )
+      continue
+    if (
+      Buffer.compare(
+        encodeLogRecord(bytes.subarray(at + RECORD_OVERHEAD - 1, next - 1)),
+        bytes.subarray(at, next),
+      ) === 0
+    )
+      return end + at
   }
   return null
 }
@@ -63,7 +83,9 @@ export function lostBehind(file: string, end: number): number | null {
 function bytesFrom(file: string, start: number): Buffer {
   const handle = fs.openSync(file, 'r')
   try {
-    const bytes = Buffer.alloc(Math.min(MOST_SEARCHED, Math.max(0, fs.fstatSync(handle).size - start)))
+    const bytes = Buffer.alloc(
+      Math.min(MOST_SEARCHED, Math.max(0, fs.fstatSync(handle).size - start)),
+    )
     return bytes.subarray(0, fs.readSync(handle, bytes, 0, bytes.length, start))
   } finally {
     fs.closeSync(handle)

@@ -35,9 +35,16 @@ export function filesAt(name: string, prefix: 'log.' | 'snapshot.'): readonly st
   const inner = path.join(name, 'version-2')
   const folder = fs.existsSync(inner) ? inner : name
   const zxidOf = (file: string) => BigInt(`0x${file.slice(prefix.length).split('.')[0]}`)
-  const files = fs.readdirSync(folder).filter((file) => file.startsWith(prefix) && /^[0-9a-f]{1,16}(\.|$)/i.test(file.slice(prefix.length)))
-  if (files.length === 0) throw new UnusableFile(`${folder}: no file here is called ${prefix}<zxid>`)
-  return files.sort((a, b) => (zxidOf(a) < zxidOf(b) ? -1 : 1)).map((file) => path.join(folder, file))
+  const files = fs
+    .readdirSync(folder)
+    .filter(
+      (file) => file.startsWith(prefix) && /^[0-9a-f]{1,16}(\.|$)/i.test(file.slice(prefix.length)),
+    )
+  if (files.length === 0)
+    throw new UnusableFile(`${folder}: no file here is called ${prefix}<zxid>`)
+  return files
+    .sort((a, b) => (zxidOf(a) < zxidOf(b) ? -1 : 1))
+    .map((file) => path.join(folder, file))
 }
 
 function open(file: string): number {

@@ -20,11 +20,18 @@ export interface ParsedArgs {
  * Runs a program with several commands, of which the first needs no name. Prints the usage for `--help`; what was typed wrong is
  * one sentence and code 2, a file that cannot be used one sentence and code 1.
  */
-export async function runProgram(usage: string, options: Options, commands: Readonly<Record<string, (typed: ParsedArgs) => void | Promise<void>>>) {
+export async function runProgram(
+  usage: string,
+  options: Options,
+  commands: Readonly<Record<string, (typed: ParsedArgs) => void | Promise<void>>>,
+) {
   // A reader such as `head` may have seen enough.
   process.stdout.on('error', () => process.exit())
   try {
-    const { values, positionals } = parseArgs({ options: { ...options, help: { type: 'boolean' } }, allowPositionals: true })
+    const { values, positionals } = parseArgs({
+      options: { ...options, help: { type: 'boolean' } },
+      allowPositionals: true,
+    })
     const first = positionals[0] ?? ''
     const command = Object.hasOwn(commands, first) ? first : (Object.keys(commands)[0] as string)
     const names = command === first ? positionals.slice(1) : positionals
@@ -35,7 +42,10 @@ export async function runProgram(usage: string, options: Options, commands: Read
     if (error instanceof UnusableFile) {
       console.error(error.message)
       process.exitCode = 1
-    } else if (error instanceof UsageError || (error as NodeJS.ErrnoException).code?.startsWith('ERR_PARSE_ARGS')) {
+    } else if (
+      error instanceof UsageError ||
+      (error as NodeJS.ErrnoException).code?.startsWith('ERR_PARSE_ARGS')
+    ) {
       console.error(`${(error as Error).message} (--help tells what there is)`)
       process.exitCode = 2
     } else throw error
@@ -43,7 +53,11 @@ export async function runProgram(usage: string, options: Options, commands: Read
 }
 
 /** Exactly so many names. Throws {@link UsageError}. */
-export function exactly<T extends readonly string[]>(typed: ParsedArgs, ...wanted: { readonly [K in keyof T]: string }): T {
-  if (typed.names.length !== wanted.length) throw new UsageError(`${typed.command} wants ${wanted.map((name) => `<${name}>`).join(' ')}`)
+export function exactly<T extends readonly string[]>(
+  typed: ParsedArgs,
+  ...wanted: { readonly [K in keyof T]: string }
+): T {
+  if (typed.names.length !== wanted.length)
+    throw new UsageError(`${typed.command} wants ${wanted.map((name) => `<${name}>`).join(' ')}`)
   return typed.names as unknown as T
 }

@@ -58,7 +58,10 @@ export class LiveBackend {
   }
 
   async znode(path: string): Promise<ZnodeState> {
-    const [{ data, stat }, children] = await Promise.all([this.zk.getData(path), this.zk.getChildren(path)])
+    const [{ data, stat }, children] = await Promise.all([
+      this.zk.getData(path),
+      this.zk.getChildren(path),
+    ])
     const text = textOf(data)
     return {
       path,
@@ -74,7 +77,8 @@ export class LiveBackend {
   async fulfil(wish: PageRequest): Promise<string> {
     const { path, data = '', version } = wish
     if (wish.do === 'kill' || wish.do === 'restart') return this.order(wish.do, Number(wish.server))
-    if (typeof path !== 'string' || typeof data !== 'string') throw new TypeError('The page has to send a path and data, both as text.')
+    if (typeof path !== 'string' || typeof data !== 'string')
+      throw new TypeError('The page has to send a path and data, both as text.')
     switch (wish.do) {
       case 'create':
         await this.zk.create(path, { data })
@@ -107,8 +111,13 @@ export class LiveBackend {
   private order(what: 'kill' | 'restart', sid: number): string {
     const member = this.ensemble?.members.find((one) => one.sid === sid)
     if (this.ensemble === null || member === undefined)
-      throw new RangeError('This server was not started with this page, so the page cannot kill or start it.')
-    if (what === 'kill') return this.ensemble.kill(member) ? `Server ${sid} is killed.` : `Server ${sid} is not running.`
+      throw new RangeError(
+        'This server was not started with this page, so the page cannot kill or start it.',
+      )
+    if (what === 'kill')
+      return this.ensemble.kill(member)
+        ? `Server ${sid} is killed.`
+        : `Server ${sid} is not running.`
     void this.ensemble.restart(member)
     return `Server ${sid} is starting.`
   }
@@ -118,7 +127,12 @@ export class LiveBackend {
     const member = this.ensemble?.members[index]
     const answer = (await askWord(host, Number(port ?? 2181), 'srvr', PATIENCE)) ?? ''
     const number = (key: string) => Number(valueOf(answer, key) ?? 0)
-    const silence = member !== undefined && member.condition !== 'running' ? member.condition : answer === '' ? 'no answer' : 'looking'
+    const silence =
+      member !== undefined && member.condition !== 'running'
+        ? member.condition
+        : answer === ''
+          ? 'no answer'
+          : 'looking'
     return {
       name: `server ${member?.sid ?? index + 1}${member?.isJava ? ' (Java)' : ''}`,
       address,

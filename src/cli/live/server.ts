@@ -39,8 +39,12 @@ export class LivePage {
   /** Serves a page about this subject on a free port. */
   static async open(subject: LiveBackend): Promise<LivePage> {
     const secret = randomBytes(16).toString('hex')
-    const server = createServer((request, response) => void answer(request, response, secret, subject))
-    await new Promise<void>((resolve, reject) => server.once('error', reject).listen(0, HOST, resolve))
+    const server = createServer(
+      (request, response) => void answer(request, response, secret, subject),
+    )
+    await new Promise<void>((resolve, reject) =>
+      server.once('error', reject).listen(0, HOST, resolve),
+    )
     const { port } = server.address() as { port: number }
     return new LivePage(server, `http://${HOST}:${port}/${secret}/`)
   }
@@ -51,24 +55,48 @@ export class LivePage {
   }
 }
 
-async function answer(request: IncomingMessage, response: ServerResponse, secret: string, subject: LiveBackend): Promise<void> {
-  const common = { 'cache-control': 'no-store', 'referrer-policy': 'no-referrer', 'x-content-type-options': 'nosniff' }
+async function answer(
+  request: IncomingMessage,
+  response: ServerResponse,
+  secret: string,
+  subject: LiveBackend,
+): Promise<void> {
+  const common = {
+    'cache-control': 'no-store',
+    'referrer-policy': 'no-referrer',
+    'x-content-type-options': 'nosniff',
+  }
   const send = (status: number, body: unknown) =>
-    response.writeHead(status, { ...common, 'content-type': 'application/json' }).end(JSON.stringify(body))
+    response
+      .writeHead(status, { ...common, 'content-type': 'application/json' })
+      .end(JSON.stringify(body))
   try {
     const url = checked(request, secret)
     const name = url.pathname.split('/').slice(2).join('/')
     if (request.method === 'GET' && name === '') {
       const nonce = randomBytes(16).toString('base64')
       const policy = `default-src 'none'; script-src 'nonce-${nonce}'; style-src 'nonce-${nonce}'; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'`
-      response.writeHead(200, { ...common, 'content-type': 'text/html; charset=utf-8', 'content-security-policy': policy }).end(pageOf(nonce))
+      response
+        .writeHead(200, {
+          ...common,
+          'content-type': 'text/html; charset=utf-8',
+          'content-security-policy': policy,
+        })
+        .end(pageOf(nonce))
     } else if (request.method === 'GET' && name === 'servers') send(200, await subject.servers())
-    else if (request.method === 'GET' && name === 'znode') send(200, await subject.znode(url.searchParams.get('path') ?? '/'))
-    else if (request.method === 'POST' && name === 'wish') send(200, { said: await subject.fulfil(JSON.parse(await bodyOf(request)) as PageRequest) })
+    else if (request.method === 'GET' && name === 'znode')
+      send(200, await subject.znode(url.searchParams.get('path') ?? '/'))
+    else if (request.method === 'POST' && name === 'wish')
+      send(200, { said: await subject.fulfil(JSON.parse(await bodyOf(request)) as PageRequest) })
     else throw new Refusal(404, 'This page does not exist.')
   } catch (error) {
     if (error instanceof Refusal) return void send(error.status, { error: error.message })
-    if (isKeeperError(error) || error instanceof SyntaxError || error instanceof RangeError || error instanceof TypeError) {
+    if (
+      isKeeperError(error) ||
+      error instanceof SyntaxError ||
+      error instanceof RangeError ||
+      error instanceof TypeError
+    ) {
       return void send(400, { error: error.message })
     }
     send(500, { error: String(error) })

@@ -3,7 +3,13 @@
 import { type ACL, Perms, type Stat } from '../../index.ts'
 import { formatId } from '../../kernel/index.ts'
 
-const letters: Readonly<Record<string, number>> = { c: Perms.CREATE, d: Perms.DELETE, r: Perms.READ, w: Perms.WRITE, a: Perms.ADMIN }
+const letters: Readonly<Record<string, number>> = {
+  c: Perms.CREATE,
+  d: Perms.DELETE,
+  r: Perms.READ,
+  w: Perms.WRITE,
+  a: Perms.ADMIN,
+}
 
 /**
  * The ACL of a text such as `world:anyone:r,digest:bob:hash:cdrwa`: first and last colon count. Entries and letters that are
@@ -31,7 +37,9 @@ export function parseAcl(text: string, complain: (message: string) => void): rea
 
 /** One entry on two lines. Source: `GetAclCommand`, whose Id prints a line end. */
 export function formatAclEntry(entry: ACL): string {
-  const perms = Object.keys(letters).filter((letter) => (entry.perms & (letters[letter] as number)) !== 0)
+  const perms = Object.keys(letters).filter(
+    (letter) => (entry.perms & (letters[letter] as number)) !== 0,
+  )
   return `'${entry.id.scheme},'${entry.id.id}\n: ${perms.join('')}`
 }
 
@@ -56,6 +64,8 @@ export function formatStat(stat: Omit<Stat, 'created' | 'modified'>): string {
 export function formatDate(time: bigint): string {
   const date = new Date(Number(time))
   const [weekday, month, day] = date.toDateString().split(' ')
-  const zone = new Intl.DateTimeFormat('en-US', { timeZoneName: 'short' }).formatToParts(date).find((part) => part.type === 'timeZoneName')?.value
+  const zone = new Intl.DateTimeFormat('en-US', { timeZoneName: 'short' })
+    .formatToParts(date)
+    .find((part) => part.type === 'timeZoneName')?.value
   return `${weekday} ${month} ${day} ${date.toTimeString().slice(0, 8)} ${zone ?? 'UTC'} ${date.getFullYear()}`
 }

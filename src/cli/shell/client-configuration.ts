@@ -15,13 +15,17 @@ export interface ClientConfiguration {
 export function readClientConfiguration(file: string): ClientConfiguration {
   const keys = new Map(parseProperties(readText(file)).map(({ key, value }) => [key, value]))
   const secure = keys.get('zookeeper.client.secure')?.toLowerCase() === 'true'
-  return { ...frameLength(file, keys.get('jute.maxbuffer')), ...(secure && { tls: readTls(file, keys) }) }
+  return {
+    ...frameLength(file, keys.get('jute.maxbuffer')),
+    ...(secure && { tls: readTls(file, keys) }),
+  }
 }
 
 function frameLength(file: string, text: string | undefined): ClientConfiguration {
   if (text === undefined) return {}
   const maxFrameLength = Number(text)
-  if (!(Number.isInteger(maxFrameLength) && maxFrameLength > 0)) throw new Error(`${file}: jute.maxbuffer: '${text}' is no number of bytes`)
+  if (!(Number.isInteger(maxFrameLength) && maxFrameLength > 0))
+    throw new Error(`${file}: jute.maxbuffer: '${text}' is no number of bytes`)
   return { maxFrameLength }
 }
 

@@ -1,7 +1,12 @@
 /** Who is in the ensemble: config, reconfig. Source: `GetConfigCommand`, `ReconfigCommand`. */
 import fs from 'node:fs'
 import type { Stat, WatchedEvent, ZooKeeper } from '../../index.ts'
-import { formatConfiguration, parseConfiguration, parseProperties, parseServerLine } from '../../quorum/index.ts'
+import {
+  formatConfiguration,
+  parseConfiguration,
+  parseProperties,
+  parseServerLine,
+} from '../../quorum/index.ts'
 import type { Command } from './command.ts'
 import { statLines } from './commands-read.ts'
 import { UsageError } from './parse.ts'
@@ -20,7 +25,10 @@ export const config: Command = {
   },
 }
 
-async function readConfig(zk: ZooKeeper, watch: boolean): Promise<{ data: Uint8Array | null; stat: Stat; watch?: Promise<WatchedEvent> }> {
+async function readConfig(
+  zk: ZooKeeper,
+  watch: boolean,
+): Promise<{ data: Uint8Array | null; stat: Stat; watch?: Promise<WatchedEvent> }> {
   return watch ? zk.getConfig({ watch }) : zk.getConfig()
 }
 
@@ -51,24 +59,38 @@ export const reconfig: Command = {
     if (!anew && !step) throw new UsageError(`reconfig ${reconfig.usage}`)
     const fromConfig = parseVersion(flags.get('v'))
     if (anew && step) {
-      throw new UsageError("Can't use -file or -members together with -add or -remove (mixing incremental and non-incremental modes is not allowed)")
+      throw new UsageError(
+        "Can't use -file or -members together with -add or -remove (mixing incremental and non-incremental modes is not allowed)",
+      )
     }
     if (flags.has('file') && flags.has('members')) {
-      throw new UsageError("Can't use -file and -members together (conflicting non-incremental modes)")
+      throw new UsageError(
+        "Can't use -file and -members together (conflicting non-incremental modes)",
+      )
     }
     const file = flags.get('file')
     const members = file === undefined ? flags.get('members')?.toLowerCase() : membersOf(file)
-    const change = { joining: flags.get('add')?.toLowerCase(), leaving: flags.get('remove')?.toLowerCase(), members, fromConfig }
+    const change = {
+      joining: flags.get('add')?.toLowerCase(),
+      leaving: flags.get('remove')?.toLowerCase(),
+      members,
+      fromConfig,
+    }
     const { data, stat } = await zk.reconfigure(change)
     const text = new TextDecoder().decode(data ?? new Uint8Array(0))
-    answer({ config: text, stat }, `Committed new configuration:\n${text}`, ...statLines(context, stat))
+    answer(
+      { config: text, stat },
+      `Committed new configuration:\n${text}`,
+      ...statLines(context, stat),
+    )
   },
 }
 
 /** A version is written as in the configuration: hexadecimal, without 0x. */
 function parseVersion(text: string | undefined): bigint {
   if (text === undefined) return -1n
-  if (!/^[0-9a-f]{1,16}$/i.test(text)) throw new UsageError('-v must be followed by a long (configuration version)')
+  if (!/^[0-9a-f]{1,16}$/i.test(text))
+    throw new UsageError('-v must be followed by a long (configuration version)')
   return BigInt.asIntN(64, BigInt(`0x${text}`))
 }
 

@@ -13,10 +13,34 @@ const STATS = 'zookeeper_stats'
 
 /** What each letter limits; upper case is a hard limit. */
 const kinds = {
-  n: { key: 'count', words: 'num soft quota', bits: 32, least: 1n, fault: 'the num quota must be greater than zero' },
-  b: { key: 'bytes', words: 'bytes soft quota', bits: 64, least: 0n, fault: 'the bytes quota must be greater than or equal to zero' },
-  N: { key: 'countHardLimit', words: 'num hard quota', bits: 32, least: 1n, fault: 'the num quota must be greater than zero' },
-  B: { key: 'byteHardLimit', words: 'bytes hard quota', bits: 64, least: 0n, fault: 'the bytes quota must be greater than or equal to zero' },
+  n: {
+    key: 'count',
+    words: 'num soft quota',
+    bits: 32,
+    least: 1n,
+    fault: 'the num quota must be greater than zero',
+  },
+  b: {
+    key: 'bytes',
+    words: 'bytes soft quota',
+    bits: 64,
+    least: 0n,
+    fault: 'the bytes quota must be greater than or equal to zero',
+  },
+  N: {
+    key: 'countHardLimit',
+    words: 'num hard quota',
+    bits: 32,
+    least: 1n,
+    fault: 'the num quota must be greater than zero',
+  },
+  B: {
+    key: 'byteHardLimit',
+    words: 'bytes hard quota',
+    bits: 64,
+    least: 0n,
+    fault: 'the bytes quota must be greater than or equal to zero',
+  },
 } as const
 type Letter = keyof typeof kinds
 
@@ -35,7 +59,9 @@ export function parseTrack(text: string): Track {
 
 /** Writes count and bytes first and an odd `=` behind them, so that servers before 3.7 stop reading there. */
 export function formatTrack(track: Track): string {
-  const hard = [...track.keys()].filter((key) => key !== 'count' && key !== 'bytes').sort((a, b) => (a < b ? -1 : 1))
+  const hard = [...track.keys()]
+    .filter((key) => key !== 'count' && key !== 'bytes')
+    .sort((a, b) => (a < b ? -1 : 1))
   const rest = hard.map((key) => `;${key}=${track.get(key)}`).join('')
   return `count=${track.get('count') ?? -1n},bytes=${track.get('bytes') ?? -1n}${rest === '' ? '' : `=${rest}`}`
 }
@@ -55,7 +81,8 @@ export const setquota: Command = {
     if (path.startsWith(ROOT)) return err(`cannot set a quota under the path: ${ROOT}`)
     const { key, bits, least, fault } = kinds[letter]
     const limit = parseLimit(options.flags.get(letter) as string, bits)
-    if (limit === undefined) return err('NumberFormatException happens when parsing the option value')
+    if (limit === undefined)
+      return err('NumberFormatException happens when parsing the option value')
     if (limit < least) return err(fault)
     await refuseNested(zk, path)
     const limits = await setLimit(zk, path, key, limit)
@@ -68,7 +95,9 @@ export const setquota: Command = {
 function onlyLetter(flags: ReadonlyMap<string, string>): Letter | undefined {
   const [letter, second] = [...flags.keys()] as Letter[]
   if (second !== undefined) {
-    throw new UsageError(`The option '${second}' was specified but an option from this group has already been selected: '${letter}'`)
+    throw new UsageError(
+      `The option '${second}' was specified but an option from this group has already been selected: '${letter}'`,
+    )
   }
   return letter
 }
@@ -85,11 +114,13 @@ async function refuseNested(zk: ZooKeeper, path: string): Promise<void> {
   const own = ROOT + path
   const below = await pathsBelow(own, (at) => zk.getChildren(at))
   const child = below.find((at) => at.endsWith(`/${LIMITS}`) && at !== `${own}/${LIMITS}`)
-  if (child !== undefined) throw new UsageError(`${path} has a child ${pathOfLimits(child)} which has a quota`)
+  if (child !== undefined)
+    throw new UsageError(`${path} has a child ${pathOfLimits(child)} which has a quota`)
   const names = path.split('/').slice(1)
   for (let i = 1; i < names.length; i++) {
     const parent = `/${names.slice(0, i).join('/')}`
-    if ((await zk.exists(`${ROOT}${parent}/${LIMITS}`)).stat !== null) throw new UsageError(`${path} has a parent ${parent} which has a quota`)
+    if ((await zk.exists(`${ROOT}${parent}/${LIMITS}`)).stat !== null)
+      throw new UsageError(`${path} has a parent ${parent} which has a quota`)
   }
 }
 
@@ -105,9 +136,12 @@ async function setLimit(zk: ZooKeeper, path: string, key: string, limit: bigint)
     await zk.setData(node, formatTrack(limits))
     return limits
   }
-  const limits = new Map(Object.values(kinds).map((kind) => [kind.key as string, kind.key === key ? limit : -1n]))
+  const limits = new Map(
+    Object.values(kinds).map((kind) => [kind.key as string, kind.key === key ? limit : -1n]),
+  )
   const names = path.split('/').slice(1)
-  for (let i = 1; i <= names.length; i++) await createIfMissing(zk, `${ROOT}/${names.slice(0, i).join('/')}`)
+  for (let i = 1; i <= names.length; i++)
+    await createIfMissing(zk, `${ROOT}/${names.slice(0, i).join('/')}`)
   await zk.create(node, { data: formatTrack(limits) })
   await zk.create(`${ROOT}${path}/${STATS}`, { data: 'count=0,bytes=0' })
   return limits
@@ -131,7 +165,10 @@ function warnings(limits: Track, stats: Track): readonly string[] {
       ? [`[Warning]: the ${what} quota you create is less than the existing ${what}:${used}`]
       : []
   }
-  return [...exceeded('count', 'count', 'countHardLimit'), ...exceeded('bytes', 'bytes', 'byteHardLimit')]
+  return [
+    ...exceeded('count', 'count', 'countHardLimit'),
+    ...exceeded('bytes', 'bytes', 'byteHardLimit'),
+  ]
 }
 
 export const listquota: Command = {
@@ -145,7 +182,11 @@ export const listquota: Command = {
     await sayIfMissing(context, async () => {
       const limits = formatTrack(await readTrack(zk, `${ROOT}${path}/${LIMITS}`))
       const stats = formatTrack(await readTrack(zk, `${ROOT}${path}/${STATS}`))
-      answer({ limits, stats }, `Output quota for ${path} ${limits}`, `Output stat for ${path} ${stats}`)
+      answer(
+        { limits, stats },
+        `Output quota for ${path} ${limits}`,
+        `Output stat for ${path} ${stats}`,
+      )
     })
   },
 }
@@ -177,7 +218,10 @@ async function deleteQuota(zk: ZooKeeper, node: string): Promise<void> {
   }
 }
 
-async function sayIfMissing({ arg, err }: CommandContext, work: () => Promise<void>): Promise<void> {
+async function sayIfMissing(
+  { arg, err }: CommandContext,
+  work: () => Promise<void>,
+): Promise<void> {
   try {
     await work()
   } catch (error) {

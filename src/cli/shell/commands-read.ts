@@ -11,15 +11,25 @@ export const ls: Command = {
   needs: 1,
   async run(context) {
     const { options, answer } = context
-    if (options.flags.has('?')) answer({}, 'usage: ls [options] path\n -?   help\n -R   recurse\n -s   stat\n -w   watch')
+    if (options.flags.has('?'))
+      answer({}, 'usage: ls [options] path\n -?   help\n -R   recurse\n -s   stat\n -w   watch')
     const path = context.arg(0)
     if (options.flags.has('R')) {
       await read(context, 'getData', path)
       const paths = [path, ...(await pathsBelow(path, (at) => read(context, 'getChildren', at)))]
       return answer({ paths }, paths)
     }
-    const { children, stat } = await read(context, 'getChildren', path, options.args.length > 1 ? 'ls' : undefined)
-    answer({ children: sorted(children), stat }, `[${sorted(children).join(', ')}]`, ...statLines(context, stat))
+    const { children, stat } = await read(
+      context,
+      'getChildren',
+      path,
+      options.args.length > 1 ? 'ls' : undefined,
+    )
+    answer(
+      { children: sorted(children), stat },
+      `[${sorted(children).join(', ')}]`,
+      ...statLines(context, stat),
+    )
   },
 }
 
@@ -51,11 +61,24 @@ export const get: Command = {
   needs: 1,
   async run(context) {
     const { options, answer } = context
-    const { data, stat } = await read(context, 'getData', context.arg(0), options.args.length > 1 ? 'get' : undefined)
+    const { data, stat } = await read(
+      context,
+      'getData',
+      context.arg(0),
+      options.args.length > 1 ? 'get' : undefined,
+    )
     const bytes = data ?? new TextEncoder().encode('null')
     const base64 = options.flags.has('b')
-    const text = options.flags.has('x') ? hexDump(bytes) : base64 ? base64Of(bytes) : new TextDecoder().decode(bytes)
-    answer({ ...(base64 && data !== null ? { base64: base64Of(data) } : dataFields(data)), stat }, text, ...statLines(context, stat))
+    const text = options.flags.has('x')
+      ? hexDump(bytes)
+      : base64
+        ? base64Of(bytes)
+        : new TextDecoder().decode(bytes)
+    answer(
+      { ...(base64 && data !== null ? { base64: base64Of(data) } : dataFields(data)), stat },
+      text,
+      ...statLines(context, stat),
+    )
   },
 }
 
@@ -65,7 +88,12 @@ export const stat: Command = {
   needs: 1,
   async run(context) {
     const path = context.arg(0)
-    const { stat } = await read(context, 'exists', path, context.options.args.length > 1 ? 'stat' : undefined)
+    const { stat } = await read(
+      context,
+      'exists',
+      path,
+      context.options.args.length > 1 ? 'stat' : undefined,
+    )
     if (stat === null) throw new KeeperError(KeeperErrorCode.NONODE, path)
     context.answer({ stat }, formatStat(stat))
   },
@@ -119,9 +147,14 @@ async function read<Name extends Read>(
   old?: string,
 ): Promise<Awaited<ReturnType<CommandContext['zk'][Name]>>> {
   const { zk, options, err, onWatch } = context
-  if (old !== undefined) err(`'${old} path [watch]' has been deprecated. Please use '${old === 'get' ? 'get [-s]' : old} [-w] path' instead.`)
+  if (old !== undefined)
+    err(
+      `'${old} path [watch]' has been deprecated. Please use '${old === 'get' ? 'get [-s]' : old} [-w] path' instead.`,
+    )
   const watch = options.flags.has('w') || old !== undefined
-  const result = (await zk[name](path, { watch })) as { readonly watch?: Parameters<typeof onWatch>[0] }
+  const result = (await zk[name](path, { watch })) as {
+    readonly watch?: Parameters<typeof onWatch>[0]
+  }
   if (result.watch !== undefined) onWatch(result.watch)
   return result as Awaited<ReturnType<CommandContext['zk'][Name]>>
 }

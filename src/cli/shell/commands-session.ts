@@ -22,7 +22,11 @@ export const whoami: Command = {
   needs: 0,
   async run({ zk, answer }) {
     const { clientInfo } = await zk.whoAmI()
-    answer({ clientInfo }, 'Auth scheme: User', ...clientInfo.map(({ authScheme, user }) => `${authScheme}: ${user}`))
+    answer(
+      { clientInfo },
+      'Auth scheme: User',
+      ...clientInfo.map(({ authScheme, user }) => `${authScheme}: ${user}`),
+    )
   },
 }
 
@@ -42,7 +46,8 @@ export const sync: Command = {
 }
 
 export const addWatch: Command = {
-  usage: '[-m mode] path # optional mode is one of [PERSISTENT, PERSISTENT_RECURSIVE] - default is PERSISTENT_RECURSIVE',
+  usage:
+    '[-m mode] path # optional mode is one of [PERSISTENT, PERSISTENT_RECURSIVE] - default is PERSISTENT_RECURSIVE',
   letters: 'm:',
   needs: 1,
   async run({ zk, options, arg, onEvents }) {
@@ -53,7 +58,13 @@ export const addWatch: Command = {
   },
 }
 
-const watchTypes = { c: 'Children', d: 'Data', p: 'Persistent', r: 'PersistentRecursive', a: 'Any' } as const
+const watchTypes = {
+  c: 'Children',
+  d: 'Data',
+  p: 'Persistent',
+  r: 'PersistentRecursive',
+  a: 'Any',
+} as const
 
 export const removewatches: Command = {
   usage: 'path [-c|-d|-a] [-l]',

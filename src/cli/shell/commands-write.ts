@@ -1,5 +1,12 @@
 /** Commands that write: create, set, delete, deleteall, setAcl. */
-import { type CreateModeName, deleteSubTree, isKeeperError, listSubTree, MultiError, OPEN_ACL_UNSAFE } from '../../index.ts'
+import {
+  type CreateModeName,
+  deleteSubTree,
+  isKeeperError,
+  listSubTree,
+  MultiError,
+  OPEN_ACL_UNSAFE,
+} from '../../index.ts'
 import { parseAcl } from './acl.ts'
 import type { Command } from './command.ts'
 import { statLines } from './commands-read.ts'
@@ -22,7 +29,8 @@ export const create: Command = {
       err(`Created ${created.path}`)
       answer(created)
     } catch (error) {
-      if (isKeeperError(error, 'EPHEMERALONLOCALSESSION')) err('Unable to create ephemeral node on a local session')
+      if (isKeeperError(error, 'EPHEMERALONLOCALSESSION'))
+        err('Unable to create ephemeral node on a local session')
       if (isKeeperError(error, 'INVALIDACL')) err(error.message)
       throw error
     }
@@ -30,9 +38,13 @@ export const create: Command = {
 }
 
 function modeOf(flags: ReadonlyMap<string, string>): CreateModeName {
-  const [ephemeral, sequential, container, ttl] = ['e', 's', 'c', 't'].map((letter) => flags.has(letter))
+  const [ephemeral, sequential, container, ttl] = ['e', 's', 'c', 't'].map((letter) =>
+    flags.has(letter),
+  )
   if (container && (ephemeral || sequential)) {
-    throw new UsageError('-c cannot be combined with -s or -e. Containers cannot be ephemeral or sequential.')
+    throw new UsageError(
+      '-c cannot be combined with -s or -e. Containers cannot be ephemeral or sequential.',
+    )
   }
   if (ttl) ttlOf(flags.get('t'))
   if (ttl && ephemeral) throw new UsageError('TTLs cannot be used with Ephemeral znodes')
@@ -47,7 +59,8 @@ function ttlOf(text: string | undefined): number | undefined {
   if (text === undefined) return undefined
   if (!/^[+-]?\d+$/.test(text)) throw new UsageError('-t argument must be a long value')
   const ttl = Number(text)
-  if (ttl <= 0 || ttl > LONGEST_TTL) throw new UsageError(`ttl must be positive and cannot be larger than: ${LONGEST_TTL}`)
+  if (ttl <= 0 || ttl > LONGEST_TTL)
+    throw new UsageError(`ttl must be positive and cannot be larger than: ${LONGEST_TTL}`)
   return ttl
 }
 
@@ -64,7 +77,8 @@ export const set: Command = {
 }
 
 function fromBase64(text: string): Uint8Array {
-  if (text.length % 4 === 1 || !/^[A-Za-z0-9+/]*={0,2}$/.test(text)) throw new UsageError('data argument must be base64')
+  if (text.length % 4 === 1 || !/^[A-Za-z0-9+/]*={0,2}$/.test(text))
+    throw new UsageError('data argument must be base64')
   return new Uint8Array(Buffer.from(text, 'base64'))
 }
 
@@ -73,7 +87,10 @@ export const del: Command = {
   letters: 'v:',
   needs: 1,
   async run({ zk, options, arg, err }) {
-    if (options.args.length > 1) err("'delete path [version]' has been deprecated. Please use 'delete [-v version] path' instead.")
+    if (options.args.length > 1)
+      err(
+        "'delete path [version]' has been deprecated. Please use 'delete [-v version] path' instead.",
+      )
     await zk.delete(arg(0), { version: versionOf(options.flags) })
   },
 }

@@ -52,8 +52,13 @@ export function commandNames(): readonly string[] {
 
 /** The list that `help` and an unknown command print. */
 export function usageText(): string {
-  const lines = commandNames().map((name) => `\t${name} ${commands.get(name)?.usage ?? shellCommands.get(name)}`)
-  return ['ZooKeeper -server host:port -client-configuration properties-file cmd args', ...lines].join('\n')
+  const lines = commandNames().map(
+    (name) => `\t${name} ${commands.get(name)?.usage ?? shellCommands.get(name)}`,
+  )
+  return [
+    'ZooKeeper -server host:port -client-configuration properties-file cmd args',
+    ...lines,
+  ].join('\n')
 }
 
 const sentences: Readonly<Record<string, string>> = {
@@ -79,8 +84,11 @@ export function explain(error: unknown): string {
   if (isKeeperError(error, 'MARSHALLINGERROR')) return String(error.cause)
   if (!(error instanceof KeeperError)) return error instanceof Error ? error.message : String(error)
   const sentence = sentences[error.code]
-  if (error.code === 'RECONFIGINPROGRESS') return 'Another reconfiguration is in progress -- concurrent reconfigs not supported (yet)'
+  if (error.code === 'RECONFIGINPROGRESS')
+    return 'Another reconfiguration is in progress -- concurrent reconfigs not supported (yet)'
   if (error.code === 'NEWCONFIGNOQUORUM') return NEW_CONFIG_NO_QUORUM
   // ZooKeeper's message has no details.
-  return sentence === undefined ? new KeeperError(error.errno, error.path).message : sentence + String(error.path)
+  return sentence === undefined
+    ? new KeeperError(error.errno, error.path).message
+    : sentence + String(error.path)
 }

@@ -19,7 +19,9 @@ export function toJson(fields: object): string {
 const TIMES: ReadonlySet<string> = new Set(['ctime', 'mtime', 'time', 'ttl'])
 
 /** A node's data: as text when it is text, else as base64; null when there are none. */
-export function dataFields(data: Uint8Array | null): { readonly data: string | null } | { readonly base64: string } {
+export function dataFields(
+  data: Uint8Array | null,
+): { readonly data: string | null } | { readonly base64: string } {
   if (data === null) return { data: null }
   try {
     return { data: new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(data) }

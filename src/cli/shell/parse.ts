@@ -35,7 +35,11 @@ export interface Options {
  * @param known the letters, each followed by `:` when it takes a value, such as `sv:`
  * @param knownWords options of more than one letter; each takes a value
  */
-export function parseOptions(words: readonly string[], known: string, knownWords: readonly string[] = []): Options {
+export function parseOptions(
+  words: readonly string[],
+  known: string,
+  knownWords: readonly string[] = [],
+): Options {
   const flags = new Map<string, string>()
   const args: string[] = []
   const rest = [...words]
@@ -57,7 +61,13 @@ function isNegativeNumber(word: string): boolean {
   return /^-\d+(\.\d+)?$/.test(word)
 }
 
-function takeLetters(letters: string, word: string, known: string, rest: string[], flags: Map<string, string>): void {
+function takeLetters(
+  letters: string,
+  word: string,
+  known: string,
+  rest: string[],
+  flags: Map<string, string>,
+): void {
   for (let i = 0; i < letters.length; i++) {
     const letter = letters[i] as string
     const at = letter === ':' ? -1 : known.indexOf(letter)
@@ -72,13 +82,15 @@ function takeLetters(letters: string, word: string, known: string, rest: string[
 }
 
 function valueOf(option: string, value: string | undefined): string {
-  if (value === undefined || (value.startsWith('-') && !isNegativeNumber(value))) throw new UsageError(`Missing argument for option: ${option}`)
+  if (value === undefined || (value.startsWith('-') && !isNegativeNumber(value)))
+    throw new UsageError(`Missing argument for option: ${option}`)
   return value
 }
 
 /** A whole number of 32 bits, as versions are. Throws a UsageError. */
 export function parseInt32(text: string, what: string): number {
   const number = /^[+-]?\d+$/.test(text) ? Number(text) : Number.NaN
-  if (!(number >= -(2 ** 31) && number < 2 ** 31)) throw new UsageError(`${what} argument must be an int value`)
+  if (!(number >= -(2 ** 31) && number < 2 ** 31))
+    throw new UsageError(`${what} argument must be an int value`)
   return number
 }

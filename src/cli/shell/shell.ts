@@ -58,7 +58,13 @@ export class Shell {
 
   private open(): ZooKeeper {
     const { timeout, readOnly, maxFrameLength, tls } = this.settings
-    const zk = createClient({ servers: this.server, timeout, canBeReadOnly: readOnly, maxFrameLength, tls })
+    const zk = createClient({
+      servers: this.server,
+      timeout,
+      canBeReadOnly: readOnly,
+      maxFrameLength,
+      tls,
+    })
     void this.printStates(zk)
     return zk
   }
@@ -67,7 +73,8 @@ export class Shell {
   private async printStates(zk: ZooKeeper): Promise<void> {
     let last: KeeperStateName = 'Disconnected'
     for await (const { connection } of zk.states()) {
-      const state = connection === 'CLOSED' && zk !== this.closing ? 'Expired' : keeperStates[connection]
+      const state =
+        connection === 'CLOSED' && zk !== this.closing ? 'Expired' : keeperStates[connection]
       if (state !== last) this.printEvent({ type: 'None', state, path: null, zxid: -1n })
       last = state
     }
@@ -111,7 +118,10 @@ export class Shell {
       if (!this.answered && this.settings.json) this.answer({})
       if (!this.quit) this.exitCode = EXIT_OK
     } catch (error) {
-      if (this.settings.json) this.answer({ error: { code: isKeeperError(error) ? error.code : null, message: explain(error) } })
+      if (this.settings.json)
+        this.answer({
+          error: { code: isKeeperError(error) ? error.code : null, message: explain(error) },
+        })
       this.exitCode = error instanceof CommandNotFound ? EXIT_NOT_FOUND : EXIT_FAILED
       this.settings.err(explain(error))
     }
@@ -162,7 +172,8 @@ export class Shell {
       },
       answer: (fields, ...lines) => this.answer(fields, ...lines),
       err: this.settings.err,
-      onWatch: (watch) => void watch.then((event) => event.type !== 'None' && this.printEvent(event)),
+      onWatch: (watch) =>
+        void watch.then((event) => event.type !== 'None' && this.printEvent(event)),
       onEvents: (events) => void this.printEvents(events),
     }
     await command.run(context)
@@ -182,24 +193,36 @@ export class Shell {
     this.printed.add(event)
     if (!this.printsWatches) return
     const { json, out } = this.settings
-    out(json ? toJson({ event }) : `\nWATCHER::\n\nWatchedEvent state:${event.state} type:${event.type} path:${event.path}`)
+    out(
+      json
+        ? toJson({ event })
+        : `\nWATCHER::\n\nWatchedEvent state:${event.state} type:${event.type} path:${event.path}`,
+    )
   }
 
   /** This line and the ten before it. */
   private printHistory(at: number): void {
-    const history = Array.from({ length: Math.min(at, 10) + 1 }, (_, i) => Math.max(at - 10, 0) + i).map((i) => `${i} - ${this.lines[i] ?? null}`)
+    const history = Array.from(
+      { length: Math.min(at, 10) + 1 },
+      (_, i) => Math.max(at - 10, 0) + i,
+    ).map((i) => `${i} - ${this.lines[i] ?? null}`)
     this.answer({ history }, ...history)
   }
 
   private switchWatches(word: string | undefined): void {
-    if (word === undefined) this.answer({ printwatches: this.printsWatches }, `printwatches is ${this.printsWatches ? 'on' : 'off'}`)
+    if (word === undefined)
+      this.answer(
+        { printwatches: this.printsWatches },
+        `printwatches is ${this.printsWatches ? 'on' : 'off'}`,
+      )
     else this.printsWatches = word === 'on'
   }
 
   private async redo(word: string | undefined, at: number): Promise<void> {
     if (word === undefined) return
     const index = Number(word)
-    if (!(Number.isInteger(index) && index >= 0 && index < at)) throw new UsageError('Command index out of range')
+    if (!(Number.isInteger(index) && index >= 0 && index < at))
+      throw new UsageError('Command index out of range')
     const line = this.lines[index] as string
     const words = splitWords(line)
     if (words[0] === 'redo') throw new UsageError('No redoing redos')
@@ -216,7 +239,11 @@ export class Shell {
   /** What a word may become: names of commands, or paths when it begins with a slash. Source: `JLineZNodeCompleter`. */
   async complete(line: string): Promise<readonly [readonly string[], string]> {
     const word = line.slice(line.lastIndexOf(' ') + 1)
-    if (!word.startsWith('/')) return [[...commands.keys(), ...shellCommands.keys()].filter((name) => name.startsWith(word)), word]
+    if (!word.startsWith('/'))
+      return [
+        [...commands.keys(), ...shellCommands.keys()].filter((name) => name.startsWith(word)),
+        word,
+      ]
     const slash = word.lastIndexOf('/')
     try {
       const { children } = await this.zk.getChildren(slash === 0 ? '/' : word.slice(0, slash))

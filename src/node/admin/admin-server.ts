@@ -2,10 +2,19 @@
 import { type AdminResponse, adminCommandLinks } from '../../operations/index.ts'
 import type { AdminSettings } from '../config/load.ts'
 import type { BackupCommands } from './backup.ts'
-import { type HttpRequest, type HttpResponse, type HttpServer, httpError, serveHttp } from './http.ts'
+import {
+  type HttpRequest,
+  type HttpResponse,
+  type HttpServer,
+  httpError,
+  serveHttp,
+} from './http.ts'
 
 /** Runs a command and does what it asks for. */
-export type AdminRunner = (name: string, query: ReadonlyMap<string, string>) => AdminResponse['body']
+export type AdminRunner = (
+  name: string,
+  query: ReadonlyMap<string, string>,
+) => AdminResponse['body']
 
 /** The AdminServer could not be opened; the process ends with Java's exit code for it. */
 export class AdminServerFailed extends Error {
@@ -14,18 +23,31 @@ export class AdminServerFailed extends Error {
 }
 
 /** Opens the AdminServer. Rejects with {@link AdminServerFailed}. */
-export async function startAdminServer(settings: AdminSettings, run: AdminRunner, backups: BackupCommands): Promise<HttpServer> {
+export async function startAdminServer(
+  settings: AdminSettings,
+  run: AdminRunner,
+  backups: BackupCommands,
+): Promise<HttpServer> {
   const { address, port, commandUrl, idleTimeout } = settings
   try {
-    return await serveHttp(address, port, idleTimeout, (question) => answerAdmin(commandUrl, question, run, backups))
+    return await serveHttp(address, port, idleTimeout, (question) =>
+      answerAdmin(commandUrl, question, run, backups),
+    )
   } catch (error) {
     const where = `on address ${address}, port ${port} and command URL ${commandUrl}`
     const advice = 'choose another admin.serverPort, or set admin.enableServer=false'
-    throw new AdminServerFailed(`Problem starting AdminServer ${where}: ${(error as Error).message}: ${advice}`)
+    throw new AdminServerFailed(
+      `Problem starting AdminServer ${where}: ${(error as Error).message}: ${advice}`,
+    )
   }
 }
 
-async function answerAdmin(commandUrl: string, question: HttpRequest, run: AdminRunner, backups: BackupCommands): Promise<HttpResponse> {
+async function answerAdmin(
+  commandUrl: string,
+  question: HttpRequest,
+  run: AdminRunner,
+  backups: BackupCommands,
+): Promise<HttpResponse> {
   const { method, url } = question
   if (method === 'TRACE') return { status: 403, type: null, body: '' }
   const path = decodePath(url.pathname)
@@ -33,7 +55,8 @@ async function answerAdmin(commandUrl: string, question: HttpRequest, run: Admin
   const name = path.slice(commandUrl.length + 1)
   const backup = await backups.answer(name, question)
   if (backup !== null) return backup
-  if (method !== 'GET' && method !== 'HEAD') return httpError(405, `HTTP method ${method} is not supported by this URL`)
+  if (method !== 'GET' && method !== 'HEAD')
+    return httpError(405, `HTTP method ${method} is not supported by this URL`)
   if (name === '') return { status: 200, type: null, body: adminCommandLinks(commandUrl) }
   const query = new Map<string, string>()
   // The first of a name counts.

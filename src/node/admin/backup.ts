@@ -51,7 +51,13 @@ export class BackupCommands {
   private readonly running = new Set<Command>()
 
   /** @param folder where the snapshots of this server are */
-  constructor(server: BackedUpServer, administer: (action: AdminAction) => void, folder: string, settings: BackupSettings, log: Log) {
+  constructor(
+    server: BackedUpServer,
+    administer: (action: AdminAction) => void,
+    folder: string,
+    settings: BackupSettings,
+    log: Log,
+  ) {
     this.server = server
     this.administer = administer
     this.folder = folder
@@ -68,7 +74,9 @@ export class BackupCommands {
     this.running.add(command)
     try {
       if (command === 'shed_connections') return await this.shed(question.body)
-      return command === 'snapshot' ? await this.snapshot(question.url) : await this.restore(question.body)
+      return command === 'snapshot'
+        ? await this.snapshot(question.url)
+        : await this.restore(question.body)
     } catch (error) {
       const { message } = error as Error
       this.log('warn', `The command ${command} has failed: ${message}`)
@@ -78,22 +86,35 @@ export class BackupCommands {
     }
   }
 
-  private refusalOf(command: Command, { method, authorization, remoteAddress }: HttpRequest): { status: number; error: string } | null {
+  private refusalOf(
+    command: Command,
+    { method, authorization, remoteAddress }: HttpRequest,
+  ): { status: number; error: string } | null {
     const wanted = command === 'snapshot' ? 'GET' : 'POST'
     if (method !== wanted) return { status: 405, error: `${command} wants ${wanted}` }
     const { mode } = this.server.describe()
-    if (mode === null || (mode === 'read-only' && command === 'restore')) return { status: 200, error: NOT_SERVING }
+    if (mode === null || (mode === 'read-only' && command === 'restore'))
+      return { status: 200, error: NOT_SERVING }
     if (mode === 'observer' && command === 'restore')
-      return { status: 409, error: 'An observer gets the backup from the leader: send it to the voting servers' }
+      return {
+        status: 409,
+        error: 'An observer gets the backup from the leader: send it to the voting servers',
+      }
     const { status, error } = this.server.authorize(authorization, remoteAddress)
     if (error !== null) return { status, error }
     if (command === 'shed_connections') return null
-    const isEnabled = command === 'snapshot' ? this.settings.snapshotEnabled : this.settings.restoreEnabled
-    if (!isEnabled) return { status: 503, error: `admin.${command}.enabled is not true: set it in zoo.cfg` }
-    if (this.running.has(command)) return { status: 429, error: `${command} is still running: wait until it is done` }
+    const isEnabled =
+      command === 'snapshot' ? this.settings.snapshotEnabled : this.settings.restoreEnabled
+    if (!isEnabled)
+      return { status: 503, error: `admin.${command}.enabled is not true: set it in zoo.cfg` }
+    if (this.running.has(command))
+      return { status: 429, error: `${command} is still running: wait until it is done` }
     const last = this.lastRun.get(command)
     if (last !== undefined && performance.now() - last < this.settings.interval)
-      return { status: 429, error: `${command} was run less than ${this.settings.interval} ms ago (admin.rateLimiterIntervalInMS)` }
+      return {
+        status: 429,
+        error: `${command} was run less than ${this.settings.interval} ms ago (admin.rateLimiterIntervalInMS)`,
+      }
     this.lastRun.set(command, performance.now())
     return null
   }
@@ -115,22 +136,42 @@ export class BackupCommands {
     const file = path.join(this.folder, `snapshot.${toHex(backup.zxid)}`)
     await fs.promises.rename(unfinished, file)
     this.log('info', `Backup taken: ${file}, ${size} bytes`)
-    const headers = { last_zxid: `0x${toHex(backup.zxid).padStart(16, '0')}`, snapshot_size: String(size) }
-    if (url.searchParams.get('streaming') === 'false') return { ...json(200, finishedCommand('snapshot', {})), headers }
+    const headers = {
+      last_zxid: `0x${toHex(backup.zxid).padStart(16, '0')}`,
+      snapshot_size: String(size),
+    }
+    if (url.searchParams.get('streaming') === 'false')
+      return { ...json(200, finishedCommand('snapshot', {})), headers }
     return { status: 200, type: 'application/octet-stream', body: { file, size }, headers }
   }
 
   /** Clients that are disconnected go to another server of their list. Those that have been here for the longest time go first. */
   private async shed(body: AsyncIterable<Uint8Array>): Promise<HttpResponse> {
     let text = ''
-    for await (const piece of body) if (text.length < LONGEST_QUESTION) text += Buffer.from(piece).toString('latin1')
+    for await (const piece of body)
+      if (text.length < LONGEST_QUESTION) text += Buffer.from(piece).toString('latin1')
     const percentage = percentageIn(text)
-    if (percentage === null) return json(400, failedCommand('shed_connections', 'Send {"percentage": n}, with a whole number from 0 to 100'))
-    const clients = this.server.describe().connections.filter(({ session }) => session !== null).length
+    if (percentage === null)
+      return json(
+        400,
+        failedCommand(
+          'shed_connections',
+          'Send {"percentage": n}, with a whole number from 0 to 100',
+        ),
+      )
+    const clients = this.server
+      .describe()
+      .connections.filter(({ session }) => session !== null).length
     const count = Math.ceil((clients * percentage) / 100)
     this.administer({ kind: 'shedConnections', count })
     this.log('info', `The AdminServer has disconnected ${count} of ${clients} clients`)
-    return json(200, finishedCommand('shed_connections', { connections_shed: count, percentage_requested: percentage }))
+    return json(
+      200,
+      finishedCommand('shed_connections', {
+        connections_shed: count,
+        percentage_requested: percentage,
+      }),
+    )
   }
 
   /** The whole backup is read and checked before anything is replaced. */
@@ -141,11 +182,13 @@ export class BackupCommands {
     for await (const piece of body) {
       if (isDone) continue
       const reading = reader.push(piece)
-      if (reading.kind === 'failed') return json(400, failedCommand('restore', `This is no snapshot: ${reading.message}`))
+      if (reading.kind === 'failed')
+        return json(400, failedCommand('restore', `This is no snapshot: ${reading.message}`))
       isDone = reading.kind === 'done'
     }
     const end = isDone ? null : reader.finish()
-    if (end?.kind === 'failed') return json(400, failedCommand('restore', `This is not a whole snapshot: ${end.message}`))
+    if (end?.kind === 'failed')
+      return json(400, failedCommand('restore', `This is not a whole snapshot: ${end.message}`))
     const zxid = reader.digest?.zxid ?? (await lastZxidIn(database))
     const stream: Uint8Array[] = []
     const serializer = new SnapshotSerializer(database, 'stream')
@@ -199,7 +242,11 @@ const LONGEST_QUESTION = 1000
 function percentageIn(text: string): number | null {
   try {
     const { percentage } = JSON.parse(text) as { readonly percentage?: unknown }
-    return Number.isInteger(percentage) && (percentage as number) >= 0 && (percentage as number) <= 100 ? (percentage as number) : null
+    return Number.isInteger(percentage) &&
+      (percentage as number) >= 0 &&
+      (percentage as number) <= 100
+      ? (percentage as number)
+      : null
   } catch {
     return null
   }

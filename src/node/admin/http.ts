@@ -43,18 +43,26 @@ const HEADERS_TIMEOUT = 60_000
  * @param address where to listen; `0.0.0.0` for everywhere
  * @param idleTimeout how long a connection may be silent, in ms, unless its client waits for an answer; 0 or less for no limit
  */
-export function serveHttp(address: string, port: number, idleTimeout: number, answer: Answer): Promise<HttpServer> {
+export function serveHttp(
+  address: string,
+  port: number,
+  idleTimeout: number,
+  answer: Answer,
+): Promise<HttpServer> {
   // An upload may take any time, unless it is silent. Node then limits the headers only if it is told to.
-  const server = http.createServer({ requestTimeout: 0, headersTimeout: HEADERS_TIMEOUT }, (request, response) => {
-    // A client that waits for its answer is silent, but not idle. With a listener, Node leaves it to the listener to end the connection.
-    response.on('timeout', () => {
-      if (!request.complete || response.headersSent) request.socket.destroy()
-    })
-    void answerSafely(request, answer).then((given) => {
-      send(response, given)
-      request.resume()
-    })
-  })
+  const server = http.createServer(
+    { requestTimeout: 0, headersTimeout: HEADERS_TIMEOUT },
+    (request, response) => {
+      // A client that waits for its answer is silent, but not idle. With a listener, Node leaves it to the listener to end the connection.
+      response.on('timeout', () => {
+        if (!request.complete || response.headersSent) request.socket.destroy()
+      })
+      void answerSafely(request, answer).then((given) => {
+        send(response, given)
+        request.resume()
+      })
+    },
+  )
   server.setTimeout(Math.max(0, idleTimeout))
   return new Promise((resolve, reject) => {
     server.once('error', reject)
@@ -79,7 +87,11 @@ export function httpError(status: number, message: string): HttpResponse {
 
 function send(response: http.ServerResponse, { status, type, body, headers }: HttpResponse): void {
   const length = typeof body === 'string' ? Buffer.byteLength(body) : body.size
-  response.writeHead(status, { ...headers, ...(type !== null && { 'Content-Type': type }), 'Content-Length': length })
+  response.writeHead(status, {
+    ...headers,
+    ...(type !== null && { 'Content-Type': type }),
+    'Content-Length': length,
+  })
   if (typeof body === 'string') response.end(body)
   // A reader who goes away in the middle, or a file that cannot be read, ends the connection: the length tells that something is missing.
   else pipeline(fs.createReadStream(body.file), response, () => undefined)
@@ -90,7 +102,13 @@ async function answerSafely(request: http.IncomingMessage, answer: Answer): Prom
   if (!URL.canParse(target, 'http://server')) return httpError(400, 'Bad Request')
   try {
     const url = new URL(target, 'http://server')
-    return await answer({ method, url, remoteAddress: plainAddress(socket.remoteAddress ?? ''), authorization: headers.authorization, body: request })
+    return await answer({
+      method,
+      url,
+      remoteAddress: plainAddress(socket.remoteAddress ?? ''),
+      authorization: headers.authorization,
+      body: request,
+    })
   } catch (error) {
     // A question must not end the server that it is about.
     return httpError(500, `Cannot answer: ${(error as Error).message.replace(/[<&]/g, ' ')}`)

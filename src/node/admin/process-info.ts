@@ -49,14 +49,25 @@ function sizeOf(folder: string): number {
     fs
       .readdirSync(folder, { withFileTypes: true })
       .filter((entry) => entry.isFile())
-      .reduce((sum, { name }) => sum + (fs.statSync(path.join(folder, name), { throwIfNoEntry: false })?.size ?? 0), 0)
+      .reduce(
+        (sum, { name }) =>
+          sum + (fs.statSync(path.join(folder, name), { throwIfNoEntry: false })?.size ?? 0),
+        0,
+      )
   return asked(sum, -1)
 }
 
 /** The keys of `envi` that mean something without a JVM. Like Java, `?` for a user without a name. */
 function describeSystem(): [string, string][] {
-  const { username, homedir } = asked<{ username: string; homedir: string }>(() => os.userInfo(), { username: '?', homedir: '?' })
-  const { total_heap_size: total, used_heap_size: used, heap_size_limit: most } = v8.getHeapStatistics()
+  const { username, homedir } = asked<{ username: string; homedir: string }>(() => os.userInfo(), {
+    username: '?',
+    homedir: '?',
+  })
+  const {
+    total_heap_size: total,
+    used_heap_size: used,
+    heap_size_limit: most,
+  } = v8.getHeapStatistics()
   return [
     ['host.name', os.hostname()],
     ['java.version', `none: Node.js ${process.version}`],
@@ -79,8 +90,14 @@ function megabytes(bytes: number): string {
 
 /** Open and allowed file descriptors; -1 where the system does not tell. */
 function fileDescriptors(): Pick<HostFacts, 'openFileDescriptors' | 'maxFileDescriptors'> {
-  const [, limit = '-1'] = /^Max open files\s+(\d+)/m.exec(asked(() => fs.readFileSync('/proc/self/limits', 'utf8'), '')) ?? []
-  return { openFileDescriptors: asked(() => fs.readdirSync('/proc/self/fd').length, -1), maxFileDescriptors: Number(limit) }
+  const [, limit = '-1'] =
+    /^Max open files\s+(\d+)/m.exec(
+      asked(() => fs.readFileSync('/proc/self/limits', 'utf8'), ''),
+    ) ?? []
+  return {
+    openFileDescriptors: asked(() => fs.readdirSync('/proc/self/fd').length, -1),
+    maxFileDescriptors: Number(limit),
+  }
 }
 
 /** What Prometheus' own libraries tell of every process, by their names, and the limit of the heap. */
@@ -100,10 +117,18 @@ function processGauges(): [string, number][] {
 function dateFormat({ elapsed, wall }: Now): (elapsed: number) => string {
   const parts = new Intl.DateTimeFormat('en-US', {
     ...{ weekday: 'short', month: 'short', day: '2-digit', year: 'numeric' },
-    ...{ hour: '2-digit', minute: '2-digit', second: '2-digit', hourCycle: 'h23', timeZoneName: 'short' },
+    ...{
+      hour: '2-digit',
+      minute: '2-digit',
+      second: '2-digit',
+      hourCycle: 'h23',
+      timeZoneName: 'short',
+    },
   })
   return (at) => {
-    const part = Object.fromEntries(parts.formatToParts(wall + at - elapsed).map(({ type, value }) => [type, value]))
+    const part = Object.fromEntries(
+      parts.formatToParts(wall + at - elapsed).map(({ type, value }) => [type, value]),
+    )
     return `${part['weekday']} ${part['month']} ${part['day']} ${part['hour']}:${part['minute']}:${part['second']} ${part['timeZoneName']} ${part['year']}`
   }
 }

@@ -7,5 +7,10 @@ export function dataDirOf(file: string): string {
   const faults = new ConfigErrors(file)
   const lines = parseProperties(faults.read(file, `${file} file is missing`))
   const dataDir = lines.findLast(({ key }) => key === 'dataDir')?.value
-  return dataDir || faults.fail(`${file}: dataDir is not set: add a line dataDir=<folder> that says where the server keeps its data`)
+  return (
+    dataDir ||
+    faults.fail(
+      `${file}: dataDir is not set: add a line dataDir=<folder> that says where the server keeps its data`,
+    )
+  )
 }

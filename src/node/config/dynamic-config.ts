@@ -47,7 +47,10 @@ export class DynamicFiles {
     this.#last = this.#last
       .then(() => this.#write(configuration, next))
       .catch((error: Error) =>
-        this.#log('error', `The new configuration cannot be written down, and the next start begins with the former one: ${error.message}`),
+        this.#log(
+          'error',
+          `The new configuration cannot be written down, and the next start begins with the former one: ${error.message}`,
+        ),
       )
     return this.#last
   }
@@ -56,7 +59,8 @@ export class DynamicFiles {
     const nextFile = nextFileOf(this.#file)
     if (next !== null) await replace(nextFile, linesOf(next, true).join('\n'))
     const { version } = parseConfiguration(configuration)
-    if (version !== this.#version && version !== 0n) await this.#putInForce(version, linesOf(configuration, false))
+    if (version !== this.#version && version !== 0n)
+      await this.#putInForce(version, linesOf(configuration, false))
     this.#version = version
     if (next === null) await fs.rm(nextFile, { force: true })
   }

@@ -38,7 +38,11 @@ export class ConfigErrors {
   /** A fault of a key, at its line, or of the file when the key is not in it. */
   add(key: string, message: string): void {
     const place = this.#places.get(key)
-    this.#faults.push(place === undefined ? `${this.#file}: ${message}` : `${this.#file}:${place.line}: ${key}=${place.value}: ${message}`)
+    this.#faults.push(
+      place === undefined
+        ? `${this.#file}: ${message}`
+        : `${this.#file}:${place.line}: ${key}=${place.value}: ${message}`,
+    )
   }
 
   /** A fault at a line of a file. */
@@ -67,7 +71,11 @@ export class ConfigErrors {
       return decodeText(bytes)
     } catch (error) {
       const { code, message } = error as NodeJS.ErrnoException
-      return this.fail(code === 'ENOENT' ? `${missing}: create it, or name another one` : `${file} cannot be read: ${message}`)
+      return this.fail(
+        code === 'ENOENT'
+          ? `${missing}: create it, or name another one`
+          : `${file} cannot be read: ${message}`,
+      )
     }
   }
 

@@ -10,14 +10,19 @@ type Modules = readonly { readonly name: string; readonly options: ReadonlyMap<s
  * `java.security.auth.login.config` names; null when no file is named, or it has no such section.
  * Source: `ServerCnxnFactory.configureSaslLogin`, `SaslServerCallbackHandler`.
  */
-export function saslUsers(properties: SystemProperties, faults: ConfigErrors, warn: (message: string) => void): ReadonlyMap<string, string> | null {
+export function saslUsers(
+  properties: SystemProperties,
+  faults: ConfigErrors,
+  warn: (message: string) => void,
+): ReadonlyMap<string, string> | null {
   const file = properties.get(FILE)
   if (file === undefined) return null
   const sections = readJaas(file, faults)
   const name = properties.get('zookeeper.sasl.serverconfig') ?? 'Server'
   const modules = sections.get(name)
   if (modules === undefined) {
-    if (sections.size > 0 || properties.has('zookeeper.sasl.serverconfig')) warn(`${file} has no section ${name}: clients cannot use SASL`)
+    if (sections.size > 0 || properties.has('zookeeper.sasl.serverconfig'))
+      warn(`${file} has no section ${name}: clients cannot use SASL`)
     return null
   }
   const users = usersOf(digestOptions(file, modules, faults))
@@ -34,19 +39,29 @@ export function quorumLogins(
   properties: SystemProperties,
   contexts: { readonly server: string; readonly learner: string },
   faults: ConfigErrors,
-): { readonly users: ReadonlyMap<string, string>; readonly username: string; readonly password: string } {
+): {
+  readonly users: ReadonlyMap<string, string>
+  readonly username: string
+  readonly password: string
+} {
   const file = properties.get(FILE)
   if (file === undefined)
-    return faults.fail(`quorum.auth.enableSasl=true needs a JAAS file with passwords: write JVMFLAGS="-D${FILE}=<file>" into java.env beside zoo.cfg`)
+    return faults.fail(
+      `quorum.auth.enableSasl=true needs a JAAS file with passwords: write JVMFLAGS="-D${FILE}=<file>" into java.env beside zoo.cfg`,
+    )
   const sections = readJaas(file, faults)
   const options = (name: string) => {
-    const modules = sections.get(name) ?? faults.fail(`${file} has no section ${name}, which quorum.auth.enableSasl=true needs: add it`)
+    const modules =
+      sections.get(name) ??
+      faults.fail(`${file} has no section ${name}, which quorum.auth.enableSasl=true needs: add it`)
     return digestOptions(file, modules, faults)
   }
   const [users, own] = [usersOf(options(contexts.server)), new Map(options(contexts.learner))]
   const [username, password] = [own.get('username'), own.get('password')]
   if (username === undefined || password === undefined)
-    return faults.fail(`${file}: section ${contexts.learner} needs username="<name>" and password="<password>", with which this server logs in`)
+    return faults.fail(
+      `${file}: section ${contexts.learner} needs username="<name>" and password="<password>", with which this server logs in`,
+    )
   return { users, username, password }
 }
 
@@ -55,19 +70,30 @@ type Options = readonly (readonly [string, string])[]
 
 function readJaas(file: string, faults: ConfigErrors): ReadonlyMap<string, Modules> {
   const sections = parseJaas(faults.read(file, `${file}, which ${FILE} names, is missing`))
-  return sections ?? faults.fail(`${file} is no login configuration: write Server { <module> required user_<name>="<password>"; };`)
+  return (
+    sections ??
+    faults.fail(
+      `${file} is no login configuration: write Server { <module> required user_<name>="<password>"; };`,
+    )
+  )
 }
 
 /** The options of a section for DIGEST-MD5; other modules, such as Kerberos, are refused. */
 function digestOptions(file: string, modules: Modules, faults: ConfigErrors): Options {
   const foreign = modules.find((module) => !module.name.endsWith('.DigestLoginModule'))
   if (foreign !== undefined)
-    faults.fail(`${file}: ${foreign.name} is not known to this server: use org.apache.zookeeper.server.auth.DigestLoginModule`)
+    faults.fail(
+      `${file}: ${foreign.name} is not known to this server: use org.apache.zookeeper.server.auth.DigestLoginModule`,
+    )
   return modules.flatMap((module) => [...module.options])
 }
 
 function usersOf(options: Options): Map<string, string> {
-  return new Map(options.filter(([key]) => key.startsWith('user_')).map(([key, password]) => [key.slice('user_'.length), password]))
+  return new Map(
+    options
+      .filter(([key]) => key.startsWith('user_'))
+      .map(([key, password]) => [key.slice('user_'.length), password]),
+  )
 }
 
 const TOKEN = /\s+|\/\/[^\n]*|\/\*.*?\*\/|"((?:[^"\\\n]|\\.)*)"|([^\s"{};=]+)|([{};=])/gsy

@@ -17,7 +17,9 @@ export interface AmendedEnvironment {
  */
 export function withJavaEnv(zooCfg: string, environment: Environment): AmendedEnvironment {
   const amended: Record<string, string | undefined> = { ...environment }
-  const files = ['zookeeper-env.sh', 'java.env'].map((name) => path.join(path.dirname(zooCfg), name)).filter((file) => fs.existsSync(file))
+  const files = ['zookeeper-env.sh', 'java.env']
+    .map((name) => path.join(path.dirname(zooCfg), name))
+    .filter((file) => fs.existsSync(file))
   return { environment: amended, warnings: files.flatMap((file) => follow(file, amended)) }
 }
 
@@ -26,9 +28,14 @@ function follow(file: string, amended: Record<string, string | undefined>): read
   const warnings: string[] = []
   for (const [index, line] of decodeText(fs.readFileSync(file)).split(/\r?\n/).entries()) {
     if (/^\s*(#.*|export\s+\w+)?$/.test(line)) continue
-    const [, name, word] = /^\s*(?:export\s+)?(\w+)=("(?:\\.|[^"\\])*"|'[^']*'|[^\s"';|&`]*)\s*;?\s*(?:#.*)?$/.exec(line) ?? []
+    const [, name, word] =
+      /^\s*(?:export\s+)?(\w+)=("(?:\\.|[^"\\])*"|'[^']*'|[^\s"';|&`]*)\s*;?\s*(?:#.*)?$/.exec(
+        line,
+      ) ?? []
     if (name === undefined || word === undefined || /[`]|\$\(/.test(word))
-      warnings.push(`${file}: line ${index + 1} is not a plain NAME=value and is not followed: ${line.trim()}`)
+      warnings.push(
+        `${file}: line ${index + 1} is not a plain NAME=value and is not followed: ${line.trim()}`,
+      )
     else amended[name] = valueOf(word, amended)
   }
   return warnings
@@ -38,5 +45,8 @@ function follow(file: string, amended: Record<string, string | undefined>): read
 function valueOf(word: string, known: Environment): string {
   if (word.startsWith("'")) return word.slice(1, -1)
   const text = word.startsWith('"') ? word.slice(1, -1).replace(/\\(["\\$])/g, '$1') : word
-  return text.replace(/\$(?:\{(\w+)\}|(\w+))/g, (_, braced: string | undefined, bare: string | undefined) => known[braced ?? bare ?? ''] ?? '')
+  return text.replace(
+    /\$(?:\{(\w+)\}|(\w+))/g,
+    (_, braced: string | undefined, bare: string | undefined) => known[braced ?? bare ?? ''] ?? '',
+  )
 }

@@ -19,7 +19,12 @@ import { quorumAuthSettings } from './quorum-auth-settings.ts'
 import { PROMETHEUS_PROVIDER, type StaticKeys, sessionTimeouts, staticKeys } from './schema.ts'
 import { readEnsemble, readReconfiguration, tellOfSharedPorts } from './server-lines.ts'
 import { storageSettings } from './storage-settings.ts'
-import { numberProperty, propertiesOfEnvironment, type SystemProperties, tellOfHeap } from './system-properties.ts'
+import {
+  numberProperty,
+  propertiesOfEnvironment,
+  type SystemProperties,
+  tellOfHeap,
+} from './system-properties.ts'
 import { ensembleTimings, trackedMessages } from './throttle-settings.ts'
 import { serverTls } from './tls-settings.ts'
 
@@ -91,7 +96,10 @@ type Environment = Readonly<Record<string, string | undefined>>
  * Reads the configuration file, `java.env` and `zookeeper-env.sh` beside it, the dynamic file that it may name, and `myid`. Throws
  * {@link InvalidConfiguration} with all faults that it finds, each saying what is wrong, where, and what to do. Source: `QuorumPeerConfig.parse`.
  */
-export function loadConfiguration(file: string, environment: Environment = process.env): ServerConfiguration {
+export function loadConfiguration(
+  file: string,
+  environment: Environment = process.env,
+): ServerConfiguration {
   const faults = new ConfigErrors(file)
   const text = faults.read(file, `${file} file is missing`)
   const amended = withJavaEnv(file, environment)
@@ -102,7 +110,12 @@ export function loadConfiguration(file: string, environment: Environment = proce
   return interpret(text, faults, propertiesOfEnvironment(amended.environment), warnings)
 }
 
-function interpret(text: string, faults: ConfigErrors, properties: SystemProperties, before: readonly string[]): ServerConfiguration {
+function interpret(
+  text: string,
+  faults: ConfigErrors,
+  properties: SystemProperties,
+  before: readonly string[],
+): ServerConfiguration {
   const lines = parseProperties(text)
   const warnings = [...before]
   const warn = (message: string) => void warnings.push(message)
@@ -114,10 +127,14 @@ function interpret(text: string, faults: ConfigErrors, properties: SystemPropert
   const members = readEnsemble(lines, keys, faults)
   faults.throwIfAny()
   const membership = readMembership(members, keys, faults, warn)
-  const line = members?.servers.get(membership.myid) ?? loneLine(members, keys, faults) ?? membership.reconfiguration?.own
+  const line =
+    members?.servers.get(membership.myid) ??
+    loneLine(members, keys, faults) ??
+    membership.reconfiguration?.own
   const [minSessionTimeout, maxSessionTimeout] = sessionTimeouts(keys)
   const secure = secureClientAddress(keys, line?.secureClientAddress ?? null)
-  const readTls = (found: ConfigErrors) => serverTls(keys, secure.secureClientPort !== null, properties, found)
+  const readTls = (found: ConfigErrors) =>
+    serverTls(keys, secure.secureClientPort !== null, properties, found)
   const tls = readTls(faults)
   const peer: PeerSettings = {
     ...membership,
@@ -130,7 +147,8 @@ function interpret(text: string, faults: ConfigErrors, properties: SystemPropert
     maxClientCnxns: Math.max(0, keys.maxClientCnxns),
     ...storageSettings(properties, warn),
     quorumListenOnAllIPs: keys.quorumListenOnAllIPs,
-    extendedTypesEnabled: properties.get('zookeeper.extendedTypesEnabled')?.toLowerCase() === 'true',
+    extendedTypesEnabled:
+      properties.get('zookeeper.extendedTypesEnabled')?.toLowerCase() === 'true',
     ...clientSettings(keys, properties, faults, warn),
     ...secure,
     x509Enabled: tls.ports.has('client') || tls.ports.has('secureClient'),
@@ -142,8 +160,10 @@ function interpret(text: string, faults: ConfigErrors, properties: SystemPropert
   warnAboutEnsemble(peer, keys, faults, warn)
   const { dataDir, dataLogDir = dataDir, clientPortListenBacklog } = keys
   const whitelist = properties.get('zookeeper.4lw.commands.whitelist') ?? 'srvr'
-  const dbAutocreate = (properties.get('zookeeper.db.autocreate') ?? 'true').toLowerCase() === 'true'
-  const dataDirAutocreate = properties.get('zookeeper.datadir.autocreate')?.toLowerCase() !== 'false'
+  const dbAutocreate =
+    (properties.get('zookeeper.db.autocreate') ?? 'true').toLowerCase() === 'true'
+  const dataDirAutocreate =
+    properties.get('zookeeper.datadir.autocreate')?.toLowerCase() !== 'false'
   const renewal = tlsRenewal(keys, properties, tls, () => {
     const found = new ConfigErrors(faults.file)
     const renewed = readTls(found)
@@ -182,13 +202,22 @@ function readMembership(
 ): Pick<PeerSettings, 'myid' | 'ensemble' | 'reconfiguration'> {
   const ensemble = ensembleOrStandalone(members, keys, faults, warn)
   const reconfiguration = readReconfiguration(keys, faults)
-  const myid = ensemble === null ? 1n : readMyid(keys, ensemble, reconfiguration?.own?.id ?? null, faults)
+  const myid =
+    ensemble === null ? 1n : readMyid(keys, ensemble, reconfiguration?.own?.id ?? null, faults)
   return { myid, ensemble, ...(reconfiguration !== null && { reconfiguration }) }
 }
 
-function socketSettings(properties: SystemProperties, warn: (message: string) => void): SocketSettings {
+function socketSettings(
+  properties: SystemProperties,
+  warn: (message: string) => void,
+): SocketSettings {
   const isOn = (name: string) => properties.get(name)?.toLowerCase() === 'true'
-  const retries = numberProperty(properties, 'zookeeper.electionPortBindRetry', DEFAULT_SOCKETS.electionPortBindRetry, warn)
+  const retries = numberProperty(
+    properties,
+    'zookeeper.electionPortBindRetry',
+    DEFAULT_SOCKETS.electionPortBindRetry,
+    warn,
+  )
   return {
     electionPortBindRetry: Math.max(0, retries),
     tcpKeepAlive: isOn('zookeeper.tcpKeepAlive'),
@@ -197,12 +226,16 @@ function socketSettings(properties: SystemProperties, warn: (message: string) =>
 }
 
 /** Source: `DatadirCleanupManager`. */
-function purgeSettings(keys: StaticKeys, warn: (message: string) => void): Pick<ServerConfiguration, 'autopurge' | 'retain'> {
+function purgeSettings(
+  keys: StaticKeys,
+  warn: (message: string) => void,
+): Pick<ServerConfiguration, 'autopurge' | 'retain'> {
   const hours = keys['autopurge.purgeInterval']
   const asked = keys['autopurge.snapRetainCount']
   const retain = Math.max(LEAST_SNAPSHOTS, asked)
   if (hours <= 0) return { autopurge: null, retain }
-  if (asked < LEAST_SNAPSHOTS) warn(`autopurge.snapRetainCount=${asked} is too few: keeping ${LEAST_SNAPSHOTS} snapshots`)
+  if (asked < LEAST_SNAPSHOTS)
+    warn(`autopurge.snapRetainCount=${asked} is too few: keeping ${LEAST_SNAPSHOTS} snapshots`)
   return { autopurge: { hours, retain }, retain }
 }
 
@@ -210,7 +243,10 @@ function purgeSettings(keys: StaticKeys, warn: (message: string) => void): Pick<
 const LEAST_SNAPSHOTS = 3
 
 /** Source: `AdminServerFactory`, `JettyAdminServer`. */
-function adminSettings(properties: SystemProperties, warn: (message: string) => void): AdminSettings | null {
+function adminSettings(
+  properties: SystemProperties,
+  warn: (message: string) => void,
+): AdminSettings | null {
   if (properties.get('zookeeper.admin.enableServer')?.toLowerCase() === 'false') return null
   return {
     address: properties.get('zookeeper.admin.serverAddress') ?? '0.0.0.0',
@@ -219,9 +255,15 @@ function adminSettings(properties: SystemProperties, warn: (message: string) => 
     commandUrl: properties.get('zookeeper.admin.commandURL') ?? '/commands',
     idleTimeout: numberProperty(properties, 'zookeeper.admin.idleTimeout', 30_000, warn),
     backups: {
-      snapshotEnabled: properties.get('zookeeper.admin.snapshot.enabled')?.toLowerCase() !== 'false',
+      snapshotEnabled:
+        properties.get('zookeeper.admin.snapshot.enabled')?.toLowerCase() !== 'false',
       restoreEnabled: properties.get('zookeeper.admin.restore.enabled')?.toLowerCase() === 'true',
-      interval: numberProperty(properties, 'zookeeper.admin.rateLimiterIntervalInMS', 300_000, warn),
+      interval: numberProperty(
+        properties,
+        'zookeeper.admin.rateLimiterIntervalInMS',
+        300_000,
+        warn,
+      ),
     },
   }
 }
@@ -233,7 +275,11 @@ function prometheusSettings(keys: StaticKeys): PrometheusSettings | null {
 }
 
 /** Checks the keys that are ZooKeeper's own; the others become properties with the prefix `zookeeper.`. */
-function readStaticKeys(lines: readonly Property[], faults: ConfigErrors, properties: SystemProperties): StaticKeys {
+function readStaticKeys(
+  lines: readonly Property[],
+  faults: ConfigErrors,
+  properties: SystemProperties,
+): StaticKeys {
   const given: Record<string, string> = {}
   for (const { key, value, line } of lines) {
     if (/^(server\.|group|weight)/.test(key)) continue
@@ -261,17 +307,25 @@ function ensembleOrStandalone(
   warn: (message: string) => void,
 ): EnsembleConfiguration | null {
   if (members === null) {
-    if (!keys.standaloneEnabled) faults.add('standaloneEnabled', 'false, but no server line names a participant')
+    if (!keys.standaloneEnabled)
+      faults.add('standaloneEnabled', 'false, but no server line names a participant')
     return null
   }
   const voters = members.verifier.votingMembers.size
   if (members.servers.size > 1 || !keys.standaloneEnabled) {
     if (voters === 1 && keys.standaloneEnabled) {
-      faults.add('standaloneEnabled', 'observers need an ensemble: name a second participant, or set standaloneEnabled=false')
+      faults.add(
+        'standaloneEnabled',
+        'observers need an ensemble: name a second participant, or set standaloneEnabled=false',
+      )
       faults.throwAll()
     }
     for (const key of ['initLimit', 'syncLimit'] as const) {
-      if (keys[key] <= 0) faults.add(key, `${key} is not set: an ensemble needs it; initLimit=10 and syncLimit=5 are usual`)
+      if (keys[key] <= 0)
+        faults.add(
+          key,
+          `${key} is not set: an ensemble needs it; initLimit=10 and syncLimit=5 are usual`,
+        )
     }
     return members
   }
@@ -280,20 +334,36 @@ function ensembleOrStandalone(
 }
 
 /** Source: `QuorumPeerConfig.setupMyId`, `QuorumPeerMain.runFromConfig`. */
-function readMyid({ dataDir }: StaticKeys, ensemble: EnsembleConfiguration, former: bigint | null, faults: ConfigErrors): bigint {
+function readMyid(
+  { dataDir }: StaticKeys,
+  ensemble: EnsembleConfiguration,
+  former: bigint | null,
+  faults: ConfigErrors,
+): bigint {
   const file = path.join(dataDir, 'myid')
   const known = [...ensemble.servers.keys()].join(', ')
-  if (!fs.existsSync(file)) faults.fail(`${file}: myid file is missing: write this server's number into it, one of ${known}`)
+  if (!fs.existsSync(file))
+    faults.fail(
+      `${file}: myid file is missing: write this server's number into it, one of ${known}`,
+    )
   const text = firstLine(file, faults)
-  if (!NUMBER.test(text)) faults.fail(`${file}: serverid ${text} is not a number: write one of ${known} into it`)
+  if (!NUMBER.test(text))
+    faults.fail(`${file}: serverid ${text} is not a number: write one of ${known} into it`)
   const myid = BigInt(text)
   if (!ensemble.servers.has(myid) && myid !== former)
-    faults.fail(`${file}: my id ${myid} is not in the list of servers (${known}): correct it, or add a line server.${myid}=…`, 1)
+    faults.fail(
+      `${file}: my id ${myid} is not in the list of servers (${known}): correct it, or add a line server.${myid}=…`,
+      1,
+    )
   return myid
 }
 
 /** A server that stands alone works as server 1, but its line has the number in its myid file. Source: `QuorumPeerConfig.setupClientPort`. */
-function loneLine(members: EnsembleConfiguration | null, { dataDir }: StaticKeys, faults: ConfigErrors): QuorumServer | undefined {
+function loneLine(
+  members: EnsembleConfiguration | null,
+  { dataDir }: StaticKeys,
+  faults: ConfigErrors,
+): QuorumServer | undefined {
   const file = path.join(dataDir, 'myid')
   if (members === null || !fs.existsSync(file)) return undefined
   const text = firstLine(file, faults)
@@ -317,8 +387,14 @@ function clientAddress(
 ): Pick<PeerSettings, 'clientPort' | 'clientPortAddress'> {
   const host = clientPortAddress === '' ? LOOPBACK : (clientPortAddress ?? WILDCARD)
   if (line === null) return { clientPort: clientPort || null, clientPortAddress: host }
-  const contradicts = clientPort && (clientPort !== line.port || (host !== WILDCARD && plainHost(host) !== plainHost(line.host)))
-  if (contradicts) faults.add('clientPort', `the server line of this server says ${line.host}:${line.port}: remove one of the two`)
+  const contradicts =
+    clientPort &&
+    (clientPort !== line.port || (host !== WILDCARD && plainHost(host) !== plainHost(line.host)))
+  if (contradicts)
+    faults.add(
+      'clientPort',
+      `the server line of this server says ${line.host}:${line.port}: remove one of the two`,
+    )
   return { clientPort: line.port, clientPortAddress: line.host }
 }
 
@@ -335,15 +411,28 @@ function secureClientAddress(
   line: { readonly host: string; readonly port: number } | null,
 ): Pick<PeerSettings, 'secureClientPort' | 'secureClientPortAddress'> {
   if (line !== null) return { secureClientPort: line.port, secureClientPortAddress: line.host }
-  return { secureClientPort: secureClientPort || null, secureClientPortAddress: secureClientPortAddress ?? WILDCARD }
+  return {
+    secureClientPort: secureClientPort || null,
+    secureClientPortAddress: secureClientPortAddress ?? WILDCARD,
+  }
 }
 
-function warnAboutEnsemble({ ensemble, myid }: PeerSettings, { peerType }: StaticKeys, faults: ConfigErrors, warn: (message: string) => void): void {
+function warnAboutEnsemble(
+  { ensemble, myid }: PeerSettings,
+  { peerType }: StaticKeys,
+  faults: ConfigErrors,
+  warn: (message: string) => void,
+): void {
   if (ensemble === null) return
   tellOfSharedPorts(ensemble, warn)
   const voters = ensemble.verifier.votingMembers.size
-  if (voters <= 2) warn('no server failure will be tolerated: at least 3 servers are needed for that')
-  else if (voters % 2 === 0) warn(`an ensemble of ${voters} servers survives no more failures than one of ${voters - 1}: consider an odd number`)
+  if (voters <= 2)
+    warn('no server failure will be tolerated: at least 3 servers are needed for that')
+  else if (voters % 2 === 0)
+    warn(
+      `an ensemble of ${voters} servers survives no more failures than one of ${voters - 1}: consider an odd number`,
+    )
   const type = ensemble.servers.get(myid)?.type
-  if (faults.knows('peerType') && type !== peerType) warn(`peerType is ${peerType}, but the server line says ${type}, which counts`)
+  if (faults.knows('peerType') && type !== peerType)
+    warn(`peerType is ${peerType}, but the server line says ${type}, which counts`)
 }

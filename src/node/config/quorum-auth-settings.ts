@@ -7,7 +7,12 @@ import type { StaticKeys } from './schema.ts'
 import type { SystemProperties } from './system-properties.ts'
 
 /** Null when servers need not log in, or there is no other server. Source: `QuorumPeer.initialize`. */
-export function quorumAuthSettings(keys: StaticKeys, peer: PeerSettings, properties: SystemProperties, faults: ConfigErrors): QuorumAuth | null {
+export function quorumAuthSettings(
+  keys: StaticKeys,
+  peer: PeerSettings,
+  properties: SystemProperties,
+  faults: ConfigErrors,
+): QuorumAuth | null {
   if (!keys['quorum.auth.enableSasl'] || peer.ensemble === null) return null
   const server = keys['quorum.auth.server.saslLoginContext']
   const learner = keys['quorum.auth.learner.saslLoginContext']

@@ -4,11 +4,17 @@ import * as z from 'zod'
 /** Java's `int`. */
 const wholeNumber = z
   .string()
-  .min(1, { error: 'the value is missing: write a number after the =, or remove the line', abort: true })
+  .min(1, {
+    error: 'the value is missing: write a number after the =, or remove the line',
+    abort: true,
+  })
   .regex(/^[+-]?\d{1,10}$/, 'not a whole number')
   .transform(Number)
   .refine((number) => (number | 0) === number, 'not a number from -2147483648 to 2147483647')
-const port = wholeNumber.refine((number) => number >= 0 && number <= 65535, 'port out of range: choose one from 0 to 65535')
+const port = wholeNumber.refine(
+  (number) => number >= 0 && number <= 65535,
+  'port out of range: choose one from 0 to 65535',
+)
 const flag = z
   .string()
   .regex(/^(true|false)$/i, "choose 'true' or 'false'")
@@ -17,26 +23,40 @@ const text = z.string()
 
 const DEFAULT_PROVIDER = 'org.apache.zookeeper.metrics.impl.DefaultMetricsProvider'
 /** The provider that opens a port for Prometheus. */
-export const PROMETHEUS_PROVIDER = 'org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider'
-const METRICS_PROVIDERS = [DEFAULT_PROVIDER, PROMETHEUS_PROVIDER, 'org.apache.zookeeper.metrics.impl.NullMetricsProvider'] as const
+export const PROMETHEUS_PROVIDER =
+  'org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider'
+const METRICS_PROVIDERS = [
+  DEFAULT_PROVIDER,
+  PROMETHEUS_PROVIDER,
+  'org.apache.zookeeper.metrics.impl.NullMetricsProvider',
+] as const
 
 /** Source: `QuorumPeerConfig.parseProperties`. */
 export const staticKeys = z
   .object({
     dataDir: z
-      .string('dataDir is not set: add a line dataDir=<folder> that says where the server keeps its data')
+      .string(
+        'dataDir is not set: add a line dataDir=<folder> that says where the server keeps its data',
+      )
       .min(1, 'the path of the folder is missing'),
     dataLogDir: text.min(1, 'the path of the folder is missing').optional(),
     clientPort: port.optional(),
     clientPortAddress: text.optional(),
     clientPortListenBacklog: wholeNumber.default(-1),
-    tickTime: wholeNumber.refine((ms) => ms > 0, 'a tick must be longer than 0 ms; 2000 is usual').default(3000),
+    tickTime: wholeNumber
+      .refine((ms) => ms > 0, 'a tick must be longer than 0 ms; 2000 is usual')
+      .default(3000),
     minSessionTimeout: wholeNumber.default(-1),
     maxSessionTimeout: wholeNumber.default(-1),
     maxClientCnxns: wholeNumber.default(60),
     initLimit: wholeNumber.default(0),
     syncLimit: wholeNumber.default(0),
-    electionAlg: wholeNumber.refine((number) => number === 3, 'Invalid electionAlg value. Only 3 is supported: remove the line').default(3),
+    electionAlg: wholeNumber
+      .refine(
+        (number) => number === 3,
+        'Invalid electionAlg value. Only 3 is supported: remove the line',
+      )
+      .default(3),
     peerType: text
       .toLowerCase()
       .pipe(z.enum(['participant', 'observer'], "choose 'participant' or 'observer'"))
@@ -49,7 +69,10 @@ export const staticKeys = z
     'autopurge.snapRetainCount': wholeNumber.default(3),
     'autopurge.purgeInterval': wholeNumber.default(0),
     'metricsProvider.className': z
-      .enum(METRICS_PROVIDERS, `metrics provider class was not found: choose one of ${METRICS_PROVIDERS.join(', ')}`)
+      .enum(
+        METRICS_PROVIDERS,
+        `metrics provider class was not found: choose one of ${METRICS_PROVIDERS.join(', ')}`,
+      )
       .default(DEFAULT_PROVIDER),
     'metricsProvider.httpHost': text.default('0.0.0.0'),
     'metricsProvider.httpPort': port.default(7000),
@@ -68,22 +91,34 @@ export const staticKeys = z
     ...withoutEffect(),
   })
   .superRefine((keys, context) => {
-    const fault = (key: string, message: string) => context.addIssue({ code: 'custom', path: [key], message })
+    const fault = (key: string, message: string) =>
+      context.addIssue({ code: 'custom', path: [key], message })
     const [shortest, longest] = sessionTimeouts(keys)
     if (shortest > longest) {
       const given = keys.minSessionTimeout === -1 ? 'maxSessionTimeout' : 'minSessionTimeout'
-      fault(given, `minSessionTimeout must not be larger than maxSessionTimeout, but is ${shortest} and ${longest} ms`)
+      fault(
+        given,
+        `minSessionTimeout must not be larger than maxSessionTimeout, but is ${shortest} and ${longest} ms`,
+      )
     }
     // Each stage of the introduction needs the one before.
-    const stages = ['quorum.auth.enableSasl', 'quorum.auth.learnerRequireSasl', 'quorum.auth.serverRequireSasl'] as const
+    const stages = [
+      'quorum.auth.enableSasl',
+      'quorum.auth.learnerRequireSasl',
+      'quorum.auth.serverRequireSasl',
+    ] as const
     for (const [index, stage] of stages.entries()) {
       const missing = stages.slice(0, index).find((before) => !keys[before])
-      if (keys[stage] && missing !== undefined) fault(stage, `${missing} is not true, which this needs: set it, too`)
+      if (keys[stage] && missing !== undefined)
+        fault(stage, `${missing} is not true, which this needs: set it, too`)
     }
     if (keys.clientPortAddress !== undefined && keys.clientPort === undefined)
       fault('clientPortAddress', 'clientPortAddress is set but clientPort is not set')
     if (keys.secureClientPortAddress !== undefined && keys.secureClientPort === undefined)
-      fault('secureClientPortAddress', 'secureClientPortAddress is set but secureClientPort is not set')
+      fault(
+        'secureClientPortAddress',
+        'secureClientPortAddress is set but secureClientPort is not set',
+      )
   })
 
 export type StaticKeys = z.output<typeof staticKeys>

@@ -21,25 +21,50 @@ import type { ConfigErrors } from './errors.ts'
 import type { StaticKeys } from './schema.ts'
 
 /** The members of the ensemble; null when no line names one. Faults are added to `faults`. Source: `QuorumPeerConfig.parseDynamicConfig`. */
-export function readEnsemble(lines: readonly Property[], keys: StaticKeys, faults: ConfigErrors): EnsembleConfiguration | null {
+export function readEnsemble(
+  lines: readonly Property[],
+  keys: StaticKeys,
+  faults: ConfigErrors,
+): EnsembleConfiguration | null {
   const here = lines.filter(({ key }) => isEnsembleLine(key))
-  if (keys.dynamicConfigFile === undefined) return buildEnsemble(faults.file, here, 0n, keys, faults)
+  if (keys.dynamicConfigFile === undefined)
+    return buildEnsemble(faults.file, here, 0n, keys, faults)
   for (const { key, line } of here)
-    faults.addAt(faults.file, line, `parameter: ${key} must be in a separate dynamic config file: move it to ${keys.dynamicConfigFile}`)
+    faults.addAt(
+      faults.file,
+      line,
+      `parameter: ${key} must be in a separate dynamic config file: move it to ${keys.dynamicConfigFile}`,
+    )
   const file = keys.dynamicConfigFile
-  const dynamic = parseProperties(faults.read(file, `${file}: the dynamic configuration file is missing`))
+  const dynamic = parseProperties(
+    faults.read(file, `${file}: the dynamic configuration file is missing`),
+  )
   for (const { key, line } of dynamic) {
-    if (key === 'version') faults.addAt(file, line, "dynamic file shouldn't have version inside: it is the end of the file's name; remove the line")
-    else if (!isEnsembleLine(key)) faults.addAt(file, line, `Unrecognised parameter: ${key}: only server, group and weight lines belong here`)
+    if (key === 'version')
+      faults.addAt(
+        file,
+        line,
+        "dynamic file shouldn't have version inside: it is the end of the file's name; remove the line",
+      )
+    else if (!isEnsembleLine(key))
+      faults.addAt(
+        file,
+        line,
+        `Unrecognised parameter: ${key}: only server, group and weight lines belong here`,
+      )
   }
   return buildEnsemble(file, dynamic, versionOf(file), keys, faults)
 }
 
 /** What a server that may be reconfigured finds beside its configuration; null without `reconfigEnabled`. */
-export function readReconfiguration(keys: StaticKeys, faults: ConfigErrors): ReconfigurationSettings | null {
+export function readReconfiguration(
+  keys: StaticKeys,
+  faults: ConfigErrors,
+): ReconfigurationSettings | null {
   if (!keys.reconfigEnabled) return null
   const fewestVoters = keys.standaloneEnabled ? 2 : 1
-  const own = keys.dynamicConfigFile === undefined ? null : ownLineIn(faults.read(keys.dynamicConfigFile, ''))
+  const own =
+    keys.dynamicConfigFile === undefined ? null : ownLineIn(faults.read(keys.dynamicConfigFile, ''))
   const file = nextFileOf(path.resolve(faults.file))
   const next = fs.existsSync(file) ? readNext(file, faults) : null
   return { next, fewestVoters, ...(own !== null && { own: parseServerLine(own.key, own.value) }) }
@@ -50,7 +75,11 @@ function readNext(file: string, faults: ConfigErrors): EnsembleConfiguration | n
     return parseConfiguration(faults.read(file, ''))
   } catch (error) {
     if (!(error instanceof ConfigurationError)) throw error
-    faults.addAt(file, 1, `the proposed configuration cannot be read: ${error.message}: remove the file if the ensemble serves without this server`)
+    faults.addAt(
+      file,
+      1,
+      `the proposed configuration cannot be read: ${error.message}: remove the file if the ensemble serves without this server`,
+    )
     return null
   }
 }
@@ -107,18 +136,26 @@ function checkNumber(property: Property, numbered: Map<Sid, Property>): void {
   const before = numbered.get(idOf(property.key))
   numbered.set(idOf(property.key), property)
   if (before !== undefined && before.value !== property.value)
-    throw new ConfigurationError(`${property.key} is already set in line ${before.line}: give each server its own number`)
+    throw new ConfigurationError(
+      `${property.key} is already set in line ${before.line}: give each server its own number`,
+    )
 }
 
 /** Warns of servers that are told to share a port: a line was copied, and only its number was changed. */
-export function tellOfSharedPorts({ servers }: EnsembleConfiguration, warn: (message: string) => void): void {
+export function tellOfSharedPorts(
+  { servers }: EnsembleConfiguration,
+  warn: (message: string) => void,
+): void {
   const owners = new Map<string, Sid>()
   for (const { id, addresses } of servers.values()) {
     for (const { host, quorumPort, electionPort } of addresses) {
       for (const port of [quorumPort, electionPort]) {
         const place = formatPlace(host, port)
         const owner = owners.get(place)
-        if (owner !== undefined) warn(`server.${id} has the address of server.${owner}, ${place}: only one of them can be reached`)
+        if (owner !== undefined)
+          warn(
+            `server.${id} has the address of server.${owner}, ${place}: only one of them can be reached`,
+          )
         owners.set(place, id)
       }
     }
@@ -127,7 +164,9 @@ export function tellOfSharedPorts({ servers }: EnsembleConfiguration, warn: (mes
 
 function checkAddresses(server: QuorumServer, keys: StaticKeys): QuorumServer {
   if (server.addresses.length > 1 && !keys['multiAddress.enabled']) {
-    throw new ConfigurationError(`server.${server.id}: several addresses, but multiAddress.enabled is not true: set it, or keep one address`)
+    throw new ConfigurationError(
+      `server.${server.id}: several addresses, but multiAddress.enabled is not true: set it, or keep one address`,
+    )
   }
   return server
 }

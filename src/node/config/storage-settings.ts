@@ -17,8 +17,12 @@ export type StorageSettings = Pick<
 >
 
 /** Names without `zookeeper.` can be set in JVMFLAGS only, as in Java. */
-export function storageSettings(properties: SystemProperties, warn: (message: string) => void): StorageSettings {
-  const number = (name: string, fallback: number) => numberProperty(properties, name, fallback, warn)
+export function storageSettings(
+  properties: SystemProperties,
+  warn: (message: string) => void,
+): StorageSettings {
+  const number = (name: string, fallback: number) =>
+    numberProperty(properties, name, fallback, warn)
   return {
     snapCount: Math.max(2, number('zookeeper.snapCount', 100_000)),
     snapSizeLimit: 1024 * Math.max(0, number('zookeeper.snapSizeLimitInKb', 4 << 20)),
@@ -28,6 +32,9 @@ export function storageSettings(properties: SystemProperties, warn: (message: st
     snapshotSizeFactor: decimalProperty(properties, 'zookeeper.snapshotSizeFactor', 0.33, warn),
     juteMaxBuffer: number('jute.maxbuffer', 0xfffff),
     forceSync: properties.get('zookeeper.forceSync') !== 'no',
-    fsyncWarningThreshold: number('zookeeper.fsync.warningthresholdms', number('fsync.warningthresholdms', 1000)),
+    fsyncWarningThreshold: number(
+      'zookeeper.fsync.warningthresholdms',
+      number('fsync.warningthresholdms', 1000),
+    ),
   }
 }

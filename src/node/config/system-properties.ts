@@ -10,14 +10,19 @@ type Environment = Readonly<Record<string, string | undefined>>
  */
 export function propertiesOfEnvironment(environment: Environment): SystemProperties {
   const properties: SystemProperties = new Map()
-  if (environment['ZOO_DATADIR_AUTOCREATE_DISABLE']) properties.set('zookeeper.datadir.autocreate', 'false')
-  for (const [, name = '', value = ''] of flagsOf(environment).matchAll(/(?:^|\s)-D([^\s=]+)(?:=(\S*))?/g)) properties.set(name, value)
+  if (environment['ZOO_DATADIR_AUTOCREATE_DISABLE'])
+    properties.set('zookeeper.datadir.autocreate', 'false')
+  for (const [, name = '', value = ''] of flagsOf(environment).matchAll(
+    /(?:^|\s)-D([^\s=]+)(?:=(\S*))?/g,
+  ))
+    properties.set(name, value)
   return properties
 }
 
 /** A line for the log when the operator has asked for a larger heap than this process may have; null otherwise. @param limit in bytes */
 export function tellOfHeap(environment: Environment, limit: number): string | null {
-  const [flag, size = '', unit = ''] = [...flagsOf(environment).matchAll(/(?:^|\s)-Xmx(\d+)([kmgt]?)/gi)].at(-1) ?? []
+  const [flag, size = '', unit = ''] =
+    [...flagsOf(environment).matchAll(/(?:^|\s)-Xmx(\d+)([kmgt]?)/gi)].at(-1) ?? []
   const megabytes = Math.floor((Number(size) * (UNITS[unit.toLowerCase()] ?? 1)) / 2 ** 20)
   if (flag === undefined || megabytes * 2 ** 20 <= limit) return null
   const remedy = `set NODE_OPTIONS=--max-old-space-size=${megabytes} before you start the server`
@@ -33,7 +38,12 @@ function flagsOf(environment: Environment): string {
 }
 
 /** The decimal number in a property, otherwise as {@link numberProperty}. Source: `Double.parseDouble`. */
-export function decimalProperty(properties: SystemProperties, name: string, fallback: number, warn: (message: string) => void): number {
+export function decimalProperty(
+  properties: SystemProperties,
+  name: string,
+  fallback: number,
+  warn: (message: string) => void,
+): number {
   const value = properties.get(name)
   if (value === undefined) return fallback
   if (/^[+-]?(\d+\.?\d*|\.\d+)$/.test(value)) return Number(value)
@@ -42,7 +52,12 @@ export function decimalProperty(properties: SystemProperties, name: string, fall
 }
 
 /** The number in a property; `fallback` when it is missing or none, with a warning in the latter case. Source: `Integer.getInteger`. */
-export function numberProperty(properties: SystemProperties, name: string, fallback: number, warn: (message: string) => void): number {
+export function numberProperty(
+  properties: SystemProperties,
+  name: string,
+  fallback: number,
+  warn: (message: string) => void,
+): number {
   const value = properties.get(name)
   if (value === undefined) return fallback
   if (/^[+-]?(\d{1,10}|0x[0-9a-f]{1,8})$/i.test(value)) return Number(value)

@@ -32,20 +32,35 @@ const DEFAULT_HANDSHAKE_TIMEOUT = 5000
  * What the server does with TLS. Adds a fault for each setting that cannot be followed.
  * @param secureClients whether there is a secure client port
  */
-export function serverTls(keys: StaticKeys, secureClients: boolean, properties: SystemProperties, faults: ConfigErrors): ServerTls {
+export function serverTls(
+  keys: StaticKeys,
+  secureClients: boolean,
+  properties: SystemProperties,
+  faults: ConfigErrors,
+): ServerTls {
   const unified = properties.get('zookeeper.client.portUnification')?.toLowerCase() === 'true'
   const ports = new Map<Port, PortTls>()
   let dial: tls.ConnectionOptions | null = null
   try {
     if (secureClients || unified) {
-      const limit = Number(properties.get('zookeeper.netty.server.outstandingHandshake.limit') ?? -1)
-      const clients = { ...portTls(readTlsProperties(properties, 'zookeeper.ssl.'), 'zookeeper.ssl.'), handshakeLimit: limit > 0 ? limit : undefined }
-      if (secureClients) ports.set('secureClient', { ...clients, plainToo: false, verifyAddress: false })
+      const limit = Number(
+        properties.get('zookeeper.netty.server.outstandingHandshake.limit') ?? -1,
+      )
+      const clients = {
+        ...portTls(readTlsProperties(properties, 'zookeeper.ssl.'), 'zookeeper.ssl.'),
+        handshakeLimit: limit > 0 ? limit : undefined,
+      }
+      if (secureClients)
+        ports.set('secureClient', { ...clients, plainToo: false, verifyAddress: false })
       if (unified) ports.set('client', { ...clients, plainToo: true, verifyAddress: false })
     }
     if (keys.sslQuorum || keys.portUnification) {
       const settings = readTlsProperties(properties, 'zookeeper.ssl.quorum.')
-      const servers = { ...portTls(settings, 'zookeeper.ssl.quorum.'), plainToo: keys.portUnification, verifyAddress: settings.hostnameVerification }
+      const servers = {
+        ...portTls(settings, 'zookeeper.ssl.quorum.'),
+        plainToo: keys.portUnification,
+        verifyAddress: settings.hostnameVerification,
+      }
       ports.set('quorum', servers).set('election', servers)
       if (keys.sslQuorum) dial = dialOptions(settings)
     }
@@ -61,9 +76,19 @@ export function clientTls(properties: SystemProperties): tls.ConnectionOptions {
   return dialOptions(readTlsProperties(properties, 'zookeeper.ssl.'))
 }
 
-function portTls({ context, hasKey, clientAuth, handshakeTimeout }: TlsProperties, prefix: string): Omit<PortTls, 'plainToo' | 'verifyAddress'> {
-  if (!hasKey) throw new InvalidTls(`${shown(prefix)}keyStore.location is not set: name a PEM or PKCS12 file with this server's key and certificate`)
-  const options = { ...context, requestCert: clientAuth !== 'none', rejectUnauthorized: clientAuth === 'need' }
+function portTls(
+  { context, hasKey, clientAuth, handshakeTimeout }: TlsProperties,
+  prefix: string,
+): Omit<PortTls, 'plainToo' | 'verifyAddress'> {
+  if (!hasKey)
+    throw new InvalidTls(
+      `${shown(prefix)}keyStore.location is not set: name a PEM or PKCS12 file with this server's key and certificate`,
+    )
+  const options = {
+    ...context,
+    requestCert: clientAuth !== 'none',
+    rejectUnauthorized: clientAuth === 'need',
+  }
   return { options, handshakeTimeout }
 }
 
@@ -76,7 +101,8 @@ function readTlsProperties(properties: SystemProperties, prefix: string): TlsPro
   const get = (name: string) => properties.get(prefix + name)
   for (const name of UNSUPPORTED) {
     const value = get(name)
-    if (value !== undefined && value !== 'false') throw new InvalidTls(`${shown(prefix)}${name} is not supported: remove it`)
+    if (value !== undefined && value !== 'false')
+      throw new InvalidTls(`${shown(prefix)}${name} is not supported: remove it`)
   }
   const clientAuth = get('clientAuth')?.toLowerCase() ?? 'need'
   if (clientAuth !== 'need' && clientAuth !== 'want' && clientAuth !== 'none')
@@ -86,23 +112,42 @@ function readTlsProperties(properties: SystemProperties, prefix: string): TlsPro
   try {
     tls.createSecureContext(context)
   } catch (error) {
-    throw new InvalidTls(`${shown(prefix)}keyStore and trustStore cannot be used: ${(error as Error).message}: check files, types and password`)
+    throw new InvalidTls(
+      `${shown(prefix)}keyStore and trustStore cannot be used: ${(error as Error).message}: check files, types and password`,
+    )
   }
-  const handshakeTimeout = Number(get('handshakeDetectionTimeoutMillis') ?? DEFAULT_HANDSHAKE_TIMEOUT)
+  const handshakeTimeout = Number(
+    get('handshakeDetectionTimeoutMillis') ?? DEFAULT_HANDSHAKE_TIMEOUT,
+  )
   const hostnameVerification = get('hostnameVerification')?.toLowerCase() !== 'false'
-  return { context, hasKey: keys !== null, clientAuth, hostnameVerification, handshakeTimeout: handshakeTimeout || DEFAULT_HANDSHAKE_TIMEOUT }
+  return {
+    context,
+    hasKey: keys !== null,
+    clientAuth,
+    hostnameVerification,
+    handshakeTimeout: handshakeTimeout || DEFAULT_HANDSHAKE_TIMEOUT,
+  }
 }
 
 type Get = (name: string) => string | undefined
 
 /** The versions from the lowest to the highest of those named; both when none is. Source: `ssl.enabledProtocols`, `ssl.protocol`. */
-function versions(get: Get, prefix: string): Pick<tls.SecureContextOptions, 'minVersion' | 'maxVersion'> {
+function versions(
+  get: Get,
+  prefix: string,
+): Pick<tls.SecureContextOptions, 'minVersion' | 'maxVersion'> {
   const text = get('enabledProtocols') ?? get('protocol') ?? VERSIONS.join(',')
   const named = text.split(',').map((name) => name.trim())
   const unknown = named.find((name) => !VERSIONS.some((version) => version === name))
-  if (unknown !== undefined) throw new InvalidTls(`${shown(prefix)}enabledProtocols: ${unknown} is not supported: choose from ${VERSIONS.join(', ')}`)
+  if (unknown !== undefined)
+    throw new InvalidTls(
+      `${shown(prefix)}enabledProtocols: ${unknown} is not supported: choose from ${VERSIONS.join(', ')}`,
+    )
   const enabled = VERSIONS.filter((version) => named.includes(version))
-  return { minVersion: enabled[0] as tls.SecureVersion, maxVersion: enabled.at(-1) as tls.SecureVersion }
+  return {
+    minVersion: enabled[0] as tls.SecureVersion,
+    maxVersion: enabled.at(-1) as tls.SecureVersion,
+  }
 }
 
 /** The own key with its chain of certificates: one PEM file with both, or a PKCS12 file. Null when none is configured. */
@@ -125,16 +170,25 @@ function trustStore(get: Get, prefix: string): tls.SecureContextOptions {
 }
 
 /** The file and its type, which is told by its name unless `.type` says it. Source: `KeyStoreFileType`. */
-function readStore(get: Get, prefix: string, which: string): { file: string; type: 'PEM' | 'PKCS12'; bytes: Buffer } | null {
+function readStore(
+  get: Get,
+  prefix: string,
+  which: string,
+): { file: string; type: 'PEM' | 'PKCS12'; bytes: Buffer } | null {
   const file = get(`${which}.location`)
   if (file === undefined || file === '') return null
   const where = `${shown(prefix)}${which}.location=${file}`
   const type = get(`${which}.type`)?.toUpperCase() ?? TYPES.get(path.extname(file))
   if (type === 'JKS' || type === 'BCFKS') {
     const convert = `keytool -importkeystore -srckeystore ${file} -destkeystore store.p12 -deststoretype PKCS12`
-    throw new InvalidTls(`${where}: ${type} can be read by Java only: convert it with ${convert}, and that to PEM for a trust store`)
+    throw new InvalidTls(
+      `${where}: ${type} can be read by Java only: convert it with ${convert}, and that to PEM for a trust store`,
+    )
   }
-  if (type !== 'PEM' && type !== 'PKCS12') throw new InvalidTls(`${where}: its type is not clear: set ${shown(prefix)}${which}.type to PEM or PKCS12`)
+  if (type !== 'PEM' && type !== 'PKCS12')
+    throw new InvalidTls(
+      `${where}: its type is not clear: set ${shown(prefix)}${which}.type to PEM or PKCS12`,
+    )
   return { file, type, bytes: readFile(where, file) }
 }
 

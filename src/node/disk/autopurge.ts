@@ -12,7 +12,11 @@ import type { Log } from '../log.ts'
 import { NodeDisk } from './disk.ts'
 
 /** The same for a server that need not run. */
-export async function purgeFolders(folders: { readonly log: string; readonly snap: string }, retain: number, log: Log): Promise<void> {
+export async function purgeFolders(
+  folders: { readonly log: string; readonly snap: string },
+  retain: number,
+  log: Log,
+): Promise<void> {
   const disk = new NodeDisk(folders)
   await purge(disk, retain, log)
   disk.close()
@@ -30,12 +34,20 @@ export async function purge(disk: NodeDisk, retain: number, log: Log): Promise<v
   }
   const isWhole = (name: string) => whole.has(name)
   let deleted = 0
-  for (const file of new Set([...purgeable(listing.files, isWhole, retain), ...replacedLongAgo(listing.files, isWhole, retain)])) {
+  for (const file of new Set([
+    ...purgeable(listing.files, isWhole, retain),
+    ...replacedLongAgo(listing.files, isWhole, retain),
+  ])) {
     const result = await new Promise<DiskResult>((resolve) => disk.purge(file, resolve))
-    if (result.kind === 'failed') log('warn', `Purge: ${file} could not be deleted: ${result.message}`)
+    if (result.kind === 'failed')
+      log('warn', `Purge: ${file} could not be deleted: ${result.message}`)
     else deleted++
   }
-  if (deleted > 0) log('info', `Purge: deleted ${deleted} files; the newest ${retain} snapshots and the logs behind them stay`)
+  if (deleted > 0)
+    log(
+      'info',
+      `Purge: deleted ${deleted} files; the newest ${retain} snapshots and the logs behind them stay`,
+    )
 }
 
 function perform(disk: NodeDisk, operation: DiskOperation): Promise<DiskResult> {

@@ -32,7 +32,8 @@ export class DirectWriter {
   static open(path: string, cachedFd: number): DirectWriter | null {
     const { O_WRONLY, O_DIRECT, O_DSYNC } = fs.constants
     try {
-      if (process.platform !== 'linux' || !FILE_SYSTEMS.includes(fs.statfsSync(path).type)) return null
+      if (process.platform !== 'linux' || !FILE_SYSTEMS.includes(fs.statfsSync(path).type))
+        return null
       return new DirectWriter(fs.openSync(path, O_WRONLY | O_DIRECT | O_DSYNC), cachedFd)
     } catch {
       return null
@@ -54,7 +55,13 @@ export class DirectWriter {
    *
    * @param zeros how many zeros to write behind the bytes, as far as there is room
    */
-  write(bytes: Uint8Array, position: number, zeros: number, room: number, settle: (outcome: Error | 'refused' | null) => void): void {
+  write(
+    bytes: Uint8Array,
+    position: number,
+    zeros: number,
+    room: number,
+    settle: (outcome: Error | 'refused' | null) => void,
+  ): void {
     const memory = this.#memory
     const start = roundDown(position)
     const end = position + bytes.length
@@ -82,7 +89,8 @@ export class DirectWriter {
   }
 
   #readLastBlock(start: number, length: number): void {
-    if (fs.readSync(this.#cachedFd, this.#memory, 0, length, start) < length) throw new Error('the log file has become shorter')
+    if (fs.readSync(this.#cachedFd, this.#memory, 0, length, start) < length)
+      throw new Error('the log file has become shorter')
   }
 }
 

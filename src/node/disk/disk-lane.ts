@@ -6,7 +6,12 @@
 import fs from 'node:fs'
 import path from 'node:path'
 import { unreachable } from '../../kernel/index.ts'
-import { type DiskFile, type DiskOperation, type DiskResult, isLogFile } from '../../storage/index.ts'
+import {
+  type DiskFile,
+  type DiskOperation,
+  type DiskResult,
+  isLogFile,
+} from '../../storage/index.ts'
 import type { NodeCallback, OpenFile } from './open-file.ts'
 
 /** Takes how an operation ended; may be called before the operation's call returns. */
@@ -92,7 +97,9 @@ export class Lane {
       case 'resize':
         return this.#opened(file).resize(operation.size, settle)
       case 'sync':
-        return this.#opened(file).sync((error) => (error === null ? this.#makeNameDurable(file, settle) : settle(error)))
+        return this.#opened(file).sync((error) =>
+          error === null ? this.#makeNameDurable(file, settle) : settle(error),
+        )
       case 'read':
         return read(file, operation.offset ?? 0, operation.length, finish)
       case 'replace':
@@ -101,10 +108,14 @@ export class Lane {
         return this.#rename(file, this.#pathOf(operation.to), operation.former, settle)
       case 'setAside':
         this.#forget(file)
-        return fs.rename(file, this.#pathOf(operation.to), (error) => (isMissing(error) ? settle(null) : thenSyncFolder(file, settle)(error)))
+        return fs.rename(file, this.#pathOf(operation.to), (error) =>
+          isMissing(error) ? settle(null) : thenSyncFolder(file, settle)(error),
+        )
       case 'delete':
         this.#forget(file)
-        return fs.unlink(file, (error) => (isMissing(error) ? settle(null) : thenSyncFolder(file, settle)(error)))
+        return fs.unlink(file, (error) =>
+          isMissing(error) ? settle(null) : thenSyncFolder(file, settle)(error),
+        )
       default:
         return unreachable(operation)
     }
@@ -177,12 +188,18 @@ function list({ log, snap }: DataFolders, finish: DiskCallback): void {
   )
 }
 
-async function filesIn(folder: string, kind: 'log' | 'snap', belongs: (name: string) => boolean): Promise<DiskFile[]> {
+async function filesIn(
+  folder: string,
+  kind: 'log' | 'snap',
+  belongs: (name: string) => boolean,
+): Promise<DiskFile[]> {
   const files: DiskFile[] = []
   for (const entry of await fs.promises.readdir(folder, { withFileTypes: true })) {
     if (!entry.isFile() || !belongs(entry.name)) continue
     // A file may go while the others are looked at.
-    const size = await fs.promises.stat(path.join(folder, entry.name)).then(({ size }) => size, ignoreMissing)
+    const size = await fs.promises
+      .stat(path.join(folder, entry.name))
+      .then(({ size }) => size, ignoreMissing)
     if (size !== null) files.push({ name: `${kind}/${entry.name}`, size })
   }
   return files.sort((a, b) => (a.name < b.name ? -1 : 1))
@@ -194,9 +211,15 @@ function ignoreMissing(error: NodeJS.ErrnoException): null {
 }
 
 /** Reads as much of a stretch of a file as there is. */
-function read(file: string, offset: number, length: number | undefined, finish: DiskCallback): void {
+function read(
+  file: string,
+  offset: number,
+  length: number | undefined,
+  finish: DiskCallback,
+): void {
   fs.open(file, 'r', (error, fd) => {
-    if (error !== null) return finish(isMissing(error) ? { kind: 'content', bytes: null } : failed(error))
+    if (error !== null)
+      return finish(isMissing(error) ? { kind: 'content', bytes: null } : failed(error))
     const close = (result: DiskResult) => fs.close(fd, () => finish(result))
     fs.fstat(fd, (failure, stats) => {
       if (failure !== null) return close(failed(failure))
@@ -206,7 +229,13 @@ function read(file: string, offset: number, length: number | undefined, finish: 
   })
 }
 
-function fill(fd: number, bytes: Uint8Array, at: number, offset: number, close: DiskCallback): void {
+function fill(
+  fd: number,
+  bytes: Uint8Array,
+  at: number,
+  offset: number,
+  close: DiskCallback,
+): void {
   if (at === bytes.length) return close({ kind: 'content', bytes })
   // One call reads less than 2 GiB.
   const piece = Math.min(bytes.length - at, 1 << 30)

@@ -16,14 +16,20 @@ export class NodeDisk {
   /** @param forceSync true if a `sync` follows every write to the log. The disk may then do both in one step, which is faster. */
   constructor(folders: DataFolders, forceSync = false) {
     const lane = () => new Lane(folders, (path) => new OpenFile(path))
-    this.#lanes = { log: new Lane(folders, (path) => new OpenLog(path, forceSync)), snapshot: lane(), epoch: lane(), reading: lane() }
+    this.#lanes = {
+      log: new Lane(folders, (path) => new OpenLog(path, forceSync)),
+      snapshot: lane(),
+      epoch: lane(),
+      reading: lane(),
+    }
   }
 
   /** Carries out an operation after all earlier ones of its lane, and tells how it ended. Never throws. */
   perform(operation: DiskOperation, done: DiskCallback): void {
     const lane = laneOf(operation)
     if (lane === 'log' && operation.kind === 'write') this.#pace.countLogged(operation.bytes.length)
-    if (lane === 'snapshot' && operation.kind === 'write') this.#giveWayToLog(operation.bytes.length)
+    if (lane === 'snapshot' && operation.kind === 'write')
+      this.#giveWayToLog(operation.bytes.length)
     this.#lanes[lane].add(operation, done)
   }
 
@@ -49,6 +55,10 @@ export class NodeDisk {
 
   /** What is waiting is not done any more; what is under way is ended, then the files are closed. As when a process dies. */
   async abandon(): Promise<void> {
-    await Promise.all(Object.values(this.#lanes).map((lane) => new Promise<void>((resolve) => lane.abandon(resolve))))
+    await Promise.all(
+      Object.values(this.#lanes).map(
+        (lane) => new Promise<void>((resolve) => lane.abandon(resolve)),
+      ),
+    )
   }
 }

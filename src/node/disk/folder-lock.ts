@@ -20,14 +20,20 @@ export class FolderInUse extends Error {
 export async function lockFolder(folder: string): Promise<() => void> {
   const { dev, ino } = fs.statSync(folder)
   const name = `zookeeper-from-scratch-${dev}-${ino}`
-  const place = process.platform === 'linux' ? `\0${name}` : path.join(process.platform === 'win32' ? '\\\\.\\pipe' : os.tmpdir(), name)
+  const place =
+    process.platform === 'linux'
+      ? `\0${name}`
+      : path.join(process.platform === 'win32' ? '\\\\.\\pipe' : os.tmpdir(), name)
   let lock = await listenAs(place)
   if (lock === null && !(await isAnswered(place))) {
     // Elsewhere than on Linux and Windows the name is a file, which a process that was killed leaves behind.
     fs.rmSync(place, { force: true })
     lock = await listenAs(place)
   }
-  if (lock === null) throw new FolderInUse(`${folder} is in use by another server: stop that one, or give this one a dataDir of its own`)
+  if (lock === null)
+    throw new FolderInUse(
+      `${folder} is in use by another server: stop that one, or give this one a dataDir of its own`,
+    )
   return () => lock.close()
 }
 
@@ -35,7 +41,9 @@ export async function lockFolder(folder: string): Promise<() => void> {
 function listenAs(place: string): Promise<net.Server | null> {
   return new Promise((resolve, reject) => {
     const server = net.createServer((socket) => socket.end())
-    server.once('error', (error: NodeJS.ErrnoException) => (error.code === 'EADDRINUSE' ? resolve(null) : reject(error)))
+    server.once('error', (error: NodeJS.ErrnoException) =>
+      error.code === 'EADDRINUSE' ? resolve(null) : reject(error),
+    )
     server.listen(place, () => resolve(server.unref()))
   })
 }

@@ -15,12 +15,21 @@ const SNAPSHOT = /^snapshot\.([0-9a-f]{1,16})(\.gz|\.snappy)?$/i
  * - ZooKeeper 3.4 wrote no snapshot at its first start. With `snapshot.trust.empty=true` a log alone counts as a whole history, and gets the
  *   empty snapshot that it begins with.
  */
-export async function makeReadable(snap: string, logs: string, trustsEmpty: boolean, log: Log): Promise<void> {
+export async function makeReadable(
+  snap: string,
+  logs: string,
+  trustsEmpty: boolean,
+  log: Log,
+): Promise<void> {
   const found = fs.readdirSync(snap).flatMap((name) => {
     const [, zxid, suffix = ''] = SNAPSHOT.exec(name) ?? []
     return zxid === undefined ? [] : { name, zxid: BigInt(`0x${zxid}`), suffix }
   })
-  if (found.length === 0 && trustsEmpty && fs.readdirSync(logs).some((name) => name.startsWith('log.'))) {
+  if (
+    found.length === 0 &&
+    trustsEmpty &&
+    fs.readdirSync(logs).some((name) => name.startsWith('log.'))
+  ) {
     replace(path.join(snap, 'snapshot.0'), emptySnapshot())
     log(
       'warn',
@@ -28,16 +37,29 @@ export async function makeReadable(snap: string, logs: string, trustsEmpty: bool
     )
     return
   }
-  const newest = found.sort((a, b) => (a.zxid < b.zxid ? 1 : a.zxid > b.zxid ? -1 : a.suffix.length - b.suffix.length))[0]
+  const newest = found.sort((a, b) =>
+    a.zxid < b.zxid ? 1 : a.zxid > b.zxid ? -1 : a.suffix.length - b.suffix.length,
+  )[0]
   if (newest === undefined || newest.suffix === '') return
-  const [packed, plain] = [path.join(snap, newest.name), path.join(snap, newest.name.slice(0, -newest.suffix.length))]
+  const [packed, plain] = [
+    path.join(snap, newest.name),
+    path.join(snap, newest.name.slice(0, -newest.suffix.length)),
+  ]
   try {
     if (newest.suffix.toLowerCase() === '.gz')
-      await pipeline(fs.createReadStream(packed), createGunzip(), fs.createWriteStream(`${plain}.tmp`, { flush: true }))
-    else fs.writeFileSync(`${plain}.tmp`, decompressSnappy(fs.readFileSync(packed)), { flush: true })
+      await pipeline(
+        fs.createReadStream(packed),
+        createGunzip(),
+        fs.createWriteStream(`${plain}.tmp`, { flush: true }),
+      )
+    else
+      fs.writeFileSync(`${plain}.tmp`, decompressSnappy(fs.readFileSync(packed)), { flush: true })
     fs.renameSync(`${plain}.tmp`, plain)
     fs.rmSync(packed)
-    log('info', `${newest.name} is written again without compression, as this server writes its snapshots`)
+    log(
+      'info',
+      `${newest.name} is written again without compression, as this server writes its snapshots`,
+    )
   } catch (error) {
     fs.rmSync(`${plain}.tmp`, { force: true })
     log('warn', `${newest.name} cannot be read: ${(error as Error).message}`)

@@ -27,7 +27,8 @@ export class OpenLog extends OpenFile {
   override write(bytes: Uint8Array, position: number, settle: NodeCallback): void {
     const room = this.#hole.roomAt(position)
     const zeros = this.#hole.take(position, bytes.length)
-    if (!this.#direct?.fits(position, bytes.length, room)) return this.#writeToCache(bytes, position, zeros, settle)
+    if (!this.#direct?.fits(position, bytes.length, room))
+      return this.#writeToCache(bytes, position, zeros, settle)
     this.#direct.write(bytes, position, zeros, room, (outcome) => {
       if (outcome !== 'refused') return settle(outcome)
       this.#closeDirect()
@@ -59,7 +60,8 @@ export class OpenLog extends OpenFile {
   #writeToCache(bytes: Uint8Array, position: number, zeros: number, settle: NodeCallback): void {
     this.#changedByCache()
     try {
-      for (let at = 0; at < bytes.length; ) at += fs.writeSync(this.fd, bytes, at, bytes.length - at, position + at)
+      for (let at = 0; at < bytes.length; )
+        at += fs.writeSync(this.fd, bytes, at, bytes.length - at, position + at)
     } catch (error) {
       return settle(error as Error)
     }

@@ -6,7 +6,8 @@ const MAGIC = Buffer.from([0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0])
 /** Everything that a stream holds. Throws an `Error` when it is none. */
 export function decompressSnappy(stream: Uint8Array): Uint8Array {
   const bytes = Buffer.from(stream.buffer, stream.byteOffset, stream.length)
-  if (!bytes.subarray(0, MAGIC.length).equals(MAGIC)) throw new Error('it does not begin as Snappy does')
+  if (!bytes.subarray(0, MAGIC.length).equals(MAGIC))
+    throw new Error('it does not begin as Snappy does')
   const blocks: Uint8Array[] = []
   for (let at = MAGIC.length + 8; at < bytes.length; ) {
     const length = bytes.readUInt32BE(at)
@@ -38,7 +39,8 @@ function decompressBlock(block: Buffer): Uint8Array {
       at += count
     } else {
       const bytes = kind === 3 ? 4 : kind
-      const offset = kind === 1 ? ((tag >> 5) << 8) | block.readUInt8(at) : block.readUIntLE(at, bytes)
+      const offset =
+        kind === 1 ? ((tag >> 5) << 8) | block.readUInt8(at) : block.readUIntLE(at, bytes)
       const count = kind === 1 ? 4 + (size & 7) : 1 + size
       at += bytes
       if (offset === 0 || offset > end) throw new Error('a copy begins before the text')

@@ -29,7 +29,10 @@ export class SnapshotThrottle {
   /** The pause before a piece of `length` bytes that was made `now`, in whole ms. There is none while the log is idle. */
   pauseBefore(length: number, isLogBusy: boolean, now: number): number {
     const timePerLogByte = (now - this.#madeAt) / Math.max(1, this.#logged)
-    const interval = Math.min(Math.max(LOG_PER_SNAPSHOT * length * timePerLogByte, SHORTEST_INTERVAL), LONGEST_INTERVAL)
+    const interval = Math.min(
+      Math.max(LOG_PER_SNAPSHOT * length * timePerLogByte, SHORTEST_INTERVAL),
+      LONGEST_INTERVAL,
+    )
     const pause = isLogBusy ? Math.max(0, Math.floor(this.#releasedAt + interval - now)) : 0
     this.#madeAt = now
     this.#releasedAt = now + pause

@@ -12,8 +12,13 @@ const REASONS: ReadonlyMap<string, string> = new Map([
 
 /** A sentence with the address, the cause, and the system's name for it. A name may have several addresses, each with a cause of its own. */
 export function explainFailure(error: Error, host: string, port: number): string {
-  if (error instanceof AggregateError) return error.errors.map((each) => explainFailure(each, host, port)).join('; ')
-  const { code, message, address = host } = error as NodeJS.ErrnoException & { readonly address?: string }
+  if (error instanceof AggregateError)
+    return error.errors.map((each) => explainFailure(each, host, port)).join('; ')
+  const {
+    code,
+    message,
+    address = host,
+  } = error as NodeJS.ErrnoException & { readonly address?: string }
   const known = code === undefined ? undefined : REASONS.get(code)
   const where = `${formatPlace(host, port)}${address === host ? '' : ` at ${address}`}`
   return `${where}: ${known === undefined ? message : `${known} (${code})`}`

@@ -62,7 +62,9 @@ export class Connection {
 
   async #logIn(login: Login): Promise<void> {
     this.#loggingIn = true
-    const introduction = isIntroduction(this.#pieces[0]) ? (this.#pieces.shift() as Uint8Array) : new Uint8Array(0)
+    const introduction = isIntroduction(this.#pieces[0])
+      ? (this.#pieces.shift() as Uint8Array)
+      : new Uint8Array(0)
     this.#bytes -= introduction.length
     await login(introduction)
     this.#login = null
@@ -74,7 +76,8 @@ export class Connection {
 
   #tellDrained(): void {
     const then = this.#onDrained
-    if (then === null || this.#held || this.#pieces.length > 0 || this.socket.writableNeedDrain) return
+    if (then === null || this.#held || this.#pieces.length > 0 || this.socket.writableNeedDrain)
+      return
     this.#onDrained = null
     then()
   }

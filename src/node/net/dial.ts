@@ -41,8 +41,12 @@ export class Dial {
   constructor(places: readonly Address[], timeout: number, caller: Caller) {
     this.#places = [...places]
     this.#caller = caller
-    const silence = (place: Address) => `${formatPlace(place.host, place.port)}: no answer within ${timeout} ms`
-    this.#timer = setTimeout(() => this.#fail(places.map((place) => this.#failures.get(place) ?? silence(place))), timeout)
+    const silence = (place: Address) =>
+      `${formatPlace(place.host, place.port)}: no answer within ${timeout} ms`
+    this.#timer = setTimeout(
+      () => this.#fail(places.map((place) => this.#failures.get(place) ?? silence(place))),
+      timeout,
+    )
     this.#dialNext()
   }
 
@@ -62,7 +66,9 @@ export class Dial {
   #dial(place: Address): void {
     const socket = this.#caller.dial(place)
     this.#sockets.add(socket)
-    socket.on('error', (error) => this.#onFailure(socket, place, explainFailure(error, place.host, place.port)))
+    socket.on('error', (error) =>
+      this.#onFailure(socket, place, explainFailure(error, place.host, place.port)),
+    )
     socket.once(this.#caller.ready, () => {
       if (this.#over) return
       this.#finish(socket)

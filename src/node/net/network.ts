@@ -68,21 +68,30 @@ export class Network {
     const { tcpKeepAlive, clientTcpKeepAlive, electionPortBindRetry } = this.#sockets
     const clients = isClient(port)
     const options = { noDelay: true, keepAlive: clients ? clientTcpKeepAlive : tcpKeepAlive }
-    const server = net.createServer(options, (socket) => (door === null ? this.#onPlain(port, socket) : door.admit(socket)))
+    const server = net.createServer(options, (socket) =>
+      door === null ? this.#onPlain(port, socket) : door.admit(socket),
+    )
     // Not on other ports: a TLS handshake and a server's login read from the stream.
     if (clients && door === null) server.once('listening', () => shareReadBuffer(server, options))
-    server.on('error', (error) => server.listening && this.#log('warn', `${port} port: ${error.message}`))
+    server.on(
+      'error',
+      (error) => server.listening && this.#log('warn', `${port} port: ${error.message}`),
+    )
     const retries = clients ? 0 : electionPortBindRetry || Number.POSITIVE_INFINITY
     const where = { host, number, backlog: clients ? this.#clientBacklog : -1, retries }
     const listeners = this.#listeners.get(port) ?? new Set()
     const listener = new PortListener(server, where, this.#names.lookup, (failure) => {
       if (failure === null) {
-        const warning = port === 'election' ? warnOfLoopback(host, (server.address() as net.AddressInfo).address) : null
+        const warning =
+          port === 'election'
+            ? warnOfLoopback(host, (server.address() as net.AddressInfo).address)
+            : null
         if (warning !== null) this.#log('warn', warning)
         return this.#deliver({ kind: 'listening', port })
       }
       listeners.delete(listener)
-      if (listeners.size > 0) return this.#log('warn', `${port} port: ${failure}: going on with the other addresses`)
+      if (listeners.size > 0)
+        return this.#log('warn', `${port} port: ${failure}: going on with the other addresses`)
       this.#listeners.delete(port)
       this.#deliver({ kind: 'listenFailed', port, message: failure })
     })
@@ -132,7 +141,8 @@ export class Network {
     const connection = this.#connections.get(id)
     if (connection === undefined) return
     connection.whenDrained(() => {
-      if (this.#connections.get(id) === connection) this.#deliver({ kind: 'drained', connection: id })
+      if (this.#connections.get(id) === connection)
+        this.#deliver({ kind: 'drained', connection: id })
     })
     this.#outbox.add(connection)
   }
@@ -165,7 +175,8 @@ export class Network {
    */
   setPartitioned(partitioned: boolean): void {
     this.#partitioned = partitioned
-    for (const [, connection] of this.#connections.toArray()) if (!connection.isClient) connection.setHeld(partitioned)
+    for (const [, connection] of this.#connections.toArray())
+      if (!connection.isClient) connection.setHeld(partitioned)
   }
 
   /** From now on connections are made and taken with these certificates. */
@@ -224,7 +235,12 @@ export class Network {
 
   #dial(host: string, port: number): net.Socket {
     const { dial } = this.#tls
-    const where = { host, port, lookup: this.#names.lookup, autoSelectFamilyAttemptTimeout: ADDRESS_TIMEOUT }
+    const where = {
+      host,
+      port,
+      lookup: this.#names.lookup,
+      autoSelectFamilyAttemptTimeout: ADDRESS_TIMEOUT,
+    }
     const socket = dial === null ? net.connect(where) : tls.connect({ ...dial, ...where })
     return socket.setNoDelay(true).setKeepAlive(this.#sockets.tcpKeepAlive)
   }
@@ -237,7 +253,10 @@ export class Network {
   /** Other servers may have to log in before the peer hears of them. */
   #onArrived(port: Port, socket: net.Socket, subject: string | null): void {
     if (this.#saslDoor === null || isClient(port)) this.#onAccepted(port, socket, subject, NOTHING)
-    else void this.#saslDoor.admit(port, socket, (head) => this.#onAccepted(port, socket, subject, head))
+    else
+      void this.#saslDoor.admit(port, socket, (head) =>
+        this.#onAccepted(port, socket, subject, head),
+      )
   }
 
   #loginOf(id: ConnectionId, connection: Connection, auth: QuorumAuth): Login {
@@ -264,10 +283,15 @@ export class Network {
     const { remoteAddress, remotePort } = socket
     // Gone again already, or come through where nothing gets through.
     const isCut = this.#partitioned && !isClient(port)
-    if (remoteAddress === undefined || remotePort === undefined || isCut) return void socket.destroy()
+    if (remoteAddress === undefined || remotePort === undefined || isCut)
+      return void socket.destroy()
     const id = ++this.#lastAccepted
     const connection = this.#adopt(id, socket, isClient(port))
-    const who = { remoteAddress: plainAddress(remoteAddress), remotePort, ...(subject !== null && { subject }) }
+    const who = {
+      remoteAddress: plainAddress(remoteAddress),
+      remotePort,
+      ...(subject !== null && { subject }),
+    }
     this.#deliver({ kind: 'accepted', connection: id, port, ...who })
     this.#listenTo(id, connection, head)
   }

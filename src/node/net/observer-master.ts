@@ -45,8 +45,13 @@ export function serveObservers(port: number, describe: () => ServerView, log: Lo
 }
 
 /** Connects an observer to the leader, at the first of the leader's addresses that answers. */
-function passOn(observer: net.Socket, { settings, leader }: ServerView, sockets: Set<net.Socket>): void {
-  const addresses = (leader === null ? undefined : settings.ensemble?.servers.get(leader)?.addresses) ?? []
+function passOn(
+  observer: net.Socket,
+  { settings, leader }: ServerView,
+  sockets: Set<net.Socket>,
+): void {
+  const addresses =
+    (leader === null ? undefined : settings.ensemble?.servers.get(leader)?.addresses) ?? []
   if (addresses.length === 0) return void observer.destroy()
   sockets.add(observer)
   observer.on('error', () => observer.destroy())

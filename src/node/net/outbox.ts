@@ -34,7 +34,10 @@ export class Outbox {
   flush(isLogBusy: boolean): void {
     const due = this.#waiting
     const left: Flushable[] = []
-    let clients = isLogBusy && due.length > CROWD ? Math.max(FEWEST_CLIENTS, Math.ceil(due.length * SHARE)) : due.length
+    let clients =
+      isLogBusy && due.length > CROWD
+        ? Math.max(FEWEST_CLIENTS, Math.ceil(due.length * SHARE))
+        : due.length
     this.#waiting = []
     for (const connection of due) {
       if (connection.isClient && clients-- <= 0) left.push(connection)

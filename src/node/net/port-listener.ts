@@ -12,13 +12,22 @@ export interface SocketSettings {
 }
 
 /** ZooKeeper's defaults. */
-export const DEFAULT_SOCKETS: SocketSettings = { electionPortBindRetry: 3, tcpKeepAlive: false, clientTcpKeepAlive: false }
+export const DEFAULT_SOCKETS: SocketSettings = {
+  electionPortBindRetry: 3,
+  tcpKeepAlive: false,
+  clientTcpKeepAlive: false,
+}
 
 /** Between two tries, in ms. Source: `QuorumCnxManager.Listener`. */
 const RETRY_DELAY = 1000
 
 /** Failures that may be over after a while. */
-const MAY_PASS: ReadonlySet<string | undefined> = new Set(['EADDRINUSE', 'EADDRNOTAVAIL', 'ENOTFOUND', 'EAI_AGAIN'])
+const MAY_PASS: ReadonlySet<string | undefined> = new Set([
+  'EADDRINUSE',
+  'EADDRNOTAVAIL',
+  'ENOTFOUND',
+  'EAI_AGAIN',
+])
 
 /** Where to listen, and how. */
 export interface Listening {
@@ -44,7 +53,12 @@ export class PortListener {
    * @param lookup finds the address of a name, as `dns.lookup` does
    * @param tell is called once: with null when the port is open, or with a sentence that says why not and what to do
    */
-  constructor(server: net.Server, where: Listening, lookup: net.LookupFunction, tell: (failure: string | null) => void) {
+  constructor(
+    server: net.Server,
+    where: Listening,
+    lookup: net.LookupFunction,
+    tell: (failure: string | null) => void,
+  ) {
     this.#server = server
     this.#where = where
     this.#lookup = lookup
@@ -76,14 +90,16 @@ export class PortListener {
 
   #listen(address: { readonly host?: string }): void {
     const { number, backlog } = this.#where
-    if (!this.#closed) this.#server.listen({ ...address, ...(backlog > 0 && { backlog }), port: number })
+    if (!this.#closed)
+      this.#server.listen({ ...address, ...(backlog > 0 && { backlog }), port: number })
   }
 
   /** A program that ends may still have the port for a moment, as this very server before a restart; and a machine may be there before its name. */
   #onError(error: NodeJS.ErrnoException): void {
     // Later errors concern one connection, such as no file descriptor for it.
     if (this.#closed || this.#server.listening) return
-    if (!MAY_PASS.has(error.code) || this.#retriesLeft-- <= 0) return this.#tell(explain(error, this.#where))
+    if (!MAY_PASS.has(error.code) || this.#retriesLeft-- <= 0)
+      return this.#tell(explain(error, this.#where))
     this.#retry = setTimeout(() => this.#open(), RETRY_DELAY)
   }
 }
@@ -102,8 +118,10 @@ function isWildcard(host: string): boolean {
 
 function explain(error: NodeJS.ErrnoException, { host, number }: Listening): string {
   const where = `port ${number} of ${isWildcard(host) ? 'all addresses' : host}`
-  if (error.code === 'EADDRINUSE') return `${where} is taken by another program: end it, or choose another port`
-  if (error.code === 'EACCES') return `${where} needs more rights than this user has: choose a port above 1023`
+  if (error.code === 'EADDRINUSE')
+    return `${where} is taken by another program: end it, or choose another port`
+  if (error.code === 'EACCES')
+    return `${where} needs more rights than this user has: choose a port above 1023`
   if (error.code === 'EADDRNOTAVAIL') return `${where}: this machine has no such address`
   if (error.code === 'ENOTFOUND' || error.code === 'EAI_AGAIN')
     return `${where}: this machine does not know this name: add it to /etc/hosts or to DNS`

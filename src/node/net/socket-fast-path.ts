@@ -7,8 +7,13 @@
 import fs from 'node:fs'
 import net from 'node:net'
 
-type ServerWithHandle = net.Server & { _handle?: { onconnection?: (error: number, handle: unknown) => void } | null }
-type SocketWithHandle = net.Socket & { _handle?: { readonly fd?: number } | null; readonly encrypted?: boolean }
+type ServerWithHandle = net.Server & {
+  _handle?: { onconnection?: (error: number, handle: unknown) => void } | null
+}
+type SocketWithHandle = net.Socket & {
+  _handle?: { readonly fd?: number } | null
+  readonly encrypted?: boolean
+}
 
 /** Every read of this thread lands here. A stream would take this much new memory for each read. */
 const landing = new Uint8Array(64 << 10)
@@ -19,7 +24,10 @@ const landing = new Uint8Array(64 << 10)
  *
  * Node lets a socket read into a given buffer, but a server cannot pass that option on. So we make the sockets in the server's place.
  */
-export function shareReadBuffer(server: ServerWithHandle, { noDelay = false, keepAlive = false }: net.ServerOpts): void {
+export function shareReadBuffer(
+  server: ServerWithHandle,
+  { noDelay = false, keepAlive = false }: net.ServerOpts,
+): void {
   const listening = server._handle
   const usual = listening?.onconnection
   if (!listening || usual === undefined) return
@@ -36,7 +44,14 @@ function socketOn(handle: unknown): net.Socket {
   }
   const onread = { buffer: landing, callback }
   // Node copies the options and sets the last four to these values. If it has to add them, each copy gets a hidden class of its own.
-  const options = { handle, onread, allowHalfOpen: false, emitClose: false, autoDestroy: true, decodeStrings: false }
+  const options = {
+    handle,
+    onread,
+    allowHalfOpen: false,
+    emitClose: false,
+    autoDestroy: true,
+    decodeStrings: false,
+  }
   const socket: net.Socket = new net.Socket(options)
   return socket
 }

@@ -52,7 +52,8 @@ function attributeText(attribute: Element): string {
   const oid = type.tag === TAG_OID ? oidText(type.content) : ''
   const keyword = KEYWORDS.get(oid)
   const encoding = ENCODINGS.get(value.tag)
-  if (keyword === undefined || encoding === undefined) return `${keyword ?? oid}=#${Buffer.from(value.whole).toString('hex')}`
+  if (keyword === undefined || encoding === undefined)
+    return `${keyword ?? oid}=#${Buffer.from(value.whole).toString('hex')}`
   return `${keyword}=${escape(new TextDecoder(encoding).decode(value.content))}`
 }
 
@@ -78,7 +79,11 @@ function readElement(bytes: Uint8Array, at: number): Element {
     start += length & 0x7f
     length = bytes.subarray(at + 2, start).reduce((sum, byte) => sum * 256 + byte, 0)
   }
-  return { tag: bytes[at] as number, content: bytes.subarray(start, start + length), whole: bytes.subarray(at, start + length) }
+  return {
+    tag: bytes[at] as number,
+    content: bytes.subarray(start, start + length),
+    whole: bytes.subarray(at, start + length),
+  }
 }
 
 function childrenOf({ content }: Element): Element[] {
@@ -98,7 +103,11 @@ function oidText(bytes: Uint8Array): string {
     number = number * 128 + (byte & 0x7f)
     if (byte > 0x7f) continue
     // The first two numbers share one, the first being 0, 1 or 2.
-    if (numbers.length === 0) numbers.push(Math.min(2, Math.floor(number / 40)), number - 40 * Math.min(2, Math.floor(number / 40)))
+    if (numbers.length === 0)
+      numbers.push(
+        Math.min(2, Math.floor(number / 40)),
+        number - 40 * Math.min(2, Math.floor(number / 40)),
+      )
     else numbers.push(number)
     number = 0
   }

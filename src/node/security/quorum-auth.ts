@@ -51,17 +51,34 @@ const NOTHING = new Uint8Array(0)
  * Lets a server log in that has called.
  * @param introduced whether it first says who it is, as on the election port
  */
-export async function admitServer(socket: net.Socket, introduced: boolean, { users, isRequired, timeout }: QuorumAuth): Promise<Caller> {
+export async function admitServer(
+  socket: net.Socket,
+  introduced: boolean,
+  { users, isRequired, timeout }: QuorumAuth,
+): Promise<Caller> {
   const reader = new SocketReader(socket, timeout)
   let introduction: Uint8Array = NOTHING
   try {
     if (introduced) introduction = await readIntroduction(reader)
     const user = (await isLogin(reader)) ? await checkLogin(socket, reader, users) : null
-    if (user === null && isRequired) throw new Error('it does not log in, and quorum.auth.serverRequireSasl=true demands it')
-    return { sid: sidIn(introduction), mayGoOn: true, head: Buffer.concat([introduction, reader.finish()]), user, failure: null }
+    if (user === null && isRequired)
+      throw new Error('it does not log in, and quorum.auth.serverRequireSasl=true demands it')
+    return {
+      sid: sidIn(introduction),
+      mayGoOn: true,
+      head: Buffer.concat([introduction, reader.finish()]),
+      user,
+      failure: null,
+    }
   } catch (error) {
     const head = Buffer.concat([introduction, reader.finish()])
-    return { sid: sidIn(introduction), mayGoOn: !isRequired, head, user: null, failure: (error as Error).message }
+    return {
+      sid: sidIn(introduction),
+      mayGoOn: !isRequired,
+      head,
+      user: null,
+      failure: (error as Error).message,
+    }
   }
 }
 
@@ -74,7 +91,11 @@ function sidIn(introduction: Uint8Array): bigint | null {
  * Logs in at a server that was called; resolves to what that server has already said to the peer.
  * @param introduction what goes before, on the election port
  */
-export async function logInAtServer(socket: net.Socket, introduction: Uint8Array, { login, timeout }: QuorumAuth): Promise<Uint8Array> {
+export async function logInAtServer(
+  socket: net.Socket,
+  introduction: Uint8Array,
+  { login, timeout }: QuorumAuth,
+): Promise<Uint8Array> {
   if (login === null) throw new Error('there is no user to log in as')
   const { username, password } = login
   const reader = new SocketReader(socket, timeout)
@@ -83,11 +104,23 @@ export async function logInAtServer(socket: net.Socket, introduction: Uint8Array
     const given = directives((await readPacket(reader)).token)
     const [realm = '', nonce = ''] = [given?.get('realm'), given?.get('nonce')]
     const cnonce = randomBytes(16).toString('hex')
-    const exchange = { user: username, realm, password, nonce, cnonce, uri: QUORUM_LOGIN.uri, authzid: undefined }
+    const exchange = {
+      user: username,
+      realm,
+      password,
+      nonce,
+      cnonce,
+      uri: QUORUM_LOGIN.uri,
+      authzid: undefined,
+    }
     socket.write(encodeQuorumAuth('IN_PROGRESS', proofToken(exchange)))
     const { status, token } = await readPacket(reader)
-    if (status === QUORUM_AUTH_STATUS.ERROR) throw new Error(`it refuses user ${username}: compare the passwords in the JAAS files of both servers`)
-    if (directives(token)?.get('rspauth') !== digestProof('', exchange)) throw new Error('it does not prove that it knows the password')
+    if (status === QUORUM_AUTH_STATUS.ERROR)
+      throw new Error(
+        `it refuses user ${username}: compare the passwords in the JAAS files of both servers`,
+      )
+    if (directives(token)?.get('rspauth') !== digestProof('', exchange))
+      throw new Error('it does not prove that it knows the password')
     return reader.finish()
   } catch (error) {
     reader.finish()
@@ -106,7 +139,11 @@ async function isLogin(reader: SocketReader): Promise<boolean> {
   return (await reader.peek(8)).readBigInt64BE() === QUORUM_AUTH_MAGIC
 }
 
-async function checkLogin(socket: net.Socket, reader: SocketReader, users: ReadonlyMap<string, string>): Promise<string> {
+async function checkLogin(
+  socket: net.Socket,
+  reader: SocketReader,
+  users: ReadonlyMap<string, string>,
+): Promise<string> {
   const exchange = new DigestMd5(randomBytes(16).toString('base64'), users, QUORUM_LOGIN)
   for (;;) {
     const outcome = exchange.evaluate((await readPacket(reader)).token)
@@ -119,9 +156,12 @@ async function checkLogin(socket: net.Socket, reader: SocketReader, users: Reado
   }
 }
 
-async function readPacket(reader: SocketReader): Promise<{ readonly status: number; readonly token: Uint8Array }> {
+async function readPacket(
+  reader: SocketReader,
+): Promise<{ readonly status: number; readonly token: Uint8Array }> {
   const header = await reader.peek(QUORUM_AUTH_HEADER)
-  if (header.readBigInt64BE() !== QUORUM_AUTH_MAGIC) throw new Error('it does not speak SASL: set quorum.auth.enableSasl=true there')
+  if (header.readBigInt64BE() !== QUORUM_AUTH_MAGIC)
+    throw new Error('it does not speak SASL: set quorum.auth.enableSasl=true there')
   const packet = await reader.take(QUORUM_AUTH_HEADER + lengthAt(header, 12))
   return { status: header.readInt32BE(8), token: packet.subarray(QUORUM_AUTH_HEADER) }
 }
@@ -129,6 +169,7 @@ async function readPacket(reader: SocketReader): Promise<{ readonly status: numb
 /** The length of what follows; -1 stands for nothing. */
 function lengthAt(bytes: Buffer, offset: number): number {
   const length = bytes.readInt32BE(offset)
-  if (length < -1 || length > LONGEST) throw new Error(`it announces ${length} bytes, which is no login`)
+  if (length < -1 || length > LONGEST)
+    throw new Error(`it announces ${length} bytes, which is no login`)
   return Math.max(0, length)
 }

@@ -22,7 +22,11 @@ export class SaslAcceptor {
     const address = plainAddress(socket.remoteAddress ?? 'an unknown address')
     this.#waiting.add(socket)
     socket.on('error', () => socket.destroy())
-    const { sid, mayGoOn, head, user, failure } = await admitServer(socket, port === 'election', this.#auth)
+    const { sid, mayGoOn, head, user, failure } = await admitServer(
+      socket,
+      port === 'election',
+      this.#auth,
+    )
     if (!this.#waiting.delete(socket)) return
     const from = `${port} port: ${sid === null ? 'the server' : `server ${sid}`} at ${address}`
     if (!mayGoOn) {
@@ -31,7 +35,12 @@ export class SaslAcceptor {
       return
     }
     if (user !== null) this.#tell(from, 'info', `${from} has logged in as ${user}`)
-    if (failure !== null) this.#tell(from, 'warn', `${from} is let in without a login, because quorum.auth.serverRequireSasl=false: ${failure}`)
+    if (failure !== null)
+      this.#tell(
+        from,
+        'warn',
+        `${from} is let in without a login, because quorum.auth.serverRequireSasl=false: ${failure}`,
+      )
     enter(head)
   }
 

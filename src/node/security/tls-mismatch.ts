@@ -48,8 +48,14 @@ export class TlsMismatchDetector {
     const count = (ends.get(silent.where) ?? 0) + 1
     this.#ends.set(silent.address, ends.set(silent.where, count))
     if (count < TELLING) return
-    const guess = isSecure ? 'it may not accept the certificate of this server' : 'it may want TLS, which this server uses with sslQuorum=true'
-    this.#tell(silent.where, 'warn', `The server at ${silent.where} ends each connection without a word: ${guess}. The log of that server says why`)
+    const guess = isSecure
+      ? 'it may not accept the certificate of this server'
+      : 'it may want TLS, which this server uses with sslQuorum=true'
+    this.#tell(
+      silent.where,
+      'warn',
+      `The server at ${silent.where} ends each connection without a word: ${guess}. The log of that server says why`,
+    )
   }
 
   /** Another server or a client has connected to a port without TLS. */
@@ -57,7 +63,12 @@ export class TlsMismatchDetector {
     const address = plainAddress(socket.remoteAddress ?? '')
     if (port !== 'client') this.#ends.delete(address)
     socket.prependOnceListener('data', (bytes: Uint8Array) => {
-      if (bytes[0] === HANDSHAKE) this.#tell(address, 'warn', `${port} port: ${address} speaks TLS, and this port does not: ${REMEDIES[port]}`)
+      if (bytes[0] === HANDSHAKE)
+        this.#tell(
+          address,
+          'warn',
+          `${port} port: ${address} speaks TLS, and this port does not: ${REMEDIES[port]}`,
+        )
     })
   }
 }

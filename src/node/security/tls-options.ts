@@ -33,7 +33,9 @@ export interface TlsOptions {
   /** The name to ask for, when it is not the host of the connect string. */
   readonly servername?: string | undefined
   /** Returns an Error when the certificate is not that of `host`. */
-  readonly checkServerIdentity?: { check(host: string, certificate: ServerCertificate): Error | undefined }['check'] | undefined
+  readonly checkServerIdentity?:
+    | { check(host: string, certificate: ServerCertificate): Error | undefined }['check']
+    | undefined
   /** Whether a server that cannot prove who it is is refused (true). */
   readonly rejectUnauthorized?: boolean | undefined
 }

@@ -50,7 +50,11 @@ export class TlsAcceptor {
    * @param enter called with a connection that may be used, and the subject of the certificate that came with it
    * @param refuse called with the other end's address and a sentence when a connection has come to nothing
    */
-  constructor(settings: PortTls, enter: (socket: net.Socket, subject: string | null) => void, refuse: (address: string, reason: string) => void) {
+  constructor(
+    settings: PortTls,
+    enter: (socket: net.Socket, subject: string | null) => void,
+    refuse: (address: string, reason: string) => void,
+  ) {
     this.#settings = settings
     this.#enter = enter
     this.#refuse = refuse
@@ -67,7 +71,10 @@ export class TlsAcceptor {
   /** Takes a connection that has just been made. */
   admit(socket: net.Socket): void {
     if (this.#waiting.size >= (this.#settings.handshakeLimit ?? Number.POSITIVE_INFINITY)) {
-      this.#refuse(plainAddress(socket.remoteAddress ?? 'a client'), 'there are too many TLS handshakes at once, so it has to come again')
+      this.#refuse(
+        plainAddress(socket.remoteAddress ?? 'a client'),
+        'there are too many TLS handshakes at once, so it has to come again',
+      )
       socket.destroy()
       return
     }
@@ -116,7 +123,8 @@ export class TlsAcceptor {
 
   #onSecure(socket: tls.TLSSocket): void {
     const certificate = socket.getPeerX509Certificate()
-    const reason = this.#certificateFault(socket, certificate !== undefined) ?? this.#addressFault(socket)
+    const reason =
+      this.#certificateFault(socket, certificate !== undefined) ?? this.#addressFault(socket)
     if (reason !== null) {
       this.#fail(endOf(socket), reason)
       socket.destroy()
@@ -126,15 +134,22 @@ export class TlsAcceptor {
   }
 
   /** Who need not show a certificate must not show a false one. */
-  #certificateFault({ authorized, authorizationError }: tls.TLSSocket, isShown: boolean): string | null {
-    if (isShown) return authorized ? null : `its certificate is not accepted (${authorizationError})`
+  #certificateFault(
+    { authorized, authorizationError }: tls.TLSSocket,
+    isShown: boolean,
+  ): string | null {
+    if (isShown)
+      return authorized ? null : `its certificate is not accepted (${authorizationError})`
     return this.#settings.options.rejectUnauthorized ? 'it shows no certificate' : null
   }
 
   /** A name that the address stands for in DNS does not count: whoever owns an address says what that is. Source: ZOOKEEPER-4986. */
   #addressFault(socket: tls.TLSSocket): string | null {
     if (!this.#settings.verifyAddress) return null
-    return tls.checkServerIdentity(plainAddress(socket.remoteAddress ?? ''), socket.getPeerCertificate())?.message ?? null
+    return (
+      tls.checkServerIdentity(plainAddress(socket.remoteAddress ?? ''), socket.getPeerCertificate())
+        ?.message ?? null
+    )
   }
 
   #pass(socket: net.Socket, subject: string | null): void {
@@ -145,19 +160,24 @@ export class TlsAcceptor {
 
   #forget(end: string, socket: net.Socket): void {
     if (this.#waiting.get(end) === socket) this.#waiting.delete(end)
-    this.#fail(end, 'it has ended the handshake, perhaps because it does not accept the certificate of this server')
+    this.#fail(
+      end,
+      'it has ended the handshake, perhaps because it does not accept the certificate of this server',
+    )
   }
 
   /** A handshake has come to nothing. What is heard of it later is a consequence. */
   #fail(end: string, reason: string): void {
     const address = this.#shaking.get(end)
-    if (this.#shaking.delete(end)) this.#refuse(address as string, `no TLS with ${address}: ${reason}`)
+    if (this.#shaking.delete(end))
+      this.#refuse(address as string, `no TLS with ${address}: ${reason}`)
   }
 }
 
 /** OpenSSL's messages name its functions and source files, and end with a line break. */
 function reasonOf(error: Error & { readonly code?: string; readonly reason?: string }): string {
-  if (error.code === 'ERR_SSL_WRONG_VERSION_NUMBER' || error.code === 'ERR_SSL_HTTP_REQUEST') return 'it does not speak TLS'
+  if (error.code === 'ERR_SSL_WRONG_VERSION_NUMBER' || error.code === 'ERR_SSL_HTTP_REQUEST')
+    return 'it does not speak TLS'
   return (error.reason ?? error.message).trim()
 }
 
@@ -167,5 +187,7 @@ function endOf({ remoteAddress, remotePort }: net.Socket): string {
 
 /** An IPv4 address that came in over an IPv6 socket loses its `::ffff:`. */
 export function plainAddress(address: string): string {
-  return address.startsWith('::ffff:') && address.includes('.') ? address.slice('::ffff:'.length) : address
+  return address.startsWith('::ffff:') && address.includes('.')
+    ? address.slice('::ffff:'.length)
+    : address
 }

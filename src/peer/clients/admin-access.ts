@@ -16,13 +16,29 @@ export interface AdminVerdict {
  * @param authorization the header of that name, `<scheme> <data>`, such as `digest user:password`
  * Source: `Commands.handleAuthentication`, `Commands.handleAuthorization`.
  */
-export function authorizeAdmin(authorization: string | undefined, remoteAddress: string, { tree }: ZKDatabase, settings: PeerSettings): AdminVerdict {
-  if (authorization === undefined) return { status: 401, error: 'Auth info is missing for the command' }
+export function authorizeAdmin(
+  authorization: string | undefined,
+  remoteAddress: string,
+  { tree }: ZKDatabase,
+  settings: PeerSettings,
+): AdminVerdict {
+  if (authorization === undefined)
+    return { status: 401, error: 'Auth info is missing for the command' }
   const [scheme = '', data, ...more] = authorization.split(' ')
-  const ids = more.length > 0 ? null : prove(scheme, data === undefined ? null : utf8(data), { remoteAddress, subject: null }, settings)
+  const ids =
+    more.length > 0
+      ? null
+      : prove(
+          scheme,
+          data === undefined ? null : utf8(data),
+          { remoteAddress, subject: null },
+          settings,
+        )
   if (ids === null) return { status: 401, error: 'Not authenticated' }
   const root = tree.getNode('/')
   const { access } = requestRules(settings)
-  const mayAll = root !== undefined && Object.values(Perms).every((permission) => access.permits(tree.getAcl(root), permission, ids))
+  const mayAll =
+    root !== undefined &&
+    Object.values(Perms).every((permission) => access.permits(tree.getAcl(root), permission, ids))
   return mayAll ? { status: 200, error: null } : { status: 403, error: 'Not authorized' }
 }

@@ -8,16 +8,23 @@ import type { ConnectionThrottle } from './connection-throttle.ts'
 /** Why a client gets no session here at the moment; null when it may have one. */
 export function refusalOf(
   { sessionId, readOnly, lastZxidSeen }: ConnectRequest,
-  service: { readonly serving: boolean; readonly readOnly: boolean; readonly database: { readonly lastProcessedZxid: Zxid } },
+  service: {
+    readonly serving: boolean
+    readonly readOnly: boolean
+    readonly database: { readonly lastProcessedZxid: Zxid }
+  },
   throttle: ConnectionThrottle,
   { localSessionsEnabled }: PeerSettings,
   now: Now,
 ): string | null {
   if (!service.serving) return 'not serving'
-  if (service.readOnly && readOnly !== true) return 'this server can only be read from at the moment'
+  if (service.readOnly && readOnly !== true)
+    return 'this server can only be read from at the moment'
   const { lastProcessedZxid } = service.database
-  if (lastZxidSeen > lastProcessedZxid) return `client has seen zxid ${formatId(lastZxidSeen)}, our last zxid is ${formatId(lastProcessedZxid)}`
-  const wish = sessionId !== 0n ? 'renewedSession' : localSessionsEnabled ? 'localSession' : 'globalSession'
+  if (lastZxidSeen > lastProcessedZxid)
+    return `client has seen zxid ${formatId(lastZxidSeen)}, our last zxid is ${formatId(lastProcessedZxid)}`
+  const wish =
+    sessionId !== 0n ? 'renewedSession' : localSessionsEnabled ? 'localSession' : 'globalSession'
   return throttle.admits(wish, now.elapsed) ? null : 'too many clients come at once'
 }
 
@@ -44,7 +51,12 @@ export class Addresses {
 }
 
 /** Why there is no room for one more connection; null when there is. @param total how many there are from anywhere */
-export function tooManyConnections(total: number, addresses: Addresses, remoteAddress: string, settings: PeerSettings): string | null {
+export function tooManyConnections(
+  total: number,
+  addresses: Addresses,
+  remoteAddress: string,
+  settings: PeerSettings,
+): string | null {
   const { maxClientCnxns, maxCnxns } = settings
   if (maxCnxns > 0 && total >= maxCnxns) return `Too many connections - max is ${maxCnxns}`
   if (maxClientCnxns === 0 || addresses.countOf(remoteAddress) < maxClientCnxns) return null
@@ -58,5 +70,8 @@ export function tooManyConnections(total: number, addresses: Addresses, remoteAd
 export const FOUR_LETTER_WORDS: ReadonlyMap<number, string> = new Map(
   'conf cons crst dirs dump envi gtmk ruok stmk srst srvr stat wchc wchp wchs mntr isro hash'
     .split(' ')
-    .map((word) => [[...word].reduce((number, letter) => (number << 8) | letter.charCodeAt(0), 0), word]),
+    .map((word) => [
+      [...word].reduce((number, letter) => (number << 8) | letter.charCodeAt(0), 0),
+      word,
+    ]),
 )

@@ -28,7 +28,9 @@ interface Deed {
   readonly acl?: string
 }
 
-const MODES: ReadonlyMap<number, string> = new Map(Object.entries(CreateMode).map(([name, flags]) => [flags, name.toLowerCase()]))
+const MODES: ReadonlyMap<number, string> = new Map(
+  Object.entries(CreateMode).map(([name, flags]) => [flags, name.toLowerCase()]),
+)
 
 /**
  * The lines for a request of a client that is being answered; none when it changes nothing.
@@ -50,7 +52,10 @@ function linesOf(request: Request, reply: Uint8Array): readonly string[] {
   const answer = new JuteReader(reply.subarray(4))
   const hasFailed = ReplyHeader.read(answer).err !== 0
   const result = hasFailed ? 'failure' : 'success'
-  if (type !== OpCode.multi) return [lineOf(request, deedOf(type, new JuteReader(payload), hasFailed ? null : answer), result)]
+  if (type !== OpCode.multi)
+    return [
+      lineOf(request, deedOf(type, new JuteReader(payload), hasFailed ? null : answer), result),
+    ]
   const deeds = hasFailed ? null : deedsOfMulti(new JuteReader(payload), answer)
   if (deeds === null) return [lineOf(request, { operation: 'multiOperation' }, 'failure')]
   return deeds.map((deed) => lineOf(request, deed, 'success'))
@@ -69,15 +74,23 @@ const TYPE_OFFSET = 28
  * @param bytes a transaction that is applied
  */
 export function endedEphemerals(user: string, bytes: Uint8Array): readonly string[] {
-  if (new DataView(bytes.buffer, bytes.byteOffset).getInt32(TYPE_OFFSET) !== OpCode.closeSession) return []
+  if (new DataView(bytes.buffer, bytes.byteOffset).getInt32(TYPE_OFFSET) !== OpCode.closeSession)
+    return []
   const { header, txn } = decodeTransaction(bytes)
-  const [session, operation] = [formatId(header.clientId), 'ephemeralZNodeDeletionOnSessionCloseOrExpire']
+  const [session, operation] = [
+    formatId(header.clientId),
+    'ephemeralZNodeDeletionOnSessionCloseOrExpire',
+  ]
   const paths = txn.kind === 'closeSession' ? (txn.paths2Delete ?? []) : []
   return paths.map((znode) => joined({ session, user, operation, znode, result: 'success' }))
 }
 
 /** The begin or the end of a server. */
-export function serverLine(user: string, operation: 'serverStart' | 'serverStop', result: 'success' | 'failure' | 'invoked'): string {
+export function serverLine(
+  user: string,
+  operation: 'serverStart' | 'serverStop',
+  result: 'success' | 'failure' | 'invoked',
+): string {
   return joined({ user, operation, result })
 }
 
@@ -95,9 +108,14 @@ function deedOf(type: number, request: JuteReader, answer: JuteReader | null): D
     case OpCode.reconfig:
       return { operation: 'reconfig' }
     default: {
-      const { path, flags } = type === OpCode.createTTL ? CreateTTLRequest.read(request) : CreateRequest.read(request)
+      const { path, flags } =
+        type === OpCode.createTTL ? CreateTTLRequest.read(request) : CreateRequest.read(request)
       // The number of a sequential node is known from the answer alone.
-      return { operation: 'create', znode: answer === null ? path : ustring.read(answer), znode_type: MODES.get(flags) }
+      return {
+        operation: 'create',
+        znode: answer === null ? path : ustring.read(answer),
+        znode_type: MODES.get(flags),
+      }
     }
   }
 }
@@ -115,11 +133,24 @@ function deedsOfMulti(request: JuteReader, answer: JuteReader): readonly Deed[] 
   return deeds
 }
 
-function lineOf({ sessionId, authInfo }: Request, { operation, znode, znode_type, acl }: Deed, result: string): string {
+function lineOf(
+  { sessionId, authInfo }: Request,
+  { operation, znode, znode_type, acl }: Deed,
+  result: string,
+): string {
   const user = authInfo.flatMap(userOf).join(',')
   // Every client has its address among its identities, from the beginning.
   const ip = authInfo.find(({ scheme }) => scheme === 'ip')?.id
-  return joined({ session: formatId(sessionId), user: user || undefined, ip, operation, znode, znode_type, acl, result })
+  return joined({
+    session: formatId(sessionId),
+    user: user || undefined,
+    ip,
+    operation,
+    znode,
+    znode_type,
+    acl,
+    result,
+  })
 }
 
 /** Of a digest the hash is left out. Source: `AuthUtil.getUsers`. */
@@ -128,7 +159,9 @@ function userOf({ scheme, id }: Id): string | readonly [] {
 }
 
 function textOf({ perms, id }: ACL): string {
-  const letters = [Perms.CREATE, Perms.DELETE, Perms.READ, Perms.WRITE, Perms.ADMIN].map((bit, index) => ((perms & bit) === 0 ? '' : 'cdrwa'[index]))
+  const letters = [Perms.CREATE, Perms.DELETE, Perms.READ, Perms.WRITE, Perms.ADMIN].map(
+    (bit, index) => ((perms & bit) === 0 ? '' : 'cdrwa'[index]),
+  )
   return `${id.scheme}:${id.id}:${letters.join('')}`
 }
 
@@ -141,5 +174,8 @@ function joined(fields: Readonly<Record<string, string | null | undefined>>): st
 /** What a client has written may not look like a field or a line of its own. */
 function escaped(text: string): string {
   // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is looked for
-  return text.replace(/[\u0000-\u001f\u007f-\u009f\u2028\u2029]/g, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`)
+  return text.replace(
+    /[\u0000-\u001f\u007f-\u009f\u2028\u2029]/g,
+    (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`,
+  )
 }

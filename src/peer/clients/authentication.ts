@@ -12,10 +12,18 @@ import type { ClientSettings } from './client-settings.ts'
  *
  * @param auth the credentials in the form of the scheme
  */
-export function prove(scheme: string | null, auth: Uint8Array | null, shown: Shown, settings: ClientSettings): readonly Id[] | null {
+export function prove(
+  scheme: string | null,
+  auth: Uint8Array | null,
+  shown: Shown,
+  settings: ClientSettings,
+): readonly Id[] | null {
   if (scheme === 'ip') return [{ scheme, id: shown.remoteAddress }]
   if (scheme === 'ensemble') return isMeant(auth, settings.ensembleNames) ? [] : null
-  if (scheme === 'x509') return shown.subject === null || !settings.x509Enabled ? null : certifiedIds(shown.subject, settings)
+  if (scheme === 'x509')
+    return shown.subject === null || !settings.x509Enabled
+      ? null
+      : certifiedIds(shown.subject, settings)
   if (scheme !== 'digest' || !settings.digestEnabled || auth === null) return null
   const id = digestId(auth, settings.digestAlgorithm)
   return id === settings.superDigest
@@ -28,13 +36,22 @@ export function prove(scheme: string | null, auth: Uint8Array | null, shown: Sho
 
 /** A client that has come to the wrong ensemble, by an old address for example, must not be served. Source: `EnsembleAuthenticationProvider`. */
 function isMeant(name: Uint8Array | null, names: readonly string[] | null): boolean {
-  return names !== null && (names.length === 0 || name === null || name.length === 0 || names.includes(fromUtf8(name)))
+  return (
+    names !== null &&
+    (names.length === 0 || name === null || name.length === 0 || names.includes(fromUtf8(name)))
+  )
 }
 
 /** What a client has before it says anything: its address, and whom its certificate names. */
-export function initialIds(remoteAddress: string, subject: string | null, settings: ClientSettings): readonly Id[] {
+export function initialIds(
+  remoteAddress: string,
+  subject: string | null,
+  settings: ClientSettings,
+): readonly Id[] {
   const address = { scheme: 'ip', id: remoteAddress }
-  return subject === null || !settings.x509Enabled ? [address] : [address, ...certifiedIds(subject, settings)]
+  return subject === null || !settings.x509Enabled
+    ? [address]
+    : [address, ...certifiedIds(subject, settings)]
 }
 
 /** Source: `X509AuthenticationProvider.handleAuthentication`. */
@@ -57,11 +74,16 @@ interface Shown {
 
 /** The identities with further ones, each once. */
 export function withIdentities(known: readonly Id[], proved: readonly Id[]): readonly Id[] {
-  const added = proved.filter(({ scheme, id }) => !known.some((other) => other.scheme === scheme && other.id === id))
+  const added = proved.filter(
+    ({ scheme, id }) => !known.some((other) => other.scheme === scheme && other.id === id),
+  )
   return added.length === 0 ? known : [...known, ...added]
 }
 
 /** Whether the operator lets somebody with these identities make requests. Source: `AuthenticationHelper.enforceAuthentication`. */
 export function maySend(ids: readonly Id[], { enforcedAuthSchemes }: ClientSettings): boolean {
-  return enforcedAuthSchemes.length === 0 || ids.some(({ scheme }) => scheme !== null && enforcedAuthSchemes.includes(scheme))
+  return (
+    enforcedAuthSchemes.length === 0 ||
+    ids.some(({ scheme }) => scheme !== null && enforcedAuthSchemes.includes(scheme))
+  )
 }

@@ -20,7 +20,11 @@ export interface Unsent {
 }
 
 /** Counts bytes that go out to a client, and asks the host in time. */
-export function countUnsent(cnxn: Unsent & { readonly id: ConnectionId }, length: number, out: PeerEffect[]): void {
+export function countUnsent(
+  cnxn: Unsent & { readonly id: ConnectionId },
+  length: number,
+  out: PeerEffect[],
+): void {
   cnxn.unsentBytes += length
   if (cnxn.unsentBytes < ASKED_FROM || cnxn.isDraining) return
   cnxn.isDraining = true

@@ -36,7 +36,13 @@ export interface ClientCnxn extends ConnectionLoad, Unsent {
   /** From a request's arrival to its answer, in ms. */
   readonly latency: Summary
   /** The last request that was answered, and when; null before the first. */
-  lastAnswer: { readonly type: number; readonly cxid: number; readonly zxid: Zxid; readonly at: Millis; readonly latency: Millis } | null
+  lastAnswer: {
+    readonly type: number
+    readonly cxid: number
+    readonly zxid: Zxid
+    readonly at: Millis
+    readonly latency: Millis
+  } | null
 }
 
 /** A connection that has just been made. @param who what is known of its client by the connection alone */
@@ -76,7 +82,10 @@ export function countAnswer(
   { type, cxid, createTime }: Request,
   length: number,
   traffic: Traffic,
-  { metrics, database }: { readonly metrics: Metrics; readonly database: { readonly lastProcessedZxid: Zxid } },
+  {
+    metrics,
+    database,
+  }: { readonly metrics: Metrics; readonly database: { readonly lastProcessedZxid: Zxid } },
   now: Now,
 ): void {
   const latency = now.elapsed - createTime

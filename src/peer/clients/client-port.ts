@@ -4,7 +4,14 @@ import { type Identities, newRequest, type Request } from '../../pipeline/index.
 import { checkPassword, generatePassword, negotiateTimeout } from '../../sessions/index.ts'
 import type { ZKDatabase } from '../../tree/index.ts'
 import type { Watches } from '../../watches/index.ts'
-import { ConnectRequest, ConnectResponse, type Id, KeeperErrorCode, OpCode, RequestHeader } from '../../wire/index.ts'
+import {
+  ConnectRequest,
+  ConnectResponse,
+  type Id,
+  KeeperErrorCode,
+  OpCode,
+  RequestHeader,
+} from '../../wire/index.ts'
 import type { ConnectionId, PeerEffect } from '../boundary.ts'
 import { framed } from '../frames.ts'
 import type { Metrics } from '../report/metrics.ts'
@@ -13,7 +20,15 @@ import { Addresses, FOUR_LETTER_WORDS, refusalOf, tooManyConnections } from './a
 import { auditLines } from './audit.ts'
 import { type AuthAnswer, demandAuthentication, onAuth, onSasl } from './auth-requests.ts'
 import { initialIds, maySend } from './authentication.ts'
-import { countUnsent, forgetUnsent, isFull, isSlow, MAX_BACKLOG_BYTES, MAX_UNREAD_BYTES, MAX_UNSENT_BYTES } from './backlog.ts'
+import {
+  countUnsent,
+  forgetUnsent,
+  isFull,
+  isSlow,
+  MAX_BACKLOG_BYTES,
+  MAX_UNREAD_BYTES,
+  MAX_UNSENT_BYTES,
+} from './backlog.ts'
 import { type ClientCnxn, countAnswer, newClientCnxn, resetStats, Traffic } from './client-cnxn.ts'
 import { ConnectionThrottle } from './connection-throttle.ts'
 import { Load } from './load.ts'
@@ -42,7 +57,13 @@ export interface ClientService {
 }
 
 /** Requests that come from clients and are no operation of the pipeline. */
-const NOT_FOR_CLIENTS: ReadonlySet<number> = new Set([OpCode.check, OpCode.createSession, OpCode.deleteContainer, OpCode.error, OpCode.notification])
+const NOT_FOR_CLIENTS: ReadonlySet<number> = new Set([
+  OpCode.check,
+  OpCode.createSession,
+  OpCode.deleteContainer,
+  OpCode.error,
+  OpCode.notification,
+])
 
 /** Silent connections without a session are closed after this many ms. Source: `nio.sessionlessCnxnTimeout`. */
 const SESSIONLESS_TIMEOUT = 10_000
@@ -76,12 +97,28 @@ export class ClientPort implements Identities {
     this.settings = settings
     this.load = new Load(settings, service.metrics.largeRequestsRejected)
     this.connectionThrottle = new ConnectionThrottle(settings.connectionThrottle, settings.seed)
-    this.throttle = new RequestThrottle(settings.requestThrottle, this, service, () => this.load.unanswered)
+    this.throttle = new RequestThrottle(
+      settings.requestThrottle,
+      this,
+      service,
+      () => this.load.unanswered,
+    )
     this.out = out
   }
 
-  accepted(id: ConnectionId, remoteAddress: string, remotePort: number, subject: string | null, now: Now): void {
-    const refusal = tooManyConnections(this.connections.size, this.addresses, remoteAddress, this.settings)
+  accepted(
+    id: ConnectionId,
+    remoteAddress: string,
+    remotePort: number,
+    subject: string | null,
+    now: Now,
+  ): void {
+    const refusal = tooManyConnections(
+      this.connections.size,
+      this.addresses,
+      remoteAddress,
+      this.settings,
+    )
     if (refusal !== null) {
       this.out.push({ kind: 'log', level: 'warn', message: refusal })
       this.service.metrics.connectionsRejected.add()
@@ -89,7 +126,10 @@ export class ClientPort implements Identities {
       return
     }
     const authInfo = initialIds(remoteAddress, subject, this.settings)
-    this.connections.set(id, newClientCnxn({ id, remoteAddress, remotePort, subject, authInfo }, now))
+    this.connections.set(
+      id,
+      newClientCnxn({ id, remoteAddress, remotePort, subject, authInfo }, now),
+    )
     this.addresses.add(remoteAddress)
   }
 
@@ -134,12 +174,14 @@ export class ClientPort implements Identities {
 
   /** The server no longer serves: its clients have to find another. */
   closeAll(reason: string): void {
-    for (const cnxn of [...this.connections.values()]) if (cnxn.state !== 'new') this.close(cnxn.id, reason)
+    for (const cnxn of [...this.connections.values()])
+      if (cnxn.state !== 'new') this.close(cnxn.id, reason)
   }
 
   /** Disconnects so many clients, the oldest connections first. */
   shed(count: number): void {
-    for (const cnxn of [...this.bySession.values()].slice(0, count)) this.close(cnxn.id, 'an operator sends clients to other servers')
+    for (const cnxn of [...this.bySession.values()].slice(0, count))
+      this.close(cnxn.id, 'an operator sends clients to other servers')
   }
 
   /** A session has ended; whoever holds it here is disconnected. */
@@ -154,13 +196,15 @@ export class ClientPort implements Identities {
    */
   answer(id: ConnectionId, bytes: Uint8Array, request: Request | null, now: Now): void {
     // Also when the client has gone meanwhile: what it has written is written.
-    if (request !== null && this.settings.auditUser !== null) for (const line of auditLines(request, bytes)) this.log(line)
+    if (request !== null && this.settings.auditUser !== null)
+      for (const line of auditLines(request, bytes)) this.log(line)
     const cnxn = this.connections.get(id)
     // A read that waited behind a write may have set watches for a client that has gone meanwhile.
     if (cnxn === undefined) return this.service.watches.removeWatcher(id)
     if (request !== null) {
       countAnswer(cnxn, request, bytes.length, this.traffic, this.service, now)
-      if (request.type !== OpCode.createSession) this.load.end(cnxn, request.type, request.payload.length)
+      if (request.type !== OpCode.createSession)
+        this.load.end(cnxn, request.type, request.payload.length)
       if (cnxn.paused && !this.load.isTooMuch(cnxn)) this.resumable.add(cnxn)
     }
     if (request === null) {
@@ -235,15 +279,28 @@ export class ClientPort implements Identities {
 
   /** Until when a connection may stay silent, on the clock of `Now.elapsed`. */
   silentUntil({ state, sessionTimeout, lastHeard }: ClientCnxn): Millis {
-    return lastHeard + (state === 'established' ? sessionTimeout : SESSIONLESS_TIMEOUT) + this.settings.tickTime
+    return (
+      lastHeard +
+      (state === 'established' ? sessionTimeout : SESSIONLESS_TIMEOUT) +
+      this.settings.tickTime
+    )
   }
 
   /** Ends connections that never asked for a session or have been silent longer than theirs may last. */
   tick(now: Now): void {
     for (const cnxn of [...this.connections.values()]) {
-      if (isSlow(cnxn)) this.warn(cnxn, `leaves more than ${MAX_UNSENT_BYTES} bytes of replies unread: its requests wait until it reads them`)
-      if (now.elapsed <= this.silentUntil(cnxn) || (cnxn.paused && cnxn.state === 'established')) continue
-      if (cnxn.state === 'established') this.tell(cnxn, `has said nothing for ${now.elapsed - cnxn.lastHeard} ms: its connection is closed`)
+      if (isSlow(cnxn))
+        this.warn(
+          cnxn,
+          `leaves more than ${MAX_UNSENT_BYTES} bytes of replies unread: its requests wait until it reads them`,
+        )
+      if (now.elapsed <= this.silentUntil(cnxn) || (cnxn.paused && cnxn.state === 'established'))
+        continue
+      if (cnxn.state === 'established')
+        this.tell(
+          cnxn,
+          `has said nothing for ${now.elapsed - cnxn.lastHeard} ms: its connection is closed`,
+        )
       else this.service.metrics.sessionlessConnectionsExpired.add()
       this.close(cnxn.id, 'silent for too long')
     }
@@ -258,7 +315,11 @@ export class ClientPort implements Identities {
   }
 
   private warn({ remoteAddress, remotePort }: ClientCnxn, message: string): void {
-    this.out.push({ kind: 'log', level: 'warn', message: `Client ${remoteAddress}:${remotePort} ${message}` })
+    this.out.push({
+      kind: 'log',
+      level: 'warn',
+      message: `Client ${remoteAddress}:${remotePort} ${message}`,
+    })
   }
 
   private countReceived(cnxn: ClientCnxn): void {
@@ -271,7 +332,8 @@ export class ClientPort implements Identities {
     try {
       while (this.connections.has(cnxn.id)) {
         if (cnxn.state === 'admin' || cnxn.paused) return
-        if (cnxn.state === 'connecting') return cnxn.incoming.length > 0 ? this.pause(cnxn) : undefined
+        if (cnxn.state === 'connecting')
+          return cnxn.incoming.length > 0 ? this.pause(cnxn) : undefined
         if (cnxn.state === 'new' && this.fourLetterWord(cnxn)) return
         const frame = cnxn.incoming.frame(this.settings.juteMaxBuffer)
         if (frame === null) return
@@ -280,7 +342,11 @@ export class ClientPort implements Identities {
       }
     } catch (error) {
       if (!(error instanceof JuteError)) throw error
-      this.out.push({ kind: 'log', level: 'warn', message: `Closing client ${cnxn.remoteAddress}:${cnxn.remotePort}: ${error.message}` })
+      this.out.push({
+        kind: 'log',
+        level: 'warn',
+        message: `Closing client ${cnxn.remoteAddress}:${cnxn.remotePort}: ${error.message}`,
+      })
       this.close(cnxn.id, error.message)
     }
   }
@@ -293,7 +359,11 @@ export class ClientPort implements Identities {
 
   /** Whether the bytes of a paused client are still taken in. Its requests wait, but a client that reads slowly must not lose its session. */
   private isHeard(cnxn: ClientCnxn): boolean {
-    return cnxn.state === 'established' && !this.load.isTooMuch(cnxn) && cnxn.incoming.length < MAX_UNREAD_BYTES
+    return (
+      cnxn.state === 'established' &&
+      !this.load.isTooMuch(cnxn) &&
+      cnxn.incoming.length < MAX_UNREAD_BYTES
+    )
   }
 
   /** Whatever has come, a ping or a request whose turn comes later: the client lives. */
@@ -315,7 +385,12 @@ export class ClientPort implements Identities {
     if (word === undefined) return false
     cnxn.state = 'admin'
     this.countReceived(cnxn)
-    this.out.push({ kind: 'adminCommand', connection: cnxn.id, word, argument: cnxn.incoming.take(cnxn.incoming.length).slice(4) })
+    this.out.push({
+      kind: 'adminCommand',
+      connection: cnxn.id,
+      word,
+      argument: cnxn.incoming.take(cnxn.incoming.length).slice(4),
+    })
     return true
   }
 
@@ -325,12 +400,17 @@ export class ClientPort implements Identities {
     this.service.metrics.connectionRequests.add()
     const refusal = refusalOf(request, this.service, this.connectionThrottle, this.settings, now)
     if (refusal !== null) {
-      if (this.service.serving) this.log(`Refusing session request, ${refusal}; it must try another server`)
+      if (this.service.serving)
+        this.log(`Refusing session request, ${refusal}; it must try another server`)
       return this.close(cnxn.id, refusal)
     }
     cnxn.state = 'connecting'
     cnxn.knowsReadOnly = request.readOnly !== undefined
-    cnxn.sessionTimeout = negotiateTimeout(request.timeOut, this.settings.minSessionTimeout, this.settings.maxSessionTimeout)
+    cnxn.sessionTimeout = negotiateTimeout(
+      request.timeOut,
+      this.settings.minSessionTimeout,
+      this.settings.maxSessionTimeout,
+    )
     if (request.sessionId === 0n) this.openSession(cnxn, now)
     else this.reopenSession(cnxn, request.sessionId, request.passwd, now)
   }
@@ -340,11 +420,19 @@ export class ClientPort implements Identities {
     cnxn.sessionId = this.service.newSessionId()
     const payload = new Uint8Array(4)
     new DataView(payload.buffer).setInt32(0, cnxn.sessionTimeout)
-    this.service.submit(newRequest(cnxn.sessionId, 0, OpCode.createSession, payload, [], cnxn.id, now.elapsed), now)
+    this.service.submit(
+      newRequest(cnxn.sessionId, 0, OpCode.createSession, payload, [], cnxn.id, now.elapsed),
+      now,
+    )
   }
 
   /** The password is checked before the holder of the session is disconnected: a guess must not do that. Departs from 3.8.0. */
-  private reopenSession(cnxn: ClientCnxn, sessionId: SessionId, passwd: Uint8Array | null, now: Now): void {
+  private reopenSession(
+    cnxn: ClientCnxn,
+    sessionId: SessionId,
+    passwd: Uint8Array | null,
+    now: Now,
+  ): void {
     cnxn.sessionId = sessionId
     if (!checkPassword(sessionId, passwd)) return this.sessionReady(cnxn.id, false, now)
     const holder = this.bySession.get(sessionId)
@@ -357,23 +445,38 @@ export class ClientPort implements Identities {
     this.countReceived(cnxn)
     this.service.touch(cnxn.sessionId, cnxn.sessionTimeout, now)
     const payload = frame.subarray(8)
-    if (type === OpCode.auth) return this.authenticated(cnxn, type, onAuth(cnxn, xid, payload, this.settings))
+    if (type === OpCode.auth)
+      return this.authenticated(cnxn, type, onAuth(cnxn, xid, payload, this.settings))
     if (type === OpCode.sasl)
       return this.authenticated(
         cnxn,
         type,
         onSasl(cnxn, xid, payload, this.settings, () => this.service.newNonce()),
       )
-    if (!maySend(cnxn.authInfo, this.settings)) return this.authenticated(cnxn, type, demandAuthentication(cnxn, xid, this.settings))
-    const request = newRequest(cnxn.sessionId, xid, type, payload, cnxn.authInfo, cnxn.id, now.elapsed)
+    if (!maySend(cnxn.authInfo, this.settings))
+      return this.authenticated(cnxn, type, demandAuthentication(cnxn, xid, this.settings))
+    const request = newRequest(
+      cnxn.sessionId,
+      xid,
+      type,
+      payload,
+      cnxn.authInfo,
+      cnxn.id,
+      now.elapsed,
+    )
     if (NOT_FOR_CLIENTS.has(type)) request.error = KeeperErrorCode.UNIMPLEMENTED
-    else if (this.settings.eagerAclCheck && !this.service.permits(request)) request.error = KeeperErrorCode.NOAUTH
+    else if (this.settings.eagerAclCheck && !this.service.permits(request))
+      request.error = KeeperErrorCode.NOAUTH
     this.load.begin(cnxn, type, payload.length)
     this.throttle.take(cnxn, request, now)
     if (this.mustWait(cnxn)) this.pause(cnxn)
   }
 
-  private authenticated(cnxn: ClientCnxn, type: number, { reply, ends, warning }: AuthAnswer): void {
+  private authenticated(
+    cnxn: ClientCnxn,
+    type: number,
+    { reply, ends, warning }: AuthAnswer,
+  ): void {
     if (warning !== null) this.out.push({ kind: 'log', level: 'warn', message: warning })
     this.send(cnxn.id, reply)
     if (ends === null) return

@@ -2,7 +2,12 @@
 import type { Millis } from '../../kernel/index.ts'
 import { DEFAULT_CACHED_CHILD_LISTS, type RequestRules } from '../../pipeline/index.ts'
 import { AccessControl, type DigestAlgorithm } from '../../tree/index.ts'
-import { type ConnectionThrottleSettings, NO_CONNECTION_THROTTLE, NO_REQUEST_THROTTLE, type RequestThrottleSettings } from './throttle-settings.ts'
+import {
+  type ConnectionThrottleSettings,
+  NO_CONNECTION_THROTTLE,
+  NO_REQUEST_THROTTLE,
+  type RequestThrottleSettings,
+} from './throttle-settings.ts'
 
 /** The part of a server's settings that concerns its clients; the names are those of `zoo.cfg` and of the system properties. */
 export interface ClientSettings {
@@ -108,8 +113,24 @@ export const DEFAULT_CLIENT_SETTINGS: Required<ClientSettings> = {
 }
 
 /** What the settings say to the pipeline. */
-export function requestRules(settings: ClientSettings & { readonly extendedTypesEnabled: boolean; readonly reconfiguration?: object }): RequestRules {
-  const { extendedTypesEnabled, enforceQuota, reconfiguration, cachedChildLists = DEFAULT_CACHED_CHILD_LISTS } = settings
+export function requestRules(
+  settings: ClientSettings & {
+    readonly extendedTypesEnabled: boolean
+    readonly reconfiguration?: object
+  },
+): RequestRules {
+  const {
+    extendedTypesEnabled,
+    enforceQuota,
+    reconfiguration,
+    cachedChildLists = DEFAULT_CACHED_CHILD_LISTS,
+  } = settings
   const reconfigEnabled = reconfiguration !== undefined
-  return { extendedTypes: extendedTypesEnabled, enforceQuota, reconfigEnabled, cachedChildLists, access: new AccessControl(settings) }
+  return {
+    extendedTypes: extendedTypesEnabled,
+    enforceQuota,
+    reconfigEnabled,
+    cachedChildLists,
+    access: new AccessControl(settings),
+  }
 }

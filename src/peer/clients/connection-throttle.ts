@@ -48,7 +48,8 @@ export class ConnectionThrottle {
     if (now - this.chanceSetAt > freezeTime) {
       const inUse = tokens - this.tokens
       if (inUse === tokens) this.chance = Math.min(1, this.chance + dropIncrease)
-      else if (inUse <= Math.round(tokens * decreaseRatio)) this.chance = Math.max(0, this.chance - dropDecrease)
+      else if (inUse <= Math.round(tokens * decreaseRatio))
+        this.chance = Math.max(0, this.chance - dropDecrease)
       this.chanceSetAt = now
     }
     return this.random.float() < this.chance

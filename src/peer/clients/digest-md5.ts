@@ -1,8 +1,18 @@
 import { fromUtf8, utf8 } from '../../kernel/index.ts'
-import { CLIENT_LOGIN, type DigestService, digestProof, directives, FIRST_USE, QOP, rawBytes } from '../../wire/index.ts'
+import {
+  CLIENT_LOGIN,
+  type DigestService,
+  digestProof,
+  directives,
+  FIRST_USE,
+  QOP,
+  rawBytes,
+} from '../../wire/index.ts'
 
 /** What a token has led to: a token to send back and, at the end, who the client is; or why the exchange has failed. */
-export type SaslOutcome = { readonly token: Uint8Array; readonly user: string | null } | { readonly failure: string }
+export type SaslOutcome =
+  | { readonly token: Uint8Array; readonly user: string | null }
+  | { readonly failure: string }
 
 /** A longer answer is refused unread. Source: `com.sun.security.sasl.digest.DigestMD5Base`. */
 const LONGEST_TOKEN = 4096
@@ -37,25 +47,45 @@ export class DigestMd5 {
     if (step === 'over') return { failure: 'the exchange is over' }
     if (step === 'challenged') return this.verify(token)
     if (token.length > 0) return { failure: 'DIGEST-MD5 begins with an empty token' }
-    return { token: utf8(`realm="${this.service.realm}",nonce="${this.nonce}",charset=utf-8,algorithm=md5-sess`), user: null }
+    return {
+      token: utf8(
+        `realm="${this.service.realm}",nonce="${this.nonce}",charset=utf-8,algorithm=md5-sess`,
+      ),
+      user: null,
+    }
   }
 
   /** Source: `DigestMD5Server.validateClientResponse`. */
   private verify(token: Uint8Array): SaslOutcome {
     const given = token.length > LONGEST_TOKEN ? null : directives(token)
     if (given === null) return { failure: 'the answer is no list of directives' }
-    const [cnonce, uri, response] = ['cnonce', 'digest-uri', 'response'].map((name) => given.get(name))
-    const text = (value = '') => (given.get('charset') === 'utf-8' ? fromUtf8(rawBytes(value)) : value)
+    const [cnonce, uri, response] = ['cnonce', 'digest-uri', 'response'].map((name) =>
+      given.get(name),
+    )
+    const text = (value = '') =>
+      given.get('charset') === 'utf-8' ? fromUtf8(rawBytes(value)) : value
     const user = text(given.get('username'))
     const password = this.users.get(user)
     if (text(given.get('realm')) !== this.service.realm) return { failure: 'the realm is not ours' }
-    if (given.get('nonce') !== this.nonce) return { failure: 'the nonce is not the one that was sent' }
+    if (given.get('nonce') !== this.nonce)
+      return { failure: 'the nonce is not the one that was sent' }
     if (given.get('nc') !== FIRST_USE) return { failure: 'the nonce was used before' }
-    if ((given.get('qop') ?? QOP) !== QOP) return { failure: `qop ${given.get('qop')} was not offered` }
-    if (cnonce === undefined || uri?.toLowerCase() !== this.service.uri || response === undefined) return { failure: 'the answer is not complete' }
+    if ((given.get('qop') ?? QOP) !== QOP)
+      return { failure: `qop ${given.get('qop')} was not offered` }
+    if (cnonce === undefined || uri?.toLowerCase() !== this.service.uri || response === undefined)
+      return { failure: 'the answer is not complete' }
     if (password === undefined) return { failure: `user ${user} is not known` }
-    const exchange = { user, realm: this.service.realm, password, nonce: this.nonce, cnonce, uri, authzid: given.get('authzid') }
-    if (response !== digestProof('AUTHENTICATE', exchange)) return { failure: `wrong password of user ${user}` }
+    const exchange = {
+      user,
+      realm: this.service.realm,
+      password,
+      nonce: this.nonce,
+      cnonce,
+      uri,
+      authzid: given.get('authzid'),
+    }
+    if (response !== digestProof('AUTHENTICATE', exchange))
+      return { failure: `wrong password of user ${user}` }
     return { token: utf8(`rspauth=${digestProof('', exchange)}`), user }
   }
 }

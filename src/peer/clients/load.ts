@@ -76,7 +76,10 @@ export class Load {
 
   /** Whether the connection is not to be read from for now. */
   isTooMuch({ outstanding, reads }: ConnectionLoad): boolean {
-    return reads >= MAX_WAITING_READS || (outstanding > 0 && this.requests > this.settings.globalOutstandingLimit)
+    return (
+      reads >= MAX_WAITING_READS ||
+      (outstanding > 0 && this.requests > this.settings.globalOutstandingLimit)
+    )
   }
 
   private isLarge(length: number): boolean {

@@ -24,7 +24,11 @@ interface Waiting {
 }
 
 /** Begins and ends of sessions are never refused, nor is a sign of life. Source: `Request.isThrottlable`. */
-const NEVER_REFUSED: ReadonlySet<number> = new Set([OpCode.ping, OpCode.closeSession, OpCode.createSession])
+const NEVER_REFUSED: ReadonlySet<number> = new Set([
+  OpCode.ping,
+  OpCode.closeSession,
+  OpCode.createSession,
+])
 
 /** Lets so many requests into the pipeline at a time, in the order in which they came. Source: `RequestThrottler`. */
 export class RequestThrottle {
@@ -38,7 +42,12 @@ export class RequestThrottle {
   private readonly dropped = new WeakSet<ClientCnxn>()
 
   /** @param unanswered how many requests of connected clients have no answer yet, those that wait here included */
-  constructor(settings: RequestThrottleSettings, port: Connections, entrance: RequestSink, unanswered: () => number) {
+  constructor(
+    settings: RequestThrottleSettings,
+    port: Connections,
+    entrance: RequestSink,
+    unanswered: () => number,
+  ) {
     this.settings = settings
     this.port = port
     this.entrance = entrance
@@ -71,7 +80,8 @@ export class RequestThrottle {
   /** How many unanswered requests wait here, from this place in the queue on. Requests of a client that has gone do not count as unanswered. */
   private countWaiting(from: number): number {
     let count = 0
-    for (let i = from; i < this.waiting.length; i++) if (this.isConnected((this.waiting[i] as Waiting).cnxn)) count++
+    for (let i = from; i < this.waiting.length; i++)
+      if (this.isConnected((this.waiting[i] as Waiting).cnxn)) count++
     return count
   }
 
@@ -85,7 +95,11 @@ export class RequestThrottle {
     }
     this.metrics.throttleQueueTime.add(waited)
     const { throttledOpWaitTime } = this.settings
-    if (throttledOpWaitTime > 0 && waited > throttledOpWaitTime && !NEVER_REFUSED.has(request.type)) {
+    if (
+      throttledOpWaitTime > 0 &&
+      waited > throttledOpWaitTime &&
+      !NEVER_REFUSED.has(request.type)
+    ) {
       this.metrics.throttledOps.add()
       request.error = KeeperErrorCode.THROTTLEDOP
     }
@@ -100,6 +114,9 @@ export class RequestThrottle {
   private isStale(cnxn: ClientCnxn, { type }: Request, waited: Millis): boolean {
     if (type === OpCode.closeSession) return false
     const { staleConnectionCheck, staleLatencyCheck } = this.settings
-    return (staleConnectionCheck && !this.isConnected(cnxn)) || (staleLatencyCheck && waited > cnxn.sessionTimeout)
+    return (
+      (staleConnectionCheck && !this.isConnected(cnxn)) ||
+      (staleLatencyCheck && waited > cnxn.sessionTimeout)
+    )
   }
 }

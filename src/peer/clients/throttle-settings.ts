@@ -15,7 +15,11 @@ export interface ConnectionThrottleSettings {
   readonly dropDecrease: number
   readonly decreaseRatio: number
   /** What a connection costs, by what it asks for; 1 for all when not set. */
-  readonly weights: { readonly globalSession: number; readonly renewedSession: number; readonly localSession: number } | null
+  readonly weights: {
+    readonly globalSession: number
+    readonly renewedSession: number
+    readonly localSession: number
+  } | null
 }
 
 /** ZooKeeper's defaults: no throttle. */

@@ -19,9 +19,15 @@ export function epochsOf({
   const accepted = acceptedEpoch ?? last
   if (last > current) {
     const raised = currentEpochTmp === last || accepted >= last
-    if (!raised) return { failure: `The current epoch, ${formatId(current)}, is older than the last zxid, ${formatId(lastZxid)}` }
+    if (!raised)
+      return {
+        failure: `The current epoch, ${formatId(current)}, is older than the last zxid, ${formatId(lastZxid)}`,
+      }
     current = last
   }
-  if (accepted < current) return { failure: `The accepted epoch, ${formatId(accepted)} is less than the current epoch, ${formatId(current)}` }
+  if (accepted < current)
+    return {
+      failure: `The accepted epoch, ${formatId(accepted)} is less than the current epoch, ${formatId(current)}`,
+    }
   return { accepted, current }
 }

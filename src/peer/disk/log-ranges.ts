@@ -1,11 +1,21 @@
 import type { Now } from '../../kernel/index.ts'
-import { type DiskEffect, type DiskResult, type LogRangeEffect, type LogRangeState, logRange } from '../../storage/index.ts'
+import {
+  type DiskEffect,
+  type DiskResult,
+  type LogRangeEffect,
+  type LogRangeState,
+  logRange,
+} from '../../storage/index.ts'
 import type { EncodedTxn, LearnerConnection } from '../../zab/index.ts'
 
 /** Who wants to have the log read. */
 export interface LogReader {
   /** A piece of what was asked for. Returns whether more is wanted: at once, after `LogRanges.readOn`, or not at all. */
-  logRead(connection: LearnerConnection, txns: readonly EncodedTxn[], now: Now): 'now' | 'later' | 'never'
+  logRead(
+    connection: LearnerConnection,
+    txns: readonly EncodedTxn[],
+    now: Now,
+  ): 'now' | 'later' | 'never'
   /** There is no more: it has been read, or cannot be, for this reason. */
   logReadOver(connection: LearnerConnection, reason: string | null, now: Now): void
 }
@@ -65,7 +75,8 @@ export class LogRanges {
   /** The answer to what the present reading has asked of the disk. */
   onDisk(token: number, result: DiskResult, now: Now): void {
     const [head] = this.queue
-    if (head !== undefined) this.carryOut(logRange.step(head.range, { kind: 'disk', token, result }, now), now)
+    if (head !== undefined)
+      this.carryOut(logRange.step(head.range, { kind: 'disk', token, result }, now), now)
   }
 
   private enqueue(reading: Reading, now: Now): void {
@@ -88,7 +99,8 @@ export class LogRanges {
       // What is told to the reader may end the role, and with it all reading.
       if (head === undefined || this.queue[0] !== head) return
       if (effect.kind === 'disk') this.disk.ask(effect)
-      else if (effect.kind !== 'txns') this.end(effect.kind === 'unusable' ? effect.reason : null, now)
+      else if (effect.kind !== 'txns')
+        this.end(effect.kind === 'unusable' ? effect.reason : null, now)
       else this.hand(head, effect.txns, now)
     }
   }
@@ -99,7 +111,8 @@ export class LogRanges {
     if (wants === 'never') return this.end(null, now)
     // Of a range that is over the end is still to be told.
     if (head.range.phase === 'over') return
-    if (wants === 'now') return this.carryOut(logRange.step(head.range, { kind: 'continue' }, now), now)
+    if (wants === 'now')
+      return this.carryOut(logRange.step(head.range, { kind: 'continue' }, now), now)
     this.queue.shift()
     this.resting.set(head.connection, head)
     this.start(now)

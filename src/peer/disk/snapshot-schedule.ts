@@ -27,7 +27,10 @@ export class SnapshotSchedule {
 
   get isDue(): boolean {
     if (this.isJustRecovered) return false
-    return this.logged > this.due || (this.sizeLimit > 0 && this.size > (this.sizeLimit * this.due) / this.snapCount)
+    return (
+      this.logged > this.due ||
+      (this.sizeLimit > 0 && this.size > (this.sizeLimit * this.due) / this.snapCount)
+    )
   }
 
   /** The log holds `count` transactions after the last snapshot. If they did not count, a server that restarts often would never take another. */

@@ -18,7 +18,13 @@
  */
 
 /** What the store is doing. */
-export type Activity = 'idle' | 'recovering' | 'cutting' | 'receiving' | 'installing' | 'snapshotting'
+export type Activity =
+  | 'idle'
+  | 'recovering'
+  | 'cutting'
+  | 'receiving'
+  | 'installing'
+  | 'snapshotting'
 
 /** What it may be asked to do. */
 export type Job = 'recover' | 'cut' | 'receive' | 'install' | 'snapshot'
@@ -28,11 +34,41 @@ export type Permission = 'now' | 'instead' | 'later' | 'never'
 
 const TABLE: Readonly<Record<Activity, Readonly<Record<Job, Permission>>>> = {
   idle: { recover: 'now', cut: 'now', receive: 'now', install: 'never', snapshot: 'now' },
-  recovering: { recover: 'never', cut: 'never', receive: 'never', install: 'never', snapshot: 'later' },
-  cutting: { recover: 'never', cut: 'never', receive: 'never', install: 'never', snapshot: 'later' },
-  receiving: { recover: 'instead', cut: 'never', receive: 'never', install: 'now', snapshot: 'later' },
-  installing: { recover: 'instead', cut: 'never', receive: 'never', install: 'never', snapshot: 'later' },
-  snapshotting: { recover: 'instead', cut: 'instead', receive: 'instead', install: 'never', snapshot: 'later' },
+  recovering: {
+    recover: 'never',
+    cut: 'never',
+    receive: 'never',
+    install: 'never',
+    snapshot: 'later',
+  },
+  cutting: {
+    recover: 'never',
+    cut: 'never',
+    receive: 'never',
+    install: 'never',
+    snapshot: 'later',
+  },
+  receiving: {
+    recover: 'instead',
+    cut: 'never',
+    receive: 'never',
+    install: 'now',
+    snapshot: 'later',
+  },
+  installing: {
+    recover: 'instead',
+    cut: 'never',
+    receive: 'never',
+    install: 'never',
+    snapshot: 'later',
+  },
+  snapshotting: {
+    recover: 'instead',
+    cut: 'instead',
+    receive: 'instead',
+    install: 'never',
+    snapshot: 'later',
+  },
 }
 
 /** Whether a store that is busy with `activity` may begin `job`. */

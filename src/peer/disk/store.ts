@@ -1,5 +1,13 @@
 import { longestTransaction } from '../../jute/index.ts'
-import { assert, type Epoch, type Millis, type Now, type Prng, utf8, type Zxid } from '../../kernel/index.ts'
+import {
+  assert,
+  type Epoch,
+  type Millis,
+  type Now,
+  type Prng,
+  utf8,
+  type Zxid,
+} from '../../kernel/index.ts'
 import {
   type DiskEffect,
   type DiskResult,
@@ -62,7 +70,11 @@ type StoreState =
   | { readonly kind: 'cutting'; readonly machine: TruncateState }
   /** The database is being replaced by the leader's, as of `zxid`. */
   | { readonly kind: 'receiving'; readonly reader: SnapshotReader; readonly zxid: Zxid }
-  | { readonly kind: 'installing' | 'snapshotting'; readonly machine: SnapshotWriterState; readonly since: Millis }
+  | {
+      readonly kind: 'installing' | 'snapshotting'
+      readonly machine: SnapshotWriterState
+      readonly since: Millis
+    }
 
 /**
  * Everything durable of one server: log, snapshots, epochs. It holds the machines of `storage/` and lets them take turns: the log
@@ -87,7 +99,11 @@ export class Store {
   /** From here on the log files hold the history of the database without a hole. */
   private unbrokenFrom: Zxid = 0n
   private readonly tokens = new DiskTokens()
-  private readonly epochWrites: { readonly token: number; readonly file: EpochFile; readonly epoch: Epoch }[] = []
+  private readonly epochWrites: {
+    readonly token: number
+    readonly file: EpochFile
+    readonly epoch: Epoch
+  }[] = []
   private lastEpochToken = 0
   /** When the sync of the log began that is under way, on the clock of `Now.elapsed`. */
   private syncBegan: Millis = 0
@@ -98,22 +114,40 @@ export class Store {
   /** Syncs that took longer than `fsync.warningthresholdms`. */
   slowSyncs = 0
 
-  constructor(settings: PeerSettings, database: ZKDatabase, listener: StoreListener, random: Prng, metrics: Metrics, out: PeerEffect[]) {
+  constructor(
+    settings: PeerSettings,
+    database: ZKDatabase,
+    listener: StoreListener,
+    random: Prng,
+    metrics: Metrics,
+    out: PeerEffect[],
+  ) {
     this.settings = settings
     this.database = database
     this.listener = listener
     this.out = out
     this.metrics = metrics
     this.log = newTxnLog(0n, settings)
-    this.ranges = new LogRanges(listener, { begin: () => this.tokens.renumber('range'), ask: (effect) => this.disk('range', effect) })
-    this.schedule = new SnapshotSchedule(settings.snapCount, settings.snapSizeLimit ?? DEFAULT_SNAP_SIZE_LIMIT, random)
+    this.ranges = new LogRanges(listener, {
+      begin: () => this.tokens.renumber('range'),
+      ask: (effect) => this.disk('range', effect),
+    })
+    this.schedule = new SnapshotSchedule(
+      settings.snapCount,
+      settings.snapSizeLimit ?? DEFAULT_SNAP_SIZE_LIMIT,
+      random,
+    )
   }
 
   /** Whether everything logged is durable, both epoch files too, and the log is not being read, cut or replaced: only then may a role begin. */
   get settled(): boolean {
     const { doing } = this
     if (doing.kind === 'recovering' || doing.kind === 'cutting') return false
-    return isLogIdle(this.log) && this.epochWrites.length === 0 && !(doing.kind === 'installing' && isReplacing(doing.machine))
+    return (
+      isLogIdle(this.log) &&
+      this.epochWrites.length === 0 &&
+      !(doing.kind === 'installing' && isReplacing(doing.machine))
+    )
   }
 
   /** Reads the disk into the database; `recovered` follows. */
@@ -122,7 +156,12 @@ export class Store {
     const { settings } = this
     this.tokens.renumber('recovery')
     const { commitLogCount, juteMaxBuffer, mayBeginEmpty } = settings
-    const machine = newRecovery(this.database, commitLogCount, longestTransaction(juteMaxBuffer), mayBeginEmpty)
+    const machine = newRecovery(
+      this.database,
+      commitLogCount,
+      longestTransaction(juteMaxBuffer),
+      mayBeginEmpty,
+    )
     this.begin('recover', { kind: 'recovering', machine, since: now.elapsed })
     this.onRecovery(recovery.step(machine, { kind: 'start' }, now), now)
   }
@@ -138,7 +177,8 @@ export class Store {
   /** The turn is over: write the log, and begin a snapshot if one is due and its turn has come. */
   turn(now: Now): void {
     this.onLog(txnLog.step(this.log, { kind: 'turn' }, now), now)
-    if (this.schedule.isDue && transitionFor('snapshot', this.doing.kind) === 'now') this.takeSnapshot(now)
+    if (this.schedule.isDue && transitionFor('snapshot', this.doing.kind) === 'now')
+      this.takeSnapshot(now)
   }
 
   /**
@@ -176,7 +216,11 @@ export class Store {
     this.onLog(txnLog.step(this.log, { kind: 'roll' }, now), now)
     this.tokens.renumber('snapshot')
     const machine = newSnapshotWriter(this.database, job === 'install', this.settings.snapshotPiece)
-    this.begin(job, { kind: job === 'install' ? 'installing' : 'snapshotting', machine, since: now.elapsed })
+    this.begin(job, {
+      kind: job === 'install' ? 'installing' : 'snapshotting',
+      machine,
+      since: now.elapsed,
+    })
     this.schedule.begun()
     this.onSnapshot(snapshotWriter.step(machine, { kind: 'start' }, now), now)
   }
@@ -199,9 +243,24 @@ export class Store {
    * Reads the transactions `from` to `upTo`, both included, from the log for a learner; `logRead` and `logReadOver` follow. One
    * learner after the other is served, while the log goes on being written. `anyLength`: whatever `snapshotSizeFactor` says.
    */
-  readLog(connection: LearnerConnection, from: Zxid, upTo: Zxid, anyLength: boolean, now: Now): void {
+  readLog(
+    connection: LearnerConnection,
+    from: Zxid,
+    upTo: Zxid,
+    anyLength: boolean,
+    now: Now,
+  ): void {
     const { snapshotSizeFactor, juteMaxBuffer } = this.settings
-    this.ranges.read(connection, newLogRange(from, upTo, anyLength ? 0 : snapshotSizeFactor, longestTransaction(juteMaxBuffer)), now)
+    this.ranges.read(
+      connection,
+      newLogRange(
+        from,
+        upTo,
+        anyLength ? 0 : snapshotSizeFactor,
+        longestTransaction(juteMaxBuffer),
+      ),
+      now,
+    )
   }
 
   /** A learner that had enough for a while wants more. */
@@ -223,12 +282,20 @@ export class Store {
   writeEpoch(file: EpochFile, epoch: Epoch): void {
     const token = ++this.lastEpochToken
     this.epochWrites.push({ token, file, epoch })
-    this.disk('epoch', { kind: 'disk', token, operation: { kind: 'replace', file: `snap/${file}`, bytes: utf8(epoch.toString()) } })
+    this.disk('epoch', {
+      kind: 'disk',
+      token,
+      operation: { kind: 'replace', file: `snap/${file}`, bytes: utf8(epoch.toString()) },
+    })
   }
 
   /** The database is about to be replaced by the stream after SNAP. */
   beginSnapshotStream(zxid: Zxid): void {
-    const reader = new SnapshotReader(this.database, 'stream', longestTransaction(this.settings.juteMaxBuffer))
+    const reader = new SnapshotReader(
+      this.database,
+      'stream',
+      longestTransaction(this.settings.juteMaxBuffer),
+    )
     this.begin('receive', { kind: 'receiving', reader, zxid })
   }
 
@@ -236,7 +303,9 @@ export class Store {
    * Takes bytes of the stream after SNAP.
    * @returns what of the bytes comes after the stream, null while the stream goes on, or why it is none
    */
-  readSnapshotStream(bytes: Uint8Array): { readonly rest: Uint8Array } | { readonly failure: string } | null {
+  readSnapshotStream(
+    bytes: Uint8Array,
+  ): { readonly rest: Uint8Array } | { readonly failure: string } | null {
     assert(this.doing.kind === 'receiving', 'no snapshot stream is expected')
     const { reader, zxid } = this.doing
     const reading = reader.push(bytes)
@@ -251,13 +320,16 @@ export class Store {
   onDisk(token: number, result: DiskResult, now: Now): void {
     const { task, local } = this.tokens.inward(token)
     const event = { kind: 'disk', token: local, result } as const
-    if (result.kind === 'failed' && task !== 'recovery' && task !== 'truncate' && task !== 'range') return this.listener.diskFailed(result.message)
+    if (result.kind === 'failed' && task !== 'recovery' && task !== 'truncate' && task !== 'range')
+      return this.listener.diskFailed(result.message)
     const { doing } = this
     if (task === 'log') this.onLog(txnLog.step(this.log, event, now), now)
     else if (task === 'epoch') this.onEpochWritten(local, now)
     else if (task === 'range') this.ranges.onDisk(local, result, now)
-    else if (task === 'recovery' && doing.kind === 'recovering') this.onRecovery(recovery.step(doing.machine, event, now), now)
-    else if (task === 'truncate' && doing.kind === 'cutting') this.onTruncate(truncate.step(doing.machine, event, now), now)
+    else if (task === 'recovery' && doing.kind === 'recovering')
+      this.onRecovery(recovery.step(doing.machine, event, now), now)
+    else if (task === 'truncate' && doing.kind === 'cutting')
+      this.onTruncate(truncate.step(doing.machine, event, now), now)
     else if (task === 'snapshot' && (doing.kind === 'installing' || doing.kind === 'snapshotting'))
       this.onSnapshot(snapshotWriter.step(doing.machine, event, now), now)
   }
@@ -276,7 +348,11 @@ export class Store {
     this.doing = { kind: 'idle' }
     if (doing.kind !== 'snapshotting') return
     this.schedule.givenUp()
-    this.disk('snapshot', { kind: 'disk', token: 0, operation: { kind: 'delete', file: unfinishedSnapshotFile(doing.machine.zxid) } })
+    this.disk('snapshot', {
+      kind: 'disk',
+      token: 0,
+      operation: { kind: 'delete', file: unfinishedSnapshotFile(doing.machine.zxid) },
+    })
   }
 
   private startLog(lastZxid: Zxid): void {
@@ -331,7 +407,8 @@ export class Store {
     this.doing = { kind: 'idle' }
     this.startLog(result.lastZxid)
     this.unbrokenFrom = result.logFrom
-    if (this.settings.countsReplayed) this.schedule.recovered(result.replayed.count, result.replayed.size)
+    if (this.settings.countsReplayed)
+      this.schedule.recovered(result.replayed.count, result.replayed.size)
     this.listener.observe({ kind: 'restored', from: 'disk', zxid: result.lastZxid })
     this.listener.recovered(result, now)
   }
@@ -347,7 +424,10 @@ export class Store {
 
   private onSnapshotWritten(former: string | null, now: Now): void {
     const { doing } = this
-    assert(doing.kind === 'installing' || doing.kind === 'snapshotting', 'only a snapshot is written')
+    assert(
+      doing.kind === 'installing' || doing.kind === 'snapshotting',
+      'only a snapshot is written',
+    )
     this.metrics.snapshotTime.add(now.elapsed - doing.since)
     this.lastSnapshot = { zxid: doing.machine.zxid, at: now.wall }
     this.doing = { kind: 'idle' }

@@ -63,7 +63,10 @@ export function describePeer(peer: Describable): ServerView {
     localSessions: role?.localSessions ?? 0,
     connections: connections.map(describeConnection),
     leading: role instanceof Leading ? describeLeading(role) : null,
-    membership: settings.ensemble === null ? null : formatConfiguration(peer.membership?.configuration ?? settings.ensemble),
+    membership:
+      settings.ensemble === null
+        ? null
+        : formatConfiguration(peer.membership?.configuration ?? settings.ensemble),
     zabState: zabState(peer),
     lastSnapshot: peer.store.lastSnapshot,
     slowSyncs: peer.store.slowSyncs,
@@ -73,15 +76,33 @@ export function describePeer(peer: Describable): ServerView {
   }
 }
 
-function listsOf({ role, database, clients, watches, digestLog, settings }: Describable): ListsView {
+function listsOf({
+  role,
+  database,
+  clients,
+  watches,
+  digestLog,
+  settings,
+}: Describable): ListsView {
   return {
-    sessionExpiry: () => (role instanceof Leading || role instanceof Standalone ? (role.tracker?.listing() ?? []) : null),
+    sessionExpiry: () =>
+      role instanceof Leading || role instanceof Standalone
+        ? (role.tracker?.listing() ?? [])
+        : null,
     globalSessions: () => [...database.sessions] as [SessionId, Millis][],
-    ephemerals: () => Array.from(database.tree.ephemerals, ([id, paths]) => [BigInt.asIntN(64, id) as SessionId, [...paths]] as const),
+    ephemerals: () =>
+      Array.from(
+        database.tree.ephemerals,
+        ([id, paths]) => [BigInt.asIntN(64, id) as SessionId, [...paths]] as const,
+      ),
     connectionExpiry: () => connectionExpiry(clients, settings.tickTime),
     watches: () => describeWatches(watches, clients),
     proposals: () =>
-      role instanceof Leading ? role.machine.outstandingProposals.toArray().map(({ txn, acks }) => [txn.zxid, [...acks.acks]] as const) : [],
+      role instanceof Leading
+        ? role.machine.outstandingProposals
+            .toArray()
+            .map(({ txn, acks }) => [txn.zxid, [...acks.acks]] as const)
+        : [],
     digests: () => [...digestLog.entries],
   }
 }
@@ -106,7 +127,10 @@ function describeWatches(watches: Watches, clients: ClientPort): WatchesView {
     paths,
     watches: count,
     byPath: Array.from(byPath, ([path, watchers]) => [path, watchers.map(sessionOf)] as const),
-    bySession: Array.from(byWatcher, ([watcher, watched]) => [sessionOf(watcher), watched] as const),
+    bySession: Array.from(
+      byWatcher,
+      ([watcher, watched]) => [sessionOf(watcher), watched] as const,
+    ),
   }
 }
 
@@ -116,7 +140,13 @@ function countPaths(ephemerals: ReadonlyMap<bigint, ReadonlySet<string>>): numbe
   return count
 }
 
-const DOING = { leader: 'leading', follower: 'following', observer: 'observing', standalone: 'standalone', 'read-only': 'read-only' }
+const DOING = {
+  leader: 'leading',
+  follower: 'following',
+  observer: 'observing',
+  standalone: 'standalone',
+  'read-only': 'read-only',
+}
 
 /** Source: `QuorumPeer.getDetailedPeerState`. */
 function peerState(peer: Describable): string {
@@ -143,7 +173,9 @@ function describeLeading(role: Leading): LeadingView {
     syncedObservers: synced.filter(({ learnerType }) => learnerType === 'observer').length,
     pendingSyncs: role.pendingSyncs,
     proposalSize: role.proposalSize,
-    observers: synced.filter(({ learnerType }) => learnerType === 'observer').flatMap(({ sid }) => sid ?? []),
+    observers: synced
+      .filter(({ learnerType }) => learnerType === 'observer')
+      .flatMap(({ sid }) => sid ?? []),
   }
 }
 

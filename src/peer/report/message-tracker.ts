@@ -34,10 +34,19 @@ export class MessageTracker {
     if (messages === undefined) return
     this.messages.delete(connection)
     const list = messages.map(({ at, text }) => `${text} ${now.elapsed - at} ms ago`).join(', ')
-    out.push({ kind: 'log', level: 'warn', message: `The last packets of this connection, the oldest first: ${list}` })
+    out.push({
+      kind: 'log',
+      level: 'warn',
+      message: `The last packets of this connection, the oldest first: ${list}`,
+    })
   }
 
-  private keep(connection: ConnectionId, direction: string, { kind, zxid }: QuorumPacket, { elapsed }: Now): void {
+  private keep(
+    connection: ConnectionId,
+    direction: string,
+    { kind, zxid }: QuorumPacket,
+    { elapsed }: Now,
+  ): void {
     const messages = this.messages.get(connection) ?? []
     this.messages.set(connection, messages)
     messages.push({ at: elapsed, text: `${direction} ${kind} ${formatId(zxid)}` })

@@ -107,7 +107,10 @@ export class Metrics {
   /** Operations of clients, in total and each by itself. Pings are left out. The names are those of ZooKeeper 3.10. */
   private readonly operations = this.counter('op_count_total')
   private readonly byOperation = new Map<number, Counter>(
-    COUNTED_OPERATIONS.map(({ type, name }) => [type, this.counters.get(name) ?? this.counter(name)]),
+    COUNTED_OPERATIONS.map(({ type, name }) => [
+      type,
+      this.counters.get(name) ?? this.counter(name),
+    ]),
   )
   /** Watches that one change fired. */
   readonly nodeCreatedWatches = this.summary('node_created_watch_count')
@@ -130,7 +133,12 @@ export class Metrics {
   // What never happens here, told because alarms ask for it: no reply is stale, no ensemble is authenticated.
   readonly zeros = [
     ...['stale_requests', 'stale_replies'],
-    ...['digest_mismatches_count', 'quit_leading_due_to_disloyal_voter', 'insecure_admin_count', 'tls_handshake_exceeded'],
+    ...[
+      'digest_mismatches_count',
+      'quit_leading_due_to_disloyal_voter',
+      'insecure_admin_count',
+      'tls_handshake_exceeded',
+    ],
     ...['ensemble_auth_success', 'ensemble_auth_fail', 'ensemble_auth_skip'],
   ].map((name) => this.counter(name))
   readonly throttleQueueTime = this.distribution('request_throttle_queue_time_ms')
@@ -166,7 +174,8 @@ export class Metrics {
 
   /** Everything back to 0: the four-letter word `srst`. */
   reset(): void {
-    for (const metrics of [this.counters, this.summaries, this.distributions]) for (const metric of metrics.values()) metric.reset()
+    for (const metrics of [this.counters, this.summaries, this.distributions])
+      for (const metric of metrics.values()) metric.reset()
   }
 
   private counter(name: string): Counter {
@@ -188,7 +197,10 @@ export class Metrics {
   }
 }
 
-const COUNTED_OPERATIONS = countedOperations().map((operation) => ({ type: OpCode[operation], name: counterName(operation) }))
+const COUNTED_OPERATIONS = countedOperations().map((operation) => ({
+  type: OpCode[operation],
+  name: counterName(operation),
+}))
 
 /** `getChildren2` counts as `op_count_get_children`: to users both are one operation. */
 function counterName(operation: OpCodeName): string {
@@ -198,7 +210,15 @@ function counterName(operation: OpCodeName): string {
 
 /** What clients ask for, without what is a part of a connection or of another request. */
 function countedOperations(): readonly OpCodeName[] {
-  const others: readonly OpCodeName[] = ['notification', 'ping', 'check', 'deleteContainer', 'auth', 'sasl', 'error']
+  const others: readonly OpCodeName[] = [
+    'notification',
+    'ping',
+    'check',
+    'deleteContainer',
+    'auth',
+    'sasl',
+    'error',
+  ]
   return (Object.keys(OpCode) as OpCodeName[]).filter((name) => !others.includes(name))
 }
 
@@ -237,6 +257,8 @@ export class CountedWatches extends Watches {
 
   private summaryOf(type: WatchedChange['type']): Summary {
     if (type === 'NodeCreated') return this.metrics.nodeCreatedWatches
-    return type === 'NodeDeleted' ? this.metrics.nodeDeletedWatches : this.metrics.nodeChangedWatches
+    return type === 'NodeDeleted'
+      ? this.metrics.nodeDeletedWatches
+      : this.metrics.nodeChangedWatches
   }
 }

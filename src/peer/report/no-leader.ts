@@ -45,7 +45,10 @@ export class NoLeader {
     if (now < this.nextLine) return null
     this.nextLine = now + (now - this.since)
     const missing = others.filter((sid) => !this.heard.has(sid))
-    const votes = missing.length === 0 ? 'all servers have sent their votes' : `no vote has come from ${named(missing)}`
+    const votes =
+      missing.length === 0
+        ? 'all servers have sent their votes'
+        : `no vote has come from ${named(missing)}`
     const hint = this.hint(missing.filter(canReach))
     return `No leader for ${Math.round((now - this.since) / 1000)} s: ${votes}${hint}`
   }

@@ -26,7 +26,12 @@ export type Observation =
   /** The log was cut durably: it ends with this zxid or before it. */
   | { readonly kind: 'truncated'; readonly zxid: Zxid }
   /** This server serves clients from now on; `zxid` is the last transaction that its database contains, all of them committed. */
-  | { readonly kind: 'serving'; readonly role: ServingRole; readonly epoch: Epoch; readonly zxid: Zxid }
+  | {
+      readonly kind: 'serving'
+      readonly role: ServingRole
+      readonly epoch: Epoch
+      readonly zxid: Zxid
+    }
   /** A transaction was applied to the database. */
   | { readonly kind: 'applied'; readonly zxid: Zxid; readonly bytes: Uint8Array }
   /** This server serves no longer: it looks for a leader again, or ends. */

@@ -12,7 +12,11 @@ export class QuotaWarnings {
       const key = `${path} ${name}`
       exceeded.add(key)
       if (this.known.has(key)) continue
-      out.push({ kind: 'log', level: 'warn', message: `Quota exceeded: ${path} [current ${counted}=${value}, ${name}=${limit}]` })
+      out.push({
+        kind: 'log',
+        level: 'warn',
+        message: `Quota exceeded: ${path} [current ${counted}=${value}, ${name}=${limit}]`,
+      })
     }
     this.known = exceeded
   }

@@ -38,7 +38,9 @@ export class UnreachableWarnings {
   reached(sid: Sid, now: Millis): string | null {
     const trouble = this.troubles.get(sid)
     this.troubles.delete(sid)
-    return (trouble?.told ?? null) === null ? null : `Server ${sid} can be reached again, after ${inSeconds(now - (trouble?.since ?? now))}`
+    return (trouble?.told ?? null) === null
+      ? null
+      : `Server ${sid} can be reached again, after ${inSeconds(now - (trouble?.since ?? now))}`
   }
 }
 

@@ -9,7 +9,10 @@ export class ZnodeLimitWarnings {
   tick(znodes: number, out: PeerEffect[]): void {
     const state = znodes >= MAX_ZNODES ? 2 : znodes >= 0.9 * MAX_ZNODES ? 1 : 0
     if (state > this.told) {
-      const then = state === 2 ? 'creates are refused with QUOTAEXCEEDED until some are deleted' : `at ${MAX_ZNODES} creates will be refused`
+      const then =
+        state === 2
+          ? 'creates are refused with QUOTAEXCEEDED until some are deleted'
+          : `at ${MAX_ZNODES} creates will be refused`
       out.push({ kind: 'log', level: 'warn', message: `The tree has ${znodes} znodes: ${then}` })
     }
     this.told = state

@@ -49,7 +49,10 @@ export class ContainerManager {
     }
     for (const { path, mzxid } of this.waiting.splice(0, this.takeAllowance())) {
       if (this.tree.getNode(path)?.mzxid !== mzxid) continue
-      this.pipeline.submit(newRequest(0n, 0, OpCode.deleteContainer, utf8(path), [], 0, now.elapsed), now)
+      this.pipeline.submit(
+        newRequest(0n, 0, OpCode.deleteContainer, utf8(path), [], 0, now.elapsed),
+        now,
+      )
     }
   }
 

@@ -11,7 +11,11 @@ export interface QuorumPorts {
   /** A configuration is proposed. */
   propose(configuration: EnsembleConfiguration, now: Now): void
   /** A configuration is in force; returns whether this server has to leave its role. */
-  activate(configuration: EnsembleConfiguration, appointment: DesignatedLeader | null, now: Now): boolean
+  activate(
+    configuration: EnsembleConfiguration,
+    appointment: DesignatedLeader | null,
+    now: Now,
+  ): boolean
   openQuorumPort(): void
   closeQuorumPort(): void
   /** Opens a connection to a server's quorum port; null when it is in no configuration. */

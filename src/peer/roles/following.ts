@@ -1,8 +1,24 @@
 import { encode, JuteError } from '../../jute/index.ts'
-import { type Epoch, formatId, type Millis, type Now, type SessionId, ShortLivedMap, type Sid, type Zxid } from '../../kernel/index.ts'
+import {
+  type Epoch,
+  formatId,
+  type Millis,
+  type Now,
+  type SessionId,
+  ShortLivedMap,
+  type Sid,
+  type Zxid,
+} from '../../kernel/index.ts'
 import { LearnerPipeline, type Request } from '../../pipeline/index.ts'
 import { LearnerSessionTracker } from '../../sessions/index.ts'
-import { decodeTransaction, encodeTouches, OpCode, QuorumPacket, quorumPacket, type Transaction } from '../../wire/index.ts'
+import {
+  decodeTransaction,
+  encodeTouches,
+  OpCode,
+  QuorumPacket,
+  quorumPacket,
+  type Transaction,
+} from '../../wire/index.ts'
 import {
   createLearner,
   type EncodedTxn,
@@ -55,7 +71,13 @@ export class Following extends Role implements PipelineRouter {
   /** When it began to look for the leader, on the clock of `Now.elapsed`. */
   private since: Millis = 0
 
-  constructor(server: Server, clients: ClientPort, ensemble: QuorumPorts, leader: Sid, role: 'FOLLOWING' | 'OBSERVING') {
+  constructor(
+    server: Server,
+    clients: ClientPort,
+    ensemble: QuorumPorts,
+    leader: Sid,
+    role: 'FOLLOWING' | 'OBSERVING',
+  ) {
     super()
     const { myid, tickTime, initLimit, syncLimit, timings = DEFAULT_TIMINGS } = server.settings
     this.server = server
@@ -66,7 +88,15 @@ export class Following extends Role implements PipelineRouter {
     const learnerType = role === 'FOLLOWING' ? 'participant' : 'observer'
     const configVersion = ensemble.configuration.version
     const { leaderConnectRetryDelay } = timings
-    this.machine = createLearner({ myid, learnerType, configVersion, tickTime, initLimit, syncLimit, leaderConnectRetryDelay })
+    this.machine = createLearner({
+      myid,
+      learnerType,
+      configVersion,
+      tickTime,
+      initLimit,
+      syncLimit,
+      leaderConnectRetryDelay,
+    })
     this.news = server.settings.reconfiguration === undefined ? null : new LearnerReconfig(ensemble)
     this.sessions = new LearnerSessionTracker(server.database.sessions)
   }
@@ -79,8 +109,13 @@ export class Following extends Role implements PipelineRouter {
     const { acceptedEpoch, currentEpoch } = store
     this.needsSnapshot = store.hasRefusedCut
     store.hasRefusedCut = false
-    const lastZxid = this.needsSnapshot ? positionForSnapshot(database.lastProcessedZxid) : database.lastProcessedZxid
-    this.step({ kind: 'follow', leader: this.leader, role, acceptedEpoch, currentEpoch, lastZxid }, now)
+    const lastZxid = this.needsSnapshot
+      ? positionForSnapshot(database.lastProcessedZxid)
+      : database.lastProcessedZxid
+    this.step(
+      { kind: 'follow', leader: this.leader, role, acceptedEpoch, currentEpoch, lastZxid },
+      now,
+    )
   }
 
   get serving(): boolean {
@@ -105,7 +140,8 @@ export class Following extends Role implements PipelineRouter {
 
   /** Only the leader knows whether a session lives, unless it is a local one. Source: `Learner.validateSession`. */
   revalidate(sessionId: SessionId, timeout: Millis, connection: ConnectionId, now: Now): void {
-    if (this.pipeline?.touchLocal(sessionId, timeout, now)) return this.server.sessionReady(connection, true, now)
+    if (this.pipeline?.touchLocal(sessionId, timeout, now))
+      return this.server.sessionReady(connection, true, now)
     this.server.metrics.connectionRevalidations.add()
     this.revalidating.push(connection)
     this.step({ kind: 'revalidate', sessionId, timeout }, now)
@@ -120,7 +156,8 @@ export class Following extends Role implements PipelineRouter {
   }
 
   override timeout(timer: RoleTimer, now: Now): void {
-    if (timer === 'leaderSilence' || timer === 'connectRetry') this.step({ kind: 'timeout', timer }, now)
+    if (timer === 'leaderSilence' || timer === 'connectRetry')
+      this.step({ kind: 'timeout', timer }, now)
   }
 
   override epochWritten(file: EpochFile, epoch: Epoch, now: Now): boolean {
@@ -141,7 +178,10 @@ export class Following extends Role implements PipelineRouter {
   override end(): void {
     this.over = true
     this.disconnect('no longer following')
-    this.server.out.push({ kind: 'cancelTimer', timer: 'leaderSilence' }, { kind: 'cancelTimer', timer: 'connectRetry' })
+    this.server.out.push(
+      { kind: 'cancelTimer', timer: 'leaderSilence' },
+      { kind: 'cancelTimer', timer: 'connectRetry' },
+    )
   }
 
   override connected(connection: ConnectionId, now: Now): boolean {
@@ -175,7 +215,8 @@ export class Following extends Role implements PipelineRouter {
         this.transaction = transactionIn(packet)
         const hasToLeave = this.news?.hear(packet, this.transaction, now)
         if (!hasToLeave) this.step({ kind: 'packet', packet }, now)
-        if (hasToLeave || this.news?.follow(packet, now)) this.step({ kind: 'disconnected', reason: 'the ensemble has a new configuration' }, now)
+        if (hasToLeave || this.news?.follow(packet, now))
+          this.step({ kind: 'disconnected', reason: 'the ensemble has a new configuration' }, now)
       }
     } catch (error) {
       if (!(error instanceof JuteError)) throw error
@@ -223,7 +264,9 @@ export class Following extends Role implements PipelineRouter {
       case 'send':
         return this.send(effect.packet)
       case 'sendTouches':
-        return this.send(quorumPacket('PING', effect.zxid, encodeTouches(this.sessions.takeTouches())))
+        return this.send(
+          quorumPacket('PING', effect.zxid, encodeTouches(this.sessions.takeTouches())),
+        )
       case 'writeEpoch':
         return store.writeEpoch(effect.file, effect.epoch)
       case 'receiveSnapshot':
@@ -262,18 +305,30 @@ export class Following extends Role implements PipelineRouter {
   private connect(leader: Sid, now: Now): void {
     const { initLimit, tickTime, timings = DEFAULT_TIMINGS } = this.server.settings
     this.incoming = new FrameDecoder()
-    this.connection = this.ensemble.callQuorumPort(leader, (timings.connectToLearnerMasterLimit ?? initLimit) * tickTime)
-    if (this.connection === null) this.step({ kind: 'disconnected', reason: `server ${leader} is not in the configuration` }, now)
+    this.connection = this.ensemble.callQuorumPort(
+      leader,
+      (timings.connectToLearnerMasterLimit ?? initLimit) * tickTime,
+    )
+    if (this.connection === null)
+      this.step(
+        { kind: 'disconnected', reason: `server ${leader} is not in the configuration` },
+        now,
+      )
   }
 
   private disconnect(reason: string): void {
-    if (this.connection !== null) this.server.out.push({ kind: 'close', connection: this.connection, reason })
+    if (this.connection !== null)
+      this.server.out.push({ kind: 'close', connection: this.connection, reason })
     this.connection = null
   }
 
   private send(packet: QuorumPacket): void {
     if (this.connection === null) return
-    this.server.out.push({ kind: 'send', connection: this.connection, bytes: encode(QuorumPacket, packet) })
+    this.server.out.push({
+      kind: 'send',
+      connection: this.connection,
+      bytes: encode(QuorumPacket, packet),
+    })
   }
 
   private append(txn: EncodedTxn, now: Now): void {
@@ -330,10 +385,14 @@ export class Following extends Role implements PipelineRouter {
  * does not know: in its log it would stop every later start, so it gets no further than here.
  */
 function transactionIn(packet: QuorumPacket): Transaction | null {
-  if (packet.kind !== 'PROPOSAL' && packet.kind !== 'INFORM' && packet.kind !== 'INFORMANDACTIVATE') return null
+  if (packet.kind !== 'PROPOSAL' && packet.kind !== 'INFORM' && packet.kind !== 'INFORMANDACTIVATE')
+    return null
   const txn = transactionOf(packet)
   if (txn === null) return null
   const transaction = decodeTransaction(txn.bytes)
-  if (transaction.header.zxid !== txn.zxid) throw new JuteError(`${packet.kind} ${formatId(txn.zxid)} carries ${formatId(transaction.header.zxid)}`)
+  if (transaction.header.zxid !== txn.zxid)
+    throw new JuteError(
+      `${packet.kind} ${formatId(txn.zxid)} carries ${formatId(transaction.header.zxid)}`,
+    )
   return transaction
 }

@@ -1,6 +1,20 @@
 import { encode, JuteError } from '../../jute/index.ts'
-import { type Epoch, type Millis, makeZxid, type Now, type SessionId, type Sid, type Zxid } from '../../kernel/index.ts'
-import { type ChangingEnsemble, isWrite, LOCAL_OWNER, newRequest, type Request } from '../../pipeline/index.ts'
+import {
+  type Epoch,
+  type Millis,
+  makeZxid,
+  type Now,
+  type SessionId,
+  type Sid,
+  type Zxid,
+} from '../../kernel/index.ts'
+import {
+  type ChangingEnsemble,
+  isWrite,
+  LOCAL_OWNER,
+  newRequest,
+  type Request,
+} from '../../pipeline/index.ts'
 import { formatConfiguration } from '../../quorum/index.ts'
 import type { SessionTracker } from '../../sessions/index.ts'
 import { OpCode, QuorumPacket } from '../../wire/index.ts'
@@ -64,7 +78,12 @@ export class Leading extends Role implements PipelineRouter {
     this.snapshots = new SnapshotStreams(server.database, server.settings.snapshotPiece, server.out)
     const { next } = ensemble
     const reconfigEnabled = server.settings.reconfiguration !== undefined
-    const limits = { tickTime, initLimit, syncLimit, maxTimeToWaitForEpoch: timings?.maxTimeToWaitForEpoch ?? null }
+    const limits = {
+      tickTime,
+      initLimit,
+      syncLimit,
+      maxTimeToWaitForEpoch: timings?.maxTimeToWaitForEpoch ?? null,
+    }
     this.machine = createLeader({
       ...{ myid, next, reconfigEnabled, ...limits, committedLog: server.committedLog },
       // Read anew each time: where the members cannot change, other servers may still tell a later number for them.
@@ -81,7 +100,16 @@ export class Leading extends Role implements PipelineRouter {
   begin(now: Now): void {
     const { acceptedEpoch, currentEpoch, logFrom } = this.server.store
     this.ensemble.openQuorumPort()
-    this.step({ kind: 'lead', acceptedEpoch, currentEpoch, lastZxid: this.server.database.lastProcessedZxid, logFrom }, now)
+    this.step(
+      {
+        kind: 'lead',
+        acceptedEpoch,
+        currentEpoch,
+        lastZxid: this.server.database.lastProcessedZxid,
+        logFrom,
+      },
+      now,
+    )
   }
 
   get serving(): boolean {
@@ -103,7 +131,9 @@ export class Leading extends Role implements PipelineRouter {
 
   /** Sync requests that wait for a proposal to be committed. */
   get pendingSyncs(): number {
-    return this.machine.outstandingProposals.toArray().reduce((count, { pendingSyncs }) => count + (pendingSyncs?.length ?? 0), 0)
+    return this.machine.outstandingProposals
+      .toArray()
+      .reduce((count, { pendingSyncs }) => count + (pendingSyncs?.length ?? 0), 0)
   }
 
   submit(request: Request, now: Now): void {
@@ -111,12 +141,14 @@ export class Leading extends Role implements PipelineRouter {
   }
 
   touch(sessionId: SessionId, timeout: Millis, now: Now): void {
-    if (!this.pipeline?.touchLocal(sessionId, timeout, now)) this.sessions?.tracker.touchSession(sessionId, timeout, now.elapsed)
+    if (!this.pipeline?.touchLocal(sessionId, timeout, now))
+      this.sessions?.tracker.touchSession(sessionId, timeout, now.elapsed)
   }
 
   revalidate(sessionId: SessionId, timeout: Millis, connection: ConnectionId, now: Now): void {
     const isLocal = this.pipeline?.touchLocal(sessionId, timeout, now) ?? false
-    const valid = isLocal || (this.sessions?.revalidate(sessionId, timeout, LOCAL_OWNER, now) ?? false)
+    const valid =
+      isLocal || (this.sessions?.revalidate(sessionId, timeout, LOCAL_OWNER, now) ?? false)
     this.server.sessionReady(connection, valid, now)
   }
 
@@ -142,7 +174,11 @@ export class Leading extends Role implements PipelineRouter {
     return true
   }
 
-  override logRead(connection: ConnectionId, txns: readonly EncodedTxn[], now: Now): 'now' | 'later' | 'never' {
+  override logRead(
+    connection: ConnectionId,
+    txns: readonly EncodedTxn[],
+    now: Now,
+  ): 'now' | 'later' | 'never' {
     this.step({ kind: 'logRead', connection, txns }, now)
     const learner = this.machine.learners.get(connection)
     if (learner?.transfer?.kind !== 'log') return 'never'
@@ -150,16 +186,25 @@ export class Leading extends Role implements PipelineRouter {
   }
 
   override logReadOver(connection: ConnectionId, reason: string | null, now: Now): void {
-    this.step(reason === null ? { kind: 'logEnd', connection } : { kind: 'logUnusable', connection, reason }, now)
+    this.step(
+      reason === null
+        ? { kind: 'logEnd', connection }
+        : { kind: 'logUnusable', connection, reason },
+      now,
+    )
   }
 
   override end(): void {
     this.over = true
     this.server.store.stopReadingLog()
     this.ensemble.closeQuorumPort()
-    for (const connection of this.learners.keys()) this.server.out.push({ kind: 'close', connection, reason: 'no longer leading' })
+    for (const connection of this.learners.keys())
+      this.server.out.push({ kind: 'close', connection, reason: 'no longer leading' })
     this.learners.clear()
-    this.server.out.push({ kind: 'cancelTimer', timer: 'halfTick' }, { kind: 'cancelTimer', timer: 'initLimit' })
+    this.server.out.push(
+      { kind: 'cancelTimer', timer: 'halfTick' },
+      { kind: 'cancelTimer', timer: 'initLimit' },
+    )
   }
 
   override accepted(connection: ConnectionId, now: Now): void {
@@ -177,7 +222,12 @@ export class Leading extends Role implements PipelineRouter {
   override closed(connection: ConnectionId, _reason: string, now: Now): void {
     if (!this.forget(connection)) return
     const sid = this.machine.learners.get(connection)?.sid ?? null
-    if (sid !== null) this.server.out.push({ kind: 'log', level: 'warn', message: `Server ${sid} is no longer connected` })
+    if (sid !== null)
+      this.server.out.push({
+        kind: 'log',
+        level: 'warn',
+        message: `Server ${sid} is no longer connected`,
+      })
     this.messages.tell(connection, now, this.server.out)
     this.step({ kind: 'learnerClosed', connection }, now)
   }
@@ -207,11 +257,18 @@ export class Leading extends Role implements PipelineRouter {
 
   propose(zxid: Zxid, bytes: Uint8Array, now: Now): void {
     const { min, max } = this.proposalSize
-    this.proposalSize = { last: bytes.length, min: min === -1 ? bytes.length : Math.min(min, bytes.length), max: Math.max(max, bytes.length) }
+    this.proposalSize = {
+      last: bytes.length,
+      min: min === -1 ? bytes.length : Math.min(min, bytes.length),
+      max: Math.max(max, bytes.length),
+    }
     this.server.metrics.proposals.add()
     const configuration = this.server.settings.reconfiguration && configurationOfTxn(bytes)
     if (configuration) this.ensemble.propose(configuration, now)
-    this.step({ kind: 'propose', txn: { zxid, bytes }, ...(configuration && { configuration }) }, now)
+    this.step(
+      { kind: 'propose', txn: { zxid, bytes }, ...(configuration && { configuration }) },
+      now,
+    )
   }
 
   /** Forgets the sizes of the proposals so far. */
@@ -247,7 +304,11 @@ export class Leading extends Role implements PipelineRouter {
       case 'send':
         if (effect.packet.kind === 'DIFF') metrics.diffs.add()
         this.messages.sent(effect.connection, effect.packet, now)
-        out.push({ kind: 'send', connection: effect.connection, bytes: encode(QuorumPacket, effect.packet) })
+        out.push({
+          kind: 'send',
+          connection: effect.connection,
+          bytes: encode(QuorumPacket, effect.packet),
+        })
         return
       case 'broadcast': {
         const bytes = encode(QuorumPacket, effect.packet)
@@ -286,7 +347,11 @@ export class Leading extends Role implements PipelineRouter {
         return this.ensemble.propose(effect.configuration, now)
       case 'activate': {
         const { configuration, leader } = effect
-        this.ensemble.activate(configuration, leader === null ? null : { leader, zxid: configuration.version }, now)
+        this.ensemble.activate(
+          configuration,
+          leader === null ? null : { leader, zxid: configuration.version },
+          now,
+        )
         return
       }
       case 'abdicate':
@@ -301,13 +366,28 @@ export class Leading extends Role implements PipelineRouter {
   }
 
   /** What learners pass on from their clients. */
-  private onLearnerAsks(effect: LeaderEffect & { kind: 'request' | 'revalidate' | 'touch' }, now: Now): void {
+  private onLearnerAsks(
+    effect: LeaderEffect & { kind: 'request' | 'revalidate' | 'touch' },
+    now: Now,
+  ): void {
     switch (effect.kind) {
       case 'request': {
         const { sessionId, cxid, type, payload } = effect.request
         // Nothing else may reach the leader: a transaction that learners cannot decode would stop the ensemble (ZOOKEEPER-2623).
         if (!isWrite(type) && type !== OpCode.sync) return
-        return this.submit(newRequest(sessionId, cxid, type, payload, effect.authInfo, 0, now.elapsed, effect.connection), now)
+        return this.submit(
+          newRequest(
+            sessionId,
+            cxid,
+            type,
+            payload,
+            effect.authInfo,
+            0,
+            now.elapsed,
+            effect.connection,
+          ),
+          now,
+        )
       }
       case 'revalidate': {
         const { connection, sessionId, timeout } = effect
@@ -324,10 +404,15 @@ export class Leading extends Role implements PipelineRouter {
   private hasRoom(connection: ConnectionId, length: number, now: Now): boolean {
     const learner = this.machine.learners.get(connection)
     // Before it serves, an Apache ZooKeeper writes a snapshot and reads nothing meanwhile.
-    if (learner?.learnerType !== 'observer' || learner.phase !== 'SERVING') return this.learners.has(connection)
+    if (learner?.learnerType !== 'observer' || learner.phase !== 'SERVING')
+      return this.learners.has(connection)
     const waiting = this.backlogs.add(connection, length)
     if (waiting === null) return true
-    this.closeLearner(connection, `observer ${learner.sid} takes less than the ensemble writes, and ${waiting} bytes wait for it`, now)
+    this.closeLearner(
+      connection,
+      `observer ${learner.sid} takes less than the ensemble writes, and ${waiting} bytes wait for it`,
+      now,
+    )
     this.step({ kind: 'learnerClosed', connection }, now)
     return false
   }
@@ -346,7 +431,11 @@ export class Leading extends Role implements PipelineRouter {
 
   private closeLearner(connection: ConnectionId, reason: string, now: Now): void {
     if (!this.forget(connection)) return
-    this.server.out.push({ kind: 'log', level: 'warn', message: `Closing a learner's connection: ${reason}` })
+    this.server.out.push({
+      kind: 'log',
+      level: 'warn',
+      message: `Closing a learner's connection: ${reason}`,
+    })
     this.messages.tell(connection, now, this.server.out)
     this.server.out.push({ kind: 'close', connection, reason })
   }
@@ -354,7 +443,13 @@ export class Leading extends Role implements PipelineRouter {
   /** The epoch's start becomes this server's position only now that a quorum has it (ZOOKEEPER-790). */
   private serve(epoch: bigint, now: Now): void {
     this.server.database.lastProcessedZxid = makeZxid(epoch, 0n)
-    const { watch, pipeline } = SessionExpirer.start(this.server, this.clients, this, now, changing(this.machine, this.server.settings))
+    const { watch, pipeline } = SessionExpirer.start(
+      this.server,
+      this.clients,
+      this,
+      now,
+      changing(this.machine, this.server.settings),
+    )
     this.sessions = watch
     this.pipeline = pipeline
     this.server.observe({ kind: 'established', epoch })

@@ -1,7 +1,17 @@
 import { JuteError, JuteReader } from '../../jute/index.ts'
 import { fromUtf8, type Now, type Zxid } from '../../kernel/index.ts'
-import { ConfigurationError, type EnsembleConfiguration, parseConfiguration } from '../../quorum/index.ts'
-import { decodeTransaction, decodeTxnHeader, OpCode, type QuorumPacket, type Transaction } from '../../wire/index.ts'
+import {
+  ConfigurationError,
+  type EnsembleConfiguration,
+  parseConfiguration,
+} from '../../quorum/index.ts'
+import {
+  decodeTransaction,
+  decodeTxnHeader,
+  OpCode,
+  type QuorumPacket,
+  type Transaction,
+} from '../../wire/index.ts'
 import type { DesignatedLeader } from '../membership.ts'
 import type { QuorumPorts } from './ensemble.ts'
 
@@ -10,7 +20,8 @@ export function configurationIn(data: Uint8Array | null): EnsembleConfiguration 
   try {
     return parseConfiguration(fromUtf8(data ?? new Uint8Array(0)))
   } catch (error) {
-    if (error instanceof ConfigurationError) throw new JuteError(`a configuration that cannot be read: ${error.message}`)
+    if (error instanceof ConfigurationError)
+      throw new JuteError(`a configuration that cannot be read: ${error.message}`)
     throw error
   }
 }
@@ -34,7 +45,10 @@ export class LearnerReconfig {
   private isServing = false
   private readonly proposed = new Map<Zxid, EnsembleConfiguration>()
   /** Committed before this learner may serve. */
-  private early: { readonly configuration: EnsembleConfiguration; readonly appointment: DesignatedLeader }[] = []
+  private early: {
+    readonly configuration: EnsembleConfiguration
+    readonly appointment: DesignatedLeader
+  }[] = []
 
   constructor(ensemble: QuorumPorts) {
     this.ensemble = ensemble
@@ -67,9 +81,16 @@ export class LearnerReconfig {
       const configuration = this.proposed.get(zxid)
       this.proposed.delete(zxid)
       if (configuration !== undefined && data !== null && data.length >= 8)
-        this.early.push({ configuration, appointment: { leader: new JuteReader(data).long(), zxid } })
+        this.early.push({
+          configuration,
+          appointment: { leader: new JuteReader(data).long(), zxid },
+        })
     }
     if (!this.isServing) return false
-    return this.early.splice(0).some(({ configuration, appointment }) => this.ensemble.activate(configuration, appointment, now))
+    return this.early
+      .splice(0)
+      .some(({ configuration, appointment }) =>
+        this.ensemble.activate(configuration, appointment, now),
+      )
   }
 }

@@ -43,7 +43,15 @@ export class LocalSessionGate {
   /** Requests that end the sessions whose time is up. */
   expire(now: Now): Request[] {
     return this.sessions.expired(now.elapsed).map((sessionId) => {
-      const request = newRequest(sessionId, 0, OpCode.closeSession, new Uint8Array(0), [], 0, now.elapsed)
+      const request = newRequest(
+        sessionId,
+        0,
+        OpCode.closeSession,
+        new Uint8Array(0),
+        [],
+        0,
+        now.elapsed,
+      )
       request.isLocal = true
       return request
     })

@@ -24,7 +24,13 @@ export class ReadOnly extends Role implements PipelineRouter {
     const { database, rules } = server
     this.server = server
     this.clients = clients
-    this.pipeline = new ServingPipeline(new LearnerPipeline(database, clients.watches, rules, clients), server, clients, this, now)
+    this.pipeline = new ServingPipeline(
+      new LearnerPipeline(database, clients.watches, rules, clients),
+      server,
+      clients,
+      this,
+      now,
+    )
   }
 
   submit(request: Request, now: Now): void {
@@ -37,7 +43,8 @@ export class ReadOnly extends Role implements PipelineRouter {
   }
 
   revalidate(sessionId: SessionId, timeout: Millis, connection: ConnectionId, now: Now): void {
-    if (this.server.database.sessions.has(sessionId)) return this.clients.close(connection, 'a global session cannot be taken up in read-only mode')
+    if (this.server.database.sessions.has(sessionId))
+      return this.clients.close(connection, 'a global session cannot be taken up in read-only mode')
     this.server.sessionReady(connection, this.pipeline.touchLocal(sessionId, timeout, now), now)
   }
 
@@ -57,7 +64,8 @@ export class ReadOnly extends Role implements PipelineRouter {
 
   /** A session is opened and closed here without the ensemble, if that is allowed at all. */
   private isRefused({ type }: Request): boolean {
-    if (type === OpCode.createSession || type === OpCode.closeSession) return this.pipeline.locals === null
+    if (type === OpCode.createSession || type === OpCode.closeSession)
+      return this.pipeline.locals === null
     return isWrite(type) || type === OpCode.sync
   }
 }

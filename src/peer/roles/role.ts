@@ -55,7 +55,12 @@ export abstract class Role {
 
   abstract submit(request: Request, now: Now): void
   abstract touch(sessionId: SessionId, timeout: Millis, now: Now): void
-  abstract revalidate(sessionId: SessionId, timeout: Millis, connection: ConnectionId, now: Now): void
+  abstract revalidate(
+    sessionId: SessionId,
+    timeout: Millis,
+    connection: ConnectionId,
+    now: Now,
+  ): void
   /** Half a tick has passed. */
   abstract tick(now: Now): void
 
@@ -111,7 +116,11 @@ export abstract class Role {
   flushed(_upTo: Zxid, _now: Now): void {}
 
   /** A piece of the log for a learner; returns whether and when it wants more. */
-  logRead(_connection: ConnectionId, _txns: readonly EncodedTxn[], _now: Now): 'now' | 'later' | 'never' {
+  logRead(
+    _connection: ConnectionId,
+    _txns: readonly EncodedTxn[],
+    _now: Now,
+  ): 'now' | 'later' | 'never' {
     return 'never'
   }
 

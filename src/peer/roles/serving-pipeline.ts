@@ -1,5 +1,16 @@
-import { type Millis, type Now, type SessionId, unreachable, type Zxid } from '../../kernel/index.ts'
-import { LOCAL_OWNER, type Pipeline, type PipelineEffect, type Request } from '../../pipeline/index.ts'
+import {
+  type Millis,
+  type Now,
+  type SessionId,
+  unreachable,
+  type Zxid,
+} from '../../kernel/index.ts'
+import {
+  LOCAL_OWNER,
+  type Pipeline,
+  type PipelineEffect,
+  type Request,
+} from '../../pipeline/index.ts'
 import type { Transaction } from '../../wire/index.ts'
 import type { ClientPort } from '../clients/client-port.ts'
 import { ageOf } from '../report/metrics.ts'
@@ -24,13 +35,22 @@ export class ServingPipeline {
   /** Null where all sessions are global. */
   readonly locals: LocalSessionGate | null
 
-  constructor(pipeline: Pipeline, server: Server, clients: ClientPort, router: PipelineRouter, now: Now) {
+  constructor(
+    pipeline: Pipeline,
+    server: Server,
+    clients: ClientPort,
+    router: PipelineRouter,
+    now: Now,
+  ) {
     const { settings } = server
     this.pipeline = pipeline
     this.server = server
     this.clients = clients
     this.router = router
-    this.locals = settings.localSessionsEnabled && settings.ensemble !== null ? new LocalSessionGate(settings, now) : null
+    this.locals =
+      settings.localSessionsEnabled && settings.ensemble !== null
+        ? new LocalSessionGate(settings, now)
+        : null
   }
 
   submit(request: Request, now: Now): void {
@@ -46,7 +66,8 @@ export class ServingPipeline {
 
   /** Ends the local sessions whose time is up. */
   tick(now: Now): void {
-    for (const request of this.locals?.expire(now) ?? []) this.route(this.pipeline.submit(request, now), now)
+    for (const request of this.locals?.expire(now) ?? [])
+      this.route(this.pipeline.submit(request, now), now)
   }
 
   commit(zxid: Zxid, bytes: Uint8Array, transaction: Transaction | null, now: Now): void {

@@ -29,7 +29,12 @@ export class SessionExpirer {
   /** The last of those whose end has been proposed. */
   private lastEnding: SessionId = 0n
 
-  private constructor(tracker: SessionTracker, pipeline: ServingPipeline, containers: ContainerManager, { metrics, database, out }: Server) {
+  private constructor(
+    tracker: SessionTracker,
+    pipeline: ServingPipeline,
+    containers: ContainerManager,
+    { metrics, database, out }: Server,
+  ) {
     this.tracker = tracker
     this.pipeline = pipeline
     this.containers = containers
@@ -51,7 +56,15 @@ export class SessionExpirer {
   ): { watch: SessionExpirer; pipeline: ServingPipeline } {
     const { database, settings, rules } = server
     const tracker = new SessionTracker(settings.tickTime, database.sessions, now.elapsed)
-    const preparing = new PreparingPipeline(database, clients.watches, tracker, database.lastProcessedZxid, rules, clients, ensemble)
+    const preparing = new PreparingPipeline(
+      database,
+      clients.watches,
+      tracker,
+      database.lastProcessedZxid,
+      rules,
+      clients,
+      ensemble,
+    )
     const pipeline = new ServingPipeline(preparing, server, clients, router, now)
     tracker.locals = pipeline.locals?.sessions ?? null
     const containers = new ContainerManager(settings, database.tree, pipeline, now)
@@ -70,7 +83,11 @@ export class SessionExpirer {
     // Nothing is taken from these sessions any more, however long it takes until their turn comes.
     for (const sessionId of this.tracker.expired(now.elapsed)) {
       const silence = `nothing was heard from its client for ${this.tracker.timeoutOf(sessionId)} ms`
-      this.out.push({ kind: 'log', level: 'info', message: `Session ${formatId(sessionId)} has expired: ${silence}` })
+      this.out.push({
+        kind: 'log',
+        level: 'info',
+        message: `Session ${formatId(sessionId)} has expired: ${silence}`,
+      })
       this.expired.push(sessionId)
     }
     this.endExpired(now)
@@ -90,7 +107,10 @@ export class SessionExpirer {
     for (const sessionId of this.expired.splice(0, count)) {
       this.lastEnding = sessionId
       this.metrics.staleSessionsExpired.add()
-      this.pipeline.submit(newRequest(sessionId, 0, OpCode.closeSession, new Uint8Array(0), [], 0, now.elapsed), now)
+      this.pipeline.submit(
+        newRequest(sessionId, 0, OpCode.closeSession, new Uint8Array(0), [], 0, now.elapsed),
+        now,
+      )
     }
   }
 }

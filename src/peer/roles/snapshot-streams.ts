@@ -23,7 +23,10 @@ export class SnapshotStreams {
 
   /** A learner is to get the database: {@link sendPiece} does it. */
   begin(connection: ConnectionId): void {
-    this.serializers.set(connection, new SnapshotSerializer(this.database, 'stream', this.pieceLength))
+    this.serializers.set(
+      connection,
+      new SnapshotSerializer(this.database, 'stream', this.pieceLength),
+    )
   }
 
   /** Sends the next piece, if the learner is getting a snapshot. Returns whether it was the last one. */

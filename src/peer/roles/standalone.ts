@@ -39,7 +39,11 @@ export class Standalone extends Role implements PipelineRouter {
   }
 
   revalidate(sessionId: SessionId, timeout: Millis, connection: ConnectionId, now: Now): void {
-    this.server.sessionReady(connection, this.sessions.revalidate(sessionId, timeout, LOCAL_OWNER, now), now)
+    this.server.sessionReady(
+      connection,
+      this.sessions.revalidate(sessionId, timeout, LOCAL_OWNER, now),
+      now,
+    )
   }
 
   tick(now: Now): void {
@@ -53,7 +57,8 @@ export class Standalone extends Role implements PipelineRouter {
   override flushed(upTo: Zxid, now: Now): void {
     let done = 0
     while (done < this.proposed.length && (this.proposed[done] as EncodedTxn).zxid <= upTo) done++
-    for (const { zxid, bytes } of this.proposed.splice(0, done)) this.pipeline.commit(zxid, bytes, null, now)
+    for (const { zxid, bytes } of this.proposed.splice(0, done))
+      this.pipeline.commit(zxid, bytes, null, now)
   }
 
   propose(zxid: Zxid, bytes: Uint8Array, now: Now): void {

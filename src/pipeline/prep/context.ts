@@ -41,7 +41,11 @@ export function requireNode(context: PrepContext, path: string): ChangeRecord {
 }
 
 /** The client must hold one of the permissions. Source: `ZooKeeperServer.checkACL`. */
-export function requirePermission(context: PrepContext, acl: readonly ACL[], permission: number): void {
+export function requirePermission(
+  context: PrepContext,
+  acl: readonly ACL[],
+  permission: number,
+): void {
   if (!context.rules.access.permits(acl, permission, context.authInfo)) refuse('NOAUTH')
 }
 

@@ -10,7 +10,12 @@ import { refuse } from './failure.ts'
  * @param nodes how many nodes the write adds
  * @param bytes how many bytes of data it adds, negative when it takes some away
  */
-export function requireQuota({ rules, database }: PrepContext, path: string, nodes: number, bytes: number): void {
+export function requireQuota(
+  { rules, database }: PrepContext,
+  path: string,
+  nodes: number,
+  bytes: number,
+): void {
   if (nodes > 0 && database.tree.isFull) refuse('QUOTAEXCEEDED')
   if (!rules.enforceQuota) return
   const { tree } = database
@@ -20,8 +25,10 @@ export function requireQuota({ rules, database }: PrepContext, path: string, nod
   if (stats === undefined) return
   const limits = new StatsTrack(tree.getNode(limitPath(limited))?.data)
   const used = new StatsTrack(stats.data)
-  if (nodes !== 0 && exceeds(used.get('count') + BigInt(nodes), limits.get('countHardLimit'))) refuse('QUOTAEXCEEDED')
-  if (bytes !== 0 && exceeds(used.get('bytes') + BigInt(bytes), limits.get('byteHardLimit'))) refuse('QUOTAEXCEEDED')
+  if (nodes !== 0 && exceeds(used.get('count') + BigInt(nodes), limits.get('countHardLimit')))
+    refuse('QUOTAEXCEEDED')
+  if (bytes !== 0 && exceeds(used.get('bytes') + BigInt(bytes), limits.get('byteHardLimit')))
+    refuse('QUOTAEXCEEDED')
 }
 
 function exceeds(value: bigint, limit: bigint): boolean {

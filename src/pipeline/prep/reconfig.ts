@@ -1,6 +1,11 @@
 import { decode } from '../../jute/index.ts'
 import { utf8 } from '../../kernel/index.ts'
-import { ConfigurationError, changedConfiguration, type EnsembleConfiguration, formatConfiguration } from '../../quorum/index.ts'
+import {
+  ConfigurationError,
+  changedConfiguration,
+  type EnsembleConfiguration,
+  formatConfiguration,
+} from '../../quorum/index.ts'
 import { Perms, ReconfigRequest, type Txn } from '../../wire/index.ts'
 import type { ChangingEnsemble } from '../rules.ts'
 import { type PrepContext, requireNode, requirePermission, requireSession } from './context.ts'
@@ -20,7 +25,8 @@ export function prepareReconfig(context: PrepContext, payload: Uint8Array): Txn 
   requireSession(context)
   if (ensemble === null) return refuse('UNIMPLEMENTED')
   if (ensemble.isChanging) refuse('RECONFIGINPROGRESS')
-  if (request.curConfigId !== -1n && request.curConfigId !== ensemble.configuration.version) refuse('BADVERSION')
+  if (request.curConfigId !== -1n && request.curConfigId !== ensemble.configuration.version)
+    refuse('BADVERSION')
   const next = nextConfiguration(ensemble, request, zxid)
   if (!ensemble.hasQuorum(next)) refuse('NEWCONFIGNOQUORUM')
   const node = requireNode(context, CONFIG_NODE)
@@ -30,7 +36,11 @@ export function prepareReconfig(context: PrepContext, payload: Uint8Array): Txn 
   return { kind: 'reconfig', path: CONFIG_NODE, data, version: -1 }
 }
 
-function nextConfiguration({ configuration, fewestVoters }: ChangingEnsemble, request: ReconfigRequest, zxid: bigint): EnsembleConfiguration {
+function nextConfiguration(
+  { configuration, fewestVoters }: ChangingEnsemble,
+  request: ReconfigRequest,
+  zxid: bigint,
+): EnsembleConfiguration {
   try {
     const next = changedConfiguration(configuration, request, zxid)
     return next.verifier.votingMembers.size < fewestVoters ? refuse('BADARGUMENTS') : next

@@ -12,5 +12,8 @@ export function shortened(txn: Txn): Txn {
   if (txn.kind !== 'closeSession') return { kind: 'error', err: KeeperErrorCode.MARSHALLINGERROR }
   const paths = txn.paths2Delete ?? []
   const onePerParent = [...new Map(paths.map((path) => [parentPath(path), path])).values()]
-  return { kind: 'closeSession', paths2Delete: onePerParent.length < paths.length ? onePerParent : null }
+  return {
+    kind: 'closeSession',
+    paths2Delete: onePerParent.length < paths.length ? onePerParent : null,
+  }
 }

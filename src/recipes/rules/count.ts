@@ -18,6 +18,9 @@ export interface Block {
 }
 
 /** Takes a number out of a block; undefined: it is used up. */
-export function takeFrom({ next, end }: Block): { readonly id: bigint; readonly rest: Block } | undefined {
+export function takeFrom({
+  next,
+  end,
+}: Block): { readonly id: bigint; readonly rest: Block } | undefined {
   return next < end ? { id: next, rest: { next: next + 1n, end } } : undefined
 }

@@ -28,10 +28,15 @@ export function namesOf(kind: string): readonly string[] {
 /** All who stand in line, in order, whichever library has made their nodes. */
 export function everybodyIn(children: readonly string[]): Waiter[] {
   const originals = new Map(children.map((name) => [inOurWords(name), name]))
-  return lineOf([...originals.keys()]).map((waiter) => ({ ...waiter, name: originals.get(waiter.name) ?? waiter.name }))
+  return lineOf([...originals.keys()]).map((waiter) => ({
+    ...waiter,
+    name: originals.get(waiter.name) ?? waiter.name,
+  }))
 }
 
 /** A writer's name, for kazoo, is that of any lock: who stands in line for a lock alone does not look at kinds. */
 function inOurWords(name: string): string {
-  return name.replace(/__(READ|rlock|WRIT|lock)__(?=-?\d{9,10}$)/, (_, word: string) => (word === 'READ' || word === 'rlock' ? '-read-' : '-write-'))
+  return name.replace(/__(READ|rlock|WRIT|lock)__(?=-?\d{9,10}$)/, (_, word: string) =>
+    word === 'READ' || word === 'rlock' ? '-read-' : '-write-',
+  )
 }

@@ -10,7 +10,10 @@ export interface Version {
 export type Change = { readonly kind: 'added' | 'changed' | 'removed'; readonly path: string }
 
 /** The changes, in the order of `after`, the removed ones last. A node that was deleted and made anew has changed. */
-export function difference(before: ReadonlyMap<string, Version>, after: ReadonlyMap<string, Version>): Change[] {
+export function difference(
+  before: ReadonlyMap<string, Version>,
+  after: ReadonlyMap<string, Version>,
+): Change[] {
   const changes: Change[] = []
   for (const [path, { czxid, mzxid }] of after) {
     const known = before.get(path)

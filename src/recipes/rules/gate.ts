@@ -27,5 +27,7 @@ export function leaving(members: readonly string[], mine: string): Leaving {
   const last = members.at(-1)
   if (first === undefined || last === undefined) return { kind: 'done' }
   if (first !== mine) return { kind: 'waitFor', other: first, deleteMine: true }
-  return last === mine ? { kind: 'deleteMine' } : { kind: 'waitFor', other: last, deleteMine: false }
+  return last === mine
+    ? { kind: 'deleteMine' }
+    : { kind: 'waitFor', other: last, deleteMine: false }
 }

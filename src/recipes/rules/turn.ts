@@ -26,7 +26,8 @@ export const exclusive: Rule = (before) => before.at(-1)
  * Readers share the lock, and a writer holds it alone. A reader waits for the last writer before it. A writer waits for the client
  * just before it.
  */
-export const readersTogether: Rule = (before, me) => (me.kind === 'write' ? before.at(-1) : before.findLast(({ kind }) => kind === 'write'))
+export const readersTogether: Rule = (before, me) =>
+  me.kind === 'write' ? before.at(-1) : before.findLast(({ kind }) => kind === 'write')
 
 /** The waiters, in order. Names without a sequence number do not belong to a waiter and are ignored. */
 export function lineOf(children: readonly string[]): Waiter[] {

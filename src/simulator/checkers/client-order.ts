@@ -15,7 +15,9 @@ export class ClientOrder implements Checker {
       return violated(
         this.name,
         'A client got an answer that breaks the protocol.',
-        history.protocolErrors.map(({ at, client, what }) => `${client} at ${at.toFixed(1)} ms: ${what}`),
+        history.protocolErrors.map(
+          ({ at, client, what }) => `${client} at ${at.toFixed(1)} ms: ${what}`,
+        ),
       )
     }
     const last = new Map<SessionId, Operation>()
@@ -28,13 +30,18 @@ export class ClientOrder implements Checker {
       last.set(sessionId, operation)
       if (outcome === 'failed' || answer.stat === undefined || !('path' in request)) continue
       const key = `${sessionId} ${answer.path ?? request.path}`
-      if (answer.stat.mzxid < (seen.get(key) ?? 0n)) return this.backwards(before ?? operation, operation)
+      if (answer.stat.mzxid < (seen.get(key) ?? 0n))
+        return this.backwards(before ?? operation, operation)
       seen.set(key, answer.stat.mzxid)
     }
     return holds(this.name, `${history.sessions.size} sessions saw time go forward.`)
   }
 
   private backwards(before: Operation, after: Operation): Verdict {
-    return violated(this.name, `${after.client} went back in time.`, [before, after].map(tellOperation))
+    return violated(
+      this.name,
+      `${after.client} went back in time.`,
+      [before, after].map(tellOperation),
+    )
   }
 }

@@ -73,7 +73,13 @@ export class CommittedOrder implements Checker {
   }
 
   judge(_run: FinishedRun): Verdict {
-    return this.violation ?? holds(this.name, `All servers delivered the same ${this.committed.length} transactions in the same order.`)
+    return (
+      this.violation ??
+      holds(
+        this.name,
+        `All servers delivered the same ${this.committed.length} transactions in the same order.`,
+      )
+    )
   }
 
   /** What was committed, in order, without what cannot be read. */
@@ -92,7 +98,8 @@ export class CommittedOrder implements Checker {
   private append(copy: Copy, zxid: Zxid, place: Place): void {
     const last = copy.log.at(-1) ?? 0n
     if (zxid > last) copy.log.push(zxid)
-    else if (!copy.log.includes(zxid)) this.fail(place, `appended ${formatId(zxid)} behind ${formatId(last)}.`, [])
+    else if (!copy.log.includes(zxid))
+      this.fail(place, `appended ${formatId(zxid)} behind ${formatId(last)}.`, [])
   }
 
   private cut(copy: Copy, zxid: Zxid): void {
@@ -114,14 +121,20 @@ export class CommittedOrder implements Checker {
     }
     copy.applied = copy.log.length
     if (endsHere(copy.log)) return
-    this.fail(place, `has a database at ${formatId(zxid)}, but its history ends with ${formatId(copy.log.at(-1) ?? 0n)}.`, [])
+    this.fail(
+      place,
+      `has a database at ${formatId(zxid)}, but its history ends with ${formatId(copy.log.at(-1) ?? 0n)}.`,
+      [],
+    )
   }
 
   private apply(copy: Copy, zxid: Zxid, place: Place): void {
     const next = copy.log[copy.applied]
-    if (copy.applied > 0 && (copy.log[copy.applied - 1] as Zxid) >= zxid) return this.fail(place, `applied ${formatId(zxid)} a second time.`, [])
+    if (copy.applied > 0 && (copy.log[copy.applied - 1] as Zxid) >= zxid)
+      return this.fail(place, `applied ${formatId(zxid)} a second time.`, [])
     if (next === undefined) copy.log.push(zxid)
-    else if (next !== zxid) return this.fail(place, `applied ${formatId(zxid)} where its log has ${formatId(next)}.`, [])
+    else if (next !== zxid)
+      return this.fail(place, `applied ${formatId(zxid)} where its log has ${formatId(next)}.`, [])
     copy.applied++
     if (copy.serving) this.deliver(copy, copy.applied - 1, place)
   }
@@ -131,11 +144,25 @@ export class CommittedOrder implements Checker {
    * It may lack what a later epoch has committed: a leader that stood still while others took over learns, when it goes on, of
    * the quorum that has followed it long ago, and then that it is gone.
    */
-  private serve(copy: Copy, { role, epoch, zxid }: Extract<Observed['fact'], { kind: 'serving' }>, place: Place): void {
+  private serve(
+    copy: Copy,
+    { role, epoch, zxid }: Extract<Observed['fact'], { kind: 'serving' }>,
+    place: Place,
+  ): void {
     copy.applied = copy.log.filter((other) => other <= zxid).length
     const missing = this.committed.slice(copy.applied)
-    const lost = role === 'standalone' ? missing : role === 'leader' ? missing.filter((other) => epochOf(other) < epoch) : []
-    if (lost.length > 0) return this.fail(place, `leads without ${lost.length} committed transactions.`, lost.map(formatId))
+    const lost =
+      role === 'standalone'
+        ? missing
+        : role === 'leader'
+          ? missing.filter((other) => epochOf(other) < epoch)
+          : []
+    if (lost.length > 0)
+      return this.fail(
+        place,
+        `leads without ${lost.length} committed transactions.`,
+        lost.map(formatId),
+      )
     for (let i = 0; i < copy.applied; i++) if (!this.deliver(copy, i, place)) return
   }
 
@@ -148,7 +175,11 @@ export class CommittedOrder implements Checker {
         .slice(Math.max(0, index - 2), index + 2)
         .map(formatId)
         .join(' ')} …`
-      this.fail(place, `delivered ${formatId(zxid)} as number ${index + 1}, where others delivered ${formatId(agreed)}.`, [around])
+      this.fail(
+        place,
+        `delivered ${formatId(zxid)} as number ${index + 1}, where others delivered ${formatId(agreed)}.`,
+        [around],
+      )
       return false
     }
     return true
@@ -159,7 +190,11 @@ export class CommittedOrder implements Checker {
     const known = this.contents.get(zxid)
     if (known === undefined) this.contents.set(zxid, bytes)
     else if (!equalBytes(known, bytes) && this.committed.includes(zxid)) {
-      this.fail(place, `has other bytes for ${formatId(zxid)} than others (epoch ${epochOf(zxid)}).`, [])
+      this.fail(
+        place,
+        `has other bytes for ${formatId(zxid)} than others (epoch ${epochOf(zxid)}).`,
+        [],
+      )
     } else this.contents.set(zxid, bytes)
   }
 

@@ -5,7 +5,14 @@
 import { formatId, fromUtf8, type Zxid } from '../../kernel/index.ts'
 import { KeeperErrorCode } from '../../wire/index.ts'
 import { type History, isWrite, type Operation, tellOperation } from '../workload/history.ts'
-import { type Checker, type FinishedRun, holds, unknown, type Verdict, violated } from './verdict.ts'
+import {
+  type Checker,
+  type FinishedRun,
+  holds,
+  unknown,
+  type Verdict,
+  violated,
+} from './verdict.ts'
 
 /** What clients know of one znode. */
 interface Expectation {
@@ -34,11 +41,25 @@ export class Durability implements Checker {
         if (fault) lost.push(`${server}: ${fault}`)
       }
     }
-    if (lost.length > 0) return violated(this.name, `${lost.length} acknowledged changes are not what a server shows after the last restart.`, lost)
+    if (lost.length > 0)
+      return violated(
+        this.name,
+        `${lost.length} acknowledged changes are not what a server shows after the last restart.`,
+        lost,
+      )
     const different = differences(audits)
-    if (different.length > 0) return violated(this.name, `Servers differ in ${different.length} znodes after the last restart.`, different)
-    if (unasked.length > 0) return unknown(this.name, `${unasked.join(', ')} could not be asked after the last restart.`)
-    return holds(this.name, `All ${history.acknowledged().length} acknowledged writes are on all ${servers.length} servers.`)
+    if (different.length > 0)
+      return violated(
+        this.name,
+        `Servers differ in ${different.length} znodes after the last restart.`,
+        different,
+      )
+    if (unasked.length > 0)
+      return unknown(this.name, `${unasked.join(', ')} could not be asked after the last restart.`)
+    return holds(
+      this.name,
+      `All ${history.acknowledged().length} acknowledged writes are on all ${servers.length} servers.`,
+    )
   }
 }
 
@@ -63,27 +84,35 @@ export function expectationsOf(history: History): Map<string, Expectation> {
     } else if (outcome === 'ok') {
       const expectation = of(answer.path ?? request.path)
       if (expectation.last === null || expectation.last.zxid < zxid) expectation.last = operation
-      if (request.kind === 'create' && (request.mode === 1 || request.mode === 3)) expectation.isEphemeral = true
+      if (request.kind === 'create' && (request.mode === 1 || request.mode === 3))
+        expectation.isEphemeral = true
     }
   }
   return expectations
 }
 
 /** What is wrong with an answer; null when nothing is. */
-function faultOf({ path, last, deleted, maybeDeleted, isEphemeral }: Expectation, read: Operation): string | null {
+function faultOf(
+  { path, last, deleted, maybeDeleted, isEphemeral }: Expectation,
+  read: Operation,
+): string | null {
   const exists = read.error === 0
   if (!exists && read.error !== KeeperErrorCode.NONODE) return null
   if (isEphemeral) return null
   if (deleted !== null) {
-    return exists && createdBefore(read, deleted.zxid) ? `${path} is there in spite of: ${tellOperation(deleted)}` : null
+    return exists && createdBefore(read, deleted.zxid)
+      ? `${path} is there in spite of: ${tellOperation(deleted)}`
+      : null
   }
   if (last === null) return null
   if (!exists) return maybeDeleted ? null : `${path} is missing in spite of: ${tellOperation(last)}`
   const mzxid = read.answer.stat?.mzxid ?? 0n
-  if (mzxid < last.zxid) return `${path} is as of ${formatId(mzxid)}, before: ${tellOperation(last)}`
+  if (mzxid < last.zxid)
+    return `${path} is as of ${formatId(mzxid)}, before: ${tellOperation(last)}`
   const data = read.answer.data
   const written = 'data' in last.request ? fromUtf8(last.request.data) : ''
-  if (mzxid === last.zxid && data && fromUtf8(data) !== written) return `${path} holds ‘${fromUtf8(data).trimEnd()}’ after: ${tellOperation(last)}`
+  if (mzxid === last.zxid && data && fromUtf8(data) !== written)
+    return `${path} holds ‘${fromUtf8(data).trimEnd()}’ after: ${tellOperation(last)}`
   return null
 }
 
@@ -109,7 +138,9 @@ function differences(audits: ReadonlyMap<string, readonly Operation[]>): string[
 
 /** The servers are asked one after the other, and sessions go on expiring: an ephemeral may be gone later, never back again. */
 function hasExpired(earlier: Operation, later: Operation): boolean {
-  return (earlier.answer.stat?.ephemeralOwner ?? 0n) !== 0n && later.error === KeeperErrorCode.NONODE
+  return (
+    (earlier.answer.stat?.ephemeralOwner ?? 0n) !== 0n && later.error === KeeperErrorCode.NONODE
+  )
 }
 
 function tellAnswer({ request, error, answer }: Operation): string {
@@ -117,6 +148,7 @@ function tellAnswer({ request, error, answer }: Operation): string {
   if (error !== 0) return `${path} error ${error}`
   const { stat, data } = answer
   const numbers =
-    stat && `czxid ${formatId(stat.czxid)} mzxid ${formatId(stat.mzxid)} version ${stat.version} cversion ${stat.cversion} mtime ${stat.mtime}`
+    stat &&
+    `czxid ${formatId(stat.czxid)} mzxid ${formatId(stat.mzxid)} version ${stat.version} cversion ${stat.cversion} mtime ${stat.mtime}`
   return `${path} ‘${data ? fromUtf8(data).trimEnd() : ''}’ ${numbers} owner ${stat && formatId(stat.ephemeralOwner)} children ${stat?.numChildren}`
 }

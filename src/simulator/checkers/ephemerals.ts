@@ -6,7 +6,14 @@ import { formatId, type SessionId } from '../../kernel/index.ts'
 import { CreateMode, KeeperErrorCode, type Transaction } from '../../wire/index.ts'
 import { type Operation, tellOperation } from '../workload/history.ts'
 import type { CommittedOrder } from './committed-order.ts'
-import { type Checker, type FinishedRun, holds, unknown, type Verdict, violated } from './verdict.ts'
+import {
+  type Checker,
+  type FinishedRun,
+  holds,
+  unknown,
+  type Verdict,
+  violated,
+} from './verdict.ts'
 
 export class Ephemerals implements Checker {
   readonly name = 'ephemerals'
@@ -24,17 +31,33 @@ export class Ephemerals implements Checker {
     for (const operation of history.operations) {
       const { request, outcome, answer, sessionId, error } = operation
       if (request.kind === 'create' && outcome === 'ok') {
-        if (request.mode === CreateMode.EPHEMERAL || request.mode === CreateMode.EPHEMERAL_SEQUENTIAL) created.set(answer.path ?? '', operation)
+        if (
+          request.mode === CreateMode.EPHEMERAL ||
+          request.mode === CreateMode.EPHEMERAL_SEQUENTIAL
+        )
+          created.set(answer.path ?? '', operation)
       } else if (request.kind === 'exists' && error === KeeperErrorCode.NONODE) {
         const create = created.get(request.path)
         if (create?.sessionId === sessionId) {
-          return violated(this.name, 'A client did not find an ephemeral znode of its living session.', [create, operation].map(tellOperation))
+          return violated(
+            this.name,
+            'A client did not find an ephemeral znode of its living session.',
+            [create, operation].map(tellOperation),
+          )
         }
       }
     }
-    if (!sessionsOver) return unknown(this.name, 'No leader lasted long enough for all sessions to expire.')
-    const left = [...audits].flatMap(([server, answers]) => answers.flatMap((answer) => leftOver(server, answer)))
-    if (left.length > 0) return violated(this.name, `${left.length} ephemeral znodes are left although their sessions have ended.`, left)
+    if (!sessionsOver)
+      return unknown(this.name, 'No leader lasted long enough for all sessions to expire.')
+    const left = [...audits].flatMap(([server, answers]) =>
+      answers.flatMap((answer) => leftOver(server, answer)),
+    )
+    if (left.length > 0)
+      return violated(
+        this.name,
+        `${left.length} ephemeral znodes are left although their sessions have ended.`,
+        left,
+      )
     return holds(this.name, `All ${created.size} ephemeral znodes lived as long as their sessions.`)
   }
 }
@@ -46,14 +69,18 @@ function faultIn(transactions: readonly Transaction[]): string | null {
   for (const { header, txn } of transactions) {
     const { clientId } = header
     if ((txn.kind === 'create' || txn.kind === 'create2') && txn.ephemeral) {
-      if (ended.has(clientId)) return `${txn.path} was created for session ${formatId(clientId)}, which had ended.`
+      if (ended.has(clientId))
+        return `${txn.path} was created for session ${formatId(clientId)}, which had ended.`
       owned.set(clientId, (owned.get(clientId) ?? new Set()).add(txn.path))
     } else if (txn.kind === 'delete') {
       for (const paths of owned.values()) paths.delete(txn.path)
     } else if (txn.kind === 'closeSession') {
       ended.add(clientId)
-      const left = [...(owned.get(clientId) ?? [])].filter((path) => txn.paths2Delete?.includes(path) === false)
-      if (left.length > 0) return `The end of session ${formatId(clientId)} left ${left.join(', ')}.`
+      const left = [...(owned.get(clientId) ?? [])].filter(
+        (path) => txn.paths2Delete?.includes(path) === false,
+      )
+      if (left.length > 0)
+        return `The end of session ${formatId(clientId)} left ${left.join(', ')}.`
       owned.delete(clientId)
     }
   }
@@ -62,5 +89,7 @@ function faultIn(transactions: readonly Transaction[]): string | null {
 
 function leftOver(server: string, { request, error, answer }: Operation): string[] {
   const owner: SessionId = error === 0 ? (answer.stat?.ephemeralOwner ?? 0n) : 0n
-  return owner === 0n || !('path' in request) ? [] : [`${server}: ${request.path} of session 0x${owner.toString(16)}`]
+  return owner === 0n || !('path' in request)
+    ? []
+    : [`${server}: ${request.path} of session 0x${owner.toString(16)}`]
 }

@@ -20,7 +20,10 @@ export class Epochs implements Checker {
     if (fact.kind === 'established') {
       const first = this.leaders.get(fact.epoch)
       if (first === undefined) this.leaders.set(fact.epoch, { host, at })
-      else this.fail(`${place} leads epoch ${fact.epoch}, which ${first.host} has led since ${first.at.toFixed(1)} ms.`)
+      else
+        this.fail(
+          `${place} leads epoch ${fact.epoch}, which ${first.host} has led since ${first.at.toFixed(1)} ms.`,
+        )
     }
     // What was being written when a process ended may be on its disk or not.
     if (fact.kind === 'ended') this.accepted.delete(host)
@@ -31,7 +34,9 @@ export class Epochs implements Checker {
     files.set(host, fact.epoch)
     const accepted = this.accepted.get(host)
     if (fact.file === 'currentEpoch' && accepted !== undefined && fact.epoch > accepted) {
-      this.fail(`${place} wrote currentEpoch ${fact.epoch}, but has accepted no epoch after ${accepted}.`)
+      this.fail(
+        `${place} wrote currentEpoch ${fact.epoch}, but has accepted no epoch after ${accepted}.`,
+      )
     }
   }
 

@@ -35,26 +35,46 @@ export class Expiry implements Checker {
   }
 
   judge({ history, faults, servers }: FinishedRun): Verdict {
-    const asked = new Set(history.operations.filter(({ request }) => request.kind === 'closeSession').map(({ sessionId }) => sessionId))
-    const delays = faults.filter((fault) => fault.kind === 'pause' || (fault.kind === 'slowLink' && servers.includes(fault.other)))
+    const asked = new Set(
+      history.operations
+        .filter(({ request }) => request.kind === 'closeSession')
+        .map(({ sessionId }) => sessionId),
+    )
+    const delays = faults.filter(
+      (fault) =>
+        fault.kind === 'pause' || (fault.kind === 'slowLink' && servers.includes(fault.other)),
+    )
     let expired = 0
     for (const [sessionId, at] of this.ended) {
       const session = history.sessions.get(sessionId)
       if (session === undefined || asked.has(sessionId)) continue
       expired++
-      if (delays.some((delay) => delay.at < at && delay.at + delay.lasts > at - session.timeout)) continue
-      const heard = session.heard.find((time) => time > at - (session.timeout - ALLOWANCE) && time < at)
+      if (delays.some((delay) => delay.at < at && delay.at + delay.lasts > at - session.timeout))
+        continue
+      const heard = session.heard.find(
+        (time) => time > at - (session.timeout - ALLOWANCE) && time < at,
+      )
       if (heard === undefined) continue
       // The silence was long enough, and what broke it in the last moment the leader would have learned with its next ping.
       const before = session.heard.findLast((time) => time < heard)
       if (before !== undefined && at - before >= session.timeout) continue
-      const evidence = [`${session.client} had an answer at ${heard.toFixed(1)} ms, the session was ended at ${at.toFixed(1)} ms`]
-      return violated(this.name, `Session 0x${sessionId.toString(16)} of ${session.client} expired although its client was alive.`, evidence)
+      const evidence = [
+        `${session.client} had an answer at ${heard.toFixed(1)} ms, the session was ended at ${at.toFixed(1)} ms`,
+      ]
+      return violated(
+        this.name,
+        `Session 0x${sessionId.toString(16)} of ${session.client} expired although its client was alive.`,
+        evidence,
+      )
     }
     for (const { sessionId, client, state, endedAt } of history.sessions.values()) {
       if (state !== 'expired' || this.ended.has(sessionId)) continue
       const evidence = [`${client} was told so at ${endedAt.toFixed(1)} ms`]
-      return violated(this.name, `Session 0x${sessionId.toString(16)} is unknown to a server, but nobody has ended it.`, evidence)
+      return violated(
+        this.name,
+        `Session 0x${sessionId.toString(16)} is unknown to a server, but nobody has ended it.`,
+        evidence,
+      )
     }
     return holds(this.name, `${expired} sessions expired, none before its time.`)
   }

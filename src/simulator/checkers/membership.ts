@@ -19,17 +19,28 @@ export class Membership implements Checker {
   }
 
   judge({ audits }: FinishedRun): Verdict {
-    const changes = this.order.transactions().flatMap(({ txn }) => (txn.kind === 'reconfig' ? [versionIn(txn.data)] : []))
+    const changes = this.order
+      .transactions()
+      .flatMap(({ txn }) => (txn.kind === 'reconfig' ? [versionIn(txn.data)] : []))
     const last = changes.at(-1)
     if (last === undefined) return holds(this.name, 'The members have not changed.')
     const wrong: string[] = []
     for (const [server, answers] of audits) {
       const answer = answers.find(({ request }) => 'path' in request && request.path === MEMBERS)
       const known = versionIn(answer?.answer.data)
-      if (answer !== undefined && known !== last) wrong.push(`${server} knows configuration ${known}, and ${last} was committed last`)
+      if (answer !== undefined && known !== last)
+        wrong.push(`${server} knows configuration ${known}, and ${last} was committed last`)
     }
-    if (wrong.length > 0) return violated(this.name, `${wrong.length} servers do not know who is in the ensemble after the last restart.`, wrong)
-    return holds(this.name, `All servers know the last of ${changes.length} changes of the members.`)
+    if (wrong.length > 0)
+      return violated(
+        this.name,
+        `${wrong.length} servers do not know who is in the ensemble after the last restart.`,
+        wrong,
+      )
+    return holds(
+      this.name,
+      `All servers know the last of ${changes.length} changes of the members.`,
+    )
   }
 }
 

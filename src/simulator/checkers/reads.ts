@@ -23,25 +23,41 @@ export class Reads implements Checker {
     const tree = new TreeHistory(this.order.transactions())
     let count = 0
     for (const operation of history.operations) {
-      if (!('path' in operation.request) || operation.request.path.startsWith('/zookeeper')) continue
+      if (!('path' in operation.request) || operation.request.path.startsWith('/zookeeper'))
+        continue
       const fault = faultOf(operation, tree)
       if (fault === undefined) continue
-      if (fault !== null) return violated(this.name, `A read shows what was not there: ${fault}.`, [tellOperation(operation)])
+      if (fault !== null)
+        return violated(this.name, `A read shows what was not there: ${fault}.`, [
+          tellOperation(operation),
+        ])
       count++
     }
-    return holds(this.name, `${count} reads showed the state after exactly the transactions up to their zxid.`)
+    return holds(
+      this.name,
+      `${count} reads showed the state after exactly the transactions up to their zxid.`,
+    )
   }
 }
 
 /** What is wrong with a read; null: nothing; undefined: it is none, or it was not answered. */
-function faultOf({ request, outcome, error, zxid, answer }: Operation, tree: TreeHistory): string | null | undefined {
-  if (request.kind !== 'getData' && request.kind !== 'exists' && request.kind !== 'getChildren2') return undefined
+function faultOf(
+  { request, outcome, error, zxid, answer }: Operation,
+  tree: TreeHistory,
+): string | null | undefined {
+  if (request.kind !== 'getData' && request.kind !== 'exists' && request.kind !== 'getChildren2')
+    return undefined
   const isMissing = outcome === 'failed' && error === KeeperErrorCode.NONODE
   if (outcome !== 'ok' && !isMissing) return undefined
   if (request.kind === 'getChildren2')
-    return isMissing ? undefined : childrenFault(request.path, answer.children ?? [], tree.childrenAt(request.path, zxid))
+    return isMissing
+      ? undefined
+      : childrenFault(request.path, answer.children ?? [], tree.childrenAt(request.path, zxid))
   const state = tree.stateAt(request.path, zxid)
-  if (isMissing) return state === null ? null : `no ${request.path}, which has been there since ${formatId(state.czxid)}`
+  if (isMissing)
+    return state === null
+      ? null
+      : `no ${request.path}, which has been there since ${formatId(state.czxid)}`
   if (request.path === '/') return undefined
   if (state === null) return `${request.path}, which was not there at ${formatId(zxid)}`
   const { czxid = 0n, mzxid = 0n, version = 0 } = answer.stat ?? {}
@@ -49,14 +65,21 @@ function faultOf({ request, outcome, error, zxid, answer }: Operation, tree: Tre
     return `${request.path} as version ${version} of ${formatId(mzxid)}, where version ${state.version} of ${formatId(state.mzxid)} is due`
   }
   const { data } = answer
-  const isSame = data === undefined || (data ?? NO_DATA) === (state.data ?? NO_DATA) || equalBytes(data ?? NO_DATA, state.data ?? NO_DATA)
+  const isSame =
+    data === undefined ||
+    (data ?? NO_DATA) === (state.data ?? NO_DATA) ||
+    equalBytes(data ?? NO_DATA, state.data ?? NO_DATA)
   return isSame ? null : `${request.path} with other data than ${formatId(mzxid)} wrote`
 }
 
 const NO_DATA = new Uint8Array(0)
 
 /** `/zookeeper` is there without any transaction. */
-function childrenFault(path: string, answer: readonly string[], due: ReadonlySet<string>): string | null {
+function childrenFault(
+  path: string,
+  answer: readonly string[],
+  due: ReadonlySet<string>,
+): string | null {
   const shown = new Set(answer.filter((name) => name !== 'zookeeper'))
   const missing = [...due].filter((name) => !shown.has(name))
   const added = [...shown].filter((name) => !due.has(name))

@@ -17,10 +17,15 @@ export class CleanShutdown implements Checker {
     if (fact.kind === 'toldToStop') this.told.set(host, told ?? at)
     if (told === undefined) return
     const hasDone = (what: string) =>
-      (this.deaf ??= { host, at, text: `${host} was told to stop at ${told.toFixed(1)} ms and ${what} ${at.toFixed(1)} ms` })
+      (this.deaf ??= {
+        host,
+        at,
+        text: `${host} was told to stop at ${told.toFixed(1)} ms and ${what} ${at.toFixed(1)} ms`,
+      })
     if (fact.kind === 'serving') hasDone('began to serve at')
     // A process that was held first does what came before the signal. It may begin to serve then, if it also ends that in the same turn.
-    if (fact.kind === 'stoppedServing' && this.deaf?.host === host && this.deaf.at === at) this.deaf = null
+    if (fact.kind === 'stoppedServing' && this.deaf?.host === host && this.deaf.at === at)
+      this.deaf = null
     if (fact.kind !== 'ended') return
     this.told.delete(host)
     this.stopped++
@@ -28,7 +33,8 @@ export class CleanShutdown implements Checker {
   }
 
   judge(_run: FinishedRun): Verdict {
-    if (this.deaf !== null) return violated(this.name, 'A server did not stop when it was told to.', [this.deaf.text])
+    if (this.deaf !== null)
+      return violated(this.name, 'A server did not stop when it was told to.', [this.deaf.text])
     return holds(this.name, `${this.stopped} servers were told to stop, and did.`)
   }
 }

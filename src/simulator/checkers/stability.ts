@@ -14,15 +14,28 @@ const PATIENCE: Millis = 2000
 
 export class Stability implements Checker {
   readonly name = 'steadiness'
-  private readonly changes: { readonly at: Millis; readonly host: string; readonly leads: boolean; readonly what: string }[] = []
+  private readonly changes: {
+    readonly at: Millis
+    readonly host: string
+    readonly leads: boolean
+    readonly what: string
+  }[] = []
 
   observe({ at, host, fact }: Observed): void {
-    if (fact.kind === 'serving') this.changes.push({ at, host, leads: fact.role === 'leader', what: `leads epoch ${formatId(fact.epoch)}` })
-    else if (fact.kind === 'stoppedServing' || fact.kind === 'ended') this.changes.push({ at, host, leads: false, what: fact.kind })
+    if (fact.kind === 'serving')
+      this.changes.push({
+        at,
+        host,
+        leads: fact.role === 'leader',
+        what: `leads epoch ${formatId(fact.epoch)}`,
+      })
+    else if (fact.kind === 'stoppedServing' || fact.kind === 'ended')
+      this.changes.push({ at, host, leads: false, what: fact.kind })
   }
 
   judge({ history, servers, faults, healedAt }: FinishedRun): Verdict {
-    if (!faults.every(isBenign)) return holds(this.name, 'Worse things were done than those that must disturb nobody.')
+    if (!faults.every(isBenign))
+      return holds(this.name, 'Worse things were done than those that must disturb nobody.')
     const serving = new Set<string>()
     let leader: string | null = null
     let wholeAt = Number.POSITIVE_INFINITY
@@ -31,13 +44,27 @@ export class Stability implements Checker {
       if (what === 'stoppedServing' || what === 'ended') serving.delete(host)
       else serving.add(host)
       if (wholeAt < at && host === leader && !leads)
-        return violated(this.name, `${host} led, nothing was done to it, and it lost its leadership.`, [`${host} at ${at.toFixed(1)} ms: ${what}`])
+        return violated(
+          this.name,
+          `${host} led, nothing was done to it, and it lost its leadership.`,
+          [`${host} at ${at.toFixed(1)} ms: ${what}`],
+        )
       if (leads) leader = host
       if (serving.size === servers.length) wholeAt = Math.min(wholeAt, at)
     }
-    const answered = history.operations.filter(({ invokedAt, endedAt }) => invokedAt > wholeAt && endedAt < healedAt)
+    const answered = history.operations.filter(
+      ({ invokedAt, endedAt }) => invokedAt > wholeAt && endedAt < healedAt,
+    )
     const late = answered.filter(({ invokedAt, endedAt }) => endedAt - invokedAt > PATIENCE)
-    if (late.length > 0) return violated(this.name, `${late.length} requests waited longer than ${PATIENCE} ms.`, late.map(tellOperation))
-    return holds(this.name, `One leader, and ${answered.length} requests, none of which waited long.`)
+    if (late.length > 0)
+      return violated(
+        this.name,
+        `${late.length} requests waited longer than ${PATIENCE} ms.`,
+        late.map(tellOperation),
+      )
+    return holds(
+      this.name,
+      `One leader, and ${answered.length} requests, none of which waited long.`,
+    )
   }
 }

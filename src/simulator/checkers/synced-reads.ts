@@ -4,7 +4,14 @@
  * know it yet answers a sync without asking anybody. It is one only if the server that answered was still serving in an epoch
  * before that of the write. Source: reference documentation, Consistency Guarantees; `Leader.processSync`.
  */
-import { type Epoch, epochOf, formatId, type Millis, type SessionId, type Zxid } from '../../kernel/index.ts'
+import {
+  type Epoch,
+  epochOf,
+  formatId,
+  type Millis,
+  type SessionId,
+  type Zxid,
+} from '../../kernel/index.ts'
 import type { Observed } from '../ensemble.ts'
 import { type Operation, tellOperation } from '../workload/history.ts'
 import { type Checker, type FinishedRun, holds, type Verdict, violated } from './verdict.ts'
@@ -33,11 +40,14 @@ export class SyncedReads implements Checker {
   judge({ history }: FinishedRun): Verdict {
     const acknowledged = history.acknowledged().sort((a, b) => a.endedAt - b.endedAt)
     const highest: Zxid[] = []
-    for (const { zxid } of acknowledged) highest.push(zxid > (highest.at(-1) ?? 0n) ? zxid : (highest.at(-1) as Zxid))
+    for (const { zxid } of acknowledged)
+      highest.push(zxid > (highest.at(-1) ?? 0n) ? zxid : (highest.at(-1) as Zxid))
     /** What each session has to see since its last sync. */
     const dues = new Map<SessionId, Zxid>()
     let [syncs, replaced] = [0, 0]
-    const answers = history.operations.filter(({ outcome }) => outcome === 'ok' || outcome === 'failed')
+    const answers = history.operations.filter(
+      ({ outcome }) => outcome === 'ok' || outcome === 'failed',
+    )
     for (const operation of answers.sort((a, b) => a.place - b.place)) {
       const { request, outcome, sessionId, zxid, invokedAt } = operation
       if (request.kind === 'sync' && outcome === 'ok') {
@@ -50,15 +60,22 @@ export class SyncedReads implements Checker {
       const due = dues.get(sessionId) ?? 0n
       if (zxid >= due) continue
       const evidence = [`due: ${formatId(due)}`, tellOperation(operation)]
-      return violated(this.name, 'A sync did not bring its server up to a write acknowledged before it.', evidence)
+      return violated(
+        this.name,
+        'A sync did not bring its server up to a write acknowledged before it.',
+        evidence,
+      )
     }
-    const exception = replaced > 0 ? `, but for ${replaced} answered under a leader that had been replaced` : ''
+    const exception =
+      replaced > 0 ? `, but for ${replaced} answered under a leader that had been replaced` : ''
     return holds(this.name, `${syncs} syncs were up to date${exception}.`)
   }
 
   /** Whether the server that answered was still in an epoch before this one. */
   private wasReplaced({ server, invokedAt, endedAt }: Operation, epoch: Epoch): boolean {
-    return (this.services.get(server) ?? []).some((service) => service.epoch < epoch && service.from <= endedAt && service.to >= invokedAt)
+    return (this.services.get(server) ?? []).some(
+      (service) => service.epoch < epoch && service.from <= endedAt && service.to >= invokedAt,
+    )
   }
 }
 

@@ -55,7 +55,8 @@ export class TreeHistory {
   childrenAt(path: string, zxid: Zxid): Set<string> {
     const names = new Set<string>()
     for (const child of this.families.get(path) ?? []) {
-      if (child !== '/' && this.stateAt(child, zxid) !== null) names.add(child.slice(child.lastIndexOf('/') + 1))
+      if (child !== '/' && this.stateAt(child, zxid) !== null)
+        names.add(child.slice(child.lastIndexOf('/') + 1))
     }
     return names
   }
@@ -67,19 +68,29 @@ export class TreeHistory {
       case 'createContainer':
       case 'createTTL': {
         const owner = 'ephemeral' in txn && txn.ephemeral ? sessionId : 0n
-        this.add(txn.path, { zxid, kind: 'created', state: { czxid: zxid, mzxid: zxid, version: 0, data: txn.data, owner } })
+        this.add(txn.path, {
+          zxid,
+          kind: 'created',
+          state: { czxid: zxid, mzxid: zxid, version: 0, data: txn.data, owner },
+        })
         return this.touchParent(txn.path, zxid)
       }
       case 'setData': {
         const state = this.stateAt(txn.path, zxid)
-        if (state !== null) this.add(txn.path, { zxid, kind: 'changed', state: { ...state, mzxid: zxid, version: txn.version, data: txn.data } })
+        if (state !== null)
+          this.add(txn.path, {
+            zxid,
+            kind: 'changed',
+            state: { ...state, mzxid: zxid, version: txn.version, data: txn.data },
+          })
         return
       }
       case 'delete':
       case 'deleteContainer':
         return this.remove(txn.path, zxid)
       case 'closeSession':
-        for (const path of txn.paths2Delete ?? this.ownedBy(sessionId, zxid)) this.remove(path, zxid)
+        for (const path of txn.paths2Delete ?? this.ownedBy(sessionId, zxid))
+          this.remove(path, zxid)
         return
       case 'multi':
         if (txn.txns.some(({ kind }) => kind === 'error')) return

@@ -8,7 +8,12 @@
  * connections leaves no trace for a watch that waits for it to exist.
  */
 import { formatId, type SessionId, type Zxid } from '../../kernel/index.ts'
-import { type History, type Operation, tellOperation, type WatchRecord } from '../workload/history.ts'
+import {
+  type History,
+  type Operation,
+  tellOperation,
+  type WatchRecord,
+} from '../workload/history.ts'
 import type { CommittedOrder } from './committed-order.ts'
 import { type ChangeKind, TreeHistory } from './tree-history.ts'
 import { type Checker, type FinishedRun, holds, type Verdict, violated } from './verdict.ts'
@@ -36,30 +41,46 @@ export class Watches implements Checker {
       const { read, event } = watch
       const path = pathOf(watch)
       const change = tree.firstChange(path, changesFor(read), read.zxid)
-      const seen = lastBefore(told.get(read.sessionId) ?? [], Math.min(event?.place ?? Number.POSITIVE_INFINITY, watch.forgottenAt))
+      const seen = lastBefore(
+        told.get(read.sessionId) ?? [],
+        Math.min(event?.place ?? Number.POSITIVE_INFINITY, watch.forgottenAt),
+      )
       if (event !== null) {
         fired++
         if (change === undefined || event.path !== path) return this.groundless(watch)
       }
-      if (change === undefined || seen === undefined || seen.place < read.place || seen.zxid < change) continue
+      if (
+        change === undefined ||
+        seen === undefined ||
+        seen.place < read.place ||
+        seen.zxid < change
+      )
+        continue
       if (isWithoutTrace(read, seen, tree)) missed++
       else return this.late(watch, change, seen)
     }
-    const gap = missed > 0 ? `, and ${missed} missed a znode that came and went between two connections` : ''
-    return holds(this.name, `${fired} of ${history.watches.length} watches fired, each once and before anything newer was seen${gap}.`)
+    const gap =
+      missed > 0 ? `, and ${missed} missed a znode that came and went between two connections` : ''
+    return holds(
+      this.name,
+      `${fired} of ${history.watches.length} watches fired, each once and before anything newer was seen${gap}.`,
+    )
   }
 
   private groundless(watch: WatchRecord): Verdict {
     const { type, path } = watch.event as NonNullable<WatchRecord['event']>
-    return violated(this.name, `A watch fired without a change: ${type} of ${path}.`, [tellWatch(watch)])
+    return violated(this.name, `A watch fired without a change: ${type} of ${path}.`, [
+      tellWatch(watch),
+    ])
   }
 
   private late(watch: WatchRecord, change: Zxid, seen: Operation): Verdict {
     const what = watch.event === null ? 'did not tell' : 'told too late'
-    return violated(this.name, `A watch ${what} of ${formatId(change)}, of which its client saw the effects.`, [
-      tellWatch(watch),
-      tellOperation(seen),
-    ])
+    return violated(
+      this.name,
+      `A watch ${what} of ${formatId(change)}, of which its client saw the effects.`,
+      [tellWatch(watch), tellOperation(seen)],
+    )
   }
 }
 
@@ -70,7 +91,11 @@ function changesFor({ request, outcome }: Operation): readonly ChangeKind[] {
 }
 
 function isWithoutTrace(read: Operation, seen: Operation, tree: TreeHistory): boolean {
-  return read.outcome === 'failed' && seen.connection !== read.connection && tree.stateAt(pathOf({ read }), seen.zxid) === null
+  return (
+    read.outcome === 'failed' &&
+    seen.connection !== read.connection &&
+    tree.stateAt(pathOf({ read }), seen.zxid) === null
+  )
 }
 
 function pathOf({ read: { request } }: Pick<WatchRecord, 'read'>): string {

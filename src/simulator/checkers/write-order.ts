@@ -8,7 +8,14 @@
 import { formatId, type Zxid } from '../../kernel/index.ts'
 import { CreateMode } from '../../wire/index.ts'
 import { type History, isWrite, type Operation, tellOperation } from '../workload/history.ts'
-import { type Checker, type FinishedRun, holds, unknown, type Verdict, violated } from './verdict.ts'
+import {
+  type Checker,
+  type FinishedRun,
+  holds,
+  unknown,
+  type Verdict,
+  violated,
+} from './verdict.ts'
 import { explain, isDecided } from './write-results.ts'
 
 export class WriteOrder implements Checker {
@@ -25,7 +32,11 @@ export class WriteOrder implements Checker {
     for (const write of writes) {
       const other = byZxid.get(write.zxid)
       if (other !== undefined)
-        return violated(this.name, `Two writes were acknowledged as ${formatId(write.zxid)}.`, [other, write].map(tellOperation))
+        return violated(
+          this.name,
+          `Two writes were acknowledged as ${formatId(write.zxid)}.`,
+          [other, write].map(tellOperation),
+        )
       byZxid.set(write.zxid, write)
     }
     // In the order of zxids, no write may have ended before an earlier one of that order was asked for.
@@ -52,11 +63,22 @@ export class WriteOrder implements Checker {
       const explanation = explain(answered, unanswered)
       if (explanation === 'unknown') undecided++
       if (explanation === 'unexplained') {
-        return violated(this.name, `No order explains the answers to the writes of ${path}.`, shortest(answered, unanswered).map(tellOperation))
+        return violated(
+          this.name,
+          `No order explains the answers to the writes of ${path}.`,
+          shortest(answered, unanswered).map(tellOperation),
+        )
       }
     }
-    if (undecided > 0) return unknown(this.name, `The answers to the writes of ${undecided} znodes have too many explanations to try.`)
-    return holds(this.name, `${count} answered writes are in one order that agrees with real time and explains every answer.`)
+    if (undecided > 0)
+      return unknown(
+        this.name,
+        `The answers to the writes of ${undecided} znodes have too many explanations to try.`,
+      )
+    return holds(
+      this.name,
+      `${count} answered writes are in one order that agrees with real time and explains every answer.`,
+    )
   }
 }
 
@@ -73,10 +95,12 @@ function writesByPath({ operations }: History): Map<string, Writes> {
     const { request, outcome, answer } = operation
     if (!isWrite(operation) || request.kind === 'closeSession') continue
     const mode = request.kind === 'create' ? request.mode : CreateMode.PERSISTENT
-    const isNamed = mode === CreateMode.PERSISTENT || mode === CreateMode.EPHEMERAL || answer.path !== undefined
+    const isNamed =
+      mode === CreateMode.PERSISTENT || mode === CreateMode.EPHEMERAL || answer.path !== undefined
     if (!isNamed) continue
     const path = answer.path ?? request.path
-    if (mode === CreateMode.EPHEMERAL || mode === CreateMode.EPHEMERAL_SEQUENTIAL) ephemerals.add(path)
+    if (mode === CreateMode.EPHEMERAL || mode === CreateMode.EPHEMERAL_SEQUENTIAL)
+      ephemerals.add(path)
     const group = writes.get(path) ?? { answered: [], unanswered: [] }
     writes.set(path, group)
     if (isDecided(operation)) group.answered.push(operation)
@@ -87,8 +111,13 @@ function writesByPath({ operations }: History): Map<string, Writes> {
 }
 
 /** The end of the shortest beginning that nothing explains. */
-function shortest(answered: readonly Operation[], unanswered: readonly Operation[]): readonly Operation[] {
-  const count = answered.findIndex((_, i) => explain(answered.slice(0, i + 1), unanswered) === 'unexplained') + 1
+function shortest(
+  answered: readonly Operation[],
+  unanswered: readonly Operation[],
+): readonly Operation[] {
+  const count =
+    answered.findIndex((_, i) => explain(answered.slice(0, i + 1), unanswered) === 'unexplained') +
+    1
   return answered.slice(Math.max(0, count - 3), count)
 }
 

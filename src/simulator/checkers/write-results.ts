@@ -15,11 +15,16 @@ type Znode = number | null
 /** How many situations are looked at, at most. */
 const BUDGET = 20_000
 
-const MODELLED: ReadonlySet<number> = new Set([KeeperErrorCode.NONODE, KeeperErrorCode.NODEEXISTS, KeeperErrorCode.BADVERSION])
+const MODELLED: ReadonlySet<number> = new Set([
+  KeeperErrorCode.NONODE,
+  KeeperErrorCode.NODEEXISTS,
+  KeeperErrorCode.BADVERSION,
+])
 
 /** Whether the answer to this write is one that the znode alone decides. */
 export function isDecided({ request, outcome, error }: Operation): boolean {
-  if (request.kind === 'create') return outcome === 'ok' || (outcome === 'failed' && error === KeeperErrorCode.NODEEXISTS)
+  if (request.kind === 'create')
+    return outcome === 'ok' || (outcome === 'failed' && error === KeeperErrorCode.NODEEXISTS)
   return outcome === 'ok' || (outcome === 'failed' && MODELLED.has(error))
 }
 
@@ -28,7 +33,10 @@ export function isDecided({ request, outcome, error }: Operation): boolean {
  * @param answered the writes of the znode that were answered, in the order of their zxids
  * @param unanswered those of which nobody knows
  */
-export function explain(answered: readonly Operation[], unanswered: readonly Operation[]): Explanation {
+export function explain(
+  answered: readonly Operation[],
+  unanswered: readonly Operation[],
+): Explanation {
   let lastAsked = Number.NEGATIVE_INFINITY
   for (const { invokedAt, endedAt } of answered) {
     if (endedAt < lastAsked) return 'unexplained'
@@ -36,7 +44,8 @@ export function explain(answered: readonly Operation[], unanswered: readonly Ope
   }
   const groups = groupsOf(answered, unanswered)
   const seen = new Set<string>()
-  const open: { readonly next: number; readonly znode: Znode; readonly used: readonly number[] }[] = []
+  const open: { readonly next: number; readonly znode: Znode; readonly used: readonly number[] }[] =
+    []
   const visit = (next: number, znode: Znode, used: readonly number[]) => {
     const key = `${next} ${znode} ${used}`
     if (seen.has(key)) return
@@ -72,7 +81,10 @@ interface Unanswered {
 }
 
 /** Writes that do the same are interchangeable: of each group the one that was asked for first is tried first. */
-function groupsOf(answered: readonly Operation[], unanswered: readonly Operation[]): Unanswered[][] {
+function groupsOf(
+  answered: readonly Operation[],
+  unanswered: readonly Operation[],
+): Unanswered[][] {
   const groups = new Map<string, Unanswered[]>()
   for (const { request, invokedAt } of unanswered) {
     const notBefore = answered.findLastIndex(({ endedAt }) => endedAt < invokedAt) + 1
@@ -85,15 +97,23 @@ function groupsOf(answered: readonly Operation[], unanswered: readonly Operation
 }
 
 /** What a write makes of a znode. Source: `PrepRequestProcessor.pRequest2Txn`. */
-export function write(request: ClientRequest, znode: Znode): { readonly znode: Znode; readonly error: number } {
-  if (request.kind === 'create') return znode === null ? { znode: 0, error: 0 } : { znode, error: KeeperErrorCode.NODEEXISTS }
+export function write(
+  request: ClientRequest,
+  znode: Znode,
+): { readonly znode: Znode; readonly error: number } {
+  if (request.kind === 'create')
+    return znode === null ? { znode: 0, error: 0 } : { znode, error: KeeperErrorCode.NODEEXISTS }
   if (znode === null) return { znode, error: KeeperErrorCode.NONODE }
-  if ('version' in request && request.version !== -1 && request.version !== znode) return { znode, error: KeeperErrorCode.BADVERSION }
+  if ('version' in request && request.version !== -1 && request.version !== znode)
+    return { znode, error: KeeperErrorCode.BADVERSION }
   return { znode: request.kind === 'delete' ? null : znode + 1, error: 0 }
 }
 
 /** Whether a write with this effect is answered like this. */
-export function isAnswer({ outcome, error, answer }: Operation, after: { readonly znode: Znode; readonly error: number }): boolean {
+export function isAnswer(
+  { outcome, error, answer }: Operation,
+  after: { readonly znode: Znode; readonly error: number },
+): boolean {
   if (outcome === 'failed') return after.error === error
   return after.error === 0 && (answer.stat === undefined || answer.stat.version === after.znode)
 }

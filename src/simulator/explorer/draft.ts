@@ -85,10 +85,21 @@ export class Draft {
   }
 
   connect(learner: number, leader: number): Link {
-    const taken = this.links.filter((link) => link.learner === learner && link.leader === leader).map(({ rank }) => rank)
+    const taken = this.links
+      .filter((link) => link.learner === learner && link.leader === leader)
+      .map(({ rank }) => rank)
     let rank = 0
     while (taken.includes(rank)) rank++
-    const link: Link = { learner, leader, rank, toLearner: [], toLeader: [], learnerEnd: true, leaderEnd: true, broken: false }
+    const link: Link = {
+      learner,
+      leader,
+      rank,
+      toLearner: [],
+      toLeader: [],
+      learnerEnd: true,
+      leaderEnd: true,
+      broken: false,
+    }
     this.links = [...this.links, link]
     return link
   }
@@ -101,8 +112,10 @@ export class Draft {
   send(server: number, connection: number, item: number): void {
     const link = this.linkOf(server, connection)
     if (link === undefined || link.broken) return
-    if (connection === TO_LEADER && link.leaderEnd) this.replace(link, { ...link, toLeader: [...link.toLeader, item] })
-    else if (connection !== TO_LEADER && link.learnerEnd) this.replace(link, { ...link, toLearner: [...link.toLearner, item] })
+    if (connection === TO_LEADER && link.leaderEnd)
+      this.replace(link, { ...link, toLeader: [...link.toLeader, item] })
+    else if (connection !== TO_LEADER && link.learnerEnd)
+      this.replace(link, { ...link, toLearner: [...link.toLearner, item] })
   }
 
   /** A server lets go of a connection. */
@@ -120,11 +133,19 @@ export class Draft {
   }
 
   closeEnd(link: Link, end: 'learner' | 'leader'): void {
-    this.replace(link, end === 'learner' ? { ...link, learnerEnd: false, toLearner: [] } : { ...link, leaderEnd: false, toLeader: [] })
+    this.replace(
+      link,
+      end === 'learner'
+        ? { ...link, learnerEnd: false, toLearner: [] }
+        : { ...link, leaderEnd: false, toLeader: [] },
+    )
   }
 
   private linkOf(server: number, connection: number): Link | undefined {
-    if (connection === TO_LEADER) return this.links.find(({ learner, learnerEnd }) => learner === server && learnerEnd)
-    return this.links.find((link) => link.leader === server && link.leaderEnd && connectionOf(link) === connection)
+    if (connection === TO_LEADER)
+      return this.links.find(({ learner, learnerEnd }) => learner === server && learnerEnd)
+    return this.links.find(
+      (link) => link.leader === server && link.leaderEnd && connectionOf(link) === connection,
+    )
   }
 }

@@ -4,7 +4,11 @@ import type { SmallWorldMove } from './draft.ts'
 import type { Item, SmallServer } from './small-server.ts'
 
 /** @param serverOf the state of a server before the move */
-export function tellMove(move: SmallWorldMove, serverOf: (server: number) => SmallServer, itemOf: (item: number) => Item): string {
+export function tellMove(
+  move: SmallWorldMove,
+  serverOf: (server: number) => SmallServer,
+  itemOf: (item: number) => Item,
+): string {
   switch (move.kind) {
     case 'cut':
       return `the connection between ${name(move.link.learner)} and ${name(move.link.leader)} breaks`
@@ -18,7 +22,8 @@ export function tellMove(move: SmallWorldMove, serverOf: (server: number) => Sma
     }
     case 'deliver': {
       const { learner, leader, toLearner, toLeader } = move.link
-      const [from, to, queue] = move.to === 'learner' ? [leader, learner, toLearner] : [learner, leader, toLeader]
+      const [from, to, queue] =
+        move.to === 'learner' ? [leader, learner, toLearner] : [learner, leader, toLeader]
       return `${name(from)} → ${name(to)}: ${tellItem(itemOf(queue[0] as number))}`
     }
     case 'step':
@@ -26,7 +31,10 @@ export function tellMove(move: SmallWorldMove, serverOf: (server: number) => Sma
   }
 }
 
-function tellStep(server: SmallServer, { server: index, input }: SmallWorldMove & { kind: 'step' }): string {
+function tellStep(
+  server: SmallServer,
+  { server: index, input }: SmallWorldMove & { kind: 'step' },
+): string {
   const who = name(index)
   switch (input.kind) {
     case 'start':
@@ -58,7 +66,9 @@ function tellTask({ tasks: [task] }: SmallServer): string {
   if (task === undefined) return 'nothing to do'
   if (task.kind === 'takeSnapshot') return `a snapshot as of ${formatId(task.position)}`
   if (task.kind === 'readLog') return `read its log up to ${formatId(task.upTo)}`
-  return task.kind === 'truncate' ? `cut its log after ${formatId(task.zxid)}` : `${task.kind} ${task.epoch}`
+  return task.kind === 'truncate'
+    ? `cut its log after ${formatId(task.zxid)}`
+    : `${task.kind} ${task.epoch}`
 }
 
 function tellItem(item: Item): string {

@@ -48,7 +48,11 @@ export interface Explored {
  * Searches until everything has been seen, a promise is broken, or `limit` states have been seen.
  * @param onLayer told after each layer: its depth, the states so far
  */
-export function explore<State, Move>(model: Model<State, Move>, limit: number, onLayer?: (depth: number, states: number) => void): Explored {
+export function explore<State, Move>(
+  model: Model<State, Move>,
+  limit: number,
+  onLayer?: (depth: number, states: number) => void,
+): Explored {
   const seen = new Set([model.keyOf(model.initial)])
   const marks = new Map<string, number>()
   const ways = new Ways()

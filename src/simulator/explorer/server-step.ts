@@ -3,7 +3,15 @@
  * would. Time does not pass: what a timer would bring about is an input of its own. What the server promises for itself alone
  * (`own-promises.ts`) is checked on the way.
  */
-import { AssertionError, type Epoch, makeZxid, type Now, type Sid, utf8, type Zxid } from '../../kernel/index.ts'
+import {
+  AssertionError,
+  type Epoch,
+  makeZxid,
+  type Now,
+  type Sid,
+  utf8,
+  type Zxid,
+} from '../../kernel/index.ts'
 import type { EnsembleConfiguration } from '../../quorum/index.ts'
 import {
   createLeader,
@@ -30,7 +38,15 @@ import {
   servesItsEpoch,
   Violation,
 } from './local-invariants.ts'
-import { type Input, type Item, newServer, type Output, type SmallServer, type Stepped, TO_LEADER } from './small-server.ts'
+import {
+  type Input,
+  type Item,
+  newServer,
+  type Output,
+  type SmallServer,
+  type Stepped,
+  TO_LEADER,
+} from './small-server.ts'
 import { copyState } from './state-key.ts'
 
 /** What is written: transactions are told apart by these very arrays. */
@@ -39,15 +55,26 @@ const NOW: Now = { elapsed: 0, wall: 0 }
 const LIMITS = { tickTime: 100, initLimit: 10, syncLimit: 5 }
 
 /** What becomes of a server by this input; `before` is not touched. `bugs` are of the museum. */
-export function stepServer(before: SmallServer, input: Input, configuration: EnsembleConfiguration, bugs: RoleBugs): Stepped {
+export function stepServer(
+  before: SmallServer,
+  input: Input,
+  configuration: EnsembleConfiguration,
+  bugs: RoleBugs,
+): Stepped {
   const step = new ServerStep(copyState(before), configuration, bugs)
   const { server, outputs, marks } = step
   try {
     step.take(input)
   } catch (error) {
-    if (error instanceof Violation) return { server, outputs, marks, breach: { promise: error.promise, sentence: error.message } }
+    if (error instanceof Violation)
+      return { server, outputs, marks, breach: { promise: error.promise, sentence: error.message } }
     if (error instanceof AssertionError)
-      return { server, outputs, marks, breach: { promise: 'no-crash', sentence: `s${before.sid} dies: ${error.message}.` } }
+      return {
+        server,
+        outputs,
+        marks,
+        breach: { promise: 'no-crash', sentence: `s${before.sid} dies: ${error.message}.` },
+      }
     throw error
   }
   return { server, outputs, marks, breach: null }
@@ -70,7 +97,8 @@ class ServerStep {
 
   take(input: Input): void {
     this.dispatch(input)
-    for (let event = this.afterwards.shift(); event !== undefined; event = this.afterwards.shift()) this.step(event)
+    for (let event = this.afterwards.shift(); event !== undefined; event = this.afterwards.shift())
+      this.step(event)
     this.rest()
   }
 
@@ -130,24 +158,49 @@ class ServerStep {
     const { server, configuration } = this
     const { acceptedEpoch, currentEpoch, history, inSnapshot } = server.disk
     server.role = 'LEADING'
-    const settings = { myid: server.sid, configuration, configurationText: '', ...LIMITS, committedLog: server.committedLog }
+    const settings = {
+      myid: server.sid,
+      configuration,
+      configurationText: '',
+      ...LIMITS,
+      committedLog: server.committedLog,
+    }
     server.leading = createLeader(settings)
     this.bugs.leader?.begin?.(server.leading as never)
     const logFrom = history[inSnapshot]?.zxid ?? null
-    this.step({ kind: 'lead', acceptedEpoch, currentEpoch, lastZxid: server.position, logFrom } as EventOrEffect)
+    this.step({
+      kind: 'lead',
+      acceptedEpoch,
+      currentEpoch,
+      lastZxid: server.position,
+      logFrom,
+    } as EventOrEffect)
   }
 
   private follow(leader: Sid): void {
     const { server } = this
     const { acceptedEpoch, currentEpoch } = server.disk
     server.role = 'FOLLOWING'
-    server.following = createLearner({ myid: server.sid, learnerType: 'participant', configVersion: 0n, ...LIMITS })
-    this.step({ kind: 'follow', leader, role: 'FOLLOWING', acceptedEpoch, currentEpoch, lastZxid: server.position } as EventOrEffect)
+    server.following = createLearner({
+      myid: server.sid,
+      learnerType: 'participant',
+      configVersion: 0n,
+      ...LIMITS,
+    })
+    this.step({
+      kind: 'follow',
+      leader,
+      role: 'FOLLOWING',
+      acceptedEpoch,
+      currentEpoch,
+      lastZxid: server.position,
+    } as EventOrEffect)
   }
 
   /** Its time is up: no quorum has come in time, or none is left. */
   private giveUp(): void {
-    if (this.server.leading?.zabState !== 'BROADCAST') return this.step({ kind: 'timeout', timer: 'initLimit' })
+    if (this.server.leading?.zabState !== 'BROADCAST')
+      return this.step({ kind: 'timeout', timer: 'initLimit' })
     Object.assign(this.server.leading, { tick: Number.MAX_SAFE_INTEGER - 1, isHalfTick: false })
     this.step({ kind: 'timeout', timer: 'halfTick' })
   }
@@ -175,10 +228,17 @@ class ServerStep {
   private endRole({ logged = [], reload = false, reason = '' }: EventOrEffect): void {
     const { server } = this
     const { leading, following } = server
-    Object.assign(server, { role: 'ENDING', leading: null, following: null, serving: false, left: { logged, reload } })
+    Object.assign(server, {
+      role: 'ENDING',
+      leading: null,
+      following: null,
+      serving: false,
+      left: { logged, reload },
+    })
     this.afterwards = []
     if (following !== null) this.outputs.push({ kind: 'close', connection: TO_LEADER })
-    for (const connection of leading?.learners.keys() ?? []) this.outputs.push({ kind: 'close', connection })
+    for (const connection of leading?.learners.keys() ?? [])
+      this.outputs.push({ kind: 'close', connection })
     hearsNothingWrong(server, 'ends its role', reason)
   }
 
@@ -211,7 +271,9 @@ class ServerStep {
       this.step({ kind: 'truncated' })
     } else if (task.kind === 'readLog') {
       const { connection, from, upTo } = task
-      const txns = [...disk.history.slice(disk.inSnapshot), ...this.server.unflushed].filter(({ zxid }) => zxid >= from && zxid <= upTo)
+      const txns = [...disk.history.slice(disk.inSnapshot), ...this.server.unflushed].filter(
+        ({ zxid }) => zxid >= from && zxid <= upTo,
+      )
       this.step({ kind: 'logRead', connection, txns } as EventOrEffect)
       this.step({ kind: 'logEnd', connection })
     } else {
@@ -222,14 +284,16 @@ class ServerStep {
   private replaceHistory(history: readonly EncodedTxn[], position: Zxid, inSnapshot: number): void {
     const { disk } = this.server
     const kept = new Set(history.map(({ bytes }) => bytes))
-    for (const txn of disk.history) if (!kept.has(txn.bytes)) this.outputs.push({ kind: 'cut', txn })
+    for (const txn of disk.history)
+      if (!kept.has(txn.bytes)) this.outputs.push({ kind: 'cut', txn })
     Object.assign(disk, { history, position, inSnapshot })
   }
 
   private writeEpoch(file: EpochFile, epoch: Epoch): void {
     raisesItsEpochs(this.server, file, epoch)
     this.server.disk[file] = epoch
-    if (file === 'currentEpoch' && this.server.leading !== null) this.outputs.push({ kind: 'established', epoch })
+    if (file === 'currentEpoch' && this.server.leading !== null)
+      this.outputs.push({ kind: 'established', epoch })
     this.step({ kind: 'epochWritten', file, epoch })
   }
 
@@ -243,13 +307,21 @@ class ServerStep {
       server.position = server.following.snapshotZxid
       return this.step({ kind: 'snapshotInstalled' })
     }
-    if (item.kind === 'COMMIT' && server.following?.stage === 'SYNCHRONIZED') this.marks.push('commit-between-newleader-and-uptodate')
-    this.step(connection === TO_LEADER ? { kind: 'packet', packet: item } : { kind: 'packet', packet: item, connection })
+    if (item.kind === 'COMMIT' && server.following?.stage === 'SYNCHRONIZED')
+      this.marks.push('commit-between-newleader-and-uptodate')
+    this.step(
+      connection === TO_LEADER
+        ? { kind: 'packet', packet: item }
+        : { kind: 'packet', packet: item, connection },
+    )
   }
 
   private propose(write: number): void {
     const bytes = WRITES[write] as Uint8Array
-    this.step({ kind: 'propose', txn: { zxid: (this.server.leading?.lastProposed ?? 0n) + 1n, bytes } })
+    this.step({
+      kind: 'propose',
+      txn: { zxid: (this.server.leading?.lastProposed ?? 0n) + 1n, bytes },
+    })
   }
 
   private apply(txn: EncodedTxn): void {
@@ -257,13 +329,16 @@ class ServerStep {
     server.memory = [...server.memory, txn]
     server.position = txn.zxid
     server.committedLog.add(txn)
-    if (server.serving) this.outputs.push({ kind: 'delivered', txn, place: server.memory.length - 1 })
+    if (server.serving)
+      this.outputs.push({ kind: 'delivered', txn, place: server.memory.length - 1 })
   }
 
   private commit(txn: EncodedTxn): void {
     const { server } = this
-    if (server.leading !== null) this.outputs.push({ kind: 'committed', txn, place: server.memory.length })
-    else if (!server.disk.history.some(({ bytes }) => bytes === txn.bytes)) this.marks.push('committed-before-own-fsync')
+    if (server.leading !== null)
+      this.outputs.push({ kind: 'committed', txn, place: server.memory.length })
+    else if (!server.disk.history.some(({ bytes }) => bytes === txn.bytes))
+      this.marks.push('committed-before-own-fsync')
     this.apply(txn)
     if (server.leading !== null) this.step({ kind: 'applied', zxid: txn.zxid })
   }
@@ -273,7 +348,9 @@ class ServerStep {
   private step(event: EventOrEffect): void {
     const { server, bugs } = this
     const bug: RoleBug | undefined = server.leading === null ? bugs.learner : bugs.leader
-    const machine = (server.leading ?? server.following) as (LeaderState & LearnerState & OpenMachine) | null
+    const machine = (server.leading ?? server.following) as
+      | (LeaderState & LearnerState & OpenMachine)
+      | null
     if (machine === null) return
     for (const told of bug?.events?.(machine, event) ?? [event]) {
       if ((server.leading ?? server.following) !== machine) return
@@ -283,7 +360,8 @@ class ServerStep {
           : stepLeader(server.leading, told as LeaderEvent, NOW)
       ) as readonly EventOrEffect[]
       for (const effect of bug?.effects?.(machine, effects) ?? effects) {
-        if ((server.leading ?? server.following) === machine) this.carryOut(effect as EventOrEffect & (LeaderEffect | LearnerEffect))
+        if ((server.leading ?? server.following) === machine)
+          this.carryOut(effect as EventOrEffect & (LeaderEffect | LearnerEffect))
       }
     }
   }
@@ -298,10 +376,15 @@ class ServerStep {
         return
       }
       case 'broadcast':
-        for (const connection of effect.connections) this.outputs.push({ kind: 'send', connection, item: effect.packet })
+        for (const connection of effect.connections)
+          this.outputs.push({ kind: 'send', connection, item: effect.packet })
         return
       case 'sendSnapshot':
-        this.outputs.push({ kind: 'send', connection: effect.connection, item: { kind: 'database', history: server.memory } })
+        this.outputs.push({
+          kind: 'send',
+          connection: effect.connection,
+          item: { kind: 'database', history: server.memory },
+        })
         return this.step({ kind: 'snapshotSent', connection: effect.connection })
       case 'closeLearner':
         this.outputs.push({ kind: 'close', connection: effect.connection })
@@ -314,7 +397,10 @@ class ServerStep {
         server.tasks = [...server.tasks, effect]
         return
       case 'takeSnapshot':
-        server.tasks = [...server.tasks, { kind: 'takeSnapshot', history: server.memory, position: server.position }]
+        server.tasks = [
+          ...server.tasks,
+          { kind: 'takeSnapshot', history: server.memory, position: server.position },
+        ]
         return
       case 'receiveSnapshot':
         server.memory = []
@@ -335,7 +421,8 @@ class ServerStep {
         this.marks.push(effect.name)
         return
       default:
-        if ((effect as EventOrEffect).kind === 'tell') this.afterwards.push((effect as EventOrEffect).event as EventOrEffect)
+        if ((effect as EventOrEffect).kind === 'tell')
+          this.afterwards.push((effect as EventOrEffect).event as EventOrEffect)
     }
   }
 
@@ -347,7 +434,8 @@ class ServerStep {
       servesItsEpoch(server, epoch)
       this.outputs.push({ kind: 'reigns', epoch, history: server.memory })
     } else {
-      for (const [place, txn] of server.memory.entries()) this.outputs.push({ kind: 'delivered', txn, place })
+      for (const [place, txn] of server.memory.entries())
+        this.outputs.push({ kind: 'delivered', txn, place })
     }
   }
 }

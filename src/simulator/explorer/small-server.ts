@@ -4,15 +4,30 @@
  */
 import type { Epoch, Sid, Zxid } from '../../kernel/index.ts'
 import type { QuorumPacket } from '../../wire/index.ts'
-import { CommittedLog, type EncodedTxn, type EpochFile, type LeaderState, type LearnerState } from '../../zab/index.ts'
+import {
+  CommittedLog,
+  type EncodedTxn,
+  type EpochFile,
+  type LeaderState,
+  type LearnerState,
+} from '../../zab/index.ts'
 import type { Breach } from './search.ts'
 
 /** What a disk was asked to do and has not done yet. */
 type DiskTask =
   | { readonly kind: EpochFile; readonly epoch: Epoch }
-  | { readonly kind: 'takeSnapshot'; readonly history: readonly EncodedTxn[]; readonly position: Zxid }
+  | {
+      readonly kind: 'takeSnapshot'
+      readonly history: readonly EncodedTxn[]
+      readonly position: Zxid
+    }
   | { readonly kind: 'truncate'; readonly zxid: Zxid }
-  | { readonly kind: 'readLog'; readonly connection: number; readonly from: Zxid; readonly upTo: Zxid }
+  | {
+      readonly kind: 'readLog'
+      readonly connection: number
+      readonly from: Zxid
+      readonly upTo: Zxid
+    }
 
 export interface SmallServer {
   readonly sid: Sid
@@ -40,10 +55,23 @@ export interface SmallServer {
 }
 
 /** What is on its way on a connection: a packet, or the database after SNAP. */
-export type Item = QuorumPacket | { readonly kind: 'database'; readonly history: readonly EncodedTxn[] }
+export type Item =
+  | QuorumPacket
+  | { readonly kind: 'database'; readonly history: readonly EncodedTxn[] }
 
 export type Input =
-  | { readonly kind: 'start' | 'crash' | 'lead' | 'giveUp' | 'unreachable' | 'flush' | 'operate' | 'connected' | 'disconnected' }
+  | {
+      readonly kind:
+        | 'start'
+        | 'crash'
+        | 'lead'
+        | 'giveUp'
+        | 'unreachable'
+        | 'flush'
+        | 'operate'
+        | 'connected'
+        | 'disconnected'
+    }
   | { readonly kind: 'follow'; readonly leader: Sid }
   | { readonly kind: 'propose'; readonly write: number }
   | { readonly kind: 'learnerConnected' | 'learnerClosed'; readonly connection: number }
@@ -79,12 +107,30 @@ const COMMIT_LOG_COUNT = 1
 export const TO_LEADER = -1
 /** A server that has never run. */
 export function newServer(sid: Sid): SmallServer {
-  const disk = { acceptedEpoch: 0n as Epoch, currentEpoch: 0n as Epoch, history: [], position: 0n as Zxid, inSnapshot: 0 }
-  const nothing = { unflushed: [], tasks: [], memory: [], position: 0n as Zxid, leading: null, following: null, left: null, serving: false }
+  const disk = {
+    acceptedEpoch: 0n as Epoch,
+    currentEpoch: 0n as Epoch,
+    history: [],
+    position: 0n as Zxid,
+    inSnapshot: 0,
+  }
+  const nothing = {
+    unflushed: [],
+    tasks: [],
+    memory: [],
+    position: 0n as Zxid,
+    leading: null,
+    following: null,
+    left: null,
+    serving: false,
+  }
   return { sid, role: 'DOWN', disk, committedLog: new CommittedLog(COMMIT_LOG_COUNT), ...nothing }
 }
 
 /** Whether two histories agree as far as the second goes. */
 export function startsWith(history: readonly EncodedTxn[], prefix: readonly EncodedTxn[]): boolean {
-  return prefix.length <= history.length && prefix.every(({ bytes }, place) => history[place]?.bytes === bytes)
+  return (
+    prefix.length <= history.length &&
+    prefix.every(({ bytes }, place) => history[place]?.bytes === bytes)
+  )
 }

@@ -3,7 +3,14 @@ import type { Sid } from '../../kernel/index.ts'
 import { configurationOf, type EnsembleConfiguration } from '../../quorum/index.ts'
 import type { EncodedTxn } from '../../zab/index.ts'
 import type { RoleBugs } from '../museum/role-bug.ts'
-import { type Bounds, connectionOf, Draft, type Link, type SmallWorldMove, type SmallWorldState } from './draft.ts'
+import {
+  type Bounds,
+  connectionOf,
+  Draft,
+  type Link,
+  type SmallWorldMove,
+  type SmallWorldState,
+} from './draft.ts'
 import { tellMove } from './format.ts'
 import { judge, NOTHING_YET } from './global-invariants.ts'
 import type { Breach, Model, Taken } from './search.ts'
@@ -39,10 +46,20 @@ export class SmallWorld implements Model<SmallWorldState, SmallWorldMove> {
   /** Lets this world begin with an established epoch, led by s3, in which so many writes are committed everywhere. */
   establish(writes: number): this {
     const { left } = this.initial
-    let state: SmallWorldState = { ...this.initial, left: { writes: left.writes + writes, crashes: 0, cuts: 0, elections: 1 } }
+    let state: SmallWorldState = {
+      ...this.initial,
+      left: { writes: left.writes + writes, crashes: 0, cuts: 0, elections: 1 },
+    }
     state = this.take(state, { kind: 'step', server: 2, input: { kind: 'lead' } }).state
-    for (const server of [0, 1]) state = this.take(state, { kind: 'step', server, input: { kind: 'follow', leader: 3n as Sid } }).state
-    const next = () => this.moves(state).find(isCalm) ?? this.moves(state).find((move) => state.left.writes > left.writes && isProposal(move))
+    for (const server of [0, 1])
+      state = this.take(state, {
+        kind: 'step',
+        server,
+        input: { kind: 'follow', leader: 3n as Sid },
+      }).state
+    const next = () =>
+      this.moves(state).find(isCalm) ??
+      this.moves(state).find((move) => state.left.writes > left.writes && isProposal(move))
     for (let move = next(); move !== undefined; move = next()) state = this.take(state, move).state
     this.initial = { ...state, left }
     return this
@@ -53,9 +70,12 @@ export class SmallWorld implements Model<SmallWorldState, SmallWorldMove> {
     for (const link of state.links) {
       if (link.toLearner.length > 0) moves.push({ kind: 'deliver', link, to: 'learner' })
       if (link.toLeader.length > 0) moves.push({ kind: 'deliver', link, to: 'leader' })
-      if (link.learnerEnd && (!link.leaderEnd || link.broken)) moves.push({ kind: 'notice', link, to: 'learner' })
-      if (link.leaderEnd && (!link.learnerEnd || link.broken)) moves.push({ kind: 'notice', link, to: 'leader' })
-      if (state.left.cuts > 0 && link.learnerEnd && link.leaderEnd && !link.broken) moves.push({ kind: 'cut', link })
+      if (link.learnerEnd && (!link.leaderEnd || link.broken))
+        moves.push({ kind: 'notice', link, to: 'learner' })
+      if (link.leaderEnd && (!link.learnerEnd || link.broken))
+        moves.push({ kind: 'notice', link, to: 'leader' })
+      if (state.left.cuts > 0 && link.learnerEnd && link.leaderEnd && !link.broken)
+        moves.push({ kind: 'cut', link })
     }
     for (let server = 0; server < SIDS.length; server++) this.movesOf(state, server, moves)
     return moves
@@ -81,7 +101,11 @@ export class SmallWorld implements Model<SmallWorldState, SmallWorldMove> {
       case 'notice':
         draft.closeEnd(move.link, move.to)
         if (move.to === 'learner') this.step(draft, move.link.learner, { kind: 'disconnected' })
-        else this.step(draft, move.link.leader, { kind: 'learnerClosed', connection: connectionOf(move.link) })
+        else
+          this.step(draft, move.link.leader, {
+            kind: 'learnerClosed',
+            connection: connectionOf(move.link),
+          })
         break
       case 'step':
         draft.spend(move.input)
@@ -122,13 +146,16 @@ export class SmallWorld implements Model<SmallWorldState, SmallWorldMove> {
     else if (left.crashes > 0) step({ kind: 'crash' })
     if (role === 'LOOKING') {
       if (left.elections > 0) step({ kind: 'lead' })
-      for (const [other, sid] of SIDS.entries()) if (this.server(state, other).role === 'LEADING') step({ kind: 'follow', leader: sid })
+      for (const [other, sid] of SIDS.entries())
+        if (this.server(state, other).role === 'LEADING') step({ kind: 'follow', leader: sid })
     } else if (following?.stage === 'CONNECTING') {
       const leader = SIDS.indexOf(following.leader)
-      if (this.server(state, leader).role === 'LEADING') moves.push({ kind: 'connect', server, leader })
+      if (this.server(state, leader).role === 'LEADING')
+        moves.push({ kind: 'connect', server, leader })
       else step({ kind: 'unreachable' })
     } else if (leading !== null) {
-      if (leading.zabState === 'BROADCAST' && left.writes > 0) step({ kind: 'propose', write: left.writes })
+      if (leading.zabState === 'BROADCAST' && left.writes > 0)
+        step({ kind: 'propose', write: left.writes })
       if (leading.zabState !== 'BROADCAST' || !hasQuorum(state, server)) step({ kind: 'giveUp' })
     }
   }
@@ -136,8 +163,14 @@ export class SmallWorld implements Model<SmallWorldState, SmallWorldMove> {
   private deliver(draft: Draft, link: Link, to: 'learner' | 'leader'): void {
     const queue = to === 'learner' ? link.toLearner : link.toLeader
     const item = this.catalogue.item(queue[0] as number)
-    draft.replace(link, to === 'learner' ? { ...link, toLearner: queue.slice(1) } : { ...link, toLeader: queue.slice(1) })
-    if (to === 'learner') this.step(draft, link.learner, { kind: 'item', connection: TO_LEADER, item })
+    draft.replace(
+      link,
+      to === 'learner'
+        ? { ...link, toLearner: queue.slice(1) }
+        : { ...link, toLeader: queue.slice(1) },
+    )
+    if (to === 'learner')
+      this.step(draft, link.learner, { kind: 'item', connection: TO_LEADER, item })
     else this.step(draft, link.leader, { kind: 'item', connection: connectionOf(link), item })
   }
 
@@ -147,16 +180,24 @@ export class SmallWorld implements Model<SmallWorldState, SmallWorldMove> {
     draft.marks.push(...marks)
     draft.breach ??= breach
     for (const output of outputs) {
-      if (output.kind === 'send') draft.send(server, output.connection, this.catalogue.numberOfItem(output.item))
+      if (output.kind === 'send')
+        draft.send(server, output.connection, this.catalogue.numberOfItem(output.item))
       else if (output.kind === 'close') draft.close(server, output.connection)
       else this.judge(draft, server, output)
     }
   }
 
-  private judge(draft: Draft, server: number, output: Exclude<Output, { readonly kind: 'send' | 'close' }>): void {
+  private judge(
+    draft: Draft,
+    server: number,
+    output: Exclude<Output, { readonly kind: 'send' | 'close' }>,
+  ): void {
     if (draft.breach !== null) return
-    const has = ({ disk }: SmallServer, txn: EncodedTxn) => disk.history.some(({ bytes }) => bytes === txn.bytes)
-    const isOnQuorum = (txn: EncodedTxn) => 2 * draft.servers.filter((number) => has(this.catalogue.server(number), txn)).length > SIDS.length
+    const has = ({ disk }: SmallServer, txn: EncodedTxn) =>
+      disk.history.some(({ bytes }) => bytes === txn.bytes)
+    const isOnQuorum = (txn: EncodedTxn) =>
+      2 * draft.servers.filter((number) => has(this.catalogue.server(number), txn)).length >
+      SIDS.length
     if (output.kind === 'reigns') draft.marks.push(...this.inheritance(draft, output.history))
     const judged = judge(draft.record, { output, sid: SIDS[server] as Sid, isOnQuorum })
     if ('promise' in judged) draft.breach = judged
@@ -166,9 +207,12 @@ export class SmallWorld implements Model<SmallWorldState, SmallWorldMove> {
   /** What becomes of proposals whose leader is gone. */
   private inheritance({ record, servers }: Draft, history: readonly EncodedTxn[]): string[] {
     const marks: string[] = []
-    if (history.length > record.committed.length) marks.push('leader-replaced-and-its-proposal-survives')
-    const isLost = ({ zxid, bytes }: EncodedTxn) => zxid > 0n && !history.some((txn) => txn.bytes === bytes)
-    if (servers.some((number) => this.catalogue.server(number).disk.history.some(isLost))) marks.push('leader-replaced-and-its-proposal-is-dropped')
+    if (history.length > record.committed.length)
+      marks.push('leader-replaced-and-its-proposal-survives')
+    const isLost = ({ zxid, bytes }: EncodedTxn) =>
+      zxid > 0n && !history.some((txn) => txn.bytes === bytes)
+    if (servers.some((number) => this.catalogue.server(number).disk.history.some(isLost)))
+      marks.push('leader-replaced-and-its-proposal-is-dropped')
     return marks
   }
 
@@ -177,7 +221,12 @@ export class SmallWorld implements Model<SmallWorldState, SmallWorldMove> {
     const key = this.keyOfInput(input)
     let remembered = steps.get(key)
     if (remembered === undefined) {
-      const { server, outputs, marks, breach } = stepServer(this.catalogue.server(number), input, this.configuration, this.bugs)
+      const { server, outputs, marks, breach } = stepServer(
+        this.catalogue.server(number),
+        input,
+        this.configuration,
+        this.bugs,
+      )
       remembered = { next: this.numberOf(server), outputs, marks, breach }
       steps.set(key, remembered)
     }
@@ -210,7 +259,9 @@ export class SmallWorld implements Model<SmallWorldState, SmallWorldMove> {
 /** Neither chance nor bad luck. */
 function isCalm(move: SmallWorldMove): boolean {
   return (
-    move.kind === 'deliver' || move.kind === 'connect' || (move.kind === 'step' && (move.input.kind === 'flush' || move.input.kind === 'operate'))
+    move.kind === 'deliver' ||
+    move.kind === 'connect' ||
+    (move.kind === 'step' && (move.input.kind === 'flush' || move.input.kind === 'operate'))
   )
 }
 
@@ -220,11 +271,19 @@ function isProposal(move: SmallWorldMove): boolean {
 
 /** Whether a leader is connected to enough learners to go on. */
 function hasQuorum({ links }: SmallWorldState, leader: number): boolean {
-  const connected = new Set(links.filter((link) => link.leader === leader && link.leaderEnd).map(({ learner }) => learner))
+  const connected = new Set(
+    links.filter((link) => link.leader === leader && link.leaderEnd).map(({ learner }) => learner),
+  )
   return 2 * (connected.size + 1) > SIDS.length
 }
 
 function quorumServer(id: Sid) {
   const addresses = [{ host: `s${id}`, quorumPort: 2888, electionPort: 3888 }]
-  return { id, addresses, type: 'participant' as const, clientAddress: null, secureClientAddress: null }
+  return {
+    id,
+    addresses,
+    type: 'participant' as const,
+    clientAddress: null,
+    secureClientAddress: null,
+  }
 }

@@ -74,19 +74,51 @@ export class Catalogue {
     return String.fromCharCode(...least)
   }
 
-  private keyUnder({ servers, links, record, left }: SmallWorldState, naming: number): readonly number[] {
+  private keyUnder(
+    { servers, links, record, left }: SmallWorldState,
+    naming: number,
+  ): readonly number[] {
     const names = PERMUTATIONS[naming] as readonly number[]
-    const key = [0, 0, 0, 0, 0, 0, this.recordText(record, naming), left.writes, left.crashes, left.cuts, left.elections]
+    const key = [
+      0,
+      0,
+      0,
+      0,
+      0,
+      0,
+      this.recordText(record, naming),
+      left.writes,
+      left.crashes,
+      left.cuts,
+      left.elections,
+    ]
     for (let server = 0; server < servers.length; server++) {
       const text = this.serverText(servers[server] as number, naming)
       const place = 2 * (names[server] as number)
       key[place] = text & 0x7fff
       key[place + 1] = text >> 15
     }
-    const inOrder = links.length < 2 ? links : links.toSorted((a, b) => placeOf(a, names) - placeOf(b, names))
-    for (const { learner, leader, rank, toLearner, toLeader, learnerEnd, leaderEnd, broken } of inOrder) {
+    const inOrder =
+      links.length < 2 ? links : links.toSorted((a, b) => placeOf(a, names) - placeOf(b, names))
+    for (const {
+      learner,
+      leader,
+      rank,
+      toLearner,
+      toLeader,
+      learnerEnd,
+      leaderEnd,
+      broken,
+    } of inOrder) {
       const flags = (learnerEnd ? 1 : 0) + (leaderEnd ? 2 : 0) + (broken ? 4 : 0)
-      key.push(names[learner] as number, names[leader] as number, rank, flags, toLearner.length, toLeader.length)
+      key.push(
+        names[learner] as number,
+        names[leader] as number,
+        rank,
+        flags,
+        toLearner.length,
+        toLeader.length,
+      )
       for (const item of toLearner) key.push(this.itemText(item))
       for (const item of toLeader) key.push(this.itemText(item))
     }
@@ -146,6 +178,7 @@ function placeOf({ learner, leader, rank }: Link, names: readonly number[]): num
 }
 
 function isLess(a: readonly number[], b: readonly number[]): boolean {
-  for (let place = 0; place < a.length; place++) if (a[place] !== b[place]) return (a[place] as number) < (b[place] ?? -1)
+  for (let place = 0; place < a.length; place++)
+    if (a[place] !== b[place]) return (a[place] as number) < (b[place] ?? -1)
   return a.length < b.length
 }

@@ -1,6 +1,14 @@
 /** Faults that come from the other end of a connection: a client that asks for much and reads nothing, and a proposal that no server knows. */
 import { bytesWritten, encode } from '../../jute/index.ts'
-import { ConnectRequest, encodeTransaction, OpCode, PathWatchRequest, QuorumPacket, quorumPacket, RequestHeader } from '../../wire/index.ts'
+import {
+  ConnectRequest,
+  encodeTransaction,
+  OpCode,
+  PathWatchRequest,
+  QuorumPacket,
+  quorumPacket,
+  RequestHeader,
+} from '../../wire/index.ts'
 import type { LeaderState } from '../../zab/index.ts'
 import { clientAddress, type Ensemble, type Member } from '../ensemble.ts'
 import { plantedPath } from '../workload/preload.ts'
@@ -14,7 +22,10 @@ export function flood({ world }: Ensemble, { address }: Member, reads: number): 
   const name = `flood-${world.now}`
   const connection = -1
   const step = (event: HostEvent): readonly HostEffect[] => {
-    if (event.kind === 'start') return [{ kind: 'connect', connection, host: address.host, port: address.port, timeout: 3000 }]
+    if (event.kind === 'start')
+      return [
+        { kind: 'connect', connection, host: address.host, port: address.port, timeout: 3000 },
+      ]
     if (event.kind !== 'connected') return []
     return [
       { kind: 'pause', connection },
@@ -30,15 +41,25 @@ export function flood({ world }: Ensemble, { address }: Member, reads: number): 
 export function proposeUnknown(ensemble: Ensemble): void {
   const leader = ensemble.leader()
   if (leader === null) return
-  const { lastProposed, forwardingFollowers } = (leader.server as unknown as { role: { machine: LeaderState } }).role.machine
+  const { lastProposed, forwardingFollowers } = (
+    leader.server as unknown as { role: { machine: LeaderState } }
+  ).role.machine
   const header = { clientId: 1n, cxid: 1, zxid: lastProposed + 1n, time: 0n, type: UNKNOWN_TYPE }
   const txn = encodeTransaction({ header, txn: { kind: 'delete', path: '/unknown' }, digest: null })
   const packet = encode(QuorumPacket, quorumPacket('PROPOSAL', header.zxid, txn))
-  for (const connection of forwardingFollowers) ensemble.world.network.send(leader.name, connection, packet)
+  for (const connection of forwardingFollowers)
+    ensemble.world.network.send(leader.name, connection, packet)
 }
 
 function greetingAndReads(reads: number): Uint8Array {
-  const greeting = { protocolVersion: 0, lastZxidSeen: 0n, timeOut: 6000, sessionId: 0n, passwd: new Uint8Array(16), readOnly: false }
+  const greeting = {
+    protocolVersion: 0,
+    lastZxidSeen: 0n,
+    timeOut: 6000,
+    sessionId: 0n,
+    passwd: new Uint8Array(16),
+    readOnly: false,
+  }
   // A frame has the same bytes as a jute buffer: the length, then the content.
   return bytesWritten((frames) => {
     frames.buffer(encode(ConnectRequest, greeting))

@@ -44,14 +44,31 @@ export function isBenign(fault: Fault): boolean {
 }
 
 /** Draws gentle faults for a run of this length. */
-export function drawGentle(duration: Millis, interval: Millis, names: readonly string[], random: Prng): Fault[] {
+export function drawGentle(
+  duration: Millis,
+  interval: Millis,
+  names: readonly string[],
+  random: Prng,
+): Fault[] {
   const faults: Fault[] = []
-  for (let at = 4000 + random.below(3000); at < duration; at += 1 + Math.floor(2 * interval * random.float())) {
+  for (
+    let at = 4000 + random.below(3000);
+    at < duration;
+    at += 1 + Math.floor(2 * interval * random.float())
+  ) {
     const lasts = 500 + random.below(5000)
     const kind = random.pick(['crash', 'stop', 'hang', 'hang'] as const)
     if (kind === 'crash') faults.push({ kind, at, lasts, server: FOLLOWER, outage: 'kill' })
-    else if (kind === 'stop') faults.push({ kind, at, lasts, server: FOLLOWER, held: random.below(300) })
-    else faults.push({ kind, at, lasts, server: random.pick(['leader', ...names]), work: random.pick(['snapshot', 'reading']) })
+    else if (kind === 'stop')
+      faults.push({ kind, at, lasts, server: FOLLOWER, held: random.below(300) })
+    else
+      faults.push({
+        kind,
+        at,
+        lasts,
+        server: random.pick(['leader', ...names]),
+        work: random.pick(['snapshot', 'reading']),
+      })
   }
   return faults
 }

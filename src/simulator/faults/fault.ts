@@ -21,7 +21,12 @@ export type Fault = Span &
   (
     | { readonly kind: 'crash'; readonly server: Victim; readonly outage: Outage }
     /** Crash in the middle of working on the disk: after so many more operations. */
-    | { readonly kind: 'crashAtDisk'; readonly server: Victim; readonly operations: number; readonly outage: Outage }
+    | {
+        readonly kind: 'crashAtDisk'
+        readonly server: Victim
+        readonly operations: number
+        readonly outage: Outage
+      }
     /** All servers at once. */
     | { readonly kind: 'blackout'; readonly outage: Outage }
     /** These servers are cut off from the other servers; `clients`: from the clients too. `breaks`: connections break, instead of stalling. */
@@ -34,7 +39,12 @@ export type Fault = Span &
       }
     | { readonly kind: 'break'; readonly server: Victim; readonly other: string }
     | { readonly kind: 'clog'; readonly server: Victim; readonly other: string }
-    | { readonly kind: 'slowLink'; readonly server: Victim; readonly other: string; readonly factor: number }
+    | {
+        readonly kind: 'slowLink'
+        readonly server: Victim
+        readonly other: string
+        readonly factor: number
+      }
     | { readonly kind: 'slowDisk'; readonly server: Victim; readonly factor: number }
     /** One operation fails, or all that need room do. */
     | { readonly kind: 'diskError'; readonly server: Victim }
@@ -92,7 +102,12 @@ export const WORSE_FAULT_KINDS: readonly FaultKind[] = ['hang', 'stop']
 export const ADMINISTRATION_KINDS: readonly FaultKind[] = ['reconfig']
 
 /** All the kinds that an ordinary world has only if they are asked for by name. */
-export const EXTRA_FAULT_KINDS: readonly FaultKind[] = [...WORSE_FAULT_KINDS, ...ADMINISTRATION_KINDS, 'flood', 'unknownProposal']
+export const EXTRA_FAULT_KINDS: readonly FaultKind[] = [
+  ...WORSE_FAULT_KINDS,
+  ...ADMINISTRATION_KINDS,
+  'flood',
+  'unknownProposal',
+]
 
 /** How often faults happen, and which. */
 export interface FaultOptions {
@@ -108,7 +123,10 @@ export interface FaultOptions {
 export function tellFault(fault: Fault): string {
   const { kind, at, lasts, ...rest } = fault
   const details = Object.entries(rest)
-    .map(([key, value]) => [key, Array.isArray(value) ? [...new Set(value)].join('+') : value] as const)
+    .map(
+      ([key, value]) =>
+        [key, Array.isArray(value) ? [...new Set(value)].join('+') : value] as const,
+    )
     .filter(([, value]) => value !== '')
     .map(([key, value]) => `${key} ${value}`)
   return `${(at / 1000).toFixed(3)} s: ${kind} (${[...details, `${lasts} ms`].join(', ')})`

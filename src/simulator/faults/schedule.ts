@@ -16,7 +16,11 @@ export function drawFaults({ options, members, faultRandom: random }: Ensemble):
   if (gentle) return drawGentle(options.duration, interval, names, random)
   if (kinds.length === 0) return faults
   const others = [...names, ...Array.from({ length: options.clients }, (_, i) => `c${i + 1}`)]
-  for (let at = 1000 + random.below(3000); at < options.duration; at += 1 + Math.floor(2 * interval * random.float())) {
+  for (
+    let at = 1000 + random.below(3000);
+    at < options.duration;
+    at += 1 + Math.floor(2 * interval * random.float())
+  ) {
     const fault = draw(random.pick(kinds), at, names, others, random)
     faults.push(fault, ...(fault.kind === 'hang' ? company(fault, random) : []))
   }
@@ -27,7 +31,16 @@ export function drawFaults({ options, members, faultRandom: random }: Ensemble):
 function company({ at, lasts, server }: Extract<Fault, { kind: 'hang' }>, random: Prng): Fault[] {
   if (random.below(2) === 0) return []
   const span = { at: at + random.below(Math.ceil(lasts / 3)), lasts: 2500 + random.below(3000) }
-  return [{ kind: 'partition', ...span, servers: [server], direction: 'both', clients: false, breaks: false }]
+  return [
+    {
+      kind: 'partition',
+      ...span,
+      servers: [server],
+      direction: 'both',
+      clients: false,
+      breaks: false,
+    },
+  ]
 }
 
 /**
@@ -39,7 +52,11 @@ function drawChange(at: Millis, names: readonly string[], server: Victim, random
   const part = random.pick(['participant', 'participant', 'observer', 'gone', 'gone'] as const)
   const change = { kind: 'reconfig', at, server, others, part } as const
   if (random.below(2) === 0) return { ...change, lasts: 0, cutOff: [] }
-  return { ...change, lasts: 3000 + random.below(6000), cutOff: [server, ...others, random.pick(names)] }
+  return {
+    ...change,
+    lasts: 3000 + random.below(6000),
+    cutOff: [server, ...others, random.pick(names)],
+  }
 }
 
 /** Plans that the faults begin and end in the ensemble's world. */
@@ -63,7 +80,8 @@ export function heal(ensemble: Ensemble): void {
   // A process of before may have the failure still in its inbox, or be on its slow way to the damage. Those of afterwards may not end.
   const ofBefore = new Set(members.map(({ name }) => name).filter((name) => world.isUp(name)))
   world.onEnding = ({ host }) => {
-    if (ofBefore.delete(host)) world.plan(world.now + NOTICED_AFTER, () => startRepaired(ensemble, host))
+    if (ofBefore.delete(host))
+      world.plan(world.now + NOTICED_AFTER, () => startRepaired(ensemble, host))
   }
   world.network.heal()
   for (const { name } of members) {
@@ -80,7 +98,13 @@ function startRepaired({ world }: Ensemble, server: string): void {
   world.start(server)
 }
 
-function draw(kind: FaultKind, at: Millis, names: readonly string[], others: readonly string[], random: Prng): Fault {
+function draw(
+  kind: FaultKind,
+  at: Millis,
+  names: readonly string[],
+  others: readonly string[],
+  random: Prng,
+): Fault {
   const victim = () => (random.below(3) === 0 ? LEADER : random.pick(names))
   const lasts = 100 + random.below(random.below(4) === 0 ? 15_000 : 3000)
   const outage: Outage = random.below(2) === 0 ? 'kill' : 'power'
@@ -109,7 +133,13 @@ function draw(kind: FaultKind, at: Millis, names: readonly string[], others: rea
     case 'clog':
       return { kind, ...span, server: victim(), other: random.pick(others) }
     case 'slowLink':
-      return { kind, ...span, server: victim(), other: random.pick(others), factor: 2 + random.below(100) }
+      return {
+        kind,
+        ...span,
+        server: victim(),
+        other: random.pick(others),
+        factor: 2 + random.below(100),
+      }
     case 'slowDisk':
       return { kind, ...span, server: victim(), factor: 2 + random.below(100) }
     case 'diskError':
@@ -150,7 +180,9 @@ function begin(ensemble: Ensemble, fault: Fault): (() => void) | null {
       world.crash(server, fault.outage)
       return () => world.start(server)
     case 'crashAtDisk':
-      world.crashAtDisk(server, fault.operations, fault.outage, () => world.plan(world.now + fault.lasts, () => world.start(server)))
+      world.crashAtDisk(server, fault.operations, fault.outage, () =>
+        world.plan(world.now + fault.lasts, () => world.start(server)),
+      )
       return null
     case 'blackout':
       return blackout(ensemble, fault.outage)
@@ -218,19 +250,33 @@ function blackout({ world, members }: Ensemble, outage: Outage): () => void {
   }
 }
 
-function reconfigure(ensemble: Ensemble, server: string, { others = [], cutOff = [], lasts, part }: Extract<Fault, { kind: 'reconfig' }>): void {
-  const resolved = (victims: readonly Victim[]) => victims.flatMap((victim) => resolve(ensemble, victim) ?? [])
+function reconfigure(
+  ensemble: Ensemble,
+  server: string,
+  { others = [], cutOff = [], lasts, part }: Extract<Fault, { kind: 'reconfig' }>,
+): void {
+  const resolved = (victims: readonly Victim[]) =>
+    victims.flatMap((victim) => resolve(ensemble, victim) ?? [])
   const servers = resolved(cutOff)
   ensemble.reconfigure([server, ...resolved(others)], part, () => {
     if (servers.length === 0) return
     const { world } = ensemble
-    world.plan(world.now + lasts, partition(ensemble, { servers, direction: 'both', clients: false, breaks: false }))
+    world.plan(
+      world.now + lasts,
+      partition(ensemble, { servers, direction: 'both', clients: false, breaks: false }),
+    )
   })
 }
 
-type Partition = Pick<Extract<Fault, { kind: 'partition' }>, 'servers' | 'direction' | 'clients' | 'breaks'>
+type Partition = Pick<
+  Extract<Fault, { kind: 'partition' }>,
+  'servers' | 'direction' | 'clients' | 'breaks'
+>
 
-function partition(ensemble: Ensemble, { servers, direction, clients, breaks }: Partition): () => void {
+function partition(
+  ensemble: Ensemble,
+  { servers, direction, clients, breaks }: Partition,
+): () => void {
   const { network } = ensemble.world
   const inside = new Set(servers.flatMap((victim) => resolve(ensemble, victim) ?? []))
   const outside = ensemble.members.map(({ name }) => name).filter((name) => !inside.has(name))
@@ -251,7 +297,10 @@ function partition(ensemble: Ensemble, { servers, direction, clients, breaks }: 
 
 /** The victim's name; without a leader the first server has to do. Null: no follower can be spared now. */
 function resolve(ensemble: Ensemble, victim: Victim): string | null {
-  if (victim === FOLLOWER) return ensemble.isWhole() ? (ensemble.members.find(({ serving }) => serving?.role !== 'leader')?.name ?? null) : null
+  if (victim === FOLLOWER)
+    return ensemble.isWhole()
+      ? (ensemble.members.find(({ serving }) => serving?.role !== 'leader')?.name ?? null)
+      : null
   if (victim !== LEADER) return victim
   const { name } = ensemble.leader() ?? (ensemble.members[0] as Member)
   return name

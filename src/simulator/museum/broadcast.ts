@@ -17,9 +17,12 @@ export const broadcastExhibits: readonly Exhibit[] = [
     bugs: {
       leader: {
         begin(machine) {
-          const acks = machine['newLeaderAcks'] as { readonly verifiers: readonly { readonly votingMembers: ReadonlySet<Sid> }[] }
+          const acks = machine['newLeaderAcks'] as {
+            readonly verifiers: readonly { readonly votingMembers: ReadonlySet<Sid> }[]
+          }
           const verifiers = acks.verifiers.map((verifier) => {
-            const isHalf = (sids: ReadonlySet<Sid>) => 2 * sids.size + 1 >= verifier.votingMembers.size
+            const isHalf = (sids: ReadonlySet<Sid>) =>
+              2 * sids.size + 1 >= verifier.votingMembers.size
             return Object.create(verifier, { containsQuorum: { value: isHalf } })
           })
           Object.assign(acks, { verifiers })
@@ -41,8 +44,18 @@ export const broadcastExhibits: readonly Exhibit[] = [
           return next?.zxid === event.packet.zxid ? [event] : []
         },
         effects({ stage }, effects) {
-          const logged = stage === 'SERVING' ? effects.flatMap(({ kind, txn }) => (kind === 'append' && txn !== undefined ? [txn] : [])) : []
-          return [...effects, ...logged.map(({ zxid }) => tell({ kind: 'packet', packet: quorumPacket('COMMIT', zxid) }))]
+          const logged =
+            stage === 'SERVING'
+              ? effects.flatMap(({ kind, txn }) =>
+                  kind === 'append' && txn !== undefined ? [txn] : [],
+                )
+              : []
+          return [
+            ...effects,
+            ...logged.map(({ zxid }) =>
+              tell({ kind: 'packet', packet: quorumPacket('COMMIT', zxid) }),
+            ),
+          ]
         },
       },
     },
@@ -59,14 +72,18 @@ export const broadcastExhibits: readonly Exhibit[] = [
             if (effect.kind !== 'commit' || effect.txn === undefined) return [effect]
             const late = machine['held'] as EventOrEffect | undefined
             machine['held'] = effect.txn.zxid % 5n === 3n ? effect : undefined
-            return [...(machine['held'] === effect ? [] : [effect]), ...(late === undefined ? [] : [late])]
+            return [
+              ...(machine['held'] === effect ? [] : [effect]),
+              ...(late === undefined ? [] : [late]),
+            ]
           }),
       },
     },
   },
   {
     name: 'learner-ahead-accepted',
-    story: 'The leader does not check whether a follower has the longer history; and in the election it did not ask either.',
+    story:
+      'The leader does not check whether a follower has the longer history; and in the election it did not ask either.',
     ticket: null,
     checkers: [...DIVERGED, 'epochs'],
     bugs: {
@@ -81,7 +98,8 @@ export const broadcastExhibits: readonly Exhibit[] = [
   },
   {
     name: 'vote-by-sid-alone',
-    story: 'Votes carry no history: the highest id wins, and a quorum that knows more turns away for ever.',
+    story:
+      'Votes carry no history: the highest id wins, and a quorum that knows more turns away for ever.',
     ticket: null,
     checkers: [...DIVERGED],
     patch: voteBySidAlone,
@@ -94,13 +112,13 @@ export const broadcastExhibits: readonly Exhibit[] = [
     patch(peer) {
       const port = electionOf(peer)
       if (port === null) return
-      replaceMethod<[{ readonly kind: string; readonly notification?: { readonly state: string } }, unknown], void>(
-        port,
-        'onElectionEffect',
-        (original) => (effect, now) => {
-          if (effect.kind !== 'sendNotification' || effect.notification?.state === 'LOOKING') original(effect, now)
-        },
-      )
+      replaceMethod<
+        [{ readonly kind: string; readonly notification?: { readonly state: string } }, unknown],
+        void
+      >(port, 'onElectionEffect', (original) => (effect, now) => {
+        if (effect.kind !== 'sendNotification' || effect.notification?.state === 'LOOKING')
+          original(effect, now)
+      })
     },
   },
   {
@@ -112,14 +130,14 @@ export const broadcastExhibits: readonly Exhibit[] = [
       const port = electionOf(peer)
       if (port === null) return
       const { election } = port
-      replaceMethod<[{ readonly kind: string; readonly notification?: { readonly leader: Sid } }, unknown], void>(
-        port,
-        'onElectionEffect',
-        (original) => (effect, now) => {
-          const adopted = election.role === 'LOOKING' && effect.notification?.leader !== peer.settings.myid
-          if (effect.kind !== 'sendNotification' || !adopted) original(effect, now)
-        },
-      )
+      replaceMethod<
+        [{ readonly kind: string; readonly notification?: { readonly leader: Sid } }, unknown],
+        void
+      >(port, 'onElectionEffect', (original) => (effect, now) => {
+        const adopted =
+          election.role === 'LOOKING' && effect.notification?.leader !== peer.settings.myid
+        if (effect.kind !== 'sendNotification' || !adopted) original(effect, now)
+      })
     },
   },
   {
@@ -130,23 +148,32 @@ export const broadcastExhibits: readonly Exhibit[] = [
     bugs: {
       leader: {
         begin(machine) {
-          const settings = machine['settings'] as { readonly configuration: { readonly verifier: object } }
-          const verifier = Object.create(settings.configuration.verifier, { containsQuorum: { value: () => true } })
-          machine['settings'] = { ...settings, configuration: { ...settings.configuration, verifier } }
+          const settings = machine['settings'] as {
+            readonly configuration: { readonly verifier: object }
+          }
+          const verifier = Object.create(settings.configuration.verifier, {
+            containsQuorum: { value: () => true },
+          })
+          machine['settings'] = {
+            ...settings,
+            configuration: { ...settings.configuration, verifier },
+          }
         },
       },
     },
   },
   {
     name: 'leader-forgets-its-promise',
-    story: 'The leader chooses an epoch as if it had never promised any, and the promises of others do not count either.',
+    story:
+      'The leader chooses an epoch as if it had never promised any, and the promises of others do not count either.',
     ticket: null,
     checkers: [...DIVERGED, 'epochs'],
     bugs: {
       leader: {
         events(_, event) {
           const { packet } = event
-          if (event.kind === 'lead') return [{ ...event, acceptedEpoch: lower(event.acceptedEpoch ?? 0n) }]
+          if (event.kind === 'lead')
+            return [{ ...event, acceptedEpoch: lower(event.acceptedEpoch ?? 0n) }]
           if (packet?.kind !== 'FOLLOWERINFO' && packet?.kind !== 'OBSERVERINFO') return [event]
           return [{ ...event, packet: { ...packet, zxid: lower(packet.zxid >> 32n) << 32n } }]
         },
@@ -164,19 +191,24 @@ export const broadcastExhibits: readonly Exhibit[] = [
         events(_, event) {
           const { packet } = event
           const isOfProposal = packet?.kind === 'ACK' && (packet.zxid & 0xffffffffn) > 0n
-          return isOfProposal ? [event, { ...event, packet: { ...packet, zxid: packet.zxid + 1n } }] : [event]
+          return isOfProposal
+            ? [event, { ...event, packet: { ...packet, zxid: packet.zxid + 1n } }]
+            : [event]
         },
       },
     },
   },
   {
     name: 'outstanding-changes-ignored',
-    story: 'A request is checked against the tree alone, not against what is proposed and not applied yet.',
+    story:
+      'A request is checked against the tree alone, not against what is proposed and not applied yet.',
     ticket: null,
     checkers: ['sequence', 'client-order', 'durability', 'no-crash'],
     patch: (peer) =>
       onServing(peer, 'leader', ({ pipeline }) => {
-        const prep = (pipeline as { readonly pipeline: { readonly prep: { readonly changes: object } } }).pipeline.prep
+        const prep = (
+          pipeline as { readonly pipeline: { readonly prep: { readonly changes: object } } }
+        ).pipeline.prep
         replaceMethod<[unknown], void>(prep.changes, 'add', () => () => {})
       }),
   },
@@ -198,8 +230,12 @@ function electionOf(peer: Peer): OpenElectionPort | null {
 function voteBySidAlone(peer: Peer): void {
   const port = electionOf(peer)
   if (port === null) return
-  replaceMethod<[Sid, Zxid, Epoch, unknown], void>(port, 'look', (original) => (leader, zxid, epoch, now) => {
-    if (zxid < 0n) original(leader, zxid, epoch, now)
-    else original(leader, 0n, 0n, now)
-  })
+  replaceMethod<[Sid, Zxid, Epoch, unknown], void>(
+    port,
+    'look',
+    (original) => (leader, zxid, epoch, now) => {
+      if (zxid < 0n) original(leader, zxid, epoch, now)
+      else original(leader, 0n, 0n, now)
+    },
+  )
 }

@@ -23,7 +23,9 @@ export const clientExhibits: readonly Exhibit[] = [
       onServing(peer, 'learner', (role) =>
         replaceMethod<[OpenRequest, Now], void>(role, 'forward', (original) => (request, now) => {
           if (request.type !== SYNC) return original(request, now)
-          const { pipeline } = role as unknown as { readonly pipeline: { syncAnswered(now: Now): void } }
+          const { pipeline } = role as unknown as {
+            readonly pipeline: { syncAnswered(now: Now): void }
+          }
           afterwards.do((later) => pipeline.syncAnswered(later))
         }),
       )
@@ -38,7 +40,11 @@ export const clientExhibits: readonly Exhibit[] = [
       for (const mode of ['leader', 'learner'] as const) {
         onServing(peer, mode, ({ pipeline }) => {
           const { committer } = (
-            pipeline as unknown as { readonly pipeline: { readonly committer: { readonly next: { answer(request: OpenRequest): void } } } }
+            pipeline as unknown as {
+              readonly pipeline: {
+                readonly committer: { readonly next: { answer(request: OpenRequest): void } }
+              }
+            }
           ).pipeline
           replaceMethod<[OpenRequest], void>(committer, 'process', (original) => (request) => {
             if (READS.has(request.type)) committer.next.answer(request)
@@ -54,13 +60,23 @@ export const clientExhibits: readonly Exhibit[] = [
     ticket: null,
     // A follower has caught up when it lets a session in: the leader's answer comes behind all COMMITs. What is left is a leader
     // that was paused, and lets in who comes to it before it knows that there is another one.
-    world: { servers: 3, observers: 0, clients: 5, sessionTimeout: 6000, faults: { kinds: ['pause', 'break'], interval: 400 } },
+    world: {
+      servers: 3,
+      observers: 0,
+      clients: 5,
+      sessionTimeout: 6000,
+      faults: { kinds: ['pause', 'break'], interval: 400 },
+    },
     checkers: ['client-order', 'ephemerals'],
     patch: (peer) =>
-      replaceMethod<[unknown, Uint8Array, Now], void>(peer.clients, 'onConnectRequest', (original) => (cnxn, frame, now) => {
-        const lastZxidSeen = { from: 4, to: 12 }
-        original(cnxn, frame.slice().fill(0, lastZxidSeen.from, lastZxidSeen.to), now)
-      }),
+      replaceMethod<[unknown, Uint8Array, Now], void>(
+        peer.clients,
+        'onConnectRequest',
+        (original) => (cnxn, frame, now) => {
+          const lastZxidSeen = { from: 4, to: 12 }
+          original(cnxn, frame.slice().fill(0, lastZxidSeen.from, lastZxidSeen.to), now)
+        },
+      ),
   },
   {
     name: 'session-expires-early',
@@ -83,7 +99,11 @@ export const clientExhibits: readonly Exhibit[] = [
     checkers: ['ephemerals'],
     patch: (peer) =>
       onServing(peer, 'leader', ({ sessions }) =>
-        replaceMethod<[Millis], readonly SessionId[]>((sessions as { readonly tracker: object }).tracker, 'expired', () => () => []),
+        replaceMethod<[Millis], readonly SessionId[]>(
+          (sessions as { readonly tracker: object }).tracker,
+          'expired',
+          () => () => [],
+        ),
       ),
   },
   {
@@ -94,7 +114,11 @@ export const clientExhibits: readonly Exhibit[] = [
     checkers: ['liveness', 'client-order'],
     patch: (peer) =>
       onServing(peer, 'leader', ({ sessions }) =>
-        replaceMethod<[SessionId, number], boolean>((sessions as { readonly tracker: object }).tracker, 'setOwner', () => () => true),
+        replaceMethod<[SessionId, number], boolean>(
+          (sessions as { readonly tracker: object }).tracker,
+          'setOwner',
+          () => () => true,
+        ),
       ),
   },
   {
@@ -103,10 +127,15 @@ export const clientExhibits: readonly Exhibit[] = [
     ticket: null,
     checkers: ['ephemerals'],
     patch: (peer) =>
-      replaceMethod<[{ readonly clientId: SessionId }, readonly string[] | null], unknown>(peer.database, 'onCloseSession', () => ({ clientId }) => {
-        peer.database.sessions.delete(clientId)
-        return { kind: 'closeSession', err: 0, path: null, stat: null, changes: [] }
-      }),
+      replaceMethod<[{ readonly clientId: SessionId }, readonly string[] | null], unknown>(
+        peer.database,
+        'onCloseSession',
+        () =>
+          ({ clientId }) => {
+            peer.database.sessions.delete(clientId)
+            return { kind: 'closeSession', err: 0, path: null, stat: null, changes: [] }
+          },
+      ),
   },
   {
     name: 'sequence-from-child-count',
@@ -115,11 +144,19 @@ export const clientExhibits: readonly Exhibit[] = [
     checkers: ['sequence', 'client-order'],
     patch: (peer) =>
       onServing(peer, 'leader', ({ pipeline }) => {
-        const { changes } = (pipeline as unknown as { readonly pipeline: { readonly prep: { readonly changes: object } } }).pipeline.prep
-        replaceMethod<[string], { readonly childCount: number } | undefined>(changes, 'get', (original) => (path) => {
-          const record = original(path)
-          return record && { ...record, cversion: record.childCount }
-        })
+        const { changes } = (
+          pipeline as unknown as {
+            readonly pipeline: { readonly prep: { readonly changes: object } }
+          }
+        ).pipeline.prep
+        replaceMethod<[string], { readonly childCount: number } | undefined>(
+          changes,
+          'get',
+          (original) => (path) => {
+            const record = original(path)
+            return record && { ...record, cversion: record.childCount }
+          },
+        )
       }),
   },
   {

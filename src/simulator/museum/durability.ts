@@ -3,7 +3,14 @@ import { type Epoch, makeZxid, type Now, type Zxid } from '../../kernel/index.ts
 import type { Peer } from '../../peer/index.ts'
 import type { DiskEffect, DiskResult } from '../../storage/index.ts'
 import { COMING_AND_GOING, type Exhibit, LEADERS_LOST, POWER_CUTS } from './exhibit.ts'
-import { EndOfTurn, type EventOrEffect, onRole, replaceMethod, rewriteEffects, rewriteEvents } from './patch.ts'
+import {
+  EndOfTurn,
+  type EventOrEffect,
+  onRole,
+  replaceMethod,
+  rewriteEffects,
+  rewriteEvents,
+} from './patch.ts'
 import { tell } from './role-bug.ts'
 
 const LOST = ['durability', 'committed-order']
@@ -19,11 +26,16 @@ export const durabilityExhibits: readonly Exhibit[] = [
   },
   {
     name: 'follower-acks-at-once',
-    story: 'A follower acknowledges a proposal when it has given it to its log, not when the log is durable.',
+    story:
+      'A follower acknowledges a proposal when it has given it to its log, not when the log is durable.',
     ticket: null,
     faults: POWER_CUTS,
     checkers: LOST,
-    bugs: { learner: { effects: ({ stage }, effects) => (stage === 'SERVING' ? flushedAtOnce(effects) : effects) } },
+    bugs: {
+      learner: {
+        effects: ({ stage }, effects) => (stage === 'SERVING' ? flushedAtOnce(effects) : effects),
+      },
+    },
   },
   {
     name: 'leader-counts-itself-at-once',
@@ -35,15 +47,21 @@ export const durabilityExhibits: readonly Exhibit[] = [
   },
   {
     name: 'newleader-acked-before-flush',
-    story: 'A follower acks NEWLEADER while the history it was sent is still on its way to the disk.',
+    story:
+      'A follower acks NEWLEADER while the history it was sent is still on its way to the disk.',
     ticket: 'ZOOKEEPER-4646',
     world: COMING_AND_GOING,
     checkers: LOST,
-    bugs: { learner: { effects: ({ stage }, effects) => (stage === 'LOGGING' ? flushedAtOnce(effects) : effects) } },
+    bugs: {
+      learner: {
+        effects: ({ stage }, effects) => (stage === 'LOGGING' ? flushedAtOnce(effects) : effects),
+      },
+    },
   },
   {
     name: 'epoch-before-history',
-    story: 'At NEWLEADER a follower writes currentEpoch first and the history that the epoch stands for second.',
+    story:
+      'At NEWLEADER a follower writes currentEpoch first and the history that the epoch stands for second.',
     ticket: 'ZOOKEEPER-4643',
     world: COMING_AND_GOING,
     checkers: LOST,
@@ -51,24 +69,31 @@ export const durabilityExhibits: readonly Exhibit[] = [
       learner: {
         effects({ stage, epoch }, effects) {
           const isHistory = stage === 'LOGGING' && lastAppended(effects) !== null
-          return isHistory ? [{ kind: 'writeEpoch', file: 'currentEpoch', epoch: epoch as Epoch }, ...effects] : effects
+          return isHistory
+            ? [{ kind: 'writeEpoch', file: 'currentEpoch', epoch: epoch as Epoch }, ...effects]
+            : effects
         },
       },
     },
   },
   {
     name: 'no-epoch-persisted',
-    story: 'Neither acceptedEpoch nor currentEpoch is written: a restarted server promises what it has promised before.',
+    story:
+      'Neither acceptedEpoch nor currentEpoch is written: a restarted server promises what it has promised before.',
     ticket: null,
     checkers: ['epochs', 'liveness', ...LOST],
     patch(peer) {
       const afterwards = new EndOfTurn(peer)
-      replaceMethod<['acceptedEpoch' | 'currentEpoch', Epoch], void>(peer.store, 'writeEpoch', () => (file, epoch) => {
-        afterwards.do((now) => {
-          peer.store[file] = epoch
-          peer.epochWritten(file, epoch, now)
-        })
-      })
+      replaceMethod<['acceptedEpoch' | 'currentEpoch', Epoch], void>(
+        peer.store,
+        'writeEpoch',
+        () => (file, epoch) => {
+          afterwards.do((now) => {
+            peer.store[file] = epoch
+            peer.epochWritten(file, epoch, now)
+          })
+        },
+      )
     },
   },
   {
@@ -78,13 +103,17 @@ export const durabilityExhibits: readonly Exhibit[] = [
     checkers: ['epochs', 'liveness'],
     patch(peer) {
       const afterwards = new EndOfTurn(peer)
-      replaceMethod<['acceptedEpoch' | 'currentEpoch', Epoch], void>(peer.store, 'writeEpoch', (original) => (file, epoch) => {
-        if (file === 'currentEpoch') return original(file, epoch)
-        afterwards.do((now) => {
-          peer.store.acceptedEpoch = epoch
-          peer.epochWritten(file, epoch, now)
-        })
-      })
+      replaceMethod<['acceptedEpoch' | 'currentEpoch', Epoch], void>(
+        peer.store,
+        'writeEpoch',
+        (original) => (file, epoch) => {
+          if (file === 'currentEpoch') return original(file, epoch)
+          afterwards.do((now) => {
+            peer.store.acceptedEpoch = epoch
+            peer.epochWritten(file, epoch, now)
+          })
+        },
+      )
     },
   },
   {
@@ -94,7 +123,10 @@ export const durabilityExhibits: readonly Exhibit[] = [
     checkers: [...LOST, 'liveness'],
     bugs: {
       learner: {
-        effects: (_, effects) => effects.flatMap((effect) => (effect.kind === 'takeSnapshot' ? [effect, tell({ kind: 'snapshotTaken' })] : [effect])),
+        effects: (_, effects) =>
+          effects.flatMap((effect) =>
+            effect.kind === 'takeSnapshot' ? [effect, tell({ kind: 'snapshotTaken' })] : [effect],
+          ),
       },
     },
   },
@@ -112,40 +144,59 @@ export const durabilityExhibits: readonly Exhibit[] = [
   },
   {
     name: 'recovery-does-not-sync',
-    story: 'Recovery reports what it has read from the last log file without making it durable: a power cut may still take it back.',
+    story:
+      'Recovery reports what it has read from the last log file without making it durable: a power cut may still take it back.',
     ticket: null,
     faults: POWER_CUTS,
     checkers: [...LOST, 'no-crash', 'liveness'],
     patch: (peer) =>
-      replaceMethod<['log' | 'recovery', DiskEffect], void>(peer.store, 'disk', (original) => (task, effect) => {
-        const { operation } = effect
-        if (task !== 'recovery' || operation.kind !== 'sync') return original(task, effect)
-        original(task, { ...effect, operation: { kind: 'read', file: operation.file, offset: 0, length: 0 } })
-      }),
+      replaceMethod<['log' | 'recovery', DiskEffect], void>(
+        peer.store,
+        'disk',
+        (original) => (task, effect) => {
+          const { operation } = effect
+          if (task !== 'recovery' || operation.kind !== 'sync') return original(task, effect)
+          original(task, {
+            ...effect,
+            operation: { kind: 'read', file: operation.file, offset: 0, length: 0 },
+          })
+        },
+      ),
   },
   {
     name: 'disk-error-ignored',
     story: 'A write or sync that has failed is taken for done.',
     ticket: 'ZOOKEEPER-4882',
     checkers: [...LOST, 'liveness', 'no-crash'],
-    patch: (peer) => rewriteDiskResults(peer, (result) => (result.kind === 'failed' ? { kind: 'done' } : result)),
+    patch: (peer) =>
+      rewriteDiskResults(peer, (result) => (result.kind === 'failed' ? { kind: 'done' } : result)),
   },
   {
     name: 'uncommitted-log-forgotten',
-    story: 'A role ends, and what was logged but not committed is forgotten in memory: the next vote tells less than the disk holds.',
+    story:
+      'A role ends, and what was logged but not committed is forgotten in memory: the next vote tells less than the disk holds.',
     ticket: 'ZOOKEEPER-2845',
     faults: LEADERS_LOST,
     checkers: [...LOST, 'no-crash', 'liveness'],
-    bugs: { leader: { effects: (_, effects) => effects.map(forgetLogged) }, learner: { effects: (_, effects) => effects.map(forgetLogged) } },
+    bugs: {
+      leader: { effects: (_, effects) => effects.map(forgetLogged) },
+      learner: { effects: (_, effects) => effects.map(forgetLogged) },
+    },
   },
   {
     name: 'memory-ahead-of-disk',
-    story: 'An aborted SNAP or TRUNC leaves a database that no disk holds, and the server goes on with it.',
+    story:
+      'An aborted SNAP or TRUNC leaves a database that no disk holds, and the server goes on with it.',
     ticket: 'ZOOKEEPER-3642, ZOOKEEPER-5094',
     faults: LEADERS_LOST,
     checkers: [...LOST, 'no-crash', 'liveness'],
     bugs: {
-      learner: { effects: (_, effects) => effects.map((effect) => (effect.kind === 'abandon' ? { ...effect, reload: false } : effect)) },
+      learner: {
+        effects: (_, effects) =>
+          effects.map((effect) =>
+            effect.kind === 'abandon' ? { ...effect, reload: false } : effect,
+          ),
+      },
     },
     // In a whole server, the snapshot that was begun must be given up as well, as when the disk is read again.
     patch: (peer) =>
@@ -158,22 +209,27 @@ export const durabilityExhibits: readonly Exhibit[] = [
   },
   {
     name: 'position-before-quorum',
-    story: 'A prospective leader takes its new epoch for its position before anybody supports it, and votes with it.',
+    story:
+      'A prospective leader takes its new epoch for its position before anybody supports it, and votes with it.',
     ticket: 'ZOOKEEPER-790',
     faults: LEADERS_LOST,
     checkers: [...LOST, 'no-crash', 'liveness'],
     patch: (peer) =>
       onRole(peer, 'leader', (role) =>
         rewriteEffects(role, (effects) => {
-          const promise = effects.find(({ kind, file }) => kind === 'writeEpoch' && file === 'acceptedEpoch')
-          if (promise?.epoch !== undefined) peer.database.lastProcessedZxid = makeZxid(promise.epoch, 0n)
+          const promise = effects.find(
+            ({ kind, file }) => kind === 'writeEpoch' && file === 'acceptedEpoch',
+          )
+          if (promise?.epoch !== undefined)
+            peer.database.lastProcessedZxid = makeZxid(promise.epoch, 0n)
           return effects
         }),
       ),
   },
   {
     name: 'position-from-diff',
-    story: 'A learner takes the zxid of the DIFF packet for its position before it has the transactions.',
+    story:
+      'A learner takes the zxid of the DIFF packet for its position before it has the transactions.',
     ticket: 'ZOOKEEPER-2355',
     faults: LEADERS_LOST,
     checkers: [...LOST, 'no-crash', 'liveness'],
@@ -194,7 +250,9 @@ function flushedAtOnce(effects: readonly EventOrEffect[]): readonly EventOrEffec
 }
 
 function forgetLogged(effect: EventOrEffect): EventOrEffect {
-  return effect.kind === 'abdicate' || effect.kind === 'abandon' ? { ...effect, logged: [] } : effect
+  return effect.kind === 'abdicate' || effect.kind === 'abandon'
+    ? { ...effect, logged: [] }
+    : effect
 }
 
 function lastAppended(effects: readonly EventOrEffect[]): Zxid | null {
@@ -202,5 +260,9 @@ function lastAppended(effects: readonly EventOrEffect[]): Zxid | null {
 }
 
 function rewriteDiskResults(peer: Peer, rewrite: (result: DiskResult) => DiskResult): void {
-  replaceMethod<[number, DiskResult, Now], void>(peer.store, 'onDisk', (original) => (token, result, now) => original(token, rewrite(result), now))
+  replaceMethod<[number, DiskResult, Now], void>(
+    peer.store,
+    'onDisk',
+    (original) => (token, result, now) => original(token, rewrite(result), now),
+  )
 }

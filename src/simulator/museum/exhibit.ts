@@ -30,9 +30,23 @@ export interface Exhibit {
 }
 
 /** Faults that lose what is not durable. */
-export const POWER_CUTS: readonly FaultKind[] = ['blackout', 'blackout', 'crash', 'crash', 'crashAtDisk', 'slowDisk', 'slowDisk']
+export const POWER_CUTS: readonly FaultKind[] = [
+  'blackout',
+  'blackout',
+  'crash',
+  'crash',
+  'crashAtDisk',
+  'slowDisk',
+  'slowDisk',
+]
 /** Faults that end a leadership, or a synchronisation in its middle. */
-export const LEADERS_LOST: readonly FaultKind[] = ['crash', 'crashAtDisk', 'partition', 'break', 'pause']
+export const LEADERS_LOST: readonly FaultKind[] = [
+  'crash',
+  'crashAtDisk',
+  'partition',
+  'break',
+  'pause',
+]
 /** A minute in which servers come and go and every sync takes long: an epoch often begins with a server that lags behind, and gets a DIFF. */
 export const COMING_AND_GOING = {
   servers: 3,
@@ -62,13 +76,26 @@ export function withBug({ settings, bugs, patch }: Exhibit): CreateServer {
  * ISSTA 2012). In some of these worlds a sync takes long, or a session is over soon: what is short elsewhere, such as the time in
  * which something is acknowledged and not durable, is long enough there to be hit.
  */
-export function searchOptions({ faults = FAULT_KINDS, world: stated }: Exhibit, seed: bigint): EnsembleOptions {
+export function searchOptions(
+  { faults = FAULT_KINDS, world: stated }: Exhibit,
+  seed: bigint,
+): EnsembleOptions {
   const random = new Prng(seed ^ 0xa_3a5e_0b5en)
   const kinds = Array.from({ length: 1 + random.below(4) }, () => random.pick(faults))
   const interval = random.pick([400, 1000, 2000])
   const [servers, observers] = [random.pick([3, 3, 5]), random.pick([0, 0, 1])]
   const pace = { thinkMax: random.pick([0, 10, 50]), restMax: random.pick([200, 1000]) }
-  const world = variedOptions(seed, { servers, observers, pace, duration: 20_000, faults: { kinds, interval } })
+  const world = variedOptions(seed, {
+    servers,
+    observers,
+    pace,
+    duration: 20_000,
+    faults: { kinds, interval },
+  })
   const { disk } = world
-  return { ...world, ...random.pick([{}, { disk: { ...disk, syncMax: 300 } }, { sessionTimeout: 1000 }]), ...stated }
+  return {
+    ...world,
+    ...random.pick([{}, { disk: { ...disk, syncMax: 300 } }, { sessionTimeout: 1000 }]),
+    ...stated,
+  }
 }

@@ -10,17 +10,25 @@ const DIVERGED = ['committed-order', 'durability']
 /** An administrator is at work. Two of five servers can be taken out at once: then a quorum of the rest need not meet one of the five. */
 const CHANGING = {
   faults: ['reconfig'],
-  world: { servers: 5, observers: 0, duration: 15_000, pace: { thinkMax: 10, restMax: 1000, burstMax: 5 } },
+  world: {
+    servers: 5,
+    observers: 0,
+    duration: 15_000,
+    pace: { thinkMax: 10, restMax: 1000, burstMax: 5 },
+  },
 } satisfies Partial<Exhibit>
 
 export const membershipExhibits: readonly Exhibit[] = [
   {
     name: 'new-members-decide-alone',
-    story: 'Once the leader has proposed new members, it asks only for a quorum of the new members, and not also for one of the old members.',
+    story:
+      'Once the leader has proposed new members, it asks only for a quorum of the new members, and not also for one of the old members.',
     ticket: null,
     ...CHANGING,
     checkers: DIVERGED,
-    bugs: { leader: { begin: (machine) => onQuorums(machine, (verifiers) => verifiers.slice(-1)) } },
+    bugs: {
+      leader: { begin: (machine) => onQuorums(machine, (verifiers) => verifiers.slice(-1)) },
+    },
   },
   {
     name: 'former-voters-still-count',
@@ -35,8 +43,12 @@ export const membershipExhibits: readonly Exhibit[] = [
           onQuorums(machine, (verifiers) =>
             verifiers.map((verifier) => {
               for (const sid of verifier.votingMembers) former.add(sid)
-              const containsQuorum = (sids: ReadonlySet<Sid>) => 2 * sids.size > verifier.votingMembers.size
-              return Object.create(verifier, { votingMembers: { value: former }, containsQuorum: { value: containsQuorum } })
+              const containsQuorum = (sids: ReadonlySet<Sid>) =>
+                2 * sids.size > verifier.votingMembers.size
+              return Object.create(verifier, {
+                votingMembers: { value: former },
+                containsQuorum: { value: containsQuorum },
+              })
             }),
           )
         },
@@ -45,7 +57,8 @@ export const membershipExhibits: readonly Exhibit[] = [
   },
   {
     name: 'configuration-forgotten',
-    story: 'A server does not store a change of the members: after a restart, it knows only the members that it was first started with.',
+    story:
+      'A server does not store a change of the members: after a restart, it knows only the members that it was first started with.',
     ticket: null,
     ...CHANGING,
     checkers: ['membership'],
@@ -62,16 +75,24 @@ export const membershipExhibits: readonly Exhibit[] = [
   },
   {
     name: 'proposed-configuration-in-force',
-    story: 'A server acts on a new configuration as soon as it is proposed, without waiting for the commit.',
+    story:
+      'A server acts on a new configuration as soon as it is proposed, without waiting for the commit.',
     ticket: 'ZOOKEEPER-2212',
     ...CHANGING,
     checkers: [...DIVERGED, 'membership'],
-    patch: (peer) => onConfiguration(peer, (original) => (configuration, next, now) => original(next ?? configuration, null, now)),
+    patch: (peer) =>
+      onConfiguration(
+        peer,
+        (original) => (configuration, next, now) => original(next ?? configuration, null, now),
+      ),
   },
 ]
 
 /** Whenever a leader decides which quorums its proposals need, `choose` decides instead. */
-function onQuorums(machine: OpenMachine, choose: (verifiers: readonly QuorumVerifier[]) => readonly QuorumVerifier[]): void {
+function onQuorums(
+  machine: OpenMachine,
+  choose: (verifiers: readonly QuorumVerifier[]) => readonly QuorumVerifier[],
+): void {
   let quorums: readonly QuorumVerifier[] | null = null
   Object.defineProperty(machine, 'quorums', {
     get: () => quorums,
@@ -81,9 +102,16 @@ function onQuorums(machine: OpenMachine, choose: (verifiers: readonly QuorumVeri
   })
 }
 
-type SetConfiguration = (configuration: EnsembleConfiguration, next: EnsembleConfiguration | null, now: Now) => void
+type SetConfiguration = (
+  configuration: EnsembleConfiguration,
+  next: EnsembleConfiguration | null,
+  now: Now,
+) => void
 
 /** Whatever a server learns of its ensemble goes through here. */
-function onConfiguration({ membership }: Peer, make: (original: SetConfiguration) => SetConfiguration): void {
+function onConfiguration(
+  { membership }: Peer,
+  make: (original: SetConfiguration) => SetConfiguration,
+): void {
   if (membership !== null) replaceMethod(membership, 'set', make)
 }

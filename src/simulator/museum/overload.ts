@@ -4,7 +4,13 @@
  */
 import { concatBytes, type Now, type Zxid } from '../../kernel/index.ts'
 import type { Peer } from '../../peer/index.ts'
-import { type DiskEffect, type DiskResult, type RecoveryEffect, SnapshotSerializer, snapshotFile } from '../../storage/index.ts'
+import {
+  type DiskEffect,
+  type DiskResult,
+  type RecoveryEffect,
+  SnapshotSerializer,
+  snapshotFile,
+} from '../../storage/index.ts'
 import { EXPIRING, FLOODED, JOINING, SNAPSHOTTING } from '../faults/benign.ts'
 import { type Exhibit, LEADERS_LOST, POWER_CUTS } from './exhibit.ts'
 import { type OpenRole, onRole, onServing, replaceMethod } from './patch.ts'
@@ -14,7 +20,8 @@ const THREE = { servers: 3, observers: 0, duration: 30_000 }
 export const hastyExhibits: readonly Exhibit[] = [
   {
     name: 'snapshot-beside-a-cut',
-    story: 'A snapshot that is due is written while the log is being cut, and holds what is cut off.',
+    story:
+      'A snapshot that is due is written while the log is being cut, and holds what is cut off.',
     ticket: null,
     faults: LEADERS_LOST,
     checkers: ['committed-order', 'durability', 'no-crash', 'reads'],
@@ -22,7 +29,8 @@ export const hastyExhibits: readonly Exhibit[] = [
   },
   {
     name: 'log-waits-for-a-snapshot',
-    story: 'Log and snapshots share one way to the disk: while a snapshot is synced, no write is acknowledged.',
+    story:
+      'Log and snapshots share one way to the disk: while a snapshot is synced, no write is acknowledged.',
     ticket: null,
     world: { ...THREE, ...SNAPSHOTTING },
     checkers: ['steadiness'],
@@ -30,16 +38,22 @@ export const hastyExhibits: readonly Exhibit[] = [
   },
   {
     name: 'database-in-one-piece',
-    story: 'A leader makes the whole snapshot for a learner in one step, and says nothing to the others meanwhile.',
+    story:
+      'A leader makes the whole snapshot for a learner in one step, and says nothing to the others meanwhile.',
     ticket: null,
     world: { ...THREE, ...JOINING },
     checkers: ['steadiness'],
     patch: (peer) =>
       onRole(peer, 'leader', (role) =>
-        replaceMethod<[number], boolean>(openSnapshots(role), 'sendPiece', (original) => (connection) => {
-          while (openSnapshots(role).serializers.has(connection)) if (original(connection)) return true
-          return false
-        }),
+        replaceMethod<[number], boolean>(
+          openSnapshots(role),
+          'sendPiece',
+          (original) => (connection) => {
+            while (openSnapshots(role).serializers.has(connection))
+              if (original(connection)) return true
+            return false
+          },
+        ),
       ),
   },
   {
@@ -61,7 +75,8 @@ export const hastyExhibits: readonly Exhibit[] = [
   },
   {
     name: 'all-answers-at-once',
-    story: 'A server makes all the answers that a client has asked for in one step, although the client reads none of them.',
+    story:
+      'A server makes all the answers that a client has asked for in one step, although the client reads none of them.',
     ticket: null,
     world: { ...THREE, ...FLOODED },
     checkers: ['steadiness'],
@@ -69,22 +84,41 @@ export const hastyExhibits: readonly Exhibit[] = [
   },
   {
     name: 'a-hole-is-damage',
-    story: 'A record that a power cut has torn in its middle counts as damaged, and the server does not start again.',
+    story:
+      'A record that a power cut has torn in its middle counts as damaged, and the server does not start again.',
     ticket: null,
     faults: POWER_CUTS,
-    world: { disk: { accessMin: 0.02, accessMax: 0.2, syncMin: 0.5, syncMax: 300, throughput: 200_000, lieFor: 0, holes: 1 }, dataMax: 12_000 },
+    world: {
+      disk: {
+        accessMin: 0.02,
+        accessMax: 0.2,
+        syncMin: 0.5,
+        syncMax: 300,
+        throughput: 200_000,
+        lieFor: 0,
+        holes: 1,
+      },
+      dataMax: 12_000,
+    },
     checkers: ['no-crash', 'liveness'],
     patch: (peer) =>
-      replaceMethod<[readonly RecoveryEffect[], Now], void>(peer.store, 'onRecovery', (original) => (effects, now) => {
-        if (effects.some((effect) => effect.kind === 'note' && effect.name === 'torn-tail-cut')) peer.diskFailed('CRC check failed')
-        else original(effects, now)
-      }),
+      replaceMethod<[readonly RecoveryEffect[], Now], void>(
+        peer.store,
+        'onRecovery',
+        (original) => (effects, now) => {
+          if (effects.some((effect) => effect.kind === 'note' && effect.name === 'torn-tail-cut'))
+            peer.diskFailed('CRC check failed')
+          else original(effects, now)
+        },
+      ),
   },
 ]
 
 /** The leader's `SnapshotStreams` laid open. */
 function openSnapshots(role: OpenRole): { readonly serializers: ReadonlyMap<number, object> } {
-  return (role as unknown as { readonly snapshots: { readonly serializers: ReadonlyMap<number, object> } }).snapshots
+  return (
+    role as unknown as { readonly snapshots: { readonly serializers: ReadonlyMap<number, object> } }
+  ).snapshots
 }
 
 /** Once the cut is done and before the disk is read again, the snapshot of what memory held is there. */
@@ -94,9 +128,14 @@ function snapshotBesideCut(peer: Peer): void {
   replaceMethod<[Zxid, Now], void>(store, 'truncate', (original) => (zxid, now) => {
     const serializer = new SnapshotSerializer(database, 'file')
     const pieces: Uint8Array[] = []
-    for (let piece = serializer.next(); piece !== null; piece = serializer.next()) pieces.push(piece)
+    for (let piece = serializer.next(); piece !== null; piece = serializer.next())
+      pieces.push(piece)
     const file = snapshotFile(database.lastProcessedZxid)
-    begun = { kind: 'disk', token: 0, operation: { kind: 'replace', file, bytes: concatBytes(pieces) } }
+    begun = {
+      kind: 'disk',
+      token: 0,
+      operation: { kind: 'replace', file, bytes: concatBytes(pieces) },
+    }
     original(zxid, now)
   })
   replaceMethod<[Now], void>(store, 'recover', (original) => (now) => {
@@ -115,13 +154,17 @@ function oneWayToTheDisk({ store }: Peer): void {
     if (task === 'log' && busy > 0) waiting.push(() => original(task, effect))
     else original(task, effect)
   })
-  replaceMethod<[number, DiskResult, Now], void>(store, 'onDisk', (original) => (token, result, now) => {
-    // The last digit says whose question it was: see `disk-tokens.ts`.
-    if (token % 10 === 3) busy--
-    original(token, result, now)
-    if (busy > 0) return
-    const next = waiting
-    waiting = []
-    for (const ask of next) ask()
-  })
+  replaceMethod<[number, DiskResult, Now], void>(
+    store,
+    'onDisk',
+    (original) => (token, result, now) => {
+      // The last digit says whose question it was: see `disk-tokens.ts`.
+      if (token % 10 === 3) busy--
+      original(token, result, now)
+      if (busy > 0) return
+      const next = waiting
+      waiting = []
+      for (const ask of next) ask()
+    },
+  )
 }

@@ -70,7 +70,11 @@ export function replaceMethod<Args extends readonly unknown[], Result>(
 }
 
 /** Shows every new role of a server to `patch`, before it begins; several may look, one after the other. */
-export function onRole(peer: Peer, mode: 'leader' | 'learner', patch: (role: OpenRole) => void): void {
+export function onRole(
+  peer: Peer,
+  mode: 'leader' | 'learner',
+  patch: (role: OpenRole) => void,
+): void {
   let role = peer.role
   const earlier = Object.getOwnPropertyDescriptor(peer, 'role')?.set
   Object.defineProperty(peer, 'role', {
@@ -85,7 +89,11 @@ export function onRole(peer: Peer, mode: 'leader' | 'learner', patch: (role: Ope
 }
 
 /** Shows a role to `patch` once its pipeline is there. */
-export function onServing(peer: Peer, mode: 'leader' | 'learner', patch: (role: OpenRole & { readonly pipeline: object }) => void): void {
+export function onServing(
+  peer: Peer,
+  mode: 'leader' | 'learner',
+  patch: (role: OpenRole & { readonly pipeline: object }) => void,
+): void {
   onRole(peer, mode, (role) => {
     replaceMethod<[Epoch, Now], void>(role, 'serve', (original) => (epoch, now) => {
       original(epoch, now)
@@ -95,14 +103,20 @@ export function onServing(peer: Peer, mode: 'leader' | 'learner', patch: (role: 
 }
 
 /** Whatever the machine of a role is told, `rewrite` tells it instead. */
-export function rewriteEvents(role: OpenRole, rewrite: (event: EventOrEffect, now: Now) => readonly EventOrEffect[]): void {
+export function rewriteEvents(
+  role: OpenRole,
+  rewrite: (event: EventOrEffect, now: Now) => readonly EventOrEffect[],
+): void {
   replaceMethod<[EventOrEffect, Now], void>(role, 'step', (original) => (event, now) => {
     for (const other of rewrite(event, now)) original(other, now)
   })
 }
 
 /** Whatever the machine of a role wants done in one step, what `rewrite` makes of it is done instead. */
-export function rewriteEffects(role: OpenRole, rewrite: (effects: readonly EventOrEffect[], now: Now) => readonly EventOrEffect[]): void {
+export function rewriteEffects(
+  role: OpenRole,
+  rewrite: (effects: readonly EventOrEffect[], now: Now) => readonly EventOrEffect[],
+): void {
   let collected: EventOrEffect[] | null = null
   let carryOut: OpenRole['carryOut'] = () => {}
   replaceMethod<[EventOrEffect, Now], void>(role, 'carryOut', (original) => {

@@ -21,7 +21,8 @@ const QUIET_EPOCHS = {
 export const survivalExhibits: readonly Exhibit[] = [
   {
     name: 'cut-to-the-start-of-an-epoch',
-    story: 'The leader orders a cut to the start of an epoch. No log has such a record, and the follower ends.',
+    story:
+      'The leader orders a cut to the start of an epoch. No log has such a record, and the follower ends.',
     ticket: null,
     world: QUIET_EPOCHS,
     checkers: ['no-crash'],
@@ -29,7 +30,8 @@ export const survivalExhibits: readonly Exhibit[] = [
   },
   {
     name: 'unknown-transaction-is-fatal',
-    story: 'A follower ends when its leader proposes a transaction of an unknown type, instead of closing the connection.',
+    story:
+      'A follower ends when its leader proposes a transaction of an unknown type, instead of closing the connection.',
     ticket: null,
     faults: ['unknownProposal', 'crash'],
     checkers: ['no-crash'],
@@ -62,8 +64,11 @@ function cutToEpochStart(peer: Peer): void {
       effects.map((effect) => {
         const { packet, connection = 0 } = effect
         if (packet?.kind !== 'SNAP' || packet.zxid === 0n) return effect
-        const position = (role.machine as unknown as LeaderState).learners.get(connection)?.lastZxid ?? 0n
-        return position > packet.zxid && counterOf(position) !== 0n ? { ...effect, packet: quorumPacket('TRUNC', packet.zxid) } : effect
+        const position =
+          (role.machine as unknown as LeaderState).learners.get(connection)?.lastZxid ?? 0n
+        return position > packet.zxid && counterOf(position) !== 0n
+          ? { ...effect, packet: quorumPacket('TRUNC', packet.zxid) }
+          : effect
       }),
     ),
   )

@@ -15,7 +15,10 @@ export interface RoleBug {
   /** What the machine is told instead of this event. */
   readonly events?: (machine: OpenMachine, event: EventOrEffect) => readonly EventOrEffect[]
   /** What is done instead of what the machine wants to be done after one step. */
-  readonly effects?: (machine: OpenMachine, effects: readonly EventOrEffect[]) => readonly EventOrEffect[]
+  readonly effects?: (
+    machine: OpenMachine,
+    effects: readonly EventOrEffect[],
+  ) => readonly EventOrEffect[]
 }
 
 /** What is wrong with leaders, and with learners. */
@@ -41,7 +44,8 @@ export function plant(peer: Peer, bugs: RoleBugs): void {
       if (effects === undefined) return
       rewriteEffects(role, (wanted) => {
         const done = effects(role.machine, wanted)
-        for (const { event } of done) if (event !== undefined) afterwards.do((now) => role.step(event, now))
+        for (const { event } of done)
+          if (event !== undefined) afterwards.do((now) => role.step(event, now))
         return done.filter(({ event }) => event === undefined)
       })
     })

@@ -30,18 +30,31 @@ export function findSeed(exhibit: Exhibit, from: bigint, seeds: bigint): Finding
     const { checker } = caught(exhibit, result)
     if (checker === null) continue
     const isSame = (candidate: RunResult) => caught(exhibit, candidate).checker === checker
-    return { seed: String(seed), checker, small: shrinkRun(options, result, createServer, isSame, SHRINKING) }
+    return {
+      seed: String(seed),
+      checker,
+      small: shrinkRun(options, result, createServer, isSame, SHRINKING),
+    }
   }
   return null
 }
 
 /** Runs what was found again, as the seed has it or made small. */
-export function replay(exhibit: Exhibit, { seed, small }: Finding, which: 'seed' | 'small', createServer: CreateServer = withBug(exhibit)): Catch {
+export function replay(
+  exhibit: Exhibit,
+  { seed, small }: Finding,
+  which: 'seed' | 'small',
+  createServer: CreateServer = withBug(exhibit),
+): Catch {
   const options = searchOptions(exhibit, BigInt(seed))
-  return caught(exhibit, which === 'seed' ? runEnsemble(options, createServer) : runSmall(options, small, createServer))
+  return caught(
+    exhibit,
+    which === 'seed' ? runEnsemble(options, createServer) : runSmall(options, small, createServer),
+  )
 }
 
 function caught({ checkers }: Exhibit, result: RunResult): Catch {
-  const checker = violations(result).find((verdict) => checkers.includes(verdict.checker))?.checker ?? null
+  const checker =
+    violations(result).find((verdict) => checkers.includes(verdict.checker))?.checker ?? null
   return { checker, events: eventsOf(result) }
 }

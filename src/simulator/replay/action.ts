@@ -21,8 +21,17 @@ export type Action = { readonly at: Millis } & (
   /** The disk takes so many times as long; 1 is normal. */
   | { readonly do: 'disk'; readonly server: Victim; readonly times: number }
   /** A client that is not there yet comes with its first request. */
-  | { readonly do: 'create' | 'ephemeral' | 'sequential' | 'set'; readonly client: string; readonly path: string; readonly data: string }
-  | { readonly do: 'delete' | 'read' | 'watch' | 'list' | 'sync'; readonly client: string; readonly path: string }
+  | {
+      readonly do: 'create' | 'ephemeral' | 'sequential' | 'set'
+      readonly client: string
+      readonly path: string
+      readonly data: string
+    }
+  | {
+      readonly do: 'delete' | 'read' | 'watch' | 'list' | 'sync'
+      readonly client: string
+      readonly path: string
+    }
   /** Stands in line for a lock, and gives it back. */
   | { readonly do: 'lock' | 'unlock'; readonly client: string; readonly path: string }
   | { readonly do: 'leave'; readonly client: string }
@@ -33,11 +42,37 @@ export type Verb = Action['do']
 
 /** The words behind each verb. The last one may hold blanks. */
 const WORDS: Readonly<Record<Verb, readonly string[]>> = {
-  ...{ kill: ['server'], power: ['server'], start: ['server'], pause: ['server'], resume: ['server'] },
-  ...{ cut: ['from', 'to'], mend: ['from', 'to'], delay: ['from', 'to', 'times'], disk: ['server', 'times'] },
-  ...{ create: ['client', 'path', 'data'], ephemeral: ['client', 'path', 'data'], sequential: ['client', 'path', 'data'] },
-  ...{ set: ['client', 'path', 'data'], delete: ['client', 'path'], read: ['client', 'path'], watch: ['client', 'path'] },
-  ...{ list: ['client', 'path'], sync: ['client', 'path'], lock: ['client', 'path'], unlock: ['client', 'path'], leave: ['client'] },
+  ...{
+    kill: ['server'],
+    power: ['server'],
+    start: ['server'],
+    pause: ['server'],
+    resume: ['server'],
+  },
+  ...{
+    cut: ['from', 'to'],
+    mend: ['from', 'to'],
+    delay: ['from', 'to', 'times'],
+    disk: ['server', 'times'],
+  },
+  ...{
+    create: ['client', 'path', 'data'],
+    ephemeral: ['client', 'path', 'data'],
+    sequential: ['client', 'path', 'data'],
+  },
+  ...{
+    set: ['client', 'path', 'data'],
+    delete: ['client', 'path'],
+    read: ['client', 'path'],
+    watch: ['client', 'path'],
+  },
+  ...{
+    list: ['client', 'path'],
+    sync: ['client', 'path'],
+    lock: ['client', 'path'],
+    unlock: ['client', 'path'],
+    leave: ['client'],
+  },
 }
 
 /** What no host, path or client of an action may look like. */
@@ -50,7 +85,9 @@ export class ActionError extends Error {
 
 /** An action as a line of text. */
 export function formatAction(action: Action): string {
-  const words = WORDS[action.do].map((name) => String((action as unknown as Record<string, string | number>)[name]))
+  const words = WORDS[action.do].map((name) =>
+    String((action as unknown as Record<string, string | number>)[name]),
+  )
   return [action.at, action.do, ...words].join(' ').trimEnd()
 }
 
@@ -58,8 +95,12 @@ export function formatAction(action: Action): string {
 export function parseAction(line: string): Action {
   const [time = '', verb = '', ...rest] = line.trim().split(' ')
   const at = Number(time)
-  if (time === '' || !Number.isFinite(at) || at < 0) throw new ActionError(`‘${line}’: an action begins with its time in milliseconds, such as 7000`)
-  if (!Object.hasOwn(WORDS, verb)) throw new ActionError(`‘${line}’: there is no action ‘${verb}’. There are ${Object.keys(WORDS).join(', ')}`)
+  if (time === '' || !Number.isFinite(at) || at < 0)
+    throw new ActionError(`‘${line}’: an action begins with its time in milliseconds, such as 7000`)
+  if (!Object.hasOwn(WORDS, verb))
+    throw new ActionError(
+      `‘${line}’: there is no action ‘${verb}’. There are ${Object.keys(WORDS).join(', ')}`,
+    )
   const names = WORDS[verb as Verb]
   const words = [...rest.slice(0, names.length - 1), rest.slice(names.length - 1).join(' ')]
   const action: Record<string, string | number> = { at, do: verb }
@@ -79,5 +120,7 @@ function valueOf(line: string, name: string, word: string): string | number {
     throw new ActionError(`‘${line}’: a number from 1 to 10000 is wanted, not ‘${word}’`)
   }
   if (NAME.test(word)) return word
-  throw new ActionError(`‘${line}’: the name of a ${name === 'client' ? 'client' : 'server'} is missing`)
+  throw new ActionError(
+    `‘${line}’: the name of a ${name === 'client' ? 'client' : 'server'} is missing`,
+  )
 }

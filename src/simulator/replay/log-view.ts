@@ -41,7 +41,12 @@ export class LogBook {
         return this.set(host, upTo(log, fact.zxid))
       case 'restored':
         // The leader's snapshot stands for its history up to there.
-        return this.set(host, fact.from === 'leader' ? replaced(log, this.of(log.leader), fact.zxid) : upTo(log, fact.zxid))
+        return this.set(
+          host,
+          fact.from === 'leader'
+            ? replaced(log, this.of(log.leader), fact.zxid)
+            : upTo(log, fact.zxid),
+        )
       default:
         return
     }
@@ -54,13 +59,23 @@ export class LogBook {
 
 function upTo(log: Log, last: Zxid): Log {
   const cut = log.zxids.filter((zxid) => zxid > last)
-  return { ...log, zxids: log.zxids.filter((zxid) => zxid <= last), durable: last, cut: [...log.cut, ...cut] }
+  return {
+    ...log,
+    zxids: log.zxids.filter((zxid) => zxid <= last),
+    durable: last,
+    cut: [...log.cut, ...cut],
+  }
 }
 
 /** The history of the leader in the place of its own. */
 function replaced(log: Log, { zxids }: Log, last: Zxid): Log {
   const theirs = upTo({ ...log, zxids }, last).zxids
-  return { ...log, zxids: theirs, durable: last, cut: [...log.cut, ...log.zxids.filter((zxid) => !theirs.includes(zxid))] }
+  return {
+    ...log,
+    zxids: theirs,
+    durable: last,
+    cut: [...log.cut, ...log.zxids.filter((zxid) => !theirs.includes(zxid))],
+  }
 }
 
 function textOf(bytes: Uint8Array): string {

@@ -55,9 +55,12 @@ export class ManualClient implements Workload {
   unlock(path: string): void {
     const wish = this.locks.get(path)
     this.locks.delete(path)
-    if (wish === undefined || wish.mine === null) return this.say(`does not stand in line at ${path}`)
+    if (wish === undefined || wish.mine === null)
+      return this.say(`does not stand in line at ${path}`)
     const { mine, holds } = wish
-    this.ask({ kind: 'delete', path: mine, version: -1 }, () => this.say(holds ? `has given back the lock ${path}` : `has left the line at ${path}`))
+    this.ask({ kind: 'delete', path: mine, version: -1 }, () =>
+      this.say(holds ? `has given back the lock ${path}` : `has left the line at ${path}`),
+    )
   }
 
   next(): { request: ClientRequest; after: number } | null {
@@ -81,18 +84,29 @@ export class ManualClient implements Workload {
   /** Whether the one that this client waits for has gone. */
   private isTold(wish: Wish): boolean {
     const { watching } = wish
-    if (watching === null || !this.history.watches.some(({ read, event }) => read === watching && event !== null)) return false
+    if (
+      watching === null ||
+      !this.history.watches.some(({ read, event }) => read === watching && event !== null)
+    )
+      return false
     wish.watching = null
     return true
   }
 
   private come(path: string, wish: Wish): void {
-    this.ask({ kind: 'create', path, data: utf8(''), mode: CreateMode.PERSISTENT }, () => this.stand(path, wish))
+    this.ask({ kind: 'create', path, data: utf8(''), mode: CreateMode.PERSISTENT }, () =>
+      this.stand(path, wish),
+    )
   }
 
   /** The znode has the client's name, so that the client finds it again when the answer was lost. */
   private stand(path: string, wish: Wish): void {
-    const request = { kind: 'create', path: `${path}/${this.name}-lock-`, data: utf8(''), mode: CreateMode.EPHEMERAL_SEQUENTIAL } as const
+    const request = {
+      kind: 'create',
+      path: `${path}/${this.name}-lock-`,
+      data: utf8(''),
+      mode: CreateMode.EPHEMERAL_SEQUENTIAL,
+    } as const
     this.ask(request, () => this.look(path, wish))
   }
 
@@ -123,11 +137,20 @@ export class ManualClient implements Workload {
 }
 
 function tellEnd({ request, outcome, answer, error }: Operation): string {
-  if (request.kind === 'closeSession') return outcome === 'ok' ? 'has closed its session' : 'does not know whether its session is closed'
+  if (request.kind === 'closeSession')
+    return outcome === 'ok'
+      ? 'has closed its session'
+      : 'does not know whether its session is closed'
   const path = answer.path ?? request.path
-  const isRead = request.kind === 'exists' || request.kind === 'getData' || request.kind === 'getChildren2' || request.kind === 'sync'
-  if (outcome === 'unknown') return `lost its connection before the answer came${isRead ? '' : `: ${path} may be written or not`}`
-  if (outcome !== 'ok') return `is refused: ${Object.entries(KeeperErrorCode).find(([, code]) => code === error)?.[0] ?? error} for ${path}`
+  const isRead =
+    request.kind === 'exists' ||
+    request.kind === 'getData' ||
+    request.kind === 'getChildren2' ||
+    request.kind === 'sync'
+  if (outcome === 'unknown')
+    return `lost its connection before the answer came${isRead ? '' : `: ${path} may be written or not`}`
+  if (outcome !== 'ok')
+    return `is refused: ${Object.entries(KeeperErrorCode).find(([, code]) => code === error)?.[0] ?? error} for ${path}`
   switch (request.kind) {
     case 'create':
       return `is told that ${path} is created`

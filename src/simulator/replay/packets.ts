@@ -27,7 +27,11 @@ interface Pipe {
 }
 
 type Bytes = { readonly kind: string; readonly connection: number; readonly bytes: Uint8Array }
-type Accepted = { readonly connection: number; readonly remoteAddress: string; readonly remotePort: number }
+type Accepted = {
+  readonly connection: number
+  readonly remoteAddress: string
+  readonly remotePort: number
+}
 
 /** What the network adds to the number of a connection to make the port that it comes from. */
 const FIRST_PORT = 40_000
@@ -51,20 +55,38 @@ export class Packets {
     const other = this.others.get(`${host} ${event.connection}`)
     if (event.kind === 'data' && other !== undefined) this.arrive(other, event.bytes.length, at)
     // The other side has closed first, so it reads no more either.
-    if (event.kind === 'closed') for (const end of [other, `${host} ${event.connection}`]) this.lose(end, at)
+    if (event.kind === 'closed')
+      for (const end of [other, `${host} ${event.connection}`]) this.lose(end, at)
     this.conversation.hear({ ...step, effects: [] })
     for (const effect of step.effects as readonly Bytes[]) {
-      const messages = this.conversation.hear({ ...step, event: { kind: 'effect' }, effects: [effect] })
-      if (effect.kind === 'send') this.depart(`${host} ${effect.connection}`, effect.bytes.length, messages, at)
+      const messages = this.conversation.hear({
+        ...step,
+        event: { kind: 'effect' },
+        effects: [effect],
+      })
+      if (effect.kind === 'send')
+        this.depart(`${host} ${effect.connection}`, effect.bytes.length, messages, at)
       if (effect.kind === 'close') this.lose(this.others.get(`${host} ${effect.connection}`), at)
     }
   }
 
-  private depart(connection: string, bytes: number, messages: readonly Message[], sent: Millis): void {
+  private depart(
+    connection: string,
+    bytes: number,
+    messages: readonly Message[],
+    sent: Millis,
+  ): void {
     const pipe = this.pipeOf(connection)
     pipe.sent += bytes
     for (const message of messages) {
-      const packet: Packet = { ...message, id: this.all.length, connection, sent, arrived: null, lost: null }
+      const packet: Packet = {
+        ...message,
+        id: this.all.length,
+        connection,
+        sent,
+        arrived: null,
+        lost: null,
+      }
       this.all.push(packet)
       pipe.flying.push({ packet, upTo: pipe.sent })
     }
@@ -73,7 +95,11 @@ export class Packets {
   private arrive(connection: string, bytes: number, at: Millis): void {
     const pipe = this.pipeOf(connection)
     pipe.got += bytes
-    for (let next = pipe.flying[0]; next !== undefined && next.upTo <= pipe.got; next = pipe.flying[0]) {
+    for (
+      let next = pipe.flying[0];
+      next !== undefined && next.upTo <= pipe.got;
+      next = pipe.flying[0]
+    ) {
       next.packet.arrived = at
       pipe.flying.shift()
     }
@@ -96,8 +122,10 @@ export class Packets {
   /** A process that starts numbers its connections from the beginning. */
   private startAgain(host: string, at: Millis): void {
     const isIts = (end: string | undefined) => end?.startsWith(`${host} `) === true
-    for (const end of [...this.pipes.keys()]) if (isIts(end) || isIts(this.others.get(end))) this.lose(end, at)
-    for (const [end, other] of [...this.others]) if (isIts(end) || isIts(other)) this.others.delete(end)
+    for (const end of [...this.pipes.keys()])
+      if (isIts(end) || isIts(this.others.get(end))) this.lose(end, at)
+    for (const [end, other] of [...this.others])
+      if (isIts(end) || isIts(other)) this.others.delete(end)
   }
 
   private pipeOf(connection: string): Pipe {

@@ -58,7 +58,8 @@ export class Player {
   next(): boolean {
     const { world } = this.ensemble
     const [action] = this.actions
-    if (action === undefined || (world.nextAt ?? Number.POSITIVE_INFINITY) <= action.at) return world.next()
+    if (action === undefined || (world.nextAt ?? Number.POSITIVE_INFINITY) <= action.at)
+      return world.next()
     world.runUntil(action.at)
     this.actions.shift()
     this.act(action)
@@ -101,10 +102,13 @@ export class Player {
   private newClient(name: string): ManualClient {
     const { ensemble } = this
     const { known, onSaid } = this.options
-    if (ensemble.world.has(name)) throw new ActionError(`${name} acts by itself: choose another name for a client of yours`)
+    if (ensemble.world.has(name))
+      throw new ActionError(`${name} acts by itself: choose another name for a client of yours`)
     const client = new ManualClient(name, ensemble.history, (text) => onSaid?.(name, text))
     this.clients.set(name, client)
-    const servers = known && ensemble.members.filter((member) => known.includes(member.name)).map(({ address }) => address)
+    const servers =
+      known &&
+      ensemble.members.filter((member) => known.includes(member.name)).map(({ address }) => address)
     ensemble.addClient(name, client, servers, DEPTH)
     return client
   }
@@ -112,8 +116,12 @@ export class Player {
   /** Without a leader the first server has to do. */
   private server(victim: string): string {
     const { members } = this.ensemble
-    const member = victim === 'leader' ? (this.ensemble.leader() ?? members[0]) : this.ensemble.member(victim)
-    if (member === undefined) throw new ActionError(`there is no server ${victim}: there are ${members.map(({ name }) => name).join(', ')}`)
+    const member =
+      victim === 'leader' ? (this.ensemble.leader() ?? members[0]) : this.ensemble.member(victim)
+    if (member === undefined)
+      throw new ActionError(
+        `there is no server ${victim}: there are ${members.map(({ name }) => name).join(', ')}`,
+      )
     return member.name
   }
 
@@ -122,14 +130,31 @@ export class Player {
   }
 }
 
-function requestOf(action: Exclude<Extract<Action, { client: string }>, { do: 'lock' | 'unlock' }>): ClientRequest {
+function requestOf(
+  action: Exclude<Extract<Action, { client: string }>, { do: 'lock' | 'unlock' }>,
+): ClientRequest {
   switch (action.do) {
     case 'create':
-      return { kind: 'create', path: action.path, data: utf8(action.data), mode: CreateMode.PERSISTENT }
+      return {
+        kind: 'create',
+        path: action.path,
+        data: utf8(action.data),
+        mode: CreateMode.PERSISTENT,
+      }
     case 'ephemeral':
-      return { kind: 'create', path: action.path, data: utf8(action.data), mode: CreateMode.EPHEMERAL }
+      return {
+        kind: 'create',
+        path: action.path,
+        data: utf8(action.data),
+        mode: CreateMode.EPHEMERAL,
+      }
     case 'sequential':
-      return { kind: 'create', path: action.path, data: utf8(action.data), mode: CreateMode.EPHEMERAL_SEQUENTIAL }
+      return {
+        kind: 'create',
+        path: action.path,
+        data: utf8(action.data),
+        mode: CreateMode.EPHEMERAL_SEQUENTIAL,
+      }
     case 'set':
       return { kind: 'setData', path: action.path, data: utf8(action.data), version: -1 }
     case 'delete':

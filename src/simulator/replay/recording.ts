@@ -131,7 +131,12 @@ export class TraceRecorder implements Recording {
       checker.observe?.(observed)
       const { violation } = checker
       if (violation && !this.broken.some((one) => one.checker === checker.name))
-        this.broken.push({ at, checker: checker.name, sentence: violation.sentence, evidence: violation.evidence })
+        this.broken.push({
+          at,
+          checker: checker.name,
+          sentence: violation.sentence,
+          evidence: violation.evidence,
+        })
     }
   }
 
@@ -141,9 +146,16 @@ export class TraceRecorder implements Recording {
   }
 
   private take(host: string, server: Member['server'], at: Millis): void {
-    const picture = { host, ...pictureOf(server), ...this.logOf(host), ...(server === null && this.known.get(host)) }
+    const picture = {
+      host,
+      ...pictureOf(server),
+      ...this.logOf(host),
+      ...(server === null && this.known.get(host)),
+    }
     this.known.set(host, { epochs: picture.epochs, applied: picture.applied })
-    const text = JSON.stringify(picture, (_, value) => (typeof value === 'bigint' ? String(value) : value))
+    const text = JSON.stringify(picture, (_, value) =>
+      typeof value === 'bigint' ? String(value) : value,
+    )
     if (this.latest.get(host) === text) return
     this.latest.set(host, text)
     this.pictures.push({ at, ...picture })
@@ -151,11 +163,18 @@ export class TraceRecorder implements Recording {
 
   private logOf(host: string): Pick<ServerSnapshot, 'log' | 'earlier' | 'durable' | 'cut'> {
     const { zxids, durable, cut } = this.logs.of(host)
-    return { log: zxids.slice(-LOG_SHOWN), earlier: Math.max(0, zxids.length - LOG_SHOWN), durable, cut: cut.slice(-LOG_SHOWN) }
+    return {
+      log: zxids.slice(-LOG_SHOWN),
+      earlier: Math.max(0, zxids.length - LOG_SHOWN),
+      durable,
+      cut: cut.slice(-LOG_SHOWN),
+    }
   }
 }
 
-function pictureOf(server: unknown): Omit<ServerSnapshot, 'at' | 'host' | 'log' | 'earlier' | 'durable' | 'cut'> {
+function pictureOf(
+  server: unknown,
+): Omit<ServerSnapshot, 'at' | 'host' | 'log' | 'earlier' | 'durable' | 'cut'> {
   const nothing = {
     phase: '',
     serving: false,
@@ -167,7 +186,8 @@ function pictureOf(server: unknown): Omit<ServerSnapshot, 'at' | 'host' | 'log' 
     watches: 0,
   }
   if (!(server instanceof Peer)) return { role: 'down', ...nothing }
-  const { peerState, zabState, mode, epochs, lastZxid, leading, lists, globalSessions, tree } = server.describe()
+  const { peerState, zabState, mode, epochs, lastZxid, leading, lists, globalSessions, tree } =
+    server.describe()
   const role = ROLES.find(([beginning]) => peerState.startsWith(beginning))?.[1] ?? 'starting'
   return {
     role,

@@ -33,14 +33,23 @@ export type Said = readonly [name: string, text: string, fields?: Fields]
 const DATA_MAX = 24
 
 const opNames = new Map<number, string>(Object.entries(OpCode).map(([name, code]) => [code, name]))
-const eventNames = new Map<number, string>(Object.entries(EventType).map(([name, code]) => [code, name]))
-const modeNames = new Map<number, string>(Object.entries(CreateMode).map(([name, code]) => [code, name]))
+const eventNames = new Map<number, string>(
+  Object.entries(EventType).map(([name, code]) => [code, name]),
+)
+const modeNames = new Map<number, string>(
+  Object.entries(CreateMode).map(([name, code]) => [code, name]),
+)
 
 /** Operations without a path, or with one that says nothing. */
 const PATHLESS = new Set<number>([OpCode.ping, OpCode.closeSession, OpCode.auth, OpCode.whoAmI])
 /** Operations of a transaction that have a version after what is told of them. */
 const VERSIONED = new Set<number>([OpCode.delete, OpCode.check])
-const READS = new Set<number>([OpCode.exists, OpCode.getData, OpCode.getChildren, OpCode.getChildren2])
+const READS = new Set<number>([
+  OpCode.exists,
+  OpCode.getData,
+  OpCode.getChildren,
+  OpCode.getChildren2,
+])
 
 export class ClientTalk {
   /** What was asked and not answered, by the number of the request. */
@@ -55,12 +64,19 @@ export class ClientTalk {
       if (!this.greeted) {
         this.greeted = true
         const { sessionId } = ConnectRequest.read(reader)
-        return ['CONNECT', sessionId === 0n ? 'opens a session' : `returns with session ${formatId(sessionId)}`]
+        return [
+          'CONNECT',
+          sessionId === 0n ? 'opens a session' : `returns with session ${formatId(sessionId)}`,
+        ]
       }
       const { xid, type } = RequestHeader.read(reader)
       this.asked.set(xid, type)
       const name = opNames.get(type) ?? 'unknown'
-      return [name, `${name}${details(type, reader)}`, { xid: String(xid), type: `${name} (${type})` }]
+      return [
+        name,
+        `${name}${details(type, reader)}`,
+        { xid: String(xid), type: `${name} (${type})` },
+      ]
     })
   }
 
@@ -70,7 +86,9 @@ export class ClientTalk {
       const reader = new JuteReader(frame)
       if (!this.welcomed) {
         this.welcomed = true
-        return ConnectResponse.read(reader).timeOut > 0 ? ['CONNECTED', 'session is open'] : ['EXPIRED', 'there is no such session']
+        return ConnectResponse.read(reader).timeOut > 0
+          ? ['CONNECTED', 'session is open']
+          : ['EXPIRED', 'there is no such session']
       }
       const { xid, zxid, err } = ReplyHeader.read(reader)
       if (xid === XID_PING) return ['ping', 'pong']
@@ -80,8 +98,18 @@ export class ClientTalk {
       }
       const type = this.asked.get(xid)
       this.asked.delete(xid)
-      const fields = { xid: String(xid), zxid: formatId(zxid), err: err === 0 ? '0' : `${err} (${keeperErrorName(err)})` }
-      return ['reply', err === 0 ? `ok${answer(type, reader)}, zxid ${formatId(zxid)}` : `error ${keeperErrorName(err) ?? err}`, fields]
+      const fields = {
+        xid: String(xid),
+        zxid: formatId(zxid),
+        err: err === 0 ? '0' : `${err} (${keeperErrorName(err)})`,
+      }
+      return [
+        'reply',
+        err === 0
+          ? `ok${answer(type, reader)}, zxid ${formatId(zxid)}`
+          : `error ${keeperErrorName(err) ?? err}`,
+        fields,
+      ]
     })
   }
 }
@@ -103,7 +131,8 @@ function details(type: number, reader: JuteReader): string {
     return ` ${path}${quoted(data)}${version === -1 ? '' : `, if version ${version}`}`
   }
   if (type === OpCode.setWatches || type === OpCode.setWatches2) {
-    const { relativeZxid, ...lists } = type === OpCode.setWatches ? read(SetWatches) : read(SetWatches2)
+    const { relativeZxid, ...lists } =
+      type === OpCode.setWatches ? read(SetWatches) : read(SetWatches2)
     return ` since ${formatId(relativeZxid)}: ${Object.values(lists).flat().join(' ')}`
   }
   return ` ${reader.ustring() ?? ''}`
@@ -112,7 +141,11 @@ function details(type: number, reader: JuteReader): string {
 /** The operations of a transaction, up to the first that cannot be told. */
 function operationsIn(reader: JuteReader): string[] {
   const told: string[] = []
-  for (let { type, done } = MultiHeader.read(reader); !done; { type, done } = MultiHeader.read(reader)) {
+  for (
+    let { type, done } = MultiHeader.read(reader);
+    !done;
+    { type, done } = MultiHeader.read(reader)
+  ) {
     told.push(`${opNames.get(type)}${details(type, reader)}`)
     if (type === OpCode.createTTL) return [...told, '…']
     if (VERSIONED.has(type)) reader.int()
@@ -123,7 +156,8 @@ function operationsIn(reader: JuteReader): string[] {
 /** What an answer says besides that all is well. */
 function answer(type: number | undefined, reader: JuteReader): string {
   if (type === OpCode.getData) return quoted(GetDataResponse.read(reader).data)
-  if (type === OpCode.getChildren2) return ` [${GetChildren2Response.read(reader).children.join(' ')}]`
+  if (type === OpCode.getChildren2)
+    return ` [${GetChildren2Response.read(reader).children.join(' ')}]`
   return ''
 }
 

@@ -28,10 +28,13 @@ export function sequenceDiagram(
     const messages = listener.hear(step)
     const over = step.host === stage ? `${hosts[0]},${hosts.at(-1)}` : step.host
     if (step.host !== stage && !hosts.includes(step.host)) continue
-    for (const { name, text } of step.notes) if (notes === null || notes.has(name)) lines.push(`  Note over ${over}: ${escape(text)}`)
+    for (const { name, text } of step.notes)
+      if (notes === null || notes.has(name)) lines.push(`  Note over ${over}: ${escape(text)}`)
     for (const message of messages) {
       if (!hosts.includes(message.to) || !tells(message)) continue
-      lines.push(`  ${message.from}${lost?.(message) ? '-x' : '->>'}${message.to}: ${escape(message.text)}`)
+      lines.push(
+        `  ${message.from}${lost?.(message) ? '-x' : '->>'}${message.to}: ${escape(message.text)}`,
+      )
     }
   }
   return `${lines.join('\n')}\n`

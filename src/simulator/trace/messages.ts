@@ -2,7 +2,13 @@
 import { JuteReader } from '../../jute/index.ts'
 import { epochOf, formatId, fromHex, fromUtf8, type TraceRecord } from '../../kernel/index.ts'
 import { parseConfiguration } from '../../quorum/index.ts'
-import { decodeNotification, decodeTransaction, keeperErrorName, QuorumPacket, quorumPacketLength } from '../../wire/index.ts'
+import {
+  decodeNotification,
+  decodeTransaction,
+  keeperErrorName,
+  QuorumPacket,
+  quorumPacketLength,
+} from '../../wire/index.ts'
 import { hostAt } from '../ensemble.ts'
 import { ClientTalk, type Fields, type Said } from './client-messages.ts'
 
@@ -64,7 +70,13 @@ export class Conversation implements Listener {
     if (event.kind === 'accepted') {
       const to = hostAt(event['remoteAddress'] as string)
       const talk = this.talks.get(`${to} ${step.host}`) ?? new ClientTalk()
-      this.lines.set(`${step.host} ${event['connection']}`, { to, port: event['port'] as Port, opener: false, fresh: true, talk })
+      this.lines.set(`${step.host} ${event['connection']}`, {
+        to,
+        port: event['port'] as Port,
+        opener: false,
+        fresh: true,
+        talk,
+      })
     }
     const messages: Message[] = []
     for (const effect of step.effects as readonly Effect[]) {
@@ -73,7 +85,13 @@ export class Conversation implements Listener {
         const to = hostAt(effect['host'] as string)
         const talk = new ClientTalk()
         this.talks.set(`${step.host} ${to}`, talk)
-        this.lines.set(`${step.host} ${effect['connection']}`, { to, port, opener: true, fresh: true, talk })
+        this.lines.set(`${step.host} ${effect['connection']}`, {
+          to,
+          port,
+          opener: true,
+          fresh: true,
+          talk,
+        })
       }
       if (effect.kind === 'send') this.onSend(step.host, effect, messages)
     }
@@ -82,10 +100,15 @@ export class Conversation implements Listener {
 
   private onSend(from: string, effect: Effect, messages: Message[]): void {
     const line = this.lines.get(`${from} ${effect['connection']}`)
-    if (line === undefined || this.hosts?.has(from) === false || this.hosts?.has(line.to) === false) return
-    const bytes = typeof effect['bytes'] === 'string' ? fromHex(effect['bytes']) : (effect['bytes'] as Uint8Array)
+    if (line === undefined || this.hosts?.has(from) === false || this.hosts?.has(line.to) === false)
+      return
+    const bytes =
+      typeof effect['bytes'] === 'string'
+        ? fromHex(effect['bytes'])
+        : (effect['bytes'] as Uint8Array)
     const { to, port } = line
-    for (const [name, text, fields] of said(line, bytes)) messages.push({ from, to, port, name, text, ...(fields && { fields }) })
+    for (const [name, text, fields] of said(line, bytes))
+      messages.push({ from, to, port, name, text, ...(fields && { fields }) })
     line.fresh = false
   }
 
@@ -145,17 +168,26 @@ function tellPacket({ kind, zxid, data }: QuorumPacket): string {
 
 function fieldsOf({ kind, zxid, data }: QuorumPacket): Fields {
   const fields: Fields = { type: kind, zxid: formatId(zxid) }
-  if (data === null || (kind !== 'PROPOSAL' && kind !== 'INFORM')) return data === null ? fields : { ...fields, data: `${data.length} bytes` }
+  if (data === null || (kind !== 'PROPOSAL' && kind !== 'INFORM'))
+    return data === null ? fields : { ...fields, data: `${data.length} bytes` }
   const { header, txn } = decodeTransaction(data)
-  return { ...fields, clientId: formatId(header.clientId), cxid: String(header.cxid), txn: tellTransaction(data), type: `${kind} (${txn.kind})` }
+  return {
+    ...fields,
+    clientId: formatId(header.clientId),
+    cxid: String(header.cxid),
+    txn: tellTransaction(data),
+    type: `${kind} (${txn.kind})`,
+  }
 }
 
 function tellTransaction(bytes: Uint8Array): string {
   const { txn } = decodeTransaction(bytes)
   if (txn.kind === 'error') return `error ${keeperErrorName(txn.err) ?? txn.err}`
-  if (txn.kind === 'reconfig') return `reconfig to ${[...parseConfiguration(fromUtf8(txn.data ?? new Uint8Array(0))).servers.keys()].join(' ')}`
+  if (txn.kind === 'reconfig')
+    return `reconfig to ${[...parseConfiguration(fromUtf8(txn.data ?? new Uint8Array(0))).servers.keys()].join(' ')}`
   if (txn.kind === 'setData') return `setData ${txn.path}, version ${txn.version}`
-  if (txn.kind === 'closeSession' && txn.paths2Delete?.length) return `closeSession, deletes ${txn.paths2Delete.join(' ')}`
+  if (txn.kind === 'closeSession' && txn.paths2Delete?.length)
+    return `closeSession, deletes ${txn.paths2Delete.join(' ')}`
   return 'path' in txn ? `${txn.kind} ${txn.path}` : txn.kind
 }
 
@@ -165,10 +197,21 @@ function notifications(line: Line, bytes: Uint8Array): Said[] {
     const notification = decodeNotification(frame)
     if (notification === null) return []
     const { state, leader, zxid, electionEpoch, peerEpoch } = notification
-    const numbers = { leader: String(leader), zxid: formatId(zxid), electionEpoch: String(electionEpoch), peerEpoch: String(peerEpoch) }
+    const numbers = {
+      leader: String(leader),
+      zxid: formatId(zxid),
+      electionEpoch: String(electionEpoch),
+      peerEpoch: String(peerEpoch),
+    }
     const fields: Fields = { state, ...numbers }
     if (leader < 0n) return [['VOTE', `${state}: looks on, round ${electionEpoch}`, fields]]
-    return [['VOTE', `${state}: leader ${leader}, zxid ${formatId(zxid)}, round ${electionEpoch}`, fields]]
+    return [
+      [
+        'VOTE',
+        `${state}: leader ${leader}, zxid ${formatId(zxid)}, round ${electionEpoch}`,
+        fields,
+      ],
+    ]
   })
 }
 

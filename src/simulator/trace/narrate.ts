@@ -58,11 +58,15 @@ export class Narrator {
     const { hosts, tells } = this.options
     const event = step.event as { readonly kind: string }
     const messages = this.listener.hear(step)
-    if (event.kind === 'start' && hosts.includes(step.host)) lines.push(...this.line(step.at, step.host, null, `${step.host} starts`))
-    for (const note of step.notes) if (hosts.includes(step.host)) lines.push(...this.line(step.at, step.host, null, note.text))
+    if (event.kind === 'start' && hosts.includes(step.host))
+      lines.push(...this.line(step.at, step.host, null, `${step.host} starts`))
+    for (const note of step.notes)
+      if (hosts.includes(step.host)) lines.push(...this.line(step.at, step.host, null, note.text))
     for (const message of messages) {
       if (!hosts.includes(message.from) || !hosts.includes(message.to) || !tells(message)) continue
-      lines.push(...this.line(step.at, message.from, message.to, message.text, this.options.lost?.(message)))
+      lines.push(
+        ...this.line(step.at, message.from, message.to, message.text, this.options.lost?.(message)),
+      )
     }
     return lines
   }
@@ -78,7 +82,10 @@ export class Narrator {
     const told = wrap(text, Math.max(20, width - this.margin - lanes))
     const time = this.margin === TIME ? `${(at / 1000).toFixed(4).padStart(TIME - 1)} ` : ''
     return told.map((part, i) => {
-      const picture = i === 0 ? this.picture(from, to, lost) : `│${' '.repeat(this.lane - 1)}`.repeat(hosts.length)
+      const picture =
+        i === 0
+          ? this.picture(from, to, lost)
+          : `│${' '.repeat(this.lane - 1)}`.repeat(hosts.length)
       return `${(i === 0 ? time : '').padStart(this.margin)}${picture}${this.paint(from, part)}`.trimEnd()
     })
   }
@@ -88,7 +95,10 @@ export class Narrator {
     const { hosts } = this.options
     const start = hosts.indexOf(from)
     const end = to === null ? start : hosts.indexOf(to)
-    const cells = hosts.flatMap((_, i) => [i === start ? '●' : '│', ...Array.from({ length: this.lane - 1 }, () => ' ')])
+    const cells = hosts.flatMap((_, i) => [
+      i === start ? '●' : '│',
+      ...Array.from({ length: this.lane - 1 }, () => ' '),
+    ])
     const [left, right] = [Math.min(start, end) * this.lane, Math.max(start, end) * this.lane]
     for (let i = left + 1; i < right; i++) cells[i] = '─'
     if (end > start) cells[right - 1] = lost ? '✗' : '▶'

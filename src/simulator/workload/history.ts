@@ -4,10 +4,24 @@ import type { EventTypeName, Stat } from '../../wire/index.ts'
 
 /** What clients of a world ask for. */
 export type ClientRequest =
-  | { readonly kind: 'create'; readonly path: string; readonly data: Uint8Array; readonly mode: number }
-  | { readonly kind: 'setData'; readonly path: string; readonly data: Uint8Array; readonly version: number }
+  | {
+      readonly kind: 'create'
+      readonly path: string
+      readonly data: Uint8Array
+      readonly mode: number
+    }
+  | {
+      readonly kind: 'setData'
+      readonly path: string
+      readonly data: Uint8Array
+      readonly version: number
+    }
   | { readonly kind: 'delete'; readonly path: string; readonly version: number }
-  | { readonly kind: 'exists' | 'getData' | 'getChildren2'; readonly path: string; readonly watch?: boolean }
+  | {
+      readonly kind: 'exists' | 'getData' | 'getChildren2'
+      readonly path: string
+      readonly watch?: boolean
+    }
   | { readonly kind: 'sync'; readonly path: string }
   | { readonly kind: 'closeSession' }
 
@@ -43,7 +57,12 @@ export interface Operation {
 }
 
 /** The writes, each of which is a transaction when it succeeds. */
-export const WRITES: ReadonlySet<ClientRequest['kind']> = new Set(['create', 'setData', 'delete', 'closeSession'])
+export const WRITES: ReadonlySet<ClientRequest['kind']> = new Set([
+  'create',
+  'setData',
+  'delete',
+  'closeSession',
+])
 
 /** Whether the request is a transaction when it succeeds. */
 export function isWrite({ request }: Operation): boolean {
@@ -55,7 +74,12 @@ export interface WatchRecord {
   /** The read that asked for it, and its answer. */
   readonly read: Operation
   /** What its client was told; null: nothing, so far. */
-  event: { readonly type: EventTypeName; readonly path: string; readonly at: Millis; readonly place: number } | null
+  event: {
+    readonly type: EventTypeName
+    readonly path: string
+    readonly at: Millis
+    readonly place: number
+  } | null
   /** The place at which its client forgot it with its session; infinity before. */
   forgottenAt: number
 }
@@ -82,9 +106,14 @@ export class History {
   readonly sessions = new Map<SessionId, SessionRecord>()
   readonly watches: WatchRecord[] = []
   /** Watch events that came although their client had no such watch. */
-  readonly strayEvents: { readonly at: Millis; readonly client: string; readonly what: string }[] = []
+  readonly strayEvents: { readonly at: Millis; readonly client: string; readonly what: string }[] =
+    []
   /** Answers that break the protocol: wrong xid, rubbish. */
-  readonly protocolErrors: { readonly at: Millis; readonly client: string; readonly what: string }[] = []
+  readonly protocolErrors: {
+    readonly at: Millis
+    readonly client: string
+    readonly what: string
+  }[] = []
 
   /** How many watch events clients were told, stray ones included. */
   events = 0
@@ -96,7 +125,13 @@ export class History {
   }
 
   /** A client sends a request. Returns its record, which is filled in when the answer comes. */
-  invoke(client: string, sessionId: SessionId, server: string, request: ClientRequest, at: Millis): Operation {
+  invoke(
+    client: string,
+    sessionId: SessionId,
+    server: string,
+    request: ClientRequest,
+    at: Millis,
+  ): Operation {
     const connection = this.sessions.get(sessionId)?.moves ?? 0
     const operation: Operation = {
       id: this.operations.length,
@@ -126,7 +161,12 @@ export class History {
 /** One line on an operation, for verdicts. */
 export function tellOperation(operation: Operation): string {
   const { request, client, outcome, zxid, invokedAt, endedAt, server } = operation
-  const what = request.kind === 'closeSession' ? 'closeSession' : `${request.kind} ${operation.answer.path ?? request.path}`
-  const when = Number.isFinite(endedAt) ? `${invokedAt.toFixed(1)}–${endedAt.toFixed(1)} ms` : `from ${invokedAt.toFixed(1)} ms`
+  const what =
+    request.kind === 'closeSession'
+      ? 'closeSession'
+      : `${request.kind} ${operation.answer.path ?? request.path}`
+  const when = Number.isFinite(endedAt)
+    ? `${invokedAt.toFixed(1)}–${endedAt.toFixed(1)} ms`
+    : `from ${invokedAt.toFixed(1)} ms`
   return `${client} at ${server}: ${what} → ${outcome}${zxid >= 0n ? ` 0x${zxid.toString(16)}` : ''} (${when})`
 }

@@ -45,11 +45,22 @@ function snapshotOf({ znodes, size, sessions, ephemerals, sessionTimeout }: Plan
   const database = new ZKDatabase()
   let zxid: Zxid = 0n
   const apply = (clientId: bigint, type: number, txn: Txn) =>
-    database.apply({ header: { clientId, cxid: 0, zxid: ++zxid, time: 0n, type }, txn, digest: null }, false)
+    database.apply(
+      { header: { clientId, cxid: 0, zxid: ++zxid, time: 0n, type }, txn, digest: null },
+      false,
+    )
   const create = (clientId: bigint, path: string, data: Uint8Array | null) =>
-    apply(clientId, OpCode.create, { kind: 'create', path, data, acl: OPEN_ACL_UNSAFE, ephemeral: clientId !== 0n, parentCVersion: -1 })
+    apply(clientId, OpCode.create, {
+      kind: 'create',
+      path,
+      data,
+      acl: OPEN_ACL_UNSAFE,
+      ephemeral: clientId !== 0n,
+      parentCVersion: -1,
+    })
   create(0n, FOLDER, null)
-  for (let i = 0; i < znodes; i++) create(0n, plantedPath(i), new Uint8Array(size).fill(1 + (i % 250)))
+  for (let i = 0; i < znodes; i++)
+    create(0n, plantedPath(i), new Uint8Array(size).fill(1 + (i % 250)))
   for (let i = 1; i <= sessions; i++) {
     const id = (1n << 56n) + BigInt(i)
     apply(id, OpCode.createSession, { kind: 'createSession', timeOut: sessionTimeout })

@@ -2,7 +2,14 @@
 import { type Codec, decode, JuteWriter } from '../../jute/index.ts'
 import { type Millis, type Now, type Prng, ReceiveBuffer } from '../../kernel/index.ts'
 import { formatServerLine, type QuorumServer } from '../../quorum/index.ts'
-import { ConnectRequest, KeeperErrorCode, OpCode, ReconfigRequest, ReplyHeader, RequestHeader } from '../../wire/index.ts'
+import {
+  ConnectRequest,
+  KeeperErrorCode,
+  OpCode,
+  ReconfigRequest,
+  ReplyHeader,
+  RequestHeader,
+} from '../../wire/index.ts'
 import type { HostEffect, HostEvent, HostedMachine } from '../world/boundary.ts'
 import type { ServerAddress } from './scripted-client.ts'
 
@@ -24,7 +31,10 @@ const HOPELESS: Millis = 15_000
 const PAUSE: Millis = 300
 
 /** Refusals that may be over soon: another change is under way, or the servers that it needs are not there. */
-const TRY_AGAIN: ReadonlySet<number> = new Set([KeeperErrorCode.RECONFIGINPROGRESS, KeeperErrorCode.NEWCONFIGNOQUORUM])
+const TRY_AGAIN: ReadonlySet<number> = new Set([
+  KeeperErrorCode.RECONFIGINPROGRESS,
+  KeeperErrorCode.NEWCONFIGNOQUORUM,
+])
 
 export class Administrator implements HostedMachine {
   private readonly servers: readonly ServerAddress[]
@@ -74,8 +84,11 @@ export class Administrator implements HostedMachine {
 
   /** Calls any server: each passes the request on to the leader. */
   private tryAgain({ elapsed }: Now): readonly HostEffect[] {
-    const effects: HostEffect[] = [{ kind: 'setTimer', timer: 'look', delay: this.orders.length > 0 ? PATIENCE : PAUSE }]
-    if (this.connection !== 0) effects.push({ kind: 'close', connection: this.connection, reason: 'no answer' })
+    const effects: HostEffect[] = [
+      { kind: 'setTimer', timer: 'look', delay: this.orders.length > 0 ? PATIENCE : PAUSE },
+    ]
+    if (this.connection !== 0)
+      effects.push({ kind: 'close', connection: this.connection, reason: 'no answer' })
     if (this.isWorking && elapsed - this.since > HOPELESS) this.finish()
     if (this.orders.length === 0) return effects
     if (!this.isWorking) this.since = elapsed
@@ -84,7 +97,10 @@ export class Administrator implements HostedMachine {
     this.greeted = false
     this.connection--
     const { host, port } = this.random.pick(this.servers)
-    return [...effects, { kind: 'connect', connection: this.connection, host, port, timeout: PATIENCE }]
+    return [
+      ...effects,
+      { kind: 'connect', connection: this.connection, host, port, timeout: PATIENCE },
+    ]
   }
 
   private finish(): void {
@@ -102,7 +118,14 @@ export class Administrator implements HostedMachine {
       this.greeted = true
       if (!this.hasAsked) this.orders[0]?.onAsked()
       this.hasAsked = true
-      return [this.send(RequestHeader, { xid: 1, type: OpCode.reconfig }, ReconfigRequest, this.request())]
+      return [
+        this.send(
+          RequestHeader,
+          { xid: 1, type: OpCode.reconfig },
+          ReconfigRequest,
+          this.request(),
+        ),
+      ]
     }
     const { xid, err } = decode(ReplyHeader, frame)
     if (xid !== 1) return this.read()
@@ -112,9 +135,19 @@ export class Administrator implements HostedMachine {
 
   private request(): ReconfigRequest {
     const { servers, part } = this.orders[0] as MembershipChange
-    const request = { joiningServers: null, leavingServers: null, newMembers: null, curConfigId: -1n }
+    const request = {
+      joiningServers: null,
+      leavingServers: null,
+      newMembers: null,
+      curConfigId: -1n,
+    }
     if (part === 'gone') return { ...request, leavingServers: servers.map(({ id }) => id).join() }
-    return { ...request, joiningServers: servers.map((server) => `server.${server.id}=${formatServerLine({ ...server, type: part })}`).join() }
+    return {
+      ...request,
+      joiningServers: servers
+        .map((server) => `server.${server.id}=${formatServerLine({ ...server, type: part })}`)
+        .join(),
+    }
   }
 
   private send<A, B>(first: Codec<A>, a: A, second?: Codec<B>, b?: B): HostEffect {

@@ -17,7 +17,14 @@ import {
 import type { Millis, Now, Prng, SessionId } from '../../kernel/index.ts'
 import { KeeperErrorCode, OPEN_ACL_UNSAFE } from '../../wire/index.ts'
 import type { HostEffect, HostEvent, HostedMachine } from '../world/boundary.ts'
-import type { Answer, ClientRequest, History, Operation, SessionRecord, WatchRecord } from './history.ts'
+import type {
+  Answer,
+  ClientRequest,
+  History,
+  Operation,
+  SessionRecord,
+  WatchRecord,
+} from './history.ts'
 
 /** Decides what a client does next. */
 export interface Workload {
@@ -108,14 +115,17 @@ export class ScriptedClient implements HostedMachine {
         const connection = -event.connection - this.earlierLinks
         // What was on its way when a session ended concerns nobody any more.
         if (connection <= 0) return
-        return event.kind === 'data' ? this.onData(connection, event.bytes, now) : this.drive({ ...event, connection }, now)
+        return event.kind === 'data'
+          ? this.onData(connection, event.bytes, now)
+          : this.drive({ ...event, connection }, now)
       }
       case 'timeout':
         if (event.timer === 'think') this.upcomingReady = true
         else if (event.timer === 'again') {
           this.isResting = false
           this.drive({ kind: 'start' }, now)
-        } else if (!this.isResting || event.timer !== 'reconnect') this.drive({ kind: 'timeout', timer: event.timer as ClientTimer }, now)
+        } else if (!this.isResting || event.timer !== 'reconnect')
+          this.drive({ kind: 'timeout', timer: event.timer as ClientTimer }, now)
         return
       default:
         return
@@ -128,7 +138,8 @@ export class ScriptedClient implements HostedMachine {
     const { session } = this
     const [events, isWhole] = [history.events, this.cnxn.inbox.isEmpty]
     this.drive({ kind: 'data', connection, bytes }, now)
-    if (isWhole && this.cnxn.inbox.isEmpty && history.events === events) session?.heard.push(trueTime())
+    if (isWhole && this.cnxn.inbox.isEmpty && history.events === events)
+      session?.heard.push(trueTime())
   }
 
   private drive(event: ClientEvent, now: Now): void {
@@ -139,12 +150,26 @@ export class ScriptedClient implements HostedMachine {
     switch (effect.kind) {
       case 'connect': {
         const { host, port } = effect
-        return this.perform({ kind: 'connect', connection: this.numberOf(effect.connection), host, port, timeout: CONNECT_TIMEOUT })
+        return this.perform({
+          kind: 'connect',
+          connection: this.numberOf(effect.connection),
+          host,
+          port,
+          timeout: CONNECT_TIMEOUT,
+        })
       }
       case 'send':
-        return this.perform({ kind: 'send', connection: this.numberOf(effect.connection), bytes: effect.bytes })
+        return this.perform({
+          kind: 'send',
+          connection: this.numberOf(effect.connection),
+          bytes: effect.bytes,
+        })
       case 'close':
-        return this.perform({ kind: 'close', connection: this.numberOf(effect.connection), reason: 'the client leaves' })
+        return this.perform({
+          kind: 'close',
+          connection: this.numberOf(effect.connection),
+          reason: 'the client leaves',
+        })
       case 'setTimer':
       case 'cancelTimer':
         return this.perform(effect)
@@ -174,7 +199,9 @@ export class ScriptedClient implements HostedMachine {
     const operation = this.pending.get(token)
     if (operation === undefined) return
     this.pending.delete(token)
-    const answered = outcome.ok ? outcome.zxid >= 0n : outcome.code !== KeeperErrorCode.CONNECTIONLOSS
+    const answered = outcome.ok
+      ? outcome.zxid >= 0n
+      : outcome.code !== KeeperErrorCode.CONNECTIONLOSS
     if (answered) this.onAnswer(token, operation, outcome)
     else operation.outcome = 'unknown'
     this.options.workload.ended(operation)
@@ -190,7 +217,11 @@ export class ScriptedClient implements HostedMachine {
     if (outcome.ok) operation.answer = outcome.reply as Answer
     else operation.error = outcome.code
     if (!watchIsSet(operation)) return
-    const record: WatchRecord = { read: operation, event: null, forgottenAt: Number.POSITIVE_INFINITY }
+    const record: WatchRecord = {
+      read: operation,
+      event: null,
+      forgottenAt: Number.POSITIVE_INFINITY,
+    }
     history.watches.push(record)
     this.watches.set(token, record)
   }
@@ -220,7 +251,8 @@ export class ScriptedClient implements HostedMachine {
     else if (name === 'event-without-watch') {
       history.events++
       history.strayEvents.push(told)
-    } else if (name === 'session-expired-by-server' && this.session !== null) this.session.state = 'expired'
+    } else if (name === 'session-expired-by-server' && this.session !== null)
+      this.session.state = 'expired'
   }
 
   private onConnected(): void {
@@ -229,11 +261,20 @@ export class ScriptedClient implements HostedMachine {
     const [at, client] = [trueTime(), name]
     if (this.session !== null) {
       if (sessionId !== this.session.sessionId)
-        history.protocolErrors.push({ at, client, what: `got session 0x${sessionId.toString(16)} for another` })
+        history.protocolErrors.push({
+          at,
+          client,
+          what: `got session 0x${sessionId.toString(16)} for another`,
+        })
       this.session.moves++
       return
     }
-    if (history.sessions.has(sessionId)) history.protocolErrors.push({ at, client, what: `session 0x${sessionId.toString(16)} was given out twice` })
+    if (history.sessions.has(sessionId))
+      history.protocolErrors.push({
+        at,
+        client,
+        what: `session 0x${sessionId.toString(16)} was given out twice`,
+      })
     const ending = { state: 'open', endedAt: Number.POSITIVE_INFINITY } as const
     this.session = { client, sessionId, openedAt: at, timeout, heard: [], moves: 0, ...ending }
     history.sessions.set(sessionId, this.session)
@@ -250,7 +291,8 @@ export class ScriptedClient implements HostedMachine {
   }
 
   private endSession(state: SessionRecord['state']): void {
-    if (this.session !== null) Object.assign(this.session, { state, endedAt: this.options.trueTime() })
+    if (this.session !== null)
+      Object.assign(this.session, { state, endedAt: this.options.trueTime() })
     this.session = null
   }
 
@@ -268,7 +310,15 @@ export class ScriptedClient implements HostedMachine {
   private newSession(sessionId: SessionId, passwd: Uint8Array): Cnxn {
     const { servers, sessionTimeout, random, depth } = this.options
     const limits = { queueLimit: depth + 1, maxFrameLength: 0xfffff }
-    const cnxn = newCnxn({ servers, sessionTimeout, canBeReadOnly: false, sessionId, passwd, seed: BigInt(random.next()), ...limits })
+    const cnxn = newCnxn({
+      servers,
+      sessionTimeout,
+      canBeReadOnly: false,
+      sessionId,
+      passwd,
+      seed: BigInt(random.next()),
+      ...limits,
+    })
     // In the order given, which a story may go on writing; begun anywhere.
     return Object.assign(cnxn, { servers, nextServer: random.below(servers.length) })
   }
@@ -282,7 +332,12 @@ export class ScriptedClient implements HostedMachine {
         const next = this.options.workload.next()
         this.upcoming = next?.request ?? null
         this.upcomingReady = next !== null && next.after <= 0
-        if (!this.upcomingReady) return this.perform({ kind: 'setTimer', timer: 'think', delay: next?.after ?? IDLE_PAUSE })
+        if (!this.upcomingReady)
+          return this.perform({
+            kind: 'setTimer',
+            timer: 'think',
+            delay: next?.after ?? IDLE_PAUSE,
+          })
       }
       if (!this.upcomingReady) return
       const request = this.upcoming as ClientRequest
@@ -296,7 +351,12 @@ export class ScriptedClient implements HostedMachine {
     const server = servers.find(({ host }) => host === this.cnxn.server?.host)?.name ?? ''
     const token = ++this.lastToken
     this.pending.set(token, history.invoke(name, this.cnxn.sessionId, server, request, trueTime()))
-    this.drive(request.kind === 'closeSession' ? { kind: 'close', token } : { kind: 'request', token, request: forMachine(request) }, now)
+    this.drive(
+      request.kind === 'closeSession'
+        ? { kind: 'close', token }
+        : { kind: 'request', token, request: forMachine(request) },
+      now,
+    )
   }
 }
 
@@ -304,7 +364,10 @@ function forMachine(request: Exclude<ClientRequest, { kind: 'closeSession' }>): 
   const { path } = request
   switch (request.kind) {
     case 'create':
-      return { op: 'create2', record: { path, data: request.data, acl: OPEN_ACL_UNSAFE, flags: request.mode } }
+      return {
+        op: 'create2',
+        record: { path, data: request.data, acl: OPEN_ACL_UNSAFE, flags: request.mode },
+      }
     case 'setData':
       return { op: 'setData', record: { path, data: request.data, version: request.version } }
     case 'delete':

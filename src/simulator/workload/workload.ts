@@ -71,9 +71,11 @@ export class MixedWorkload implements Workload {
 
   ended({ request, outcome }: Operation): void {
     if (outcome === 'ok' && WRITES.has(request.kind)) this.writes++
-    const isOwn = request.kind === 'create' && request.mode === CreateMode.PERSISTENT && request.path !== SHARED
+    const isOwn =
+      request.kind === 'create' && request.mode === CreateMode.PERSISTENT && request.path !== SHARED
     if (isOwn && outcome === 'ok') this.own.push(request.path)
-    if (request.kind === 'create' && request.mode === CreateMode.EPHEMERAL && outcome === 'ok') this.ephemerals.push(request.path)
+    if (request.kind === 'create' && request.mode === CreateMode.EPHEMERAL && outcome === 'ok')
+      this.ephemerals.push(request.path)
     if (request.kind === 'closeSession' && outcome === 'unknown') this.ending = 'close'
   }
 
@@ -87,14 +89,31 @@ export class MixedWorkload implements Workload {
     const data = utf8(`${this.name} ${++this.count}`.padEnd(this.length()))
     const dice = this.random.below(100)
     if (this.count === 1) return { kind: 'create', path: SHARED, data, mode: CreateMode.PERSISTENT }
-    if (dice < 22) return { kind: 'create', path: `/${this.name}-${this.count}`, data, mode: CreateMode.PERSISTENT }
-    if (dice < 30) return { kind: 'create', path: `/${this.name}-${this.count}-e`, data, mode: CreateMode.EPHEMERAL }
-    if (dice < 36) return { kind: 'create', path: SEQUENTIAL, data, mode: CreateMode.PERSISTENT_SEQUENTIAL }
+    if (dice < 22)
+      return {
+        kind: 'create',
+        path: `/${this.name}-${this.count}`,
+        data,
+        mode: CreateMode.PERSISTENT,
+      }
+    if (dice < 30)
+      return {
+        kind: 'create',
+        path: `/${this.name}-${this.count}-e`,
+        data,
+        mode: CreateMode.EPHEMERAL,
+      }
+    if (dice < 36)
+      return { kind: 'create', path: SEQUENTIAL, data, mode: CreateMode.PERSISTENT_SEQUENTIAL }
     if (dice < 54) return { kind: 'setData', path: SHARED, data, version: -1 }
-    if (dice < 60 && this.own.length > 0) return { kind: 'setData', path: this.random.pick(this.own), data, version: -1 }
-    if (dice < 67 && this.own.length > 3) return { kind: 'delete', path: this.takeOwn(), version: -1 }
-    if (dice < 72 && this.own.length > 0) return { kind: 'exists', path: this.random.pick(this.own) }
-    if (dice < 76 && this.ephemerals.length > 0) return { kind: 'exists', path: this.random.pick(this.ephemerals) }
+    if (dice < 60 && this.own.length > 0)
+      return { kind: 'setData', path: this.random.pick(this.own), data, version: -1 }
+    if (dice < 67 && this.own.length > 3)
+      return { kind: 'delete', path: this.takeOwn(), version: -1 }
+    if (dice < 72 && this.own.length > 0)
+      return { kind: 'exists', path: this.random.pick(this.own) }
+    if (dice < 76 && this.ephemerals.length > 0)
+      return { kind: 'exists', path: this.random.pick(this.ephemerals) }
     if (dice < 80) return { kind: 'exists', path: this.foreign(), watch: true }
     if (dice < 83) return { kind: 'getChildren2', path: '/', watch: true }
     if (dice < 87) return { kind: 'sync', path: SHARED }

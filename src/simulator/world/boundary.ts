@@ -6,7 +6,9 @@ import type { Now } from '../../kernel/index.ts'
 import type { PeerEffect, PeerEvent } from '../../peer/index.ts'
 
 /** What a world tells a machine. */
-export type HostEvent = Exclude<PeerEvent, { kind: 'timeout' }> | { readonly kind: 'timeout'; readonly timer: string }
+export type HostEvent =
+  | Exclude<PeerEvent, { kind: 'timeout' }>
+  | { readonly kind: 'timeout'; readonly timer: string }
 
 /** What a machine asks of the world. */
 export type HostEffect =

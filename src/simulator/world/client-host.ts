@@ -56,7 +56,8 @@ export class Programs {
       name,
       address: clientAddress(name),
       machine: 'client',
-      boot: (life) => new Process(program, life, desk, random, () => world.clockOf(name).now(world.now), name),
+      boot: (life) =>
+        new Process(program, life, desk, random, () => world.clockOf(name).now(world.now), name),
     })
     world.start(name)
   }
@@ -124,7 +125,14 @@ class Process implements HostedMachine, ClientHost {
   private readonly timers = new Map<string, () => void>()
   private count = 0
 
-  constructor(program: Program, life: number, desk: Desk, random: Prng, clock: () => Now, name: string) {
+  constructor(
+    program: Program,
+    life: number,
+    desk: Desk,
+    random: Prng,
+    clock: () => Now,
+    name: string,
+  ) {
     this.program = program
     this.life = life
     this.desk = desk
@@ -147,7 +155,9 @@ class Process implements HostedMachine, ClientHost {
   private handle(event: HostEvent): void {
     switch (event.kind) {
       case 'start':
-        void this.program(this, this.life).catch((error: unknown) => this.ask({ kind: 'exit', code: 1, message: tell(error) }))
+        void this.program(this, this.life).catch((error: unknown) =>
+          this.ask({ kind: 'exit', code: 1, message: tell(error) }),
+        )
         return
       case 'connected':
         return this.connections.get(event.connection)?.connected()

@@ -43,7 +43,9 @@ export class HostClock {
   /** The true time at which `elapsed` will have grown by `delay` since `at`. Never early. */
   after(at: number, delay: number): number {
     const due = Math.ceil((at + delay / this.rate) * 1000) / 1000
-    return Math.floor(this.exact(due)) >= Math.floor(this.exact(at)) + delay ? due : toMicros(due + 0.001)
+    return Math.floor(this.exact(due)) >= Math.floor(this.exact(at)) + delay
+      ? due
+      : toMicros(due + 0.001)
   }
 
   /** Somebody sets the time of day; `elapsed` does not notice. */

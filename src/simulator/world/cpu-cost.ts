@@ -15,11 +15,21 @@ export interface EffortOptions {
 }
 
 /** What a step has cost. */
-export function effortOf(event: HostEvent, effects: readonly HostEffect[], { perEffect, perKilobyte }: EffortOptions): Millis {
-  let bytes = event.kind === 'data' ? event.bytes.length : event.kind === 'disk' && event.result.kind === 'content' ? lengthOf(event.result.bytes) : 0
+export function effortOf(
+  event: HostEvent,
+  effects: readonly HostEffect[],
+  { perEffect, perKilobyte }: EffortOptions,
+): Millis {
+  let bytes =
+    event.kind === 'data'
+      ? event.bytes.length
+      : event.kind === 'disk' && event.result.kind === 'content'
+        ? lengthOf(event.result.bytes)
+        : 0
   for (const effect of effects) {
     if (effect.kind === 'send') bytes += effect.bytes.length
-    else if (effect.kind === 'disk' && 'bytes' in effect.operation) bytes += effect.operation.bytes.length
+    else if (effect.kind === 'disk' && 'bytes' in effect.operation)
+      bytes += effect.operation.bytes.length
   }
   return effects.length * perEffect + (bytes / 1000) * perKilobyte
 }

@@ -8,7 +8,14 @@
  * The rules of `DiskOperation` are kept to the letter: each lane in its order, and none waits for another.
  */
 import { assert, type Prng } from '../../kernel/index.ts'
-import { type DiskFile, type DiskOperation, type DiskResult, type Lane, laneOf, logFiles } from '../../storage/index.ts'
+import {
+  type DiskFile,
+  type DiskOperation,
+  type DiskResult,
+  type Lane,
+  laneOf,
+  logFiles,
+} from '../../storage/index.ts'
 import { SimulatedFile } from './file.ts'
 
 /** How fast a disk is, and how it may misbehave. Times in milliseconds. */
@@ -67,8 +74,11 @@ export class SimulatedDisk {
   /** How many operations were finished, ever. */
   finished = 0
   private readonly files = new Map<string, SimulatedFile>()
-  private readonly backlogs = LANES.map((): Backlog => ({ pending: [], busyUntil: 0, hangsUntil: 0 }))
-  private lies: { readonly file: SimulatedFile; readonly mark: number; readonly trueAt: number }[] = []
+  private readonly backlogs = LANES.map(
+    (): Backlog => ({ pending: [], busyUntil: 0, hangsUntil: 0 }),
+  )
+  private lies: { readonly file: SimulatedFile; readonly mark: number; readonly trueAt: number }[] =
+    []
   /** What {@link corruptTail} has damaged last. */
   private damage: { readonly file: SimulatedFile; readonly from: number } | null = null
   private readonly random: Prng
@@ -93,7 +103,8 @@ export class SimulatedDisk {
   /** Queues an operation. Returns the time at which it will be done. */
   submit(operation: DiskOperation, token: number, at: number): number {
     const backlog = this.backlogOf(laneOf(operation))
-    const doneAt = Math.max(at, backlog.busyUntil, backlog.hangsUntil) + this.duration(operation) * this.slowness
+    const doneAt =
+      Math.max(at, backlog.busyUntil, backlog.hangsUntil) + this.duration(operation) * this.slowness
     backlog.busyUntil = doneAt
     backlog.pending.push({ operation, token, doneAt })
     return doneAt
@@ -125,13 +136,16 @@ export class SimulatedDisk {
     }
     this.lies = []
     for (const [name, file] of [...this.files]) {
-      if (outage === 'power' && !file.losePower(this.random, this.options.holes)) this.files.delete(name)
+      if (outage === 'power' && !file.losePower(this.random, this.options.holes))
+        this.files.delete(name)
     }
   }
 
   /** The files as a `list` would show them. */
   list(): readonly DiskFile[] {
-    return [...this.files].map(([name, file]) => ({ name, size: file.size })).sort((a, b) => (a.name < b.name ? -1 : 1))
+    return [...this.files]
+      .map(([name, file]) => ({ name, size: file.size }))
+      .sort((a, b) => (a.name < b.name ? -1 : 1))
   }
 
   /** A file's bytes, null when there is none: for tests and for damage done on purpose. */
@@ -176,7 +190,9 @@ export class SimulatedDisk {
       case 'list':
         return { kind: 'listing', files: this.list() }
       case 'read': {
-        const bytes = this.files.get(operation.file)?.read(operation.offset ?? 0, operation.length ?? Number.POSITIVE_INFINITY)
+        const bytes = this.files
+          .get(operation.file)
+          ?.read(operation.offset ?? 0, operation.length ?? Number.POSITIVE_INFINITY)
         return { kind: 'content', bytes: bytes ?? null }
       }
       case 'write':
@@ -194,8 +210,10 @@ export class SimulatedDisk {
         break
       case 'rename': {
         const [file, former] = [this.files.get(operation.file), this.files.get(operation.to)]
-        if (file === undefined) return { kind: 'failed', message: `rename ${operation.file}: no such file` }
-        if (former !== undefined && operation.former !== undefined) this.files.set(operation.former, former)
+        if (file === undefined)
+          return { kind: 'failed', message: `rename ${operation.file}: no such file` }
+        if (former !== undefined && operation.former !== undefined)
+          this.files.set(operation.former, former)
         this.files.delete(operation.file)
         this.files.set(operation.to, file)
         break
@@ -220,18 +238,23 @@ export class SimulatedDisk {
     // Half a sync is some pages of a file, which is what holes are.
     if (operation.kind === 'sync' && this.options.holes > 0) return
     if (operation.kind === 'write') {
-      const length = fate === 1 ? operation.bytes.length : this.random.below(operation.bytes.length + 1)
+      const length =
+        fate === 1 ? operation.bytes.length : this.random.below(operation.bytes.length + 1)
       this.open(operation.file).write(operation.position, operation.bytes.subarray(0, length))
     } else if (operation.kind === 'replace' && fate === 2) {
       // The temporary file is there, the rename has not happened.
-      this.files.set(`${operation.file}.tmp`, SimulatedFile.of(operation.bytes.slice(0, this.random.below(operation.bytes.length + 1))))
+      this.files.set(
+        `${operation.file}.tmp`,
+        SimulatedFile.of(operation.bytes.slice(0, this.random.below(operation.bytes.length + 1))),
+      )
     } else if (operation.kind !== 'read' && operation.kind !== 'list') {
       this.carryOut(operation, Number.NEGATIVE_INFINITY)
     }
   }
 
   private sync(file: SimulatedFile, at: number): void {
-    if (this.options.lieFor > 0) this.lies.push({ file, mark: file.mark(), trueAt: at + this.options.lieFor })
+    if (this.options.lieFor > 0)
+      this.lies.push({ file, mark: file.mark(), trueAt: at + this.options.lieFor })
     else file.sync(file.mark())
   }
 
@@ -276,6 +299,13 @@ function isDue(pending: Pending | undefined, token: number, at: number): boolean
   return pending !== undefined && pending.token === token && pending.doneAt <= at
 }
 
-function needsRoom(operation: DiskOperation): operation is Extract<DiskOperation, { kind: 'write' | 'resize' | 'sync' | 'replace' }> {
-  return operation.kind === 'write' || operation.kind === 'resize' || operation.kind === 'sync' || operation.kind === 'replace'
+function needsRoom(
+  operation: DiskOperation,
+): operation is Extract<DiskOperation, { kind: 'write' | 'resize' | 'sync' | 'replace' }> {
+  return (
+    operation.kind === 'write' ||
+    operation.kind === 'resize' ||
+    operation.kind === 'sync' ||
+    operation.kind === 'replace'
+  )
 }

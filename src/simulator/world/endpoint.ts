@@ -33,5 +33,17 @@ export interface End {
 
 /** An end that knows of no other yet, with nothing on its way. */
 export function newEnd(host: string, id: ConnectionId, state: End['state'], delay: number): End {
-  return { host, id, delay, state, other: null, paused: false, cloggedUntil: 0, outgoing: [], drainedAsked: false, incoming: [], lastArrival: 0 }
+  return {
+    host,
+    id,
+    delay,
+    state,
+    other: null,
+    paused: false,
+    cloggedUntil: 0,
+    outgoing: [],
+    drainedAsked: false,
+    incoming: [],
+    lastArrival: 0,
+  }
 }

@@ -58,7 +58,8 @@ export class EventQueue<T> {
     for (;;) {
       let child = 2 * i + 1
       if (child >= heap.length) break
-      if (child + 1 < heap.length && before(heap[child + 1] as Entry<T>, heap[child] as Entry<T>)) child++
+      if (child + 1 < heap.length && before(heap[child + 1] as Entry<T>, heap[child] as Entry<T>))
+        child++
       if (!before(heap[child] as Entry<T>, last)) break
       heap[i] = heap[child] as Entry<T>
       i = child

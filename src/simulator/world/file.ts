@@ -49,12 +49,22 @@ export class SimulatedFile {
   }
 
   write(position: number, bytes: Uint8Array): void {
-    this.undo.push({ position, before: this.read(position, bytes.length), sizeBefore: this.size, length: bytes.length })
+    this.undo.push({
+      position,
+      before: this.read(position, bytes.length),
+      sizeBefore: this.size,
+      length: bytes.length,
+    })
     this.put(position, bytes)
   }
 
   resize(size: number): void {
-    this.undo.push({ position: size, before: this.read(size, Number.POSITIVE_INFINITY), sizeBefore: this.size, length: 0 })
+    this.undo.push({
+      position: size,
+      before: this.read(size, Number.POSITIVE_INFINITY),
+      sizeBefore: this.size,
+      length: 0,
+    })
     this.cut(size)
   }
 
@@ -86,7 +96,8 @@ export class SimulatedFile {
     const torn = this.undo[kept]
     const tornBytes = torn && this.read(torn.position, tear(torn, random))
     for (let i = this.undo.length - 1; i >= kept; i--) this.takeBack(this.undo[i] as Undo)
-    if (torn !== undefined && tornBytes !== undefined && tornBytes.length > 0) this.put(torn.position, tornBytes)
+    if (torn !== undefined && tornBytes !== undefined && tornBytes.length > 0)
+      this.put(torn.position, tornBytes)
     this.sync(this.mark())
     return true
   }
@@ -98,7 +109,9 @@ export class SimulatedFile {
     for (const change of this.undo.toReversed()) this.takeBack(change)
     const hasLatestSize = random.below(2) === 0
     const pages = new Set(changes.flatMap(({ position, length }) => pagesOf(position, length)))
-    for (const page of pages) if (random.below(2) === 0) this.put(page * PAGE, latest.subarray(page * PAGE, (page + 1) * PAGE))
+    for (const page of pages)
+      if (random.below(2) === 0)
+        this.put(page * PAGE, latest.subarray(page * PAGE, (page + 1) * PAGE))
     if (hasLatestSize) this.cut(latest.length)
     this.sync(this.mark())
   }
@@ -131,7 +144,10 @@ export class SimulatedFile {
 /** The numbers of the pages that a write touches. */
 function pagesOf(position: number, length: number): number[] {
   const first = Math.floor(position / PAGE)
-  return Array.from({ length: Math.floor((position + length - 1) / PAGE) - first + 1 }, (_, i) => first + i)
+  return Array.from(
+    { length: Math.floor((position + length - 1) / PAGE) - first + 1 },
+    (_, i) => first + i,
+  )
 }
 
 /** How many bytes of a write reached the disk: up to the end of some sector. */

@@ -48,13 +48,33 @@ export interface Host {
 const IDLE = { turnPlanned: false, owed: 0, busy: false, interrupted: null }
 
 /** A host on which nothing runs yet, with a clock that is as wrong as the options allow. `wake` plans a look at a timer, in true time. */
-export function newHost(inhabitant: HostSpec, random: Prng, options: WorldOptions, wake: (at: number, timer: string) => void): Host {
+export function newHost(
+  inhabitant: HostSpec,
+  random: Prng,
+  options: WorldOptions,
+  wake: (at: number, timer: string) => void,
+): Host {
   const { driftMax, skewMax } = options.clock
   const around = (max: number) => (2 * random.float() - 1) * max
-  const clock = new HostClock(1 + around(driftMax), 1_000_000 + random.below(1_000_000_000), Math.round(around(skewMax)))
+  const clock = new HostClock(
+    1 + around(driftMax),
+    1_000_000 + random.below(1_000_000_000),
+    Math.round(around(skewMax)),
+  )
   const disk = new SimulatedDisk(random, options.disk)
   const timers = new Timers(clock, wake)
-  return { inhabitant, clock, disk, timers, life: 0, machine: null, paused: false, crashAfter: null, ...IDLE, inbox: [] }
+  return {
+    inhabitant,
+    clock,
+    disk,
+    timers,
+    life: 0,
+    machine: null,
+    paused: false,
+    crashAfter: null,
+    ...IDLE,
+    inbox: [],
+  }
 }
 
 /** The process is gone, and with it all that was meant for it. */

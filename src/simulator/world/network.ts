@@ -25,7 +25,13 @@ export interface NetworkOptions {
 
 /** What the network wants to be woken for. */
 export type NetworkWakeup =
-  | { readonly kind: 'syn'; readonly end: End; readonly address: string; readonly port: number; readonly deadline: number }
+  | {
+      readonly kind: 'syn'
+      readonly end: End
+      readonly address: string
+      readonly port: number
+      readonly deadline: number
+    }
   | { readonly kind: 'connectFailed'; readonly end: End; readonly reason: string }
   | { readonly kind: 'arrive'; readonly end: End }
   | { readonly kind: 'drained'; readonly end: End }
@@ -76,7 +82,15 @@ export class SimulatedNetwork {
   attach(host: string, address: string): void {
     this.names.set(address, host)
     this.addresses.set(host, address)
-    this.stations.set(host, { name: host, state: 'down', nextAccepted: 1, hasWritten: false, listeners: new Map(), ends: new Map(), orphans: [] })
+    this.stations.set(host, {
+      name: host,
+      state: 'down',
+      nextAccepted: 1,
+      hasWritten: false,
+      listeners: new Map(),
+      ends: new Map(),
+      orphans: [],
+    })
   }
 
   // What machines ask for.
@@ -84,7 +98,12 @@ export class SimulatedNetwork {
   /** Opens a port; the host hears `listening` or `listenFailed`. */
   listen(host: string, port: Port, number: number): void {
     const { listeners } = this.station(host)
-    if (listeners.has(number)) return this.world.deliver(host, { kind: 'listenFailed', port, message: `port ${number}: address already in use` })
+    if (listeners.has(number))
+      return this.world.deliver(host, {
+        kind: 'listenFailed',
+        port,
+        message: `port ${number}: address already in use`,
+      })
     listeners.set(number, port)
     this.world.deliver(host, { kind: 'listening', port })
   }
@@ -101,7 +120,13 @@ export class SimulatedNetwork {
     this.station(host).ends.set(id, end)
     const now = this.world.now()
     this.world.wake(now + timeout, { kind: 'connectFailed', end, reason: 'connect timed out' })
-    this.world.wake(toMicros(now + end.delay), { kind: 'syn', end, address, port, deadline: now + timeout })
+    this.world.wake(toMicros(now + end.delay), {
+      kind: 'syn',
+      end,
+      address,
+      port,
+      deadline: now + timeout,
+    })
   }
 
   /** Bytes to the far end; they go on their way at the end of the turn. */
@@ -126,7 +151,12 @@ export class SimulatedNetwork {
     if (end === undefined) return
     this.flushEnd(end)
     this.drop(end)
-    if (end.other !== null) this.dispatch(end.other, { kind: 'end', at: 0, reason: 'connection closed by peer' }, end.delay)
+    if (end.other !== null)
+      this.dispatch(
+        end.other,
+        { kind: 'end', at: 0, reason: 'connection closed by peer' },
+        end.delay,
+      )
   }
 
   /** Stops reading from a connection, or goes on: what arrives meanwhile waits. */
@@ -142,7 +172,8 @@ export class SimulatedNetwork {
     const station = this.station(host)
     if (!station.hasWritten) return
     station.hasWritten = false
-    for (const end of station.ends.values()) if (end.outgoing.length > 0 || end.drainedAsked) this.flushEnd(end)
+    for (const end of station.ends.values())
+      if (end.outgoing.length > 0 || end.drainedAsked) this.flushEnd(end)
   }
 
   // What happens to hosts.
@@ -151,7 +182,8 @@ export class SimulatedNetwork {
   boot(host: string): void {
     const station = this.station(host)
     station.state = 'up'
-    for (const end of station.orphans) this.world.wake(this.soon(), { kind: 'reset', end, reason: 'connection reset by peer' })
+    for (const end of station.orphans)
+      this.world.wake(this.soon(), { kind: 'reset', end, reason: 'connection reset by peer' })
     station.orphans = []
   }
 
@@ -164,7 +196,12 @@ export class SimulatedNetwork {
       this.drop(end)
       if (end.other === null) continue
       if (state === 'dark') station.orphans.push(end.other)
-      else this.dispatch(end.other, { kind: 'end', at: 0, reason: 'connection reset by peer' }, end.delay)
+      else
+        this.dispatch(
+          end.other,
+          { kind: 'end', at: 0, reason: 'connection reset by peer' },
+          end.delay,
+        )
     }
   }
 
@@ -222,12 +259,18 @@ export class SimulatedNetwork {
         return this.onSyn(end, wakeup)
       case 'connectFailed':
         if (end.state !== 'opening') return
-        if (end.other !== null) this.dispatch(end.other, { kind: 'end', at: 0, reason: 'connection reset by peer' }, end.delay)
+        if (end.other !== null)
+          this.dispatch(
+            end.other,
+            { kind: 'end', at: 0, reason: 'connection reset by peer' },
+            end.delay,
+          )
         return this.tellClosed(end, wakeup.reason)
       case 'arrive':
         return this.handOver(end)
       case 'drained':
-        if (end.state !== 'closed') this.world.deliver(end.host, { kind: 'drained', connection: end.id })
+        if (end.state !== 'closed')
+          this.world.deliver(end.host, { kind: 'drained', connection: end.id })
         return
       case 'reset':
         end.incoming = []
@@ -243,19 +286,38 @@ export class SimulatedNetwork {
     const target = this.names.get(syn.address)
     const station = target === undefined ? undefined : this.stations.get(target)
     if (station === undefined)
-      return this.world.wake(toMicros(now + end.delay), { kind: 'connectFailed', end, reason: `unknown host ${syn.address}` })
-    if (station.state === 'dark' || this.ways.isBlocked(end.host, station.name) || this.ways.isBlocked(station.name, end.host)) {
+      return this.world.wake(toMicros(now + end.delay), {
+        kind: 'connectFailed',
+        end,
+        reason: `unknown host ${syn.address}`,
+      })
+    if (
+      station.state === 'dark' ||
+      this.ways.isBlocked(end.host, station.name) ||
+      this.ways.isBlocked(station.name, end.host)
+    ) {
       if (now + SYN_RETRY < syn.deadline) this.world.wake(now + SYN_RETRY, syn)
       return
     }
     const port = station.listeners.get(syn.port)
-    if (port === undefined) return this.world.wake(toMicros(now + end.delay), { kind: 'connectFailed', end, reason: 'connection refused' })
+    if (port === undefined)
+      return this.world.wake(toMicros(now + end.delay), {
+        kind: 'connectFailed',
+        end,
+        reason: 'connection refused',
+      })
     const far = newEnd(station.name, station.nextAccepted++, 'open', end.delay)
     far.other = end
     end.other = far
     station.ends.set(far.id, far)
     const remoteAddress = this.addresses.get(end.host) ?? end.host
-    this.world.deliver(station.name, { kind: 'accepted', connection: far.id, port, remoteAddress, remotePort: 40_000 + (-end.id % 20_000) })
+    this.world.deliver(station.name, {
+      kind: 'accepted',
+      connection: far.id,
+      port,
+      remoteAddress,
+      remotePort: 40_000 + (-end.id % 20_000),
+    })
     this.dispatch(end, { kind: 'connected', at: 0 }, end.delay)
   }
 
@@ -264,7 +326,8 @@ export class SimulatedNetwork {
     end.outgoing = []
     end.drainedAsked = false
     if (end.other === null) return
-    const bytes = outgoing.length === 1 ? copyBytes(outgoing[0] as Uint8Array) : concatBytes(outgoing)
+    const bytes =
+      outgoing.length === 1 ? copyBytes(outgoing[0] as Uint8Array) : concatBytes(outgoing)
     this.sendBytes(end, end.other, bytes)
     if (drainedAsked) this.dispatch(end.other, { kind: 'mark', at: 0 }, end.delay)
   }
@@ -284,7 +347,10 @@ export class SimulatedNetwork {
   private dispatch(to: End, segment: Segment, delay: number): void {
     if (to.state === 'closed') return
     const factor = to.other === null ? 1 : this.ways.slowness(to.other.host, to.host)
-    const at = Math.max(to.lastArrival, toMicros(this.world.now() + delay * factor + this.random.float() * this.options.jitterMax))
+    const at = Math.max(
+      to.lastArrival,
+      toMicros(this.world.now() + delay * factor + this.random.float() * this.options.jitterMax),
+    )
     to.lastArrival = at
     segment.at = at
     to.incoming.push(segment)
@@ -308,7 +374,8 @@ export class SimulatedNetwork {
           this.world.deliver(end.host, { kind: 'data', connection: end.id, bytes: segment.bytes })
           break
         case 'mark':
-          if (end.other !== null) this.world.wake(toMicros(now + end.delay), { kind: 'drained', end: end.other })
+          if (end.other !== null)
+            this.world.wake(toMicros(now + end.delay), { kind: 'drained', end: end.other })
           break
         case 'end':
           this.tellClosed(end, segment.reason)
@@ -333,7 +400,8 @@ export class SimulatedNetwork {
 
   /** A way is free again: after a moment, what waited goes through. */
   private release(from: string, to: string): void {
-    for (const end of this.station(to).ends.values()) if (end.other?.host === from) this.world.wake(this.soon(), { kind: 'arrive', end })
+    for (const end of this.station(to).ends.values())
+      if (end.other?.host === from) this.world.wake(this.soon(), { kind: 'arrive', end })
   }
 
   private soon(): number {

@@ -21,7 +21,15 @@ export interface WorldOptions {
 /** A quiet world: small delays, honest disks, clocks nearly right. */
 export const QUIET: Omit<WorldOptions, 'seed'> = {
   network: { delayMin: 0.2, delayMax: 2, jitterMax: 0.5, breakMax: 200, splitShare: 0.05 },
-  disk: { accessMin: 0.02, accessMax: 0.2, syncMin: 0.5, syncMax: 5, throughput: 200_000, lieFor: 0, holes: 0 },
+  disk: {
+    accessMin: 0.02,
+    accessMax: 0.2,
+    syncMin: 0.5,
+    syncMax: 5,
+    throughput: 200_000,
+    lieFor: 0,
+    holes: 0,
+  },
   clock: { driftMax: 0.01, skewMax: 5000 },
   schedulingMax: 0.2,
   effort: null,

@@ -38,9 +38,19 @@ type Wakeup =
   | { readonly kind: 'turn'; readonly host: Host; readonly life: number }
   | { readonly kind: 'timer'; readonly host: Host; readonly life: number; readonly timer: string }
   | { readonly kind: 'disk'; readonly host: Host; readonly life: number; readonly token: number }
-  | { readonly kind: 'configured'; readonly host: Host; readonly life: number; readonly written: WrittenConfiguration }
+  | {
+      readonly kind: 'configured'
+      readonly host: Host
+      readonly life: number
+      readonly written: WrittenConfiguration
+    }
   | { readonly kind: 'network'; readonly wakeup: NetworkWakeup }
-  | { readonly kind: 'worked'; readonly host: Host; readonly life: number; readonly goOn: () => void }
+  | {
+      readonly kind: 'worked'
+      readonly host: Host
+      readonly life: number
+      readonly goOn: () => void
+    }
   | { readonly kind: 'plan'; readonly action: () => void }
 
 /** How long it takes to write down a configuration, on a disk that is not slow. */
@@ -241,7 +251,14 @@ export class World {
   }
 
   private planTurn(host: Host): void {
-    if (host.turnPlanned || host.busy || host.paused || host.machine === null || host.inbox.length === 0) return
+    if (
+      host.turnPlanned ||
+      host.busy ||
+      host.paused ||
+      host.machine === null ||
+      host.inbox.length === 0
+    )
+      return
     host.turnPlanned = true
     const wait = this.schedulingRandom.float() * this.options.schedulingMax
     this.queue.add(toMicros(this.at + wait), { kind: 'turn', host, life: host.life })
@@ -254,7 +271,8 @@ export class World {
     const ready = host.inbox
     host.inbox = []
     // After much work a process finds packets and timers that have run out: what has come goes before the conclusion that nothing has.
-    if (this.options.effort !== null) ready.sort((a, b) => Number(a.kind === 'timeout') - Number(b.kind === 'timeout'))
+    if (this.options.effort !== null)
+      ready.sort((a, b) => Number(a.kind === 'timeout') - Number(b.kind === 'timeout'))
     ready.push({ kind: 'turn' })
     this.work(host, ready, 0)
   }
@@ -266,7 +284,12 @@ export class World {
       const effects = this.step(host, event)
       if (effects === null) return
       const took = this.spend(host, event, effects)
-      if (took > 0) return this.keepBusy(host, took, () => this.finish(host, event, effects) && this.work(host, ready, i + 1))
+      if (took > 0)
+        return this.keepBusy(
+          host,
+          took,
+          () => this.finish(host, event, effects) && this.work(host, ready, i + 1),
+        )
       if (!this.finish(host, event, effects)) return
     }
     this.network.flush(host.inhabitant.name)
@@ -298,7 +321,12 @@ export class World {
     try {
       effects = host.machine.step(event, host.clock.now(this.at))
     } catch (error) {
-      this.end(host, 1, error instanceof Error ? (error.stack ?? error.message) : String(error), true)
+      this.end(
+        host,
+        1,
+        error instanceof Error ? (error.stack ?? error.message) : String(error),
+        true,
+      )
       return null
     }
     this.steps++
@@ -326,7 +354,13 @@ export class World {
       case 'unlisten':
         return this.network.unlisten(name, effect.port)
       case 'connect':
-        return this.network.connect(name, effect.connection, effect.host, effect.port, effect.timeout)
+        return this.network.connect(
+          name,
+          effect.connection,
+          effect.host,
+          effect.port,
+          effect.timeout,
+        )
       case 'send':
         return this.network.send(name, effect.connection, effect.bytes)
       case 'askDrained':
@@ -346,7 +380,12 @@ export class World {
         return this.queue.add(doneAt, { kind: 'disk', host, life: host.life, token: effect.token })
       }
       case 'configure':
-        return this.queue.add(toMicros(this.at + CONFIGURE * host.disk.slowness), { kind: 'configured', host, life: host.life, written: effect })
+        return this.queue.add(toMicros(this.at + CONFIGURE * host.disk.slowness), {
+          kind: 'configured',
+          host,
+          life: host.life,
+          written: effect,
+        })
       case 'exit':
         return this.end(host, effect.code, effect.message, false)
       case 'note':

@@ -14,7 +14,10 @@ export interface DigestService {
 /** What clients log in to. */
 export const CLIENT_LOGIN: DigestService = { realm: 'zk-sasl-md5', uri: 'zookeeper/zk-sasl-md5' }
 /** What servers log in to with each other. Source: `QuorumAuth`. */
-export const QUORUM_LOGIN: DigestService = { realm: 'zk-quorum-sasl-md5', uri: 'zookeeper-quorum/zk-quorum-sasl-md5' }
+export const QUORUM_LOGIN: DigestService = {
+  realm: 'zk-quorum-sasl-md5',
+  uri: 'zookeeper-quorum/zk-quorum-sasl-md5',
+}
 
 /** What both sides of an exchange know. `nonce` is the server's, `cnonce` the client's. */
 export interface DigestExchange {
@@ -32,10 +35,18 @@ export interface DigestExchange {
  * The hash that proves that its sender knows the password, for a nonce that is used for the first time. Source: RFC 2831, 2.1.2.1.
  * @param method `AUTHENTICATE` for the client's proof, empty for the server's
  */
-export function digestProof(method: string, { user, realm, password, nonce, cnonce, uri, authzid }: DigestExchange): string {
+export function digestProof(
+  method: string,
+  { user, realm, password, nonce, cnonce, uri, authzid }: DigestExchange,
+): string {
   const secret = md5(rawBytes(`${hashable(user)}:${hashable(realm)}:${hashable(password)}`))
-  const session = concatBytes([secret, rawBytes(`:${nonce}:${cnonce}${authzid === undefined ? '' : `:${authzid}`}`)])
-  return hash(`${hexOf(md5(session))}:${nonce}:${FIRST_USE}:${cnonce}:${QOP}:${hash(`${method}:${uri}`)}`)
+  const session = concatBytes([
+    secret,
+    rawBytes(`:${nonce}:${cnonce}${authzid === undefined ? '' : `:${authzid}`}`),
+  ])
+  return hash(
+    `${hexOf(md5(session))}:${nonce}:${FIRST_USE}:${cnonce}:${QOP}:${hash(`${method}:${uri}`)}`,
+  )
 }
 
 /** The client's answer to the server's nonce: who it is, and the proof. */

@@ -37,7 +37,9 @@ export const KeeperErrorCode = {
 export type KeeperErrorName = keyof typeof KeeperErrorCode
 export type KeeperErrorCode = (typeof KeeperErrorCode)[KeeperErrorName]
 
-const names = new Map<number, KeeperErrorName>(Object.entries(KeeperErrorCode).map(([name, code]) => [code, name as KeeperErrorName]))
+const names = new Map<number, KeeperErrorName>(
+  Object.entries(KeeperErrorCode).map(([name, code]) => [code, name as KeeperErrorName]),
+)
 
 /** The name of a code; `undefined` for a number that is none. */
 export function keeperErrorName(code: number): KeeperErrorName | undefined {

@@ -72,10 +72,21 @@ export const ReplyHeader = record({ xid: int, zxid: long, err: int })
 export type ReplyHeader = Infer<typeof ReplyHeader>
 
 /** create, create2 and createContainer: `flags` is a `CreateMode`. */
-export const CreateRequest = record({ path: requiredString(), data: buffer, acl: vector(ACL), flags: int })
+export const CreateRequest = record({
+  path: requiredString(),
+  data: buffer,
+  acl: vector(ACL),
+  flags: int,
+})
 export type CreateRequest = Infer<typeof CreateRequest>
 /** createTTL: `ttl` is how long the node may stay unchanged and childless, in milliseconds. */
-export const CreateTTLRequest = record({ path: requiredString(), data: buffer, acl: vector(ACL), flags: int, ttl: long })
+export const CreateTTLRequest = record({
+  path: requiredString(),
+  data: buffer,
+  acl: vector(ACL),
+  flags: int,
+  ttl: long,
+})
 export type CreateTTLRequest = Infer<typeof CreateTTLRequest>
 /** The path that was created, sequence number included. */
 export const CreateResponse = record({ path: ustring })
@@ -156,7 +167,12 @@ export const SaslToken = record({ token: buffer })
 export type SaslToken = Infer<typeof SaslToken>
 
 /** After a reconnection: the watches a client still has, and the last zxid that it saw. What happened since then fires at once. */
-export const SetWatches = record({ relativeZxid: long, dataWatches: vector(ustring), existWatches: vector(ustring), childWatches: vector(ustring) })
+export const SetWatches = record({
+  relativeZxid: long,
+  dataWatches: vector(ustring),
+  existWatches: vector(ustring),
+  childWatches: vector(ustring),
+})
 export type SetWatches = Infer<typeof SetWatches>
 /** The same with the watches of `addWatch`; since 3.6. */
 export const SetWatches2 = record({
@@ -192,7 +208,9 @@ export const GetAllChildrenNumberRequest = record({ path: requiredString() })
 /** Their number. */
 export const GetAllChildrenNumberResponse = record({ totalNumber: int })
 /** The identities of the connection; the request has no body. */
-export const WhoAmIResponse = record({ clientInfo: vector(record({ authScheme: ustring, user: ustring })) })
+export const WhoAmIResponse = record({
+  clientInfo: vector(record({ authScheme: ustring, user: ustring })),
+})
 /** Stands before each operation of a multi, and before each of its results; the last one, with `done`, before nothing. */
 export const MultiHeader = record({ type: int, done: boolean, err: int })
 export type MultiHeader = Infer<typeof MultiHeader>

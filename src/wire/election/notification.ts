@@ -49,7 +49,8 @@ export function decodeNotification(body: Uint8Array): Notification | null {
     const state = serverStates[reader.int()]
     if (state === undefined) return null
     const vote = { state, leader: reader.long(), zxid: reader.long(), electionEpoch: reader.long() }
-    if (body.length === 28) return { peerEpoch: vote.zxid >> 32n, version: 0, config: null, ...vote }
+    if (body.length === 28)
+      return { peerEpoch: vote.zxid >> 32n, version: 0, config: null, ...vote }
     const peerEpoch = reader.long()
     if (body.length === 40) return { peerEpoch, version: 0, config: null, ...vote }
     const version = reader.int()
@@ -88,10 +89,12 @@ export function encodeInitialMessage({ sid, addresses }: InitialMessage): Uint8A
 export function readInitialMessage(reader: JuteReader): InitialMessage {
   const first = reader.long()
   if (first >= 0n) return { sid: first, addresses: [] }
-  if (first !== PROTOCOL_V1 && first !== PROTOCOL_V2) throw new JuteError(`unknown protocol version ${first}`)
+  if (first !== PROTOCOL_V1 && first !== PROTOCOL_V2)
+    throw new JuteError(`unknown protocol version ${first}`)
   const sid = reader.long()
   const length = reader.int()
-  if (length <= 0 || length > MAX_ADDRESS_LENGTH) throw new JuteError(`unreasonable length ${length} of the address`)
+  if (length <= 0 || length > MAX_ADDRESS_LENGTH)
+    throw new JuteError(`unreasonable length ${length} of the address`)
   if (reader.remaining < length) throw new JuteError('the address is cut short', true)
   const text = fromUtf8(reader.bytes.subarray(reader.position, reader.position + length))
   reader.position += length

@@ -14,6 +14,13 @@ export const QUORUM_AUTH_HEADER = 16
 const QuorumAuthPacket = record({ magic: long, status: int, token: buffer })
 
 /** One packet with a token of SASL. */
-export function encodeQuorumAuth(status: keyof typeof QUORUM_AUTH_STATUS, token: Uint8Array): Uint8Array {
-  return encode(QuorumAuthPacket, { magic: QUORUM_AUTH_MAGIC, status: QUORUM_AUTH_STATUS[status], token })
+export function encodeQuorumAuth(
+  status: keyof typeof QUORUM_AUTH_STATUS,
+  token: Uint8Array,
+): Uint8Array {
+  return encode(QuorumAuthPacket, {
+    magic: QUORUM_AUTH_MAGIC,
+    status: QUORUM_AUTH_STATUS[status],
+    token,
+  })
 }

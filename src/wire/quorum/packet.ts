@@ -44,7 +44,9 @@ export const PacketType = {
 /** The name of a packet. */
 export type PacketKind = keyof typeof PacketType
 
-const kinds = new Map<number, PacketKind>(Object.entries(PacketType).map(([kind, type]) => [type, kind as PacketKind]))
+const kinds = new Map<number, PacketKind>(
+  Object.entries(PacketType).map(([kind, type]) => [type, kind as PacketKind]),
+)
 
 /** One packet. `data` null and empty differ: a PING is answered with an empty buffer, never with null. */
 export interface QuorumPacket {
@@ -95,7 +97,12 @@ function afterBuffer(bytes: Uint8Array, at: number, maxLength: number): number {
 }
 
 /** Makes a packet. */
-export function quorumPacket(kind: PacketKind, zxid: bigint, data: Uint8Array | null = null, auth: readonly Id[] | null = null): QuorumPacket {
+export function quorumPacket(
+  kind: PacketKind,
+  zxid: bigint,
+  data: Uint8Array | null = null,
+  auth: readonly Id[] | null = null,
+): QuorumPacket {
   return { kind, zxid, data, authinfo: auth }
 }
 

@@ -30,11 +30,28 @@ export const TxnDigest = record({ version: int, treeDigest: long })
 export type TxnDigest = Infer<typeof TxnDigest>
 
 /** `path` is final, sequence number included; `parentCVersion` the new raw cversion of the parent, -1 for "one more". */
-export const CreateTxn = record({ path: ustring, data: buffer, acl: vector(ACL), ephemeral: boolean, parentCVersion: int })
+export const CreateTxn = record({
+  path: ustring,
+  data: buffer,
+  acl: vector(ACL),
+  ephemeral: boolean,
+  parentCVersion: int,
+})
 /** A container: a persistent node that goes when its last child has gone. */
-export const CreateContainerTxn = record({ path: ustring, data: buffer, acl: vector(ACL), parentCVersion: int })
+export const CreateContainerTxn = record({
+  path: ustring,
+  data: buffer,
+  acl: vector(ACL),
+  parentCVersion: int,
+})
 /** A node with a time to live: `ttl` is in milliseconds. */
-export const CreateTTLTxn = record({ path: ustring, data: buffer, acl: vector(ACL), parentCVersion: int, ttl: long })
+export const CreateTTLTxn = record({
+  path: ustring,
+  data: buffer,
+  acl: vector(ACL),
+  parentCVersion: int,
+  ttl: long,
+})
 /** The node goes, whatever its version. */
 export const DeleteTxn = record({ path: ustring })
 /** `version` is the version after the change. */
@@ -64,7 +81,9 @@ export interface MultiTxn {
 export const MultiTxn: Codec<MultiTxn> = {
   write: (writer, { txns }) => SubTxns.write(writer, txns.map(encodeSubTxn)),
   read: (reader) => ({
-    txns: SubTxns.read(reader).map(({ type, data }) => decodeSubTxn(type, data ?? new Uint8Array(0))),
+    txns: SubTxns.read(reader).map(({ type, data }) =>
+      decodeSubTxn(type, data ?? new Uint8Array(0)),
+    ),
   }),
 }
 
@@ -87,11 +106,15 @@ export const txnCodecs = {
 } as const
 
 /** A transaction's record with its kind: `{ kind: 'delete', path: '/a' }`. */
-export type Txn = { [K in keyof typeof txnCodecs]: { kind: K } & Infer<(typeof txnCodecs)[K]> }[keyof typeof txnCodecs]
+export type Txn = {
+  [K in keyof typeof txnCodecs]: { kind: K } & Infer<(typeof txnCodecs)[K]>
+}[keyof typeof txnCodecs]
 /** The name of a type of transaction. */
 export type TxnKind = Txn['kind']
 
-const kindByType = new Map<number, TxnKind>((Object.keys(txnCodecs) as TxnKind[]).map((kind) => [OpCode[kind], kind]))
+const kindByType = new Map<number, TxnKind>(
+  (Object.keys(txnCodecs) as TxnKind[]).map((kind) => [OpCode[kind], kind]),
+)
 
 /** The kind of a transaction's type number; `undefined` for a number that is none. */
 export function txnKind(type: number): TxnKind | undefined {

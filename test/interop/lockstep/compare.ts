@@ -33,27 +33,42 @@ export async function compareAtRandom(comparison: Comparison): Promise<Outcome> 
   let operations = 0
   let stalled = false
   let transcript = ''
-  const property = fc.asyncProperty(sessions(comparison.profile, longestSession), async (session) => {
-    if (stalled) return true
-    const difference = await differenceOf(comparison, session)
-    stalled = difference === 'stalled'
-    if (stalled) return true
-    operations += countOperations(session)
-    if (difference !== null) transcript = difference
-    return difference === null
-  })
+  const property = fc.asyncProperty(
+    sessions(comparison.profile, longestSession),
+    async (session) => {
+      if (stalled) return true
+      const difference = await differenceOf(comparison, session)
+      stalled = difference === 'stalled'
+      if (stalled) return true
+      operations += countOperations(session)
+      if (difference !== null) transcript = difference
+      return difference === null
+    },
+  )
   let { seed } = comparison
   for (; operations < comparison.operations && !stalled; seed++) {
     const { failed, numShrinks } = await fc.check(property, { seed, numRuns: runsPerSeed })
-    if (failed) return { operations, stalled, nextSeed: seed, difference: `ZK_LOCKSTEP_SEED=${seed}, after ${numShrinks} shrinks\n${transcript}` }
+    if (failed)
+      return {
+        operations,
+        stalled,
+        nextSeed: seed,
+        difference: `ZK_LOCKSTEP_SEED=${seed}, after ${numShrinks} shrinks\n${transcript}`,
+      }
   }
   return { operations, stalled, nextSeed: seed, difference: null }
 }
 
 /** The transcript of a session up to the first step in which the sides differ; null when they do not; `stalled` when Java has. */
-async function differenceOf({ ours, java }: Comparison, session: Session): Promise<string | 'stalled' | null> {
+async function differenceOf(
+  { ours, java }: Comparison,
+  session: Session,
+): Promise<string | 'stalled' | null> {
   const root = `/lockstep${++lastRun}`
-  const [theirs, mine] = await Promise.all([Side.begin(java, session.clients, root).catch(nullIfSilent), Side.begin(ours, session.clients, root)])
+  const [theirs, mine] = await Promise.all([
+    Side.begin(java, session.clients, root).catch(nullIfSilent),
+    Side.begin(ours, session.clients, root),
+  ])
   if (theirs === null) {
     await mine.end()
     return 'stalled'
@@ -68,7 +83,10 @@ async function differenceOf({ ours, java }: Comparison, session: Session): Promi
         transcript.push(...describeObservation('both', expected))
         continue
       }
-      transcript.push(...describeObservation('java', expected), ...(got === null ? ['   ours says nothing'] : describeObservation('ours', got)))
+      transcript.push(
+        ...describeObservation('java', expected),
+        ...(got === null ? ['   ours says nothing'] : describeObservation('ours', got)),
+      )
       return transcript.join('\n')
     }
     return null
@@ -88,7 +106,9 @@ function sameObservations(a: Observation, b: Observation): boolean {
 }
 
 function describeObservation(who: string, observation: Observation): string[] {
-  return observation.flatMap((lines, client) => lines.map((line) => `   ${who} c${client} ← ${line}`))
+  return observation.flatMap((lines, client) =>
+    lines.map((line) => `   ${who} c${client} ← ${line}`),
+  )
 }
 
 function countOperations({ steps }: Session): number {

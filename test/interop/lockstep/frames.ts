@@ -78,7 +78,8 @@ export function bodyOf(operation: Operation, { root }: Normal, seen: bigint): Ui
       break
     case 'setWatches': {
       writer.long(seen - BigInt(operation.back))
-      const lists = operation.opcode === OpCode.setWatches ? operation.lists.slice(0, 3) : operation.lists
+      const lists =
+        operation.opcode === OpCode.setWatches ? operation.lists.slice(0, 3) : operation.lists
       for (const list of lists) writer.vector(list, (_, text) => path(text))
       break
     }
@@ -152,12 +153,14 @@ export function describeFrame(frame: Uint8Array, type: number | undefined, norma
     const { xid, zxid, err } = ReplyHeader.read(reader)
     if (type === undefined) {
       const event = WatcherEvent.read(reader)
-      const name = Object.entries(EventType).find(([, code]) => code === event.type)?.[0] ?? event.type
+      const name =
+        Object.entries(EventType).find(([, code]) => code === event.type)?.[0] ?? event.type
       // Its zxid is -1 in 3.8.0, that of the write in later releases and here.
       return `event ${name} ${shortened(event.path, normal)} state ${event.state} err ${err}${rest(reader)}`
     }
     // Whether an empty list follows the refusal of a multiRead depends on where in it the first write stood.
-    if (type === OpCode.multiRead && err !== 0) return `xid ${xid} zxid ${describeZxid(zxid, normal)} ${keeperErrorName(err) ?? err}`
+    if (type === OpCode.multiRead && err !== 0)
+      return `xid ${xid} zxid ${describeZxid(zxid, normal)} ${keeperErrorName(err) ?? err}`
     const body = reader.remaining > 0 ? ` ${describeBody(reader, type, normal)}` : ''
     return `xid ${xid} zxid ${describeZxid(zxid, normal)} ${err === 0 ? 'OK' : (keeperErrorName(err) ?? err)}${body}${rest(reader)}`
   } catch (error) {
@@ -167,7 +170,9 @@ export function describeFrame(frame: Uint8Array, type: number | undefined, norma
 }
 
 function rest(reader: JuteReader): string {
-  return reader.remaining === 0 ? '' : ` and then ${Buffer.from(reader.bytes.subarray(reader.position)).toString('hex')}`
+  return reader.remaining === 0
+    ? ''
+    : ` and then ${Buffer.from(reader.bytes.subarray(reader.position)).toString('hex')}`
 }
 
 const bodies: ReadonlyMap<number, Codec<unknown>> = new Map<number, Codec<unknown>>([
@@ -193,12 +198,17 @@ const bodies: ReadonlyMap<number, Codec<unknown>> = new Map<number, Codec<unknow
 function describeBody(reader: JuteReader, type: number, normal: Normal): string {
   if (type !== OpCode.multi && type !== OpCode.multiRead) {
     const codec = bodies.get(type)
-    return codec === undefined ? '' : describeRecord(codec.read(reader) as Record<string, unknown>, normal)
+    return codec === undefined
+      ? ''
+      : describeRecord(codec.read(reader) as Record<string, unknown>, normal)
   }
   const results: string[] = []
   for (let one = MultiHeader.read(reader); !one.done; one = MultiHeader.read(reader)) {
     const codec = bodies.get(one.type)
-    const result = codec === undefined || one.type === OpCode.delete ? '' : describeRecord(codec.read(reader) as Record<string, unknown>, normal)
+    const result =
+      codec === undefined || one.type === OpCode.delete
+        ? ''
+        : describeRecord(codec.read(reader) as Record<string, unknown>, normal)
     results.push(`[${one.type} ${one.err}${result === '' ? '' : ` ${result}`}]`)
   }
   return results.join(' ')
@@ -210,20 +220,29 @@ function describeRecord(record: Record<string, unknown>, normal: Normal): string
     .map(([key, value]) => {
       if (key === 'stat') return describeStat(value as Stat, normal)
       if (Array.isArray(value)) {
-        const lines = value.map((one) => (typeof one === 'string' ? shortened(one, normal) : JSON.stringify(one)))
+        const lines = value.map((one) =>
+          typeof one === 'string' ? shortened(one, normal) : JSON.stringify(one),
+        )
         return `${key} {${lines.sort((a, b) => (a < b ? -1 : 1)).join(' ')}}`
       }
-      if (value instanceof Uint8Array) return `${key} ${value.length}:${Buffer.from(value.subarray(0, 20)).toString()}`
+      if (value instanceof Uint8Array)
+        return `${key} ${value.length}:${Buffer.from(value.subarray(0, 20)).toString()}`
       return `${key} ${typeof value === 'string' ? shortened(value, normal) : value}`
     })
     .join(' ')
 }
 
 function describeStat(stat: Stat, normal: Normal): string {
-  const zxids = (['czxid', 'mzxid', 'pzxid'] as const).map((name) => `${name} ${describeZxid(stat[name], normal)}`)
+  const zxids = (['czxid', 'mzxid', 'pzxid'] as const).map(
+    (name) => `${name} ${describeZxid(stat[name], normal)}`,
+  )
   const times = (['ctime', 'mtime'] as const).map((name) => `${name} ${describeTime(stat[name])}`)
-  const numbers = (['version', 'cversion', 'aversion', 'dataLength', 'numChildren'] as const).map((name) => `${name} ${stat[name]}`)
-  const owner = normal.sessions.get(stat.ephemeralOwner) ?? `0x${BigInt.asUintN(64, stat.ephemeralOwner).toString(16)}`
+  const numbers = (['version', 'cversion', 'aversion', 'dataLength', 'numChildren'] as const).map(
+    (name) => `${name} ${stat[name]}`,
+  )
+  const owner =
+    normal.sessions.get(stat.ephemeralOwner) ??
+    `0x${BigInt.asUintN(64, stat.ephemeralOwner).toString(16)}`
   return `(${[...zxids, ...times, ...numbers].join(' ')} ephemeralOwner ${owner})`
 }
 

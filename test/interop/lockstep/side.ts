@@ -1,6 +1,12 @@
 /** One of the two sides: its clients and what they saw. */
 import { decode, encode } from '../../../src/jute/index.ts'
-import { ConnectRequest, ConnectResponse, OpCode, ReplyHeader, XID_PING } from '../../../src/wire/index.ts'
+import {
+  ConnectRequest,
+  ConnectResponse,
+  OpCode,
+  ReplyHeader,
+  XID_PING,
+} from '../../../src/wire/index.ts'
 import { Connection, isEvent } from './connection.ts'
 import { bodyOf, describeFrame, framed, header, type Normal, opcodeOf } from './frames.ts'
 import type { Operation, Step } from './steps.ts'
@@ -56,7 +62,9 @@ export class Side {
       const before = step.kind === 'resume' ? [] : await this.#revive(index)
       const own = [...before, ...(await this.#act(index, step))]
       const others = await this.#settle()
-      return others.map((lines, i) => (i === index ? [...own, ...lines] : lines)).map((lines) => ordered(step, lines))
+      return others
+        .map((lines, i) => (i === index ? [...own, ...lines] : lines))
+        .map((lines) => ordered(step, lines))
     } catch (error) {
       if (!(error instanceof Silence)) throw error
       // Whoever is silent now is not asked again.
@@ -69,7 +77,12 @@ export class Side {
   async end(): Promise<void> {
     for (const [index, client] of this.#clients.entries()) {
       if (client.session !== 0n) await this.#revive(index)
-      if (!client.connection.closed) await this.#request(index, 1, { op: 'plain', opcode: OpCode.closeSession, body: new Uint8Array(0) })
+      if (!client.connection.closed)
+        await this.#request(index, 1, {
+          op: 'plain',
+          opcode: OpCode.closeSession,
+          body: new Uint8Array(0),
+        })
       client.connection.destroy()
     }
     // Sessions without a connection, and nodes that only their makers may touch, go with a super user.
@@ -81,10 +94,15 @@ export class Side {
   }
 
   async #deleteAll(path: string): Promise<void> {
-    const [reply] = await this.#exchange(0, [{ op: 'read', opcode: OpCode.getChildren, path, watch: false }], 1)
+    const [reply] = await this.#exchange(
+      0,
+      [{ op: 'read', opcode: OpCode.getChildren, path, watch: false }],
+      1,
+    )
     if (reply === undefined || decode(ReplyHeader, reply).err !== 0) return
     const below = path === '/' ? '' : path
-    for (const child of childrenIn(reply)) if (child !== 'zookeeper') await this.#deleteAll(`${below}/${child}`)
+    for (const child of childrenIn(reply))
+      if (child !== 'zookeeper') await this.#deleteAll(`${below}/${child}`)
     if (path !== '/') await this.#exchange(0, [{ op: 'delete', path, version: -1 }], 1)
   }
 
@@ -134,11 +152,19 @@ export class Side {
   }
 
   /** What comes back for operations, without the answer to the ping behind them. */
-  async #exchange(index: number, operations: readonly Operation[], xid: number): Promise<Uint8Array[]> {
+  async #exchange(
+    index: number,
+    operations: readonly Operation[],
+    xid: number,
+  ): Promise<Uint8Array[]> {
     const { connection, seen } = this.#client(index)
-    const requests = operations.map((operation, i) => framed(header(xid + i, opcodeOf(operation)), bodyOf(operation, this.#normal, seen)))
+    const requests = operations.map((operation, i) =>
+      framed(header(xid + i, opcodeOf(operation)), bodyOf(operation, this.#normal, seen)),
+    )
     connection.send(Buffer.concat([...requests, marker]))
-    const answered = await connection.until((frames) => frames.filter((frame) => !isEvent(frame)).length > operations.length)
+    const answered = await connection.until(
+      (frames) => frames.filter((frame) => !isEvent(frame)).length > operations.length,
+    )
     if (!answered) throw new Silence(`no answer to ${operations.map(opcodeOf)}`)
     const frames = connection.takeFrames()
     // A request may have the number of a ping, and the last one may have closed the connection.
@@ -161,22 +187,35 @@ export class Side {
     if (connection.closed) return lines
     for (let attempt = 0; attempt < 1000; attempt++) {
       connection.send(marker)
-      if (!(await connection.until((frames) => frames.some((frame) => !isEvent(frame))))) throw new Silence('no answer to a ping')
+      if (!(await connection.until((frames) => frames.some((frame) => !isEvent(frame)))))
+        throw new Silence('no answer to a ping')
       const frames = connection.takeFrames()
       const answer = frames.find((frame) => !isEvent(frame))
-      lines.push(...frames.filter(isEvent).map((frame) => describeFrame(frame, undefined, this.#normal)))
+      lines.push(
+        ...frames.filter(isEvent).map((frame) => describeFrame(frame, undefined, this.#normal)),
+      )
       if (answer === undefined) return [...lines, 'closed']
       this.#learn(client, answer)
-      if (client.seen >= reached) return [...lines, `settled: ${describeFrame(answer, OpCode.ping, this.#normal)}`]
+      if (client.seen >= reached)
+        return [...lines, `settled: ${describeFrame(answer, OpCode.ping, this.#normal)}`]
     }
     return [...lines, 'never settled']
   }
 
   async #newSession(index: number, server: number): Promise<string[]> {
-    return this.#shakeHands(index, server, { lastZxidSeen: 0n, sessionId: 0n, passwd: new Uint8Array(16), readOnly: false })
+    return this.#shakeHands(index, server, {
+      lastZxidSeen: 0n,
+      sessionId: 0n,
+      passwd: new Uint8Array(16),
+      readOnly: false,
+    })
   }
 
-  async #resume(index: number, server: number, { how }: Pick<Extract<Step, { kind: 'resume' }>, 'how'>): Promise<string[]> {
+  async #resume(
+    index: number,
+    server: number,
+    { how }: Pick<Extract<Step, { kind: 'resume' }>, 'how'>,
+  ): Promise<string[]> {
     const client = this.#client(index)
     const former = client.connection
     // 3.8.0 disconnects a session's owner for a wrong password, too.
@@ -187,7 +226,12 @@ export class Side {
     const wrong = how === 'wrong password'
     const passwd = wrong ? new Uint8Array(16).fill(7) : client.password
     const lastZxidSeen = how === 'ahead' ? client.seen + 1_000_000n : client.seen
-    const lines = await this.#shakeHands(index, server, { lastZxidSeen, sessionId: session, passwd, readOnly: how === 'old' ? undefined : false })
+    const lines = await this.#shakeHands(index, server, {
+      lastZxidSeen,
+      sessionId: session,
+      passwd,
+      readOnly: how === 'old' ? undefined : false,
+    })
     if (wrong) client.session = session
     if (!held) {
       former.destroy()
@@ -199,32 +243,53 @@ export class Side {
     return [...lines, told]
   }
 
-  async #shakeHands(index: number, server: number, hello: Omit<ConnectRequest, 'protocolVersion' | 'timeOut'>, attempts = 200): Promise<string[]> {
+  async #shakeHands(
+    index: number,
+    server: number,
+    hello: Omit<ConnectRequest, 'protocolVersion' | 'timeOut'>,
+    attempts = 200,
+  ): Promise<string[]> {
     const number = server % this.#ports.length
     const connection = new Connection(this.#ports[number] as number)
-    const client = this.#clients[index] ?? { connection, server: number, session: 0n, password: new Uint8Array(16), seen: 0n }
+    const client = this.#clients[index] ?? {
+      connection,
+      server: number,
+      session: 0n,
+      password: new Uint8Array(16),
+      seen: 0n,
+    }
     this.#clients[index] = client
     client.connection = connection
     client.server = number
-    connection.send(framed(encode(ConnectRequest, { protocolVersion: 0, timeOut: SESSION_TIMEOUT, ...hello })))
-    if (!(await connection.until((frames) => frames.length > 0))) throw new Silence('no answer to a ConnectRequest')
+    connection.send(
+      framed(encode(ConnectRequest, { protocolVersion: 0, timeOut: SESSION_TIMEOUT, ...hello })),
+    )
+    if (!(await connection.until((frames) => frames.length > 0)))
+      throw new Silence('no answer to a ConnectRequest')
     const [frame] = connection.takeFrames()
     if (frame === undefined) {
       // A server that is behind the client sends it away, and nobody says how soon it has caught up.
-      if (this.#ports.length === 1 || hello.lastZxidSeen > client.seen || attempts === 0) return ['closed instead of a session']
+      if (this.#ports.length === 1 || hello.lastZxidSeen > client.seen || attempts === 0)
+        return ['closed instead of a session']
       await new Promise((resolve) => setTimeout(resolve, 20))
       return this.#shakeHands(index, server, hello, attempts - 1)
     }
     const { timeOut, sessionId, passwd, readOnly, protocolVersion } = decode(ConnectResponse, frame)
-    if (!this.#normal.sessions.has(sessionId) && sessionId !== 0n) this.#normal.sessions.set(sessionId, `session ${++this.#sessionCount}`)
+    if (!this.#normal.sessions.has(sessionId) && sessionId !== 0n)
+      this.#normal.sessions.set(sessionId, `session ${++this.#sessionCount}`)
     client.session = timeOut > 0 ? sessionId : 0n
     if (timeOut > 0) client.password = passwd ?? new Uint8Array(16)
     if (timeOut <= 0) await connection.until(() => false)
     // A new session has a zxid that its answer does not tell.
     await this.#settleOne(client, 0n)
     const name = this.#normal.sessions.get(sessionId) ?? sessionId
-    const password = passwd === null ? 'no password' : `${passwd.length} bytes of password${passwd.every((byte) => byte === 0) ? ', all 0' : ''}`
-    return [`version ${protocolVersion} timeout ${timeOut} ${name} ${password} readOnly ${readOnly}${connection.closed ? ', closed' : ''}`]
+    const password =
+      passwd === null
+        ? 'no password'
+        : `${passwd.length} bytes of password${passwd.every((byte) => byte === 0) ? ', all 0' : ''}`
+    return [
+      `version ${protocolVersion} timeout ${timeOut} ${name} ${password} readOnly ${readOnly}${connection.closed ? ', closed' : ''}`,
+    ]
   }
 
   #learn(client: Client, frame: Uint8Array): void {
@@ -247,7 +312,12 @@ function isMarker(frame: Uint8Array): boolean {
 
 /** A closing session's nodes go in no particular order. */
 function ordered(step: Step, lines: readonly string[]): readonly string[] {
-  if (step.kind !== 'request' || step.operation.op !== 'plain' || step.operation.opcode !== OpCode.closeSession) return lines
+  if (
+    step.kind !== 'request' ||
+    step.operation.op !== 'plain' ||
+    step.operation.opcode !== OpCode.closeSession
+  )
+    return lines
   return lines.toSorted((a, b) => (a < b ? -1 : 1))
 }
 

@@ -12,9 +12,21 @@ export interface AclEntry {
 type Path = string | null
 
 export type SubOperation =
-  | { readonly op: 'create'; readonly opcode: number; readonly path: Path; readonly data: string | null; readonly acl: Acl; readonly flags: number }
+  | {
+      readonly op: 'create'
+      readonly opcode: number
+      readonly path: Path
+      readonly data: string | null
+      readonly acl: Acl
+      readonly flags: number
+    }
   | { readonly op: 'delete' | 'check'; readonly path: Path; readonly version: number }
-  | { readonly op: 'setData'; readonly path: Path; readonly data: string | null; readonly version: number }
+  | {
+      readonly op: 'setData'
+      readonly path: Path
+      readonly data: string | null
+      readonly version: number
+    }
   | { readonly op: 'read'; readonly opcode: number; readonly path: Path; readonly watch: boolean }
 
 type Acl = readonly AclEntry[] | null
@@ -22,17 +34,34 @@ type Acl = readonly AclEntry[] | null
 /** One request, in symbols: what it needs of the server it goes to (zxids) is filled in when it is sent. */
 export type Operation =
   | SubOperation
-  | { readonly op: 'createTTL'; readonly path: Path; readonly data: string | null; readonly acl: Acl; readonly flags: number; readonly ttl: bigint }
+  | {
+      readonly op: 'createTTL'
+      readonly path: Path
+      readonly data: string | null
+      readonly acl: Acl
+      readonly flags: number
+      readonly ttl: bigint
+    }
   | { readonly op: 'path'; readonly opcode: number; readonly path: Path }
   | { readonly op: 'setACL'; readonly path: Path; readonly acl: Acl; readonly version: number }
   | { readonly op: 'multi'; readonly opcode: number; readonly operations: readonly SubOperation[] }
-  | { readonly op: 'setWatches'; readonly opcode: number; readonly back: number; readonly lists: readonly (readonly string[])[] }
+  | {
+      readonly op: 'setWatches'
+      readonly opcode: number
+      readonly back: number
+      readonly lists: readonly (readonly string[])[]
+    }
   | { readonly op: 'typed'; readonly opcode: number; readonly path: Path; readonly type: number }
   | { readonly op: 'auth'; readonly scheme: string; readonly text: string }
   | { readonly op: 'plain'; readonly opcode: number; readonly body: Uint8Array }
 
 export type Step =
-  | { readonly kind: 'request'; readonly client: number; readonly xid: number; readonly operation: Operation }
+  | {
+      readonly kind: 'request'
+      readonly client: number
+      readonly xid: number
+      readonly operation: Operation
+    }
   | { readonly kind: 'burst'; readonly client: number; readonly operations: readonly Operation[] }
   | {
       readonly kind: 'resume'
@@ -76,25 +105,64 @@ function step(profile: Profile): fc.Arbitrary<Step> {
   )
   const how = fc.constantFrom('again', 'drop first', 'wrong password', 'ahead', 'old' as const)
   return fc.oneof(
-    { weight: 30, arbitrary: fc.record({ kind: fc.constant('request' as const), client, xid, operation }) },
+    {
+      weight: 30,
+      arbitrary: fc.record({ kind: fc.constant('request' as const), client, xid, operation }),
+    },
     {
       weight: 5,
-      arbitrary: fc.record({ kind: fc.constant('burst' as const), client, operations: fc.array(inOrder(profile), { minLength: 2, maxLength: 6 }) }),
+      arbitrary: fc.record({
+        kind: fc.constant('burst' as const),
+        client,
+        operations: fc.array(inOrder(profile), { minLength: 2, maxLength: 6 }),
+      }),
     },
-    { weight: 2, arbitrary: fc.record({ kind: fc.constant('resume' as const), client, server: fc.nat(2), how }) as fc.Arbitrary<Step> },
-    ...(profile.ensemble ? [] : [{ weight: 1, arbitrary: fc.record({ kind: fc.constant('frame' as const), client, bytes: badFrame }) }]),
+    {
+      weight: 2,
+      arbitrary: fc.record({
+        kind: fc.constant('resume' as const),
+        client,
+        server: fc.nat(2),
+        how,
+      }) as fc.Arbitrary<Step>,
+    },
+    ...(profile.ensemble
+      ? []
+      : [
+          {
+            weight: 1,
+            arbitrary: fc.record({ kind: fc.constant('frame' as const), client, bytes: badFrame }),
+          },
+        ]),
   )
 }
 
-const badFrame = fc.constantFrom('00000000', 'ffffffff', '80000000', '7fffffff', '00100000', '0000000100', '0000000400000001').map(hex)
+const badFrame = fc
+  .constantFrom(
+    '00000000',
+    'ffffffff',
+    '80000000',
+    '7fffffff',
+    '00100000',
+    '0000000100',
+    '0000000400000001',
+  )
+  .map(hex)
 
 /** Requests that may be sent several at once: answered in order, and ending nothing. */
 function inOrder(profile: Profile): fc.Arbitrary<Operation> {
   // While a setACL is under way 3.8.0 goes on checking the list before it, and a container that was asked for with the flags of
   // an ephemeral may have no children.
-  const isOddContainer = (one: Operation) => one.op === 'create' && one.opcode === OpCode.createContainer && (one.flags === 1 || one.flags === 3)
+  const isOddContainer = (one: Operation) =>
+    one.op === 'create' &&
+    one.opcode === OpCode.createContainer &&
+    (one.flags === 1 || one.flags === 3)
   const writes = write(profile).filter((one) => one.op !== 'setACL' && !isOddContainer(one))
-  return fc.oneof({ weight: 5, arbitrary: writes }, { weight: 5, arbitrary: read(profile) }, { weight: 1, arbitrary: multi(profile) })
+  return fc.oneof(
+    { weight: 5, arbitrary: writes },
+    { weight: 5, arbitrary: read(profile) },
+    { weight: 1, arbitrary: multi(profile) },
+  )
 }
 
 function anyOperation(profile: Profile): fc.Arbitrary<Operation> {
@@ -138,7 +206,11 @@ const watchedForGood: ReadonlyMap<Path, number> = new Map([
 const watchedOnce = [...goodPaths, '@top'].filter((path) => !watchedForGood.has(path))
 
 /** A read that may watch. */
-function reading(opcode: fc.Arbitrary<number>, path: fc.Arbitrary<Path>, watch: fc.Arbitrary<boolean>): fc.Arbitrary<SubOperation> {
+function reading(
+  opcode: fc.Arbitrary<number>,
+  path: fc.Arbitrary<Path>,
+  watch: fc.Arbitrary<boolean>,
+): fc.Arbitrary<SubOperation> {
   const wish = fc.record({ op: fc.constant('read' as const), opcode, path, watch })
   return wish.map((one) => ({ ...one, watch: one.watch && !watchedForGood.has(one.path) }))
 }
@@ -154,7 +226,10 @@ function path(profile: Profile): fc.Arbitrary<Path> {
   )
 }
 
-const version = fc.oneof({ weight: 4, arbitrary: fc.constant(-1) }, { weight: 3, arbitrary: fc.integer({ min: -2, max: 3 }) })
+const version = fc.oneof(
+  { weight: 4, arbitrary: fc.constant(-1) },
+  { weight: 3, arbitrary: fc.integer({ min: -2, max: 3 }) },
+)
 const data = fc.constantFrom(null, '', 'x', 'some data', 'd'.repeat(3000))
 
 const open: AclEntry = { perms: 31, scheme: 'world', id: 'anyone' }
@@ -188,7 +263,10 @@ function acl({ readable }: Profile): fc.Arbitrary<Acl> {
     { weight: 4, arbitrary: readable ? some.map((entries) => [...entries, readers]) : some },
     { weight: 1, arbitrary: fc.constantFrom(...badEntries).map((entry) => [open, entry]) },
     // Alone: that 3.8.0 fails to compare such an entry with another one is an accident.
-    { weight: 1, arbitrary: fc.constantFrom<Acl>([], null, [{ perms: 31, scheme: null, id: 'x' }]) },
+    {
+      weight: 1,
+      arbitrary: fc.constantFrom<Acl>([], null, [{ perms: 31, scheme: null, id: 'x' }]),
+    },
   )
 }
 
@@ -200,8 +278,20 @@ const flags = fc.oneof(
 
 /** A null path is malformed before its flags are looked at, or after, in 3.8.0. */
 function create(profile: Profile): fc.Arbitrary<SubOperation> {
-  const opcode = fc.constantFrom(OpCode.create, OpCode.create, OpCode.create2, OpCode.createContainer)
-  const wish = fc.record({ op: fc.constant('create' as const), opcode, path: path(profile), data, acl: acl(profile), flags })
+  const opcode = fc.constantFrom(
+    OpCode.create,
+    OpCode.create,
+    OpCode.create2,
+    OpCode.createContainer,
+  )
+  const wish = fc.record({
+    op: fc.constant('create' as const),
+    opcode,
+    path: path(profile),
+    data,
+    acl: acl(profile),
+    flags,
+  })
   return wish.map((one) => (one.path === null ? { ...one, flags: 0 } : one))
 }
 
@@ -223,8 +313,26 @@ function write(profile: Profile): fc.Arbitrary<Operation> {
   return fc.oneof(
     { weight: 8, arbitrary: create(profile) },
     { weight: 8, arbitrary: changes },
-    { weight: 2, arbitrary: fc.record({ op: fc.constant('setACL' as const), path: path(profile), acl: acl(profile), version }) },
-    { weight: 1, arbitrary: fc.record({ op, path: path({ ...profile, ensemble: true }), data, acl: acl(profile), flags: ttlFlags, ttl }) },
+    {
+      weight: 2,
+      arbitrary: fc.record({
+        op: fc.constant('setACL' as const),
+        path: path(profile),
+        acl: acl(profile),
+        version,
+      }),
+    },
+    {
+      weight: 1,
+      arbitrary: fc.record({
+        op,
+        path: path({ ...profile, ensemble: true }),
+        data,
+        acl: acl(profile),
+        flags: ttlFlags,
+        ttl,
+      }),
+    },
   )
 }
 
@@ -233,11 +341,22 @@ const reads = [OpCode.exists, OpCode.getData, OpCode.getChildren, OpCode.getChil
 function read(profile: Profile): fc.Arbitrary<Operation> {
   const opcodes = profile.readable ? reads : reads.filter((opcode) => opcode !== OpCode.exists)
   const watch = profile.readable ? fc.boolean() : fc.constant(false)
-  const others = [OpCode.getACL, OpCode.getACL, OpCode.getAllChildrenNumber, OpCode.getEphemerals, ...(profile.ensemble ? [] : [OpCode.sync])]
-  const asked = fc.record({ op: fc.constant('path' as const), opcode: fc.constantFrom(...others), path: path(profile) })
+  const others = [
+    OpCode.getACL,
+    OpCode.getACL,
+    OpCode.getAllChildrenNumber,
+    OpCode.getEphemerals,
+    ...(profile.ensemble ? [] : [OpCode.sync]),
+  ]
+  const asked = fc.record({
+    op: fc.constant('path' as const),
+    opcode: fc.constantFrom(...others),
+    path: path(profile),
+  })
   const differs = (opcode: number, text: Path) =>
     // What is above U+FFFF comes back from 3.8.0 as two halves; below the empty path it counts the root as well.
-    (opcode === OpCode.sync && text?.includes('\u{1f600}')) || (opcode === OpCode.getAllChildrenNumber && text === '')
+    (opcode === OpCode.sync && text?.includes('\u{1f600}')) ||
+    (opcode === OpCode.getAllChildrenNumber && text === '')
   return fc.oneof(
     { weight: 5, arbitrary: reading(fc.constantFrom(...opcodes), path(profile), watch) },
     { weight: 2, arbitrary: asked.filter((one) => !differs(one.opcode, one.path)) },
@@ -256,13 +375,37 @@ function multi(profile: Profile): fc.Arbitrary<Operation> {
   const looking = reading(opcode, path({ ...profile, ensemble: true }), fc.boolean())
   const mixed = fc.oneof(well, looking)
   return fc.oneof(
-    { weight: 6, arbitrary: fc.record({ op, opcode: fc.constant(OpCode.multi), operations: several(well) }) },
-    { weight: 2, arbitrary: fc.record({ op, opcode: fc.constant(OpCode.multiRead), operations: several(looking) }) },
+    {
+      weight: 6,
+      arbitrary: fc.record({ op, opcode: fc.constant(OpCode.multi), operations: several(well) }),
+    },
+    {
+      weight: 2,
+      arbitrary: fc.record({
+        op,
+        opcode: fc.constant(OpCode.multiRead),
+        operations: several(looking),
+      }),
+    },
     ...(profile.ensemble
       ? []
       : [
-          { weight: 1, arbitrary: fc.record({ op, opcode: fc.constantFrom(OpCode.multi, OpCode.multiRead), operations: several(mixed) }) },
-          { weight: 1, arbitrary: fc.record({ op, opcode: fc.constant(OpCode.multi), operations: several(operation) }) },
+          {
+            weight: 1,
+            arbitrary: fc.record({
+              op,
+              opcode: fc.constantFrom(OpCode.multi, OpCode.multiRead),
+              operations: several(mixed),
+            }),
+          },
+          {
+            weight: 1,
+            arbitrary: fc.record({
+              op,
+              opcode: fc.constant(OpCode.multi),
+              operations: several(operation),
+            }),
+          },
         ]),
   )
 }
@@ -270,8 +413,15 @@ function multi(profile: Profile): fc.Arbitrary<Operation> {
 function watching(profile: Profile): fc.Arbitrary<Operation> {
   const op = fc.constant('typed' as const)
   const some = (paths: readonly string[]) => fc.array(fc.constantFrom(...paths), { maxLength: 3 })
-  const forGood = (mode: number) => some([...watchedForGood].filter((one) => one[1] === mode).map(([path]) => path as string))
-  const lists = fc.tuple(some(watchedOnce), some(watchedOnce), some(watchedOnce), forGood(0), forGood(1))
+  const forGood = (mode: number) =>
+    some([...watchedForGood].filter((one) => one[1] === mode).map(([path]) => path as string))
+  const lists = fc.tuple(
+    some(watchedOnce),
+    some(watchedOnce),
+    some(watchedOnce),
+    forGood(0),
+    forGood(1),
+  )
   // Types 4 and 5 came with 3.9.
   const type = fc.constantFrom(1, 2, 3, 3, 0, -1, 6)
   const typed = (opcode: number, path: fc.Arbitrary<Path>) =>
@@ -279,12 +429,24 @@ function watching(profile: Profile): fc.Arbitrary<Operation> {
       .record({ op, opcode: fc.constant(opcode), path, type })
       .map((one) => (one.type > 0 && watchedForGood.has(one.path) ? { ...one, type: 3 } : one))
   return fc.oneof(
-    fc.constantFrom(...watchedForGood).map(([path, type]) => ({ op: 'typed' as const, opcode: OpCode.addWatch, path, type })),
-    fc.record({ op, opcode: fc.constant(OpCode.addWatch), path: fc.constantFrom<Path>(...goodPaths), type: fc.constantFrom(2, -1) }),
+    fc
+      .constantFrom(...watchedForGood)
+      .map(([path, type]) => ({ op: 'typed' as const, opcode: OpCode.addWatch, path, type })),
+    fc.record({
+      op,
+      opcode: fc.constant(OpCode.addWatch),
+      path: fc.constantFrom<Path>(...goodPaths),
+      type: fc.constantFrom(2, -1),
+    }),
     typed(OpCode.removeWatches, path(profile)),
     // Of a path without a slash it depends in 3.8.0 on whether anybody watches recursively.
     ...(profile.alone ? [typed(OpCode.checkWatches, fc.constantFrom<Path>(...goodPaths))] : []),
-    fc.record({ op: fc.constant('setWatches' as const), opcode: fc.constantFrom(OpCode.setWatches, OpCode.setWatches2), back: fc.nat(6), lists }),
+    fc.record({
+      op: fc.constant('setWatches' as const),
+      opcode: fc.constantFrom(OpCode.setWatches, OpCode.setWatches2),
+      back: fc.nat(6),
+      lists,
+    }),
   )
 }
 
@@ -311,14 +473,70 @@ const auth: fc.Arbitrary<Operation> = fc.oneof(
 function plain({ ensemble, readable }: Profile): fc.Arbitrary<Operation> {
   const op = fc.constant('plain' as const)
   const empty = fc.constant(new Uint8Array(0))
-  const bad = fc.constantFrom('', '00', '00000005612f', '7fffffff', 'fffffffe', '00000001612f000000').map(hex)
-  const malformed = [1, 2, 4, 5, 6, 7, 8, 9, 12, 14, 15, 17, 18, 19, 21, 22, 101, 103, 104, 105, 106, ...(readable ? [3] : [])]
+  const bad = fc
+    .constantFrom('', '00', '00000005612f', '7fffffff', 'fffffffe', '00000001612f000000')
+    .map(hex)
+  const malformed = [
+    1,
+    2,
+    4,
+    5,
+    6,
+    7,
+    8,
+    9,
+    12,
+    14,
+    15,
+    17,
+    18,
+    19,
+    21,
+    22,
+    101,
+    103,
+    104,
+    105,
+    106,
+    ...(readable ? [3] : []),
+  ]
   return fc.oneof(
-    { weight: 6, arbitrary: fc.record({ op, opcode: fc.constantFrom(OpCode.whoAmI, OpCode.ping), body: empty }) },
-    { weight: 1, arbitrary: fc.record({ op, opcode: fc.constant(OpCode.closeSession), body: empty }) },
-    { weight: 1, arbitrary: fc.record({ op, opcode: fc.constantFrom(0, 10, 23, 99, 108, -1, 1000), body: empty }) },
-    { weight: 1, arbitrary: fc.record({ op, opcode: fc.constant(OpCode.sasl), body: fc.constant(hex('00000000')) }) },
-    ...(ensemble ? [] : [{ weight: 4, arbitrary: fc.record({ op, opcode: fc.constantFrom(...malformed), body: bad }) }]),
+    {
+      weight: 6,
+      arbitrary: fc.record({
+        op,
+        opcode: fc.constantFrom(OpCode.whoAmI, OpCode.ping),
+        body: empty,
+      }),
+    },
+    {
+      weight: 1,
+      arbitrary: fc.record({ op, opcode: fc.constant(OpCode.closeSession), body: empty }),
+    },
+    {
+      weight: 1,
+      arbitrary: fc.record({
+        op,
+        opcode: fc.constantFrom(0, 10, 23, 99, 108, -1, 1000),
+        body: empty,
+      }),
+    },
+    {
+      weight: 1,
+      arbitrary: fc.record({
+        op,
+        opcode: fc.constant(OpCode.sasl),
+        body: fc.constant(hex('00000000')),
+      }),
+    },
+    ...(ensemble
+      ? []
+      : [
+          {
+            weight: 4,
+            arbitrary: fc.record({ op, opcode: fc.constantFrom(...malformed), body: bad }),
+          },
+        ]),
   )
 }
 
@@ -351,7 +569,8 @@ function describeOperation(operation: Operation): string {
 
 function describeValue(value: unknown): string {
   if (value instanceof Uint8Array) return Buffer.from(value).toString('hex') || '(empty)'
-  if (typeof value === 'string') return value.length > 40 ? `${value.length} characters` : JSON.stringify(value)
+  if (typeof value === 'string')
+    return value.length > 40 ? `${value.length} characters` : JSON.stringify(value)
   if (Array.isArray(value)) return `[${value.map(describeValue).join(', ')}]`
   if (typeof value === 'object' && value !== null) {
     if ('op' in value) return `{${describeOperation(value as Operation)}}`

@@ -25,20 +25,32 @@ export const MIXES: readonly Mix[] = [
   [3, 2],
 ].flatMap(([ours, java]) =>
   (['ours', 'java'] as const).flatMap((leader) =>
-    [false, true].map((reconfigEnabled) => ({ ours: ours as number, java: java as number, leader, reconfigEnabled })),
+    [false, true].map((reconfigEnabled) => ({
+      ours: ours as number,
+      java: java as number,
+      leader,
+      reconfigEnabled,
+    })),
   ),
 )
 
 /** What is done to the ensemble, in this order. */
-const DEEDS: readonly { readonly name: string; readonly does: (mixed: Mixed) => Promise<void> }[] = [
-  { name: 'writes', does: (mixed) => mixed.writeEverywhere() },
-  { name: 'kill -9 of the leader', does: (mixed) => mixed.killLeader() },
-  { name: 'rolling restart', does: (mixed) => mixed.restartAll() },
-  { name: 'back by DIFF', does: (mixed) => mixed.comeBack(async () => {}) },
-  { name: 'back by SNAP', does: (mixed) => mixed.comeBack(async (server) => rmSync(join(server.dataDir, 'version-2'), { recursive: true })) },
-  { name: 'back by TRUNC', does: (mixed) => mixed.loseWrites() },
-  { name: 'reconfig', does: (mixed) => mixed.reconfigure() },
-]
+const DEEDS: readonly { readonly name: string; readonly does: (mixed: Mixed) => Promise<void> }[] =
+  [
+    { name: 'writes', does: (mixed) => mixed.writeEverywhere() },
+    { name: 'kill -9 of the leader', does: (mixed) => mixed.killLeader() },
+    { name: 'rolling restart', does: (mixed) => mixed.restartAll() },
+    { name: 'back by DIFF', does: (mixed) => mixed.comeBack(async () => {}) },
+    {
+      name: 'back by SNAP',
+      does: (mixed) =>
+        mixed.comeBack(async (server) =>
+          rmSync(join(server.dataDir, 'version-2'), { recursive: true }),
+        ),
+    },
+    { name: 'back by TRUNC', does: (mixed) => mixed.loseWrites() },
+    { name: 'reconfig', does: (mixed) => mixed.reconfigure() },
+  ]
 
 export const deedNames: readonly string[] = DEEDS.map(({ name }) => name)
 
@@ -54,7 +66,11 @@ export async function play(mix: Mix, told: (deed: string) => void): Promise<void
   // Of servers that know equally much the last one is elected.
   if (leader === 'ours') kinds.reverse()
   const extra = { reconfigEnabled, standaloneEnabled: true }
-  await using ensemble = await Ensemble.start(kinds, { tickTime: 2000, extra, properties: { 'zookeeper.skipACL': 'yes' } })
+  await using ensemble = await Ensemble.start(kinds, {
+    tickTime: 2000,
+    extra,
+    properties: { 'zookeeper.skipACL': 'yes' },
+  })
   await using load = new Load(ensemble.connectString)
   await load.acknowledgedAfter(0)
   const mixed = new Mixed(ensemble, load, mix)
@@ -67,7 +83,8 @@ export async function play(mix: Mix, told: (deed: string) => void): Promise<void
   }
   const answers = await load.verify()
   const wrong = [...load.complaints, ...answers.filter((answer) => !answer.startsWith('verified'))]
-  if (wrong.length > 0 || answers.length !== kinds.length) throw new Error(`what was acknowledged is not everywhere: ${wrong.join('; ')}`)
+  if (wrong.length > 0 || answers.length !== kinds.length)
+    throw new Error(`what was acknowledged is not everywhere: ${wrong.join('; ')}`)
   sameTrees(ensemble)
 }
 
@@ -84,7 +101,11 @@ class Mixed {
 
   /** Sees to it that a server of the wanted kind leads: others are restarted until one does. */
   async haveLeader(): Promise<void> {
-    for (let leader = await this.ensemble.leader(); leader.kind !== this.mix.leader; leader = await this.ensemble.leader()) {
+    for (
+      let leader = await this.ensemble.leader();
+      leader.kind !== this.mix.leader;
+      leader = await this.ensemble.leader()
+    ) {
       await leader.kill('SIGTERM')
       await this.ensemble.serving()
       leader.start()
@@ -130,7 +151,9 @@ class Mixed {
     for (const server of others) server.pause()
     const lost = `/lost-${monotonic()}`
     client.create(lost).catch(() => {})
-    await until('the leader has logged what the others have not', () => logOf(leader).includes(lost))
+    await until('the leader has logged what the others have not', () =>
+      logOf(leader).includes(lost),
+    )
     await leader.kill()
     for (const server of others) server.goOn()
     void client.close().catch(() => {})
@@ -141,24 +164,34 @@ class Mixed {
   /** Takes a follower out and in again; where that is not enabled, it is refused. */
   async reconfigure(): Promise<void> {
     const server = await this.follower()
-    const line = new RegExp(`^server\\.${server.sid}=([^:]+:\\d+:\\d+)`, 'm').exec(readFileSync(this.configurationOf(server), 'utf8'))?.[1]
+    const line = new RegExp(`^server\\.${server.sid}=([^:]+:\\d+:\\d+)`, 'm').exec(
+      readFileSync(this.configurationOf(server), 'utf8'),
+    )?.[1]
     const client = createClient({ servers: this.ensemble.connectString, timeout: 30_000 })
     try {
-      const left = await client.reconfigure({ leaving: String(server.sid) }).catch((error: unknown) => error)
+      const left = await client
+        .reconfigure({ leaving: String(server.sid) })
+        .catch((error: unknown) => error)
       if (!this.mix.reconfigEnabled) {
-        if (!isKeeperError(left, 'RECONFIGDISABLED')) throw new Error(`a reconfig that is not enabled is answered by ${left}`)
+        if (!isKeeperError(left, 'RECONFIGDISABLED'))
+          throw new Error(`a reconfig that is not enabled is answered by ${left}`)
         return
       }
       if (left instanceof Error) throw left
       await this.load.acknowledgedAfter(monotonic())
-      await client.reconfigure({ joining: `server.${server.sid}=${line}:participant;${server.address}` })
+      await client.reconfigure({
+        joining: `server.${server.sid}=${line}:participant;${server.address}`,
+      })
     } finally {
       await client.close()
     }
   }
 
   private configurationOf(server: Server): string {
-    return /^dynamicConfigFile=(.*)$/m.exec(readFileSync(server.configFile, 'utf8'))?.[1] ?? server.configFile
+    return (
+      /^dynamicConfigFile=(.*)$/m.exec(readFileSync(server.configFile, 'utf8'))?.[1] ??
+      server.configFile
+    )
   }
 
   private async follower(): Promise<Server> {
