@@ -60,16 +60,40 @@ export function variantOf(
 export function changedSource(text: string, { name, edits = [], bodies = {} }: Variant): string {
   let changed = text
   for (const [from, to] of edits) {
-    const times = changed.split(from).length - 1
+    const places = occurrencesOf(from, changed)
+    const times = places.length
     if (times !== 1)
       throw new Error(
         `variant ${name}: its text occurs ${times} times in the source, not once: ${from}`,
       )
-    changed = changed.replace(from, () => to)
+    changed = apply(changed, [{ ...(places[0] as Range), text: to }])
   }
   for (const [path, body] of Object.entries(bodies))
     changed = apply(changed, [replaceBody(changed, parse(changed), path, body.trim())])
   return changed
+}
+
+/**
+ * Finds a piece of code in a source. If the exact text is not there, line breaks and trailing
+ * commas are ignored, so that an edit still fits after the formatter has wrapped a line.
+ */
+export function occurrencesOf(code: string, text: string): Range[] {
+  const quote = (literal: string) => literal.replaceAll(/[.*+?^${}()|[\]\\]/g, '\\$&')
+  const find = (pattern: string) =>
+    [...text.matchAll(new RegExp(pattern, 'g'))].map(({ index, 0: found }) => ({
+      start: index,
+      end: index + found.length,
+    }))
+  const exact = find(quote(code))
+  if (exact.length > 0) return exact
+  const tokens = (code.match(/\w+|\S/g) ?? []).map(quote)
+  const spaced = tokens.map((token, i) => {
+    if (i === 0) return token
+    return /[)\]}]/.test(token) ? `,?\\s*${token}` : `\\s*${token}`
+  })
+  return find(
+    `${code.startsWith(' ') ? ' *' : ''}${spaced.join('')}${code.endsWith('\n') ? '\n' : ''}`,
+  )
 }
 
 /** The bodies of the functions with these names. */
