@@ -5,7 +5,7 @@
  */
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { createClient, isKeeperError, untilAnswered } from 'zookeeper-from-scratch'
+import { createClient, isKeeperError, retryOnConnectionLoss } from 'zookeeper-from-scratch'
 import { startEnsemble } from 'zookeeper-from-scratch/testing'
 
 test('orders are taken although the leader is killed', async () => {
@@ -35,7 +35,7 @@ test('orders are taken although the leader is killed', async () => {
 /** Creates the order's node, and tries again for as long as the connection is lost. */
 async function placeOrder(zk, number, what) {
   try {
-    await untilAnswered(zk, () => zk.create(`/orders/${number}`, { data: what }))
+    await retryOnConnectionLoss(zk, () => zk.create(`/orders/${number}`, { data: what }))
   } catch (error) {
     // The node was there already: an earlier try has created it, and only its answer was lost.
     if (!isKeeperError(error, 'NODEEXISTS')) throw error

@@ -1,7 +1,7 @@
 /**
  * # An ensemble for your own tests
  *
- *     import { createClient, untilAnswered } from 'zookeeper-from-scratch'
+ *     import { createClient, retryOnConnectionLoss } from 'zookeeper-from-scratch'
  *     import { startEnsemble } from 'zookeeper-from-scratch/testing'
  *
  *     const ensemble = await startEnsemble({ servers: 3 })
@@ -10,7 +10,7 @@
  *
  *     const leader = await ensemble.leader()
  *     await leader.kill()                                // the other two elect a new leader
- *     const { data } = await untilAnswered(zk, () => zk.getData('/hello'))
+ *     const { data } = await retryOnConnectionLoss(zk, () => zk.getData('/hello'))
  *     console.log(String(data))                          // world
  *
  *     leader.start()                                     // on the data that it had

@@ -23,7 +23,10 @@ export const broken: BrokenRules = {
   'no-sync': {
     source: 'src/recipes/barrier.ts',
     edits: [
-      ['    await untilAnswered(this.zk, () => this.zk.sync(this.path, options), options)\n', ''],
+      [
+        '    await retryOnConnectionLoss(this.zk, () => this.zk.sync(this.path, options), options)\n',
+        '',
+      ],
     ],
     script: 'recipes --only barrier --first 131 --seeds 1',
   },

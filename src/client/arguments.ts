@@ -1,47 +1,47 @@
 /**
- * What callers pass is looked at before anything is sent: JavaScript lets them pass anything, and an ACL of the wrong shape or
- * `undefined` as data would only be noticed in the middle of a packet. Each function throws a TypeError that names the argument.
+ * Checks the caller's arguments before anything is sent. JavaScript lets a caller pass anything,
+ * and a malformed ACL or `undefined` as data would otherwise fail in the middle of encoding a
+ * packet. Each function throws a TypeError that names the argument.
  */
 import { utf8 } from '../kernel/index.ts'
 import { type ACL, CreateMode, type CreateModeName } from '../wire/index.ts'
 
 /**
- * What a program may give as data: bytes, and a Buffer will do; a text, for its UTF-8 bytes; or null, which ZooKeeper tells from empty. What it gets
- * back is always bytes or null.
+ * The data of a znode: bytes (a Buffer works too), a string (stored as UTF-8), or null, which
+ * ZooKeeper distinguishes from empty data. Reads always return bytes or null.
  */
 export type Data = Uint8Array | string | null
 
-/** The longest time that a timer takes, in ms: 24.8 days. */
-const LONGEST = 2 ** 31 - 1
+/** The longest delay that a timer supports, in ms: 24.8 days. */
+const MAX_DELAY = 2 ** 31 - 1
 
-/** Throws a TypeError unless `fits`: `name: wanted, not value`. */
+/** Throws a TypeError that describes the expected value, unless `fits` is true. */
 export function expectArgument(
   fits: boolean,
   name: string,
-  wanted: string,
+  expected: string,
   value: unknown,
 ): asserts fits {
-  if (!fits) throw new TypeError(`${name}: ${wanted} is wanted, not ${shown(value)}`)
+  if (!fits) throw new TypeError(`${name}: ${expected} is expected, not ${formatValue(value)}`)
 }
 
-/** Throws a TypeError for what is not an array. */
 export function expectList(name: string, value: readonly unknown[]): void {
   expectArgument(Array.isArray(value), name, 'an array', value)
 }
 
-/** The bytes of data as a caller gives it. */
+/** Converts a caller's data to bytes. */
 export function bytesOf(data: Data, name = 'data'): Uint8Array | null {
   if (typeof data === 'string') return utf8(data)
   expectArgument(data === null || isBytes(data), name, 'a string, a Uint8Array or null', data)
   return data
 }
 
-/** By its tag and not by `instanceof`: test runners such as Jest give each file a Uint8Array of its own. */
+/** Checks the tag, not `instanceof`: Jest gives each test file its own Uint8Array class. */
 function isBytes(value: unknown): value is Uint8Array {
   return Object.prototype.toString.call(value) === '[object Uint8Array]'
 }
 
-/** Names that other clients have for an option, or that are easily written instead, with what is meant. */
+/** Option names of other clients and likely slips, each with what to write instead. */
 const MISTAKEN: ReadonlyMap<string, string> = new Map([
   ['ephemeral', "mode: 'EPHEMERAL'"],
   ['sequential', "mode: 'PERSISTENT_SEQUENTIAL' or mode: 'EPHEMERAL_SEQUENTIAL'"],
@@ -58,7 +58,7 @@ const MISTAKEN: ReadonlyMap<string, string> = new Map([
   ['readOnly', 'canBeReadOnly'],
 ])
 
-/** Throws a TypeError for an option that would be overlooked although its name says what the caller wants. */
+/** Throws a TypeError for a misnamed option, which would otherwise be silently ignored. */
 export function refuseMistakes(options: object): void {
   for (const [name, value] of Object.entries(options)) {
     const meant = MISTAKEN.get(name)
@@ -67,7 +67,7 @@ export function refuseMistakes(options: object): void {
   }
 }
 
-/** The options of a call. A string in their place is a mistake that would otherwise go unnoticed: `create('/a', 'data')`. */
+/** Checks the options of a call. This catches mistakes such as `create('/a', 'data')`. */
 export function optionsOf<Options extends { readonly signal?: AbortSignal | undefined }>(
   options: Options,
   example: string,
@@ -91,12 +91,11 @@ export function optionsOf<Options extends { readonly signal?: AbortSignal | unde
   return options
 }
 
-/** The version that a node must have; -1 for any. */
+/** Checks an expected version. -1 matches any version. */
 export function versionOf(version = -1): number {
   return integer('version', version, -(2 ** 31), 2 ** 31 - 1)
 }
 
-/** A whole number within these bounds. */
 export function integer(name: string, value: number, least: number, greatest: number): number {
   expectArgument(
     Number.isInteger(value) && value >= least && value <= greatest,
@@ -107,24 +106,22 @@ export function integer(name: string, value: number, least: number, greatest: nu
   return value
 }
 
-/** A time in ms, as a timer takes it. */
+/** Checks a duration in ms. */
 export function duration(name: string, value: number, least = 0): number {
   expectArgument(
-    typeof value === 'number' && value >= least && value <= LONGEST,
+    typeof value === 'number' && value >= least && value <= MAX_DELAY,
     name,
-    `a number of milliseconds from ${least} to ${LONGEST}`,
+    `a number of milliseconds from ${least} to ${MAX_DELAY}`,
     value,
   )
   return value
 }
 
-/** A text, where the argument is one. */
 export function text(name: string, value: string): string {
   expectArgument(typeof value === 'string', name, 'a string', value)
   return value
 }
 
-/** One of these words. */
 export function oneOf<Word extends string>(
   name: string,
   value: Word,
@@ -134,12 +131,14 @@ export function oneOf<Word extends string>(
   return value
 }
 
-/** The mode of a create. */
 export function modeOf(mode: CreateModeName = 'PERSISTENT'): CreateModeName {
   return oneOf('mode', mode, Object.keys(CreateMode) as CreateModeName[])
 }
 
-/** A list of permissions. Other clients write an entry flat, as `{ perms, scheme, id }`: here scheme and id are one thing, the identity. */
+/**
+ * Checks an ACL. Other clients write an entry as `{ perms, scheme, id }`. Here the scheme and the
+ * id are nested in `id`.
+ */
 export function aclOf(acl: readonly ACL[]): ACL[] {
   expectList('acl', acl)
   for (const entry of acl as readonly (ACL | null | undefined)[]) {
@@ -157,8 +156,8 @@ export function aclOf(acl: readonly ACL[]): ACL[] {
   return [...acl]
 }
 
-/** A value as a message shows it: short, and never with the help of the value's own code. */
-function shown(value: unknown): string {
+/** Formats a value for an error message: briefly, and without calling any of its methods. */
+function formatValue(value: unknown): string {
   if (typeof value === 'string') return `'${value.length > 40 ? `${value.slice(0, 40)}…` : value}'`
   if (typeof value === 'bigint') return `${value}n`
   if (typeof value === 'function') return 'a function'

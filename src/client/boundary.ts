@@ -1,60 +1,62 @@
 /**
- * The boundary of a client: bytes on the connection of the session and at times on one more, timers, and the API's commands. A host gives the machine a
- * {@link ClientEvent} and carries out, in order, each {@link ClientEffect}.
+ * The inputs and outputs of the client's state machine: bytes, timers and API calls. A host passes
+ * a {@link ClientEvent} to the machine and carries out each {@link ClientEffect} in order.
  */
 import type { Millis, Note, Zxid } from '../kernel/index.ts'
 import type { EventTypeName, KeeperStateName } from '../wire/index.ts'
 import type { ServerAddress } from './host-list.ts'
 import type { ClientRequest } from './operations.ts'
 
-/** Names a connection while it lives; the machine counts them up from 1. */
+/** Identifies a connection. The machine counts from 1. */
 export type ConnectionNumber = number
-/** Names a promise of the API, and the watch that its request sets. Never 0. */
+/** Identifies an API call, and the watch that its request sets. Never 0. */
 export type Token = number
 
-/** Every timer of a client, at most one deadline each. */
+/** The client's timers. Each has at most one deadline. */
 export type ClientTimer =
   /** The server has not answered the handshake within timeout / number of servers. */
   | 'connect'
-  /** Time to check whether anything was sent in the last third of the timeout; if not, a ping goes out. */
+  /** Sends a ping if nothing was sent in the last third of the timeout. */
   | 'ping'
-  /** Time to check whether anything was heard in the last two thirds of the timeout; if not, the connection is given up. */
+  /** Drops the connection if nothing was received in the last two thirds of the timeout. */
   | 'silence'
-  /** Nothing was heard for four thirds of the timeout: the session must be over, whatever the servers would say. */
+  /** Ends the session if nothing was received for four thirds of the timeout. */
   | 'expiry'
   /** All servers have been tried: a pause before the next round. */
   | 'reconnect'
-  /** The server can only be read from: time to ask another one whether it has a quorum. */
+  /** The server is read-only: time to ask another server whether it has a quorum. */
   | 'probe'
   /** The server has not answered closeSession. */
   | 'close'
 
-/** What a watch saw, or, with type None, what became of the session. Paths are the server's, chroot included. */
+/** A change to a watched znode or, with type `None`, a change of the session's state. */
 export interface WatchedEvent {
   readonly type: EventTypeName
   readonly state: KeeperStateName
   /** Null for events of type None. */
   readonly path: string | null
-  /** The transaction that fired the watch; -1 from servers before 3.9 and for events of type None. */
+  /**
+   * The transaction that fired the watch; -1 from servers before 3.9 and for events of type None.
+   */
   readonly zxid: Zxid
 }
 
-/** What goes into a client: from its host, and from its API. */
+/** The inputs of the machine, from its host and from the API. */
 export type ClientEvent =
   /** First event: start connecting. */
   | { readonly kind: 'start' }
   /** A `connect` has succeeded. */
   | { readonly kind: 'connected'; readonly connection: ConnectionNumber }
-  /** The name of this connection's server stands for so many addresses, which the host tries in turn. */
+  /** The server's name resolves to this many addresses, which the host tries in turn. */
   | { readonly kind: 'resolved'; readonly connection: ConnectionNumber; readonly addresses: number }
-  /** Bytes have arrived. They are the machine's only until the step returns. */
+  /** Bytes have arrived. They are valid only until the step returns. */
   | { readonly kind: 'data'; readonly connection: ConnectionNumber; readonly bytes: Uint8Array }
-  /** The connection is gone, or could not be made. Late words of an earlier connection are ignored. */
+  /** The connection closed or failed. Events of earlier connections are ignored. */
   | { readonly kind: 'closed'; readonly connection: ConnectionNumber; readonly reason: string }
   | { readonly kind: 'timeout'; readonly timer: ClientTimer }
   /**
-   * An operation of the API. The watch that it asks for, if any, is known by its token from then on. With `sharesWatch`, an earlier watch that waits
-   * for the same will do: then `settle` names that one, and no other is kept.
+   * An API call. The token also identifies the watch that the request sets. With `sharesWatch`, the
+   * machine reuses an equivalent earlier watch and names it in `settle`.
    */
   | {
       readonly kind: 'request'
@@ -69,21 +71,21 @@ export type ClientEvent =
       readonly scheme: string
       readonly auth: Uint8Array | null
     }
-  /** Nobody waits for these answers any more: a request that is not sent yet is dropped, and the answer to a sent one is thrown away. */
+  /** These calls were aborted. Unsent requests are dropped, and replies are discarded. */
   | { readonly kind: 'abandon'; readonly tokens: Set<Token> }
-  /** Nobody listens to this watch any more. */
+  /** The watch has no listener any more. */
   | { readonly kind: 'unwatch'; readonly watch: Token }
-  /** `removeWatches` with `local`: forget the watches even if no server can be told. */
+  /** `removeWatches` with `local`: forgets the watches even without a connection. */
   | { readonly kind: 'forgetWatches'; readonly path: string; readonly type: number }
-  /** From now on these are the ensemble's servers. */
+  /** Replaces the list of servers. */
   | { readonly kind: 'setServers'; readonly servers: readonly ServerAddress[] }
   | { readonly kind: 'close'; readonly token: Token }
-  /** Something has been thrown where nothing may be: the client can no longer be trusted with a session. */
+  /** An unexpected exception was thrown, so the client must give up its session. */
   | { readonly kind: 'broken'; readonly reason: string }
 
 /**
- * How a promise ends. `zxid` is that of the server's answer, -1 when no server has answered; `code` is a KeeperException code;
- * `maybeApplied` tells whether the request had been sent.
+ * The result of a call. `zxid` comes from the reply, and is -1 if there was none. `code` is a
+ * KeeperException code. `maybeApplied` is true if the request had been sent.
  */
 export type Outcome =
   | { readonly ok: true; readonly zxid: Zxid; readonly reply: unknown }
@@ -95,7 +97,7 @@ export type Outcome =
       readonly detail: string
     }
 
-/** What comes out of it. */
+/** The outputs of the machine. */
 export type ClientEffect =
   | {
       readonly kind: 'connect'
@@ -107,19 +109,22 @@ export type ClientEffect =
   | { readonly kind: 'close'; readonly connection: ConnectionNumber }
   | { readonly kind: 'setTimer'; readonly timer: ClientTimer; readonly delay: Millis }
   | { readonly kind: 'cancelTimer'; readonly timer: ClientTimer }
-  /** A promise ends. `watch` is an earlier watch that hears what the one of this request would hear. */
+  /** A call has finished. `watch` is the earlier watch that this request shares, if any. */
   | {
       readonly kind: 'settle'
       readonly token: Token
       readonly outcome: Outcome
       readonly watch?: Token | undefined
     }
-  /** These watches have fired; the one-shot ones among them are over. */
+  /** These watches have fired. The one-shot watches among them are removed. */
   | {
       readonly kind: 'watchEvent'
       readonly watches: readonly Token[]
       readonly event: WatchedEvent
     }
-  /** The session's state has changed; persistent watches hear of it, and when it is terminal so do all others. */
+  /**
+   * The session's state has changed. Persistent watches get this event. If the session is over, all
+   * watches get it.
+   */
   | { readonly kind: 'sessionEvent'; readonly event: WatchedEvent }
   | Note

@@ -1,4 +1,4 @@
-/** The API: one method per operation, each a promise for a named result. */
+/** The client's API: one method for each operation. */
 import type { Millis } from '../kernel/index.ts'
 import { type ACL, OpCode, type PathWatchRequest } from '../wire/index.ts'
 import {
@@ -37,13 +37,16 @@ import {
 import { WatcherType } from './watch-registry.ts'
 import { type OneShotWatch, oneShotWatch, PersistentWatch } from './watches.ts'
 
-/** A one-shot watch that was set with a read: resolves once, with what changed or with the end of the session; never rejects. */
+/**
+ * The result of a read with `watch: true`. The promise resolves once, with the change or with the
+ * end of the session. It never rejects.
+ */
 export interface Watched {
   readonly watch: Promise<WatchedEvent>
 }
 type Watching = o.ReadOptions & { readonly watch: true }
 
-/** What one read of a multiRead answers. */
+/** The result of one read in a `multiRead`. */
 export type ReadResult =
   | { readonly op: 'getData'; readonly data: Uint8Array | null; readonly stat: Stat }
   | { readonly op: 'getChildren'; readonly children: readonly string[] }
@@ -56,19 +59,22 @@ const DEFAULT_BOUND = 1000
 const CONFIG_NODE = '/zookeeper/config'
 
 /**
- * Begins a session with an ensemble and answers at once; calls may follow immediately and are carried out in their order.
- * Throws an Error with one clear sentence when the connect string is none, and a TypeError for other options of the wrong shape.
+ * Starts a session and returns at once. You can make calls immediately; they run in order. Throws
+ * an Error if the connect string is invalid, and a TypeError for other invalid options.
  */
 export function createClient(host: ClientHost, options: o.ClientOptions): ZooKeeper {
   return new ZooKeeper(host, options)
 }
 
 /**
- * A client with one session. `createClient` makes it. Calls are carried out in their order. A call rejects with a
- * {@link KeeperError}, with a TypeError for an argument of the wrong type, or with the reason of an aborted signal.
+ * A client with one session, created by `createClient`. Calls run in order. A call rejects with a
+ * {@link KeeperError}, with a TypeError for an argument of the wrong type, or with the reason of an
+ * aborted signal.
  *
- * A call waits while the client connects. But if the client has tried every server once and none has answered, the call rejects with CONNECTIONLOSS,
- * and the message says why. {@link untilAnswered} repeats it for as long as the session may live. {@link connected} waits for a server, for ever if need be.
+ * A call waits while the client connects. If the client has tried every server once without
+ * success, the call rejects with CONNECTIONLOSS, and the message says why.
+ * {@link retryOnConnectionLoss} repeats a call for as long as the session may be alive.
+ * {@link connected} waits for a server without a time limit.
  */
 export class ZooKeeper implements AsyncDisposable {
   private readonly host: ClientHost
@@ -102,12 +108,15 @@ export class ZooKeeper implements AsyncDisposable {
       () => this.publishState(),
       log,
     )
-    // Whoever asks for `connected` or anything else hears of a refusal.
+    // If the credentials are refused, `connected` and every other call report it.
     for (const one of credentials)
       this.driver.command((token) => ({ kind: 'addAuth', token, ...one })).catch(() => undefined)
   }
 
-  /** Creates a node. Its parent must exist. The path in the answer ends with the number that a sequential mode adds. */
+  /**
+   * Creates a node. Its parent must exist. The path in the answer ends with the number that a
+   * sequential mode adds.
+   */
   async create(
     path: string,
     options: o.CreateOptions = {},
@@ -143,7 +152,10 @@ export class ZooKeeper implements AsyncDisposable {
     )
   }
 
-  /** The node's stat, or null if there is no such node. `watch` resolves when the node is created, changed or deleted. */
+  /**
+   * The node's stat, or null if there is no such node. `watch` resolves when the node is created,
+   * changed or deleted.
+   */
   exists(path: string, options: Watching): Promise<{ readonly stat: Stat | null } & Watched>
   exists(path: string, options?: o.ReadOptions): Promise<{ readonly stat: Stat | null }>
   async exists(path: string, options: o.ReadOptions = {}) {
@@ -152,7 +164,10 @@ export class ZooKeeper implements AsyncDisposable {
     return watch === undefined ? { stat } : { stat, watch: watch.changed }
   }
 
-  /** The node's data and stat. On Node the data is a Buffer: `String(data)` is its text. `watch` resolves when the data is changed or the node is deleted. */
+  /**
+   * The node's data and stat. On Node the data is a Buffer: `String(data)` is its text. `watch`
+   * resolves when the data is changed or the node is deleted.
+   */
   getData(
     path: string,
     options: Watching,
@@ -167,7 +182,10 @@ export class ZooKeeper implements AsyncDisposable {
     return watch === undefined ? { data, stat } : { data, stat, watch: watch.changed }
   }
 
-  /** The names of the node's children, in no particular order. `watch` resolves when a child is created or deleted, or the node itself is deleted. */
+  /**
+   * The names of the node's children, in no particular order. `watch` resolves when a child is
+   * created or deleted, or the node itself is deleted.
+   */
   getChildren(
     path: string,
     options: Watching,
@@ -199,7 +217,7 @@ export class ZooKeeper implements AsyncDisposable {
     return (await this.driver.call('setData', record, path, signal)) as { stat: Stat }
   }
 
-  /** The ACL of a node, and its Stat. */
+  /** Returns the node's ACL and its stat. */
   async getACL(
     path: string,
     options: o.CallOptions = {},
@@ -222,13 +240,19 @@ export class ZooKeeper implements AsyncDisposable {
     return (await this.driver.call('setACL', record, path, signal)) as { stat: Stat }
   }
 
-  /** Waits until the server of this client knows everything that was written before this call, by any client. Reads after it are up to date. */
+  /**
+   * Waits until this client's server has applied every write that any client completed before this
+   * call. Reads after it are up to date.
+   */
   async sync(path = '/', options: o.CallOptions = {}): Promise<void> {
     const { signal } = optionsOf(options, AN_OBJECT)
     await this.driver.call('sync', { path: this.serverPath(path) }, path, signal)
   }
 
-  /** Several operations as one. Rejects with a MultiError when one of them fails; then none has happened. */
+  /**
+   * Runs several operations atomically. If one fails, none is applied, and the call rejects with a
+   * MultiError.
+   */
   async multi(
     ops: readonly TransactionOp[],
     options: o.CallOptions = {},
@@ -240,12 +264,12 @@ export class ZooKeeper implements AsyncDisposable {
     return { results: transactionResults(this.chroot, ops, results) }
   }
 
-  /** {@link multi}, put together call by call. */
+  /** Builds a {@link multi} with chained calls. */
   transaction(): Transaction {
     return new Transaction((ops, options) => this.multi(ops, options))
   }
 
-  /** Several reads of one and the same state; each succeeds or fails by itself. */
+  /** Runs several reads on the same state of the tree. Each can fail on its own. */
   async multiRead(
     reads: readonly { readonly op: 'getData' | 'getChildren'; readonly path: string }[],
     options: o.CallOptions = {},
@@ -273,8 +297,9 @@ export class ZooKeeper implements AsyncDisposable {
   }
 
   /**
-   * A watch that stays: loop over it with `for await`. Besides changes it yields events of type None: after `Disconnected`
-   * and `SyncConnected` changes may have been missed, so read again; `Expired`, `Closed` and `AuthFailed` end the loop.
+   * Sets a persistent watch. Loop over it with `for await`. Besides changes, it yields events of
+   * type `None`. After `Disconnected` and `SyncConnected` you may have missed changes, so read
+   * again. `Expired`, `Closed` and `AuthFailed` end the loop.
    */
   async addWatch(path: string, options: o.AddWatchOptions = {}): Promise<PersistentWatch> {
     const {
@@ -295,7 +320,10 @@ export class ZooKeeper implements AsyncDisposable {
     return watch
   }
 
-  /** Removes watches of this client at a path: each hears a last event that says so. Rejects with NOWATCHER when there are none. */
+  /**
+   * Removes this client's watches at a path. Each watch gets a last event that reports its removal.
+   * Rejects with NOWATCHER if there is no such watch.
+   */
   async removeWatches(path: string, options: o.RemoveWatchesOptions = {}): Promise<void> {
     const { type = 'Any', local, signal } = optionsOf(options, "an object such as { type: 'Data' }")
     const record = {
@@ -310,14 +338,17 @@ export class ZooKeeper implements AsyncDisposable {
     }
   }
 
-  /** Presents credentials now and on every later connection. A refusal ends the client with AUTHFAILED. */
+  /**
+   * Presents credentials now and on every later connection. A refusal ends the client with
+   * AUTHFAILED.
+   */
   async addAuth(scheme: string, auth: Data, options: o.CallOptions = {}): Promise<void> {
     const { signal } = optionsOf(options, AN_OBJECT)
     const credentials = { scheme: text('scheme', scheme), auth: bytesOf(auth, 'auth') }
     await this.driver.command((token) => ({ kind: 'addAuth', token, ...credentials }), signal)
   }
 
-  /** The ensemble's configuration, from outside of any chroot. The watch hears of its change. */
+  /** Reads the ensemble's configuration, ignoring any chroot. */
   getConfig(
     options: Watching,
   ): Promise<{ readonly data: Uint8Array | null; readonly stat: Stat } & Watched>
@@ -337,7 +368,10 @@ export class ZooKeeper implements AsyncDisposable {
     return watch === undefined ? { data, stat } : { data, stat, watch: watch.changed }
   }
 
-  /** Changes the ensemble's membership; the answer is the new configuration. RECONFIGDISABLED where servers do not allow it. */
+  /**
+   * Changes the ensemble's membership and returns the new configuration. Rejects with
+   * RECONFIGDISABLED if the servers do not allow it.
+   */
   async reconfigure(
     change: o.ReconfigureOptions,
   ): Promise<{ readonly data: Uint8Array | null; readonly stat: Stat }> {
@@ -363,7 +397,7 @@ export class ZooKeeper implements AsyncDisposable {
     }
   }
 
-  /** The identities that the server knows this connection by. */
+  /** The identities that the server has authenticated on this connection. */
   async whoAmI(options: o.CallOptions = {}): Promise<{
     readonly clientInfo: readonly { readonly authScheme: string; readonly user: string }[]
   }> {
@@ -381,7 +415,7 @@ export class ZooKeeper implements AsyncDisposable {
     return { ephemerals: ephemerals.map((path) => stripChroot(this.chroot, path)) }
   }
 
-  /** How many nodes there are below a node, at any depth. */
+  /** Counts the descendants of a node. */
   async getAllChildrenNumber(
     path: string,
     options: o.CallOptions = {},
@@ -395,14 +429,17 @@ export class ZooKeeper implements AsyncDisposable {
     )
   }
 
-  /** How the connection and the session stand now, and the advice for your program: `proceed`, `wait` or `start over`. */
+  /**
+   * The current state of the connection and the session, with advice for your program: `proceed`,
+   * `wait` or `start over`.
+   */
   state(): o.ClientState {
     const { connection, session, sessionId, timeout, server, lastZxidSeen } = this.driver.cnxn
     const advice = session === 'CONNECTED' && this.driver.isLate ? 'wait' : o.adviceFor[session]
     return { connection, session, advice, sessionId, timeout, server, lastZxidSeen }
   }
 
-  /** A loop over this gets the present {@link state} and then each new one. It ends with the session. */
+  /** Yields the current {@link state} and then each new one. It ends with the session. */
   states(): EventQueue<o.ClientState> {
     const queue: EventQueue<o.ClientState> = new EventQueue(DEFAULT_BOUND, () =>
       this.stateQueues.delete(queue),
@@ -420,7 +457,10 @@ export class ZooKeeper implements AsyncDisposable {
     }
   }
 
-  /** Waits until there is a session and a connection. Rejects with SESSIONEXPIRED or AUTHFAILED when there never will be. */
+  /**
+   * Waits until there is a session and a connection. Rejects with SESSIONEXPIRED or AUTHFAILED when
+   * there never will be.
+   */
   async connected(options: o.CallOptions = {}): Promise<o.ClientState> {
     const { signal } = optionsOf(options, AN_OBJECT)
     signal?.throwIfAborted()
@@ -436,8 +476,8 @@ export class ZooKeeper implements AsyncDisposable {
   }
 
   /**
-   * The ensemble has other servers now: `host:port,host:port…` or an array. The session goes on; if its server is no longer among
-   * them, on another one.
+   * Replaces the list of servers: `host:port,host:port…` or an array. The session continues. If its
+   * server is not in the new list, the session moves to another server.
    */
   setServers(list: string | readonly string[]): void {
     const { servers, chroot } = parseConnectString(list)
@@ -456,7 +496,7 @@ export class ZooKeeper implements AsyncDisposable {
     return { sessionId, passwd }
   }
 
-  /** Waits on the client's own clock, which in a simulated world is a virtual one. */
+  /** Waits on the client's clock, which is a virtual clock in the simulator. */
   sleep(delay: Millis, options: o.CallOptions = {}): Promise<void> {
     const { signal } = optionsOf(options, AN_OBJECT)
     duration('delay', delay)
@@ -474,8 +514,9 @@ export class ZooKeeper implements AsyncDisposable {
   }
 
   /**
-   * Ends the session: its ephemeral nodes are deleted, every waiting promise settles, and every watch gets the event `Closed`. It never rejects, and
-   * you may call it twice. Without a connection, the servers end the session when its timeout has passed.
+   * Ends the session: its ephemeral nodes are deleted, every waiting promise settles, and every
+   * watch gets the event `Closed`. It never rejects, and you may call it twice. Without a
+   * connection, the servers end the session when its timeout has passed.
    */
   close(): Promise<void> {
     this.hasEndedSession ||= !isOver(this.driver.cnxn)
@@ -485,7 +526,7 @@ export class ZooKeeper implements AsyncDisposable {
     return this.closed
   }
 
-  /** Whether this program has ended the session with {@link close}, and not the ensemble. */
+  /** True if the session ended because this program called {@link close}. */
   get wasClosed(): boolean {
     return this.hasEndedSession
   }
@@ -500,7 +541,7 @@ export class ZooKeeper implements AsyncDisposable {
     return prependChroot(this.chroot, path)
   }
 
-  /** What the three reads have in common. */
+  /** Builds the request and the watch for `exists`, `getData` and `getChildren`. */
   private reading(
     path: string,
     options: o.ReadOptions,
@@ -530,10 +571,10 @@ export class ZooKeeper implements AsyncDisposable {
   }
 }
 
-/** What a call is told that takes nothing but a signal. */
+/** Describes the options of a call that takes only a signal, for error messages. */
 const AN_OBJECT = 'an object such as { signal }'
 
-/** The options of a new client, looked at, for its machine. */
+/** Checks the options of a new client and converts them for its state machine. */
 function settingsOf(
   options: o.ClientOptions,
   servers: readonly ServerAddress[],
@@ -545,7 +586,7 @@ function settingsOf(
   expectArgument(
     session === undefined || typeof session === 'object',
     'session',
-    'what session() of another client answers',
+    'the result of session() of another client',
     session,
   )
   expectArgument(typeof sessionId === 'bigint', 'session.sessionId', 'a bigint', sessionId)

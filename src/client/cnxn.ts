@@ -1,18 +1,18 @@
-/** The dispatcher: one event in, its handler, effects out. Source: `ClientCnxn.SendThread`. */
+/** Dispatches each event to its handler. Source: `ClientCnxn.SendThread`. */
 
 import { JuteError } from '../jute/index.ts'
 import { type Machine, type Now, unreachable } from '../kernel/index.ts'
 import type { ClientEffect, ClientEvent, ConnectionNumber } from './boundary.ts'
 import { onConnected, onHandshake } from './handshake.ts'
 import { onTimeout } from './liveness.ts'
-import { onProbeAnswer, onProbeConnected } from './probe.ts'
+import { onProbeConnected, onProbeReply } from './probe.ts'
 import { loseConnection, onSetServers, rejectServer, tryNextServer } from './reconnect.ts'
 import { onReply } from './replies.ts'
 import { onAbandon, onAddAuth, onClose, onForgetWatches, onRequest, onUnwatch } from './requests.ts'
 import { type Cnxn, isConnected, isOver, type Out } from './state.ts'
 import { endSession } from './teardown.ts'
 
-/** The client's machine; its state is made by `newCnxn`. */
+/** The client's state machine. `newCnxn` creates its state. */
 export const clientCnxn: Machine<Cnxn, ClientEvent, ClientEffect> = { step }
 
 function step(cnxn: Cnxn, event: ClientEvent, now: Now): readonly ClientEffect[] {
@@ -68,7 +68,7 @@ function step(cnxn: Cnxn, event: ClientEvent, now: Now): readonly ClientEffect[]
   return out
 }
 
-/** Cuts what has arrived into frames and hands on each, until one of them ends the connection. */
+/** Splits the bytes into frames and handles each, until a frame ends the connection. */
 function onData(
   cnxn: Cnxn,
   out: Out,
@@ -76,7 +76,7 @@ function onData(
   bytes: Uint8Array,
   now: Now,
 ): void {
-  if (connection === cnxn.probe?.link) onProbeAnswer(cnxn, out, cnxn.probe, bytes)
+  if (connection === cnxn.probe?.link) onProbeReply(cnxn, out, cnxn.probe, bytes)
   if (connection !== cnxn.link) return
   try {
     for (const frame of cnxn.inbox.take(bytes)) {
@@ -88,6 +88,6 @@ function onData(
     }
   } catch (error) {
     if (!(error instanceof JuteError)) throw error
-    rejectServer(cnxn, out, `the server sent what is no reply: ${error.message}`)
+    rejectServer(cnxn, out, `the server sent an invalid reply: ${error.message}`)
   }
 }

@@ -1,4 +1,4 @@
-/** Runs the machine on a host: carries out its effects, and turns its answers into promises and events. */
+/** Runs the state machine on a host, and turns its effects into promises and events. */
 import { type Millis, type Note, type Now, note, unreachable } from '../kernel/index.ts'
 import { KeeperErrorCode } from '../wire/index.ts'
 import type {
@@ -20,17 +20,20 @@ import { onAbort } from './signals.ts'
 import { presented } from './stat.ts'
 import { type Cnxn, type CnxnOptions, newCnxn } from './state.ts'
 
-/** One who listens to watch events. Told of the session only when it says so or when the session ends. */
+/**
+ * Receives watch events. A persistent listener gets all session events. A one-shot listener gets
+ * only the end of the session.
+ */
 export interface WatchListener {
   readonly persistent: boolean
   deliver(event: WatchedEvent): void
-  /** An earlier listener hears the same: this one is not needed. */
-  giveWayTo?(earlier: WatchListener): void
+  /** Called if an earlier listener gets the same events and replaces this one. */
+  shareWith?(earlier: WatchListener): void
 }
 
 const ENDINGS = new Set(['Expired', 'Closed', 'AuthFailed'])
 
-/** Whether an event says that the session is over for good. */
+/** True if the event reports the end of the session. */
 export function isEnding(event: WatchedEvent): boolean {
   return event.type === 'None' && ENDINGS.has(event.state)
 }
@@ -43,14 +46,14 @@ export class Driver {
   private readonly log: ((note: Note) => void) | undefined
   private readonly connections = new Map<number, ClientConnection>()
   private readonly timers = new Map<ClientTimer, () => void>()
-  /** Who waits for which outcome. */
+  /** The callbacks of the calls that have not settled. */
   private readonly waiters = new Map<Token, (outcome: Outcome) => void>()
   private readonly listeners = new Map<Token, WatchListener>()
   private lastToken: Token = 0
   private readonly events: ClientEvent[] = []
   private driving = false
 
-  /** @param chroot taken off the paths of events, so that all listeners share one translated event */
+  /** @param chroot removed from the paths of events, once for all listeners */
   constructor(
     host: ClientHost,
     chroot: string,
@@ -67,9 +70,11 @@ export class Driver {
   }
 
   /**
-   * Whether a server has been silent for so long that this client should have left it by now. That is so when the process was paused:
-   * the program asks before the timers and the sockets have had their turn, and the session may be over. While a machine sleeps, `elapsed` can stand
-   * still, and only the wall clock shows the pause. If somebody sets the wall clock forward, the client is late until the server answers its next ping.
+   * Whether a server has been silent for so long that this client should have left it by now. That
+   * is so when the process was paused: the program asks before the timers and the sockets have had
+   * their turn, and the session may be over. While a machine sleeps, `elapsed` can stand still, and
+   * only the wall clock shows the pause. If somebody sets the wall clock forward, the client is
+   * late until the server answers its next ping.
    */
   get isLate(): boolean {
     const { elapsed, wall } = this.host.now()
@@ -78,8 +83,9 @@ export class Driver {
   }
 
   /**
-   * Gives the machine one event and carries out what follows. What an effect causes in turn (a watch that overflows removes
-   * itself) waits until all effects before it are done, or bytes would leave in the wrong order.
+   * Passes an event to the machine and carries out the effects. An effect can cause another event:
+   * a watch that overflows removes itself. That event waits until the earlier effects are done, or
+   * bytes would be sent in the wrong order.
    */
   drive(event: ClientEvent): void {
     this.events.push(event)
@@ -89,7 +95,7 @@ export class Driver {
       for (let next = this.events.shift(); next !== undefined; next = this.events.shift())
         this.step(next, this.host.now())
     } catch (error) {
-      this.breakDown(error)
+      this.abortOnException(error)
     } finally {
       this.driving = false
     }
@@ -100,14 +106,14 @@ export class Driver {
   }
 
   /**
-   * Nothing here should throw. If something does, the worst would be to go on as if nothing had happened: deaf, and with locks that
-   * say they are held. So the client ends, and everybody who waits or holds something is told.
+   * Handles an unexpected exception. If the client carried on, it could miss events while its locks
+   * still claim to be held. So it ends the session, and notifies every caller and watch.
    */
-  private breakDown(error: unknown): void {
+  private abortOnException(error: unknown): void {
     const reason = `the client has failed: ${error instanceof Error ? error.stack : String(error)}`
     this.events.length = 0
-    this.tell(note('client-failed', reason, 'ClientCnxn'))
-    // The clock may be what has failed, and an end needs none.
+    this.emitNote(note('client-failed', reason, 'ClientCnxn'))
+    // The clock may be what threw, and ending the session needs no time.
     this.step({ kind: 'broken', reason }, { elapsed: 0, wall: 0 })
     const outcome: Outcome = {
       ok: false,
@@ -120,15 +126,14 @@ export class Driver {
     this.waiters.clear()
   }
 
-  /** A name for a promise or a watch that has not been used yet. */
   private newToken(): Token {
     this.lastToken += 1
     return this.lastToken
   }
 
   /**
-   * Sends one operation. The listener hears the watch that the operation sets, from the moment the server has set it.
-   * Rejects with a KeeperError, or with the signal's reason.
+   * Sends one request. The listener gets the events of the watch that the request sets. Rejects
+   * with a KeeperError, or with the signal's reason.
    */
   async call<Name extends OperationName>(
     op: Name,
@@ -138,7 +143,7 @@ export class Driver {
     listener?: WatchListener,
   ): Promise<ReplyOf<Name>> {
     const token = this.newToken()
-    // The pair of op and record is right by the signature; the union of all pairs is more than the compiler can follow.
+    // The signature pairs `op` with `record`, but the compiler cannot follow that into the union.
     const request = { op, record } as unknown as ClientRequest
     if (listener !== undefined) this.listeners.set(token, listener)
     let watches = false
@@ -148,10 +153,10 @@ export class Driver {
           kind: 'request',
           token,
           request,
-          sharesWatch: listener?.giveWayTo !== undefined,
+          sharesWatch: listener?.shareWith !== undefined,
         }),
       )
-      // A failed request has set no watch, but for exists on a missing node.
+      // A failed request sets no watch, except for `exists` on a missing node.
       watches = outcome.ok || (op === 'exists' && outcome.code === KeeperErrorCode.NONODE)
       return presented(replyOf(outcome, path), this.host) as ReplyOf<Name>
     } finally {
@@ -159,13 +164,13 @@ export class Driver {
     }
   }
 
-  /** Presents credentials, or ends the session: whatever is no operation. */
+  /** Runs a command that is not an ordinary request: `addAuth` or `close`. */
   async command(event: (token: Token) => ClientEvent, signal?: AbortSignal): Promise<void> {
     const token = this.newToken()
     replyOf(await this.outcome(token, signal, () => this.drive(event(token))), null)
   }
 
-  /** Waits for the outcome of what `start` begins under `token`. */
+  /** Calls `start` and waits for the outcome with this token. */
   private outcome(
     token: Token,
     signal: AbortSignal | undefined,
@@ -188,8 +193,8 @@ export class Driver {
   }
 
   /**
-   * The machine hears of it before its next event, which is soon enough: nothing follows from it at once. One signal may give up thousands of
-   * calls, and the machine then looks through what waits only once.
+   * Queues the event without running the machine: it has no immediate effect. One signal may abort
+   * thousands of calls, and the machine then scans its queues only once.
    */
   private abandon(token: Token): void {
     const last = this.events.at(-1)
@@ -197,7 +202,7 @@ export class Driver {
     else this.events.push({ kind: 'abandon', tokens: new Set([token]) })
   }
 
-  /** A persistent listener has had enough. */
+  /** Removes a persistent watch. */
   unwatch(listener: WatchListener): void {
     for (const [token, other] of this.listeners) {
       if (other !== listener) continue
@@ -231,14 +236,14 @@ export class Driver {
       case 'sessionEvent':
         return this.deliverSessionEvent(effect.event)
       case 'note':
-        return this.tell(effect)
+        return this.emitNote(effect)
       default:
         return unreachable(effect)
     }
   }
 
-  /** The program's own hook runs later and by itself: what it throws is not thrown in here. */
-  private tell(note: Note): void {
+  /** The program's `log` runs in a later microtask, so it cannot throw into the driver. */
+  private emitNote(note: Note): void {
     const { log } = this
     this.host.note?.(note)
     if (log !== undefined) void Promise.resolve(note).then(log)
@@ -282,11 +287,11 @@ export class Driver {
   private share(token: Token, watch: Token): void {
     const earlier = this.listeners.get(watch)
     if (earlier === undefined) return
-    this.listeners.get(token)?.giveWayTo?.(earlier)
+    this.listeners.get(token)?.shareWith?.(earlier)
     this.listeners.delete(token)
   }
 
-  /** A one-shot listener hears one event; a removal is the last that any of them hears. */
+  /** A one-shot listener gets one event. A removal is the last event of any listener. */
   private deliver(watches: readonly Token[], { path, ...rest }: WatchedEvent): void {
     const event: WatchedEvent = {
       ...rest,
@@ -313,8 +318,8 @@ export class Driver {
 }
 
 /**
- * The answer, or the error. Thrown by an async function that has waited for the outcome, the error has a stack that names the
- * caller's line; made where the answer arrives it would name the socket's.
+ * Returns the reply or throws the error. An async function calls this after it has awaited the
+ * outcome, so the error's stack names the caller's line and not the socket's.
  */
 function replyOf(outcome: Outcome, path: string | null): unknown {
   if (outcome.ok) return outcome.reply

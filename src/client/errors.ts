@@ -1,8 +1,11 @@
-/** The one error of all operations, with ZooKeeper's code names. Source: `KeeperException`. */
+/** The errors of all operations, with ZooKeeper's code names. Source: `KeeperException`. */
 import { type KeeperErrorName, keeperErrorName } from '../wire/index.ts'
 import type { MultiResult } from './multi.ts'
 
-/** ZooKeeper's wording of each code, as its messages and its shell print it. Source: `KeeperException.getCodeMessage`. */
+/**
+ * ZooKeeper's wording of each code, as its messages and its shell print it. Source:
+ * `KeeperException.getCodeMessage`.
+ */
 const wording: Record<KeeperErrorName, string> = {
   OK: 'ok',
   SYSTEMERROR: 'SystemError',
@@ -38,7 +41,7 @@ const wording: Record<KeeperErrorName, string> = {
   THROTTLEDOP: 'Op throttled due to high load',
 }
 
-/** What an operation may be rejected with, besides its signal's reason and an InvalidPathError. */
+/** The error of a failed operation. Check its `code`, or use {@link isKeeperError}. */
 export class KeeperError extends Error {
   override name = 'KeeperError'
   /** The code's name, such as `NONODE`; `UNKNOWN` for a number that ZooKeeper does not define. */
@@ -48,12 +51,15 @@ export class KeeperError extends Error {
   /** The path of the request; null for requests that have none. */
   readonly path: string | null
   /**
-   * Whether the request may have taken effect although it failed. True only for what had been sent when the connection broke:
-   * the caller has to look before it tries again.
+   * True if the request may have taken effect although it failed: it had been sent when the
+   * connection broke. Check the znode before you try again.
    */
   readonly maybeApplied: boolean
 
-  /** @param detail what else is known, such as why the connection was lost; the message ends with it, and it is the `cause` */
+  /**
+   * @param detail more information, such as why the connection was lost. It is appended to the
+   * message, and becomes the `cause`.
+   */
   constructor(errno: number, path: string | null, maybeApplied = false, detail = '') {
     const code = keeperErrorName(errno)
     const words = code === undefined ? `Unknown error ${errno}` : wording[code]
@@ -69,7 +75,9 @@ export class KeeperError extends Error {
   }
 }
 
-/** A multi that failed: nothing of it was applied. The code is that of the operation that failed. */
+/**
+ * A multi that failed: nothing of it was applied. The code is that of the operation that failed.
+ */
 export class MultiError extends KeeperError {
   override name = 'MultiError'
   /** Which operation failed, counted from 0. */
@@ -84,7 +92,10 @@ export class MultiError extends KeeperError {
   }
 }
 
-/** A persistent watch whose reader was too slow: events were lost, so the watch is over. Read again and set a new one. */
+/**
+ * The reader of a persistent watch was too slow. Events were lost, so the watch has ended. Set a
+ * new watch and read again.
+ */
 export class WatchOverflowError extends Error {
   override name = 'WatchOverflowError'
 }

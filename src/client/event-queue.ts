@@ -1,10 +1,12 @@
-/** A bounded queue that its reader loops over: how events reach a program without ever running its code inside the client. */
+/**
+ * A bounded queue of events. The program pulls from it, so its code never runs inside the client.
+ */
 import { WatchOverflowError } from './errors.ts'
 
 /**
- * Events in their order, for one reader. `for await` ends when the queue is finished, and leaving the loop early runs the
- * cleaning-up. When the reader falls `bound` events behind, it gets those, then a WatchOverflowError: events left out
- * silently would be worse.
+ * Events in order, for one reader. `for await` ends when the queue is finished, and leaving the
+ * loop early closes the queue. A reader that falls `bound` events behind gets those events and then
+ * a WatchOverflowError, so no event is lost silently.
  */
 export class EventQueue<T>
   implements AsyncIterableIterator<T, undefined, undefined>, AsyncDisposable
@@ -15,13 +17,13 @@ export class EventQueue<T>
   private readonly readers: PromiseWithResolvers<IteratorResult<T, undefined>>[] = []
   private ended: 'no' | 'finished' | 'overflow' = 'no'
 
-  /** @param cleanUp called once, when the queue ends, whoever ended it */
+  /** @param cleanUp called once, when the queue ends for any reason */
   constructor(bound: number, cleanUp: () => void) {
     this.bound = bound
     this.cleanUp = cleanUp
   }
 
-  /** Adds an event; after the end it is thrown away. */
+  /** Adds an event, unless the queue has ended. */
   push(event: T): void {
     if (this.ended !== 'no') return
     const reader = this.readers.shift()
@@ -30,7 +32,7 @@ export class EventQueue<T>
     else this.end('overflow')
   }
 
-  /** No event will follow; those that wait can still be read. */
+  /** Ends the queue. The reader still gets the buffered events. */
   finish(): void {
     this.end('finished')
   }
@@ -56,7 +58,7 @@ export class EventQueue<T>
     return reader.promise
   }
 
-  /** Ends the queue and throws away what waits: what leaving a `for await` does. */
+  /** Ends the queue and discards buffered events. Leaving a `for await` calls this. */
   return(): Promise<IteratorResult<T, undefined>> {
     this.events.length = 0
     this.end('finished')
@@ -79,14 +81,13 @@ export class EventQueue<T>
   }
 }
 
-/** A promise with its two ends. */
 export interface PromiseWithResolvers<T> {
   readonly promise: Promise<T>
   readonly resolve: (value: T) => void
   readonly reject: (reason: unknown) => void
 }
 
-/** Makes a {@link PromiseWithResolvers}; the language's own is missing in Node 20. */
+/** `Promise.withResolvers`, which Node 20 does not have. */
 export function withResolvers<T>(): PromiseWithResolvers<T> {
   let resolve!: (value: T) => void
   let reject!: (reason: unknown) => void

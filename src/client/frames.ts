@@ -1,55 +1,55 @@
-/** Frames: a 4-byte length and as many bytes. */
+/** A frame is a 4-byte length, followed by that many bytes. */
 
 import { bytesWritten, type Codec, JuteError } from '../jute/index.ts'
 import { putInt, ReceiveBuffer } from '../kernel/index.ts'
 import { RequestHeader } from '../wire/index.ts'
 
-/** What a server has sent. Of a frame that is longer than the limit there is only the beginning. */
+/** A frame from a server. If it exceeds the limit, `bytes` holds only its header. */
 export interface Frame {
   readonly bytes: Uint8Array
-  /** How long it is as a whole. */
+  /** The full length of the frame. */
   readonly length: number
 }
 
-/** What is kept of a frame that is too long: the header of an answer, which says whose answer it is. */
+/** The length of a reply header, which identifies the request of an oversized reply. */
 const HEADER_LENGTH = 16
 
-/** Cuts what arrives into frames, however many pieces it comes in. */
+/** Splits a stream of chunks into frames. */
 export class FrameReader {
   private readonly limit: number
-  /** What has arrived and is in no frame yet. */
+  /** Received bytes that do not form a whole frame yet. */
   readonly arrived = new ReceiveBuffer()
-  /** How many bytes of a frame that is too long are still to be thrown away. */
-  private unwanted = 0
+  /** How many bytes of an oversized frame remain to be skipped. */
+  private bytesToSkip = 0
 
-  /** @param limit the most bytes of a frame that is kept whole */
+  /** @param limit the length of the longest frame that is kept whole */
   constructor(limit: number) {
     this.limit = limit
   }
 
-  /** Whether nothing of a next frame has arrived. */
+  /** True if no part of the next frame has arrived. */
   get isEmpty(): boolean {
-    return this.arrived.length === 0 && this.unwanted === 0
+    return this.arrived.length === 0 && this.bytesToSkip === 0
   }
 
   /**
-   * The frames that this piece completes, each as a copy: a caller may keep one, and must not keep its neighbours with it. Throws a
-   * JuteError on a length that no frame has.
+   * Yields the frames that this chunk completes. Each is a copy, so a caller that keeps a frame
+   * does not keep the whole buffer alive. Throws a JuteError on a negative length.
    */
-  *take(piece: Uint8Array): Generator<Frame, void, void> {
+  *take(chunk: Uint8Array): Generator<Frame, void, void> {
     const { arrived } = this
-    arrived.push(piece)
+    arrived.push(chunk)
     for (;;) {
-      const passed = Math.min(this.unwanted, arrived.length)
+      const passed = Math.min(this.bytesToSkip, arrived.length)
       arrived.skip(passed)
-      this.unwanted -= passed
+      this.bytesToSkip -= passed
       const length = arrived.peekInt()
       if (length === undefined) return
       if (length < 0) throw new JuteError(`a frame of ${length} bytes`)
       const kept = length > this.limit ? Math.min(length, HEADER_LENGTH) : length
       if (arrived.length < 4 + kept) return
       arrived.skip(4)
-      this.unwanted = length - kept
+      this.bytesToSkip = length - kept
       yield { bytes: new Uint8Array(arrived.take(kept)), length }
     }
   }
@@ -64,7 +64,6 @@ export function bareFrame<T>(codec: Codec<T>, value: T): Uint8Array {
   })
 }
 
-/** The frame of one request. */
 export function requestFrame<T>(xid: number, type: number, codec: Codec<T>, value: T): Uint8Array {
   return bytesWritten((writer) => {
     writer.int(0)
@@ -74,12 +73,12 @@ export function requestFrame<T>(xid: number, type: number, codec: Codec<T>, valu
   })
 }
 
-/** Gives a frame that was made earlier its number. */
+/** Writes the xid into an encoded request. */
 export function numberFrame(frame: Uint8Array, xid: number): void {
   putInt(frame, 4, xid)
 }
 
-/** The frame of a request that is nothing but its header. */
+/** The frame of a request without a body. */
 export function headerFrame(xid: number, type: number): Uint8Array {
   return bytesWritten((writer) => {
     writer.int(8)

@@ -1,4 +1,4 @@
-/** From a server's name to a connection on which requests can be sent. */
+/** The handshake: from an open socket to a connection that can carry requests. */
 import { decode } from '../jute/index.ts'
 import { equalBytes, formatId, type Now, note } from '../kernel/index.ts'
 import {
@@ -17,7 +17,7 @@ import type { Cnxn, Out } from './state.ts'
 import { endSession, sessionEvent } from './teardown.ts'
 import { encodeRequest, transmit } from './transmit.ts'
 
-/** Introduces the client: which session it wants to go on with, and which state it must not fall behind. */
+/** Sends the ConnectRequest, with the session to resume and the last zxid that the client saw. */
 export function onConnected(cnxn: Cnxn, out: Out): void {
   const resumes = cnxn.seenReadWriteServer
   const request: ConnectRequest = {
@@ -31,14 +31,17 @@ export function onConnected(cnxn: Cnxn, out: Out): void {
   out.push({ kind: 'send', connection: cnxn.link, bytes: bareFrame(ConnectRequest, request) })
 }
 
-/** What a server says before requests can be sent: about the session and then, if the client logs in, about that. */
+/** Handles a frame of the handshake: the ConnectResponse, or a step of the SASL login. */
 export function onHandshake(cnxn: Cnxn, out: Out, frame: Uint8Array, now: Now): void {
   const { sasl } = cnxn.options
   if (sasl === undefined || cnxn.login === null) onConnectResponse(cnxn, out, frame, now)
-  else if (onSaslReply(cnxn, out, cnxn.login, sasl, frame, now)) takeUpWork(cnxn, out, now)
+  else if (onSaslReply(cnxn, out, cnxn.login, sasl, frame, now)) primeConnection(cnxn, out, now)
 }
 
-/** The server's answer: a session, or that there is none any more. Source: `ClientCnxn.SendThread.onConnected`. */
+/**
+ * The server grants a session or reports that it has expired. Source:
+ * `ClientCnxn.SendThread.onConnected`.
+ */
 function onConnectResponse(cnxn: Cnxn, out: Out, frame: Uint8Array, now: Now): void {
   const response = decode(ConnectResponse, frame)
   if (response.timeOut <= 0) {
@@ -60,7 +63,8 @@ function onConnectResponse(cnxn: Cnxn, out: Out, frame: Uint8Array, now: Now): v
   cnxn.sessionId = response.sessionId
   cnxn.passwd = response.passwd ?? new Uint8Array(16)
   cnxn.timeout = response.timeOut
-  const text = `session ${formatId(cnxn.sessionId)} is ${resumed ? 'resumed' : 'new'}, timeout ${cnxn.timeout} ms`
+  const kind = resumed ? 'resumed' : 'new'
+  const text = `session ${formatId(cnxn.sessionId)} is ${kind}, timeout ${cnxn.timeout} ms`
   out.push(
     note(
       resumed ? 'session-resumed' : 'session-created',
@@ -68,15 +72,16 @@ function onConnectResponse(cnxn: Cnxn, out: Out, frame: Uint8Array, now: Now): v
       'ClientCnxn.SendThread.onConnected',
     ),
   )
-  if (cnxn.options.sasl === undefined) takeUpWork(cnxn, out, now)
+  if (cnxn.options.sasl === undefined) primeConnection(cnxn, out, now)
   else beginLogin(cnxn, out, now)
 }
 
 /**
- * The connection is up. On it follow, in this order, credentials, watches and what has been waiting, so that the watches are set
- * with the right identity and before anything can be read. Source: `ClientCnxn.SendThread.primeConnection`.
+ * The handshake is done. Sends the credentials, then the watches, then the queued requests. In this
+ * order the watches are set with the right identity, and before any read. Source:
+ * `ClientCnxn.SendThread.primeConnection`.
  */
-function takeUpWork(cnxn: Cnxn, out: Out, now: Now): void {
+function primeConnection(cnxn: Cnxn, out: Out, now: Now): void {
   const { readOnly } = cnxn
   cnxn.connection = readOnly ? 'CONNECTEDREADONLY' : 'CONNECTED'
   cnxn.session = 'CONNECTED'
@@ -105,8 +110,9 @@ function presentCredentials(cnxn: Cnxn, out: Out): void {
 }
 
 /**
- * So do watches. The server compares each path with `watchedUpTo` and sends at once what was missed. SetWatches2 goes out
- * only if there are persistent watches, since servers before 3.6 do not know it.
+ * Watches also belong to a connection. The server compares each path with `watchedUpTo` and sends
+ * the missed events at once. SetWatches2 is used only for persistent watches, because servers
+ * before 3.6 do not know it.
  */
 function setWatchesAgain(cnxn: Cnxn, out: Out, now: Now): void {
   const batches = cnxn.watches.setWatches(cnxn.watchedUpTo)

@@ -1,18 +1,20 @@
-/** The servers of a connect string, and whose turn it is. Source: `ConnectStringParser`, `StaticHostProvider`. */
+/**
+ * Parses connect strings and orders their servers. Source: `ConnectStringParser`,
+ * `StaticHostProvider`.
+ */
 import type { Prng } from '../kernel/index.ts'
 import { expectArgument } from './arguments.ts'
 import { validatePath } from './paths.ts'
 
-/** The port of a server that names none. */
 const DEFAULT_PORT = 2181
 
-/** Where a server takes clients. */
+/** The address of a server's client port. */
 export interface ServerAddress {
   readonly host: string
   readonly port: number
 }
 
-/** A connect string, taken apart. */
+/** A parsed connect string. */
 export interface ConnectString {
   readonly servers: readonly ServerAddress[]
   /** The prefix of every path, such as `/app`; empty for none. */
@@ -20,9 +22,8 @@ export interface ConnectString {
 }
 
 /**
- * Reads `host[:port][,host[:port]…][/chroot]`; an IPv6 address with a port stands in brackets. An array
- * has one server in each element. Throws a plain Error with one
- * clear sentence.
+ * Parses `host[:port][,host[:port]…][/chroot]`. An IPv6 address with a port goes in brackets. An
+ * array has one server in each element. Throws an Error if the input is invalid.
  */
 export function parseConnectString(list: string | readonly string[]): ConnectString {
   const text = typeof list === 'string' || !Array.isArray(list) ? list : list.join(',')
@@ -37,14 +38,15 @@ export function parseConnectString(list: string | readonly string[]): ConnectStr
     throw new Error(`'${text}' is not a connect string: write host:port without ${scheme}`)
   const slash = text.indexOf('/')
   const chroot = slash < 0 ? '' : text.slice(slash)
-  // Kafka's users know this mistake well: the rest of the list would be a part of the path.
+  // A common mistake among Kafka's users: the rest of the list would become part of the path.
   const isInside =
     typeof list === 'string'
       ? /,[^/,]+:\d+/.test(chroot)
       : list.slice(0, -1).some((server) => server.includes('/'))
   if (isInside)
     throw new Error(
-      `'${text}' has servers after the path: write the path once, at the end, as in zk1:2181,zk2:2181/app`,
+      `'${text}' has servers after the path: write the path once, at the end, ` +
+        `as in zk1:2181,zk2:2181/app`,
     )
   if (chroot.length > 1) validatePath(chroot)
   const names = (slash < 0 ? text : text.slice(0, slash)).split(',').map((name) => name.trim())
@@ -65,8 +67,8 @@ function parseAddress(text: string): ServerAddress {
 }
 
 /**
- * The same servers in an order drawn at random (Fisher and Yates), so that the clients of an ensemble spread over it.
- * Source: `StaticHostProvider.shuffle`.
+ * Shuffles the servers (Fisher and Yates), so that clients spread over the ensemble. Source:
+ * `StaticHostProvider.shuffle`.
  */
 export function shuffle(servers: readonly ServerAddress[], random: Prng): readonly ServerAddress[] {
   const order = [...servers]

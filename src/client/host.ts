@@ -1,38 +1,39 @@
-/** What a client needs from where it runs. Node binds it to sockets, the simulator to its world, a browser to a worker. */
+/** What a client needs from its environment. Node and the simulator each implement it. */
 import type { Millis, Note, Now } from '../kernel/index.ts'
 
 /** One connection to a server. */
 export interface ClientConnection {
-  /** Sends bytes after all earlier ones; they may be held back to the end of the turn. */
+  /** Sends bytes in order. The host may batch them until the end of the event loop's turn. */
   send(bytes: Uint8Array): void
   /** Closes at once. None of the handlers is called any more. */
   close(): void
 }
 
-/** What becomes of a connection. Never called before `connect` has returned. */
+/** The callbacks of a connection. None is called before `connect` has returned. */
 export interface ConnectionHandlers {
-  /** How many addresses the server's name stands for, when it is more than one. Each attempt to connect begins with the next. */
+  /** The server's name resolves to several addresses. Each attempt starts with the next one. */
   resolved?(addresses: number): void
   /** Bytes can be sent. */
   connected(): void
-  /** The bytes are the client's until the call returns. */
+  /** The bytes are valid until the call returns. */
   data(bytes: Uint8Array): void
-  /** The connection is gone or could not be made; the last call. */
+  /** The connection closed or failed. This is the last callback. */
   closed(reason: string): void
 }
 
 /** Where a client runs. */
 export interface ClientHost {
-  /** Begins to connect to a server; `handlers` hear what becomes of it. */
+  /** Starts to connect to a server. */
   connect(host: string, port: number, handlers: ConnectionHandlers): ClientConnection
-  /** The clocks of this place. */
   now(): Now
-  /** Calls `fire` once, `delay` ms from now and never at once; the answer takes the timer back. */
+  /**
+   * Calls `fire` once, after `delay` ms, never synchronously. Returns a function that cancels it.
+   */
   setTimer(delay: Millis, fire: () => void): () => void
-  /** 32 bits of chance: the client draws its seed from here when it starts. */
+  /** 32 random bits, from which the client takes its seed. */
   random(): number
-  /** Data as programs here like to have it, such as a Buffer over the same bytes; a plain Uint8Array when left out. */
+  /** Wraps data in the host's usual type, such as a Buffer. The default is a plain Uint8Array. */
   dataOf?(bytes: Uint8Array): Uint8Array
-  /** Hears what the client tells of itself, for narration and diagnosis. */
+  /** Receives the client's log messages. */
   note?(note: Note): void
 }

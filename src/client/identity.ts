@@ -1,16 +1,17 @@
-/** The identity by which servers know a user of scheme `digest`. */
+/** Computes the id of a user in the scheme `digest`. */
 import { sha1, utf8 } from '../kernel/index.ts'
 import type { Id } from '../wire/index.ts'
 
 const LETTERS = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/'
 
 /**
- * For an ACL entry about a user with this password, without sending the password: `{ perms: Perms.READ, id: digestId('ada', 'secret') }`.
- * Source: `DigestAuthenticationProvider.generateDigest`.
+ * Returns the id of a user with this password, for an ACL entry: `{ perms: Perms.READ, id:
+ * digestId('ada', 'secret') }`. The id contains only a hash of the password. Source:
+ * `DigestAuthenticationProvider.generateDigest`.
  */
 export function digestId(user: string, password: string): Id {
   const bytes = sha1(utf8(`${user}:${password}`))
-  // 20 bytes are six groups of three and one of two.
+  // Base64: 20 bytes are six groups of three bytes and one group of two.
   let id = ''
   for (let i = 0; i < bytes.length; i += 3) {
     const group =

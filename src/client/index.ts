@@ -1,9 +1,10 @@
 /**
  * # client: a session, seen from outside
  *
- * A ZooKeeper client keeps one **session** alive, while its connections come and go. Servers may die and networks may break.
- * As long as some server hears from the client within the timeout, the session lives on, with its ephemeral znodes and its
- * watches. The difficult part for a client, and for every program that uses one, is the time in between.
+ * A ZooKeeper client keeps one **session** alive, while its connections come and go. Servers may
+ * die and networks may break. As long as the client reaches some server within the timeout, the
+ * session lives on, with its ephemeral znodes and its watches. The difficult part for a client, and
+ * for every program that uses one, is the time between two connections.
  *
  * ## Three facts
  *
@@ -12,54 +13,62 @@
  * | connection | session | advice |
  * |---|---|---|
  * | CONNECTED, CONNECTEDREADONLY | CONNECTED: it lives | proceed |
- * | CONNECTING | SUSPENDED: it may live, the client cannot know | wait: do not act as the holder of a lock or as a leader |
- * | CLOSED, AUTH_FAILED | LOST: it is over, and its ephemeral znodes are gone | start over with a new client |
+ * | CONNECTING | SUSPENDED: it may live, the client cannot know | wait: do not act on a lock |
+ * | CLOSED, AUTH_FAILED | LOST: it is over, with its ephemeral znodes | start over |
  *
- * The words SUSPENDED and LOST come from kazoo. If no server answers, no server can tell the client that its session has
- * expired. So the client decides for itself, 4/3 of the timeout after it last heard from a server (ZOOKEEPER-4508). By then
- * the ensemble has usually ended the session. `liveness.ts` has the other times: a ping after a third of the timeout, another
- * server after two thirds.
+ * The words SUSPENDED and LOST come from kazoo. If no server answers, no server can report that the
+ * session has expired. So the client decides for itself, 4/3 of the timeout after the last packet
+ * from a server (ZOOKEEPER-4508). By then the ensemble has usually ended the session. `liveness.ts`
+ * has the other deadlines: a ping after a third of the timeout, another server after two thirds.
  *
  * ## Every promise settles
  *
- * Requests are numbered, and answered in order on one connection. When the connection breaks, every request that was sent
- * fails with CONNECTIONLOSS and `maybeApplied: true`: the server may have carried it out, and only the answer is lost. A
- * request that was not sent waits for the next server. If a whole round of servers fails, it fails with
- * `maybeApplied: false`. (In Java, both fail at once and in the same way.) The client never repeats a request by itself.
- * `retry`, `untilAnswered` and `createProtected` do it if you ask them to.
+ * Requests are numbered, and answered in order on one connection. When the connection breaks, every
+ * request that was sent fails with CONNECTIONLOSS and `maybeApplied: true`: the server may have
+ * carried it out, and only the answer is lost. A request that was not sent waits for the next
+ * server. If a whole round of servers fails, it fails with `maybeApplied: false`. (In Java, both
+ * fail at once and in the same way.) The client never repeats a request by itself. `retry`,
+ * `retryOnConnectionLoss` and `createProtected` repeat one if you ask them to.
  *
- * You can still read from a server without a quorum (`canBeReadOnly`). The client then looks for a better one (`probe.ts`).
+ * With `canBeReadOnly` you can still read from a server without a quorum. Meanwhile the client
+ * looks for a server with a quorum (`probe.ts`).
  *
  * ## Watches survive a broken connection
  *
- * A server remembers watches only for one connection. On the next connection, the client sends SetWatches with the paths and
- * the last zxid it has seen, and hears at once of everything that has changed in between. It sends its credentials before
- * that, because they also belong to a connection, and all waiting requests after that. So no caller can read a state whose
- * later changes would go unnoticed (`handshake.ts`).
+ * A server remembers watches only for one connection. On the next connection, the client sends
+ * SetWatches with the paths and the last zxid that it saw, and the server reports the missed
+ * changes at once. The client sends its credentials before SetWatches, because they also belong to
+ * a connection, and the queued requests after it. So a caller cannot read a state whose later
+ * changes would go unnoticed (`handshake.ts`).
  *
- * - A one-shot watch is a promise beside the result of the read:
- *   `const { data, watch } = await zk.getData(p, { watch: true })`. It resolves once: with the change, when the watch is
- *   removed, or when the session ends. It never rejects, so a program may simply forget it. Until it resolves, all reads of the same kind at
- *   this path get the same promise, so forgotten watches do not pile up.
- * - A persistent watch is a loop: `for await (const event of await zk.addWatch(p))`. Leaving the loop removes the watch. The
- *   loop is bounded: a reader that is too slow gets an error, and not a gap. After a reconnect, missed changes are not
- *   reported (for one-shot watches they are). So the loop gets `Disconnected` and `SyncConnected`, and should read again.
+ * - A one-shot watch is a promise beside the result of the read: `const { data, watch } = await
+ *   zk.getData(p, { watch: true })`. It resolves once: with the change, when the watch is removed,
+ *   or when the session ends. It never rejects, so a program may simply forget it. Until it
+ *   resolves, all reads of the same kind at this path get the same promise, so forgotten watches do
+ *   not pile up.
+ * - A persistent watch is a loop: `for await (const event of await zk.addWatch(p))`. Leaving the
+ *   loop removes the watch. The loop is bounded: a reader that is too slow gets an error, and not a
+ *   gap. After a reconnect, missed changes are not reported (for one-shot watches they are). So the
+ *   loop gets `Disconnected` and `SyncConnected`, and should read again.
  *
  * ## Signals
  *
- * Every call accepts an AbortSignal. If you abort before the request is sent, it is removed and will not happen. If you abort
- * later, you only give up the answer: the server may still carry it out.
+ * Every call accepts an AbortSignal. If you abort before the request is sent, it is removed and
+ * will not happen. If you abort later, you only give up the answer: the server may still carry it
+ * out.
  *
  * ## How it is built
  *
- * `cnxn.ts` is a machine like all others: bytes and commands go in, bytes and results come out, without a clock and without
- * promises. `driver.ts` runs it on a {@link ClientHost}, and `client.ts` is the API. Listeners run in their own loops and
- * promises, never inside the machine, so they cannot block the connection. The API translates paths for a chroot. The machine
- * knows only the paths of the server.
+ * `cnxn.ts` is a machine like all others: bytes and commands go in, bytes and results come out,
+ * without a clock and without promises. `driver.ts` runs it on a {@link ClientHost}, and
+ * `client.ts` is the API. Listeners run in their own loops and promises, never inside the machine,
+ * so they cannot block the connection. The API translates paths for a chroot. The machine knows
+ * only the paths of the server.
  *
- * Differences from Java: there is no random pause before the next server, only after a whole round; a request longer than
- * `jute.maxbuffer` is refused here, because a server would answer it by closing the connection; getEphemerals respects the
- * chroot. A closed or expired client stays closed, as in Java and unlike kazoo.
+ * Differences from Java: there is no random pause before the next server, only after a whole round;
+ * a request longer than `jute.maxbuffer` is refused here, because a server would answer it by
+ * closing the connection; getEphemerals respects the chroot. A closed or expired client stays
+ * closed, as in Java and unlike kazoo.
  *
  * Chapters: `chapters/06-sessions.md`, `chapters/07-watches.md`.
  * Source: `ClientCnxn`, `ZooKeeper`, `ZKWatchManager`; kazoo `protocol/states.py`.
@@ -67,7 +76,7 @@
  * @packageDocumentation
  */
 
-// The words of the wire that the API speaks, so that those who use it need no other door.
+// The API uses these names of `wire/`, so its users need no second import.
 export {
   type ACL,
   CREATOR_ALL_ACL,
@@ -123,8 +132,14 @@ export {
   type SessionCredentials,
   type VersionOptions,
 } from './options.ts'
-export { InvalidPathError, pathFault, prependChroot, stripChroot, validatePath } from './paths.ts'
-export { createProtected, type RetryOptions, retry, untilAnswered } from './retry.ts'
+export { InvalidPathError, pathError, prependChroot, stripChroot, validatePath } from './paths.ts'
+export {
+  createProtected,
+  type RetryOptions,
+  retry,
+  retryOnConnectionLoss,
+  untilAnswered,
+} from './retry.ts'
 export { onAbort } from './signals.ts'
 export type { Stat } from './stat.ts'
 export {

@@ -1,8 +1,13 @@
 /**
- * Staying alive and noticing death. With T the negotiated timeout: after T/3 without sending, a ping; after 2T/3 without
- * hearing, another server, which leaves T/3 to find one before the ensemble expires the session; after 4T/3 the session is
- * given up even if no server can be asked. Timers are not moved on every packet: when one fires it looks at the clock and,
- * if it came too early, waits for the rest.
+ * Keeps the session alive and detects dead connections. T is the negotiated timeout.
+ *
+ * - After T/3 without sending, the client sends a ping.
+ * - After 2T/3 without receiving, it drops the connection. That leaves T/3 to find another server
+ *   before the ensemble expires the session.
+ * - After 4T/3 without receiving, it considers the session expired.
+ *
+ * Timers are not reset on every packet. A timer that fires checks the clock, and waits again if it
+ * is early.
  */
 import { type Millis, type Now, note, unreachable } from '../kernel/index.ts'
 import { OpCode, XID_PING } from '../wire/index.ts'
@@ -13,7 +18,10 @@ import { loseConnection, tryNextServer } from './reconnect.ts'
 import { type Cnxn, isConnected, isOver, type Out } from './state.ts'
 import { endSession } from './teardown.ts'
 
-/** However long the timeout, a ping goes out at least this often. Source: `ClientCnxn.SendThread.MAX_SEND_PING_INTERVAL`. */
+/**
+ * However long the timeout, a ping goes out at least this often. Source:
+ * `ClientCnxn.SendThread.MAX_SEND_PING_INTERVAL`.
+ */
 const LONGEST_PING_INTERVAL: Millis = 10_000
 
 /** How long a server may be silent before this client looks for another. */
@@ -21,7 +29,10 @@ export function silenceLimit(timeout: Millis): Millis {
   return (timeout * 2) / 3
 }
 
-/** How long the ensemble may be silent before this client holds its session for lost. Source: ZOOKEEPER-4508. */
+/**
+ * How long all servers may be silent before the client considers its session expired. Source:
+ * ZOOKEEPER-4508.
+ */
 export function expiryLimit(timeout: Millis): Millis {
   return (timeout * 4) / 3
 }
@@ -31,7 +42,7 @@ export function pingInterval(timeout: Millis): Millis {
   return Math.min(timeout / 3, LONGEST_PING_INTERVAL)
 }
 
-/** The handshake is done: the three watches of the clock begin. */
+/** Starts the three timers after a handshake. */
 export function startLiveness(cnxn: Cnxn, out: Out, now: Now): void {
   cnxn.lastHeard = now
   cnxn.lastSent = now.elapsed
@@ -40,7 +51,7 @@ export function startLiveness(cnxn: Cnxn, out: Out, now: Now): void {
   out.push({ kind: 'setTimer', timer: 'expiry', delay: expiryLimit(cnxn.timeout) })
 }
 
-/** A deadline has come. It may have been on its way when it was cancelled, and then it means nothing any more. */
+/** Handles a timer. It may have been cancelled just too late, so each case checks the state. */
 export function onTimeout(cnxn: Cnxn, out: Out, timer: ClientTimer, now: Now): void {
   if (isOver(cnxn)) return
   switch (timer) {
@@ -92,11 +103,11 @@ function onSilence(cnxn: Cnxn, out: Out, now: Now): void {
   out.push(
     note(
       'server-silent',
-      `nothing heard for ${Math.round(idle)} ms, two thirds of the timeout: tries another server`,
+      `nothing received for ${Math.round(idle)} ms, 2/3 of the timeout: tries another server`,
       'ClientCnxn.SendThread.run',
     ),
   )
-  loseConnection(cnxn, out, `nothing heard for ${Math.round(idle)} ms`, false)
+  loseConnection(cnxn, out, `nothing received for ${Math.round(idle)} ms`, false)
 }
 
 function onExpiry(cnxn: Cnxn, out: Out, now: Now): void {
@@ -109,7 +120,7 @@ function onExpiry(cnxn: Cnxn, out: Out, now: Now): void {
   out.push(
     note(
       'session-expired-locally',
-      `nothing heard for ${Math.round(idle)} ms, four thirds of the timeout: the session is over`,
+      `nothing received for ${Math.round(idle)} ms, 4/3 of the timeout: the session is over`,
       'ZOOKEEPER-4508',
     ),
   )

@@ -1,6 +1,6 @@
 /**
- * The body of multi and multiRead: headers and records in turn, closed by a header that says `done`.
- * Source: `MultiOperationRecord`, `MultiResponse`.
+ * The body of multi and multiRead: a header and a record for each operation, and then a header with
+ * `done` set. Source: `MultiOperationRecord`, `MultiResponse`.
  */
 import type { Codec, JuteReader, JuteWriter } from '../jute/index.ts'
 import { JuteError } from '../jute/index.ts'
@@ -37,7 +37,7 @@ export type MultiOp =
       readonly record: PathWatchRequest
     }
 
-/** One result. A create answers without a stat when the server (before 3.8.2) treats create2 as create. */
+/** The result of one operation. Servers before 3.8.2 return no stat for a create. */
 export type MultiResult =
   | { readonly kind: 'error'; readonly err: number }
   | { readonly kind: 'create'; readonly path: string; readonly stat: Stat | null }

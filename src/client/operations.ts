@@ -1,4 +1,7 @@
-/** Every operation that this client asks for, beside its number and its records: the one table that requests and types come from. */
+/**
+ * The table of all operations, with their opcodes and records. Request and reply types derive from
+ * it.
+ */
 import { type Codec, type Infer, record } from '../jute/index.ts'
 import {
   AddWatchRequest,
@@ -36,7 +39,7 @@ import { MultiRequest, MultiResponse } from './multi.ts'
 /** A request or reply without fields. */
 const Empty = record({})
 
-/** The operations. Creates are always create2 or its kin, so that every create answers with a Stat. */
+/** The client never uses the old `create` opcode, so every create returns a Stat. */
 export const operations = {
   create2: { type: OpCode.create2, request: CreateRequest, response: Create2Response },
   createContainer: {
@@ -79,11 +82,11 @@ export const operations = {
   closeSession: { type: OpCode.closeSession, request: Empty, response: Empty },
 } as const
 
-/** The name of an operation that clients ask for. */
+/** The name of an operation. */
 export type OperationName = keyof typeof operations
-/** The record that an operation sends. */
+/** The request record of an operation. */
 export type RequestOf<Name extends OperationName> = Infer<(typeof operations)[Name]['request']>
-/** The record that an operation answers with. */
+/** The reply record of an operation. */
 export type ReplyOf<Name extends OperationName> = Infer<(typeof operations)[Name]['response']>
 
 /** One request: the operation and its record. */
@@ -91,12 +94,14 @@ export type ClientRequest = {
   [Name in OperationName]: { readonly op: Name; readonly record: RequestOf<Name> }
 }[OperationName]
 
-/** The codec of a request's record. The table pairs the two; the compiler cannot follow it through the union. */
+/**
+ * The table pairs each operation with its codec, but the compiler cannot follow that through the
+ * union.
+ */
 export function requestCodec(op: OperationName): Codec<unknown> {
   return operations[op].request as Codec<unknown>
 }
 
-/** The codec of an operation's answer. */
 export function responseCodec(op: OperationName): Codec<unknown> {
   return operations[op].response as Codec<unknown>
 }

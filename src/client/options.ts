@@ -1,45 +1,54 @@
-/** What callers may say: when they make a client, and with each call. */
+/** The options of a client and of its calls. */
 import type { Millis, Note, SessionId, Zxid } from '../kernel/index.ts'
 import type { ACL, CreateModeName } from '../wire/index.ts'
 import type { Data } from './arguments.ts'
 import type { ServerAddress } from './host-list.ts'
 import type { ConnectionState, SaslLogin, SessionState } from './state.ts'
 
-/** How a client is made; only `servers` is required. */
+/** The options of a client. Only `servers` is required. */
 export interface ClientOptions {
   /**
-   * The connect string: `host:port[,host:port…][/chroot]`; the port may be left out for 2181. Or its servers as an array. The chroot is the node that this
-   * client sees as `/`. It must exist, or every call rejects with NONODE: `zk.create('/')` creates it if its parent exists.
+   * The connect string `host:port[,host:port…][/chroot]`, or an array of servers. The default port
+   * is 2181. The chroot is the node that this client sees as `/`. If it is missing, every call
+   * rejects with NONODE; `zk.create('/', { parents: true })` creates it.
    */
   readonly servers: string | readonly string[]
   /**
-   * The session timeout to ask for, in ms (30 000). The servers allow from 2 to 20 of their ticks, which is from 6 to 60 s with the default tick of 3 s, and take
-   * the nearest value in this range: see `state().timeout`. If a program crashes, its session ends a little later than this time.
+   * The session timeout to request, in ms (default 30 000). The servers clamp it to between 2 and
+   * 20 ticks, which is 6 to 60 s with the default tick of 3 s: see `state().timeout`. If a program
+   * crashes, its session ends a little later than this.
    */
   readonly timeout?: Millis | undefined
-  /** Whether a server that has lost its quorum will do, for reading (false). */
+  /** Whether to accept a read-only server, which has lost its quorum (default false). */
   readonly canBeReadOnly?: boolean | undefined
   /** A session to take over from another client, which must have stopped using it. */
   readonly session?: SessionCredentials | undefined
   /** Credentials to present from the first connection on. */
   readonly auth?: readonly AuthInfo[] | undefined
-  /** A user to log in by SASL's DIGEST-MD5 on every connection. A refusal ends the client with AUTHFAILED. */
+  /**
+   * A user to log in by SASL's DIGEST-MD5 on every connection. A refusal ends the client with
+   * AUTHFAILED.
+   */
   readonly sasl?: SaslLogin | undefined
   /**
-   * Hears what the client tells of itself: `{ name, text, … }`, such as `connection-lost`. Nothing happens, and no error comes? Pass `log: console.log`. See
-   * also the channel `zookeeper:client`.
+   * Receives the client's log messages: `{ name, text, … }`, such as `connection-lost`. If nothing
+   * happens and no error comes, pass `log: console.log`. The diagnostics channel `zookeeper:client`
+   * carries the same messages.
    */
   readonly log?: ((note: Note) => void) | undefined
-  /** How many requests may wait for connection or answer (65 536); one more is refused with CONNECTIONLOSS. */
+  /**
+   * How many requests may be queued or in flight (default 65 536). Further requests reject with
+   * CONNECTIONLOSS.
+   */
   readonly queueLimit?: number | undefined
   /**
-   * The longest frame to accept from a server and to send to one, in bytes (1 048 575, as `jute.maxbuffer`). A longer request
-   * is refused with MARSHALLINGERROR and not sent.
+   * The longest frame to accept from a server and to send to one, in bytes (1 048 575, as
+   * `jute.maxbuffer`). A longer request is refused with MARSHALLINGERROR and not sent.
    */
   readonly maxFrameLength?: number | undefined
 }
 
-/** What a session is known by. */
+/** The id and password of a session. */
 export interface SessionCredentials {
   readonly sessionId: SessionId
   /** 16 bytes. */
@@ -54,13 +63,16 @@ export interface AuthInfo {
   readonly auth: Data
 }
 
-/** Every call takes a signal. Aborted before the request is sent it removes the request; afterwards only the answer is abandoned. */
+/**
+ * Every call takes a signal. If you abort before the request is sent, it is never sent. If you
+ * abort later, the server may still carry it out.
+ */
 export interface CallOptions {
   readonly signal?: AbortSignal | undefined
 }
 
 export interface VersionOptions extends CallOptions {
-  /** The version that must still be the node's; -1, the default, for any. */
+  /** The version that the node must have. The default, -1, matches any version. */
   readonly version?: number | undefined
 }
 
@@ -69,7 +81,7 @@ export interface ReadOptions extends CallOptions {
   readonly watch?: boolean | undefined
 }
 
-/** What a new node is like. */
+/** The properties of a new node. */
 export interface CreateFields {
   /** Empty when left out. */
   readonly data?: Data | undefined
@@ -77,14 +89,17 @@ export interface CreateFields {
   readonly mode?: CreateModeName | undefined
   /** Everybody may do everything when left out. */
   readonly acl?: readonly ACL[] | undefined
-  /** For the TTL modes: after how many ms without change and children the node goes. */
+  /** For the TTL modes: the node is deleted after this many ms without changes or children. */
   readonly ttl?: Millis | undefined
 }
 
 export interface CreateOptions extends CreateFields, CallOptions {}
 
 export interface AddWatchOptions extends CallOptions {
-  /** PERSISTENT: the node and the list of its children. PERSISTENT_RECURSIVE, the default: the node and everything below it. */
+  /**
+   * PERSISTENT: the node and the list of its children. PERSISTENT_RECURSIVE, the default: the node
+   * and everything below it.
+   */
   readonly mode?: 'PERSISTENT' | 'PERSISTENT_RECURSIVE' | undefined
   /** How many events may wait for the reader (1000). */
   readonly bound?: number | undefined
@@ -95,41 +110,50 @@ export interface ReconfigureOptions extends CallOptions {
   readonly joining?: string | undefined
   /** Servers to remove: their ids with commas between them. */
   readonly leaving?: string | undefined
-  /** All servers anew, instead of the two before. */
+  /** The complete new membership, instead of `joining` and `leaving`. */
   readonly members?: string | undefined
   /** The version of the configuration that must still be in force; -1, the default, for any. */
   readonly fromConfig?: bigint | undefined
 }
 
 export interface RemoveWatchesOptions extends CallOptions {
-  /** Which watches (Any, which means all kinds). Persistent and PersistentRecursive need a server from 3.9 on. */
+  /**
+   * Which watches (Any, which means all kinds). Persistent and PersistentRecursive need a server
+   * from 3.9 on.
+   */
   readonly type?: 'Children' | 'Data' | 'Any' | 'Persistent' | 'PersistentRecursive' | undefined
-  /** Whether to forget the watches even when the server cannot be told (false). */
+  /** Whether to forget the watches even without a connection (default false). */
   readonly local?: boolean | undefined
 }
 
-/** The third fact: what a program should do now. */
+/** What a program should do in the current state. */
 export type Advice =
-  /** Go on. */
+  /** The session is alive. */
   | 'proceed'
-  /** Stop acting on what the session gave you (a lock, leadership) until it is back: it may be lost already. */
+  /**
+   * Do not act as a lock holder or leader until the connection is back: the session may have
+   * expired.
+   */
   | 'wait'
-  /** Everything that the session gave you is gone: make a new client and begin anew. */
+  /** The session is over, and its locks are lost. Create a new client and start again. */
   | 'start over'
 
-/** How a client stands, at one moment. */
+/** The state of a client at one moment. */
 export interface ClientState {
-  /** What goes on with the network. */
+  /** The state of the network connection. */
   readonly connection: ConnectionState
-  /** What that means for the session. */
+  /** The state of the session. */
   readonly session: SessionState
-  /** What to do. It is `wait` as well right after this process was paused for long: the session may be over. */
+  /**
+   * What to do. It is also `wait` right after a long pause of this process, because the session may
+   * have expired.
+   */
   readonly advice: Advice
   /** 0 until the first server has answered. */
   readonly sessionId: SessionId
-  /** The negotiated timeout in ms; until then the requested. */
+  /** The negotiated timeout in ms. Before the first connection, the requested timeout. */
   readonly timeout: Millis
-  /** The server of the connection that is up or being made. */
+  /** The server that the client is connected or connecting to. */
   readonly server: ServerAddress | null
   readonly lastZxidSeen: Zxid
 }

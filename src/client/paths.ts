@@ -1,10 +1,10 @@
-/** Paths as a client checks and translates them before anything is sent. */
-import { validatePath as faultOf } from '../kernel/index.ts'
+/** Checks paths and translates them for a chroot. */
+import { validatePath as errorOf } from '../kernel/index.ts'
 import { expectArgument } from './arguments.ts'
 
 /** Why a path is not valid, in ZooKeeper's words; `undefined` when it is. */
-export function pathFault(path: string): string | undefined {
-  return faultOf(path) ?? undefined
+export function pathError(path: string): string | undefined {
+  return errorOf(path) ?? undefined
 }
 
 /** A path that is not valid. Thrown before anything is sent; the message is ZooKeeper's. */
@@ -17,20 +17,26 @@ export class InvalidPathError extends Error {
   }
 }
 
-/** Throws a TypeError for what is not a string, and an {@link InvalidPathError} unless `path` is one; the path of a sequential create is judged with its number at the end. */
+/**
+ * Throws a TypeError if `path` is not a string, and an {@link InvalidPathError} if it is invalid.
+ * The path of a sequential create is checked with a number appended.
+ */
 export function validatePath(path: string, sequential = false): void {
   expectArgument(typeof path === 'string', 'path', 'a string', path)
-  const fault = pathFault(sequential ? `${path}1` : path)
-  if (fault !== undefined) throw new InvalidPathError(path, fault)
+  const error = pathError(sequential ? `${path}1` : path)
+  if (error !== undefined) throw new InvalidPathError(path, error)
 }
 
-/** The server's name of a client's path. Source: `ZooKeeper.prependChroot`. */
+/** Converts a client's path to the server's path. Source: `ZooKeeper.prependChroot`. */
 export function prependChroot(chroot: string, path: string): string {
   if (chroot === '') return path
   return path === '/' ? chroot : chroot + path
 }
 
-/** The client's name of a server's path; a path outside the chroot is left as it is. Source: `ZooKeeper.stripChroot`. */
+/**
+ * Converts a server's path to the client's path. A path outside the chroot is unchanged. Source:
+ * `ZooKeeper.stripChroot`.
+ */
 export function stripChroot(chroot: string, path: string): string {
   if (chroot === '') return path
   if (path === chroot) return '/'

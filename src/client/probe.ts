@@ -1,7 +1,7 @@
 /**
- * Looking for a server with a quorum while the session's server can only be read from. One after the other is asked the
- * four-letter word `isro` on a connection of its own; the first that answers `rw` becomes the session's.
- * Source: `ClientCnxn.SendThread.pingRwServer`.
+ * Looks for a server with a quorum while the client is connected to a read-only server. The client
+ * sends the four-letter word `isro` to each server in turn, on a separate connection, and moves to
+ * the first that answers `rw`. Source: `ClientCnxn.SendThread.pingRwServer`.
  */
 import { type Millis, note, utf8 } from '../kernel/index.ts'
 import type { ConnectionNumber } from './boundary.ts'
@@ -9,19 +9,18 @@ import { switchServer } from './reconnect.ts'
 import type { Cnxn, Out, Probe } from './state.ts'
 import { dropProbe } from './teardown.ts'
 
-/** The pause before a question: doubles from the first to the longest. */
+/** The pause between two probes doubles up to the longest pause. */
 const FIRST_PAUSE: Millis = 100
 const LONGEST_PAUSE: Millis = 60_000
-const QUESTION = utf8('isro')
+const ISRO = utf8('isro')
 const READ_WRITE = 'rw'
 
-/** The session has a server that can only be read from. */
 export function startProbing(cnxn: Cnxn, out: Out): void {
   cnxn.probePause = FIRST_PAUSE
   out.push({ kind: 'setTimer', timer: 'probe', delay: FIRST_PAUSE })
 }
 
-/** Asks the next server, whether or not the one before has answered. */
+/** Probes the next server, whether or not the previous one has answered. */
 export function onProbeTime(cnxn: Cnxn, out: Out): void {
   if (cnxn.connection !== 'CONNECTEDREADONLY') return
   dropProbe(cnxn, out)
@@ -34,13 +33,12 @@ export function onProbeTime(cnxn: Cnxn, out: Out): void {
   out.push({ kind: 'setTimer', timer: 'probe', delay: cnxn.probePause })
 }
 
-/** The server listens: the question. */
 export function onProbeConnected(out: Out, link: ConnectionNumber): void {
-  out.push({ kind: 'send', connection: link, bytes: QUESTION })
+  out.push({ kind: 'send', connection: link, bytes: ISRO })
 }
 
-/** The answer, in as many pieces as it comes. Whoever says anything but `rw` is left alone until its turn comes again. */
-export function onProbeAnswer(cnxn: Cnxn, out: Out, probe: Probe, bytes: Uint8Array): void {
+/** Collects the reply, which may arrive in chunks. Any reply but `rw` ends this probe. */
+export function onProbeReply(cnxn: Cnxn, out: Out, probe: Probe, bytes: Uint8Array): void {
   probe.answer += String.fromCharCode(...bytes.subarray(0, READ_WRITE.length))
   if (READ_WRITE.startsWith(probe.answer) && probe.answer !== READ_WRITE) return
   if (probe.answer !== READ_WRITE) {
@@ -51,7 +49,7 @@ export function onProbeAnswer(cnxn: Cnxn, out: Out, probe: Probe, bytes: Uint8Ar
   out.push(
     note(
       'read-write-server-found',
-      `${host}:${port} has a quorum: goes there`,
+      `${host}:${port} has a quorum: moves there`,
       'ClientCnxn.SendThread.pingRwServer',
     ),
   )

@@ -1,4 +1,4 @@
-/** What a server sends on an established connection: answers in the order of the requests, and between them events. */
+/** Handles the frames of an established connection: replies in request order, and watch events. */
 import { JuteError, JuteReader } from '../jute/index.ts'
 import { type Now, note } from '../kernel/index.ts'
 import {
@@ -18,20 +18,22 @@ import type { Cnxn, Out, Waiting } from './state.ts'
 import { endSession } from './teardown.ts'
 import { eventTypeName, type WatchKind } from './watch-registry.ts'
 
-/** One frame. Throws a JuteError when it is no reply. Source: `ClientCnxn.SendThread.readResponse`. */
+/** Throws a JuteError if the frame is not a reply. Source: `ClientCnxn.SendThread.readResponse`. */
 export function onReply(cnxn: Cnxn, out: Out, frame: Frame, now: Now): void {
   const reader = new JuteReader(frame.bytes)
-  const isCut = frame.length > frame.bytes.length
+  const isTruncated = frame.length > frame.bytes.length
   const header = ReplyHeader.read(reader)
   cnxn.lastHeard = now
   if (header.xid === XID_PING) cnxn.failures = 0
-  else if (isCut) onAnswerTooLong(cnxn, out, header, frame.length)
+  else if (isTruncated) onOversizedReply(cnxn, out, header, frame.length)
   else if (header.xid === XID_NOTIFICATION) onNotification(cnxn, out, header, reader)
   else if (header.xid === XID_AUTH) onAuthReply(cnxn, out, header)
-  else onAnswer(cnxn, out, header, reader, now)
+  else onRequestReply(cnxn, out, header, reader, now)
 }
 
-/** A watch has fired. Several callers may have set it, or nobody who still cares. Source: `ZKWatchManager.materialize`. */
+/**
+ * A watch has fired. It may have several listeners, or none. Source: `ZKWatchManager.materialize`.
+ */
 function onNotification(cnxn: Cnxn, out: Out, header: ReplyHeader, reader: JuteReader): void {
   const event = WatcherEvent.read(reader)
   const type = eventTypeName(event.type)
@@ -41,7 +43,7 @@ function onNotification(cnxn: Cnxn, out: Out, header: ReplyHeader, reader: JuteR
     out.push(
       note(
         'event-without-watch',
-        `${type} of ${event.path}, which nobody watches any more`,
+        `${type} of ${event.path}, which has no watch any more`,
         'ZKWatchManager.materialize',
       ),
     )
@@ -54,7 +56,7 @@ function onNotification(cnxn: Cnxn, out: Out, header: ReplyHeader, reader: JuteR
   })
 }
 
-/** A refused identity is the end of the client: no later request could mean what its caller intends. */
+/** Refused credentials end the client: later requests would run under the wrong identity. */
 function onAuthReply(cnxn: Cnxn, out: Out, header: ReplyHeader): void {
   if (header.err !== 0) {
     out.push(
@@ -72,20 +74,26 @@ function onAuthReply(cnxn: Cnxn, out: Out, header: ReplyHeader): void {
     out.push({ kind: 'settle', token, outcome: { ok: true, zxid: header.zxid, reply: {} } })
 }
 
-/** The answer to the oldest request; anything else means that the two sides have lost count. */
-function onAnswer(cnxn: Cnxn, out: Out, header: ReplyHeader, reader: JuteReader, now: Now): void {
+/** Replies come in order, so this must be the reply to the oldest request. */
+function onRequestReply(
+  cnxn: Cnxn,
+  out: Out,
+  header: ReplyHeader,
+  reader: JuteReader,
+  now: Now,
+): void {
   const waiting = cnxn.sent[0]
   if (waiting === undefined || waiting.xid !== header.xid) {
     rejectServer(cnxn, out, `reply ${header.xid} where ${waiting?.xid ?? 'none'} was expected`)
     return
   }
   const reply = header.err === 0 ? responseCodec(waiting.request.op).read(reader) : undefined
-  countAnswer(cnxn, header)
+  recordReply(cnxn, header)
   if (waiting.request.op === 'closeSession') {
     endSession(cnxn, out, 'Closed', 'closed by the caller', header.zxid)
     return
   }
-  // Also when nobody waits for the answer: the server has removed the watches, and they would never end here.
+  // Even if the call was aborted: the server has removed the watches, so they would never fire.
   if (waiting.request.op === 'removeWatches' && header.err === 0)
     onForgetWatches(cnxn, out, waiting.request.record.path, waiting.request.record.type)
   if (waiting.token === 0) onUnawaited(cnxn, out, waiting, header.err, now)
@@ -101,11 +109,14 @@ function onAnswer(cnxn: Cnxn, out: Out, header: ReplyHeader, reader: JuteReader,
 }
 
 /**
- * The oldest request has its answer. Servers that are behind this answer must not take over the session: they would show an older state.
- * The server sends what a watch has missed before it answers the SetWatches. These requests are the first on a connection, so if the next
- * request is not a SetWatches, the server has answered them all. Java does not wait for that, and can miss a change.
+ * Records that the oldest request has its reply. A server that is behind this reply must not take
+ * over the session, because it would show an older state.
+ *
+ * The server sends a watch's missed events before it answers the SetWatches. These requests are the
+ * first on a connection, so if the next request is not a SetWatches, the server has answered them
+ * all. Java does not wait for that, and can miss a change.
  */
-function countAnswer(cnxn: Cnxn, { zxid, err }: ReplyHeader): void {
+function recordReply(cnxn: Cnxn, { zxid, err }: ReplyHeader): void {
   const answered = cnxn.sent.shift()
   cnxn.failures = 0
   if (zxid > 0n) cnxn.lastZxidSeen = zxid
@@ -118,15 +129,16 @@ function setsWatches(waiting: Waiting | undefined): boolean {
 }
 
 /**
- * An answer of which only the header was kept. The connection goes on: to break it would cost all other requests their answers, and
- * the next attempt would end in the same way. Java breaks it.
+ * Fails the request of an oversized reply, and keeps the connection. Java closes it, which fails
+ * all other requests in flight, and a retry would end the same way.
  */
-function onAnswerTooLong(cnxn: Cnxn, out: Out, header: ReplyHeader, length: number): void {
+function onOversizedReply(cnxn: Cnxn, out: Out, header: ReplyHeader, length: number): void {
   const waiting = cnxn.sent[0]
   if (waiting === undefined || waiting.xid !== header.xid)
-    throw new JuteError(`a frame of ${length} bytes that answers nothing`)
-  countAnswer(cnxn, header)
-  const detail = `the answer has ${length} bytes, the limit is ${cnxn.options.maxFrameLength} (maxFrameLength)`
+    throw new JuteError(`a frame of ${length} bytes that matches no request`)
+  recordReply(cnxn, header)
+  const limit = cnxn.options.maxFrameLength
+  const detail = `the answer has ${length} bytes, the limit is ${limit} (maxFrameLength)`
   out.push(note('answer-too-long', detail, 'ClientCnxnSocket.readLength'))
   const outcome: Outcome = {
     ok: false,
@@ -144,8 +156,9 @@ function outcomeOf(header: ReplyHeader, reply: unknown): Outcome {
 }
 
 /**
- * The server has set the watch, so the client keeps it too. If there is an earlier one that will do, the answer is that one: a program that reads
- * with a watch every second, and forgets the watch, would otherwise collect them until the node changes.
+ * Registers the watch that the server has set. If an equivalent watch exists, returns that one
+ * instead. Otherwise a program that reads with a watch every second would pile up watches until the
+ * node changes.
  */
 function registerWatch(
   cnxn: Cnxn,
@@ -160,7 +173,7 @@ function registerWatch(
   return earlier
 }
 
-/** Which watch the server has set for this request, if any. A missing node is watched by exists alone. */
+/** The kind of watch that this request has set, if any. Only `exists` can watch a missing node. */
 function watchKindOf(request: ClientRequest, err: number): WatchKind | undefined {
   if (request.op === 'exists' && request.record.watch && err === KeeperErrorCode.NONODE)
     return 'exist'
@@ -172,8 +185,8 @@ function watchKindOf(request: ClientRequest, err: number): WatchKind | undefined
 }
 
 /**
- * An answer that no caller waits for: to a request of the machine itself, or to one that was abandoned. Watches that could
- * not be set again would leave their owners waiting for ever, so that connection is given up and the next server asked.
+ * Handles a reply to an internal or aborted request. If the server refuses to restore the watches,
+ * their listeners would wait forever, so the client tries the next server.
  */
 function onUnawaited(cnxn: Cnxn, out: Out, waiting: Waiting, err: number, now: Now): void {
   const { request } = waiting

@@ -1,4 +1,4 @@
-/** The commands of the API: what is sent at once, what waits, and what is refused. */
+/** Handles API calls: sends them, queues them or refuses them. */
 import { type Now, note } from '../kernel/index.ts'
 import {
   AuthPacket,
@@ -15,10 +15,10 @@ import { endSession } from './teardown.ts'
 import { encodeRequest, transmit } from './transmit.ts'
 import { WatcherType } from './watch-registry.ts'
 
-/** The longest that close waits for the server's answer, in ms. */
-const CLOSE_PATIENCE = 5000
+/** How long `close` waits for the server's reply, in ms. */
+const CLOSE_TIMEOUT = 5000
 
-/** An operation: sent when there is a connection, else kept in the order of the calls. */
+/** Sends a request, or queues it while there is no connection. */
 export function onRequest(
   cnxn: Cnxn,
   out: Out,
@@ -29,17 +29,17 @@ export function onRequest(
   const refusal = refusalOf(cnxn, request)
   if (refusal !== undefined) return refuse(out, token, ...refusal)
   const waiting = encodeRequest(token, request, sharesWatch)
-  const tooLong = lengthFault(cnxn, waiting.frame)
+  const tooLong = lengthError(cnxn, waiting.frame)
   if (tooLong !== undefined) refuse(out, token, 'MARSHALLINGERROR', tooLong)
   else if (isConnected(cnxn)) transmit(cnxn, out, waiting, now)
   else cnxn.queue.push(waiting)
 }
 
 /**
- * Why a frame is not sent: every server closes the connection on one that is longer than its `jute.maxbuffer`, which would
- * cost all other requests on it their answers. Java sends it.
+ * Describes why a frame is too long to send. A server closes the connection on a frame that exceeds
+ * `jute.maxbuffer`, which fails all other requests in flight. Java sends it anyway.
  */
-function lengthFault(cnxn: Cnxn, frame: Uint8Array): string | undefined {
+function lengthError(cnxn: Cnxn, frame: Uint8Array): string | undefined {
   const limit = cnxn.options.maxFrameLength
   const length = frame.length - 4
   return length > limit
@@ -47,7 +47,7 @@ function lengthFault(cnxn: Cnxn, frame: Uint8Array): string | undefined {
     : undefined
 }
 
-/** Why a request cannot even be tried. */
+/** The error for a request that must not be sent, if any. */
 function refusalOf(
   cnxn: Cnxn,
   request: ClientRequest,
@@ -71,8 +71,9 @@ function refuse(out: Out, token: Token, code: KeeperErrorName, detail: string): 
 }
 
 /**
- * Credentials: kept for all connections to come, and sent now if there is one. Without one they count as accepted for now; a
- * server that refuses them later ends the client. Source: `ClientCnxn.addAuthInfo`, which never waits.
+ * Stores credentials for all later connections, and sends them now if there is a connection.
+ * Without a connection the call succeeds, and a later refusal ends the client. Source:
+ * `ClientCnxn.addAuthInfo`, which never waits.
  */
 export function onAddAuth(
   cnxn: Cnxn,
@@ -86,7 +87,7 @@ export function onAddAuth(
   if (isOver(cnxn) || cnxn.closing.length > 0)
     return refuse(out, token, 'SESSIONEXPIRED', 'the session is over')
   const frame = requestFrame(XID_AUTH, OpCode.auth, AuthPacket, { type: 0, scheme, auth })
-  const tooLong = lengthFault(cnxn, frame)
+  const tooLong = lengthError(cnxn, frame)
   if (tooLong !== undefined) return refuse(out, token, 'MARSHALLINGERROR', tooLong)
   // A copy: the caller may wipe the bytes, or use them for something else.
   cnxn.credentials.push({ scheme, auth: auth && new Uint8Array(auth) })
@@ -99,22 +100,29 @@ export function onAddAuth(
   out.push({ kind: 'send', connection: cnxn.link, bytes: frame })
 }
 
-/** Nobody waits any more: an unsent request disappears, the answer to a sent one will be thrown away. */
+/**
+ * Drops the unsent requests of aborted calls, and marks the sent ones so that their replies are
+ * discarded.
+ */
 export function onAbandon(cnxn: Cnxn, tokens: ReadonlySet<Token>): void {
   cnxn.queue = cnxn.queue.filter(({ token }) => !tokens.has(token))
   for (const waiting of cnxn.sent) if (tokens.has(waiting.token)) waiting.token = 0
   cnxn.authSent = cnxn.authSent.map((token) => (tokens.has(token) ? 0 : token))
 }
 
-/** Nobody listens any more; if this was the path's last watch of its kind, the server is told. */
+/**
+ * Removes a persistent watch. If it was the last of its kind at the path, the server removes it
+ * too.
+ */
 export function onUnwatch(cnxn: Cnxn, out: Out, watch: Token, now: Now): void {
   const last = cnxn.watches.removePersistent(watch)
   if (last !== undefined) dropAtServer(cnxn, out, last.path, last.kind, now)
 }
 
 /**
- * Takes a persistent watch that nobody listens to from the server. Only servers from 3.9 on can remove one kind and leave the
- * others at that path; elder ones answer an error, keep the watch, and its events find nobody here.
+ * Removes an unused persistent watch from the server. Only servers from 3.9 on can remove one kind
+ * of watch and keep the others at that path. Older servers return an error and keep the watch, and
+ * the client ignores its events.
  */
 export function dropAtServer(
   cnxn: Cnxn,
@@ -123,17 +131,19 @@ export function dropAtServer(
   kind: 'persistent' | 'recursive',
   now: Now,
 ): void {
-  if (!isConnected(cnxn) || isWatchUnderWay(cnxn, path) || cnxn.closing.length > 0) return
+  if (!isConnected(cnxn) || isWatchInFlight(cnxn, path) || cnxn.closing.length > 0) return
   const own = kind === 'persistent' ? WatcherType.Persistent : WatcherType.PersistentRecursive
   const type = cnxn.watches.has(path, WatcherType.Any) ? own : WatcherType.Any
-  out.push(note('watch-dropped', `nobody watches ${path} any more`, 'ZooKeeper.removeWatches'))
+  out.push(note('watch-dropped', `${path} has no watch any more`, 'ZooKeeper.removeWatches'))
   transmit(cnxn, out, encodeRequest(0, { op: 'removeWatches', record: { path, type } }), now)
 }
 
 /**
- * Sets the persistent watch at a path again after a read has set a watch there. Servers from 3.6 to 3.8 keep only the latest kind for each path, so
- * after one event the persistent watch would be over too (ZOOKEEPER-4466). Its events also serve the watch of the read, with one exception: a recursive
- * watch does not hear NodeChildrenChanged. So it is not set again while another watch at the path needs that event.
+ * Sets the persistent watch at a path again after a read has set a watch there. Servers from 3.6 to
+ * 3.8 keep only the latest kind for each path, so after one event the persistent watch would be
+ * over too (ZOOKEEPER-4466). Its events also serve the watch of the read, with one exception: a
+ * recursive watch does not hear NodeChildrenChanged. So it is not set again while another watch at
+ * the path needs that event.
  */
 export function keepPersistent(cnxn: Cnxn, out: Out, path: string, now: Now): void {
   const { watches } = cnxn
@@ -141,7 +151,7 @@ export function keepPersistent(cnxn: Cnxn, out: Out, path: string, now: Now): vo
   const isRecursive = watches.has(path, WatcherType.PersistentRecursive)
   if (isRecursive ? isPersistent || watches.has(path, WatcherType.Children) : !isPersistent) return
   // The answer to the last of these requests leads here again.
-  if (!isConnected(cnxn) || isWatchUnderWay(cnxn, path) || cnxn.closing.length > 0) return
+  if (!isConnected(cnxn) || isWatchInFlight(cnxn, path) || cnxn.closing.length > 0) return
   transmit(
     cnxn,
     out,
@@ -150,8 +160,8 @@ export function keepPersistent(cnxn: Cnxn, out: Out, path: string, now: Now): vo
   )
 }
 
-/** Whether a request that sets a watch at this path waits for its answer. */
-function isWatchUnderWay(cnxn: Cnxn, path: string): boolean {
+/** True if a request that sets a watch at this path is in flight. */
+function isWatchInFlight(cnxn: Cnxn, path: string): boolean {
   return cnxn.sent.some(
     ({ request }) => 'path' in request.record && request.record.path === path && setsWatch(request),
   )
@@ -161,7 +171,7 @@ function setsWatch(request: ClientRequest): boolean {
   return request.op === 'addWatch' || ('watch' in request.record && request.record.watch)
 }
 
-/** Takes all watches at `path` that `type` means out of the registry and tells them so. */
+/** Removes the watches of this type at `path` from the registry, and sends each its last event. */
 export function onForgetWatches(cnxn: Cnxn, out: Out, path: string, type: number): void {
   for (const { event, watches } of cnxn.watches.removeAll(path, type)) {
     out.push({
@@ -178,8 +188,8 @@ export function onForgetWatches(cnxn: Cnxn, out: Out, path: string, type: number
 }
 
 /**
- * Ends the session. Requests sent before are answered first, the server works in order. Without a connection there is nobody
- * to tell, so the ensemble will expire the session in its own time.
+ * Ends the session. The server works in order, so it answers earlier requests first. Without a
+ * connection, the ensemble expires the session after its timeout.
  */
 export function onClose(cnxn: Cnxn, out: Out, token: Token, now: Now): void {
   if (isOver(cnxn)) {
@@ -190,5 +200,5 @@ export function onClose(cnxn: Cnxn, out: Out, token: Token, now: Now): void {
   if (cnxn.closing.length > 1) return
   if (!isConnected(cnxn)) return endSession(cnxn, out, 'Closed', 'closed by the caller')
   transmit(cnxn, out, encodeRequest(0, { op: 'closeSession', record: {} }), now)
-  out.push({ kind: 'setTimer', timer: 'close', delay: CLOSE_PATIENCE })
+  out.push({ kind: 'setTimer', timer: 'close', delay: CLOSE_TIMEOUT })
 }

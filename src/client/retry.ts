@@ -1,24 +1,25 @@
-/** Trying again, said by the caller and never done behind its back. */
+/** Retries. The client never repeats a request unless the caller uses one of these functions. */
 import type { Millis } from '../kernel/index.ts'
 import type { ZooKeeper } from './client.ts'
 import { isKeeperError } from './errors.ts'
 import type { CallOptions, CreateOptions } from './options.ts'
 
 export interface RetryOptions extends CallOptions {
-  /** How often to try in all (5). */
+  /** The total number of attempts (default 5). */
   readonly attempts?: number | undefined
-  /** The pause before the second try in ms (100); doubles from try to try. */
+  /** The pause before the second attempt, in ms (default 100). It doubles each time. */
   readonly pause?: Millis | undefined
   /**
-   * Whether doing it twice is as good as once (false). Reads are. A create, a delete and a setData that names a version are
-   * not: the second try may fail because the first one succeeded. Take NODEEXISTS after a create, and NONODE after a delete, as success.
+   * Whether the operation is safe to repeat (default false). Reads are. A create, a delete and a
+   * setData with a version are not: the second attempt may fail because the first one succeeded. To
+   * repeat those, treat NODEEXISTS after a create and NONODE after a delete as success.
    */
   readonly idempotent?: boolean | undefined
 }
 
 /**
- * Calls `operation` until it succeeds, as long as it fails with CONNECTIONLOSS and can be repeated: it was never sent, or the
- * caller has declared it idempotent. Everything else is the caller's to see.
+ * Calls `operation` again after CONNECTIONLOSS, if the request was never sent or you have declared
+ * it idempotent. Other errors are thrown at once.
  */
 export async function retry<T>(
   client: ZooKeeper,
@@ -38,14 +39,14 @@ export async function retry<T>(
   }
 }
 
-/** The pause before an operation is tried again: losses may follow one another at once. */
-const BREATH: Millis = 20
+/** The pause before a retry. It prevents a busy loop when connections fail immediately. */
+const RETRY_DELAY: Millis = 20
 
 /**
- * Calls an operation that is as good twice as once, again after every loss of the connection, until it is answered. It gives
- * up only with the session, by rejecting with SESSIONEXPIRED or AUTHFAILED: by then it no longer matters what was lost.
+ * Calls an idempotent operation again after every CONNECTIONLOSS, until a server answers. If the
+ * session ends first, it rejects with SESSIONEXPIRED or AUTHFAILED.
  */
-export async function untilAnswered<T>(
+export async function retryOnConnectionLoss<T>(
   client: ZooKeeper,
   operation: () => Promise<T>,
   options: CallOptions = {},
@@ -55,18 +56,23 @@ export async function untilAnswered<T>(
       return await operation()
     } catch (error) {
       if (!isKeeperError(error, 'CONNECTIONLOSS')) throw error
-      await client.sleep(BREATH, options)
+      await client.sleep(RETRY_DELAY, options)
       await client.connected(options)
     }
   }
 }
 
+/** @deprecated The earlier name of {@link retryOnConnectionLoss}. */
+export const untilAnswered = retryOnConnectionLoss
+
 /**
- * A sequential create that survives the loss of its answer. The name carries a mark that no other create has; after a lost
- * connection the parent's children tell whether the node is there, and whether it is this session's. It is tried as long as
- * the session lives, or until the signal is aborted: then a node that was created nevertheless is deleted in the background.
- * The mark has to differ for every call, such as a random UUID. Source: Curator's protected mode; kazoo's lock; the session
- * check against CURATOR-498, a node of an earlier session taken for one's own.
+ * A sequential create that survives a lost reply. The node's name contains `mark`, which must be
+ * unique for each call, such as a random UUID. After a lost connection, the client looks for the
+ * mark among the parent's children before it tries again.
+ *
+ * It retries until the session ends or the signal is aborted. After an abort, a node that was
+ * created anyway is deleted in the background. Source: Curator's protected mode and kazoo's lock.
+ * The check of the owner prevents CURATOR-498, where a client adopts a node of its earlier session.
  */
 export async function createProtected(
   client: ZooKeeper,
@@ -85,7 +91,7 @@ export async function createProtected(
     if (name === undefined) return undefined
     const found = parent === '/' ? `/${name}` : `${parent}/${name}`
     const { stat } = await client.exists(found, { signal })
-    // For other modes than the ephemeral ones, there may be something else than a session in this field, such as a TTL.
+    // In other modes `ephemeralOwner` may hold something else, such as a TTL.
     const isOurs =
       !options.mode?.startsWith('EPHEMERAL') || stat?.ephemeralOwner === client.state().sessionId
     return stat !== null && isOurs ? found : undefined
@@ -98,14 +104,14 @@ export async function createProtected(
     return client.create(marked, options)
   }
   try {
-    return await untilAnswered(client, attempt, options)
+    return await retryOnConnectionLoss(client, attempt, options)
   } catch (error) {
     if (unsure && options.signal?.aborted) removeInBackground(client, find)
     throw error
   }
 }
 
-/** Deletes a node of which nobody knows. Only the end of the session can keep this from succeeding. */
+/** Deletes the node of an aborted create. It retries until the session ends. */
 function removeInBackground(
   client: ZooKeeper,
   find: (options: CallOptions) => Promise<string | undefined>,
@@ -114,5 +120,5 @@ function removeInBackground(
     const found = await find({})
     if (found !== undefined) await client.delete(found)
   }
-  untilAnswered(client, remove).catch(() => undefined)
+  retryOnConnectionLoss(client, remove).catch(() => undefined)
 }

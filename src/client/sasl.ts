@@ -1,7 +1,8 @@
 /**
- * Logging in by SASL's mechanism DIGEST-MD5: a part of the handshake, so that nothing is sent before the server knows whose it is.
- * The client asks with an empty token, gets a nonce, and answers with a hash of nonce and password. The server's last token
- * proves that it knows the password as well. Source: `ZooKeeperSaslClient`, RFC 2831.
+ * The SASL login with DIGEST-MD5. It is part of the handshake, so no request is sent before the
+ * server knows the user. The client sends an empty token, receives a nonce, and replies with a hash
+ * of the nonce and the password. The server's last token proves that the server knows the password
+ * too. Source: `ZooKeeperSaslClient`, RFC 2831.
  */
 import { JuteReader } from '../jute/index.ts'
 import { type Now, note } from '../kernel/index.ts'
@@ -19,13 +20,13 @@ import type { Cnxn, Out, SaslExchange, SaslLogin } from './state.ts'
 import { endSession } from './teardown.ts'
 import { encodeRequest, transmit } from './transmit.ts'
 
-/** The server has taken the session: the login begins. */
+/** Starts the login, after the server has granted the session. */
 export function beginLogin(cnxn: Cnxn, out: Out, now: Now): void {
   cnxn.login = { proof: null }
   transmit(cnxn, out, encodeRequest(0, { op: 'sasl', record: { token: new Uint8Array(0) } }), now)
 }
 
-/** The server's next token. True: the login is done. */
+/** Handles the server's next token. Returns true when the login is complete. */
 export function onSaslReply(
   cnxn: Cnxn,
   out: Out,
@@ -41,7 +42,7 @@ export function onSaslReply(
   if (token === null) {
     const reason =
       err === 0
-        ? 'the server knows no SASL by DIGEST-MD5'
+        ? 'the server does not support SASL with DIGEST-MD5'
         : `the server refuses user ${login.username}`
     out.push(note('auth-failed', reason, 'ZooKeeperSaslClient'))
     endSession(cnxn, out, 'AuthFailed', reason)

@@ -1,8 +1,10 @@
-/** Answers as programs like to have them: a Stat that knows dates and JSON, and data in the host's kind of bytes. */
+/**
+ * Converts replies for programs: a Stat with dates and JSON support, and data in the host's type.
+ */
 import type { Stat as StatRecord } from '../wire/index.ts'
 import type { ClientHost } from './host.ts'
 
-/** What is known of a znode besides its data. Ids and times are 64 bits long, hence bigints. */
+/** The metadata of a znode. Ids and times have 64 bits, so they are bigints. */
 export interface Stat extends StatRecord {
   /** When the node was created: `ctime` as a Date. */
   readonly created: Date
@@ -50,7 +52,7 @@ interface Answer {
   data?: Uint8Array | null
 }
 
-/** An answer with its stat and data replaced, or a list of such. It is changed in place: nobody else has it yet. */
+/** Converts the stat and data of a reply, or of a list of replies, in place. */
 export function presented(answer: unknown, host: ClientHost): unknown {
   if (Array.isArray(answer)) for (const one of answer) present(one as Answer, host)
   else present(answer as Answer, host)

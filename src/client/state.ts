@@ -1,4 +1,4 @@
-/** What a client knows: plain data that the step changes. */
+/** The state of the client's machine. */
 import { type Millis, type Now, Prng, type SessionId, type Zxid } from '../kernel/index.ts'
 import type { DigestExchange } from '../wire/index.ts'
 import type { ClientEffect, ConnectionNumber, Token } from './boundary.ts'
@@ -7,7 +7,7 @@ import { type ServerAddress, shuffle } from './host-list.ts'
 import type { ClientRequest } from './operations.ts'
 import { WatchRegistry } from './watch-registry.ts'
 
-/** The first fact: what goes on with the network. Source: `ZooKeeper.States`. */
+/** The state of the network connection. Source: `ZooKeeper.States`. */
 export type ConnectionState =
   | 'CONNECTING'
   | 'CONNECTED'
@@ -16,35 +16,35 @@ export type ConnectionState =
   | 'AUTH_FAILED'
 
 /**
- * The second fact: what that means for the session, in kazoo's words. CONNECTED: it lives. SUSPENDED: it may live, nobody
- * knows. LOST: it is over for good, with its ephemerals and watches.
+ * The state of the session, in kazoo's words. CONNECTED: it is alive. SUSPENDED: it may be alive,
+ * but the client cannot know. LOST: it is over, and its ephemeral nodes and watches are gone.
  */
 export type SessionState = 'CONNECTED' | 'SUSPENDED' | 'LOST'
 
-/** Who logs in. The servers know the password too, see `java.security.auth.login.config`. */
+/** A user for SASL. The servers have the password in their JAAS file. */
 export interface SaslLogin {
   readonly username: string
   readonly password: string
 }
 
-/** A login that is under way on this connection: null until the server has sent its nonce. */
+/** A login in progress. `proof` is null until the server has sent its nonce. */
 export interface SaslExchange {
   proof: DigestExchange | null
 }
 
-/** What the client's machine is made with. */
+/** The settings of the client's machine. */
 export interface CnxnOptions {
   readonly servers: readonly ServerAddress[]
   /** The timeout to ask for, in ms. */
   readonly sessionTimeout: Millis
-  /** Whether a server that has lost its quorum will do. */
+  /** Whether to accept a read-only server. */
   readonly canBeReadOnly: boolean
   /** A session to take over; 0 for a new one. */
   readonly sessionId: SessionId
   readonly passwd: Uint8Array
-  /** Who logs in by SASL on every connection, if anybody does. */
+  /** The user that logs in by SASL on every connection, if any. */
   readonly sasl?: SaslLogin | undefined
-  /** Where the order of servers and the pauses come from. */
+  /** Seeds the order of the servers and the jitter of pauses. */
   readonly seed: bigint
   /** How many requests may wait, sent and unsent together. */
   readonly queueLimit: number
@@ -52,21 +52,23 @@ export interface CnxnOptions {
   readonly maxFrameLength: number
 }
 
-/** A request that waits to be sent or, with an xid, for its answer. Token 0: nobody waits for it. */
+/**
+ * A request that is queued or, with an xid, in flight. Token 0 means that no caller waits for it.
+ */
 export interface Waiting {
   token: Token
   xid: number
   readonly request: ClientRequest
-  /** What goes over the wire, encoded once; it gets its number when it leaves. */
+  /** The encoded request. Its xid is filled in when it is sent. */
   readonly frame: Uint8Array
-  /** Whether an earlier watch that waits for the same will do. */
+  /** Whether the request may reuse an equivalent earlier watch. */
   readonly sharesWatch: boolean
 }
 
-/** A connection beside the session's, on which a server is asked whether it has a quorum. */
+/** A second connection, which asks a server whether it has a quorum. */
 export interface Probe {
   readonly link: ConnectionNumber
-  /** Index into `servers` of the one that is asked. */
+  /** The index of the probed server in `servers`. */
   readonly server: number
   answer: string
 }
@@ -76,7 +78,7 @@ export interface Cnxn {
   readonly options: CnxnOptions
   /** In the order in which this client tries them. */
   servers: readonly ServerAddress[]
-  /** The most addresses that a name of a server has stood for. */
+  /** The largest number of addresses that a server's name has resolved to. */
   addresses: number
   readonly random: Prng
   connection: ConnectionState
@@ -95,39 +97,41 @@ export interface Cnxn {
   passwd: Uint8Array
   /** The negotiated timeout; until there is one, the requested. */
   timeout: Millis
-  /** Whether the server of the connection can only be read from. */
+  /** Whether the current server is read-only. */
   readOnly: boolean
   /** A session made by a read-only server alone exists nowhere else, so it cannot be resumed. */
   seenReadWriteServer: boolean
   /** The highest zxid in a reply: a server that is behind it must refuse this client. */
   lastZxidSeen: Zxid
-  /** No watch has missed a change up to this zxid. It stays behind `lastZxidSeen` until the server has answered every SetWatches. */
+  /**
+   * No watch has missed a change up to this zxid. It stays behind `lastZxidSeen` until the server
+   * has answered every SetWatches.
+   */
   watchedUpTo: Zxid
-  /** When the server of the session was last heard, by both clocks. */
+  /** When the last frame was received, on both clocks. */
   lastHeard: Now
-  /** When something was last sent to it; elapsed ms. */
+  /** When the last frame was sent, in elapsed ms. */
   lastSent: Millis
   lastXid: number
-  /** Requests that wait for a connection, and requests that wait for an answer, both in the order of the calls. */
+  /** The queued requests and the requests in flight, both in call order. */
   queue: Waiting[]
   sent: Waiting[]
   /** Credentials, presented on every connection before anything else. */
   readonly credentials: { readonly scheme: string; readonly auth: Uint8Array | null }[]
-  /** Who waits for the answers to auth packets; 0 for those sent again. */
+  /** The calls that wait for replies to auth packets. 0 for credentials that were sent again. */
   authSent: Token[]
-  /** Who waits for the end; empty until close is called. */
+  /** The calls of `close` that wait for the end of the session. */
   closing: Token[]
-  /** Where the pieces of the server's frames become whole. */
   inbox: FrameReader
-  /** The SASL login that is under way on this connection. */
+  /** The SASL login in progress on this connection. */
   login: SaslExchange | null
-  /** While the server can only be read from: the question to another one that is under way, and the pause after it. */
+  /** The probe in progress while the server is read-only, and the pause after it. */
   probe: Probe | null
   probePause: Millis
   readonly watches: WatchRegistry
 }
 
-/** A handler's way to act on the world. */
+/** The list to which a handler appends its effects. */
 export type Out = ClientEffect[]
 
 /** A client before its first event. */
@@ -173,12 +177,12 @@ export function isConnected(cnxn: Cnxn): boolean {
   return cnxn.connection === 'CONNECTED' || cnxn.connection === 'CONNECTEDREADONLY'
 }
 
-/** After so many failures every address of every server has been tried. */
+/** The number of attempts that it takes to try every address of every server. */
 export function triesOfRound({ servers, addresses }: Cnxn): number {
   return servers.length * addresses
 }
 
-/** Whether the client has come to its end: no connection will ever be made again. */
+/** True if the client has ended and will never connect again. */
 export function isOver(cnxn: Cnxn): boolean {
   return cnxn.connection === 'CLOSED' || cnxn.connection === 'AUTH_FAILED'
 }

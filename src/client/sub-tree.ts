@@ -1,4 +1,4 @@
-/** A node and everything below it, from many requests: what no single operation of ZooKeeper does. Source: `ZKUtil`. */
+/** Lists and deletes subtrees. ZooKeeper has no single operation for either. Source: `ZKUtil`. */
 import type { ZooKeeper } from './client.ts'
 import type { CallOptions } from './options.ts'
 
@@ -6,8 +6,9 @@ import type { CallOptions } from './options.ts'
 const BATCH = 1000
 
 /**
- * The paths of a node and of everything below it, level by level. It is no snapshot: a node that comes meanwhile may be
- * missing, and one that goes makes it reject with NONODE. Source: `ZKUtil.listSubTreeBFS`.
+ * Lists the paths of a node and all its descendants, level by level. The result is not a snapshot:
+ * it may miss a node that is created meanwhile, and a concurrent deletion makes it reject with
+ * NONODE. Source: `ZKUtil.listSubTreeBFS`.
  */
 export async function listSubTree(
   client: ZooKeeper,
@@ -28,8 +29,9 @@ export interface DeleteSubTreeOptions extends CallOptions {
 }
 
 /**
- * Deletes a node and everything below it, leaves first. Rejects with a MultiError when a node has come, gone or is protected;
- * the batches before are done by then. Source: `ZKUtil.deleteRecursive`.
+ * Deletes a node and all its descendants, leaves first. Rejects with a MultiError if a node was
+ * created or deleted meanwhile, or is protected by an ACL. Earlier batches stay deleted. Source:
+ * `ZKUtil.deleteRecursive`.
  */
 export async function deleteSubTree(
   client: ZooKeeper,

@@ -1,11 +1,13 @@
-/** How connections and sessions end, and what becomes of those who wait. */
+/** Ends connections and sessions, and fails the calls that wait. */
 import { formatId, note, type Zxid } from '../kernel/index.ts'
 import { KeeperErrorCode, type KeeperErrorName, type KeeperStateName } from '../wire/index.ts'
 import type { ClientTimer, WatchedEvent } from './boundary.ts'
 import { FrameReader } from './frames.ts'
 import type { Cnxn, Out, Waiting } from './state.ts'
 
-/** Closes and forgets the connection, with its timers and what is asked beside it. The session's own deadline stays. */
+/**
+ * Closes the connection and the probe, and cancels their timers. The expiry timer keeps running.
+ */
 export function dropLink(cnxn: Cnxn, out: Out, gone: boolean): void {
   if (cnxn.link !== 0 && !gone) out.push({ kind: 'close', connection: cnxn.link })
   dropProbe(cnxn, out)
@@ -17,7 +19,6 @@ export function dropLink(cnxn: Cnxn, out: Out, gone: boolean): void {
     out.push({ kind: 'cancelTimer', timer })
 }
 
-/** Closes the connection on which another server is asked, if there is one. */
 export function dropProbe(cnxn: Cnxn, out: Out): void {
   if (cnxn.probe !== null) out.push({ kind: 'close', connection: cnxn.probe.link })
   cnxn.probe = null
@@ -30,8 +31,9 @@ const endings = {
 } as const
 
 /**
- * The end of the client, in one of three ways: everybody who waits is told, every watch hears its last event, and no
- * connection is made again. `zxid` is that of the answer to closeSession, if there was one. Source: `ClientCnxn.SendThread.run`, `EventThread.queueEventOfDeath`.
+ * Ends the client for good: fails all pending calls, and sends every watch its last event. `zxid`
+ * comes from the reply to closeSession, if there was one. Source: `ClientCnxn.SendThread.run`,
+ * `EventThread.queueEventOfDeath`.
  */
 export function endSession(
   cnxn: Cnxn,
@@ -61,13 +63,12 @@ export function endSession(
     out.push({ kind: 'settle', token, outcome: { ok: true, zxid, reply: {} } })
 }
 
-/** Everybody whose request is on its way, without those who close (they are told at the very end). */
+/** Removes and returns the calls in flight, except `close`, which settles last. */
 export function takeSent(cnxn: Cnxn): Pick<Waiting, 'token'>[] {
   const sent = cnxn.sent.splice(0).filter((waiting) => waiting.request.op !== 'closeSession')
   return [...sent, ...cnxn.authSent.splice(0).map((token) => ({ token }))]
 }
 
-/** Tells all of these that they have failed, and how. */
 export function failAll(
   out: Out,
   waiting: readonly Pick<Waiting, 'token'>[],
@@ -85,7 +86,6 @@ export function failAll(
   }
 }
 
-/** An event that tells of the session rather than of a znode. */
 export function sessionEvent(state: KeeperStateName): WatchedEvent {
   return { type: 'None', state, path: null, zxid: -1n }
 }

@@ -1,4 +1,4 @@
-/** Several operations as one: all of them happen, or none. */
+/** Transactions: several operations that are applied together or not at all. */
 import { CreateMode, KeeperErrorCode, OPEN_ACL_UNSAFE, OpCode } from '../wire/index.ts'
 import {
   aclOf,
@@ -28,14 +28,17 @@ export type TransactionOp =
     }
   | { readonly op: 'check'; readonly path: string; readonly version: number }
 
-/** What each operation of a transaction that happened answers. The stat of a create is null from servers before 3.8.2. */
+/**
+ * The result of one operation of a successful transaction. Servers before 3.8.2 return null as the
+ * stat of a create.
+ */
 export type TransactionResult =
   | { readonly op: 'create'; readonly path: string; readonly stat: Stat | null }
   | { readonly op: 'delete' }
   | { readonly op: 'setData'; readonly stat: Stat }
   | { readonly op: 'check' }
 
-/** The same, put together call by call: `client.transaction().check('/a', 3).create('/b').commit()`. */
+/** Builds a transaction: `client.transaction().check('/a', 3).create('/b').commit()`. */
 export class Transaction {
   private readonly ops: TransactionOp[] = []
   private readonly send: (
@@ -77,7 +80,10 @@ export class Transaction {
   }
 }
 
-/** How a create goes over the wire: mode and ttl decide between three operations. Throws a TypeError or an InvalidPathError. */
+/**
+ * Encodes a create. Its mode selects one of three opcodes. Throws a TypeError or an
+ * InvalidPathError.
+ */
 export function createOp(
   chroot: string,
   path: string,
@@ -88,7 +94,8 @@ export function createOp(
   const isSequential = mode.includes('SEQUENTIAL')
   validatePath(path, isSequential)
   const record = {
-    // The server adds the number to the path: to `/app/` for a node in the chroot. Java sends `/app`, and gets `/app0000000000` beside it.
+    // The server appends the number to the path, so `/` in the chroot `/app` must become `/app/`.
+    // Java sends `/app`, and gets `/app0000000000`, which is outside the chroot.
     path: isSequential ? chroot + path : prependChroot(chroot, path),
     data: bytesOf(fields.data === undefined ? '' : fields.data),
     acl: aclOf(fields.acl ?? OPEN_ACL_UNSAFE),
@@ -102,7 +109,7 @@ export function createOp(
   return { type: mode === 'CONTAINER' ? OpCode.createContainer : OpCode.create2, record }
 }
 
-/** How an operation of a transaction goes over the wire. Throws a TypeError or an InvalidPathError. */
+/** Encodes an operation of a transaction. Throws a TypeError or an InvalidPathError. */
 export function multiOp(chroot: string, op: TransactionOp): MultiOp {
   oneOf('op', op?.op, ['create', 'delete', 'setData', 'check'])
   if (op.op === 'create') return createOp(chroot, op.path, op)
@@ -111,7 +118,7 @@ export function multiOp(chroot: string, op: TransactionOp): MultiOp {
   if (op.op === 'delete')
     return { type: OpCode.delete, record: { path, version: versionOf(op.version) } }
   if (op.op === 'check') {
-    // Left out by mistake, it would let every version pass.
+    // A forgotten version would otherwise make the check pass for every version.
     expectArgument(
       op.version !== undefined,
       'version',
@@ -126,7 +133,7 @@ export function multiOp(chroot: string, op: TransactionOp): MultiOp {
   }
 }
 
-/** The results of a transaction that happened. Throws a MultiError for one that did not. */
+/** Converts the results of a transaction. Throws a MultiError if it failed. */
 export function transactionResults(
   chroot: string,
   ops: readonly TransactionOp[],

@@ -1,14 +1,14 @@
-/** A request leaves. */
+/** Encodes and sends requests. */
 import type { Now } from '../kernel/index.ts'
 import type { Token } from './boundary.ts'
 import { numberFrame, requestFrame } from './frames.ts'
 import { type ClientRequest, operations, requestCodec } from './operations.ts'
 import type { Cnxn, Out, Waiting } from './state.ts'
 
-/** After this request number comes 1 again. Source: `ClientCnxn.getXid`. */
+/** After this xid, the count starts again at 1. Source: `ClientCnxn.getXid`. */
 const LAST_XID = 0x7ffffffe
 
-/** A request that has no number yet. */
+/** Encodes a request, without its xid. */
 export function encodeRequest(token: Token, request: ClientRequest, sharesWatch = false): Waiting {
   const { op, record } = request
   return {
@@ -20,7 +20,7 @@ export function encodeRequest(token: Token, request: ClientRequest, sharesWatch 
   }
 }
 
-/** Sends a request under the next number. */
+/** Sends a request with the next xid. */
 export function transmit(cnxn: Cnxn, out: Out, waiting: Waiting, now: Now): void {
   cnxn.lastXid = cnxn.lastXid === LAST_XID ? 1 : cnxn.lastXid + 1
   waiting.xid = cnxn.lastXid

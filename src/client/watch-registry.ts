@@ -1,13 +1,13 @@
 /**
- * Which watches this client has set, and which of them an event ends or reaches. The server knows a connection and a path
- * only; that several callers may watch one path, and that a watch outlives the connection, is the client's affair.
- * Source: `ZKWatchManager`, `ClientCnxn.PrimeConnection`.
+ * The watches of a client, and which of them each event fires. The server knows only connections
+ * and paths. The client keeps track of the callers that watch a path, and carries the watches over
+ * to the next connection. Source: `ZKWatchManager`, `ClientCnxn.PrimeConnection`.
  */
 import { utf8, type Zxid } from '../kernel/index.ts'
 import { EventType, type EventTypeName, type SetWatches2 } from '../wire/index.ts'
 import type { Token } from './boundary.ts'
 
-/** Where a watch is kept: the first three are one-shot, named after the read that set them. */
+/** The first three kinds are one-shot watches, named after the read that sets them. */
 export type WatchKind = 'data' | 'exist' | 'child' | 'persistent' | 'recursive'
 
 /** Which watches removeWatches means. Source: `Watcher.WatcherType`. */
@@ -19,7 +19,9 @@ export const WatcherType = {
   PersistentRecursive: 5,
 } as const
 
-/** The most bytes of paths in one SetWatches, so that it stays far below any server's frame limit. */
+/**
+ * The most bytes of paths in one SetWatches, so that it stays far below any server's frame limit.
+ */
 export const SET_WATCHES_MAX_LENGTH = 128 * 1024
 
 type Table = Map<string, Set<Token>>
@@ -34,27 +36,26 @@ export class WatchRegistry {
     recursive: new Map(),
   }
 
-  /** A watch has been set. */
   add(kind: WatchKind, path: string, watch: Token): void {
     const watches = this.tables[kind].get(path)
     if (watches === undefined) this.tables[kind].set(path, new Set([watch]))
     else watches.add(watch)
   }
 
-  /** The watch of this kind that has been at this path for longest. */
+  /** The oldest watch of this kind at this path. */
   firstOf(kind: WatchKind, path: string): Token | undefined {
     const [first] = this.tables[kind].get(path) ?? []
     return first
   }
 
   /**
-   * The watches that hear of a server's event, each once; the one-shot ones among them are removed.
-   * Source: `ZKWatchManager.materialize`.
+   * Returns the watches that an event fires, and removes the one-shot watches among them. Source:
+   * `ZKWatchManager.materialize`.
    */
   fire(type: EventTypeName, path: string): readonly Token[] {
-    const heard = new Set<Token>()
+    const fired = new Set<Token>()
     const take = (kind: WatchKind) => {
-      for (const watch of this.tables[kind].get(path) ?? []) heard.add(watch)
+      for (const watch of this.tables[kind].get(path) ?? []) fired.add(watch)
       this.tables[kind].delete(path)
     }
     if (type !== 'NodeChildrenChanged') {
@@ -62,10 +63,10 @@ export class WatchRegistry {
       take('exist')
     }
     if (type === 'NodeChildrenChanged' || type === 'NodeDeleted') take('child')
-    for (const watch of this.tables.persistent.get(path) ?? []) heard.add(watch)
+    for (const watch of this.tables.persistent.get(path) ?? []) fired.add(watch)
     if (type !== 'NodeChildrenChanged')
-      for (const watch of this.recursiveAbove(path)) heard.add(watch)
-    return [...heard]
+      for (const watch of this.recursiveAbove(path)) fired.add(watch)
+    return [...fired]
   }
 
   private *recursiveAbove(path: string): Iterable<Token> {
@@ -76,7 +77,10 @@ export class WatchRegistry {
     }
   }
 
-  /** Takes out all watches at `path` that `type` means, with the event that tells each. Source: `ZKWatchManager.removeWatcher`. */
+  /**
+   * Removes the watches of this type at `path`, and returns them with their last events. Source:
+   * `ZKWatchManager.removeWatcher`.
+   */
   removeAll(
     path: string,
     type: number,
@@ -90,12 +94,12 @@ export class WatchRegistry {
     return removed
   }
 
-  /** Whether any watch at `path` is one that `type` means. */
+  /** True if there is a watch of this type at `path`. */
   has(path: string, type: number): boolean {
     return kindsOf(type).some(([, kinds]) => kinds.some((kind) => this.tables[kind].has(path)))
   }
 
-  /** Takes out one persistent watch; answers where it was when it was the last of its kind there. */
+  /** Removes a persistent watch. If it was the last of its kind at its path, returns both. */
   removePersistent(
     watch: Token,
   ): { readonly path: string; readonly kind: 'persistent' | 'recursive' } | undefined {
@@ -110,14 +114,13 @@ export class WatchRegistry {
     return undefined
   }
 
-  /** Takes out every watch: the session is over. */
   clear(): void {
     for (const table of Object.values(this.tables)) table.clear()
   }
 
   /**
-   * What a new connection has to be told, in records of at most {@link SET_WATCHES_MAX_LENGTH} bytes of paths each, none when
-   * there is nothing to tell.
+   * The SetWatches requests for a new connection. Each holds at most {@link SET_WATCHES_MAX_LENGTH}
+   * bytes of paths.
    */
   setWatches(relativeZxid: Zxid): readonly SetWatches2[] {
     const batches: Batch[] = []
@@ -136,7 +139,7 @@ export class WatchRegistry {
     return batches
   }
 
-  /** How many watches there are, for tests and for those who look for leaks. */
+  /** The number of watches. Tests use it to find leaks. */
   get size(): number {
     let size = 0
     for (const table of Object.values(this.tables))
@@ -184,7 +187,9 @@ const eventTypes = new Map<number, EventTypeName>(
   Object.entries(EventType).map(([name, number]) => [number, name as EventTypeName]),
 )
 
-/** The name of an event's number on the wire; `undefined` for one that ZooKeeper does not define. */
+/**
+ * The name of an event's number on the wire; `undefined` for one that ZooKeeper does not define.
+ */
 export function eventTypeName(type: number): EventTypeName | undefined {
   return eventTypes.get(type)
 }

@@ -2,11 +2,11 @@ import { JuteReader } from './reader.ts'
 import { unrolled } from './unrolled.ts'
 import { JuteWriter } from './writer.ts'
 
-/** How values of one type become bytes and back. Reading throws a `JuteError` on bytes that are no such value. */
+/** Encodes and decodes values of one type. */
 export interface Codec<T> {
   /** Appends the value's bytes. */
   write(writer: JuteWriter, value: T): void
-  /** Takes as many bytes as the value has. Throws `JuteError` when they are no such value. */
+  /** Consumes one value. Throws a `JuteError` if the bytes are invalid. */
   read(reader: JuteReader): T
 }
 
@@ -17,11 +17,11 @@ export type Infer<C> = C extends Codec<infer T> ? T : never
 export const byte: Codec<number> = { write: (w, v) => w.byte(v), read: (r) => r.byte() }
 /** One byte, 0 or 1. */
 export const boolean: Codec<boolean> = { write: (w, v) => w.boolean(v), read: (r) => r.boolean() }
-/** Four bytes, signed, the highest one first. */
+/** Four bytes, signed, big-endian. */
 export const int: Codec<number> = { write: (w, v) => w.int(v), read: (r) => r.int() }
-/** Eight bytes, signed, the highest one first. */
+/** Eight bytes, signed, big-endian. */
 export const long: Codec<bigint> = { write: (w, v) => w.long(v), read: (r) => r.long() }
-/** Bytes behind their length; null is written as length -1 and differs from empty. */
+/** A length, followed by the bytes. Null is length -1, and differs from empty. */
 export const buffer: Codec<Uint8Array | null> = {
   write: (w, v) => w.buffer(v),
   read: (r) => r.buffer(),
@@ -31,7 +31,10 @@ export const nullableString: Codec<string | null> = {
   write: (w, v) => w.ustring(v),
   read: (r) => r.ustring(),
 }
-/** A string; null on the wire is read as the empty string. Where null has a meaning of its own use {@link nullableString}. */
+/**
+ * A string; null on the wire is read as the empty string. Where null has a meaning of its own use
+ * {@link nullableString}.
+ */
 export const ustring: Codec<string> = {
   write: (w, v) => w.ustring(v),
   read: (r) => r.ustring() ?? '',
@@ -75,7 +78,10 @@ export function record<F extends Record<string, Codec<unknown>>>(fields: F): Cod
   return unrolled<typeof looping>(names, codecs) ?? looping
 }
 
-/** Writers that are not in use. A new one costs more than a short message does. There are several because a value may hold encoded values. */
+/**
+ * A pool of writers: allocating one costs more than encoding a short message. Encoding can be
+ * nested, so one writer is not enough.
+ */
 const spare: JuteWriter[] = []
 
 /** The bytes that `write` puts into an empty writer. */
@@ -92,7 +98,10 @@ export function encode<T>(codec: Pick<Codec<T>, 'write'>, value: T): Uint8Array 
   return bytesWritten((writer) => codec.write(writer, value))
 }
 
-/** The value at the start of the bytes; bytes after it are ignored, as Java does. Throws `JuteError`. */
+/**
+ * The value at the start of the bytes; bytes after it are ignored, as Java does. Throws
+ * `JuteError`.
+ */
 export function decode<T>(codec: Codec<T>, bytes: Uint8Array): T {
   return codec.read(new JuteReader(bytes))
 }

@@ -1,8 +1,8 @@
 import { copyBytes, putLong, utf8 } from '../kernel/index.ts'
 
 /**
- * Writes jute values one after the other into a buffer that grows.
- * Source: `org.apache.jute.BinaryOutputArchive`; departs from it in writing characters above U+FFFF as proper UTF-8.
+ * Writes jute values into a growing buffer. Source: `org.apache.jute.BinaryOutputArchive`. Unlike
+ * Java, it writes characters above U+FFFF as proper UTF-8.
  */
 export class JuteWriter {
   private bytes: Uint8Array
@@ -39,19 +39,19 @@ export class JuteWriter {
     this.byte(value ? 1 : 0)
   }
 
-  /** Four bytes, signed, the highest one first. */
+  /** Four bytes, signed, big-endian. */
   int(value: number): void {
     const at = this.reserve(4)
     this.view.setInt32(at, value)
   }
 
-  /** Eight bytes, signed, the highest one first. */
+  /** Eight bytes, signed, big-endian. */
   long(value: bigint): void {
     const at = this.reserve(8)
     putLong(this.view, at, value)
   }
 
-  /** Bytes as they are, without a length: for what is encoded already. */
+  /** Appends bytes that are already encoded, without a length. */
   raw(value: Uint8Array): void {
     const at = this.reserve(value.length)
     this.bytes.set(value, at)
@@ -64,7 +64,7 @@ export class JuteWriter {
     this.raw(value)
   }
 
-  /** A string as UTF-8 behind its length in bytes; null is length -1. */
+  /** A length in bytes, followed by UTF-8. Null is length -1. */
   ustring(value: string | null): void {
     if (value === null) return this.int(-1)
     if (value.length <= 64 && this.ascii(value)) return
@@ -109,7 +109,7 @@ export class JuteWriter {
     return copyBytes(this.bytes, 0, this.length)
   }
 
-  /** Forgets what was written and keeps the room for it. */
+  /** Empties the writer and keeps its buffer. */
   reset(): void {
     this.length = 0
   }

@@ -12,16 +12,20 @@ import type { TlsOptions } from './security/tls-options.ts'
 export { clientTls } from './config/tls-settings.ts'
 export type { TlsOptions } from './security/tls-options.ts'
 
-/** Where every client of the process tells of itself: messages are the machine's notes `{ kind, name, text, source }`. */
+/**
+ * The diagnostics channel on which all clients of the process publish their log messages: `{ kind,
+ * name, text, source }`.
+ */
 export const CLIENT_CHANNEL = 'zookeeper:client'
 const notes = channel(CLIENT_CHANNEL)
 
 /**
- * Binds clients to this process; with `tls`, all their connections are over TLS. Throws when Node cannot use its keys or certificates.
- * @param resolve how names become addresses, for tests
+ * Creates a host for clients in this process. With `tls`, all connections use TLS. Throws if Node
+ * cannot use the keys or certificates.
+ * @param resolve replaces the DNS lookup, for tests
  */
 export function nodeClientHost(tls?: TlsOptions, resolve: typeof lookup = lookup): ClientHost {
-  // Node takes `checkServerIdentity: undefined` for a choice, and not for its default.
+  // Node does not fall back to its default for `checkServerIdentity: undefined`.
   const given: TlsOptions | undefined =
     tls && Object.fromEntries(Object.entries(tls).filter(([, value]) => value !== undefined))
   const secure = given && { ...given, secureContext: createSecureContext(given) }
@@ -47,8 +51,9 @@ export function nodeClientHost(tls?: TlsOptions, resolve: typeof lookup = lookup
 }
 
 /**
- * A name can stand for many servers, as that of a headless service in Kubernetes does. Node would go to the first address that takes
- * connections each time, also when that server serves nobody. Here each attempt begins with the next one.
+ * A name can resolve to many servers, like a headless service in Kubernetes. Node would always use
+ * the first address that accepts connections, even if that server is not serving. So each attempt
+ * starts with the next address.
  */
 function inTurn(
   resolve: typeof lookup,
@@ -97,7 +102,7 @@ function openConnection(
   }
 }
 
-/** Everything that is sent in one turn of the event loop leaves in one write. */
+/** Batches everything that is sent in one turn of the event loop into one write. */
 function sendInTurn(socket: Socket, bytes: Uint8Array): void {
   if (socket.writableCorked === 0) {
     socket.cork()

@@ -2,8 +2,8 @@
 import {
   type CallOptions,
   isKeeperError,
+  retryOnConnectionLoss,
   type Stat,
-  untilAnswered,
   validatePath,
   type ZooKeeper,
 } from '../client/index.ts'
@@ -23,11 +23,11 @@ export class Barrier {
    * Closes it; it may be closed already. We create the node without looking first: a server that lags behind may still show the node of a
    * barrier that has been opened since.
    */
-  async close(options: CallOptions = {}): Promise<void> {
+  async set(options: CallOptions = {}): Promise<void> {
     validatePath(this.path)
     const parent = this.path.slice(0, this.path.lastIndexOf('/')) || '/'
     const create = () =>
-      untilAnswered(
+      retryOnConnectionLoss(
         this.zk,
         () => unless('NODEEXISTS', this.zk.create(this.path, options)),
         options,
@@ -37,7 +37,8 @@ export class Barrier {
     } catch (error) {
       // The server refuses a client without the permission to create the node before it looks whether the node is there.
       if (!isKeeperError(error, 'NOAUTH')) throw error
-      if ((await untilAnswered(this.zk, () => this.look(options), options)) === null) throw error
+      if ((await retryOnConnectionLoss(this.zk, () => this.look(options), options)) === null)
+        throw error
     }
   }
 
@@ -45,7 +46,7 @@ export class Barrier {
    * Opens it; it may be open already. When the answer is lost, another client may have closed the barrier again before we repeat the call, so
    * we only repeat it for the same node.
    */
-  async open(options: CallOptions = {}): Promise<void> {
+  async remove(options: CallOptions = {}): Promise<void> {
     let unsure = false
     let czxid: bigint | undefined
     const attempt = async () => {
@@ -55,14 +56,14 @@ export class Barrier {
       czxid = stat?.czxid
       await unless('NONODE', this.zk.delete(this.path, options))
     }
-    await untilAnswered(this.zk, attempt, options)
+    await retryOnConnectionLoss(this.zk, attempt, options)
   }
 
   /** Waits until it is open. Who has been told by others that it is closed finds it closed: hence the `sync`. */
-  async pass(options: CallOptions = {}): Promise<void> {
-    await untilAnswered(this.zk, () => this.zk.sync(this.path, options), options)
+  async wait(options: CallOptions = {}): Promise<void> {
+    await retryOnConnectionLoss(this.zk, () => this.zk.sync(this.path, options), options)
     for (;;) {
-      const { stat, watch } = await untilAnswered(
+      const { stat, watch } = await retryOnConnectionLoss(
         this.zk,
         () => this.zk.exists(this.path, { ...options, watch: true }),
         options,
@@ -70,6 +71,21 @@ export class Barrier {
       if (stat === null) return
       await untilFired([watch], options)
     }
+  }
+
+  /** @deprecated The earlier name of {@link set}. */
+  close(options?: CallOptions): Promise<void> {
+    return this.set(options)
+  }
+
+  /** @deprecated The earlier name of {@link remove}. */
+  open(options?: CallOptions): Promise<void> {
+    return this.remove(options)
+  }
+
+  /** @deprecated The earlier name of {@link wait}. */
+  pass(options?: CallOptions): Promise<void> {
+    return this.wait(options)
   }
 
   /** The node as it is now. Without the `sync`, a server that lags behind would show an earlier one. */

@@ -6,7 +6,7 @@ import {
   type CallOptions,
   expectArgument,
   isKeeperError,
-  untilAnswered,
+  retryOnConnectionLoss,
   type ZooKeeper,
 } from '../client/index.ts'
 import { fromUtf8, utf8 } from '../kernel/index.ts'
@@ -52,7 +52,7 @@ export class JsonNode<T> {
   /** The present value. A client that is connected to another server may know a newer one already. */
   async read(options: CallOptions = {}): Promise<Revision<T>> {
     await ensurePath(this.zk, this.path, options)
-    const { data, stat } = await untilAnswered(
+    const { data, stat } = await retryOnConnectionLoss(
       this.zk,
       () => this.zk.getData(this.path, options),
       options,

@@ -1,5 +1,10 @@
 /** Who stands in a line. */
-import { type CallOptions, isKeeperError, untilAnswered, type ZooKeeper } from '../client/index.ts'
+import {
+  type CallOptions,
+  isKeeperError,
+  retryOnConnectionLoss,
+  type ZooKeeper,
+} from '../client/index.ts'
 import { everybodyIn } from './rules/dialects.ts'
 import type { Waiter } from './rules/turn.ts'
 
@@ -22,7 +27,7 @@ export async function contendersAt(
     if (isKeeperError(error, 'NONODE', 'NOAUTH')) return null
     throw error
   }
-  const listed = await untilAnswered(
+  const listed = await retryOnConnectionLoss(
     zk,
     () => zk.getChildren(parent, options).catch(missing),
     options,
@@ -31,13 +36,13 @@ export async function contendersAt(
     onePerPlace(everybodyIn(listed?.children ?? [])).map(
       async ({ name, kind }): Promise<Contender[]> => {
         const path = `${parent}/${name}`
-        const found = await untilAnswered(
+        const found = await retryOnConnectionLoss(
           zk,
           () => zk.getData(path, options).catch(missing),
           options,
         )
         if (found !== null) return [{ path, kind, data: found.data }]
-        const { stat } = await untilAnswered(zk, () => zk.exists(path, options), options)
+        const { stat } = await retryOnConnectionLoss(zk, () => zk.exists(path, options), options)
         return stat === null ? [] : [{ path, kind, data: null }]
       },
     ),

@@ -6,7 +6,7 @@ import {
   type CallOptions,
   expectArgument,
   isKeeperError,
-  untilAnswered,
+  retryOnConnectionLoss,
   type ZooKeeper,
 } from '../client/index.ts'
 import { once } from './once.ts'
@@ -61,7 +61,7 @@ export class Counter {
   private async read(options: CallOptions): Promise<{ value: bigint; version: number }> {
     await ensurePath(this.zk, this.path, options)
     await ensurePath(this.zk, this.marks, options)
-    const { data, stat } = await untilAnswered(
+    const { data, stat } = await retryOnConnectionLoss(
       this.zk,
       () => this.zk.getData(this.path, options),
       options,

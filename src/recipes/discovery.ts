@@ -2,12 +2,12 @@
 import {
   type CallOptions,
   type Data,
+  retryOnConnectionLoss,
   text,
-  untilAnswered,
   type ZooKeeper,
 } from '../client/index.ts'
 import { Group } from './group.ts'
-import type { Place } from './place.ts'
+import type { Lease } from './lease.ts'
 import { childName, clientOf, unless } from './support.ts'
 
 /** One running instance of a service. */
@@ -28,7 +28,7 @@ export class ServiceRegistry {
   }
 
   /** Announces an instance for as long as the session lives. After that, announce it again with a new client; {@link inEverySession} does this. */
-  async register(service: string, id: string, data: Data, options?: CallOptions): Promise<Place> {
+  async register(service: string, id: string, data: Data, options?: CallOptions): Promise<Lease> {
     return new Group(this.zk, `${this.path}/${text('service', service)}`).join(
       childName('id', id),
       data,
@@ -47,7 +47,7 @@ export class ServiceRegistry {
     const { zk } = this
     for await (const ids of new Group(zk, `${this.path}/${service}`).members(options)) {
       const read = async (id: string): Promise<Instance[]> => {
-        const node = await untilAnswered(
+        const node = await retryOnConnectionLoss(
           zk,
           () => unless('NONODE', zk.getData(`${this.path}/${service}/${id}`, options)),
           options,

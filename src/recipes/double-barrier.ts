@@ -4,8 +4,13 @@
  * so that one who comes back with a new session is not counted twice while its old one has not expired. Good for one use: the
  * next round takes another path.
  */
-import { type CallOptions, expectArgument, untilAnswered, type ZooKeeper } from '../client/index.ts'
-import { leaveOrGiveUp, ownPlace, type Place } from './place.ts'
+import {
+  type CallOptions,
+  expectArgument,
+  retryOnConnectionLoss,
+  type ZooKeeper,
+} from '../client/index.ts'
+import { type Lease, leaveOrGiveUp, ownPlace } from './lease.ts'
 import { leaving, opens } from './rules/gate.ts'
 import { childName, clientOf, ensurePath, inBackground, unless, untilFired } from './support.ts'
 
@@ -16,7 +21,7 @@ export class DoubleBarrier {
   private readonly ready: string
   private readonly size: number
   private readonly name: string
-  private place: Place | null = null
+  private place: Lease | null = null
 
   /**
    * @param size how many have to be there; the same for all who use the path
@@ -38,14 +43,18 @@ export class DoubleBarrier {
     this.place ??= await ownPlace(zk, `${this.members}/${this.name}`, options)
     try {
       for (;;) {
-        const { stat, watch } = await untilAnswered(
+        const { stat, watch } = await retryOnConnectionLoss(
           zk,
           () => zk.exists(ready, { ...options, watch: true }),
           options,
         )
         if (stat !== null) return
         if (opens(await this.inside(options), this.size))
-          await untilAnswered(zk, () => unless('NODEEXISTS', zk.create(ready, options)), options)
+          await retryOnConnectionLoss(
+            zk,
+            () => unless('NODEEXISTS', zk.create(ready, options)),
+            options,
+          )
         else await untilFired([watch], options)
       }
     } catch (error) {
@@ -65,7 +74,7 @@ export class DoubleBarrier {
       if (next.kind === 'deleteMine' || next.deleteMine) await leaveOrGiveUp(place, options)
       if (next.kind === 'deleteMine') return
       const other = `${this.members}/${next.other}`
-      const { stat, watch } = await untilAnswered(
+      const { stat, watch } = await retryOnConnectionLoss(
         zk,
         () => zk.exists(other, { ...options, watch: true }),
         options,
@@ -75,7 +84,7 @@ export class DoubleBarrier {
   }
 
   private async inside(options: CallOptions): Promise<string[]> {
-    const { children } = await untilAnswered(
+    const { children } = await retryOnConnectionLoss(
       this.zk,
       () => this.zk.getChildren(this.members, options),
       options,

@@ -8,13 +8,13 @@ import {
   type CallOptions,
   isKeeperError,
   onAbort,
-  untilAnswered,
+  retryOnConnectionLoss,
   validatePath,
   type WatchedEvent,
   type ZooKeeper,
 } from '../client/index.ts'
 import { type Contender, contendersAt } from './contenders.ts'
-import { type Place, type PlaceOptions, standInLine, tryOnce, waitingOptions } from './place.ts'
+import { type Lease, type LeaseOptions, standInLine, tryOnce, waitingOptions } from './lease.ts'
 import { everybodyIn } from './rules/dialects.ts'
 import { exclusive } from './rules/turn.ts'
 import { clientOf, inBackground, inContainer, unless } from './support.ts'
@@ -37,7 +37,7 @@ export interface Leader {
  *       await setTimeout(100) // from node:timers/promises: also while the connection is broken, the client needs its turn
  *     }
  *
- * A leader leads until it calls {@link Place.leave}, closes its client, loses its session, or another program deletes its node. After a crash
+ * A leader leads until it calls {@link Lease.leave}, closes its client, loses its session, or another program deletes its node. After a crash
  * the next candidate waits for the session's timeout, which is 30 s unless you set `timeout`. A worker that is to go on for ever stands
  * for election again, with a new client if the session has ended:
  *
@@ -62,12 +62,12 @@ export class Election {
    * the call rejects with the signal's reason. It rejects with SESSIONEXPIRED when the session ends before, and with NONODE when another program deletes
    * its node; a {@link LeaderLatch} stands for election again in this case.
    */
-  lead(options?: PlaceOptions): Promise<Place> {
+  lead(options?: LeaseOptions): Promise<Lease> {
     return standInLine(this.zk, this.path, 'latch', exclusive, options)
   }
 
   /** Leads if there is no other candidate. Returns null at once if there is one. */
-  tryLead(options?: PlaceOptions): Promise<Place | null> {
+  tryLead(options?: LeaseOptions): Promise<Lease | null> {
     return tryOnce(this.zk, this.path, 'latch', exclusive, options)
   }
 
@@ -81,7 +81,7 @@ export class Election {
     options: CallOptions = {},
   ): Promise<{ readonly leader: Leader | null; readonly changed: Promise<WatchedEvent> }> {
     const list = () =>
-      untilAnswered(
+      retryOnConnectionLoss(
         this.zk,
         () => this.zk.getChildren(this.path, { ...options, watch: true }),
         options,
@@ -91,7 +91,7 @@ export class Election {
       const [first] = everybodyIn(children)
       if (first === undefined) return { leader: null, changed: watch }
       const path = `${this.path}/${first.name}`
-      const found = await untilAnswered(
+      const found = await retryOnConnectionLoss(
         this.zk,
         () => unless('NONODE', this.zk.getData(path, { ...options, watch: true })),
         options,
@@ -111,19 +111,19 @@ export class Election {
  *     }, 60_000)
  *
  * If another program deletes the node of the latch, the latch has lost its leadership, or its place in the line. It notices this, and stands for
- * election again, behind all others. It stops for good when you {@link close} it or abort its `signal`, when you leave the {@link Place} that
+ * election again, behind all others. It stops for good when you {@link close} it or abort its `signal`, when you leave the {@link Lease} that
  * {@link leadership} gives you, and when the session ends: {@link inEverySession} makes a new latch in the next one.
  */
 export class LeaderLatch implements AsyncDisposable {
   private readonly zk: ZooKeeper
   private readonly path: string
   private readonly election: Election
-  private readonly options: PlaceOptions
+  private readonly options: LeaseOptions
   private readonly giveUp = new AbortController()
-  private elected: Promise<Place>
-  private place: Place | undefined
+  private elected: Promise<Lease>
+  private place: Lease | undefined
 
-  constructor(zk: ZooKeeper, path: string, options: PlaceOptions = {}) {
+  constructor(zk: ZooKeeper, path: string, options: LeaseOptions = {}) {
     this.zk = clientOf(new.target, zk, path)
     this.path = path
     this.election = new Election(zk, path)
@@ -138,14 +138,14 @@ export class LeaderLatch implements AsyncDisposable {
     this.elected = this.stand()
   }
 
-  private stand(): Promise<Place> {
+  private stand(): Promise<Lease> {
     const elected = this.untilElected()
     // Whoever waits is told of a failure; nobody has to wait.
     inBackground(elected.then((place) => this.begin(place)))
     return elected
   }
 
-  private async untilElected(): Promise<Place> {
+  private async untilElected(): Promise<Lease> {
     for (;;) {
       try {
         return await this.election.lead(this.options)
@@ -154,15 +154,19 @@ export class LeaderLatch implements AsyncDisposable {
         // Its own node was deleted while it waited in line, or the whole path: it stands again. If the root of the connect string is
         // missing, that would fail for ever.
         const { signal } = this.options
-        const { stat } = await untilAnswered(this.zk, () => this.zk.exists('/', { signal }), {
-          signal,
-        })
+        const { stat } = await retryOnConnectionLoss(
+          this.zk,
+          () => this.zk.exists('/', { signal }),
+          {
+            signal,
+          },
+        )
         if (stat === null) throw error
       }
     }
   }
 
-  private begin(place: Place): void {
+  private begin(place: Lease): void {
     this.place = place
     const standAgain = () => {
       if (place.wasGivenUp) this.giveUp.abort(new Error('the latch has resigned'))
@@ -178,17 +182,17 @@ export class LeaderLatch implements AsyncDisposable {
   }
 
   /**
-   * Waits until it leads and may act on it. Call it again when {@link Place.isHeld} has become false: if only the connection was broken, you get the
+   * Waits until it leads and may act on it. Call it again when {@link Lease.isHeld} has become false: if only the connection was broken, you get the
    * same place again, and otherwise that of the next leadership. It rejects when the session has ended, and when the latch is closed.
    */
-  async leadership(): Promise<Place> {
+  async leadership(): Promise<Lease> {
     for (;;) {
       this.giveUp.signal.throwIfAborted()
       const place = await this.elected
       if (place.isHeld) return place
       // The answer of a server shows that the session lives, and comes after the news that the place is lost.
       const { signal } = this.giveUp
-      await untilAnswered(this.zk, () => this.zk.sync(this.path, { signal }), { signal })
+      await retryOnConnectionLoss(this.zk, () => this.zk.sync(this.path, { signal }), { signal })
     }
   }
 

@@ -1,6 +1,11 @@
 /** Who is there: each member is an ephemeral, and goes with its session. */
-import { type CallOptions, type Data, untilAnswered, type ZooKeeper } from '../client/index.ts'
-import { ownPlace, type Place } from './place.ts'
+import {
+  type CallOptions,
+  type Data,
+  retryOnConnectionLoss,
+  type ZooKeeper,
+} from '../client/index.ts'
+import { type Lease, ownPlace } from './lease.ts'
 import { childName, clientOf, inFolder, untilFired } from './support.ts'
 
 /** The group at one path. The path stays when nobody is there, so any program can list and watch it. */
@@ -17,7 +22,7 @@ export class Group {
    * Becomes a member under this name, for as long as the session lives. If the name is still taken, by an earlier run of your program for
    * example, it waits until the ensemble has ended that session.
    */
-  async join(name: string, data: Data = null, options: CallOptions = {}): Promise<Place> {
+  async join(name: string, data: Data = null, options: CallOptions = {}): Promise<Lease> {
     const path = `${this.path}/${childName('name', name)}`
     return inFolder(
       this.zk,
@@ -34,7 +39,11 @@ export class Group {
   async *members(options: CallOptions = {}): AsyncGenerator<readonly string[], never, void> {
     const { zk } = this
     const list = () =>
-      untilAnswered(zk, () => zk.getChildren(this.path, { ...options, watch: true }), options)
+      retryOnConnectionLoss(
+        zk,
+        () => zk.getChildren(this.path, { ...options, watch: true }),
+        options,
+      )
     for (;;) {
       const { children, watch } = await inFolder(zk, this.path, list, options)
       yield [...children].sort((a, b) => (a < b ? -1 : 1))

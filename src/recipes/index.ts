@@ -50,7 +50,7 @@
  *
  * ## One mechanism
  *
- * Lock, read-write lock, semaphore, election and queue all put clients into a line ({@link Place}, `place.ts`). An ephemeral
+ * Lock, read-write lock, semaphore, election and queue all put clients into a line ({@link Lease}, `place.ts`). An ephemeral
  * sequential znode says when each client came, and each waits for *one* other znode. A {@link Rule} says which one. For a
  * lock it is the one just before. If all clients watched the whole list, a hundred would wake up each time, and only one
  * could go on (the herd).
@@ -62,8 +62,8 @@
  * | the answer to a create is lost | Was the znode created? A second one would block all clients, including the one that made it. | A mark in the name tells (`createProtected`). The client tries as long as its session lives, and removes the znode if it gives up. |
  * | the answer to a change is lost | It may be done twice, or not at all. | A mark in the same transaction tells ({@link once}). |
  * | the answer to a delete is lost | The delete is repeated, and hits a znode that another client has created since. | The owner is checked before the second delete. |
- * | the holder stands still | Its session expires, another client gets the lock, and the first one wakes up and writes. | A growing token: {@link Place.token}, {@link Fence}; or a transaction with {@link Place.guard}. |
- * | the connection is broken (SUSPENDED) | The session may already be lost. | {@link Place.isHeld} is false, {@link Place.whileHeld} stops the work, and {@link Place.lost} says when it is certain. |
+ * | the holder stands still | Its session expires, another client gets the lock, and the first one wakes up and writes. | A growing token: {@link Lease.token}, {@link Fence}; or a transaction with {@link Lease.guard}. |
+ * | the connection is broken (SUSPENDED) | The session may already be lost. | {@link Lease.isHeld} is false, {@link Lease.whileHeld} stops the work, and {@link Lease.lost} says when it is certain. |
  * | a znode of an earlier session | It looks like the client's own, and disappears a moment later. | Its `ephemeralOwner` is compared with the present session (`createOwned`). |
  * | counting the members | A member that looks late counts only those that have not left yet. | A znode that stays says that all were there ({@link DoubleBarrier}). |
  * | a watch says that, not what | Of two quick changes, only one is seen. | After each event, the new state is compared with the old one (`rules/difference.ts`). |
@@ -98,6 +98,7 @@
  *
  * @module zookeeper-from-scratch/recipes
  */
+export { Place, type PlaceOptions, Places } from './aliases.ts'
 export { Barrier } from './barrier.ts'
 export { Configuration, JsonNode, type Revision } from './configuration.ts'
 export type { Contender } from './contenders.ts'
@@ -108,12 +109,12 @@ export { Election, type Leader, LeaderLatch } from './election.ts'
 export { inEverySession } from './every-session.ts'
 export { Fence, FencedOffError } from './fencing.ts'
 export { Group } from './group.ts'
+export { Lease, type LeaseOptions, standInLine } from './lease.ts'
 export { Lock } from './lock.ts'
-export { MultiLock, Places } from './multi-lock.ts'
+export { MultiLease, MultiLock } from './multi-lock.ts'
 export { IdGenerator, uniqueName } from './naming.ts'
 export { NodeCache, nodeChanges, watchedNode } from './node-cache.ts'
 export { once } from './once.ts'
-export { Place, type PlaceOptions, standInLine } from './place.ts'
 export { Item, type PutOptions, Queue } from './queue.ts'
 export { type ReadOptions, ReadWriteLock } from './read-write-lock.ts'
 export type { Content } from './reading.ts'

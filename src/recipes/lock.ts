@@ -6,7 +6,7 @@
  */
 import type { CallOptions, ZooKeeper } from '../client/index.ts'
 import { type Contender, contendersAt } from './contenders.ts'
-import { type Place, type PlaceOptions, standInLine, tryOnce } from './place.ts'
+import { type Lease, type LeaseOptions, standInLine, tryOnce } from './lease.ts'
 import { exclusive } from './rules/turn.ts'
 import { clientOf } from './support.ts'
 
@@ -36,22 +36,22 @@ export class Lock {
    * another program deletes its node. If the holder has crashed, its lock is free after the timeout of its session, which is 30 s unless its client
    * was given a `timeout`.
    */
-  acquire(options?: PlaceOptions): Promise<Place> {
+  acquire(options?: LeaseOptions): Promise<Lease> {
     return standInLine(this.zk, this.path, 'lock', exclusive, options)
   }
 
   /** Takes the lock if it is free. Returns null at once if another client holds it or waits for it. */
-  tryAcquire(options?: PlaceOptions): Promise<Place | null> {
+  tryAcquire(options?: LeaseOptions): Promise<Lease | null> {
     return tryOnce(this.zk, this.path, 'lock', exclusive, options)
   }
 
   /**
-   * Waits for the lock, does the task, and gives the lock back, also when the task fails. The task gets the {@link Place}.
+   * Waits for the lock, does the task, and gives the lock back, also when the task fails. The task gets the {@link Lease}.
    * Its signal `whileHeld` stops work that must not go on without the lock:
    *
    *     await new Lock(zk, '/printer').do(({ whileHeld }) => print(ticket, { signal: whileHeld }))
    */
-  async do<T>(task: (held: Place) => Promise<T> | T, options?: PlaceOptions): Promise<T> {
+  async do<T>(task: (held: Lease) => Promise<T> | T, options?: LeaseOptions): Promise<T> {
     await using held = await this.acquire(options)
     return await task(held)
   }

@@ -4,8 +4,8 @@ import {
   createProtected,
   expectArgument,
   isKeeperError,
+  retryOnConnectionLoss,
   text,
-  untilAnswered,
   type ZooKeeper,
 } from '../client/index.ts'
 import { type Block, dataFor, numberIn, takeFrom } from './rules/count.ts'
@@ -73,7 +73,7 @@ export class IdGenerator {
         return taken.id
       }
       await ensurePath(this.zk, this.path, options)
-      this.block = await untilAnswered(this.zk, () => this.fetch(options), options)
+      this.block = await retryOnConnectionLoss(this.zk, () => this.fetch(options), options)
     }
   }
 

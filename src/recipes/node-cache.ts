@@ -4,7 +4,7 @@ import {
   type CallOptions,
   onAbort,
   optionsOf,
-  untilAnswered,
+  retryOnConnectionLoss,
   validatePath,
   type WatchedEvent,
   WatchOverflowError,
@@ -80,7 +80,7 @@ export async function* lastingWatch(
   options: AddWatchOptions,
 ): AsyncGenerator<WatchedEvent | null, void, void> {
   for (;;) {
-    await using watch = await untilAnswered(zk, () => zk.addWatch(path, options), options)
+    await using watch = await retryOnConnectionLoss(zk, () => zk.addWatch(path, options), options)
     const forget = onAbort(options.signal, () => void watch.return())
     try {
       yield null

@@ -4,8 +4,8 @@
  */
 import {
   type CallOptions,
+  retryOnConnectionLoss,
   type TransactionOp,
-  untilAnswered,
   type ZooKeeper,
 } from '../client/index.ts'
 import { deleteSurely, inBackground, newMark } from './support.ts'
@@ -24,7 +24,7 @@ export async function once(
   const mark = `${marks}/${await newMark(zk, options)}`
   let unsure = false
   try {
-    await untilAnswered(
+    await retryOnConnectionLoss(
       zk,
       async () => {
         if (unsure) {

@@ -13,11 +13,11 @@ import {
   type Data,
   isKeeperError,
   optionsOf,
-  untilAnswered,
+  retryOnConnectionLoss,
   type ZooKeeper,
 } from '../client/index.ts'
+import { whileFirst } from './lease.ts'
 import { once } from './once.ts'
-import { whileFirst } from './place.ts'
 import { nextItem, PRIORITIES } from './rules/next-item.ts'
 import { lineOf } from './rules/turn.ts'
 import {
@@ -31,7 +31,7 @@ import {
   untilSucceeded,
 } from './support.ts'
 
-/** An item that one works on. Leaving it (`await using`) without {@link done} gives it back. */
+/** An item that one works on. Leaving it (`await using`) without {@link ack} gives it back. */
 export class Item implements AsyncDisposable {
   readonly name: string
   readonly data: Uint8Array | null
@@ -58,9 +58,9 @@ export class Item implements AsyncDisposable {
   }
 
   /** Takes it out of the queue for good. Rejects when the session has ended: then the item is, or will be, somebody else's. */
-  async done(): Promise<void> {
+  async ack(): Promise<void> {
     let unsure = false
-    await untilAnswered(this.zk, async () => {
+    await retryOnConnectionLoss(this.zk, async () => {
       try {
         await this.zk.multi([
           { op: 'delete', path: this.claim },
@@ -76,13 +76,23 @@ export class Item implements AsyncDisposable {
   }
 
   /** Lets another consumer have it. A second call does nothing. */
-  giveBack(): Promise<void> {
+  release(): Promise<void> {
     return this.deleteClaim()
   }
 
-  /** The same as `giveBack`, for `await using`: an item that was not done goes back. */
+  /** @deprecated The earlier name of {@link ack}. */
+  done(): Promise<void> {
+    return this.ack()
+  }
+
+  /** @deprecated The earlier name of {@link release}. */
+  giveBack(): Promise<void> {
+    return this.release()
+  }
+
+  /** The same as `release`, for `await using`: an item that was not done goes back. */
   [Symbol.asyncDispose](): Promise<void> {
-    return this.giveBack()
+    return this.release()
   }
 }
 
@@ -118,7 +128,7 @@ export class Queue {
     )
     if (!Number.isInteger(priority) || priority < 0 || priority >= PRIORITIES)
       throw new RangeError(
-        `priority ${priority}: a whole number from 0 to ${PRIORITIES - 1} is wanted`,
+        `priority ${priority}: a whole number from 0 to ${PRIORITIES - 1} is expected`,
       )
     const item = {
       op: 'create',
@@ -142,13 +152,13 @@ export class Queue {
     const { zk } = this
     const mark = await newMark(zk, options)
     const list = (path: string) =>
-      untilAnswered(zk, () => zk.getChildren(path, { ...options, watch: true }), options)
+      retryOnConnectionLoss(zk, () => zk.getChildren(path, { ...options, watch: true }), options)
     for (;;) {
       const [items, claims] = await Promise.all([list(this.items), list(this.claims)])
       const next = nextItem(lineOf(items.children), claims.children)
       if (next === undefined) await untilFired([items.watch, claims.watch], options)
       else if (await this.claim(next.name, mark)) {
-        const found = await untilAnswered(zk, () =>
+        const found = await retryOnConnectionLoss(zk, () =>
           unless('NONODE', zk.getData(`${this.items}/${next.name}`)),
         )
         if (found !== undefined)
@@ -168,7 +178,7 @@ export class Queue {
   private async claim(name: string, mark: string): Promise<boolean> {
     const { zk } = this
     const claim = `${this.claims}/${name}`
-    return untilAnswered(zk, async () => {
+    return retryOnConnectionLoss(zk, async () => {
       try {
         await zk.multi([
           { op: 'check', path: `${this.items}/${name}`, version: -1 },

@@ -2,26 +2,31 @@
  * A lock that many readers hold together and a writer alone, in the order in which they came: no writer waits for ever. kazoo's
  * `ReadLock` and `WriteLock` and Curator's `InterProcessReadWriteLock` at the same path are the same lock.
  */
-import { type CallOptions, isKeeperError, untilAnswered, type ZooKeeper } from '../client/index.ts'
+import {
+  type CallOptions,
+  isKeeperError,
+  retryOnConnectionLoss,
+  type ZooKeeper,
+} from '../client/index.ts'
 import { type Contender, contendersAt } from './contenders.ts'
 import {
+  Lease,
+  type LeaseOptions,
   ownPlace,
-  Place,
-  type PlaceOptions,
   standInLine,
   tryOnce,
   waitingOptions,
-} from './place.ts'
+} from './lease.ts'
 import { namesOf } from './rules/dialects.ts'
 import { readersTogether } from './rules/turn.ts'
 import { clientOf, inBackground, isOfThisSession, newMark } from './support.ts'
 
-export interface ReadOptions extends PlaceOptions {
+export interface ReadOptions extends LeaseOptions {
   /**
    * The write lock that the caller holds. The caller then reads at once, and goes on reading when it gives the write lock back: writers that wait
    * for the write lock wait for this reader too.
    */
-  readonly holding?: Place | undefined
+  readonly holding?: Lease | undefined
 }
 
 /** The lock of one path: `read` and `write` stand in the same line. */
@@ -35,26 +40,26 @@ export class ReadWriteLock {
   }
 
   /** Waits until all writers that came before have left. */
-  async read(options: ReadOptions = {}): Promise<Place> {
+  async read(options: ReadOptions = {}): Promise<Lease> {
     const { holding, ...others } = waitingOptions(options)
     const beside = holding && (await readBeside(this.zk, this.path, holding, others))
     return beside ?? standInLine(this.zk, this.path, 'read', readersTogether, others)
   }
 
   /** Reads if nobody writes or waits to write; null otherwise. */
-  async tryRead(options: ReadOptions = {}): Promise<Place | null> {
+  async tryRead(options: ReadOptions = {}): Promise<Lease | null> {
     const { holding, ...others } = waitingOptions(options)
     const beside = holding && (await readBeside(this.zk, this.path, holding, others))
     return beside ?? tryOnce(this.zk, this.path, 'read', readersTogether, others)
   }
 
   /** Waits until everybody who came before has left. */
-  write(options?: PlaceOptions): Promise<Place> {
+  write(options?: LeaseOptions): Promise<Lease> {
     return standInLine(this.zk, this.path, 'write', readersTogether, options)
   }
 
   /** Writes if nobody else is there; null otherwise. */
-  tryWrite(options?: PlaceOptions): Promise<Place | null> {
+  tryWrite(options?: LeaseOptions): Promise<Lease | null> {
     return tryOnce(this.zk, this.path, 'write', readersTogether, options)
   }
 
@@ -72,9 +77,9 @@ export class ReadWriteLock {
 async function readBeside(
   zk: ZooKeeper,
   path: string,
-  writer: Place,
-  options: PlaceOptions,
-): Promise<Place | null> {
+  writer: Lease,
+  options: LeaseOptions,
+): Promise<Lease | null> {
   const numbers = writer.nodes.map(
     (node) => /(?:__WRIT__|__lock__|-lock-)(-?\d{9,10})$/.exec(node)?.[1],
   )
@@ -91,10 +96,10 @@ async function readBeside(
   const taken = nodes.map((node) => ownPlace(zk, node, options))
   try {
     const lost = AbortSignal.any((await Promise.all(taken)).map((place) => place.lost))
-    const reader = new Place(zk, nodes[0] as string, writer.token, lost, nodes, isOfThisSession)
+    const reader = new Lease(zk, nodes[0] as string, writer.token, lost, nodes, isOfThisSession)
     // Only if the writer is still there is it certain that no other client has got the lock before the reader stood in line.
     const checks = writer.nodes.map((node) => ({ op: 'check', path: node, version: -1 }) as const)
-    await untilAnswered(zk, () => zk.multi(checks, { signal }), { signal })
+    await retryOnConnectionLoss(zk, () => zk.multi(checks, { signal }), { signal })
     return reader
   } catch (error) {
     for (const place of taken) inBackground(place.then((one) => one.leave()))

@@ -4,8 +4,8 @@ import {
   isKeeperError,
   type KeeperError,
   onAbort,
+  retryOnConnectionLoss,
   type Stat,
-  untilAnswered,
   type ZooKeeper,
 } from '../client/index.ts'
 
@@ -26,7 +26,7 @@ export async function readWatching(
   const watching = { ...options, watch: true } as const
   for (;;) {
     try {
-      const { data, stat, watch } = await untilAnswered(
+      const { data, stat, watch } = await retryOnConnectionLoss(
         zk,
         () => zk.getData(path, watching),
         options,
@@ -34,7 +34,9 @@ export async function readWatching(
       return { content: { data, stat }, watch }
     } catch (error) {
       if (!isKeeperError(error, 'NONODE', 'NOAUTH', 'MARSHALLINGERROR')) throw error
-      const found = await unlessRefused(untilAnswered(zk, () => zk.exists(path, watching), options))
+      const found = await unlessRefused(
+        retryOnConnectionLoss(zk, () => zk.exists(path, watching), options),
+      )
       // Should the watch fail, the next look says why.
       if (found === undefined)
         return { content: null, watch: firstEvent(zk, path, options).catch(() => undefined) }
@@ -53,12 +55,14 @@ export async function read(
   options: CallOptions = {},
 ): Promise<Content> {
   try {
-    const { data, stat } = await untilAnswered(zk, () => zk.getData(path, options), options)
+    const { data, stat } = await retryOnConnectionLoss(zk, () => zk.getData(path, options), options)
     return { data, stat }
   } catch (error) {
     if (isKeeperError(error, 'NONODE')) return null
     if (!isKeeperError(error, 'NOAUTH', 'MARSHALLINGERROR')) throw error
-    const found = await unlessRefused(untilAnswered(zk, () => zk.exists(path, options), options))
+    const found = await unlessRefused(
+      retryOnConnectionLoss(zk, () => zk.exists(path, options), options),
+    )
     return found?.stat ? { data: null, stat: found.stat, error } : null
   }
 }
@@ -75,7 +79,7 @@ async function unlessRefused<T>(call: Promise<T>): Promise<T | undefined> {
 
 /** The first event of a persistent watch: it may be set on any node, and its events come as soon as the node may be read. */
 async function firstEvent(zk: ZooKeeper, path: string, { signal }: CallOptions): Promise<void> {
-  await using events = await untilAnswered(
+  await using events = await retryOnConnectionLoss(
     zk,
     () => zk.addWatch(path, { signal, mode: 'PERSISTENT' }),
     { signal },

@@ -7,19 +7,19 @@ import {
   type CallOptions,
   expectArgument,
   oneOf,
-  untilAnswered,
+  retryOnConnectionLoss,
   type ZooKeeper,
 } from '../client/index.ts'
 import {
+  type Lease,
+  type LeaseOptions,
   ownPlace,
-  type Place,
-  type PlaceOptions,
   takePlace,
   tryOnce,
   waitingOptions,
   whileFirst,
   whileHolding,
-} from './place.ts'
+} from './lease.ts'
 import { hasRoom } from './rules/room.ts'
 import { exclusive } from './rules/turn.ts'
 import {
@@ -67,7 +67,7 @@ export class Semaphore {
   }
 
   /** Waits for one of the leases. */
-  async acquire(options: PlaceOptions = {}): Promise<Place> {
+  async acquire(options: LeaseOptions = {}): Promise<Lease> {
     const { signal } = waitingOptions(options)
     await this.begin({ signal })
     const task = async () => {
@@ -81,7 +81,7 @@ export class Semaphore {
   }
 
   /** Takes a lease if there is one; null when there is none, or when somebody else is just taking one. */
-  async tryAcquire(options: PlaceOptions = {}): Promise<Place | null> {
+  async tryAcquire(options: LeaseOptions = {}): Promise<Lease | null> {
     const { signal } = waitingOptions(options)
     await this.begin({ signal })
     const first = await tryOnce(this.zk, this.line, 'lock', exclusive, { signal })
@@ -98,7 +98,7 @@ export class Semaphore {
 
   private async taken(options: CallOptions) {
     const list = () =>
-      untilAnswered(
+      retryOnConnectionLoss(
         this.zk,
         () => this.zk.getChildren(this.leases, { ...options, watch: true }),
         options,
@@ -108,7 +108,7 @@ export class Semaphore {
     return list()
   }
 
-  private async take(options: PlaceOptions): Promise<Place> {
+  private async take(options: LeaseOptions): Promise<Lease> {
     if (!this.isKazoos) return takePlace(this.zk, this.leases, 'lease', options)
     return ownPlace(this.zk, `${this.leases}/${await newMark(this.zk, options)}`, options)
   }

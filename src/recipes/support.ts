@@ -5,7 +5,7 @@ import {
   expectArgument,
   isKeeperError,
   onAbort,
-  untilAnswered,
+  retryOnConnectionLoss,
   validatePath,
   type ZooKeeper,
 } from '../client/index.ts'
@@ -18,7 +18,7 @@ export function clientOf(
   path: string,
 ): ZooKeeper {
   if (typeof zk === 'object' && zk !== null && typeof path === 'string') return zk
-  throw new TypeError(`${name}: a client and a path are wanted, as in new ${name}(zk, '/path')`)
+  throw new TypeError(`${name}: a client and a path are expected, as in new ${name}(zk, '/path')`)
 }
 
 /** The name of a node right below another one. With a slash in it, it would be the path of a node whose parent is missing. */
@@ -42,9 +42,9 @@ export async function ensurePath(
   const parts = path.split('/').slice(1)
   for (let depth = 1; depth <= parts.length; depth++) {
     const node = `/${parts.slice(0, depth).join('/')}`
-    const { stat } = await untilAnswered(zk, () => zk.exists(node, options), options)
+    const { stat } = await retryOnConnectionLoss(zk, () => zk.exists(node, options), options)
     if (stat === null)
-      await untilAnswered(zk, () => unless('NODEEXISTS', zk.create(node, options)), options)
+      await retryOnConnectionLoss(zk, () => unless('NODEEXISTS', zk.create(node, options)), options)
   }
 }
 
@@ -156,10 +156,14 @@ export async function ensureContainer(
 ): Promise<void> {
   const parent = path.slice(0, path.lastIndexOf('/'))
   if (parent !== '') await ensurePath(zk, parent, options)
-  const { stat } = await untilAnswered(zk, () => zk.exists(path, options), options)
+  const { stat } = await retryOnConnectionLoss(zk, () => zk.exists(path, options), options)
   if (stat !== null) return
   const create = (mode: 'CONTAINER' | 'PERSISTENT') =>
-    untilAnswered(zk, () => unless('NODEEXISTS', zk.create(path, { ...options, mode })), options)
+    retryOnConnectionLoss(
+      zk,
+      () => unless('NODEEXISTS', zk.create(path, { ...options, mode })),
+      options,
+    )
   try {
     await create('CONTAINER')
   } catch (error) {
@@ -193,7 +197,7 @@ export async function createNumbered(
   )
   let unsure = false
   try {
-    return await untilAnswered(
+    return await retryOnConnectionLoss(
       zk,
       async () => {
         const found = unsure ? await marked(zk, parent, mark, options) : []
@@ -225,7 +229,7 @@ async function marked(
 }
 
 async function removeMarked(zk: ZooKeeper, parent: string, mark: string): Promise<void> {
-  const left = await untilAnswered(zk, () => unless('NONODE', marked(zk, parent, mark)))
+  const left = await retryOnConnectionLoss(zk, () => unless('NONODE', marked(zk, parent, mark)))
   await Promise.all((left ?? []).map((path) => deleteSurely(zk, path)))
 }
 
@@ -261,7 +265,7 @@ export async function deleteSurely(
 ): Promise<void> {
   let unsure = perhapsNotOurs
   try {
-    await untilAnswered(zk, async () => {
+    await retryOnConnectionLoss(zk, async () => {
       if (unsure && !(await isOurs(zk, path))) return
       unsure = true
       await unless('NONODE', zk.delete(path))
@@ -313,14 +317,14 @@ export async function createOwned(
   try {
     for (;;) {
       onItsWay = true
-      const created = await untilAnswered(
+      const created = await retryOnConnectionLoss(
         zk,
         () => unless('NODEEXISTS', zk.create(path, { ...options, mode: 'EPHEMERAL', data })),
         options,
       )
       if (created !== undefined) return
       onItsWay = false
-      const { stat, watch } = await untilAnswered(
+      const { stat, watch } = await retryOnConnectionLoss(
         zk,
         () => zk.exists(path, { ...options, watch: true }),
         options,

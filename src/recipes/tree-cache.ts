@@ -7,8 +7,8 @@ import {
   type CallOptions,
   isKeeperError,
   type KeeperError,
+  retryOnConnectionLoss,
   type Stat,
-  untilAnswered,
   type ZooKeeper,
 } from '../client/index.ts'
 import { lastingWatch } from './node-cache.ts'
@@ -106,7 +106,7 @@ export class TreeCache {
   /** The paths of a node's children; none when it has gone, or when its children may not be listed. */
   private async childrenOf(path: string, options: CallOptions): Promise<readonly string[]> {
     try {
-      const { children } = await untilAnswered(
+      const { children } = await retryOnConnectionLoss(
         this.zk,
         () => this.zk.getChildren(path, options),
         options,

@@ -7,7 +7,7 @@ import {
   type CallOptions,
   expectList,
   oneOf,
-  untilAnswered,
+  retryOnConnectionLoss,
   type ZooKeeper,
 } from '../client/index.ts'
 import { fromUtf8, utf8 } from '../kernel/index.ts'
@@ -43,7 +43,7 @@ export class TwoPhaseCommit {
   async decide(impatient: boolean, options: CallOptions = {}): Promise<Decision> {
     await ensurePath(this.zk, `${this.path}/votes`, options)
     for (;;) {
-      const { children, watch } = await untilAnswered(
+      const { children, watch } = await retryOnConnectionLoss(
         this.zk,
         () => this.zk.getChildren(`${this.path}/votes`, { ...options, watch: true }),
         options,
@@ -62,7 +62,7 @@ export class TwoPhaseCommit {
   async decision(options: CallOptions = {}): Promise<Decision> {
     const path = `${this.path}/decision`
     for (;;) {
-      const { stat, watch } = await untilAnswered(
+      const { stat, watch } = await retryOnConnectionLoss(
         this.zk,
         () => this.zk.exists(path, { ...options, watch: true }),
         options,
@@ -74,7 +74,7 @@ export class TwoPhaseCommit {
 
   /** What is written is written: the first one counts, and to create it twice is as good as once. */
   private async createOrRead(path: string, text: string, options: CallOptions): Promise<string> {
-    const created = await untilAnswered(
+    const created = await retryOnConnectionLoss(
       this.zk,
       () => unless('NODEEXISTS', this.zk.create(path, { ...options, data: utf8(text) })),
       options,
@@ -83,7 +83,11 @@ export class TwoPhaseCommit {
   }
 
   private async read(path: string, options: CallOptions): Promise<string> {
-    const { data } = await untilAnswered(this.zk, () => this.zk.getData(path, options), options)
+    const { data } = await retryOnConnectionLoss(
+      this.zk,
+      () => this.zk.getData(path, options),
+      options,
+    )
     return fromUtf8(data ?? new Uint8Array(0))
   }
 }

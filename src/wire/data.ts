@@ -1,26 +1,32 @@
-/** The records that everything else is made of. Source: `zookeeper.jute`, module `org.apache.zookeeper.data`. */
+/**
+ * The records that everything else is made of. Source: `zookeeper.jute`, module
+ * `org.apache.zookeeper.data`.
+ */
 import { type Infer, int, long, nullableString, record } from '../jute/index.ts'
 
-/** An identity, as `digest` and `bob:<hash>` or `ip` and `127.0.0.1`. */
+/** An identity, such as `digest` with `bob:<hash>`, or `ip` with `127.0.0.1`. */
 export const Id = record({ scheme: nullableString, id: nullableString })
 export type Id = Infer<typeof Id>
 
-/** Who may do what: `perms` is a sum of {@link Perms}. */
+/** An entry of an access control list. `perms` is a sum of {@link Perms}. */
 export const ACL = record({ perms: int, id: Id })
 export type ACL = Infer<typeof ACL>
 
 /** Bits of an {@link ACL}. Source: `ZooDefs.Perms`. */
 export const Perms = { READ: 1, WRITE: 2, CREATE: 4, DELETE: 8, ADMIN: 16, ALL: 31 } as const
 
-/** Everybody may do everything. Source: `ZooDefs.Ids.OPEN_ACL_UNSAFE`. */
+/** Every client has all permissions. Source: `ZooDefs.Ids.OPEN_ACL_UNSAFE`. */
 export const OPEN_ACL_UNSAFE: readonly ACL[] = [
   { perms: Perms.ALL, id: { scheme: 'world', id: 'anyone' } },
 ]
-/** Whoever creates the node, with the credentials of its connection, may do everything. Source: `ZooDefs.Ids.CREATOR_ALL_ACL`. */
+/**
+ * Only the authenticated identities of the creating client have permissions, and they have all.
+ * Source: `ZooDefs.Ids.CREATOR_ALL_ACL`.
+ */
 export const CREATOR_ALL_ACL: readonly ACL[] = [
   { perms: Perms.ALL, id: { scheme: 'auth', id: '' } },
 ]
-/** Everybody may read. Source: `ZooDefs.Ids.READ_ACL_UNSAFE`. */
+/** Every client may read, and no client may write. Source: `ZooDefs.Ids.READ_ACL_UNSAFE`. */
 export const READ_ACL_UNSAFE: readonly ACL[] = [
   { perms: Perms.READ, id: { scheme: 'world', id: 'anyone' } },
 ]
@@ -41,7 +47,10 @@ export const Stat = record({
 })
 export type Stat = Infer<typeof Stat>
 
-/** What is stored of a {@link Stat}: `cversion` is the raw counter of child creations. Order of fields as in snapshots. */
+/**
+ * What is stored of a {@link Stat}: `cversion` is the raw counter of child creations. Order of
+ * fields as in snapshots.
+ */
 export const StatPersisted = record({
   czxid: long,
   mzxid: long,

@@ -1,4 +1,7 @@
-/** What JavaScript lets callers pass: a TypeError at the call that names the argument, nothing sent, and the client goes on. */
+/**
+ * An invalid argument gives a TypeError that names it. Nothing is sent, and the client keeps
+ * working.
+ */
 import { expect, test } from 'vitest'
 import { createClient, type ZooKeeper } from '../../src/client/index.ts'
 import { Ensemble, FakeServer, World } from './fake-ensemble.ts'
@@ -13,12 +16,12 @@ test.each<[string, (zk: Untyped) => Promise<unknown>, string]>([
   [
     'no data',
     (zk) => zk.setData('/a'),
-    'data: a string, a Uint8Array or null is wanted, not undefined',
+    'data: a string, a Uint8Array or null is expected, not undefined',
   ],
   [
     'a number as data',
     (zk) => zk.setData('/a', 5),
-    'data: a string, a Uint8Array or null is wanted, not 5',
+    'data: a string, a Uint8Array or null is expected, not 5',
   ],
   ['an object as data', (zk) => zk.create('/b', { data: { a: 1 } }), 'not an object with a'],
   ['an array as data', (zk) => zk.create('/b', { data: [1, 2] }), 'not an Array'],
@@ -33,11 +36,15 @@ test.each<[string, (zk: Untyped) => Promise<unknown>, string]>([
     (zk) => zk.create('/b', { acl: ACL_OF_OTHER_CLIENTS }),
     'acl: an array of entries such as',
   ],
-  ['an ACL that is none', (zk) => zk.setACL('/a', 'world'), "acl: an array is wanted, not 'world'"],
+  [
+    'an ACL that is none',
+    (zk) => zk.setACL('/a', 'world'),
+    "acl: an array is expected, not 'world'",
+  ],
   [
     'data in the place of options',
     (zk) => zk.create('/b', 'data'),
-    "options: an object such as { data: 'text' } is wanted, not 'data'",
+    "options: an object such as { data: 'text' } is expected, not 'data'",
   ],
   [
     'an ephemeral without a mode',
@@ -57,12 +64,12 @@ test.each<[string, (zk: Untyped) => Promise<unknown>, string]>([
   [
     'a mode cut short',
     (zk) => zk.create('/b', { mode: 'EPHEMERAL_SEQ' }),
-    "is wanted, not 'EPHEMERAL_SEQ'",
+    "is expected, not 'EPHEMERAL_SEQ'",
   ],
   [
     'a version as text',
     (zk) => zk.setData('/a', 'x', { version: '0' }),
-    "version: a whole number from -2147483648 to 2147483647 is wanted, not '0'",
+    "version: a whole number from -2147483648 to 2147483647 is expected, not '0'",
   ],
   ['a version as bigint', (zk) => zk.delete('/a', { version: 0n }), 'not 0n'],
   [
@@ -73,19 +80,23 @@ test.each<[string, (zk: Untyped) => Promise<unknown>, string]>([
   [
     'an operation without a name',
     (zk) => zk.multi([{ path: '/a', data: 'x' }]),
-    'op: one of create, delete, setData, check is wanted, not undefined',
+    'op: one of create, delete, setData, check is expected, not undefined',
   ],
   ['an operation without data', (zk) => zk.transaction().setData('/a').commit(), 'data: a string'],
   [
     'one operation, no list',
     (zk) => zk.multi({ op: 'delete', path: '/a' }),
-    'ops: an array is wanted',
+    'ops: an array is expected',
   ],
-  ['a path that is none', (zk) => zk.getData(undefined), 'path: a string is wanted, not undefined'],
+  [
+    'a path that is none',
+    (zk) => zk.getData(undefined),
+    'path: a string is expected, not undefined',
+  ],
   [
     'a signal that is none',
     (zk) => zk.getData('/a', { signal: new AbortController() }),
-    'signal: an AbortSignal is wanted, not an AbortController',
+    'signal: an AbortSignal is expected, not an AbortController',
   ],
   [
     'a time as an option',
@@ -95,7 +106,7 @@ test.each<[string, (zk: Untyped) => Promise<unknown>, string]>([
   [
     'a function as watch',
     (zk) => zk.getData('/a', { watch: () => undefined }),
-    'watch: true or false is wanted, not a function',
+    'watch: true or false is expected, not a function',
   ],
   [
     'a mode of a watch that is none',
@@ -130,7 +141,7 @@ test.each<[string, (zk: Untyped) => Promise<unknown>, string]>([
 test.each<[Untyped, string]>([
   [
     { servers: 'h:1', timeout: Number.POSITIVE_INFINITY },
-    'timeout: a number of milliseconds from 1 to 2147483647 is wanted, not Infinity',
+    'timeout: a number of milliseconds from 1 to 2147483647 is expected, not Infinity',
   ],
   [{ servers: 'h:1', timeout: '30s' }, "not '30s'"],
   [{ servers: 'h:1', sessionTimeout: 5000 }, "there is no option 'sessionTimeout': write timeout"],
@@ -138,13 +149,13 @@ test.each<[Untyped, string]>([
   [{ servers: undefined }, "servers: a connect string such as 'localhost:2181'"],
   [{ servers: 'h:1', maxFrameLength: '1M' }, 'maxFrameLength: a whole number'],
   [{ servers: 'h:1', auth: [{ scheme: 'digest' }] }, 'auth: a string'],
-  [{ servers: 'h:1', auth: 'ada:secret' }, "auth: an array is wanted, not 'ada:secret'"],
-  [{ servers: 'h:1', log: true }, 'log: a function such as console.log is wanted, not true'],
+  [{ servers: 'h:1', auth: 'ada:secret' }, "auth: an array is expected, not 'ada:secret'"],
+  [{ servers: 'h:1', log: true }, 'log: a function such as console.log is expected, not true'],
   [
     { servers: 'h:1', chroot: '/app' },
     "there is no option 'chroot': write servers: 'host:port/path'",
   ],
-  [{ servers: 'h:1', session: 'mine' }, 'session: what session() of another client answers'],
+  [{ servers: 'h:1', session: 'mine' }, 'session: the result of session() of another client'],
   [{ servers: 'h:1', session: { sessionId: 5 } }, 'session.sessionId: a bigint'],
 ])('a client is not made with %o', (options, message) => {
   const world = new World()
@@ -162,7 +173,7 @@ test.each<[string | readonly string[]]>([
   )
 })
 
-test('whatever is thrown inside ends the client, and everybody who waits or holds something is told', async () => {
+test('an internal exception ends the client, and notifies every call and watch', async () => {
   const world = new World()
   const ensemble = new Ensemble()
   const server = new FakeServer(world, 1, ensemble)

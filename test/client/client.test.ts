@@ -1,4 +1,4 @@
-/** The promises of the client over broken connections, expired sessions and slow readers. A test that shows a requirement is named after it. */
+/** The client's guarantees under broken connections, expired sessions and slow readers. */
 import { expect, expectTypeOf, test } from 'vitest'
 import {
   type ClientOptions,
@@ -21,7 +21,7 @@ function setUp(servers = 1, options: Partial<ClientOptions> = {}) {
   return { world, ensemble, fakes, server: fakes[0] as FakeServer, zk }
 }
 
-/** How a promise stands; looked at after the world has run. */
+/** Records how a promise settles, to be checked after the world has run. */
 function watchOutcome<T>(promise: Promise<T>): {
   value?: T
   error?: KeeperError
@@ -45,7 +45,7 @@ async function collect<T>(events: AsyncIterable<T>, into: T[]): Promise<void> {
   for await (const event of events) into.push(event)
 }
 
-test('requirement 1: three facts: connection, session and what to do, through a broken connection to the end', async () => {
+test('reports connection, session and advice through a reconnection and a close', async () => {
   const { world, server, zk } = setUp()
   const seen: string[] = []
   void (async () => {
@@ -68,16 +68,16 @@ test('requirement 1: three facts: connection, session and what to do, through a 
   ])
 })
 
-test('a program that asks right after a long pause is told to wait: another client may have its lock by now', async () => {
+test('advises waiting right after a long pause of the process', async () => {
   const { world, zk } = setUp()
   await world.run(100)
   expect(zk.state().advice).toBe('proceed')
-  // The process stands still, and the first thing that runs again is the program.
+  // The process is paused, and the program is the first code that runs again.
   world.elapsed += 5000
   expect(zk.state()).toMatchObject({ session: 'CONNECTED', advice: 'wait' })
 })
 
-test('a program that asks right after the machine has slept is told to wait, although only the wall clock shows the sleep', async () => {
+test('advises waiting after the machine has slept, which only the wall clock shows', async () => {
   const { world, zk } = setUp()
   await world.run(100)
   world.wallAhead += 60_000
@@ -96,7 +96,7 @@ test('a wall clock that is set back neither stops a program nor hides a pause', 
   expect(zk.state().advice).toBe('wait')
 })
 
-test('requirement 1: the session expires locally 4/3 of the timeout after the last word of a server', async () => {
+test('expires the session locally after 4/3 of the timeout without a packet', async () => {
   const { world, server, zk } = setUp()
   await world.run(100)
   server.down = true
@@ -112,7 +112,7 @@ test('requirement 1: the session expires locally 4/3 of the timeout after the la
   })
 })
 
-test('requirement 1: a session that the ensemble has ended is lost at the next handshake', async () => {
+test('learns at the next handshake that the ensemble has ended its session', async () => {
   const { world, ensemble, server, zk } = setUp()
   await world.run(100)
   ensemble.sessions.clear()
@@ -122,7 +122,7 @@ test('requirement 1: a session that the ensemble has ended is lost at the next h
   expect(world.notes).toContain('session-expired-by-server')
 })
 
-test('requirement 7: a mute server is left after 2/3 of the timeout, and the session goes on elsewhere', async () => {
+test('leaves a silent server after 2/3 of the timeout and resumes the session elsewhere', async () => {
   const { world, ensemble, fakes, zk } = setUp(2)
   await Promise.all([zk.create('/a'), world.run(100)])
   const { sessionId } = zk.state()
@@ -134,7 +134,7 @@ test('requirement 7: a mute server is left after 2/3 of the timeout, and the ses
   expect(fakes.find((fake) => fake !== first)?.log[0]).toBe(`connect ${sessionId} ${ensemble.zxid}`)
 })
 
-test('requirement 7: idle, the client pings and keeps its session', async () => {
+test('keeps an idle session alive with pings', async () => {
   const { world, server, zk } = setUp()
   await world.run(60_000)
   expect(zk.state().session).toBe('CONNECTED')
@@ -142,7 +142,7 @@ test('requirement 7: idle, the client pings and keeps its session', async () => 
   expect(server.log.filter((name) => name.startsWith('connect'))).toHaveLength(1)
 })
 
-test('requirement 2: maybeApplied: true for what was sent, false for what was not', async () => {
+test('sets maybeApplied only for requests that were sent', async () => {
   const { world, server, zk } = setUp()
   await world.run(100)
   server.mute = true
@@ -156,7 +156,7 @@ test('requirement 2: maybeApplied: true for what was sent, false for what was no
   expect(unsent.error).toMatchObject({ code: 'CONNECTIONLOSS', path: '/b', maybeApplied: false })
 })
 
-test('requirement 2: what was not sent waits for the next server', async () => {
+test('keeps unsent requests for the next server', async () => {
   const { world, fakes, zk } = setUp(2)
   await world.run(100)
   const first = fakes.find((fake) => fake.connectionCount === 1) as FakeServer
@@ -166,7 +166,7 @@ test('requirement 2: what was not sent waits for the next server', async () => {
   expect(value).toMatchObject({ path: '/a' })
 })
 
-test('requirement 3: no silent retry: a create whose answer was lost is not sent again', async () => {
+test('does not resend a create whose reply was lost', async () => {
   const { world, server, ensemble, zk } = setUp()
   await world.run(100)
   const create = watchOutcome(zk.create('/s-', { mode: 'PERSISTENT_SEQUENTIAL' }))
@@ -178,7 +178,7 @@ test('requirement 3: no silent retry: a create whose answer was lost is not sent
   expect(server.log.filter((name) => name === 'create2')).toHaveLength(1)
 })
 
-test('requirement 3: retry repeats what was never sent, and what is idempotent, and nothing else', async () => {
+test('retry repeats only unsent or idempotent requests', async () => {
   const { world, server, zk } = setUp()
   await world.run(100)
   let tries = 0
@@ -200,7 +200,7 @@ test('requirement 3: retry repeats what was never sent, and what is idempotent, 
   expect(tries).toBe(2)
 })
 
-test('requirement 2: the queue is bounded', async () => {
+test('bounds the queue of requests', async () => {
   const { world, zk } = setUp(1, { queueLimit: 2 })
   const calls = ['/a', '/b', '/c'].map((path) => watchOutcome(zk.create(path)))
   await world.run(100)
@@ -208,7 +208,7 @@ test('requirement 2: the queue is bounded', async () => {
   expect(calls[2]?.error?.maybeApplied).toBe(false)
 })
 
-test('requirement 2: close resolves, twice too, and ends the session at the server', async () => {
+test('close ends the session at the server, and can be called twice', async () => {
   const { world, ensemble, zk } = setUp()
   await world.run(100)
   const before = watchOutcome(zk.create('/a'))
@@ -222,22 +222,19 @@ test('requirement 2: close resolves, twice too, and ends the session at the serv
   expect((await outcomeOf(world, zk.close())).settled).toBe(true)
 })
 
-test.each(['down', 'mute'] as const)(
-  'requirement 2: close resolves when the server is %s',
-  async (state) => {
-    const { world, server, zk } = setUp()
-    await world.run(100)
-    server[state] = true
-    if (state === 'down') server.drop()
-    const waiting = watchOutcome(zk.create('/a'))
-    const close = await outcomeOf(world, zk.close())
-    expect(close).toMatchObject({ settled: true })
-    expect(close.error).toBeUndefined()
-    expect(waiting.error?.maybeApplied).toBe(state === 'mute')
-  },
-)
+test.each(['down', 'mute'] as const)('close resolves when the server is %s', async (state) => {
+  const { world, server, zk } = setUp()
+  await world.run(100)
+  server[state] = true
+  if (state === 'down') server.drop()
+  const waiting = watchOutcome(zk.create('/a'))
+  const close = await outcomeOf(world, zk.close())
+  expect(close).toMatchObject({ settled: true })
+  expect(close.error).toBeUndefined()
+  expect(waiting.error?.maybeApplied).toBe(state === 'mute')
+})
 
-test('requirement 10: await using closes', async () => {
+test('await using closes the client', async () => {
   const { world, ensemble, zk } = setUp()
   await world.run(100)
   void zk[Symbol.asyncDispose]()
@@ -245,7 +242,7 @@ test('requirement 10: await using closes', async () => {
   expect(ensemble.sessions.size).toBe(0)
 })
 
-test('requirement 4: a one-shot watch is a promise that survives the connection and hears what was missed', async () => {
+test('a one-shot watch survives a reconnection and reports the missed change', async () => {
   const { world, server, ensemble, zk } = setUp()
   await world.run(100)
   await Promise.all([zk.create('/a'), world.run(10)])
@@ -265,7 +262,7 @@ test('requirement 4: a one-shot watch is a promise that survives the connection 
   expect(await created).toMatchObject({ type: 'NodeCreated', path: '/b' })
 })
 
-test('requirement 4: on expiry every watch ends with a last event', async () => {
+test('every watch gets a last event when the session expires', async () => {
   const { world, server, ensemble, zk } = setUp()
   await Promise.all([zk.create('/a'), world.run(100)])
   const [{ watch }] = await Promise.all([zk.getData('/a', { watch: true }), world.run(10)])
@@ -283,7 +280,7 @@ test('requirement 4: on expiry every watch ends with a last event', async () => 
   expect(done.settled).toBe(true)
 })
 
-test('requirement 4: a persistent watch hears of a reconnection, after the watch is set again and before any later answer', async () => {
+test('a persistent watch reports a reconnection after it is restored, before any later reply', async () => {
   const { world, server, zk } = setUp()
   await Promise.all([zk.create('/a'), world.run(100)])
   const [loop] = await Promise.all([zk.addWatch('/a'), world.run(10)])
@@ -301,7 +298,7 @@ test('requirement 4: a persistent watch hears of a reconnection, after the watch
   expect(server.log.indexOf('setWatches2')).toBeLessThan(server.log.indexOf('setData'))
 })
 
-test('requirement 4: leaving the loop removes the watch here and at the server', async () => {
+test('leaving the loop removes the watch in the client and at the server', async () => {
   const { world, server, zk } = setUp()
   await Promise.all([zk.create('/a'), world.run(100)])
   const [loop] = await Promise.all([zk.addWatch('/a'), world.run(10)])
@@ -327,7 +324,7 @@ test.each(['PERSISTENT', 'PERSISTENT_RECURSIVE'] as const)(
     const events: unknown[] = []
     void zk.addWatch('/a', { mode }).then((loop) => collect(loop, events))
     const [{ watch }] = await Promise.all([zk.getData('/a', { watch: true }), world.run(10)])
-    // The server sets this watch too, although nobody waits for it.
+    // The server sets this watch too, although the call is aborted.
     const stop = new AbortController()
     const read = watchOutcome(zk.getData('/a', { watch: true, signal: stop.signal }))
     stop.abort()
@@ -339,7 +336,7 @@ test.each(['PERSISTENT', 'PERSISTENT_RECURSIVE'] as const)(
   },
 )
 
-test('leaving one loop does not take the watch from another that is on its way', async () => {
+test('leaving one loop does not remove a watch whose addWatch is in flight', async () => {
   const { world, zk } = setUp()
   await Promise.all([zk.create('/a'), world.run(100)])
   const [loop] = await Promise.all([zk.addWatch('/a'), world.run(10)])
@@ -352,7 +349,7 @@ test('leaving one loop does not take the watch from another that is on its way',
   expect(events).toHaveLength(1)
 })
 
-test('a watch that overflows in the middle of a reconnection does not bring the requests out of order', async () => {
+test('a watch that overflows during a reconnection does not reorder requests', async () => {
   const { world, server, zk } = setUp()
   await Promise.all([zk.create('/a'), world.run(100)])
   await Promise.all([zk.addWatch('/a', { bound: 1 }), world.run(10)])
@@ -363,7 +360,7 @@ test('a watch that overflows in the middle of a reconnection does not bring the 
   expect(server.log.slice(-3)).toEqual(['setWatches2', 'setData', 'removeWatches'])
 })
 
-test('requirement 4: a reader too slow gets what was kept, then an error, and the watch is gone', async () => {
+test('a slow reader gets the buffered events and then an error, and its watch is removed', async () => {
   const { world, server, zk } = setUp()
   await Promise.all([zk.create('/a'), world.run(100)])
   const [loop] = await Promise.all([zk.addWatch('/a', { bound: 2 }), world.run(10)])
@@ -375,7 +372,7 @@ test('requirement 4: a reader too slow gets what was kept, then an error, and th
   expect(server.log).toContain('removeWatches')
 })
 
-test('credentials are presented first on every connection, then watches, then what waits', async () => {
+test('sends credentials, then watches, then queued requests on every connection', async () => {
   const { world, server, zk } = setUp()
   await Promise.all([zk.addAuth('digest', 'u:p'), zk.create('/a'), world.run(100)])
   await Promise.all([zk.getData('/a', { watch: true }), world.run(10)])
@@ -387,7 +384,7 @@ test('credentials are presented first on every connection, then watches, then wh
   expect(server.log.slice(from + 1)).toEqual(['auth', 'setWatches', 'setData'])
 })
 
-test('a program may wipe its credentials when it has presented them: the next connection has them nevertheless', async () => {
+test('copies credentials, so the caller may wipe them before a reconnection', async () => {
   const secrets = [Buffer.from('ada:pw'), Buffer.from('bob:pw')] as const
   const { world, server, zk } = setUp(1, { auth: [{ scheme: 'digest', auth: secrets[0] }] })
   await Promise.all([zk.addAuth('digest', secrets[1]), world.run(100)])
@@ -410,7 +407,7 @@ test('refused credentials end the client', async () => {
   expect(zk.state()).toMatchObject({ connection: 'AUTH_FAILED', session: 'LOST' })
 })
 
-test('requirement 5: a signal aborted before sending removes the request', async () => {
+test('aborting a call before it is sent removes the request', async () => {
   const { world, server, zk } = setUp()
   const stop = new AbortController()
   const create = watchOutcome(zk.create('/a', { signal: stop.signal }))
@@ -420,7 +417,7 @@ test('requirement 5: a signal aborted before sending removes the request', async
   expect(server.log).not.toContain('create2')
 })
 
-test('requirement 5: a signal aborted after sending abandons the answer only', async () => {
+test('aborting a call after it is sent discards only the reply', async () => {
   const { world, ensemble, zk } = setUp()
   await world.run(100)
   const stop = new AbortController()
@@ -433,7 +430,7 @@ test('requirement 5: a signal aborted after sending abandons the answer only', a
   expect(ensemble.nodes.has('/a')).toBe(true)
 })
 
-test('requirement 5: a removal of watches that is given up after sending still ends the watches that the server has removed', async () => {
+test('an aborted removeWatches still ends the watches that the server has removed', async () => {
   const { world, zk } = setUp()
   await Promise.all([zk.create('/a'), world.run(100)])
   const events: unknown[] = []
@@ -449,7 +446,7 @@ test('requirement 5: a removal of watches that is given up after sending still e
   expect(await watch).toMatchObject({ type: 'DataWatchRemoved' })
 })
 
-test('requirement 5: one signal gives up many calls, and the others get their answers', async () => {
+test('one signal aborts many calls, and other calls get their replies', async () => {
   const { world, ensemble, zk } = setUp()
   const stop = new AbortController()
   const given = () => watchOutcome(zk.create('/given-up', { signal: stop.signal }))
@@ -467,7 +464,7 @@ test('requirement 5: one signal gives up many calls, and the others get their an
   expect(ensemble.nodes.has('/given-up')).toBe(false)
 })
 
-test('requirement 5: a signal that was aborted before the call rejects at once', async () => {
+test('a call with an already aborted signal rejects at once', async () => {
   const { world, server, zk } = setUp()
   await world.run(100)
   await expect(zk.create('/a', { signal: AbortSignal.abort() })).rejects.toMatchObject({
@@ -517,7 +514,7 @@ test('another client takes the session over with its id and password', async () 
   expect(other.state()).toMatchObject({ session: 'CONNECTED', sessionId: zk.state().sessionId })
 })
 
-test('connected waits for the session, and says so when there will be none', async () => {
+test('connected waits for the session, and rejects if there will never be one', async () => {
   const { world, server, ensemble, zk } = setUp()
   server.down = true
   const connected = watchOutcome(zk.connected())
@@ -531,9 +528,9 @@ test('connected waits for the session, and says so when there will be none', asy
   expect((await outcomeOf(world, zk.connected())).error?.code).toBe('SESSIONEXPIRED')
 })
 
-test('requirement 3: a protected create finds its node when the answer was lost', async () => {
+test('a protected create finds its node after a lost reply', async () => {
   const { world, server, ensemble } = setUp()
-  // The fake ensemble knows no getChildren, so the client's is put together from its nodes.
+  // The fake ensemble has no getChildren, so the test builds the list from its nodes.
   const zk = createClient(world.host(), { servers: 'h:1', timeout: 3000 })
   await world.run(100)
   const looking = Object.assign(Object.create(zk) as ZooKeeper, {
@@ -551,7 +548,7 @@ test('requirement 3: a protected create finds its node when the answer was lost'
   expect(ensemble.nodes.size).toBe(1)
 })
 
-test('requirement 6: what has 64 bits is a bigint, what is a time in ms is a number', async () => {
+test('64-bit values are bigints, and durations are numbers', async () => {
   const { world, ensemble, zk } = setUp()
   ensemble.zxid = 0x7fff_ffff_ffff_ff00n
   ensemble.nextSession = 0x7edc_ba98_7654_3210n
@@ -569,7 +566,7 @@ test('requirement 6: what has 64 bits is a bigint, what is a time in ms is a num
     >()
 })
 
-test('requirement 8: a protected create does not take the node of an earlier session for its own', async () => {
+test('a protected create does not adopt the node of an earlier session', async () => {
   const { world, server, ensemble } = setUp()
   const zk = createClient(world.host(), { servers: 'h:1', timeout: 3000 })
   await world.run(100)
@@ -591,7 +588,7 @@ test('requirement 8: a protected create does not take the node of an earlier ses
   expect(create.value?.path).not.toBe('/_c_mark-lock-0000000001')
 })
 
-test('requirement 9: results are named objects', async () => {
+test('results are objects with named fields', async () => {
   const { world, zk } = setUp()
   const [created] = await Promise.all([zk.create('/a', { data: 'x' }), world.run(100)])
   expect(Object.keys(created)).toEqual(['path', 'stat'])
@@ -600,7 +597,7 @@ test('requirement 9: results are named objects', async () => {
   expectTypeOf(read).toEqualTypeOf<{ readonly data: Uint8Array | null; readonly stat: Stat }>()
 })
 
-test('requirement 11: a listener that throws or never comes back holds up nobody', async () => {
+test('a listener that throws or hangs does not block the client', async () => {
   const { world, zk } = setUp()
   await Promise.all([zk.create('/a'), world.run(100)])
   const [{ watch }] = await Promise.all([zk.getData('/a', { watch: true }), world.run(10)])
@@ -616,7 +613,7 @@ test('requirement 11: a listener that throws or never comes back holds up nobody
   expect(writes.map((write) => write.value?.stat.version)).toEqual([1, 2, 3, 4, 5])
 })
 
-test('a request longer than jute.maxbuffer is refused here, and costs nobody the connection', async () => {
+test('refuses a request longer than jute.maxbuffer and keeps the connection', async () => {
   const { world, server, zk } = setUp(1, { maxFrameLength: 200 })
   await world.run(100)
   const before = watchOutcome(zk.create('/a'))
@@ -633,7 +630,7 @@ test('a request longer than jute.maxbuffer is refused here, and costs nobody the
   expect(Math.max(...server.lengths)).toBe(200)
 })
 
-test('a request too long for any server is refused before there is a connection too', async () => {
+test('refuses an oversized request also before it has connected', async () => {
   const { world, server, zk } = setUp(1, { maxFrameLength: 200 })
   server.down = true
   const tooLong = watchOutcome(zk.create('/b', { data: 'x'.repeat(200) }))
@@ -641,7 +638,7 @@ test('a request too long for any server is refused before there is a connection 
   expect(tooLong.error).toMatchObject({ code: 'MARSHALLINGERROR' })
 })
 
-test('from a read-only server the client asks the others, less and less often, and goes to the first with a quorum', async () => {
+test('probes with backoff from a read-only server, and moves to the first server with a quorum', async () => {
   const { world, fakes, zk } = setUp(2, { canBeReadOnly: true })
   for (const fake of fakes) fake.readOnly = true
   await world.run(10)
@@ -662,7 +659,7 @@ test('from a read-only server the client asks the others, less and less often, a
   expect(world.notes).toContain('read-write-server-found')
 })
 
-test('a server that does not answer isro is left, and the session stays where it is', async () => {
+test('gives up a probe that gets no reply, and keeps the session where it is', async () => {
   const { world, fakes, zk } = setUp(2, { canBeReadOnly: true })
   for (const fake of fakes) fake.readOnly = true
   await world.run(10)
@@ -678,7 +675,7 @@ test('a server that does not answer isro is left, and the session stays where it
   expect(fakes.map((fake) => fake.connectionCount)).toEqual([0, 0])
 })
 
-test('a server from before 3.6 knows no persistent watches: addWatch fails, and the client goes on', async () => {
+test('addWatch fails on a server before 3.6, and the client keeps working', async () => {
   const { world, server, zk } = setUp()
   server.isOld = true
   await outcomeOf(world, zk.create('/a'))

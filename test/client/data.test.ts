@@ -1,4 +1,4 @@
-/** What may be written into a node: text, bytes or null. Anything else would be stored as something that its author did not mean. */
+/** Data must be a string, bytes or null. Any other value would be stored in an unintended form. */
 import { expect, test } from 'vitest'
 import { createClient, type Data } from '../../src/client/index.ts'
 import { Ensemble, FakeServer, World } from './fake-ensemble.ts'
@@ -40,7 +40,7 @@ test.each<[string, unknown, string]>([
   const next = zk.getData('/a')
   await world.run(100)
   expect(await Promise.race([failed, 'no answer'])).toEqual(
-    new TypeError(`data: a string, a Uint8Array or null is wanted, not ${shown}`),
+    new TypeError(`data: a string, a Uint8Array or null is expected, not ${shown}`),
   )
   expect(await Promise.race([next, 'no answer'])).toMatchObject({ stat: { version: 0 } })
   expect(stored()).toBe('before')

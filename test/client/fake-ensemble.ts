@@ -1,6 +1,7 @@
 /**
- * An ensemble small enough to trust, for the client's tests: real bytes over in-memory pipes, a virtual clock, no quorum. Its
- * servers share one tree and one table of sessions; each can be down, mute, or break its connections.
+ * An ensemble small enough to trust, for the client's tests: real bytes over in-memory pipes, a
+ * virtual clock, no quorum. Its servers share one tree and one table of sessions; each can be down,
+ * mute, or break its connections.
  */
 
 import type { ClientHost, ConnectionHandlers } from '../../src/client/index.ts'
@@ -34,7 +35,10 @@ import {
 /** The virtual world: time passes only in `run`. */
 export class World {
   elapsed = 0
-  /** What the wall clock shows more than `elapsed`. It grows when the machine sleeps, or when somebody sets the clock. */
+  /**
+   * How far the wall clock is ahead of `elapsed`. It grows when the machine sleeps or the clock is
+   * set.
+   */
   wallAhead = 0
   readonly servers = new Map<number, FakeServer>()
   readonly notes: string[] = []
@@ -54,7 +58,7 @@ export class World {
     }
   }
 
-  /** Lets `duration` ms pass; after each task the promises that it settled go on. */
+  /** Advances time by `duration` ms, and runs pending promise callbacks after each task. */
   async run(duration: number): Promise<void> {
     const end = this.elapsed + duration
     await drain()
@@ -131,7 +135,7 @@ class Pipe {
     this.world.after(1, () => this.breakNow('closed by the server'))
   }
 
-  /** The connection breaks: what is under way in either direction is lost. */
+  /** Breaks the connection. Bytes in flight in either direction are lost. */
   breakNow(reason: string): void {
     if (!this.open) return
     this.open = false
@@ -170,15 +174,18 @@ type Connection = {
 
 export class FakeServer {
   down = false
-  /** Takes connections and requests, answers nothing. */
+  /** Accepts connections and requests, and never replies. */
   mute = false
   /** Has lost its quorum. */
   readOnly = false
   /** Refuses every auth packet. */
   refusesAuth = false
-  /** Is of version 3.5: it does not know persistent watches. */
+  /** Behaves like version 3.5, which has no persistent watches. */
   isOld = false
-  /** Is of version 3.6 to 3.8: a connection has one watch at a path, of the kind that was set last (ZOOKEEPER-4466). */
+  /**
+   * Behaves like versions 3.6 to 3.8: a connection has one watch at a path, of the kind that was
+   * set last (ZOOKEEPER-4466).
+   */
   keepsOneWatch = false
   /** Names of the requests in the order they came in, over all connections. */
   readonly log: string[] = []

@@ -1,9 +1,9 @@
-/** What a client meets in a program that runs for years: watches that are forgotten, and servers that are replaced. */
+/** A client in a long-running program: forgotten watches, and servers that are replaced. */
 import { expect, test } from 'vitest'
 import { createClient } from '../../src/client/index.ts'
 import { Ensemble, FakeServer, World } from './fake-ensemble.ts'
 
-test('reads whose watches are forgotten do not collect them: until the node changes, all of them have the same one', async () => {
+test('repeated reads share one watch until the node changes', async () => {
   const world = new World()
   new FakeServer(world, 1, new Ensemble())
   const zk = createClient(world.host(), { servers: 'h:1', timeout: 3000 })
@@ -15,7 +15,8 @@ test('reads whose watches are forgotten do not collect them: until the node chan
   expect([second.watch === first.watch, third.watch === first.watch]).toEqual([true, true])
   const missing = await done(zk.exists('/b', { watch: true }))
   expect(missing.watch).not.toBe(first.watch)
-  // The change is made while another read is on its way: its answer comes after the event, and brings a watch of its own.
+  // The change happens while another read is in flight. That read's reply comes after the event,
+  // and has a new watch.
   const [, later] = await Promise.all([
     zk.setData('/a', 'x'),
     zk.getData('/a', { watch: true }),
@@ -29,7 +30,7 @@ test('reads whose watches are forgotten do not collect them: until the node chan
   expect(await missing.watch).toMatchObject({ type: 'None', state: 'Closed' })
 })
 
-test('a new list of servers while another server is asked whether it has a quorum: the answer means nothing any more', async () => {
+test('setServers cancels a probe that is in flight', async () => {
   const world = new World()
   const ensemble = new Ensemble()
   const fakes = [1, 2, 3].map((port) => new FakeServer(world, port, ensemble))

@@ -1,4 +1,7 @@
-/** Programs that were written for the first release, commit 8e5b152, go on running: its README's example, and every name that it exported. */
+/**
+ * Programs that were written for the first release, commit 8e5b152, go on running: its README's
+ * example, and every name that it exported.
+ */
 import { expect, it } from 'vitest'
 import * as client from '../../src/index.ts'
 import * as recipes from '../../src/recipes/index.ts'

@@ -1,11 +1,11 @@
-/** The rules that decide, each against an obvious slow version. */
+/** The client's rules, each compared with an obvious slow version. */
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { shuffle } from '../../src/client/host-list.ts'
 import {
   EventQueue,
   parseConnectString,
-  pathFault,
+  pathError,
   prependChroot,
   SET_WATCHES_MAX_LENGTH,
   stripChroot,
@@ -31,7 +31,7 @@ describe('watch registry', () => {
     path,
   })
 
-  /** The rules one watch at a time: does it hear, and is it then over? */
+  /** The rules for a single watch: does the event fire it, and is it then removed? */
   function hears(
     watch: { kind: WatchKind; path: string },
     event: { type: EventTypeName; path: string },
@@ -169,27 +169,27 @@ describe('paths', () => {
     fc.assert(
       fc.property(fc.array(piece, { maxLength: 6 }), (pieces) => {
         const path = `/${pieces.join('')}`
-        expect(pathFault(path) === undefined).toBe(valid(path))
+        expect(pathError(path) === undefined).toBe(valid(path))
       }),
       { numRuns: 2000 },
     )
     for (const path of ['', 'a', '//', '/a/', '/a//b', '/.', '/..', '/a/../b'])
-      expect(pathFault(path)).toBeDefined()
+      expect(pathError(path)).toBeDefined()
     for (const path of ['/', '/a', '/.x', '/a..b', '/...', '/a b'])
-      expect(pathFault(path)).toBeUndefined()
+      expect(pathError(path)).toBeUndefined()
   })
 
-  test('ZooKeeper’s words', () => {
-    expect(pathFault('')).toBe('Path length must be > 0')
-    expect(pathFault('/a//b')).toBe(
+  test('reports an invalid path in the words of ZooKeeper', () => {
+    expect(pathError('')).toBe('Path length must be > 0')
+    expect(pathError('/a//b')).toBe(
       'Invalid path string "/a//b" caused by empty node name specified @3',
     )
-    expect(pathFault('/a/..')).toBe(
+    expect(pathError('/a/..')).toBe(
       'Invalid path string "/a/.." caused by relative paths not allowed @4',
     )
   })
 
-  test('a chroot goes on and comes off', () => {
+  test('prepends and strips a chroot', () => {
     for (const path of ['/', '/a', '/a/b'])
       expect(stripChroot('/app', prependChroot('/app', path))).toBe(path)
     expect(prependChroot('/app', '/')).toBe('/app')
@@ -234,11 +234,11 @@ describe('connect string', () => {
     })
   })
 
-  test.each(['', ',', '/app', 'a:', 'a:x', 'a:0', 'a:65536', 'a/b/'])("'%s' is none", (text) => {
+  test.each(['', ',', '/app', 'a:', 'a:x', 'a:0', 'a:65536', 'a/b/'])("rejects '%s'", (text) => {
     expect(() => parseConnectString(text)).toThrow()
   })
 
-  test('shuffling keeps every server, and every order comes about', () => {
+  test('shuffling keeps every server, and produces every order', () => {
     const servers = [1, 2, 3].map((port) => ({ host: 'h', port }))
     const orders = new Set(
       Array.from({ length: 200 }, (_, seed) =>
@@ -266,7 +266,7 @@ describe('event queue', () => {
     ])
   })
 
-  test('cleans up once, whoever ends it', async () => {
+  test('cleans up once, however it ends', async () => {
     let cleaned = 0
     const queue = new EventQueue<number>(1, () => cleaned++)
     queue.push(1)

@@ -1,4 +1,6 @@
-/** Whatever the network does: every promise settles, answers are true, and the client ends in good order. */
+/**
+ * Under any network faults, every promise settles, results are true, and the client closes cleanly.
+ */
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { createClient, isKeeperError } from '../../src/client/index.ts'

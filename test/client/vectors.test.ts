@@ -1,4 +1,7 @@
-/** The machine fed with bytes that a real server has sent, and what it sends compared with what a real client sends. */
+/**
+ * The machine fed with bytes that a real server has sent, and what it sends compared with what a
+ * real client sends.
+ */
 import { expect, test } from 'vitest'
 import {
   type ClientEffect,
@@ -112,7 +115,7 @@ test('a handshake of 36 bytes, without the read-only byte, is accepted', () => {
   expect(m.cnxn.connection).toBe('CONNECTED')
 })
 
-test('a timeout of 0 says that the session has expired, and everybody who waits is told', () => {
+test('a timeout of 0 means that the session has expired, and fails all pending calls', () => {
   const m = machine()
   m.step({ kind: 'start' })
   m.request(7, { op: 'sync', record: { path: '/' } })
@@ -134,7 +137,7 @@ test('a timeout of 0 says that the session has expired, and everybody who waits 
   )
 })
 
-test('a bare reply header in place of the handshake (read-only server without local sessions) costs the connection', () => {
+test('drops the connection on a bare reply header in place of the handshake', () => {
   const m = machine()
   m.step({ kind: 'start' })
   m.step({ kind: 'connected', connection: 1 })
@@ -206,7 +209,7 @@ test('addWatch, and SetWatches2 on the next connection', () => {
   ])
 })
 
-test('a deadline that comes after it was cancelled means nothing', () => {
+test('ignores a timer that fires after it was cancelled', () => {
   const m = machine()
   m.step({ kind: 'start' })
   m.step({ kind: 'closed', connection: 1, reason: 'connection refused' })
@@ -237,7 +240,10 @@ test('without persistent watches the old SetWatches goes out, for old servers', 
   ])
 })
 
-/** A client that has seen zxid 100 and whose two watches need a SetWatches each: they are sent on every new connection. */
+/**
+ * A client that has seen zxid 100 and whose two watches need a SetWatches each: they are sent on
+ * every new connection.
+ */
 function watchingTwoLongPaths() {
   const m = connected()
   m.request(1, { op: 'sync', record: { path: '/' } })
@@ -247,7 +253,7 @@ function watchingTwoLongPaths() {
   /** Answers the SetWatches that was sent first. */
   const answer = (zxid: string, err = '00000000') =>
     m.frame(`${hexOf(intBytes(m.cnxn.sent[0]?.xid ?? 0))} ${zxid} ${err}`)
-  /** Answers the zxids from which the client asks what its watches have missed. */
+  /** Returns the zxids from which the client requests missed events. */
   const reconnect = () => {
     if (m.cnxn.link !== 0) m.step({ kind: 'closed', connection: m.cnxn.link, reason: 'test' })
     m.step({ kind: 'timeout', timer: 'reconnect' })
@@ -301,7 +307,7 @@ test('a failed multi is a result per operation', () => {
   ])
 })
 
-test('frames in pieces of every size are the same frames', () => {
+test('decodes the same frames from chunks of every size', () => {
   const reply = fromHex(
     '00000010 fffffffe 0000000000000002 00000000 00000010 00000001 0000000000000005 00000000',
   )
@@ -336,7 +342,7 @@ test.each([
   })
 })
 
-test.each([-1, 0x100000, 0x72756f6b])('a frame length of %i costs the connection', (length) => {
+test.each([-1, 0x100000, 0x72756f6b])('drops the connection on a frame length of %i', (length) => {
   const m = connected()
   const bytes = new Uint8Array(20)
   new DataView(bytes.buffer).setInt32(0, length)
@@ -346,7 +352,7 @@ test.each([-1, 0x100000, 0x72756f6b])('a frame length of %i costs the connection
   })
 })
 
-test('an answer that is longer than the limit fails by itself, and its rest is passed over', () => {
+test('an oversized reply fails only its own call, and its body is skipped', () => {
   const m = connected()
   m.request(4, { op: 'getData', record: { path: '/big', watch: false } })
   m.request(5, { op: 'delete', record: { path: '/a', version: -1 } })
@@ -367,7 +373,7 @@ test('an answer that is longer than the limit fails by itself, and its rest is p
   ])
 })
 
-test('SASL: the client proves who it is before it sends anything else, and the server proves itself', () => {
+test('SASL: client and server prove their identities before any request is sent', () => {
   const cnxn = newCnxn({ ...OPTIONS, sasl: { username: 'jürgen', password: 'ge"heim' } })
   const server = new DigestMd5('OA6MG9tEQGm2hh', new Map([['jürgen', 'ge"heim']]))
   const step = (event: ClientEvent) => clientCnxn.step(cnxn, event, { elapsed: 0, wall: 0 })
@@ -391,7 +397,7 @@ test('SASL: the client proves who it is before it sends anything else, and the s
   expect(sent(effects)).toEqual([hex('00000003 00000009 00000001 2f')])
 })
 
-test('a ping goes out after a third of silence, not earlier, and its answer is no request’s', () => {
+test('sends a ping after an idle third of the timeout, and matches no request to its reply', () => {
   const m = connected()
   expect(sent(m.step({ kind: 'timeout', timer: 'ping' }, 9_999))).toEqual([])
   const out = m.step({ kind: 'timeout', timer: 'ping' }, 1)

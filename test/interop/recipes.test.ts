@@ -1,7 +1,7 @@
 /** The recipes on real servers: the same programs on Apache ZooKeeper and on ours, with a session for each participant. */
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import { OTHERS } from '../../chapters/09-recipes/others.ts'
-import { createClient, untilAnswered, type ZooKeeper } from '../../src/index.ts'
+import { createClient, retryOnConnectionLoss, type ZooKeeper } from '../../src/index.ts'
 import { fromUtf8 } from '../../src/kernel/index.ts'
 import { DoubleBarrier, Election, Lock, Queue } from '../../src/recipes/index.ts'
 import { describeWith } from '../support/describe-with.ts'
@@ -46,7 +46,7 @@ function recipesOn(kind: Kind): void {
   })
   beforeEach(async () => {
     await using zk = createClient({ servers: ensemble.connectString, timeout: 6000 })
-    await untilAnswered(zk, () => zk.create(`/t${++tree}`))
+    await retryOnConnectionLoss(zk, () => zk.create(`/t${++tree}`))
   })
   afterEach(async () => {
     await Promise.all(clients.splice(0).map((zk) => zk.close()))
@@ -109,7 +109,7 @@ function recipesOn(kind: Kind): void {
       while (done.length < items.length) {
         const item = await queue.take({ signal: everything.signal }).catch(() => undefined)
         if (item === undefined) return
-        await item.done()
+        await item.ack()
         done.push(fromUtf8(item.data ?? new Uint8Array(0)))
         if (done.length === items.length) everything.abort()
       }

@@ -12,8 +12,8 @@ import { createClient, type ZooKeeper } from '../../src/index.ts'
 import {
   Election,
   ensurePath,
+  type Lease,
   Lock,
-  type Place,
   ReadWriteLock,
   Semaphore,
 } from '../../src/recipes/index.ts'
@@ -28,7 +28,7 @@ const run = promisify(execFile)
 /** How ours takes its turns of each kind; a turn says as what it is inside. */
 const turns: Record<
   string,
-  (zk: ZooKeeper, path: string, i: number) => Promise<readonly [Place, string]>
+  (zk: ZooKeeper, path: string, i: number) => Promise<readonly [Lease, string]>
 > = {
   lock: async (zk, path) => [await new Lock(zk, path).acquire({ data: 'ours' }), 'lock'],
   'read-write': async (zk, path, i) =>

@@ -1,4 +1,6 @@
-/** How the client feels in Node: errors that say where, data that prints, addresses that are all tried, a process that ends. */
+/**
+ * The client in Node: stack traces, printable data, names with several addresses, and a clean exit.
+ */
 import { execFile } from 'node:child_process'
 import type { lookup } from 'node:dns'
 import { type AddressInfo, createServer } from 'node:net'
@@ -21,7 +23,7 @@ beforeAll(async () => {
 })
 afterAll(() => ensemble?.close())
 
-it('gives data that print as text, and a Stat with dates that JSON takes', async () => {
+it('returns data that prints as text, and a Stat with dates that JSON.stringify accepts', async () => {
   await using zk = createClient({ servers: [ensemble.connectString] })
   await zk.create('/seat', { data: 'Löwe' })
   const { data, stat } = await zk.getData('/seat')
@@ -35,7 +37,7 @@ it('gives data that print as text, and a Stat with dates that JSON takes', async
   })
 })
 
-it('numbers the nodes at the top of a chroot inside it, also in a transaction', async () => {
+it('creates sequential nodes at the top of a chroot inside it, also in a transaction', async () => {
   await using outside = createClient({ servers: ensemble.connectString })
   await outside.create('/app')
   await using zk = createClient({ servers: `${ensemble.connectString}/app` })
@@ -59,7 +61,7 @@ it('names the line of the caller in an error', async () => {
   expect(error?.stack).toContain('client.test.ts')
 })
 
-it('tries all addresses of a name, also when the first takes connections and serves nobody', async () => {
+it('tries all addresses of a name, also if the first accepts connections but does not serve', async () => {
   const deaf = createServer((socket) => socket.destroy())
   await new Promise<void>((resolve) => deaf.listen(port, '127.0.0.2', resolve))
   const addresses = ['127.0.0.2', '127.0.0.1'].map((address) => ({ address, family: 4 }))
@@ -111,12 +113,12 @@ it('names every address of a name that could not be reached', async () => {
     expect(String(error)).toContain(`connect ECONNREFUSED ${address}:${free}`)
 })
 
-it('is made with a connect string alone, and says what it wants otherwise', async () => {
+it('accepts a connect string alone, and explains any other argument', async () => {
   await using zk = createClient(ensemble.connectString)
   expect((await zk.exists('/')).stat).not.toBeNull()
   const untyped = createClient as (...options: readonly unknown[]) => unknown
   expect(() => untyped()).toThrow(
-    "servers: a connect string such as 'localhost:2181', or an array of servers, is wanted, not undefined",
+    "servers: a connect string such as 'localhost:2181', or an array of servers, is expected, not undefined",
   )
   const url = `http://${ensemble.connectString}`
   expect(() => createClient({ servers: url })).toThrow(
@@ -130,7 +132,7 @@ it('refuses TLS options that Node cannot use at the call', () => {
   ).toThrow()
 })
 
-it('knows a user by an id that can be written into an ACL, and who created a node', async () => {
+it('digestId and CREATOR_ALL_ACL give access to the right user', async () => {
   await using ada = createClient({
     servers: ensemble.connectString,
     auth: [{ scheme: 'digest', auth: 'ada:secret' }],
@@ -146,7 +148,7 @@ it('knows a user by an id that can be written into an ACL, and who created a nod
   await expect(ben.getData('/of-ada')).rejects.toMatchObject({ code: 'NOAUTH' })
 })
 
-it('goes on with the same session at other servers, and tells a log of it', async () => {
+it('keeps its session after setServers, and logs the move', async () => {
   await using three = await startEnsemble({ servers: 3 })
   const heard: string[] = []
   await using zk = createClient({

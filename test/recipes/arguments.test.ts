@@ -1,4 +1,4 @@
-/** What JavaScript lets callers pass to recipes: a TypeError that says what is wanted, instead of a wait without end or settings that are gone. */
+/** What JavaScript lets callers pass to recipes: a TypeError that says what is expected, instead of a wait without end or settings that are gone. */
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import {
   createClient,
@@ -46,12 +46,12 @@ it.each<[string, () => unknown, string]>([
   [
     'one path for several locks',
     () => new r.MultiLock(zk, '/l'),
-    'a client and an array of paths are wanted',
+    'a client and an array of paths are expected',
   ],
   [
     'a semaphore without a limit',
     () => new r.Semaphore(zk, '/l'),
-    'limit: a number is wanted, not undefined',
+    'limit: a number is expected, not undefined',
   ],
   [
     'a layout that is none',
@@ -61,17 +61,17 @@ it.each<[string, () => unknown, string]>([
   [
     'a layout in the place of options',
     () => new r.Semaphore(zk, '/l', 1, 'kazoo'),
-    "options: an object such as { layout: 'kazoo' } is wanted",
+    "options: an object such as { layout: 'kazoo' } is expected",
   ],
   [
     'a latch whose data is none',
     () => new r.LeaderLatch(zk, '/l', { data: 5 }),
-    'data: a string, a Uint8Array or null is wanted, not 5',
+    'data: a string, a Uint8Array or null is expected, not 5',
   ],
   [
     'a member whose name is a path',
     () => new r.Group(zk, '/g').join('a/b'),
-    "name: a name without '/' is wanted, not 'a/b'",
+    "name: a name without '/' is expected, not 'a/b'",
   ],
   [
     'an instance without an id',
@@ -86,7 +86,7 @@ it.each<[string, () => unknown, string]>([
   [
     'a number that is no bigint',
     () => new r.Counter(zk, '/c').add(1),
-    'delta: a bigint such as 1n is wanted, not 1',
+    'delta: a bigint such as 1n is expected, not 1',
   ],
   [
     'a comparison that is never true',
@@ -96,7 +96,7 @@ it.each<[string, () => unknown, string]>([
   [
     'an item without data',
     () => new r.Queue(zk, '/q').put(),
-    'data: a string, a Uint8Array or null is wanted',
+    'data: a string, a Uint8Array or null is expected',
   ],
   [
     'a vote that is none',

@@ -2,7 +2,7 @@
 import {
   isKeeperError,
   listSubTree,
-  untilAnswered,
+  retryOnConnectionLoss,
   type ZooKeeper,
 } from '../../src/client/index.ts'
 import { fromUtf8, type Prng } from '../../src/kernel/index.ts'
@@ -88,7 +88,7 @@ async function takeAndWork(
     await zk.sleep(random.below(150))
     if (random.below(5) === 0) return stage.count('given back')
     const name = text(item.data)
-    await done.record(name, () => item.done())
+    await done.record(name, () => item.ack())
     stage.count('done')
   } catch (error) {
     if (!signal.aborted || isKeeperError(error)) throw error
@@ -107,10 +107,12 @@ async function drain(
   const queue = new Queue(zk, '/queue')
   await ensurePath(zk, '/queue/items')
   const left: string[] = []
-  while ((await untilAnswered(zk, () => zk.getChildren('/queue/items'))).children.length > 0) {
+  while (
+    (await retryOnConnectionLoss(zk, () => zk.getChildren('/queue/items'))).children.length > 0
+  ) {
     const item = await queue.take()
     left.push(text(item.data))
-    await item.done()
+    await item.ack()
   }
   stage.count('left', left.length)
   if (producing() > 0) stage.complain('somebody still produces')
@@ -231,7 +233,7 @@ export const configuration: Trial = {
     }
     return async (zk) => {
       await zk.sleep(10_000)
-      const { data } = await untilAnswered(zk, () => zk.getData('/settings/current'))
+      const { data } = await retryOnConnectionLoss(zk, () => zk.getData('/settings/current'))
       const value = JSON.parse(text(data) || '[]') as string[]
       for (const change of changed.sure)
         if (!value.includes(change)) stage.complain(`change ${change} is lost`)
@@ -281,9 +283,9 @@ export const caches: Trial = {
     )
     return async (zk) => {
       await zk.sleep(10_000)
-      const paths = await untilAnswered(zk, () => listSubTree(zk, '/tree'))
+      const paths = await retryOnConnectionLoss(zk, () => listSubTree(zk, '/tree'))
       for (const path of paths) {
-        const { stat } = await untilAnswered(zk, () => zk.exists(path))
+        const { stat } = await retryOnConnectionLoss(zk, () => zk.exists(path))
         const cached = tree?.nodes.get(path)
         if (cached?.mzxid !== stat?.mzxid)
           stage.complain(

@@ -1,13 +1,13 @@
 /** Trials of the recipes that let one in, or some: lock, read-write lock, semaphore, election. */
-import { isKeeperError, untilAnswered, type ZooKeeper } from '../../src/client/index.ts'
+import { isKeeperError, retryOnConnectionLoss, type ZooKeeper } from '../../src/client/index.ts'
 import {
   Election,
   ensurePath,
   Fence,
   FencedOffError,
   LeaderLatch,
+  type Lease,
   Lock,
-  type Place,
   ReadWriteLock,
   Semaphore,
 } from '../../src/recipes/index.ts'
@@ -32,7 +32,7 @@ class GuardedWrites {
   }
 
   /** A write that happens only while the place exists: the server is the judge of that. */
-  async write(zk: ZooKeeper, place: Place): Promise<void> {
+  async write(zk: ZooKeeper, place: Lease): Promise<void> {
     try {
       const { results } = await zk.multi([
         place.guard(),
@@ -90,8 +90,8 @@ export class Printer {
 function crowd(
   stage: Stage,
   size: number,
-  getIn: (zk: ZooKeeper, actor: Actor) => Promise<Place>,
-  inside: (zk: ZooKeeper, place: Place, actor: Actor) => Promise<void>,
+  getIn: (zk: ZooKeeper, actor: Actor) => Promise<Lease>,
+  inside: (zk: ZooKeeper, place: Lease, actor: Actor) => Promise<void>,
 ): void {
   for (let i = 1; i <= size; i++) {
     stage.actor(`a${i}`, async (zk, actor) => {
@@ -109,7 +109,7 @@ function crowd(
 
 function printing(stage: Stage, printer: Printer) {
   const writes = new GuardedWrites(stage)
-  const inside = async (zk: ZooKeeper, place: Place, { random }: Actor) => {
+  const inside = async (zk: ZooKeeper, place: Lease, { random }: Actor) => {
     for (let i = random.below(4); i >= 0; i--) {
       await writes.write(zk, place)
       try {
@@ -157,7 +157,7 @@ export const unfencedLock = lockTrial(
 )
 
 /** The work looks at nothing but its signal, and goes on when its place is given back: the signal has to stop it. */
-const followed = (name: string, signalOf: (place: Place) => AbortSignal): Trial => ({
+const followed = (name: string, signalOf: (place: Lease) => AbortSignal): Trial => ({
   name,
   promise:
     'Work that follows the signal of its lock has stopped before the next client works, if no program stands still.',
@@ -175,7 +175,7 @@ const followed = (name: string, signalOf: (place: Place) => AbortSignal): Trial 
         await zk.sleep(5, { signal }).catch(() => stage.count('times stopped'))
       }
     }
-    const inside = async (zk: ZooKeeper, place: Place, { random }: Actor) => {
+    const inside = async (zk: ZooKeeper, place: Lease, { random }: Actor) => {
       const printing = print(zk, place.token, signalOf(place))
       await zk.sleep(random.below(3000))
       await place.leave()
@@ -230,25 +230,25 @@ export const readWriteLock: Trial = {
   play(stage) {
     const writes = new GuardedWrites(stage)
     const versionSeen = async (zk: ZooKeeper) =>
-      (await untilAnswered(zk, () => zk.getData('/protected'))).stat.version
-    const read = async (zk: ZooKeeper, place: Place, { random }: Actor) => {
+      (await retryOnConnectionLoss(zk, () => zk.getData('/protected'))).stat.version
+    const read = async (zk: ZooKeeper, place: Lease, { random }: Actor) => {
       const before = await versionSeen(zk)
       await zk.sleep(random.below(150))
       const after = await versionSeen(zk)
       // Read after the data: when the place is still there, it was there all the time.
-      const { stat } = await untilAnswered(zk, () => zk.exists(place.path))
+      const { stat } = await retryOnConnectionLoss(zk, () => zk.exists(place.path))
       stage.count('reads')
       if (stat !== null && before !== after)
         stage.complain(`somebody wrote while ${place.path} was reading`)
     }
-    const kinds = new WeakMap<Place, 'read' | 'write'>()
+    const kinds = new WeakMap<Lease, 'read' | 'write'>()
     const getIn = async (zk: ZooKeeper, { random }: Actor) => {
       const kind = random.below(3) === 0 ? 'write' : 'read'
       const place = await new ReadWriteLock(zk, '/lock')[kind]()
       kinds.set(place, kind)
       return place
     }
-    const inside = async (zk: ZooKeeper, place: Place, actor: Actor) => {
+    const inside = async (zk: ZooKeeper, place: Lease, actor: Actor) => {
       if (kinds.get(place) === 'read') return read(zk, place, actor)
       await writes.write(zk, place)
       if (actor.random.below(2) === 0) return
@@ -269,7 +269,9 @@ export const semaphore: Trial = {
   promise: `Never more than ${LIMIT} leases of ${LIMIT}.`,
   play(stage) {
     const look = async (zk: ZooKeeper) => {
-      const { children } = await untilAnswered(zk, () => zk.getChildren('/semaphore/leases'))
+      const { children } = await retryOnConnectionLoss(zk, () =>
+        zk.getChildren('/semaphore/leases'),
+      )
       stage.count(`seen ${children.length}`)
       if (children.length > LIMIT) stage.complain(`${children.length} leases: ${children.join()}`)
     }

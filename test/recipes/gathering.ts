@@ -31,7 +31,7 @@ export const barrier: Trial = {
         for (let round = rounds.get(name) ?? 0; round < OPENINGS; round++) {
           rounds.set(name, round)
           while (closed < round) await zk.sleep(20)
-          await new Barrier(zk, '/barrier').pass()
+          await new Barrier(zk, '/barrier').wait()
           if (opening < round) stage.complain(`${name} has passed a closed barrier`)
           stage.count('passed')
         }

@@ -12,8 +12,8 @@ import {
   DoubleBarrier,
   Group,
   type Item,
+  type Lease,
   Lock,
-  type Place,
   Queue,
 } from '../../src/recipes/index.ts'
 import { startEnsemble, type TestEnsemble } from '../../src/testing.ts'
@@ -64,7 +64,7 @@ it('a member whose node was deleted does not remove the next member of the same 
 })
 
 it('a member whose node was deleted before it looked waits until the next member of the same name has left', async () => {
-  let next: Place | undefined
+  let next: Lease | undefined
   const owners: (bigint | undefined)[] = []
   const exists = async (path: string, options?: { watch: true }) => {
     if (path === '/raced/w1' && next === undefined) {
@@ -97,10 +97,10 @@ it('a member that could not leave can try again', async () => {
 it('an item that is given back twice stays with the next consumer', async () => {
   await new Queue(zk, '/items').put('one')
   const item = await new Queue(zk, '/items').take()
-  await item.giveBack()
+  await item.release()
   const again = await new Queue(other, '/items').take()
-  await item.giveBack()
-  await again.done()
+  await item.release()
+  await again.ack()
   expect((await zk.getChildren('/items/items')).children).toEqual([])
 })
 
@@ -113,13 +113,13 @@ it('an item that is given back stays with the next consumer of the same client w
   await queue.put('one')
   const item = await queue.take()
   next = queue.take()
-  await item.giveBack()
-  await (await next).done()
+  await item.release()
+  await (await next).ack()
   expect((await zk.getChildren('/shared/items')).children).toEqual([])
 })
 
 it('a member stays that has joined with the same client while the answer to a leave was lost', async () => {
-  let next: Place | undefined
+  let next: Lease | undefined
   const join = async () => {
     next = await group.join('w1')
   }

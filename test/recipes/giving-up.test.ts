@@ -90,10 +90,10 @@ it('the test ensemble refuses options that would go unnoticed', async () => {
   type Untyped = any
   const start: Untyped = startEnsemble
   await expect(start(1)).rejects.toThrow(
-    'options: an object such as { servers: 3 } is wanted, not 1',
+    'options: an object such as { servers: 3 } is expected, not 1',
   )
   await expect(start({ servers: '3' })).rejects.toThrow(
-    "servers: a whole number is wanted, not '3'",
+    "servers: a whole number is expected, not '3'",
   )
   await expect(ensemble.expireSession(5 as unknown as bigint)).rejects.toThrow(
     'sessionId: the bigint',

@@ -5,7 +5,7 @@
 import {
   createClient,
   isKeeperError,
-  untilAnswered,
+  retryOnConnectionLoss,
   type ZooKeeper,
 } from '../../src/client/index.ts'
 import { type Millis, Prng } from '../../src/kernel/index.ts'
@@ -102,7 +102,7 @@ export const IMPATIENT: Readonly<Record<string, Impatience>> = {
       // Somebody tidies up, and deletes the leader's node.
       async (zk, o) => {
         const { leader } = await election(zk).leader(o)
-        if (leader !== null) await untilAnswered(zk, () => zk.delete(leader.path, o), o)
+        if (leader !== null) await retryOnConnectionLoss(zk, () => zk.delete(leader.path, o), o)
       },
     ],
     patient: (zk) => leave(election(zk).lead()),
@@ -111,11 +111,11 @@ export const IMPATIENT: Readonly<Record<string, Impatience>> = {
     calls: [
       (zk, o) => barrier(zk).close(o),
       (zk, o) => barrier(zk).open(o),
-      (zk, o) => barrier(zk).pass(o),
+      (zk, o) => barrier(zk).wait(o),
     ],
     patient: async (zk) => {
       await barrier(zk).open()
-      await barrier(zk).pass()
+      await barrier(zk).wait()
     },
   },
   'double barrier': {
@@ -130,7 +130,7 @@ export const IMPATIENT: Readonly<Record<string, Impatience>> = {
     calls: [(zk, o) => queue(zk).put('x', o), (zk, o) => queue(zk).take(o)],
     patient: async (zk) => {
       await queue(zk).put('last')
-      await (await queue(zk).take()).done()
+      await (await queue(zk).take()).ack()
     },
   },
   group: {
@@ -239,7 +239,7 @@ export async function beImpatient({ calls, patient }: Impatience, seed: bigint):
   /** The session lives: what it has left behind would stand there. */
   const nothingIsLeft = async (zk: ZooKeeper, name: string) => {
     for (let tries = 0; ; tries++) {
-      const { ephemerals } = await untilAnswered(zk, () => zk.getEphemerals())
+      const { ephemerals } = await retryOnConnectionLoss(zk, () => zk.getEphemerals())
       if (ephemerals.length === 0) return
       if (tries === 20)
         return void complaints.push(`${name} has left behind ${ephemerals.join(', ')}`)

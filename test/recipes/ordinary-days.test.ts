@@ -158,7 +158,7 @@ describe('a recipe without a client or a path', () => {
     ['NodeCache', () => new (NodeCache as Untyped)('/l')],
   ])('%s says what it wants', (name, make) => {
     expect(make).toThrow(
-      new TypeError(`${name}: a client and a path are wanted, as in new ${name}(zk, '/path')`),
+      new TypeError(`${name}: a client and a path are expected, as in new ${name}(zk, '/path')`),
     )
   })
 })

@@ -2,7 +2,7 @@
 import {
   createClient,
   isKeeperError,
-  untilAnswered,
+  retryOnConnectionLoss,
   type ZooKeeper,
 } from '../../src/client/index.ts'
 import { type Millis, Prng } from '../../src/kernel/index.ts'
@@ -121,7 +121,7 @@ export class Stage {
   private async hasFailed(zk: ZooKeeper, name: string, error: unknown): Promise<boolean> {
     this.count('sessions lost')
     if (isKeeperError(error, 'SESSIONEXPIRED')) return false
-    const alive = await untilAnswered(zk, () => zk.sync('/')).then(
+    const alive = await retryOnConnectionLoss(zk, () => zk.sync('/')).then(
       () => true,
       () => false,
     )
@@ -151,7 +151,7 @@ export class Stage {
 
   private async judge(judge: (zk: ZooKeeper) => Promise<void> | void): Promise<void> {
     this.actor('judge', async (zk) => {
-      await untilAnswered(zk, () => zk.sync('/'))
+      await retryOnConnectionLoss(zk, () => zk.sync('/'))
       await judge(zk)
     })
     if (!(await this.programs.runWhile(() => this.waitedFor.size > 0, PATIENCE)))

@@ -18,7 +18,7 @@ const header = {
   type: OpCode.create,
 }
 
-/** The second record of the log in the storage reference, as 3.8.0 wrote it. */
+/** A log record as Apache ZooKeeper 3.8.0 wrote it. */
 const CREATE_A = `0100000ecf010000 00000001 0000000000000002 000001a1f8536e3f 00000001 00000002 2f61 00000002 6869
   00000001 0000001f 00000005 776f726c64 00000006 616e796f6e65 00 00000001 00000002 000000010706f897`
 

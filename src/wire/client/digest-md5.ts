@@ -1,19 +1,19 @@
 /**
- * What clients and servers say to each other in SASL's mechanism DIGEST-MD5: lists of `name=value`, and a hash that only those can
- * compute who know the password. Source: RFC 2831; `ZooKeeperSaslServer`, `SaslServerPrincipal`.
+ * The tokens of SASL's DIGEST-MD5: lists of `name=value` pairs, with a hash that proves knowledge
+ * of the password. Source: RFC 2831; `ZooKeeperSaslServer`, `SaslServerPrincipal`.
  */
 import { concatBytes, hexOf, md5, utf8 } from '../../kernel/index.ts'
 
-/** What somebody logs in to: both sides have to name it alike. */
+/** The service that a user logs in to. Both sides must use the same names. */
 export interface DigestService {
   readonly realm: string
   /** The `digest-uri`: service and host. */
   readonly uri: string
 }
 
-/** What clients log in to. */
+/** The service for logins of clients. */
 export const CLIENT_LOGIN: DigestService = { realm: 'zk-sasl-md5', uri: 'zookeeper/zk-sasl-md5' }
-/** What servers log in to with each other. Source: `QuorumAuth`. */
+/** The service for logins between servers. Source: `QuorumAuth`. */
 export const QUORUM_LOGIN: DigestService = {
   realm: 'zk-quorum-sasl-md5',
   uri: 'zookeeper-quorum/zk-quorum-sasl-md5',
@@ -27,12 +27,13 @@ export interface DigestExchange {
   readonly nonce: string
   readonly cnonce: string
   readonly uri: string
-  /** For whom the client wants to act; undefined when it does not say. */
+  /** The user on whose behalf the client wants to act, if it names one. */
   readonly authzid: string | undefined
 }
 
 /**
- * The hash that proves that its sender knows the password, for a nonce that is used for the first time. Source: RFC 2831, 2.1.2.1.
+ * The hash that proves that its sender knows the password, for a nonce that is used for the first
+ * time. Source: RFC 2831, 2.1.2.1.
  * @param method `AUTHENTICATE` for the client's proof, empty for the server's
  */
 export function digestProof(
@@ -49,12 +50,13 @@ export function digestProof(
   )
 }
 
-/** The client's answer to the server's nonce: who it is, and the proof. */
+/** The client's reply to the server's nonce: its user name and its proof. */
 export function proofToken(exchange: DigestExchange): Uint8Array {
   const { user, realm, nonce, cnonce, uri } = exchange
   const quoted = (value: string) => `"${value.replace(/["\\]/g, '\\$&')}"`
   return utf8(
-    `charset=utf-8,username=${quoted(user)},realm=${quoted(realm)},nonce=${quoted(nonce)},nc=${FIRST_USE},cnonce=${quoted(cnonce)},` +
+    `charset=utf-8,username=${quoted(user)},realm=${quoted(realm)},` +
+      `nonce=${quoted(nonce)},nc=${FIRST_USE},cnonce=${quoted(cnonce)},` +
       `digest-uri=${quoted(uri)},response=${digestProof('AUTHENTICATE', exchange)},qop=${QOP}`,
   )
 }
@@ -66,7 +68,10 @@ export const QOP = 'auth'
 
 const DIRECTIVE = /\s*([\w-]+)\s*=\s*(?:"((?:[^"\\]|\\.)*)"|([^\s,"]+))\s*(?:,|$)/gsy
 
-/** The `name=value` pairs of a token, each character of a value one byte; null when the token is something else. */
+/**
+ * Parses the `name=value` pairs of a token, with one character for each byte. Returns null if the
+ * token is malformed.
+ */
 export function directives(token: Uint8Array): ReadonlyMap<string, string> | null {
   const text = String.fromCharCode(...token)
   const found = new Map<string, string>()
@@ -78,12 +83,15 @@ export function directives(token: Uint8Array): ReadonlyMap<string, string> | nul
   return end === text.length && found.size > 0 ? found : null
 }
 
-/** The bytes of a text whose characters stand for one byte each. */
+/** Encodes a string that has one character for each byte. */
 export function rawBytes(text: string): Uint8Array {
   return Uint8Array.from(text, (character) => character.charCodeAt(0))
 }
 
-/** The bytes of a name that go into the hash, as such a text: Latin-1 where that will do, else UTF-8. Source: RFC 2831, 2.1.2.1. */
+/**
+ * The bytes of a name for the hash, one character each: Latin-1 if possible, otherwise UTF-8.
+ * Source: RFC 2831, 2.1.2.1.
+ */
 function hashable(text: string): string {
   return /^[\0-\xff]*$/.test(text) ? text : String.fromCharCode(...utf8(text))
 }

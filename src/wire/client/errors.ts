@@ -41,7 +41,7 @@ const names = new Map<number, KeeperErrorName>(
   Object.entries(KeeperErrorCode).map(([name, code]) => [code, name as KeeperErrorName]),
 )
 
-/** The name of a code; `undefined` for a number that is none. */
+/** The name of a code, or `undefined` for an unknown number. */
 export function keeperErrorName(code: number): KeeperErrorName | undefined {
   return names.get(code)
 }

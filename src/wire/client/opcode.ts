@@ -60,7 +60,7 @@ export const CreateMode = {
 /** The name of a kind of node. */
 export type CreateModeName = keyof typeof CreateMode
 
-/** What a watch saw. Source: `Watcher.Event.EventType`. */
+/** The types of watch events. Source: `Watcher.Event.EventType`. */
 export const EventType = {
   None: -1,
   NodeCreated: 1,
@@ -71,10 +71,13 @@ export const EventType = {
   ChildWatchRemoved: 6,
   PersistentWatchRemoved: 7,
 } as const
-/** The name of what a watch saw. */
+/** The name of a type of watch event. */
 export type EventTypeName = keyof typeof EventType
 
-/** The state named in a watch event; a server only ever sends SyncConnected. Source: `Watcher.Event.KeeperState`. */
+/**
+ * The state named in a watch event; a server only ever sends SyncConnected. Source:
+ * `Watcher.Event.KeeperState`.
+ */
 export const KeeperState = {
   Unknown: -1,
   Disconnected: 0,

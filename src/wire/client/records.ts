@@ -1,7 +1,8 @@
 /**
- * The records of the client port. A request is a {@link RequestHeader} and the record of its operation, a reply a
- * {@link ReplyHeader} and, when `err` is 0, the record of its answer. Each is one frame: a 4-byte length and as many bytes.
- * Source: `zookeeper.jute`, module `org.apache.zookeeper.proto`.
+ * The records of the client port. A request is a {@link RequestHeader} and the record of its
+ * operation. A reply is a {@link ReplyHeader} and, if `err` is 0, a record. Each is sent as a
+ * frame, with a 4-byte length prefix. Source: `zookeeper.jute`, module
+ * `org.apache.zookeeper.proto`.
  */
 import {
   boolean,
@@ -29,7 +30,10 @@ export interface ConnectRequest {
   readOnly: boolean | undefined
 }
 
-/** First frame of a server. `timeOut` 0 says that the session is over. `readOnly` is left out for a client that left it out. */
+/**
+ * First frame of a server. `timeOut` 0 says that the session is over. `readOnly` is left out for a
+ * client that left it out.
+ */
 export interface ConnectResponse {
   protocolVersion: number
   timeOut: number
@@ -61,12 +65,15 @@ export const ConnectResponse: Codec<ConnectResponse> = record({
   readOnly: optionalBoolean,
 })
 
-/** What every request begins with: its number, counted up by the client, and the {@link OpCode} of its operation. */
+/**
+ * What every request begins with: its number, counted up by the client, and the {@link OpCode} of
+ * its operation.
+ */
 export const RequestHeader = record({ xid: int, type: int })
 export type RequestHeader = Infer<typeof RequestHeader>
 /**
- * What every reply begins with: the number of its request, the zxid of its transaction or else the last one that the server has
- * applied, and a `KeeperErrorCode`, 0 for none.
+ * What every reply begins with: the number of its request, the zxid of its transaction or else the
+ * last one that the server has applied, and a `KeeperErrorCode`, 0 for none.
  */
 export const ReplyHeader = record({ xid: int, zxid: long, err: int })
 export type ReplyHeader = Infer<typeof ReplyHeader>
@@ -95,20 +102,21 @@ export type CreateResponse = Infer<typeof CreateResponse>
 export const Create2Response = record({ path: ustring, stat: Stat })
 export type Create2Response = Infer<typeof Create2Response>
 
-/** `version` is the one that the node must have, -1 for any; so in the other requests, too. */
+/** Here and in other requests, `version` is the version that the node must have, or -1 for any. */
 export const DeleteRequest = record({ path: requiredString(), version: int })
 export type DeleteRequest = Infer<typeof DeleteRequest>
 
-/** exists, getData, getChildren and getChildren2 ask in the same way. A null path is a malformed request. */
+/** The request of exists, getData, getChildren and getChildren2. A null path is malformed. */
 export const PathWatchRequest = record({ path: requiredString(), watch: boolean })
 export type PathWatchRequest = Infer<typeof PathWatchRequest>
-/** The Stat of a node that is there; one that is not is the error NONODE. */
+/** The Stat of an existing node. A missing node gives the error NONODE. */
 export const ExistsResponse = record({ stat: Stat })
 export type ExistsResponse = Infer<typeof ExistsResponse>
 /**
- * A change of the ensemble's membership: incremental (who joins as `server.N=…` lines, who leaves as ids), or all members anew;
- * parts that are not asked for are null. `curConfigId` is the version it must start from, -1 for any. The answer is the new
- * configuration, as a {@link GetDataResponse}.
+ * Changes the ensemble's membership, either incrementally (joining servers as `server.N=…` lines,
+ * leaving servers as ids) or by listing all members. Unused fields are null. `curConfigId` is the
+ * expected current version, or -1 for any. The reply is a {@link GetDataResponse} with the new
+ * configuration.
  */
 export const ReconfigRequest = record({
   joiningServers: nullableString,
@@ -147,14 +155,14 @@ export type SetACLRequest = Infer<typeof SetACLRequest>
 export const SetACLResponse = record({ stat: Stat })
 export type SetACLResponse = Infer<typeof SetACLResponse>
 
-/** Asks that this server be as far as the leader is now, before it answers. */
+/** Asks the server to catch up with the leader before it replies. */
 export const SyncRequest = record({ path: ustring })
 export type SyncRequest = Infer<typeof SyncRequest>
 /** The path of the request. */
 export const SyncResponse = record({ path: ustring })
 export type SyncResponse = Infer<typeof SyncResponse>
 
-/** An entry of a multi: the node must have this version. Alone it is not a request that clients make. */
+/** An entry of a multi: the node must have this version. Clients never send it on its own. */
 export const CheckVersionRequest = record({ path: ustring, version: int })
 export type CheckVersionRequest = Infer<typeof CheckVersionRequest>
 
@@ -166,7 +174,10 @@ export type AuthPacket = Infer<typeof AuthPacket>
 export const SaslToken = record({ token: buffer })
 export type SaslToken = Infer<typeof SaslToken>
 
-/** After a reconnection: the watches a client still has, and the last zxid that it saw. What happened since then fires at once. */
+/**
+ * After a reconnection: the watches a client still has, and the last zxid that it saw. What
+ * happened since then fires at once.
+ */
 export const SetWatches = record({
   relativeZxid: long,
   dataWatches: vector(ustring),
@@ -188,7 +199,7 @@ export type SetWatches2 = Infer<typeof SetWatches2>
 /** `mode` 0 asks for a persistent watch, 1 for a persistent recursive one. */
 export const AddWatchRequest = record({ path: ustring, mode: int })
 export type AddWatchRequest = Infer<typeof AddWatchRequest>
-/** checkWatches and removeWatches ask in the same way. */
+/** The request of checkWatches and removeWatches. */
 export const WatchesRequest = record({ path: ustring, type: int })
 export type WatchesRequest = Infer<typeof WatchesRequest>
 /** The answer to an operation of a multi that was refused: a `KeeperErrorCode`. */
@@ -199,7 +210,7 @@ export type ErrorResponse = Infer<typeof ErrorResponse>
 export const WatcherEvent = record({ type: int, state: int, path: ustring })
 export type WatcherEvent = Infer<typeof WatcherEvent>
 
-/** Asks for the ephemeral nodes of one's own session below a path. */
+/** Asks for the session's ephemeral nodes below a path. */
 export const GetEphemeralsRequest = record({ prefixPath: nullableString })
 /** Their paths. */
 export const GetEphemeralsResponse = record({ ephemerals: vector(ustring) })
@@ -211,7 +222,7 @@ export const GetAllChildrenNumberResponse = record({ totalNumber: int })
 export const WhoAmIResponse = record({
   clientInfo: vector(record({ authScheme: ustring, user: ustring })),
 })
-/** Stands before each operation of a multi, and before each of its results; the last one, with `done`, before nothing. */
+/** Precedes each operation and each result of a multi. A last header with `done` ends the list. */
 export const MultiHeader = record({ type: int, done: boolean, err: int })
 export type MultiHeader = Infer<typeof MultiHeader>
 

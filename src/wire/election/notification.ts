@@ -1,7 +1,8 @@
 /**
- * What servers say to each other on the election port: one {@link InitialMessage} by whoever opened the connection, then
- * {@link Notification}s in both directions, each behind a 4-byte length.
- * Source: `QuorumCnxManager.InitialMessage`, `FastLeaderElection.buildMsg`, `FastLeaderElection.Messenger.WorkerReceiver`.
+ * The messages of the election port. The server that opens a connection sends an
+ * {@link InitialMessage}. Then both sides send {@link Notification}s, each with a 4-byte length
+ * prefix. Source: `QuorumCnxManager.InitialMessage`, `FastLeaderElection.buildMsg`,
+ * `FastLeaderElection.Messenger.WorkerReceiver`.
  */
 
 import { bytesWritten, JuteError, JuteReader } from '../../jute/index.ts'
@@ -9,10 +10,10 @@ import { fromUtf8, utf8 } from '../../kernel/index.ts'
 
 /** Roles of a server; the index is its number on the wire. Source: `QuorumPeer.ServerState`. */
 export const serverStates = ['LOOKING', 'FOLLOWING', 'LEADING', 'OBSERVING'] as const
-/** The role of a server, as it tells it to others. */
+/** The role that a server reports in its notifications. */
 export type ServerState = (typeof serverStates)[number]
 
-/** One vote, told to others. `electionEpoch` is the sender's round, `peerEpoch` the epoch of the server voted for. */
+/** A vote. `electionEpoch` is the sender's round, and `peerEpoch` is the epoch of the candidate. */
 export interface Notification {
   state: ServerState
   leader: bigint
@@ -41,7 +42,10 @@ export function encodeNotification(notification: Notification): Uint8Array {
   })
 }
 
-/** Reads every form that is in use. Returns null for a body to be skipped: too short, or with a state that is none. */
+/**
+ * Decodes any version of a notification. Returns null if the body is too short or has an unknown
+ * state; the receiver skips it.
+ */
 export function decodeNotification(body: Uint8Array): Notification | null {
   if (body.length < 28) return null
   try {
@@ -63,7 +67,7 @@ export function decodeNotification(body: Uint8Array): Notification | null {
   }
 }
 
-/** Who calls, and at which election addresses (`host:port`) it can be called back. */
+/** The id of the connecting server, and its election addresses (`host:port`). */
 export interface InitialMessage {
   sid: bigint
   addresses: readonly string[]
@@ -74,8 +78,9 @@ const PROTOCOL_V2 = -65535n
 const MAX_ADDRESS_LENGTH = 2048
 
 /**
- * The first message. With one address it has form V1, which every server since 3.5 understands; a server may have several only
- * where all understand V2 (`multiAddress.enabled`). Must be sent in one write.
+ * Encodes the first message. With one address it uses form V1, which every server since 3.5
+ * understands. Several addresses need form V2 (`multiAddress.enabled`). It must be sent in one
+ * write.
  */
 export function encodeInitialMessage({ sid, addresses }: InitialMessage): Uint8Array {
   return bytesWritten((writer) => {
@@ -85,7 +90,10 @@ export function encodeInitialMessage({ sid, addresses }: InitialMessage): Uint8A
   })
 }
 
-/** Reads V1, V2 and the bare sid of servers before 3.5. Throws `JuteError`, `incomplete` when more bytes are needed. */
+/**
+ * Reads V1, V2 and the bare sid of servers before 3.5. Throws `JuteError`, `incomplete` when more
+ * bytes are needed.
+ */
 export function readInitialMessage(reader: JuteReader): InitialMessage {
   const first = reader.long()
   if (first >= 0n) return { sid: first, addresses: [] }

@@ -1,12 +1,13 @@
 /**
- * What two servers say to each other before anything else when `quorum.auth.enableSasl` is on: on the quorum port at once, on the election
- * port behind the first message. There is no length in front. Source: `zookeeper.jute`, `QuorumAuthPacket`; constants of `QuorumAuth`.
+ * The packets of the SASL login between servers (`quorum.auth.enableSasl`). They come first on the
+ * quorum port, and right after the initial message on the election port. They have no length
+ * prefix. Source: `zookeeper.jute`, `QuorumAuthPacket`; constants of `QuorumAuth`.
  */
 import { buffer, encode, int, long, record } from '../../jute/index.ts'
 
-/** The first eight bytes of each packet. Nothing else that a server says begins like this. */
+/** The first eight bytes of each packet. No other message starts with them. */
 export const QUORUM_AUTH_MAGIC = 6855662812065295820n
-/** How the exchange stands. */
+/** The status of the exchange. */
 export const QUORUM_AUTH_STATUS = { IN_PROGRESS: 0, SUCCESS: 1, ERROR: -1 } as const
 /** The bytes before the token: magic number, status, and the length of the token. */
 export const QUORUM_AUTH_HEADER = 16

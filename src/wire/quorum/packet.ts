@@ -1,7 +1,8 @@
 /**
- * What a leader and its learners say to each other. There is no length prefix: both directions are a plain sequence of
- * {@link QuorumPacket}, interrupted only by the raw snapshot that follows a SNAP packet.
- * Source: `zookeeper.jute`, module `org.apache.zookeeper.server.quorum`; constants of `Leader`.
+ * The packets between a leader and its learners. There is no length prefix: each direction is a
+ * plain sequence of {@link QuorumPacket}s, interrupted only by the raw snapshot after a SNAP
+ * packet. Source: `zookeeper.jute`, module `org.apache.zookeeper.server.quorum`; constants of
+ * `Leader`.
  */
 import {
   boolean,
@@ -19,7 +20,10 @@ import {
 import { intAt } from '../../kernel/index.ts'
 import { Id } from '../data.ts'
 
-/** The packets of the quorum port and their numbers on the wire. Source: `Leader`, the constants at its top. */
+/**
+ * The packets of the quorum port and their numbers on the wire. Source: `Leader`, the constants at
+ * its top.
+ */
 export const PacketType = {
   REQUEST: 1,
   PROPOSAL: 2,
@@ -48,9 +52,12 @@ const kinds = new Map<number, PacketKind>(
   Object.entries(PacketType).map(([kind, type]) => [type, kind as PacketKind]),
 )
 
-/** One packet. `data` null and empty differ: a PING is answered with an empty buffer, never with null. */
+/**
+ * One packet. `data` null and empty differ: a PING is answered with an empty buffer, never with
+ * null.
+ */
 export interface QuorumPacket {
-  /** `UNKNOWN` stands for a number that is no packet; receivers ignore it. */
+  /** `UNKNOWN` stands for an unknown packet type. Receivers ignore such packets. */
   kind: PacketKind | 'UNKNOWN'
   zxid: bigint
   data: Uint8Array | null
@@ -59,7 +66,10 @@ export interface QuorumPacket {
 
 const authinfo = nullableVector(Id)
 
-/** The bytes of a {@link QuorumPacket}. Source: `zookeeper.jute`, module `org.apache.zookeeper.server.quorum`. */
+/**
+ * The bytes of a {@link QuorumPacket}. Source: `zookeeper.jute`, module
+ * `org.apache.zookeeper.server.quorum`.
+ */
 export const QuorumPacket: Codec<QuorumPacket> = {
   write(writer, packet) {
     writer.int(packet.kind === 'UNKNOWN' ? 0 : PacketType[packet.kind])
@@ -74,9 +84,9 @@ export const QuorumPacket: Codec<QuorumPacket> = {
 }
 
 /**
- * How many bytes the packet at `at` takes, or -1 while its end has not arrived. Throws `JuteError` for a length that is
- * unreasonable. The quorum port has no frames, so a stream parser asks this first.
- * @param maxLength the longest string or buffer to believe in, in bytes
+ * Returns the length of the packet at `at`, or -1 if it is incomplete. The quorum port has no
+ * frames, so a stream parser calls this first. Throws a `JuteError` for an unreasonable length.
+ * @param maxLength the longest string or buffer to accept, in bytes
  */
 export function quorumPacketLength(bytes: Uint8Array, at: number, maxLength: number): number {
   let end = afterBuffer(bytes, at + 12, maxLength)
@@ -87,7 +97,7 @@ export function quorumPacketLength(bytes: Uint8Array, at: number, maxLength: num
   return end === -1 ? -1 : end - at
 }
 
-/** Where the buffer or string that begins at `at` ends, or -1 when that has not arrived. */
+/** Returns the end of the buffer or string at `at`, or -1 if it is incomplete. */
 function afterBuffer(bytes: Uint8Array, at: number, maxLength: number): number {
   if (at + 4 > bytes.length) return -1
   const length = intAt(bytes, at)
@@ -122,7 +132,10 @@ export const RevalidateRequest = record({ sessionId: long, timeout: int })
 /** Data of the answer to REVALIDATE. */
 export const RevalidateReply = record({ sessionId: long, valid: boolean })
 
-/** Data of a REQUEST: a client's request that a learner passes on. `payload` is the request's record without its header. */
+/**
+ * Data of a REQUEST: a client's request that a learner passes on. `payload` is the request's record
+ * without its header.
+ */
 export interface LearnerRequest {
   sessionId: bigint
   cxid: number
@@ -145,7 +158,10 @@ export function decodeLearnerRequest(data: Uint8Array): LearnerRequest {
   return { sessionId, cxid, type, payload: data.subarray(16) }
 }
 
-/** One entry of the answer to a PING: a session that its client has kept alive, with its timeout in milliseconds. */
+/**
+ * One entry of the answer to a PING: a session that its client has kept alive, with its timeout in
+ * milliseconds.
+ */
 export interface SessionTouch {
   sessionId: bigint
   timeout: number

@@ -1,7 +1,8 @@
 /**
- * Transactions: the idempotent changes that requests become. The bytes of one are its {@link TxnHeader}, the record of its
- * type, and usually a {@link TxnDigest}. The same bytes are the data of a PROPOSAL and the payload of a log record.
- * Source: `zookeeper.jute`, module `org.apache.zookeeper.txn`; `SerializeUtils.deserializeTxn`.
+ * Transactions: the idempotent changes that requests become. The bytes of one are its
+ * {@link TxnHeader}, the record of its type, and usually a {@link TxnDigest}. The same bytes are
+ * the data of a PROPOSAL and the payload of a log record. Source: `zookeeper.jute`, module
+ * `org.apache.zookeeper.txn`; `SerializeUtils.deserializeTxn`.
  */
 import {
   boolean,
@@ -21,7 +22,10 @@ import {
 import { OpCode } from '../client/opcode.ts'
 import { ACL } from '../data.ts'
 
-/** `time` is milliseconds since 1970 when the leader prepared the request; `cxid` the client's request number. */
+/**
+ * `time` is milliseconds since 1970 when the leader prepared the request; `cxid` the client's
+ * request number.
+ */
 export const TxnHeader = record({ clientId: long, cxid: int, zxid: long, time: long, type: int })
 export type TxnHeader = Infer<typeof TxnHeader>
 
@@ -29,7 +33,10 @@ export type TxnHeader = Infer<typeof TxnHeader>
 export const TxnDigest = record({ version: int, treeDigest: long })
 export type TxnDigest = Infer<typeof TxnDigest>
 
-/** `path` is final, sequence number included; `parentCVersion` the new raw cversion of the parent, -1 for "one more". */
+/**
+ * `path` is final, sequence number included; `parentCVersion` the new raw cversion of the parent,
+ * -1 for "one more".
+ */
 export const CreateTxn = record({
   path: ustring,
   data: buffer,
@@ -37,7 +44,7 @@ export const CreateTxn = record({
   ephemeral: boolean,
   parentCVersion: int,
 })
-/** A container: a persistent node that goes when its last child has gone. */
+/** A container: a persistent node that is deleted after its last child. */
 export const CreateContainerTxn = record({
   path: ustring,
   data: buffer,
@@ -52,7 +59,7 @@ export const CreateTTLTxn = record({
   parentCVersion: int,
   ttl: long,
 })
-/** The node goes, whatever its version. */
+/** Deletes the node, whatever its version. */
 export const DeleteTxn = record({ path: ustring })
 /** `version` is the version after the change. */
 export const SetDataTxn = record({ path: ustring, data: buffer, version: int })
@@ -63,7 +70,10 @@ export const CheckVersionTxn = record({ path: ustring, version: int })
 /** A session begins, whose id is the header's `clientId`; `timeOut` is in milliseconds. */
 export const CreateSessionTxn = record({ timeOut: int })
 const Paths = vector(ustring)
-/** `paths2Delete` is null when the writer was older than 3.6: then all the ephemerals that the tree knows go. */
+/**
+ * `paths2Delete` is null if a server before 3.6 wrote the record. Then the session's ephemeral
+ * nodes are looked up in the tree.
+ */
 export const CloseSessionTxn: Codec<{ paths2Delete: readonly string[] | null }> = {
   write: (writer, { paths2Delete }) => paths2Delete !== null && Paths.write(writer, paths2Delete),
   read: (reader) => ({ paths2Delete: reader.remaining > 0 ? Paths.read(reader) : null }),
@@ -116,7 +126,7 @@ const kindByType = new Map<number, TxnKind>(
   (Object.keys(txnCodecs) as TxnKind[]).map((kind) => [OpCode[kind], kind]),
 )
 
-/** The kind of a transaction's type number; `undefined` for a number that is none. */
+/** The kind of a transaction's type number, or `undefined` for an unknown number. */
 export function txnKind(type: number): TxnKind | undefined {
   return kindByType.get(type)
 }
@@ -141,7 +151,10 @@ export function encodeTransaction(transaction: Transaction): Uint8Array {
   return encode(wholeTransaction, transaction)
 }
 
-/** The transaction in the bytes. Throws `JuteError` when they are none. Data and strings of buffers are views of `bytes`. */
+/**
+ * Decodes a transaction. Its buffers are views of `bytes`. Throws a `JuteError` if the bytes are
+ * invalid.
+ */
 export function decodeTransaction(bytes: Uint8Array): Transaction {
   const reader = new JuteReader(bytes)
   const header = TxnHeader.read(reader)

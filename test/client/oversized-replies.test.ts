@@ -1,10 +1,10 @@
-/** An answer that is longer than `maxFrameLength` costs one call its result, and no other call anything. */
+/** A reply that is longer than `maxFrameLength` fails only its own call. */
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { createClient } from '../../src/client/index.ts'
 import { Ensemble, FakeServer, World } from './fake-ensemble.ts'
 
-test('the call is told both lengths, and the connection goes on', async () => {
+test('the error names both lengths, and the connection survives', async () => {
   const world = new World()
   const server = new FakeServer(world, 1, new Ensemble())
   const writer = createClient(world.host(), { servers: 'h:1', timeout: 3000 })
@@ -28,7 +28,7 @@ test('the call is told both lengths, and the connection goes on', async () => {
   expect(server.log.filter((name) => name.startsWith('connect'))).toHaveLength(2)
 })
 
-test('a write whose answer was too long counts as seen: the next server must know it', async () => {
+test('an oversized reply to a write still advances lastZxidSeen', async () => {
   const world = new World()
   const server = new FakeServer(world, 1, new Ensemble())
   const zk = createClient(world.host(), { servers: 'h:1', timeout: 3000, maxFrameLength: 100 })
@@ -44,7 +44,7 @@ test('a write whose answer was too long counts as seen: the next server must kno
   expect([lastZxidSeen, server.log.at(-1)]).toEqual([2n, `connect ${sessionId} 2`])
 })
 
-test('however the network cuts the answers, each call gets its own', async () => {
+test('each call gets its own reply, however the network splits the bytes', async () => {
   const cuts = fc.array(fc.integer({ min: 1, max: 300 }), { minLength: 1, maxLength: 20 })
   const lengths = fc.array(fc.constantFrom(0, 100, 111, 112, 113, 500, 2000), {
     minLength: 1,
@@ -82,7 +82,7 @@ test('however the network cuts the answers, each call gets its own', async () =>
   )
 })
 
-/** A host whose connections deliver what arrives in pieces of these lengths, again and again. */
+/** A host whose connections deliver bytes in chunks of these lengths, in a cycle. */
 function cutting(world: World, pieces: readonly number[]) {
   const host = world.host()
   let turn = 0

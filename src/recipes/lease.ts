@@ -9,8 +9,8 @@ import {
   KeeperErrorCode,
   onAbort,
   optionsOf,
+  retryOnConnectionLoss,
   type TransactionOp,
-  untilAnswered,
   type ZooKeeper,
 } from '../client/index.ts'
 import { everybodyIn, namesOf } from './rules/dialects.ts'
@@ -27,7 +27,7 @@ import {
   untilSucceeded,
 } from './support.ts'
 
-export interface PlaceOptions extends CallOptions {
+export interface LeaseOptions extends CallOptions {
   /** What to write into the node, for those who look who is there. */
   readonly data?: Data | undefined
 }
@@ -36,7 +36,7 @@ export interface PlaceOptions extends CallOptions {
  * What a client holds: a lock, a lease of a semaphore, a leadership or a membership. It ends when the client calls {@link leave}, when the session
  * ends, or when another program deletes its node.
  */
-export class Place implements AsyncDisposable {
+export class Lease implements AsyncDisposable {
   /** The node that stands for it. */
   readonly path: string
   /** The fencing token: greater than that of everybody who held the same before. It is the zxid that created the node. */
@@ -154,13 +154,18 @@ export class Place implements AsyncDisposable {
   }
 
   /** Gives it up. A second call does nothing. This never fails: if the session is over, the place is over too. */
-  async leave(): Promise<void> {
+  async release(): Promise<void> {
     this.isLeaving ||= !this.lost.aborted
     this.holding?.abort()
     await this.deleteNodes()
   }
 
-  /** The same as `leave`, for `await using`. */
+  /** @deprecated The earlier name of {@link release}. */
+  leave(): Promise<void> {
+    return this.release()
+  }
+
+  /** The same as `release`, for `await using`. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.leave()
   }
@@ -176,8 +181,8 @@ export async function takePlace(
   zk: ZooKeeper,
   parent: string,
   kind: string,
-  { data = null, ...options }: PlaceOptions = {},
-): Promise<Place> {
+  { data = null, ...options }: LeaseOptions = {},
+): Promise<Lease> {
   const nodes = await inContainer(
     zk,
     parent,
@@ -191,8 +196,8 @@ export async function takePlace(
 export async function ownPlace(
   zk: ZooKeeper,
   path: string,
-  { data = null, ...options }: PlaceOptions = {},
-): Promise<Place> {
+  { data = null, ...options }: LeaseOptions = {},
+): Promise<Lease> {
   await createOwned(zk, path, data, options)
   return placeAt(zk, [path], options)
 }
@@ -203,8 +208,8 @@ export async function standInLine(
   parent: string,
   kind: string,
   rule: Rule,
-  options: PlaceOptions = {},
-): Promise<Place> {
+  options: LeaseOptions = {},
+): Promise<Lease> {
   const place = await takePlace(zk, parent, kind, waitingOptions(options))
   try {
     await untilTurn(zk, place, parent, rule, options)
@@ -221,8 +226,8 @@ export async function tryOnce(
   parent: string,
   kind: string,
   rule: Rule,
-  options: PlaceOptions = {},
-): Promise<Place | null> {
+  options: LeaseOptions = {},
+): Promise<Lease | null> {
   const place = await takePlace(zk, parent, kind, waitingOptions(options))
   try {
     if ((await whomToWaitFor(zk, place, parent, rule, options)) === undefined) return place
@@ -236,7 +241,7 @@ export async function tryOnce(
 
 async function untilTurn(
   zk: ZooKeeper,
-  place: Place,
+  place: Lease,
   parent: string,
   rule: Rule,
   { signal }: CallOptions,
@@ -246,7 +251,7 @@ async function untilTurn(
     const other = await whomToWaitFor(zk, place, parent, rule, { signal })
     if (other === undefined) return
     const path = `${parent}/${other.name}`
-    const { stat, watch } = await untilAnswered(
+    const { stat, watch } = await retryOnConnectionLoss(
       zk,
       () => zk.exists(path, { watch: true, signal }),
       { signal },
@@ -260,12 +265,14 @@ async function untilTurn(
 
 async function whomToWaitFor(
   zk: ZooKeeper,
-  place: Place,
+  place: Lease,
   parent: string,
   rule: Rule,
   { signal }: CallOptions,
 ): Promise<Waiter | undefined> {
-  const { children } = await untilAnswered(zk, () => zk.getChildren(parent, { signal }), { signal })
+  const { children } = await retryOnConnectionLoss(zk, () => zk.getChildren(parent, { signal }), {
+    signal,
+  })
   const line = everybodyIn(children)
   const mine = line.findIndex(({ name }) => `${parent}/${name}` === place.path)
   const me = line[mine]
@@ -279,14 +286,14 @@ export async function whileFirst<T>(
   parent: string,
   kind: string,
   task: () => Promise<T>,
-  options: PlaceOptions = {},
+  options: LeaseOptions = {},
 ): Promise<T> {
   return whileHolding(await standInLine(zk, parent, kind, exclusive, options), task, options)
 }
 
 /** Does something short with a place, and leaves it. */
 export async function whileHolding<T>(
-  place: Place,
+  place: Lease,
   task: () => Promise<T>,
   options: CallOptions,
 ): Promise<T> {
@@ -301,7 +308,7 @@ export async function whileHolding<T>(
  * Leaves a place, and rejects when the signal is aborted before it is left: while the connection is lost, that takes until it is back, and a caller
  * who gives up does not want to wait for it. The place is left all the same.
  */
-export async function leaveOrGiveUp(place: Place, options: CallOptions): Promise<void> {
+export async function leaveOrGiveUp(place: Lease, options: CallOptions): Promise<void> {
   const left = place.leave()
   inBackground(left)
   await untilFired([left], options)
@@ -311,11 +318,11 @@ async function placeAt(
   zk: ZooKeeper,
   nodes: readonly string[],
   options: CallOptions,
-): Promise<Place> {
+): Promise<Lease> {
   const lost = new AbortController()
   try {
     const [token] = await Promise.all(nodes.map((path) => watchOver(zk, path, lost, options)))
-    return new Place(zk, nodes[0] as string, token as bigint, lost.signal, nodes)
+    return new Lease(zk, nodes[0] as string, token as bigint, lost.signal, nodes)
   } catch (error) {
     for (const path of nodes) inBackground(deleteSurely(zk, path, true))
     throw error
@@ -329,7 +336,7 @@ async function watchOver(
   lost: AbortController,
   options: CallOptions,
 ): Promise<bigint> {
-  const { stat, watch } = await untilAnswered(
+  const { stat, watch } = await retryOnConnectionLoss(
     zk,
     () => zk.exists(path, { ...options, watch: true }),
     options,
