@@ -2,12 +2,12 @@
 import { fileURLToPath } from 'node:url'
 import { defineConfig, type Plugin } from 'vite'
 import { swapped } from '../test/support/swap-plugin.ts'
-import { places } from './places.ts'
-import { someServers } from './some-servers.ts'
+import { mixedServers } from './mixed-servers.ts'
+import { places } from './source-links.ts'
 
 const at = (path: string) => fileURLToPath(new URL(path, import.meta.url))
 
-/** What a chapter has for the terminal is not for the page. */
+/** Replacements for the parts of a chapter that need a terminal. */
 const STAND_INS: readonly (readonly [RegExp, string])[] = [
   [/\/support\/run-demo\.ts$/, at('stand-ins/run-demo.ts')],
   [/\/support\/options\.ts$/, at('stand-ins/options.ts')],
@@ -28,9 +28,9 @@ function standIns(): Plugin {
 export default defineConfig({
   root: at('.'),
   base: './',
-  plugins: [someServers(), swapped(), standIns(), places(at('..'))],
+  plugins: [mixedServers(), swapped(), standIns(), places(at('..'))],
   oxc: { jsx: { runtime: 'automatic', importSource: 'preact' } },
-  worker: { format: 'es', plugins: () => [someServers(), swapped(), standIns()] },
+  worker: { format: 'es', plugins: () => [mixedServers(), swapped(), standIns()] },
   build: {
     outDir: at('../site/dist/lab'),
     emptyOutDir: true,

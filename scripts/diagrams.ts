@@ -1,8 +1,10 @@
 /**
- * Draws the diagrams: `npm run diagrams`. With `-- --check` it only says whether they still show what the code does. The text of
- * a diagram goes to `diagrams/<name>.mmd` and its picture to `diagrams/<name>.svg`. A picture is drawn again when its text has
- * changed, or for `--all`. The check compares only texts, because a picture that Mermaid draws depends on the fonts of the
- * machine. Pictures of ideas (`scripts/diagrams/ideas/`) are SVG from the start and need neither Mermaid nor a browser.
+ * Draws the diagrams: `npm run diagrams`. With `-- --check` it only says whether they still show
+ * what the code does. The text of a diagram goes to `diagrams/<name>.mmd` and its picture to
+ * `diagrams/<name>.svg`. A picture is drawn again when its text has changed, or for `--all`. The
+ * check compares only texts, because a picture that Mermaid draws depends on the fonts of the
+ * machine. Pictures of ideas (`scripts/diagrams/ideas/`) are SVG from the start and need neither
+ * Mermaid nor a browser.
  */
 import { spawnSync } from 'node:child_process'
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -19,7 +21,7 @@ const browsers = ['chromium', 'chromium-browser', 'google-chrome', 'google-chrom
 
 const options = new Command('diagrams')
   .description('draws the diagrams of which the source has changed')
-  .option('--check', 'only says which ones would change; the code is 1 when there are any')
+  .option('--check', 'only list the stale diagrams; exit with 1 if there are any')
   .option('--all', 'draws all of them')
   .parse()
   .opts<{ readonly check?: true; readonly all?: true }>()
@@ -36,13 +38,13 @@ const forgotten = readdirSync(folder).filter(
 if (options.check) check()
 else draw(options.all ? all : stale)
 
-/** Ends with 1 when a diagram is not what its source says. */
+/** Sets exit code 1 if a diagram is stale. */
 function check(): void {
   for (const drawing of stale)
     console.error(
-      `diagrams/${filesOf(drawing)[0]} is not what ${drawing.from} says: npm run diagrams`,
+      `diagrams/${filesOf(drawing)[0]} is stale (its source is ${drawing.from}): npm run diagrams`,
     )
-  for (const file of forgotten) console.error(`diagrams/${file} comes from nowhere: remove it`)
+  for (const file of forgotten) console.error(`diagrams/${file} has no source: remove it`)
   if (stale.length + forgotten.length > 0) process.exitCode = 1
   else
     console.log(
@@ -89,7 +91,7 @@ function draw(wanted: readonly Drawing[]): void {
   }
 }
 
-/** Writes the file with a drawing's text, and says that its picture is there. */
+/** Writes a drawing's source, and prints the name of its picture. */
 function save(drawing: Drawing): void {
   progress.clear()
   writeFileSync(join(folder, filesOf(drawing)[0] as string), fileTextOf(drawing))
@@ -104,10 +106,10 @@ function isCurrent(drawing: Drawing): boolean {
   )
 }
 
-/** The drawing program weighs more than all the rest and has a package of its own, installed when it is first wanted. */
+/** mermaid-cli is larger than all other dependencies together, so it is installed on first use. */
 function installMermaid(): void {
   if (existsSync(join(folder, 'node_modules/.bin/mmdc'))) return
-  console.log('installing what draws diagrams, once')
+  console.log('Installing mermaid-cli (only needed once) …')
   run('npm', ['ci', '--prefix', folder, '--no-audit', '--no-fund'])
 }
 
@@ -124,7 +126,6 @@ function findBrowser(): string {
   return found
 }
 
-/** Runs a program to its end. */
 function run(program: string, args: readonly string[]): void {
   const { status, stdout, stderr, error } = spawnSync(program, args, {
     cwd: root,

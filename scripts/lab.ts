@@ -1,6 +1,6 @@
 /**
- * The lab: a ZooKeeper ensemble to see, stop, break and rewind in a browser. `npm run lab` serves it on this machine, with the
- * chapters and the source that it refers to; `npm run lab -- run ADDRESS` plays the run of an address in the terminal.
+ * The lab: a ZooKeeper ensemble to watch, break and rewind in a browser. `npm run lab` serves it on
+ * this machine; `npm run lab -- run ADDRESS` plays the same run in the terminal.
  */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -22,8 +22,8 @@ const command = new Command('npm run lab --')
   .action(serve)
 command
   .command('run <address>')
-  .description('play a run of the page here: ADDRESS is what stands behind the ? in its address')
-  .option('--until <ms>', 'how long an ensemble of your own runs', wholeNumber, 5000)
+  .description('play a run of the page here: ADDRESS is the part of its URL after the ?')
+  .option('--until <ms>', 'how long the sandbox runs', wholeNumber, 5000)
   .action(play)
 
 command
@@ -47,9 +47,7 @@ command
   })
 command
   .command('picture <address> <file>')
-  .description(
-    'one picture: ADDRESS is what stands behind the ? in the address of the page, such as play=vanishes',
-  )
+  .description('one picture: ADDRESS is the part of the URL after the ?, such as play=vanishes')
   .addOption(new Option('--look <look>').choices(['light', 'dark', 'narrow']).default('light'))
   .option('--click <text...>', 'buttons to click before, by their text; + is the next event', [])
   .action(

@@ -1,36 +1,39 @@
-/** The page: a stage, a time line, and what is told. It shows recorded runs and decides nothing. After each action the run is played again. */
+/**
+ * The page: a stage, a time line, and what is told. It shows recorded runs and decides nothing.
+ * After each action the run is played again.
+ */
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks'
-import { FIRST_STEPS, STAGE_OF_ONES_OWN } from '../world/catalogue.ts'
+import { FIRST_STEPS, SANDBOX } from '../world/catalogue.ts'
 import { addressOf } from '../world/scene.ts'
-import { type Branch, troubles } from './branches.ts'
+import { activeFaults, type Branch } from './branches.ts'
 import { Card } from './card.tsx'
 import { ClientForm } from './client-form.tsx'
 import type { Clock } from './clock.ts'
 import { Controls } from './controls.tsx'
-import { FirstDeed, Head, NextStep } from './head.tsx'
-import { Books, Legend } from './logs.tsx'
+import { FirstDeed, Header, NextStep } from './header.tsx'
+import { Invariants } from './invariants.tsx'
+import { Legend, MemoizedLogs } from './logs.tsx'
 import { Narration } from './narration.tsx'
 import type { Playback } from './playback.ts'
-import { Promises } from './promises.tsx'
 import { Quiz } from './quiz.tsx'
 import { Runs } from './runs.tsx'
 import { Share } from './share.tsx'
 import { type Choice, Stage } from './stage.tsx'
 import { Timeline } from './timeline.tsx'
 import { type Lab, useLab } from './use-lab.ts'
-import { ask } from './world.ts'
+import { ask } from './worker-client.ts'
 
 export function App() {
   const lab = useLab()
-  const take = lab.takes[lab.number]
-  if (take === undefined) return <p class="waiting">{lab.error ?? 'The servers start …'}</p>
-  return <Play lab={lab} take={take} />
+  const branch = lab.branches[lab.number]
+  if (branch === undefined) return <p class="waiting">{lab.error ?? 'The servers start …'}</p>
+  return <Play lab={lab} branch={branch} />
 }
 
-function Play({ lab, take }: { readonly lab: Lab; readonly take: Branch }) {
+function Play({ lab, branch }: { readonly lab: Lab; readonly branch: Branch }) {
   const { error, isBusy, act } = lab
-  const { scene, show } = take
-  const { live, about } = show.reel
+  const { scene, playback } = branch
+  const { live, about } = playback.run
   const [isWaiting, setWaiting] = useState(false)
   const [urged, setUrged] = useState(0)
   // While a question is open, Play leads to it.
@@ -42,47 +45,58 @@ function Play({ lab, take }: { readonly lab: Lab; readonly take: Branch }) {
     setUrged(0)
   }
   const { beat, seek, isPlaying } = clock
-  const at = show.timeAt(beat)
+  const at = playback.timeAt(beat)
   const [choice, choose] = useState<Choice | null>(null)
   // A bug of the museum is there to be seen, not to be guessed, and a storm has too many questions.
   const [isAsked, setAsked] = useState(about === '' && scene.play !== 'storm')
   const isLesson = FIRST_STEPS.some(({ play }) => play === scene.play)
   const [frame, width] = useWidth()
-  const trouble = troubles(take, at)
-  useKeys(clock, show, () => choose(null))
+  const trouble = activeFaults(branch, at)
+  useKeys(clock, playback, () => choose(null))
   // Sixty times a second, only what moves is drawn again.
-  const head = useMemo(() => <Head scene={scene} show={show} open={lab.open} />, [scene, show])
-  const [since, count] = [show.toldSince(at), show.toldUpTo(at)]
+  const head = useMemo(
+    () => <Header scene={scene} playback={playback} open={lab.open} />,
+    [scene, playback],
+  )
+  const [since, count] = [playback.firstParagraphAt(at), playback.paragraphCountAt(at)]
   const isPaused =
     !isPlaying &&
     !isWaiting &&
-    show.reel.pauses.slice(0, -1).some((one) => Math.abs(show.beatAt(one) - beat) < 1e-6)
+    playback.run.pauses.slice(0, -1).some((one) => Math.abs(playback.beatAt(one) - beat) < 1e-6)
   const narration = useMemo(
-    () => <Narration {...{ show, since, count, isPaused }} seek={(to) => seek(show.beatAt(to))} />,
-    [show, since, count, isPaused],
+    () => (
+      <Narration
+        {...{ playback, since, count, isPaused }}
+        seek={(to) => seek(playback.beatAt(to))}
+      />
+    ),
+    [playback, since, count, isPaused],
   )
   return (
     <>
       {head}
-      <main class={isLesson ? 'lesson' : show.reel.hosts.length === 0 ? 'reading' : undefined}>
+      <main class={isLesson ? 'lesson' : playback.run.hosts.length === 0 ? 'reading' : undefined}>
         <div class="left">
           <div class="frame" ref={frame}>
             {width > 0 && (
-              <Stage {...{ show, beat, width, choice, choose, ...trouble }} isStill={!isPlaying} />
+              <Stage
+                {...{ playback, beat, width, choice, choose, ...trouble }}
+                isStill={!isPlaying}
+              />
             )}
             {isBusy && <span class="busy">playing …</span>}
           </div>
-          <Controls {...{ show, clock, at, act, isWaiting, isLesson }} />
+          <Controls {...{ playback, clock, at, act, isWaiting, isLesson }} />
           <Timeline
-            show={show}
+            playback={playback}
             beat={beat}
             actions={scene.actions}
-            isSecretive={isAsked}
+            hidesFuture={isAsked}
             seek={seek}
           />
           {live && (
             <section class="books" aria-label="The servers' logs">
-              <Books show={show} at={at} width={width} />
+              <MemoizedLogs playback={playback} at={at} width={width} />
               <Legend />
             </section>
           )}
@@ -92,20 +106,20 @@ function Play({ lab, take }: { readonly lab: Lab; readonly take: Branch }) {
         </div>
         <div class="right">
           {error !== null && <p class="error">{error}</p>}
-          {scene.play === STAGE_OF_ONES_OWN.play &&
-            lab.takes.length === 1 &&
+          {scene.play === SANDBOX.play &&
+            lab.branches.length === 1 &&
             scene.actions.length === 0 &&
             choice === null && <FirstDeed />}
-          <Promises show={show} at={at} isBrief={isLesson} />
-          {isAsked && <Quiz show={show} clock={lab.clock} urged={urged} onWait={onWait} />}
+          <Invariants playback={playback} at={at} isBrief={isLesson} />
+          {isAsked && <Quiz playback={playback} clock={lab.clock} urged={urged} onWait={onWait} />}
           {choice !== null && (
             <Card
-              {...{ show, at, choice, choose, act, ...trouble }}
+              {...{ playback, at, choice, choose, act, ...trouble }}
               inspect={(host) =>
                 ask<'inspect'>({
                   kind: 'inspect',
                   address: addressOf(scene),
-                  until: take.until,
+                  until: branch.until,
                   at,
                   host,
                 })
@@ -113,7 +127,7 @@ function Play({ lab, take }: { readonly lab: Lab; readonly take: Branch }) {
             />
           )}
           {narration}
-          {beat >= show.beatAt(show.reel.pauses.at(-1) ?? show.reel.until) && (
+          {beat >= playback.beatAt(playback.run.pauses.at(-1) ?? playback.run.until) && (
             <NextStep scene={scene} open={lab.open} />
           )}
           {live && !isLesson && (
@@ -127,7 +141,7 @@ function Play({ lab, take }: { readonly lab: Lab; readonly take: Branch }) {
             </label>
           )}
           {live && !isLesson && <ClientForm act={act} />}
-          <Share scene={scene} at={at} until={take.until} />
+          <Share scene={scene} at={at} until={branch.until} />
         </div>
       </main>
     </>
@@ -135,7 +149,7 @@ function Play({ lab, take }: { readonly lab: Lab; readonly take: Branch }) {
 }
 
 /** Space plays and pauses, the arrows go from event to event, Escape closes what was chosen. */
-function useKeys(clock: Clock, show: Playback, close: () => void): void {
+function useKeys(clock: Clock, playback: Playback, close: () => void): void {
   useEffect(() => {
     const onKey = (event: KeyboardEvent) => {
       const { target, key } = event
@@ -146,7 +160,7 @@ function useKeys(clock: Clock, show: Playback, close: () => void): void {
       else if (key === 'Escape') return close()
       else if (key === 'ArrowRight' || key === 'ArrowLeft') {
         clock.play(false)
-        clock.seek(show.stopFrom(clock.beat, key === 'ArrowRight' ? 1 : -1))
+        clock.seek(playback.stopFrom(clock.beat, key === 'ArrowRight' ? 1 : -1))
       } else return
       event.preventDefault()
     }

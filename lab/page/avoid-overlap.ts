@@ -1,21 +1,22 @@
-/** Keeps messages that are on their way at the same time from lying on top of each other. */
+/** Keeps the labels of messages in flight from overlapping. */
 import type { Point } from './routes.ts'
 
-/** The middle of a label, half its width, and the two hosts between which it flies. */
+/** A label's centre, half its width, and the positions of its sender and receiver. */
 export interface Label extends Point {
   readonly half: number
   readonly from: Point
   readonly to: Point
 }
 
-/** So far apart, in px, the middles of two labels can be read. */
+/** The least vertical distance between the centres of two readable labels, in px. */
 const LINE = 21
 
 /**
- * Moves each label up or down, off those that were sent before it. On the same way it stays behind them; on another way it goes to
- * the side on which its own way lies. Neither changes while it flies, so no label jumps.
+ * Moves each label up or down, away from the labels that were sent before it. On the same link it
+ * stays behind them; on another link it moves towards its own link. The direction stays the same
+ * during the flight, so labels do not jump.
  */
-export function apart(labels: readonly Label[]): Point[] {
+export function avoidOverlap(labels: readonly Label[]): Point[] {
   const placed: (Label & Point)[] = []
   for (const label of labels) {
     let { y } = label
@@ -23,7 +24,7 @@ export function apart(labels: readonly Label[]): Point[] {
       const across = label.half + other.half - Math.abs(label.x - other.x)
       const side = sideOf(label, other)
       const up = LINE - side * (y - other.y)
-      // No further than it lies on the other one: labels that meet give way little by little.
+      // Move by no more than the overlap, so that labels give way gradually.
       if (across > 0 && up > 0 && up < 2 * LINE) y += side * Math.min(across, up)
     }
     placed.push({ ...label, y })

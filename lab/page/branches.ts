@@ -1,4 +1,6 @@
-/** Runs that begin alike: each change of the past makes another one, so that they can be compared. */
+/**
+ * Branches of a run. Changing the past starts a new branch, which can be compared with the old one.
+ */
 import type { Action } from '../../src/simulator/index.ts'
 import { formatAction } from '../../src/simulator/replay/action.ts'
 import type { Scene } from '../world/scene.ts'
@@ -6,12 +8,15 @@ import type { Playback } from './playback.ts'
 
 export interface Branch {
   readonly scene: Scene
-  readonly show: Playback
-  /** How far it was played. */
+  readonly playback: Playback
+  /** The simulated time up to which the branch is recorded. */
   readonly until: number
 }
 
-/** What becomes of a scene when somebody does something at this moment. `forks`: what was done later is another run's. */
+/**
+ * Adds actions to a scene and drops its later actions. `forks` is true if the result is a new
+ * branch.
+ */
 export function withActions(
   scene: Scene,
   actions: readonly Action[],
@@ -21,7 +26,7 @@ export function withActions(
   return { scene: { ...scene, actions: [...earlier, ...actions] }, forks }
 }
 
-/** What is special about a run, in a few words. */
+/** A short name for a branch, from its actions. */
 export function nameOf({ scene }: Branch): string {
   const [first, ...more] = scene.actions
   if (first === undefined) return 'undisturbed'
@@ -35,17 +40,17 @@ export function actionLabel(action: Action): string {
 }
 
 export interface ActiveFaults {
-  /** Directions in which nothing arrives, such as `s1>s2`. */
+  /** Links that deliver nothing, such as `s1>s2`. */
   readonly cuts: ReadonlySet<string>
   readonly paused: ReadonlySet<string>
-  /** Servers with slow disks, and slow directions. */
+  /** Servers with slow disks, and slow links. */
   readonly slow: ReadonlySet<string>
 }
 
-/** What is out of order at this moment, by what was done and by what the story has cut. */
-export function troubles({ scene, show }: Branch, at: number): ActiveFaults {
+/** The faults in effect at this time, injected by the reader or by the scene. */
+export function activeFaults({ scene, playback }: Branch, at: number): ActiveFaults {
   const [cuts, paused, slow] = [new Set<string>(), new Set<string>(), new Set<string>()]
-  for (const cut of show.reel.cuts)
+  for (const cut of playback.run.cuts)
     if (cut.at <= at) cuts[cut.ends ? 'delete' : 'add'](`${cut.from}>${cut.to}`)
   for (const action of scene.actions) {
     if (action.at > at) break

@@ -1,4 +1,4 @@
-/** What was chosen on the stage: what is known of it, and what one can do to it. */
+/** Details and actions for the server, link or message that is selected on the stage. */
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import type { Action, Packet, ServerSnapshot } from '../../src/simulator/index.ts'
 import type { Inspection } from '../world/inspect.ts'
@@ -7,36 +7,36 @@ import { numberOf, phaseOf, plainNumbers, roleOf } from './labels.ts'
 import type { Playback } from './playback.ts'
 import { reveal } from './reveal.ts'
 import type { Choice } from './stage.tsx'
+import { meaningOf, Terms } from './terms.tsx'
 import type { Lab } from './use-lab.ts'
-import { meaningOf, Words } from './words.tsx'
 
-/** An action without its time: that is now, unless it names another one. */
-export type Deed = Action extends infer One
+/** An action whose time defaults to the current position. */
+export type UntimedAction = Action extends infer One
   ? One extends Action
     ? Omit<One, 'at'> & { readonly at?: number }
     : never
   : never
 
 export interface CardProps extends ActiveFaults {
-  readonly show: Playback
+  readonly playback: Playback
   readonly at: number
   readonly choice: Choice
   readonly act: Lab['act']
   readonly choose: (choice: Choice | null) => void
-  /** Looks into a server at this moment. */
+  /** Returns a server's tree, sessions and files at the current position. */
   readonly inspect: (host: string) => Promise<Inspection>
 }
 
 export function Card(props: CardProps) {
   const { choice, choose } = props
   const card = useRef<HTMLElement>(null)
-  // On a phone the card lies over the page, at the bottom of the window.
+  // On a phone the card covers the bottom of the window.
   const isOver = () => card.current !== null && getComputedStyle(card.current).position === 'fixed'
-  const act: Lab['act'] = (...deeds) => {
+  const act: Lab['act'] = (...untimed) => {
     if (isOver()) choose(null)
-    return props.act(...deeds)
+    return props.act(...untimed)
   }
-  // The keyboard goes on from here, and when the card is closed, from where it was before.
+  // Closing the card returns the focus to where it was.
   useLayoutEffect(() => {
     const before = document.activeElement as SVGElement | null
     return () => before?.focus({ preventScroll: true })
@@ -44,12 +44,12 @@ export function Card(props: CardProps) {
   useLayoutEffect(() => {
     const { current } = card
     current?.focus({ preventScroll: true })
-    // The servers come into view above it.
+    // Scroll the stage into view above the card.
     if (current !== null && isOver())
       reveal(document.querySelector('.frame'), current.getBoundingClientRect().top)
   }, [choice])
   return (
-    <section class="card" aria-label="What you have chosen" tabIndex={-1} ref={card}>
+    <section class="card" aria-label="Selection" tabIndex={-1} ref={card}>
       <button
         type="button"
         class="close"
@@ -60,12 +60,14 @@ export function Card(props: CardProps) {
         ×
       </button>
       {choice.kind === 'host' && <ServerCard {...props} act={act} host={choice.host} />}
-      {choice.kind === 'way' && <WayCard {...props} act={act} from={choice.from} to={choice.to} />}
+      {choice.kind === 'link' && (
+        <LinkCard {...props} act={act} from={choice.from} to={choice.to} />
+      )}
       {choice.kind === 'packet' && (
         <PacketCard
           {...props}
           act={act}
-          packet={props.show.reel.packets.find(({ id }) => id === choice.id)}
+          packet={props.playback.run.packets.find(({ id }) => id === choice.id)}
         />
       )}
     </section>
@@ -73,31 +75,31 @@ export function Card(props: CardProps) {
 }
 
 function ServerCard(props: CardProps & { readonly host: string }) {
-  const { show, at, host, paused, choose, inspect } = props
-  const picture = show.pictureOf(host, at)
+  const { playback, at, host, paused, choose, inspect } = props
+  const snapshot = playback.snapshotOf(host, at)
   const [inside, setInside] = useState<Inspection | null>(null)
-  // What was seen inside belongs to its moment.
+  // An inspection is valid for one moment only.
   useEffect(() => setInside(null), [host, at])
-  if (picture === undefined) return <h2>{host}</h2>
+  if (snapshot === undefined) return <h2>{host}</h2>
   return (
     <>
       <h2>
-        {host} <small>{paused.has(host) ? 'is paused' : roleOf(picture)}</small>
+        {host} <small>{paused.has(host) ? 'is paused' : roleOf(snapshot)}</small>
       </h2>
-      {show.reel.observers.includes(host) && (
+      {playback.run.observers.includes(host) && (
         <p>An observer: it learns every write, but has no vote.</p>
       )}
-      {show.reel.live && <Harm {...props} isUp={picture.role !== 'down'} />}
-      {picture.role !== 'down' && <Facts {...picture} />}
-      <p class="deeds others">
+      {playback.run.live && <FaultButtons {...props} isUp={snapshot.role !== 'down'} />}
+      {snapshot.role !== 'down' && <Facts {...snapshot} />}
+      <p class="buttons others">
         <span>Connections:</span>
-        {show.servers
+        {playback.servers
           .filter((other) => other !== host)
           .map((other) => (
             <button
               type="button"
               key={other}
-              onClick={() => choose({ kind: 'way', from: host, to: other })}
+              onClick={() => choose({ kind: 'link', from: host, to: other })}
             >
               {other}
             </button>
@@ -114,17 +116,17 @@ function ServerCard(props: CardProps & { readonly host: string }) {
   )
 }
 
-/** All that one can do to a server. */
-function Harm({
+/** The faults that the reader can inject into a server. */
+function FaultButtons({
   host,
   isUp,
   paused,
   slow,
   act,
 }: CardProps & { readonly host: string; readonly isUp: boolean }) {
-  if (!isUp) return <Deeds act={act} list={[['Start', { do: 'start', server: host }]]} />
+  if (!isUp) return <ActionButtons act={act} list={[['Start', { do: 'start', server: host }]]} />
   const isPaused = paused.has(host)
-  const list: [string, Deed][] = [
+  const list: [string, UntimedAction][] = [
     ['Kill', { do: 'kill', server: host }],
     ['Cut the power', { do: 'power', server: host }],
     isPaused
@@ -134,22 +136,22 @@ function Harm({
       ? ['Make its disk fast again', { do: 'disk', server: host, times: 1 }]
       : ['Slow its disk', { do: 'disk', server: host, times: 50 }],
   ]
-  return <Deeds act={act} list={list} />
+  return <ActionButtons act={act} list={list} />
 }
 
-function Facts(picture: ServerSnapshot) {
-  const { epochs, log, earlier, durable, applied, proposals, sessions, watches } = picture
-  const phase = phaseOf(picture)
+function Facts(snapshot: ServerSnapshot) {
+  const { epochs, log, earlier, durable, applied, proposals, sessions, watches } = snapshot
+  const phase = phaseOf(snapshot)
   return (
     <dl>
       {phase !== null && <dt>Phase</dt>}
       {phase !== null && (
         <dd>
-          <Words text={phase} />
+          <Terms text={phase} />
         </dd>
       )}
       <dt>
-        <Words text="Epochs" />
+        <Terms text="Epochs" />
       </dt>
       <dd>
         {epochs.accepted === 0
@@ -171,7 +173,7 @@ function Facts(picture: ServerSnapshot) {
       ))}
       <dt>Clients</dt>
       <dd>
-        <Words text={`${counted(sessions, 'session')}, ${counted(watches, 'watch')}`} />
+        <Terms text={`${counted(sessions, 'session')}, ${counted(watches, 'watch')}`} />
       </dd>
     </dl>
   )
@@ -222,8 +224,8 @@ function Inside({ tree, sessions, watches, disk }: Inspection) {
   )
 }
 
-function WayCard({
-  show,
+function LinkCard({
+  playback,
   from,
   to,
   cuts,
@@ -241,17 +243,17 @@ function WayCard({
       </h2>
       <p>
         A connection can fail in one direction only. Messages in that direction then wait, and no
-        server is told.
+        server is notified.
       </p>
-      {show.reel.live &&
+      {playback.run.live &&
         directions.map(([a, b]) => {
           const way = `${a}>${b}`
-          const cut: [string, Deed] = cuts.has(way)
-            ? [`Mend ${a} → ${b}`, { do: 'mend', from: a, to: b }]
+          const cut: [string, UntimedAction] = cuts.has(way)
+            ? [`Heal ${a} → ${b}`, { do: 'mend', from: a, to: b }]
             : [`Cut ${a} → ${b}`, { do: 'cut', from: a, to: b }]
           const times = slow.has(way) ? 1 : 40
           return (
-            <Deeds
+            <ActionButtons
               key={way}
               act={act}
               list={[
@@ -268,18 +270,22 @@ function WayCard({
   )
 }
 
-/** Stands in a packet that is not about a transaction. */
+/** The zxid of a packet that does not belong to a transaction. */
 const NO_ZXID = '0xffffffffffffffff'
 /** How long a message is held back, in ms. */
 const HELD = 100
 
-function PacketCard({ show, packet, act }: CardProps & { readonly packet: Packet | undefined }) {
+function PacketCard({
+  playback,
+  packet,
+  act,
+}: CardProps & { readonly packet: Packet | undefined }) {
   if (packet === undefined) return null
   const { from, to, name, text, fields = {}, sent, arrived } = packet
   const meaning = meaningOf(name)
   const said = plainNumbers(text)
-  const what = show.reel.transactions.get(BigInt(fields['zxid'] ?? 0))
-  // Just before it leaves: what is on its way cannot be stopped.
+  const what = playback.run.transactions.get(BigInt(fields['zxid'] ?? 0))
+  // Cut the link just before the message is sent: a message in flight cannot be stopped.
   const before = Math.max(0, sent - 0.001)
   return (
     <>
@@ -296,17 +302,17 @@ function PacketCard({ show, packet, act }: CardProps & { readonly packet: Packet
           .filter(([field, value]) => value !== name && value !== NO_ZXID && field !== 'txn')
           .flatMap(([field, value]) => [
             <dt key={field}>
-              <Words text={field} />
+              <Terms text={field} />
             </dt>,
             <dd key={`${field}=`}>{field === 'zxid' ? plainNumbers(value) : value}</dd>,
           ])}
-        {show.reel.timed && <dt>on its way</dt>}
-        {show.reel.timed && (
+        {playback.run.timed && <dt>in flight</dt>}
+        {playback.run.timed && (
           <dd>{arrived === null ? 'it does not arrive' : `${(arrived - sent).toFixed(2)} ms`}</dd>
         )}
       </dl>
-      {show.reel.live && (
-        <p class="deeds">
+      {playback.run.live && (
+        <p class="buttons">
           <button
             type="button"
             title="The messages behind it on the same connection wait too: messages do not overtake each other"
@@ -320,7 +326,7 @@ function PacketCard({ show, packet, act }: CardProps & { readonly packet: Packet
             Delay it by {HELD} ms
           </button>
           <button type="button" onClick={() => void act({ at: before, do: 'cut', from, to })}>
-            Hold it until I mend the connection
+            Hold it until I heal the link
           </button>
         </p>
       )}
@@ -328,17 +334,17 @@ function PacketCard({ show, packet, act }: CardProps & { readonly packet: Packet
   )
 }
 
-function Deeds({
+function ActionButtons({
   list,
   act,
 }: {
-  readonly list: readonly (readonly [string, Deed])[]
+  readonly list: readonly (readonly [string, UntimedAction])[]
   readonly act: Lab['act']
 }) {
   return (
-    <p class="deeds">
-      {list.map(([label, deed]) => (
-        <button type="button" key={label} onClick={() => void act(deed)}>
+    <p class="buttons">
+      {list.map(([label, action]) => (
+        <button type="button" key={label} onClick={() => void act(action)}>
           {label}
         </button>
       ))}

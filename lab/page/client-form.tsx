@@ -1,8 +1,8 @@
 /** The reader can act as a client, or as several. */
 import { useState } from 'preact/hooks'
-import type { Deed } from './card.tsx'
+import type { UntimedAction } from './card.tsx'
 
-const WISHES = {
+const REQUESTS = {
   create: 'create',
   ephemeral: 'create, until the session ends',
   sequential: 'create, with a sequence number',
@@ -12,24 +12,24 @@ const WISHES = {
   list: 'list the children',
   watch: 'watch',
   lock: 'take the lock',
-  unlock: 'give back the lock',
+  unlock: 'release the lock',
   leave: 'close the session',
 } as const
 
-type Wish = keyof typeof WISHES
+type RequestKind = keyof typeof REQUESTS
 
-const WRITES: readonly Wish[] = ['create', 'ephemeral', 'sequential', 'set']
-const LOCKS: readonly Wish[] = ['lock', 'unlock']
+const WRITES: readonly RequestKind[] = ['create', 'ephemeral', 'sequential', 'set']
+const LOCKS: readonly RequestKind[] = ['lock', 'unlock']
 
-export function ClientForm({ act }: { readonly act: (deed: Deed) => Promise<void> }) {
+export function ClientForm({ act }: { readonly act: (action: UntimedAction) => Promise<void> }) {
   const [client, setClient] = useState('Zoe')
-  const [wish, setWish] = useState<Wish>('create')
+  const [kind, setKind] = useState<RequestKind>('create')
   const [path, setPath] = useState('/mine')
   const [data, setData] = useState('hello')
-  const hasData = WRITES.includes(wish)
-  const choose = (next: Wish) => {
-    setWish(next)
-    if (LOCKS.includes(next) !== LOCKS.includes(wish))
+  const hasData = WRITES.includes(kind)
+  const choose = (next: RequestKind) => {
+    setKind(next)
+    if (LOCKS.includes(next) !== LOCKS.includes(kind))
       setPath(LOCKS.includes(next) ? '/lock' : '/mine')
   }
   return (
@@ -39,11 +39,11 @@ export function ClientForm({ act }: { readonly act: (deed: Deed) => Promise<void
       onSubmit={(event) => {
         event.preventDefault()
         void act({
-          do: wish,
+          do: kind,
           client,
-          ...(wish !== 'leave' && { path }),
+          ...(kind !== 'leave' && { path }),
           ...(hasData && { data }),
-        } as Deed)
+        } as UntimedAction)
       }}
     >
       <p class="title">Send a request yourself:</p>
@@ -57,17 +57,17 @@ export function ClientForm({ act }: { readonly act: (deed: Deed) => Promise<void
       </label>
       <select
         aria-label="What to do"
-        value={wish}
-        onChange={(event) => choose(event.currentTarget.value as Wish)}
+        value={kind}
+        onChange={(event) => choose(event.currentTarget.value as RequestKind)}
       >
-        {Object.entries(WISHES).map(([name, meaning]) => (
+        {Object.entries(REQUESTS).map(([name, meaning]) => (
           <option key={name} value={name}>
             {meaning}
           </option>
         ))}
       </select>
       <div class="row">
-        {wish !== 'leave' && (
+        {kind !== 'leave' && (
           <input
             aria-label="Path"
             value={path}

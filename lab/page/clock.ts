@@ -1,4 +1,4 @@
-/** The position on the time line, which moves while the show plays. */
+/** The position on the timeline, which advances during playback. */
 import { useEffect, useRef, useState } from 'preact/hooks'
 
 /** How many beats pass in a second at normal speed. */
@@ -11,11 +11,13 @@ export interface Clock {
   readonly seek: (beat: number) => void
   readonly play: (plays: boolean) => void
   readonly setSpeed: (speed: number) => void
-  /** The position at the moment of asking, which may be later than `beat`. */
+  /** The position right now, which may be later than the rendered `beat`. */
   readonly current: () => number
 }
 
-/** @param onPass told of each stretch that is played; what it returns is where the clock stops, null to go on */
+/**
+ * @param onPass called for each played interval; returns the beat to stop at, or null to continue
+ */
 export function useClock(onPass: (from: number, to: number) => number | null): Clock {
   const [beat, setBeat] = useState(0)
   const [isPlaying, play] = useState(false)
@@ -27,8 +29,9 @@ export function useClock(onPass: (from: number, to: number) => number | null): C
     let last = performance.now()
     let frame = requestAnimationFrame(function tick(now) {
       const { current } = state
-      // A page that was in the background goes on where it was. The first frame may have begun before the press of Play: a step back
-      // from a stop would lead to the same stop again.
+      // The upper bound lets a background tab resume where it was. The lower bound is needed
+      // because the first frame may be older than the click on Play: a step back would hit the same
+      // stop again.
       const passed = Math.max(0, Math.min(100, now - last))
       const next = current.beat + (passed / 1000) * TEMPO * current.speed
       last = now

@@ -1,5 +1,5 @@
 /** Play, pause, and event by event. */
-import type { Deed } from './card.tsx'
+import type { UntimedAction } from './card.tsx'
 import type { Clock } from './clock.ts'
 import type { Playback } from './playback.ts'
 import { timeOf } from './timeline.tsx'
@@ -9,24 +9,26 @@ const SPEEDS = [0.5, 1, 2, 4, 16]
 const SILENCE = 30
 
 interface Props {
-  readonly show: Playback
+  readonly playback: Playback
   readonly clock: Clock
   readonly at: number
-  readonly act: (deed: Deed) => Promise<void>
+  readonly act: (action: UntimedAction) => Promise<void>
   /** Whether a question is open, so that Play has to wait. */
   readonly isWaiting: boolean
   /** Whether the reader is taught, and has enough to do with that. */
   readonly isLesson: boolean
 }
 
-export function Controls({ show, clock, at, act, isWaiting, isLesson }: Props) {
+export function Controls({ playback, clock, at, act, isWaiting, isLesson }: Props) {
   const { beat, isPlaying, speed, seek, play, setSpeed } = clock
   const step = (direction: 1 | -1) => {
     play(false)
-    seek(show.stopFrom(beat, direction))
+    seek(playback.stopFrom(beat, direction))
   }
-  const silence = show.timeAt(show.stopFrom(beat, 1)) - show.timeAt(show.stopFrom(beat + 1e-5, -1))
-  const isOver = beat >= show.end && !show.reel.endless
+  const silence =
+    playback.timeAt(playback.stopFrom(beat, 1)) -
+    playback.timeAt(playback.stopFrom(beat + 1e-5, -1))
+  const isOver = beat >= playback.end && !playback.run.endless
   return (
     <div class="controls">
       <button
@@ -42,7 +44,7 @@ export function Controls({ show, clock, at, act, isWaiting, isLesson }: Props) {
         class="play"
         title="Play or pause (space)"
         onClick={() => {
-          if (isOver) seek(show.start)
+          if (isOver) seek(playback.start)
           play(!isPlaying)
         }}
       >
@@ -62,7 +64,7 @@ export function Controls({ show, clock, at, act, isWaiting, isLesson }: Props) {
           </option>
         ))}
       </select>
-      {show.reel.live && !isLesson && (
+      {playback.run.live && !isLesson && (
         <button
           type="button"
           class="kill"
@@ -72,9 +74,9 @@ export function Controls({ show, clock, at, act, isWaiting, isLesson }: Props) {
         </button>
       )}
       <output>
-        <span>{timeOf(show, at)}</span>
+        <span>{timeOf(playback, at)}</span>
         {isWaiting && <small class="waits">a question waits for your answer</small>}
-        {!isWaiting && show.reel.timed && silence > SILENCE && (
+        {!isWaiting && playback.run.timed && silence > SILENCE && (
           <small>
             nothing happens for{' '}
             {silence >= 1000 ? `${(silence / 1000).toFixed(1)} s` : `${Math.round(silence)} ms`}:

@@ -1,21 +1,23 @@
-/** Short names for what is seen on the stage. */
+/** Short labels for the things on the stage. */
 
 import { counterOf, epochOf, type Zxid } from '../../src/kernel/index.ts'
 import type { Packet, ServerSnapshot } from '../../src/simulator/index.ts'
 
-/** What a message is about, which decides its colour. */
+/** The kind of a message, which decides its colour. */
 export type Family = 'proposal' | 'ack' | 'commit' | 'vote' | 'client' | 'sync'
 
 const FAMILIES: Readonly<Record<string, Family>> = {
-  ...{
-    PROPOSAL: 'proposal',
-    ACK: 'ack',
-    COMMIT: 'commit',
-    INFORM: 'commit',
-    VOTE: 'vote',
-    INITIAL: 'vote',
-  },
-  ...{ prepare: 'vote', promise: 'ack', accept: 'proposal', accepted: 'commit', reject: 'sync' },
+  PROPOSAL: 'proposal',
+  ACK: 'ack',
+  COMMIT: 'commit',
+  INFORM: 'commit',
+  VOTE: 'vote',
+  INITIAL: 'vote',
+  prepare: 'vote',
+  promise: 'ack',
+  accept: 'proposal',
+  accepted: 'commit',
+  reject: 'sync',
 }
 
 const LONGEST = 24
@@ -24,7 +26,7 @@ export function familyOf({ name, port }: Packet): Family {
   return FAMILIES[name] ?? (port === 'quorum' ? 'sync' : 'client')
 }
 
-/** A message as it stands on its way: a packet of a transaction with its number. */
+/** The label of a message in flight, with the zxid if it belongs to a transaction. */
 export function labelOf({ name, text, fields, port }: Packet): string {
   const [, voted] =
     /^[A-Z]+: (-?\d+) \(epoch/.exec(name === 'VOTE' && port === undefined ? text : '') ?? []
@@ -42,49 +44,41 @@ export function labelOf({ name, text, fields, port }: Packet): string {
   return plain.length > LONGEST ? `${plain.slice(0, LONGEST - 1)}…` : plain
 }
 
-/** A transaction as `epoch.number`, which is how a zxid is built. */
+/** A zxid as `epoch.counter`. */
 export function numberOf(zxid: Zxid): string {
   return `${epochOf(zxid)}.${counterOf(zxid)}`
 }
 
 const ROLES: Readonly<Record<ServerSnapshot['role'], string>> = {
-  ...{
-    down: 'is down',
-    starting: 'reads its disk',
-    looking: 'looks for a leader',
-    leading: 'leads',
-  },
-  ...{ following: 'follows', observing: 'observes', alone: 'stands alone' },
+  down: 'is down',
+  starting: 'reads its disk',
+  looking: 'looks for a leader',
+  leading: 'leads',
+  following: 'follows',
+  observing: 'observes',
+  alone: 'stands alone',
 }
 
 /** What a server does before it serves, and the phase of Zab that this belongs to. */
 const STEPS: Readonly<Record<string, readonly [does: string, phase: string]>> = {
-  ...{
-    discovery: ['gathers followers', 'DISCOVERY'],
-    synchronization: ['shares its log', 'SYNCHRONIZATION'],
-  },
-  ...{
-    idle: ['calls its leader', 'DISCOVERY'],
-    connecting: ['calls its leader', 'DISCOVERY'],
-    registering: ['calls its leader', 'DISCOVERY'],
-  },
-  ...{ promising: ['joins the epoch', 'DISCOVERY'], promised: ['joins the epoch', 'DISCOVERY'] },
-  ...{
-    restoring: ['copies the log', 'SYNCHRONIZATION'],
-    receiving: ['copies the log', 'SYNCHRONIZATION'],
-  },
-  ...{
-    snapshotting: ['writes to disk', 'SYNCHRONIZATION'],
-    logging: ['writes to disk', 'SYNCHRONIZATION'],
-  },
-  ...{
-    entering: ['writes to disk', 'SYNCHRONIZATION'],
-    synchronized: ['is up to date', 'SYNCHRONIZATION'],
-  },
-  ...{ broadcast: ['begins to serve', 'BROADCAST'], abandoned: ['lost its leader', 'LOOKING'] },
+  discovery: ['gathers followers', 'DISCOVERY'],
+  synchronization: ['shares its log', 'SYNCHRONIZATION'],
+  idle: ['connects to leader', 'DISCOVERY'],
+  connecting: ['connects to leader', 'DISCOVERY'],
+  registering: ['connects to leader', 'DISCOVERY'],
+  promising: ['joins the epoch', 'DISCOVERY'],
+  promised: ['joins the epoch', 'DISCOVERY'],
+  restoring: ['copies the log', 'SYNCHRONIZATION'],
+  receiving: ['copies the log', 'SYNCHRONIZATION'],
+  snapshotting: ['writes to disk', 'SYNCHRONIZATION'],
+  logging: ['writes to disk', 'SYNCHRONIZATION'],
+  entering: ['writes to disk', 'SYNCHRONIZATION'],
+  synchronized: ['is up to date', 'SYNCHRONIZATION'],
+  broadcast: ['begins to serve', 'BROADCAST'],
+  abandoned: ['lost its leader', 'LOOKING'],
 }
 
-/** The phase of Zab in which a server is, as ZooKeeper calls it; null: in none. */
+/** The server's Zab phase by ZooKeeper's name, or null if it has none. */
 export function phaseOf({ role, serving, phase }: ServerSnapshot): string | null {
   if (role === 'looking') return 'LOOKING'
   if (role === 'down' || role === 'starting' || role === 'alone') return null
@@ -102,15 +96,15 @@ export function roleOf({ role, serving, phase, epochs }: ServerSnapshot): string
 /** A number as ZooKeeper prints it, such as `0x100000002`. */
 const PRINTED = /0x[0-9a-f]+/g
 
-/** Above these a number is neither an epoch nor a zxid: it is the id of a session, or marks something. */
+/** A number above these limits is not an epoch or a zxid, but a session id or a marker. */
 const [LAST_SMALL, LAST_EPOCH] = [0xffffn, 0xffffffn]
 
-/** Every zxid of a text as it stands on the stage: 1.2 for `0x100000002`. */
+/** Rewrites each zxid in a text to the stage's form: 1.2 for `0x100000002`. */
 export function plainNumbers(text: string): string {
   return text.replace(PRINTED, (printed) => plainNumber(printed))
 }
 
-/** A table of a chapter, whose columns stay where they are. */
+/** Like {@link plainNumbers}, but keeps the columns of a table aligned. */
 export function plainTable(text: string): string {
   return text.replace(/0x[0-9a-f]+( *)/g, (printed, spaces: string) => {
     const plain = plainNumber(printed.trimEnd())
@@ -126,15 +120,15 @@ function plainNumber(printed: string): string {
 }
 
 /**
- * What a machine says of itself, with the names that the stage has: `s3` for server 3, 1.2 for zxid 0x100000002. A proposal is told
- * with what it does. What does not go on after the machine's name begins with a colon.
+ * Rewrites a machine's note with the stage's names: `s3` for server 3, 1.2 for zxid 0x100000002.
+ * The result follows the host's name, so it starts with a colon if it is a sentence of its own.
  */
 export function inPlainWords(
   text: string,
   host: string,
   transactions: ReadonlyMap<Zxid, string>,
 ): string {
-  // How a transcript is to be read is of no use here.
+  // Drop the hint that explains a transcript's symbols.
   const numbered = plainNumbers(text.replace(/[^.]*●[^.]*\./g, ''))
   const named = numbered.replace(
     /(?:\b[Ss]ervers? |(?<=its leader ))(\d+(?:, \d+)*)/g,
@@ -150,8 +144,8 @@ export function inPlainWords(
   return `${own.slice(0, -1)}: ${transactions.get(BigInt(proposed)) ?? 'a transaction'}`
 }
 
-/** What each checker watches over: the promise, in a sentence. */
-export const PROMISES: Readonly<Record<string, string>> = {
+/** The invariant of each checker, in one sentence. */
+export const INVARIANTS: Readonly<Record<string, string>> = {
   'committed-order':
     'All servers apply the same transactions in the same order, and a committed transaction is never lost.',
   epochs: 'An epoch has one leader, and no server goes back to an earlier one.',
@@ -167,7 +161,7 @@ export const PROMISES: Readonly<Record<string, string>> = {
   sequence: 'Sequence numbers and versions count up.',
   ephemerals: 'An ephemeral znode lives exactly as long as its session.',
   expiry: 'No session ends before its time.',
-  liveness: 'When all faults are mended, the ensemble serves all clients again.',
+  liveness: 'When all faults are healed, the ensemble serves all clients again.',
   'no-crash': 'No server stops because of a bug.',
 }
 

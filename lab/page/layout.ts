@@ -1,4 +1,7 @@
-/** Where everything stands on the stage: servers in a ring, clients in a row below. All lengths are in px. */
+/**
+ * Where everything stands on the stage: servers in a ring, clients in a row below. All lengths are
+ * in px.
+ */
 
 import type { Playback } from './playback.ts'
 import type { Body, Point } from './routes.ts'
@@ -6,7 +9,7 @@ import type { Body, Point } from './routes.ts'
 export type Places = ReadonlyMap<string, Point>
 
 /** Who stands there. */
-type Cast = Pick<Playback, 'servers' | 'clients'>
+type Hosts = Pick<Playback, 'servers' | 'clients'>
 
 /** The height of a client. */
 export const CLIENT_HEIGHT = 28
@@ -17,7 +20,7 @@ const CLIENTS = 56
 const ROLE = { below: 14, across: 28, up: 8 }
 
 /** The height of a stage of this width. */
-export function heightOf(width: number, { servers, clients }: Cast): number {
+export function heightOf(width: number, { servers, clients }: Hosts): number {
   const narrow = servers.length <= 3 ? 205 : 270 + Math.max(0, servers.length - 5) * 45
   const ring = servers.length === 0 ? 0 : width < NARROW ? narrow : servers.length <= 3 ? 300 : 370
   return ring + (clients.length > 0 ? CLIENTS : 0)
@@ -34,7 +37,7 @@ export function halfOf(client: string): number {
 }
 
 /** Where each server and each client has its middle. */
-export function placesOf({ servers, clients }: Cast, width: number, height: number): Places {
+export function placesOf({ servers, clients }: Hosts, width: number, height: number): Places {
   const places = new Map<string, Point>()
   const ring = height - (clients.length > 0 ? CLIENTS : 0)
   // Three stand on a triangle, which has more below its middle than above.
@@ -57,14 +60,17 @@ export function placesOf({ servers, clients }: Cast, width: number, height: numb
 
 /** What no message should cover. */
 export function bodiesOf(
-  show: Cast & { readonly reel: Pick<Playback['reel'], 'live'> },
+  playback: Hosts & { readonly run: Pick<Playback['run'], 'live'> },
   width: number,
 ): Body[] {
   const radius = radiusOf(width)
-  return Array.from(placesOf(show, width, heightOf(width, show)), ([host, { x, y }]): Body[] => {
-    if (!show.servers.includes(host))
-      return [{ host, x, y, across: halfOf(host), up: CLIENT_HEIGHT / 2 }]
-    const role = { host, x, y: y + radius + ROLE.below, across: ROLE.across, up: ROLE.up }
-    return [{ host, x, y, across: radius, up: radius }, ...(show.reel.live ? [role] : [])]
-  }).flat()
+  return Array.from(
+    placesOf(playback, width, heightOf(width, playback)),
+    ([host, { x, y }]): Body[] => {
+      if (!playback.servers.includes(host))
+        return [{ host, x, y, across: halfOf(host), up: CLIENT_HEIGHT / 2 }]
+      const role = { host, x, y: y + radius + ROLE.below, across: ROLE.across, up: ROLE.up }
+      return [{ host, x, y, across: radius, up: radius }, ...(playback.run.live ? [role] : [])]
+    },
+  ).flat()
 }

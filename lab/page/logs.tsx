@@ -1,11 +1,11 @@
-/** The logs of all servers, one below the other: the same transaction stands in the same column. */
+/** The logs of all servers as a table: one row per server, one column per transaction. */
 import { useMemo } from 'preact/hooks'
 import { epochOf, type Zxid } from '../../src/kernel/index.ts'
 import { numberOf } from './labels.ts'
 import type { Playback, View } from './playback.ts'
-import { Words } from './words.tsx'
+import { Terms } from './terms.tsx'
 
-/** How a transaction fares on one server. */
+/** The state of a transaction on one server. */
 type State = 'none' | 'written' | 'durable' | 'applied' | 'cut'
 
 const MEANINGS: Readonly<Record<State, string>> = {
@@ -13,9 +13,9 @@ const MEANINGS: Readonly<Record<State, string>> = {
   written: 'written, not on disk yet',
   durable: 'on disk, not known to be committed',
   applied: 'committed and applied',
-  cut: 'cut from the log',
+  cut: 'truncated',
 }
-/** For those who see no colours. */
+/** So that colour is not the only signal. */
 const SIGNS: Readonly<Record<State, string>> = {
   none: '',
   written: '…',
@@ -34,23 +34,23 @@ const SHORT: Readonly<Record<string, string>> = {
 const [COLUMN, NAMES] = [60, 40]
 
 function Logs({
-  show,
+  playback,
   at,
   width,
 }: {
-  readonly show: Playback
+  readonly playback: Playback
   readonly at: number
   readonly width: number
 }) {
-  const { observers } = show.reel
-  const rows = show.servers
-    .flatMap((host) => show.pictureOf(host, at) ?? [])
+  const { observers } = playback.run
+  const rows = playback.servers
+    .flatMap((host) => playback.snapshotOf(host, at) ?? [])
     .filter(({ host, log }) => log.length > 0 || !observers.includes(host))
   const all = new Set(rows.flatMap(({ log, cut }) => [...log, ...cut]))
   const shown = [...all]
     .toSorted((a, b) => (a < b ? -1 : 1))
     .slice(-Math.max(4, Math.floor((width - NAMES) / COLUMN)))
-  const { transactions } = show.reel
+  const { transactions } = playback.run
   return (
     <table class="logs">
       <thead>
@@ -58,7 +58,7 @@ function Logs({
           <th />
           {epochsOf(shown).map(([epoch, count]) => (
             <th key={epoch} colSpan={count} scope="colgroup">
-              <Words text={`epoch ${epoch}`} />
+              <Terms text={`epoch ${epoch}`} />
             </th>
           ))}
           {shown.length === 0 && <th>The logs are empty so far.</th>}
@@ -68,23 +68,23 @@ function Logs({
           {shown.map((zxid) => (
             <th key={String(zxid)} scope="col" title={transactions.get(zxid)}>
               <b>{numberOf(zxid)}</b>
-              <Words text={shortOf(transactions.get(zxid) ?? '')} />
+              <Terms text={shortOf(transactions.get(zxid) ?? '')} />
             </th>
           ))}
         </tr>
       </thead>
       <tbody>
-        {rows.map((picture) => (
-          <tr key={picture.host} class={picture.role}>
-            <th scope="row">{picture.host}</th>
+        {rows.map((snapshot) => (
+          <tr key={snapshot.host} class={snapshot.role}>
+            <th scope="row">{snapshot.host}</th>
             {shown.map((zxid) => {
-              const state = stateOf(picture, zxid)
+              const state = stateOf(snapshot, zxid)
               const what = `${numberOf(zxid)}, ${transactions.get(zxid) ?? 'a transaction'}`
               return (
                 <td
                   key={String(zxid)}
                   class={state}
-                  title={`${picture.host}: ${what}: ${MEANINGS[state]}`}
+                  title={`${snapshot.host}: ${what}: ${MEANINGS[state]}`}
                 >
                   {SIGNS[state]}
                 </td>
@@ -97,32 +97,32 @@ function Logs({
   )
 }
 
-/** The logs change with a picture, not with every frame. */
-export function Books({
-  show,
+/** Renders the logs only when a snapshot changes, not in every frame. */
+export function MemoizedLogs({
+  playback,
   at,
   width,
 }: {
-  readonly show: Playback
+  readonly playback: Playback
   readonly at: number
   readonly width: number
 }) {
-  const key = show.servers.map((host) => show.pictureOf(host, at)?.at).join()
-  return useMemo(() => <Logs show={show} at={at} width={width} />, [show, key, width])
+  const key = playback.servers.map((host) => playback.snapshotOf(host, at)?.at).join()
+  return useMemo(() => <Logs playback={playback} at={at} width={width} />, [playback, key, width])
 }
 
 const LEGEND = {
   written: 'not on disk yet',
   durable: 'on disk, not committed yet',
   applied: 'committed',
-  cut: 'cut off',
+  cut: 'truncated',
 } as const
 
 export function Legend() {
   return (
     <p class="legend">
       <span>
-        <b>1.2</b> <Words text="write 2 of epoch 1" />
+        <b>1.2</b> <Terms text="write 2 of epoch 1" />
       </span>
       {(['written', 'durable', 'applied', 'cut'] as const).map((state) => (
         <span key={state}>
@@ -134,7 +134,7 @@ export function Legend() {
   )
 }
 
-/** What a column is called: the path, or what else a transaction is about. */
+/** A column's heading: the znode's name, or the kind of the transaction. */
 function shortOf(text: string): string {
   return SHORT[text] ?? text.replace(/^\w+ /, '').replace(/^.+\//, '')
 }

@@ -6,7 +6,8 @@ const { dataset } = document.documentElement
 // Within a chapter there is only the play itself.
 const isEmbedded = new URLSearchParams(location.search).has('embed')
 if (isEmbedded) dataset['embed'] = ''
-// A link to a chapter or to a word leaves the play as it is. Within a chapter it leads the reader on, not the frame.
+// A link to a chapter or to a word leaves the play as it is. Within a chapter it leads the reader
+// on, not the frame.
 document.head.append(
   Object.assign(document.createElement('base'), { target: isEmbedded ? '_top' : '_blank' }),
 )

@@ -1,16 +1,16 @@
 /** What the machines and the director say, up to the moment that is shown. */
-import { places } from 'virtual:places'
+import { places } from 'virtual:source-links'
 import { useEffect, useRef } from 'preact/hooks'
-import type { Told } from '../world/story.ts'
+import type { Paragraph } from '../world/narration.ts'
 import { inPlainWords, plainTable } from './labels.ts'
 import type { Playback } from './playback.ts'
-import { Words } from './words.tsx'
+import { Terms } from './terms.tsx'
 
 /** How many paragraphs stay. */
 const KEPT = 60
 
 export interface NarrationProps {
-  readonly show: Playback
+  readonly playback: Playback
   /** From which paragraph on a reader reads, and how many there have been. */
   readonly since: number
   readonly count: number
@@ -19,38 +19,39 @@ export interface NarrationProps {
   readonly seek: (at: number) => void
 }
 
-export function Narration({ show, since, count, isPaused, seek }: NarrationProps) {
+export function Narration({ playback, since, count, isPaused, seek }: NarrationProps) {
   const list = useRef<HTMLOListElement>(null)
   useEffect(() => {
     const { current } = list
     if (current === null) return
-    // Down to the latest paragraph, but not past its first line. What appears above or below the list may leave it less room.
+    // Down to the latest paragraph, but not past its first line. What appears above or below the
+    // list may leave it less room.
     const reveal = () => {
       current.scrollTop = (current.lastElementChild as HTMLElement | null)?.offsetTop ?? 0
     }
     const observer = new ResizeObserver(reveal)
     observer.observe(current)
     return () => observer.disconnect()
-  }, [count, show])
-  const told = show.reel.told.slice(Math.max(since, count - KEPT), count)
-  const latest = told.at(-1)?.at
+  }, [count, playback])
+  const paragraphs = playback.run.paragraphs.slice(Math.max(since, count - KEPT), count)
+  const latest = paragraphs.at(-1)?.at
   return (
     <ol class="narration" ref={list} aria-label="What happens">
-      {told.length === 0 && <li class="aside">Press Play, or › for the next event.</li>}
-      {told.map((one, i) => (
+      {paragraphs.length === 0 && <li class="aside">Press Play, or › for the next event.</li>}
+      {paragraphs.map((one, i) => (
         <li
-          key={`${count - told.length + i}`}
-          class={`${one.kind}${i === told.length - 1 ? ' now' : ''}`}
+          key={`${count - paragraphs.length + i}`}
+          class={`${one.kind}${i === paragraphs.length - 1 ? ' now' : ''}`}
         >
           {one.kind === 'table' ? (
             <pre>{plainTable(one.text)}</pre>
           ) : (
-            <Paragraph
+            <Entry
               {...one}
-              show={show}
+              playback={playback}
               seek={seek}
               isLatest={one.at === latest}
-              waits={isPaused && i === told.length - 1}
+              waits={isPaused && i === paragraphs.length - 1}
             />
           )}
         </li>
@@ -59,16 +60,19 @@ export function Narration({ show, since, count, isPaused, seek }: NarrationProps
   )
 }
 
-interface ParagraphProps extends Told, Pick<NarrationProps, 'seek' | 'show'> {
+interface EntryProps extends Paragraph, Pick<NarrationProps, 'seek' | 'playback'> {
   /** Whether the reader has to press Play to read on. */
   readonly waits: boolean
-  /** The keyboard stops only here: otherwise it is a long way past the story. One event back, an earlier paragraph is the latest. */
+  /**
+   * The keyboard stops only here: otherwise it is a long way past the story. One event back, an
+   * earlier paragraph is the latest.
+   */
   readonly isLatest: boolean
 }
 
-function Paragraph({ at, host, name, text, show, seek, waits, isLatest }: ParagraphProps) {
+function Entry({ at, host, name, text, playback, seek, waits, isLatest }: EntryProps) {
   const place = host === '' ? undefined : places[name]
-  const plain = inPlainWords(text, host, show.reel.transactions)
+  const plain = inPlainWords(text, host, playback.run.transactions)
   const tabIndex = isLatest ? 0 : -1
   return (
     <>
@@ -83,7 +87,7 @@ function Paragraph({ at, host, name, text, show, seek, waits, isLatest }: Paragr
       <p>
         {host !== '' && <b>{host}</b>}
         {plain.startsWith(':') ? '' : ' '}
-        <Words text={plain} tabIndex={tabIndex} />
+        <Terms text={plain} tabIndex={tabIndex} />
         {waits && <b> Press Play to go on.</b>}
       </p>
       {place && (

@@ -1,21 +1,25 @@
 /**
- * A reel made ready for looking at. Packets fly for 2 ms and silences last for seconds, so the page has a time of its own, in
- * *beats*: what happens takes as long as it takes to be seen, and where nothing happens time is short.
+ * A recorded run, indexed for display. Packets fly for 2 ms and silences last for seconds, so the
+ * page has its own unit of time, the *beat*: events are stretched until they can be seen, and
+ * silences are compressed.
  */
 
 import type { Zxid } from '../../src/kernel/index.ts'
 import type { Packet, ServerSnapshot } from '../../src/simulator/index.ts'
+import type { Paragraph } from '../world/narration.ts'
 import type { RunData } from '../world/record.ts'
-import type { Told } from '../world/story.ts'
 
-/** Between two moments up to this long, in ms, a beat is a millisecond; what is longer takes hardly longer to watch. */
-const SEEN = 0.7
+/**
+ * Up to this gap between two events, in ms, a beat is a millisecond. Longer gaps grow
+ * logarithmically.
+ */
+const REAL_TIME_GAP = 0.7
 
-/** How long a message is seen that nobody can get, in beats. */
-const VAIN = 2
+/** How long a message to a dead server stays visible. */
+const UNDELIVERABLE_BEATS = 2
 
 export interface Flight extends Packet {
-  /** In beats; what does not arrive is on its way until the end. */
+  /** In beats. A message that never arrives stays in flight until the end. */
   readonly departure: number
   readonly arrival: number
 }
@@ -26,8 +30,8 @@ export interface View extends ServerSnapshot {
   readonly settled: Zxid
 }
 
-/** Who led which epoch, from when to when, in beats. */
-export interface Reign {
+/** One server's time as the leader of an epoch, in beats. */
+export interface Leadership {
   readonly host: string
   readonly epoch: number
   readonly from: number
@@ -35,32 +39,32 @@ export interface Reign {
 }
 
 export class Playback {
-  readonly reel: RunData
+  readonly run: RunData
   readonly servers: readonly string[]
   readonly clients: readonly string[]
   readonly flights: readonly Flight[]
-  readonly reigns: readonly Reign[]
-  /** The first beat: how the servers of a lesson came to be there is another story. */
+  readonly leaderships: readonly Leadership[]
+  /** The first beat. A directed scene hides how its servers started. */
   readonly start: number
   /** The last beat. */
   readonly end: number
-  /** Where one looks in. */
+  /** The beat at which the page opens. */
   readonly opening: number
-  /** The beats at which something begins: where one stops when going event by event. */
+  /** The beats at which stepping event by event stops. */
   readonly stops: readonly number[]
   private readonly times: readonly number[]
   private readonly beats: readonly number[]
   private readonly views = new Map<string, View[]>()
 
-  constructor(reel: RunData) {
-    this.reel = reel
-    this.servers = reel.hosts.filter((host) => /^s\d+$/.test(host))
-    this.clients = reel.hosts.filter((host) => !/^s\d+$/.test(host))
-    const { packets, pictures, told, until } = reel
+  constructor(run: RunData) {
+    this.run = run
+    this.servers = run.hosts.filter((host) => /^s\d+$/.test(host))
+    this.clients = run.hosts.filter((host) => !/^s\d+$/.test(host))
+    const { packets, pictures, paragraphs, until } = run
     const beginnings = [
       ...packets.map(({ sent }) => sent),
-      ...told.map(({ at }) => at),
-      ...turnsOf(pictures),
+      ...paragraphs.map(({ at }) => at),
+      ...roleChangesOf(pictures),
     ]
     const moments = [
       ...beginnings,
@@ -72,7 +76,7 @@ export class Playback {
     )
     this.beats = beatsOf(this.times)
     this.end = this.beats.at(-1) ?? 0
-    this.start = this.beatAt(reel.opening)
+    this.start = this.beatAt(run.opening)
     this.stops = [...new Set(beginnings.map((at) => this.beatAt(at)))]
       .filter((stop) => stop >= this.start)
       .toSorted((a, b) => a - b)
@@ -82,27 +86,27 @@ export class Playback {
       else own.push(view)
     }
     this.flights = packets.map((packet) => this.flightOf(packet))
-    this.reigns = this.reignsOf(pictures)
+    this.leaderships = this.leadershipsOf(pictures)
     this.opening = this.openingOf()
   }
 
-  /** The page's time for a time of the world. */
+  /** Converts simulated time to beats. */
   beatAt(at: number): number {
     return between(this.times, this.beats, at)
   }
 
-  /** The world's time for a time of the page. */
+  /** Converts beats to simulated time. */
   timeAt(beat: number): number {
     return between(this.beats, this.times, beat)
   }
 
-  /** How a server looks; undefined before anything is known of it. */
-  pictureOf(host: string, at: number): View | undefined {
+  /** The server's state at this time; undefined before its first snapshot. */
+  snapshotOf(host: string, at: number): View | undefined {
     const own = this.views.get(host) ?? []
-    return own[lastUpTo(own, at, (picture) => picture.at)]
+    return own[lastUpTo(own, at, (snapshot) => snapshot.at)]
   }
 
-  /** The packets that are on their way. */
+  /** The packets in flight. */
   flying(beat: number): Flight[] {
     const last = lastUpTo(this.flights, beat, (flight) => flight.departure)
     const found: Flight[] = []
@@ -114,22 +118,22 @@ export class Playback {
   }
 
   /**
-   * From which paragraph on a reader reads who has come to this moment. How the servers of an endless scene started, before the first
-   * client came, is told only to a reader who goes back to it.
+   * The first paragraph to display at this time. An endless scene hides the start of its servers,
+   * unless the reader rewinds to it.
    */
-  toldSince(at: number): number {
-    const first = this.reel.endless
+  firstParagraphAt(at: number): number {
+    const first = this.run.endless
       ? this.flights.find(({ from }) => this.clients.includes(from))
       : undefined
-    return first !== undefined && at >= first.sent ? this.toldUpTo(first.sent) : 0
+    return first !== undefined && at >= first.sent ? this.paragraphCountAt(first.sent) : 0
   }
 
-  /** How many paragraphs have been told. */
-  toldUpTo(at: number): number {
-    return lastUpTo(this.reel.told, at, (told: Told) => told.at) + 1
+  /** The number of paragraphs up to this time. */
+  paragraphCountAt(at: number): number {
+    return lastUpTo(this.run.paragraphs, at, (paragraphs: Paragraph) => paragraphs.at) + 1
   }
 
-  /** The server that a client spoke to last. */
+  /** The server that exchanged the last message with this client. */
   partnerOf(client: string, beat: number): string | undefined {
     for (let i = lastUpTo(this.flights, beat, (flight) => flight.departure); i >= 0; i--) {
       const flight = this.flights[i] as Flight
@@ -141,80 +145,87 @@ export class Playback {
 
   /** Where the n-th part of the story begins. */
   partAt(part: number): number {
-    const heading = this.reel.told.filter(({ kind }) => kind === 'heading')[part - 1]
+    const heading = this.run.paragraphs.filter(({ kind }) => kind === 'heading')[part - 1]
     return heading === undefined ? 0 : this.beatAt(heading.at)
   }
 
-  /** The next or the last stop. */
+  /** The next or the previous stop. */
   stopFrom(beat: number, direction: 1 | -1): number {
     const near = 1e-6
     if (direction > 0) return this.stops.find((stop) => stop > beat + near) ?? this.end
     return this.stops.findLast((stop) => stop < beat - near) ?? this.start
   }
 
-  /** An endless scene begins with the first sale, a lesson with its first text, and a story with its first message on its way. */
+  /**
+   * An endless scene opens at its first sale, a directed scene at its first step, and a chapter's
+   * run at its first message.
+   */
   private openingOf(): number {
-    const { reel, flights } = this
-    if (reel.opening > 0) return this.start
-    // A table has nothing to watch: it is there to be read.
-    if (reel.hosts.length === 0) return this.end
-    const sale = reel.endless ? flights.find(({ name }) => name === 'create2') : undefined
+    const { run, flights } = this
+    if (run.opening > 0) return this.start
+    // A run without hosts is only a table: show all of it.
+    if (run.hosts.length === 0) return this.end
+    const sale = run.endless ? flights.find(({ name }) => name === 'create2') : undefined
     return sale === undefined
       ? (flights[0]?.departure ?? 0) + 0.4
       : Math.max(0, sale.departure - 0.1)
   }
 
-  /** What is sent to a server that is down is not looked after for long. */
   private flightOf(packet: Packet): Flight {
     const departure = this.beatAt(packet.sent)
-    const arrival = this.beatAt(packet.arrived ?? packet.lost ?? this.reel.until)
-    const isVain =
-      packet.arrived === null && this.pictureOf(packet.to, packet.sent)?.role === 'down'
-    return { ...packet, departure, arrival: isVain ? Math.min(arrival, departure + VAIN) : arrival }
+    const arrival = this.beatAt(packet.arrived ?? packet.lost ?? this.run.until)
+    const isUndeliverable =
+      packet.arrived === null && this.snapshotOf(packet.to, packet.sent)?.role === 'down'
+    return {
+      ...packet,
+      departure,
+      arrival: isUndeliverable ? Math.min(arrival, departure + UNDELIVERABLE_BEATS) : arrival,
+    }
   }
 
-  private reignsOf(pictures: readonly ServerSnapshot[]): Reign[] {
-    const reigns: Reign[] = []
-    const open = new Map<string, Reign>()
+  private leadershipsOf(pictures: readonly ServerSnapshot[]): Leadership[] {
+    const leaderships: Leadership[] = []
+    const open = new Map<string, Leadership>()
     for (const { host, role, serving, epochs, at } of pictures) {
       const beat = this.beatAt(at)
-      const reign = open.get(host)
+      const leadership = open.get(host)
       const leads = role === 'leading' && serving
-      if (reign !== undefined && !leads) {
-        reign.to = beat
+      if (leadership !== undefined && !leads) {
+        leadership.to = beat
         open.delete(host)
-      } else if (reign === undefined && leads) {
+      } else if (leadership === undefined && leads) {
         const begun = { host, epoch: epochs.current, from: beat, to: this.end }
         open.set(host, begun)
-        reigns.push(begun)
+        leaderships.push(begun)
       }
     }
-    return reigns
+    return leaderships
   }
 }
 
 /**
- * A server that starts applies its whole log without knowing what of it is committed. Only a server that serves clients knows:
- * so what is committed is what such a server has applied, now or earlier. On any other server it is committed as soon as it is on disk.
+ * A restarted server applies its whole log without knowing which part is committed. Only a serving
+ * server knows. So a transaction counts as committed once any serving server has applied it, and on
+ * the other servers as soon as it is on their disk.
  */
 function viewsOf(pictures: readonly ServerSnapshot[]): View[] {
   const committed = new Set<Zxid>()
   const lengths = new Map<string, number>()
-  return pictures.map((picture) => {
-    const { host, log, durable, applied, serving } = picture
+  return pictures.map((snapshot) => {
+    const { host, log, durable, applied, serving } = snapshot
     lengths.set(host, log.length)
-    // A story may go on with another ensemble, whose logs are empty.
+    // A chapter may continue with a new ensemble, whose logs are empty.
     if ([...lengths.values()].every((length) => length === 0)) committed.clear()
     if (serving) for (const zxid of log) if (zxid <= applied) committed.add(zxid)
     const settled = serving
       ? applied
       : (log.findLast((zxid) => zxid <= durable && committed.has(zxid)) ?? 0n)
-    return { ...picture, settled }
+    return { ...snapshot, settled }
   })
 }
 
-/** When a server has changed its role. */
-function turnsOf(pictures: readonly ServerSnapshot[]): number[] {
+/** The times at which servers change their roles. */
+function roleChangesOf(pictures: readonly ServerSnapshot[]): number[] {
   const before = new Map<string, string>()
   return pictures.flatMap(({ host, role, serving, at }) => {
     const is = `${role} ${serving}`
@@ -228,12 +239,12 @@ function beatsOf(times: readonly number[]): number[] {
   let beat = 0
   return times.map((at, i) => {
     const gap = i === 0 ? 0 : at - (times[i - 1] as number)
-    beat += gap <= SEEN ? gap : SEEN * (1 + 0.18 * Math.log2(gap / SEEN))
+    beat += gap <= REAL_TIME_GAP ? gap : REAL_TIME_GAP * (1 + 0.18 * Math.log2(gap / REAL_TIME_GAP))
     return beat
   })
 }
 
-/** Index of the last one at or before this moment; -1: none is. */
+/** The index of the last item at or before this moment, or -1. */
 function lastUpTo<T>(items: readonly T[], moment: number, momentOf: (item: T) => number): number {
   let [low, high] = [0, items.length]
   while (low < high) {

@@ -1,12 +1,10 @@
-/**
- * Questions about what comes next, asked before it does. The answers are not written down anywhere: what the servers then do decides.
- */
+/** Questions about what happens next. Their answers are not stored: they are read from the run. */
 import { counterOf } from '../../src/kernel/index.ts'
 import { listed, numberOf } from './labels.ts'
-import type { Playback, Reign, View } from './playback.ts'
+import type { Leadership, Playback, View } from './playback.ts'
 
 export interface Question {
-  /** When it is asked, when it is too late to ask because the servers have voted, and when the answer is certain, in beats. */
+  /** In beats: when it is asked, when it is too late to ask, and when the answer is known. */
   readonly asked: number
   readonly elected: number
   readonly decided: number
@@ -23,40 +21,47 @@ type Untimed = Omit<Question, 'asked' | 'elected' | 'decided'>
 const SURVIVES = 'It survives'
 const VANISHES = 'It vanishes'
 
-/** All questions of a run: whenever a leader fails, which server leads next, and what happens to the writes that it had proposed. */
-export function questionsOf(show: Playback): Question[] {
-  return show.reigns.flatMap((reign, i) => {
-    const next = show.reigns[i + 1]
-    if (next === undefined || next.from <= reign.to) return []
-    const times = { asked: reign.to, elected: electedAfter(show, reign, next), decided: next.from }
+/**
+ * All questions of a run: whenever a leader fails, which server leads next, and what happens to the
+ * writes that it had proposed.
+ */
+export function questionsOf(playback: Playback): Question[] {
+  return playback.leaderships.flatMap((leadership, i) => {
+    const next = playback.leaderships[i + 1]
+    if (next === undefined || next.from <= leadership.to) return []
+    const times = {
+      asked: leadership.to,
+      elected: electedAfter(playback, leadership, next),
+      decided: next.from,
+    }
     const questions = [
-      ...aboutProposals(show, reign, next),
-      ...aboutCommitted(show, reign, next),
-      aboutTheLeader(show, reign, next),
+      ...aboutProposals(playback, leadership, next),
+      ...aboutCommitted(playback, leadership, next),
+      aboutTheLeader(playback, leadership, next),
     ]
     return questions.map((question) => ({ ...question, ...times }))
   })
 }
 
-/** When the first server knows the outcome of an election that followed this reign. */
-function electedAfter(show: Playback, { to }: Reign, next: Reign): number {
+/** The beat at which the first server knows the outcome of the election after this leadership. */
+function electedAfter(playback: Playback, { to }: Leadership, next: Leadership): number {
   const roles = new Map<string, string>()
-  for (const { host, role, at } of show.reel.pictures) {
+  for (const { host, role, at } of playback.run.pictures) {
     const isElected = roles.get(host) === 'looking' && role !== 'looking' && role !== 'down'
     roles.set(host, role)
-    if (isElected && show.beatAt(at) > to) return Math.min(show.beatAt(at), next.from)
+    if (isElected && playback.beatAt(at) > to) return Math.min(playback.beatAt(at), next.from)
   }
   return next.from
 }
 
-function aboutTheLeader(show: Playback, { host, to }: Reign, next: Reign): Untimed {
-  const voters = picturesAt(show, to).filter(
+function aboutTheLeader(playback: Playback, { host, to }: Leadership, next: Leadership): Untimed {
+  const voters = snapshotsAt(playback, to).filter(
     (one) => one.role !== 'down' && one.role !== 'observing' && one.host !== host,
   )
   const choices = [...new Set([...voters.map((one) => one.host), next.host])].toSorted((a, b) =>
     a < b ? -1 : 1,
   )
-  const ends = picturesAt(show, votedFor(show, next))
+  const ends = snapshotsAt(playback, votedFor(playback, next))
     .filter((one) => choices.includes(one.host))
     .map(({ host: name, log }) =>
       log.length === 0
@@ -72,33 +77,40 @@ function aboutTheLeader(show: Playback, { host, to }: Reign, next: Reign): Untim
   }
 }
 
-/** When the leader of this reign knew that it had won. Before it serves, the others copy its log, and then all logs look equal. */
-function votedFor(show: Playback, { host, from }: Reign): number {
-  const own = show.reel.pictures.filter((one) => one.host === host && show.beatAt(one.at) <= from)
+/**
+ * The beat at which this leader knew that it had won. Later, the others have copied its log, and
+ * all logs look equal.
+ */
+function votedFor(playback: Playback, { host, from }: Leadership): number {
+  const own = playback.run.pictures.filter(
+    (one) => one.host === host && playback.beatAt(one.at) <= from,
+  )
   const won = own[own.findLastIndex(({ role }) => role !== 'leading') + 1]
-  return won === undefined ? from : show.beatAt(won.at)
+  return won === undefined ? from : playback.beatAt(won.at)
 }
 
-/** The first transaction that is in a log and was not committed when the leader fell, and one that has another fate. */
-function aboutProposals(show: Playback, reign: Reign, next: Reign): Untimed[] {
-  const { host, to } = reign
-  const before = picturesAt(show, to)
+/**
+ * Asks about the first two transactions that were logged but not committed when the leader failed.
+ */
+function aboutProposals(playback: Playback, leadership: Leadership, next: Leadership): Untimed[] {
+  const { host, to } = leadership
+  const before = snapshotsAt(playback, to)
   const committed = lastCommitted(before)
   const open = [...new Set(before.flatMap(({ log }) => log))]
     .filter((zxid) => zxid > committed)
     .toSorted((a, b) => (a < b ? -1 : 1))
-  const heir = show.pictureOf(next.host, show.timeAt(next.from))
+  const successor = playback.snapshotOf(next.host, playback.timeAt(next.from))
   const voters = before.filter(
-    (one) => one.role !== 'observing' && !show.reel.observers.includes(one.host),
+    (one) => one.role !== 'observing' && !playback.run.observers.includes(one.host),
   ).length
   return open.slice(0, 2).map((zxid) => {
     const holders = before.filter(({ log }) => log.includes(zxid)).map((one) => one.host)
     const isHeldByMost = 2 * holders.length > voters
     const reason = isHeldByMost
-      ? whyNotCommitted(show, reign, zxid, holders, voters)
+      ? whyNotCommitted(playback, leadership, zxid, holders, voters)
       : 'That is not a majority, so the write was not committed.'
-    const survives = heir?.log.includes(zxid) === true
-    const what = `${numberOf(zxid)} (${show.reel.transactions.get(zxid) ?? 'a transaction'})`
+    const survives = successor?.log.includes(zxid) === true
+    const what = `${numberOf(zxid)} (${playback.run.transactions.get(zxid) ?? 'a transaction'})`
     return {
       text: `The leader ${host} is gone. It had proposed ${what}, which ${isHeldByMost ? '' : 'only '}${listed(holders)} ${holders.length === 1 ? 'has' : 'have'} in the log. ${reason} What happens to it?`,
       title: `What happens to ${what}?`,
@@ -111,10 +123,10 @@ function aboutProposals(show: Playback, reign: Reign, next: Reign): Untimed[] {
   })
 }
 
-/** Why a leader did not commit a write that most servers have in their logs. Not every scene shows its acknowledgements. */
+/** Explains why a write in most logs was not committed. Some scenes hide their ACKs. */
 function whyNotCommitted(
   { flights }: Playback,
-  { host, to }: Reign,
+  { host, to }: Leadership,
   zxid: bigint,
   holders: readonly string[],
   voters: number,
@@ -131,17 +143,17 @@ function whyNotCommitted(
   return `But the ${what} of ${listed(unheard)} never reached the leader, so the write was not committed.`
 }
 
-/** The last committed transaction, if a server that is left has never heard of it. */
-function aboutCommitted(show: Playback, { host, to }: Reign, next: Reign): Untimed[] {
-  const before = picturesAt(show, to).filter(({ role }) => role !== 'observing')
+/** Asks about the last committed transaction, if a surviving server lacks it. */
+function aboutCommitted(playback: Playback, { host, to }: Leadership, next: Leadership): Untimed[] {
+  const before = snapshotsAt(playback, to).filter(({ role }) => role !== 'observing')
   const zxid = lastCommitted(before)
   const left = before.filter((one) => one.host !== host && one.role !== 'down')
   const without = left.filter(({ log }) => !log.includes(zxid)).map((one) => one.host)
-  const heir = show.pictureOf(next.host, show.timeAt(next.from))
-  // Transaction 0 of an epoch is only its beginning: there is no such write.
-  if (counterOf(zxid) === 0n || without.length === 0 || heir === undefined) return []
-  const survives = heir.log.includes(zxid)
-  const what = `${numberOf(zxid)} (${show.reel.transactions.get(zxid) ?? 'a transaction'})`
+  const successor = playback.snapshotOf(next.host, playback.timeAt(next.from))
+  // Counter 0 only marks the start of an epoch.
+  if (counterOf(zxid) === 0n || without.length === 0 || successor === undefined) return []
+  const survives = successor.log.includes(zxid)
+  const what = `${numberOf(zxid)} (${playback.run.transactions.get(zxid) ?? 'a transaction'})`
   return [
     {
       text: `The leader ${host} is gone. It had committed ${what}, but ${listed(without)} ${without.length === 1 ? 'has' : 'have'} never heard of it. What happens to this write?`,
@@ -159,6 +171,6 @@ function lastCommitted(views: readonly View[]): bigint {
   return views.reduce((most, { settled }) => (settled > most ? settled : most), 0n)
 }
 
-function picturesAt(show: Playback, beat: number): View[] {
-  return show.servers.flatMap((host) => show.pictureOf(host, show.timeAt(beat)) ?? [])
+function snapshotsAt(playback: Playback, beat: number): View[] {
+  return playback.servers.flatMap((host) => playback.snapshotOf(host, playback.timeAt(beat)) ?? [])
 }

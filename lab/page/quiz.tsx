@@ -6,7 +6,7 @@ import { type Question, questionsOf } from './quiz-questions.ts'
 import { reveal } from './reveal.ts'
 
 export interface QuizProps {
-  readonly show: Playback
+  readonly playback: Playback
   readonly clock: Clock
   /** How often the reader pressed Play although a question was open. */
   readonly urged: number
@@ -14,7 +14,7 @@ export interface QuizProps {
   readonly onWait: (waits: boolean) => void
 }
 
-export function Quiz({ show, clock, urged, onWait }: QuizProps) {
+export function Quiz({ playback, clock, urged, onWait }: QuizProps) {
   const [questions, setQuestions] = useState<readonly Question[]>([])
   // What was skipped has the answer null.
   const [given, setGiven] = useState<ReadonlyMap<Question, string | null>>(new Map())
@@ -23,11 +23,11 @@ export function Quiz({ show, clock, urged, onWait }: QuizProps) {
   const judging = useRef<HTMLDivElement>(null)
   const revealed = useRef<number | null>(null)
   useEffect(() => {
-    setQuestions(questionsOf(show))
+    setQuestions(questionsOf(playback))
     setGiven(new Map())
     setClosed([])
     revealed.current = null
-  }, [show])
+  }, [playback])
   const { beat, isPlaying, play } = clock
   const open = questions.find((one) => !given.has(one) && beat >= one.asked && beat < one.elected)
   const isOpen = open !== undefined
@@ -90,7 +90,7 @@ export function Quiz({ show, clock, urged, onWait }: QuizProps) {
           </p>
         )}
         <p>{open.text}</p>
-        <p class="deeds">
+        <p class="buttons">
           {open.choices.map((choice) => (
             <button type="button" key={choice} onClick={() => answer(choice)}>
               {choice}

@@ -1,6 +1,6 @@
 /**
- * The ways that messages take on the stage. A label is wide and the stage of a phone is narrow, so a message flies in an arc, as
- * flat as it can be without lying on the name of a server. Where there is no such arc, it flies behind the servers.
+ * The paths of messages on the stage. Labels are wide and a phone is narrow, so a message takes the
+ * flattest arc that avoids the servers.
  */
 
 export interface Point {
@@ -10,7 +10,6 @@ export interface Point {
 
 /** What a label must not cover: a server, what is written below it, or a client. */
 export interface Body extends Point {
-  /** Whose it is. */
   readonly host: string
   /** Half its width and half its height, in px. */
   readonly across: number
@@ -23,23 +22,23 @@ interface Size {
   readonly height: number
 }
 
-/** Where the middle of a label is when so much of the way lies behind it, from 0 to 1. */
-type Way = (part: number) => Point
+/** The centre of a label after a part of its path, from 0 to 1. */
+type Path = (part: number) => Point
 
 export interface Route {
-  readonly way: Way
+  readonly way: Path
   /** Whether it crosses a server, so that it has to be drawn behind the servers. */
   readonly isBehind: boolean
 }
 
-/** Messages between the same two hosts keep so far apart, in px. */
+/** The distance between a link and the messages on it, in px. */
 const LANE = 14
-/** How far the middle of an arc may be from the straight line, in px: the first that covers least is taken. */
+/** The bends to try, in px from the straight line. The first with the least overlap wins. */
 const ARCS = [0, 12, -12, 24, -24, 36, -36, 48, -48, 60, -60, 75, -75, 90, -90]
-/** A label may be so near to a server, in px. */
+/** The least distance between a label and a server in px, and the number of points to test. */
 const [GAP, STEPS] = [3, 24]
 
-/** The way of a label from one host to another, on a stage of this width. */
+/** The path of a label from one host to another. */
 export function routeOf(
   from: string,
   to: string,
@@ -52,11 +51,11 @@ export function routeOf(
     Body[],
   ]
   const [start, goal] = [own[0] as Body, others[0] as Body]
-  let [best, least]: [Way, number] = [arc(start, goal, 0, label, width), Number.POSITIVE_INFINITY]
+  let [best, least]: [Path, number] = [arc(start, goal, 0, label, width), Number.POSITIVE_INFINITY]
   for (const bend of ARCS) {
     const whole = arc(start, goal, bend, label, width)
     const [begin, end] = clearOf(whole, own, others, label)
-    const way: Way = (part) => whole(begin + part * (end - begin))
+    const way: Path = (part) => whole(begin + part * (end - begin))
     let covered = end - begin < 0.1 ? 20 : 0
     for (let step = 0; step <= STEPS; step++) covered += coverage(way(step / STEPS), label, bodies)
     const cost = covered + Math.abs(bend) / 1000
@@ -67,7 +66,7 @@ export function routeOf(
 }
 
 /** Each direction has its own side of the line, and no label leaves the stage. */
-function arc(from: Point, to: Point, bend: number, label: Size, width: number): Way {
+function arc(from: Point, to: Point, bend: number, label: Size, width: number): Path {
   const [dx, dy] = [to.x - from.x, to.y - from.y]
   const length = Math.hypot(dx, dy) || 1
   const edge = Math.min(label.width, width) / 2
@@ -81,9 +80,9 @@ function arc(from: Point, to: Point, bend: number, label: Size, width: number): 
   }
 }
 
-/** The part of a way on which the label covers neither end of it. */
+/** The part of a path on which the label covers neither the sender nor the receiver. */
 function clearOf(
-  way: Way,
+  way: Path,
   from: readonly Body[],
   to: readonly Body[],
   label: Size,

@@ -1,7 +1,7 @@
-/** What the reader has done, and the runs that this led to: each action can be undone, and two runs can be compared. */
+/** The reader's actions and the branches that they started, with undo and comparison. */
 import { useMemo, useState } from 'preact/hooks'
 import { actionLabel, nameOf } from './branches.ts'
-import { Books } from './logs.tsx'
+import { MemoizedLogs } from './logs.tsx'
 import type { Lab } from './use-lab.ts'
 
 export function Runs({
@@ -13,9 +13,9 @@ export function Runs({
   readonly at: number
   readonly width: number
 }) {
-  const { takes, number, compare, undo } = lab
+  const { branches, number, compare, undo } = lab
   const [isBeside, setBeside] = useState(false)
-  const actions = takes[number]?.scene.actions ?? []
+  const actions = branches[number]?.scene.actions ?? []
   const done = useMemo(
     () => (
       <p class="takes done" role="group" aria-label="What you did">
@@ -32,10 +32,10 @@ export function Runs({
         ))}
       </p>
     ),
-    [takes, number],
+    [branches, number],
   )
-  const other = takes[number === 0 ? takes.length - 1 : 0]
-  if (takes.length < 2 && actions.length === 0)
+  const other = branches[number === 0 ? branches.length - 1 : 0]
+  if (branches.length < 2 && actions.length === 0)
     return (
       <p class="takes faint">
         If you change something, another run begins at this moment. You can undo the change, and
@@ -45,8 +45,8 @@ export function Runs({
   return (
     <>
       <p class="takes" role="group" aria-label="Runs that begin alike">
-        {takes.length > 1 &&
-          takes.map((one, i) => (
+        {branches.length > 1 &&
+          branches.map((one, i) => (
             <button
               type="button"
               key={`${i} ${nameOf(one)}`}
@@ -56,7 +56,7 @@ export function Runs({
               {i + 1} · {nameOf(one)}
             </button>
           ))}
-        {takes.length > 1 && (
+        {branches.length > 1 && (
           <label>
             <input
               type="checkbox"
@@ -68,12 +68,12 @@ export function Runs({
         )}
       </p>
       {actions.length > 0 && done}
-      {isBeside && other !== undefined && takes.length > 1 && (
+      {isBeside && other !== undefined && branches.length > 1 && (
         <div class="beside">
           <p class="faint">
-            At the same moment of run {takes.indexOf(other) + 1}, {nameOf(other)}:
+            At the same moment of run {branches.indexOf(other) + 1}, {nameOf(other)}:
           </p>
-          <Books show={other.show} at={at} width={width} />
+          <MemoizedLogs playback={other.playback} at={at} width={width} />
         </div>
       )}
     </>

@@ -1,8 +1,8 @@
-/** How others see the same run: by its address, and in a terminal. */
-import { COMMAND, SWAPPED } from 'virtual:places'
+/** The URL and the terminal command that reproduce a run. */
+import { COMMAND, SWAPPED } from 'virtual:source-links'
 import { useEffect, useState } from 'preact/hooks'
 import { addressOf, type Scene } from '../world/scene.ts'
-import { ask } from './world.ts'
+import { ask } from './worker-client.ts'
 
 export function Share({
   scene,
@@ -17,7 +17,7 @@ export function Share({
   const [isCopied, setCopied] = useState(false)
   const address = addressOf(scene)
   useEffect(() => setFingerprint(null), [address, until])
-  const take = async () => {
+  const branch = async () => {
     setFingerprint(null)
     setFingerprint(await ask<'fingerprint'>({ kind: 'fingerprint', address, until }))
   }
@@ -38,7 +38,7 @@ export function Share({
       <p>The same run in a terminal:</p>
       <pre>{commandOf(scene, until)}</pre>
       <p>
-        <button type="button" onClick={() => void take()}>
+        <button type="button" onClick={() => void branch()}>
           Play it again, and take its fingerprint
         </button>
       </p>
@@ -47,7 +47,7 @@ export function Share({
   )
 }
 
-/** A chapter's own run has a command of its own. */
+/** A chapter's unchanged run is reproduced by `npm run chapter`. */
 function commandOf(scene: Scene, until: number): string {
   const { play, seed, servers, variant, actions } = scene
   if (!/^\d\d$/.test(play) || actions.length > 0 || SWAPPED.length > 0)

@@ -1,6 +1,6 @@
 /** Servers, clients, the connections between them, and what is on its way. */
 import type { ServerSnapshot } from '../../src/simulator/index.ts'
-import { apart } from './avoid-overlap.ts'
+import { avoidOverlap } from './avoid-overlap.ts'
 import { familyOf, labelOf, plainNumbers, roleOf } from './labels.ts'
 import {
   bodiesOf,
@@ -12,17 +12,17 @@ import {
   radiusOf,
 } from './layout.ts'
 import type { Flight, Playback } from './playback.ts'
-import { isCalm } from './reveal.ts'
+import { prefersReducedMotion } from './reveal.ts'
 import { type Point, type Route, routeOf } from './routes.ts'
 
 /** What one can choose on the stage. */
 export type Choice =
   | { readonly kind: 'host'; readonly host: string }
-  | { readonly kind: 'way'; readonly from: string; readonly to: string }
+  | { readonly kind: 'link'; readonly from: string; readonly to: string }
   | { readonly kind: 'packet'; readonly id: number }
 
 export interface StageProps {
-  readonly show: Playback
+  readonly playback: Playback
   readonly beat: number
   readonly width: number
   readonly choice: Choice | null
@@ -36,15 +36,24 @@ export interface StageProps {
 /** The height of a message, in px. */
 const LABEL_HEIGHT = 18
 
-export function Stage({ show, beat, width, choice, cuts, paused, isStill, choose }: StageProps) {
-  const at = show.timeAt(beat)
-  const height = heightOf(width, show)
-  const places = placesOf(show, width, height)
+export function Stage({
+  playback,
+  beat,
+  width,
+  choice,
+  cuts,
+  paused,
+  isStill,
+  choose,
+}: StageProps) {
+  const at = playback.timeAt(beat)
+  const height = heightOf(width, playback)
+  const places = placesOf(playback, width, height)
   const radius = radiusOf(width)
-  const pictures = new Map(show.servers.map((host) => [host, show.pictureOf(host, at)]))
+  const pictures = new Map(playback.servers.map((host) => [host, playback.snapshotOf(host, at)]))
   const isChosen = (host: string) => choice?.kind === 'host' && choice.host === host
-  const air = { show, beat, width, isStill, choose }
-  const [behind, before] = messagesOf(show.flying(beat), air, places)
+  const air = { playback, beat, width, isStill, choose }
+  const [behind, before] = messagesOf(playback.flying(beat), air, places)
   return (
     <svg
       class="stage"
@@ -55,15 +64,15 @@ export function Stage({ show, beat, width, choice, cuts, paused, isStill, choose
       aria-label="The ensemble"
     >
       <g class="ways">
-        {pairsOf(show.servers).map(([a, b]) => (
-          <Way
+        {pairsOf(playback.servers).map(([a, b]) => (
+          <Path
             key={`${a}${b}`}
             {...{ a, b, places, cuts, choice, choose }}
             tie={tieOf(pictures.get(a), pictures.get(b))}
           />
         ))}
-        {show.clients.map((client) => {
-          const partner = places.get(show.partnerOf(client, beat) ?? '')
+        {playback.clients.map((client) => {
+          const partner = places.get(playback.partnerOf(client, beat) ?? '')
           const place = places.get(client)
           return (
             partner &&
@@ -81,20 +90,20 @@ export function Stage({ show, beat, width, choice, cuts, paused, isStill, choose
         })}
       </g>
       <g class="flights">{behind}</g>
-      {show.servers.map((host) => (
+      {playback.servers.map((host) => (
         <Server
           key={host}
           host={host}
           place={places.get(host) as Point}
           radius={radius}
-          picture={pictures.get(host)}
-          isExtra={show.reel.observers.includes(host)}
+          snapshot={pictures.get(host)}
+          isExtra={playback.run.observers.includes(host)}
           isPaused={paused.has(host)}
           isChosen={isChosen(host)}
           choose={choose}
         />
       ))}
-      {show.clients.map((client) => {
+      {playback.clients.map((client) => {
         const { x, y } = places.get(client) as Point
         const half = halfOf(client)
         return (
@@ -117,7 +126,10 @@ export function Stage({ show, beat, width, choice, cuts, paused, isStill, choose
   )
 }
 
-/** What binds two servers: the broadcast of a leader, nothing while one of them is down, or the talk of equals. */
+/**
+ * What binds two servers: the broadcast of a leader, nothing while one of them is down, or the talk
+ * of equals.
+ */
 function tieOf(one: ServerSnapshot | undefined, other: ServerSnapshot | undefined): string {
   if (one?.role === 'down' || other?.role === 'down') return ' idle'
   const leads = (a: ServerSnapshot | undefined, b: ServerSnapshot | undefined) =>
@@ -132,11 +144,11 @@ interface WayProps extends Pick<StageProps, 'cuts' | 'choice' | 'choose'> {
   readonly tie: string
 }
 
-function Way({ a, b, places, tie, cuts, choice, choose }: WayProps) {
+function Path({ a, b, places, tie, cuts, choice, choose }: WayProps) {
   const [one, other] = [places.get(a) as Point, places.get(b) as Point]
   const line = { x1: one.x, y1: one.y, x2: other.x, y2: other.y }
   const isChosen =
-    choice?.kind === 'way' &&
+    choice?.kind === 'link' &&
     [choice.from, choice.to].includes(a) &&
     [choice.from, choice.to].includes(b)
   const cut = (from: string, to: string) => cuts.has(`${from}>${to}`)
@@ -162,8 +174,8 @@ function Way({ a, b, places, tie, cuts, choice, choose }: WayProps) {
         role="button"
         tabindex={-1}
         aria-label={`The connection between ${a} and ${b}`}
-        onClick={() => choose({ kind: 'way', from: a, to: b })}
-        onKeyDown={onEnter(() => choose({ kind: 'way', from: a, to: b }))}
+        onClick={() => choose({ kind: 'link', from: a, to: b })}
+        onKeyDown={onEnter(() => choose({ kind: 'link', from: a, to: b }))}
       />
     </g>
   )
@@ -177,7 +189,7 @@ interface ServerProps {
   readonly host: string
   readonly place: Point
   readonly radius: number
-  readonly picture: ServerSnapshot | undefined
+  readonly snapshot: ServerSnapshot | undefined
   /** Whether the ensemble is complete without it. */
   readonly isExtra: boolean
   readonly isPaused: boolean
@@ -189,27 +201,35 @@ function Server({
   host,
   place,
   radius,
-  picture,
+  snapshot,
   isExtra,
   isPaused,
   isChosen,
   choose,
 }: ServerProps) {
-  const role = picture?.role ?? 'plain'
-  const isSpare = isExtra && picture?.role === 'down' && picture.epochs.accepted === 0
-  const told =
-    picture === undefined ? '' : isSpare ? 'extra server' : isPaused ? 'is paused' : roleOf(picture)
+  const role = snapshot?.role ?? 'plain'
+  const isSpare = isExtra && snapshot?.role === 'down' && snapshot.epochs.accepted === 0
+  const paragraphs =
+    snapshot === undefined
+      ? ''
+      : isSpare
+        ? 'extra server'
+        : isPaused
+          ? 'is paused'
+          : roleOf(snapshot)
   const epoch =
-    picture === undefined || picture.epochs.current === 0 ? '' : `epoch ${picture.epochs.current}`
+    snapshot === undefined || snapshot.epochs.current === 0
+      ? ''
+      : `epoch ${snapshot.epochs.current}`
   const choosing = () => choose({ kind: 'host', host })
   return (
     <g
-      class={`server ${role}${picture?.serving ? ' serving' : ''}${isPaused ? ' paused' : ''}${isChosen ? ' chosen' : ''}`}
+      class={`server ${role}${snapshot?.serving ? ' serving' : ''}${isPaused ? ' paused' : ''}${isChosen ? ' chosen' : ''}`}
       transform={`translate(${place.x} ${place.y})`}
       role="button"
       tabindex={0}
       data-host={host}
-      aria-label={`${host} ${told} ${epoch}`.trim()}
+      aria-label={`${host} ${paragraphs} ${epoch}`.trim()}
       onClick={choosing}
       onKeyDown={onEnter(choosing)}
     >
@@ -224,13 +244,13 @@ function Server({
         </text>
       )}
       <text class="role" y={radius + 17}>
-        {told}
+        {paragraphs}
       </text>
     </g>
   )
 }
 
-type Air = Pick<StageProps, 'show' | 'beat' | 'width' | 'isStill' | 'choose'>
+type Air = Pick<StageProps, 'playback' | 'beat' | 'width' | 'isStill' | 'choose'>
 
 /** How many messages that wait on the same way are drawn. */
 const QUEUE = 4
@@ -252,7 +272,7 @@ function messagesOf(flights: readonly Flight[], air: Air, places: Places) {
     }
     return { flight, isHeld, isBehind: route.isBehind, ...label, ...route.way(part) }
   })
-  const points = apart(seen)
+  const points = avoidOverlap(seen)
   return [true, false].map((layer) =>
     seen.map(
       ({ flight, isHeld, isBehind }, i) =>
@@ -291,13 +311,13 @@ function messageOf(flight: Flight, { x, y }: Point, isHeld: boolean, { isStill, 
 const routes = new WeakMap<Playback, Map<string, Route>>()
 
 /** The way of a message, which stays the same as long as the stage does. */
-function routeFor(flight: Flight, { show, width }: Air): Route {
-  const known = routes.get(show) ?? new Map<string, Route>()
-  routes.set(show, known)
+function routeFor(flight: Flight, { playback, width }: Air): Route {
+  const known = routes.get(playback) ?? new Map<string, Route>()
+  routes.set(playback, known)
   const { from, to } = flight
   const label = { width: widthOf(labelOf(flight)), height: LABEL_HEIGHT }
   const key = `${from}>${to} ${label.width} ${width}`
-  const route = known.get(key) ?? routeOf(from, to, label, bodiesOf(show, width), width)
+  const route = known.get(key) ?? routeOf(from, to, label, bodiesOf(playback, width), width)
   known.set(key, route)
   return route
 }
@@ -308,12 +328,16 @@ function widthOf(label: string): number {
   return capitals * 7.7 + (label.length - capitals) * 6.4 + 14
 }
 
-/** What takes long waits in the middle of its way, and for a reader who wants nothing to move every message does. */
+/**
+ * What takes long waits in the middle of its way, and for a reader who wants nothing to move every
+ * message does.
+ */
 function progressOf(
   { departure, arrival, lost }: Flight,
   beat: number,
 ): { part: number; isHeld: boolean } {
-  if (isCalm()) return { part: 0.5, isHeld: lost !== null || arrival - departure >= 2.2 }
+  if (prefersReducedMotion())
+    return { part: 0.5, isHeld: lost !== null || arrival - departure >= 2.2 }
   const [gone, left] = [beat - departure, arrival - beat]
   if (lost === null && arrival - departure < 2.2)
     return { part: gone / (arrival - departure), isHeld: false }

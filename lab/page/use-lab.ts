@@ -1,66 +1,66 @@
-/** The runs that there are, which of them is shown, and how another one comes about. */
+/** The lab's state: the branches of a run, the current one, and the actions that create more. */
 import { useEffect, useState } from 'preact/hooks'
 import { addressOf, OPENING, type Scene, sceneAt } from '../world/scene.ts'
 import { type Branch, withActions } from './branches.ts'
-import type { Deed } from './card.tsx'
+import type { UntimedAction } from './card.tsx'
 import { type Clock, useClock } from './clock.ts'
 import { Playback } from './playback.ts'
-import { isCalm } from './reveal.ts'
-import { ask } from './world.ts'
+import { prefersReducedMotion } from './reveal.ts'
+import { ask } from './worker-client.ts'
 
-/** How much of an endless scene is played at a time, in ms. */
-const PORTION = 5000
-/** So many beats before its end an endless scene is played further. */
+/** How much of an endless scene is recorded at a time, in ms. */
+const CHUNK = 5000
+/** An endless scene is extended this many beats before its end. */
 const AHEAD = 4
-/** The latest time that an address may name: what lies before it has to be played. */
+/** The latest time that an address may name, because everything before it has to be simulated. */
 const LATEST = 600_000
 
 export interface Lab {
-  readonly takes: readonly Branch[]
+  readonly branches: readonly Branch[]
   readonly number: number
   readonly clock: Clock
   readonly isBusy: boolean
   readonly error: string | null
   /** Opens another scene. */
   readonly open: (scene: Scene) => Promise<void>
-  /** Does something at this moment, or at the time that a deed names: what follows is played again. */
-  readonly act: (...deeds: Deed[]) => Promise<void>
-  /** Plays this run without one of the things that were done. */
+  /** Performs actions, by default at the current position, and records the run again. */
+  readonly act: (...untimed: UntimedAction[]) => Promise<void>
+  /** Records this run again without one of its actions. */
   readonly undo: (index: number) => Promise<void>
   /** Shows another run at the same moment. */
   readonly compare: (number: number) => void
 }
 
 export function useLab(): Lab {
-  const [takes, setTakes] = useState<readonly Branch[]>([])
+  const [branches, setBranches] = useState<readonly Branch[]>([])
   const [number, setNumber] = useState(0)
   const [isBusy, setBusy] = useState(true)
   const [error, setError] = useState<string | null>(null)
-  const take = takes[number]
-  const clock = useClock((from, to) => (take === undefined ? from : stopWithin(take, from, to)))
+  const branch = branches[number]
+  const clock = useClock((from, to) => (branch === undefined ? from : stopWithin(branch, from, to)))
 
-  /** Plays a scene and puts it in this place. `moment` finds where one looks in. */
+  /** Records a scene as the branch at this index. `moment` chooses the beat to show. */
   const load = async (
     scene: Scene,
     until: number,
     place: number,
-    moment: (show: Playback) => number,
+    moment: (playback: Playback) => number,
   ): Promise<Playback | null> => {
     setBusy(true)
     try {
-      const reel = await ask<'reel'>({ kind: 'reel', address: addressOf(scene), until })
-      const show = new Playback(reel)
-      setTakes((before) => [
+      const run = await ask<'run'>({ kind: 'run', address: addressOf(scene), until })
+      const playback = new Playback(run)
+      setBranches((before) => [
         ...before.slice(0, place),
-        { scene, show, until: reel.until },
+        { scene, playback, until: run.until },
         ...before.slice(place + 1),
       ])
       setNumber(place)
-      clock.seek(moment(show))
+      clock.seek(moment(playback))
       history.replaceState(null, '', `?${addressOf(scene)}${keptParts()}`)
-      return show
+      return playback
     } catch (reason) {
-      setError(sentenceOf(reason))
+      setError(messageOf(reason))
       return null
     } finally {
       setBusy(false)
@@ -69,51 +69,53 @@ export function useLab(): Lab {
 
   const open = async (scene: Scene, moment = openingOf, from = 0) => {
     clock.play(false)
-    setTakes([])
+    setBranches([])
     setError(null)
-    // A scene that cannot be played is replaced by the usual one, beside which stands what was wrong.
-    const show =
-      (await load(scene, from + PORTION, 0, moment)) ??
-      (scene === OPENING ? null : await load(OPENING, PORTION, 0, openingOf))
-    // Where there is something to read first, the reader begins.
-    if (show?.reel.pauses.length === 0 && !isStill()) clock.play(true)
+    // If the scene cannot be played, show the sandbox beside the error.
+    const playback =
+      (await load(scene, from + CHUNK, 0, moment)) ??
+      (scene === OPENING ? null : await load(OPENING, CHUNK, 0, openingOf))
+    // A directed scene waits until the reader has read its first step.
+    if (playback?.run.pauses.length === 0 && !isStill()) clock.play(true)
   }
 
-  const act: Lab['act'] = async (...deeds) => {
-    if (take === undefined) return
+  const act: Lab['act'] = async (...untimed) => {
+    if (branch === undefined) return
     setError(null)
-    const now = Math.round(take.show.timeAt(clock.current()) * 1000) / 1000
-    const actions = deeds.map((deed) => ({ at: now, ...deed }) as Scene['actions'][number])
-    const next = withActions(take.scene, actions)
+    const now = Math.round(branch.playback.timeAt(clock.current()) * 1000) / 1000
+    const actions = untimed.map((action) => ({ at: now, ...action }) as Scene['actions'][number])
+    const next = withActions(branch.scene, actions)
     const at = Math.min(now, actions[0]?.at ?? now)
     const done = await load(
       next.scene,
-      Math.max(take.until, at + PORTION),
-      next.forks ? takes.length : number,
-      (show) => show.beatAt(at),
+      Math.max(branch.until, at + CHUNK),
+      next.forks ? branches.length : number,
+      (playback) => playback.beatAt(at),
     )
     if (done !== null && !isStill()) clock.play(true)
   }
 
   const undo = async (index: number) => {
-    if (take === undefined) return
+    if (branch === undefined) return
     setError(null)
-    const at = take.show.timeAt(clock.current())
-    const actions = take.scene.actions.filter((_, i) => i !== index)
-    const undisturbed = takes.findIndex(({ scene }) => scene.actions.length === 0)
+    const at = branch.playback.timeAt(clock.current())
+    const actions = branch.scene.actions.filter((_, i) => i !== index)
+    const undisturbed = branches.findIndex(({ scene }) => scene.actions.length === 0)
     if (actions.length === 0 && undisturbed >= 0) {
-      // Nothing is left that would make this run another one.
+      // Without actions, this branch equals the undisturbed one.
       compare(undisturbed)
-      return setTakes(takes.filter((_, i) => i !== number))
+      return setBranches(branches.filter((_, i) => i !== number))
     }
-    await load({ ...take.scene, actions }, take.until, number, (show) => show.beatAt(at))
+    await load({ ...branch.scene, actions }, branch.until, number, (playback) =>
+      playback.beatAt(at),
+    )
   }
 
   const compare = (other: number) => {
-    const [from, to] = [take, takes[other]]
+    const [from, to] = [branch, branches[other]]
     if (from === undefined || to === undefined) return
     setNumber(other)
-    clock.seek(to.show.beatAt(from.show.timeAt(clock.current())))
+    clock.seek(to.playback.beatAt(from.playback.timeAt(clock.current())))
   }
 
   // The address is read once.
@@ -121,38 +123,38 @@ export function useLab(): Lab {
     try {
       void open(sceneAt(location.search), momentIn(location.search), timeIn(location.search))
     } catch (reason) {
-      void open(OPENING).then(() => setError(sentenceOf(reason)))
+      void open(OPENING).then(() => setError(messageOf(reason)))
     }
   }, [])
 
-  const isShort = take?.show.reel.endless === true && clock.beat > take.show.end - AHEAD
+  const isShort = branch?.playback.run.endless === true && clock.beat > branch.playback.end - AHEAD
   useEffect(() => {
-    if (take === undefined || !isShort || isBusy) return
-    const at = take.show.timeAt(clock.current())
-    void load(take.scene, take.until + PORTION, number, (show) =>
-      Math.max(show.beatAt(at), clock.current()),
+    if (branch === undefined || !isShort || isBusy) return
+    const at = branch.playback.timeAt(clock.current())
+    void load(branch.scene, branch.until + CHUNK, number, (playback) =>
+      Math.max(playback.beatAt(at), clock.current()),
     )
   }, [isShort, isBusy])
 
-  return { takes, number, clock, isBusy, error, open, act, undo, compare }
+  return { branches, number, clock, isBusy, error, open, act, undo, compare }
 }
 
-/** The time that an address names, in ms; 0: none. */
+/** The time in an address, in ms, or 0. */
 function timeIn(address: string): number {
   const at = Number(new URLSearchParams(address).get('at') ?? 0)
   return at > 0 && at <= LATEST ? at : 0
 }
 
-/** Where an address wants to be looked into: at a time, or at the n-th heading of the story. */
-function momentIn(address: string): (show: Playback) => number {
+/** The beat that an address names: by a time, or by the n-th heading of a chapter's run. */
+function momentIn(address: string): (playback: Playback) => number {
   const at = timeIn(address)
   const part = new URLSearchParams(address).get('part')
-  if (at > 0) return (show) => Math.max(show.start, show.beatAt(at))
-  if (part !== null && Number(part) > 0) return (show) => show.partAt(Number(part))
+  if (at > 0) return (playback) => Math.max(playback.start, playback.beatAt(at))
+  if (part !== null && Number(part) > 0) return (playback) => playback.partAt(Number(part))
   return openingOf
 }
 
-/** What an address says of the page and not of the run. */
+/** The parameters that configure the page rather than the run. */
 function keptParts(): string {
   const parts = new URLSearchParams(location.search)
   return ['embed', 'still'].map((name) => (parts.has(name) ? `&${name}=1` : '')).join('')
@@ -160,24 +162,24 @@ function keptParts(): string {
 
 /** Whether nothing moves until the reader presses Play. */
 function isStill(): boolean {
-  return isCalm() || new URLSearchParams(location.search).has('still')
+  return prefersReducedMotion() || new URLSearchParams(location.search).has('still')
 }
 
 function openingOf({ opening }: Playback): number {
   return opening
 }
 
-/** Where the show stops by itself: at a broken promise, where there is something to read, and at the end. */
-function stopWithin({ show }: Branch, from: number, to: number): number | null {
-  const stops = [...show.reel.broken.map(({ at }) => at), ...show.reel.pauses].map((at) =>
-    show.beatAt(at),
+/** Playback stops at a violated invariant, at each step of a directed scene, and at the end. */
+function stopWithin({ playback }: Branch, from: number, to: number): number | null {
+  const stops = [...playback.run.broken.map(({ at }) => at), ...playback.run.pauses].map((at) =>
+    playback.beatAt(at),
   )
   const next = stops.filter((beat) => beat > from && beat <= to)
   if (next.length > 0) return Math.min(...next)
-  if (to < show.end) return null
-  return show.end
+  if (to < playback.end) return null
+  return playback.end
 }
 
-function sentenceOf(reason: unknown): string {
+function messageOf(reason: unknown): string {
   return reason instanceof Error ? reason.message : String(reason)
 }

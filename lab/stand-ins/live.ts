@@ -1,9 +1,9 @@
-/** In the page this file takes the place of what needs real servers: the live runs of chapters 11 and 12, and three claims of chapter 13. */
+/** Replaces the chapters' `live.ts` files in the browser, which cannot start real processes. */
 import type { Claim } from '../../chapters/13-claims/claim.ts'
 
 export async function playLive(): Promise<void> {}
 
-/** A claim as the chapter has it, whose run has to be seen elsewhere. */
+/** A claim whose run can only be seen in a terminal. */
 function inATerminal(claim: Omit<Claim, 'evidence' | 'live'>): Claim {
   const seen = `this run needs real processes. To see it, type in a terminal: npm run chapter 13 -- ${claim.number}`
   return { ...claim, live: true, evidence: (run) => run.found(claim.verdict === 'true', seen) }

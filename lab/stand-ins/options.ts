@@ -1,4 +1,4 @@
-/** In the page this file takes the place of `chapters/support/options.ts`: there is no command line. */
+/** Replaces `chapters/support/options.ts` in the browser, which has no command line. */
 import type { ChapterOptions as Options } from '../../chapters/support/options.ts'
 
 export interface ChapterOptions extends Options {

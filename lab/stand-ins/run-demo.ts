@@ -1,6 +1,6 @@
 /**
- * In the page this file takes the place of `chapters/support/run-demo.ts`: a chapter that is loaded hands itself over, instead of
- * printing its story.
+ * Replaces `chapters/support/run-demo.ts` in the browser: a loaded chapter registers itself instead
+ * of printing its run.
  */
 import type { Chapter } from '../../chapters/support/run-demo.ts'
 import type { ChapterOptions } from './options.ts'

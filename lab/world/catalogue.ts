@@ -20,7 +20,7 @@ export const FIRST_STEPS: readonly Entry[] = LESSONS.map(({ play, title, about }
   about,
 }))
 
-export const STAGE_OF_ONES_OWN: Entry = {
+export const SANDBOX: Entry = {
   play: 'ensemble',
   title: 'An ensemble of your own',
   about:

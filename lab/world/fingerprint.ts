@@ -1,4 +1,4 @@
-/** The SHA-256 of a text. Without a secure context a browser has none of its own; the kernel's is slower. */
+/** The SHA-256 of a text. The kernel's slower version is for browsers outside a secure context. */
 import { hexOf, sha256, utf8 } from '../../src/kernel/index.ts'
 
 export async function sha256Hex(text: string): Promise<string> {

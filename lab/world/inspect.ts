@@ -1,4 +1,4 @@
-/** Looks into one server at one moment: the scene is played up to there, and the server is asked. */
+/** Inspects one server at one moment, by running the scene up to that moment. */
 import { formatId, fromUtf8 } from '../../src/kernel/index.ts'
 import { Peer } from '../../src/peer/index.ts'
 import { record } from './record.ts'
@@ -20,7 +20,7 @@ const ZNODES = 200
 
 export async function inspect(scene: Scene, at: number, host: string): Promise<Inspection> {
   const { recorder } = await record(scene, at, at)
-  const ensemble = recorder.stead?.ensemble
+  const ensemble = recorder.open?.ensemble
   const server = ensemble?.member(host)?.server
   const disk = ensemble?.world.has(host) ? ensemble.world.diskOf(host).list() : []
   if (!(server instanceof Peer)) return { tree: [], sessions: [], watches: [], disk }
@@ -35,7 +35,7 @@ export async function inspect(scene: Scene, at: number, host: string): Promise<I
   }
 }
 
-/** All but the root and what ZooKeeper keeps there for itself. */
+/** All znodes except the root and `/zookeeper`. */
 function treeOf({ database }: Peer): Inspection['tree'] {
   const found: Inspection['tree'][number][] = []
   const cursor = database.tree.cursor()

@@ -1,6 +1,6 @@
 /**
- * The first steps: three short scenes for a reader who has never heard of ZooKeeper. Each is data: what is done when, and what is
- * said to it. What comes of it the servers decide.
+ * The first steps: three short scenes for a reader who has never heard of ZooKeeper. Each is data:
+ * what is done when, and what is said to it. What comes of it the servers decide.
  */
 import { type Action, parseAction } from '../../src/simulator/index.ts'
 
@@ -8,7 +8,10 @@ export interface Lesson {
   /** As it stands in the address. */
   readonly play: string
   readonly title: string
-  /** The rule that the lesson shows. It stands above the stage from the beginning, after the words “The rule:”. */
+  /**
+   * The rule that the lesson shows. It stands above the stage from the beginning, after the words
+   * “The rule:”.
+   */
   readonly about: string
   readonly script: readonly Action[]
   /** What is said, and when, in ms. */

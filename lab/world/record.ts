@@ -1,4 +1,7 @@
-/** Plays a scene from its seed and records it: a chapter's story, an exhibit of the museum, or the stage of one's own. */
+/**
+ * Plays a scene from its seed and records it: a chapter's story, an exhibit of the museum, or the
+ * stage of one's own.
+ */
 import { traceHook } from '../../chapters/support/trace-hook.ts'
 import {
   type Millis,
@@ -33,9 +36,9 @@ import {
 import type { ChapterOptions } from '../stand-ins/options.ts'
 import { performed } from '../stand-ins/run-demo.ts'
 import { LESSON_DOORS, LESSON_SERVERS, LESSONS, type Lesson } from './lessons.ts'
+import { describeAction, type Paragraph } from './narration.ts'
 import { Recorder, TakenOver } from './recorder.ts'
 import { AddressError, type Scene } from './scene.ts'
-import { type Told, tellDeed } from './story.ts'
 import { chooseServers } from './yours.ts'
 
 /** Everything that the page shows of a run. */
@@ -43,7 +46,7 @@ export interface RunData {
   readonly hosts: readonly string[]
   readonly packets: readonly Packet[]
   readonly pictures: readonly ServerSnapshot[]
-  readonly told: readonly Told[]
+  readonly paragraphs: readonly Paragraph[]
   readonly broken: readonly Violation[]
   readonly transactions: ReadonlyMap<Zxid, string>
   readonly cuts: Recorder['cuts']
@@ -69,7 +72,7 @@ export interface RunData {
 }
 
 export interface Recorded {
-  readonly reel: RunData
+  readonly run: RunData
   readonly recorder: Recorder
 }
 
@@ -77,7 +80,7 @@ type Offer = Pick<RunData, 'hosts' | 'endless' | 'endings' | 'counts' | 'about'>
   Partial<Pick<RunData, 'opening' | 'observers' | 'pauses'>>
 
 /** Packets that only keep something alive. */
-const UNTOLD = new Set(['PING', 'ping', 'INITIAL'])
+const KEEP_ALIVES = new Set(['PING', 'ping', 'INITIAL'])
 /** What machines say of themselves on a stage without a director. */
 const NOTES = new Set([
   ...[
@@ -139,7 +142,8 @@ const CHAPTERS: Readonly<Record<string, () => Promise<unknown>>> = {
 }
 
 /**
- * Plays a scene. A stage of one's own goes on until `until`, the others to their end, or for as long if the reader has interfered.
+ * Plays a scene. A stage of one's own goes on until `until`, the others to their end, or for as
+ * long if the reader has interfered.
  * @param halt where everything stops, if not there
  */
 export async function record(scene: Scene, until: Millis, halt?: Millis): Promise<Recorded> {
@@ -177,14 +181,14 @@ async function recordChapter(scene: Scene, until: Millis, halt?: Millis): Promis
     traceHook.by = null
   }
   // A chapter that only counts names no hosts: then its ensemble is on the stage.
-  const { members = [] } = recorder.stead?.ensemble ?? {}
+  const { members = [] } = recorder.open?.ensemble ?? {}
   const [hosts, tells] =
     telling.hosts.length > 0
       ? [telling.hosts, telling.tells]
-      : [members.map(({ name }) => name), isTold]
+      : [members.map(({ name }) => name), isShown]
   return {
     recorder,
-    reel: reelOf(recorder, tells, { hosts, endless: false, endings, counts, about: '' }),
+    run: runDataOf(recorder, tells, { hosts, endless: false, endings, counts, about: '' }),
   }
 }
 
@@ -207,7 +211,7 @@ async function directed<T>(
     return await direct()
   } catch (error) {
     if (!(error instanceof TakenOver)) throw error
-    await recorder.goOn(until)
+    await recorder.continueWithActions(until)
     return null
   }
 }
@@ -278,8 +282,14 @@ async function recordRun(
     recorder.camera.broken.push({ at: recorder.now, checker, sentence, evidence })
   }
   for (const fault of result?.faults ?? faults ?? [])
-    recorder.told.push({ at: fault.at, kind: 'fault', host: '', name: '', text: tellFault(fault) })
-  recorder.told.sort((a, b) => a.at - b.at)
+    recorder.paragraphs.push({
+      at: fault.at,
+      kind: 'fault',
+      host: '',
+      name: '',
+      text: tellFault(fault),
+    })
+  recorder.paragraphs.sort((a, b) => a.at - b.at)
   recorder.lines.unshift(traceHeaderToJson(options.seed, { ...options }))
   const hosts = [
     ...namesOf('c', options.clients),
@@ -287,7 +297,7 @@ async function recordRun(
   ]
   return {
     recorder,
-    reel: reelOf(recorder, isTold, { hosts, endless: false, endings, counts: [], about }),
+    run: runDataOf(recorder, isShown, { hosts, endless: false, endings, counts: [], about }),
   }
 }
 
@@ -327,12 +337,13 @@ async function recordLesson(
     pauses: remarks.map(([at]) => at),
   }
   const recorded = await recordStage(stage, script.filter(isLeft), scene, end)
-  const { told } = recorded.recorder
+  const { paragraphs } = recorded.recorder
   // How the servers came to be there is another story.
-  told.splice(0, told.filter(({ at }) => at < (remarks[0]?.[0] ?? 0)).length)
+  paragraphs.splice(0, paragraphs.filter(({ at }) => at < (remarks[0]?.[0] ?? 0)).length)
   for (const [at, text] of remarks)
-    if (at <= end && isLeft({ at })) told.push({ at, kind: 'aside', host: '', name: '', text })
-  told.sort((a, b) => a.at - b.at)
+    if (at <= end && isLeft({ at }))
+      paragraphs.push({ at, kind: 'aside', host: '', name: '', text })
+  paragraphs.sort((a, b) => a.at - b.at)
   return recorded
 }
 
@@ -370,19 +381,25 @@ async function recordStage(
   const actions = [...starts, ...script, ...scene.actions]
   await new Player(ensemble, actions, { ...(known && { known }), onSaid }).runUntil(end)
   recorder.now = end
-  for (const { at, ...deed } of script)
-    if (deed.do === 'cut' || deed.do === 'mend')
-      recorder.cuts.push({ at, from: deed.from, to: deed.to, ends: deed.do === 'mend' })
+  for (const { at, ...action } of script)
+    if (action.do === 'cut' || action.do === 'mend')
+      recorder.cuts.push({ at, from: action.from, to: action.to, ends: action.do === 'mend' })
   for (const action of scene.actions)
-    recorder.told.push({ at: action.at, kind: 'fault', host: '', name: '', text: tellDeed(action) })
-  recorder.told.sort((a, b) => a.at - b.at)
+    recorder.paragraphs.push({
+      at: action.at,
+      kind: 'fault',
+      host: '',
+      name: '',
+      text: describeAction(action),
+    })
+  recorder.paragraphs.sort((a, b) => a.at - b.at)
   const clients = [
     ...new Set(actions.flatMap((action) => ('client' in action ? [action.client] : []))),
   ]
   const hosts = [...clients, ...namesOf('s', servers + observers)]
   return {
     recorder,
-    reel: reelOf(recorder, isTold, {
+    run: runDataOf(recorder, isShown, {
       hosts,
       observers: hosts.slice(hosts.length - observers),
       endings: {},
@@ -407,12 +424,12 @@ function salesUntil(end: Millis): Action[] {
   })
 }
 
-function isTold({ name }: Pick<Packet, 'name'>): boolean {
-  return !UNTOLD.has(name)
+function isShown({ name }: Pick<Packet, 'name'>): boolean {
+  return !KEEP_ALIVES.has(name)
 }
 
-function reelOf(recorder: Recorder, tells: (packet: Packet) => boolean, offer: Offer): RunData {
-  const { camera, messages, told, cuts, now, stead } = recorder
+function runDataOf(recorder: Recorder, tells: (packet: Packet) => boolean, offer: Offer): RunData {
+  const { camera, messages, paragraphs, cuts, now, open } = recorder
   const hosts = new Set(offer.hosts)
   const packets = [...camera.packets, ...messages].filter(
     (packet) =>
@@ -422,14 +439,14 @@ function reelOf(recorder: Recorder, tells: (packet: Packet) => boolean, offer: O
       !recorder.isOmitted(packet.sent),
   )
   const { pictures, broken, transactions } = camera
-  const live = stead !== null
+  const live = open !== null
   const usual = { opening: 0, observers: [], pauses: [] }
   return {
     ...usual,
     ...offer,
     packets: packets.toSorted((a, b) => a.sent - b.sent),
     pictures,
-    told,
+    paragraphs,
     broken,
     transactions,
     cuts,

@@ -1,4 +1,4 @@
-/** Records a run for the page: its film, its narration and the lines of its trace. */
+/** Records a run for the page: packets, server states, narration, and the lines of the trace. */
 
 import { STAGE, type StageEvent, type StageMessage } from '../../chapters/support/demo.ts'
 import type { StageCamera } from '../../chapters/support/trace-hook.ts'
@@ -11,29 +11,29 @@ import {
   Player,
   TraceRecorder,
 } from '../../src/simulator/index.ts'
-import { type Notes, type Told, tellDeed, toldBy } from './story.ts'
+import { describeAction, type Notes, type Paragraph, paragraphsOf } from './narration.ts'
 
-/** Thrown out of a director's work when the reader takes over. */
+/** Thrown to interrupt the director when the reader's first action is due. */
 export class TakenOver extends Error {
   override name = 'TakenOver'
 }
 
-/** An ensemble that is filmed. */
-interface Stead {
+/** The ensemble that is being recorded. */
+interface OpenEnsemble {
   readonly ensemble: Ensemble
-  /** What has to be added to its world's time to get the film's. */
+  /** The offset from its world's time to the recording's time. */
   readonly base: Millis
   readonly openedAt: Millis
   readonly runUntil: (at: Millis) => void | Promise<void>
 }
 
-/** How long a message of a world without a clock is on its way, in steps. */
+/** The flight time of a message in a world without a clock, in steps. */
 const FLIGHT = 0.9
 
 export class Recorder implements StageCamera {
-  readonly told: Told[] = []
+  readonly paragraphs: Paragraph[] = []
   readonly lines: string[] = []
-  /** Messages of worlds that have no bytes. */
+  /** Messages of the chapters' small worlds, which do not send bytes. */
   readonly messages: Packet[] = []
   readonly cuts: {
     readonly at: Millis
@@ -42,8 +42,8 @@ export class Recorder implements StageCamera {
     readonly ends: boolean
   }[] = []
   readonly camera: TraceRecorder
-  stead: Stead | null = null
-  /** The time of the film. */
+  open: OpenEnsemble | null = null
+  /** The recording's time. */
   now = 0
   private readonly notes: Notes
   private readonly actions: readonly Action[]
@@ -51,7 +51,7 @@ export class Recorder implements StageCamera {
   private readonly cut = new Set<string>()
   private stage: object | null = null
   private readonly omissions: (readonly [from: Millis, to: Millis])[] = []
-  /** Since when the story leaves out what happens; null: it does not. */
+  /** The start of the current omitted part, or null. */
   private omitted: Millis | null = null
 
   /** @param halt nothing happens after this time */
@@ -67,16 +67,16 @@ export class Recorder implements StageCamera {
     this.camera = new TraceRecorder(watchers)
   }
 
-  /** An ensemble opens. When the first action is due in it, its director has to go. */
+  /** Starts recording an ensemble, and schedules the reader's takeover. */
   opened(
     stage: object,
     ensemble: Ensemble,
     openedAt: Millis,
     runUntil: (at: Millis) => void | Promise<void>,
   ): void {
-    if (!this.isFilmed(stage)) return
+    if (!this.isRecorded(stage)) return
     const base = this.now
-    this.stead = { ensemble, base, openedAt, runUntil }
+    this.open = { ensemble, base, openedAt, runUntil }
     this.camera.point(ensemble, base)
     const takeover = Math.min(this.halt, this.actions[0]?.at ?? Number.POSITIVE_INFINITY)
     if (!Number.isFinite(takeover)) return
@@ -86,20 +86,20 @@ export class Recorder implements StageCamera {
   }
 
   recorded(stage: object, step: TraceRecord, line: string): void {
-    if (!this.isFilmed(stage)) return
+    if (!this.isRecorded(stage)) return
     this.lines.push(line)
     const at = this.timeOf(step)
     this.now = at
     if (step.host === STAGE && (step.event as StageEvent).kind === 'heading')
       this.beginScene(step.notes[0]?.name ?? '', at)
-    if (this.omitted === null) this.told.push(...toldBy(step, at, this.notes))
+    if (this.omitted === null) this.paragraphs.push(...paragraphsOf(step, at, this.notes))
     if (step.host === STAGE) return this.follow(step.event as StageEvent, at)
-    if (this.stead !== null && step.machine !== STAGE) return this.camera.hear({ ...step, at })
+    if (this.open !== null && step.machine !== STAGE) return this.camera.hear({ ...step, at })
     for (const effect of step.effects as readonly StageMessage[])
       if (effect.kind === 'message') this.send(step.host, effect, at)
   }
 
-  /** Whether the story leaves out what happens at this time. */
+  /** Whether this time lies in a part that the narration omits. */
   isOmitted(at: Millis): boolean {
     return (
       this.omissions.some(([from, to]) => at >= from && at < to) ||
@@ -107,26 +107,32 @@ export class Recorder implements StageCamera {
     )
   }
 
-  /** Goes on from where the director was interrupted, with the reader's actions. */
-  async goOn(end: Millis): Promise<void> {
-    if (this.stead === null) return
+  /** Continues from where the director was interrupted, with the reader's actions. */
+  async continueWithActions(end: Millis): Promise<void> {
+    if (this.open === null) return
     const until = Math.min(end, this.halt)
-    const { ensemble, base, runUntil } = this.stead
+    const { ensemble, base, runUntil } = this.open
     const actions = this.actions.map((action) => ({ ...action, at: action.at - base }))
     await new Player(ensemble, actions, {
       driver: { runUntil },
       onSaid: (client, text) => this.said(client, text),
     }).runUntil(until - base)
     for (const action of this.actions)
-      this.told.push({ at: action.at, kind: 'fault', host: '', name: '', text: tellDeed(action) })
-    this.told.sort((a, b) => a.at - b.at)
+      this.paragraphs.push({
+        at: action.at,
+        kind: 'fault',
+        host: '',
+        name: '',
+        text: describeAction(action),
+      })
+    this.paragraphs.sort((a, b) => a.at - b.at)
     this.now = Math.max(this.now, until)
   }
 
-  /** A client that is guided by hand has learned something. */
+  /** Narrates a result that a scripted client has received. */
   said(host: string, text: string): void {
-    const { ensemble, base } = this.stead ?? {}
-    this.told.push({
+    const { ensemble, base } = this.open ?? {}
+    this.paragraphs.push({
       at: (base ?? 0) + (ensemble?.world.now ?? 0),
       kind: 'note',
       host,
@@ -135,17 +141,17 @@ export class Recorder implements StageCamera {
     })
   }
 
-  /** What a chapter plays elsewhere to count something is not on show. */
-  private isFilmed(stage: object): boolean {
+  /** Only the first stage is recorded. Chapters use further ones for statistics. */
+  private isRecorded(stage: object): boolean {
     this.stage ??= stage
     return stage === this.stage
   }
 
-  /** An ensemble has a clock. Other worlds have none, or several, one after the other: there, each step takes a millisecond. */
+  /** An ensemble has a clock. In the other worlds each step counts as a millisecond. */
   private timeOf({ at }: TraceRecord): Millis {
-    return this.stead === null
+    return this.open === null
       ? this.now + 1
-      : Math.max(this.now, this.stead.base + at - this.stead.openedAt)
+      : Math.max(this.now, this.open.base + at - this.open.openedAt)
   }
 
   private beginScene(name: string, at: Millis): void {

@@ -1,16 +1,19 @@
-/** What is played, as plain data and as an address: everybody who opens the address sees the same run. */
+/** A scene as plain data and as a URL. The same URL always gives the same run. */
 import { type Action, formatAction, parseAction } from '../../src/simulator/index.ts'
 import { usualVariant } from './catalogue.ts'
 
 export interface Scene {
-  /** `ensemble`: a stage of one's own; a chapter such as `04`; or an exhibit of the museum. */
+  /** `ensemble` for the sandbox, a chapter such as `04`, a directed scene, or an exhibit. */
   readonly play: string
   readonly seed: bigint
-  /** How many servers vote; 0: as many as the scene has by itself. */
+  /** The number of voters; 0 for the scene's default. */
   readonly servers: number
-  /** Another ending of a chapter's story; `right` for an exhibit: the same schedule on the server as it is. */
+  /** Another ending of a chapter's run. For an exhibit, `right` runs the unbroken server. */
   readonly variant: string
-  /** After `npm run learn -- swap`: the numbers of the servers that run the reader's files; empty: all. */
+  /**
+   * After `npm run learn -- swap`: the numbers of the servers that run the reader's files; empty:
+   * all.
+   */
   readonly yours: readonly number[]
   /** What the reader has done. */
   readonly actions: readonly Action[]
@@ -25,12 +28,12 @@ export const OPENING: Scene = {
   actions: [],
 }
 
-/** An address that says nothing, or nonsense; the message says what is wrong. */
+/** An invalid address. */
 export class AddressError extends Error {
   override name = 'AddressError'
 }
 
-/** The part of the page's address behind the `?`. What is as usual is left out. */
+/** The query of the page's address. Defaults are left out. */
 export function addressOf({ play, seed, servers, variant, yours, actions }: Scene): string {
   const parts = new URLSearchParams({ play })
   if (seed !== OPENING.seed) parts.set('seed', String(seed))

@@ -1,15 +1,15 @@
-/** The world lives here, away from the page: it plays a scene whenever it is asked to, and nothing is left of it afterwards. */
+/** The worker that runs the simulator. It keeps no state between requests. */
 import { sha256Hex } from './fingerprint.ts'
 import { type Inspection, inspect } from './inspect.ts'
 import { type RunData, record } from './record.ts'
 import { type Scene, sceneAt } from './scene.ts'
 
-/** What the page asks for. Scenes come as addresses. */
+/** A request of the page. Scenes are passed as addresses. */
 export type Question =
-  | { readonly kind: 'reel'; readonly address: string; readonly until: number }
+  | { readonly kind: 'run'; readonly address: string; readonly until: number }
   | { readonly kind: 'fingerprint'; readonly address: string; readonly until: number }
-  /** The first seed from this one on whose run breaks a promise, among so many. */
-  | { readonly kind: 'hunt'; readonly address: string; readonly seeds: number }
+  /** Finds the first of the next `seeds` seeds whose run violates an invariant. */
+  | { readonly kind: 'findSeed'; readonly address: string; readonly seeds: number }
   | {
       readonly kind: 'inspect'
       readonly address: string
@@ -18,26 +18,26 @@ export type Question =
       readonly host: string
     }
 
-export interface Answers {
-  readonly reel: RunData
+export interface Results {
+  readonly run: RunData
   readonly fingerprint: string
-  readonly hunt: bigint | null
+  readonly findSeed: bigint | null
   readonly inspect: Inspection
 }
 
 export type Reply = { readonly id: number } & (
-  | { readonly answer: Answers[keyof Answers] }
+  | { readonly answer: Results[keyof Results] }
   | { readonly error: string }
 )
 
-// One after the other: chapters share one camera.
+// One request at a time, because the chapters share one trace hook.
 let last: Promise<void> = Promise.resolve()
 
 addEventListener('message', ({ data }: MessageEvent<{ id: number; question: Question }>) => {
   last = last.then(async () => {
     const { id, question } = data
     try {
-      postMessage({ id, answer: await answerTo(question) } satisfies Reply)
+      postMessage({ id, answer: await resultOf(question) } satisfies Reply)
     } catch (error) {
       postMessage({
         id,
@@ -47,18 +47,18 @@ addEventListener('message', ({ data }: MessageEvent<{ id: number; question: Ques
   })
 })
 
-async function answerTo(question: Question): Promise<Answers[keyof Answers]> {
+async function resultOf(question: Question): Promise<Results[keyof Results]> {
   const scene = sceneAt(question.address)
   if (question.kind === 'inspect') return inspect(scene, question.at, question.host)
-  if (question.kind === 'hunt') return hunt(scene, question.seeds)
-  const { reel, recorder } = await record(scene, question.until)
-  return question.kind === 'reel' ? reel : sha256Hex(`${recorder.lines.join('\n')}\n`)
+  if (question.kind === 'findSeed') return findSeed(scene, question.seeds)
+  const { run, recorder } = await record(scene, question.until)
+  return question.kind === 'run' ? run : sha256Hex(`${recorder.lines.join('\n')}\n`)
 }
 
-async function hunt(scene: Scene, seeds: number): Promise<bigint | null> {
+async function findSeed(scene: Scene, seeds: number): Promise<bigint | null> {
   for (let seed = scene.seed; seed < scene.seed + BigInt(seeds); seed++) {
-    const { reel } = await record({ ...scene, seed }, 0)
-    if (reel.broken.length > 0) return seed
+    const { run } = await record({ ...scene, seed }, 0)
+    if (run.broken.length > 0) return seed
   }
   return null
 }

@@ -1,9 +1,12 @@
-/** Which servers run the reader's files, after `npm run learn -- swap`. The others run the course's: see `lab/some-servers.ts`. */
+/**
+ * Which servers run the reader's files, after `npm run learn -- swap`. The others run the course's:
+ * see `lab/mixed-servers.ts`.
+ */
 
 /** Server numbers; empty: all. */
 let chosen: readonly number[] = []
 
-/** From now on only these servers run the reader's files when they start; none named: all of them. */
+/** Servers with these ids run the reader's files from their next start; no ids means all. */
 export function chooseServers(sids: readonly number[]): void {
   chosen = sids
 }

@@ -1,6 +1,7 @@
 /**
- * Diagrams of the source itself. Layers: which folder imports which. Flow: which events and effects pass between the machines and
- * those who drive them, by the unions in which their words are declared.
+ * Diagrams of the source itself. Layers: which folder imports which. Flow: which events and effects
+ * pass between the machines and those who drive them, by the unions in which their words are
+ * declared.
  */
 import ts from 'typescript'
 import { type Source, sources } from '../../test/support/source.ts'
@@ -21,8 +22,9 @@ export function folderDiagrams(): Drawing[] {
 }
 
 /**
- * Who stands on whom. An arrow is left out where other arrows lead to the same folder: whoever imports `peer` may well import `wire`
- * too, and a picture that said so would be black. Dotted: only types are imported.
+ * Who stands on whom. An arrow is left out where other arrows lead to the same folder: whoever
+ * imports `peer` may well import `wire` too, and a picture that said so would be black. Dotted:
+ * only types are imported.
  */
 function layers(all: ReturnType<typeof importsBetween>): string {
   const valuesOf = (from: string) =>
@@ -42,7 +44,10 @@ function boxOf(folder: string): string {
   return `${title.replace(/\W/g, '_')}["${title}"]`
 }
 
-/** What a machine is told and what it wants done: its two unions, `…Event` and `…Effect`, by the names of their kinds. */
+/**
+ * What a machine is told and what it wants done: its two unions, `…Event` and `…Effect`, by the
+ * names of their kinds.
+ */
 interface Boundary {
   readonly machine: string
   readonly folder: string
@@ -50,7 +55,10 @@ interface Boundary {
   readonly effects: readonly string[]
 }
 
-/** Each machine with what it is told on the left and what it wants done on the right, the server itself first. */
+/**
+ * Each machine with what it is told on the left and what it wants done on the right, the server
+ * itself first.
+ */
 function flow(files: readonly Source[]): string {
   const boundaries = boundariesOf(files).sort(
     (a, b) => Number(b.folder === 'peer') - Number(a.folder === 'peer'),

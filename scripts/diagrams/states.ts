@@ -1,7 +1,7 @@
 /**
- * The state diagrams: a server's life, the way into an epoch, and a client. Seeded ensembles go through all kinds of trouble while
- * their fields are watched. A step that the source can take and that no run has shown would be missing without anybody noticing:
- * so every function of the source that assigns to a field must have been seen, or there is no diagram.
+ * The state diagrams of a server, a learner and a client. Seeded ensembles run under faults while
+ * their state fields are watched. A transition that no run takes would be missing silently, so
+ * drawing fails unless every function that assigns to the field was seen.
  */
 import { dirname } from 'node:path'
 import ts from 'typescript'
@@ -27,7 +27,7 @@ import type { Drawing } from '../book/drawings.ts'
 import { Transitions } from './transitions.ts'
 
 const SEEDS = [1n, 2n, 3n, 4n, 5n, 6n, 10n]
-const TROUBLE = {
+const FAULTY = {
   observers: 1,
   clients: 1,
   duration: 30_000,
@@ -36,7 +36,7 @@ const TROUBLE = {
 /** A backup of a server that has no znodes yet. */
 const EMPTY = {
   zxid: 0n,
-  stream: [...piecesOf(new SnapshotSerializer(new ZKDatabase(), 'stream'))],
+  stream: [...chunksOf(new SnapshotSerializer(new ZKDatabase(), 'stream'))],
 }
 const ROLES = {
   leader: 'LEADING',
@@ -59,20 +59,22 @@ export async function stateDiagrams(): Promise<Drawing[]> {
   ]
 }
 
-/** Ensembles under faults, which get a backup and are stopped in good order at the end, and a server that stands alone. */
+/**
+ * Watches ensembles under faults, through a restore and a clean shutdown, and a standalone server.
+ */
 function watchServers() {
   const seen = { life: new Transitions(), leader: new Transitions(), learner: new Transitions() }
   for (const seed of SEEDS) {
-    const { world, members } = begin(ensembleOptions(seed, TROUBLE), (settings) =>
+    const { world, members } = begin(ensembleOptions(seed, FAULTY), (settings) =>
       watchServer({ ...settings, readOnlyModeEnabled: true }, seen),
     )
-    world.runUntil(TROUBLE.duration)
+    world.runUntil(FAULTY.duration)
     for (const { name } of members)
       if (world.isUp(name))
         world.tell(name, { kind: 'administer', action: { kind: 'restore', history: EMPTY } })
-    world.runUntil(TROUBLE.duration * 2)
+    world.runUntil(FAULTY.duration * 2)
     for (const { name } of members) if (world.isUp(name)) world.tell(name, { kind: 'stop' })
-    world.runUntil(TROUBLE.duration * 3)
+    world.runUntil(FAULTY.duration * 3)
   }
   const alone = begin(ensembleOptions(1n, { servers: 1 }), (settings) =>
     watchServer({ ...settings, ensemble: null }, seen),
@@ -98,16 +100,16 @@ function watchServer(
   return peer
 }
 
-/** The phase of a server's life, or its role while it has one. Between the end of a role and what follows: null. */
+/** The server's role, or its lifecycle phase if it has none; null just after a role has ended. */
 function stateOf({ life: { phase }, role }: Peer): string | null {
   return phase === 'role' || role?.mode === 'read-only' ? role && ROLES[role.mode] : phase
 }
 
-/** Clients that begin again and again, at servers that may only be there for reading; now and then one has a wrong password. */
+/** Watches clients that open many sessions, some read-only and some with a wrong password. */
 async function watchClients() {
   const seen = { connection: new Transitions(), session: new Transitions() }
   for (const seed of SEEDS) {
-    const ensemble = begin(ensembleOptions(seed, TROUBLE), (settings) =>
+    const ensemble = begin(ensembleOptions(seed, FAULTY), (settings) =>
       createPeer({ ...settings, readOnlyModeEnabled: true, localSessionsEnabled: true }),
     )
     const programs = new Programs(ensemble)
@@ -124,13 +126,13 @@ async function watchClients() {
         await use(zk, life % 3 === 0)
       }
     })
-    await programs.runUntil(TROUBLE.duration)
+    await programs.runUntil(FAULTY.duration)
     // Two of three servers are gone for a while: the third one can only be read from.
     heal(ensemble)
     for (const { name } of ensemble.members.slice(1)) ensemble.world.crash(name, 'kill')
-    await programs.runUntil(TROUBLE.duration + 20_000)
+    await programs.runUntil(FAULTY.duration + 20_000)
     for (const { name } of ensemble.members) ensemble.world.start(name)
-    await programs.runUntil(TROUBLE.duration + 40_000)
+    await programs.runUntil(FAULTY.duration + 40_000)
   }
   return seen
 }
@@ -144,8 +146,8 @@ async function use(zk: ZooKeeper, isWrong: boolean): Promise<void> {
   await zk.close()
 }
 
-function* piecesOf(serializer: SnapshotSerializer): Generator<Uint8Array> {
-  for (let piece = serializer.next(); piece !== null; piece = serializer.next()) yield piece
+function* chunksOf(serializer: SnapshotSerializer): Generator<Uint8Array> {
+  for (let chunk = serializer.next(); chunk !== null; chunk = serializer.next()) yield chunk
 }
 
 function begin(options: EnsembleOptions, createServer: (settings: PeerSettings) => Peer): Ensemble {
@@ -155,12 +157,12 @@ function begin(options: EnsembleOptions, createServer: (settings: PeerSettings) 
   return ensemble
 }
 
-/** @param file where the states are declared; who assigns to the field stands in the same folder */
+/** @param file declares the states; all assignments to the field are in its folder */
 function drawing(name: string, file: string, seen: Transitions, field: string): Drawing {
   const files = sources(dirname(file))
   const missing = [
     ...assignersOf(files, field).filter((assigner) => !seen.assigners.has(assigner)),
-    // A role is more than a phase: it is drawn by its own name.
+    // The phase `role` is drawn under the names of the roles.
     ...statesOf(files, file, field).filter((state) => !seen.states.has(state) && state !== 'role'),
   ]
   if (missing.length > 0)
@@ -180,7 +182,7 @@ function assignersOf(files: readonly Source[], field: string): string[] {
   return [...new Set(names)]
 }
 
-/** The values that a field may have, as its type or the type that this refers to says. */
+/** The string literals in the field's type, following one alias. */
 function statesOf(files: readonly Source[], path: string, field: string): string[] {
   const file = files.find((one) => one.path === path)
   const declared = [...nodesOf((file as Source).tree)]

@@ -1,9 +1,10 @@
 /**
- * State diagrams, taken from the code as it runs. No table says which state follows which: functions assign new values to a field.
- * So the field is watched, and an arrow bears the name of the function that was seen to take the step.
+ * State diagrams, recorded from the running code. The code has no transition tables: functions
+ * assign to a field. So the field is watched, and each arrow is labelled with the function that
+ * made the assignment.
  */
 
-/** What a field was seen to do, in all objects that have it. */
+/** The observed transitions of a field, over all objects that have it. */
 export class Transitions {
   /** For each step, the functions that took it. */
   private readonly seen = new Map<string, Set<string>>()
@@ -47,7 +48,10 @@ export class Transitions {
     this.watch(() => owner[field], [owner, field])
   }
 
-  /** The states and the steps between them, in the order in which they were first seen, as the inside of a Mermaid state diagram. */
+  /**
+   * The states and the steps between them, in the order in which they were first seen, as the
+   * inside of a Mermaid state diagram.
+   */
   draw(): string[] {
     const states = [...this.states].map((state) => `state "${state}" as ${idOf(state)}`)
     const steps = [...this.seen].map(([step, by]) => {

@@ -26,7 +26,7 @@ export class LabInBrowser {
     return new LabInBrowser(folder, await LabServer.open(folder, PORT), await openBrowser())
   }
 
-  /** Opens an address of the page, at rest. */
+  /** Opens an address of the lab, paused. */
   async page(address: string, options: BrowserContextOptions = {}): Promise<Page> {
     const page = await this.browser.newPage({ viewport: { width: 1280, height: 860 }, ...options })
     page.setDefaultTimeout(120_000)

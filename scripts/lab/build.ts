@@ -1,10 +1,10 @@
-/** Builds the lab's page, or its world alone for a process of Node. */
+/** Builds the lab's page, or only its simulator for Node. */
 import { join } from 'node:path'
 import { build } from 'vite'
 import config from '../../lab/vite.config.ts'
 import { root } from '../book/library.ts'
 
-/** Writes the page with all that it needs into a folder. What it quotes of the course is looked for one folder higher. */
+/** Writes the page into a folder. Its links expect the site in the parent folder. */
 export async function buildLab(folder: string): Promise<void> {
   await build({
     ...config,
@@ -14,7 +14,7 @@ export async function buildLab(folder: string): Promise<void> {
   })
 }
 
-/** The world of the page as modules of Node: the same files in the same places of others. */
+/** Builds the page's simulator as Node modules, with the same stand-ins. */
 export async function buildWorld(folder: string): Promise<void> {
   const input = ['record', 'scene', 'fingerprint'].map((name) => join(root, `lab/world/${name}.ts`))
   const output = {

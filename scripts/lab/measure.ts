@@ -1,6 +1,6 @@
 /**
- * Measures the page in the system's Chromium, for people who change it: `npm run lab -- measure`. The figures depend on the
- * machine and on what else it does, so nothing is asserted.
+ * `npm run lab -- measure`: how fast the page is in the system's Chromium. The figures depend on
+ * the machine and its load, so nothing is asserted.
  */
 import { LabInBrowser } from './browser.ts'
 
@@ -13,15 +13,15 @@ const WRITES = Array.from(
 const LOAD = `play=ensemble&servers=5&at=1500&${WRITES.map((line) => `do=${encodeURIComponent(line)}`).join('&')}`
 const MINUTE = 'play=ensemble&servers=5&at=60000'
 
-/** One figure: what is measured, what it should be, and what came out each time. */
+/** A metric, its target, and its samples. */
 interface Figure {
   readonly what: string
-  readonly wanted: string
+  readonly target: string
   readonly unit: string
   readonly found: readonly number[]
 }
 
-/** Measures everything, and tells it line by line. */
+/** Returns one line per metric. */
 export async function measure(times = 5): Promise<string[]> {
   const lab = await LabInBrowser.open()
   try {
@@ -30,19 +30,19 @@ export async function measure(times = 5): Promise<string[]> {
       ...(await frames(lab, times)),
       ...(await steppingBack(lab, times)),
     ]
-    return figures.map(({ what, wanted, unit, found }) => {
+    return figures.map(({ what, target, unit, found }) => {
       const sorted = found.toSorted((a, b) => a - b)
       const [least, median, most] = [sorted[0], sorted[sorted.length >> 1], sorted.at(-1)].map(
         (one) => Math.round(one ?? 0),
       )
-      return `${what.padEnd(58)} ${String(median).padStart(5)} ${unit} (${least} to ${most}; wanted: ${wanted})`
+      return `${what.padEnd(58)} ${String(median).padStart(5)} ${unit} (${least} to ${most}; target: ${target})`
     })
   } finally {
     await lab.close()
   }
 }
 
-/** From the request for the page until its servers are drawn, each time in a browser that has not seen it. */
+/** The time until the servers are drawn, with a cold cache. */
 async function firstPicture(lab: LabInBrowser, times: number): Promise<Figure> {
   const found: number[] = []
   for (let time = 0; time < times; time++) {
@@ -53,7 +53,7 @@ async function firstPicture(lab: LabInBrowser, times: number): Promise<Figure> {
     found.push(await page.evaluate(() => performance.now()))
     await context.close()
   }
-  return { what: 'First picture', wanted: 'at most 2000', unit: 'ms', found }
+  return { what: 'First picture', target: 'at most 2000', unit: 'ms', found }
 }
 
 /** Frames that the browser draws while the busiest second is played. */
@@ -79,13 +79,13 @@ async function frames(lab: LabInBrowser, times: number): Promise<Figure[]> {
   return [
     {
       what: 'Frames a second, five servers under load',
-      wanted: 'at least 50',
+      target: 'at least 50',
       unit: '  ',
       found: found ?? [],
     },
     {
       what: 'Processor time of the page for one frame',
-      wanted: 'at most 20',
+      target: 'at most 20',
       unit: 'ms',
       found: work ?? [],
     },
@@ -100,25 +100,28 @@ async function steppingBack(lab: LabInBrowser, times: number): Promise<Figure[]>
   const begun = performance.now()
   await page.getByRole('button', { name: 'Kill the leader' }).click()
   await page.getByRole('button', { name: 'Undo: kill leader' }).waitFor()
-  const deed = performance.now() - begun
+  const action = performance.now() - begun
   await page.close()
   return [
     {
       what: 'One event back, at the end of 60 virtual seconds',
-      wanted: 'at most 300',
+      target: 'at most 300',
       unit: 'ms',
       found: back,
     },
     {
       what: 'A leader killed there, until its end is on the stage',
-      wanted: 'no limit',
+      target: 'no limit',
       unit: 'ms',
-      found: [deed],
+      found: [action],
     },
   ]
 }
 
-/** For the page: counts the frames of three seconds. As text, for what tsx makes of a function needs helpers that the page has not. */
+/**
+ * Runs in the page and counts frames for three seconds. It is a string because tsx adds helpers to
+ * functions that the page lacks.
+ */
 const COUNT_FRAMES = `new Promise((resolve) => {
   const begun = performance.now()
   let count = 0
@@ -129,7 +132,7 @@ const COUNT_FRAMES = `new Promise((resolve) => {
   })
 })`
 
-/** For the page: from the click until the next frame has been drawn. */
+/** Runs in the page: the time from the click until the next frame is drawn. */
 const STEP_BACK = `new Promise((resolve) => {
   const begun = performance.now()
   document.querySelector('[aria-label="One event back"]').click()

@@ -1,4 +1,7 @@
-/** Pictures of the page, to look at after a change: `npm run lab -- pictures FOLDER` and `npm run lab -- picture ADDRESS FILE`. */
+/**
+ * Pictures of the page, to look at after a change: `npm run lab -- pictures FOLDER` and `npm run
+ * lab -- picture ADDRESS FILE`.
+ */
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import type { BrowserContextOptions, Page } from 'playwright-core'

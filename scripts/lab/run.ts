@@ -1,4 +1,4 @@
-/** Plays a run of the page in a terminal, and tells its fingerprint, which is the same there. */
+/** Plays a run of the page in a terminal and prints its fingerprint, which equals the page's. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -14,12 +14,12 @@ interface World {
   readonly sha256Hex: typeof sha256Hex
 }
 
-/** What is told of the run, line by line. Throws `AddressError` or `ActionError`. */
+/** Returns the narration, line by line. Throws `AddressError` or `ActionError`. */
 export async function runInTerminal(address: string, until: number): Promise<string[]> {
   const folder = mkdtempSync(join(tmpdir(), 'zookeeper-lab-'))
   try {
     await buildWorld(folder)
-    // Without this, Node takes the files for CommonJS, in which a chapter cannot wait for anything while it is loaded.
+    // Otherwise Node loads the files as CommonJS, which has no top-level await.
     writeFileSync(join(folder, 'package.json'), '{ "type": "module" }')
     const modules = await Promise.all(
       ['record', 'scene', 'fingerprint'].map(
@@ -27,29 +27,29 @@ export async function runInTerminal(address: string, until: number): Promise<str
       ),
     )
     // A chapter is loaded when it is played, so the folder has to stay until then.
-    return await toldBy(Object.assign({}, ...modules) as World, address, until)
+    return await paragraphsOf(Object.assign({}, ...modules) as World, address, until)
   } finally {
     rmSync(folder, { recursive: true, force: true })
   }
 }
 
-async function toldBy(
+async function paragraphsOf(
   { record, sceneAt, sha256Hex }: World,
   address: string,
   until: number,
 ): Promise<string[]> {
-  const { reel, recorder } = await record(sceneAt(address), until)
-  const told = reel.told.map(({ at, kind, host, text }) => {
-    const time = reel.timed ? `${(at / 1000).toFixed(4).padStart(9)} ` : ''
+  const { run, recorder } = await record(sceneAt(address), until)
+  const paragraphs = run.paragraphs.map(({ at, kind, host, text }) => {
+    const time = run.timed ? `${(at / 1000).toFixed(4).padStart(9)} ` : ''
     return kind === 'heading'
       ? `\n── ${text}`
       : kind === 'table'
         ? text
         : `${time}${host === '' ? '' : `${host}  `}${text}`
   })
-  const broken = reel.broken.map(
-    ({ checker, sentence }) => `A promise is broken: ${checker}: ${sentence}`,
+  const broken = run.broken.map(
+    ({ checker, sentence }) => `An invariant is violated: ${checker}: ${sentence}`,
   )
   const fingerprint = await sha256Hex(`${recorder.lines.join('\n')}\n`)
-  return [...told, '', ...broken, `Fingerprint: ${fingerprint}`]
+  return [...paragraphs, '', ...broken, `Fingerprint: ${fingerprint}`]
 }

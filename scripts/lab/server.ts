@@ -1,4 +1,7 @@
-/** Serves the lab on this machine. The pages of the course that it refers to are made when somebody asks for them. */
+/**
+ * Serves the lab on this machine. The pages of the course that it refers to are made when somebody
+ * asks for them.
+ */
 import { existsSync, readFileSync } from 'node:fs'
 import { createServer, type Server, type ServerResponse } from 'node:http'
 import { extname, join, normalize } from 'node:path'

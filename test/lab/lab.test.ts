@@ -114,7 +114,7 @@ describe('the page', () => {
   it('takes a lock by hand, waits for it as another client, and gives it back', async () => {
     const page = await lab.page('play=ensemble&servers=3')
     const story = page.getByLabel('What happens')
-    const wish = async (client: string, what: string, outcome: string) => {
+    const kind = async (client: string, what: string, outcome: string) => {
       await page.getByLabel('As client').selectOption(client)
       await page.getByLabel('What to do').selectOption(what)
       await page.getByRole('button', { name: 'Send', exact: true }).click()
@@ -125,13 +125,13 @@ describe('the page', () => {
         await next.click()
       expect(await story.innerText()).toContain(outcome)
     }
-    await wish('Zoe', 'take the lock', 'Zoe has the lock /lock')
-    await wish(
+    await kind('Zoe', 'take the lock', 'Zoe has the lock /lock')
+    await kind(
       'Max',
       'take the lock',
       'Max waits for the lock /lock, and watches Zoe-lock-0000000000',
     )
-    await wish('Zoe', 'give back the lock', 'Max has the lock /lock')
+    await kind('Zoe', 'release the lock', 'Max has the lock /lock')
     await page.close()
   })
 
@@ -215,7 +215,7 @@ describe('the page', () => {
   it('shows a message in words, with the numbers of the stage', async () => {
     const page = await lab.page('play=ensemble')
     await page.locator('.message', { hasText: 'COMMIT' }).first().click({ force: true })
-    const card = await page.getByLabel('What you have chosen').innerText()
+    const card = await page.getByLabel('Selection').innerText()
     expect(card).toContain('A quorum has the write on disk.')
     expect(card).toMatch(/zxid\s+1\.1/)
     expect(card).not.toContain('0x')

@@ -82,11 +82,11 @@ it('a reader’s wrong module runs in the servers that the reader chooses, and b
 
 /** The address that the command tells when the page can be opened. */
 async function addressIn({ stdout }: ChildProcess): Promise<string> {
-  let told = ''
+  let paragraphs = ''
   for await (const text of stdout ?? []) {
-    told += String(text)
-    const [, address] = /The lab is open: (\S+)/.exec(told) ?? []
+    paragraphs += String(text)
+    const [, address] = /The lab is open: (\S+)/.exec(paragraphs) ?? []
     if (address !== undefined) return address
   }
-  throw new Error(`the lab did not open: ${told}`)
+  throw new Error(`the lab did not open: ${paragraphs}`)
 }

@@ -2,8 +2,8 @@
 import { describe, expect, it } from 'vitest'
 import type { Claim } from '../../chapters/13-claims/claim.ts'
 import { confidential, fiveServers, readsFromMemory } from '../../chapters/13-claims/live.ts'
-import { apart } from '../../lab/page/avoid-overlap.ts'
-import { troubles } from '../../lab/page/branches.ts'
+import { avoidOverlap } from '../../lab/page/avoid-overlap.ts'
+import { activeFaults } from '../../lab/page/branches.ts'
 import { inPlainWords, plainTable } from '../../lab/page/labels.ts'
 import { bodiesOf } from '../../lab/page/layout.ts'
 import { Playback } from '../../lab/page/playback.ts'
@@ -16,14 +16,16 @@ import { sceneAt } from '../../lab/world/scene.ts'
 /** Ben's sale in the second lesson, which only the first leader has in its log: transaction 3 of epoch 1. */
 const BENS = 0x100000003n
 
-async function showOf(address: string): Promise<Playback> {
-  return new Playback((await record(sceneAt(address), 0)).reel)
+async function playbackOf(address: string): Promise<Playback> {
+  return new Playback((await record(sceneAt(address), 0)).run)
 }
 
 describe('the view of a run', () => {
   it('never shows a write as committed that only a restarted server has applied', async () => {
-    const show = await showOf('play=vanishes')
-    const views = show.reel.pictures.flatMap(({ host, at }) => show.pictureOf(host, at) ?? [])
+    const playback = await playbackOf('play=vanishes')
+    const views = playback.run.pictures.flatMap(
+      ({ host, at }) => playback.snapshotOf(host, at) ?? [],
+    )
     const holding = views.filter(({ log }) => log.includes(BENS))
     // The server has read its log, and applied all of it.
     expect(holding.some(({ applied }) => applied === BENS)).toBe(true)
@@ -33,42 +35,42 @@ describe('the view of a run', () => {
   })
 
   it('shows a committed write as committed on each server that has it, before and after the leader fails', async () => {
-    const show = await showOf('play=stays')
-    expect(show.servers.map((host) => show.pictureOf(host, 1299)?.settled)).toEqual([
+    const playback = await playbackOf('play=stays')
+    expect(playback.servers.map((host) => playback.snapshotOf(host, 1299)?.settled)).toEqual([
       BENS - 1n,
       BENS,
       BENS,
     ])
-    expect(show.servers.map((host) => (show.pictureOf(host, 5800)?.settled ?? 0n) >= BENS)).toEqual(
-      [true, true, true],
-    )
+    expect(
+      playback.servers.map((host) => (playback.snapshotOf(host, 5800)?.settled ?? 0n) >= BENS),
+    ).toEqual([true, true, true])
   })
 
   it('shows what is committed as committed on a server that starts again, before it has applied anything', async () => {
-    const show = await showOf('play=ensemble&servers=3&do=2000+kill+s1&do=2600+start+s1')
-    const back = show.reel.pictures.filter(
+    const playback = await playbackOf('play=ensemble&servers=3&do=2000+kill+s1&do=2600+start+s1')
+    const back = playback.run.pictures.filter(
       ({ host, at, log }) => host === 's1' && at >= 2600 && log.length > 0,
     )
-    const first = show.pictureOf('s1', back[0]?.at ?? 0)
+    const first = playback.snapshotOf('s1', back[0]?.at ?? 0)
     expect([first?.serving, first?.settled]).toEqual([false, first?.log.at(-1)])
   })
 
   it.each(['vanishes', 'stays'])(
     'asks in lesson ‘%s’ who will lead only while no server knows it',
     async (play) => {
-      const show = await showOf(`play=${play}`)
-      const known = show.reel.told.find(({ at, name }) => name === 'elected' && at > 1300)
-      const questions = questionsOf(show)
+      const playback = await playbackOf(`play=${play}`)
+      const known = playback.run.paragraphs.find(({ at, name }) => name === 'elected' && at > 1300)
+      const questions = questionsOf(playback)
       expect(questions.map(({ text }) => text).join()).toContain('Which server will lead next?')
       for (const { asked, elected } of questions) {
-        expect(show.timeAt(asked)).toBeCloseTo(1300)
-        expect(show.timeAt(elected)).toBeCloseTo(known?.at ?? 0)
+        expect(playback.timeAt(asked)).toBeCloseTo(1300)
+        expect(playback.timeAt(elected)).toBeCloseTo(known?.at ?? 0)
       }
     },
   )
 
   it('says how far the logs reached when the servers voted, not what they copied later', async () => {
-    const questions = questionsOf(await showOf('play=stays'))
+    const questions = questionsOf(await playbackOf('play=stays'))
     const { answer, because } =
       questions.find(({ text }) => text.includes('Which server will lead next?')) ?? {}
     expect([answer, because]).toEqual([
@@ -79,8 +81,8 @@ describe('the view of a run', () => {
 
   it('draws the cable that a lesson breaks, until it is mended', async () => {
     const scene = sceneAt('play=vanishes')
-    const take = { scene, show: await showOf('play=vanishes'), until: 0 }
-    expect([1199, 1200, 5790].map((at) => [...troubles(take, at).cuts])).toEqual([
+    const branch = { scene, playback: await playbackOf('play=vanishes'), until: 0 }
+    expect([1199, 1200, 5790].map((at) => [...activeFaults(branch, at).cuts])).toEqual([
       [],
       ['s3>s1', 's3>s2'],
       [],
@@ -108,12 +110,14 @@ describe('the stage', () => {
     const label = { x: 100, y: 100, half: 40 }
     const down = { ...label, from: top, to: bottom }
     const up = { ...label, from: bottom, to: top }
-    expect(apart([down, down, down]).map(({ y }) => y)).toEqual([100, 79, 58])
-    expect(apart([up, up]).map(({ y }) => y)).toEqual([100, 121])
-    expect(apart([up, { ...label, from: bottom, to: side }]).map(({ y }) => y)).toEqual([100, 121])
+    expect(avoidOverlap([down, down, down]).map(({ y }) => y)).toEqual([100, 79, 58])
+    expect(avoidOverlap([up, up]).map(({ y }) => y)).toEqual([100, 121])
+    expect(avoidOverlap([up, { ...label, from: bottom, to: side }]).map(({ y }) => y)).toEqual([
+      100, 121,
+    ])
     // They only touch: a little is enough.
-    expect(apart([up, { ...up, x: 177 }]).map(({ y }) => y)).toEqual([100, 103])
-    expect(apart([up, { ...up, x: 181 }]).map(({ y }) => y)).toEqual([100, 100])
+    expect(avoidOverlap([up, { ...up, x: 177 }]).map(({ y }) => y)).toEqual([100, 103])
+    expect(avoidOverlap([up, { ...up, x: 181 }]).map(({ y }) => y)).toEqual([100, 100])
   })
 
   /** A label such as `PROPOSAL 1.12`, and the middle of a server, where its name stands. */
@@ -127,7 +131,7 @@ describe('the stage', () => {
     (count) => {
       const servers = Array.from({ length: count }, (_, i) => `s${i + 1}`)
       const bodies = bodiesOf(
-        { servers, clients: ['app', 'the-web-shop'], reel: { live: true } },
+        { servers, clients: ['app', 'the-web-shop'], run: { live: true } },
         362,
       )
       const covered = [...servers, 'app', 'the-web-shop'].flatMap((from) =>
@@ -154,21 +158,21 @@ describe('the stage', () => {
 })
 
 describe('the numbers in what is told', () => {
-  const told = (text: string, host = '') =>
+  const paragraphs = (text: string, host = '') =>
     inPlainWords(text, host, new Map([[BENS, 'create /seat-2']]))
 
   it('are those of the stage: one spelling for a zxid, none for an epoch', () => {
-    expect(told('Server 3 proposes 0x100000003.', 's3')).toBe('proposes 1.3: create /seat-2')
-    expect(told('Epoch 0x2 is above every epoch that servers 1, 2 have promised.')).toBe(
+    expect(paragraphs('Server 3 proposes 0x100000003.', 's3')).toBe('proposes 1.3: create /seat-2')
+    expect(paragraphs('Epoch 0x2 is above every epoch that servers 1, 2 have promised.')).toBe(
       'Epoch 2 is above every epoch that s1, s2 have promised.',
     )
     expect(
-      told('Server 2 tells its leader 1: the highest epoch it has promised is 0x1.', 's2'),
+      paragraphs('Server 2 tells its leader 1: the highest epoch it has promised is 0x1.', 's2'),
     ).toMatch(/is 1\.$/)
   })
 
   it('leave the id of a session as ZooKeeper prints it', () => {
-    expect(told('It is still session 0x2001b0e971a0000.')).toBe(
+    expect(paragraphs('It is still session 0x2001b0e971a0000.')).toBe(
       'It is still session 0x2001b0e971a0000.',
     )
   })
@@ -182,7 +186,7 @@ describe('the numbers in what is told', () => {
 
 describe('a claim whose run needs real processes', () => {
   it('has the number, the words and the verdict that the chapter gives it', () => {
-    const toldOf = ({ evidence, ...told }: Claim) => told
+    const toldOf = ({ evidence, ...paragraphs }: Claim) => paragraphs
     const there = [readsFromMemory, fiveServers, confidential].map(toldOf)
     expect(
       [standIn.readsFromMemory, standIn.fiveServers, standIn.confidential].map(toldOf),
@@ -192,10 +196,12 @@ describe('a claim whose run needs real processes', () => {
 
 describe('the way to the first sale', () => {
   it.each(['agreed', 'ensemble'])('is short in scene ‘%s’', async (play) => {
-    const show = await showOf(`play=${play}`)
-    const told = show.reel.told.find(({ text }) => text === 'is told that /seat-1 is created')
+    const playback = await playbackOf(`play=${play}`)
+    const paragraphs = playback.run.paragraphs.find(
+      ({ text }) => text === 'is told that /seat-1 is created',
+    )
     // A beat is little more than half a second.
-    expect(show.beatAt(told?.at ?? 0) - show.opening).toBeLessThan(10)
-    expect(show.opening - show.start).toBeLessThan(play === 'agreed' ? 1 : 80)
+    expect(playback.beatAt(paragraphs?.at ?? 0) - playback.opening).toBeLessThan(10)
+    expect(playback.opening - playback.start).toBeLessThan(play === 'agreed' ? 1 : 80)
   })
 })

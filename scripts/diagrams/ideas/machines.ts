@@ -1,4 +1,4 @@
-/** Pictures of what machines remember: each machine is run for its picture, step by step. */
+/** Pictures of the state of machines. Each picture is drawn from a run of the real machine. */
 import { voters } from '../../../chapters/03-election/counting.ts'
 import { ElectionWorld } from '../../../chapters/support/election-world.ts'
 import { fuzzySnapshot, loaded } from '../../../chapters/support/fuzzy.ts'
@@ -136,7 +136,7 @@ export function votes(): Picture {
   return picture
 }
 
-/** A session from its first ping to its end, by the leader's own clockwork. */
+/** A session from its first ping to its expiry, as the leader's tracker sees it. */
 export function sessionLine(): Picture {
   const [timeout, tick, session] = [4000, 500, 1n]
   const picture = new Picture(
@@ -201,7 +201,7 @@ export function sessionLine(): Picture {
   )
 }
 
-/** A snapshot that is overtaken while it is written, and the log that completes it. */
+/** A fuzzy snapshot, and the log that completes it. */
 export function snapshotAndLog(): Picture {
   const picture = new Picture(
     760,

@@ -1,9 +1,9 @@
 /**
- * A picture of an idea, as SVG: boxes, arrows and words in one style for the whole course. It brings its colours along for readers
- * with a light and with a dark screen.
+ * SVG pictures in one style for the whole course: boxes, arrows and text, with a light and a dark
+ * palette.
  */
 
-/** `one` and `two` tell two things apart; `good` and `bad` judge; `faint` steps back; `gone` is struck out. */
+/** `one` and `two` are neutral colours; `faint` is grey; `gone` is struck out. */
 export type Tone = 'plain' | 'one' | 'two' | 'good' | 'bad' | 'faint' | 'gone'
 
 const STYLE = `
@@ -24,9 +24,9 @@ const STYLE = `
   text.one, text.two, text.good, text.bad, text.gone { fill: var(--tone) } text.faint { fill: var(--faint) }
   text.gone { text-decoration: line-through }`
 
-export interface Words {
+export interface TextStyle {
   readonly tone?: Tone
-  /** Where the text stands at its point; `middle`, unless given. */
+  /** The horizontal alignment; `middle` by default. */
   readonly anchor?: 'start' | 'middle' | 'end'
   readonly size?: 'title' | 'small'
 }
@@ -48,7 +48,7 @@ export class Picture {
     x: number,
     y: number,
     text: string,
-    { tone = 'plain', anchor = 'middle', size }: Words = {},
+    { tone = 'plain', anchor = 'middle', size }: TextStyle = {},
   ): this {
     return this.add(
       `<text x="${x}" y="${y}" text-anchor="${anchor}" class="${tone}${size ? ` ${size}` : ''}">${escaped(text)}</text>`,
@@ -63,7 +63,7 @@ export class Picture {
     height: number,
     text = '',
     tone: Tone = 'plain',
-    size?: Words['size'],
+    size?: TextStyle['size'],
   ): this {
     this.add(
       `<rect x="${x}" y="${y}" width="${width}" height="${height}" rx="6" class="shape ${tone}"/>`,
@@ -105,7 +105,7 @@ export class Picture {
     )
   }
 
-  /** The picture as a file. Its description says from what it is made. */
+  /** The SVG file, whose description names its source. */
   svg(from: string): string {
     const { width, height, title, parts } = this
     return [

@@ -1,4 +1,4 @@
-/** Pictures of rules: the rule itself, asked by this program, decides what is drawn. */
+/** Pictures of rules. Each picture calls the real rule to decide what it draws. */
 
 import { formatId, makeZxid, type Sid, type Zxid } from '../../../src/kernel/index.ts'
 import { majority } from '../../../src/quorum/index.ts'
@@ -181,7 +181,7 @@ const KINDS: Readonly<
   TTL: ['good', ['with TTL:', 'goes if it is not written']],
 }
 
-/** Clients that wait for a lock, each with the one that it watches. */
+/** The queue at a lock, with the znode that each client watches. */
 export function lockLine(): Picture {
   const picture = new Picture(
     760,

@@ -11,8 +11,8 @@ interface Step {
   readonly text: string
 }
 
-/** How a step is shown: in plain words, and how much it matters. Null: it is left out. */
-type Words = (step: Step) => readonly [text: string, tone: Tone] | null
+/** Returns a step's label and tone, or null to leave the step out. */
+type Labeller = (step: Step) => readonly [text: string, tone: Tone] | null
 
 /** One write, from the application through all servers and back. */
 export function oneWrite(printed: Printed): Picture {
@@ -35,7 +35,7 @@ export function oneWrite(printed: Printed): Picture {
   })
 }
 
-/** A client hears of a change before it can see anything that came later. */
+/** A client receives a watch event before it can read any later change. */
 export function eventFirst(printed: Printed): Picture {
   const all = stepsOf(printed('npx tsx chapters/07-watches.ts --diagram'))
   const steps = all.slice(
@@ -65,7 +65,9 @@ export function eventFirst(printed: Printed): Picture {
   )
 }
 
-/** Three logs after the leader's crash, and what becomes of the changes that not all of them have. */
+/**
+ * Three logs after the leader's crash, and what becomes of the changes that not all of them have.
+ */
 export function threeLogs(printed: Printed): Picture {
   const story = printed('npx tsx chapters/04-zab.ts')
   const [before, after] = [tables(story).at(0), tables(story).at(1)]
@@ -124,7 +126,7 @@ function tables(story: string): {
   )
 }
 
-/** The messages and thoughts of a Mermaid sequence diagram. */
+/** The messages and notes of a Mermaid sequence diagram. */
 function stepsOf(diagram: string): Step[] {
   return [...diagram.matchAll(/^ {2}(?:(\w+)(?:->>|-x)(\w+)|Note over (\w+)): (.*)$/gm)].map(
     ([, from, to, host = '', text = '']) => ({
@@ -140,10 +142,10 @@ function sequence(
   title: string,
   names: Readonly<Record<string, string>>,
   steps: readonly Step[],
-  words: Words,
+  label: Labeller,
 ): Picture {
   const shown = steps.flatMap((step) => {
-    const said = step.from in names && step.to in names ? words(step) : null
+    const said = step.from in names && step.to in names ? label(step) : null
     return said === null ? [] : [{ ...step, said }]
   })
   const hosts = Object.keys(names)

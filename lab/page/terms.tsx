@@ -1,22 +1,22 @@
-/** Words of ZooKeeper that are read in the lab: the page explains each of them where it stands. */
+/** ZooKeeper's terms, explained in a popover wherever they appear. */
 import { useId, useRef } from 'preact/hooks'
 
 const MEANINGS: Readonly<Record<string, string>> = {
   zxid: 'Zxid: the number of a transaction. 1.3 is transaction 3 of epoch 1. In its logs, ZooKeeper prints this number as 0x100000003.',
   epoch: 'Epoch: the time of one leader. Each new leader begins a new epoch.',
-  round: 'Round: the number of an election. In each new election a server counts one further.',
+  round: 'Round: the number of an election. A server adds one for each new election.',
   quorum: 'Quorum: enough servers to decide, usually more than half of those that have a vote.',
   session:
     'Session: what connects a client with the ensemble. It survives a broken connection and a change of server.',
   diff: 'DIFF: the leader sends a server only the transactions that the server misses.',
-  trunc: 'TRUNC: the leader has a server cut off the end of its log.',
+  trunc: 'TRUNC: the leader tells a server to truncate its log.',
   snap: 'SNAP: the leader sends a server a copy of its whole database.',
   newleader:
     'NEWLEADER: the leader has sent its whole history. The server writes it to disk and acknowledges that.',
   uptodate: 'UPTODATE: the leader tells a server that it may serve clients now.',
 }
 
-/** The phases of a server and the names of messages: only in capitals, for most of them are also plain English. */
+/** Phases and message names. These match only in capitals, because most are also plain English. */
 const CAPITALS: Readonly<Record<string, string>> = {
   LOOKING:
     'LOOKING: the server has no leader. It tells the others which server it would follow, until a quorum agrees.',
@@ -31,57 +31,57 @@ const CAPITALS: Readonly<Record<string, string>> = {
     'Broadcast, the third phase and the usual one: the leader proposes each write, and commits it when a quorum has it on disk.',
   PROPOSAL: 'PROPOSAL: the leader sends a write to a server, which has to write it to its disk.',
   ACK: 'ACK: a server tells the leader that it has written something to its disk.',
-  COMMIT: 'COMMIT: a quorum has the write on disk. Now each server carries it out.',
+  COMMIT: 'COMMIT: a quorum has the write on disk. Now each server applies it.',
   INFORM: 'INFORM: the leader sends a committed write to an observer.',
   REQUEST: 'REQUEST: a server passes a client’s write on to the leader.',
   FOLLOWERINFO:
-    'FOLLOWERINFO: a server wants to follow this leader. It tells the highest epoch that it has promised.',
+    'FOLLOWERINFO: a server wants to follow this leader. It reports the highest epoch that it has promised.',
   OBSERVERINFO:
-    'OBSERVERINFO: a server wants to observe this leader. It tells the highest epoch that it has promised.',
+    'OBSERVERINFO: a server wants to observe this leader. It reports the highest epoch that it has promised.',
   LEADERINFO:
     'LEADERINFO: the leader proposes a new epoch, higher than all that the servers have promised.',
   ACKEPOCH:
-    'ACKEPOCH: a server promises to follow no leader of an earlier epoch, and tells how far its log reaches.',
+    'ACKEPOCH: a server promises to follow no leader of an earlier epoch, and reports how far its log reaches.',
   VOTE: 'VOTE: a server tells another one which server it would follow.',
 }
 
-/** “Round” is such a word only with a number, and `snap/` is a folder. */
+/** “Round” is a term only before a number, and `snap/` is a folder. */
 const WORD = new RegExp(
   `(?<![/\\w])(${[...Object.keys(MEANINGS), ...Object.keys(CAPITALS)].join('|').replace('round', 'round(?= \\d)')})(?=s?\\b)(?!/)`,
   'i',
 )
 
-/** What the name of a message means, without the name; undefined for what a client says in its own words. */
+/** The meaning of a message name, without the name; undefined for client requests. */
 export function meaningOf(name: string): string | undefined {
   const meaning = CAPITALS[name] ?? MEANINGS[name.toLowerCase()]
   return meaning?.replace(/^\w+: (.)/, (_, first: string) => first.toUpperCase())
 }
 
 /**
- * A text in which each of these words tells its meaning: to the mouse, to a finger and to the keyboard, unless its `tabIndex` is -1.
+ * A text whose terms show their meaning on hover, on tap, and by keyboard unless `tabIndex` is -1.
  */
-export function Words({
+export function Terms({
   text,
   tabIndex = 0,
 }: {
   readonly text: string
   readonly tabIndex?: number
 }) {
-  // What was split off by the pattern stands at the odd places.
+  // The captured terms are at the odd indices.
   const parts = text.split(WORD)
   return (
     <>
       {parts.map((part, i) => {
         const meaning = meaningAt(parts, i)
         if (meaning !== undefined) {
-          // What touches the word, such as a bracket, stays on its line.
+          // Keep adjacent punctuation on the term's line.
           const [before, after] = [/\S*$/.exec(parts[i - 1] ?? ''), /^\S*/.exec(parts[i + 1] ?? '')]
           return (
             <span key={`${i} ${part}`} class="whole">
               {meaningAt(parts, i - 2) !== undefined && !/\s/.test(parts[i - 1] ?? '')
                 ? ''
                 : before}
-              <Word word={part} meaning={meaning} tabIndex={tabIndex} />
+              <Term word={part} meaning={meaning} tabIndex={tabIndex} />
               {after}
             </span>
           )
@@ -101,7 +101,7 @@ function meaningAt(parts: readonly string[], i: number): string | undefined {
     : (CAPITALS[part] ?? MEANINGS[part.toLowerCase()])
 }
 
-function Word({
+function Term({
   word,
   meaning,
   tabIndex,
@@ -112,7 +112,7 @@ function Word({
 }) {
   const id = useId()
   const bubble = useRef<HTMLSpanElement>(null)
-  // A mouse has only to point at the word. Its click must not close what it has just opened.
+  // Hovering has already opened the popover, so the click must not close it.
   const isPointedAt = useRef(false)
   const point = (event: PointerEvent, isThere: boolean) => {
     if (event.pointerType !== 'mouse') return

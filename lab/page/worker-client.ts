@@ -1,28 +1,28 @@
-/** The way to the worker in which the world lives. */
-import type { Answers, Question, Reply } from '../world/worker.ts'
+/** The page's side of the worker that runs the simulator. */
+import type { Question, Reply, Results } from '../world/worker.ts'
 
 type Waiting = {
   readonly resolve: (answer: never) => void
   readonly reject: (error: Error) => void
 }
 
-/** A run that is not played after so long, in ms, will never be: servers with a mistake in them may talk for ever. */
-const PATIENCE = 60_000
+/** In ms. Servers with a bug may exchange messages for ever. */
+const RUN_TIMEOUT = 60_000
 
 let worker = newWorker()
 const waiting = new Map<number, Waiting>()
 let asked = 0
 
-/** Asks the world something. Rejects with a sentence for the reader. */
+/** Sends a request to the worker. Rejects with a message for the reader. */
 export function ask<Kind extends Question['kind']>(
   question: Extract<Question, { kind: Kind }>,
-): Promise<Answers[Kind]> {
+): Promise<Results[Kind]> {
   const id = ++asked
-  const answer = new Promise<Answers[Kind]>((resolve, reject) => {
+  const answer = new Promise<Results[Kind]>((resolve, reject) => {
     waiting.set(id, { resolve, reject })
     worker.postMessage({ id, question })
   })
-  const timer = setTimeout(() => giveUp(id), PATIENCE)
+  const timer = setTimeout(() => giveUp(id), RUN_TIMEOUT)
   return answer.finally(() => clearTimeout(timer))
 }
 
@@ -37,14 +37,12 @@ function newWorker(): Worker {
   return made
 }
 
-/** Ends the worker with all that it was asked, and begins with a new one. */
+/** Replaces the worker and rejects all pending requests. */
 function giveUp(id: number): void {
   if (!waiting.has(id)) return
   worker.terminate()
   worker = newWorker()
   for (const one of waiting.values())
-    one.reject(
-      new Error(`This run does not come to an end: it was stopped after ${PATIENCE / 1000} s.`),
-    )
+    one.reject(new Error(`This run does not end. It was stopped after ${RUN_TIMEOUT / 1000} s.`))
   waiting.clear()
 }

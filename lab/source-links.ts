@@ -1,11 +1,14 @@
-/** Finds out, when the page is built, where each note of a machine is made and where the course explains it. */
+/**
+ * Finds out, when the page is built, where each note of a machine is made and where the course
+ * explains it.
+ */
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type { Plugin } from 'vite'
 import { anchorOf } from '../scripts/book/anchors.ts'
 
-const MODULE = 'virtual:places'
+const MODULE = 'virtual:source-links'
 
 export function places(root: string): Plugin {
   return {

@@ -1,31 +1,31 @@
 /** What is played, and what else could be. */
 
-import { MUSEUM_NAMES, SWAPPED } from 'virtual:places'
+import { MUSEUM_NAMES, SWAPPED } from 'virtual:source-links'
 import { useState } from 'preact/hooks'
 import {
   CHAPTERS,
   type Entry,
   FIRST_STEPS,
-  STAGE_OF_ONES_OWN,
+  SANDBOX,
   STORM,
   usualVariant,
 } from '../world/catalogue.ts'
 import { addressOf, OPENING, type Scene } from '../world/scene.ts'
 import { listed } from './labels.ts'
 import type { Playback } from './playback.ts'
-import { ask } from './world.ts'
+import { ask } from './worker-client.ts'
 
-export interface HeadProps {
+export interface HeaderProps {
   readonly scene: Scene
-  readonly show: Playback
+  readonly playback: Playback
   readonly open: (scene: Scene) => Promise<void>
 }
 
-export function Head({ scene, show, open }: HeadProps) {
-  const { endings, counts } = show.reel
+export function Header({ scene, playback, open }: HeaderProps) {
+  const { endings, counts } = playback.run
   const isEmbedded = 'embed' in document.documentElement.dataset
   const isLesson = FIRST_STEPS.some(({ play }) => play === scene.play)
-  const isDoor = scene.play === STAGE_OF_ONES_OWN.play && !isEmbedded
+  const isDoor = scene.play === SANDBOX.play && !isEmbedded
   const go = (change: Partial<Scene>) =>
     void open({ ...OPENING, yours: scene.yours, play: scene.play, seed: scene.seed, ...change })
   return (
@@ -59,7 +59,7 @@ export function Head({ scene, show, open }: HeadProps) {
             onChange={(event) => go({ variant: event.currentTarget.value })}
           >
             <option value="">
-              {show.reel.about === '' ? 'as it is told' : 'the server with the bug'}
+              {playback.run.about === '' ? 'as it is told' : 'the server with the bug'}
             </option>
             {Object.entries(endings).map(([name, meaning]) => (
               <option key={name} value={name}>
@@ -86,7 +86,7 @@ export function Head({ scene, show, open }: HeadProps) {
       {!isDoor && (
         <p class={isLesson ? 'about rule' : 'about'}>
           {isLesson && <b>The rule: </b>}
-          {show.reel.about || aboutOf(scene)}{' '}
+          {playback.run.about || aboutOf(scene)}{' '}
           {isEmbedded && (
             <a class="whole" href={`?${addressOf(scene)}`} target="_top">
               Open it in the lab
@@ -94,7 +94,7 @@ export function Head({ scene, show, open }: HeadProps) {
           )}
         </p>
       )}
-      {SWAPPED.length > 0 && <Swapped scene={scene} show={show} open={open} />}
+      {SWAPPED.length > 0 && <Swapped scene={scene} playback={playback} open={open} />}
     </header>
   )
 }
@@ -107,20 +107,25 @@ function numberIn(host: string): number {
 /** So many storms are looked through at a time. */
 const SEEDS = 40
 
-/** Says which servers run the reader's code, lets the reader choose others, and looks for a storm that the code does not survive. */
-function Swapped({ scene, show, open }: HeadProps) {
+/**
+ * Says which servers run the reader's code, lets the reader choose others, and looks for a storm
+ * that the code does not survive.
+ */
+function Swapped({ scene, playback, open }: HeaderProps) {
   const [found, setFound] = useState('')
-  const hunt = async () => {
+  const findSeed = async () => {
     setFound('Looking …')
     const first = scene.play === 'storm' ? scene.seed + 1n : OPENING.seed
     const storm = { ...OPENING, yours: scene.yours, play: 'storm', seed: first }
-    const seed = await ask<'hunt'>({ kind: 'hunt', address: addressOf(storm), seeds: SEEDS }).catch(
-      (error: Error) => error.message,
-    )
+    const seed = await ask<'findSeed'>({
+      kind: 'findSeed',
+      address: addressOf(storm),
+      seeds: SEEDS,
+    }).catch((error: Error) => error.message)
     if (typeof seed === 'bigint') return open({ ...storm, seed })
     setFound(seed ?? `All promises are kept in ${SEEDS} storms, from seed ${first} on.`)
   }
-  const { servers } = show
+  const { servers } = playback
   const yours = servers.filter(
     (host) => scene.yours.length === 0 || scene.yours.includes(numberIn(host)),
   )
@@ -136,7 +141,7 @@ function Swapped({ scene, show, open }: HeadProps) {
           ? 'No server here runs'
           : `Only ${listed(yours)} ${yours.length === 1 ? 'runs' : 'run'}`}{' '}
       your {SWAPPED.join(', ')}.{' '}
-      {show.reel.live && (
+      {playback.run.live && (
         <span role="group" aria-label="Servers that run your code">
           {servers.map((host) => (
             <button
@@ -151,7 +156,7 @@ function Swapped({ scene, show, open }: HeadProps) {
           ))}
         </span>
       )}{' '}
-      <button type="button" onClick={() => void hunt()}>
+      <button type="button" onClick={() => void findSeed()}>
         Find a run that breaks a promise
       </button>{' '}
       <span role="status">{found}</span>
@@ -159,7 +164,10 @@ function Swapped({ scene, show, open }: HeadProps) {
   )
 }
 
-/** What a reader learns who has got nothing but the address: what this is, and the rule that everything else follows from. */
+/**
+ * What a reader learns who has got nothing but the address: what this is, and the rule that
+ * everything else follows from.
+ */
 function Door({ go }: Pick<StepsProps, 'go'>) {
   return (
     <section class="door">
@@ -179,7 +187,7 @@ function Door({ go }: Pick<StepsProps, 'go'>) {
           <b>An uncommitted write may vanish:</b> the next leader may never have heard of it.
         </p>
       </div>
-      <FirstSteps play={STAGE_OF_ONES_OWN.play} go={go} />
+      <FirstSteps play={SANDBOX.play} go={go} />
     </section>
   )
 }
@@ -189,12 +197,15 @@ interface StepsProps {
   readonly go: (change: Partial<Scene>) => void
 }
 
-/** Three short scenes that explain the one idea that everything else needs. Each scene offers them: a link may lead a newcomer to any of them. */
+/**
+ * Three short scenes that explain the one idea that everything else needs. Each scene offers them:
+ * a link may lead a newcomer to any of them.
+ */
 function FirstSteps({ play, go }: StepsProps) {
   return (
     <nav class="steps" aria-label="First steps">
       <span>
-        {play === STAGE_OF_ONES_OWN.play
+        {play === SANDBOX.play
           ? 'See it happen in three short scenes:'
           : 'New to ZooKeeper? Begin here:'}
       </span>
@@ -213,12 +224,10 @@ function FirstSteps({ play, go }: StepsProps) {
 }
 
 /** Leads on, when one of the first steps is done. */
-export function NextStep({ scene, open }: Pick<HeadProps, 'scene' | 'open'>) {
+export function NextStep({ scene, open }: Pick<HeaderProps, 'scene' | 'open'>) {
   const place = FIRST_STEPS.findIndex((step) => step.play === scene.play)
   const next =
-    place < 0
-      ? undefined
-      : (FIRST_STEPS[place + 1] ?? { ...STAGE_OF_ONES_OWN, title: 'Break it yourself' })
+    place < 0 ? undefined : (FIRST_STEPS[place + 1] ?? { ...SANDBOX, title: 'Break it yourself' })
   if (next === undefined) return null
   return (
     <button
@@ -257,7 +266,7 @@ function SceneChoice({
         go({ play: value, seed: OPENING.seed, variant: usualVariant(value) })
       }
     >
-      {[STAGE_OF_ONES_OWN, STORM].map(optionOf)}
+      {[SANDBOX, STORM].map(optionOf)}
       <optgroup label="First steps">{FIRST_STEPS.map(optionOf)}</optgroup>
       <optgroup label="Chapters">
         {CHAPTERS.map((entry) => optionOf({ ...entry, title: `${entry.play} · ${entry.title}` }))}
@@ -279,7 +288,6 @@ function optionOf({ play, title }: Pick<Entry, 'play' | 'title'>) {
 
 function aboutOf({ play }: Scene): string {
   return (
-    [STAGE_OF_ONES_OWN, STORM, ...FIRST_STEPS, ...CHAPTERS].find((entry) => entry.play === play)
-      ?.about ?? ''
+    [SANDBOX, STORM, ...FIRST_STEPS, ...CHAPTERS].find((entry) => entry.play === play)?.about ?? ''
   )
 }
