@@ -1,21 +1,21 @@
-/** What the workshop's commands have in common: options that are checked, and a clear word when one makes no sense or a file cannot be had. */
+/** Option validation and error messages that the npm scripts share. */
 import type { Command } from 'commander'
 import type { z } from 'zod'
 
-/** The options that were given, as the schema wants them. Ends the process with a line for each that makes no sense. */
+/** Validates the options against a schema. Exits with one line for each invalid option. */
 export function checkedOptions<T>(command: Command, schema: z.ZodType<T>): T {
   const given = command.opts()
   const parsed = schema.safeParse(given)
   if (parsed.success) return parsed.data
-  const faults = parsed.error.issues.map((issue) => {
+  const errors = parsed.error.issues.map((issue) => {
     const [option] = issue.path
     const name = String(option).replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)
-    return `error: --${name} ${given[String(option)]}: ${wanted(issue)}`
+    return `error: --${name} ${given[String(option)]}: ${expected(issue)}`
   })
-  return command.error(faults.join('\n'))
+  return command.error(errors.join('\n'))
 }
 
-/** Runs a command's work. A file that cannot be read or written ends it with a sentence instead of a stack. */
+/** Runs `work`, and reports a file system error with a message instead of a stack trace. */
 export async function withFiles(work: () => void | Promise<void>): Promise<void> {
   try {
     await work()
@@ -27,16 +27,16 @@ export async function withFiles(work: () => void | Promise<void>): Promise<void>
   }
 }
 
-function wanted(issue: z.core.$ZodIssue): string {
+function expected(issue: z.core.$ZodIssue): string {
   switch (issue.code) {
     case 'invalid_type':
-      return `a ${issue.expected === 'bigint' || issue.expected === 'int' ? 'whole number' : issue.expected} is wanted`
+      return `expected a ${/^(big)?int$/.test(issue.expected) ? 'whole number' : issue.expected}`
     case 'invalid_value':
-      return `one of ${issue.values.join(', ')} is wanted`
+      return `expected one of ${issue.values.join(', ')}`
     case 'too_small':
-      return `${issue.inclusive ? 'at least' : 'more than'} ${issue.minimum} is wanted`
+      return `expected ${issue.inclusive ? 'at least' : 'more than'} ${issue.minimum}`
     case 'too_big':
-      return `at most ${issue.maximum} is wanted`
+      return `expected at most ${issue.maximum}`
     default:
       return issue.message
   }

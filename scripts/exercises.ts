@@ -1,6 +1,7 @@
 /**
- * `npm run exercises`: the table of wrong solutions and checks, and the mutants. What has not changed since it was recorded is
- * not measured again, unless with `--full`; `--record` writes `exercises/record.json`.
+ * `npm run exercises`: runs the checks of each exercise against its wrong solutions and mutants.
+ * Unchanged exercises are skipped, unless `--full` is given. `--record` writes
+ * `exercises/record.json`.
  */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -11,15 +12,13 @@ import { loadRecord, type Measured, scoreOf } from '../exercises/support/record.
 import { firstSeedThatShows } from '../exercises/support/visible.ts'
 
 const command = new Command('npm run exercises --')
-  .description(
-    'Measures the exercises: each wrong solution must fail at its check, each right one pass, and mutants be noticed.',
-  )
-  .argument('[ids...]', 'these alone')
+  .description('Checks that wrong solutions and mutants fail, and that right solutions pass.')
+  .argument('[ids...]', 'only these exercises')
   .option('--full', 'measure the mutants again even where nothing has changed')
   .option('--record', 'write exercises/record.json')
   .option(
     '--simulate <seeds>',
-    'instead, say within how many seeds whole simulated ensembles show each wrong solution: its visibleWithin',
+    'instead, find the first seed whose simulation exposes each wrong solution (visibleWithin)',
     Number,
   )
   .action(main)
@@ -40,7 +39,8 @@ async function main(
   const unknown = ids.filter((id) => !all.some((entry) => entry.id === id))
   if (unknown.length > 0)
     return command.error(
-      `error: there is no exercise ${unknown.join(', ')}; there are ${all.map(({ id }) => id).join(' ')}`,
+      `error: there is no exercise ${unknown.join(', ')}; ` +
+        `there are ${all.map(({ id }) => id).join(' ')}`,
     )
   const entries = all.filter(({ id }) => ids.length === 0 || ids.includes(id))
   if (simulate !== undefined) return look(entries, simulate)
@@ -52,7 +52,9 @@ async function main(
     const { mutants, killed, equivalent } = measured
     const score = `${(100 * scoreOf(measured)).toFixed(0)} %`.padStart(5)
     console.log(
-      `${entry.id}  ${String(wrong).padStart(2)} wrong  ${String(mutants).padStart(3)} mutants, ${equivalent} equivalent, ${score} noticed  ${entry.title}`,
+      `${entry.id}  ${String(wrong).padStart(2)} wrong  ` +
+        `${String(mutants).padStart(3)} mutants, ` +
+        `${equivalent} equivalent, ${score} noticed  ${entry.title}`,
     )
     for (const fault of faults) console.log(`     ✗ ${fault}`)
     for (const name of alive) console.log(`     alive: ${name}`)
@@ -64,7 +66,9 @@ async function main(
     sum.faults += faults.length
   }
   console.log(
-    `\n${entries.length} exercises, ${sum.wrong} wrong solutions, ${sum.killed} of ${sum.mutants} mutants noticed, ${sum.equivalent} equivalent; ${sum.faults} faults`,
+    `\n${entries.length} exercises, ${sum.wrong} wrong solutions, ` +
+      `${sum.killed} of ${sum.mutants} mutants noticed, ` +
+      `${sum.equivalent} equivalent; ${sum.faults} faults`,
   )
   if (record)
     writeFileSync(
@@ -78,9 +82,8 @@ async function look(entries: readonly Entry[], seeds: number): Promise<void> {
   for (const entry of entries) {
     for (const wrong of (await variantsOf(entry)).wrong) {
       const found = await firstSeedThatShows(entry, wrong, seeds)
-      console.log(
-        `${entry.id}  ${wrong.name.padEnd(40)} ${found === null ? `not within ${seeds}` : `seed ${found}`}`,
-      )
+      const outcome = found === null ? `not within ${seeds}` : `seed ${found}`
+      console.log(`${entry.id}  ${wrong.name.padEnd(40)} ${outcome}`)
     }
   }
 }

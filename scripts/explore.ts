@@ -1,6 +1,6 @@
 /**
- * Tries every order of events in the small world: `npm run explore`. With `--bug` a bug of the museum is planted first, and the
- * shortest way to a broken promise is told.
+ * `npm run explore`: tries every order of events in a small world. With `--bug`, it plants a bug
+ * from the museum first, and prints the shortest path to a violated invariant.
  */
 import { Command } from 'commander'
 import { z } from 'zod'
@@ -23,7 +23,7 @@ main()
 
 function main(): void {
   const command = new Command('explore')
-    .description('tries every order of events of three servers, and tells what it has seen')
+    .description('tries every order of events of three servers, and reports what it finds')
     .option(
       '--from <start>',
       'established (an epoch with a leader, one write committed everywhere) or looking',
@@ -33,7 +33,7 @@ function main(): void {
     .option('--cuts <n>', 'connections that break (0)')
     .option(
       '--elections <n>',
-      'how often anybody may be elected (1 when established, 2 when looking)',
+      'how many elections may succeed (1 when established, 2 when looking)',
     )
     .option('--limit <n>', 'end after this many states (5000000)')
     .option('--bug <name>', 'plant this bug of the museum; all: each in turn')
@@ -42,7 +42,7 @@ function main(): void {
   if (options.bug === undefined) return visitAll(options)
   const planted = MUSEUM.filter(({ bugs }) => bugs !== undefined)
   if (options.bug === 'all')
-    return huntAll(
+    return findAll(
       planted.map(({ name }) => name),
       options,
     )
@@ -73,7 +73,8 @@ function visitAll(options: Options): void {
       ? `the limit is ${limit}`
       : 'a promise is broken'
   console.log(
-    `${states} states, ${steps} steps between them, the farthest ${depth} steps away; ${end}. ${seconds(started)} s.`,
+    `${states} states, ${steps} steps between them, ` +
+      `the farthest ${depth} steps away; ${end}. ${seconds(started)} s.`,
   )
   if (breach === null) {
     console.log('Seen, and in how many steps:')
@@ -87,7 +88,7 @@ function visitAll(options: Options): void {
   process.exitCode = 1
 }
 
-function huntAll(names: readonly string[], options: Options): void {
+function findAll(names: readonly string[], options: Options): void {
   let found = 0
   for (const bug of names) {
     const started = performance.now()
@@ -95,7 +96,8 @@ function huntAll(names: readonly string[], options: Options): void {
     if (breach !== null) found++
     const outcome = breach === null ? 'not found' : `${breach.promise}, ${breach.way.length} steps`
     console.log(
-      `${bug.padEnd(32)} ${outcome.padEnd(44)} ${String(states).padStart(8)} states ${seconds(started).padStart(6)} s`,
+      `${bug.padEnd(32)} ${outcome.padEnd(44)} ` +
+        `${String(states).padStart(8)} states ${seconds(started).padStart(6)} s`,
     )
   }
   console.log(`\n${found} of ${names.length} bugs found.`)

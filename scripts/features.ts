@@ -5,8 +5,9 @@
  *     npm test && npm run test:interop
  *     npm run features -- $ZK_RESULTS/*.json
  *
- * `test/features.json` maps each feature to tests, `file › name`. The code is 1 when one of these did not run and pass in the
- * runs that are given, and when a feature that clients or deployments rely on has no test. Rare ones without are listed as open.
+ * `test/features.json` maps each feature to tests, as `file › name`. The exit code is 1 if one of
+ * these tests did not pass in the given runs, or if a feature that clients or deployments rely on
+ * has no test. Rare features without a test are listed as open.
  */
 import { readFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
@@ -14,7 +15,10 @@ import { z } from 'zod'
 
 const root = join(import.meta.dirname, '..')
 
-/** A row of the inventory. Level C: clients fail without it; S: deployments expect it; A: rare, and `open` may say why it has no test. */
+/**
+ * A row of the inventory. Level C: clients need it. S: deployments expect it. A: it is rare, and
+ * `open` may say why it has no test.
+ */
 const Features = z.array(
   z.object({
     row: z.string(),
@@ -27,7 +31,7 @@ const Features = z.array(
 
 type Feature = z.output<typeof Features>[number]
 
-/** What is used of the output of vitest's reporter `json`. */
+/** The part of the output of Vitest's `json` reporter that is used here. */
 const Results = z.object({
   testResults: z.array(
     z.object({
@@ -47,28 +51,27 @@ if (files.length === 0) {
 
 const passed = files.flatMap(passedIn)
 const features = Features.parse(JSON.parse(readFileSync(join(root, 'test/features.json'), 'utf8')))
-const faults = new Map(features.map((feature) => [feature, faultsOf(feature)]))
+const errors = new Map(features.map((feature) => [feature, errorsOf(feature)]))
 const proven = features.filter(
-  (feature) => feature.tests.length > 0 && faults.get(feature)?.length === 0,
+  (feature) => feature.tests.length > 0 && errors.get(feature)?.length === 0,
 )
 
 for (const { row, level, feature, open } of features)
   if (open !== undefined) console.log(`open    ${row} (${level}) ${feature}: ${open}`)
-for (const [{ row, feature }, reasons] of faults)
+for (const [{ row, feature }, reasons] of errors)
   for (const reason of reasons) console.log(`failed  ${row} ${feature}: ${reason}`)
 for (const level of ['C', 'S', 'A']) {
   const rows = features.filter((feature) => feature.level === level)
-  console.log(
-    `level ${level}: ${proven.filter((feature) => feature.level === level).length} proven / ${rows.length} rows`,
-  )
+  const count = proven.filter((feature) => feature.level === level).length
+  console.log(`level ${level}: ${count} proven / ${rows.length} rows`)
 }
 console.log(`${proven.length} proven / ${features.length} rows`)
-process.exitCode = [...faults.values()].every((reasons) => reasons.length === 0) ? 0 : 1
+process.exitCode = [...errors.values()].every((reasons) => reasons.length === 0) ? 0 : 1
 
-function faultsOf({ level, tests, open }: Feature): readonly string[] {
+function errorsOf({ level, tests, open }: Feature): readonly string[] {
   if (tests.length === 0) return level === 'A' && open !== undefined ? [] : ['no test']
   return tests
-    .filter((test) => !passed.some((name) => isThat(name, test)))
+    .filter((test) => !passed.some((name) => matches(name, test)))
     .map((test) => `did not run and pass: ${test}`)
 }
 
@@ -89,15 +92,13 @@ function resultsIn(file: string): z.output<typeof Results> {
   } catch (error) {
     const reason =
       error instanceof z.ZodError ? 'something else is in it' : (error as Error).message
-    console.error(
-      `${file} holds no results of tests (${reason}): give the files that a run has left in $ZK_RESULTS`,
-    )
+    console.error(`${file} does not hold test results (${reason}): name the files in $ZK_RESULTS`)
     process.exit(2)
   }
 }
 
-/** A test is named by its file and the end of its name; what stands between may be left out. */
-function isThat(name: string, test: string): boolean {
+/** A reference gives a test's file and the end of its name; `describe` titles may be left out. */
+function matches(name: string, test: string): boolean {
   const [file = '', ...titles] = test.split(' › ')
   return name.startsWith(`${file} › `) && name.endsWith(titles.join(' › '))
 }

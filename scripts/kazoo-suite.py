@@ -1,10 +1,10 @@
 #!/usr/bin/env python3
-"""Runs kazoo's own test suite against Debian's Java ZooKeeper 3.8.0 and against this server, and lays the counts side by side.
+"""Runs kazoo's own test suite against Debian's Java ZooKeeper 3.8.0 and against this server, and compares the results.
 
-    scripts/kazoo-suite.py <kazoo checkout> [--only java|ours] [--reuse <folder>] [--keep <folder>] [-- words for pytest]
+    scripts/kazoo-suite.py <kazoo checkout> [--only java|ours] [--reuse <folder>] [--keep <folder>] [-- arguments for pytest]
 
 kazoo's harness starts its three servers itself, with the command `java … QuorumPeerMain zoo.cfg`. So this puts a command `java`
-of its own in front: for ours it starts `zk-server start-foreground` with the same zoo.cfg and hands the -D words on in JVMFLAGS.
+of its own in front: for ours it starts `zk-server start-foreground` with the same zoo.cfg and hands the -D flags on in JVMFLAGS.
 What kazoo needs is installed into a virtual environment in a temporary folder. The exit code is 1 when a test that passes on
 Java does not pass on ours, unless it stands below as open.
 """
@@ -28,7 +28,7 @@ CLASSPATH = ":".join(f"/usr/share/java/{name}.jar" for name in JARS)
 
 OPTIONS = ["-p", "no:cacheprovider", "-o", "log_cli=false", "--color=no"]
 # How long a file of tests may take, in seconds.
-PATIENCE = 300
+FILE_TIMEOUT = 300
 
 # What a difference is allowed in, and why. Each is a substring of `module.Class.test`.
 OPEN = {}
@@ -74,7 +74,7 @@ def main():
     arguments.add_argument("--only", choices=["java", "ours"])
     arguments.add_argument("--reuse", type=Path, help="results of an earlier run against Java, in place of running it again")
     arguments.add_argument("--keep", type=Path, help="a folder for the virtual environment, results and logs")
-    arguments.add_argument("pytest", nargs="*", help="words for pytest, after --: `-k connection` takes some tests only")
+    arguments.add_argument("pytest", nargs="*", help="arguments for pytest, after --: `-k connection` takes some tests only")
     given = arguments.parse_intermixed_args()
     folder = (given.keep or Path(tempfile.mkdtemp(prefix="kazoo-suite-"))).resolve()
     try:
@@ -134,11 +134,11 @@ def run_file(command, checkout, environment, output):
     """One file of tests in a process of its own: a client that waits for ever takes no more than its file with it."""
     process = subprocess.Popen(command, cwd=checkout, env=environment, stdout=output, stderr=output, start_new_session=True)
     try:
-        process.wait(PATIENCE)
+        process.wait(FILE_TIMEOUT)
     except subprocess.TimeoutExpired:
         output.write(f"\n{command[-1]} did not end\n")
     finally:
-        # Also the servers that a test which was broken off has left.
+        # Also the servers that an interrupted test has left running.
         try:
             os.killpg(process.pid, signal.SIGKILL)
         except ProcessLookupError:
@@ -152,7 +152,7 @@ def read(results):
         name = f"{case.get('classname')}.{case.get('name')}"
         children = {child.tag for child in case}
         outcome = "failed" if children & {"failure", "error"} else "skipped" if "skipped" in children else "passed"
-        # A test that passes and whose clean-up fails is told twice.
+        # A test that passes and whose clean-up fails is reported twice.
         if outcomes.get(name) != "failed":
             outcomes[name] = outcome
     return outcomes

@@ -1,7 +1,7 @@
 /**
- * The kill table of the museum: every exhibit, who caught it and where. `npm run museum` runs again what is recorded in
- * `test/museum/found.json` and tells what it sees; `--record` hunts through the seeds anew, makes what it finds small, and writes
- * it there, which is due when a change of the server or the simulator has changed what a seed means.
+ * `npm run museum`: replays the runs in `test/museum/found.json`, and prints which checker catches
+ * each exhibit. `--record` searches the seeds again, shrinks the failing runs and rewrites that
+ * file. Do that after a change to the server or the simulator has changed what the seeds do.
  */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { Command } from 'commander'
@@ -22,11 +22,11 @@ main()
 
 function main(): void {
   const command = new Command('museum')
-    .description('prints who has caught the planted bugs of the museum')
-    .option('--record', 'hunt for them again and write what is found to test/museum/found.json')
-    .option('--from <n>', 'the first seed to hunt from (1)')
+    .description('prints which checker catches each planted bug of the museum')
+    .option('--record', 'search the seeds again, and write the results to test/museum/found.json')
+    .option('--from <n>', 'the first seed to try (1)')
     .option('--seeds <n>', 'how many seeds at most for each (20000)')
-    .option('--only <names>', 'these exhibits alone, separated by commas')
+    .option('--only <names>', 'only these exhibits, separated by commas')
     .parse()
   const { from, seeds, only, record } = checkedOptions(command, Options)
   const names = only?.split(',') ?? MUSEUM.map(({ name }) => name)
@@ -45,14 +45,14 @@ function main(): void {
   }
   const ranks = shown.map(({ seed }) => Number(BigInt(seed) - from) + 1)
   console.log(
-    `\n${shown.length} of ${names.length} exhibits are found by seeds from ${from} on: median ${median(ranks)}, at most ${Math.max(0, ...ranks)} seeds.`,
+    `\n${shown.length} of ${names.length} exhibits are found by seeds from ${from} on: ` +
+      `median ${median(ranks)}, at most ${Math.max(0, ...ranks)} seeds.`,
   )
-  console.log(
-    `What is left of a run when it is made small: median ${median(shown.map(({ small }) => small.events))} events (clients, requests, faults).`,
-  )
+  const events = median(shown.map(({ small }) => small.events))
+  console.log(`After shrinking, the median run has ${events} events (clients, requests, faults).`)
 }
 
-/** What a run shows now of what is recorded of it. A run that has not repeated itself ends the program with 1. */
+/** Replays a recorded run. If its result has changed, the program will exit with 1. */
 function row(exhibit: Exhibit, finding: Finding | null): string {
   const { name, ticket } = exhibit
   if (finding === null) return line(name, '–', '(no seed)', '–', ticket ?? '')
@@ -64,7 +64,8 @@ function row(exhibit: Exhibit, finding: Finding | null): string {
 }
 
 function line(name: string, seed: string, checker: string, events: string, ticket: string): string {
-  return `${name.padEnd(34)} ${seed.padStart(5)}  ${checker.padEnd(15)} ${events.padStart(6)}  ${ticket}`.trimEnd()
+  const left = `${name.padEnd(34)} ${seed.padStart(5)}`
+  return `${left}  ${checker.padEnd(15)} ${events.padStart(6)}  ${ticket}`.trimEnd()
 }
 
 function median(values: readonly number[]): number {
@@ -75,7 +76,7 @@ function recorded(): Record<string, Finding> {
   return JSON.parse(readFileSync(FOUND, 'utf8'))
 }
 
-/** Two hunts may write side by side, so the file is read anew. */
+/** Reads the file again first, because two searches may run at the same time. */
 function write(name: string, finding: Finding | null): void {
   const { [name]: _, ...others } = recorded()
   const all: Record<string, Finding> = finding === null ? others : { ...others, [name]: finding }

@@ -1,7 +1,7 @@
 /**
- * What npm runs after `npm ci`, before it packs, and before another project gets this folder or its git URL as a dependency: the
- * package is built into `dist/`, unless it is there already. It is JavaScript because it may run in a clone in which nothing has
- * been installed yet.
+ * Builds the package into `dist/` if that is out of date. npm runs this after `npm ci`, before it
+ * packs, and when another project installs this folder or its git URL. It is JavaScript because it
+ * may run in a clone in which nothing is installed yet.
  */
 import { spawnSync } from 'node:child_process'
 import fs from 'node:fs'
@@ -15,7 +15,7 @@ if (isOutdated) process.exitCode = isWritable() ? build() : useAsItIs()
 
 function build() {
   if (!fs.existsSync('node_modules/rollup-plugin-dts')) {
-    // Whatever the installation that asks for the build leaves out, or does globally, is not meant for this one.
+    // Override the flags, such as `--omit=dev` or `--global`, of the installation that runs us.
     const installed = run(
       'npm',
       'ci',
@@ -30,7 +30,7 @@ function build() {
   return run(process.execPath, '--import', 'tsx', 'scripts/build.ts')
 }
 
-/** A folder of somebody else's, or one that is mounted for reading only. */
+/** For a folder that belongs to another user, or is mounted read-only. */
 function useAsItIs() {
   const wrong = `${process.cwd()} cannot be written`
   if (built === undefined)
@@ -56,7 +56,9 @@ function isWritable() {
   }
 }
 
-/** When the youngest of these files and folders was changed, in ms. A folder is changed when a file in it comes or goes. */
+/**
+ * The latest modification time in these files and folders. Deleting a file changes its folder's.
+ */
 function newest(...names) {
   return Math.max(
     ...names.map((name) => {

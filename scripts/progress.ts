@@ -1,4 +1,4 @@
-/** How far a long command is: one line on standard error that is written again and again. Only in a terminal; whoever reads a file wants results. */
+/** A progress line on stderr that overwrites itself. It is shown only in a terminal. */
 export class Progress {
   private readonly out: Pick<NodeJS.WriteStream, 'isTTY' | 'write'>
   private shown = false
@@ -7,14 +7,14 @@ export class Progress {
     this.out = out
   }
 
-  /** Shows this in place of what was shown before. */
-  tell(words: string): void {
+  /** Replaces the line. */
+  tell(text: string): void {
     if (!this.out.isTTY) return
     this.shown = true
-    this.out.write(`\r${words}\x1b[K`)
+    this.out.write(`\r${text}\x1b[K`)
   }
 
-  /** Takes the line away, so that results can be printed. */
+  /** Removes the line, so that results can be printed. */
   clear(): void {
     if (this.shown) this.out.write('\r\x1b[K')
     this.shown = false

@@ -1,6 +1,6 @@
 /**
- * Draws sentences of the course at random, for somebody who reads them one by one and without the text around them: does any have
- * to be read twice? `npm run sentences -- --seed 7`.
+ * `npm run sentences -- --seed 7`: prints random sentences of the course, so that you can check
+ * whether each is clear without its context.
  */
 import { Command } from 'commander'
 import { Prng } from '../src/kernel/index.ts'
@@ -15,7 +15,7 @@ const { seed, count, from } = new Command('sentences')
   .opts<{ seed: string; count: string; from: string }>()
 
 if (!/^\d+$/.test(seed) || !/^\d+$/.test(count)) {
-  console.error('--seed and --count: a whole number is wanted')
+  console.error('--seed and --count: expected a whole number')
   process.exit(2)
 }
 const all = (await allSentences()).filter(({ place }) => place.includes(from))

@@ -1,6 +1,6 @@
 /**
- * Runs the ensemble through many seeds and says what it found: `npm run simulate -- --seeds 1000 --servers 3 --minutes 1`.
- * With `--seed N` one run; `--verbose` tells its story.
+ * Simulates the ensemble for many seeds and reports violations: `npm run simulate -- --seeds 1000
+ * --servers 3 --minutes 1`. `--seed N` runs one seed, and `--verbose` narrates it.
  */
 import { execFileSync } from 'node:child_process'
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
@@ -18,62 +18,55 @@ import {
 } from '../src/simulator/index.ts'
 import { checkedOptions, withFiles } from './command-line.ts'
 import { runSeeds } from './simulate/jobs.ts'
-import { explain, type Run, readRun, runOnce, tellRun } from './simulate/one-run.ts'
+import { explain, type Run, readRun, reportRun, runOnce } from './simulate/one-run.ts'
 import { allowanceOf, commandOf, hasSwaps, Options, worldOf } from './simulate/options.ts'
 import { Watchdog } from './simulate/watchdog.ts'
 
 const PROGRESS_INTERVAL = 5000
 const ROOT = new URL('..', import.meta.url)
-/** What a learner reads whose code has broken nothing. */
+/** Shown to a learner whose code has violated no invariant. */
 const ALL_KEPT = `The servers have kept all their promises in these runs. That does not prove your
 code right: npm run learn -- check looks at each case.`
 
-// Whoever reads the output may have read enough.
+// A reader such as `head` may close the pipe early.
 process.stdout.on('error', () => process.exit(0))
 await withFiles(main)
 
 async function main(): Promise<void> {
   const command = new Command('simulate')
-    .description(
-      'runs whole ensembles from seeds, lets things go wrong, and checks what ZooKeeper promises',
-    )
+    .description("simulates ensembles with injected faults, and checks ZooKeeper's guarantees")
     .option('--seeds <n>', 'how many seeds (1000)')
-    .option('--for <minutes>', 'as many seeds as there is time for, by the clock on the wall')
+    .option('--for <minutes>', 'run seeds for this long, in real time')
     .option(
       '--jobs <n>',
-      'how many seeds run at the same time (one for each core, at most 8; for fewer than 50 seeds, 1)',
+      'parallel processes (one for each core, at most 8; 1 for fewer than 50 seeds)',
     )
     .option('--from <n>', 'the first seed (1; with --for a fresh one)')
-    .option(
-      '--state <file>',
-      'keep the sum of the block in this file, and take it up again where it was broken off',
-    )
-    .option('--seed <n>', 'this seed alone')
-    .option('--replay <file>', 'the run in this file alone: a violation leaves one')
+    .option('--state <file>', 'save the progress in this file, and resume from it')
+    .option('--seed <n>', 'run only this seed')
+    .option('--replay <file>', 'repeat the run that a violation has saved in this file')
     .option('--servers <n>', 'voting members (3)')
     .option('--observers <n>', 'members without a vote (0)')
     .option('--clients <n>', 'clients that write and read (3)')
     .option('--minutes <n>', 'virtual time with faults, per seed (1)')
     .option(
       '--faults <kinds>',
-      `all, none, or some of ${FAULT_KINDS.join(',')} (all); on request also ${EXTRA_FAULT_KINDS.join(',')}, as in: all,reconfig`,
+      `all, none, or some of ${FAULT_KINDS.join(',')} (all); ` +
+        `on request also ${EXTRA_FAULT_KINDS.join(',')}, as in: all,reconfig`,
     )
     .option(
       '--worse',
-      `worlds as bad as the real one: besides, ${WORSE_FAULT_KINDS.join(' and ')}, holes, large trees, work that takes time`,
+      `harsher worlds: adds ${WORSE_FAULT_KINDS.join(' and ')}, holes, large trees and CPU costs`,
     )
     .option('--interval <ms>', 'time between two faults, on average (4000)')
-    .option(
-      '--lie <ms>',
-      'disks answer a sync this much before it is true: a planted fault, to be caught (0)',
-    )
+    .option('--lie <ms>', 'disks confirm a sync this much too early: a planted fault (0)')
     .option(
       '--out <folder>',
-      'where the small run of a violation goes, with trace and diagram (data/simulate)',
+      'where to save the shrunk run, trace and diagram of a violation (data/simulate)',
     )
     .option('--keep-going', 'go on after a violation')
-    .option('--no-picture', 'a violation is found, and not made smaller and explained')
-    .option('--verbose', 'with one run: tell its story')
+    .option('--no-picture', 'do not shrink and explain a violation')
+    .option('--verbose', 'with one run: narrate it')
     .option('--trace <file>', 'with one run: write its trace (JSON lines)')
     .option('--diagram <file>', 'with one run: write a Mermaid sequence diagram')
     .parse()
@@ -93,7 +86,7 @@ async function main(): Promise<void> {
 
 function one(run: Run, options: Options, watchdog: Watchdog): number {
   watchdog.begin(run.options.seed)
-  return tellRun(run, runOnce(run, options))
+  return reportRun(run, runOnce(run, options))
 }
 
 function runOf(file: string): Run {
@@ -101,13 +94,13 @@ function runOf(file: string): Run {
     return readRun(file)
   } catch (error) {
     console.error(
-      `${file} holds no run (${(error as Error).message}): give the run.json that a violation has left`,
+      `${file} is not a saved run (${(error as Error).message}): name the run.json of a violation`,
     )
     process.exit(2)
   }
 }
 
-/** A block of seeds: its progress on one line, its sum at the end, and then what explains the violation that has ended it. */
+/** Runs a batch of seeds. Prints progress, a summary, and an explanation of a violation. */
 async function many(options: Options, watchdog: Watchdog): Promise<number> {
   const block = openBlock(options)
   const commit = commitOfSource()
@@ -129,16 +122,15 @@ async function many(options: Options, watchdog: Watchdog): Promise<number> {
     if (performance.now() - lastLine > PROGRESS_INTERVAL) {
       lastLine = performance.now()
       const rate = ((runs * 1000) / (lastLine - begun)).toFixed(1)
-      process.stderr.write(
-        `${process.stderr.isTTY ? '\r' : ''}${progress(block, rate)}${process.stderr.isTTY ? '' : '\n'}`,
-      )
+      const line = progress(block, rate)
+      process.stderr.write(process.stderr.isTTY ? `\r${line}` : `${line}\n`)
       saveBlock(options, block)
     }
   }
   saveBlock(options, block)
   const explained = options.keepGoing || !options.picture ? null : found
   const told = tellBlock(block)
-  // Where one seed is to be explained, or a learner wants to know whether their code works, the statistics would only stand in the way.
+  // Statistics would distract from an explained violation, or from a learner's verdict.
   console.log(`\n${(explained === null && !hasSwaps ? told : told.slice(0, 1)).join('\n')}`)
   if (hasSwaps && block.violated.length + block.undecided === 0) console.log(ALL_KEPT)
   if (runs > 0)
@@ -148,7 +140,7 @@ async function many(options: Options, watchdog: Watchdog): Promise<number> {
   return block.violated.length > 0 ? 1 : 0
 }
 
-/** The seeds that are still to run, until the block has them all or its time is over. */
+/** The remaining seeds, until the batch is complete or its time is up. */
 function* seedsOf(
   { seeds = 1000, for: minutes }: Options,
   { from, next }: BatchSummary,
@@ -167,7 +159,7 @@ function progress({ runs, next, violated }: BatchSummary, rate: string): string 
   return `${runs} seeds, next ${next}, ${rate} seeds/s, ${violated.length} with violations`
 }
 
-/** Which source runs: the commit, and whether anything under `src/` has been changed since. */
+/** The current commit, and whether `src/` has uncommitted changes. */
 function commitOfSource(): string {
   const git = (...args: string[]) =>
     execFileSync('git', args, {
@@ -185,7 +177,7 @@ function commitOfSource(): string {
   }
 }
 
-/** The block that the state file holds, or a new one. Ends the program when the file holds something else. */
+/** Loads the batch from the state file, or starts a new one. Exits if the file is invalid. */
 function openBlock({ state, from: first, for: minutes }: Options): BatchSummary {
   const from = first ?? (minutes === undefined ? 1n : BigInt(Date.now()) * 1000n)
   if (state === undefined || !existsSync(state)) return newBlock(from)
@@ -193,11 +185,13 @@ function openBlock({ state, from: first, for: minutes }: Options): BatchSummary 
     const block = { ...newBlock(from), ...JSON.parse(readFileSync(state, 'utf8')) } as BatchSummary
     if (first === undefined || BigInt(block.from) === first) return block
     console.error(
-      `${state} holds the block from seed ${block.from}: say --from ${block.from}, or choose another file`,
+      `${state} holds the block from seed ${block.from}: ` +
+        `say --from ${block.from}, or choose another file`,
     )
   } catch (error) {
     console.error(
-      `${state} holds no block of seeds (${(error as Error).message}): delete it, or choose another file`,
+      `${state} is not a state file (${(error as Error).message}): ` +
+        'delete it, or choose another file',
     )
   }
   process.exit(2)

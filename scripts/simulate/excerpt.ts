@@ -1,14 +1,14 @@
 /**
- * Of the long story of a run, the part that leads to a broken promise. What the verdict names decides what is told: the zxids,
- * sessions and znodes in it, wherever they occur, up to the last moment it speaks of; and between them who led and what a
- * learner was sent, since whatever goes wrong goes wrong around that.
+ * Extracts the part of a run that leads to a violation. It keeps the events that mention a zxid,
+ * session or znode of the verdict, up to the last time that the verdict names. It also keeps
+ * elections and synchronization, because most bugs happen around those.
  */
 import { Demo } from '../../chapters/support/demo.ts'
 import type { RenderOptions } from '../../chapters/support/render.ts'
 import { type Millis, parseTrace, type Trace, type TraceRecord } from '../../src/kernel/index.ts'
 import { Conversation, type Fault, tellFault, type Verdict } from '../../src/simulator/index.ts'
 
-/** Notes that are told whatever they name: the turns of every history. */
+/** Notes that are always kept, because they mark the turning points of a run. */
 const TURNS = new Set([
   'elected',
   'recovered',
@@ -20,26 +20,26 @@ const TURNS = new Set([
 ])
 /** Packets of discovery and synchronization. */
 const PACKETS = new Set(['ACKEPOCH', 'DIFF', 'TRUNC', 'SNAP', 'NEWLEADER', 'UPTODATE'])
-/** So many moments are told, the last ones: as much as somebody reads. */
+/** Only the last moments are kept: this many. */
 const MOMENTS = 32
-/** The longest text of a moment: an answer may list hundreds of znodes. */
+/** The longest text of a moment. A reply may list hundreds of znodes. */
 const TEXT_MAX = 120
 
 interface Moment {
   readonly at: Millis
   readonly host: string
-  /** Whom it is said to; null: it is a note of the host's own. */
+  /** The receiver; null for a note that the host made itself. */
   readonly to: string | null
   readonly text: string
 }
 
-/** Follows a run that will end with this verdict. Give it every step, in order. */
+/** Collects the excerpt for a verdict. Pass it every step of the run, in order. */
 export class Excerpt {
   private readonly conversation = new Conversation()
   private readonly moments: Moment[] = []
-  /** What the verdict names; null: nothing that occurs in a story. */
+  /** Matches the names in the verdict; null if it has none. */
   private readonly named: RegExp | null
-  /** Clients that the verdict speaks of: what others say is not told. */
+  /** The clients that the verdict mentions. Messages of other clients are dropped. */
   private readonly clients: ReadonlySet<string>
   private readonly end: Millis
 
@@ -64,7 +64,7 @@ export class Excerpt {
     }
   }
 
-  /** The excerpt as a trace of its own: with the faults among what was said, and what this is about at the end. */
+  /** The excerpt as a trace, with the faults merged in and `ending` as its last line. */
   trace(seed: bigint, faults: readonly Fault[], ending: string): Trace {
     let now = this.moments[0]?.at ?? 0
     const stage = new Demo(seed, {}, () => now)
@@ -80,7 +80,7 @@ export class Excerpt {
     return parseTrace(`${stage.lines.join('\n')}\n`)
   }
 
-  /** How the trace is told: with a column for each server, and for each client that says something. */
+  /** Gives each server a column, and each client that appears in the excerpt. */
   telling(servers: readonly string[]): RenderOptions {
     const clients = new Set(
       this.moments

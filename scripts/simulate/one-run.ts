@@ -1,4 +1,4 @@
-/** One run: recorded, told, made smaller, kept in a file and taken from there. */
+/** Runs, reports, shrinks, saves and loads a single simulation. */
 import { closeSync, mkdirSync, openSync, readFileSync, writeFileSync, writeSync } from 'node:fs'
 import { join } from 'node:path'
 import type { TraceRecord } from '../../src/kernel/index.ts'
@@ -22,16 +22,16 @@ import { CALLED } from './options.ts'
 import { pictureOf } from './picture.ts'
 import type { Watchdog } from './watchdog.ts'
 
-/** So many steps of machines may go into making a run smaller: a minute or two. */
-const PATIENCE = 2_000_000
+/** The most machine steps to spend on shrinking a run: a minute or two. */
+const MAX_SHRINK_STEPS = 2_000_000
 
-/** All that a run depends on besides the source. The faults: null for those that the seed draws. */
+/** Everything that determines a run, besides the source. Null `faults` are drawn from the seed. */
 export interface Run {
   readonly options: EnsembleOptions
   readonly faults: readonly Fault[] | null
 }
 
-/** What a run shall leave: a trace, a diagram (names of files), a story. */
+/** What to record of a run: files for its trace and its diagram, and a narration on stdout. */
 export interface Records {
   readonly trace?: string | undefined
   readonly diagram?: string | undefined
@@ -68,29 +68,30 @@ export function runOnce(
   return result
 }
 
-/** Tells what a run has shown, the first broken promise as a picture. Returns the code to end with. */
-export function tellRun(run: Run, result: RunResult): number {
+/** Prints the verdicts of a run, with a picture of the first violation. Returns the exit code. */
+export function reportRun(run: Run, result: RunResult): number {
   const { options, faults } = result
   const minutes = (result.duration / 60_000).toFixed(1)
   console.log(
-    `\nSeed ${options.seed}: ${minutes} virtual minutes, ${result.steps} steps, ${result.acknowledged} acknowledged writes.`,
+    `\nSeed ${options.seed}: ${minutes} virtual minutes, ` +
+      `${result.steps} steps, ${result.acknowledged} acknowledged writes.`,
   )
   console.log(
     faults.length === 0 ? 'Nothing went wrong on purpose.' : 'What went wrong, on purpose:',
   )
   for (const fault of faults) console.log(`  ${tellFault(fault)}`)
-  tellVerdicts(result)
+  printVerdicts(result)
   const [verdict] = violations(result)
   if (verdict === undefined) return 0
   console.log(`\n${pictureOf({ ...run, faults }, verdict).lines.join('\n')}`)
   return 1
 }
 
-/** Makes a run with a violation smaller, keeps it, and shows what it is about. `again` is the command that runs its seed. */
+/** Shrinks a failing run, saves it and explains it. `again` is the command that reruns its seed. */
 export function explain(result: RunResult, again: string, out: string, watchdog: Watchdog): void {
   const { options } = result
   const broken = new Set(violations(result).map(({ checker }) => checker))
-  const budget = Math.min(80, Math.ceil(PATIENCE / result.steps))
+  const budget = Math.min(80, Math.ceil(MAX_SHRINK_STEPS / result.steps))
   const brokenIn = (candidate: RunResult) => {
     watchdog.begin(options.seed)
     return violations(candidate).find(({ checker }) => broken.has(checker))
@@ -100,7 +101,7 @@ export function explain(result: RunResult, again: string, out: string, watchdog:
   let tries = 0
   const isSmaller = (candidate: RunResult) => {
     progress.tell(
-      `Seed ${options.seed} breaks a promise. Making its run smaller: try ${++tries} of at most ${budget} …`,
+      `Seed ${options.seed} breaks a promise. Shrinking its run: try ${++tries} of at most ${budget} …`,
     )
     return brokenIn(candidate) !== undefined
   }
@@ -112,22 +113,21 @@ export function explain(result: RunResult, again: string, out: string, watchdog:
   const [file, trace, diagram] = ['run.json', 'trace.jsonl', 'diagram.mmd'].map((name) =>
     join(folder, name),
   ) as [string, string, string]
-  writeFileSync(
-    file,
-    `${JSON.stringify({ ...small, options: { ...small.options, seed: String(options.seed) } }, null, 2)}\n`,
-  )
+  const saved = { ...small, options: { ...small.options, seed: String(options.seed) } }
+  writeFileSync(file, `${JSON.stringify(saved, null, 2)}\n`)
   const verdict = brokenIn(runOnce(small, { trace })) as Verdict
   const { lines, mermaid } = pictureOf(small, verdict)
   writeFileSync(diagram, mermaid)
   console.log(`\n${lines.join('\n')}\n`)
   console.log(
-    `    smaller   ${events} of ${eventsOf(result)} events (clients, requests, faults) are left; all of them: ${again}`,
+    `    smaller   ${events} of ${eventsOf(result)} events (clients, requests, faults) are left; ` +
+      `all of them: ${again}`,
   )
   console.log(`    again     ${CALLED} --replay ${file}, and the whole story with --verbose`)
   console.log(`    Mermaid   ${diagram}; trace ${trace}`)
 }
 
-/** The run that a file holds. Throws when it holds none. */
+/** Loads a saved run. Throws if the file is not one. */
 export function readRun(file: string): Run {
   const { options, faults } = JSON.parse(readFileSync(file, 'utf8'))
   if (typeof options?.seed !== 'string' || !Array.isArray(faults))
@@ -135,7 +135,7 @@ export function readRun(file: string): Run {
   return { options: { ...options, seed: BigInt(options.seed) }, faults }
 }
 
-function tellVerdicts({ verdicts }: RunResult): void {
+function printVerdicts({ verdicts }: RunResult): void {
   for (const { checker, outcome, sentence, evidence } of verdicts) {
     console.log(`${outcome.padEnd(9)} ${checker}: ${sentence}`)
     for (const line of evidence) console.log(`            ${line}`)

@@ -1,4 +1,4 @@
-/** What `npm run simulate` can be told. */
+/** The options of `npm run simulate`. */
 import { z } from 'zod'
 import { Prng } from '../../src/kernel/index.ts'
 import {
@@ -10,9 +10,9 @@ import {
   worseOptions,
 } from '../../src/simulator/index.ts'
 
-/** How this program was called: by itself, or by one that has files swapped. */
+/** The command that the user typed. `npm run learn -- swap` sets it. */
 export const CALLED = process.env['ZK_CALLED'] ?? 'npm run simulate --'
-/** Whether a learner's files have taken the place of some of the servers' own. */
+/** True if a learner's files replace some of the server's. */
 export const hasSwaps = process.env['ZK_CALLED'] !== undefined
 
 /** Each job is a process with a few hundred megabytes. */
@@ -46,7 +46,7 @@ export const Options = z.object({
 })
 export type Options = z.infer<typeof Options>
 
-/** The most work that one run may take, in ms: for a virtual minute of three servers, ten times what it does take. */
+/** The CPU time that one run may take, in ms: about ten times the usual. */
 export function allowanceOf({ minutes, servers, observers }: Options): number {
   return 20_000 * Math.max(1, minutes) * Math.max(1, (servers + observers) / 3)
 }
@@ -64,15 +64,17 @@ export function worldOf(
     faults: { kinds: faults, interval },
   }
   const options = worse ? worseOptions(seed, fixed) : variedOptions(seed, fixed)
-  // Most trees are small: snapshots are cut small as well, or each would be a single piece. Each piece takes its time on the way.
+  // Most trees are small, so snapshot chunks are small too. Otherwise every transfer would be a
+  // single chunk, and nothing could happen in the middle of it.
   const snapshotPiece =
     options.planted === null ? new Prng(seed ^ 0x0b17_5n).pick([100, 1000, 100_000]) : 100_000
-  // As on a real server, a snapshot may be due right after a start. The ordinary worlds leave this out: the chapters quote their runs.
+  // On a real server, a snapshot may be due right after a start. Only `--worse` models this,
+  // because the chapters quote the ordinary runs.
   const settings = { snapshotPiece, ...(worse && { countsReplayed: true }), ...options.settings }
   return { ...options, disk: { ...options.disk, lieFor: lie }, settings }
 }
 
-/** The command that runs this seed again: only what is not as usual is said. */
+/** The command that reruns this seed, with only the options that differ from the defaults. */
 export function commandOf(options: Options, seed: bigint): string {
   const usual = Options.parse({})
   const knobs = (['servers', 'observers', 'clients', 'minutes', 'interval', 'lie'] as const).filter(

@@ -1,4 +1,4 @@
-/** A broken promise as a picture: what was promised and what was seen, the faults that it takes, and the part of the story that leads to it. */
+/** Draws a violation: the guarantee, what was seen, the faults, and the events that led to it. */
 import { relative } from 'node:path'
 import { diagram, story, WIDTH, wrapped } from '../../chapters/support/render.ts'
 import { createPeer } from '../../src/peer/index.ts'
@@ -12,10 +12,10 @@ import {
 import { Excerpt } from './excerpt.ts'
 import { promiseOf } from './promises.ts'
 
-/** Columns before the texts of the picture. */
+/** The width of the label column. */
 const MARGIN = 14
 
-/** Runs the world with these faults once more, and draws how it came to this verdict. `mermaid` is the same story as a diagram. */
+/** Repeats the run and draws how it led to the verdict. `mermaid` is the same as a diagram. */
 export function pictureOf(
   { options, faults }: { readonly options: EnsembleOptions; readonly faults: readonly Fault[] },
   verdict: Verdict,
@@ -46,7 +46,7 @@ function row(title: string, texts: readonly string[]): string[] {
   return lines.map((line, i) => `    ${(i === 0 ? title : '').padEnd(MARGIN - 4)}${line}`)
 }
 
-/** Of an error's stack, the place in the reader's own file; of other evidence, everything. */
+/** Reduces a stack trace to its message and the position in the learner's own file. */
 function withoutStack(evidence: string): string[] {
   const [first = '', ...rest] = evidence.split('\n')
   const [, file = '', line] =

@@ -1,5 +1,5 @@
-/** What each checker of the simulator holds an ensemble to, in a sentence. */
-const PROMISES: Readonly<Record<string, string>> = {
+/** The guarantee that each checker of the simulator checks. */
+const GUARANTEES: Readonly<Record<string, string>> = {
   'no-crash': 'a server breaks no assumption of its own, whatever happens around it',
   'committed-order': 'all servers deliver the same transactions in the same order',
   epochs: 'an epoch has one leader, and epochs on disk only grow',
@@ -21,7 +21,6 @@ const PROMISES: Readonly<Record<string, string>> = {
   obedience: 'a server that is told to stop ends, at whatever moment it is told so',
 }
 
-/** What was promised, by the name of the checker. */
 export function promiseOf(checker: string): string {
-  return PROMISES[checker] ?? checker
+  return GUARANTEES[checker] ?? checker
 }

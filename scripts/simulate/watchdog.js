@@ -1,9 +1,9 @@
-// The thread of the watchdog. JavaScript, so that it starts at once and needs nothing that may be swapped.
+// The watchdog's thread. It is JavaScript, so that it starts at once and loads no swapped file.
 import { writeSync } from 'node:fs'
 import { workerData } from 'node:worker_threads'
 
 const { beats, allowance } = workerData
-const LOOK = 500
+const POLL_INTERVAL = 500
 let last = -1n
 let since = 0
 
@@ -15,11 +15,13 @@ setInterval(() => {
     last = count
     since = worked
   } else if (worked - since > allowance) {
-    // The main thread would have to print what console.log is given here, and it is busy for ever.
+    // console.log would go through the main thread, which is stuck.
     writeSync(
       2,
-      `\n✗ the world of seed ${seed} does not come to an end: stopped after ${Math.round(allowance / 1000)} s of work. A loop that never ends, or servers that disturb each other for ever?\n`,
+      `\n✗ the world of seed ${seed} does not come to an end: ` +
+        `stopped after ${Math.round(allowance / 1000)} s of work. ` +
+        'Look for an endless loop, or for servers that keep disturbing each other.\n',
     )
     process.kill(process.pid, 'SIGTERM')
   }
-}, LOOK)
+}, POLL_INTERVAL)

@@ -1,11 +1,15 @@
-/** Ends this process when one run takes more work than any run does: a step that never ends can only be ended from outside. */
+/**
+ * Ends this process if a run uses too much CPU time. Only another thread can end an endless loop.
+ */
 import { Worker } from 'node:worker_threads'
 
 export class Watchdog {
-  /** How many runs have begun, and the seed of the last one; shared with the thread that watches. */
+  /** The number of runs begun, and the seed of the last one. Shared with the watchdog's thread. */
   private readonly beats = new BigInt64Array(new SharedArrayBuffer(16))
 
-  /** @param allowance the most work that a run may take, in ms of processor time: a busy machine is nobody's fault */
+  /**
+   * @param allowance the limit for one run, in ms of CPU time, so a busy machine is not a problem
+   */
   constructor(allowance: number) {
     const { beats } = this
     new Worker(new URL('./watchdog.js', import.meta.url), {
@@ -14,7 +18,7 @@ export class Watchdog {
     }).unref()
   }
 
-  /** A run of this seed begins. */
+  /** Restarts the clock for a run of this seed. */
   begin(seed: bigint): void {
     this.beats[1] = BigInt.asIntN(64, seed)
     Atomics.add(this.beats, 0, 1n)

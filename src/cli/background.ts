@@ -1,15 +1,15 @@
-/** Servers that outlive the command that started them, known by their pid files. */
+/** Starts servers in the background, and finds them again by their pid files. */
 import { execFileSync, spawn } from 'node:child_process'
 import fs from 'node:fs'
 import path from 'node:path'
 import { dataDirOf, withJavaEnv } from '../node/index.ts'
 import { serverArguments } from './server-command.ts'
 
-/** A server that lives this long after its first words, in ms, counts as started; zkServer.sh counts from the beginning. */
-const PROOF_OF_LIFE = 1_000
-/** A server that has written nothing for so many ms is believed to live too: the disk for its output may be full. */
-const LONGEST_SILENCE = 20_000
-/** How often a process is looked at, in ms. */
+/** A server counts as started once it has survived this long after its first output, in ms. */
+const MIN_UPTIME = 1_000
+/** How long to wait for a server's first output, in ms. There may be none, if its disk is full. */
+const FIRST_OUTPUT_TIMEOUT = 20_000
+/** How often to check on a process, in ms. */
 const POLL_INTERVAL = 50
 
 /** A pid file that cannot be read or written. */
@@ -18,13 +18,14 @@ export class UnusablePidFile extends Error {
   readonly exitCode = 1
 
   constructor(file: string, reason: unknown) {
-    super(
-      `The pid file ${file} cannot be used: ${reason instanceof Error ? reason.message : String(reason)}`,
-    )
+    super(`The pid file ${file} cannot be used: ${(reason as Error).message}`)
   }
 }
 
-/** Where a server's pid and output go: into its data folder, unless the environment or the files beside `zooCfg` name other places. */
+/**
+ * Where a server's pid and output go: its data folder, unless the environment or a script beside
+ * `zooCfg` says differently.
+ */
 export function filesOf(
   zooCfg: string,
   dataDir: string,
@@ -36,7 +37,7 @@ export function filesOf(
   }
 }
 
-/** The pid in a file; null when there is no such file, or nothing like a pid in it. Throws {@link UnusablePidFile}. */
+/** Returns null if the file is missing or does not hold a pid. Throws {@link UnusablePidFile}. */
 export function readPid(file: string): number | null {
   try {
     const text = fs.existsSync(file) ? fs.readFileSync(file, 'utf8').trim() : ''
@@ -55,7 +56,6 @@ function writePid(file: string, pid: number | undefined): void {
   }
 }
 
-/** Whether the process runs. */
 export function isAlive(pid: number): boolean {
   try {
     process.kill(pid, 0)
@@ -66,8 +66,8 @@ export function isAlive(pid: number): boolean {
 }
 
 /**
- * Whether the process has ended, and only its number is left because its parent has not asked how it ended. In a container the first process
- * often never asks. Other threads of the process may still be ending, and until then its ports and locks are taken.
+ * True if the process has exited but its parent has not reaped it, which is common in containers.
+ * While it has other threads, it still holds its ports and locks, and does not count as a zombie.
  */
 function isZombie(pid: number): boolean {
   try {
@@ -78,8 +78,9 @@ function isZombie(pid: number): boolean {
 }
 
 /**
- * Whether the process runs and its command names `program`. After a crash the number in a pid file may be that of any other process. Where the
- * system does not tell what a process is, it counts as this program.
+ * Whether the process runs and its command names `program`. After a crash the number in a pid file
+ * may be that of any other process. Where the system does not tell what a process is, it counts as
+ * this program.
  */
 export function isProgram(pid: number, program: string): boolean {
   const command = commandOf(pid)
@@ -87,8 +88,9 @@ export function isProgram(pid: number, program: string): boolean {
 }
 
 /**
- * Whether the process runs and is the server of a data folder. After a reboot the number of each server on a machine may be that of its
- * neighbour; where the system does not tell which folder a server uses, it counts as this one's.
+ * Whether the process runs and is the server of a data folder. After a reboot the number of each
+ * server on a machine may be that of its neighbour; where the system does not tell which folder a
+ * server uses, it counts as this one's.
  */
 export function isServerOf(pid: number, dataDir: string): boolean {
   if (!isProgram(pid, 'zk-server')) return false
@@ -113,12 +115,17 @@ export function askToEnd(pid: number): boolean {
   }
 }
 
-/** Whether the process runs and is a server of Apache ZooKeeper, which has its pid in the same file. */
+/**
+ * Whether the process runs and is a server of Apache ZooKeeper, which has its pid in the same file.
+ */
 export function isJavaServer(pid: number): boolean {
   return isAlive(pid) && /org\.apache\.zookeeper\.server\./.test(commandOf(pid) ?? '')
 }
 
-/** With what a process was started: nothing for one of the system's own, and null where the system does not tell. */
+/**
+ * With what a process was started: nothing for one of the system's own, and null where the system
+ * does not tell.
+ */
 function commandOf(pid: number): string | null {
   try {
     if (process.platform === 'linux') return fs.readFileSync(`/proc/${pid}/cmdline`, 'utf8')
@@ -128,9 +135,9 @@ function commandOf(pid: number): string | null {
   }
 }
 
-/** Whether the process is gone within `patience` ms. */
-export async function waitForEnd(pid: number, patience: number): Promise<boolean> {
-  for (const end = Date.now() + patience; isAlive(pid); ) {
+/** Returns true if the process exits within `timeout` ms. */
+export async function waitForEnd(pid: number, timeout: number): Promise<boolean> {
+  for (const end = Date.now() + timeout; isAlive(pid); ) {
     if (Date.now() > end) return false
     await glance()
   }
@@ -138,8 +145,9 @@ export async function waitForEnd(pid: number, patience: number): Promise<boolean
 }
 
 /**
- * Starts a server that goes on without us, and writes its pid. Its output is added to the file `output`. Returns null when it
- * lives, otherwise what it had to say. Throws {@link UnusablePidFile}, and then no server is left.
+ * Starts a detached server, writes its pid file, and appends its output to the file `output`.
+ * Returns null if the server stays up, otherwise what it printed. Throws {@link UnusablePidFile},
+ * after killing the server.
  */
 export async function startInBackground(
   file: string,
@@ -165,9 +173,9 @@ export async function startInBackground(
   }
   const sizeOf = () => fs.statSync(output).size
   const begun = Date.now()
-  for (let words: number | null = null; words === null || Date.now() < words + PROOF_OF_LIFE; ) {
+  for (let words: number | null = null; words === null || Date.now() < words + MIN_UPTIME; ) {
     await glance()
-    if (words === null && (sizeOf() > before || Date.now() > begun + LONGEST_SILENCE))
+    if (words === null && (sizeOf() > before || Date.now() > begun + FIRST_OUTPUT_TIMEOUT))
       words = Date.now()
     if (!exited) continue
     fs.rmSync(pidFile, { force: true })

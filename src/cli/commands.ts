@@ -1,4 +1,4 @@
-/** The short commands of `npm start`: a letter and a server's number, such as `k 1`; `q` alone. Pure. */
+/** Parses the keys of `npm start`: a letter and a server's number, such as `k 1`, or `q` alone. */
 
 export type Action = 'kill' | 'pause' | 'continue' | 'restart'
 export type Command = { readonly kind: 'quit' } | { readonly kind: Action; readonly sid: number }
@@ -10,13 +10,15 @@ const ACTIONS: Readonly<Record<string, Action>> = {
   r: 'restart',
 }
 
-/** What is on the command line, and the command that has just become complete. */
+/** The incomplete input, and the command that the last key has completed. */
 export interface Typing {
   readonly typed: string
   readonly command: Command | null
 }
 
-/** Takes one more key. Blanks mean nothing; a letter begins anew; any other key clears the line. */
+/**
+ * Consumes one key. Spaces are ignored, a letter starts a new command, other keys clear the line.
+ */
 export function readKey(typed: string, key: string): Typing {
   const letter = key.toLowerCase()
   if (letter === 'q' || key === '\x03' || key === '\x04')

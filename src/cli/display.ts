@@ -1,4 +1,4 @@
-/** Where `npm start` shows its ensemble: a terminal that is redrawn, or plain lines. */
+/** The output of `npm start`: a table that is redrawn in a terminal, or plain lines in a pipe. */
 import fs from 'node:fs'
 import type { LocalCluster } from './ensemble.ts'
 import { isServing } from './observe.ts'
@@ -6,85 +6,85 @@ import { type Paint, picture, type Row, runningAddresses, taken } from './table.
 
 export interface Display {
   open(): void
-  /** The servers, asked anew. */
+  /** Shows the result of the latest poll. */
   show(rows: readonly Row[]): void
-  /** What was typed and is not a whole command yet. */
+  /** Shows a command that is not complete yet. */
   echo(typed: string): void
-  /** What was done. */
+  /** Shows the result of a command. */
   say(message: string): void
-  /** The page that shows the ensemble in a browser is ready. */
+  /** Shows the address of the ensemble's web page. */
   offer(page: string): void
   close(): void
 }
 
-/** Control sequences: the alternate screen without cursor, the upper left corner, the rest of a line, the rest of the screen. */
+/** ANSI escape sequences. `OPEN` switches to the alternate screen and hides the cursor. */
 const OPEN = '\x1b[?1049h\x1b[?25l'
 const CLOSE = '\x1b[?25h\x1b[?1049l'
 const HOME = '\x1b[H'
 const CLEAR_LINE = '\x1b[K'
 const CLEAR_BELOW = '\x1b[J'
 
-/** A terminal: the whole picture is drawn again whenever something changes. */
+/** For a terminal: redraws the whole screen whenever something changes. */
 export class Screen implements Display {
-  readonly #ensemble: LocalCluster
-  readonly #paint: Paint
-  #rows: readonly Row[] = []
-  #typed = ''
-  #message = ''
-  #page: string | null = null
-  /** Whatever ends us, the terminal must be usable afterwards. Twice would hide what was printed in between. */
-  readonly #leave = (): void => void process.stdout.write(CLOSE)
+  private readonly ensemble: LocalCluster
+  private readonly paint: Paint
+  private rows: readonly Row[] = []
+  private typed = ''
+  private message = ''
+  private page: string | null = null
+  /** Restores the terminal. Must run only once: a second time would hide later output. */
+  private readonly leave = (): void => void process.stdout.write(CLOSE)
 
   constructor(ensemble: LocalCluster, paint: Paint) {
-    this.#ensemble = ensemble
-    this.#paint = paint
+    this.ensemble = ensemble
+    this.paint = paint
   }
 
   open(): void {
     process.stdout.write(OPEN)
-    process.once('exit', this.#leave)
-    process.stdout.on('resize', () => this.#draw())
+    process.once('exit', this.leave)
+    process.stdout.on('resize', () => this.draw())
   }
 
   show(rows: readonly Row[]): void {
-    for (const failure of newFailures(this.#ensemble, this.#rows, rows)) this.#message = failure
-    this.#rows = rows
-    this.#draw()
+    for (const failure of newFailures(this.ensemble, this.rows, rows)) this.message = failure
+    this.rows = rows
+    this.draw()
   }
 
   echo(typed: string): void {
-    this.#typed = typed
-    this.#draw()
+    this.typed = typed
+    this.draw()
   }
 
   say(message: string): void {
-    this.#message = message
-    this.#draw()
+    this.message = message
+    this.draw()
   }
 
   offer(page: string): void {
-    this.#page = page
-    this.#draw()
+    this.page = page
+    this.draw()
   }
 
   close(): void {
-    process.off('exit', this.#leave)
-    this.#leave()
+    process.off('exit', this.leave)
+    this.leave()
   }
 
-  #draw(): void {
-    const { folder, connectString, takenPorts } = this.#ensemble
+  private draw(): void {
+    const { folder, connectString, takenPorts } = this.ensemble
     const lines = picture(
-      this.#rows,
+      this.rows,
       {
         folder,
         connectString,
         takenPorts,
-        page: this.#page,
-        typed: this.#typed,
-        message: this.#message,
+        page: this.page,
+        typed: this.typed,
+        message: this.message,
       },
-      this.#paint,
+      this.paint,
       process.stdout.rows,
     )
     process.stdout.write(
@@ -93,42 +93,39 @@ export class Screen implements Display {
   }
 }
 
-/** A pipe or a file: one line for each change. */
+/** For a pipe or a file: prints one line for each change. */
 export class Lines implements Display {
-  readonly #ensemble: LocalCluster
-  #rows: readonly Row[] = []
-  /** Where clients are served, as it was told last; null: not everywhere. */
-  #serving: string | null = null
+  private readonly ensemble: LocalCluster
+  private rows: readonly Row[] = []
+  /** The addresses that were last printed as serving; null while some server is not ready. */
+  private serving: string | null = null
 
   constructor(ensemble: LocalCluster) {
-    this.#ensemble = ensemble
+    this.ensemble = ensemble
   }
 
   open(): void {
-    const { members, folder, takenPorts } = this.#ensemble
-    console.log(
-      `starting ${members.length === 1 ? 'a server' : `${members.length} servers`}, data in ${folder}`,
-    )
-    if (takenPorts.length > 0)
-      console.log(
-        `${taken(takenPorts)}: clients are served on ${members.map(({ clientPort }) => clientPort).join(', ')}`,
-      )
+    const { members, folder, takenPorts } = this.ensemble
+    const servers = members.length === 1 ? 'a server' : `${members.length} servers`
+    console.log(`starting ${servers}, data in ${folder}`)
+    const ports = members.map(({ clientPort }) => clientPort).join(', ')
+    if (takenPorts.length > 0) console.log(`${taken(takenPorts)}: clients are served on ${ports}`)
   }
 
   show(rows: readonly Row[]): void {
-    for (const failure of newFailures(this.#ensemble, this.#rows, rows)) console.log(failure)
+    for (const failure of newFailures(this.ensemble, this.rows, rows)) console.log(failure)
     rows.forEach((row, i) => {
-      const text = inWords(row)
-      const before = this.#rows[i]
-      if (before === undefined || text !== inWords(before)) console.log(text)
+      const text = formatRow(row)
+      const before = this.rows[i]
+      if (before === undefined || text !== formatRow(before)) console.log(text)
     })
-    this.#rows = rows
+    this.rows = rows
     const serving = isServing(rows)
-      ? runningAddresses(this.#ensemble.connectString, rows).join(',')
+      ? runningAddresses(this.ensemble.connectString, rows).join(',')
       : null
-    if (serving !== this.#serving)
+    if (serving !== this.serving)
       console.log(serving === null ? 'not serving everywhere' : `serving ${serving}`)
-    this.#serving = serving
+    this.serving = serving
   }
 
   echo(): void {}
@@ -144,7 +141,7 @@ export class Lines implements Display {
   close(): void {}
 }
 
-function inWords({ sid, isJava, address, pid, role, epoch }: Row): string {
+function formatRow({ sid, isJava, address, pid, role, epoch }: Row): string {
   return [
     `server ${sid}${isJava ? ' (Java)' : ''}`,
     address,
@@ -154,7 +151,10 @@ function inWords({ sid, isJava, address, pid, role, epoch }: Row): string {
   ].join(' ')
 }
 
-/** The servers that have ended by themselves since the last look, each with the last line of its log, or with the place of the log. */
+/**
+ * The servers that have ended by themselves since the last look, each with the last line of its
+ * log, or with the place of the log.
+ */
 function newFailures(
   ensemble: LocalCluster,
   before: readonly Row[],

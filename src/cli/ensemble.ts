@@ -1,4 +1,4 @@
-/** Several servers on this machine, each a process of its own with a folder of its own. */
+/** Runs an ensemble on this machine, with one process and one folder for each server. */
 import { type ChildProcess, spawn } from 'node:child_process'
 import fs from 'node:fs'
 import type net from 'node:net'
@@ -10,10 +10,10 @@ import { serverArguments } from './server-command.ts'
 import { type Swap, swapEnvironment } from './swap.ts'
 
 const HOST = '127.0.0.1'
-/** So far from a client port lies the port that its ensemble holds, so that no other ensemble chooses the same client port. */
-const CLAIM = 2707
-/** How long a server that was told to stop may take before it is killed, in ms. */
-const STOP_PATIENCE = 5_000
+/** An ensemble reserves a client port by listening on the port that is this much higher. */
+const RESERVATION_OFFSET = 2707
+/** How long a server may take to stop before it is killed, in ms. */
+const STOP_TIMEOUT = 5_000
 
 export interface EnsembleOptions {
   readonly participants: number
@@ -22,18 +22,17 @@ export interface EnsembleOptions {
   readonly folder: string
   /** The first client port to try. */
   readonly port: number
-  /** Forget what earlier runs left. */
+  /** Delete the data of earlier runs. */
   readonly fresh: boolean
-  /** Files of the reader's that servers run in the place of some of `src/`. */
+  /** A learner's files that replace files of `src/`. */
   readonly swaps?: readonly Swap[]
   /** The servers that are Apache ZooKeeper in Java. */
   readonly java?: ReadonlySet<number>
 }
 
-/** What we have done with a server, or what has become of it. */
+/** The state of a server's process. `failed` means that it exited without being asked to. */
 export type Condition = 'running' | 'paused' | 'killed' | 'stopped' | 'failed'
 
-/** One server. */
 export interface Member {
   readonly sid: number
   readonly observer: boolean
@@ -50,7 +49,7 @@ export interface Member {
   process: ChildProcess | null
 }
 
-/** Another run uses the folder. */
+/** Another `npm start` is using the folder. */
 export class FolderInUse extends Error {
   override name = 'FolderInUse'
 }
@@ -58,11 +57,11 @@ export class FolderInUse extends Error {
 export class LocalCluster {
   readonly members: readonly Member[]
   readonly folder: string
-  /** Client ports that would have been ours and that somebody else listens on. */
+  /** Client ports that were skipped because another program listens on them. */
   readonly takenPorts: readonly number[]
-  readonly #claims: readonly net.Server[]
-  readonly #lock: string
-  readonly #swaps: readonly Swap[]
+  private readonly claims: readonly net.Server[]
+  private readonly lock: string
+  private readonly swaps: readonly Swap[]
 
   private constructor(
     members: readonly Member[],
@@ -73,14 +72,16 @@ export class LocalCluster {
     swaps: readonly Swap[],
   ) {
     this.members = members
-    this.#claims = claims
+    this.claims = claims
     this.takenPorts = takenPorts
     this.folder = folder
-    this.#lock = lock
-    this.#swaps = swaps
+    this.lock = lock
+    this.swaps = swaps
   }
 
-  /** Finds free ports and writes a zoo.cfg and a myid for every server. Throws {@link FolderInUse}. */
+  /**
+   * Finds free ports and writes a zoo.cfg and a myid for every server. Throws {@link FolderInUse}.
+   */
   static async prepare({
     participants,
     observers,
@@ -96,8 +97,8 @@ export class LocalCluster {
     const used = new Set<number>()
     const { clientPorts, claims } = await claimClientPorts(port, size, used)
     const takenPorts = gaps(port, clientPorts)
-    // A follower does not listen on its quorum port, so that port looks free. But its client port is taken, and the others lie at a fixed
-    // distance from it: two ensembles on one machine get different ones.
+    // A follower does not listen on its quorum port, so that port looks free. Deriving all ports
+    // from the reserved client port keeps two ensembles on one machine apart.
     const beside = async (distance: number) => {
       const ports: number[] = []
       for (const clientPort of clientPorts)
@@ -131,7 +132,6 @@ export class LocalCluster {
     return new LocalCluster(members, claims, takenPorts, folder, lock, swaps)
   }
 
-  /** What a client is given to connect. */
   get connectString(): string {
     return this.members.map(({ clientPort }) => `${HOST}:${clientPort}`).join(',')
   }
@@ -140,11 +140,14 @@ export class LocalCluster {
     for (const member of this.members) this.start(member)
   }
 
-  /** Starts a server that does not run. It ends when this process is gone: ours see that the `ipc` channel breaks, and Java is killed. */
+  /**
+   * Starts a server, unless it is running. The server ends with this process: ours notice that the
+   * `ipc` channel closes, and the kernel kills a Java server.
+   */
   start(member: Member): void {
     if (member.process !== null) return
     const log = fs.openSync(member.log, 'a')
-    const env = { ...process.env, ...swapEnvironment(this.#swaps, member.sid) }
+    const env = { ...process.env, ...swapEnvironment(this.swaps, member.sid) }
     const [program, ...args] = member.isJava
       ? javaChild(member.configuration)
       : [process.execPath, ...serverArguments(member.configuration)]
@@ -163,34 +166,34 @@ export class LocalCluster {
     })
   }
 
-  /** `kill -9`: what a crash looks like from outside. False when it does not run. */
+  /** Like `kill -9`, which looks like a crash to the others. Returns false if it is not running. */
   kill(member: Member): boolean {
     if (member.process === null) return false
     member.condition = 'killed'
     return member.process.kill('SIGKILL')
   }
 
-  /** Stops the process without ending it: to the others it is just silent. False when it does not run. */
+  /** Suspends the process, so that it just falls silent. Returns false if it is not running. */
   pause(member: Member): boolean {
     if (member.condition !== 'running' || member.process === null) return false
     member.condition = 'paused'
     return member.process.kill('SIGSTOP')
   }
 
-  /** Lets a paused server go on. False when it is not paused. */
+  /** Returns false if the server is not paused. */
   resume(member: Member): boolean {
     if (member.condition !== 'paused' || member.process === null) return false
     member.condition = 'running'
     return member.process.kill('SIGCONT')
   }
 
-  /** Stops the server in good order if it runs, and starts it. */
+  /** Stops the server gracefully if it is running, and starts it again. */
   async restart(member: Member): Promise<void> {
     await this.stop(member)
     this.start(member)
   }
 
-  /** Stops a server in good order; kills it when it does not end. */
+  /** Stops a server gracefully, and kills it if that takes too long. */
   async stop(member: Member): Promise<void> {
     const child = member.process
     if (child === null) return
@@ -198,19 +201,19 @@ export class LocalCluster {
     if (member.condition === 'paused') child.kill('SIGCONT')
     member.condition = 'stopped'
     child.kill('SIGTERM')
-    const killing = setTimeout(() => child.kill('SIGKILL'), STOP_PATIENCE)
+    const killing = setTimeout(() => child.kill('SIGKILL'), STOP_TIMEOUT)
     await ended
     clearTimeout(killing)
   }
 
   async stopAll(): Promise<void> {
     await Promise.all(this.members.map((member) => this.stop(member)))
-    for (const claim of this.#claims) claim.close()
-    fs.rmSync(this.#lock, { force: true })
+    for (const claim of this.claims) claim.close()
+    fs.rmSync(this.lock, { force: true })
   }
 }
 
-/** Free ports from `first` up that no other ensemble has claimed. */
+/** Reserves `count` free ports from `first` up. */
 async function claimClientPorts(
   first: number,
   count: number,
@@ -221,7 +224,7 @@ async function claimClientPorts(
     const [port] = (await freePorts(HOST, (clientPorts.at(-1) ?? first - 1) + 1, 1, used)) as [
       number,
     ]
-    const claim = await holdPort(HOST, port + CLAIM)
+    const claim = await holdPort(HOST, port + RESERVATION_OFFSET)
     if (claim === null) continue
     clientPorts.push(port)
     claims.push(claim)
@@ -229,11 +232,14 @@ async function claimClientPorts(
   return { clientPorts, claims }
 }
 
-/** Two servers on one folder would spoil it. The lock is a file with our pid; it counts as long as that process is an `npm start`. */
+/**
+ * Two ensembles would corrupt a shared folder. The lock is a pid file, which is valid as long as
+ * that process is an `npm start`.
+ */
 function lockFolder(folder: string): string {
   const lock = path.join(folder, 'start.pid')
   const owner = readPid(lock)
-  // A container gives the same numbers again: to us, or to the shell in which npm runs us.
+  // A restarted container reuses pids: the old one may now be ours, or that of npm's shell.
   const isOurs = owner === process.pid || owner === process.ppid
   if (owner !== null && !isOurs && isProgram(owner, 'cli/start.ts')) {
     throw new FolderInUse(
@@ -244,7 +250,7 @@ function lockFolder(folder: string): string {
   return lock
 }
 
-/** The numbers from `first` up to the last of `ascending` that are not among them. */
+/** The numbers from `first` up that `ascending` skips. */
 function gaps(first: number, ascending: readonly number[]): number[] {
   const last = ascending.at(-1) ?? first
   return Array.from({ length: last - first }, (_, i) => first + i).filter(

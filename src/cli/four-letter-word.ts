@@ -2,9 +2,9 @@ import net from 'node:net'
 import tls from 'node:tls'
 
 /**
- * What a server answers to a four-letter word; null when it cannot be reached or has not answered within `timeout` ms.
- * @param secure how to connect over TLS; plain TCP when left out
- * Source: `FourLetterWordMain.send4LetterWord`.
+ * Sends a four-letter word and returns the response. Returns null if the server cannot be reached
+ * or does not respond within `timeout` ms. Source: `FourLetterWordMain.send4LetterWord`.
+ * @param secure TLS options; plain TCP if omitted
  */
 export function askWord(
   host: string,
@@ -33,7 +33,7 @@ export function askWord(
   })
 }
 
-/** The value behind `Key: ` in an answer of `srvr`, or behind `key⇥` in one of `mntr`; null when it has none. */
+/** Finds a value in the response to `srvr` (`Key: value`) or `mntr` (`key⇥value`). */
 export function valueOf(answer: string, key: string): string | null {
   for (const line of answer.split('\n'))
     if (line.startsWith(`${key}: `) || line.startsWith(`${key}\t`))

@@ -1,6 +1,8 @@
 import net from 'node:net'
 
-/** `count` ports of `host` that nobody listens on, from `first` up. They are added to `used`, and none that is there is taken. */
+/**
+ * Finds `count` free ports from `first` up. Skips the ports in `used`, and adds the result to it.
+ */
 export async function freePorts(
   host: string,
   first: number,
@@ -18,17 +20,31 @@ export async function freePorts(
   return ports
 }
 
-function isFree(host: string, port: number): Promise<boolean> {
+/**
+ * True if no program listens on the port. Listening is not enough of a test: macOS and Windows let
+ * us listen on 127.0.0.1 while another program listens on 0.0.0.0, and we would take its clients.
+ */
+export async function isFree(host: string, port: number): Promise<boolean> {
+  const probe = await holdPort(host, port)
+  if (probe === null) return false
+  await new Promise((resolve) => probe.ref().close(resolve))
+  return !(await accepts({ host, port }))
+}
+
+/** True if a connection to this port or pipe succeeds. */
+export function accepts(address: net.NetConnectOpts): Promise<boolean> {
   return new Promise((resolve) => {
-    const server = net.createServer()
-    server.once('error', () => resolve(false))
-    server.listen({ host, port }, () => server.close(() => resolve(true)))
+    const socket = net.connect(address, () => {
+      socket.destroy()
+      resolve(true)
+    })
+    socket.on('error', () => resolve(false))
   })
 }
 
 /**
- * Listens on a port until the server that it returns is closed; null if the port is taken. Two programs that look for free ports at the same
- * moment find the same ones, but only one of them can hold a port.
+ * Reserves a port by listening on it; returns null if it is taken. Two programs that search at the
+ * same moment find the same free ports, but only one of them can hold a port.
  */
 export function holdPort(host: string, port: number): Promise<net.Server | null> {
   return new Promise((resolve) => {

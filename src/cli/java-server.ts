@@ -4,12 +4,15 @@ import fs from 'node:fs'
 
 const JARS = '/usr/share/java'
 const ZOOKEEPER = `${JARS}/zookeeper.jar`
-/** What the AdminServer, TLS and snappy need and the manifest of ZooKeeper's jar does not name. Java passes over jars that do not exist. */
+/**
+ * Needed for the AdminServer, TLS and Snappy, but not in the manifest of ZooKeeper's jar. Java
+ * ignores jars that do not exist.
+ */
 const MORE_JARS = ['jetty9-util-ajax', 'servlet-api', 'netty-codec', 'snappy-java'].map(
   (name) => `${JARS}/${name}.jar`,
 )
 
-/** What a server in Java needs and this machine lacks; empty when one can be started. */
+/** Lists what has to be installed before a Java server can start. */
 export function missingForJava(): string[] {
   return [
     ...(fs.existsSync(ZOOKEEPER) ? [] : [`Apache ZooKeeper (${ZOOKEEPER})`]),
@@ -18,10 +21,10 @@ export function missingForJava(): string[] {
 }
 
 /**
- * Arguments of the program `java` that run one server in the foreground with the configuration `file`: what zkServer.sh runs, without JMX, and with
- * a heap that lets five servers share a small machine.
- * @param flags more of Java's own arguments
- * @param jars more jars
+ * The arguments of `java` that run one server in the foreground. Like zkServer.sh, but without JMX,
+ * and with a heap that lets five servers share a small machine.
+ * @param flags additional JVM flags
+ * @param jars additions to the class path
  */
 export function javaArguments(
   file: string,
@@ -39,10 +42,7 @@ export function javaArguments(
   ]
 }
 
-/**
- * The command that runs such a server as a child of ours: it prints its log, and it is killed when this process ends. (Servers of this project notice
- * that by themselves.)
- */
+/** The command for a Java server that logs to stdout and is killed when this process ends. */
 export function javaChild(file: string): readonly [program: string, ...args: string[]] {
   const logging = Object.entries({
     showDateTime: true,

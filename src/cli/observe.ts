@@ -1,14 +1,14 @@
-/** What the servers of an ensemble say about themselves. */
+/** Polls the servers of a local ensemble for their state. */
 import fs from 'node:fs'
 import path from 'node:path'
 import type { Member } from './ensemble.ts'
 import { askWord, valueOf } from './four-letter-word.ts'
 import type { Row } from './table.ts'
 
-/** How long a server may take to answer, in ms. */
-const PATIENCE = 1_000
+/** How long a server may take to respond, in ms. */
+const RESPONSE_TIMEOUT = 1_000
 
-/** Asks one server, unless it cannot answer. */
+/** Queries one server, if its process is running. */
 export async function observe(member: Member): Promise<Row> {
   const address = `127.0.0.1:${member.clientPort}`
   const silent = {
@@ -22,7 +22,7 @@ export async function observe(member: Member): Promise<Row> {
   }
   if (member.condition !== 'running') return { ...silent, role: member.condition }
   const [srvr, mntr] = await Promise.all(
-    ['srvr', 'mntr'].map((word) => askWord('127.0.0.1', member.clientPort, word, PATIENCE)),
+    ['srvr', 'mntr'].map((word) => askWord('127.0.0.1', member.clientPort, word, RESPONSE_TIMEOUT)),
   )
   // It may have ended meanwhile.
   if (member.condition !== 'running') return { ...silent, role: member.condition }
@@ -40,13 +40,13 @@ export async function observe(member: Member): Promise<Row> {
   }
 }
 
-/** The epoch that a server has promised to: before the first write of a new one its zxids are still those of the old. */
+/** Read from the file, because the last zxid keeps the old epoch until the first write. */
 function currentEpoch({ folder }: Member): number | null {
   const file = path.join(folder, 'data', 'version-2', 'currentEpoch')
   return fs.existsSync(file) ? Number(fs.readFileSync(file, 'utf8')) : null
 }
 
-/** Whether clients are served: somebody leads, and every server that runs has joined. */
+/** True if there is a leader and every running server has joined it. */
 export function isServing(rows: readonly Row[]): boolean {
   const roles = rows.map(({ role }) => role)
   return (

@@ -1,12 +1,11 @@
 // @ts-check
 /**
- * A program of many small files, read as one. Through tsx Node takes five times as long to read the server's files one by one
- * as it takes to read them put together, and that is most of what a server needs to start. So the first start puts the program
- * into one file below `node_modules/.cache`, and later ones take it from there. The source stays the only truth: the file's
- * name is made of the times and sizes of all sources, so that any change makes another file.
+ * Bundles a program into one file, which loads five times as fast as its sources do through tsx.
+ * The first start writes the bundle to `node_modules/.cache`. Its name is a hash of the times and
+ * sizes of all sources, so a stale bundle is never used.
  *
- * This file is JavaScript, so that a start that finds the one file needs no tsx at all. tsx runs in a thread of its own, which
- * would double a server's time to start, and stay in its memory.
+ * This file is JavaScript, so that a start with a cached bundle does not need tsx. The thread of
+ * tsx would double a server's startup time, and stay in its memory.
  */
 import { createHash, randomUUID } from 'node:crypto'
 import fs from 'node:fs'
@@ -14,28 +13,27 @@ import path from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url))
-/** What npm writes at each installation: the packages are part of the one file. */
+/** npm rewrites this file at each installation. It counts because packages are bundled too. */
 const INSTALLED = 'node_modules/.package-lock.json'
 
-/** How many builds are under way. After the last one we stop esbuild's process, which would otherwise stay as long as the server does. */
+/** Builds in progress. After the last one we stop esbuild's process, or it would stay for good. */
 let building = 0
 
 /**
- * Runs `entry`, a TypeScript file of ours, in a process that has no tsx yet.
+ * Runs the TypeScript file `entry` in a process that has not loaded tsx.
  * @param {URL} entry
  */
 export async function runProgram(entry) {
   const file = await asOneFile(entry)
   if (file === entry.href) (await import('tsx/esm/api')).register()
-  // The stack of an error then names the source, and not the one file.
+  // Makes stack traces name the sources instead of the bundle.
   process.setSourceMapsEnabled(true)
   await import(file)
 }
 
 /**
- * What to import in place of `entry`, a TypeScript file of ours: the program as one file, or `entry` itself where none can be
- * made (a folder that cannot be written, a syntax error that tsx will explain better) or none is wanted: `ZK_SWAP` names
- * files to be used in place of ours, which only works file by file.
+ * Returns the URL of the bundle of `entry`. Returns `entry` itself if bundling fails (a read-only
+ * folder, or a syntax error that tsx explains better), or if `ZK_SWAP` replaces source files.
  * @param {URL} entry
  * @param {string} root the folder of the package
  */
@@ -57,7 +55,7 @@ async function oneFileOf(entry, root) {
   const name = path.basename(entry, '.ts')
   const file = path.join(cache, `${name}-${fingerprint(root)}.mjs`)
   if (!fs.existsSync(file)) {
-    // Another process may have made this very file a moment ago, so it can be in the list.
+    // Another process may have just written this very file, so it can be in the list.
     const isOutdated = (/** @type {string} */ other) =>
       other.startsWith(`${name}-`) && other.endsWith('.mjs') && other !== path.basename(file)
     const outdated = fs.existsSync(cache) ? fs.readdirSync(cache).filter(isOutdated) : []
@@ -68,7 +66,7 @@ async function oneFileOf(entry, root) {
 }
 
 /**
- * Under its name it is there whole or not at all: several servers may start at once.
+ * Writes the bundle atomically, because several servers may start at once.
  * @param {string} entry
  * @param {string} file
  */

@@ -4,8 +4,8 @@ import path from 'node:path'
 import { packageRoot } from '../node/index.ts'
 
 /**
- * Node's arguments that run one server in the foreground with the configuration `file`. A clone runs its source, and an
- * installed package its build. Both are named by their paths, so that any working folder will do.
+ * Node's arguments for running one server in the foreground. A clone runs its source, and an
+ * installed package runs its build. The path is absolute, so any working folder will do.
  */
 export function serverArguments(file: string): readonly string[] {
   const root = packageRoot()

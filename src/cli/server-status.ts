@@ -1,14 +1,18 @@
-/** `zk-server status`: asks a server for its mode where its clients would connect. */
+/** `zk-server status`: asks a server for its mode on its client port. */
 import type tls from 'node:tls'
 import { loadConfiguration } from '../node/index.ts'
 import { askWord, valueOf } from './four-letter-word.ts'
 
 /** How long an answer may take, in ms. */
-const PATIENCE = 5_000
+const RESPONSE_TIMEOUT = 5_000
 const SECURE_NOTE =
-  "Note: to ask over TLS, this command shows the server's own certificate (ssl.keyStore.location), which the server has to believe (ssl.trustStore.location)."
+  "Note: this command logs in over TLS with the server's own certificate " +
+  '(ssl.keyStore.location), so the server has to trust that (ssl.trustStore.location).'
 
-/** Prints the mode of the server with this configuration. Returns 0 when it serves, as zkServer.sh does. Throws `InvalidConfiguration`. */
+/**
+ * Prints the server's mode. Returns 0 if it is serving, as zkServer.sh does. Throws
+ * `InvalidConfiguration`.
+ */
 export async function printStatus(file: string): Promise<number> {
   const { peer, tls } = loadConfiguration(file)
   const { clientPort, secureClientPort } = peer
@@ -25,24 +29,25 @@ export async function printStatus(file: string): Promise<number> {
     host,
     port,
     'srvr',
-    PATIENCE,
+    RESPONSE_TIMEOUT,
     isSecure ? identityOf(tls.ports.get('secureClient')?.options) : undefined,
   )
   const mode = valueOf(answer ?? '', 'Mode')
   if (mode !== null) console.log(`Mode: ${mode}`)
   else {
     if (isSecure && !answer) console.log(SECURE_NOTE)
-    // The words of zkServer.sh, which scripts look for.
+    // zkServer.sh's own message, which scripts look for.
     console.log('Error contacting service. It is probably not running.')
     if (answer)
       console.log(
-        'In fact the server runs, but it has no leader at the moment and serves nobody. Its log says which servers it cannot reach.',
+        'In fact the server is running, but it has no leader and does not serve clients. ' +
+          'Its log says which servers it cannot reach.',
       )
   }
   return mode === null ? 1 : 0
 }
 
-/** The server is asked about itself: its certificate need not name the address under which it is called. */
+/** We connect to the local server, so its certificate need not name the address that we use. */
 function identityOf({ key, cert, pfx, passphrase }: tls.TlsOptions = {}): tls.ConnectionOptions {
   const store = { key, cert, pfx, passphrase }
   return {

@@ -1,14 +1,13 @@
-/** A file of the reader's in the place of one of the server's, by module resolution: see `swap-hooks.js`. */
+/** Replaces a source file with a learner's file when modules are resolved: see `swap-hooks.js`. */
 import fs from 'node:fs'
 import path from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { packageRoot } from '../node/index.ts'
 
-/** One file in the place of another. */
 export interface Swap {
-  /** What is replaced, from the root of the package. */
+  /** The replaced file, relative to the package root. */
   readonly source: string
-  /** Addresses of the two files. */
+  /** File URLs of the replaced file and its replacement. */
   readonly from: string
   readonly to: string
   /** The servers that run it; null: all. */
@@ -20,13 +19,13 @@ export class SwapError extends Error {
   override name = 'SwapError'
 }
 
-/** What stands in an exercise where its reader has not written anything yet. */
+/** The placeholder in an unsolved exercise. */
 const NOT_SOLVED = "throw new Error('not solved yet')"
 const HOOKS = new URL('./swap-hooks.js', import.meta.url)
 
 /**
- * Reads `FILE` or `FILE@1,3`. The file says in one of its first lines what it takes the place of; a folder stands for the one
- * such file in it. Throws {@link SwapError}.
+ * Parses `FILE` or `FILE@1,3`. One of the file's first lines names the source file that it
+ * replaces. A folder stands for the only TypeScript file in it. Throws {@link SwapError}.
  */
 export function parseSwap(text: string): Swap {
   const [, name = '', servers] = /^(.*?)(?:@([\d,]+))?$/.exec(text) ?? []
@@ -35,7 +34,8 @@ export function parseSwap(text: string): Swap {
   const [, source] = /takes the place of: (src\/\S+\.ts)/.exec(written.slice(0, 1000)) ?? []
   if (source === undefined)
     throw new SwapError(
-      `${file} does not say which file of src/ it takes the place of; npm run learn makes files that do`,
+      `${file} does not say which file of src/ it takes the place of; ` +
+        'npm run learn makes files that do',
     )
   if (written.includes(NOT_SOLVED))
     throw new SwapError(`${path.relative('', file)} is not solved yet: nothing can run on it`)
@@ -46,7 +46,7 @@ export function parseSwap(text: string): Swap {
   return { source, from: pathToFileURL(replaced).href, to: pathToFileURL(file).href, sids }
 }
 
-/** What has to be in the environment of a Node process (server `sid`, if it is one) that runs with these swaps: nothing, if none concerns it. */
+/** The environment variables that make a Node process use the swaps that apply to server `sid`. */
 export function swapEnvironment(
   swaps: readonly Swap[],
   sid: number | null,
@@ -64,7 +64,8 @@ function theFile(name: string): string {
   const [only, ...more] = fs.readdirSync(name).filter((each) => each.endsWith('.ts'))
   if (only === undefined || more.length > 0)
     throw new SwapError(
-      `${name} holds ${more.length === 0 ? 'no' : 'more than one'} TypeScript file: name the file itself`,
+      `${name} holds ${more.length === 0 ? 'no' : 'more than one'} TypeScript file: ` +
+        'name the file itself',
     )
   return path.resolve(name, only)
 }

@@ -1,4 +1,4 @@
-/** What `npm start` shows in a terminal: a picture of the ensemble, as text. Pure functions. */
+/** Renders the screen of `npm start` as lines of text. */
 
 /** One server as it is right now. */
 export interface Row {
@@ -7,34 +7,35 @@ export interface Row {
   readonly isJava: boolean
   readonly address: string
   readonly pid: number | null
-  /** leader, follower, observer, standalone, looking, or what we did to it: paused, killed, stopped, failed. */
+  /** The server's mode (leader, follower …), `looking`, `starting`, or a `Condition`. */
   readonly role: string
-  /** Null while it serves nobody. */
+  /** Null while the server is not serving. */
   readonly epoch: number | null
   readonly zxid: string | null
   readonly sessions: number | null
 }
 
-/** What surrounds the table. */
-export interface Surroundings {
+/** What the screen shows besides the table. */
+export interface ScreenInfo {
   readonly folder: string
   readonly connectString: string
-  /** Ports that others have, which is why ours are not the usual ones. */
+  /** Default ports that other programs are using. */
   readonly takenPorts: readonly number[]
-  /** Where a browser shows the ensemble; null until that page is ready. */
+  /** The address of the web page; null until it is ready. */
   readonly page: string | null
-  /** What was typed and is not a whole command yet. */
+  /** A command that is not complete yet. */
   readonly typed: string
-  /** What the last command did. */
+  /** The result of the last command. */
   readonly message: string
 }
 
 export type Style = 'title' | 'faint' | 'good' | 'busy' | 'bad'
-/** Puts a style around a text; a plain terminal gives the text back. */
+/** Applies a style to a text. */
 export type Paint = (style: Style, text: string) => string
 
 const WIDTH = 78
-/** Roles in which a server answers no client, and does not begin to by itself. */
+const HEADER = ' server  address               pid  role         epoch  last zxid      sessions'
+/** Roles in which a server is down until the user restarts or continues it. */
 const SILENT: ReadonlySet<string> = new Set(['paused', 'killed', 'stopped', 'failed'])
 const CODES: Readonly<Record<Style, string>> = {
   title: '1',
@@ -48,29 +49,29 @@ export const plain: Paint = (_, text) => text
 export const coloured: Paint = (style, text) => `\x1b[${CODES[style]}m${text}\x1b[0m`
 
 /**
- * The whole picture, line by line, for a terminal of 80 columns and `height` lines: without its blank lines where it would be
- * too long. A line is longer than 80 columns only when the folder's name is.
+ * Renders the screen for a terminal of 80 columns. Drops the blank lines if it would exceed
+ * `height`. Only a long folder name can make a line wider than 80 columns.
  */
 export function picture(
   rows: readonly Row[],
-  surroundings: Surroundings,
+  info: ScreenInfo,
   paint: Paint,
   height = Infinity,
 ): string[] {
-  const { folder, connectString, takenPorts, page, typed, message } = surroundings
+  const { folder, connectString, takenPorts, page, typed, message } = info
   const addresses = connectString.split(',')
   const running = runningAddresses(connectString, rows)
   const [first = addresses[0], second = first] = running
-  const title = `ZooKeeper from scratch: ${addresses.length} server${addresses.length === 1 ? '' : 's'}`
+  const servers = addresses.length === 1 ? '1 server' : `${addresses.length} servers`
+  const title = `ZooKeeper from scratch: ${servers}`
+  const data = `data in ${folder}`.padStart(WIDTH - title.length)
+  const key = (letter: string) => paint('faint', letter)
   const heading = takenPorts.length === 0 ? 'connect' : `connect (${taken(takenPorts)})`
   const lines = [
     '',
-    ` ${paint('title', title)}${paint('faint', `data in ${folder}`.padStart(WIDTH - title.length))}`,
+    ` ${paint('title', title)}${paint('faint', data)}`,
     '',
-    paint(
-      'faint',
-      ` ${'server'.padEnd(8)}${'address'.padEnd(17)}${'pid'.padStart(8)}  ${'role'.padEnd(12)}${'epoch'.padStart(6)}  ${'last zxid'.padEnd(14)}${'sessions'.padStart(9)}`,
-    ),
+    paint('faint', HEADER),
     ...rows.map((row) => line(row, paint)),
     '',
     ` ${paint('faint', heading.slice(0, WIDTH))}`,
@@ -86,19 +87,20 @@ export function picture(
       ? []
       : ['', ` ${paint('faint', 'see and change it in a browser')}`, `   ${page}`]),
     '',
-    ` ${paint('faint', 'k')} kill -9   ${paint('faint', 'p')} pause   ${paint('faint', 'c')} continue   ${paint('faint', 'r')} restart, each with a number   ${paint('faint', 'q')} quit`,
+    ` ${key('k')} kill -9   ${key('p')} pause   ${key('c')} continue   ` +
+      `${key('r')} restart, each with a number   ${key('q')} quit`,
     ` > ${typed.padEnd(4)}${message.slice(0, WIDTH - 7)}`,
   ]
   return lines.length <= height ? lines : lines.filter((text) => text !== '')
 }
 
-/** The addresses at which a client finds a server: without those of servers that were killed, paused or stopped, or have failed. */
+/** The addresses of the servers that are not killed, paused, stopped or failed. */
 export function runningAddresses(connectString: string, rows: readonly Row[]): string[] {
   const silent = rows.filter(({ role }) => SILENT.has(role)).map(({ address }) => address)
   return connectString.split(',').filter((address) => !silent.includes(address))
 }
 
-/** Why ports are not the ones that one expects. */
+/** Explains why the default ports are not used. */
 export function taken(ports: readonly number[]): string {
   return ports.length === 1 ? `port ${ports[0]} is taken` : `ports ${ports.join(', ')} are taken`
 }
@@ -108,9 +110,11 @@ function line(
   paint: Paint,
 ): string {
   const cells = [
-    ` ${`${sid}${isJava ? ' Java' : ''}`.padEnd(8)}${address.padEnd(17)}${String(pid ?? '-').padStart(8)}  `,
+    ` ${`${sid}${isJava ? ' Java' : ''}`.padEnd(8)}${address.padEnd(17)}`,
+    `${String(pid ?? '-').padStart(8)}  `,
     paint(styleOf(role), role.padEnd(12)),
-    `${String(epoch ?? '-').padStart(6)}  ${(zxid ?? '-').padEnd(14)}${String(sessions ?? '-').padStart(9)}`,
+    `${String(epoch ?? '-').padStart(6)}  ${(zxid ?? '-').padEnd(14)}`,
+    String(sessions ?? '-').padStart(9),
   ]
   return cells.join('')
 }
@@ -121,7 +125,9 @@ function styleOf(role: string): Style {
   return role === 'looking' || role === 'paused' ? 'busy' : 'bad'
 }
 
-/** Joins words with commas into lines of at most `width`; every line but the last ends with a comma. */
+/**
+ * Joins words with commas into lines of at most `width`; every line but the last ends with a comma.
+ */
 function wrap(words: readonly string[], width: number): string[] {
   const lines: string[] = []
   words.forEach((word, i) => {

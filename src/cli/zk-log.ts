@@ -1,7 +1,8 @@
-/** `zk-log`: looks into transaction logs. What Java's `TxnLogToolkit` and `LogChopper` do, and a comparison. */
+/** `zk-log`: inspects transaction logs, like Java's `TxnLogToolkit` and `LogChopper`. */
 import fs from 'node:fs'
 import { formatId, type Zxid } from '../kernel/index.ts'
 import { LOG_HEADER_LENGTH } from '../storage/index.ts'
+import { filesAt, UnusableFile } from './files/data-files.ts'
 import {
   type LogEntry,
   lineOf,
@@ -10,17 +11,16 @@ import {
   recordsOf,
   transactionOf,
 } from './files/log-records.ts'
-import { filesAt, UnusableFile } from './files/pieces.ts'
 import { exactly, type ParsedArgs, runProgram, UsageError } from './files/program.ts'
 import { toJson } from './shell/json.ts'
 
-const USAGE = `Looks into the transaction logs of a ZooKeeper server. A data folder stands for all logs in it.
+const USAGE = `Inspects ZooKeeper's transaction logs. A data folder stands for all its logs.
 
 zk-log <log> ...                        prints one line for each transaction
     --from <zxid> --to <zxid>           only these
     --json                              each as JSON, with its data in base64
-zk-log check <log> ...                  says what is in each file; ends with 1 when one is damaged
-zk-log compare <left> <right>           finds the first difference; ends with 1 when there is one
+zk-log check <log> ...                  summarizes each file; exits with 1 if one is damaged
+zk-log compare <left> <right>           finds the first difference; exits with 1 if there is one
 zk-log cut <zxid> <log> <new file>      writes a new file with the transactions up to this one`
 
 await runProgram(
@@ -46,13 +46,13 @@ function print({ names, options }: ParsedArgs): void {
 
 function check({ names }: ParsedArgs): void {
   for (const file of names.flatMap((name) => filesAt(name, 'log.'))) {
-    const { count, first, last, trouble } = survey(file)
+    const { count, first, last, damage } = survey(file)
     const what =
       count === 0
         ? 'no transactions'
         : `${count} transactions, ${formatId(first)} to ${formatId(last)}`
-    console.log(`${file}: ${what}${trouble === null ? '' : `, then damaged: ${trouble}`}`)
-    if (trouble !== null) process.exitCode = 1
+    console.log(`${file}: ${what}${damage === null ? '' : `, then damaged: ${damage}`}`)
+    if (damage !== null) process.exitCode = 1
   }
 }
 
@@ -60,7 +60,7 @@ function survey(file: string): {
   readonly count: number
   readonly first: Zxid
   readonly last: Zxid
-  readonly trouble: string | null
+  readonly damage: string | null
 } {
   let [count, first, last] = [0, 0n, 0n]
   try {
@@ -71,15 +71,17 @@ function survey(file: string): {
       behind = end
     }
     const lost = lostBehind(file, behind)
-    const gap = `a part is missing at offset ${behind}, and no server reads the transactions that follow from offset ${lost}`
-    return { count, first, last, trouble: lost === null ? null : gap }
+    const gap =
+      `a part is missing at offset ${behind}, ` +
+      `and no server reads the transactions that follow from offset ${lost}`
+    return { count, first, last, damage: lost === null ? null : gap }
   } catch (error) {
     if (!(error instanceof UnusableFile)) throw error
-    return { count, first, last, trouble: error.message }
+    return { count, first, last, damage: error.message }
   }
 }
 
-/** Two servers of one ensemble may have purged differently: what one lacks at the beginning is no difference. */
+/** Two servers may have purged different logs, so a missing beginning is not a difference. */
 function compare(left: string, right: string): void {
   const [a, b] = [entriesAt([left]), entriesAt([right])]
   let [x, y] = [a.next(), b.next()]
@@ -106,12 +108,12 @@ function cut(lastText: string, log: string, target: string): void {
       if (entry.zxid > last) return
       kept++
       yield entry
-      // What comes next may be damaged: that is what people cut off.
+      // Do not read on: the next record may be the damaged one that the user wants to remove.
       if (entry.zxid === last) return
     }
   })()
   const handle = fs.openSync(target, 'wx')
-  for (const piece of logFileOf(wanted)) fs.writeSync(handle, piece)
+  for (const chunk of logFileOf(wanted)) fs.writeSync(handle, chunk)
   fs.closeSync(handle)
   console.log(`${target}: ${kept} transactions, up to ${formatId(last)}`)
 }
@@ -120,7 +122,7 @@ function* entriesAt(names: readonly string[]): Generator<LogEntry> {
   for (const file of names.flatMap((name) => filesAt(name, 'log.'))) yield* recordsOf(file)
 }
 
-/** As in the names of the files and in ZooKeeper's messages: hexadecimal, with or without `0x`. */
+/** Parses a hexadecimal zxid, with `0x` as in messages, or without as in file names. */
 function zxid(text: string | boolean): Zxid {
   const [, digits] = /^(?:0x)?([0-9a-f]{1,16})$/i.exec(String(text)) ?? []
   if (digits === undefined)

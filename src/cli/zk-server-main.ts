@@ -1,6 +1,6 @@
 /**
- * `zk-server start|start-foreground|stop|restart|status|version|print-cmd [zoo.cfg]`: one server, in the manner of
- * zkServer.sh. Words, texts and exit codes are the script's, so that what drives the script can drive this.
+ * `zk-server start|start-foreground|stop|restart|status|version|print-cmd [zoo.cfg]`. Subcommands,
+ * messages and exit codes are those of zkServer.sh, so that scripts written for it keep working.
  */
 
 import fs from 'node:fs'
@@ -37,13 +37,14 @@ import { serverArguments } from './server-command.ts'
 import { printStatus } from './server-status.ts'
 
 const USAGE =
-  'Usage: zk-server [--config <conf-dir>] {start|start-foreground|stop|version|restart|status|purge|print-cmd} [zoo.cfg]'
+  'Usage: zk-server [--config <conf-dir>] ' +
+  '{start|start-foreground|stop|version|restart|status|purge|print-cmd} [zoo.cfg]'
 /** Java's `ExitCode.INVALID_INVOCATION`. */
 const INVALID_INVOCATION = 2
-/** How long a server that was told to stop may take, in ms. */
-const STOP_PATIENCE = 10_000
+/** How long a server may take to stop, in ms. */
+const STOP_TIMEOUT = 10_000
 
-const words: Readonly<Record<string, (file: string) => number | Promise<number>>> = {
+const subcommands: Readonly<Record<string, (file: string) => number | Promise<number>>> = {
   start,
   'start-foreground': startForeground,
   stop,
@@ -68,8 +69,8 @@ process.exitCode = await main(process.argv.slice(2))
 async function main(args: readonly string[]): Promise<number> {
   const [folder, rest] =
     args[0] === '--config' ? [args[1], args.slice(2)] : [process.env['ZOOCFGDIR'], args]
-  const [word = '', file] = rest
-  const run = Object.hasOwn(words, word) ? words[word] : undefined
+  const [name = '', file] = rest
+  const run = Object.hasOwn(subcommands, name) ? subcommands[name] : undefined
   if (run === undefined) {
     console.error(USAGE)
     return INVALID_INVOCATION
@@ -79,7 +80,9 @@ async function main(args: readonly string[]): Promise<number> {
   return run(configuration)
 }
 
-/** A bare name is looked for in the configuration folder if one was named, else here, else in `conf`. A path means itself. */
+/**
+ * Looks for a bare name in the configuration folder if there is one, else in `.`, else in `conf`.
+ */
 function locate(folder: string | undefined, file: string): string {
   if (path.dirname(file) !== '.' || file.startsWith('.')) return file
   if (folder !== undefined) return path.join(folder, file)
@@ -99,10 +102,10 @@ async function startForeground(file: string): Promise<number> {
     const server = await runServer(configuration, createPeer, log)
     collectSmallHeapRarely()
     keepNewObjectsYoung()
-    // `disconnect`: whoever started us with a channel, such as `npm start`, is gone.
+    // `disconnect` means that a parent with an IPC channel, such as `npm start`, has exited.
     for (const signal of ['SIGTERM', 'SIGINT', 'disconnect'] as const)
       process.once(signal, () => server.stop())
-    // It may have gone while we were loading, and that event has passed.
+    // The parent may have exited while we were loading, before we listened for that event.
     if (process.send !== undefined && !process.connected) server.stop()
     const { code, message } = await server.ended
     log(code === 0 ? 'info' : 'error', message)
@@ -112,7 +115,7 @@ async function startForeground(file: string): Promise<number> {
   }
 }
 
-/** One clear message for what keeps a server from starting, and Java's exit code for it. */
+/** Prints why a server cannot start, and returns Java's exit code for that reason. */
 function explain(error: unknown): number {
   if (error instanceof InvalidConfiguration) {
     console.error(error.message)
@@ -184,10 +187,10 @@ async function stop(file: string): Promise<number> {
       console.log(`process ${pid} belongs to another user: stop it as that user, or as root`)
       return 1
     }
-    const ended = await waitForEnd(pid, STOP_PATIENCE)
+    const ended = await waitForEnd(pid, STOP_TIMEOUT)
     // The server may need longer: then the next `stop` has to find it.
     if (ended) fs.rmSync(pidFile, { force: true })
-    console.log(ended ? 'STOPPED' : `process ${pid} has not ended within ${STOP_PATIENCE / 1000} s`)
+    console.log(ended ? 'STOPPED' : `process ${pid} has not ended within ${STOP_TIMEOUT / 1000} s`)
     return ended ? 0 : 1
   } catch (error) {
     console.log('FAILED')
@@ -195,7 +198,7 @@ async function stop(file: string): Promise<number> {
   }
 }
 
-/** Does once what `autopurge.purgeInterval` does again and again. Source: zkCleanup.sh. */
+/** Runs one round of autopurge. Source: zkCleanup.sh. */
 async function purge(file: string): Promise<number> {
   try {
     const { dataDir, dataLogDir, retain } = loadConfiguration(file)

@@ -1,19 +1,22 @@
-/** `zk-snapshot`: looks into snapshots. What Java's `SnapshotFormatter`, `SnapshotComparer` and `SnapshotRecursiveSummary` do. */
+/**
+ * `zk-snapshot`: inspects snapshots, like Java's `SnapshotFormatter`, `SnapshotComparer` and
+ * `SnapshotRecursiveSummary`.
+ */
 import { formatId } from '../kernel/index.ts'
 import { ephemeralType, type TreeEntry, ttlOf, type ZKDatabase } from '../tree/index.ts'
-import { filesAt, UnusableFile } from './files/pieces.ts'
+import { filesAt, UnusableFile } from './files/data-files.ts'
 import { exactly, type ParsedArgs, runProgram, UsageError } from './files/program.ts'
 import { nodesOf, readSnapshot } from './files/snapshot.ts'
 import { toJson } from './shell/json.ts'
 
-const USAGE = `Looks into the snapshots of a ZooKeeper server. A data folder stands for the newest snapshot in it.
+const USAGE = `Inspects ZooKeeper's snapshots. A data folder stands for its newest snapshot.
 
 zk-snapshot <snapshot>                  prints one line for each znode, then the sessions
     --json                              each as JSON, with its data in base64
-zk-snapshot check <snapshot> ...        reads them to their end; ends with 1 when one is damaged. A folder stands for all in it
-zk-snapshot summary <snapshot> [path]   how many znodes and how many bytes of data are at and below each znode
+zk-snapshot check <snapshot> ...        reads each (all of a folder); exits with 1 if one is damaged
+zk-snapshot summary <snapshot> [path]   counts the znodes and bytes of each subtree
     --depth <levels>                    how many levels to list, 2 by default
-zk-snapshot compare <left> <right>      lists the znodes that differ; ends with 1 when there are any`
+zk-snapshot compare <left> <right>      lists the znodes that differ; exits with 1 if there are any`
 
 await runProgram(
   USAGE,
@@ -90,11 +93,13 @@ async function compare(left: string, right: string): Promise<void> {
   if (differences.length > 0) process.exitCode = 1
 }
 
-/** All of each znode in a line. `/zookeeper/config` is left out: each server writes it for itself. */
+/**
+ * Serializes each znode to one line. Skips `/zookeeper/config`, which each server writes itself.
+ */
 async function linesAt(name: string): Promise<ReadonlyMap<string, string>> {
   const database = await newestAt(name)
   const nodes = [...nodesOf(database)].filter(({ path }) => path !== '/zookeeper/config')
-  // The numbers of access control lists are each server's own.
+  // ACL ids differ between servers, so compare the ACLs themselves.
   return new Map(
     nodes.map(({ aclId, ...node }) => [
       node.path || '/',
@@ -108,7 +113,10 @@ async function newestAt(name: string): Promise<ZKDatabase> {
 }
 
 function lineOf({ path, data, stat }: Pick<TreeEntry, 'path' | 'data' | 'stat'>): string {
-  return `${path || '/'}  ${data?.length ?? 0} bytes, version ${stat.version}, changed by ${formatId(stat.mzxid)}${kindOf(stat.ephemeralOwner)}`
+  return (
+    `${path || '/'}  ${data?.length ?? 0} bytes, version ${stat.version}, ` +
+    `changed by ${formatId(stat.mzxid)}${kindOf(stat.ephemeralOwner)}`
+  )
 }
 
 function kindOf(owner: bigint): string {

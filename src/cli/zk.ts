@@ -1,15 +1,10 @@
 /**
- * `zk -server host:port[,host:port][/chroot] [-timeout ms] [-r] [-client-configuration file] [-waitforconnection] [--json] [command]`:
- * ZooKeeper's shell. The command `lab` opens a page about the ensemble in a browser, see `live/server.ts`. With any other command it runs that and exits with its code, without one it reads lines until `quit` or the end of
- * the input. With `--json` each command prints one line of JSON on standard output and nothing else is printed there.
+ * `zk`: ZooKeeper's shell. It runs the command on its command line, or else reads commands until
+ * `quit` or the end of the input. The command `lab` serves a web page instead: see
+ * `live/server.ts`.
  *
- * What zkCli.sh prints, this prints, on the same stream, and it ends with the same codes. It differs where zkCli.sh is in the
- * way of its user: the session is ended on the way out, so ephemerals go at once; an unknown option on the command line and a
- * version that is no number are refused with a sentence instead of ignored or answered by a stack trace; options of a command
- * are complained about without the name of a Java class; `help` and `exit` exist; there is no word about JLine; `Not connected`
- * follows only what needs a connection; TLS is asked for by `zookeeper.client.secure=true` in the file of `-client-configuration`
- * alone, not by JVM flags; data longer than `jute.maxbuffer` are not sent. `get -b -x` and `set -b` are from 3.9.3.
- * Source: `ZooKeeperMain`.
+ * Output, streams and exit codes are those of zkCli.sh, except for the differences that
+ * `docs/command-line.md` lists. Source: `ZooKeeperMain`.
  */
 import { createInterface, type Interface } from 'node:readline'
 import type { TlsOptions } from '../index.ts'
@@ -30,7 +25,7 @@ interface Invocation {
   command: readonly string[]
 }
 
-/** Reads the words after the program's name. Throws an Error with one clear sentence when they make no sense. */
+/** Parses the command line. Throws an Error with a message for the user. */
 function parseInvocation(words: readonly string[]): Invocation {
   const invocation: Invocation = {
     server: 'localhost:2181',
@@ -81,7 +76,7 @@ function valueOf(option: string, rest: string[]): string {
 function timeoutOf(text: string): number {
   const timeout = Number(text)
   if (!(Number.isInteger(timeout) && timeout > 0))
-    throw new Error(`'${text}' is no timeout in milliseconds`)
+    throw new Error(`'${text}' is not a timeout in milliseconds`)
   return timeout
 }
 
@@ -119,7 +114,7 @@ async function main(words: readonly string[]): Promise<number> {
   return shell.exitCode
 }
 
-/** Serves a page about these servers until somebody ends it. */
+/** Serves a page about these servers until the process is interrupted. */
 async function showPage(server: string): Promise<void> {
   const subject = new LiveBackend(server)
   const page = await LivePage.open(subject)
@@ -132,7 +127,9 @@ async function showPage(server: string): Promise<void> {
   await subject.close()
 }
 
-/** Lines until `quit` or the end of the input; in a terminal with prompt, history and completion. */
+/**
+ * Reads commands until `quit` or end of input. A terminal gets a prompt, history and completion.
+ */
 async function interact(shell: Shell, json: boolean): Promise<void> {
   if (!json) console.log('Welcome to ZooKeeper!')
   const terminal =
@@ -154,8 +151,9 @@ async function interact(shell: Shell, json: boolean): Promise<void> {
 }
 
 /**
- * The lines of a file or a pipe. From Node 24 on, `readline` also ends a line at U+2028 and U+2029, and the shell would run the rest of the line
- * as a command. Between CR and LF there is an empty line, which the shell skips.
+ * The lines of a file or a pipe. From Node 24 on, `readline` also ends a line at U+2028 and U+2029,
+ * and the shell would run the rest of the line as a command. Between CR and LF there is an empty
+ * line, which the shell skips.
  */
 async function* linesOf(input: NodeJS.ReadStream): AsyncGenerator<string> {
   let rest = ''

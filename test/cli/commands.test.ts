@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { type Command, readKey } from '../../src/cli/commands.ts'
 
-/** The commands in what somebody types. */
+/** Parses a sequence of keys. */
 function commandsIn(text: string): { readonly commands: Command[]; readonly typed: string } {
   const commands: Command[] = []
   let typed = ''
@@ -14,7 +14,7 @@ function commandsIn(text: string): { readonly commands: Command[]; readonly type
 }
 
 describe('the short commands of npm start', () => {
-  it('are a letter and a number, with or without a blank', () => {
+  it('are a letter and a number, with or without a space', () => {
     expect(commandsIn('k 1p2c  3R4').commands).toEqual([
       { kind: 'kill', sid: 1 },
       { kind: 'pause', sid: 2 },
@@ -30,7 +30,7 @@ describe('the short commands of npm start', () => {
     ])
   })
 
-  it('begin anew with a letter, and are forgotten with any other key', () => {
+  it('start again at a letter, and are cleared by any other key', () => {
     expect(commandsIn('kp1').commands).toEqual([{ kind: 'pause', sid: 1 }])
     expect(commandsIn('k\x1b1').commands).toEqual([])
     expect(commandsIn('k01').commands).toEqual([])

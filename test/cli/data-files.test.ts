@@ -34,7 +34,7 @@ function run(
   })
 }
 
-/** As a program writes it that finds nothing to compress: the length, and one piece of text. */
+/** Encodes bytes as a Snappy stream that consists of one literal. */
 function inSnappy(bytes: Uint8Array): Buffer {
   const block = [
     (bytes.length & 0x7f) | 0x80,
@@ -104,7 +104,7 @@ describe('zk-log', () => {
     })
   })
 
-  it('cuts off what is damaged', async () => {
+  it('cuts a log just before a damaged record', async () => {
     const [broken, mended] = [path.join(folder, 'log.3'), path.join(folder, 'mended')]
     const bytes = fs.readFileSync(path.join(folder, 'log.1'))
     bytes[bytes.length - 20] = 0x7f
@@ -119,7 +119,7 @@ describe('zk-log', () => {
     })
   })
 
-  it('finds transactions behind a part that was lost, which no server reads', async () => {
+  it('reports transactions that follow a lost part of the file', async () => {
     const gap = path.join(folder, 'gap')
     const bytes = fs.readFileSync(path.join(golden, 'log.1'))
     fs.writeFileSync(gap, bytes.fill(0, 400, 900))
@@ -145,7 +145,7 @@ describe('zk-log', () => {
     fs.rmSync(large)
   })
 
-  it('says what is wrong with a name', async () => {
+  it('reports a file that does not exist', async () => {
     expect(await run('zk-log', `${folder}/none`)).toEqual({
       code: 1,
       lines: ['~/none: there is no such file or folder'],
@@ -154,7 +154,7 @@ describe('zk-log', () => {
 })
 
 describe('zk-snapshot', () => {
-  it('prints the newest one of a folder, a compressed one too', async () => {
+  it('prints the newest snapshot of a folder, and compressed snapshots', async () => {
     const packed = path.join(folder, 'snapshot.16.gz')
     const snapshot = fs.readFileSync(path.join(golden, 'snapshot.16'))
     fs.writeFileSync(packed, gzipSync(snapshot))
@@ -170,7 +170,7 @@ describe('zk-snapshot', () => {
     }
   })
 
-  it('sums up, compares, and finds the damaged one', async () => {
+  it('summarizes and compares snapshots, and finds a damaged one', async () => {
     expect((await run('zk-snapshot', 'summary', golden, '/a', '--depth', '1')).lines[0]).toBe(
       '/a  4 znodes, 5 bytes',
     )

@@ -30,9 +30,9 @@ function portsOf({ members }: LocalCluster): number[] {
   ])
 }
 
-it('a second ensemble on this machine takes no port that the first one needs after its next election', async () => {
+it('a second ensemble does not take the quorum ports of the first one’s followers', async () => {
   const first = await prepare('first')
-  // While s3 leads, the others listen on these ports, and on none for the quorum.
+  // Followers listen on their client ports, but not on their quorum ports.
   const listeners = first.members.map(({ clientPort }) =>
     net.createServer().listen(clientPort, '127.0.0.1'),
   )
@@ -50,7 +50,7 @@ it('ensembles that are started at the same moment choose different ports', async
   await Promise.all(ensembles.map((ensemble) => ensemble.stopAll()))
 })
 
-it('a process that only has the number of a former owner does not keep the folder', async () => {
+it('a stale lock is ignored when another program has its pid', async () => {
   const other = spawn(process.execPath, ['-e', 'setInterval(() => {}, 1000)'])
   try {
     fs.mkdirSync(path.join(data, 'left'))
@@ -63,7 +63,7 @@ it('a process that only has the number of a former owner does not keep the folde
   }
 })
 
-it('the shell in which npm runs us is not a former owner, although its command names us', () => {
+it('a stale lock is ignored when the shell that runs us has its pid', () => {
   const folder = path.join(data, 'shell')
   fs.mkdirSync(folder)
   const options = JSON.stringify({
@@ -73,7 +73,11 @@ it('the shell in which npm runs us is not a former owner, although its command n
     port: 24_700,
     fresh: false,
   })
-  const program = `import { Ensemble } from './src/cli/ensemble.ts'; await (await Ensemble.prepare(${options})).stopAll(); console.log('prepared')`
+  const program = [
+    "import { LocalCluster } from './src/cli/ensemble.ts'",
+    `await (await LocalCluster.prepare(${options})).stopAll()`,
+    "console.log('prepared')",
+  ].join('\n')
   const command =
     'echo $$ > "$0/start.pid"; "$1" --import tsx --input-type=module --eval "$2"; exit $? # src/cli/start.ts'
   expect(

@@ -1,4 +1,4 @@
-/** A program put into one file: made once, made anew after a change, and done without where it cannot be. */
+/** The cached bundle of a program: when it is built, reused, rebuilt and bypassed. */
 import fs from 'node:fs'
 import os from 'node:os'
 import path from 'node:path'
@@ -33,13 +33,13 @@ function write(name: string, text: string): void {
 const made = () => fs.readdirSync(path.join(root, 'node_modules/.cache/zookeeper-from-scratch'))
 
 describe('asOneFile', () => {
-  it('puts the program into one file that does the same', async () => {
+  it('bundles the program into one file that works the same', async () => {
     const file = await asOneFile(entry, root)
     fs.rmSync(path.join(root, 'src/word.ts'))
     expect(await import(file)).toMatchObject({ said: 'said hello' })
   })
 
-  it('takes the file that is there, also when several start at once', async () => {
+  it('reuses the bundle, even when several processes start at once', async () => {
     const files = await Promise.all([asOneFile(entry, root), asOneFile(entry, root)])
     const { mtimeMs } = fs.statSync(fileURLToPath(files[0] ?? ''))
     expect(new Set([...files, await asOneFile(entry, root)]).size).toBe(1)
@@ -47,7 +47,7 @@ describe('asOneFile', () => {
     expect(made()).toHaveLength(1)
   })
 
-  it('makes another one after any change of the source, and keeps only that', async () => {
+  it('rebuilds after a change of the source, and deletes the old bundle', async () => {
     const before = await asOneFile(entry, root)
     write('word.ts', "export const word: string = 'good evening'\n")
     const after = await asOneFile(entry, root)
@@ -56,14 +56,14 @@ describe('asOneFile', () => {
     expect(made()).toEqual([path.basename(after)])
   })
 
-  it('keeps the file that another process makes just as this one has found none', async () => {
+  it('keeps a bundle that another process has just written', async () => {
     const file = await asOneFile(entry, root)
     vi.spyOn(fs, 'existsSync').mockReturnValueOnce(false)
     expect(await asOneFile(entry, root)).toBe(file)
     expect(made()).toEqual([path.basename(file)])
   })
 
-  it('leaves the program as it is where a file cannot be made, or is not wanted', async () => {
+  it('falls back to the source if bundling fails or files are swapped', async () => {
     vi.stubEnv('ZK_SWAP', 'my/solution.ts')
     expect(await asOneFile(entry, root)).toBe(entry.href)
     vi.unstubAllEnvs()

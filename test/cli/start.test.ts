@@ -1,4 +1,4 @@
-/** `npm start` without a terminal: an ensemble of processes, told in lines. */
+/** `npm start` without a terminal, where it prints lines. */
 import { once } from 'node:events'
 import fs from 'node:fs'
 import net from 'node:net'
@@ -31,7 +31,7 @@ function startIn(env: NodeJS.ProcessEnv, ...args: string[]): StartCommand {
 }
 
 describe('npm start', () => {
-  it('serves, survives a kill, restarts the victim and ends all its children', async () => {
+  it('serves, survives a killed leader, restarts it, and stops all its servers', async () => {
     const run = start('--data', data, '--port', '24600')
     await run.says('serving 127.0.0.1:24600,127.0.0.1:24601,127.0.0.1:24602\n')
     const pids = [...run.output.matchAll(/ pid (\d+)/g)].map(([, pid]) => Number(pid))
@@ -69,7 +69,7 @@ describe('npm start', () => {
     await until('the end of the server', () => !isAlive(Number(pid)))
   })
 
-  it('names the ports that it takes when the usual ones are taken', async () => {
+  it('says which ports it uses when the default ones are taken', async () => {
     const [port] = await freePorts('127.0.0.1', 20_100, 1, new Set())
     const other = net.createServer().listen(port, '127.0.0.1')
     await once(other, 'listening')

@@ -19,8 +19,8 @@ fs.writeFileSync(
 fs.mkdirSync(path.join(folder, 'one'))
 fs.copyFileSync(mine, path.join(folder, 'one/a.ts'))
 
-describe('a file in the place of another', () => {
-  it('is named with the servers that run it; a folder stands for the file in it', () => {
+describe('a swapped file', () => {
+  it('may name the servers that run it, and may be given by its folder', () => {
     const from = pathToFileURL(path.join(root, 'src/quorum/majority.ts')).href
     expect(parseSwap(mine)).toEqual({
       source: 'src/quorum/majority.ts',
@@ -54,14 +54,14 @@ describe('a file in the place of another', () => {
     expect(() => parseSwap(starter)).toThrow('starter.ts is not solved yet: nothing can run on it')
   })
 
-  it('is in the environment of those whom it concerns', () => {
+  it('is only in the environment of the servers that it names', () => {
     const swaps = [parseSwap(`${mine}@2`)]
     expect(swapEnvironment(swaps, 1)).toEqual({})
     expect(swapEnvironment(swaps, null)).toEqual({})
     expect(Object.keys(swapEnvironment(swaps, 2))).toEqual(['ZK_SWAP', 'NODE_OPTIONS'])
   })
 
-  it('is what a whole process gets that imports the other', () => {
+  it('replaces the source file for a whole process', () => {
     const program = path.join(folder, 'program.mts')
     fs.writeFileSync(
       program,

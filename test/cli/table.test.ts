@@ -20,7 +20,7 @@ const rows = [
   row(4, 'looking', silent),
   row(5, 'observer'),
 ]
-const surroundings = {
+const info = {
   folder: 'data/5-servers',
   connectString: rows.map(({ address }) => address).join(','),
   takenPorts: [],
@@ -29,9 +29,9 @@ const surroundings = {
   message: 'server 3: killed',
 }
 
-describe('the picture of an ensemble', () => {
-  it('shows every server, what to do with it and what was done', () => {
-    expect(picture(rows, surroundings, plain).join('\n')).toMatchInlineSnapshot(`
+describe('the screen of npm start', () => {
+  it('shows every server, the keys, and the result of the last command', () => {
+    expect(picture(rows, info, plain).join('\n')).toMatchInlineSnapshot(`
       "
        ZooKeeper from scratch: 5 servers                       data in data/5-servers
 
@@ -59,20 +59,18 @@ describe('the picture of an ensemble', () => {
   })
 
   it('names the addresses before any server has answered', () => {
-    const text = picture([], surroundings, plain).join('\n')
+    const text = picture([], info, plain).join('\n')
     expect(text).toContain('ZooKeeper from scratch: 5 servers')
     expect(text).toContain('npx zk -server 127.0.0.1:2181 create')
   })
 
   it('sends clients only to servers that are running', () => {
     const first = rows.map((one) => (one.sid === 1 ? row(1, 'paused', silent) : one))
-    expect(picture(first, surroundings, plain).join('\n')).toContain(
+    expect(picture(first, info, plain).join('\n')).toContain(
       'npx zk -server 127.0.0.1:2182 create /hello world',
     )
     const none = rows.map(({ sid }) => row(sid, 'killed', silent))
-    expect(picture(none, surroundings, plain)).toContain(
-      '   no server is running: r 1 starts server 1',
-    )
+    expect(picture(none, info, plain)).toContain('   no server is running: r 1 starts server 1')
   })
 
   it('fits into 80 columns, with nine servers too', () => {
@@ -87,7 +85,7 @@ describe('the picture of an ensemble', () => {
     const connectString = many.map(({ address }) => address).join(',')
     const lines = picture(
       many,
-      { ...surroundings, folder: 'data/8-servers-1-observers', connectString },
+      { ...info, folder: 'data/8-servers-1-observers', connectString },
       plain,
       24,
     )
@@ -96,21 +94,19 @@ describe('the picture of an ensemble', () => {
     expect(lines.length).toBeLessThanOrEqual(24)
   })
 
-  it('says why the ports are not the usual ones', () => {
+  it('says why the default ports are not used', () => {
     const heading = (takenPorts: number[]) =>
-      picture(rows, { ...surroundings, takenPorts }, plain).find((line) =>
-        line.startsWith(' connect'),
-      )
+      picture(rows, { ...info, takenPorts }, plain).find((line) => line.startsWith(' connect'))
     expect(heading([])).toBe(' connect')
     expect(heading([2181])).toBe(' connect (port 2181 is taken)')
     expect(heading([2181, 2183])).toBe(' connect (ports 2181, 2183 are taken)')
     expect(heading(Array.from({ length: 100 }, (_, i) => 2181 + i))?.length).toBeLessThanOrEqual(80)
   })
 
-  it('differs in colour only', () => {
-    const colours = picture(rows, surroundings, coloured).join('\n')
+  it('has the same text with and without colours', () => {
+    const colours = picture(rows, info, coloured).join('\n')
     expect(colours).toContain('\x1b[32mleader')
     // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is looked for
-    expect(colours.replace(/\x1b\[\d+m/g, '')).toBe(picture(rows, surroundings, plain).join('\n'))
+    expect(colours.replace(/\x1b\[\d+m/g, '')).toBe(picture(rows, info, plain).join('\n'))
   })
 })

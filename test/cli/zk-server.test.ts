@@ -1,4 +1,4 @@
-/** `zk-server` as a command: its texts, its exit codes, and a server that goes on in the background. */
+/** The command `zk-server`: its messages, its exit codes, and servers in the background. */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import fs from 'node:fs'
@@ -21,7 +21,7 @@ afterAll(() => {
 
 const ports = new Set<number>()
 
-/** A folder with a zoo.cfg for a server of its own; `more` lines are added. */
+/** Writes a zoo.cfg for a standalone server into a new folder, and appends `more` to it. */
 async function setUp(more = ''): Promise<{
   readonly folder: string
   readonly cfg: string
@@ -82,7 +82,7 @@ async function serving(port: number): Promise<void> {
 }
 
 describe('zk-server', { timeout: 300_000 }, () => {
-  it('starts, tells its status and stops, in the words of zkServer.sh', async () => {
+  it('starts, reports its status and stops, with the messages of zkServer.sh', async () => {
     const { cfg, port, pidFile } = await setUp()
     const using = `Using config: ${cfg}\n`
     expect(await zkServer('status', cfg)).toEqual({
@@ -129,7 +129,7 @@ describe('zk-server', { timeout: 300_000 }, () => {
     expect(stdout).toMatch(/^\d{4}-\d\d-\d\d \d\d:\d\d:\d\d,\d{3} \[myid:\] - INFO {2}- /)
   })
 
-  it('ends when the program that started it was gone before it served', async () => {
+  it('exits if its parent is gone before it has started', async () => {
     const { cfg } = await setUp()
     const program = [
       '--import',
@@ -161,7 +161,7 @@ describe('zk-server', { timeout: 300_000 }, () => {
     other.close()
   })
 
-  it('refuses a configuration with its faults and exit code 2', async () => {
+  it('lists the errors in a configuration and exits with 2', async () => {
     const { cfg } = await setUp('initLimit=ten\n')
     expect(await zkServer('start-foreground', cfg)).toEqual({
       code: 2,
@@ -170,7 +170,7 @@ describe('zk-server', { timeout: 300_000 }, () => {
     })
   })
 
-  it('ends with 3 when it cannot use its folder', async () => {
+  it('exits with 3 if it cannot use its folder', async () => {
     const { cfg, folder } = await setUp()
     fs.writeFileSync(path.join(folder, 'data'), 'a file')
     const { code, stderr } = await zkServer('start-foreground', cfg)
@@ -178,7 +178,7 @@ describe('zk-server', { timeout: 300_000 }, () => {
     expect(stderr).toContain(`dataDir=${folder}/data cannot be used`)
   })
 
-  it('ends with 3 when its folder is missing and must not be made', async () => {
+  it('exits with 3 if its folder is missing and must not be created', async () => {
     const { cfg, folder } = await setUp('datadir.autocreate=false\n')
     const { code, stderr } = await zkServer('start-foreground', cfg)
     expect(code).toBe(3)
@@ -186,7 +186,7 @@ describe('zk-server', { timeout: 300_000 }, () => {
     expect(fs.existsSync(path.join(folder, 'data'))).toBe(false)
   })
 
-  it('shares its folder with no other server', async () => {
+  it('refuses a folder that another server is using', async () => {
     const [first, second] = [await setUp(), await setUp()]
     const { child } = launch('start-foreground', first.cfg)
     pids.push(child.pid as number)
@@ -198,18 +198,18 @@ describe('zk-server', { timeout: 300_000 }, () => {
     const { code, stderr } = await zkServer('start-foreground', second.cfg)
     expect(code).toBe(3)
     expect(stderr).toContain(`${first.folder}/data/version-2 is in use by another server`)
-    // The folder is free as soon as its server is gone, however it went.
+    // The folder is free as soon as its server is gone, even after a crash.
     child.kill('SIGKILL')
     await once(child, 'exit')
     pids.push(launch('start-foreground', second.cfg).child.pid as number)
     await serving(second.port)
   })
 
-  it('purges old snapshots when it is told to', async () => {
+  it('purges old snapshots', async () => {
     const { cfg, folder } = await setUp()
     const version2 = path.join(folder, 'data', 'version-2')
     fs.mkdirSync(version2, { recursive: true })
-    // Whole ones end with the seal's text.
+    // A complete snapshot ends with the string "/".
     for (const zxid of [1, 2, 3, 4, 5])
       fs.writeFileSync(
         path.join(version2, `snapshot.${zxid}`),
@@ -226,7 +226,7 @@ describe('zk-server', { timeout: 300_000 }, () => {
     ])
   })
 
-  it('leaves a process alone that only has the number of a former server', async () => {
+  it('does not stop another program that has the pid of a former server', async () => {
     const { cfg, pidFile } = await setUp()
     const other = spawn(process.execPath, ['-e', 'setInterval(() => {}, 1000)'])
     fs.mkdirSync(path.dirname(pidFile))
@@ -238,12 +238,12 @@ describe('zk-server', { timeout: 300_000 }, () => {
     other.kill()
   })
 
-  it('stops a server whose zoo.cfg has been spoilt since it started, and never its neighbour', async () => {
+  it('stops a server whose zoo.cfg has become invalid, but never another server', async () => {
     const [mine, neighbour] = [await setUp(), await setUp()]
     await zkServer('start', mine.cfg)
     const pid = readPid(mine.pidFile) as number
     pids.push(pid)
-    // After a reboot one may have the other's number.
+    // After a reboot, one server may have the other's old pid.
     fs.mkdirSync(path.dirname(neighbour.pidFile))
     fs.writeFileSync(neighbour.pidFile, String(pid))
     expect((await zkServer('stop', neighbour.cfg)).stdout).toContain(
@@ -258,9 +258,9 @@ describe('zk-server', { timeout: 300_000 }, () => {
     expect([isAlive(pid), fs.existsSync(mine.pidFile)]).toEqual([false, false])
   })
 
-  // Elsewhere the system does not tell, and its first process always reaps.
+  // On other systems, process 1 always reaps orphans.
   it.runIf(process.platform === 'linux')(
-    'stops and starts a server whose parent never asks how it ended',
+    'stops and starts a server whose parent never reaps it',
     async () => {
       const { cfg, folder, port, pidFile } = await setUp()
       const program = [
@@ -311,7 +311,7 @@ describe('zk-server', { timeout: 300_000 }, () => {
     })
   })
 
-  it('leaves no server behind when its pid cannot be written down', async () => {
+  it('leaves no server behind if its pid file cannot be written', async () => {
     const { cfg, folder, pidFile } = await setUp()
     const link = path.join(folder, 'link')
     fs.symlinkSync(path.join(folder, 'missing', 'pid'), link)
@@ -330,7 +330,7 @@ describe('zk-server', { timeout: 300_000 }, () => {
     pids.push(readPid(pidFile) as number)
   })
 
-  it('neither ends nor joins a server of Apache ZooKeeper on the same folder', async () => {
+  it('neither stops nor duplicates a Java server on the same folder', async () => {
     const { cfg, pidFile } = await setUp()
     const java = spawn(process.execPath, [
       '-e',
@@ -353,7 +353,7 @@ describe('zk-server', { timeout: 300_000 }, () => {
     java.kill()
   })
 
-  it('ends with 1 when myid names nobody', async () => {
+  it('exits with 1 if myid is not in the list of servers', async () => {
     const { cfg, folder } = await setUp(
       'initLimit=10\nsyncLimit=5\nserver.1=a:1:2\nserver.2=b:1:2\nserver.3=c:1:2\n',
     )
@@ -365,7 +365,7 @@ describe('zk-server', { timeout: 300_000 }, () => {
     })
   })
 
-  it('explains itself', async () => {
+  it('prints its usage and its version', async () => {
     expect(await zkServer('begin')).toMatchObject({
       code: 2,
       stderr: expect.stringMatching(/^Usage: zk-server /) as string,

@@ -15,7 +15,7 @@ async function withAdminServers(): Promise<{
   readonly ensemble: Ensemble
   readonly urls: readonly string[]
 }> {
-  const ports = await freePorts(3, 22_000 + Math.floor(Math.random() * 4000))
+  const ports = await freePorts(3)
   const extra = {
     'admin.enableServer': true,
     'admin.serverAddress': '127.0.0.1',

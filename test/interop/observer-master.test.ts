@@ -8,7 +8,7 @@ import { Ensemble, freePorts, until } from '../support/servers.ts'
 
 describeWith([java], 'observerMasterPort', () => {
   it('brings an observer to the leader', async () => {
-    const [observerMasterPort = 0] = await freePorts(1, 22_000 + Math.floor(Math.random() * 4000))
+    const [observerMasterPort = 0] = await freePorts(1)
     await using ensemble = await Ensemble.prepare(['ours', 'ours', 'java'], {
       extra: { observerMasterPort },
     })

@@ -1,4 +1,4 @@
-/** The interop suite compares what two shells print. That must not depend on when zkCli.sh switches between its threads. */
+/** Comparing transcripts must not depend on when zkCli.sh switches between its threads. */
 import { expect, it } from 'vitest'
 import { eventsLast, withoutEvents } from '../support/zk-cli.ts'
 

@@ -1,4 +1,4 @@
-/** The program `zk` as a process, without any server: what it says to bad words, and that it ends. */
+/** The program `zk` without a server: its messages for bad arguments, and its exit codes. */
 import { spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import net from 'node:net'
@@ -23,7 +23,7 @@ const NOWHERE = '-server 127.0.0.1:1'
 
 test.each([
   ['-server', 'Error: no argument found for option -server\n'],
-  ['-timeout 5s ls /', "Error: '5s' is no timeout in milliseconds\n"],
+  ['-timeout 5s ls /', "Error: '5s' is not a timeout in milliseconds\n"],
   ['-bogus ls /', 'Error: unknown option -bogus\n'],
   ['-server a:x ls /', "Error: 'x' is no port in 'a:x'\n"],
 ])('zk %s', (words, err) => {
@@ -62,7 +62,7 @@ test('quit ends it', () => {
   expect(out).not.toContain('history')
 })
 
-/** Runs it on lines that need no session; its server never answers. */
+/** Runs `zk` on input that needs no session, against a server that never responds. */
 async function zkOnLines(input: string): Promise<ReturnType<typeof zk>> {
   const silent = net.createServer((socket) => socket.destroy()).listen(0, '127.0.0.1')
   await once(silent, 'listening')

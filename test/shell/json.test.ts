@@ -21,7 +21,7 @@ test('ids are text, times are numbers', () => {
   )
 })
 
-test('data are text when they are text, else base64', () => {
+test('data is printed as text if it is UTF-8, otherwise as base64', () => {
   expect(dataFields(null)).toEqual({ data: null })
   expect(dataFields(utf8('über'))).toEqual({ data: 'über' })
   expect(dataFields(new Uint8Array([0xef, 0xbb, 0xbf, 0x41]))).toEqual({ data: '\ufeffA' })
@@ -40,7 +40,7 @@ test('a hex dump has rows of 16 with their text', () => {
   )
 })
 
-test('quotas are read as they are written', () => {
+test('quotas survive formatting and parsing', () => {
   expect(formatTrack(parseTrack('count=2,bytes=-1=;byteHardLimit=100;countHardLimit=5'))).toBe(
     'count=2,bytes=-1=;byteHardLimit=100;countHardLimit=5',
   )
@@ -60,7 +60,7 @@ test('quotas are read as they are written', () => {
   )
 })
 
-test('the client’s view of a configuration', () => {
+test('config -c prints the version and the client addresses', () => {
   const text =
     'server.1=a:1:2:participant;0.0.0.0:2181\nserver.2=b:1:2:participant\nserver.3=c:1:2:observer;c:2183\nversion=100000000'
   expect(clientConfiguration(text)).toBe('100000000 0.0.0.0:2181,,c:2183')
@@ -76,7 +76,7 @@ test('the client configuration file: jute.maxbuffer', () => {
   expect(readClientConfiguration(file('# nothing\nzookeeper.request.timeout=5\n'))).toEqual({})
   expect(readClientConfiguration(file('jute.maxbuffer = 4096'))).toEqual({ maxFrameLength: 4096 })
   expect(() => readClientConfiguration(file('jute.maxbuffer=x'))).toThrow(
-    "client.cfg: jute.maxbuffer: 'x' is no number of bytes",
+    "client.cfg: jute.maxbuffer: 'x' is not a number of bytes",
   )
   expect(() => readClientConfiguration(join(folder, 'none'))).toThrow('none: ENOENT')
 })

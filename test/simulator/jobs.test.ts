@@ -33,6 +33,6 @@ it('several jobs stop at the same first violation as one job, with the same sums
 it('refuses a number of jobs that makes no sense', () => {
   expect(simulate('--jobs', '0')).toMatchObject({
     status: 1,
-    complaint: 'error: --jobs 0: at least 1 is wanted\n',
+    complaint: 'error: --jobs 0: expected at least 1\n',
   })
 })

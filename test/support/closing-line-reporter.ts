@@ -1,7 +1,6 @@
 import { appendFileSync, writeSync } from 'node:fs'
 import type { Reporter, SerializedError, TestModule, TestRunEndReason } from 'vitest/node'
 
-/** How many tests ended in which way. */
 export interface Totals {
   readonly passed: number
   readonly failed: number
@@ -9,10 +8,11 @@ export interface Totals {
 }
 
 /**
- * Closes a run with one plain line, the very last one: `12 passed, 0 failed`, and `, 3 skipped` when some were. What failed
- * outside of any test (a file that does not load, an unhandled rejection, an interrupted run) counts as one failure each.
- * When `ZK_TOTALS` names a file, the line is also appended to it, so that a script can add up several runs; when `ZK_FAILURES`
- * names one, what failed is appended to that, a line each.
+ * Ends a run with one plain line, such as `12 passed, 0 failed, 3 skipped`. An error outside of any
+ * test (a file that does not load, an unhandled rejection, an interruption) counts as a failure.
+ *
+ * So that a script can add up several runs, the line is also appended to the file `ZK_TOTALS`, and
+ * each failure to the file `ZK_FAILURES`, if these variables are set.
  */
 export default class ClosingLineReporter implements Reporter {
   onTestRunEnd(
@@ -32,7 +32,6 @@ export default class ClosingLineReporter implements Reporter {
   }
 }
 
-/** The closing line of some totals. */
 export function closingLine({ passed, failed, skipped }: Totals): string {
   return `${passed} passed, ${failed} failed${skipped > 0 ? `, ${skipped} skipped` : ''}`
 }
@@ -56,7 +55,7 @@ function totalsOf(
   return count
 }
 
-/** Each failed test, each file that did not load, and each error outside of both: where it was, and the first line of what it said. */
+/** One line for each failure: where it happened, and the first line of its message. */
 function* failuresOf(
   modules: readonly TestModule[],
   unhandledErrors: readonly SerializedError[],

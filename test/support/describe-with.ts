@@ -3,14 +3,14 @@ import { java, missing, type Tool } from './oracle.ts'
 import type { Kind } from './servers.ts'
 
 /**
- * How often a test that fails may try again. Java 3.8.0 now and then leaves a request, or a client that comes just as it starts,
- * without an answer; ours has no such excuse.
+ * How often a failed test is retried. Java 3.8.0 sometimes leaves a request unanswered, or a client
+ * that connects just as it starts. Tests of our servers alone get no retries.
  */
 const RETRIES: Record<Kind, number> = { java: 2, ours: 0 }
 
 /**
- * A suite that needs the oracle. Without it the suite is skipped under a name that says what is missing; on CI, where nothing
- * may be skipped, it fails.
+ * A suite that needs other programs. If they are missing, it is skipped, and its name says why. On
+ * CI it fails instead.
  */
 export function describeWith(wanted: readonly Tool[], name: string, suite: () => void): void {
   const absent = missing(wanted)
@@ -22,7 +22,7 @@ export function describeWith(wanted: readonly Tool[], name: string, suite: () =>
   )
 }
 
-/** The same test on servers of either kind, Java's and ours; in the name `%s` says which. */
+/** Runs a test against Java's servers and against ours. `%s` in the name becomes the kind. */
 export function itOnEither(name: string, run: (kind: Kind) => Promise<void>): void {
   for (const kind of ['java', 'ours'] as const)
     it(name.replace('%s', kind), { retry: RETRIES[kind] }, () => run(kind))

@@ -1,9 +1,11 @@
-/** What every disk must do, real, simulated or in memory. */
+/** The tests that every disk must pass: real, simulated or in memory. */
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { DiskFile, DiskOperation, DiskResult } from '../../src/storage/index.ts'
 
-/** A disk under test. Operations are given to it in order, without waiting for answers unless something is read. */
+/**
+ * A disk under test. Operations are submitted in order, and only reads wait for earlier results.
+ */
 export interface DiskUnderTest {
   perform(operation: DiskOperation): Promise<DiskResult>
   dispose(): void
@@ -12,7 +14,7 @@ export interface DiskUnderTest {
 const DONE: DiskResult = { kind: 'done' }
 const bytesOf = (...bytes: number[]) => Uint8Array.from(bytes)
 
-/** The obvious slow disk: a map. */
+/** The reference model: a map from names to contents. */
 class Model {
   readonly files = new Map<string, Uint8Array>()
 
@@ -32,7 +34,7 @@ class Model {
         }
       }
       case 'write':
-        this.#change(operation.file, operation.position + operation.bytes.length).set(
+        this.change(operation.file, operation.position + operation.bytes.length).set(
           operation.bytes,
           operation.position,
         )
@@ -40,7 +42,7 @@ class Model {
       case 'resize':
         this.files.set(
           operation.file,
-          this.#change(operation.file, operation.size).slice(0, operation.size),
+          this.change(operation.file, operation.size).slice(0, operation.size),
         )
         return DONE
       case 'replace':
@@ -50,7 +52,7 @@ class Model {
         this.files.delete(operation.file)
         return DONE
       case 'sync':
-        this.#change(operation.file, 0)
+        this.change(operation.file, 0)
         return DONE
       case 'rename':
       case 'setAside':
@@ -58,7 +60,7 @@ class Model {
     }
   }
 
-  #change(file: string, length: number): Uint8Array {
+  private change(file: string, length: number): Uint8Array {
     const old = this.files.get(file) ?? bytesOf()
     const bytes = new Uint8Array(Math.max(old.length, length))
     bytes.set(old)
@@ -83,7 +85,7 @@ const operations: fc.Arbitrary<DiskOperation> = fc.oneof(
 /** The suite; `createDisk` makes an empty disk. */
 export function describeDisk(name: string, createDisk: () => DiskUnderTest): void {
   describe(`${name} keeps the contract of a disk`, () => {
-    it('answers any sequence of operations as a map of files does', async () => {
+    it('gives the same results as a map of files, for any sequence of operations', async () => {
       await fc.assert(
         fc.asyncProperty(fc.array(operations, { maxLength: 25 }), async (sequence) => {
           const model = new Model()
@@ -107,7 +109,7 @@ export function describeDisk(name: string, createDisk: () => DiskUnderTest): voi
       )
     })
 
-    it('gives back after sync and rename what was written before', async () => {
+    it('returns what was written, after a sync and a rename', async () => {
       const disk = createDisk()
       await disk.perform({
         kind: 'write',
@@ -130,7 +132,7 @@ export function describeDisk(name: string, createDisk: () => DiskUnderTest): voi
       disk.dispose()
     })
 
-    it('keeps a file by another name when it is set aside or another takes its name', async () => {
+    it('keeps a file under another name when it is set aside or replaced', async () => {
       const disk = createDisk()
       for (const [file, value] of [
         ['snap/new', 1],
@@ -175,7 +177,7 @@ export function describeDisk(name: string, createDisk: () => DiskUnderTest): voi
       disk.dispose()
     })
 
-    it('writes to a new file of a name that was renamed or deleted, not to the old one', async () => {
+    it('creates a new file when a renamed or deleted name is written again', async () => {
       const disk = createDisk()
       const write = (value: number) =>
         disk.perform({ kind: 'write', file: 'snap/a', position: 0, bytes: bytesOf(value) })
@@ -198,7 +200,7 @@ export function describeDisk(name: string, createDisk: () => DiskUnderTest): voi
   })
 }
 
-/** Listings are sets. */
+/** The order of a listing does not matter. */
 function sorted(result: DiskResult): DiskResult {
   if (result.kind !== 'listing') return result
   return {

@@ -1,4 +1,4 @@
-/** A client of a simulated ensemble that does what a test tells it, frame by frame, and nothing by itself. */
+/** A client of a simulated ensemble that sends only the frames that a test gives it. */
 
 import { type Codec, decode, encode } from '../../src/jute/index.ts'
 import { concatBytes } from '../../src/kernel/index.ts'
@@ -14,7 +14,7 @@ import {
 import { ConnectRequest, ConnectResponse, ReplyHeader } from '../../src/wire/index.ts'
 import { frame, type Reply, requestFrame } from './lone-server.ts'
 
-/** A whole ensemble without load: its leader serves, and so do all others. */
+/** Starts an ensemble without load, and runs it until all servers serve. */
 export function wholeEnsemble(
   seed: bigint,
   settings: Partial<Omit<PeerSettings, 'myid' | 'ensemble' | 'seed'>> = {},
@@ -25,7 +25,7 @@ export function wholeEnsemble(
   throw new Error('the ensemble does not become whole')
 }
 
-/** Any server that follows; the one at `index` of them. */
+/** Returns the follower at `index` among the followers. */
 export function follower(ensemble: Ensemble, index = 0): Member {
   return ensemble.members.filter(({ serving }) => serving?.role === 'follower')[index] as Member
 }
@@ -61,7 +61,7 @@ export class HandClient implements HostedMachine {
     return this.effects.splice(0)
   }
 
-  /** Opens a connection and asks for a session; no response when the server closes instead. */
+  /** Opens a connection and requests a session. There is no response if the server closes it. */
   connect(
     member: Member,
     request: Partial<ConnectRequest> = {},
@@ -85,7 +85,7 @@ export class HandClient implements HostedMachine {
     }
   }
 
-  /** Opens a connection and says nothing yet. */
+  /** Opens a connection without sending anything. */
   open({ address }: Member): number {
     const connection = --this.lastConnection
     this.act({ kind: 'connect', connection, host: address.host, port: address.port, timeout: 5000 })
@@ -97,7 +97,7 @@ export class HandClient implements HostedMachine {
     this.act({ kind: 'send', connection, bytes })
   }
 
-  /** Sends a request and waits for what comes back; undefined when the connection is closed instead. */
+  /** Sends a request and waits for its reply. Returns undefined if the connection is closed. */
   request<T>(
     connection: number,
     xid: number,
@@ -118,7 +118,7 @@ export class HandClient implements HostedMachine {
     return this.closedConnections.has(connection)
   }
 
-  /** Leaves without a word. */
+  /** Closes the connection without closing the session. */
   drop(connection: number): void {
     this.act({ kind: 'close', connection, reason: 'dropped' })
   }

@@ -1,4 +1,4 @@
-/** Fills servers and shows what they have, as a real client sees it. */
+/** Fills servers with znodes and dumps their trees, through kazoo. */
 import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 import { expect } from 'vitest'
@@ -11,7 +11,7 @@ export interface Znode {
   readonly path: string
 }
 
-/** Everything that a server has after a sync, zxids and times included, but for the znodes that describe the server itself. */
+/** All znodes of a server after a sync, with their zxids and times, except `/zookeeper`. */
 export function tree(server: Server): Znode[] {
   const lines = kazoo('dump', server.address).trimEnd().split('\n')
   return lines
@@ -19,7 +19,7 @@ export function tree(server: Server): Znode[] {
     .filter(({ path }) => !path.startsWith('/zookeeper'))
 }
 
-/** All servers that run have the same tree. */
+/** Asserts that all running servers have the same tree. */
 export function sameTrees(ensemble: Ensemble): void {
   const [first, ...others] = ensemble.servers.filter((server) => server.running)
   if (!first) throw new Error('no server runs')

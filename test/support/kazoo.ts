@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { python } from './oracle.ts'
 import { root } from './source.ts'
 
-/** What a user of kazoo sees of a session with the servers (`host:port,…`), below a path of its own, which is told as `@`. */
+/** Runs the session below `path` and returns its transcript, with `@` in place of that path. */
 export function kazooSession(servers: string, path: string): string {
   const script = join(root, 'test/interop/kazoo_session.py')
   const { stdout, stderr, status } = spawnSync(python, ['-B', script, servers, path], {

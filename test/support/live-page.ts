@@ -1,4 +1,4 @@
-/** An ensemble of real servers with the page about it, for the tests of the page. */
+/** Starts real servers and the web page that shows them. */
 import fs from 'node:fs'
 import os from 'node:os'
 import path from 'node:path'
@@ -14,7 +14,7 @@ export interface LiveEnsemble {
   readonly close: () => Promise<void>
 }
 
-/** Starts so many servers, from this port on, and opens the page about them. */
+/** Starts this many servers, with client ports from `port` up, and serves their page. */
 export async function openLiveEnsemble(participants: number, port: number): Promise<LiveEnsemble> {
   const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'zk-live-'))
   const ensemble = await LocalCluster.prepare({

@@ -1,6 +1,6 @@
 /**
- * A standalone server without a host: events go in by hand, the disk answers when it is told to. Time stands still unless it
- * is moved.
+ * A standalone server without a host. The test injects events, completes disk operations and
+ * advances the time.
  */
 import { type Codec, decode, encode, JuteReader, JuteWriter } from '../../src/jute/index.ts'
 import {
@@ -56,9 +56,9 @@ export interface Reply {
 export class LoneServer {
   readonly peer: Peer
   readonly disk: MemoryDisk
-  /** While true the disk answers each operation at once; otherwise when {@link answerDisk} is called. */
+  /** If true, disk operations complete at once. Otherwise they wait for {@link answerDisk}. */
   diskIsPrompt = true
-  /** While true clients read at once what they are sent; otherwise when a test says `drained`. */
+  /** If true, connections drain at once. Otherwise the test has to send `drained`. */
   clientsRead = true
   elapsed = 1000
   /** Effects other than those on connections and the disk. */
@@ -74,7 +74,7 @@ export class LoneServer {
     this.event({ kind: 'start' })
   }
 
-  /** One event and the end of its turn. */
+  /** Delivers one event and ends the turn. */
   event(event: PeerEvent): void {
     for (const one of [event, { kind: 'turn' } as const]) {
       for (const effect of this.peer.step(one, {
@@ -90,7 +90,7 @@ export class LoneServer {
       this.event({ kind: 'disk', token, result: this.disk.perform(operation) })
   }
 
-  /** Moves time to the next tick and lets it happen. */
+  /** Advances the time by one tick, and fires the tick timer. */
   tick(): void {
     this.elapsed += 1000
     this.event({ kind: 'timeout', timer: 'tick' })
@@ -112,7 +112,7 @@ export class LoneServer {
     this.event({ kind: 'data', connection, bytes })
   }
 
-  /** The frames that have come on a connection since the last call, without their lengths. */
+  /** The frames sent on a connection since the last call, without their length prefixes. */
   frames(connection: number): Uint8Array[] {
     const frames = this.sent.get(connection) ?? []
     this.sent.delete(connection)
@@ -145,7 +145,7 @@ export class LoneServer {
     return { connection, response: answer && decode(ConnectResponse, answer) }
   }
 
-  /** Sends a request and gives its reply; undefined when there is none yet. */
+  /** Sends a request and returns its reply, or undefined if there is no reply yet. */
   request<T>(
     connection: number,
     xid: number,

@@ -1,6 +1,6 @@
 /**
- * A disk in memory that forgets what was not synced: it carries out {@link DiskOperation}s at once and answers them, and
- * `crash()` turns it into what a power failure would leave behind.
+ * A disk in memory that performs each {@link DiskOperation} at once. `crash()` discards what was
+ * not synced, as a power failure would.
  */
 import type { DiskEffect, DiskFile, DiskOperation, DiskResult } from '../../src/storage/disk.ts'
 
@@ -12,28 +12,27 @@ export class MemoryDisk {
   /** What survives a crash. */
   private durable = new Map<string, Uint8Array>()
 
-  /** Puts a file there, durably: for the start of a test. */
+  /** Stores a file durably, to set up a test. */
   put(file: string, bytes: Uint8Array): void {
     this.files.set(file, bytes.slice())
     this.durable.set(file, bytes.slice())
   }
 
-  /** The content of a file; undefined when there is none. */
   get(file: string): Uint8Array | undefined {
     return this.files.get(file)
   }
 
-  /** All names in order. */
+  /** The names of all files, sorted. */
   names(): string[] {
     return [...this.files.keys()].sort((a, b) => (a < b ? -1 : 1))
   }
 
-  /** Everything that was not synced is gone. */
+  /** Discards everything that was not synced. */
   crash(): void {
     this.files = new Map(Array.from(this.durable, ([name, bytes]) => [name, bytes.slice()]))
   }
 
-  /** The process dies and the machine lives: everything that was written stays. */
+  /** Keeps all writes, as when only the process dies and the machine stays up. */
   keepEverything(): void {
     this.durable = new Map(Array.from(this.files, ([name, bytes]) => [name, bytes.slice()]))
   }
@@ -45,7 +44,6 @@ export class MemoryDisk {
     return copy
   }
 
-  /** Carries one operation out. */
   perform(operation: DiskOperation): DiskResult {
     switch (operation.kind) {
       case 'list':
@@ -130,7 +128,7 @@ interface DiskAnswer {
   readonly result: DiskResult
 }
 
-/** What a machine over the disk looks like. */
+/** A machine that uses the disk. */
 interface DiskMachine<State, Event, Effect> {
   step(
     state: State,
@@ -140,7 +138,8 @@ interface DiskMachine<State, Event, Effect> {
 }
 
 /**
- * Steps a machine with `event` and carries out its disk effects until it waits for nothing more. Gives all its other effects.
+ * Steps a machine with `event`, and performs its disk effects until it has no more. Returns its
+ * other effects.
  *
  * @param mayPerform asked before each operation; `false` stops everything there, as a crash does
  */

@@ -1,9 +1,9 @@
-/** Debian's ZooKeeper 3.8.0 and its clients, where they are installed: what the interop suite compares with. */
+/** Locates Debian's ZooKeeper 3.8.0 and its clients, which the interop suite compares ours with. */
 import { spawnSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { missingForJava } from '../../src/cli/java-server.ts'
 
-/** The programs that a comparison may need, each with how to tell whether it is there. */
+/** The programs that a test may need, each with a check that it is installed. */
 const tools = {
   'java and the package zookeeper': () => missingForJava().length === 0,
   'the packages libjetty9-java and libjackson2-databind-java': () =>
@@ -35,7 +35,7 @@ function hasJars(...names: readonly string[]): boolean {
   return names.every((name) => existsSync(`/usr/share/java/${name}.jar`))
 }
 
-/** Which of these are missing, as one line; '' when none is. */
+/** Lists the missing tools on one line; '' if all are installed. */
 export function missing(wanted: readonly Tool[]): string {
   return wanted.filter((tool) => !tools[tool]()).join(', ')
 }

@@ -1,4 +1,4 @@
-/** The seed that `ZK_PROPERTY_SEED` names; 1 if it names none. */
+/** Parses `ZK_PROPERTY_SEED`. The default is 1. */
 export function propertySeed(text: string | undefined): number {
   if (text === undefined || text.trim() === '') return 1
   const seed = Number(text)

@@ -1,4 +1,4 @@
-/** Vitest runs this before each file of tests. Without it, fast-check would take a new seed from the clock for every property. */
+/** Runs before each test file. Without it, fast-check would seed every property from the clock. */
 import fc from 'fast-check'
 import { propertySeed } from './property-seed.ts'
 

@@ -1,4 +1,4 @@
-/** Servers of an ensemble within the test's own process, each from a zoo.cfg of its own, as `zk-server` runs them. */
+/** Runs servers inside the test's process, each from its own zoo.cfg, as `zk-server` would. */
 import fs from 'node:fs'
 import os from 'node:os'
 import path from 'node:path'
@@ -7,7 +7,6 @@ import { loadConfiguration, type RunningServer, runServer } from '../../src/node
 import { createPeer } from '../../src/peer/index.ts'
 import { until } from './servers.ts'
 
-/** One server that runs here. */
 export interface ServerHere {
   readonly sid: number
   readonly clientPort: number
@@ -16,7 +15,7 @@ export interface ServerHere {
   readonly server: RunningServer
 }
 
-/** Starts server `sid` on a folder of its own, with these lines in its zoo.cfg; `flags` are Java's `-D` words. */
+/** Starts server `sid` in a new folder, with these lines in its zoo.cfg and `flags` as JVMFLAGS. */
 export async function startHere(
   sid: number,
   clientPort: number,
@@ -47,7 +46,7 @@ export async function startHere(
   return { sid, clientPort, folder, logs, server }
 }
 
-/** Waits until all of these servers serve, and tells as what. */
+/** Waits until all of these servers serve, and returns their modes. */
 export async function serveHere(servers: readonly ServerHere[]): Promise<string[]> {
   const modeOf = async ({ clientPort }: ServerHere) =>
     /^Mode: (.*)$/m.exec((await askWord('127.0.0.1', clientPort, 'srvr', 1000)) ?? '')?.[1]
@@ -60,7 +59,7 @@ export async function serveHere(servers: readonly ServerHere[]): Promise<string[
   )
 }
 
-/** Ends it and removes its folder. */
+/** Stops the server and deletes its folder. */
 export async function endHere({ server, folder }: ServerHere): Promise<void> {
   server.stop()
   await server.ended

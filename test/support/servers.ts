@@ -1,7 +1,7 @@
 /**
- * Real server processes for the interop suite: Debian's ZooKeeper 3.8.0 (`java`) and ours, mixed at will in one ensemble.
- * Each server has a folder of its own with a `zoo.cfg` and data; a test may kill one, start it again, and start it again as
- * the other kind on the same data. Everything ends with the ensemble's disposal, by process id.
+ * Server processes for the interop suite: Debian's ZooKeeper 3.8.0 (`java`) and ours, in any mix.
+ * Each server has its own folder. A test may kill a server and restart it as either kind on the
+ * same data. Disposing of the ensemble kills its processes.
  */
 import { type ChildProcess, spawn } from 'node:child_process'
 import {
@@ -14,30 +14,31 @@ import {
   rmSync,
   writeFileSync,
 } from 'node:fs'
-import { connect, createServer } from 'node:net'
+import { connect } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { isFree } from '../../src/cli/free-ports.ts'
 import { javaArguments } from '../../src/cli/java-server.ts'
 import { root } from './source.ts'
 
 export type Kind = 'java' | 'ours'
-/** What a server says of itself (`srvr`); `none` while it does not serve. */
+/** The mode that `srvr` reports; `none` while the server is not serving. */
 export type Mode = 'leader' | 'follower' | 'observer' | 'standalone' | 'none'
 
-/** How long a condition may take before a test gives up; far above what it takes. */
-const patience = 60_000
+/** How long a test waits for a condition, in ms: far more than it should ever take. */
+const TIMEOUT = 60_000
 
-/** Waits until `probe` gives something other than undefined or false, and gives that back. */
+/** Waits until `probe` returns something other than undefined or false, and returns that. */
 export async function until<T>(
   what: string,
   probe: () => Promise<T | undefined | false> | T | undefined | false,
   diagnosis = () => '',
 ): Promise<T> {
-  const end = performance.now() + patience
+  const end = performance.now() + TIMEOUT
   for (;;) {
     const found = await probe()
     if (found !== undefined && found !== false) return found
-    if (performance.now() > end) throw new Error(`waited in vain: ${what}\n${diagnosis()}`)
+    if (performance.now() > end) throw new Error(`timed out waiting for: ${what}\n${diagnosis()}`)
     await new Promise((resolve) => setTimeout(resolve, 20))
   }
 }
@@ -48,9 +49,9 @@ export class Server {
   readonly folder: string
   readonly clientPort: number
   kind: Kind
-  readonly #flags: readonly string[]
-  readonly #checkout: string
-  #process: ChildProcess | undefined
+  private readonly flags: readonly string[]
+  private readonly checkout: string
+  private process: ChildProcess | undefined
 
   constructor(
     sid: number,
@@ -64,8 +65,8 @@ export class Server {
     this.kind = kind
     this.folder = folder
     this.clientPort = clientPort
-    this.#flags = flags
-    this.#checkout = checkout
+    this.flags = flags
+    this.checkout = checkout
   }
 
   get address(): string {
@@ -87,64 +88,64 @@ export class Server {
   }
 
   get running(): boolean {
-    return this.#process !== undefined
+    return this.process !== undefined
   }
 
-  /** What the process holds of the machine's memory (its resident set), in MiB. */
+  /** The resident set size of the process, in MiB. */
   get memory(): number {
-    const status = readFileSync(`/proc/${this.#process?.pid}/status`, 'utf8')
+    const status = readFileSync(`/proc/${this.process?.pid}/status`, 'utf8')
     return Number(/^VmRSS:\s+(\d+) kB$/m.exec(status)?.[1]) / 1024
   }
 
-  /** The processor time that the process and its ended children have taken so far, in ms; 0 while there is no process. */
+  /** The CPU time of the process and its exited children, in ms; 0 if it is not running. */
   get processorTime(): number {
-    if (!this.#process) return 0
-    const stat = readFileSync(`/proc/${this.#process.pid}/stat`, 'utf8')
+    if (!this.process) return 0
+    const stat = readFileSync(`/proc/${this.process.pid}/stat`, 'utf8')
     // The program's name, in parentheses, may contain spaces. Linux counts in ticks of 10 ms.
     const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ')
     return fields.slice(11, 15).reduce((sum, ticks) => sum + 10 * Number(ticks), 0)
   }
 
-  /** Starts the process, as another kind if one is given. Returns at once: `until` it has a mode. */
+  /** Starts the process, as another kind if one is given. Does not wait until it serves. */
   start(kind: Kind = this.kind): void {
-    if (this.#process) throw new Error(`server ${this.sid} is running`)
+    if (this.process) throw new Error(`server ${this.sid} is running`)
     this.kind = kind
-    const [program, ...args] = commandOf(kind, this.configFile, this.#flags, this.#checkout)
-    const env = { ...process.env, JVMFLAGS: this.#flags.join(' ') }
+    const [program, ...args] = commandOf(kind, this.configFile, this.flags, this.checkout)
+    const env = { ...process.env, JVMFLAGS: this.flags.join(' ') }
     const log = openSync(join(this.folder, 'out.log'), 'a')
     const child = spawn(program, args, {
-      cwd: kind === 'ours' ? this.#checkout : this.folder,
+      cwd: kind === 'ours' ? this.checkout : this.folder,
       env,
       stdio: ['ignore', log, log],
     })
     closeSync(log)
     child.once('exit', () => {
       running.delete(child)
-      if (this.#process === child) this.#process = undefined
+      if (this.process === child) this.process = undefined
     })
     running.add(child)
-    this.#process = child
+    this.process = child
   }
 
-  /** Ends the process, without warning unless told otherwise, and waits until it is gone. */
+  /** Sends a signal to the process, and waits until it has exited. */
   async kill(signal: 'SIGKILL' | 'SIGTERM' = 'SIGKILL'): Promise<void> {
-    const child = this.#process
+    const child = this.process
     if (!child) return
     const gone = new Promise((resolve) => child.once('exit', resolve))
     child.kill(signal)
     await gone
   }
 
-  /** Stops the process where it stands: it keeps its connections and answers nobody, until it is told to go on. */
+  /** Suspends the process. Its connections stay open, but it does not respond. */
   pause(): void {
-    this.#process?.kill('SIGSTOP')
+    this.process?.kill('SIGSTOP')
   }
 
   goOn(): void {
-    this.#process?.kill('SIGCONT')
+    this.process?.kill('SIGCONT')
   }
 
-  /** The answer to a four-letter word; '' when there is none. */
+  /** The response to a four-letter word; '' if there is none. */
   async fourLetterWord(word: string): Promise<string> {
     return new Promise((resolve) => {
       let answer = ''
@@ -176,17 +177,17 @@ export interface EnsembleOptions {
   readonly properties?: Readonly<Record<string, string>>
   /** How large the heap of a Java server may grow, in MB, when the usual 256 are not enough. */
   readonly heap?: number
-  /** The folder of the checkout whose servers `ours` are; this one, unless given. */
+  /** The checkout that runs the servers of kind `ours`. The default is this one. */
   readonly checkout?: string
 }
 
-/** Servers that know each other; one alone is standalone. */
+/** An ensemble of server processes. A single server is standalone. */
 export class Ensemble implements AsyncDisposable {
   readonly servers: readonly Server[]
-  readonly #folder: string
+  private readonly folder: string
 
   private constructor(folder: string, servers: readonly Server[]) {
-    this.#folder = folder
+    this.folder = folder
     this.servers = servers
   }
 
@@ -261,7 +262,7 @@ export class Ensemble implements AsyncDisposable {
     return server
   }
 
-  /** Waits until all servers that run serve, one of them as leader or alone. */
+  /** Waits until all running servers serve, and one of them is the leader or standalone. */
   async serving(): Promise<void> {
     const up = this.servers.filter((server) => server.running)
     await until(
@@ -277,7 +278,8 @@ export class Ensemble implements AsyncDisposable {
         up
           .map(
             (server) =>
-              `--- server ${server.sid} (${server.kind}), running: ${server.running}\n${server.log()}`,
+              `--- server ${server.sid} (${server.kind}), running: ${server.running}\n` +
+              server.log(),
           )
           .join('\n'),
     )
@@ -295,12 +297,12 @@ export class Ensemble implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await Promise.all(this.servers.map((server) => server.kill()))
-    rmSync(this.#folder, { recursive: true, force: true })
-    folders.delete(this.#folder)
+    rmSync(this.folder, { recursive: true, force: true })
+    folders.delete(this.folder)
   }
 }
 
-/** What has to go with the test process, however that ends: a run that gives up a test ends its process by SIGTERM. */
+/** Cleaned up however the test process ends. After a timeout, Vitest ends it with SIGTERM. */
 const running = new Set<ChildProcess>()
 const folders = new Set<string>()
 process.once('SIGTERM', () => process.exit(143))
@@ -320,23 +322,25 @@ function commandOf(
   return ['java', ...javaArguments(configFile, flags)]
 }
 
-/** Where the ports of this worker begin: of two that look at once, each would find free what the other is about to take. */
-const workersFirst = 27_000 + (Number(process.env['VITEST_POOL_ID'] ?? 0) % 8) * 700
+const PORTS_PER_WORKER = 700
+/** Each worker has its own range, or one could find free the port that another is about to take. */
+const FIRST_PORT = 27_000 + (Number(process.env['VITEST_POOL_ID'] ?? 0) % 8) * PORTS_PER_WORKER
+let nextPort = Math.floor(Math.random() * PORTS_PER_WORKER)
 
-/** Ports that nobody listens on, below those that the system gives to outgoing connections. */
-export async function freePorts(
-  count: number,
-  first = workersFirst + Math.floor(Math.random() * 600),
-): Promise<number[]> {
-  const ports: number[] = []
-  for (let port = first; ports.length < count; port++) if (await isFree(port)) ports.push(port)
-  return ports
+/**
+ * A free port of 127.0.0.1, different from those of recent calls. It is below the range that the
+ * system uses for outgoing connections, so it stays free until the test listens on it.
+ */
+export async function freePort(): Promise<number> {
+  for (let tries = 0; tries < PORTS_PER_WORKER; tries++) {
+    const port = FIRST_PORT + (nextPort++ % PORTS_PER_WORKER)
+    if (await isFree('127.0.0.1', port)) return port
+  }
+  throw new Error(`all ${PORTS_PER_WORKER} ports from ${FIRST_PORT} up are taken`)
 }
 
-async function isFree(port: number): Promise<boolean> {
-  return new Promise((resolve) => {
-    const probe = createServer()
-    probe.once('error', () => resolve(false))
-    probe.listen(port, '127.0.0.1', () => probe.close(() => resolve(true)))
-  })
+export async function freePorts(count: number): Promise<number[]> {
+  const ports: number[] = []
+  while (ports.length < count) ports.push(await freePort())
+  return ports
 }

@@ -1,22 +1,22 @@
-/** A program that is talked to line by line, such as a client's interactive shell. */
+/** Drives an interactive program, such as a client's shell, line by line. */
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
 import { until } from './servers.ts'
 
 export class Shell implements AsyncDisposable {
-  readonly #child: ChildProcessWithoutNullStreams
-  #output = ''
-  #ended = false
+  private readonly child: ChildProcessWithoutNullStreams
+  private output = ''
+  private ended = false
 
-  /** Starts the program; what it writes to either stream is read as one, in the order in which it wrote it. */
+  /** Starts the program, with stdout and stderr merged in order. */
   constructor(program: string, ...args: readonly string[]) {
-    // Buffered by lines, lest a C program keep its output to itself until it ends.
-    this.#child = spawn('/bin/sh', ['-c', 'exec stdbuf -oL "$@" 2>&1', 'sh', program, ...args])
-    this.#child.stdout.setEncoding('utf8').on('data', (text) => {
-      this.#output += text
+    // Force line buffering, or a C program would hold its output back until it exits.
+    this.child = spawn('/bin/sh', ['-c', 'exec stdbuf -oL "$@" 2>&1', 'sh', program, ...args])
+    this.child.stdout.setEncoding('utf8').on('data', (text) => {
+      this.output += text
     })
-    this.#child.stdin.on('error', () => {})
-    this.#child.once('close', () => {
-      this.#ended = true
+    this.child.stdin.on('error', () => {})
+    this.child.once('close', () => {
+      this.ended = true
     })
   }
 
@@ -25,26 +25,26 @@ export class Shell implements AsyncDisposable {
     this.type(`${line}\n`)
   }
 
-  /** Writes as it is, key by key for a program that reads a terminal. */
+  /** Writes keys without adding a newline. */
   type(keys: string): void {
-    this.#child.stdin.write(keys)
+    this.child.stdin.write(keys)
   }
 
-  /** Waits until the pattern has been printed; takes and returns what was printed up to its end. */
+  /** Waits for output that matches, then consumes and returns the output up to the match's end. */
   async heard(pattern: RegExp): Promise<string> {
     const match = await until(
       `a shell prints ${pattern}`,
       () => {
-        const found = pattern.exec(this.#output)
-        if (!found && this.#ended)
-          throw new Error(`the shell ended before it printed ${pattern}:\n${this.#output}`)
+        const found = pattern.exec(this.output)
+        if (!found && this.ended)
+          throw new Error(`the shell ended before it printed ${pattern}:\n${this.output}`)
         return found ?? undefined
       },
-      () => this.#output,
+      () => this.output,
     )
     const end = match.index + match[0].length
-    const text = this.#output.slice(0, end)
-    this.#output = this.#output.slice(end)
+    const text = this.output.slice(0, end)
+    this.output = this.output.slice(end)
     return text
   }
 
@@ -52,14 +52,14 @@ export class Shell implements AsyncDisposable {
   async end(): Promise<string> {
     await until(
       'the shell ends',
-      () => this.#ended,
-      () => this.#output,
+      () => this.ended,
+      () => this.output,
     )
-    return this.#output
+    return this.output
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    this.#child.kill('SIGKILL')
+    this.child.kill('SIGKILL')
     await this.end()
   }
 }

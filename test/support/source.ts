@@ -18,7 +18,7 @@ export function parse(path: string, text: string): Source {
   return { path, text, tree: ts.createSourceFile(path, text, ts.ScriptTarget.Latest, true) }
 }
 
-/** All TypeScript files of folders of the checkout, in the order of their paths. Folders that do not exist have none. */
+/** Parses all TypeScript files in these folders of the checkout, sorted by path. */
 export function sources(...folders: readonly string[]): Source[] {
   return folders
     .flatMap(filesBelow)
@@ -27,7 +27,8 @@ export function sources(...folders: readonly string[]): Source[] {
 
 /** The line on which a node begins, counted from 1, in the form `path:line`. */
 export function place(source: Source, node: ts.Node): string {
-  return `${source.path}:${source.tree.getLineAndCharacterOfPosition(node.getStart(source.tree)).line + 1}`
+  const { line } = source.tree.getLineAndCharacterOfPosition(node.getStart(source.tree))
+  return `${source.path}:${line + 1}`
 }
 
 /** All nodes of a file, parents first. */

@@ -1,4 +1,4 @@
-/** `npm start` as a process without a terminal: it takes its commands from a pipe, and prints lines. */
+/** Runs `npm start` without a terminal, so that it reads commands from a pipe and prints lines. */
 import { type ChildProcess, spawn } from 'node:child_process'
 import path from 'node:path'
 import { until } from './servers.ts'
@@ -27,13 +27,13 @@ export class StartCommand {
     })
   }
 
-  /** Types keys. What it prints from now on is all that {@link says} looks at. */
+  /** Types keys, and discards the output so far. */
   type(keys: string): void {
     this.output = ''
     this.child.stdin?.write(keys)
   }
 
-  /** Waits until it has printed this. */
+  /** Waits until the output contains this. */
   async says(text: string | RegExp): Promise<void> {
     await until(
       String(text),

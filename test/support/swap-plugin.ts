@@ -1,4 +1,4 @@
-/** Lets Vitest run with a reader's file in the place of one of `src/`, as `src/cli/swap-hooks.js` does for Node. */
+/** Replaces source files with a learner's in Vitest, as `src/cli/swap-hooks.js` does in Node. */
 import { fileURLToPath } from 'node:url'
 
 /** A Vite plugin that makes the swaps of the environment variable `ZK_SWAP`. */

@@ -1,4 +1,4 @@
-/** zkCli.sh prints events from a thread of its own. This file keeps the order of its two threads out of the tests. */
+/** zkCli.sh prints events from a separate thread. These helpers hide the order of its threads. */
 import type { Shell } from './shell.ts'
 
 /** An event is printed in two parts, and the other thread can print between them. */
@@ -9,7 +9,7 @@ export function withoutEvents(text: string): string {
   return text.replace(EVENT_PART, '')
 }
 
-/** What a shell printed, with the parts of its events sorted and at the end. Two sessions have two threads for events. */
+/** Sorts the events and moves them to the end, because each session has its own event thread. */
 export function eventsLast(text: string): string {
   return [
     withoutEvents(text),
@@ -23,7 +23,7 @@ export async function greeted(shell: Shell): Promise<void> {
   await answered(shell)
 }
 
-/** Waits until a shell is done with the lines typed so far, and returns what it printed. Only such a shell can answer one more line. */
+/** Waits until a shell has processed all input so far, and returns what it printed. */
 export function answered(shell: Shell): Promise<string> {
   shell.say('printwatches')
   return shell.heard(/printwatches is (on|off)\n/)

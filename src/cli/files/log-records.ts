@@ -1,4 +1,4 @@
-/** Transaction logs, record by record. */
+/** Reads and formats the records of transaction logs. */
 import fs from 'node:fs'
 import path from 'node:path'
 import { formatId, type Zxid } from '../../kernel/index.ts'
@@ -10,17 +10,17 @@ import {
   RECORD_OVERHEAD,
 } from '../../storage/index.ts'
 import { decodeTransaction, KeeperErrorCode, type Transaction, type Txn } from '../../wire/index.ts'
-import { piecesOf, UnusableFile } from './pieces.ts'
+import { chunksOf, UnusableFile } from './data-files.ts'
 
-/** The longest transaction to believe in, in bytes: more than any server is told to take. */
-const LONGEST = 1 << 30
+/** The longest plausible transaction, in bytes: more than any `jute.maxbuffer` in use. */
+const MAX_LENGTH = 1 << 30
 
 const ERRORS: ReadonlyMap<number, string> = new Map(
   Object.entries(KeeperErrorCode).map(([name, code]) => [code, name]),
 )
 
-/** How far behind the last transaction to look for more, in bytes. */
-const MOST_SEARCHED = 1 << 26
+/** How far past the last readable transaction to search for more, in bytes. */
+const MAX_SEARCH_LENGTH = 1 << 26
 
 /** The last byte of every record. */
 const END_MARK = encodeLogRecord(new Uint8Array(0)).at(-1)
@@ -28,23 +28,25 @@ const END_MARK = encodeLogRecord(new Uint8Array(0)).at(-1)
 /** One record of a log. */
 export interface LogEntry {
   readonly zxid: Zxid
-  /** The transaction as it stands in the log. */
+  /** The serialized transaction. */
   readonly bytes: Uint8Array
-  /** Where the file goes on behind it, in bytes. */
+  /** The file offset just after the record. */
   readonly end: number
 }
 
-/** The records of a log file, oldest first. Throws {@link UnusableFile} where the file is damaged, after the records before. */
+/**
+ * The records of a log file, oldest first. Throws {@link UnusableFile} on reaching a damaged one.
+ */
 export function* recordsOf(file: string): Generator<LogEntry> {
-  const reader = new LogReader(path.basename(file), true, LONGEST)
-  const pieces = piecesOf(file)
+  const reader = new LogReader(path.basename(file), true, MAX_LENGTH)
+  const chunks = chunksOf(file)
   for (;;) {
     const item = reader.next()
     if (item.kind === 'record') yield item
     else if (item.kind === 'damaged') throw new UnusableFile(item.message)
     else if (item.kind !== 'more') return
     else {
-      const { value, done } = pieces.next()
+      const { value, done } = chunks.next()
       if (done) reader.finish()
       else reader.push(value)
     }
@@ -52,9 +54,10 @@ export function* recordsOf(file: string): Generator<LogEntry> {
 }
 
 /**
- * Where a sound transaction stands that no server reads, because the log seems to end before it: a part of the file was lost. Null when
- * there is none within 64 MiB. What a server was writing when it died is not one.
- * @param end where the last transaction that is read ends, in bytes
+ * Finds an intact transaction after the apparent end of a log, which means that a part of the file
+ * was lost. Returns its offset, or null if there is none within 64 MiB. A torn last write does not
+ * count.
+ * @param end the offset just after the last readable transaction
  */
 export function lostBehind(file: string, end: number): number | null {
   const bytes = bytesFrom(file, end)
@@ -79,12 +82,12 @@ export function lostBehind(file: string, end: number): number | null {
   return null
 }
 
-/** A log may be larger than a buffer, and what was lost is no longer than a few blocks of the disk. */
+/** Reads a bounded part only: a log may not fit into a buffer, and a lost part is short. */
 function bytesFrom(file: string, start: number): Buffer {
   const handle = fs.openSync(file, 'r')
   try {
     const bytes = Buffer.alloc(
-      Math.min(MOST_SEARCHED, Math.max(0, fs.fstatSync(handle).size - start)),
+      Math.min(MAX_SEARCH_LENGTH, Math.max(0, fs.fstatSync(handle).size - start)),
     )
     return bytes.subarray(0, fs.readSync(handle, bytes, 0, bytes.length, start))
   } finally {
@@ -100,7 +103,7 @@ export function* logFileOf(records: Iterable<LogEntry>): Generator<Uint8Array> {
   for (const { bytes } of records) yield encodeLogRecord(bytes)
 }
 
-/** A record as a line that a person reads. */
+/** Formats a record as one line of text. */
 export function lineOf({ bytes }: LogEntry): string {
   const { header, txn } = decodeTransaction(bytes)
   const time = new Date(Number(header.time)).toISOString().replace('T', ' ').slice(0, -1)
@@ -124,8 +127,10 @@ function describe(txn: Txn): string {
     case 'setData':
     case 'reconfig':
       return `${txn.kind} ${txn.path} ${sizeOf(txn.data)}, version ${txn.version}`
-    case 'setACL':
-      return `setACL ${txn.path} ${txn.acl?.map(({ perms, id }) => `${id.scheme}:${id.id}:${perms}`).join(' ')}, version ${txn.version}`
+    case 'setACL': {
+      const acl = txn.acl?.map(({ perms, id }) => `${id.scheme}:${id.id}:${perms}`).join(' ')
+      return `setACL ${txn.path} ${acl}, version ${txn.version}`
+    }
     case 'delete':
     case 'deleteContainer':
       return `delete ${txn.path}`
@@ -134,7 +139,9 @@ function describe(txn: Txn): string {
     case 'createSession':
       return `the session begins, timeout ${txn.timeOut} ms`
     case 'closeSession':
-      return `the session ends${txn.paths2Delete?.length ? ` and deletes ${txn.paths2Delete.join(' ')}` : ''}`
+      return txn.paths2Delete?.length
+        ? `the session ends and deletes ${txn.paths2Delete.join(' ')}`
+        : 'the session ends'
     case 'error':
       return `refused: ${ERRORS.get(txn.err) ?? `error ${txn.err}`}`
     case 'multi':

@@ -1,15 +1,14 @@
-/** What a program of this folder is told, and how it ends. */
+/** Argument parsing and error reporting for `zk-log` and `zk-snapshot`. */
 import { parseArgs } from 'node:util'
-import { UnusableFile } from './pieces.ts'
+import { UnusableFile } from './data-files.ts'
 
-/** Words that make no sense: the text says why. */
+/** Invalid arguments; the message says why. */
 export class UsageError extends Error {
-  override name = 'Misuse'
+  override name = 'UsageError'
 }
 
 type Options = Readonly<Record<string, { readonly type: 'string' | 'boolean' }>>
 
-/** What was typed behind the program's name. */
 export interface ParsedArgs {
   readonly command: string
   readonly names: readonly string[]
@@ -17,15 +16,15 @@ export interface ParsedArgs {
 }
 
 /**
- * Runs a program with several commands, of which the first needs no name. Prints the usage for `--help`; what was typed wrong is
- * one sentence and code 2, a file that cannot be used one sentence and code 1.
+ * Runs a program with subcommands, of which the first is the default. Prints the usage for
+ * `--help`. Exits with 2 for invalid arguments, and with 1 for a file that cannot be used.
  */
 export async function runProgram(
   usage: string,
   options: Options,
   commands: Readonly<Record<string, (typed: ParsedArgs) => void | Promise<void>>>,
 ) {
-  // A reader such as `head` may have seen enough.
+  // A reader such as `head` may close the pipe early.
   process.stdout.on('error', () => process.exit())
   try {
     const { values, positionals } = parseArgs({
@@ -36,7 +35,7 @@ export async function runProgram(
     const command = Object.hasOwn(commands, first) ? first : (Object.keys(commands)[0] as string)
     const names = command === first ? positionals.slice(1) : positionals
     if (values['help']) return console.log(usage)
-    if (names.length === 0) throw new UsageError('no file is named')
+    if (names.length === 0) throw new UsageError('name a file or a data folder')
     await commands[command]?.({ command, names, options: values as ParsedArgs['options'] })
   } catch (error) {
     if (error instanceof UnusableFile) {
@@ -46,18 +45,18 @@ export async function runProgram(
       error instanceof UsageError ||
       (error as NodeJS.ErrnoException).code?.startsWith('ERR_PARSE_ARGS')
     ) {
-      console.error(`${(error as Error).message} (--help tells what there is)`)
+      console.error(`${(error as Error).message} (see --help)`)
       process.exitCode = 2
     } else throw error
   }
 }
 
-/** Exactly so many names. Throws {@link UsageError}. */
+/** Returns the positional arguments. Throws {@link UsageError} if their number is wrong. */
 export function exactly<T extends readonly string[]>(
   typed: ParsedArgs,
   ...wanted: { readonly [K in keyof T]: string }
 ): T {
   if (typed.names.length !== wanted.length)
-    throw new UsageError(`${typed.command} wants ${wanted.map((name) => `<${name}>`).join(' ')}`)
+    throw new UsageError(`${typed.command} needs ${wanted.map((name) => `<${name}>`).join(' ')}`)
   return typed.names as unknown as T
 }

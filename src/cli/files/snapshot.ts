@@ -1,22 +1,22 @@
-/** Snapshots, as the databases that they are of. */
+/** Loads a snapshot file into a database. */
 import fs from 'node:fs'
 import path from 'node:path'
 import { createGunzip } from 'node:zlib'
 import { decompressSnappy } from '../../node/index.ts'
 import { SnapshotReader } from '../../storage/index.ts'
 import { type TreeEntry, ZKDatabase } from '../../tree/index.ts'
-import { UnusableFile } from './pieces.ts'
+import { UnusableFile } from './data-files.ts'
 
-/** The longest path or data to believe in, in bytes: more than any server is told to take. */
-const LONGEST = 1 << 30
+/** The longest plausible path or data, in bytes: more than any `jute.maxbuffer` in use. */
+const MAX_LENGTH = 1 << 30
 
-/** Reads a snapshot to its end, a `.gz` or `.snappy` as well. Rejects with {@link UnusableFile} when that cannot be done. */
+/** Reads a whole snapshot, which may be a `.gz` or `.snappy`. Rejects with {@link UnusableFile}. */
 export async function readSnapshot(file: string): Promise<ZKDatabase> {
   const database = new ZKDatabase()
-  const reader = new SnapshotReader(database, 'file', LONGEST)
+  const reader = new SnapshotReader(database, 'file', MAX_LENGTH)
   try {
-    for await (const piece of piecesOf(file)) {
-      const reading = reader.push(piece)
+    for await (const chunk of chunksOf(file)) {
+      const reading = reader.push(chunk)
       if (reading.kind === 'failed') throw new Error(reading.message)
       if (reading.kind === 'done') return database
     }
@@ -28,7 +28,7 @@ export async function readSnapshot(file: string): Promise<ZKDatabase> {
   }
 }
 
-async function* piecesOf(file: string): AsyncGenerator<Uint8Array> {
+async function* chunksOf(file: string): AsyncGenerator<Uint8Array> {
   if (file.endsWith('.snappy')) return yield decompressSnappy(await fs.promises.readFile(file))
   const raw = fs.createReadStream(file, { highWaterMark: 1 << 20 })
   try {

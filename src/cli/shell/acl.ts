@@ -12,8 +12,9 @@ const letters: Readonly<Record<string, number>> = {
 }
 
 /**
- * The ACL of a text such as `world:anyone:r,digest:bob:hash:cdrwa`: first and last colon count. Entries and letters that are
- * none are told to `complain` and left out. Source: `AclParser`.
+ * Parses a text such as `world:anyone:r,digest:bob:hash:cdrwa`, splitting each entry at its first
+ * and last colon. Invalid entries and letters are reported to `complain` and skipped. Source:
+ * `AclParser`.
  */
 export function parseAcl(text: string, complain: (message: string) => void): readonly ACL[] {
   const acl: ACL[] = []
@@ -67,5 +68,6 @@ export function formatDate(time: bigint): string {
   const zone = new Intl.DateTimeFormat('en-US', { timeZoneName: 'short' })
     .formatToParts(date)
     .find((part) => part.type === 'timeZoneName')?.value
-  return `${weekday} ${month} ${day} ${date.toTimeString().slice(0, 8)} ${zone ?? 'UTC'} ${date.getFullYear()}`
+  const clock = date.toTimeString().slice(0, 8)
+  return `${weekday} ${month} ${day} ${clock} ${zone ?? 'UTC'} ${date.getFullYear()}`
 }

@@ -1,17 +1,20 @@
-/** The file that `-client-configuration` names: the client's settings as Java properties. Source: `ZKClientConfig`. */
+/**
+ * The file that `-client-configuration` names: the client's settings as Java properties. Source:
+ * `ZKClientConfig`.
+ */
 import fs from 'node:fs'
 import { clientTls, type TlsOptions } from '../../node/client.ts'
 import { parseProperties } from '../../quorum/index.ts'
 
-/** What of it this shell heeds; as in zkCli.sh, other keys are nobody's business here. */
+/** The settings that this shell uses. Like zkCli.sh, it ignores other keys. */
 export interface ClientConfiguration {
   /** `jute.maxbuffer`, in bytes. */
   readonly maxFrameLength?: number
-  /** With `zookeeper.client.secure=true`: connections are over TLS, with the stores that `zookeeper.ssl.*` name. */
+  /** Set if `zookeeper.client.secure=true`, from the stores that `zookeeper.ssl.*` name. */
   readonly tls?: TlsOptions
 }
 
-/** Reads the file. Throws an Error with one clear sentence. */
+/** Throws an Error whose message names the file and the problem. */
 export function readClientConfiguration(file: string): ClientConfiguration {
   const keys = new Map(parseProperties(readText(file)).map(({ key, value }) => [key, value]))
   const secure = keys.get('zookeeper.client.secure')?.toLowerCase() === 'true'
@@ -25,7 +28,7 @@ function frameLength(file: string, text: string | undefined): ClientConfiguratio
   if (text === undefined) return {}
   const maxFrameLength = Number(text)
   if (!(Number.isInteger(maxFrameLength) && maxFrameLength > 0))
-    throw new Error(`${file}: jute.maxbuffer: '${text}' is no number of bytes`)
+    throw new Error(`${file}: jute.maxbuffer: '${text}' is not a number of bytes`)
   return { maxFrameLength }
 }
 

@@ -1,19 +1,21 @@
-/** What a command of the shell is, and what it may use. */
+/** The interface between the shell and its commands. */
 import type { WatchedEvent, ZooKeeper } from '../../index.ts'
 import type { Options } from './parse.ts'
 
-/** What a command works with. */
 export interface CommandContext {
   readonly zk: ZooKeeper
   readonly options: Options
-  /** The argument after the command's name, counted from 0. Throws the command's usage when it is missing. */
+  /**
+   * The argument after the command's name, counted from 0. Throws the command's usage when it is
+   * missing.
+   */
   arg(index: number): string
   /**
-   * The result on standard output: the lines, or with `--json` the fields as one line. Pass lines as a list when there may be many: a function
-   * cannot take 100,000 arguments.
+   * Prints the result on stdout: the lines, or with `--json` the fields. Pass many lines as an
+   * array, because a function cannot take 100,000 arguments.
    */
   answer(fields: object, ...lines: readonly (string | readonly string[])[]): void
-  /** A line on standard error, for people. */
+  /** Prints a line on stderr. */
   err(line: string): void
   /** Prints the event of a watch when it comes. */
   onWatch(watch: Promise<WatchedEvent>): void
@@ -28,7 +30,7 @@ export interface Command {
   readonly letters: string
   /** Options of more than one letter, each with a value. */
   readonly words?: readonly string[]
-  /** How many arguments it cannot do without. */
+  /** The number of required arguments. */
   readonly needs: number
   run(context: CommandContext): Promise<void>
 }

@@ -1,4 +1,4 @@
-/** Who is in the ensemble: config, reconfig. Source: `GetConfigCommand`, `ReconfigCommand`. */
+/** Membership commands: config, reconfig. Source: `GetConfigCommand`, `ReconfigCommand`. */
 import fs from 'node:fs'
 import type { Stat, WatchedEvent, ZooKeeper } from '../../index.ts'
 import {
@@ -32,7 +32,7 @@ async function readConfig(
   return watch ? zk.getConfig({ watch }) : zk.getConfig()
 }
 
-/** Version and client addresses of a configuration: what a client needs of it. Source: `ConfigUtils.getClientConfigStr`. */
+/** Formats the version and client addresses. Source: `ConfigUtils.getClientConfigStr`. */
 export function clientConfiguration(text: string): string {
   let version = ''
   const addresses: string[] = []
@@ -47,20 +47,22 @@ export function clientConfiguration(text: string): string {
 
 export const reconfig: Command = {
   usage:
-    '[-s] [-v version] [[-file path] | [-members serverID=host:port1:port2;port3[,...]*]] | [-add serverId=host:port1:port2;port3[,...]]* [-remove serverId[,...]*]',
+    '[-s] [-v version] [[-file path] | [-members serverID=host:port1:port2;port3[,...]*]] | ' +
+    '[-add serverId=host:port1:port2;port3[,...]]* [-remove serverId[,...]*]',
   letters: 'sv:',
   words: ['file', 'members', 'add', 'remove'],
   needs: 0,
   async run(context) {
     const { zk, options, answer } = context
     const { flags } = options
-    const anew = flags.has('file') || flags.has('members')
-    const step = flags.has('add') || flags.has('remove')
-    if (!anew && !step) throw new UsageError(`reconfig ${reconfig.usage}`)
+    const replaces = flags.has('file') || flags.has('members')
+    const isIncremental = flags.has('add') || flags.has('remove')
+    if (!replaces && !isIncremental) throw new UsageError(`reconfig ${reconfig.usage}`)
     const fromConfig = parseVersion(flags.get('v'))
-    if (anew && step) {
+    if (replaces && isIncremental) {
       throw new UsageError(
-        "Can't use -file or -members together with -add or -remove (mixing incremental and non-incremental modes is not allowed)",
+        "Can't use -file or -members together with -add or -remove " +
+          '(mixing incremental and non-incremental modes is not allowed)',
       )
     }
     if (flags.has('file') && flags.has('members')) {
@@ -94,7 +96,7 @@ function parseVersion(text: string | undefined): bigint {
   return BigInt.asIntN(64, BigInt(`0x${text}`))
 }
 
-/** The members that a dynamic configuration file names, in ZooKeeper's own writing. */
+/** Reads the members from a dynamic configuration file, in ZooKeeper's canonical format. */
 function membersOf(file: string): string {
   try {
     return formatConfiguration(parseConfiguration(fs.readFileSync(file, 'utf8')))

@@ -1,6 +1,7 @@
 /**
- * Quotas: setquota, listquota, delquota. A quota is two nodes below `/zookeeper/quota` that carry the path's own name: the
- * limits, written here, and the statistics, which the server keeps. Source: `SetQuotaCommand`, `Quotas`, `StatsTrack`.
+ * Quota commands: setquota, listquota, delquota. The quota of a path is two znodes below
+ * `/zookeeper/quota/<path>`: the limits, which these commands write, and the statistics, which the
+ * server maintains. Source: `SetQuotaCommand`, `Quotas`, `StatsTrack`.
  */
 import { isKeeperError, type ZooKeeper } from '../../index.ts'
 import type { Command, CommandContext } from './command.ts'
@@ -17,34 +18,34 @@ const kinds = {
     key: 'count',
     words: 'num soft quota',
     bits: 32,
-    least: 1n,
-    fault: 'the num quota must be greater than zero',
+    min: 1n,
+    error: 'the num quota must be greater than zero',
   },
   b: {
     key: 'bytes',
     words: 'bytes soft quota',
     bits: 64,
-    least: 0n,
-    fault: 'the bytes quota must be greater than or equal to zero',
+    min: 0n,
+    error: 'the bytes quota must be greater than or equal to zero',
   },
   N: {
     key: 'countHardLimit',
     words: 'num hard quota',
     bits: 32,
-    least: 1n,
-    fault: 'the num quota must be greater than zero',
+    min: 1n,
+    error: 'the num quota must be greater than zero',
   },
   B: {
     key: 'byteHardLimit',
     words: 'bytes hard quota',
     bits: 64,
-    least: 0n,
-    fault: 'the bytes quota must be greater than or equal to zero',
+    min: 0n,
+    error: 'the bytes quota must be greater than or equal to zero',
   },
 } as const
 type Letter = keyof typeof kinds
 
-/** Numbers by their keys; -1 for no limit. */
+/** Limits or statistics by key; -1 means no limit. */
 type Track = ReadonlyMap<string, bigint>
 
 /** Reads `count=1,bytes=5=;countHardLimit=2`. */
@@ -57,13 +58,16 @@ export function parseTrack(text: string): Track {
   return track
 }
 
-/** Writes count and bytes first and an odd `=` behind them, so that servers before 3.7 stop reading there. */
+/**
+ * Writes count and bytes first, followed by a stray `=` at which servers before 3.7 stop reading.
+ */
 export function formatTrack(track: Track): string {
   const hard = [...track.keys()]
     .filter((key) => key !== 'count' && key !== 'bytes')
     .sort((a, b) => (a < b ? -1 : 1))
   const rest = hard.map((key) => `;${key}=${track.get(key)}`).join('')
-  return `count=${track.get('count') ?? -1n},bytes=${track.get('bytes') ?? -1n}${rest === '' ? '' : `=${rest}`}`
+  const soft = `count=${track.get('count') ?? -1n},bytes=${track.get('bytes') ?? -1n}`
+  return rest === '' ? soft : `${soft}=${rest}`
 }
 
 export const setquota: Command = {
@@ -79,11 +83,11 @@ export const setquota: Command = {
     }
     const path = arg(0)
     if (path.startsWith(ROOT)) return err(`cannot set a quota under the path: ${ROOT}`)
-    const { key, bits, least, fault } = kinds[letter]
+    const { key, bits, min, error } = kinds[letter]
     const limit = parseLimit(options.flags.get(letter) as string, bits)
     if (limit === undefined)
       return err('NumberFormatException happens when parsing the option value')
-    if (limit < least) return err(fault)
+    if (limit < min) return err(error)
     await refuseNested(zk, path)
     const limits = await setLimit(zk, path, key, limit)
     const stats = await readTrack(zk, `${ROOT}${path}/${STATS}`)
@@ -91,12 +95,13 @@ export const setquota: Command = {
   },
 }
 
-/** The one option of the group. Throws a UsageError for two. */
+/** Returns the option that was given. Throws a UsageError if there are two. */
 function onlyLetter(flags: ReadonlyMap<string, string>): Letter | undefined {
   const [letter, second] = [...flags.keys()] as Letter[]
   if (second !== undefined) {
     throw new UsageError(
-      `The option '${second}' was specified but an option from this group has already been selected: '${letter}'`,
+      `The option '${second}' was specified ` +
+        `but an option from this group has already been selected: '${letter}'`,
     )
   }
   return letter
@@ -108,7 +113,7 @@ function parseLimit(text: string, bits: number): bigint | undefined {
   return BigInt.asIntN(bits, number) === number ? number : undefined
 }
 
-/** A path has at most one quota on its way from the root to any leaf: a server would count into the nearest one only. */
+/** Quotas must not be nested, because a server only charges the nearest one. */
 async function refuseNested(zk: ZooKeeper, path: string): Promise<void> {
   if ((await zk.exists(path)).stat === null) throw new UsageError(`${path} does not exist.`)
   const own = ROOT + path
@@ -128,7 +133,7 @@ function pathOfLimits(node: string): string {
   return node.slice(ROOT.length, -LIMITS.length - 1)
 }
 
-/** Writes one limit beside those there are; answers all of them. */
+/** Sets one limit and keeps the others. Returns all of them. */
 async function setLimit(zk: ZooKeeper, path: string, key: string, limit: bigint): Promise<Track> {
   const node = `${ROOT}${path}/${LIMITS}`
   if ((await zk.exists(node)).stat !== null) {
@@ -153,7 +158,6 @@ async function createIfMissing(zk: ZooKeeper, path: string): Promise<void> {
   })
 }
 
-/** The numbers in a node. */
 async function readTrack(zk: ZooKeeper, path: string): Promise<Track> {
   return parseTrack(new TextDecoder().decode((await zk.getData(path)).data ?? new Uint8Array(0)))
 }
@@ -209,7 +213,7 @@ export const delquota: Command = {
   },
 }
 
-/** Deletes a quota's two nodes, and above them what has nothing below it any more. */
+/** Deletes a quota's two znodes, and the ancestors that this leaves empty. */
 async function deleteQuota(zk: ZooKeeper, node: string): Promise<void> {
   for (const child of (await zk.getChildren(node)).children) await zk.delete(`${node}/${child}`)
   for (let at = node; at !== ROOT; at = at.slice(0, at.lastIndexOf('/'))) {

@@ -34,8 +34,8 @@ export const ls: Command = {
 }
 
 /**
- * What is below a node: depth first, but all children of a node before what is below them. A node that goes meanwhile is
- * left out. Source: `ZKUtil.visitSubTreeDFS`.
+ * Lists a znode's descendants depth first, but all children before their own descendants. A znode
+ * that is deleted meanwhile is skipped. Source: `ZKUtil.visitSubTreeDFS`.
  */
 export async function pathsBelow(
   path: string,
@@ -137,8 +137,8 @@ export function statLines({ options }: CommandContext, stat: Stat): readonly str
 type Read = 'getData' | 'getChildren' | 'exists'
 
 /**
- * Reads, and sets the watch that `-w` asks for. Any second argument asks for it too, as it did before the options, with a
- * word about it.
+ * Reads a znode, and sets a watch if `-w` is given. A second argument also sets one: that is the
+ * deprecated syntax, and prints a warning.
  */
 async function read<Name extends Read>(
   context: CommandContext,
@@ -149,7 +149,8 @@ async function read<Name extends Read>(
   const { zk, options, err, onWatch } = context
   if (old !== undefined)
     err(
-      `'${old} path [watch]' has been deprecated. Please use '${old === 'get' ? 'get [-s]' : old} [-w] path' instead.`,
+      `'${old} path [watch]' has been deprecated. ` +
+        `Please use '${old === 'get' ? 'get [-s]' : old} [-w] path' instead.`,
     )
   const watch = options.flags.has('w') || old !== undefined
   const result = (await zk[name](path, { watch })) as {

@@ -1,4 +1,7 @@
-/** Commands about the session and its watches: addauth, whoami, sync, addWatch, removewatches, version. */
+/**
+ * Commands about the session and its watches: addauth, whoami, sync, addWatch, removewatches,
+ * version.
+ */
 import { isKeeperError } from '../../index.ts'
 import type { Command } from './command.ts'
 import { UsageError } from './parse.ts'
@@ -11,7 +14,7 @@ export const addauth: Command = {
   letters: '',
   needs: 1,
   async run({ zk, options, arg }) {
-    // As in zkCli.sh nobody waits for the answer; a refusal shows as the end of the session.
+    // Like zkCli.sh, do not wait for the reply. If authentication fails, the session ends.
     zk.addAuth(arg(0), options.args[1] ?? null).catch(() => undefined)
   },
 }
@@ -47,7 +50,8 @@ export const sync: Command = {
 
 export const addWatch: Command = {
   usage:
-    '[-m mode] path # optional mode is one of [PERSISTENT, PERSISTENT_RECURSIVE] - default is PERSISTENT_RECURSIVE',
+    '[-m mode] path # optional mode is one of [PERSISTENT, PERSISTENT_RECURSIVE] ' +
+    '- default is PERSISTENT_RECURSIVE',
   letters: 'm:',
   needs: 1,
   async run({ zk, options, arg, onEvents }) {

@@ -89,7 +89,8 @@ export const del: Command = {
   async run({ zk, options, arg, err }) {
     if (options.args.length > 1)
       err(
-        "'delete path [version]' has been deprecated. Please use 'delete [-v version] path' instead.",
+        "'delete path [version]' has been deprecated. " +
+          "Please use 'delete [-v version] path' instead.",
       )
     await zk.delete(arg(0), { version: versionOf(options.flags) })
   },

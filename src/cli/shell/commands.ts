@@ -1,4 +1,4 @@
-/** Every command of the shell under its name, and how a failed one explains itself. */
+/** The table of the shell's commands, and the messages for their errors. */
 import { InvalidPathError, isKeeperError, KeeperError } from '../../index.ts'
 import type { Command } from './command.ts'
 import { config, reconfig } from './commands-config.ts'
@@ -45,7 +45,6 @@ export const shellCommands: ReadonlyMap<string, string> = new Map([
   ['redo', 'cmdno'],
 ])
 
-/** All names in order. */
 export function commandNames(): readonly string[] {
   return [...commands.keys(), ...shellCommands.keys()].sort((a, b) => (a < b ? -1 : 1))
 }
@@ -75,10 +74,10 @@ const sentences: Readonly<Record<string, string>> = {
 }
 
 const NEW_CONFIG_NO_QUORUM =
-  'No quorum of new config is connected and up-to-date with the leader of last commmitted config - ' +
-  'try invoking reconfiguration after new servers are connected and synced'
+  'No quorum of new config is connected and up-to-date with the leader of last commmitted ' +
+  'config - try invoking reconfiguration after new servers are connected and synced'
 
-/** What a failed command says. Source: `CliWrapperException.getMessage`. */
+/** The message for a failed command. Source: `CliWrapperException.getMessage`. */
 export function explain(error: unknown): string {
   if (error instanceof InvalidPathError) return error.message
   if (isKeeperError(error, 'MARSHALLINGERROR')) return String(error.cause)

@@ -5,7 +5,10 @@ const FIRST_LINES = [
 ]
 const RULER = '+--------+-------------------------------------------------+----------------+'
 
-/** Bytes in rows of 16, as offset, hexadecimal and ASCII; nothing for none. Source: Netty's `ByteBufUtil.prettyHexDump`. */
+/**
+ * Formats bytes in rows of 16, with offset, hex and ASCII. Source: Netty's
+ * `ByteBufUtil.prettyHexDump`.
+ */
 export function hexDump(data: Uint8Array): string {
   if (data.length === 0) return ''
   const rows: string[] = []

@@ -2,12 +2,12 @@
 import { formatId } from '../../kernel/index.ts'
 
 /**
- * 64-bit ids become text, as everywhere in ZooKeeper's output (`0x100000003`): a JSON number would lose their last digits. Times
- * become numbers, bytes base64.
+ * 64-bit ids become text, as everywhere in ZooKeeper's output (`0x100000003`): a JSON number would
+ * lose their last digits. Times become numbers, bytes base64.
  */
 export function toJson(fields: object): string {
   return JSON.stringify(fields, function (this: Record<string, unknown>, key, prepared: unknown) {
-    // Not as a Stat or a Buffer writes itself: `prepared` is that.
+    // `prepared` has been through the `toJSON` of a Stat or Buffer; we need the original.
     const value = this[key]
     if (value instanceof Uint8Array) return base64Of(value)
     if (typeof value === 'object' && value !== null && 'czxid' in value) return { ...value }
@@ -18,7 +18,7 @@ export function toJson(fields: object): string {
 
 const TIMES: ReadonlySet<string> = new Set(['ctime', 'mtime', 'time', 'ttl'])
 
-/** A node's data: as text when it is text, else as base64; null when there are none. */
+/** A znode's data as text if it is valid UTF-8, otherwise as base64. */
 export function dataFields(
   data: Uint8Array | null,
 ): { readonly data: string | null } | { readonly base64: string } {
@@ -30,7 +30,6 @@ export function dataFields(
   }
 }
 
-/** Bytes as base64. */
 export function base64Of(data: Uint8Array): string {
   return Buffer.from(data.buffer, data.byteOffset, data.length).toString('base64')
 }

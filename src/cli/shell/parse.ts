@@ -1,14 +1,14 @@
-/** From a line to words, and from words to options: the rules of zkCli.sh. */
+/** Splits a line into words and parses options, by the rules of zkCli.sh. */
 
 /**
- * A word and the blanks around it. A blank is what `\s` means in Java: in JavaScript `\s` also means U+00A0, U+3000 and others, and these may
- * be part of a path.
+ * A word and the whitespace around it. Whitespace is Java's `\s`. JavaScript's `\s` also matches
+ * U+00A0, U+3000 and others, which may be part of a path.
  */
 const WORD = /[ \t\n\v\f\r]*([^"'][^ \t\n\v\f\r]*|"[^"]*"|'[^']*')[ \t\n\v\f\r]*/g
 
 /**
- * The words of a line: split at blanks, single or double quotes keep blanks together and are taken off.
- * Source: `ZooKeeperMain.MyCommandOptions.parseCommand`.
+ * Splits a line at whitespace, except inside single or double quotes, which are removed. Source:
+ * `ZooKeeperMain.MyCommandOptions.parseCommand`.
  */
 export function splitWords(line: string): readonly string[] {
   const words = Array.from(line.matchAll(WORD), (match) => match[1] as string)
@@ -17,7 +17,7 @@ export function splitWords(line: string): readonly string[] {
   return typed.map((word) => (/^["']/.test(word) ? word.slice(1, -1) : word))
 }
 
-/** A command line that cannot be understood: printed as it is. */
+/** An invalid command line. The message is printed unchanged. */
 export class UsageError extends Error {
   override name = 'UsageError'
 }
@@ -29,8 +29,9 @@ export interface Options {
 }
 
 /**
- * Tells options from arguments, wherever they stand. Letters may be joined (`-sw`), a value may follow at once (`-v3`); after
- * `--` all is argument, and `-1` is one, since it is a number. Throws a UsageError. Source: commons-cli's `DefaultParser`.
+ * Separates options from arguments, in any order. Letters may be joined (`-sw`), and a value may be
+ * attached (`-v3`). Negative numbers and everything after `--` are arguments. Throws a UsageError.
+ * Source: commons-cli's `DefaultParser`.
  *
  * @param known the letters, each followed by `:` when it takes a value, such as `sv:`
  * @param knownWords options of more than one letter; each takes a value
@@ -87,7 +88,7 @@ function valueOf(option: string, value: string | undefined): string {
   return value
 }
 
-/** A whole number of 32 bits, as versions are. Throws a UsageError. */
+/** Parses a 32-bit integer, such as a version. Throws a UsageError. */
 export function parseInt32(text: string, what: string): number {
   const number = /^[+-]?\d+$/.test(text) ? Number(text) : Number.NaN
   if (!(number >= -(2 ** 31) && number < 2 ** 31))

@@ -23,7 +23,7 @@ export interface ShellSettings {
   /** The session timeout to ask for, in ms. */
   readonly timeout: number
   readonly readOnly: boolean
-  /** The longest frame, in bytes; undefined for the usual. */
+  /** The longest frame, in bytes; undefined for the default. */
   readonly maxFrameLength: number | undefined
   /** How to connect over TLS; undefined for plain TCP. */
   readonly tls: TlsOptions | undefined
@@ -34,22 +34,22 @@ export interface ShellSettings {
 }
 
 export class Shell {
-  /** Of the last command; `quit` does not count. */
+  /** The exit code of the last command other than `quit`. */
   exitCode = EXIT_OK
-  /** Whether `quit` has been said. */
+  /** True after `quit` or `exit`. */
   quit = false
   private readonly settings: ShellSettings
   private server: string
   private zk: ZooKeeper
-  /** The client whose end is wanted; that of any other is an expiry. */
+  /** The client that we are closing on purpose. If another one closes, its session has expired. */
   private closing: ZooKeeper | undefined
   private printsWatches = true
   private readonly lines: string[] = []
-  /** Whether the command under way has had an answer. */
+  /** True once the current command has printed its result. */
   private answered = false
   private readonly printed = new WeakSet<WatchedEvent>()
 
-  /** Throws an Error with one clear sentence when `settings.server` is no connect string. */
+  /** Throws if `settings.server` is not a valid connect string. */
   constructor(settings: ShellSettings) {
     this.settings = settings
     this.server = settings.server
@@ -69,7 +69,7 @@ export class Shell {
     return zk
   }
 
-  /** The session's own events, as the default watcher of zkCli.sh sees them: changes, and nothing before the first connection. */
+  /** Prints state changes as zkCli.sh's default watcher does: none before the first connection. */
   private async printStates(zk: ZooKeeper): Promise<void> {
     let last: KeeperStateName = 'Disconnected'
     for await (const { connection } of zk.states()) {
@@ -80,7 +80,7 @@ export class Shell {
     }
   }
 
-  /** Waits for a session, at most its timeout. Answers whether there is one. */
+  /** Waits for a session, for at most the session timeout. Returns true if there is one. */
   async waitForConnection(): Promise<boolean> {
     const signal = AbortSignal.timeout(this.settings.timeout)
     return this.zk.connected({ signal }).then(
@@ -89,28 +89,27 @@ export class Shell {
     )
   }
 
-  /** Ends the session; `quietly` without a word about it. */
+  /** Closes the session. With `quietly`, the `Closed` event is not printed. */
   async close(quietly = false): Promise<void> {
     this.closing = this.zk
     if (quietly) this.printsWatches = false
     await this.zk.close()
-    // The word about it comes from a loop of its own: let it be the first to speak.
+    // Let `printStates` print the `Closed` event before anything else is printed.
     await new Promise((done) => setImmediate(done))
   }
 
-  /** What stands before the cursor. */
   prompt(): string {
     return `[zk: ${this.server}(${this.zk.state().connection}) ${this.lines.length}] `
   }
 
-  /** One line that was typed. An empty one is nothing. */
+  /** Runs one line of input. An empty line is ignored. */
   async executeLine(line: string): Promise<void> {
     if (line === '') return
     const at = this.lines.push(line) - 1
     await this.execute(splitWords(line), at)
   }
 
-  /** One command, in words. Afterwards `exitCode` is its own; `quit` leaves it as it was. */
+  /** Runs one command and sets `exitCode`, unless the command is `quit`. */
   async execute(words: readonly string[], at = this.lines.length): Promise<void> {
     this.answered = false
     try {
@@ -127,7 +126,7 @@ export class Shell {
     }
   }
 
-  /** The result of a command, as lines or as JSON. */
+  /** Prints the result of a command, as lines or as JSON. */
   private answer(fields: object, ...lines: readonly (string | readonly string[])[]): void {
     const { json, out } = this.settings
     this.answered = true
@@ -138,7 +137,7 @@ export class Shell {
     const [name, ...rest] = words
     if (name === undefined) throw new UsageError('No command entered')
     const command = commands.get(name)
-    if (command !== undefined) return this.talk(name, command, rest)
+    if (command !== undefined) return this.runOnServer(name, command, rest)
     if (!shellCommands.has(name)) {
       this.settings.err(usageText())
       throw new CommandNotFound(`Command not found: Command not found ${name}`)
@@ -153,8 +152,12 @@ export class Shell {
     this.quit ||= quits
   }
 
-  /** A command for the server. */
-  private async talk(name: string, command: Command, words: readonly string[]): Promise<void> {
+  /** Runs a command that needs the server. */
+  private async runOnServer(
+    name: string,
+    command: Command,
+    words: readonly string[],
+  ): Promise<void> {
     if (this.zk.state().session === 'LOST') {
       this.answer({ connected: false }, 'Not connected')
       return
@@ -187,7 +190,7 @@ export class Shell {
     }
   }
 
-  /** However many watches hear of one event, it is printed once: zkCli.sh has only one watcher. */
+  /** Prints an event once even if it fires several watches, because zkCli.sh has one watcher. */
   private printEvent(event: WatchedEvent): void {
     if (this.printed.has(event)) return
     this.printed.add(event)
@@ -236,7 +239,7 @@ export class Shell {
     this.zk = this.open()
   }
 
-  /** What a word may become: names of commands, or paths when it begins with a slash. Source: `JLineZNodeCompleter`. */
+  /** Tab completion of commands, and of paths after a slash. Source: `JLineZNodeCompleter`. */
   async complete(line: string): Promise<readonly [readonly string[], string]> {
     const word = line.slice(line.lastIndexOf(' ') + 1)
     if (!word.startsWith('/'))

@@ -1,4 +1,4 @@
-/** What operators ask of a server that the system refuses nearly everything. */
+/** Monitoring must keep working when a server is out of resources. */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import fs from 'node:fs'
@@ -10,13 +10,13 @@ import { askWord } from '../../src/cli/four-letter-word.ts'
 import { freePorts } from '../../src/cli/free-ports.ts'
 import { root } from '../support/source.ts'
 
-/** On a signal the server goes on as a user without a name, if its user may do that. */
+/** On SIGUSR2, a server that runs as root switches to a user id without a name. */
 const BECOME_NOBODY = `process.on('SIGUSR2', () => {
   if (process.getuid() === 0) process.setuid(12345)
   console.log('now as user', process.getuid())
 })`
 
-it('a server without a user name and without a free file descriptor answers all four-letter words and the AdminServer', {
+it('a server without a user name or free file descriptors still answers monitoring', {
   timeout: 120_000,
 }, async () => {
   const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'zk-poor-'))
@@ -74,7 +74,7 @@ it('a server without a user name and without a free file descriptor answers all 
   while (!(await askWord('127.0.0.1', port, 'srvr', 1_000))?.includes('Mode: '))
     await new Promise((resolve) => setTimeout(resolve, 20))
   const words = ['ruok', 'srvr', 'stat', 'mntr', 'conf', 'cons', 'envi', 'dirs', 'isro']
-  // Those who ask are connected before the descriptors run out; who comes later is disconnected.
+  // Connect these before the descriptors run out. Later connections are closed.
   const asking = await Promise.all(words.map(() => connect(port)))
   const overHttp = await connect(admin)
   const tooMany = await Promise.all(Array.from({ length: 100 }, () => connect(port)))
@@ -84,7 +84,7 @@ it('a server without a user name and without a free file descriptor answers all 
   const answers = new Map<string, string>()
   for (const [index, word] of words.entries()) {
     answers.set(word, await answerTo(asking[index] as net.Socket, word))
-    // Whoever comes now takes the descriptor that has become free, as soon as one who comes later is disconnected.
+    // Use up the freed descriptor. When the second connection is closed, none is left.
     await connect(port)
     await once((await connect(port)).resume(), 'close')
   }
@@ -101,7 +101,7 @@ it('a server without a user name and without a free file descriptor answers all 
   expect(server.exitCode).toBeNull()
 })
 
-/** Everything that comes back before the connection is closed. */
+/** Sends a request, and reads until the connection is closed. */
 async function answerTo(socket: net.Socket, question: string): Promise<string> {
   let answer = ''
   socket.on('data', (text: Buffer) => {

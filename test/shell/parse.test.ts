@@ -1,4 +1,4 @@
-/** The shell's small languages: lines, options, ACLs, Stats. */
+/** How the shell parses lines, options and ACLs, and how it prints Stats and errors. */
 import { expect, test } from 'vitest'
 import { formatAclEntry, formatDate, formatStat, parseAcl } from '../../src/cli/shell/acl.ts'
 import type { CommandContext } from '../../src/cli/shell/command.ts'
@@ -25,7 +25,7 @@ test.each([
   expect(splitWords(line)).toEqual(words)
 })
 
-test('options stand anywhere, joined or not, with their value beside or in them', () => {
+test('options may come anywhere, may be joined, and may have their value attached', () => {
   const read = (text: string) => {
     const { flags, args } = parseOptions(text.split(' '), 'sv:e')
     return [Object.fromEntries(flags), args]
@@ -49,7 +49,7 @@ test.each([
   expect(() => parseOptions(text.split(' '), 'sv:')).toThrow(message)
 })
 
-test('versions are numbers of 32 bits', () => {
+test('versions are 32-bit integers', () => {
   expect(
     ['-1', '0', '+7', '2147483647', '-2147483648'].map((text) => parseInt32(text, '-v')),
   ).toEqual([-1, 0, 7, 2147483647, -2147483648])
@@ -57,7 +57,7 @@ test('versions are numbers of 32 bits', () => {
     expect(() => parseInt32(text, '-v')).toThrow('-v argument must be an int value')
 })
 
-test('an ACL goes by its first and last colon; what is none is told and left out', () => {
+test('an ACL entry is split at its first and last colon; invalid ones are reported', () => {
   const complaints: string[] = []
   const acl = parseAcl('world:anyone:r,digest:bob:hash=:cdrwa,bad,a:b,ip:1.2.3.4:rzw', (message) =>
     complaints.push(message),
@@ -101,7 +101,7 @@ ephemeralOwner = 0xfffffffffffffffe\ndataLength = 3\nnumChildren = 4`,
   expect(formatDate(1795169780000n)).toMatch(/^Fri Nov 20 \d\d:\d\d:20 \S+ 2026$/)
 })
 
-test('failed commands in zkCli.sh’s words', () => {
+test('errors have the messages of zkCli.sh', () => {
   const said = (code: keyof typeof KeeperErrorCode) =>
     explain(new KeeperError(KeeperErrorCode[code], '/a'))
   expect(said('NONODE')).toBe('Node does not exist: /a')

@@ -1,24 +1,24 @@
-/** The files of a data folder, for the programs that look into them. */
+/** Finds and reads the files of a data folder, for `zk-log` and `zk-snapshot`. */
 import fs from 'node:fs'
 import path from 'node:path'
 
 /** How much of a file is in memory at a time, in bytes. */
-const PIECE = 1 << 20
+const CHUNK_SIZE = 1 << 20
 
 /** A file that cannot be used; the message says which and why. */
 export class UnusableFile extends Error {
   override name = 'UnusableFile'
 }
 
-/** The bytes of a file in pieces. Throws {@link UnusableFile}. */
-export function* piecesOf(file: string): Generator<Uint8Array> {
+/** Reads a file in chunks. Throws {@link UnusableFile}. */
+export function* chunksOf(file: string): Generator<Uint8Array> {
   const handle = open(file)
   try {
     for (;;) {
-      const piece = new Uint8Array(PIECE)
-      const length = fs.readSync(handle, piece)
+      const chunk = new Uint8Array(CHUNK_SIZE)
+      const length = fs.readSync(handle, chunk)
       if (length === 0) return
-      yield piece.subarray(0, length)
+      yield chunk.subarray(0, length)
     }
   } finally {
     fs.closeSync(handle)
@@ -26,8 +26,9 @@ export function* piecesOf(file: string): Generator<Uint8Array> {
 }
 
 /**
- * The files that a person means by a name: a file itself; of a folder, or of `version-2` in it, those that begin with `prefix`,
- * by the zxid in their names. Throws {@link UnusableFile} when there is none.
+ * Expands a name on the command line. A file stands for itself. A folder stands for the files in it
+ * (or in its `version-2`) that start with `prefix`, sorted by zxid. Throws {@link UnusableFile} if
+ * there are none.
  */
 export function filesAt(name: string, prefix: 'log.' | 'snapshot.'): readonly string[] {
   if (!fs.existsSync(name)) throw new UnusableFile(`${name}: there is no such file or folder`)
