@@ -1,6 +1,6 @@
 /**
- * The demo of chapter 00: one write on its way through three servers, and another one after the leader has failed.
- * `npx tsx chapters/00-first-steps.ts --help`; with `--live` it types into two real shells.
+ * The demo of chapter 00: one write passes through three servers, and a second write follows after
+ * the leader has failed. With `--live`, the demo types into two real shells.
  */
 
 import { formatId } from '../src/kernel/index.ts'
@@ -11,65 +11,67 @@ import { type ChapterOptions, chapterOptions } from './support/options.ts'
 import type { RenderOptions } from './support/render.ts'
 import { runDemo } from './support/run-demo.ts'
 
-/** The client's packets and those that carry a write; what keeps connections alive is left out. */
-const TOLD = new Set(['create2', 'reply', 'REQUEST', 'PROPOSAL', 'ACK', 'COMMIT'])
+/** The packets to show: those of the client and those that carry a write. Pings are left out. */
+const SHOWN = new Set(['create2', 'reply', 'REQUEST', 'PROPOSAL', 'ACK', 'COMMIT'])
 
 async function play({ seed }: ChapterOptions): Promise<readonly string[]> {
-  const theatre = new AsyncDemo(seed, { chapter: '00-first-steps' })
-  theatre.say(
+  const demo = new AsyncDemo(seed, { chapter: '00-first-steps' })
+  demo.say(
     'aside',
     'introduction',
-    'An application (app) is connected to one of three servers. Each line shows one message, which travels from ● to ▶. Times are in seconds.',
+    'An application (app) is connected to one of three servers. ' +
+      'Each line shows one message, which travels from ● to ▶. Times are in seconds.',
   )
-  await theatre.open()
-  theatre.ensemble.onObserved = ({ host, fact }) => {
+  await demo.open()
+  demo.ensemble.onObserved = ({ host, fact }) => {
     if (fact.kind === 'flushed')
-      theatre.think(host, 'flushed', `${host} has ${formatId(fact.zxid)} on its disk.`)
+      demo.think(host, 'flushed', `${host} has ${formatId(fact.zxid)} on its disk.`)
   }
-  const app = await theatre.client('app', theatre.followers)
-  await settled(theatre)
-  theatre.say('heading', 'write', 'ONE WRITE, from the application through all servers and back')
-  await theatre.answer(app.create('/seat-1', { data: 'Ada' }))
-  await settled(theatre)
-  const old = theatre.leader
-  theatre.say('heading', 'failure', 'THE LEADER FAILS, and the other servers carry on')
-  theatre.ensemble.world.crash(old, 'power')
-  theatre.say('fault', 'fault', `The leader, ${old}, loses power.`)
-  const failedAt = theatre.now
-  await theatre.until(
+  const app = await demo.client('app', demo.followers)
+  await settled(demo)
+  demo.say('heading', 'write', 'ONE WRITE, from the application through all servers and back')
+  await demo.answer(app.create('/seat-1', { data: 'Ada' }))
+  await settled(demo)
+  const old = demo.leader
+  demo.say('heading', 'failure', 'THE LEADER FAILS, and the other servers carry on')
+  demo.ensemble.world.crash(old, 'power')
+  demo.say('fault', 'fault', `The leader, ${old}, loses power.`)
+  const failedAt = demo.now
+  await demo.until(
     'the application is back',
-    () => theatre.leader !== '' && theatre.leader !== old && app.state().connection === 'CONNECTED',
+    () => demo.leader !== '' && demo.leader !== old && app.state().connection === 'CONNECTED',
   )
-  await settled(theatre)
-  const silence = ((theatre.now - failedAt) / 1000).toFixed(1)
-  theatre.say(
+  await settled(demo)
+  const silence = ((demo.now - failedAt) / 1000).toFixed(1)
+  demo.say(
     'aside',
     'again',
-    `${silence} seconds later, ${theatre.leader} is the leader, and the application sells the next seat.`,
+    `${silence} seconds later, ${demo.leader} is the leader, ` +
+      'and the application sells the next seat.',
   )
-  await theatre.answer(app.create('/seat-2', { data: 'Ben' }))
-  await settled(theatre)
-  const { children } = await theatre.answer(app.getChildren('/'))
-  theatre.say(
+  await demo.answer(app.create('/seat-2', { data: 'Ben' }))
+  await settled(demo)
+  const { children } = await demo.answer(app.getChildren('/'))
+  demo.say(
     'aside',
     'end',
     `The remaining servers have: ${children.filter((name) => name !== 'zookeeper').join(', ')}.`,
   )
-  return theatre.lines
+  return demo.lines
 }
 
-/** Until all servers that run serve in one epoch, and nothing is on its way. */
-async function settled(theatre: AsyncDemo): Promise<void> {
-  const { world, members } = theatre.ensemble
+/** Waits until all running servers serve in the same epoch and no write is in flight. */
+async function settled(demo: AsyncDemo): Promise<void> {
+  const { world, members } = demo.ensemble
   const epochs = () =>
     new Set(members.filter(({ name }) => world.isUp(name)).map(({ serving }) => serving?.epoch))
-  await theatre.until('all serve', () => epochs().size === 1 && !epochs().has(undefined))
-  await theatre.wait(50)
+  await demo.until('all serve', () => epochs().size === 1 && !epochs().has(undefined))
+  await demo.wait(50)
 }
 
-/** The acknowledgement with which a new leader is accepted is a matter for chapter 04. */
+/** Hides the ACK that accepts a new leader, which chapter 04 explains. */
 function tells({ name, text }: Message): boolean {
-  return TOLD.has(name) && !(name === 'ACK' && text.endsWith('00000000'))
+  return SHOWN.has(name) && !(name === 'ACK' && text.endsWith('00000000'))
 }
 
 function telling(): RenderOptions {
@@ -81,14 +83,15 @@ function telling(): RenderOptions {
   }
 }
 
-/** The first write alone. */
+/** The diagram shows only the first write. */
 function drawing(): RenderOptions {
   return { ...telling(), omits: new Set(['opening', 'failure']) }
 }
 
 const options = chapterOptions(
   '00-first-steps',
-  'First steps: one write on its way through three servers, and another one after the leader has failed.',
+  'First steps: one write on its way through three servers, ' +
+    'and another one after the leader has failed.',
   { live: 'start three real servers and type into two shells' },
   [],
 )

@@ -18,7 +18,7 @@ import { runDemo } from './support/run-demo.ts'
 const SERVERS = 5
 const NAMES = Array.from({ length: SERVERS }, (_, i) => `s${i + 1}`)
 const MINUTES_A_YEAR = 365 * 24 * 60
-/** The largest ensemble whose sets of servers are all tried. */
+/** The largest ensemble for which the demo tries every subset of the servers. */
 const LARGEST = 9
 
 function play({ seed, variants }: ChapterOptions): readonly string[] {
@@ -29,7 +29,7 @@ function telling(): RenderOptions {
   return { hosts: ['app', ...NAMES], tells: () => true, notes: new Set(['counts']) }
 }
 
-/** The scenes in which somebody says something. */
+/** The diagram shows only the scenes that have messages. */
 function drawing(): RenderOptions {
   return {
     ...telling(),
@@ -38,24 +38,26 @@ function drawing(): RenderOptions {
 }
 
 class Lesson {
-  private readonly stage: Demo
+  private readonly demo: Demo
   private readonly countsObservers: boolean
-  /** The servers in an order that the seed draws: who does what is cast from it. */
+  /** The servers, shuffled by the seed. A server's position decides its part in a scene. */
   private readonly cast: readonly string[]
 
   constructor(seed: bigint, countsObservers: boolean) {
-    this.stage = new Demo(seed, { chapter: '01-quorums', countsObservers })
+    this.demo = new Demo(seed, { chapter: '01-quorums', countsObservers })
     this.countsObservers = countsObservers
     this.cast = shuffled(NAMES, new Prng(seed))
   }
 
   play(): readonly string[] {
-    this.stage.say(
+    this.demo.say(
       'aside',
       'introduction',
-      'A theatre sells its seats. Its application (app) asks one server to sell a seat, and that server asks the others to note the sale. ' +
+      'A theatre sells its seats. Its application (app) asks one server to sell a seat, ' +
+        'and that server asks the others to note the sale. ' +
         'When enough servers have noted it, the application is told that the seat is sold. ' +
-        'Each line shows one message, which travels from ● to ▶ or is lost at ✗. A ● without an arrow marks a decision by a server.',
+        'Each line shows one message, which travels from ● to ▶ or is lost at ✗. ' +
+        'A ● without an arrow marks a decision by a server.',
     )
     this.twoAreEnough()
     this.halfIsEnough()
@@ -64,36 +66,35 @@ class Lesson {
     this.allSizes()
     this.dataCentres()
     this.observers()
-    return this.stage.lines
+    return this.demo.lines
   }
 
-  /** Confirmed by two of five, and those two fail. */
+  /** Two of five servers confirm a sale, and then both fail. */
   private twoAreEnough(): void {
-    this.stage.say('heading', 'two', '"TWO ARE ENOUGH, SO THAT ONE MAY FAIL": five servers')
+    this.demo.say('heading', 'two', '"TWO ARE ENOUGH, SO THAT ONE MAY FAIL": five servers')
     this.loseBoth(naiveQuorum('two', NAMES.map(sidOf)))
   }
 
   private halfIsEnough(): void {
-    this.stage.say(
-      'heading',
-      'half',
-      '"HALF OF THEM ARE ENOUGH": four servers, and a broken switch',
-    )
+    this.demo.say('heading', 'half', '"HALF OF THEM ARE ENOUGH": four servers, and a broken switch')
     this.splitEvenly(naiveQuorum('half', NAMES.slice(0, 4).map(sidOf)))
   }
 
   private moreThanHalf(): void {
-    this.stage.say('heading', 'majority', '"MORE THAN HALF": the same two stories')
+    this.demo.say('heading', 'majority', '"MORE THAN HALF": the same two stories')
     this.loseBoth(majority(NAMES.map(sidOf)))
-    this.stage.say('aside', 'again', 'Now four servers are split into two pairs:')
+    this.demo.say('aside', 'again', 'Now four servers are split into two pairs:')
     this.splitEvenly(majority(NAMES.slice(0, 4).map(sidOf)))
   }
 
-  /** Two servers note a sale and cannot tell the others. Then those two fail, and the seat is wanted again. */
+  /**
+   * Two servers record a sale but cannot reach the others. Both fail, and another customer asks for
+   * the same seat.
+   */
   private loseBoth(verifier: QuorumVerifier): void {
-    const { stage } = this
+    const { demo } = this
     const [first = '', second = '', third = '', ...others] = this.cast
-    const office = new Office(stage, SERVERS, verifier)
+    const office = new Office(demo, SERVERS, verifier)
     office.split(
       [
         [first, second],
@@ -113,10 +114,11 @@ class Lesson {
   }
 
   private splitEvenly(verifier: QuorumVerifier): void {
-    const office = new Office(this.stage, 4, verifier)
+    const office = new Office(this.demo, 4, verifier)
     office.split(
       [NAMES.slice(0, 2), NAMES.slice(2, 4)],
-      'A switch fails: s1 and s2 hear each other, s3 and s4 hear each other, and nothing passes between the two pairs.',
+      'A switch fails: s1 and s2 hear each other, s3 and s4 hear each other, ' +
+        'and nothing passes between the two pairs.',
     )
     office.sell('s1', 'seat-1', 'Ada')
     office.sell('s3', 'seat-1', 'Ben')
@@ -124,24 +126,24 @@ class Lesson {
     office.mend('The switch works again.')
   }
 
-  /** What the audience knows: who was told that the seat is theirs. */
+  /** Prints which customers received a confirmation for the seat. */
   private judge({ confirmed }: Office): void {
     const owners = confirmed.map(({ owner }) => owner)
     const verdicts = [
       'No customer was told that seat-1 is sold.',
       `Seat-1 was sold once, to ${owners[0]}.`,
     ]
-    this.stage.say(
+    this.demo.say(
       'aside',
       'verdict',
       verdicts[owners.length] ?? `Seat-1 was sold to ${owners.join(' AND to ')}.`,
     )
   }
 
-  /** A vote that is going on has three answers. */
+  /** A vote in progress is won, lost or pending. */
   private outcomes(): void {
     const verifier = majority(range(1, SERVERS))
-    this.stage.say(
+    this.demo.say(
       'heading',
       'outcomes',
       'WON, LOST, PENDING: a vote among five servers, answer by answer',
@@ -159,12 +161,12 @@ class Lesson {
         outcome(verifier, yes, no),
       ]
     })
-    this.stage.show(columns(rows))
+    this.demo.show(columns(rows))
   }
 
   /** Every ensemble of up to nine servers, and every set of its servers. */
   private allSizes(): void {
-    this.stage.say(
+    this.demo.say(
       'heading',
       'table',
       'MAJORITIES: trying every set of servers, for each ensemble size',
@@ -191,18 +193,20 @@ class Lesson {
         ((1 - available) * MINUTES_A_YEAR).toFixed(2),
       ].map(String)
     })
-    this.stage.show(columns([head, ...rows]))
+    this.demo.show(columns([head, ...rows]))
     const naive = factsOf(naiveQuorum('half', range(1, 4)), range(1, 4))
     const [a, b] = (naive.disjoint ?? []).map((set) => `{${[...set].join(', ')}}`)
-    this.stage.say(
+    this.demo.say(
       'aside',
       'up',
-      'The last column shows the minutes per year without a quorum, if each server is up 99% of the time and servers fail independently.',
+      'The last column shows the minutes per year without a quorum, ' +
+        'if each server is up 99% of the time and servers fail independently.',
     )
-    this.stage.say(
+    this.demo.say(
       'aside',
       'half',
-      `If two of four servers were enough, ${a} and ${b} would both be quorums, with no server in common.`,
+      `If two of four servers were enough, ${a} and ${b} would both be quorums, ` +
+        'with no server in common.',
     )
   }
 
@@ -213,9 +217,9 @@ class Lesson {
       [1, 2, 3].map((group) => [BigInt(group), range(3 * group - 2, 3 * group)]),
     )
     const rules = { majority: majority(sids), hierarchical: hierarchical(groups, new Map()) }
-    this.stage.say('heading', 'hierarchical', 'THREE DATA CENTRES: servers 1 2 3 · 4 5 6 · 7 8 9')
+    this.demo.say('heading', 'hierarchical', 'THREE DATA CENTRES: servers 1 2 3 · 4 5 6 · 7 8 9')
     for (const [name, rule] of Object.entries(rules))
-      this.stage.say('aside', name, `${name}: ${rule.describe()}`)
+      this.demo.say('aside', name, `${name}: ${rule.describe()}`)
     const facts = Object.values(rules).map((rule) => factsOf(rule, sids))
     const row = (head: string, tell: (rule: QuorumVerifier) => string) => [
       head,
@@ -227,7 +231,7 @@ class Lesson {
         rule.containsQuorum(new Set(sids.filter((sid) => !failed.includes(Number(sid)))))
           ? 'serves'
           : 'STOPS'
-    this.stage.show(
+    this.demo.show(
       columns([
         ['', ...Object.keys(rules)],
         ['smallest quorum', ...facts.map(({ smallest }) => String(smallest))],
@@ -246,12 +250,13 @@ class Lesson {
   private observers(): void {
     const voters = range(1, 3)
     const verifier = majority(this.countsObservers ? range(1, SERVERS) : voters)
-    this.stage.say(
+    this.demo.say(
       'heading',
       'observers',
-      `OBSERVERS: s1, s2, s3 vote, s4 and s5 observe${this.countsObservers ? '; this leader counts them too' : ''}`,
+      'OBSERVERS: s1, s2, s3 vote, ' +
+        `s4 and s5 observe${this.countsObservers ? '; this leader counts them too' : ''}`,
     )
-    const office = new Office(this.stage, SERVERS, verifier)
+    const office = new Office(this.demo, SERVERS, verifier)
     office.split(
       [
         ['s1', 's4', 's5'],
@@ -260,17 +265,20 @@ class Lesson {
       'A switch fails: s1 can reach only the observers, and s2 can reach only s3.',
     )
     office.sell('s1', 'seat-1', 'Ada')
-    this.stage.say('aside', 'votes', 'Two of the three voters are on the other side:')
+    this.demo.say('aside', 'votes', 'Two of the three voters are on the other side:')
     const other = majority(voters)
     const both = new Set(['s2', 's3'].map(sidOf))
-    this.stage.show([
-      `  s2 and s3 are ${other.containsQuorum(both) ? 'a quorum' : 'not a quorum'}: ${other.describe()}`,
+    this.demo.show([
+      `  s2 and s3 are ${other.containsQuorum(both) ? 'a quorum' : 'not a quorum'}: ` +
+        `${other.describe()}`,
     ])
     const told = office.confirmed.length > 0
-    this.stage.say(
+    this.demo.say(
       'aside',
       'verdict',
-      `They may sell seat-1${told ? ' too, but Ada has already been told that it is hers' : ', but s1 may not'}.`,
+      told
+        ? 'They may sell seat-1 too, but Ada has already been told that it is hers.'
+        : 'They may sell seat-1, but s1 may not.',
     )
   }
 }

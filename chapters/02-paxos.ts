@@ -1,6 +1,6 @@
 /**
- * The demo of chapter 02: Paxos agrees on one value, then on a log of them, and then Zab is given the same schedule.
- * `npx tsx chapters/02-paxos.ts --help`
+ * The demo of chapter 02: Paxos agrees on one value, then on a log of them, and then Zab is given
+ * the same schedule. `npx tsx chapters/02-paxos.ts --help`
  */
 import { broken } from './02-paxos/broken.ts'
 import { executed, tableOf, twoLeaders } from './02-paxos/log.ts'
@@ -24,8 +24,8 @@ import { runDemo } from './support/run-demo.ts'
 
 const HOSTS = ['app', 's1', 's2', 's3', 's4', 's5']
 
-/** Of whole servers, what keeps things alive, elects, and brings servers together is told in chapters 03 and 04. */
-const UNTOLD = new Set([
+/** Packets to hide: pings, election and synchronization. Chapters 03 and 04 explain them. */
+const HIDDEN = new Set([
   'accepted',
   'CONNECT',
   'CONNECTED',
@@ -40,57 +40,61 @@ const UNTOLD = new Set([
   'UPTODATE',
   'REVALIDATE',
 ])
-const TOLD = new Set([
-  ...[
-    'takes',
-    'value-proposed',
-    'accepted',
-    'chosen',
-    'given-up',
-    'leads',
-    'proposed-again',
-    'gap-filled',
-  ],
-  ...['histories-checked', 'sync-decided', 'trunc-received', 'snap-received', 'committed'],
+const SHOWN = new Set([
+  'takes',
+  'value-proposed',
+  'accepted',
+  'chosen',
+  'given-up',
+  'leads',
+  'proposed-again',
+  'gap-filled',
+  'histories-checked',
+  'sync-decided',
+  'trunc-received',
+  'snap-received',
+  'committed',
 ])
 
 function play({ seed }: ChapterOptions): readonly string[] {
-  const stage = new Demo(seed, { chapter: '02-paxos' })
-  stage.say(
+  const demo = new Demo(seed, { chapter: '02-paxos' })
+  demo.say(
     'aside',
     'introduction',
-    'The application (app) tells one of the servers s1, s2 … who gets a seat. "1 = Ada" means that the value of decision 1 is Ada. ' +
+    'The application (app) tells one of the servers s1, s2 … who gets a seat. ' +
+      '"1 = Ada" means that the value of decision 1 is Ada. ' +
       '"Ballot 2.3" is round 2 of server 3. Each message travels from ● to ▶ or is lost at ✗. ' +
       'A ● without an arrow marks something that happens on a server.',
   )
-  firstComes(stage)
-  secondProposer(stage, twoPhases(stage, seed))
-  duel(stage, seed)
-  everyOrder(stage)
-  mostReported(stage, seed)
-  strictlyGreater(stage)
-  stage.say('heading', 'leader1', 'MULTI-PAXOS: s3 leads')
-  const many = twoLeaders(stage, seed, 10)
-  stage.say('aside', 'logs', 'What is on the disks now:')
-  stage.show(tableOf(many))
-  stage.say('aside', 'applied', 's1 knows what was chosen, and carries out the decrees in order:')
-  stage.show(applied(many))
-  stage.heal('fault', 'Everything works again.')
-  stage.say(
+  firstComes(demo)
+  secondProposer(demo, twoPhases(demo, seed))
+  duel(demo, seed)
+  everyOrder(demo)
+  mostReported(demo, seed)
+  strictlyGreater(demo)
+  demo.say('heading', 'leader1', 'MULTI-PAXOS: s3 leads')
+  const many = twoLeaders(demo, seed, 10)
+  demo.say('aside', 'logs', 'What is on the disks now:')
+  demo.show(tableOf(many))
+  demo.say('aside', 'applied', 's1 knows what was chosen, and carries out the decrees in order:')
+  demo.show(applied(many))
+  demo.heal('fault', 'Everything works again.')
+  demo.say(
     'heading',
     'again',
     'ONE AT A TIME: the same failures, but each decree waits for the one before',
   )
   const one = twoLeaders(new Demo(seed, {}), seed, 1)
-  stage.show(tableOf(one))
-  stage.show(applied(one))
-  const zab = zabOnTheSameSchedule(stage, seed)
-  stage.say(
+  demo.show(tableOf(one))
+  demo.show(applied(one))
+  const zab = zabOnTheSameSchedule(demo, seed)
+  demo.say(
     'aside',
     'end',
-    `In the end, these znodes exist: ${zab}. The balcony was never opened, and no customer has a seat in it.`,
+    `In the end, these znodes exist: ${zab}. ` +
+      'The balcony was never opened, and no customer has a seat in it.',
   )
-  return stage.lines
+  return demo.lines
 }
 
 function applied(world: PaxosWorld): string[] {
@@ -106,12 +110,12 @@ function applied(world: PaxosWorld): string[] {
 function telling(): RenderOptions {
   return {
     hosts: HOSTS,
-    tells: ({ name, from, to }) => !UNTOLD.has(name) && from !== to,
-    notes: TOLD,
+    tells: ({ name, from, to }) => !HIDDEN.has(name) && from !== to,
+    notes: SHOWN,
   }
 }
 
-/** The schedule that parts the two: Multi-Paxos, then Zab. */
+/** The diagram shows the schedule on which Multi-Paxos and Zab differ. */
 function drawing(): RenderOptions {
   const drawn = new Set([
     'accept',

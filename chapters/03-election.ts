@@ -1,6 +1,6 @@
 /**
- * The demo of chapter 03: a sale that an election may lose, an election with its rounds and waits, a dead leader that is followed, and the number of votes.
- * `npx tsx chapters/03-election.ts --help`
+ * The demo of chapter 03: a sale that a bad election loses, an election with its rounds and waits,
+ * servers that follow a dead leader, and the number of votes that an election takes.
  */
 import { makeZxid } from '../src/kernel/index.ts'
 import { broken } from './03-election/broken.ts'
@@ -23,31 +23,35 @@ import type { RenderOptions } from './support/render.ts'
 import { runDemo } from './support/run-demo.ts'
 
 const HOSTS = ['s1', 's2', 's3', 's4', 's5']
-const TOLD = new Set([
-  ...[
-    'looking',
-    'vote-adopted',
-    'later-round-joined',
-    'vote-of-older-round',
-    'quorum-of-votes',
-    'elected',
-  ],
-  ...['ensemble-found', 'leader-check-failed', 'challenge-lost', 'called-back'],
+const SHOWN = new Set([
+  'looking',
+  'vote-adopted',
+  'later-round-joined',
+  'vote-of-older-round',
+  'quorum-of-votes',
+  'elected',
+  'ensemble-found',
+  'leader-check-failed',
+  'challenge-lost',
+  'called-back',
 ])
-/** How many elections are counted where one is not enough. */
+/** The number of elections behind each statistic. */
 const MANY = 100
-/** In these scenes followers look only so often whether their leader is there, in ms: long enough to be deceived. */
-const SLOW_GLANCE = 2000
+/**
+ * How often followers check their leader in these scenes, in ms. It is long, so that they still
+ * report a leader that has died.
+ */
+const SLOW_LEADER_CHECK = 2000
 
 function play({ seed }: ChapterOptions): Promise<readonly string[]> {
   return new Polls(seed).play()
 }
 
 function telling(): RenderOptions {
-  return { hosts: HOSTS, tells: () => true, notes: TOLD }
+  return { hosts: HOSTS, tells: () => true, notes: SHOWN }
 }
 
-/** One poll, and the server that comes late. */
+/** The diagram shows one election, and the server that starts late. */
 function drawing(): RenderOptions {
   const omits = new Set(['first', 'wait', 'no-rounds', 'rounds', 'ghost', 'connections', 'storm'])
   return {
@@ -71,9 +75,12 @@ class Polls extends Demo {
   /** Returns the trace. */
   async play(): Promise<readonly string[]> {
     this.aside(
-      'A theatre uses an ensemble of three or five servers to sell its seats. Each message leaves at ● and arrives at ▶. A ● without an arrow ' +
-        'marks something that a server does. Times are in seconds. A vote such as "LOOKING: 3 (epoch 1, 0x100000002), round 1" means: ' +
-        'I am looking for a leader, and I vote for server 3, whose log ends with change 2 of epoch 1.',
+      'A theatre uses an ensemble of three or five servers to sell its seats. ' +
+        'Each message leaves at ● and arrives at ▶. A ● without an arrow ' +
+        'marks something that a server does. Times are in seconds. ' +
+        'A vote such as "LOOKING: 3 (epoch 1, 0x100000002), round 1" means: ' +
+        'I am looking for a leader, and I vote for server 3, ' +
+        'whose log ends with change 2 of epoch 1.',
     )
     await this.firstVersion()
     this.poll()
@@ -90,7 +97,8 @@ class Polls extends Demo {
   private async firstVersion(): Promise<void> {
     this.say('heading', 'first', '"THE HIGHEST NUMBER LEADS"')
     this.aside(
-      's3 is down. s2 is the leader, and sells seat-2 to Ben. Both s1 and s2 store the sale, so it is confirmed. ' +
+      's3 is down. s2 is the leader, and sells seat-2 to Ben. ' +
+        'Both s1 and s2 store the sale, so it is confirmed. ' +
         'Then s2 loses power, and s3 comes back. Twenty seconds later:',
     )
     const rows: string[][] = []
@@ -107,7 +115,8 @@ class Polls extends Demo {
   private poll(): void {
     this.say('heading', 'poll', 'AN ELECTION in which the best server starts last')
     this.aside(
-      'The whole theatre had a power cut. s1 has one more change than the other servers, and takes a little longer to start.',
+      'The whole theatre had a power cut. ' +
+        's1 has one more change than the other servers, and takes a little longer to start.',
     )
     const world = this.begin({ configuration: voters(3), delay: [2, 12] })
     for (const sid of [1n, 2n, 3n])
@@ -122,7 +131,7 @@ class Polls extends Demo {
     this.until('all have decided', () => [1n, 2n, 3n].every((sid) => world.role(sid) !== 'LOOKING'))
   }
 
-  /** In the ensemble of the poll. */
+  /** A server joins the ensemble of the previous scene. */
   private late(): void {
     const world = this.world as ElectionWorld
     this.until('the leader is established', () => world.settled)
@@ -152,7 +161,10 @@ class Polls extends Demo {
     this.show(columns([['finalizeWait', 'best log leads', 'all have a leader after'], ...rows]))
   }
 
-  /** s3 is elected and fails; a connection between the others breaks, and on the new one s2 repeats what it has said last. */
+  /**
+   * s3 is elected and crashes. The connection between the other two breaks, and s2 resends its last
+   * vote on the new connection.
+   */
   private rounds(name: 'no-rounds' | 'rounds', title: string): void {
     this.say('heading', name, title)
     const [rules, tells] =
@@ -160,7 +172,7 @@ class Polls extends Demo {
         ? ([{}, 'notes'] as const)
         : ([{ mistake: withoutRounds }, 'votes'] as const)
     const world = this.begin(
-      { configuration: voters(3), delay: [2, 5], glance: SLOW_GLANCE, ...rules },
+      { configuration: voters(3), delay: [2, 5], glance: SLOW_LEADER_CHECK, ...rules },
       tells,
     )
     this.quietly(() => {
@@ -172,7 +184,7 @@ class Polls extends Demo {
         [1n, 2n, 3n].every((sid) => world.role(sid) !== 'LOOKING'),
       )
       world.crash(3n)
-      world.run(SLOW_GLANCE - 10)
+      world.run(SLOW_LEADER_CHECK - 10)
     })
     this.say(
       'fault',
@@ -184,11 +196,15 @@ class Polls extends Demo {
     this.say('fault', 'break', 'The connection between s1 and s2 breaks.')
     this.until(
       'the two have decided again',
-      () => world.now > SLOW_GLANCE + 150 && [1n, 2n].every((sid) => world.role(sid) !== 'LOOKING'),
+      () =>
+        world.now > SLOW_LEADER_CHECK + 150 &&
+        [1n, 2n].every((sid) => world.role(sid) !== 'LOOKING'),
     )
   }
 
-  /** Everybody remembers the leader that has just died, and tells so whoever asks. */
+  /**
+   * The followers have not noticed that their leader has died, and still report it to a new server.
+   */
   private ghost(): void {
     this.say(
       'heading',
@@ -205,7 +221,7 @@ class Polls extends Demo {
 
   private afterTheLeader(rules: Pick<WorldOptions, 'mistake'>, told: string | null): void {
     const world = this.begin(
-      { configuration: voters(5), delay: [2, 5], glance: SLOW_GLANCE, ...rules },
+      { configuration: voters(5), delay: [2, 5], glance: SLOW_LEADER_CHECK, ...rules },
       told === null ? 'notes' : 'votes',
     )
     this.quietly(() => {
@@ -252,12 +268,17 @@ class Polls extends Demo {
     const times = askingTimes(60_000, 3_600_000)
     const waits = times.slice(0, 4).map((time, i) => inSeconds(time - (times[i - 1] ?? 0)))
     this.aside(
-      `If a server gets no answer, it asks again after ${waits.join(' s, ')} s and so on. The wait doubles until it reaches one ` +
-        `minute, so the server asks ${times.length} times in an hour. Without back-off, it would ask ${askingTimes(200, 3_600_000).length} times.`,
+      `If a server gets no answer, it asks again after ${waits.join(' s, ')} s and so on. ` +
+        'The wait doubles until it reaches one ' +
+        `minute, so the server asks ${times.length} times in an hour. ` +
+        `Without back-off, it would ask ${askingTimes(200, 3_600_000).length} times.`,
     )
   }
 
-  /** A new world. Told are the elections' notes, or these and the votes, or what the connections do alone. */
+  /**
+   * Starts a new world. The scene shows the elections' notes, the notes and the votes, or only the
+   * connections.
+   */
   private begin(
     options: Omit<WorldOptions, 'seed'>,
     tells: 'notes' | 'votes' | 'connections' = 'votes',
@@ -277,7 +298,7 @@ class Polls extends Demo {
     return world
   }
 
-  /** Lets something happen that is not told. */
+  /** Runs `happen` without showing its steps. */
   private quietly(happen: () => void): void {
     const world = this.world as ElectionWorld
     const { onStep } = world

@@ -1,6 +1,6 @@
 /**
- * The demo of chapter 04: an ensemble sells seats, loses its leader in the middle of two sales, and the leader comes back.
- * `npx tsx chapters/04-zab.ts --help`
+ * The demo of chapter 04: an ensemble sells seats, loses its leader in the middle of two sales, and
+ * the leader comes back. `npx tsx chapters/04-zab.ts --help`
  */
 
 import { formatId, Prng, utf8, type Zxid } from '../src/kernel/index.ts'
@@ -23,33 +23,31 @@ import type { RenderOptions } from './support/render.ts'
 import { runDemo } from './support/run-demo.ts'
 
 const APP = 'app'
-/** What the demo draws is its own, so that it does not change what the world draws. */
+/** Gives the demo its own random numbers, so that it does not disturb those of the world. */
 const CASTING = 0xca57n
 
-/** Packets that only keep things alive, and votes, which are chapter 03. */
-const UNTOLD = new Set(['PING', 'ping', 'INITIAL', 'VOTE'])
+/** Packets to hide: pings, and votes (chapter 03). */
+const HIDDEN = new Set(['PING', 'ping', 'INITIAL', 'VOTE'])
 
-const TOLD = new Set([
-  ...[
-    'recovered',
-    'elected',
-    'discovery',
-    'registering',
-    'epoch-proposed',
-    'epoch-accepted',
-    'epoch-known',
-    'learner-ahead',
-  ],
-  ...[
-    'histories-checked',
-    'sync-decided',
-    'diff-received',
-    'trunc-received',
-    'snap-received',
-    'log-truncated',
-    'history-durable',
-  ],
-  ...['leader-serves', 'learner-serves', 'committed'],
+const SHOWN = new Set([
+  'recovered',
+  'elected',
+  'discovery',
+  'registering',
+  'epoch-proposed',
+  'epoch-accepted',
+  'epoch-known',
+  'learner-ahead',
+  'histories-checked',
+  'sync-decided',
+  'diff-received',
+  'trunc-received',
+  'snap-received',
+  'log-truncated',
+  'history-durable',
+  'leader-serves',
+  'learner-serves',
+  'committed',
 ])
 
 const HEADINGS = new Map([
@@ -69,15 +67,15 @@ function hostsOf({ servers }: ChapterOptions): string[] {
 function telling(options: ChapterOptions): RenderOptions {
   return {
     hosts: hostsOf(options),
-    tells: ({ name }) => !UNTOLD.has(name),
-    notes: TOLD,
+    tells: ({ name }) => !HIDDEN.has(name),
+    notes: SHOWN,
     headings: HEADINGS,
   }
 }
 
-/** A diagram shows the packets, and of the sentences only those that decide. */
+/** The diagram shows the packets, and only the decisive notes. */
 function drawing(options: ChapterOptions): RenderOptions {
-  const tells = ({ name }: Message) => !UNTOLD.has(name) && name !== 'REVALIDATE'
+  const tells = ({ name }: Message) => !HIDDEN.has(name) && name !== 'REVALIDATE'
   const notes = new Set([...HEADINGS.keys(), 'sync-decided', 'trunc-received', 'snap-received'])
   return {
     ...telling(options),
@@ -87,7 +85,7 @@ function drawing(options: ChapterOptions): RenderOptions {
   }
 }
 
-/** The play: who does what is drawn from the seed, when it happens is found by watching. */
+/** The seed assigns the servers their parts. The demo watches the run to time each fault. */
 class Sale {
   private readonly ensemble: Ensemble
   private readonly recording: EnsembleDemo
@@ -134,13 +132,15 @@ class Sale {
   private introduction(): string {
     const { names, ensemble } = this
     return (
-      `Seed ${ensemble.options.seed}. A theatre sells its seats: its application (app) creates one znode for each seat sold, ` +
-      `in an ensemble of ${names.length} servers. Each message leaves at ● and arrives at ▶, or is lost at ✗. Times are in seconds. ` +
+      `Seed ${ensemble.options.seed}. ` +
+      'A theatre sells its seats: its application (app) creates one znode for each seat sold, ' +
+      `in an ensemble of ${names.length} servers. ` +
+      'Each message leaves at ● and arrives at ▶, or is lost at ✗. Times are in seconds. ' +
       'A zxid such as 0x100000003 names a transaction: number 3 of epoch 1.'
     )
   }
 
-  /** A quorum of the servers starts; when it serves, the others come; then the application opens its session. */
+  /** Starts a quorum, then the other servers, and then the application's session. */
   private begin(): void {
     const { recording, random, names, ensemble } = this
     const late = shuffled(names, random).slice(0, (names.length - 1) / 2)
@@ -183,7 +183,10 @@ class Sale {
     this.sell('/seat-3', 'Dan')
   }
 
-  /** The leader goes down with one sale that has reached one follower, and one that nobody else knows of. Returns its name. */
+  /**
+   * Crashes the leader while one sale has reached one follower and another sale has reached none.
+   * Returns the leader's name.
+   */
   private loseTheLeader(): string {
     const { recording, random, names, logs, ensemble } = this
     const old = this.leader()
@@ -192,7 +195,8 @@ class Sale {
       random,
     )
     const [heir = '', ...others] = followers
-    // Just after its pings all followers have heard the leader at the same time, and the next ping is far.
+    // Start just after a round of pings: all followers have the same deadline, and no ping
+    // interferes.
     recording.untilStep(
       'the leader pings',
       ({ host, event }) => host === old && (event as { timer?: string }).timer === 'halfTick',
@@ -202,7 +206,8 @@ class Sale {
     recording.cut(
       [...others.map((name) => [old, name] as const), [heir, old]],
       'fault',
-      `A switch fails: ${old} can no longer reach ${listed(others)}, and ${heir} can no longer reach ${old}. The servers do not know it.`,
+      `A switch fails: ${old} can no longer reach ${listed(others)}, ` +
+        `and ${heir} can no longer reach ${old}. The servers do not know it.`,
     )
     const second = logs.last(old) + 1n
     recording.say('aside', 'sale', 'The application sells seat-2 to Ben.')
@@ -233,7 +238,7 @@ class Sale {
     return old
   }
 
-  /** Nobody is told that the leader is gone: silence has to tell it. */
+  /** The connections stay open, so the followers detect the crash only by their timeout. */
   private findANewLeader(): void {
     const { recording } = this
     let left = false
@@ -244,14 +249,15 @@ class Sale {
         'aside',
         'silence',
         'The other servers are not told about the failure. ' +
-          'They hear nothing from the leader for two seconds, which is the time limit in this run (syncLimit).',
+          'They hear nothing from the leader for two seconds, ' +
+          'which is the time limit in this run (syncLimit).',
       )
       recording.say('heading', 'phase', 'ELECTION: the longest log wins')
     })
     recording.until('the survivors serve clients', () => this.isSettled())
   }
 
-  /** The application was told nothing about two of its sales. It has to look. */
+  /** Two sales got no reply, so the application reads the seats to learn the outcome. */
   private lookForTheSeats(): void {
     const { recording, ensemble } = this
     recording.until('the application is back', () => this.clerk.waiting === 0)
@@ -261,7 +267,10 @@ class Sale {
     recording.until('the application has its answers', () => this.clerk.waiting === 0)
     const found = ensemble.history.operations.slice(asked).map(({ request, answer }) => {
       const seat = 'path' in request ? request.path.slice(1) : ''
-      return `${seat} ${answer.data ? `belongs to ${new TextDecoder().decode(answer.data)}` : 'is free'}`
+      return (
+        `${seat} ` +
+        `${answer.data ? `belongs to ${new TextDecoder().decode(answer.data)}` : 'is free'}`
+      )
     })
     recording.say('aside', 'found', `So ${found.join(', ')}.`)
   }
@@ -271,7 +280,8 @@ class Sale {
     recording.say('heading', 'phase', `THE OLD LEADER ${old} RETURNS`)
     recording.heal(
       'fault',
-      `Power and network are back. The last transaction in the log of ${old} is ${formatId(logs.last(old))}.`,
+      'Power and network are back. ' +
+        `The last transaction in the log of ${old} is ${formatId(logs.last(old))}.`,
     )
     ensemble.world.start(old)
     recording.until('all histories are the same', () => this.isSettled())
@@ -279,7 +289,7 @@ class Sale {
     recording.show(logs.table())
   }
 
-  /** Whether the two promises were kept: the reader may have broken the code on purpose. */
+  /** Checks both guarantees, because the reader may have broken the code on purpose. */
   private verdict(): string {
     const { ensemble, logs, names } = this
     const lost = ensemble.history
@@ -293,11 +303,11 @@ class Sale {
 
   private request(request: Operation['request']): void {
     this.clerk.ask(request)
-    // It would look into its list by itself, but only a few times a second.
+    // Wake the client: by itself it polls its queue only a few times a second.
     this.ensemble.world.tell(APP, { kind: 'timeout', timer: 'think' })
   }
 
-  /** Whether all servers that run serve, in one epoch, and have the same on their disks. */
+  /** True if all running servers serve in the same epoch and have equal logs. */
   private isSettled(): boolean {
     const { ensemble, names, logs } = this
     const leader = ensemble.leader()

@@ -1,7 +1,4 @@
-/**
- * The demo of chapter 05: what a znode is, and why servers pass on outcomes and not requests.
- * `npx tsx chapters/05-znodes.ts --help`
- */
+/** The demo of chapter 05: what a znode is, and why servers replicate results and not requests. */
 import { formatId, Prng, type SessionId, utf8 } from '../src/kernel/index.ts'
 import {
   containerCandidates,
@@ -14,7 +11,7 @@ import { type ACL, decodeTransaction, type Id, Perms, type Transaction } from '.
 import { broken } from './05-znodes/broken.ts'
 import { Preparer } from './05-znodes/preparer.ts'
 import { ask } from './05-znodes/question.ts'
-import { tellCode, tellTxn, tellWish, textOf, type Wish } from './05-znodes/requests.ts'
+import { formatCode, formatRequest, formatTxn, type Request, textOf } from './05-znodes/requests.ts'
 import { columns } from './support/columns.ts'
 import { Demo } from './support/demo.ts'
 import { fuzzySnapshot, loaded } from './support/fuzzy.ts'
@@ -23,15 +20,15 @@ import type { RenderOptions } from './support/render.ts'
 import { runDemo } from './support/run-demo.ts'
 
 const APP: SessionId = 0x1000a57e0000n
-/** The server itself, which asks for what nobody else may. */
+/** The session id of requests that the server itself makes. */
 const NOBODY: SessionId = 0n
 const SERVERS = ['s1', 's2', 's3'] as const
 const NOON = Date.UTC(2026, 0, 1, 12)
-/** What the demo draws is its own. */
+/** Gives the demo its own random numbers. */
 const CASTING = 0x5ea75n
 
-/** What the theatre asks for, in the order on which all servers have agreed. */
-const ORDER: readonly Wish[] = [
+/** The theatre's requests, in the order on which all servers have agreed. */
+const ORDER: readonly Request[] = [
   { op: 'create', path: '/free', data: '40' },
   { op: 'create', path: '/queue', data: null },
   { op: 'create', path: '/queue/n-', data: 'Ada', mode: 'PERSISTENT_SEQUENTIAL' },
@@ -40,7 +37,7 @@ const ORDER: readonly Wish[] = [
   { op: 'setData', path: '/free', data: '38', version: 1 },
   { op: 'setData', path: '/free', data: '37', version: 1 },
 ]
-/** s3 begins a snapshot after so many of them. */
+/** s3 begins a snapshot after this many requests. */
 const SNAPSHOT_AFTER = 2
 
 function play({ seed }: ChapterOptions): readonly string[] {
@@ -51,7 +48,7 @@ function telling(): RenderOptions {
   return { hosts: ['app', ...SERVERS], tells: () => true, notes: new Set() }
 }
 
-/** The only part in which somebody says something to somebody. */
+/** The diagram shows the only scene that has messages. */
 function drawing(): RenderOptions {
   return {
     ...telling(),
@@ -60,16 +57,18 @@ function drawing(): RenderOptions {
 }
 
 class Lesson {
-  private readonly stage: Demo
-  /** By how many ms the clock of each server is wrong. */
+  private readonly demo: Demo
+  /** The error of each server's clock, in ms. */
   private readonly skews: readonly number[]
-  /** So many requests have come when the snapshot's writer reaches the znodes that they change. */
+  /**
+   * The number of requests that have arrived when the snapshot reaches the znodes that they change.
+   */
   private readonly snapshotEnd: number
   private time = NOON
 
   constructor(seed: bigint) {
     const random = new Prng(seed ^ CASTING)
-    this.stage = new Demo(seed, { chapter: '05-znodes' })
+    this.demo = new Demo(seed, { chapter: '05-znodes' })
     this.skews = SERVERS.map(() => random.below(4000) - 2000)
     this.snapshotEnd = SNAPSHOT_AFTER + 1 + random.below(3)
   }
@@ -77,7 +76,8 @@ class Lesson {
   /** Returns the trace. */
   play(): readonly string[] {
     this.aside(
-      'A theatre sells its seats. /free says how many are left. Customers who are waiting for returned tickets take a number in /queue. ' +
+      'A theatre sells its seats. /free says how many are left. ' +
+        'Customers who are waiting for returned tickets take a number in /queue. ' +
         'Three servers keep the znodes, and all of them get the same requests in the same order.',
     )
     this.firstVersion()
@@ -87,7 +87,7 @@ class Lesson {
     this.numbers()
     this.underWay()
     this.rights()
-    return this.stage.lines
+    return this.demo.lines
   }
 
   private firstVersion(): void {
@@ -95,59 +95,61 @@ class Lesson {
     const servers = this.skews.map((skew) => this.preparer(skew))
     const trees = servers.map(({ database }) => database.tree)
     const rows: string[][] = []
-    const snapshot = this.inOrder(servers[2]?.database, (wish) => {
+    const snapshot = this.inOrder(servers[2]?.database, (request) => {
       rows.push([
         `${rows.length + 1}`,
-        tellWish(wish),
-        ...servers.map((server) => this.carryOut(server, wish)),
+        formatRequest(request),
+        ...servers.map((server) => this.carryOut(server, request)),
       ])
     })
-    this.stage.show(columns([['', 'request', ...SERVERS], ...rows]))
+    this.demo.show(columns([['', 'request', ...SERVERS], ...rows]))
     this.aside('The znodes that each server has now:')
-    this.stage.show(comparison(trees))
+    this.demo.show(comparison(trees))
     const again = this.preparer(this.skews[2], this.restart(snapshot))
-    for (const wish of ORDER.slice(SNAPSHOT_AFTER)) this.carryOut(again, wish)
+    for (const request of ORDER.slice(SNAPSHOT_AFTER)) this.carryOut(again, request)
     this.aside(
-      `s3 starts from the snapshot and carries out requests ${SNAPSHOT_AFTER + 1} to ${ORDER.length} again. The result:`,
+      `s3 starts from the snapshot and carries out requests ${SNAPSHOT_AFTER + 1} to ` +
+        `${ORDER.length} again. The result:`,
     )
-    this.stage.show(comparison([...trees.slice(0, 2), again.database.tree]))
+    this.demo.show(comparison([...trees.slice(0, 2), again.database.tree]))
   }
 
   private rule(): void {
     this.heading('rule', 'THE RULE: the leader works out the result, and all servers apply it')
-    const { stage } = this
+    const { demo } = this
     const leader = this.preparer()
     const [s2, s3] = [new ZKDatabase(), new ZKDatabase()]
     const txns: Transaction[] = []
-    const snapshot = this.inOrder(s3, (wish) => {
-      stage.tell('app', 's1', 'request', tellWish(wish))
-      const prepared = leader.prepare(APP, wish)
+    const snapshot = this.inOrder(s3, (request) => {
+      demo.tell('app', 's1', 'request', formatRequest(request))
+      const prepared = leader.prepare(APP, request)
       txns.push(decodeTransaction(prepared.bytes))
       for (const server of ['s2', 's3'])
-        stage.tell(
+        demo.tell(
           's1',
           server,
           'PROPOSAL',
-          `PROPOSAL ${formatId(prepared.zxid)} ${tellTxn(prepared.txn)}`,
+          `PROPOSAL ${formatId(prepared.zxid)} ${formatTxn(prepared.txn)}`,
         )
       const code = leader.commit(prepared)
       for (const database of [s2, s3]) database.apply(decodeTransaction(prepared.bytes))
-      stage.tell('s1', 'app', 'reply', tellCode(code))
+      demo.tell('s1', 'app', 'reply', formatCode(code))
     })
     const restarted = this.restart(snapshot)
     for (const txn of txns.slice(SNAPSHOT_AFTER)) restarted.apply(txn)
     this.aside(
-      `s3 starts from the snapshot and applies transactions ${SNAPSHOT_AFTER + 1} to ${ORDER.length} again. The result:`,
+      `s3 starts from the snapshot and applies transactions ${SNAPSHOT_AFTER + 1} to ` +
+        `${ORDER.length} again. The result:`,
     )
-    stage.show(comparison([leader.database.tree, s2.tree, restarted.tree]))
+    demo.show(comparison([leader.database.tree, s2.tree, restarted.tree]))
   }
 
-  /** Lets the requests come, one a second. Returns the snapshot that s3 has written meanwhile. */
-  private inOrder(s3: ZKDatabase = new ZKDatabase(), each: (wish: Wish) => void): Uint8Array {
+  /** Submits the requests, one per second. Returns the snapshot that s3 has written meanwhile. */
+  private inOrder(s3: ZKDatabase = new ZKDatabase(), each: (request: Request) => void): Uint8Array {
     const next = (from: number, to: number) => {
-      for (const wish of ORDER.slice(from, to)) {
+      for (const request of ORDER.slice(from, to)) {
         this.time += 1000
-        each(wish)
+        each(request)
       }
     }
     next(0, SNAPSHOT_AFTER)
@@ -158,11 +160,13 @@ class Lesson {
 
   private restart(snapshot: Uint8Array): ZKDatabase {
     const meanwhile = this.snapshotEnd - SNAPSHOT_AFTER
-    this.stage.say(
+    this.demo.say(
       'fault',
       'restart',
-      `s3 loses power. Its disk has a snapshot that was started after request ${SNAPSHOT_AFTER}. While the snapshot was being written, ` +
-        `${meanwhile === 1 ? 'one more request was' : `${meanwhile} more requests were`} carried out, and their results are in it too.`,
+      's3 loses power. Its disk has a snapshot that was started after request ' +
+        `${SNAPSHOT_AFTER}. While the snapshot was being written, ` +
+        `${meanwhile === 1 ? 'one more request was' : `${meanwhile} more requests were`} ` +
+        'carried out, and their results are in it too.',
     )
     return loaded(snapshot, BigInt(SNAPSHOT_AFTER))
   }
@@ -170,7 +174,7 @@ class Lesson {
   private stat(): void {
     this.heading('stat', 'THE STAT: what a znode knows about itself')
     const server = this.preparer()
-    const wishes: readonly Wish[] = [
+    const requests: readonly Request[] = [
       { op: 'create', path: '/hall', data: 'plan' },
       { op: 'create', path: '/hall/1', data: 'Ada' },
       { op: 'setData', path: '/hall', data: 'new plan', version: 0 },
@@ -179,8 +183,8 @@ class Lesson {
       { op: 'delete', path: '/hall/1', version: 1 },
       { op: 'setACL', path: '/hall', acl: readOnly, version: 0 },
     ]
-    const stats = wishes.map((wish) => {
-      this.carryOut(server, wish)
+    const stats = requests.map((request) => {
+      this.carryOut(server, request)
       return statOf(server.database.tree, '/hall')
     })
     const fields = [
@@ -193,10 +197,10 @@ class Lesson {
       'numChildren',
       'dataLength',
     ] as const
-    this.stage.show(wishes.map((wish, i) => `  ${i + 1}  ${tellWish(wish)}`))
-    this.stage.show(
+    this.demo.show(requests.map((request, i) => `  ${i + 1}  ${formatRequest(request)}`))
+    this.demo.show(
       columns([
-        ['/hall after', ...wishes.map((_, i) => `${i + 1}`)],
+        ['/hall after', ...requests.map((_, i) => `${i + 1}`)],
         ...fields.map((field) => [field, ...stats.map((stat) => `${stat[field]}`)]),
       ]),
     )
@@ -206,7 +210,7 @@ class Lesson {
     this.heading('kinds', 'THE KINDS of znodes, and when each of them is deleted')
     const server = this.preparer()
     const { tree } = server.database
-    const kinds: readonly (readonly [string, string, Wish])[] = [
+    const kinds: readonly (readonly [string, string, Request])[] = [
       ['persistent', '/seat-1', { op: 'create', path: '/seat-1', data: 'Ada' }],
       ['ephemeral', '/hold-7', { op: 'create', path: '/hold-7', data: 'Ben', mode: 'EPHEMERAL' }],
       ['container', '/queue', { op: 'create', path: '/queue', data: null, mode: 'CONTAINER' }],
@@ -216,8 +220,8 @@ class Lesson {
         { op: 'create', path: '/offer', data: '', mode: 'PERSISTENT_WITH_TTL', ttl: 60_000 },
       ],
     ]
-    const rows = kinds.map(([kind, path, wish]) => {
-      this.carryOut(server, wish)
+    const rows = kinds.map(([kind, path, request]) => {
+      this.carryOut(server, request)
       const { ephemeralOwner = 0n, data = null } = tree.getNode(path) ?? {}
       const owners = [
         formatId(BigInt.asUintN(64, ephemeralOwner)),
@@ -225,11 +229,11 @@ class Lesson {
       ]
       return [kind, path, ...owners, data === null ? 'null' : `${data.length} bytes`]
     })
-    this.stage.show(columns([['', '', 'ephemeralOwner', 'as clients see it', 'data'], ...rows]))
+    this.demo.show(columns([['', '', 'ephemeralOwner', 'as clients see it', 'data'], ...rows]))
     const log: string[][] = []
     const then = (what: string, outcome = '') =>
       log.push([timeOfDay(this.time).slice(0, 8), what, outcome, paths(tree)])
-    const ask = (wish: Wish) => then(tellWish(wish), this.carryOut(server, wish))
+    const ask = (request: Request) => then(formatRequest(request), this.carryOut(server, request))
     ask({ op: 'create', path: '/hold-7/x', data: null })
     ask({ op: 'create', path: '/queue/Cleo', data: null, mode: 'EPHEMERAL' })
     ask({ op: 'closeSession' })
@@ -239,7 +243,7 @@ class Lesson {
       for (const path of candidates) this.carryOut(server, { op: 'deleteContainer', path }, NOBODY)
       then(`leader deletes ${candidates.join(' ')}`)
     }
-    this.stage.show(
+    this.demo.show(
       log.flatMap(([at, what, outcome, there]) => [
         `  ${at}  ${what}${outcome === '' ? '' : ` → ${outcome}`}`,
         `            znodes: ${there}`,
@@ -251,13 +255,13 @@ class Lesson {
     this.heading('numbers', 'NUMBERS come from a counter, not from the number of children')
     const server = this.preparer()
     this.carryOut(server, { op: 'create', path: '/queue', data: null })
-    const next: Wish = {
+    const next: Request = {
       op: 'create',
       path: '/queue/n-',
       data: null,
       mode: 'PERSISTENT_SEQUENTIAL',
     }
-    const wishes: readonly Wish[] = [
+    const requests: readonly Request[] = [
       next,
       next,
       { op: 'create', path: '/queue/n-0000000001', data: null },
@@ -265,75 +269,77 @@ class Lesson {
       { op: 'delete', path: '/queue/n-0000000000', version: -1 },
       next,
     ]
-    const rows = wishes.map((wish) => this.numberRow(server, wish))
+    const rows = requests.map((request) => this.numberRow(server, request))
     const latest = rows.at(-1)?.[1]
     rows.push(
-      ...[{ op: 'delete', path: `/queue/${latest}`, version: -1 } as const, next].map((wish) =>
-        this.numberRow(server, wish),
+      ...[{ op: 'delete', path: `/queue/${latest}`, version: -1 } as const, next].map((request) =>
+        this.numberRow(server, request),
       ),
     )
-    this.stage.show(columns([['request', 'outcome', 'creations', 'children'], ...rows]))
+    this.demo.show(columns([['request', 'outcome', 'creations', 'children'], ...rows]))
     const queue = server.database.tree.getNode('/queue')
     if (queue !== undefined) queue.cversion = 0x7fff_fffe
     this.aside('About 2.1 billion creations later:')
-    this.stage.show(columns([next, next, next].map((wish) => this.numberRow(server, wish))))
+    this.demo.show(columns([next, next, next].map((request) => this.numberRow(server, request))))
     this.aside('This time, three requests arrive before the first of them is applied:')
     if (queue !== undefined)
       for (const name of queue.children ?? []) server.database.tree.deleteNode(`/queue/${name}`, 0n)
     if (queue !== undefined) queue.cversion = 0x7fff_ffff
-    const prepared = [next, next, next].map((wish) => server.prepare(APP, wish))
+    const prepared = [next, next, next].map((request) => server.prepare(APP, request))
     for (const each of prepared) server.commit(each)
-    this.stage.show(
+    this.demo.show(
       columns(
         prepared.map(({ txn }) => [
-          tellWish(next),
-          'path' in txn ? txn.path.slice(7) : tellTxn(txn),
+          formatRequest(next),
+          'path' in txn ? txn.path.slice(7) : formatTxn(txn),
         ]),
       ),
     )
   }
 
-  private numberRow(server: Preparer, wish: Wish): string[] {
-    const prepared = server.prepare(APP, wish)
+  private numberRow(server: Preparer, request: Request): string[] {
+    const prepared = server.prepare(APP, request)
     const outcome =
       server.commit(prepared) === 0 && 'path' in prepared.txn
         ? prepared.txn.path.slice(7)
-        : tellTxn(prepared.txn)
+        : formatTxn(prepared.txn)
     const { cversion = 0, children } = server.database.tree.getNode('/queue') ?? {}
-    return [tellWish(wish), outcome, `${cversion}`, `${children?.size ?? 0}`]
+    return [formatRequest(request), outcome, `${cversion}`, `${children?.size ?? 0}`]
   }
 
   private underWay(): void {
     this.heading('underWay', 'SEVERAL WRITES AT ONCE: checked against the results of earlier ones')
-    const wishes: readonly Wish[] = [
+    const requests: readonly Request[] = [
       { op: 'setData', path: '/free', data: '39', version: 0 },
       { op: 'setData', path: '/free', data: '39', version: 0 },
       { op: 'multi', of: [buy('Ada'), { op: 'setData', path: '/free', data: '38', version: 0 }] },
       { op: 'multi', of: [buy('Ben'), { op: 'setData', path: '/free', data: '38', version: 1 }] },
     ]
     this.aside(
-      '/free is "40" and has version 0. Four requests arrive before the first of them is committed:',
+      '/free is "40" and has version 0. ' +
+        'Four requests arrive before the first of them is committed:',
     )
-    this.stage.show(this.allAtOnce(this.preparer(), wishes))
+    this.demo.show(this.allAtOnce(this.preparer(), requests))
     this.aside('The same requests, sent to a leader that looks only at its tree:')
     const forgetful = this.preparer()
     forgetful.forgetWhatIsUnderWay()
-    this.stage.show(this.allAtOnce(forgetful, wishes))
+    this.demo.show(this.allAtOnce(forgetful, requests))
   }
 
   /** Prepares all requests before the first is committed. */
-  private allAtOnce(server: Preparer, wishes: readonly Wish[]): string[] {
+  private allAtOnce(server: Preparer, requests: readonly Request[]): string[] {
     this.carryOut(server, { op: 'create', path: '/free', data: '40' })
-    const prepared = wishes.map((wish) => server.prepare(APP, wish))
+    const prepared = requests.map((request) => server.prepare(APP, request))
     for (const each of prepared) server.commit(each)
     const told = prepared.flatMap(({ txn }, i) => [
-      `  ${i + 1}  ${tellWish(wishes[i] as Wish)}`,
-      `     → ${tellTxn(txn)}`,
+      `  ${i + 1}  ${formatRequest(requests[i] as Request)}`,
+      `     → ${formatTxn(txn)}`,
     ])
     const { tree } = server.database
     return [
       ...told,
-      `  then /free is "${dataOf(tree, '/free')}", version ${tree.getNode('/free')?.version}; /seat-1 is ${dataOf(tree, '/seat-1') ?? 'free'}`,
+      `  then /free is "${dataOf(tree, '/free')}", version ${tree.getNode('/free')?.version}; ` +
+        `/seat-1 is ${dataOf(tree, '/seat-1') ?? 'free'}`,
     ]
   }
 
@@ -342,15 +348,16 @@ class Lesson {
     const server = this.preparer()
     const office: Id = { scheme: 'digest', id: digestId(utf8('office:secret')) }
     const acl: readonly ACL[] = [...readOnly, { perms: Perms.ALL, id: { scheme: 'auth', id: '' } }]
-    const row = (who: string, wish: Wish, ids: readonly Id[] = []) => [
+    const row = (who: string, request: Request, ids: readonly Id[] = []) => [
       who,
-      tellWish(wish),
-      tellCode(server.commit(server.prepare(APP, wish, ids))),
+      formatRequest(request),
+      formatCode(server.commit(server.prepare(APP, request, ids))),
     ]
     this.aside(
-      'The box office creates /free. Every client may read it, but only the box office may write to it.',
+      'The box office creates /free. ' +
+        'Every client may read it, but only the box office may write to it.',
     )
-    this.stage.show(
+    this.demo.show(
       columns([
         row('anyone', { op: 'create', path: '/free', data: '40', acl }),
         row('office', { op: 'create', path: '/free', data: '40', acl }, [office]),
@@ -369,12 +376,12 @@ class Lesson {
     })
     this.carryOut(server, { op: 'create', path: `${quota}/zookeeper_stats`, data: null })
     this.aside('An operator sets a quota of five bytes for /queue and everything below it.')
-    this.stage.show(
+    this.demo.show(
       columns(
         ['Ada', 'Ben'].map((data) => row('anyone', { op: 'create', path: `/queue/${data}`, data })),
       ),
     )
-    this.stage.show([
+    this.demo.show([
       `  ${quota}/zookeeper_stats: ${dataOf(server.database.tree, `${quota}/zookeeper_stats`)}`,
     ])
   }
@@ -383,21 +390,21 @@ class Lesson {
     return new Preparer([APP], () => this.time + skew, database)
   }
 
-  /** Returns what the client is told. */
-  private carryOut(server: Preparer, wish: Wish, session = APP): string {
-    return tellCode(server.commit(server.prepare(session, wish)))
+  /** Returns the result that the client receives. */
+  private carryOut(server: Preparer, request: Request, session = APP): string {
+    return formatCode(server.commit(server.prepare(session, request)))
   }
 
   private heading(name: string, text: string): void {
-    this.stage.say('heading', name, text)
+    this.demo.say('heading', name, text)
   }
 
   private aside(text: string): void {
-    this.stage.say('aside', 'aside', text)
+    this.demo.say('aside', 'aside', text)
   }
 }
 
-/** A seat is sold, in a multi. */
+/** The multi that sells a seat. */
 function buy(owner: string) {
   return { op: 'create', path: '/seat-1', data: owner } as const
 }
@@ -425,7 +432,7 @@ function comparison(trees: readonly DataTree[]): string[] {
   ])
 }
 
-/** What there is below the root but for ZooKeeper's own nodes. */
+/** All paths except ZooKeeper's own znodes. */
 function paths(tree: DataTree): string {
   return [...tree.pathsBelow('/')]
     .filter((path) => path !== '' && !path.startsWith('/zookeeper'))

@@ -1,6 +1,6 @@
 /**
- * The demo of chapter 07: a board in the foyer shows who sits where, and must never contradict itself.
- * `npx tsx chapters/07-watches.ts --help`
+ * The demo of chapter 07: a board in the foyer shows who sits where, and must never contradict
+ * itself. `npx tsx chapters/07-watches.ts --help`
  */
 import type { ZooKeeper } from '../src/client/index.ts'
 import { fromUtf8, type Millis } from '../src/kernel/index.ts'
@@ -14,25 +14,24 @@ import { type ChapterOptions, chapterOptions } from './support/options.ts'
 import type { RenderOptions } from './support/render.ts'
 import { runDemo } from './support/run-demo.ts'
 
-/** All of it is said between clients and their servers. */
-const TOLD = new Set([
-  ...[
-    'CONNECT',
-    'CONNECTED',
-    'create2',
-    'setData',
-    'delete',
-    'getData',
-    'exists',
-    'addWatch',
-    'setWatches',
-    'setWatches2',
-    'removeWatches',
-    'auth',
-  ],
-  ...['reply', 'notification'],
+/** The packets to show. All of them pass between clients and their servers. */
+const SHOWN = new Set([
+  'CONNECT',
+  'CONNECTED',
+  'create2',
+  'setData',
+  'delete',
+  'getData',
+  'exists',
+  'addWatch',
+  'setWatches',
+  'setWatches2',
+  'removeWatches',
+  'auth',
+  'reply',
+  'notification',
 ])
-/** How long a commit needs to reach everybody. */
+/** Long enough for a commit to reach all servers. */
 const A_MOMENT: Millis = 30
 const TIMEOUT: Millis = 6000
 
@@ -43,7 +42,7 @@ async function play({ seed }: ChapterOptions): Promise<readonly string[]> {
 function telling(): RenderOptions {
   return {
     hosts: ['app', 'board', 's1', 's2', 's3'],
-    tells: ({ name }: Message) => TOLD.has(name),
+    tells: ({ name }: Message) => SHOWN.has(name),
     notes: new Set(),
     omits: new Set(['opening']),
   }
@@ -59,16 +58,17 @@ interface Cast {
 }
 
 class Foyer {
-  private readonly theatre: AsyncDemo
+  private readonly demo: AsyncDemo
 
   constructor(seed: bigint) {
-    this.theatre = new AsyncDemo(seed, { chapter: '07-watches' })
+    this.demo = new AsyncDemo(seed, { chapter: '07-watches' })
   }
 
   /** Returns the trace. */
   async play(): Promise<readonly string[]> {
     this.aside(
-      'A board in the foyer shows who has seat 1, and how many seats are free. To sell a seat, the app first writes a name into /seat-1, ' +
+      'A board in the foyer shows who has seat 1, and how many seats are free. ' +
+        'To sell a seat, the app first writes a name into /seat-1, ' +
         'and then lowers the number in /free. The board shows what it last read.',
     )
     await this.polling()
@@ -79,11 +79,11 @@ class Foyer {
     await this.away(cast)
     await this.recursive(cast)
     await this.acl(cast)
-    return this.theatre.lines
+    return this.demo.lines
   }
 
   private async polling(): Promise<void> {
-    const { theatre } = this
+    const { demo } = this
     const { app, board } = await this.open(
       'polling',
       'A FIRST VERSION: the board asks again and again',
@@ -91,16 +91,17 @@ class Foyer {
     let [reads, news] = [0, 0]
     let shown = ''
     for (let i = 0; i < 6; i++) {
-      await theatre.wait(500)
+      await demo.wait(500)
       if (i === 1) await this.write(app, '/seat-1', 'Ada')
       if (i === 3) for (const owner of ['nobody', 'Ben']) await this.write(app, '/seat-1', owner)
-      const { data } = await theatre.answer(board.getData('/seat-1'))
+      const { data } = await demo.answer(board.getData('/seat-1'))
       reads++
       if (fromUtf8(data as Uint8Array) !== shown) news++
       shown = fromUtf8(data as Uint8Array)
     }
     this.aside(
-      `The board asked ${reads} times. Only ${news} of the answers were new, and they were up to half a second late. ` +
+      `The board asked ${reads} times. ` +
+        `Only ${news} of the answers were new, and they were up to half a second late. ` +
         'The board never saw that Ada gave her seat back.',
     )
   }
@@ -112,9 +113,10 @@ class Foyer {
       eventsAfterAnswers,
     )
     const board = await this.sellWhileWatched(cast)
-    await this.theatre.outcome(cast.board.exists('/free'))
+    await this.demo.outcome(cast.board.exists('/free'))
     this.aside(
-      `After reading /free, the board showed "${board}". That was never true: the app sells a seat first and lowers /free afterwards.`,
+      `After reading /free, the board showed "${board}". ` +
+        'That was never true: the app sells a seat first and lowers /free afterwards.',
     )
   }
 
@@ -125,37 +127,40 @@ class Foyer {
     )
     const board = await this.sellWhileWatched(cast)
     this.aside(
-      `After reading /free, the board showed "${board}". The board knew that its copy of seat 1 was out of date.`,
+      `After reading /free, the board showed "${board}". ` +
+        'The board knew that its copy of seat 1 was out of date.',
     )
     return cast
   }
 
-  /** The board watches seat 1 and then asks for /free. Returns what it shows in the moment of the answer. */
+  /**
+   * The board watches seat 1 and then reads /free. Returns what it displays when the reply arrives.
+   */
   private async sellWhileWatched({ app, board }: Cast): Promise<string> {
-    const { theatre } = this
-    const seat = await theatre.answer(board.getData('/seat-1', { watch: true }))
+    const { demo } = this
+    const seat = await demo.answer(board.getData('/seat-1', { watch: true }))
     let shown = `seat 1: ${fromUtf8(seat.data as Uint8Array)}`
     void seat.watch.then(() => {
       shown = 'seat 1: (changed, reading again)'
     })
     await this.write(app, '/seat-1', 'Ada')
     await this.write(app, '/free', '38')
-    await theatre.wait(A_MOMENT)
-    const free = await theatre.answer(
+    await demo.wait(A_MOMENT)
+    const free = await demo.answer(
       board.getData('/free').then(({ data }) => `${shown}, free: ${fromUtf8(data as Uint8Array)}`),
     )
-    await theatre.wait(A_MOMENT)
+    await demo.wait(A_MOMENT)
     return free
   }
 
   private async once({ app, board }: Cast): Promise<void> {
-    const { theatre } = this
-    theatre.say('heading', 'once', 'ONE EVENT for two changes')
-    await theatre.answer(board.getData('/seat-1', { watch: true }))
+    const { demo } = this
+    demo.say('heading', 'once', 'ONE EVENT for two changes')
+    await demo.answer(board.getData('/seat-1', { watch: true }))
     await this.write(app, '/seat-1', 'Ben')
     await this.write(app, '/seat-1', 'Cleo')
-    await theatre.wait(A_MOMENT)
-    await theatre.answer(board.getData('/seat-1', { watch: true }))
+    await demo.wait(A_MOMENT)
+    await demo.answer(board.getData('/seat-1', { watch: true }))
     this.aside(
       'The event only says that something has changed. The next read returns the new value. ' +
         'Ben never appears on the board, and that is fine: the board shows the current state.',
@@ -163,82 +168,86 @@ class Foyer {
   }
 
   private async gap({ app, board }: Cast): Promise<void> {
-    const { theatre } = this
-    theatre.say('heading', 'gap', 'A GAP: first a read, and then a watch')
-    const { data } = await theatre.answer(board.getData('/free'))
+    const { demo } = this
+    demo.say('heading', 'gap', 'A GAP: first a read, and then a watch')
+    const { data } = await demo.answer(board.getData('/free'))
     await this.write(app, '/free', '37')
-    await theatre.answer(board.exists('/free', { watch: true }))
-    await theatre.wait(1000)
+    await demo.answer(board.exists('/free', { watch: true }))
+    await demo.wait(1000)
     this.aside(
-      `A second later the board still shows ${fromUtf8(data as Uint8Array)} free seats, and its watch will not fire until the next sale. ` +
+      `A second later the board still shows ${fromUtf8(data as Uint8Array)} free seats, ` +
+        'and its watch will not fire until the next sale. ' +
         'If the read itself sets the watch, there is no gap.',
     )
   }
 
   private async away({ app, board }: Cast): Promise<void> {
-    const { theatre } = this
-    theatre.say('heading', 'away', 'A BROKEN CONNECTION: what has the board missed?')
-    const before = theatre.serverOf(board)
-    theatre.say(
+    const { demo } = this
+    demo.say('heading', 'away', 'A BROKEN CONNECTION: what has the board missed?')
+    const before = demo.serverOf(board)
+    demo.say(
       'fault',
       'fault',
       'The board’s connection breaks. Before the board is back, seat 1 is sold again.',
     )
-    theatre.ensemble.world.network.breakConnections('board', before)
+    demo.ensemble.world.network.breakConnections('board', before)
     await this.write(app, '/seat-1', 'Dan')
-    await theatre.until(
+    await demo.until(
       'the board is back',
-      () => board.state().session === 'CONNECTED' && theatre.serverOf(board) !== before,
+      () => board.state().session === 'CONNECTED' && demo.serverOf(board) !== before,
     )
-    await theatre.wait(A_MOMENT)
-    await theatre.answer(board.getData('/seat-1', { watch: true }))
+    await demo.wait(A_MOMENT)
+    await demo.answer(board.getData('/seat-1', { watch: true }))
   }
 
   private async recursive({ app, board }: Cast): Promise<void> {
-    const { theatre } = this
-    theatre.say('heading', 'recursive', 'A PERSISTENT WATCH on /hall and everything below it')
-    const watch = await theatre.answer(board.addWatch('/hall', { mode: 'PERSISTENT_RECURSIVE' }))
-    for (const path of ['/hall', '/hall/1', '/hall/2']) await theatre.answer(app.create(path))
+    const { demo } = this
+    demo.say('heading', 'recursive', 'A PERSISTENT WATCH on /hall and everything below it')
+    const watch = await demo.answer(board.addWatch('/hall', { mode: 'PERSISTENT_RECURSIVE' }))
+    for (const path of ['/hall', '/hall/1', '/hall/2']) await demo.answer(app.create(path))
     await this.write(app, '/hall/1', 'Ada')
-    await theatre.answer(app.delete('/hall/2'))
-    await theatre.wait(A_MOMENT)
-    await theatre.answer(watch.close())
-    await theatre.wait(A_MOMENT)
+    await demo.answer(app.delete('/hall/2'))
+    await demo.wait(A_MOMENT)
+    await demo.answer(watch.close())
+    await demo.wait(A_MOMENT)
   }
 
   private async acl({ app, board }: Cast): Promise<void> {
-    const { theatre } = this
-    theatre.say('heading', 'acl', 'A SECRET ZNODE: a client without read permission gets no event')
-    await theatre.answer(app.addAuth('digest', 'office:secret'))
-    await theatre.answer(board.exists('/party', { watch: true }))
-    await theatre.answer(
+    const { demo } = this
+    demo.say('heading', 'acl', 'A SECRET ZNODE: a client without read permission gets no event')
+    await demo.answer(app.addAuth('digest', 'office:secret'))
+    await demo.answer(board.exists('/party', { watch: true }))
+    await demo.answer(
       app.create('/party', { acl: [{ perms: Perms.ALL, id: { scheme: 'auth', id: '' } }] }),
     )
-    await theatre.wait(A_MOMENT)
+    await demo.wait(A_MOMENT)
     this.aside(
-      'The watch has fired, but the server did not send the event, because the board is not allowed to read this znode.',
+      'The watch has fired, but the server did not send the event, ' +
+        'because the board is not allowed to read this znode.',
     )
   }
 
-  /** A new ensemble with seats: the app at its leader, the board at one of the others. */
+  /**
+   * Opens a new ensemble with seats. The app connects to the leader, and the board to a follower.
+   */
   private async open(name: string, heading: string, createServer?: CreateServer): Promise<Cast> {
-    const { theatre } = this
-    await theatre.open({}, createServer)
-    const app = await theatre.client('app', [theatre.leader], { timeout: TIMEOUT })
-    const board = await theatre.client('board', theatre.followers, { timeout: TIMEOUT })
-    await theatre.answer(app.create('/seat-1', { data: 'nobody' }))
-    await theatre.answer(app.create('/free', { data: '39' }))
-    await theatre.wait(A_MOMENT)
-    theatre.say('heading', name, heading)
+    const { demo } = this
+    await demo.open({}, createServer)
+    const app = await demo.client('app', [demo.leader], { timeout: TIMEOUT })
+    const board = await demo.client('board', demo.followers, { timeout: TIMEOUT })
+    await demo.answer(app.create('/seat-1', { data: 'nobody' }))
+    await demo.answer(app.create('/free', { data: '39' }))
+    await demo.wait(A_MOMENT)
+    demo.say('heading', name, heading)
     return { app, board }
   }
 
   private async write(zk: ZooKeeper, path: string, data: string): Promise<void> {
-    await this.theatre.answer(zk.setData(path, data))
+    await this.demo.answer(zk.setData(path, data))
   }
 
   private aside(text: string): void {
-    this.theatre.say('aside', 'aside', text)
+    this.demo.say('aside', 'aside', text)
   }
 }
 

@@ -1,7 +1,4 @@
-/**
- * The demo of chapter 08: what is on the disk when the power fails, and the way back from it.
- * `npx tsx chapters/08-storage.ts --help`
- */
+/** The demo of chapter 08: what is on the disk when the power fails, and how a server recovers. */
 import type { ZooKeeper } from '../src/client/index.ts'
 import { formatId } from '../src/kernel/index.ts'
 import type { Message } from '../src/simulator/index.ts'
@@ -16,10 +13,10 @@ import { type ChapterOptions, chapterOptions } from './support/options.ts'
 import type { RenderOptions } from './support/render.ts'
 import { runDemo } from './support/run-demo.ts'
 
-/** So many worlds in which the power fails in the moment of the answer. */
+/** The number of runs in which the power fails just as the client receives its reply. */
 const WORLDS = 20
 
-const TOLD = new Set(['ACKEPOCH', 'DIFF', 'SNAP', 'PROPOSAL', 'NEWLEADER', 'UPTODATE'])
+const SHOWN = new Set(['ACKEPOCH', 'DIFF', 'SNAP', 'PROPOSAL', 'NEWLEADER', 'UPTODATE'])
 const NOTES = new Set(['snapshot-loaded', 'recovered', 'sync-decided', 'history-durable'])
 
 async function play({ seed }: ChapterOptions): Promise<readonly string[]> {
@@ -29,7 +26,7 @@ async function play({ seed }: ChapterOptions): Promise<readonly string[]> {
 function telling(): RenderOptions {
   return {
     hosts: ['s1', 's2', 's3'],
-    tells: ({ name }: Message) => TOLD.has(name),
+    tells: ({ name }: Message) => SHOWN.has(name),
     notes: NOTES,
     omits: new Set(['opening', 'away']),
   }
@@ -43,13 +40,13 @@ function drawing(): RenderOptions {
 }
 
 class Night {
-  private readonly theatre: AsyncDemo
+  private readonly demo: AsyncDemo
   private readonly seed: bigint
   private seats = 0
 
   constructor(seed: bigint) {
     this.seed = seed
-    this.theatre = new AsyncDemo(seed, { chapter: '08-storage' })
+    this.demo = new AsyncDemo(seed, { chapter: '08-storage' })
   }
 
   /** Returns the trace. */
@@ -64,13 +61,13 @@ class Night {
     this.damage()
     await this.snapshots()
     await this.catchingUp()
-    return this.theatre.lines
+    return this.demo.lines
   }
 
-  /** One sale, and the power fails at every point of it. */
+  /** Repeats one sale, with a power failure after each of its disk operations. */
   private powerCuts(name: string, heading: string, forceSync: boolean): void {
-    const { theatre, seed } = this
-    theatre.say('heading', name, heading)
+    const { demo, seed } = this
+    demo.say('heading', name, heading)
     const { operations } = oneSale(seed, forceSync, 'told')
     const row = (when: string, { told, kept }: Sale) => [
       when,
@@ -79,9 +76,9 @@ class Night {
       told && !kept ? '✗ LOST' : '',
     ]
     const rows = operations.map((operation, i) =>
-      row(tellOperation(operation), oneSale(seed, forceSync, i + 1)),
+      row(formatOperation(operation), oneSale(seed, forceSync, i + 1)),
     )
-    theatre.show(
+    demo.show(
       columns([
         ['the power fails after', 'the app was told', 'after the restart', ''],
         ...rows,
@@ -97,16 +94,16 @@ class Night {
   }
 
   private async group(): Promise<void> {
-    const { theatre } = this
-    await theatre.open({ servers: 1 })
-    const app = await theatre.client('app', ['s1'])
-    theatre.say('heading', 'group', 'MANY SALES AT ONCE: one sync for all the waiting writes')
+    const { demo } = this
+    await demo.open({ servers: 1 })
+    const app = await demo.client('app', ['s1'])
+    demo.say('heading', 'group', 'MANY SALES AT ONCE: one sync for all the waiting writes')
     const rows: string[][] = []
     for (const count of [1, 10, 100, 1000]) {
       const syncs = this.countSyncs()
-      const begun = theatre.now
+      const begun = demo.now
       await this.sell(app, count)
-      const [time, used] = [theatre.now - begun, syncs()]
+      const [time, used] = [demo.now - begun, syncs()]
       rows.push([
         `${count}`,
         `${used}`,
@@ -114,14 +111,14 @@ class Night {
         `${((1000 * count) / time).toFixed(0)}`,
       ])
     }
-    theatre.show(
+    demo.show(
       columns([['sales at once', 'syncs', 'all answered after', 'sales a second'], ...rows]),
     )
   }
 
   private bytes(): void {
-    const { theatre } = this
-    theatre.say('heading', 'bytes', 'THE LOG: byte for byte')
+    const { demo } = this
+    demo.say('heading', 'bytes', 'THE LOG: byte for byte')
     const { bytes, starts } = logOf(['Ada', 'Ben', 'Cleo'])
     const record = (i: number): [number, string][] => {
       const length = (starts[i + 1] as number) - (starts[i] as number)
@@ -140,7 +137,7 @@ class Night {
       ...record(1),
       ...record(2),
     ]
-    theatre.show(
+    demo.show(
       columns(
         drawn(bytes, [
           ...parts,
@@ -151,8 +148,8 @@ class Night {
   }
 
   private damage(): void {
-    const { theatre } = this
-    theatre.say('heading', 'damage', 'TORN OR DAMAGED: what the server accepts at the end of a log')
+    const { demo } = this
+    demo.say('heading', 'damage', 'TORN OR DAMAGED: what the server accepts at the end of a log')
     const { bytes, starts } = logOf(['Ada', 'Ben', 'Cleo'])
     const [first = 0, second = 0, third = 0, end = 0] = starts
     const flipped = (at: number) => withBytes(bytes, at, [(bytes[at] as number) ^ 1])
@@ -173,29 +170,29 @@ class Night {
       const { last, damage } = verdictOn(content)
       return [what, damage === null ? `ends with ${formatId(last)}` : 'REFUSED']
     })
-    theatre.show(columns(rows))
-    theatre.show([`  ${verdictOn(flipped(third + 44)).damage}`])
+    demo.show(columns(rows))
+    demo.show([`  ${verdictOn(flipped(third + 44)).damage}`])
   }
 
   private async snapshots(): Promise<void> {
-    const { theatre } = this
-    await theatre.open({ settings: { snapCount: 40 } })
-    const app = await theatre.client('app', [theatre.leader])
-    theatre.say('heading', 'away', 'MANY SALES')
+    const { demo } = this
+    await demo.open({ settings: { snapCount: 40 } })
+    const app = await demo.client('app', [demo.leader])
+    demo.say('heading', 'away', 'MANY SALES')
     for (let i = 0; i < 12; i++) await this.sell(app, 10)
-    await theatre.wait(200)
-    theatre.say('heading', 'snapshots', 'SNAPSHOTS: each server takes its own')
-    const rows = theatre.ensemble.members.map(({ name }) => {
-      const files = theatre.ensemble.world.diskOf(name).list()
+    await demo.wait(200)
+    demo.say('heading', 'snapshots', 'SNAPSHOTS: each server takes its own')
+    const rows = demo.ensemble.members.map(({ name }) => {
+      const files = demo.ensemble.world.diskOf(name).list()
       const snapshots = snapshotFiles(files).map(({ zxid }) => formatId(zxid))
-      return [name, snapshots.join(' '), theatre.peer(name).database.hash().slice(0, 12)]
+      return [name, snapshots.join(' '), demo.peer(name).database.hash().slice(0, 12)]
     })
-    theatre.show(columns([['', 'snapshots', 'hash of the database'], ...rows]))
-    const [victim = ''] = theatre.followers
-    theatre.ensemble.world.crash(victim, 'power')
-    theatre.say('fault', 'fault', `${victim} loses power, and then restarts.`)
-    theatre.ensemble.world.start(victim)
-    await theatre.until('it serves', () => theatre.ensemble.isWhole())
+    demo.show(columns([['', 'snapshots', 'hash of the database'], ...rows]))
+    const [victim = ''] = demo.followers
+    demo.ensemble.world.crash(victim, 'power')
+    demo.say('fault', 'fault', `${victim} loses power, and then restarts.`)
+    demo.ensemble.world.start(victim)
+    await demo.until('it serves', () => demo.ensemble.isWhole())
   }
 
   private async catchingUp(): Promise<void> {
@@ -204,33 +201,35 @@ class Night {
     await this.away(12, 0.33, 'twelve are missing, and a snapshot is cheaper')
   }
 
-  /** A follower is away while seats are sold; the leader remembers the last five transactions. */
+  /**
+   * A follower is down while seats are sold. The leader keeps the last five transactions in memory.
+   */
   private async away(missed: number, snapshotSizeFactor: number, story: string): Promise<void> {
-    const { theatre } = this
-    await theatre.open({ settings: { commitLogCount: 5, snapshotSizeFactor } })
-    const app = await theatre.client('app', [theatre.leader])
+    const { demo } = this
+    await demo.open({ settings: { commitLogCount: 5, snapshotSizeFactor } })
+    const app = await demo.client('app', [demo.leader])
     await this.sell(app, 5)
-    await theatre.wait(100)
-    const [victim = ''] = theatre.followers
-    theatre.say('heading', 'away', 'ONE IS AWAY')
-    theatre.ensemble.world.crash(victim, 'power')
+    await demo.wait(100)
+    const [victim = ''] = demo.followers
+    demo.say('heading', 'away', 'ONE IS AWAY')
+    demo.ensemble.world.crash(victim, 'power')
     await this.sell(app, missed)
-    await theatre.wait(100)
-    theatre.say('heading', 'catching-up', `CATCHING UP: ${story}`)
-    theatre.ensemble.world.start(victim)
-    await theatre.until('it serves', () => theatre.ensemble.isWhole())
+    await demo.wait(100)
+    demo.say('heading', 'catching-up', `CATCHING UP: ${story}`)
+    demo.ensemble.world.start(victim)
+    await demo.until('it serves', () => demo.ensemble.isWhole())
   }
 
   /** Sells seats all at once, and waits for all answers. */
   private async sell(app: ZooKeeper, count: number): Promise<void> {
-    await this.theatre.answer(
+    await this.demo.answer(
       Promise.all(Array.from({ length: count }, () => app.create(`/seat-${++this.seats}`))),
     )
   }
 
-  /** Counts how often a log is made durable from now on, until it is asked. */
+  /** Starts counting fsyncs of the log. The returned function stops and returns the count. */
   private countSyncs(): () => number {
-    const { world } = this.theatre.ensemble
+    const { world } = this.demo.ensemble
     const { onStep } = world
     let count = 0
     world.onStep = (step) => {
@@ -246,11 +245,11 @@ class Night {
   }
 
   private aside(text: string): void {
-    this.theatre.say('aside', 'aside', text)
+    this.demo.say('aside', 'aside', text)
   }
 }
 
-function tellOperation(operation: DiskOperation): string {
+function formatOperation(operation: DiskOperation): string {
   if (operation.kind === 'list') return 'list'
   const size = operation.kind === 'write' ? `, ${operation.bytes.length} bytes` : ''
   return `${operation.kind} ${operation.file.replace('log/', '')}${size}`

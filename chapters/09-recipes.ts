@@ -1,6 +1,6 @@
 /**
- * The demo of chapter 09: two printers and one lock, a herd, a barrier, a queue and an election, first wrong and then right.
- * `npx tsx chapters/09-recipes.ts --help`
+ * The demo of chapter 09: two printers and one lock, a herd, a barrier, a queue and an election,
+ * first wrong and then right. `npx tsx chapters/09-recipes.ts --help`
  */
 import { isKeeperError, type ZooKeeper } from '../src/client/index.ts'
 import { formatId, fromUtf8 } from '../src/kernel/index.ts'
@@ -33,14 +33,14 @@ import { runDemo } from './support/run-demo.ts'
 
 const SERVERS = ['s1', 's2', 's3']
 const TIMEOUT = 2000
-/** How many wait for one lock. */
+/** The number of clients that wait for one lock. */
 const CROWD = 100
 
 async function play({ seed }: ChapterOptions): Promise<readonly string[]> {
   return new Evening(seed).play()
 }
 
-/** Sentences and tables tell this chapter; packets are told only where two printers meet. */
+/** This chapter mostly prints tables. Packets appear only in the scenes with two printers. */
 function telling(): RenderOptions {
   const tells = ({ name, from, to }: { name: string; from: string; to: string }) =>
     ['create2', 'createContainer', 'multi', 'delete', 'notification', 'EXPIRED'].includes(name) &&
@@ -56,16 +56,17 @@ function drawing(): RenderOptions {
 }
 
 class Evening {
-  private readonly theatre: AsyncDemo
+  private readonly demo: AsyncDemo
 
   constructor(seed: bigint) {
-    this.theatre = new AsyncDemo(seed, { chapter: '09-recipes' })
+    this.demo = new AsyncDemo(seed, { chapter: '09-recipes' })
   }
 
   /** Returns the trace. */
   async play(): Promise<readonly string[]> {
     this.aside(
-      'The theatre prints its tickets. It has two printers, p1 and p2, in case one of them breaks. Only the printer that has the lock may print. ' +
+      'The theatre prints its tickets. It has two printers, p1 and p2, ' +
+        'in case one of them breaks. Only the printer that has the lock may print. ' +
         `The session timeout is ${TIMEOUT / 1000} seconds.`,
     )
     await this.unfenced()
@@ -76,13 +77,13 @@ class Evening {
     await this.queue()
     await this.told()
     await this.others()
-    return this.theatre.lines
+    return this.demo.lines
   }
 
   private async unfenced(): Promise<void> {
-    const { theatre } = this
-    await theatre.open()
-    theatre.say(
+    const { demo } = this
+    await demo.open()
+    demo.say(
       'heading',
       'first',
       'A FIRST VERSION: the client that can create the znode has the lock',
@@ -93,24 +94,25 @@ class Evening {
         await lockByCreating(zk, '/lock')
         return 0n
       },
-      (printer, ticket) => printed.push([`${seconds(theatre.now)}`, printer, ticket]),
+      (printer, ticket) => printed.push([`${seconds(demo.now)}`, printer, ticket]),
     )
-    theatre.show(columns([['time', 'printer', 'ticket'], ...printed]))
+    demo.show(columns([['time', 'printer', 'ticket'], ...printed]))
     this.aside(
-      'Both have printed ticket 2. p1 did have the lock, and its program is correct. It just froze at the wrong moment.',
+      'Both have printed ticket 2. p1 did have the lock, and its program is correct. ' +
+        'It just froze at the wrong moment.',
     )
   }
 
   private async fenced(): Promise<void> {
-    const { theatre } = this
-    await theatre.open()
-    theatre.say('heading', 'fenced', 'THE RULE: the gate checks the token')
+    const { demo } = this
+    await demo.open()
+    demo.say('heading', 'fenced', 'THE RULE: the gate checks the token')
     const printed: string[][] = []
     const fence = new Fence()
     await this.twoPrinters(
       async (zk) => (await new Lock(zk, '/lock').acquire()).token,
       (printer, ticket, token) => {
-        const row = [seconds(theatre.now), printer, ticket, formatId(token)]
+        const row = [seconds(demo.now), printer, ticket, formatId(token)]
         try {
           fence.admit(token)
           printed.push([...row, 'printed'])
@@ -122,21 +124,23 @@ class Evening {
         }
       },
     )
-    theatre.show(columns([['time', 'printer', 'ticket', 'token', ''], ...printed]))
+    demo.show(columns([['time', 'printer', 'ticket', 'token', ''], ...printed]))
   }
 
-  /** p1 gets the lock, prints one ticket and stands still until p2 has had the lock; then it goes on. */
+  /**
+   * p1 gets the lock, prints one ticket, and pauses until p2 has had the lock. Then p1 continues.
+   */
   private async twoPrinters(
     getLock: (zk: ZooKeeper) => Promise<bigint>,
     print: (printer: string, ticket: string, token: bigint) => void,
   ): Promise<void> {
-    const { theatre } = this
-    const { world } = theatre.ensemble
+    const { demo } = this
+    const { world } = demo.ensemble
     const [p1, p2] = [
-      await theatre.client('p1', SERVERS, { timeout: TIMEOUT }),
-      await theatre.client('p2', SERVERS, { timeout: TIMEOUT }),
+      await demo.client('p1', SERVERS, { timeout: TIMEOUT }),
+      await demo.client('p2', SERVERS, { timeout: TIMEOUT }),
     ]
-    const first = await theatre.answer(getLock(p1))
+    const first = await demo.answer(getLock(p1))
     print('p1', '1', first)
     let second: bigint | undefined
     let done = false
@@ -150,25 +154,26 @@ class Evening {
       second = token
       print('p2', '2', token)
     })
-    await theatre.wait(50)
+    await demo.wait(50)
     world.pause('p1')
-    theatre.say('fault', 'pause', 'p1 freezes, because its computer has run out of memory.')
-    await theatre.until('p2 has the lock', () => second !== undefined)
+    demo.say('fault', 'pause', 'p1 freezes, because its computer has run out of memory.')
+    await demo.until('p2 has the lock', () => second !== undefined)
     this.aside(
-      'The ensemble has ended the session of p1, so its znode is gone. Now p2 has the lock and prints.',
+      'The ensemble has ended the session of p1, so its znode is gone. ' +
+        'Now p2 has the lock and prints.',
     )
-    await theatre.wait(500)
+    await demo.wait(500)
     world.resume('p1')
-    theatre.say('fault', 'resume', 'p1 wakes up and continues.')
-    await theatre.until('p1 has tried to print', () => done)
+    demo.say('fault', 'resume', 'p1 wakes up and continues.')
+    await demo.until('p1 has tried to print', () => done)
   }
 
   private async lostAnswer(): Promise<void> {
-    const { theatre } = this
-    await theatre.open()
-    theatre.say('heading', 'lost', 'THE ANSWER IS LOST: was the znode created?')
-    const app = await theatre.client('app', SERVERS, { timeout: 8000 })
-    await theatre.answer(Promise.all([ensurePath(app, '/stubborn'), ensurePath(app, '/lock')]))
+    const { demo } = this
+    await demo.open()
+    demo.say('heading', 'lost', 'THE ANSWER IS LOST: was the znode created?')
+    const app = await demo.client('app', SERVERS, { timeout: 8000 })
+    await demo.answer(Promise.all([ensurePath(app, '/stubborn'), ensurePath(app, '/lock')]))
     const stubborn = await this.withoutAnswer(app, () => createStubbornly(app, '/stubborn/n-'))
     const held = await this.withoutAnswer(app, () => new Lock(app, '/lock').acquire())
     const rows: string[][] = []
@@ -176,7 +181,7 @@ class Evening {
       ['/stubborn', stubborn],
       ['/lock', held.path],
     ] as const) {
-      const { children } = await theatre.answer(app.getChildren(path))
+      const { children } = await demo.answer(app.getChildren(path))
       for (const { name } of lineOf(children))
         rows.push([
           path,
@@ -184,62 +189,60 @@ class Evening {
           `${path}/${name}` === mine ? 'known to its client' : 'unknown to its client',
         ])
     }
-    theatre.show(columns([['parent', 'znode', ''], ...rows]))
+    demo.show(columns([['parent', 'znode', ''], ...rows]))
     this.aside(
-      'The stubborn client is stuck behind its own znode until its session ends. The lock recipe puts a unique ID in the name, so the client can recognize its znode.',
+      'The stubborn client is stuck behind its own znode until its session ends. ' +
+        'The lock recipe puts a unique ID in the name, so the client can recognize its znode.',
     )
   }
 
-  /** Lets a call's first create happen and its answer not arrive, until the client looks for another server. */
+  /** Lets the first create of a call succeed, but drops its reply until the client reconnects. */
   private async withoutAnswer<T>(zk: ZooKeeper, begin: () => Promise<T>): Promise<T> {
-    const { theatre } = this
-    await theatre.wait(1000)
-    const { network } = theatre.ensemble.world
-    const server = theatre.serverOf(zk)
+    const { demo } = this
+    await demo.wait(1000)
+    const { network } = demo.ensemble.world
+    const server = demo.serverOf(zk)
     let logged = false
-    theatre.ensemble.onObserved = ({ fact }) => {
+    demo.ensemble.onObserved = ({ fact }) => {
       if (fact.kind === 'appended' && !logged) network.block(server, 'app')
       logged ||= fact.kind === 'appended'
     }
     const call = begin()
-    await theatre.until('the create is in a log', () => logged)
-    theatre.ensemble.onObserved = null
-    await theatre.until(
-      'the connection is known to be lost',
-      () => zk.state().session !== 'CONNECTED',
-    )
+    await demo.until('the create is in a log', () => logged)
+    demo.ensemble.onObserved = null
+    await demo.until('the connection is known to be lost', () => zk.state().session !== 'CONNECTED')
     network.unblock(server, 'app')
-    return theatre.answer(call)
+    return demo.answer(call)
   }
 
   private async herd(): Promise<void> {
-    const { theatre } = this
-    await theatre.open({ servers: 1 })
-    theatre.say('heading', 'herd', `THE HERD: ${CROWD} clients wait for one lock`)
-    const app = await theatre.client('app', ['s1'], { timeout: 20_000 })
-    // What the lists weigh, some 28 MB, the trace is spared: this scene is a count.
-    theatre.ensemble.world.onStep = null
+    const { demo } = this
+    await demo.open({ servers: 1 })
+    demo.say('heading', 'herd', `THE HERD: ${CROWD} clients wait for one lock`)
+    const app = await demo.client('app', ['s1'], { timeout: 20_000 })
+    // Keep the child lists (about 28 MB) out of the trace: this scene only counts.
+    demo.ensemble.world.onStep = null
     const rows: string[][] = []
     for (const [way, path] of [
       ['all watch the list', '/herd'],
       ['each watches one', '/line'],
     ] as const) {
-      const { wakeUps, reads, inOrder } = await theatre.answer(crowdAt(app, path, CROWD, way))
+      const { wakeUps, reads, inOrder } = await demo.answer(crowdAt(app, path, CROWD, way))
       rows.push([way, String(wakeUps), String(reads), inOrder ? 'in order' : 'out of order'])
     }
-    theatre.show(columns([['', 'woken up', 'lists read', 'served'], ...rows]))
+    demo.show(columns([['', 'woken up', 'lists read', 'served'], ...rows]))
   }
 
   private async barrier(): Promise<void> {
-    const { theatre } = this
-    await theatre.open()
-    theatre.say('heading', 'barrier', 'A BARRIER: everyone starts together')
+    const { demo } = this
+    await demo.open()
+    demo.say('heading', 'barrier', 'A BARRIER: everyone starts together')
     this.aside(
       'Two stagehands, ada and ben, lift the curtain together: both enter, both pull, both leave.',
     )
     const [ada, ben] = [
-      await theatre.client('ada', SERVERS, { timeout: 8000 }),
-      await theatre.client('ben', SERVERS, { timeout: 8000 }),
+      await demo.client('ada', SERVERS, { timeout: 8000 }),
+      await demo.client('ben', SERVERS, { timeout: 8000 }),
     ]
     const rows: string[][] = []
     const pairs = [
@@ -252,7 +255,7 @@ class Evening {
         (zk: ZooKeeper, name: string) => new DoubleBarrier(zk, '/double', 2, name),
       ],
     ] as const
-    await theatre.answer(ensurePath(ada, '/counting'))
+    await demo.answer(ensurePath(ada, '/counting'))
     for (const [what, barrierFor] of pairs) {
       const progress = { ada: 'waits to enter', ben: 'waits to enter' }
       const pull = async (zk: ZooKeeper, name: 'ada' | 'ben') => {
@@ -263,34 +266,35 @@ class Evening {
         progress[name] = 'has left'
       }
       void pull(ben, 'ben')
-      await theatre.wait(200)
-      theatre.ensemble.world.pause('ben')
+      await demo.wait(200)
+      demo.ensemble.world.pause('ben')
       void pull(ada, 'ada')
-      await theatre.wait(1000)
-      theatre.ensemble.world.resume('ben')
-      await theatre.wait(3000)
+      await demo.wait(1000)
+      demo.ensemble.world.resume('ben')
+      await demo.wait(3000)
       rows.push([what, `ada ${progress.ada}`, `ben ${progress.ben}`])
     }
     this.aside(
-      'ben enters first, and then freezes for a second while ada arrives. Three seconds after he wakes up:',
+      'ben enters first, and then freezes for a second while ada arrives. ' +
+        'Three seconds after he wakes up:',
     )
-    theatre.show(columns(rows))
+    demo.show(columns(rows))
   }
 
   private async queue(): Promise<void> {
-    const { theatre } = this
-    await theatre.open()
-    theatre.say('heading', 'queue', 'A QUEUE: returned tickets, and two sellers')
-    const zk = await theatre.client('app', SERVERS, { timeout: 8000 })
+    const { demo } = this
+    await demo.open()
+    demo.say('heading', 'queue', 'A QUEUE: returned tickets, and two sellers')
+    const zk = await demo.client('app', SERVERS, { timeout: 8000 })
     const sellers = [
-      await theatre.client('c1', SERVERS, { timeout: 8000 }),
-      await theatre.client('c2', SERVERS, { timeout: 8000 }),
+      await demo.client('c1', SERVERS, { timeout: 8000 }),
+      await demo.client('c2', SERVERS, { timeout: 8000 }),
     ]
     const seats = ['seat 1', 'seat 2', 'seat 3', 'seat 4']
-    await theatre.answer(ensurePath(zk, '/returned'))
+    await demo.answer(ensurePath(zk, '/returned'))
     for (const seat of seats)
-      await theatre.answer(zk.create('/returned/n-', { data: seat, mode: 'PERSISTENT_SEQUENTIAL' }))
-    const naive = await theatre.answer(
+      await demo.answer(zk.create('/returned/n-', { data: seat, mode: 'PERSISTENT_SEQUENTIAL' }))
+    const naive = await demo.answer(
       Promise.all(
         sellers.map(async (seller) => [
           await takeFirst(seller, '/returned'),
@@ -298,10 +302,10 @@ class Evening {
         ]),
       ),
     )
-    for (const seat of seats) await theatre.answer(new Queue(zk, '/queue').put(seat))
+    for (const seat of seats) await demo.answer(new Queue(zk, '/queue').put(seat))
     const sellTwo = async (seller: ZooKeeper) => [await takeOne(seller), await takeOne(seller)]
-    const right = await theatre.answer(Promise.all(sellers.map(sellTwo)))
-    theatre.show(
+    const right = await demo.answer(Promise.all(sellers.map(sellTwo)))
+    demo.show(
       columns([
         ['', 'c1 sells', 'c2 sells'],
         ['delete without checking', ...naive.map((sold) => sold.join(', '))],
@@ -311,27 +315,27 @@ class Evening {
   }
 
   private async told(): Promise<void> {
-    const { theatre } = this
-    await theatre.open()
-    theatre.say('heading', 'told', 'AN ELECTION from an article')
-    const zk = await theatre.client('app', SERVERS, { timeout: 8000 })
-    await theatre.answer(Promise.all([ensurePath(zk, '/leader-election'), ensurePath(zk, '/lead')]))
+    const { demo } = this
+    await demo.open()
+    demo.say('heading', 'told', 'AN ELECTION from an article')
+    const zk = await demo.client('app', SERVERS, { timeout: 8000 })
+    await demo.answer(Promise.all([ensurePath(zk, '/leader-election'), ensurePath(zk, '/lead')]))
     const names = ['p1', 'p2', 'p3']
     const told = new Map<string, ToldElection>()
     const clients: ZooKeeper[] = []
     for (const name of names) {
-      const client = await theatre.client(name, SERVERS, { timeout: TIMEOUT })
+      const client = await demo.client(name, SERVERS, { timeout: TIMEOUT })
       const election = { rounds: 0, leader: false, failures: [] }
       clients.push(client)
       told.set(name, election)
       void electAsTold(client, '/leader-election', name, election).catch((error: unknown) =>
         ignoreEnd(error),
       )
-      await theatre.wait(200)
+      await demo.wait(200)
     }
     await this.afterTold('Each of the three candidates has created its first znode:', zk, told)
-    await theatre.answer((clients[0] as ZooKeeper).close())
-    await theatre.wait(1000)
+    await demo.answer((clients[0] as ZooKeeper).close())
+    await demo.wait(1000)
     told.delete('p1')
     await this.afterTold(
       'p1 closes its session. The others were watching its znode, so they start again:',
@@ -343,12 +347,13 @@ class Evening {
       void new Election(clients[i + 1] as ZooKeeper, '/lead')
         .lead({ data: name })
         .then(() => leads.push(name), ignoreEnd)
-    await theatre.wait(500)
+    await demo.wait(500)
     const [before = ''] = leads
-    await theatre.answer((clients[names.indexOf(before)] as ZooKeeper).close())
-    await theatre.wait(500)
+    await demo.answer((clients[names.indexOf(before)] as ZooKeeper).close())
+    await demo.wait(500)
     this.aside(
-      `Now p2 and p3 use the right recipe. ${before} becomes the leader. When ${before} closes its session, ${leads.at(-1)} takes over.`,
+      `Now p2 and p3 use the right recipe. ${before} becomes the leader. ` +
+        `When ${before} closes its session, ${leads.at(-1)} takes over.`,
     )
   }
 
@@ -357,9 +362,9 @@ class Evening {
     zk: ZooKeeper,
     told: ReadonlyMap<string, ToldElection>,
   ): Promise<void> {
-    const { children } = await this.theatre.answer(zk.getChildren('/leader-election'))
+    const { children } = await this.demo.answer(zk.getChildren('/leader-election'))
     this.aside(what)
-    this.theatre.show(
+    this.demo.show(
       columns([
         ['', 'rounds', 'znodes', 'thinks it is the leader'],
         ...[...told].map(([name, { rounds, leader }]) => [
@@ -373,17 +378,17 @@ class Evening {
   }
 
   private async others(): Promise<void> {
-    const { theatre } = this
-    await theatre.open()
-    theatre.say('heading', 'others', 'THE OTHER RECIPES: one small example of each')
-    const zk = await theatre.client('app', SERVERS, { timeout: 8000 })
+    const { demo } = this
+    await demo.open()
+    demo.say('heading', 'others', 'THE OTHER RECIPES: one small example of each')
+    const zk = await demo.client('app', SERVERS, { timeout: 8000 })
     const rows: string[][] = []
-    for (const [name, job, run] of OTHERS) rows.push([name, job, await theatre.answer(run(zk))])
-    theatre.show(columns(rows))
+    for (const [name, job, run] of OTHERS) rows.push([name, job, await demo.answer(run(zk))])
+    demo.show(columns(rows))
   }
 
   private aside(text: string): void {
-    this.theatre.say('aside', 'aside', text)
+    this.demo.say('aside', 'aside', text)
   }
 }
 

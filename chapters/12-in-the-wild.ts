@@ -1,6 +1,6 @@
 /**
- * The demo of chapter 12: four systems that others have built on ZooKeeper, each with somebody failing after each of its steps, and each
- * with a line of its protocol left out. `npx tsx chapters/12-in-the-wild.ts --help`
+ * The demo of chapter 12: four systems that are built on ZooKeeper. Each runs with a failure after
+ * every step of its protocol, and then with one line of the protocol left out.
  */
 import { broken } from './12-in-the-wild/broken.ts'
 import * as dubbo from './12-in-the-wild/dubbo.ts'
@@ -8,7 +8,7 @@ import * as hbase from './12-in-the-wild/hbase.ts'
 import * as hdfs from './12-in-the-wild/hdfs.ts'
 import * as kafka from './12-in-the-wild/kafka.ts'
 import { ask } from './12-in-the-wild/question.ts'
-import { type Direct, everyMishap, Trial } from './12-in-the-wild/trial.ts'
+import { allFailurePlans, type Direct, Trial } from './12-in-the-wild/trial.ts'
 import { AsyncDemo } from './support/async-demo.ts'
 import { columns } from './support/columns.ts'
 import { type ChapterOptions, chapterOptions } from './support/options.ts'
@@ -19,7 +19,7 @@ function play({ seed }: ChapterOptions): Promise<readonly string[]> {
   return new Visit(seed).play()
 }
 
-/** The failover is told message by message; of all others there are tables. */
+/** The failover is shown message by message. The other scenes are tables. */
 function telling(): RenderOptions {
   const tells = ({ name, from, to }: { name: string; from: string; to: string }) =>
     ['create2', 'setData', 'getData', 'notification'].includes(name) &&
@@ -32,7 +32,7 @@ function telling(): RenderOptions {
   }
 }
 
-/** The failover alone. */
+/** The diagram shows only the failover. */
 function drawing(): RenderOptions {
   return {
     ...telling(),
@@ -41,17 +41,19 @@ function drawing(): RenderOptions {
 }
 
 class Visit {
-  private readonly theatre: AsyncDemo
+  private readonly demo: AsyncDemo
 
   constructor(seed: bigint) {
-    this.theatre = new AsyncDemo(seed, { chapter: '12-in-the-wild' })
+    this.demo = new AsyncDemo(seed, { chapter: '12-in-the-wild' })
   }
 
   /** Returns the trace. */
   async play(): Promise<readonly string[]> {
     this.aside(
-      'The theatre keeps its films in HDFS and its bookings in HBase. It sends out news through Kafka, and its services find each other ' +
-        'with Dubbo. All four systems use the same ZooKeeper ensemble, with a session timeout of 2 seconds.',
+      'The theatre keeps its films in HDFS and its bookings in HBase. ' +
+        'It sends out news through Kafka, and its services find each other ' +
+        'with Dubbo. All four systems use the same ZooKeeper ensemble, ' +
+        'with a session timeout of 2 seconds.',
     )
     await this.failover()
     await this.tried(
@@ -97,20 +99,23 @@ class Visit {
       ],
     )
     await this.withoutRegistry()
-    return this.theatre.lines
+    return this.demo.lines
   }
 
   private async failover(): Promise<void> {
-    const { theatre } = this
-    await theatre.open()
-    theatre.say('heading', 'failover', 'HDFS: the active NameNode freezes')
-    const trial = new Trial(theatre, '', null)
+    const { demo } = this
+    await demo.open()
+    demo.say('heading', 'failover', 'HDFS: the active NameNode freezes')
+    const trial = new Trial(demo, '', null)
     const played = trial.play(hdfs.failover())
-    await theatre.until('it is over', () => played.outcome !== null)
+    await demo.until('it is over', () => played.outcome !== null)
     this.aside(`In the end: ${played.outcome?.text}.`)
   }
 
-  /** With everybody failing after each step, then with each line left out. All of it side by side, in one world. */
+  /**
+   * Runs a protocol with a failure after each step, and then with each line left out. All trials
+   * run concurrently in one world.
+   */
   private async tried(
     name: string,
     what: string,
@@ -118,44 +123,44 @@ class Visit {
     right: Direct,
     wrong: readonly (readonly [string, Direct])[],
   ): Promise<void> {
-    const { theatre } = this
-    // One server is enough: what is tried are its clients.
-    await theatre.open({ servers: 1 })
-    theatre.say('heading', name.toLowerCase(), `${name}: ${what}`)
-    const { world } = theatre.ensemble
+    const { demo } = this
+    // One server is enough, because the trials test its clients.
+    await demo.open({ servers: 1 })
+    demo.say('heading', name.toLowerCase(), `${name}: ${what}`)
+    const { world } = demo.ensemble
     const { onStep } = world
     world.onStep = null
     const runs = [['', right] as const, ...wrong].map(([variant, direct], i) => ({
       variant,
-      results: everyMishap(steps).map((mishap, k) => ({
-        mishap,
-        played: new Trial(theatre, `${i}-${k}`, mishap).play(direct),
+      results: allFailurePlans(steps).map((plan, k) => ({
+        plan,
+        played: new Trial(demo, `${i}-${k}`, plan).play(direct),
       })),
     }))
-    await theatre.until('all is over', () =>
+    await demo.until('all is over', () =>
       runs.every(({ results }) => results.every(({ played }) => played.outcome !== null)),
     )
     world.onStep = onStep
     const [first, ...others] = runs.map(({ variant, results }) => ({
       variant,
-      results: results.map(({ mishap, played: { outcome } }) => ({
-        mishap,
+      results: results.map(({ plan, played: { outcome } }) => ({
+        plan,
         text: outcome?.text ?? '',
         holds: outcome?.holds ?? false,
       })),
     }))
-    theatre.show(
+    demo.show(
       columns([
         ['fails after the step', '', 'in the end'],
-        ...(first?.results ?? []).map(({ mishap, text }) => [
-          mishap?.step ?? '(no failure)',
-          mishap?.failure ?? '',
+        ...(first?.results ?? []).map(({ plan, text }) => [
+          plan?.step ?? '(no failure)',
+          plan?.failure ?? '',
           text,
         ]),
       ]),
     )
     this.aside('With one line changed:')
-    theatre.show(
+    demo.show(
       columns([
         ['', 'wrong', 'for example'],
         ...others.map(({ variant, results }) => {
@@ -167,24 +172,24 @@ class Visit {
   }
 
   private async withoutRegistry(): Promise<void> {
-    const { theatre } = this
-    await theatre.open()
-    theatre.say('heading', 'registry', 'DUBBO: ZooKeeper itself fails, for five seconds')
-    const { world, members } = theatre.ensemble
+    const { demo } = this
+    await demo.open()
+    demo.say('heading', 'registry', 'DUBBO: ZooKeeper itself fails, for five seconds')
+    const { world, members } = demo.ensemble
     const fail = () => {
       for (const { name } of members) world.crash(name, 'power')
-      theatre.say('fault', 'fault', 'Servers s1, s2 and s3 lose power.')
+      demo.say('fault', 'fault', 'Servers s1, s2 and s3 lose power.')
     }
     const mend = () => {
       for (const { name } of members) world.start(name)
     }
-    const played = new Trial(theatre, 'registry', null).play(dubbo.registryFails(fail, mend))
-    await theatre.until('it is over', () => played.outcome !== null)
+    const played = new Trial(demo, 'registry', null).play(dubbo.registryFails(fail, mend))
+    await demo.until('it is over', () => played.outcome !== null)
     this.aside(`In the end, the consumer's list is ${played.outcome?.text}.`)
   }
 
   private aside(text: string): void {
-    this.theatre.say('aside', 'aside', text)
+    this.demo.say('aside', 'aside', text)
   }
 }
 
@@ -196,6 +201,6 @@ const options = chapterOptions(
   null,
   broken,
 )
-// Real servers need much that a simulated story does not: it is loaded only for them.
+// Imported lazily, because only the live demo needs the Node host.
 if (options.variants.has('live')) await (await import('./12-in-the-wild/live.ts')).playLive()
 else runDemo({ play, telling, drawing, ask }, options)

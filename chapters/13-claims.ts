@@ -1,7 +1,4 @@
-/**
- * The demo of chapter 13: what people are told about ZooKeeper, and what a run says to it.
- * `npx tsx chapters/13-claims.ts --help`
- */
+/** The demo of chapter 13: common claims about ZooKeeper, each checked by a run. */
 import { Prng } from '../src/kernel/index.ts'
 import { CLAIMS, claimOf, TOPICS } from './13-claims/catalogue.ts'
 import { type Claim, type Verdict, WORDS } from './13-claims/claim.ts'
@@ -21,17 +18,18 @@ async function play({ seed, argument }: ChapterOptions): Promise<readonly string
   return claim === undefined ? list(seed) : (await judge(claim, seed)).lines
 }
 
-/** All claims with what this book says of them. */
+/** Lists all claims with their verdicts. */
 function list(seed: bigint): readonly string[] {
-  const stage = new Demo(seed, { chapter: '13-claims' })
-  stage.say(
+  const demo = new Demo(seed, { chapter: '13-claims' })
+  demo.say(
     'aside',
     'introduction',
-    '✔ true · ✘ false · ≈ half true (needs to be more precise). To test a claim, add its number to the command. Claims marked (live) start real processes.',
+    '✔ true · ✘ false · ≈ half true (needs to be more precise). ' +
+      'To test a claim, add its number to the command. Claims marked (live) start real processes.',
   )
   for (const { name, claims } of TOPICS) {
-    stage.say('heading', 'topic', name)
-    stage.show(
+    demo.say('heading', 'topic', name)
+    demo.show(
       columns(
         claims.map(({ number, verdict, claim, live }) => [
           String(number).padStart(2),
@@ -41,10 +39,10 @@ function list(seed: bigint): readonly string[] {
       ),
     )
   }
-  return stage.lines
+  return demo.lines
 }
 
-/** Packets are told where they are the evidence. */
+/** Shows packets only where they are the evidence. */
 function telling({ argument }: ChapterOptions): RenderOptions {
   const told = new Set(claimOf(argument)?.told)
   return {
@@ -59,7 +57,7 @@ function drawing(options: ChapterOptions): RenderOptions {
   return { ...telling(options), hosts: HOSTS }
 }
 
-/** What do you think of this one? Of the claim that was named, or of one that the seed draws. */
+/** Asks for a verdict on the named claim, or on one that the seed picks. */
 function ask(seed: bigint): Question {
   const { claim, verdict, truth, number } =
     claimOf(options.argument) ?? (new Prng(seed).pick(CLAIMS) as Claim)

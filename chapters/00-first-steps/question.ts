@@ -1,4 +1,7 @@
-/** What chapter 00 lets you predict: two programs create znodes, one of the programs ends, and a real tree knows what is left. */
+/**
+ * The question of chapter 00: two programs create znodes, and one of them ends. Which znodes are
+ * left? A real tree computes the answer.
+ */
 import { Prng } from '../../src/kernel/index.ts'
 import { DataTree } from '../../src/tree/index.ts'
 import type { Question } from '../support/question.ts'
@@ -30,16 +33,24 @@ export function ask(seed: bigint): Question {
     listed(steps.filter(({ shell }) => shell !== ends).map(({ name }) => name)),
     listed(steps.filter(({ ephemeral }) => !ephemeral).map(({ name }) => name)),
   ]
+  const commands = steps.map(
+    ({ name, shell, ephemeral }) => `  ${shell}> create ${ephemeral ? '-e ' : ''}/${name}\n`,
+  )
   return {
-    situation: `Two shells are connected to the same ensemble, and run these commands:\n\n${steps.map(({ name, shell, ephemeral }) => `  ${shell}> create ${ephemeral ? '-e ' : ''}/${name}`).join('\n')}\n  ${ends}> quit`,
+    situation:
+      'Two shells are connected to the same ensemble, and run these commands:\n\n' +
+      commands.join('') +
+      `  ${ends}> quit`,
     question: 'Which of these four znodes still exist?',
     choices: [...new Set(guesses)].sort((a, b) => (a < b ? -1 : 1)),
     answer: left,
-    because: `An ephemeral znode (-e) is deleted when the shell that created it quits. Only shell ${ends} has quit, so only that shell’s ephemeral znodes are deleted.`,
+    because:
+      'An ephemeral znode (-e) is deleted when the shell that created it quits. ' +
+      `Only shell ${ends} has quit, so only that shell’s ephemeral znodes are deleted.`,
   }
 }
 
-/** Always in the same order: the same znodes in another order would be a second right answer. */
+/** Sorts the names, so that two choices never list the same znodes in different orders. */
 function listed(names: readonly string[]): string {
   return names.length === 0
     ? 'none of them'

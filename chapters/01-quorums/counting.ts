@@ -1,8 +1,8 @@
-/** What can be known of a quorum rule by trying all sets of servers. It asks the verifier and nothing else. */
+/** Computes the properties of a quorum rule by trying every subset of the servers. */
 import type { Sid } from '../../src/kernel/index.ts'
 import type { QuorumVerifier } from '../../src/quorum/index.ts'
 
-/** All sets of these servers, the empty one and the whole one too. */
+/** All subsets of these servers, including the empty set and the full set. */
 export function setsOf(sids: readonly Sid[]): ReadonlySet<Sid>[] {
   return Array.from(
     { length: 2 ** sids.length },
@@ -11,16 +11,18 @@ export function setsOf(sids: readonly Sid[]): ReadonlySet<Sid>[] {
 }
 
 export interface Facts {
-  /** Servers in the smallest quorum. */
+  /** The size of the smallest quorum. */
   readonly smallest: number
-  /** However they fail, so many may. */
+  /** This many servers may fail, whichever they are. */
   readonly survives: number
-  /** Sets that are quorums, of all sets. */
+  /** How many of the subsets are quorums. */
   readonly quorums: number
   readonly sets: number
-  /** Two quorums without a common server; null: there are none, as there must not be. */
+  /** Two quorums with no server in common. Null for every correct rule. */
   readonly disjoint: readonly [ReadonlySet<Sid>, ReadonlySet<Sid>] | null
-  /** How likely a quorum is up, if each server is up with probability `up`, whatever the others do. */
+  /**
+   * The probability that a quorum is up, if each server is up independently with probability `up`.
+   */
   readonly available: number
 }
 
@@ -29,7 +31,7 @@ export function factsOf(verifier: QuorumVerifier, sids: readonly Sid[], up = 0.9
   const sets = setsOf(sids)
   const quorums = sets.filter((set) => verifier.containsQuorum(set))
   const failed = (set: ReadonlySet<Sid>) => sids.length - set.size
-  // A set of survivors that is no quorum is a set of failures that is one too many.
+  // If the survivors are not a quorum, then too many servers have failed.
   const fatal = Math.min(...sets.filter((set) => !quorums.includes(set)).map(failed))
   return {
     smallest: Math.min(...quorums.map(({ size }) => size)),
@@ -43,7 +45,9 @@ export function factsOf(verifier: QuorumVerifier, sids: readonly Sid[], up = 0.9
   }
 }
 
-/** The answer to a vote that is still going on. `no`: who has refused, or will never answer. */
+/**
+ * The state of a vote in progress. `no` holds the servers that have refused or will never reply.
+ */
 export function outcome(
   verifier: QuorumVerifier,
   yes: ReadonlySet<Sid>,
@@ -54,7 +58,7 @@ export function outcome(
   return verifier.containsQuorum(stillPossible) ? 'pending' : 'lost'
 }
 
-/** A larger quorum meets whatever a smaller one meets, so the smallest ones suffice. */
+/** Checks only minimal quorums: a superset overlaps every quorum that its subset overlaps. */
 function disjointPair(
   quorums: readonly ReadonlySet<Sid>[],
 ): readonly [ReadonlySet<Sid>, ReadonlySet<Sid>] | null {

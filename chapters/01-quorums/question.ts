@@ -1,4 +1,7 @@
-/** What chapter 01 lets one predict: an ensemble and who is down, drawn from the seed; the verifiers know the answer. */
+/**
+ * The questions of chapter 01. The seed picks an ensemble and the failed servers, and the real
+ * quorum verifiers compute the answer.
+ */
 import { Prng, type Sid } from '../../src/kernel/index.ts'
 import { hierarchical, majority } from '../../src/quorum/index.ts'
 import type { Question } from '../support/question.ts'
@@ -16,10 +19,13 @@ function howMany(random: Prng): Question {
   return {
     situation: `An ensemble has ${servers} voting servers and uses majority quorums.`,
     question:
-      'How many failures can the ensemble survive and still accept writes, no matter which servers fail?',
+      'How many failures can the ensemble survive and still accept writes, ' +
+      'no matter which servers fail?',
     choices: range(0, servers - 1).map(String),
     answer: String(survives),
-    because: `A quorum needs ${smallest} of the ${servers} servers, so ${servers} − ${smallest} = ${survives} of them may fail.`,
+    because:
+      `A quorum needs ${smallest} of the ${servers} servers, ` +
+      `so ${servers} − ${smallest} = ${survives} of them may fail.`,
   }
 }
 
@@ -32,11 +38,17 @@ function stillServes(random: Prng): Question {
   const serves = verifier.containsQuorum(new Set(up))
   const needed = Math.floor(voters / 2) + 1
   return {
-    situation: `Servers 1 to ${voters} have a vote, and ${listed(range(voters + 1, voters + observers), 'server')} ${observers === 1 ? 'is an observer' : 'are observers'}. These servers are running: ${listed(up)}.`,
+    situation:
+      `Servers 1 to ${voters} have a vote, ` +
+      `and ${listed(range(voters + 1, voters + observers), 'server')} ` +
+      `${observers === 1 ? 'is an observer' : 'are observers'}. ` +
+      `These servers are running: ${listed(up)}.`,
     question: 'Does the ensemble accept writes?',
     choices: ['yes', 'no'],
     answer: serves ? 'yes' : 'no',
-    because: `${voting.length} of the ${voters} voters ${voting.length === 1 ? 'is' : 'are'} running, and a quorum needs ${needed}. Observers do not count.`,
+    because:
+      `${voting.length} of the ${voters} voters ${voting.length === 1 ? 'is' : 'are'} running, ` +
+      `and a quorum needs ${needed}. Observers do not count.`,
   }
 }
 
@@ -48,11 +60,22 @@ function isQuorum(random: Prng): Question {
   const won = weighty.filter((members) => members.filter((sid) => set.includes(sid)).length > 1)
   const groups = weightless.length > 0 ? 'groups with a non-zero weight' : 'groups'
   return {
-    situation: `Each of the three data centres is a group. The groups contain servers 1 to 3, servers 4 to 6, and servers 7 to 9.${weightless.length > 0 ? ' Servers 7, 8 and 9 have weight 0, and all the others have weight 1.' : ''}`,
-    question: `With hierarchical quorums, ${set.length === 1 ? 'does server' : 'do servers'} ${listed(set)} form a quorum?`,
+    situation:
+      'Each of the three data centres is a group. ' +
+      'The groups contain servers 1 to 3, servers 4 to 6, and servers 7 to 9.' +
+      (weightless.length > 0
+        ? ' Servers 7, 8 and 9 have weight 0, and all the others have weight 1.'
+        : ''),
+    question:
+      'With hierarchical quorums, ' +
+      `${set.length === 1 ? 'does server' : 'do servers'} ${listed(set)} form a quorum?`,
     choices: ['yes', 'no'],
     answer: verifier.containsQuorum(new Set(set)) ? 'yes' : 'no',
-    because: `A quorum needs a majority in more than half of the ${groups}. Here, there are ${weighty.length} ${groups}, and this set has a majority in ${won.length < weighty.length ? won.length || 'none' : won.length === 2 ? 'both' : 'all'} of them.`,
+    because:
+      `A quorum needs a majority in more than half of the ${groups}. ` +
+      `Here, there are ${weighty.length} ${groups}, and this set has a majority in ` +
+      `${won.length < weighty.length ? won.length || 'none' : won.length === 2 ? 'both' : 'all'} ` +
+      'of them.',
   }
 }
 
@@ -70,11 +93,18 @@ function whatOutcome(random: Prng): Question {
   const needed = Math.floor(servers / 2) + 1
   const reasons = {
     won: `${yes.size} servers have recorded the sale, so the vote passes.`,
-    lost: `Even if all the remaining servers recorded the sale, only ${servers - no.size} of the ${servers} servers would have it.`,
-    pending: `So far, the sale has been recorded by ${yes.size} of the ${servers} servers, and that number could still rise to ${servers - no.size}.`,
+    lost:
+      'Even if all the remaining servers recorded the sale, ' +
+      `only ${servers - no.size} of the ${servers} servers would have it.`,
+    pending:
+      `So far, the sale has been recorded by ${yes.size} of the ${servers} servers, ` +
+      `and that number could still rise to ${servers - no.size}.`,
   }
   return {
-    situation: `There are ${servers} servers. Servers that have recorded the sale: ${listed([...yes])}. Servers that will never answer: ${listed([...no])}. All the other servers may still answer.`,
+    situation:
+      `There are ${servers} servers. Servers that have recorded the sale: ${listed([...yes])}. ` +
+      `Servers that will never answer: ${listed([...no])}. ` +
+      'All the other servers may still answer.',
     question: 'Is the vote won, lost or pending?',
     choices: ['won', 'lost', 'pending'],
     answer,

@@ -1,4 +1,6 @@
-/** Servers that keep the theatre's seats and sell one when enough of them know of it. What is enough, a verifier says. */
+/**
+ * Toy servers that store the theatre's seats. They confirm a sale once a quorum has recorded it.
+ */
 import type { Sid } from '../../src/kernel/index.ts'
 import type { QuorumVerifier } from '../../src/quorum/index.ts'
 import type { Demo } from '../support/demo.ts'
@@ -6,23 +8,23 @@ import type { Demo } from '../support/demo.ts'
 const APP = 'app'
 
 export class Office {
-  private readonly stage: Demo
+  private readonly demo: Demo
   private readonly names: readonly string[]
   private readonly verifier: QuorumVerifier
-  /** Who has which seat, as each server knows it. */
+  /** The owner of each seat, as each server knows it. */
   private readonly books = new Map<string, Map<string, string>>()
   private readonly lost = new Set<string>()
-  /** What the application was told, in order. */
+  /** The sales that were confirmed to the application, in order. */
   readonly confirmed: { readonly seat: string; readonly owner: string }[] = []
 
-  constructor(stage: Demo, servers: number, verifier: QuorumVerifier) {
-    this.stage = stage
+  constructor(demo: Demo, servers: number, verifier: QuorumVerifier) {
+    this.demo = demo
     this.names = Array.from({ length: servers }, (_, i) => `s${i + 1}`)
     this.verifier = verifier
     for (const name of this.names) this.books.set(name, new Map())
   }
 
-  /** From now on nothing passes between servers of different sides, nor to those that are on none. */
+  /** Partitions the network into these sides. A server that is on no side is isolated. */
   split(sides: readonly (readonly string[])[], text: string): void {
     const sideOf = (name: string) => sides.findIndex((side) => side.includes(name))
     const links = this.names.flatMap((from) =>
@@ -31,18 +33,21 @@ export class Office {
         .map((to) => [from, to] as const),
     )
     for (const [from, to] of links) this.lost.add(`${from}>${to}`)
-    this.stage.cut(links, 'fault', text)
+    this.demo.cut(links, 'fault', text)
   }
 
   mend(text: string): void {
     this.lost.clear()
-    this.stage.heal('fault', text)
+    this.demo.heal('fault', text)
   }
 
-  /** The application asks a server to sell a seat. The server asks all others to note the sale, and counts. */
+  /**
+   * The application asks one server to sell a seat. That server asks the others to record the sale,
+   * and counts their replies.
+   */
   sell(at: string, seat: string, owner: string): void {
-    const { stage, names } = this
-    stage.tell(APP, at, 'SELL', `sell ${seat} to ${owner}`)
+    const { demo, names } = this
+    demo.tell(APP, at, 'SELL', `sell ${seat} to ${owner}`)
     const answers = new Map(
       names
         .filter((name) => name === at || this.reaches(at, name))
@@ -50,17 +55,17 @@ export class Office {
     )
     for (const name of names) {
       if (name === at) continue
-      stage.tell(at, name, 'NOTE', `note: ${seat} is ${owner}'s`)
+      demo.tell(at, name, 'NOTE', `note: ${seat} is ${owner}'s`)
       const answer = answers.get(name)
       if (answer !== undefined)
-        stage.tell(name, at, 'NOTED', answer === owner ? 'noted' : `no, it is ${answer}'s`)
+        demo.tell(name, at, 'NOTED', answer === owner ? 'noted' : `no, it is ${answer}'s`)
     }
     const taken = [...answers.values()].find((answer) => answer !== owner)
-    if (taken !== undefined) return stage.tell(at, APP, 'TAKEN', `${seat} is taken, by ${taken}`)
+    if (taken !== undefined) return demo.tell(at, APP, 'TAKEN', `${seat} is taken, by ${taken}`)
     this.count(at, seat, owner, [...answers.keys()])
   }
 
-  /** One line for each server: who has the seat, as far as it knows. */
+  /** One row for each server: the owner of the seat, as far as that server knows. */
   table(seat: string): string[][] {
     return [['', seat], ...this.names.map((name) => [name, this.books.get(name)?.get(seat) ?? '·'])]
   }
@@ -68,17 +73,17 @@ export class Office {
   private count(at: string, seat: string, owner: string, noted: readonly string[]): void {
     const isQuorum = this.verifier.containsQuorum(new Set(noted.map(sidOf)))
     const who = `${noted.join(', ')} ${noted.length === 1 ? 'has' : 'have'} noted it`
-    this.stage.think(
+    this.demo.think(
       at,
       'counts',
       isQuorum ? `${who}: enough.` : `${who}: not enough. ${at} cannot confirm.`,
     )
     if (!isQuorum) return
     this.confirmed.push({ seat, owner })
-    this.stage.tell(at, APP, 'SOLD', `${seat} is sold to ${owner}`)
+    this.demo.tell(at, APP, 'SOLD', `${seat} is sold to ${owner}`)
   }
 
-  /** Notes a sale unless the seat is taken. Returns whose seat it is now. */
+  /** Records a sale unless the seat is taken. Returns the seat's owner. */
   private note(name: string, seat: string, owner: string): string {
     const book = this.books.get(name) as Map<string, string>
     const present = book.get(seat) ?? owner

@@ -1,37 +1,40 @@
-/** The scenes of chapter 02 about a log: two leaders, three places, and a change without the one that it rests on. */
+/**
+ * The Multi-Paxos scenes of chapter 02: after two leader changes, the log contains a change but
+ * lacks the change that it depends on.
+ */
 import type { Ballot, Slot, Value } from '../../src/paxos/index.ts'
 import { columns } from '../support/columns.ts'
 import type { Demo, Link } from '../support/demo.ts'
 import type { PaxosWorld } from '../support/paxos-world.ts'
 import { staged, want } from './one-decree.ts'
 
-/** What the theatre does; the second change rests on the first. */
+/** The theatre's changes. The second one depends on the first. */
 export const BALCONY = ['/balcony', '/balcony/seat-1 Ben'] as const
 export const STALLS = '/seat-2 Cleo'
 
-/** The whole schedule, with so many decrees on their way at once. */
-export function twoLeaders(stage: Demo, seed: bigint, window: number): PaxosWorld {
-  const world = staged(stage, { seed, servers: 3, window })
+/** Runs the whole schedule, with at most `window` decrees in flight. */
+export function twoLeaders(demo: Demo, seed: bigint, window: number): PaxosWorld {
+  const world = staged(demo, { seed, servers: 3, window })
   lead(world, 's3')
-  want(stage, world, 's3', '/seat-1 Ada')
+  want(demo, world, 's3', '/seat-1 Ada')
   world.exchange()
-  isolate(stage, world)
-  for (const value of BALCONY) want(stage, world, 's3', value)
+  isolate(demo, world)
+  for (const value of BALCONY) want(demo, world, 's3', value)
   world.exchange()
-  fail(stage, world, 's3', window === 1 ? 'again' : 'leader2')
+  fail(demo, world, 's3', window === 1 ? 'again' : 'leader2')
   lead(world, 's2')
-  want(stage, world, 's2', STALLS)
+  want(demo, world, 's2', STALLS)
   world.exchange()
-  fail(stage, world, 's2', window === 1 ? 'again' : 'leader3')
-  stage.heal('fault', 'The network is repaired, and s3 is back with what it has on its disk.')
+  fail(demo, world, 's2', window === 1 ? 'again' : 'leader3')
+  demo.heal('fault', 'The network is repaired, and s3 is back with what it has on its disk.')
   world.heal()
   world.start('s3')
-  stage.cut(linksTo('s2'), 'fault', 's2 is still without power.')
+  demo.cut(linksTo('s2'), 'fault', 's2 is still without power.')
   lead(world, 's1')
   return world
 }
 
-/** The logs as they are on the disks, and what each state machine makes of them. */
+/** Formats each server's log, and the result of executing it. */
 export function tableOf(world: PaxosWorld): string[] {
   const slots = Math.max(...world.servers.flatMap(({ acceptor }) => [...acceptor.accepted.keys()]))
   const head = ['', ...Array.from({ length: slots }, (_, i) => `decree ${i + 1}`)]
@@ -42,7 +45,7 @@ export function tableOf(world: PaxosWorld): string[] {
   return columns([head, ...rows])
 }
 
-/** Executes a log of creates as a tree does; tells which of them have no parent. */
+/** Executes a log of creates as a tree would, and marks the creates whose parent is missing. */
 export function executed(
   log: readonly Value[],
 ): { readonly value: Value; readonly result: string }[] {
@@ -68,27 +71,27 @@ function acceptedAs(
 function lead(world: PaxosWorld, name: string): void {
   world.ask(name, { kind: 'lead' })
   world.exchange(({ message }) => message.kind === 'prepare')
-  // A smaller ballot than what others have promised is refused: it asks again, above.
+  // Acceptors refuse a ballot below their promise, so the proposer retries with a higher one.
   world.exchange(({ message }) => message.kind === 'reject')
   if (world.server(name).proposer.stage === 'IDLE') world.ask(name, { kind: 'lead' })
   world.exchange()
 }
 
-function isolate(stage: Demo, world: PaxosWorld): void {
+function isolate(demo: Demo, world: PaxosWorld): void {
   const links = ['s1', 's2'].map((to) => ['s3', to] as const)
   world.cut(links)
-  stage.cut(links, 'fault', 'A switch fails: no message from s3 arrives any more.')
+  demo.cut(links, 'fault', 'A switch fails: no message from s3 arrives any more.')
 }
 
 function linksTo(name: string): Link[] {
   return ['s1', 's2', 's3'].filter((other) => other !== name).map((other) => [other, name])
 }
 
-function fail(stage: Demo, world: PaxosWorld, name: string, next: string): void {
+function fail(demo: Demo, world: PaxosWorld, name: string, next: string): void {
   world.crash(name)
   const links = linksTo(name)
   world.cut(links)
-  stage.cut(links, 'fault', `${name} loses power.`)
+  demo.cut(links, 'fault', `${name} loses power.`)
   const leader = name === 's3' ? 's2' : 's1'
-  if (next !== 'again') stage.say('heading', next, `MULTI-PAXOS: ${leader} leads`)
+  if (next !== 'again') demo.say('heading', next, `MULTI-PAXOS: ${leader} leads`)
 }

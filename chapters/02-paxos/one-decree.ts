@@ -10,32 +10,30 @@ const APP = 'app'
 /** How often a proposer may try. */
 export const ATTEMPTS = 20
 
-/** A world whose steps are on stage. Of the learners only the first one to learn something is told of. */
-export function staged(stage: Demo, options: PaxosWorldOptions): PaxosWorld {
+/**
+ * Creates a world whose steps go into the demo's trace. Only the first learner to learn a value is
+ * shown.
+ */
+export function staged(demo: Demo, options: PaxosWorldOptions): PaxosWorld {
   const world = new PaxosWorld(options)
   const known = new Set<Slot>()
   world.onStep = ({ host, machine, event, effects }) => {
     const chosen = effects.find((effect) => effect.kind === 'chosen')
     const isOld = chosen !== undefined && known.has(chosen.slot)
     if (chosen !== undefined) known.add(chosen.slot)
-    stage.step(
-      host,
-      machine,
-      event,
-      isOld ? effects.filter(({ kind }) => kind !== 'note') : effects,
-    )
+    demo.step(host, machine, event, isOld ? effects.filter(({ kind }) => kind !== 'note') : effects)
   }
   return world
 }
 
-/** The application wants a value from a server. */
-export function want(stage: Demo, world: PaxosWorld, at: string, value: string): void {
-  stage.tell(APP, at, 'WANT', value)
+/** The application asks a server to propose a value. */
+export function want(demo: Demo, world: PaxosWorld, at: string, value: string): void {
+  demo.tell(APP, at, 'WANT', value)
   world.ask(at, { kind: 'propose', value })
 }
 
-/** From now on these servers and the others hear nothing of each other. */
-function cutOff(stage: Demo, world: PaxosWorld, ...names: readonly string[]): void {
+/** Partitions these servers from the others. */
+function cutOff(demo: Demo, world: PaxosWorld, ...names: readonly string[]): void {
   const others = world.servers.map(({ name }) => name).filter((name) => !names.includes(name))
   const links = others.flatMap((other) =>
     names.flatMap((name) => [
@@ -44,21 +42,21 @@ function cutOff(stage: Demo, world: PaxosWorld, ...names: readonly string[]): vo
     ]),
   ) as Link[]
   world.cut(links)
-  stage.cut(
+  demo.cut(
     links,
     'fault',
     `A switch fails: ${names.join(' and ')} ${names.length === 1 ? 'is' : 'are'} cut off.`,
   )
 }
 
-/** Every value that was ever chosen; more than one is a catastrophe. */
+/** Every value that was ever chosen. Two values would violate safety. */
 function whatIsChosen(world: PaxosWorld): string {
   return [...world.chosen(THE_DECREE)].join(' AND ') || 'nothing'
 }
 
-/** "Whatever a server hears first it takes, and more than half is enough": no numbers, no second thoughts. */
-export function firstComes(stage: Demo): void {
-  stage.say(
+/** A wrong protocol without ballots: each server accepts the first value that it receives. */
+export function firstComes(demo: Demo): void {
+  demo.say(
     'heading',
     'first',
     '"EACH SERVER TAKES THE FIRST NAME IT HEARS, AND MORE THAN HALF WINS"',
@@ -69,50 +67,53 @@ export function firstComes(stage: Demo): void {
     ['s3', 'Cleo'],
   ] as const
   for (const [name, buyer] of wishes) {
-    stage.tell(APP, name, 'WANT', `seat-1 = ${buyer}`)
-    stage.think(name, 'takes', `${name} takes ${buyer}.`)
+    demo.tell(APP, name, 'WANT', `seat-1 = ${buyer}`)
+    demo.think(name, 'takes', `${name} takes ${buyer}.`)
   }
   for (const [name, buyer] of wishes)
     for (const [other] of wishes)
-      if (other !== name) stage.tell(name, other, 'TAKEN', `${name} has taken ${buyer}`)
-  stage.say(
+      if (other !== name) demo.tell(name, other, 'TAKEN', `${name} has taken ${buyer}`)
+  demo.say(
     'aside',
     'stuck',
-    'Each server has taken a different name, so no name has a majority. No server may change its mind, so seat 1 will never be sold.',
+    'Each server has taken a different name, so no name has a majority. ' +
+      'No server may change its mind, so seat 1 will never be sold.',
   )
 }
 
-/** The two phases, with everybody there. */
-export function twoPhases(stage: Demo, seed: bigint): PaxosWorld {
-  stage.say('heading', 'phases', 'ONE PROPOSER: two phases')
-  const world = staged(stage, { seed, servers: 3, window: 'one decree' })
-  cutOff(stage, world, 's3')
-  want(stage, world, 's1', 'Ada')
+/** The two phases, with all servers running. */
+export function twoPhases(demo: Demo, seed: bigint): PaxosWorld {
+  demo.say('heading', 'phases', 'ONE PROPOSER: two phases')
+  const world = staged(demo, { seed, servers: 3, window: 'one decree' })
+  cutOff(demo, world, 's3')
+  want(demo, world, 's1', 'Ada')
   world.exchange()
   return world
 }
 
-/** A second proposer comes when the value is chosen, and does not know it. */
-export function secondProposer(stage: Demo, world: PaxosWorld): void {
-  stage.say('heading', 'second', 'A SECOND PROPOSER, which has not heard of Ada')
+/** A second proposer starts after a value was chosen, and does not know that value. */
+export function secondProposer(demo: Demo, world: PaxosWorld): void {
+  demo.say('heading', 'second', 'A SECOND PROPOSER, which has not heard of Ada')
   world.heal()
-  stage.heal('fault', 'The switch works again.')
-  cutOff(stage, world, 's1')
-  want(stage, world, 's3', 'Ben')
+  demo.heal('fault', 'The switch works again.')
+  cutOff(demo, world, 's1')
+  want(demo, world, 's3', 'Ben')
   world.exchange()
   const chosen = whatIsChosen(world)
-  stage.say(
+  demo.say(
     'aside',
     'chosen',
-    `Chosen: ${chosen}.${chosen === 'Ada' ? ' No server refused Ben. His proposer switched to Ada.' : ''}`,
+    chosen === 'Ada'
+      ? 'Chosen: Ada. No server refused Ben. His proposer switched to Ada.'
+      : `Chosen: ${chosen}.`,
   )
-  stage.heal('fault', 'All the servers can reach each other again.')
+  demo.heal('fault', 'All the servers can reach each other again.')
 }
 
-/** Each of two proposers comes in between the two phases of the other. */
-export function duel(stage: Demo, seed: bigint): void {
-  stage.say('heading', 'duel', 'TWO PROPOSERS AT ONCE: each outbids the other')
-  const world = staged(stage, { seed, servers: 3, window: 'one decree' })
+/** Two proposers keep interrupting each other between their two phases. */
+export function duel(demo: Demo, seed: bigint): void {
+  demo.say('heading', 'duel', 'TWO PROPOSERS AT ONCE: each outbids the other')
+  const world = staged(demo, { seed, servers: 3, window: 'one decree' })
   world.ask('s1', { kind: 'propose', value: 'Ada' })
   world.exchange(({ message }) => message.kind === 'prepare' || message.kind === 'promise')
   world.ask('s3', { kind: 'propose', value: 'Ben' })
@@ -125,18 +126,19 @@ export function duel(stage: Demo, seed: bigint): void {
     )
     world.ask(loser, { kind: 'timeout', timer: 'retry' })
   }
-  stage.say(
+  demo.say(
     'aside',
     'patience',
-    'This can go on for ever, but no wrong value is ever chosen. It ends when one proposer waits a little longer:',
+    'This can go on for ever, but no wrong value is ever chosen. ' +
+      'It ends when one proposer waits a little longer:',
   )
   world.exchange(({ message }) => message.kind === 'prepare' || message.kind === 'promise')
   world.exchange()
 }
 
-/** All orders of what two proposers send, with the rules as they are and with some of them broken. */
-export function everyOrder(stage: Demo): void {
-  stage.say('heading', 'orders', 'EVERY ORDER OF MESSAGES, with two proposers and three servers')
+/** Tries every delivery order for two proposers, with the correct rules and with broken ones. */
+export function everyOrder(demo: Demo): void {
+  demo.say('heading', 'orders', 'EVERY ORDER OF MESSAGES, with two proposers and three servers')
   const rows = ([null, 'own-value'] as const).map((name) => {
     const world = new PaxosWorld({
       seed: 1n,
@@ -153,14 +155,17 @@ export function everyOrder(stage: Demo): void {
       fault === null ? 'no: at most one value' : `TWO VALUES after ${fault.length} messages`,
     ]
   })
-  stage.show(columns([['', 'states', 'can two values be chosen?'], ...rows]))
-  stage.say('aside', 'belief', `own-value: "${MISTAKES['own-value'].belief}"`)
+  demo.show(columns([['', 'states', 'can two values be chosen?'], ...rows]))
+  demo.say('aside', 'belief', `own-value: "${MISTAKES['own-value'].belief}"`)
 }
 
-/** Ada has two of five, then Ben is chosen by three, and whoever asks next hears of Ada twice and of Ben once. */
-export function mostReported(stage: Demo, seed: bigint): void {
+/**
+ * Two of five accept Ada, and then three choose Ben. The next proposer receives two reports of Ada
+ * and one of Ben.
+ */
+export function mostReported(demo: Demo, seed: bigint): void {
   for (const name of [null, 'most-frequent'] as const) {
-    stage.say(
+    demo.say(
       'heading',
       name ?? 'highest',
       name
@@ -175,27 +180,28 @@ export function mostReported(stage: Demo, seed: bigint): void {
     })
     attempt(quiet, 's1', 'Ada', ['s1', 's2', 's3'], ['s1', 's2'])
     attempt(quiet, 's5', 'Ben', ['s3', 's4', 's5'], ['s3', 's4', 's5'])
-    stage.say(
+    demo.say(
       'aside',
       'before',
-      `s1 and s2 accepted Ada under ballot 1.1. Then s3, s4 and s5 accepted Ben under 1.5, so ${whatIsChosen(quiet)} is chosen. Now s1 tries again.`,
+      's1 and s2 accepted Ada under ballot 1.1. Then s3, s4 and s5 accepted Ben under 1.5, ' +
+        `so ${whatIsChosen(quiet)} is chosen. Now s1 tries again.`,
     )
-    quiet.onStep = ({ host, machine, event, effects }) => stage.step(host, machine, event, effects)
-    cutOff(stage, quiet, 's4', 's5')
+    quiet.onStep = ({ host, machine, event, effects }) => demo.step(host, machine, event, effects)
+    cutOff(demo, quiet, 's4', 's5')
     attempt(quiet, 's1', 'Ada', ['s1', 's2', 's3'], ['s1', 's2', 's3'])
     const counted = mostFrequent(quiet.server('s1'))
-    stage.say(
+    demo.say(
       'aside',
       'outcome',
       `Most servers reported ${counted}. Chosen in the whole story: ${whatIsChosen(quiet)}.`,
     )
-    stage.heal('fault', 'All the servers can reach each other again.')
+    demo.heal('fault', 'All the servers can reach each other again.')
   }
 }
 
-/** With "only greater" an acceptor refuses the very ballot that it has promised. */
-export function strictlyGreater(stage: Demo): void {
-  stage.say(
+/** With `>` in place of `>=`, an acceptor refuses the ballot that it has just promised. */
+export function strictlyGreater(demo: Demo): void {
+  demo.say(
     'heading',
     'strict',
     '"AN ACCEPTOR ACCEPTS ONLY BALLOTS GREATER THAN THE ONE IT PROMISED"',
@@ -204,10 +210,10 @@ export function strictlyGreater(stage: Demo): void {
     const { last, chosen } = insist(mistake)
     return [mistake ? 'only greater' : 'greater or equal', `${last} of up to ${ATTEMPTS}`, chosen]
   })
-  stage.show(columns([['', 'attempts', 'chosen'], ...rows]))
+  demo.show(columns([['', 'attempts', 'chosen'], ...rows]))
 }
 
-/** One proposer tries again and again. Returns how often it had to, and what was chosen. */
+/** One proposer retries until a value is chosen. Returns the number of attempts and the value. */
 export function insist(mistake: MistakeName | null): {
   readonly last: number
   readonly chosen: string
@@ -227,7 +233,10 @@ export function insist(mistake: MistakeName | null): {
   return { last: world.server('s1').proposer.ballot?.round ?? 0, chosen: whatIsChosen(world) }
 }
 
-/** A server tries to get a value chosen; only these promise, and only these accept. Learners hear nothing. */
+/**
+ * One attempt by a proposer, in which only the given acceptors promise and accept. Learners receive
+ * nothing.
+ */
 export function attempt(
   world: PaxosWorld,
   proposer: string,

@@ -1,4 +1,7 @@
-/** What chapter 02 lets one predict: a few reports or promises, drawn from the seed; the rules themselves judge. */
+/**
+ * The questions of chapter 02. The seed picks reports or promises, and the real rules compute the
+ * answer.
+ */
 import { Prng } from '../../src/kernel/index.ts'
 import {
   type Ballot,
@@ -32,17 +35,24 @@ function whatToPropose(random: Prng): Question {
   const highest = highestAccepted(proposals)
   const lines = reports.map(
     ({ name, proposal }) =>
-      `  ${name}: ${proposal ? `${proposal.value} under ballot ${formatBallot(proposal.ballot)}` : 'nothing'}`,
+      `  ${name}: ` +
+      `${proposal ? `${proposal.value} under ballot ${formatBallot(proposal.ballot)}` : 'nothing'}`,
   )
   return {
-    situation: `A proposer wants to sell the seat to ${WISH} under ballot 9.5. Three of the five servers, a quorum, have promised this ballot. These three servers report what they have accepted:\n\n${lines.join('\n')}`,
+    situation:
+      `A proposer wants to sell the seat to ${WISH} under ballot 9.5. ` +
+      'Three of the five servers, a quorum, have promised this ballot. ' +
+      `These three servers report what they have accepted:\n\n${lines.join('\n')}`,
     question: 'Which value must the proposer propose?',
     choices: [...values, WISH],
     answer: valueToPropose(proposals, WISH),
     because:
       highest === null
-        ? `No acceptor in this quorum has accepted anything, so no value can have been chosen yet. The proposer may propose its own value, ${WISH}.`
-        : `Of the reported values, the proposer must take the one that was accepted under the highest ballot, ${formatBallot(highest.ballot)}. It does not matter how many servers report each value.`,
+        ? 'No acceptor in this quorum has accepted anything, so no value can have been chosen ' +
+          `yet. The proposer may propose its own value, ${WISH}.`
+        : 'Of the reported values, the proposer must take the one that was accepted under the ' +
+          `highest ballot, ${formatBallot(highest.ballot)}. ` +
+          'It does not matter how many servers report each value.',
   }
 }
 
@@ -51,11 +61,16 @@ function whetherToAccept(random: Prng): Question {
   const order = compareBallots(ballot, promised)
   const words = order === 0 ? 'is equal to' : order > 0 ? 'is higher than' : 'is lower than'
   return {
-    situation: `An acceptor has promised ballot ${formatBallot(promised)}. Now a proposer asks this acceptor to accept Ada under ballot ${formatBallot(ballot)}.`,
+    situation:
+      `An acceptor has promised ballot ${formatBallot(promised)}. ` +
+      `Now a proposer asks this acceptor to accept Ada under ballot ${formatBallot(ballot)}.`,
     question: 'Does the acceptor accept Ada?',
     choices: ['yes', 'no'],
     answer: mayAccept({ promised, accepted: new Map() }, ballot) ? 'yes' : 'no',
-    because: `Ballot ${formatBallot(ballot)} ${words} the promised ballot, ${formatBallot(promised)}. An acceptor that has promised a ballot refuses only lower ballots. To compare two ballots, compare the rounds first, and then the proposers.`,
+    because:
+      `Ballot ${formatBallot(ballot)} ${words} the promised ballot, ${formatBallot(promised)}. ` +
+      'An acceptor that has promised a ballot refuses only lower ballots. ' +
+      'To compare two ballots, compare the rounds first, and then the proposers.',
   }
 }
 
@@ -63,11 +78,19 @@ function whatStands(random: Prng): Question {
   const slot: Slot = 2 + random.below(2)
   const logs = ['s1', 's2'].map((name) => ({ name, log: someLog(random) }))
   const reports = logs.map(({ log }) => log.get(slot) ?? null)
-  const told = ({ name, log }: (typeof logs)[number]) =>
-    `  ${name}: ${[...log].map(([at, { ballot, value }]) => `${at} = ${value} (${formatBallot(ballot)})`).join(', ') || 'nothing'}`
+  const told = ({ name, log }: (typeof logs)[number]) => {
+    const entries = [...log].map(
+      ([at, { ballot, value }]) => `${at} = ${value} (${formatBallot(ballot)})`,
+    )
+    return `  ${name}: ${entries.join(', ') || 'nothing'}`
+  }
   const highest = highestAccepted(reports)
   return {
-    situation: `Three servers use Multi-Paxos, and s3 is down. s1 becomes the leader, with promises from s2 and from itself. The two servers report what they have accepted:\n\n${logs.map(told).join('\n')}\n\nBoth servers have also reported a value for decree 4, which is not shown here.`,
+    situation:
+      'Three servers use Multi-Paxos, and s3 is down. ' +
+      's1 becomes the leader, with promises from s2 and from itself. ' +
+      `The two servers report what they have accepted:\n\n${logs.map(told).join('\n')}\n\n` +
+      'Both servers have also reported a value for decree 4, which is not shown here.',
     question: `What does s1 propose as decree ${slot}?`,
     choices: [
       ...new Set([
@@ -79,8 +102,11 @@ function whatStands(random: Prng): Question {
     answer: valueToPropose(reports, NO_OP),
     because:
       highest === null
-        ? `No server in this quorum has accepted anything for decree ${slot}, so no value can have been chosen for this decree. s1 fills the gap with a value that does nothing.`
-        : `Each decree is decided separately. Of the values reported for decree ${slot}, s1 must take the one that was accepted under the highest ballot, ${formatBallot(highest.ballot)}.`,
+        ? `No server in this quorum has accepted anything for decree ${slot}, so no value can ` +
+          'have been chosen for this decree. s1 fills the gap with a value that does nothing.'
+        : 'Each decree is decided separately. ' +
+          `Of the values reported for decree ${slot}, s1 must take the one that was accepted ` +
+          `under the highest ballot, ${formatBallot(highest.ballot)}.`,
   }
 }
 
@@ -96,7 +122,7 @@ function someBuyers(random: Prng): readonly string[] {
   return [BUYERS[first], BUYERS[(first + 1) % BUYERS.length]] as string[]
 }
 
-/** One value for each ballot, as it must be: the round decides. */
+/** The value depends only on the round, because Paxos allows one value per ballot. */
 function someProposal(random: Prng, values: readonly string[]): Proposal {
   const ballot = someBallot(random)
   return {

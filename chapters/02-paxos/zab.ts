@@ -1,4 +1,7 @@
-/** The same schedule on whole servers: leaders fail at the same moments, with the same things on their disks. */
+/**
+ * The Multi-Paxos schedule on real Zab servers: the leaders fail at the same moments, with the same
+ * transactions on disk.
+ */
 
 import { parseTrace, utf8 } from '../../src/kernel/index.ts'
 import { createPeer } from '../../src/peer/index.ts'
@@ -12,13 +15,13 @@ import { BALCONY, STALLS } from './log.ts'
 
 const NAMES = ['s1', 's2', 's3'] as const
 
-/** Plays it, puts it on stage, and returns the paths that all servers have in the end. */
-export function zabOnTheSameSchedule(stage: Demo, seed: bigint): string {
+/** Runs the schedule in the demo. Returns the paths that exist on all servers at the end. */
+export function zabOnTheSameSchedule(demo: Demo, seed: bigint): string {
   const run = new Run(seed)
   run.play()
   for (const { host, machine, event, effects, notes } of parseTrace(run.recording.lines.join('\n'))
     .records) {
-    stage.record({ host, machine, event, effects, notes })
+    demo.record({ host, machine, event, effects, notes })
   }
   return run.outcome()
 }
@@ -82,7 +85,10 @@ class Run {
       .join(', ')
   }
 
-  /** The leader is gone; the two that are left, one of which may have to be started first, agree on the next one. */
+  /**
+   * Crashes the leader, and waits until the other two servers elect a new one. Starts one of them
+   * first if it is down.
+   */
   private powerFails(name: string, next: string, scene: string, starting?: string): void {
     const { recording, ensemble } = this
     ensemble.world.crash(name, 'power')
@@ -112,7 +118,7 @@ class Run {
     this.clerk.ask({ kind: 'create', path, data: utf8(owner), mode: CreateMode.PERSISTENT })
   }
 
-  /** Whether all that run serve in one epoch, with one log. */
+  /** True if all running servers serve in the same epoch and have equal logs. */
   private isSettled(): boolean {
     const { ensemble, logs } = this
     const leader = ensemble.leader()

@@ -1,13 +1,13 @@
-/** Elections counted: over many seeds, over sizes, over waits. */
+/** Statistics of elections over many seeds, ensemble sizes and waits. */
 import { createElection, stepElection } from '../../src/election/index.ts'
 import { type Millis, makeZxid, Prng } from '../../src/kernel/index.ts'
 import { type EnsembleConfiguration, parseConfiguration } from '../../src/quorum/index.ts'
 import { ElectionWorld } from '../support/election-world.ts'
 
-/** In ms. */
+/** The servers start within this many ms of each other. */
 export const SPREAD = 400
 
-/** So many voters. */
+/** A configuration with `count` voters. */
 export function voters(count: number): EnsembleConfiguration {
   return parseConfiguration(
     Array.from({ length: count }, (_, i) => `server.${i + 1}=s${i + 1}:2888:3888:participant`).join(
@@ -16,7 +16,10 @@ export function voters(count: number): EnsembleConfiguration {
   )
 }
 
-/** What the last wait is worth: of `elections`, in which five servers start within {@link SPREAD}, how many does the best log win, and how long do they take? */
+/**
+ * Measures the effect of `finalizeWait`. Five servers start within {@link SPREAD}: how often does
+ * the best log win, and how long does the election take?
+ */
 export function withFinalizeWait(
   finalizeWait: Millis,
   elections: number,
@@ -50,7 +53,7 @@ export function withFinalizeWait(
   return { best, time: Math.round(time / elections) }
 }
 
-/** Notifications that servers send from their start, all together, until each knows its leader. */
+/** Counts the notifications that all servers send until each of them knows its leader. */
 export function untilDecided(count: number): number {
   const world = new ElectionWorld({ seed: 1n, configuration: voters(count), delay: [1, 20] })
   for (const sid of world.servers.keys()) world.start(sid)
@@ -58,7 +61,10 @@ export function untilDecided(count: number): number {
   return world.sent.length
 }
 
-/** Notifications that less than half of the servers send to each other in one minute: they reach each other, and elect nobody. */
+/**
+ * Counts the notifications that a connected minority sends in one minute, without electing a
+ * leader.
+ */
 export function ofAMinority(count: number, maxNotificationInterval: Millis): number {
   const world = new ElectionWorld({
     seed: 1n,
@@ -71,7 +77,7 @@ export function ofAMinority(count: number, maxNotificationInterval: Millis): num
   return world.sent.length
 }
 
-/** When a server that hears nothing asks again, for as long as it takes: the machine alone. In ms from its start. */
+/** The times at which a server resends its vote if it receives nothing, in ms since its start. */
 export function askingTimes(maxNotificationInterval: Millis, until: Millis): Millis[] {
   const state = createElection({
     myid: 1n,

@@ -1,41 +1,46 @@
-/** An election on whole servers: one that has slept through a sale comes back in the moment in which the leader fails. */
+/**
+ * An election on complete servers: a server that has missed a sale restarts just as the leader
+ * fails.
+ */
 
 import { fromUtf8 } from '../../src/kernel/index.ts'
 import { createPeer } from '../../src/peer/index.ts'
 import { type CreateServer, MUSEUM, withBug } from '../../src/simulator/index.ts'
 import { AsyncDemo } from '../support/async-demo.ts'
 
-/** How long it may take until somebody leads, in ms. */
-const PATIENCE = 20_000
+/** How long to wait for a leader, in ms. */
+const WAIT_TIMEOUT = 20_000
 
-/** What becomes of a confirmed sale: who leads in the end, how often a follower was turned away, whose the seat is. */
+/**
+ * Returns the final leader, how often a follower was rejected, and the owner of the confirmed seat.
+ */
 export async function saleAfterElection(
   seed: bigint,
   rules: 'all' | 'vote-by-sid-alone' | 'learner-ahead-accepted',
 ): Promise<string[]> {
-  const theatre = new AsyncDemo(seed, {})
-  await theatre.open({}, serversWith(rules))
+  const demo = new AsyncDemo(seed, {})
+  await demo.open({}, serversWith(rules))
   let turnedAway = 0
-  const { world } = theatre.ensemble
+  const { world } = demo.ensemble
   world.onStep = ({ notes }) =>
     (turnedAway += notes.filter(({ name }) => name === 'learner-ahead').length)
-  const app = await theatre.client('app', ['s1', 's2'])
-  await theatre.answer(app.create('/seat-1', { data: 'Ada' }))
-  await theatre.wait(100)
+  const app = await demo.client('app', ['s1', 's2'])
+  await demo.answer(app.create('/seat-1', { data: 'Ada' }))
+  await demo.wait(100)
   world.crash('s3', 'power')
-  await theatre.until(
+  await demo.until(
     's2 leads, and the application is back',
-    () => theatre.leader === 's2' && app.state().session === 'CONNECTED',
+    () => demo.leader === 's2' && app.state().session === 'CONNECTED',
   )
-  await theatre.answer(app.create('/seat-2', { data: 'Ben' }))
-  await theatre.wait(100)
+  await demo.answer(app.create('/seat-2', { data: 'Ben' }))
+  await demo.wait(100)
   world.crash('s2', 'power')
   world.start('s3')
-  await theatre.wait(PATIENCE)
-  const { leader } = theatre
+  await demo.wait(WAIT_TIMEOUT)
+  const { leader } = demo
   if (leader === '') return ['none', String(turnedAway), 'no server answers']
-  const web = await theatre.client('web', ['s1', 's3'])
-  const [seat] = await theatre.answer(Promise.allSettled([web.getData('/seat-2')]))
+  const web = await demo.client('web', ['s1', 's3'])
+  const [seat] = await demo.answer(Promise.allSettled([web.getData('/seat-2')]))
   return [
     leader,
     String(turnedAway),

@@ -1,7 +1,10 @@
-/** Elections with one rule missing: what a server hears is changed on its way, as if the rule were not there. */
+/**
+ * Elections with one rule missing. Each mistake rewrites incoming notifications, so that the rule
+ * never applies.
+ */
 import type { Mistake } from '../support/election-world.ts'
 
-/** "There are no rounds": each vote of a server that is looking counts in the present one, however old it is. */
+/** No rounds: every vote of a LOOKING server counts in the current round, however old it is. */
 export const withoutRounds: Mistake = (heard, { logicalclock }) => {
   const { notification } = heard
   return [
@@ -11,7 +14,7 @@ export const withoutRounds: Mistake = (heard, { logicalclock }) => {
   ]
 }
 
-/** "If a quorum says that it leads, it leads": what a follower says of its leader is taken for the leader's own word. */
+/** No confirmation by the leader: a follower's report counts as if the leader had sent it. */
 export const hearsay: Mistake = (heard) => {
   const { notification } = heard
   if (notification.state !== 'FOLLOWING') return [heard]

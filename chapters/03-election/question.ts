@@ -1,4 +1,7 @@
-/** What chapter 03 lets one predict: who is elected, or what a server does with one notification. The machine itself answers. */
+/**
+ * The questions of chapter 03: which server is elected, and what does a server do with a
+ * notification? The real machine computes the answer.
+ */
 import {
   createElection,
   type ElectionEffect,
@@ -28,27 +31,32 @@ function whoLeads(random: Prng): Question {
   const best = here.reduce((one, other) => (supersedes(other, one, verifier) ? other : one))
   const rows = candidates.map(
     (one) =>
-      `  s${one.leader}${down.has(one.leader) ? ' †' : '  '}  currentEpoch ${one.peerEpoch}, last zxid ${formatId(one.zxid)}`,
+      `  s${one.leader}${down.has(one.leader) ? ' †' : '  '}  currentEpoch ${one.peerEpoch}, ` +
+      `last zxid ${formatId(one.zxid)}`,
   )
   const latest = here.filter(({ peerEpoch }) => peerEpoch === best.peerEpoch)
   const longest = latest.filter(({ zxid }) => zxid === best.zxid)
   return {
     situation:
-      'There are five servers. The servers marked † are down. The other servers start at the same time and can reach each other. ' +
+      'There are five servers. The servers marked † are down. ' +
+      'The other servers start at the same time and can reach each other. ' +
       `Here is what each server has on its disk:\n\n${rows.join('\n')}`,
     question: 'Which server is elected?',
     choices: here.map(({ leader }) => `s${leader}`),
     answer: `s${best.leader}`,
     because:
       latest.length === 1
-        ? `s${best.leader} is the only running server that has entered epoch ${best.peerEpoch}. The vote with the latest epoch wins, whatever the logs contain.`
+        ? `s${best.leader} is the only running server that has entered epoch ` +
+          `${best.peerEpoch}. The vote with the latest epoch wins, whatever the logs contain.`
         : longest.length === 1
-          ? `${listed(latest)} are the running servers with the latest epoch, ${best.peerEpoch}. Among them, s${best.leader} has the highest zxid.`
-          : `${listed(longest)} are tied: they have entered the same epoch, and their logs end with the same zxid. In a tie, the largest server number wins.`,
+          ? `${listed(latest)} are the running servers with the latest epoch, ` +
+            `${best.peerEpoch}. Among them, s${best.leader} has the highest zxid.`
+          : `${listed(longest)} are tied: they have entered the same epoch, ` +
+            'and their logs end with the same zxid. In a tie, the largest server number wins.',
   }
 }
 
-/** What may happen to a notification, by the note that the machine leaves. */
+/** The possible outcomes of a notification, keyed by the name of the machine's note. */
 const OUTCOMES = new Map([
   ['vote-of-older-round', 'it drops the vote, and sends its own vote to the sender'],
   ['later-round-joined', 'it joins the round of this vote, and forgets the votes of its own round'],
@@ -59,12 +67,14 @@ const COUNTED = 'it counts the vote, and waits for more votes'
 
 const REASONS: Readonly<Record<string, string>> = {
   'vote-of-older-round':
-    'The vote belongs to a round that is over. The server named in the vote may have failed in the meantime.',
+    'The vote belongs to a round that is over. ' +
+    'The server named in the vote may have failed in the meantime.',
   'later-round-joined':
     'The vote belongs to a later round, so the votes from the earlier round no longer count.',
   'vote-adopted': 'The vote belongs to the same round, and is better than s2’s own vote.',
   'better-vote-told':
-    'The vote belongs to the same round, and is worse than s2’s own vote. (In Java, s2 would count the vote and wait. In this project, s2 replies at once with its own vote.)',
+    'The vote belongs to the same round, and is worse than s2’s own vote. (In Java, ' +
+    's2 would count the vote and wait. In this project, s2 replies at once with its own vote.)',
 }
 
 function whatNext(random: Prng): Question {
@@ -97,15 +107,18 @@ function whatNext(random: Prng): Question {
   )[0]
   return {
     situation:
-      `There are five servers. Server s2 is LOOKING in round ${round}. Its current vote is for ${told(own)}. ` +
-      `No other server has sent a vote to s2 yet. Now a vote arrives from s4, which is LOOKING in round ${heard.round}. ` +
+      `There are five servers. Server s2 is LOOKING in round ${round}. ` +
+      `Its current vote is for ${told(own)}. ` +
+      'No other server has sent a vote to s2 yet. ' +
+      `Now a vote arrives from s4, which is LOOKING in round ${heard.round}. ` +
       `This vote is for ${told(heard)}.`,
     question: 'What does s2 do with this vote?',
     choices: [...OUTCOMES.values(), COUNTED],
     answer: OUTCOMES.get(seen ?? '') ?? COUNTED,
     because:
       REASONS[seen ?? ''] ??
-      's4’s vote is the same as s2’s. That makes two votes, and a quorum of five servers needs three.',
+      's4’s vote is the same as s2’s. ' +
+        'That makes two votes, and a quorum of five servers needs three.',
   }
 }
 

@@ -1,4 +1,7 @@
-/** What chapter 04 lets one predict: a leader has failed, the disks are as they are, and the real rules know what follows. */
+/**
+ * The questions of chapter 04. The leader has failed, the seed picks what is on the disks, and the
+ * real rules compute what happens next.
+ */
 import { type Proposal, supersedes } from '../../src/election/index.ts'
 import { assert, formatId, makeZxid, Prng, type Zxid } from '../../src/kernel/index.ts'
 import { majority } from '../../src/quorum/index.ts'
@@ -10,7 +13,7 @@ const NEXT = 2n
 const SERVERS = [1, 2, 3] as const
 const BUYERS = ['Ada', 'Ben', 'Cleo', 'Dan', 'Eve', 'Finn', 'Gus', 'Hal']
 
-/** The disks when the leader has failed: of the epoch's transactions each server has the first few. */
+/** The disks after the leader has failed. Each server has a prefix of the epoch's transactions. */
 interface Disks {
   readonly lengths: ReadonlyMap<number, number>
   /** The leader that has failed. */
@@ -30,7 +33,7 @@ function drawn(random: Prng): Disks {
   const everywhere = 1 + random.below(3)
   const down = random.pick(SERVERS)
   const lengths = new Map(SERVERS.map((sid) => [sid, everywhere + random.below(3)]))
-  // A leader has all that it proposed.
+  // A leader has logged everything that it proposed.
   lengths.set(down, Math.max(...lengths.values()))
   return { lengths, down, goesOn: random.below(2) === 1 }
 }
@@ -43,7 +46,9 @@ function whoLeads(disks: Disks): Question {
     choices: SERVERS.map((sid) => `s${sid}`),
     answer: `s${winner}`,
     because:
-      `s${disks.down} is down, so it cannot vote. Of the other two servers, the one with the longer log wins the election. If both logs are equally long, the server with the higher number wins. ` +
+      `s${disks.down} is down, so it cannot vote. ` +
+      'Of the other two servers, the one with the longer log wins the election. ' +
+      'If both logs are equally long, the server with the higher number wins. ' +
       `s${winner}'s log ends with ${formatId(lastOf(disks, winner))}.`,
   }
 }
@@ -55,12 +60,17 @@ function whatSurvives(disks: Disks, random: Prng): Question {
   const survives = lengthOf(disks, winner) >= asked
   return {
     situation: situationOf(disks),
-    question: `When the other two servers are serving clients again, will seat-${asked} belong to ${BUYERS[asked - 1]}?`,
+    question:
+      'When the other two servers are serving clients again, ' +
+      `will seat-${asked} belong to ${BUYERS[asked - 1]}?`,
     choices: ['yes', 'no'],
     answer: survives ? 'yes' : 'no',
     because: survives
-      ? `s${winner} becomes the next leader, and this sale is in its log. A new leader keeps its whole log, whether the sales in it were confirmed or not.`
-      : `s${winner} becomes the next leader, and this sale (${formatId(makeZxid(EPOCH, BigInt(asked)))}) is not in its log. The sale was only on s${disks.down}'s disk, so it was never confirmed.`,
+      ? `s${winner} becomes the next leader, and this sale is in its log. ` +
+        'A new leader keeps its whole log, whether the sales in it were confirmed or not.'
+      : `s${winner} becomes the next leader, ` +
+        `and this sale (${formatId(makeZxid(EPOCH, BigInt(asked)))}) is not in its log. ` +
+        `The sale was only on s${disks.down}'s disk, so it was never confirmed.`,
   }
 }
 
@@ -72,12 +82,21 @@ function howItReturns(disks: Disks): Question {
   assert(decision.kind !== 'LOG', 'the log in memory reaches back far enough')
   const { kind, zxid } = decision
   const then = goesOn
-    ? `s${winner} sells one more seat (zxid ${formatId(makeZxid(NEXT, 1n))}), and then s${down} returns.`
+    ? `s${winner} sells one more seat (zxid ${formatId(makeZxid(NEXT, 1n))}), ` +
+      `and then s${down} returns.`
     : `s${down} returns before s${winner} sells another seat.`
   const reasons = {
-    DIFF: `s${down}'s log ends with ${formatId(last)}. The leader finds this zxid in its list of recent transactions. So it sends only the later transactions, if there are any.`,
-    TRUNC: `s${down}'s log ends with ${formatId(last)}, which is beyond the leader's last transaction, ${formatId(zxid)}. So s${down} must cut off everything after ${formatId(zxid)}.`,
-    SNAP: `s${down}'s log ends with ${formatId(last)}. The leader's log contains a later transaction, but not ${formatId(last)}. The leader cannot tell where the two histories begin to differ, so it sends a copy of the whole database.`,
+    DIFF:
+      `s${down}'s log ends with ${formatId(last)}. The leader finds this zxid in its list of ` +
+      'recent transactions. So it sends only the later transactions, if there are any.',
+    TRUNC:
+      `s${down}'s log ends with ${formatId(last)}, which is beyond the leader's last ` +
+      `transaction, ${formatId(zxid)}. ` +
+      `So s${down} must cut off everything after ${formatId(zxid)}.`,
+    SNAP:
+      `s${down}'s log ends with ${formatId(last)}. The leader's log contains a later ` +
+      `transaction, but not ${formatId(last)}. The leader cannot tell where the two histories ` +
+      'begin to differ, so it sends a copy of the whole database.',
   }
   return {
     situation: `${situationOf(disks)}\n\ns${winner} becomes the leader of epoch ${NEXT}. ${then}`,
@@ -109,10 +128,13 @@ function situationOf(disks: Disks): string {
       ),
     ),
   ]
-  return `Three servers are in epoch ${EPOCH}. Their leader, s${disks.down}, has failed (†). This is what their disks contain:\n\n${table.join('\n')}`
+  return (
+    `Three servers are in epoch ${EPOCH}. Their leader, s${disks.down}, has failed (†). ` +
+    `This is what their disks contain:\n\n${table.join('\n')}`
+  )
 }
 
-/** The better of the two that are left, by the election's own rule. */
+/** The survivor that wins the election, according to `supersedes`. */
 function winnerOf(disks: Disks): number {
   const verifier = majority(SERVERS.map(BigInt))
   const candidates = SERVERS.filter((sid) => sid !== disks.down).map(

@@ -1,8 +1,8 @@
-/** Chapter 05 at the shell: every kind of znode, and what a Stat tells. */
+/** Chapter 05 at the shell: every kind of znode, and the fields of a Stat. */
 import { startEnsemble } from '../../src/testing.ts'
 import { ShellWindow } from '../support/shells.ts'
 
-/** What is typed, by headings. */
+/** The commands to type, grouped by heading. */
 const LESSONS = {
   'A ZNODE HAS DATA, A VERSION AND CHILDREN': [
     'create /free 40',

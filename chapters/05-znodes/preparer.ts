@@ -1,6 +1,7 @@
 /**
- * The znodes of one server without network, disk and clients: a real pipeline turns requests into transactions and applies
- * them. Chapter 05 lets one of these prepare for all servers (the rule), or each for itself (the first version).
+ * One server's tree and request pipeline, without network, disk or clients. In chapter 05, either
+ * one of these prepares transactions for all servers (the rule), or each server prepares its own
+ * (the first version).
  */
 
 import { JuteReader } from '../../src/jute/index.ts'
@@ -12,19 +13,19 @@ import { replaceMethod } from '../../src/simulator/museum/patch.ts'
 import { AccessControl, ZKDatabase } from '../../src/tree/index.ts'
 import { Watches } from '../../src/watches/index.ts'
 import { decodeTransaction, type Id, ReplyHeader, type Txn } from '../../src/wire/index.ts'
-import { encodeWish, type Wish } from './requests.ts'
+import { encodeRequest, type Request } from './requests.ts'
 
-/** What was made of a request. */
+/** The transaction that a request became. */
 export interface Prepared {
   readonly zxid: Zxid
-  /** What is logged and sent round. */
+  /** The bytes that are logged and broadcast. */
   readonly bytes: Uint8Array
   readonly txn: Txn
 }
 
-/** The only client connection that there is. */
+/** The id of the only client connection. */
 const CONNECTION = 1
-/** Nobody lets time pass here. */
+/** The monotonic clock stands still. */
 const ELAPSED = 0
 
 export class Preparer {
@@ -35,7 +36,7 @@ export class Preparer {
   private cxid = 0
 
   /**
-   * @param sessions whose requests are taken
+   * @param sessions the sessions whose requests are accepted
    * @param wall the server's time of day, in ms since 1970
    */
   constructor(
@@ -58,27 +59,27 @@ export class Preparer {
     )
   }
 
-  /** From now on requests are checked against the tree alone, not against what was prepared and not applied yet. */
+  /** From now on, checks requests against the tree only, and ignores outstanding changes. */
   forgetWhatIsUnderWay(): void {
     const { prep } = this.pipeline as unknown as { readonly prep: { readonly changes: object } }
     replaceMethod<[unknown], void>(prep.changes, 'add', () => () => {})
   }
 
   /**
-   * Makes the transaction that a request becomes, without applying it.
-   * @param ids whom the client has proved to be
+   * Turns a request into a transaction, without applying it.
+   * @param ids the client's authenticated identities
    */
-  prepare(session: SessionId, wish: Wish, ids: readonly Id[] = []): Prepared {
-    const { type, payload } = encodeWish(wish)
-    const request = newRequest(session, ++this.cxid, type, payload, ids, CONNECTION, ELAPSED)
+  prepare(session: SessionId, request: Request, ids: readonly Id[] = []): Prepared {
+    const { type, payload } = encodeRequest(request)
+    const submitted = newRequest(session, ++this.cxid, type, payload, ids, CONNECTION, ELAPSED)
     const { zxid, bytes } = only(
       'propose',
-      this.pipeline.submit(request, { elapsed: ELAPSED, wall: this.wall() }),
+      this.pipeline.submit(submitted, { elapsed: ELAPSED, wall: this.wall() }),
     )
     return { zxid, bytes, txn: decodeTransaction(bytes).txn }
   }
 
-  /** Applies what was prepared. Returns what the client is told: 0, or the code of a KeeperException. */
+  /** Applies a prepared transaction. Returns 0, or the code of a KeeperException. */
   commit({ zxid, bytes }: Prepared): number {
     const reply = only('reply', this.pipeline.commit(zxid, bytes))
     return ReplyHeader.read(new JuteReader(reply.bytes, 4)).err

@@ -1,25 +1,25 @@
-/** The question of chapter 05: what number does the next one get? */
+/** The question of chapter 05: which number does the next sequential znode get? */
 import { Prng, type SessionId } from '../../src/kernel/index.ts'
 import { sequencePath } from '../../src/tree/index.ts'
 import type { Question } from '../support/question.ts'
 import { Preparer } from './preparer.ts'
-import { tellWish, type Wish } from './requests.ts'
+import { formatRequest, type Request } from './requests.ts'
 
 const APP: SessionId = 1n
-const TAKE: Wish = { op: 'create', path: '/queue/n-', data: null, mode: 'PERSISTENT_SEQUENTIAL' }
+const TAKE: Request = { op: 'create', path: '/queue/n-', data: null, mode: 'PERSISTENT_SEQUENTIAL' }
 
-/** What the visitors of a queue do, drawn from the seed; then somebody takes a number. */
+/** The seed picks some creates and deletes in a queue. Then a client creates a sequential znode. */
 export function ask(seed: bigint): Question {
   const random = new Prng(seed)
   const server = new Preparer([APP], () => 0)
-  const carryOut = (wish: Wish) => server.commit(server.prepare(APP, wish))
+  const carryOut = (request: Request) => server.commit(server.prepare(APP, request))
   carryOut({ op: 'create', path: '/queue', data: null })
   const children = () => [...(server.database.tree.getNode('/queue')?.children ?? [])]
-  const wishes: Wish[] = []
-  while (wishes.length < 7) {
-    const wish = drawWish(random, children(), wishes.length)
-    carryOut(wish)
-    wishes.push(wish)
+  const requests: Request[] = []
+  while (requests.length < 7) {
+    const request = drawWish(random, children(), requests.length)
+    carryOut(request)
+    requests.push(request)
   }
   const creations = server.database.tree.getNode('/queue')?.cversion ?? 0
   const highest = Math.max(
@@ -34,25 +34,30 @@ export function ask(seed: bigint): Question {
     creations,
     children().length,
     highest + 1,
-    wishes.filter((wish) => wish === TAKE).length,
+    requests.filter((request) => request === TAKE).length,
     creations + 1,
   ]
   const choices = [...new Set(guesses.map((guess) => sequencePath('n-', guess)))].sort((a, b) =>
     a.localeCompare(b),
   )
   return {
-    situation: `/queue has just been created, and has no children. Then these requests arrive:\n\n${wishes.map((wish) => `  ${tellWish(wish)}`).join('\n')}`,
-    question: `The next request is “${tellWish(TAKE)}”. What is the name of the znode that it creates?`,
+    situation:
+      '/queue has just been created, and has no children. Then these requests arrive:\n\n' +
+      `${requests.map((request) => `  ${formatRequest(request)}`).join('\n')}`,
+    question:
+      `The next request is “${formatRequest(TAKE)}”. ` +
+      'What is the name of the znode that it creates?',
     choices,
     answer,
     because:
-      `The number in the name says how many children have been created in /queue so far: ${creations}. ` +
+      'The number in the name says how many children have been created in /queue so far: ' +
+      `${creations}. ` +
       'Every child is counted, even if its name has no number. ' +
       'Deletions, writes and refused requests do not change this counter.',
   }
 }
 
-function drawWish(random: Prng, children: readonly string[], count: number): Wish {
+function drawWish(random: Prng, children: readonly string[], count: number): Request {
   const dice = random.below(10)
   if (children.length === 0 || dice < 4) return TAKE
   const path = `/queue/${random.pick(children)}`

@@ -1,4 +1,6 @@
-/** Requests and transactions in the words of the chapters, and on their way into the code. */
+/**
+ * A short notation for requests, with functions that encode and format requests and transactions.
+ */
 import { type Codec, encode, JuteWriter } from '../../src/jute/index.ts'
 import { fromUtf8, utf8 } from '../../src/kernel/index.ts'
 import {
@@ -16,8 +18,8 @@ import {
   type Txn,
 } from '../../src/wire/index.ts'
 
-/** What a client may ask for. Data are text; null is no data at all. */
-export type Wish =
+/** A client's request. Data is text, or null for a znode without data. */
+export type Request =
   | {
       readonly op: 'create'
       readonly path: string
@@ -40,66 +42,69 @@ export type Wish =
       readonly acl: readonly ACL[]
       readonly version: number
     }
-  /** Of the server itself: a container or a node with a time to live has had its time. */
+  /** Made by the server itself, when a container is empty or a TTL has expired. */
   | { readonly op: 'deleteContainer'; readonly path: string }
   | { readonly op: 'closeSession' }
-  | { readonly op: 'multi'; readonly of: readonly Exclude<Wish, { op: 'multi' }>[] }
+  | { readonly op: 'multi'; readonly of: readonly Exclude<Request, { op: 'multi' }>[] }
 
-/** The operation's number and its record. */
-export function encodeWish(wish: Wish): { readonly type: number; readonly payload: Uint8Array } {
-  switch (wish.op) {
+/** Returns the request's opcode and its encoded record. */
+export function encodeRequest(request: Request): {
+  readonly type: number
+  readonly payload: Uint8Array
+} {
+  switch (request.op) {
     case 'create': {
-      const { path, mode = 'PERSISTENT', acl = OPEN_ACL_UNSAFE } = wish
-      const request = {
+      const { path, mode = 'PERSISTENT', acl = OPEN_ACL_UNSAFE } = request
+      const record = {
         path,
-        data: wish.data === null ? null : utf8(wish.data),
+        data: request.data === null ? null : utf8(request.data),
         acl,
         flags: CreateMode[mode],
       }
-      if (wish.ttl !== undefined)
-        return of(OpCode.createTTL, CreateTTLRequest, { ...request, ttl: BigInt(wish.ttl) })
+      if (request.ttl !== undefined)
+        return of(OpCode.createTTL, CreateTTLRequest, { ...record, ttl: BigInt(request.ttl) })
       return of(
         mode === 'CONTAINER' ? OpCode.createContainer : OpCode.create2,
         CreateRequest,
-        request,
+        record,
       )
     }
     case 'setData':
-      return of(OpCode.setData, SetDataRequest, { ...wish, data: utf8(wish.data) })
+      return of(OpCode.setData, SetDataRequest, { ...request, data: utf8(request.data) })
     case 'delete':
-      return of(OpCode.delete, DeleteRequest, wish)
+      return of(OpCode.delete, DeleteRequest, request)
     case 'setACL':
-      return of(OpCode.setACL, SetACLRequest, wish)
+      return of(OpCode.setACL, SetACLRequest, request)
     case 'deleteContainer':
-      return { type: OpCode.deleteContainer, payload: utf8(wish.path) }
+      return { type: OpCode.deleteContainer, payload: utf8(request.path) }
     case 'closeSession':
       return { type: OpCode.closeSession, payload: new Uint8Array(0) }
     case 'multi':
-      return { type: OpCode.multi, payload: encodeMulti(wish.of.map(encodeWish)) }
+      return { type: OpCode.multi, payload: encodeMulti(request.of.map(encodeRequest)) }
   }
 }
 
 /** A request in a few words. */
-export function tellWish(wish: Wish): string {
-  switch (wish.op) {
+export function formatRequest(request: Request): string {
+  switch (request.op) {
     case 'create':
-      return `create ${wish.path}${quoted(wish.data)}${kindOf(wish.mode)}`
+      return `create ${request.path}${quoted(request.data)}${kindOf(request.mode)}`
     case 'setData':
-      return `setData ${wish.path}${quoted(wish.data)}${ifVersion(wish.version)}`
+      return `setData ${request.path}${quoted(request.data)}${ifVersion(request.version)}`
     case 'delete':
-      return `delete ${wish.path}${ifVersion(wish.version)}`
+      return `delete ${request.path}${ifVersion(request.version)}`
     case 'setACL':
     case 'deleteContainer':
-      return `${wish.op} ${wish.path}`
+      return `${request.op} ${request.path}`
     case 'closeSession':
-      return wish.op
+      return request.op
     case 'multi':
-      return `multi (${wish.of.map(tellWish).join('; ')})`
+      return `multi (${request.of.map(formatRequest).join('; ')})`
   }
 }
 
 /** A transaction in a few words. */
-export function tellTxn(txn: Txn): string {
+export function formatTxn(txn: Txn): string {
   switch (txn.kind) {
     case 'create':
     case 'create2':
@@ -109,7 +114,7 @@ export function tellTxn(txn: Txn): string {
     case 'setData':
       return `setData ${txn.path}${quoted(textOf(txn.data))}, version ${txn.version}`
     case 'multi':
-      return `multi (${txn.txns.map(tellTxn).join('; ')})`
+      return `multi (${txn.txns.map(formatTxn).join('; ')})`
     case 'error':
       return `error ${keeperErrorName(txn.err) ?? txn.err}`
     default:
@@ -122,8 +127,8 @@ export function textOf(data: Uint8Array | null): string | null {
   return data === null ? null : fromUtf8(data)
 }
 
-/** What a client is told: `ok`, or the name of the KeeperException. */
-export function tellCode(code: number): string {
+/** Returns `ok`, or the name of the KeeperException. */
+export function formatCode(code: number): string {
   return code === 0 ? 'ok' : (keeperErrorName(code) ?? `error ${code}`)
 }
 

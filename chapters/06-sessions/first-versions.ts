@@ -1,4 +1,7 @@
-/** Two servers that look right and are not: each is the real one with its idea of a session replaced. */
+/**
+ * Two plausible but wrong servers. Each is the real server with a different rule for ending
+ * sessions.
+ */
 
 import type { Millis, Now, SessionId } from '../../src/kernel/index.ts'
 import { createPeer, type Peer } from '../../src/peer/index.ts'
@@ -19,7 +22,7 @@ export const sessionIsConnection: CreateServer = (settings) => {
   return peer
 }
 
-/** Each server ends the sessions of which it has not heard for their timeout. */
+/** Each server expires the sessions from which it has received nothing for their timeout. */
 export const everyServerExpires: CreateServer = (settings) => {
   const peer = createPeer(settings)
   const deadlines = new Map<SessionId, Millis>()

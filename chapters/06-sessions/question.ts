@@ -5,7 +5,7 @@ import type { Question } from '../support/question.ts'
 
 const CLIENT = 'app'
 
-/** A session, when the leader heard of it, and when the leader looks for sessions to end. */
+/** The seed picks a tick, a timeout, and the times at which the leader touches the session. */
 export function ask(seed: bigint): Question {
   const random = new Prng(seed)
   const tick = random.pick([500, 1000, 2000])
@@ -21,18 +21,21 @@ export function ask(seed: bigint): Question {
     .map((time) => `${time}`)
   return {
     situation:
-      `A tick is ${tick} ms, and the session timeout is ${timeout} ms. By its own clock, the leader hears from the client at ` +
-      `${touches.slice(0, -1).join(' ms, ')} ms and ${last} ms. After that, the client stays silent.`,
+      `A tick is ${tick} ms, and the session timeout is ${timeout} ms. ` +
+      'By its own clock, the leader hears from the client at ' +
+      `${touches.slice(0, -1).join(' ms, ')} ms and ${last} ms. ` +
+      'After that, the client stays silent.',
     question: 'What is the session’s deadline?',
     choices,
     answer: `${deadline}`,
     because:
-      `The timeout runs from the last message: ${last} + ${timeout} = ${last + timeout}. The leader rounds this up to the next tick, ` +
+      `The timeout runs from the last message: ${last} + ${timeout} = ${last + timeout}. ` +
+      'The leader rounds this up to the next tick, ' +
       `which is at ${deadline} ms. Rounding down could end a session too early.`,
   }
 }
 
-/** Plays it: the first moment at which the queue gives the session out. */
+/** Runs the real queue. Returns the first time at which it reports the session as expired. */
 function deadlineOf(tick: Millis, timeout: Millis, touches: readonly Millis[]): Millis {
   const queue = new ExpiryQueue<string>(tick, touches[0] as Millis)
   for (const touch of touches) queue.update(CLIENT, timeout, touch)

@@ -1,10 +1,10 @@
-/** A server that tells its clients of changes and is not careful when: the real one, with its events held back. */
+/** A wrong server: the real one, but it delays its watch events. */
 
 import { createPeer } from '../../src/peer/index.ts'
 import type { CreateServer } from '../../src/simulator/index.ts'
 import { onServing, replaceMethod } from '../../src/simulator/museum/patch.ts'
 
-/** An event waits until its server has given two more answers, to whomever. */
+/** Holds each event back until the server has sent two more replies, to any client. */
 export const eventsAfterAnswers: CreateServer = (settings) => {
   const peer = createPeer(settings)
   for (const mode of ['leader', 'learner'] as const) {

@@ -1,11 +1,13 @@
-/** The question of chapter 07: what is the board told? */
+/** The question of chapter 07: which events does the board receive? */
 import { Prng } from '../../src/kernel/index.ts'
 import { Watches } from '../../src/watches/index.ts'
 import type { Question } from '../support/question.ts'
 
 const BOARD = 1
 
-/** Watches are set and znodes changed in some order; the server's own table of watches says what fires. */
+/**
+ * The seed picks an order of watches and changes. The real watch table computes which watches fire.
+ */
 export function ask(seed: bigint): Question {
   const random = new Prng(seed)
   const watches = new Watches()
@@ -23,7 +25,9 @@ export function ask(seed: bigint): Question {
     (count) => count >= 0,
   )
   return {
-    situation: `/hall and /hall/1 exist, and the board has no watches. Then the following happens, in this order:\n\n${steps.map((step) => `  ${step}`).join('\n')}`,
+    situation:
+      '/hall and /hall/1 exist, and the board has no watches. Then the following happens, ' +
+      `in this order:\n\n${steps.map((step) => `  ${step}`).join('\n')}`,
     question: 'How many events does the board get?',
     choices: [events.length, ...wrong].sort((a, b) => a - b).map(String),
     answer: String(events.length),

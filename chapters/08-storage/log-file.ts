@@ -1,4 +1,4 @@
-/** The bytes of a log file: made, drawn, damaged and read. */
+/** Builds, prints, damages and reads the bytes of a log file. */
 import { concatBytes, hexOf, utf8, type Zxid } from '../../src/kernel/index.ts'
 import {
   encodeLogRecord,
@@ -8,11 +8,13 @@ import {
 } from '../../src/storage/index.ts'
 import { encodeTransaction, OPEN_ACL_UNSAFE, OpCode } from '../../src/wire/index.ts'
 
-/** The zeros behind the last record that the chapter shows; a real file has 64 MiB of them. */
+/** The number of zeros shown after the last record. A real file is padded to 64 MiB. */
 const ZEROS = 32
 const NOON = Date.UTC(2026, 0, 1, 12)
 
-/** A log file in which seats are sold, with where each record begins and, last, where they all end. */
+/**
+ * A log file with one sale per owner, and the offsets of its records. The last offset is the end.
+ */
 export function logOf(owners: readonly string[]): {
   readonly bytes: Uint8Array
   readonly starts: readonly number[]
@@ -25,7 +27,7 @@ export function logOf(owners: readonly string[]): {
   return { bytes: concatBytes([header, ...records, new Uint8Array(ZEROS)]), starts }
 }
 
-/** What a server that starts makes of a log file. */
+/** What recovery finds in a log file. */
 export function verdictOn(bytes: Uint8Array): {
   readonly last: Zxid
   readonly damage: string | null
@@ -51,7 +53,7 @@ export function withBytes(
   return copy
 }
 
-/** The parts of a file, one a line: where, which bytes, what they are. */
+/** Formats the parts of a file, one per line: offset, bytes and meaning. */
 export function drawn(
   bytes: Uint8Array,
   parts: readonly (readonly [length: number, meaning: string])[],

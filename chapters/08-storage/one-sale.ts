@@ -1,4 +1,7 @@
-/** A server that stands alone sells one seat, and the power fails. What was the app told, and what is there afterwards? */
+/**
+ * A standalone server sells one seat, and the power fails. Did the app get a reply, and did the
+ * sale survive?
+ */
 
 import { type Millis, utf8 } from '../../src/kernel/index.ts'
 import { createPeer, Peer } from '../../src/peer/index.ts'
@@ -14,12 +17,12 @@ import { CreateMode } from '../../src/wire/index.ts'
 const SERVER = 's1'
 const APP = 'app'
 const SEAT = '/seat-1'
-/** Enough for everything that a server does by itself. */
+/** Long enough for the server to finish its background work. */
 const A_WHILE: Millis = 200
-const PATIENCE: Millis = 60_000
+const WAIT_TIMEOUT: Millis = 60_000
 
 export interface Sale {
-  /** What the server asked of its disk for the sale, in order. */
+  /** The disk operations of the sale, in order. */
   readonly operations: readonly DiskOperation[]
   readonly told: boolean
   /** Whether the seat is sold after the restart. */
@@ -27,9 +30,9 @@ export interface Sale {
 }
 
 /**
- * Plays it.
+ * Runs the sale.
  * @param forceSync whether the server makes its log durable
- * @param cut when the power fails: after so many disk operations of the sale, or as soon as the app is told
+ * @param cut when the power fails: after this many disk operations, or when the reply arrives
  */
 export function oneSale(seed: bigint, forceSync: boolean, cut: number | 'told'): Sale {
   const ensemble = new Ensemble(
@@ -39,9 +42,9 @@ export function oneSale(seed: bigint, forceSync: boolean, cut: number | 'told'):
   const { world, history } = ensemble
   const till = new Till()
   world.start(SERVER)
-  world.runWhile(() => !ensemble.isWhole(), PATIENCE)
+  world.runWhile(() => !ensemble.isWhole(), WAIT_TIMEOUT)
   ensemble.addClient(APP, till, undefined, 1)
-  world.runWhile(() => history.sessions.size === 0, PATIENCE)
+  world.runWhile(() => history.sessions.size === 0, WAIT_TIMEOUT)
   world.runUntil(world.now + A_WHILE)
   const operations: DiskOperation[] = []
   world.onStep = ({ host, effects }) => {
@@ -51,13 +54,13 @@ export function oneSale(seed: bigint, forceSync: boolean, cut: number | 'told'):
   till.sell()
   world.tell(APP, { kind: 'timeout', timer: 'think' })
   if (cut !== 'told') world.crashAtDisk(SERVER, cut, 'power', () => {})
-  world.runWhile(() => till.outcome === null && world.isUp(SERVER), PATIENCE)
+  world.runWhile(() => till.outcome === null && world.isUp(SERVER), WAIT_TIMEOUT)
   const asked = [...operations]
   world.crash(SERVER, 'power')
   const told = till.outcome === 'ok'
   world.runUntil(world.now + A_WHILE)
   world.start(SERVER)
-  world.runWhile(() => !ensemble.isWhole(), PATIENCE)
+  world.runWhile(() => !ensemble.isWhole(), WAIT_TIMEOUT)
   const { server } = ensemble.members[0] ?? {}
   return {
     operations: asked,
@@ -66,7 +69,7 @@ export function oneSale(seed: bigint, forceSync: boolean, cut: number | 'told'):
   }
 }
 
-/** Asks for one sale, once, when it is told to. */
+/** A client that sends one sale on demand. */
 class Till implements Workload {
   outcome: Operation['outcome'] | null = null
   private request: Operation['request'] | null = null

@@ -1,19 +1,19 @@
-/** The question of chapter 08: what does a server make of this log? */
+/** The question of chapter 08: what does a server recover from this log? */
 import { formatId, Prng } from '../../src/kernel/index.ts'
 import type { Question } from '../support/question.ts'
 import { logOf, verdictOn, withBytes } from './log-file.ts'
 
 const REFUSES = 'it refuses to start'
 
-/** A log file is damaged in a way that the seed draws; the server's own reader says what is left. */
+/** The seed picks the damage to a log file. The real log reader computes what is left. */
 export function ask(seed: bigint): Question {
   const random = new Prng(seed)
   const count = 3 + random.below(3)
   const { bytes, starts } = logOf(['Ada', 'Ben', 'Cleo', 'Dan', 'Eve'].slice(0, count))
-  /** From this record on, the disk had confirmed nothing when the power failed. */
+  /** The first record that was not yet durable when the power failed. */
   const unsaved = 1 + random.below(count - 1)
   const isFlipped = random.below(3) === 0
-  // A flipped bit hits a record that was confirmed, so that a client may really have been told of it.
+  // Flip a bit in a durable record, which a client may have seen confirmed.
   const index = isFlipped ? random.below(unsaved) : unsaved + random.below(count - unsaved)
   const [start = 0, end = 0] = [starts[index], starts[index + 1]]
   const which = `record ${formatId(BigInt(index + 1))}`
@@ -49,14 +49,19 @@ export function ask(seed: bigint): Question {
       : `record ${formatId(BigInt(unsaved + 1))} and all later ones`
   return {
     situation:
-      `A server wrote records 0x1 to ${formatId(BigInt(count))} to its log. Its last disk write contained ${together}. The power failed before ` +
+      `A server wrote records 0x1 to ${formatId(BigInt(count))} to its log. ` +
+      `Its last disk write contained ${together}. The power failed before ` +
       `the disk confirmed that write. ${situation}`,
     question: 'What happens when the server starts?',
     choices: [...new Set([...others, answer, REFUSES])].sort((a, b) => a.localeCompare(b)),
     answer,
     because:
       damage === null
-        ? 'If a record has no end mark, it was still being written when the power failed. The server had not yet confirmed this record or any later one, so it can safely ignore them all.'
-        : `The server reports "${damage}". The record has its end mark, so it was once complete, and a client may have been told that its write succeeded. The server must not silently drop this record.`,
+        ? 'If a record has no end mark, it was still being written when the power failed. ' +
+          'The server had not yet confirmed this record or any later one, ' +
+          'so it can safely ignore them all.'
+        : `The server reports "${damage}". ` +
+          'The record has its end mark, so it was once complete, and a client may have been ' +
+          'told that its write succeeded. The server must not silently drop this record.',
   }
 }

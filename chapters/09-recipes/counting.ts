@@ -1,9 +1,9 @@
-/** Counts what waiting costs. */
+/** Measures the cost of waiting for a lock. */
 import type { WatchedEvent, ZooKeeper } from '../../src/client/index.ts'
 import { ensurePath, Lock } from '../../src/recipes/index.ts'
 import { lockByWatchingAll } from './first-versions.ts'
 
-/** Ways to wait for one lock. Each returns the znode that one holds then. */
+/** The ways to wait for a lock. Each returns the path of the holder's znode. */
 export const WAYS = {
   'all watch the list': lockByWatchingAll,
   'each watches one': async (zk: ZooKeeper, path: string) =>
@@ -11,14 +11,14 @@ export const WAYS = {
 } as const
 
 interface Waiting {
-  /** How often somebody was woken up, and how often the list was read. */
+  /** How often a client was woken up, and how often the children were read. */
   readonly wakeUps: number
   readonly reads: number
-  /** Whether all were served as they came. */
+  /** True if the clients got the lock in the order of their arrival. */
   readonly inOrder: boolean
 }
 
-/** So many come at once, have the lock one after the other, and go. */
+/** Many clients arrive at once. Each takes the lock in turn and releases it. */
 export async function crowdAt(
   zk: ZooKeeper,
   path: string,
@@ -41,13 +41,13 @@ export async function crowdAt(
   }
 }
 
-/** The same client, counting how often a watch wakes somebody up, and how often a list is read. */
+/** Wraps a client to count its watch events and its reads of the children. */
 function counting(zk: ZooKeeper, seen: { wakeUps: number; reads: number }): ZooKeeper {
   const count = (watch: Promise<WatchedEvent> | undefined) => void watch?.then(() => seen.wakeUps++)
   const known = new Set<string>()
   const exists = async (path: string, options: { watch: true }) => {
     const found = await zk.exists(path, options)
-    // Whoever has just made a node looks first, at the end of what it has; all others wait for it.
+    // A client that has just created its znode reads first. The others wait for that read.
     if (known.has(path)) count(found.watch)
     known.add(path)
     return found

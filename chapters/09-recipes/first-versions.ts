@@ -1,8 +1,11 @@
-/** Recipes as one writes them first, and as they have been told. Each works in every test that lets nothing happen in between. */
+/**
+ * Naive recipes, as people first write them. Each works as long as nothing happens between its
+ * steps.
+ */
 import { isKeeperError, type ZooKeeper } from '../../src/client/index.ts'
 import { fromUtf8 } from '../../src/kernel/index.ts'
 
-/** A lock that is one ephemeral node: whoever can create it has it. */
+/** A lock made of one ephemeral znode: the client that creates it holds the lock. */
 export async function lockByCreating(zk: ZooKeeper, path: string): Promise<void> {
   for (;;) {
     try {
@@ -16,7 +19,7 @@ export async function lockByCreating(zk: ZooKeeper, path: string): Promise<void>
   }
 }
 
-/** A line in which everybody watches the whole line. Returns its own path when it is its turn. */
+/** A lock in which every waiter watches the whole queue. Returns the holder's own path. */
 export async function lockByWatchingAll(zk: ZooKeeper, parent: string): Promise<string> {
   const { path } = await zk.create(`${parent}/n-`, { mode: 'EPHEMERAL_SEQUENTIAL' })
   for (;;) {
@@ -26,7 +29,7 @@ export async function lockByWatchingAll(zk: ZooKeeper, parent: string): Promise<
   }
 }
 
-/** Creates again when the answer was lost. */
+/** Repeats the create if its reply was lost. */
 export async function createStubbornly(zk: ZooKeeper, path: string): Promise<string> {
   for (;;) {
     try {
@@ -38,7 +41,7 @@ export async function createStubbornly(zk: ZooKeeper, path: string): Promise<str
   }
 }
 
-/** The barrier of ZooKeeper's tutorial: enter until there are enough, leave until there are none. */
+/** The barrier of ZooKeeper's tutorial: wait for enough members to enter, and for none to leave. */
 export class CountingBarrier {
   private readonly zk: ZooKeeper
   private readonly path: string
@@ -71,7 +74,9 @@ export class CountingBarrier {
   }
 }
 
-/** Takes the first item: reads it and deletes it. Gone is gone, whoever did it. */
+/**
+ * Reads the first item and deletes it. It ignores that another consumer may have deleted it first.
+ */
 export async function takeFirst(zk: ZooKeeper, path: string): Promise<string> {
   const { children } = await zk.getChildren(path)
   const first = smallestOf(children)
@@ -82,18 +87,21 @@ export async function takeFirst(zk: ZooKeeper, path: string): Promise<string> {
   return fromUtf8(data ?? new Uint8Array(0))
 }
 
-/** What became of an election as it is told. */
+/** The outcome of {@link electAsTold} for one candidate. */
 export interface ToldElection {
   rounds: number
   leader: boolean
-  /** What a step has failed with. */
+  /** The errors with which steps have failed. */
   readonly failures: string[]
 }
 
 /**
- * An election recipe as it is told: (1) create `<path>/<address>` as sequential ephemeral; (2) list the children; (3) leader if
- * the smallest name equals the own address; (4) otherwise watch the smallest and, when it goes, start again at 1; (5) if it is
- * gone already, delete the own path and start again.
+ * An election recipe that is often repeated:
+ * 1. Create `<path>/<address>` as a sequential ephemeral znode.
+ * 2. List the children.
+ * 3. Lead if the smallest name equals your own address.
+ * 4. Otherwise watch the smallest child, and start again at 1 when it is deleted.
+ * 5. If that child is already gone, delete your own path and start again.
  */
 export async function electAsTold(
   zk: ZooKeeper,
@@ -121,7 +129,7 @@ export async function electAsTold(
   }
 }
 
-/** The name that comes first, of one or more. */
+/** The smallest name. `names` must not be empty. */
 function smallestOf(names: readonly string[]): string {
   return names.reduce((least, name) => (name < least ? name : least))
 }

@@ -1,4 +1,4 @@
-/** The recipes that need no long story, each with one little job. */
+/** The remaining recipes, each shown with one small task. */
 import type { ZooKeeper } from '../../src/client/index.ts'
 import { fromUtf8 } from '../../src/kernel/index.ts'
 import {
@@ -18,7 +18,7 @@ import {
   uniqueName,
 } from '../../src/recipes/index.ts'
 
-/** Its name, what it is asked to do, and how; the answer is what has come of it. */
+/** A recipe's name, its task, and a function that runs the task and describes the result. */
 type Job = readonly [name: string, job: string, run: (zk: ZooKeeper) => Promise<string>]
 
 export const OTHERS: readonly Job[] = [

@@ -1,4 +1,4 @@
-/** Counts what servers say to each other about one write. */
+/** Counts the packets that servers exchange for one write. */
 
 import { utf8 } from '../../src/kernel/index.ts'
 import { createPeer } from '../../src/peer/index.ts'
@@ -21,7 +21,7 @@ export interface Setting {
   readonly observers: number
 }
 
-/** To whom the client is connected that writes. */
+/** The server to which the writing client is connected. */
 export type Via = 'leader' | 'follower'
 
 export interface PacketCount {
@@ -29,7 +29,10 @@ export interface PacketCount {
   readonly byName: Readonly<Record<PacketName, number>>
 }
 
-/** Runs an ensemble, lets one client after the other write once, and counts for each until every server has applied it. */
+/**
+ * Runs an ensemble in which each client writes once, in turn. Counts each write's packets until
+ * every server has applied it.
+ */
 export function packetsOfAWrite({
   seed,
   voters,
@@ -68,7 +71,7 @@ export function packetsOfAWrite({
   return { leader: countFor('leader'), follower: countFor('follower') }
 }
 
-/** Opens a session, and writes when it is allowed to. */
+/** A client that opens a session, and writes once on demand. */
 class OneWrite implements Workload {
   allowed = false
   done = false

@@ -1,4 +1,6 @@
-/** What chapter 10 lets one predict: an ensemble is run, and its packets are counted. */
+/**
+ * The question of chapter 10: how many packets does a write take? A real run computes the answer.
+ */
 import { Prng } from '../../src/kernel/index.ts'
 import type { Question } from '../support/question.ts'
 import { PACKETS, packetsOfAWrite } from './packets.ts'
@@ -10,16 +12,20 @@ export function ask(seed: bigint): Question {
   const via = random.pick(['leader', 'follower'] as const)
   const { total, byName } = packetsOfAWrite({ seed, voters, observers })[via]
   const parts = PACKETS.filter((name) => byName[name] > 0).map((name) => `${byName[name]} ${name}`)
+  const observersInWords = ['no observers', 'one observer'][observers] ?? `${observers} observers`
   return {
     situation:
-      `An ensemble has ${voters} voters and ${observers === 0 ? 'no observers' : observers === 1 ? 'one observer' : `${observers} observers`}. ` +
-      `A client is connected to ${via === 'leader' ? 'the leader' : 'a follower'} and creates one znode. All servers are running, and none of them is slow.`,
+      `An ensemble has ${voters} voters and ${observersInWords}. ` +
+      `A client is connected to ${via === 'leader' ? 'the leader' : 'a follower'} and creates ` +
+      'one znode. All servers are running, and none of them is slow.',
     question:
       'How many packets do the servers send to each other for this write? (Pings are not counted.)',
     answer: String(total),
     because:
       `The servers send these packets: ${parts.join(', ')}. ` +
-      `${via === 'leader' ? 'The client is connected to the leader, so no REQUEST is needed. Each' : 'First, the follower passes the request on to the leader (REQUEST). Then each'} ` +
+      (via === 'leader'
+        ? 'The client is connected to the leader, so no REQUEST is needed. Each '
+        : 'First, the follower passes the request on to the leader (REQUEST). Then each ') +
       `of the ${voters - 1} followers gets a PROPOSAL, answers with an ACK, and gets a COMMIT.` +
       `${observers > 0 ? ' Each observer gets the whole transaction in a single INFORM.' : ''}`,
   }

@@ -1,4 +1,4 @@
-/** Three servers as processes, and what an operator asks them. */
+/** Three server processes, and the commands with which an operator checks them. */
 import fs from 'node:fs'
 import os from 'node:os'
 import path from 'node:path'
@@ -8,10 +8,10 @@ import { InvalidConfiguration, loadConfiguration } from '../../src/node/index.ts
 
 /** Where real servers of this book run. */
 export const HOST = '127.0.0.1'
-const GLANCE = 50
+const POLL_INTERVAL = 50
 const NOT_SERVING = 'This ZooKeeper instance is not currently serving requests'
 
-/** Starts the servers, asks, kills two of them, asks the last one again, and ends everything. */
+/** Starts the servers and queries them. Then kills two, queries the last one, and cleans up. */
 export async function playLive(): Promise<void> {
   const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'night-shift-'))
   const ensemble = await LocalCluster.prepare({
@@ -32,7 +32,8 @@ export async function playLive(): Promise<void> {
     )
     const roles = await modes(ensemble)
     console.log(
-      `ruok  ${(await Promise.all(ensemble.members.map((member) => word(member, 'ruok')))).join(' ')}`,
+      'ruok  ' +
+        `${(await Promise.all(ensemble.members.map((member) => word(member, 'ruok')))).join(' ')}`,
     )
     console.log(`srvr  Mode: ${[...roles].sort((a, b) => (a < b ? 1 : -1)).join(', ')}`)
     const leader = ensemble.members[roles.indexOf('leader')] as Member
@@ -53,12 +54,13 @@ export async function playLive(): Promise<void> {
   }
 }
 
-/** What the server says to a configuration written in a hurry. */
+/** Shows the server's messages for a configuration with mistakes. */
 function showFaults(folder: string): void {
   const file = path.join(folder, 'zoo.cfg')
   fs.writeFileSync(
     file,
-    `tickTime=two\ninitLimit=\ndataDir=${folder}/data\nclientPort=218l\nserver.1=hall-1:2888:3888\n`,
+    `tickTime=two\ninitLimit=\ndataDir=${folder}/data\nclientPort=218l\n` +
+      'server.1=hall-1:2888:3888\n',
   )
   console.log('── A ZOO.CFG WITH THREE MISTAKES ───────────────────────────────────────────────\n')
   try {
@@ -69,7 +71,7 @@ function showFaults(folder: string): void {
   }
 }
 
-/** The mode of each server, as its srvr tells it; empty for one that serves nobody. */
+/** The mode of each server according to `srvr`. Empty for a server that is not serving. */
 export async function modes(ensemble: LocalCluster): Promise<string[]> {
   return Promise.all(
     ensemble.members.map(async (member) => valueOf(await word(member, 'srvr'), 'Mode') ?? ''),
@@ -80,7 +82,7 @@ async function word(member: Member, name: string): Promise<string> {
   return (await askWord(HOST, member.clientPort, name, 2000)) ?? ''
 }
 
-/** Looks again and again until something is so. */
+/** Polls until the condition holds. */
 export async function until(condition: () => Promise<boolean>): Promise<void> {
-  while (!(await condition())) await new Promise((resolve) => setTimeout(resolve, GLANCE))
+  while (!(await condition())) await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL))
 }

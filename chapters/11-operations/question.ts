@@ -1,4 +1,4 @@
-/** What chapter 11 lets one predict: a network breaks, and the quorum rule says who goes on. */
+/** The question of chapter 11: which side of a network partition keeps serving? */
 import { Prng } from '../../src/kernel/index.ts'
 import { majority } from '../../src/quorum/index.ts'
 import type { Question } from '../support/question.ts'
@@ -28,19 +28,23 @@ export function ask(seed: bigint): Question {
   )
   const running = alive.map(
     ({ length }, place) =>
-      `Data centre ${place + 1} has ${COUNTS[length]} running ${length === 1 ? 'server' : 'servers'}.`,
+      `Data centre ${place + 1} has ${COUNTS[length]} running ` +
+      `${length === 1 ? 'server' : 'servers'}.`,
   )
   const failed =
     down.length === 1 ? `Server ${named(down)} is down.` : `Servers ${named(down)} are down.`
   return {
     situation:
-      `The theatre has ${COUNTS[size]} voters and ${COUNTS[places]} data centres. ${placed.join(' ')} ` +
-      `${down.length === 0 ? 'All the servers are running.' : failed} The data centres cannot reach each other.`,
+      `The theatre has ${COUNTS[size]} voters and ${COUNTS[places]} data centres. ` +
+      `${placed.join(' ')} ` +
+      `${down.length === 0 ? 'All the servers are running.' : failed} The data centres ` +
+      'cannot reach each other.',
     question: 'In which data centre can the theatre still sell tickets?',
     choices: [...groups.map((_, place) => `data centre ${place + 1}`), 'in none of them'],
     answer: winner < 0 ? 'in none of them' : `data centre ${winner + 1}`,
     because:
-      `A quorum needs ${COUNTS[Math.floor(size / 2) + 1]} of the ${COUNTS[size]} voters. Voters that are down still count towards the total. ` +
+      `A quorum needs ${COUNTS[Math.floor(size / 2) + 1]} of the ${COUNTS[size]} voters. ` +
+      'Voters that are down still count towards the total. ' +
       running.join(' '),
   }
 }

@@ -1,4 +1,6 @@
-/** Dubbo: providers are ephemerals below their service; consumers keep the list, and watch it. */
+/**
+ * Dubbo: each provider is an ephemeral znode below its service. Consumers cache and watch the list.
+ */
 import { isKeeperError, type ZooKeeper } from '../../src/client/index.ts'
 import { fromUtf8 } from '../../src/kernel/index.ts'
 import { ensurePath, type Place, ServiceRegistry } from '../../src/recipes/index.ts'
@@ -8,7 +10,7 @@ export interface Rules {
   readonly mode: 'EPHEMERAL' | 'PERSISTENT'
   /** Whether a provider whose session has ended registers with the next one. */
   readonly again: boolean
-  /** Whether a consumer looks again after each event, or after the first one only. */
+  /** Whether a consumer sets its watch again after each event. */
   readonly watchesOn: boolean
 }
 
@@ -17,17 +19,17 @@ export const RULES: Rules = { mode: 'EPHEMERAL', again: true, watchesOn: true }
 export const STEPS = ['listens', 'is registered', 'has served for a while']
 
 const SERVICE = 'tickets'
-/** A consumer calls so often, in ms. */
+/** The time between a consumer's calls, in ms. */
 const PACE = 100
 
-/** A service, whoever provides it, and one who uses it. */
+/** A service with its providers and one consumer. */
 class Service {
   private readonly trial: Trial
   private readonly rules: Rules
   private readonly listening = new Set<string>()
-  /** What the consumer knows. */
+  /** The consumer's cached list of providers. */
   private list: readonly string[] = []
-  /** Calls that nobody took, and calls for which nobody was left to ask. */
+  /** Calls that a provider did not answer, and calls that no provider answered. */
   private vain = 0
   private failed = 0
 
@@ -36,7 +38,7 @@ class Service {
     this.rules = rules
   }
 
-  /** p2 provides, and the consumer knows it. */
+  /** Starts p2 and waits until the consumer knows it. */
   async begin(zk: ZooKeeper): Promise<void> {
     await ensurePath(zk, `${this.trial.root}/${SERVICE}`)
     this.provide('p2')
@@ -48,7 +50,10 @@ class Service {
     this.trial.start(name, this.provider(name), mayFail)
   }
 
-  /** The consumer asks one after the other until somebody answers, and begins with another one each time. */
+  /**
+   * The consumer tries the providers in turn until one replies. Each call starts with a different
+   * one.
+   */
   async call(times: number): Promise<void> {
     for (let i = 0; i < times; i++) {
       const order = i % 2 === 0 ? this.list : [...this.list].reverse()
@@ -64,7 +69,9 @@ class Service {
     const known = [...this.list].sort((a, b) => (a < b ? -1 : 1))
     const isRight = there.join() === known.join()
     return {
-      text: `${isRight ? '' : 'WRONG: '}${known.join(', ')}; retries: ${this.vain}, failed: ${this.failed}`,
+      text:
+        `${isRight ? '' : 'WRONG: '}${known.join(', ')}; retries: ${this.vain}, failed: ` +
+        `${this.failed}`,
       holds: isRight && this.failed === 0,
     }
   }
@@ -118,7 +125,9 @@ class Service {
   }
 }
 
-/** p1 provides as well, and fails at a step; later p1, if it only stood still, goes on, and p3 comes. */
+/**
+ * p1 registers too, and fails after a given step. Later p1 resumes if it was paused, and p3 starts.
+ */
 export function providerFails(rules: Rules = RULES): Direct {
   return async (trial, zk) => {
     const service = new Service(trial, rules)

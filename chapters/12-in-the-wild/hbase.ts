@@ -1,13 +1,18 @@
-/** HBase: RegionServers are ephemerals. When one is gone, the master ends its log, deals out what is in it, and moves its regions. */
+/**
+ * HBase: each RegionServer is an ephemeral znode. When one disappears, the master fences its log,
+ * splits the log, and reassigns its regions.
+ */
 import type { ZooKeeper } from '../../src/client/index.ts'
 import { fromUtf8 } from '../../src/kernel/index.ts'
 import { createOwned, ensurePath } from '../../src/recipes/index.ts'
 import type { Direct, Role } from './trial.ts'
 
 export interface Rules {
-  /** Whether the log of a dead RegionServer is renamed before it is read, so that nobody can append to it. */
+  /**
+   * Whether a dead RegionServer's log is renamed before it is read, which prevents further appends.
+   */
   readonly renames: boolean
-  /** Whether a new master looks for logs that are left over, or only at who goes from now on. */
+  /** Whether a new master also recovers the logs of servers that died before it started. */
   readonly looksBack: boolean
 }
 
@@ -21,14 +26,14 @@ export const STEPS = [
   'has moved the region',
 ]
 
-/** The file system below: a write-ahead log for each RegionServer, and what was recovered from logs. */
+/** The underlying file system: each RegionServer's write-ahead log, and the recovered edits. */
 export class FileSystem {
   readonly logs = new Map<string, string[]>()
   readonly renamed = new Set<string>()
   readonly recovered = new Set<string>()
   onSplit: (() => void) | null = null
 
-  /** False: its log is not its own any more. */
+  /** Returns false if the server's log has been renamed. */
   append(server: string, booking: string): boolean {
     if (this.renamed.has(server)) return false
     this.logs.get(server)?.push(booking)
@@ -41,12 +46,15 @@ export class FileSystem {
   }
 }
 
-/** Who has left a log behind: these are to be recovered, whenever it was that they went. */
+/** The servers that have a log but no znode. They need recovery, no matter when they died. */
 export function leftBehind(logs: Iterable<string>, there: readonly string[]): string[] {
   return [...logs].filter((server) => !there.includes(server))
 }
 
-/** A master's work: whoever has a log and is not there any more is recovered. Each step may have been taken already by another master. */
+/**
+ * The master's loop: it recovers each server that has a log but no znode. Every step is idempotent,
+ * because an earlier master may have taken it.
+ */
 export async function watchOver(
   zk: ZooKeeper,
   root: string,
@@ -63,7 +71,7 @@ export async function watchOver(
     known = children
     const [heir] = [...children].sort((a, b) => (a < b ? -1 : 1))
     for (const dead of gone) {
-      // Without an heir the log stays where it is, until a server comes.
+      // If no server can take the region, the log stays until one starts.
       if (heir === undefined) break
       await step('finds a dead server')
       if (rules.renames) files.renamed.add(dead)
@@ -83,7 +91,10 @@ export async function watchOver(
   }
 }
 
-/** rs1 holds the region and stands still; m1 recovers it and fails at a step; m2 takes over; rs1 goes on just when its log was read. */
+/**
+ * rs1 holds the region and pauses. m1 starts the recovery and fails after a given step, and m2
+ * takes over. rs1 resumes just after its log was read.
+ */
 export function regionServerFails(rules: Rules = RULES): Direct {
   return async (trial, zk) => {
     const files = new FileSystem()
@@ -120,7 +131,7 @@ export function regionServerFails(rules: Rules = RULES): Direct {
     await trial.wait(500)
     for (const seat of ['seat-1', 'seat-2']) book('rs1', seat)
     trial.pause('rs1')
-    // It goes on in the worst of all moments, and whoever does not know better sends it another booking.
+    // rs1 resumes at the worst moment, and a client with a stale cache sends it another booking.
     let asked = 2
     let refused = 0
     files.onSplit = () => {

@@ -1,14 +1,17 @@
-/** HDFS: which NameNode is active. An ephemeral says who may be, a persistent breadcrumb whom to stop before. */
+/**
+ * HDFS failover. An ephemeral znode is the lock for the active NameNode. A persistent breadcrumb
+ * names the NameNode to fence first.
+ */
 import { isKeeperError, type ZooKeeper } from '../../src/client/index.ts'
 import { fromUtf8 } from '../../src/kernel/index.ts'
 import { createOwned } from '../../src/recipes/index.ts'
 import type { Direct, Role, Trial } from './trial.ts'
 
-/** What may be left out. */
+/** The parts of the protocol that a trial can leave out. */
 export interface Rules {
   readonly fences: boolean
   readonly breadcrumb: 'PERSISTENT' | 'EPHEMERAL'
-  /** Whether it is left before one is active, or after. */
+  /** Whether a NameNode writes the breadcrumb before it becomes active, or after. */
   readonly leftFirst: boolean
 }
 
@@ -22,16 +25,19 @@ export const STEPS = [
   'is active',
 ]
 
-/** What a NameNode can do beside asking ZooKeeper. */
+/** A NameNode's actions outside ZooKeeper. */
 export interface NameNode {
   readonly name: string
   /** Begins to write. */
   readonly activate: () => void
-  /** Ends another NameNode for certain: by `kill -9` at its machine, or by its power switch. */
+  /** Fences another NameNode, with `kill -9` on its machine or by cutting its power. */
   readonly stop: (other: string) => void
 }
 
-/** The way to being active. Source: `ActiveStandbyElector.becomeActive`, `fenceOldActive`, `writeBreadCrumbNode`. */
+/**
+ * Makes a NameNode active. Source: `ActiveStandbyElector.becomeActive`, `fenceOldActive`,
+ * `writeBreadCrumbNode`.
+ */
 export async function becomeActive(
   zk: ZooKeeper,
   root: string,
@@ -67,10 +73,13 @@ async function readOrNull(
   }
 }
 
-/** The log of edits that all NameNodes share. One at a time may write; it cannot tell them apart. */
+/**
+ * The edit log that all NameNodes share. Only one may write at a time, but the log cannot enforce
+ * that.
+ */
 export class SharedEdits {
   active: string | null = null
-  /** Who has written after somebody else has become active. */
+  /** The NameNodes that wrote after another one had become active. */
   readonly strangers = new Set<string>()
 
   append(writer: string): void {
@@ -78,7 +87,9 @@ export class SharedEdits {
   }
 }
 
-/** A NameNode with the process that watches over it. It writes as long as it does not know that its session is over. */
+/**
+ * A NameNode with its failover controller. It writes until it learns that its session has expired.
+ */
 function nameNode(
   name: string,
   trial: Trial,
@@ -98,7 +109,10 @@ function nameNode(
   }
 }
 
-/** nn1 is active and stands still; nn2 takes over and fails at a step; nn3 takes over; then all who stood still go on. */
+/**
+ * nn1 is active and pauses. nn2 takes over and fails after a given step, and nn3 takes over. Then
+ * all paused NameNodes resume.
+ */
 export function failover(rules: Rules = RULES): Direct {
   return async (trial) => {
     const edits = new SharedEdits()

@@ -1,11 +1,14 @@
-/** Kafka before KRaft: one broker is the controller and says who leads each partition; a number says whose word counts. */
+/**
+ * Kafka before KRaft: one broker is the controller and assigns each partition's leader. The
+ * controller epoch fences old controllers.
+ */
 import { isKeeperError, type MultiError, type ZooKeeper } from '../../src/client/index.ts'
 import { fromUtf8 } from '../../src/kernel/index.ts'
 import { createOwned, ensurePath } from '../../src/recipes/index.ts'
 import type { Direct, Role } from './trial.ts'
 
 export interface Rules {
-  /** Whether brokers refuse what a controller of an earlier epoch says. */
+  /** Whether brokers reject commands from a controller of an earlier epoch. */
   readonly looksAtEpoch: boolean
 }
 
@@ -18,16 +21,16 @@ export const STEPS = [
   'has told one broker',
 ]
 
-/** In which order brokers are asked to lead: all of them are in sync. */
+/** The in-sync replicas, in order of preference. */
 const IN_SYNC = ['b1', 'b2', 'b3', 'b4']
 
-/** What a broker believes, and the order that it may refuse. */
+/** A broker's view of the partition's leader and of the controller epoch. */
 export class Broker {
   epoch = 0
   leader = 'b1'
   refused = 0
 
-  /** LeaderAndIsr. */
+  /** Handles a LeaderAndIsr request. */
   hear(epoch: number, leader: string, rules: Rules): void {
     if (rules.looksAtEpoch && epoch < this.epoch) {
       this.refused++
@@ -38,7 +41,10 @@ export class Broker {
   }
 }
 
-/** Waits until it is the controller. Returns its epoch, and the version of the node that holds it. */
+/**
+ * Waits until this broker is the controller. Returns its epoch, and the version of the epoch's
+ * znode.
+ */
 async function becomeController(
   zk: ZooKeeper,
   root: string,
@@ -68,7 +74,10 @@ async function becomeController(
   }
 }
 
-/** A controller's work: if the leader is gone, the first of those in sync that are there leads, and everybody is told. */
+/**
+ * The controller's loop: if the leader is gone, it picks the first live in-sync replica and
+ * notifies all brokers.
+ */
 async function control(
   zk: ZooKeeper,
   root: string,
@@ -85,7 +94,7 @@ async function control(
     let leader = fromUtf8(state.data ?? new Uint8Array(0))
     if (!there.includes(leader)) {
       leader = IN_SYNC.find((broker) => there.includes(broker)) ?? leader
-      // In one transaction: only as long as nobody has become the controller after this one.
+      // The check in this multi fails if another broker has become the controller since.
       await zk.multi([
         { op: 'check', path: `${root}/controller_epoch`, version },
         { op: 'setData', path: `${root}/state`, data: leader, version: state.stat.version },
@@ -100,7 +109,10 @@ async function control(
   }
 }
 
-/** b1 leads and is the controller, and dies; the next controller fails at a step; then comes another one; then the one that stood goes on. */
+/**
+ * b1 is leader and controller, and dies. The next controller fails after a given step, and a third
+ * one takes over. Then the paused controller resumes.
+ */
 export function controllerFails(rules: Rules = RULES): Direct {
   return async (trial, zk) => {
     const brokers = new Map(IN_SYNC.map((name) => [name, new Broker()]))

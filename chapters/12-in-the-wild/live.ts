@@ -1,4 +1,7 @@
-/** The failover of HDFS with processes on real servers: SIGSTOP for the pause, SIGKILL for the fence. */
+/**
+ * The failover of HDFS with processes on real servers: SIGSTOP for the pause, SIGKILL for the
+ * fence.
+ */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import fs from 'node:fs'
@@ -9,9 +12,9 @@ import { createClient } from '../../src/index.ts'
 import { startEnsemble } from '../../src/testing.ts'
 
 const SCRIPT = fileURLToPath(new URL('name-node.ts', import.meta.url))
-const GLANCE = 50
-const PATIENCE = 30_000
-/** How long the one that was held may write when it goes on, in ms. */
+const POLL_INTERVAL = 50
+const WAIT_TIMEOUT = 30_000
+/** How long the paused NameNode may write after it resumes, in ms. */
 const AFTERWARDS = 1000
 
 /** Plays it twice, with and without the fence. */
@@ -70,7 +73,7 @@ async function end(child: ChildProcess): Promise<void> {
 }
 
 async function until(condition: () => boolean): Promise<void> {
-  const patience = AbortSignal.timeout(PATIENCE)
+  const patience = AbortSignal.timeout(WAIT_TIMEOUT)
   for (; !condition(); patience.throwIfAborted())
-    await new Promise((resolve) => setTimeout(resolve, GLANCE))
+    await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL))
 }

@@ -1,6 +1,7 @@
 /**
- * A NameNode as a process of its own, for the live run: `name-node.ts <connect string> <folder> <name> <yes|no>`. All of them append to one file in
- * the folder; there, too, are their process ids. The last word says whether it stops who was active before.
+ * A NameNode process for the live demo: `name-node.ts <connect string> <folder> <name> <yes|no>`.
+ * All NameNodes append to one file in the folder, and store their process ids there. The last
+ * argument says whether to fence the previous active NameNode.
  */
 import fs from 'node:fs'
 import path from 'node:path'

@@ -1,4 +1,7 @@
-/** What chapter 12 lets one predict: whom to stop, whom to recover, whom to believe. The protocols' own rules answer. */
+/**
+ * The questions of chapter 12: which process must be fenced, recovered or obeyed? The protocols'
+ * own rules compute the answer.
+ */
 import { Prng } from '../../src/kernel/index.ts'
 import type { Question } from '../support/question.ts'
 import { leftBehind } from './hbase.ts'
@@ -24,13 +27,19 @@ function whomToStop(random: Prng): Question {
   const names = Array.from({ length: count }, (_, i) => `nn${i + 1}`)
   const steps = STEPS.map((step, i) => `  ${i + 1}  it ${step}`)
   return {
-    situation: `A NameNode takes over in these steps:\n\n${steps.join('\n')}\n\nEach time a NameNode freezes, its session ends, and the next NameNode starts:\n\n${story.join('\n')}`,
-    question: `Now nn${count + 1} starts. Before nn${count + 1} becomes active, which NameNode does it stop?`,
+    situation:
+      `A NameNode takes over in these steps:\n\n${steps.join('\n')}\n\nEach time a NameNode ` +
+      `freezes, its session ends, and the next NameNode starts:\n\n${story.join('\n')}`,
+    question:
+      `Now nn${count + 1} starts. ` +
+      `Before nn${count + 1} becomes active, which NameNode does it stop?`,
     choices: [...names, 'all of them', 'none'],
     answer: breadcrumb,
     because:
-      `The name in the breadcrumb is ${breadcrumb}. A NameNode cannot become active without writing its name there. ` +
-      'It writes its name only after stopping the previous NameNode, so no other NameNode can still be active.',
+      `The name in the breadcrumb is ${breadcrumb}. ` +
+      'A NameNode cannot become active without writing its name there. ' +
+      'It writes its name only after stopping the previous NameNode, ' +
+      'so no other NameNode can still be active.',
   }
 }
 
@@ -44,12 +53,16 @@ function whomToRecover(random: Prng): Question {
     ...new Set([answer, leftBehind(seen, there), leftBehind(all, there), logs].map(listed)),
   ].sort((a, b) => (a < b ? -1 : 1))
   return {
-    situation: `A master fails, and another one takes over. This is what the new master finds:\n\n  logs in the file system   ${listed(logs)}\n  children of rs            ${listed(there)}\n  known to the old master   ${listed(seen)}`,
+    situation:
+      'A master fails, and another one takes over. This is what the new master finds:\n\n' +
+      `  logs in the file system   ${listed(logs)}\n  children of rs            ` +
+      `${listed(there)}\n  known to the old master   ${listed(seen)}`,
     question: 'Which servers’ logs does the new master recover?',
     choices,
     answer: listed(answer),
     because:
-      'If a server has a log but no znode, the server is dead. The new master recovers the log of every such server. ' +
+      'If a server has a log but no znode, the server is dead. ' +
+      'The new master recovers the log of every such server. ' +
       'It does not matter when the server died, or whether the old master knew about it. ' +
       'If a server has no log, there is nothing to recover.',
   }
@@ -63,10 +76,15 @@ function whomToBelieve(random: Prng): Question {
   }))
   for (const { epoch, leader } of orders) broker.hear(epoch, leader, RULES)
   return {
-    situation: `Broker b4 receives these orders from controllers:\n\n${orders.map(({ epoch, leader }) => `  epoch ${epoch}: ${leader} leads`).join('\n')}`,
+    situation:
+      'Broker b4 receives these orders from controllers:\n\n' +
+      `${orders.map(({ epoch, leader }) => `  epoch ${epoch}: ${leader} leads`).join('\n')}`,
     question: 'After these orders, which broker does b4 regard as the leader?',
     choices: ['b1', 'b2', 'b3'],
     answer: broker.leader,
-    because: `b4 refuses an order if it has already seen a higher epoch. Here, b4 refuses ${broker.refused || 'none'} of the ${orders.length} orders. The last order that b4 accepts has epoch ${broker.epoch}.`,
+    because:
+      'b4 refuses an order if it has already seen a higher epoch. ' +
+      `Here, b4 refuses ${broker.refused || 'none'} of the ${orders.length} orders. ` +
+      `The last order that b4 accepts has epoch ${broker.epoch}.`,
   }
 }

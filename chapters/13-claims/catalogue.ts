@@ -1,4 +1,4 @@
-/** All claims, by what they are about. */
+/** All claims, grouped by topic. */
 import type { Claim, Topic } from './claim.ts'
 import { election } from './election.ts'
 import { operations } from './operations.ts'
@@ -31,7 +31,7 @@ export const CLAIMS: readonly Claim[] = TOPICS.flatMap(({ claims }) => claims).s
   (a, b) => a.number - b.number,
 )
 
-/** The claim with this number; undefined: there is none. */
+/** The claim with this number, or undefined. */
 export function claimOf(number: string | null): Claim | undefined {
   return CLAIMS.find((claim) => String(claim.number) === number)
 }

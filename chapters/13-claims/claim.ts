@@ -1,12 +1,12 @@
-/** What a claim is, and how a run decides about it. */
+/** A claim, and how the findings of a run lead to its verdict. */
 import type { Run } from './run.ts'
 
 /** `half`: true only in a more precise form. */
 export type Verdict = 'true' | 'false' | 'half'
 
-/** Something that must be so if the claim is right, and what the run has shown of it. */
+/** One consequence of a claim, and what the run showed. */
 export interface Finding {
-  /** Whether it was as the claim has it. */
+  /** True if the run agreed with the claim. */
   readonly holds: boolean
   /** What was seen, with its figures. */
   readonly seen: string
@@ -14,27 +14,30 @@ export interface Finding {
 
 export interface Claim {
   readonly number: number
-  /** What one is told, in few words. */
+  /** The claim, in a few words. */
   readonly claim: string
-  /** What this book says; a run has to come to the same. */
+  /** The book's verdict. The run must reach the same one. */
   readonly verdict: Verdict
-  /** What is true instead, or why. */
+  /** The correct statement, or the reason. */
   readonly truth: string
-  /** It takes real processes, and a while. */
+  /** Set if the claim needs real processes, and therefore some seconds. */
   readonly live?: true
-  /** The packets between clients and servers that are told; none, unless given. */
+  /** The client packets to show. The default is none. */
   readonly told?: readonly string[]
-  /** Runs it: shows what happens, and hands in what was found. */
+  /** Runs the experiment and reports its findings. */
   readonly evidence: (run: Run) => void | Promise<void>
 }
 
-/** Claims about one matter, in the order in which the chapter has them. */
+/** The claims on one topic, in the chapter's order. */
 export interface Topic {
   readonly name: string
   readonly claims: readonly Claim[]
 }
 
-/** True if all was as the claim has it, false if nothing was. Throws when nothing was found: no evidence is no verdict. */
+/**
+ * `true` if all findings agree with the claim, `false` if none does. Throws if there are no
+ * findings.
+ */
 export function verdictOf(findings: readonly Finding[]): Verdict {
   if (findings.length === 0) throw new Error('nothing was found, so nothing can be said')
   const held = findings.filter(({ holds }) => holds).length
@@ -42,7 +45,7 @@ export function verdictOf(findings: readonly Finding[]): Verdict {
   return held === findings.length ? 'true' : 'half'
 }
 
-/** A verdict as one says it. */
+/** The verdicts as the demo prints them. */
 export const WORDS: Readonly<Record<Verdict, string>> = {
   true: 'true',
   false: 'false',

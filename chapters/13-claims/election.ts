@@ -1,4 +1,4 @@
-/** Claims about who leads, who is elected, and who has a part in it. */
+/** Claims about leaders and elections. */
 import { createElection, stepElection } from '../../src/election/index.ts'
 import type { Now, Sid } from '../../src/kernel/index.ts'
 import type { EnsembleConfiguration } from '../../src/quorum/index.ts'
@@ -11,7 +11,9 @@ const chosenLeader: Claim = {
   claim: 'The leader should be a machine that an operator has chosen',
   verdict: 'false',
   truth:
-    'Any voting server can lead. The server with the latest epoch wins. If the epochs are equal, the server with the longest log wins. If the logs are also equally long, the server with the highest number wins. You cannot choose the leader in the configuration.',
+    'Any voting server can lead. The server with the latest epoch wins. If the epochs are ' +
+    'equal, the server with the longest log wins. If the logs are also equally long, the ' +
+    'server with the highest number wins. You cannot choose the leader in the configuration.',
   evidence: async (run) => {
     await run.open()
     const rows: string[][] = []
@@ -35,7 +37,8 @@ const chosenLeader: Claim = {
     const same = run.ensemble.members.every(({ settings }) => settings.ensemble === configuration)
     run.found(
       leaders.size === 1,
-      `3 elections produce ${leaders.size} leaders (${[...leaders].join(', ')}), and the configuration ${same ? 'never changes' : 'HAS CHANGED'}`,
+      `3 elections produce ${leaders.size} leaders (${[...leaders].join(', ')}), ` +
+        `and the configuration ${same ? 'never changes' : 'HAS CHANGED'}`,
     )
   },
 }
@@ -72,7 +75,8 @@ const clientModes: Claim = {
   claim: 'Clients run in standalone mode or in follower mode',
   verdict: 'false',
   truth:
-    'Only a server can run in standalone mode or follower mode. A client has a connection and a session. The session continues even when a server changes its mode.',
+    'Only a server can run in standalone mode or follower mode. A client has a connection and ' +
+    'a session. The session continues even when a server changes its mode.',
   evidence: async (run) => {
     await run.open()
     const at = run.followers.at(-1) as string
@@ -80,7 +84,8 @@ const clientModes: Claim = {
     const { sessionId } = app.state()
     run.found(
       'mode' in app.state(),
-      `a client has no mode; its state has only these fields: ${Object.keys(app.state()).join(', ')}`,
+      'a client has no mode; its state has only these fields: ' +
+        `${Object.keys(app.state()).join(', ')}`,
     )
     const before = modeOf(run, at)
     run.kill(run.leader)
@@ -89,7 +94,8 @@ const clientModes: Claim = {
     const same = app.state().sessionId === sessionId && run.serverOf(app) === at
     run.found(
       modeOf(run, at) === before,
-      `${at} was a ${before} and is now the ${modeOf(run, at)}; its client ${same ? 'still has the same session' : 'HAS A DIFFERENT SESSION'}`,
+      `${at} was a ${before} and is now the ${modeOf(run, at)}; ` +
+        `its client ${same ? 'still has the same session' : 'HAS A DIFFERENT SESSION'}`,
     )
   },
 }
@@ -99,7 +105,8 @@ const onlyTheLeader: Claim = {
   claim: 'Followers do not serve clients, and take no part in votes and updates',
   verdict: 'false',
   truth:
-    'Followers answer reads and pass writes on to the leader. Followers also log and acknowledge the leader’s proposals, and they vote in elections.',
+    'Followers answer reads and pass writes on to the leader. ' +
+    'Followers also log and acknowledge the leader’s proposals, and they vote in elections.',
   evidence: async (run) => {
     await run.open()
     const names = run.ensemble.members.map(({ name }) => name)
@@ -141,7 +148,9 @@ const storms: Claim = {
   claim: 'Elections cause storms of messages, and packets are resent',
   verdict: 'half',
   truth:
-    'A server sends its vote whenever the vote changes. After that, it resends the vote at longer and longer intervals. Servers ignore votes from earlier rounds. Lost packets are resent by TCP, not by ZooKeeper.',
+    'A server sends its vote whenever the vote changes. ' +
+    'After that, it resends the vote at longer and longer intervals. Servers ignore votes from ' +
+    'earlier rounds. Lost packets are resent by TCP, not by ZooKeeper.',
   evidence: async (run) => {
     const rows: string[][] = []
     for (const servers of [3, 5, 7, 9]) {
@@ -160,7 +169,8 @@ const storms: Claim = {
     const steady = 600_000 / 200
     run.found(
       asked > steady / 2,
-      `left alone for 10 minutes, ${one} resends its vote ${asked} times; without the growing intervals, it would do so ${steady} times`,
+      `left alone for 10 minutes, ${one} resends its vote ${asked} times; ` +
+        `without the growing intervals, it would do so ${steady} times`,
     )
     run.found(!hearsOldRound(run), 'a server drops a vote from an earlier round')
     run.found(asked > 0, 'if a server gets no answer, it sends its vote again')
@@ -181,7 +191,7 @@ function historyOf(run: Run, name: string): string {
   return run.dataAt(name, '/seat-1') === null ? 'empty' : 'one sale'
 }
 
-/** A server in its second round is told of a vote of the first. */
+/** A server in its second round receives a vote of the first round. */
 function hearsOldRound(run: Run): boolean {
   const now: Now = { elapsed: 0, wall: 0 }
   const configuration = run.ensemble.members[0]?.settings.ensemble as EnsembleConfiguration

@@ -1,4 +1,6 @@
-/** Claims about the one history: its numbers, its order, and what it is when leaders change. */
+/**
+ * Claims about the history: its zxids, its order, and what happens to it when the leader changes.
+ */
 import { counterOf, epochOf, formatId, makeZxid, type Zxid } from '../../src/kernel/index.ts'
 import { type LeaderState, stepLeader } from '../../src/zab/index.ts'
 import { columns } from '../support/columns.ts'
@@ -10,7 +12,8 @@ export const uniqueZxid: Claim = {
   claim: 'Every transaction has a unique 64-bit number, the zxid',
   verdict: 'true',
   truth:
-    'The upper half of the zxid is the epoch of the leader, and the lower half is a counter. Before the counter overflows, a new epoch begins.',
+    'The upper half of the zxid is the epoch of the leader, and the lower half is a counter. ' +
+    'Before the counter overflows, a new epoch begins.',
   evidence: async (run) => {
     await run.open()
     const app = await run.client(
@@ -22,7 +25,7 @@ export const uniqueZxid: Claim = {
     const epochs = new Set<bigint>()
     const sell = async (path: string) => {
       const outcome = await run.outcome(app.create(path))
-      // Lost with the connection: done or not, it is asked again.
+      // The connection was lost, so the outcome is unknown: retry.
       if (outcome === 'CONNECTIONLOSS') return sell(path)
       zxids.push((await run.answer(app.exists(path))).stat?.czxid ?? 0n)
       epochs.add(run.ensemble.leader()?.serving?.epoch ?? 0n)
@@ -62,7 +65,8 @@ export const twoLeaders: Claim = {
   claim: 'The majority rule makes two leaders at the same time impossible',
   verdict: 'half',
   truth:
-    'For a while, two servers may both believe that they are the leader. But only one of them can commit. A commit needs a quorum, and no server follows two leaders at once.',
+    'For a while, two servers may both believe that they are the leader. But only one of them ' +
+    'can commit. A commit needs a quorum, and no server follows two leaders at once.',
   evidence: async (run) => {
     await run.open({ servers: 5 })
     const old = run.leader
@@ -72,7 +76,8 @@ export const twoLeaders: Claim = {
     run.cut(
       run.linksBetween([old, mate], rest),
       'fault',
-      `The network breaks. The leader ${old} can reach only ${mate}. The other three servers can reach each other.`,
+      `The network breaks. The leader ${old} can reach only ${mate}. ` +
+        'The other three servers can reach each other.',
     )
     const sold = run.begun(app.create('/seat-1', { data: 'Ada' }))
     await run.until('the three have a leader', () => rest.includes(run.leader))
@@ -81,7 +86,8 @@ export const twoLeaders: Claim = {
       .map(({ name }) => name)
     run.found(
       leading.length === 1,
-      `at ${(run.now / 1000).toFixed(4)} s, ${leading.join(' and ')} each believe that they are the leader`,
+      `at ${(run.now / 1000).toFixed(4)} s, ` +
+        `${leading.join(' and ')} each believe that they are the leader`,
     )
     const web = await run.client('web', rest)
     const other = await run.outcome(web.create('/seat-1', { data: 'Ben' }))
@@ -89,7 +95,8 @@ export const twoLeaders: Claim = {
     const told = sold.outcome
     run.found(
       (told === 'ok') !== (other === 'ok'),
-      `a write sent to ${old} returns ${told}, while a write sent to ${run.leader} returns ${other}`,
+      `a write sent to ${old} returns ${told}, ` +
+        `while a write sent to ${run.leader} returns ${other}`,
     )
     await run.until(
       'the old leader gives up',
@@ -104,10 +111,11 @@ export const fifo: Claim = {
   claim: 'Updates from one client are applied in the order in which it sent them',
   verdict: 'true',
   truth:
-    'The order is preserved even if thousands of updates are under way when the leader fails. Some of these updates may be lost, which leaves a gap. But no update overtakes another.',
+    'The order is preserved even if thousands of updates are under way when the leader fails. ' +
+    'Some of these updates may be lost, which leaves a gap. But no update overtakes another.',
   evidence: async (run) => {
     await run.open()
-    // So many steps nobody would read.
+    // Too many steps to show.
     run.ensemble.world.onStep = null
     const app = await run.client('app', run.followers, { timeout: 10_000 })
     await run.answer(app.create('/p'))
@@ -140,7 +148,8 @@ export const fifo: Claim = {
     ).length
     run.found(
       order.every((number, i) => i === 0 || number > (order[i - 1] as number)),
-      `the leader is killed while a client sends ${sent} writes; ${order.length} of them are applied, all in order, with ${gaps} ${gaps === 1 ? 'gap' : 'gaps'} in the sequence`,
+      `the leader is killed while a client sends ${sent} writes; ${order.length} of them are ` +
+        `applied, all in order, with ${gaps} ${gaps === 1 ? 'gap' : 'gaps'} in the sequence`,
     )
     run.found(
       order.length >= done,
@@ -154,7 +163,10 @@ export const allOrNone: Claim = {
   claim: 'An update is applied by all servers or by none',
   verdict: 'half',
   truth:
-    'All running servers apply the same updates in the same order. A server that was down catches up before it serves clients again. Suppose a leader logs a write, but fails before any other server receives it. When the old leader comes back as a follower, it deletes that write.',
+    'All running servers apply the same updates in the same order. ' +
+    'A server that was down catches up before it serves clients again. ' +
+    'Suppose a leader logs a write, but fails before any other server receives it. ' +
+    'When the old leader comes back as a follower, it deletes that write.',
   evidence: async (run) => {
     await run.open()
     const [away = ''] = run.followers
@@ -172,7 +184,8 @@ export const allOrNone: Claim = {
       )
     run.found(
       having().length === 3,
-      `while ${away} is down, a sale is confirmed even though only ${having().length} of 3 servers have it`,
+      `while ${away} is down, a sale is confirmed even though only ` +
+        `${having().length} of 3 servers have it`,
     )
     run.ensemble.world.start(away)
     await run.until('it serves', () => run.ensemble.member(away)?.serving != null)
@@ -204,12 +217,13 @@ export const allOrNone: Claim = {
     ).length
     run.found(
       kept === 0 || kept === 3,
-      `the app gets ${sale.outcome} for the second sale; in the end, ${kept} of 3 servers have that sale`,
+      `the app gets ${sale.outcome} for the second sale; in the end, ` +
+        `${kept} of 3 servers have that sale`,
     )
   },
 }
 
-/** Winds the leader's counter on to its end and lets the machine of the leader, alone, propose as long as it does. */
+/** Moves the leader's counter close to its limit, and proposes until the leader stops. */
 function atTheEnd(run: Run): { readonly last: Zxid; readonly next: string } {
   const { machine } = run.peer(run.leader).role as unknown as { readonly machine: LeaderState }
   machine.lastProposed = makeZxid(machine.epoch, 0xfffffffcn)

@@ -22,7 +22,8 @@ export const readsFromMemory: Claim = {
   claim: 'Reads are fast because files are mapped into memory',
   verdict: 'false',
   truth:
-    'Each server keeps all znodes in memory, as objects, so it does not need its files to answer a read.',
+    'Each server keeps all znodes in memory, as objects, ' +
+    'so it does not need its files to answer a read.',
   live: true,
   evidence: (run) =>
     inFolder(async (folder) => {
@@ -54,7 +55,8 @@ export const readsFromMemory: Claim = {
         run.fault('The data folder is renamed while the server is running.')
         run.found(
           data === null,
-          `a read still works without the data folder: seat 1 belongs to ${new TextDecoder().decode(data ?? undefined)}`,
+          'a read still works without the data folder: ' +
+            `seat 1 belongs to ${new TextDecoder().decode(data ?? undefined)}`,
         )
       } finally {
         await ensemble.stopAll()
@@ -67,7 +69,8 @@ export const fiveServers: Claim = {
   claim: 'An ensemble needs only server.N lines and myid files',
   verdict: 'true',
   truth:
-    'To set up an ensemble, you need only a server.N line for each server, and a myid file on each server.',
+    'To set up an ensemble, you need only a server.N line for each server, ' +
+    'and a myid file on each server.',
   live: true,
   evidence: (run) =>
     inFolder(async (folder) => {
@@ -108,17 +111,23 @@ export const confidential: Claim = {
   claim: 'TCP keeps the data confidential',
   verdict: 'false',
   truth:
-    'TCP does not encrypt the data, so anyone along the way can read it. TLS encrypts the connection: use secureClientPort for clients, and sslQuorum for the connections between servers.',
+    'TCP does not encrypt the data, so anyone along the way can read it. ' +
+    'TLS encrypts the connection: use secureClientPort for clients, ' +
+    'and sslQuorum for the connections between servers.',
   live: true,
   evidence: (run) =>
     inFolder(async (folder) => {
       const [plain, secure] = [await freePort(), await freePort()]
       const { store, certificate } = selfSigned(folder)
       const file = path.join(folder, 'zoo.cfg')
-      const tls = `secureClientPort=${secure}\nsecureClientPortAddress=${HOST}\nssl.keyStore.location=${store}\nssl.trustStore.location=${certificate}\nssl.clientAuth=none\n`
+      const tls =
+        `secureClientPort=${secure}\nsecureClientPortAddress=${HOST}\n` +
+        `ssl.keyStore.location=${store}\nssl.trustStore.location=${certificate}\n` +
+        'ssl.clientAuth=none\n'
       fs.writeFileSync(
         file,
-        `dataDir=${path.join(folder, 'data')}\nclientPort=${plain}\nclientPortAddress=${HOST}\nadmin.enableServer=false\n${tls}`,
+        `dataDir=${path.join(folder, 'data')}\nclientPort=${plain}\nclientPortAddress=${HOST}\n` +
+          `admin.enableServer=false\n${tls}`,
       )
       fs.mkdirSync(path.join(folder, 'data'))
       const server = await runServer(loadConfiguration(file, {}), createPeer, () => {})
@@ -143,7 +152,7 @@ export const confidential: Claim = {
     }),
 }
 
-/** Sells a seat to Ada through somebody who writes down all bytes. */
+/** Sells a seat to Ada through a proxy that records all bytes. */
 async function listenIn(port: number, tls?: TlsOptions): Promise<Buffer> {
   const overheard: Buffer[] = []
   const spy = net.createServer((client) => {

@@ -12,7 +12,9 @@ const imok: Claim = {
   claim: 'If a server answers ruok with imok, the cluster works',
   verdict: 'false',
   truth:
-    'The answer "imok" only means that the server’s process is running. Use the command "srvr" or "mntr" instead. Also, a server answers "ruok" only if this command is listed in 4lw.commands.whitelist.',
+    'The answer "imok" only means that the server’s process is running. ' +
+    'Use the command "srvr" or "mntr" instead. ' +
+    'Also, a server answers "ruok" only if this command is listed in 4lw.commands.whitelist.',
   evidence: async (run) => {
     await run.open()
     const [last = '', ...others] = run.ensemble.members.map(({ name }) => name)
@@ -40,7 +42,8 @@ const noFirewall: Claim = {
   claim: 'The firewall must be off',
   verdict: 'false',
   truth:
-    'Three ports must be open: one for clients, one for the quorum and one for elections. The ensemble and its clients need no other ports.',
+    'Three ports must be open: one for clients, one for the quorum and one for elections. ' +
+    'The ensemble and its clients need no other ports.',
   evidence: async (run) => {
     await run.open()
     const names = run.ensemble.members.map(({ name }) => name)
@@ -73,11 +76,13 @@ const noFirewall: Claim = {
     run.show(columns([['port closed', 'servers serving', 'result of a write'], ...rows]))
     run.found(
       rows[0]?.[2] !== 'ok',
-      `with only three ports open, ${rows[0]?.[1]} servers are serving, and a write returns ${rows[0]?.[2]}`,
+      `with only three ports open, ${rows[0]?.[1]} servers are serving, ` +
+        `and a write returns ${rows[0]?.[2]}`,
     )
     run.found(
       used.size > 3,
-      `throughout the run, the servers and clients used only these ports: ${[...used].sort((a, b) => a - b).join(', ')}`,
+      'throughout the run, the servers and clients used only these ports: ' +
+        `${[...used].sort((a, b) => a - b).join(', ')}`,
     )
   },
 }
@@ -87,24 +92,20 @@ export const operations: Topic = {
   claims: [imok, noFirewall, fiveServers, confidential],
 }
 
-/** These words are answered without it. */
+/** The commands used here need none of these facts. */
 const UNKNOWN: HostFacts = {
   version: '',
   elapsed: 0,
   dateOf: () => '',
-  ...{
-    dataDir: '',
-    dataDirSize: 0,
-    dataLogDir: '',
-    dataLogSize: 0,
-    clientPortListenBacklog: -1,
-    environment: [],
-  },
-  ...{
-    openFileDescriptors: 0,
-    maxFileDescriptors: 0,
-    initialConfiguration: '',
-    properties: new Map(),
-    processGauges: [],
-  },
+  dataDir: '',
+  dataDirSize: 0,
+  dataLogDir: '',
+  dataLogSize: 0,
+  clientPortListenBacklog: -1,
+  environment: [],
+  openFileDescriptors: 0,
+  maxFileDescriptors: 0,
+  initialConfiguration: '',
+  properties: new Map(),
+  processGauges: [],
 }

@@ -16,11 +16,13 @@ const zabIsPaxos: Claim = {
   claim: 'ZooKeeper uses Paxos to agree on changes and to elect a leader',
   verdict: 'false',
   truth:
-    'Zab keeps a leader’s changes in order. So if one change depends on an earlier change, the earlier change is always applied first. Multi-Paxos decides on each log entry separately.',
+    'Zab keeps a leader’s changes in order. So if one change depends on an earlier change, the ' +
+    'earlier change is always applied first. Multi-Paxos decides on each log entry separately.',
   evidence: (run) => {
     const paxos = twoLeaders(new Demo(1n, {}), 1n, 10)
     run.aside(
-      's3 opens the balcony, sells a seat there, and crashes. s2 sells a different seat, and crashes too. Then s1 takes over. With Multi-Paxos, the logs look like this:',
+      's3 opens the balcony, sells a seat there, and crashes. s2 sells a different seat, ' +
+        'and crashes too. Then s1 takes over. With Multi-Paxos, the logs look like this:',
     )
     run.show(tableOf(paxos))
     const log = executed(paxos.server('s1').delivered)
@@ -31,14 +33,18 @@ const zabIsPaxos: Claim = {
     )
     run.found(
       (orphan === undefined) === !orphanInZab,
-      `Multi-Paxos executes "${orphan?.value}" (${orphan?.result}); with Zab and the same failures, ${orphanInZab ? 'the same happens' : `the tree contains only ${zab.join(' and ')}`}`,
+      `Multi-Paxos executes "${orphan?.value}" (${orphan?.result}); with Zab and the same ` +
+        'failures, ' +
+        `${orphanInZab ? 'the same happens' : `the tree contains only ${zab.join(' and ')}`}`,
     )
     const [short, long] = [candidate(1n, 0n), candidate(2n, 0x100000001n)]
     const elected = supersedes(short, long, majority([1n, 2n, 3n]))
     const leads = leadsWithEmptyLog()
     run.found(
       leads === elected,
-      `in Paxos, a server that missed the last change ${leads ? 'can' : 'cannot'} become the leader; ZooKeeper elects ${elected ? 'such a server too' : 'the server that has the change'}`,
+      `in Paxos, a server that missed the last change ${leads ? 'can' : 'cannot'} become the ` +
+        'leader; ZooKeeper elects ' +
+        `${elected ? 'such a server too' : 'the server that has the change'}`,
     )
   },
 }
@@ -48,7 +54,8 @@ const acceptorsWait: Claim = {
   claim: 'In Paxos, an acceptor votes only when a majority has sent it proposals',
   verdict: 'false',
   truth:
-    'An acceptor answers each message at once, whatever the other acceptors do. Only the proposer waits for a majority.',
+    'An acceptor answers each message at once, whatever the other acceptors do. ' +
+    'Only the proposer waits for a majority.',
   evidence: (run) => {
     const world = new PaxosWorld({ seed: 1n, servers: 5, window: 'one decree' })
     const heard = new Set<Sid>()
@@ -74,7 +81,8 @@ const mostReported: Claim = {
   claim: 'The proposer takes the value that most acceptors have reported',
   verdict: 'false',
   truth:
-    'The proposer takes the value that was reported with the highest ballot number. If a value has already been chosen, this rule always picks that value.',
+    'The proposer takes the value that was reported with the highest ballot number. ' +
+    'If a value has already been chosen, this rule always picks that value.',
   evidence: (run) => {
     const rows = [null, 'most-frequent' as const].map((name) => {
       const world = fiveServers(name)
@@ -83,17 +91,22 @@ const mostReported: Claim = {
     })
     for (const { name, chosen, reported } of rows) {
       run.aside(
-        `Most acceptors report ${reported}, and the proposer takes the ${name === null ? 'value with the highest ballot' : 'most frequent value'}. Values chosen in this run: ${chosen.join(' AND ')}.`,
+        `Most acceptors report ${reported}, ` +
+          'and the proposer takes the ' +
+          `${name === null ? 'value with the highest ballot' : 'most frequent value'}. ` +
+          `Values chosen in this run: ${chosen.join(' AND ')}.`,
       )
     }
     const [right, wrong] = rows
     run.found(
       wrong?.chosen.length === 1,
-      `if the proposer takes the most frequent value, ${wrong?.chosen.length} values are chosen for one decree`,
+      'if the proposer takes the most frequent value, ' +
+        `${wrong?.chosen.length} values are chosen for one decree`,
     )
     run.found(
       right?.chosen[0] === right?.reported,
-      `if the proposer goes by the highest ballot, ${right?.chosen} remains the chosen value, although most acceptors report ${right?.reported}`,
+      `if the proposer goes by the highest ballot, ${right?.chosen} remains the chosen value, ` +
+        `although most acceptors report ${right?.reported}`,
     )
   },
 }
@@ -103,14 +116,19 @@ const onlyGreater: Claim = {
   claim: 'An acceptor accepts only numbers higher than its last promise',
   verdict: 'false',
   truth:
-    'Once an acceptor has made a promise for a number, it rejects only lower numbers. It must still accept the promised number itself. Otherwise, it would reject the very proposal that the promise was for.',
+    'Once an acceptor has made a promise for a number, it rejects only lower numbers. ' +
+    'It must still accept the promised number itself. ' +
+    'Otherwise, it would reject the very proposal that the promise was for.',
   evidence: (run) => {
     for (const mistake of ['strictly-greater', null] as const) {
       const { last, chosen } = insist(mistake)
       const isChosen = chosen === 'Ada'
       run.found(
         mistake ? isChosen : !isChosen,
-        `if acceptors ${mistake ? 'accept only higher numbers' : 'also accept the promised number'}, ${chosen} is chosen after ${last} ${last === 1 ? 'attempt' : 'attempts'} (the limit is ${ATTEMPTS})`,
+        'if acceptors ' +
+          `${mistake ? 'accept only higher numbers' : 'also accept the promised number'}, ` +
+          `${chosen} is chosen after ${last} ${last === 1 ? 'attempt' : 'attempts'} (the ` +
+          `limit is ${ATTEMPTS})`,
       )
     }
   },
@@ -121,7 +139,10 @@ export const paxos: Topic = {
   claims: [zabIsPaxos, acceptorsWait, mostReported, onlyGreater],
 }
 
-/** Ada has two of five, then Ben is chosen by three, and then s1 asks s1, s2 and s3: it hears of Ada twice and of Ben once. */
+/**
+ * Two of five accept Ada, and then three choose Ben. Then s1 asks s1, s2 and s3, and receives two
+ * reports of Ada and one of Ben.
+ */
 function fiveServers(name: MistakeName | null): PaxosWorld {
   const world = new PaxosWorld({
     seed: 1n,
@@ -135,7 +156,7 @@ function fiveServers(name: MistakeName | null): PaxosWorld {
   return world
 }
 
-/** s3 leads and has a change accepted by s2; then s1, which has heard nothing of it, wants to lead. */
+/** s3 leads, and s2 accepts one of its changes. Then s1, which lacks that change, tries to lead. */
 function leadsWithEmptyLog(): boolean {
   const world = new PaxosWorld({ seed: 1n, servers: 3, window: 10 })
   world.cut([['s3', 's1']])

@@ -11,7 +11,8 @@ const tooMany: Claim = {
   claim: 'An ensemble of N servers survives N/2 + 1 failures',
   verdict: 'false',
   truth:
-    'N/2 + 1 is the size of a quorum: that many servers must still be running. The other ⌊(N−1)/2⌋ servers may fail.',
+    'N/2 + 1 is the size of a quorum: that many servers must still be running. ' +
+    'The other ⌊(N−1)/2⌋ servers may fail.',
   evidence: async (run) => {
     await run.open()
     const sizes = range(1, 9).map(Number)
@@ -25,7 +26,8 @@ const tooMany: Claim = {
       const claimed = Math.floor(size / 2) + 1
       run.found(
         survivedBy(size) >= claimed,
-        `of ${size} servers, any ${survivedBy(size)} may fail, but not ${claimed} (all combinations were tried)`,
+        `of ${size} servers, any ${survivedBy(size)} may fail, ` +
+          `but not ${claimed} (all combinations were tried)`,
       )
     }
     const app = await run.client('app', [run.leader])
@@ -43,13 +45,15 @@ const evenNumbers: Claim = {
   claim: '2n and 2n − 1 servers survive the same number of failures',
   verdict: 'true',
   truth:
-    'If an ensemble has an odd number of servers and you add one more, the quorum also grows by one. So the extra server does not let the ensemble survive an extra failure.',
+    'If an ensemble has an odd number of servers and you add one more, the quorum also grows ' +
+    'by one. So the extra server does not let the ensemble survive an extra failure.',
   evidence: (run) => {
     for (const n of [1, 2, 3, 4, 5]) {
       const [odd, even] = [survivedBy(2 * n - 1), survivedBy(2 * n)]
       run.found(
         odd === even,
-        `${2 * n - 1} ${n === 1 ? 'server survives' : 'servers survive'} ${odd} ${odd === 1 ? 'failure' : 'failures'}, and ${2 * n} servers survive ${even}`,
+        `${2 * n - 1} ${n === 1 ? 'server survives' : 'servers survive'} ${odd} ` +
+          `${odd === 1 ? 'failure' : 'failures'}, and ${2 * n} servers survive ${even}`,
       )
     }
   },
@@ -60,7 +64,8 @@ const scale: Claim = {
   claim: 'The more servers, the more the ensemble can do',
   verdict: 'half',
   truth:
-    'Each additional server can answer reads. But each additional voter makes every write more expensive. An observer adds only one packet per write.',
+    'Each additional server can answer reads. But each additional voter makes every write more ' +
+    'expensive. An observer adds only one packet per write.',
   evidence: async (run) => {
     await run.open({ servers: 5 })
     const names = run.ensemble.members.map(({ name }) => name)
@@ -78,14 +83,16 @@ const scale: Claim = {
     ).length
     run.found(
       answered.every((count) => count === 4) && passedOn === 0,
-      `5 servers share 20 reads (${answered.join(', ')}), and each server answers without asking the others`,
+      `5 servers share 20 reads (${answered.join(', ')}), ` +
+        'and each server answers without asking the others',
     )
     const cost = ([voters, observers]: readonly [number, number]) =>
       packetsOfAWrite({ seed: 1n, voters, observers }).leader.total
     const [three = 0, ...others] = [[3, 0] as const, [5, 0] as const, [7, 0] as const].map(cost)
     run.found(
       others.every((packets) => packets <= three),
-      `one write costs ${three} packets with 3 voters, ${others.join(' with 5 voters, and ')} with 7 voters`,
+      `one write costs ${three} packets with 3 voters, ` +
+        `${others.join(' with 5 voters, and ')} with 7 voters`,
     )
     const watched = cost([3, 4])
     run.found(

@@ -1,4 +1,4 @@
-/** Claims about what a read shows, and who answers it. */
+/** Claims about what a read returns, and which server answers it. */
 import type { ZooKeeper } from '../../src/client/index.ts'
 import { formatId } from '../../src/kernel/index.ts'
 import { columns } from '../support/columns.ts'
@@ -13,14 +13,17 @@ const noStrongConsistency: Claim = {
   claim: 'Updates take time, so there is no strong consistency: add a clock',
   verdict: 'half',
   truth:
-    'Writes are strongly consistent, but a read may return old data. If you call sync first, the read normally returns current data. ' +
-    'The exception is when an old leader does not know yet that it has been replaced. If you complete a write first, the read always returns current data.',
+    'Writes are strongly consistent, but a read may return old data. ' +
+    'If you call sync first, the read normally returns current data. ' +
+    'The exception is when an old leader does not know yet that it has been replaced. ' +
+    'If you complete a write first, the read always returns current data.',
   evidence: async (run) => {
     const { leader, behind, reader, app } = await laggard(run)
     const old = await run.answer(reader.getData('/seat-1'))
     run.found(
       text(old.data) !== 'Ada',
-      `the app has sold seat 1 to Ada, but a reader connected to ${behind} sees "${text(old.data)}"`,
+      'the app has sold seat 1 to Ada, ' +
+        `but a reader connected to ${behind} sees "${text(old.data)}"`,
     )
     const synced = run.begun(reader.sync('/'))
     run.ensemble.world.network.unblock(leader, behind)
@@ -30,12 +33,14 @@ const noStrongConsistency: Claim = {
     const clock = fresh.stat.mzxid > old.stat.mzxid
     run.found(
       !clock,
-      `the zxids (${formatId(old.stat.mzxid)}, ${formatId(fresh.stat.mzxid)}) show which answer is newer, so you need no other clock`,
+      `the zxids (${formatId(old.stat.mzxid)}, ` +
+        `${formatId(fresh.stat.mzxid)}) show which answer is newer, so you need no other clock`,
     )
     run.cut(
       run.linksBetween([leader], run.followers),
       'fault',
-      `Now ${leader} is cut off from the other servers, but has not noticed yet. The app is still connected to ${leader}.`,
+      `Now ${leader} is cut off from the other servers, but has not noticed yet. ` +
+        `The app is still connected to ${leader}.`,
     )
     const outside = run.followers
     await run.until('the others have a leader', () => outside.includes(run.leader))
@@ -46,13 +51,15 @@ const noStrongConsistency: Claim = {
     const deposed = await run.answer(app.getData('/seat-1'))
     run.found(
       text(deposed.data) !== 'Ben',
-      `the client "web" has sold seat 1 to Ben through the new leader ${run.leader}; even after a sync on ${leader}, the app reads "${text(deposed.data)}"`,
+      `the client "web" has sold seat 1 to Ben through the new leader ${run.leader}; ` +
+        `even after a sync on ${leader}, the app reads "${text(deposed.data)}"`,
     )
     const writing = run.begun(app.create('/mark'))
     await run.until('the write has ended', () => writing.outcome !== null)
     run.found(
       writing.outcome === 'ok',
-      `a write before the read would have warned the app: on ${leader}, a write returns ${writing.outcome}`,
+      `a write before the read would have warned the app: on ${leader}, ` +
+        `a write returns ${writing.outcome}`,
     )
   },
 }
@@ -62,7 +69,8 @@ const alwaysLatest: Claim = {
   claim: 'What a client sees is always the latest state',
   verdict: 'false',
   truth:
-    'A client may see an old state. But once a client has seen a newer state, it never sees the old one again.',
+    'A client may see an old state. ' +
+    'But once a client has seen a newer state, it never sees the old one again.',
   evidence: async (run) => {
     const cast = await beginning(run)
     const { behind, reader, app } = cast
@@ -74,7 +82,8 @@ const alwaysLatest: Claim = {
       if ((await seen()) === buyer) latest++
     }
     run.aside(
-      `At first, the network is healthy. The app writes ${BUYERS.length} times, and a reader connected to ${behind} sees the new value ${latest} times.`,
+      `At first, the network is healthy. The app writes ${BUYERS.length} times, ` +
+        `and a reader connected to ${behind} sees the new value ${latest} times.`,
     )
     await lag(run, cast)
     const shown = await seen()
@@ -90,7 +99,8 @@ const knownToAll: Claim = {
   claim: 'When a znode changes, all clients know about it immediately',
   verdict: 'half',
   truth:
-    'The client that made the change gets "ok" only after a quorum has logged it. Each of the other servers either receives the change within syncLimit ticks or stops serving clients.',
+    'The client that made the change gets "ok" only after a quorum has logged it. Each of the ' +
+    'other servers either receives the change within syncLimit ticks or stops serving clients.',
   evidence: async (run) => {
     const { behind, logged } = await laggard(run)
     const having = run.ensemble.members
@@ -113,7 +123,8 @@ const knownToAll: Claim = {
     const ticks = (run.now - since) / tickTime
     run.found(
       ticks <= syncLimit,
-      `${behind} serves old data for ${ticks.toFixed(1)} ticks, and then stops (syncLimit is ${syncLimit})`,
+      `${behind} serves old data for ${ticks.toFixed(1)} ticks, ` +
+        `and then stops (syncLimit is ${syncLimit})`,
     )
   },
 }
@@ -123,7 +134,9 @@ const oneImage: Claim = {
   claim: 'Every server shows the same data',
   verdict: 'half',
   truth:
-    'At any one moment, the servers may show different data. But a client never goes back in time. If a server is behind what a client has already seen, it refuses that client’s connection.',
+    'At any one moment, the servers may show different data. ' +
+    'But a client never goes back in time. ' +
+    'If a server is behind what a client has already seen, it refuses that client’s connection.',
   evidence: async (run) => {
     const cast = await beginning(run)
     const { leader, behind } = cast
@@ -141,7 +154,8 @@ const oneImage: Claim = {
     run.cut(
       run.linksBetween(['web'], [leader]),
       'fault',
-      `The client "web" has read from ${leader}, and has seen zxid ${formatId(seen)}. Now the client can reach only ${behind}.`,
+      `The client "web" has read from ${leader}, and has seen zxid ${formatId(seen)}. ` +
+        `Now the client can reach only ${behind}.`,
     )
     run.ensemble.world.network.breakConnections('web', leader)
     await run.wait(1000)
@@ -149,7 +163,9 @@ const oneImage: Claim = {
     const has = formatId(run.peer(behind).database.lastProcessedZxid)
     run.found(
       refusals.length > 0,
-      `${behind} is still at zxid ${has}, so it refuses the client ${refusals.length === 1 ? 'once' : `${refusals.length} times`}; the session is ${web.state().session}`,
+      `${behind} is still at zxid ${has}, so it refuses the client ` +
+        `${refusals.length === 1 ? 'once' : `${refusals.length} times`}; ` +
+        `the session is ${web.state().session}`,
     )
     run.ensemble.world.network.unblock(leader, behind)
     await run.until('it is let in', () => web.state().session === 'CONNECTED')
@@ -166,7 +182,9 @@ const loadBalancing: Claim = {
   claim: 'The servers that do not lead are there for load balancing',
   verdict: 'half',
   truth:
-    'The clients are spread over all servers, including the leader, so every server answers some of the reads. But each client stays with one server, and all writes go through the leader.',
+    'The clients are spread over all servers, including the leader, ' +
+    'so every server answers some of the reads. ' +
+    'But each client stays with one server, and all writes go through the leader.',
   evidence: async (run) => {
     await run.open()
     const names = run.ensemble.members.map(({ name }) => name)
@@ -198,7 +216,8 @@ const loadBalancing: Claim = {
     )
     run.found(
       rows.filter(({ reads }) => reads > 0).length > 1,
-      `the reads of 9 clients are spread over the servers (${rows.map(({ reads }) => reads).join(', ')}), including the leader`,
+      'the reads of 9 clients are spread over the servers ' +
+        `(${rows.map(({ reads }) => reads).join(', ')}), including the leader`,
     )
     const moving = clients.filter(
       (client) => new Set(reads.filter(({ from }) => from === client).map(({ to }) => to)).size > 1,
@@ -206,7 +225,8 @@ const loadBalancing: Claim = {
     run.found(moving > 0, `${moving} of the 9 clients got answers from more than one server`)
     run.found(
       rows.filter(({ proposed }) => proposed > 0).length > 1,
-      `the leader ${run.leader} proposed all ${rows.reduce((sum, { proposed }) => sum + proposed, 0)} transactions`,
+      `the leader ${run.leader} proposed all ` +
+        `${rows.reduce((sum, { proposed }) => sum + proposed, 0)} transactions`,
     )
   },
 }
@@ -220,13 +240,16 @@ interface Cast {
   readonly leader: string
   /** The follower that will lag. */
   readonly behind: string
-  /** At the leader. */
+  /** Connected to the leader. */
   readonly app: ZooKeeper
-  /** At the follower. */
+  /** Connected to the lagging follower. */
   readonly reader: ZooKeeper
 }
 
-/** One follower no longer hears the leader. Then the app sells seat 1 to Ada. `logged`: who has the sale on its disk when the app is told. */
+/**
+ * Cuts one follower off from the leader, and then sells seat 1 to Ada. `logged` lists the servers
+ * that have the sale on disk when the app gets its reply.
+ */
 async function laggard(run: Run): Promise<Cast & { readonly logged: readonly string[] }> {
   const cast = await beginning(run)
   return { ...cast, logged: await lag(run, cast) }
@@ -246,7 +269,8 @@ async function beginning(run: Run): Promise<Cast> {
 async function lag(run: Run, { leader, behind, app }: Cast): Promise<readonly string[]> {
   run.ensemble.world.network.block(leader, behind)
   run.fault(
-    `${leader} is the leader. From now on, its messages do not reach ${behind}, but neither server has noticed yet.`,
+    `${leader} is the leader. From now on, its messages do not reach ${behind}, ` +
+      'but neither server has noticed yet.',
   )
   const logged = new Set<string>()
   run.ensemble.onObserved = ({ host, fact }) => {
@@ -256,7 +280,7 @@ async function lag(run: Run, { leader, behind, app }: Cast): Promise<readonly st
   return [...logged]
 }
 
-/** A client of two servers that is at the first one. */
+/** A client that knows two servers and is connected to the first. */
 async function clientAt(run: Run, name: string, first: string, second: string): Promise<ZooKeeper> {
   const zk = await run.client(name, [first, second], { timeout: 10_000 })
   if (run.serverOf(zk) === second) run.ensemble.world.network.breakConnections(name, second)

@@ -14,7 +14,9 @@ const releasedAtOnce: Claim = {
   claim: 'An ephemeral lock is released when the network breaks',
   verdict: 'half',
   truth:
-    'The lock is released when the session expires. Until then, no other client can get the lock. After that, the old holder may still believe that it has the lock, so the protected resource must check a fencing token.',
+    'The lock is released when the session expires. ' +
+    'Until then, no other client can get the lock. After that, the old holder may still ' +
+    'believe that it has the lock, so the protected resource must check a fencing token.',
   evidence: async (run) => {
     await run.open()
     const [p1, p2] = [
@@ -32,18 +34,21 @@ const releasedAtOnce: Claim = {
     await run.wait(TIMEOUT / 2)
     run.found(
       run.dataAt(run.leader, first.path) === null,
-      `one second later, p1’s znode ${run.dataAt(run.leader, first.path) === null ? 'is gone' : 'is still there'}`,
+      'one second later, p1’s znode ' +
+        `${run.dataAt(run.leader, first.path) === null ? 'is gone' : 'is still there'}`,
     )
     await run.until('the lock is free', () => run.dataAt(run.leader, first.path) === null)
     run.found(
       true,
-      `${((run.now - since) / 1000).toFixed(1)} s after p1 was cut off, its session has expired and its znode is gone`,
+      `${((run.now - since) / 1000).toFixed(1)} s after p1 was cut off, ` +
+        'its session has expired and its znode is gone',
     )
     const second = await run.answer(new Lock(p2, '/lock').acquire())
     const believes = second.isHeld
     run.heal(
       'mend',
-      'p2 takes the lock, and checks that it still holds it. Then p2 freezes until its session has expired. After that, p3 takes the lock.',
+      'p2 takes the lock, and checks that it still holds it. ' +
+        'Then p2 freezes until its session has expired. After that, p3 takes the lock.',
     )
     run.ensemble.world.pause('p2')
     const p3 = await run.client('p3', SERVERS, { timeout: TIMEOUT })
@@ -55,14 +60,19 @@ const releasedAtOnce: Claim = {
         fence.admit(token)
         fenced.push(who)
       } catch {
-        // The token is older than the last one that was let in.
+        // The token is older than the last accepted one.
       }
     }
     write('p3', third.token)
     if (believes) write('p2', second.token)
     run.found(
       !believes,
-      `p2 wakes up and ${believes ? 'still believes that it holds the lock' : 'knows that it has lost the lock'}. Without fencing tokens, ${unfenced.join(' and ')} can write; with them, only ${fenced.join(' and ')} can`,
+      'p2 wakes up and ' +
+        (believes
+          ? 'still believes that it holds the lock. '
+          : 'knows that it has lost the lock. ') +
+        `Without fencing tokens, ${unfenced.join(' and ')} can write; with them, ` +
+        `only ${fenced.join(' and ')} can`,
     )
   },
 }
@@ -72,10 +82,12 @@ const noLivelock: Claim = {
   claim: 'Locks built from sequential znodes never cause deadlock or livelock',
   verdict: 'half',
   truth:
-    'Clients get the lock in order of arrival, and if the holder dies, the next client gets it. But each client should watch only one znode: the one just ahead of it in the queue. If all clients watch the whole list, every change wakes up every client.',
+    'Clients get the lock in order of arrival, and if the holder dies, the next client gets ' +
+    'it. But each client should watch only one znode: the one just ahead of it in the queue. ' +
+    'If all clients watch the whole list, every change wakes up every client.',
   evidence: async (run) => {
     await run.open({ servers: 1 })
-    // What a crowd says is counted, and not written down.
+    // Count the crowd's packets, but keep them out of the trace.
     run.ensemble.world.onStep = null
     const app = await run.client('app', ['s1'], { timeout: 20_000 })
     const crowd = 100
@@ -83,11 +95,14 @@ const noLivelock: Claim = {
     const herd = await run.answer(crowdAt(app, '/herd', crowd, 'all watch the list'))
     run.found(
       line.inOrder,
-      `${crowd} clients wait for a lock, and each watches only its predecessor: ${line.inOrder ? 'they get the lock in order' : 'THE ORDER IS WRONG'}, with ${line.wakeUps} wake-ups`,
+      `${crowd} clients wait for a lock, and each watches only its predecessor: ` +
+        `${line.inOrder ? 'they get the lock in order' : 'THE ORDER IS WRONG'}, ` +
+        `with ${line.wakeUps} wake-ups`,
     )
     run.found(
       herd.wakeUps <= line.wakeUps,
-      `if every client watches the whole list, there are ${herd.wakeUps} wake-ups, and almost all are wasted`,
+      `if every client watches the whole list, there are ${herd.wakeUps} wake-ups, ` +
+        'and almost all are wasted',
     )
     const dying = await run.client('dying', ['s1'], { timeout: TIMEOUT })
     await run.answer(new Lock(dying, '/lock').acquire())
@@ -96,7 +111,8 @@ const noLivelock: Claim = {
     await run.wait(3 * TIMEOUT)
     run.found(
       next.outcome === 'ok',
-      `the holder dies, and the next client ${next.outcome === 'ok' ? 'gets the lock' : 'WAITS FOR EVER'}`,
+      'the holder dies, and the next client ' +
+        `${next.outcome === 'ok' ? 'gets the lock' : 'WAITS FOR EVER'}`,
     )
   },
 }
@@ -106,7 +122,8 @@ const queue: Claim = {
   claim: 'To get a queue, just process sequential znodes in order',
   verdict: 'half',
   truth:
-    'Such a queue works under two conditions. Each consumer must claim an item before working on it, and the list of all items must fit into one packet.',
+    'Such a queue works under two conditions. Each consumer must claim an item before working ' +
+    'on it, and the list of all items must fit into one packet.',
   evidence: async (run) => {
     await run.open()
     const app = await run.client('app', SERVERS, { timeout: 8000 })
@@ -155,7 +172,9 @@ const toldElection: Claim = {
   claim: 'Elect a leader: create a sequential znode, watch the smallest, repeat',
   verdict: 'false',
   truth:
-    'In the correct recipe, each candidate creates one znode and keeps it. The candidate then watches the znode with the next lower number. The candidate with the smallest number leads.',
+    'In the correct recipe, each candidate creates one znode and keeps it. The candidate then ' +
+    'watches the znode with the next lower number. ' +
+    'The candidate with the smallest number leads.',
   evidence: async (run) => {
     await run.open()
     const app = await run.client('app', SERVERS, { timeout: 8000 })
@@ -176,19 +195,22 @@ const toldElection: Claim = {
     const leaders = () => [...told].filter(([, { leader }]) => leader).length
     run.found(
       leaders() > 0,
-      `${leaders()} of 3 candidates find their own znode, because the server has added a number to each name`,
+      `${leaders()} of 3 candidates find their own znode, ` +
+        'because the server has added a number to each name',
     )
     await run.answer((clients[0] as ZooKeeper).close())
     await run.wait(1000)
     const left = [...told].slice(1)
     run.found(
       left.filter(([, { rounds }]) => rounds > 1).length <= 1,
-      `when p1 leaves, ${left.filter(([, { rounds }]) => rounds > 1).length} of the 2 remaining candidates wake up and start again`,
+      `when p1 leaves, ${left.filter(([, { rounds }]) => rounds > 1).length} of the 2 ` +
+        'remaining candidates wake up and start again',
     )
     const { children } = await run.answer(app.getChildren('/leader-election'))
     run.found(
       children.length <= left.length,
-      `these two candidates now own ${children.length} znodes: ${[...children].sort((a, b) => (a < b ? -1 : 1)).join(' ')}`,
+      `these two candidates now own ${children.length} znodes: ` +
+        `${[...children].sort((a, b) => (a < b ? -1 : 1)).join(' ')}`,
     )
     const leads: string[] = []
     for (const [i, name] of candidates.slice(1).entries())
@@ -200,7 +222,9 @@ const toldElection: Claim = {
     await run.answer((clients[1] as ZooKeeper).close())
     await run.wait(500)
     run.aside(
-      `For comparison, ${candidates.slice(1).join(' and ')} also try the recipe from chapter 09. ${before} becomes the leader. When it closes its session, ${leads.at(-1)} takes over.`,
+      `For comparison, ${candidates.slice(1).join(' and ')} also try the recipe from chapter ` +
+        `09. ${before} becomes the leader. ` +
+        `When it closes its session, ${leads.at(-1)} takes over.`,
     )
   },
 }

@@ -1,4 +1,4 @@
-/** The stage on which a claim is tried: it collects what is found, and knows what was said. */
+/** The demo in which a claim is tested. It collects the findings and the messages. */
 
 import { fromUtf8, parseTrace, type TraceRecord } from '../../src/kernel/index.ts'
 import { createPeer } from '../../src/peer/index.ts'
@@ -13,7 +13,7 @@ import { type Link, STAGE } from '../support/demo.ts'
 import { wrapped } from '../support/render.ts'
 import { type Claim, type Finding, type Verdict, verdictOf, WORDS } from './claim.ts'
 
-/** How long it takes, on a quiet network, until everybody has heard of something, in ms. */
+/** Long enough for a commit to reach all servers on a quiet network, in ms. */
 const A_MOMENT = 50
 
 export interface Judgement {
@@ -24,8 +24,8 @@ export interface Judgement {
 }
 
 /**
- * Tries a claim, and lets the run decide.
- * @param servers the servers of its ensembles, unless the evidence brings others
+ * Runs a claim's experiment and returns the verdict.
+ * @param servers creates the servers, unless the experiment brings its own
  */
 export async function judge(
   claim: Claim,
@@ -48,7 +48,7 @@ export async function judge(
 export class Run extends AsyncDemo {
   readonly findings: Finding[] = []
   private readonly servers: CreateServer
-  /** The heading of what comes next; null: it is there already. */
+  /** The next heading, or null once it has been printed. */
   private title: string | null
 
   constructor(claim: Pick<Claim, 'number' | 'claim'>, seed: bigint, servers: CreateServer) {
@@ -57,7 +57,7 @@ export class Run extends AsyncDemo {
     this.title = `${claim.number} · ${claim.claim}`
   }
 
-  /** Opens an ensemble: all its servers serve. `title` is the heading of what follows, if it is not the first one. */
+  /** Opens an ensemble and waits until all servers serve. `title` starts a new section. */
   override async open(
     changes: Partial<Omit<EnsembleOptions, 'seed'>> = {},
     createServer = this.servers,
@@ -67,17 +67,16 @@ export class Run extends AsyncDemo {
     this.title ??= title
   }
 
-  /** Hands in what was found. `holds`: it is as the claim has it. */
+  /** Reports a finding. `holds` is true if it agrees with the claim. */
   found(holds: boolean, seen: string): void {
     this.findings.push({ holds, seen })
   }
 
-  /** A sentence in between. */
   aside(text: string): void {
     this.say('aside', 'aside', text)
   }
 
-  /** Something is broken on purpose. */
+  /** Announces an injected fault. */
   fault(text: string): void {
     this.say('fault', 'fault', text)
   }
@@ -87,7 +86,7 @@ export class Run extends AsyncDemo {
     this.ensemble.world.crash(name, 'kill')
   }
 
-  /** Until all servers that run serve, in one epoch. */
+  /** Waits until all running servers serve in the same epoch. */
   async gathered(): Promise<void> {
     const running = () => this.ensemble.members.filter(({ name }) => this.ensemble.world.isUp(name))
     const epoch = () => this.ensemble.leader()?.serving?.epoch
@@ -97,7 +96,9 @@ export class Run extends AsyncDemo {
     )
   }
 
-  /** Until all servers that serve have applied the same, and nothing is on its way any more. */
+  /**
+   * Waits until all serving servers have applied the same transactions and nothing is in flight.
+   */
   async settled(): Promise<void> {
     const serving = () => this.ensemble.members.filter(({ serving }) => serving !== null)
     await this.until(
@@ -107,7 +108,7 @@ export class Run extends AsyncDemo {
     await this.wait(A_MOMENT)
   }
 
-  /** What was said since the ensemble was opened, in order; of these packets only, if any are named. */
+  /** The messages since the ensemble was opened, in order. `names` limits them to these packets. */
   said(...names: readonly string[]): Message[] {
     const conversation = new Conversation()
     const { records } = parseTrace(this.lines.join('\n'))
@@ -117,7 +118,7 @@ export class Run extends AsyncDemo {
     return names.length === 0 ? messages : messages.filter(({ name }) => names.includes(name))
   }
 
-  /** What machines have noted under these names, in order. */
+  /** The machines' notes with these names, in order. */
   notes(
     ...names: readonly string[]
   ): { readonly at: number; readonly host: string; readonly name: string }[] {
@@ -127,7 +128,7 @@ export class Run extends AsyncDemo {
     )
   }
 
-  /** The lines that a server has written into its log for people. */
+  /** The lines of a server's text log. */
   logged(server: string): string[] {
     const { records } = parseTrace(this.lines.join('\n'))
     const effects = records
@@ -141,7 +142,7 @@ export class Run extends AsyncDemo {
     )
   }
 
-  /** What a server's tree holds at a path, as text; null: there is no such znode. */
+  /** The data at a path in a server's tree, as text. Null if the znode does not exist. */
   dataAt(server: string, path: string): string | null {
     const node = this.peer(server).database.tree.getNode(path)
     return node === undefined ? null : fromUtf8(node.data ?? new Uint8Array(0))
@@ -157,7 +158,7 @@ export class Run extends AsyncDemo {
     )
   }
 
-  /** The heading stands above the first thing that is shown, behind the opening of an ensemble. */
+  /** Prints the pending heading before the first visible step. */
   override record(step: Omit<TraceRecord, 'seq' | 'at'>): void {
     const { title } = this
     if (title !== null && step.host === STAGE && step.notes[0]?.name !== 'opening') {
@@ -168,7 +169,7 @@ export class Run extends AsyncDemo {
   }
 }
 
-/** A sentence behind a mark, in lines that end before the terminal does. */
+/** Prefixes a sentence with a mark, and wraps it to the terminal's width. */
 function marked(mark: string, text: string): string[] {
   return wrapped(text, 75).map((line, i) => `  ${i === 0 ? mark : ' '} ${line}`)
 }

@@ -10,7 +10,8 @@ const sessionId: Claim = {
   claim: 'To stay in its session, a client has to keep the session id',
   verdict: 'half',
   truth:
-    'The client has to keep both the session id and the 16-byte password. If the password is wrong, the server answers as if the session had expired.',
+    'The client has to keep both the session id and the 16-byte password. ' +
+    'If the password is wrong, the server answers as if the session had expired.',
   evidence: async (run) => {
     await run.open()
     const app = await run.client('app', [run.leader], { timeout: 10_000 })
@@ -23,14 +24,16 @@ const sessionId: Claim = {
     await run.until('it knows', () => forged.state().session !== 'SUSPENDED')
     run.found(
       forged.state().session === 'CONNECTED',
-      `a client with the right id but the wrong password ends up in the state ${forged.state().session}`,
+      'a client with the right id but the wrong password ends up in the state ' +
+        `${forged.state().session}`,
     )
     run.ensemble.world.pause('app')
     const moved = await run.client('moved', run.followers, { session: { sessionId, passwd } })
     const { ephemerals } = await run.answer(moved.getEphemerals())
     run.found(
       moved.state().sessionId === sessionId && ephemerals.includes('/hold-7'),
-      `with the right id and password, a client resumes the session on another server, and still owns ${ephemerals.join()}`,
+      'with the right id and password, a client resumes the session on another server, ' +
+        `and still owns ${ephemerals.join()}`,
     )
   },
 }
@@ -40,7 +43,9 @@ const connectionLost: Claim = {
   claim: 'When the connection breaks, the session is over',
   verdict: 'false',
   truth:
-    'The session survives a broken connection. The leader ends a session only when the servers have heard nothing from the client for the whole session timeout. If the session does end, the client only finds out when it reconnects.',
+    'The session survives a broken connection. The leader ends a session only when the servers ' +
+    'have heard nothing from the client for the whole session timeout. ' +
+    'If the session does end, the client only finds out when it reconnects.',
   evidence: async (run) => {
     await run.open()
     const app = await run.client('app', run.followers, { timeout: 4000 })
@@ -54,7 +59,8 @@ const connectionLost: Claim = {
     )
     run.found(
       run.dataAt(run.leader, '/hold-7') === null,
-      `the session continues on ${run.serverOf(app)}, and its ephemeral znode ${there(run.dataAt(run.leader, '/hold-7'))}`,
+      `the session continues on ${run.serverOf(app)}, ` +
+        `and its ephemeral znode ${there(run.dataAt(run.leader, '/hold-7'))}`,
     )
     const names = run.ensemble.members.map(({ name }) => name)
     const since = run.now
@@ -67,14 +73,16 @@ const connectionLost: Claim = {
     const lasted = run.now - since
     run.found(
       lasted < 1000,
-      `the session expires ${(lasted / 1000).toFixed(1)} s after the app is cut off (the timeout is 4 s)`,
+      `the session expires ${(lasted / 1000).toFixed(1)} s after the app is cut ` +
+        'off (the timeout is 4 s)',
     )
     const believed = app.state().session
     run.heal('mend', 'The network is repaired.')
     await run.until('the app knows', () => app.state().session === 'LOST')
     run.found(
       believed === 'LOST',
-      `when the session expired, the app still saw it as ${believed}; only after reconnecting does the app learn that it is ${app.state().session}`,
+      `when the session expired, the app still saw it as ${believed}; ` +
+        `only after reconnecting does the app learn that it is ${app.state().session}`,
     )
   },
 }
@@ -84,7 +92,9 @@ const uniqueIds: Claim = {
   claim: 'Session ids are unique across all servers',
   verdict: 'half',
   truth:
-    'Session ids are unique under two conditions. First, the lowest byte of the server number must be different for each server. Second, a server must never start twice with its clock showing the same time.',
+    'Session ids are unique under two conditions. ' +
+    'First, the lowest byte of the server number must be different for each server. ' +
+    'Second, a server must never start twice with its clock showing the same time.',
   evidence: async (run) => {
     await run.open()
     const given: bigint[] = []
@@ -94,18 +104,21 @@ const uniqueIds: Claim = {
     }
     run.found(
       new Set(given).size === given.length,
-      `three servers open two sessions each, and hand out ${new Set(given).size} different ids: ${given.map((id) => formatId(id).slice(0, 5)).join('…, ')}…`,
+      `three servers open two sessions each, and hand out ${new Set(given).size} different ` +
+        `ids: ${given.map((id) => formatId(id).slice(0, 5)).join('…, ')}…`,
     )
     const first = (sid: bigint, elapsed: number) => initialSessionId(sid, elapsed)
     const [one, other] = [first(1n, 5000), first(257n, 5000)]
     run.found(
       one !== other,
-      `if servers 1 and 257 start at the same clock time, their first ids are ${formatId(one)} and ${formatId(other)}`,
+      'if servers 1 and 257 start at the same clock time, ' +
+        `their first ids are ${formatId(one)} and ${formatId(other)}`,
     )
     const again = first(1n, 5000)
     run.found(
       one !== again,
-      `if server 1 starts twice at the same clock time (as it may after a reboot), its first ids are ${formatId(one)} and ${formatId(again)}`,
+      'if server 1 starts twice at the same clock time (as it may after a reboot), ' +
+        `its first ids are ${formatId(one)} and ${formatId(again)}`,
     )
   },
 }
@@ -115,7 +128,9 @@ const everyChange: Claim = {
   claim: 'A watcher is notified of every change',
   verdict: 'half',
   truth:
-    'A normal watch fires only once. When the client reads the znode again, it gets the current state and sets a new watch. A persistent watch stays in place, but does not report what happened while the connection was broken.',
+    'A normal watch fires only once. When the client reads the znode again, ' +
+    'it gets the current state and sets a new watch. A persistent watch stays in place, ' +
+    'but does not report what happened while the connection was broken.',
   evidence: async (run) => {
     await run.open()
     const app = await run.client('app', [run.leader], { timeout: 10_000 })
@@ -171,7 +186,8 @@ const everyChange: Claim = {
     )
     run.found(
       away === 3,
-      `even with a persistent watch, the board is notified of ${away} of the 3 changes made while it was disconnected`,
+      'even with a persistent watch, ' +
+        `the board is notified of ${away} of the 3 changes made while it was disconnected`,
     )
   },
 }

@@ -14,7 +14,8 @@ const logAndTransfer: Claim = {
   claim: 'A write-ahead log and state transfer keep the data safe',
   verdict: 'true',
   truth:
-    'A confirmed write is on disk, in the logs of a quorum. When a server comes back after a failure, the leader synchronises it using DIFF, SNAP or TRUNC.',
+    'A confirmed write is on disk, in the logs of a quorum. When a server comes back after a ' +
+    'failure, the leader synchronises it using DIFF, SNAP or TRUNC.',
   evidence: async (run) => {
     const { operations } = oneSale(1n, true, 'told')
     const cuts = [
@@ -24,7 +25,8 @@ const logAndTransfer: Claim = {
     const lost = cuts.filter(({ told, kept }) => told && !kept).length
     run.found(
       lost === 0,
-      `we cut the power after each of a sale’s ${operations.length} disk operations, and 10 more times right after the confirmation: ${lost} confirmed sales are lost`,
+      `we cut the power after each of a sale’s ${operations.length} disk operations, ` +
+        `and 10 more times right after the confirmation: ${lost} confirmed sales are lost`,
     )
     await run.open({ settings: { commitLogCount: 5 } })
     for (const [missed, ahead] of [
@@ -38,7 +40,8 @@ const logAndTransfer: Claim = {
         : `${missed} transactions behind`
       run.found(
         same,
-        `a server comes back ${what}: the leader sends ${way}, and then the trees are ${same ? 'equal' : 'DIFFERENT'}`,
+        `a server comes back ${what}: the leader sends ${way}, ` +
+          `and then the trees are ${same ? 'equal' : 'DIFFERENT'}`,
       )
     }
   },
@@ -49,7 +52,9 @@ const leaderSnapshots: Claim = {
   claim: 'The leader takes the snapshots',
   verdict: 'false',
   truth:
-    'Each server decides when to take its snapshots, and keeps working while it does so. Two servers may have different snapshots. But once each server has replayed its log, both have the same tree.',
+    'Each server decides when to take its snapshots, and keeps working while it does so. ' +
+    'Two servers may have different snapshots. ' +
+    'But once each server has replayed its log, both have the same tree.',
   evidence: async (run) => {
     await run.open({ settings: { snapCount: 40 } })
     const app = await run.client('app', [run.leader])
@@ -78,11 +83,14 @@ const leaderSnapshots: Claim = {
     const followers = rows.filter(({ role }) => role === 'follower')
     run.found(
       followers.every(({ files }) => files.length === 0),
-      `the followers have snapshots of their own: ${followers.map(({ name, files }) => `${name} has ${files.length}`).join(', and ')}`,
+      'the followers have snapshots of their own: ' +
+        `${followers.map(({ name, files }) => `${name} has ${files.length}`).join(', and ')}`,
     )
     run.found(
       new Set(rows.map(({ files }) => files.join())).size === 1,
-      `the servers have ${new Set(rows.map(({ files }) => files.join())).size} different sets of snapshots, and their trees are ${new Set(rows.map(({ hash }) => hash)).size === 1 ? 'identical' : 'DIFFERENT'}`,
+      `the servers have ${new Set(rows.map(({ files }) => files.join())).size} different sets ` +
+        'of snapshots, and their trees are ' +
+        `${new Set(rows.map(({ hash }) => hash)).size === 1 ? 'identical' : 'DIFFERENT'}`,
     )
   },
 }
@@ -92,7 +100,8 @@ const longPaths: Claim = {
   claim: 'Paths may be 1 MB long',
   verdict: 'false',
   truth:
-    'There is no separate limit for paths. But the path and the data must fit into a single packet of less than 1 MiB (jute.maxbuffer).',
+    'There is no separate limit for paths. But the path and the data must fit into a single ' +
+    'packet of less than 1 MiB (jute.maxbuffer).',
   evidence: async (run) => {
     const app = await alone(run)
     const whole = await run.outcome(app.create(`/${'p'.repeat(MIB - 1)}`))
@@ -103,7 +112,8 @@ const longPaths: Claim = {
     )
     run.found(
       without === withData,
-      `a path can have ${without} characters if there is no data, but only ${withData} if there are 1000 bytes of data`,
+      `a path can have ${without} characters if there is no data, ` +
+        `but only ${withData} if there are 1000 bytes of data`,
     )
   },
 }
@@ -113,7 +123,9 @@ const dataSize: Claim = {
   claim: 'A znode may hold 1 MB',
   verdict: 'half',
   truth:
-    'The limit of 0xfffff bytes applies to the whole packet, including the data, path, access list and header. So a znode can hold a little less than 1 MiB of data. You can change the limit.',
+    'The limit of 0xfffff bytes applies to the whole packet, including the data, path, ' +
+    'access list and header. So a znode can hold a little less than 1 MiB of data. ' +
+    'You can change the limit.',
   evidence: async (run) => {
     const app = await alone(run)
     const million = await run.outcome(app.create('/million', { data: new Uint8Array(1_000_000) }))
@@ -128,7 +140,8 @@ const dataSize: Claim = {
     )
     run.found(
       most === less,
-      `a znode can hold ${most} bytes if its path has 9 characters, but only ${less} bytes if its path has 1010 characters`,
+      `a znode can hold ${most} bytes if its path has 9 characters, ` +
+        `but only ${less} bytes if its path has 1010 characters`,
     )
   },
 }
@@ -138,7 +151,7 @@ export const storage: Topic = {
   claims: [logAndTransfer, leaderSnapshots, longPaths, dataSize],
 }
 
-/** A follower is away while the others sell, or logs something that nobody hears of; then it is brought up to date. */
+/** A follower misses some sales, or logs one that no other server has. Then it is synchronized. */
 async function comeBack(
   run: Run,
   missed: number,
@@ -176,7 +189,7 @@ async function comeBack(
   }
 }
 
-/** A client of one server. What a million bytes look like in a trace nobody wants to know. */
+/** A client of a standalone server. Its large requests are kept out of the trace. */
 async function alone(run: Run): Promise<ZooKeeper> {
   await run.open({ servers: 1 })
   const app = await run.client('app', ['s1'])

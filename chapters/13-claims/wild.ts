@@ -1,4 +1,4 @@
-/** Claims about what others use ZooKeeper for: the protocol of each, in a few calls. */
+/** Claims about systems that use ZooKeeper. Each protocol is reduced to a few calls. */
 import { isKeeperError, type ZooKeeper } from '../../src/client/index.ts'
 import { fromUtf8 } from '../../src/kernel/index.ts'
 import { ensurePath, Group, ServiceRegistry } from '../../src/recipes/index.ts'
@@ -14,7 +14,8 @@ const nameNodes: Claim = {
   claim: 'Hadoop uses ZooKeeper for the NameNode and the SecondaryNameNode',
   verdict: 'false',
   truth:
-    'Hadoop uses ZooKeeper to coordinate two NameNodes: one is active, and the other stands by to take over. ' +
+    'Hadoop uses ZooKeeper to coordinate two NameNodes: one is active, ' +
+    'and the other stands by to take over. ' +
     'A SecondaryNameNode only merges files and never takes over.',
   evidence: async (run) => {
     await run.open()
@@ -40,12 +41,14 @@ const nameNodes: Claim = {
     const takenOver = rows.filter(([, active]) => active === 'nn2').length
     run.found(
       takenOver === 0,
-      `nn1 is killed at ${rows.length} different points, and nn2 takes over in ${takenOver} of these cases`,
+      `nn1 is killed at ${rows.length} different points, ` +
+        `and nn2 takes over in ${takenOver} of these cases`,
     )
     const fencings = rows.filter(([, , fenced]) => fenced === 'nn1').length
     run.found(
       fencings === 0,
-      `in ${fencings} of these cases, the breadcrumb shows that nn1 may have been active, so nn2 stops nn1 before taking over`,
+      `in ${fencings} of these cases, the breadcrumb shows that nn1 may have been active, ` +
+        'so nn2 stops nn1 before taking over',
     )
   },
 }
@@ -55,7 +58,9 @@ const kafka: Claim = {
   claim: 'Kafka keeps its brokers, topics and partitions in ZooKeeper',
   verdict: 'half',
   truth:
-    'This was true before Kafka 4. But even then, ZooKeeper held only metadata. For example, it stored the list of running brokers and each partition’s leader and epoch. The messages themselves were never in ZooKeeper.',
+    'This was true before Kafka 4. But even then, ZooKeeper held only metadata. ' +
+    'For example, it stored the list of running brokers and each partition’s leader and epoch. ' +
+    'The messages themselves were never in ZooKeeper.',
   evidence: async (run) => {
     await run.open()
     const brokers: ZooKeeper[] = []
@@ -78,14 +83,17 @@ const kafka: Claim = {
     const { children } = await run.answer(b2.getChildren('/brokers/ids'))
     run.found(
       !children.includes('b1'),
-      `each broker has an ephemeral znode, so only ${[...children].sort((a, b) => (a < b ? -1 : 1)).join(' and ')} are still listed; b2 is notified that the controller is gone (${event.type})`,
+      'each broker has an ephemeral znode, ' +
+        `so only ${[...children].sort((a, b) => (a < b ? -1 : 1)).join(' and ')} are still ` +
+        `listed; b2 is notified that the controller is gone (${event.type})`,
     )
     const second = await run.answer(becomeController(b2, 'b2'))
     await run.answer(asController(b2, second, state, 'leader b2, isr b2 b3'))
     const late = await run.outcome(asController(b3, first, state, 'leader b1'))
     run.found(
       second > first && late === 'BADVERSION',
-      `b2 becomes the controller for epoch ${second}. A late write from epoch ${first} fails with ${late}, so the partition’s state remains "${run.dataAt(run.leader, state)}"`,
+      `b2 becomes the controller for epoch ${second}. A late write from epoch ${first} fails ` +
+        `with ${late}, so the partition’s state remains "${run.dataAt(run.leader, state)}"`,
     )
     const logs = new Map(
       run
@@ -98,7 +106,8 @@ const kafka: Claim = {
     const inTree = kept.filter((message) => holds(run, '/', message)).length
     run.found(
       inTree === kept.length,
-      `${kept.length} messages are in the logs of ${[...logs.keys()].join(' and ')}, and ${inTree} of them are in ZooKeeper`,
+      `${kept.length} messages are in the logs of ${[...logs.keys()].join(' and ')}, ` +
+        `and ${inTree} of them are in ZooKeeper`,
     )
   },
 }
@@ -108,7 +117,8 @@ const dubbo: Claim = {
   claim: 'Dubbo registers its services in ZooKeeper',
   verdict: 'true',
   truth:
-    'Each provider creates an ephemeral znode under the path of its service. Consumers watch the list of these znodes. Soon after a provider dies, the consumers stop calling it.',
+    'Each provider creates an ephemeral znode under the path of its service. Consumers watch ' +
+    'the list of these znodes. Soon after a provider dies, the consumers stop calling it.',
   evidence: async (run) => {
     await run.open()
     const consumer = await run.client('consumer', SERVERS, { timeout: 8000 })
@@ -150,7 +160,8 @@ const hbase: Claim = {
   claim: 'HBase uses ZooKeeper to notice that a RegionServer has failed',
   verdict: 'true',
   truth:
-    'Each RegionServer has an ephemeral znode, and the master watches these znodes. The master has an ephemeral znode too, so that another master can take over if the first one fails.',
+    'Each RegionServer has an ephemeral znode, and the master watches these znodes. The master ' +
+    'has an ephemeral znode too, so that another master can take over if the first one fails.',
   evidence: async (run) => {
     await run.open()
     const regions = new Map([
@@ -188,7 +199,8 @@ const hbase: Claim = {
     await run.answer(backup.create('/master', { mode: 'EPHEMERAL', data: 'm2' }))
     run.found(
       run.dataAt(run.leader, '/master') === 'm2',
-      `when the master dies too, its backup is notified; the new master is ${run.dataAt(run.leader, '/master')}`,
+      'when the master dies too, its backup is notified; ' +
+        `the new master is ${run.dataAt(run.leader, '/master')}`,
     )
   },
 }
@@ -198,7 +210,10 @@ export const wild: Topic = {
   claims: [nameNodes, kafka, dubbo, hbase],
 }
 
-/** Takes the lock, cuts off whoever the breadcrumb names, and leaves a breadcrumb of its own. Returns who was cut off. Only so many steps are taken. */
+/**
+ * Takes the lock, fences the NameNode in the breadcrumb, and writes its own breadcrumb. Stops after
+ * the given number of steps. Returns the fenced NameNode.
+ */
 async function becomeActive(
   zk: ZooKeeper,
   root: string,
@@ -219,7 +234,10 @@ async function becomeActive(
   return before
 }
 
-/** Takes the controller's znode and the next epoch in one transaction. Returns the epoch: the version of its znode. */
+/**
+ * Takes the controller's znode and the next epoch in one transaction. Returns the epoch: the
+ * version of its znode.
+ */
 async function becomeController(zk: ZooKeeper, name: string): Promise<number> {
   const { stat } = await zk.getData('/controller_epoch')
   await zk.multi([

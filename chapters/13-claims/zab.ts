@@ -1,4 +1,4 @@
-/** Claims about how a write becomes one, and what survives a leader. */
+/** Claims about how a write is committed, and what survives a leader's crash. */
 import { readFileSync } from 'node:fs'
 import { formatId, type Zxid } from '../../src/kernel/index.ts'
 import { createPeer } from '../../src/peer/index.ts'
@@ -17,7 +17,8 @@ const votes: Claim = {
   claim: "The servers vote on whether to accept a client's request",
   verdict: 'half',
   truth:
-    'A follower logs each proposal and acknowledges it, but cannot refuse it. The leader has already decided whether the request is allowed.',
+    'A follower logs each proposal and acknowledges it, but cannot refuse it. ' +
+    'The leader has already decided whether the request is allowed.',
   told: ['create2', 'PROPOSAL', 'ACK', 'COMMIT', 'reply'],
   evidence: async (run) => {
     await run.open()
@@ -40,11 +41,13 @@ const votes: Claim = {
     await run.wait(500)
     run.found(
       sale.outcome !== 'ok',
-      `without acknowledgements from a quorum, a write ${sale.outcome === 'ok' ? 'IS CONFIRMED ANYWAY' : 'is not confirmed'}`,
+      'without acknowledgements from a quorum, ' +
+        `a write ${sale.outcome === 'ok' ? 'IS CONFIRMED ANYWAY' : 'is not confirmed'}`,
     )
     run.found(
       answers.some((name) => name !== 'ACK'),
-      `the followers sent ${[...new Set(answers)].join(' and ')} ${answers.length} times, even for the second request, which failed with ${again}`,
+      `the followers sent ${[...new Set(answers)].join(' and ')} ${answers.length} times, ` +
+        `even for the second request, which failed with ${again}`,
     )
   },
 }
@@ -54,7 +57,8 @@ const orderByCommit: Claim = {
   claim: 'The commit phase puts the requests in order',
   verdict: 'false',
   truth:
-    'The leader decides the order when it proposes the requests and gives them increasing zxids. COMMIT only says that the servers may now apply the next request.',
+    'The leader decides the order when it proposes the requests and gives them increasing ' +
+    'zxids. COMMIT only says that the servers may now apply the next request.',
   told: ['create2', 'PROPOSAL', 'COMMIT'],
   evidence: async (run) => {
     await run.open()
@@ -65,7 +69,8 @@ const orderByCommit: Claim = {
       if (fact.kind === 'appended') logs.get(host)?.push(fact.zxid)
     }
     run.aside(
-      'No acknowledgement reaches the leader, so it cannot commit anything. The app creates two seats.',
+      'No acknowledgement reaches the leader, so it cannot commit anything. ' +
+        'The app creates two seats.',
     )
     for (const name of run.followers) run.ensemble.world.network.block(name, run.leader)
     const before = run.said('COMMIT').length
@@ -75,7 +80,8 @@ const orderByCommit: Claim = {
     const orders = [...logs.values()].map((log) => log.map(formatId).join(', '))
     run.found(
       commits > 0 || new Set(orders).size > 1,
-      `the leader has sent ${commits} COMMITs, yet all three logs already have the same order: ${[...new Set(orders)].join(' or ')}`,
+      `the leader has sent ${commits} COMMITs, yet all three logs already have the same order: ` +
+        `${[...new Set(orders)].join(' or ')}`,
     )
   },
 }
@@ -85,7 +91,10 @@ const phases: Claim = {
   claim: 'Zab has four phases: election, discovery, synchronisation, broadcast',
   verdict: 'true',
   truth:
-    'ZooKeeper’s implementation of Zab has these four phases. The Zab paper describes only three phases, because it assumes that an oracle picks the leader. In the implementation, the election usually finds the server with the best log. The discovery phase checks the result of the election, and chooses a new epoch.',
+    'ZooKeeper’s implementation of Zab has these four phases. ' +
+    'The Zab paper describes only three phases, because it assumes that an oracle picks the ' +
+    'leader. In the implementation, the election usually finds the server with the best log. ' +
+    'The discovery phase checks the result of the election, and chooses a new epoch.',
   evidence: async (run) => {
     await run.open()
     const app = await run.client('app', [run.leader])
@@ -115,7 +124,8 @@ const twoPhases: Claim = {
   claim: 'Zab consists of two phases, propagation and atomic broadcast',
   verdict: 'half',
   truth:
-    'Propagation and atomic broadcast together make up only the last phase of Zab. Recovery comes first. If a new leader skips recovery, it can lose confirmed writes.',
+    'Propagation and atomic broadcast together make up only the last phase of Zab. ' +
+    'Recovery comes first. If a new leader skips recovery, it can lose confirmed writes.',
   evidence: async (run) => {
     await run.open()
     const app = await run.client('app', [run.leader])
@@ -144,7 +154,9 @@ const twoPhases: Claim = {
     const [right, wrong] = [broken(createPeer), broken(skipping)]
     run.found(
       wrong.length === 0,
-      `a leader that starts serving before a quorum has its history violates a guarantee (${wrong.join(', ')}); in the same scenario, a correct leader violates ${right.join(', ') || 'nothing'}`,
+      'a leader that starts serving before a quorum has its history violates a guarantee ' +
+        `(${wrong.join(', ')}); in the same scenario, ` +
+        `a correct leader violates ${right.join(', ') || 'nothing'}`,
     )
   },
 }

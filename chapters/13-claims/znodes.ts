@@ -20,7 +20,8 @@ const goneAtOnce: Claim = {
   claim: 'An ephemeral znode vanishes at once, and is not replicated',
   verdict: 'false',
   truth:
-    'An ephemeral znode is replicated like any other znode. When the session ends, one transaction deletes the znode on all servers.',
+    'An ephemeral znode is replicated like any other znode. ' +
+    'When the session ends, one transaction deletes the znode on all servers.',
   evidence: async (run) => {
     await run.open()
     const app = await run.client('app', run.followers, { timeout: 4000 })
@@ -45,7 +46,8 @@ const goneAtOnce: Claim = {
     const zxids = new Set(goneWith.values())
     run.found(
       goneWith.size < 3 || zxids.size > 1,
-      `when the session is closed, ${goneWith.size} servers delete the znode in transaction ${[...zxids].map(formatId).join(', ')}`,
+      `when the session is closed, ${goneWith.size} servers delete the znode in transaction ` +
+        `${[...zxids].map(formatId).join(', ')}`,
     )
   },
 }
@@ -66,7 +68,8 @@ const persistentGoes: Claim = {
     await run.until('the session expires', () => tree.ephemerals.size === 0)
     run.found(
       tree.getNode('/seat-7') === undefined,
-      `the persistent znode /seat-7 ${thereOrGone(tree.getNode('/seat-7'))}; the ephemeral znode /hold-7 ${thereOrGone(tree.getNode('/hold-7'))}`,
+      `the persistent znode /seat-7 ${thereOrGone(tree.getNode('/seat-7'))}; ` +
+        `the ephemeral znode /hold-7 ${thereOrGone(tree.getNode('/hold-7'))}`,
     )
   },
 }
@@ -76,7 +79,11 @@ const sequence: Claim = {
   claim: 'The names of sequential znodes are unique and increasing',
   verdict: 'half',
   truth:
-    'The names are unique and increasing, but only among children of the same parent. The number in a znode’s name says how many siblings were created before it. The numbering starts over if the parent is deleted and created again. The highest possible number is 2147483647. When the numbers run out, the server either refuses the request or gives the znode a negative number.',
+    'The names are unique and increasing, but only among children of the same parent. ' +
+    'The number in a znode’s name says how many siblings were created before it. ' +
+    'The numbering starts over if the parent is deleted and created again. ' +
+    'The highest possible number is 2147483647. When the numbers run out, ' +
+    'the server either refuses the request or gives the znode a negative number.',
   evidence: async (run) => {
     await run.open({ servers: 1 })
     const app = await run.client('app', ['s1'])
@@ -89,7 +96,8 @@ const sequence: Claim = {
     names.push(await make(), await make())
     run.found(
       names.every((name, i) => i === 0 || name > (names[i - 1] as string)),
-      `the numbers keep increasing, even if other children are deleted or created in between: ${names.join(' ')}`,
+      'the numbers keep increasing, even if other children are deleted or created in between: ' +
+        `${names.join(' ')}`,
     )
     for (const { name } of await children(run, app)) await run.answer(app.delete(`/q/${name}`))
     await run.answer(app.delete('/q'))
@@ -121,7 +129,8 @@ const withoutValue: Claim = {
   claim: 'There is a fourth kind of znode: the one without a value',
   verdict: 'false',
   truth:
-    'A znode of any kind can be created without data. The create mode determines when ZooKeeper deletes the znode, and whether its name ends with a number.',
+    'A znode of any kind can be created without data. The create mode determines when ' +
+    'ZooKeeper deletes the znode, and whether its name ends with a number.',
   evidence: async (run) => {
     await run.open({ servers: 1 })
     const app = await run.client('app', ['s1'])
@@ -143,7 +152,8 @@ const versions: Claim = {
   claim: 'A znode has version numbers for its data, its children and its ACL',
   verdict: 'true',
   truth:
-    'The three versions are called version, cversion and aversion. They count changes to the data, the children and the ACL, respectively.',
+    'The three versions are called version, cversion and aversion. ' +
+    'They count changes to the data, the children and the ACL, respectively.',
   evidence: async (run) => {
     await run.open({ servers: 1 })
     const app = await run.client('app', ['s1'])
@@ -165,7 +175,8 @@ const versions: Claim = {
       const grown = after.map((version, at) => version - (before[at] as number))
       run.found(
         grown.every((by, at) => by === (at === i ? 1 : 0)),
-        `${what} changes (version, cversion, aversion) from (${before.join(', ')}) to (${after.join(', ')})`,
+        `${what} changes (version, cversion, ` +
+          `aversion) from (${before.join(', ')}) to (${after.join(', ')})`,
       )
     }
   },
@@ -176,7 +187,9 @@ const compareAndSwap: Claim = {
   claim: 'With versions, a client can compare and swap',
   verdict: 'true',
   truth:
-    'The client reads the version, and passes it to setData. If another client has changed the znode in the meantime, setData fails with BADVERSION, and the first client has to start again.',
+    'The client reads the version, and passes it to setData. ' +
+    'If another client has changed the znode in the meantime, setData fails with BADVERSION, ' +
+    'and the first client has to start again.',
   evidence: async (run) => {
     await run.open()
     const counters: Counter[] = []
@@ -215,7 +228,9 @@ const noChildren: Claim = {
   claim: 'Ephemeral znodes have no children',
   verdict: 'true',
   truth:
-    'If you try to create a child of an ephemeral znode, you get a NOCHILDRENFOREPHEMERALS error. If ephemeral znodes could have children, ZooKeeper might have to delete other clients’ znodes at the end of a session.',
+    'If you try to create a child of an ephemeral znode, ' +
+    'you get a NOCHILDRENFOREPHEMERALS error. If ephemeral znodes could have children, ' +
+    'ZooKeeper might have to delete other clients’ znodes at the end of a session.',
   evidence: async (run) => {
     await run.open({ servers: 1 })
     const app = await run.client('app', ['s1'])
@@ -232,7 +247,8 @@ const ephemeralIsPersistent: Claim = {
   claim: 'A znode created with the EPHEMERAL flag is persistent',
   verdict: 'false',
   truth:
-    'The flag makes the znode ephemeral. The znode’s Stat records which session owns the znode. When that session ends, the znode disappears.',
+    'The flag makes the znode ephemeral. The znode’s Stat records which session owns the ' +
+    'znode. When that session ends, the znode disappears.',
   evidence: async (run) => {
     await run.open({ servers: 1 })
     const app = await run.client('app', ['s1'])
@@ -240,7 +256,8 @@ const ephemeralIsPersistent: Claim = {
     const { sessionId } = app.state()
     run.found(
       stat.ephemeralOwner === 0n,
-      `the znode’s ephemeralOwner is ${formatId(stat.ephemeralOwner)}, and the session id is ${formatId(sessionId)}`,
+      `the znode’s ephemeralOwner is ${formatId(stat.ephemeralOwner)}, ` +
+        `and the session id is ${formatId(sessionId)}`,
     )
     await run.outcome(app.close())
     await run.wait(1000)

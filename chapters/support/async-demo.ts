@@ -1,7 +1,7 @@
 /**
- * Ensembles on stage, one after the other, with real clients whose calls the director makes one by one. Clients are made of
- * promises, so everything that lets time pass is awaited. How an ensemble comes together is a scene of the name `opening`, for
- * tellings to leave out.
+ * A demo with real clients, on one simulated ensemble after another. The clients use promises, so
+ * everything that lets time pass must be awaited. Each ensemble starts in a scene named `opening`,
+ * which chapters usually omit.
  */
 import { createClient, isKeeperError, type ZooKeeper } from '../../src/client/index.ts'
 import type { Millis } from '../../src/kernel/index.ts'
@@ -17,20 +17,20 @@ import {
 import { Demo, type Link } from './demo.ts'
 import { traceHook } from './trace-hook.ts'
 
-/** How long a moment may be waited for. */
-const PATIENCE: Millis = 60_000
+/** The longest wait for a condition. */
+const WAIT_TIMEOUT: Millis = 60_000
 
 export type ClientOptions = Omit<Parameters<typeof createClient>[1], 'servers'>
 
 interface OpenEnsemble {
   readonly ensemble: Ensemble
   readonly programs: Programs
-  /** When it opened, in the time of the whole story. */
+  /** When the ensemble was opened, on the demo's clock. */
   readonly openedAt: Millis
 }
 
 export class AsyncDemo extends Demo {
-  private stead: OpenEnsemble | null = null
+  private current: OpenEnsemble | null = null
   private readonly seed: bigint
 
   constructor(seed: bigint, options: Readonly<Record<string, unknown>>) {
@@ -38,16 +38,16 @@ export class AsyncDemo extends Demo {
     this.seed = seed
   }
 
-  /** The time of the story. */
+  /** The demo's clock, which keeps running across ensembles. */
   get now(): Millis {
-    return this.stead === null ? 0 : this.stead.openedAt + this.ensemble.world.now
+    return this.current === null ? 0 : this.current.openedAt + this.ensemble.world.now
   }
 
   get ensemble(): Ensemble {
-    return (this.stead as OpenEnsemble).ensemble
+    return (this.current as OpenEnsemble).ensemble
   }
 
-  /** Closes the ensemble that there is, and opens another one: all its servers serve, but no newcomer has started. */
+  /** Replaces the current ensemble with a new one, and waits until its initial members serve. */
   async open(
     changes: Partial<Omit<EnsembleOptions, 'seed'>> = {},
     createServer: CreateServer = createPeer,
@@ -58,7 +58,7 @@ export class AsyncDemo extends Demo {
       createServer,
     )
     const programs = new Programs(ensemble)
-    this.stead = { ensemble, programs, openedAt }
+    this.current = { ensemble, programs, openedAt }
     traceHook.by?.opened(this, ensemble, openedAt, (at) => programs.runUntil(at))
     this.say('heading', 'opening', 'THE ENSEMBLE COMES TOGETHER')
     ensemble.world.onStep = (step) => this.record(step)
@@ -66,7 +66,7 @@ export class AsyncDemo extends Demo {
     await this.until('all serve', () => ensemble.isWhole())
   }
 
-  /** Makes a client on a host of its own, and waits until it has its session. */
+  /** Creates a client on its own host, and waits until it has a session. */
   async client(
     name: string,
     servers: readonly string[],
@@ -77,13 +77,13 @@ export class AsyncDemo extends Demo {
     return zk
   }
 
-  /** The same without waiting for anything. */
+  /** Creates a client without waiting for its session. */
   async newClient(
     name: string,
     servers: readonly string[],
     options: ClientOptions = {},
   ): Promise<ZooKeeper> {
-    const { programs } = this.stead as OpenEnsemble
+    const { programs } = this.current as OpenEnsemble
     const addresses = servers.map((server) => this.ensemble.member(server)?.address)
     const made: ZooKeeper[] = []
     programs.add(name, async (host) => {
@@ -98,12 +98,12 @@ export class AsyncDemo extends Demo {
     return made[0] as ZooKeeper
   }
 
-  /** Lets a program run as a process of its own. Each later `world.start` begins it anew. */
+  /** Runs a program as a simulated process. Each later `world.start` restarts it. */
   run(
     name: string,
     program: (connect: (options?: ClientOptions) => ZooKeeper, life: number) => Promise<void>,
   ): void {
-    const { programs, ensemble } = this.stead as OpenEnsemble
+    const { programs, ensemble } = this.current as OpenEnsemble
     programs.add(name, (host, life) =>
       program(
         (options = {}) => createClient(host, { ...options, servers: ensemble.connectString }),
@@ -112,14 +112,14 @@ export class AsyncDemo extends Demo {
     )
   }
 
-  /** Waits for the end of a call: `ok`, or the name of the error. */
+  /** Waits for a call. Returns `ok`, or the name of the error. */
   async outcome(call: Promise<unknown>): Promise<string> {
     const begun = this.begun(call)
     await this.until('a call has ended', () => begun.outcome !== null)
     return begun.outcome ?? ''
   }
 
-  /** A call that nobody waits for: `outcome` is null until it has ended. */
+  /** Tracks a call without waiting for it. `outcome` is null until the call has ended. */
   begun(call: Promise<unknown>): { readonly outcome: string | null } {
     const begun: { outcome: string | null } = { outcome: null }
     call.then(
@@ -133,26 +133,26 @@ export class AsyncDemo extends Demo {
     return begun
   }
 
-  /** Waits for the answer of a call, which must not fail. */
+  /** Waits for a call that must succeed, and returns its result. */
   async answer<T>(call: Promise<T>): Promise<T> {
     await this.outcome(call)
     return call
   }
 
-  /** Lets the world run until something is so. Throws when it never happens: then the story cannot be told. */
+  /** Runs the world until the condition holds. Throws on a timeout. */
   async until(what: string, condition: () => boolean): Promise<void> {
-    const { programs, ensemble } = this.stead as OpenEnsemble
-    if (await programs.runWhile(() => !condition(), PATIENCE)) return
+    const { programs, ensemble } = this.current as OpenEnsemble
+    if (await programs.runWhile(() => !condition(), WAIT_TIMEOUT)) return
     const endings = ensemble.world.endings.map(({ host, message }) => `\n${host} ended: ${message}`)
     throw new Error(`seed ${this.seed}: gave up waiting until ${what}${endings.join('')}`)
   }
 
   /** Lets some time pass. */
   async wait(time: Millis): Promise<void> {
-    await (this.stead as OpenEnsemble).programs.runUntil(this.ensemble.world.now + time)
+    await (this.current as OpenEnsemble).programs.runUntil(this.ensemble.world.now + time)
   }
 
-  /** Nothing that is sent along these links arrives any more; nobody is told. */
+  /** Silently drops everything that is sent along these links. */
   override cut(links: readonly Link[], name: string, text: string): void {
     for (const [from, to] of links) this.ensemble.world.network.block(from, to)
     super.cut(links, name, text)
@@ -164,12 +164,12 @@ export class AsyncDemo extends Demo {
     super.heal(name, text)
   }
 
-  /** The server that a client is connected to, or tries to be. */
+  /** The server to which a client is connected or connecting. */
   serverOf(zk: ZooKeeper): string {
     return hostAt(zk.state().server?.host ?? '')
   }
 
-  /** The server of this name, laid open. */
+  /** The running server with this name. */
   peer(name: string): Peer {
     const server = this.ensemble.member(name)?.server
     if (!(server instanceof Peer)) throw new Error(`${name} does not run`)

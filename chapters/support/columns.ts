@@ -1,6 +1,6 @@
-/** Tables in plain text: for what a director shows. */
+/** Plain-text tables for demos. */
 
-/** Rows of cells, each column as wide as its widest cell, two blanks apart, the whole indented by two. */
+/** Aligns the cells in columns, with two blanks between columns and an indent of two. */
 export function columns(rows: readonly (readonly string[])[]): string[] {
   const widths: number[] = []
   for (const row of rows)

@@ -1,7 +1,7 @@
 /**
- * A trace in the making, and who directs it. A chapter directs: it sets headings, speaks in between, breaks and mends things,
- * and lets machines take their steps. All of it goes into one trace, from which alone the story is told afterwards. A stage
- * needs no ensemble: a chapter about one rule shows it with tables, with the steps of one machine, or with messages.
+ * Records the trace of a demo. A chapter's script adds headings, remarks and faults, and lets
+ * machines take steps. Every view is later rendered from this trace alone. A demo needs no
+ * ensemble: it can also consist of tables, single machines or plain messages.
  */
 import {
   type Millis,
@@ -13,28 +13,28 @@ import {
 } from '../../src/kernel/index.ts'
 import { traceHook } from './trace-hook.ts'
 
-/** The director's name among the hosts of a trace. */
+/** The host name under which the script's own records appear in a trace. */
 export const STAGE = 'stage'
 
 /** One direction of a link between two hosts: from the first to the second. */
 export type Link = readonly [from: string, to: string]
 
-/** What the director does, as an event in the trace. */
+/** An action of the script, as an event in the trace. */
 export type StageEvent =
-  /** A new part of the story begins. */
+  /** Begins a scene. */
   | { readonly kind: 'heading' }
-  /** A sentence in between. */
+  /** A remark between steps. */
   | { readonly kind: 'aside' }
-  /** Something is broken or mended from outside. */
+  /** An injected fault, or its repair. */
   | { readonly kind: 'fault' }
-  /** Nothing passes along some links any more, without anybody being told. */
+  /** A silent partition of these links. */
   | { readonly kind: 'cut'; readonly links: readonly Link[] }
   /** All links work again. */
   | { readonly kind: 'mend' }
   /** Lines that are printed as they are. */
   | { readonly kind: 'table'; readonly rows: readonly string[] }
 
-/** A message between hosts without an ensemble, as an effect in the trace. `name` is what a telling looks for. */
+/** A message between hosts that are not in an ensemble. Views filter messages by `name`. */
 export interface StageMessage {
   readonly kind: 'message'
   readonly to: string
@@ -42,7 +42,6 @@ export interface StageMessage {
   readonly text: string
 }
 
-/** What a machine's step returns. */
 type Effects = readonly { readonly kind: string }[]
 
 export class Demo {
@@ -50,7 +49,7 @@ export class Demo {
   readonly lines: string[] = []
   private readonly clock: () => Millis
 
-  /** @param clock the time of the run in milliseconds; without one it stands still */
+  /** @param clock returns the time of the run in ms; by default, time stands still */
   constructor(
     seed: bigint,
     options: Readonly<Record<string, unknown>>,
@@ -60,7 +59,7 @@ export class Demo {
     this.lines.push(traceHeaderToJson(seed, options))
   }
 
-  /** The director speaks. `name` is what a diagram looks for. */
+  /** Adds a heading, a remark or a fault. Views select scenes by `name`. */
   say(kind: 'heading' | 'aside' | 'fault', name: string, text: string): void {
     this.direct({ kind }, name, text)
   }
@@ -70,7 +69,7 @@ export class Demo {
     this.direct({ kind: 'table', rows }, 'table', '')
   }
 
-  /** From now on messages along these links are lost; nobody is told. */
+  /** From now on, messages along these links are shown as lost. */
   cut(links: readonly Link[], name: string, text: string): void {
     this.direct({ kind: 'cut', links }, name, text)
   }
@@ -80,7 +79,7 @@ export class Demo {
     this.direct({ kind: 'mend' }, name, text)
   }
 
-  /** A machine on a host has taken a step: with this event, to these effects, notes among them. */
+  /** Records one step of a machine: its event, its effects and its notes. */
   step(host: string, machine: string, event: { readonly kind: string }, effects: Effects): void {
     const notes = effects.filter((effect): effect is Note => effect.kind === 'note')
     this.record({
@@ -92,7 +91,7 @@ export class Demo {
     })
   }
 
-  /** A host without a machine thinks aloud. */
+  /** Records a note for a host that has no machine. */
   think(host: string, name: string, text: string): void {
     this.record({
       host,
@@ -103,7 +102,7 @@ export class Demo {
     })
   }
 
-  /** A host without a machine says something to another one. */
+  /** Records a message between hosts that have no machines. */
   tell(from: string, to: string, name: string, text: string): void {
     const message: StageMessage = { kind: 'message', to, name, text }
     this.record({
@@ -115,7 +114,7 @@ export class Demo {
     })
   }
 
-  /** Adds a step to the trace; the number and the time are the stage's. */
+  /** Adds a step to the trace, with the demo's next sequence number and current time. */
   record(step: Omit<TraceRecord, 'seq' | 'at'>): void {
     const record = { ...step, seq: this.lines.length, at: this.clock() }
     const line = traceRecordToJson(record)

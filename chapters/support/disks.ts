@@ -1,4 +1,4 @@
-/** What is on the disks at each step of a story, for a reader who goes through it event by event. */
+/** Records what is on the disks after each step of a demo, for the view `--step`. */
 
 import type { TraceRecord } from '../../src/kernel/index.ts'
 import type { Ensemble } from '../../src/simulator/index.ts'
@@ -10,16 +10,16 @@ const TITLE = 'on the disks; (in brackets): written, but not safe yet'
 
 type Disks = ReturnType<Logs['inWords']>
 
-export class DisksFilm implements StageCamera {
+export class DiskHistory implements StageCamera {
   /** The disks after each step that changed them, oldest first. */
   private readonly frames: { readonly seq: number; readonly disks: Disks }[] = []
-  /** The stage of the story: the first one on which something happens. Runs on other stages are only quoted or counted in it. */
-  private stage: object | null = null
+  /** The first demo that records a step. Other demos are side experiments, and are ignored. */
+  private demo: object | null = null
   private logs: Logs | null = null
   private changed = false
 
-  opened(stage: object, ensemble: Ensemble): void {
-    if (!this.isTold(stage)) return
+  opened(demo: object, ensemble: Ensemble): void {
+    if (!this.isTold(demo)) return
     const logs = new Logs(ensemble.members.map(({ name }) => name))
     this.logs = logs
     this.changed = true
@@ -29,21 +29,22 @@ export class DisksFilm implements StageCamera {
     })
   }
 
-  recorded(stage: object, { seq, machine }: TraceRecord): void {
-    if (!this.isTold(stage) || machine === STAGE || machine === 'client') return
-    // Where single machines play, such as elections or acceptors, the disks of an earlier scene mean nothing.
+  recorded(demo: object, { seq, machine }: TraceRecord): void {
+    if (!this.isTold(demo) || machine === STAGE || machine === 'client') return
+    // In a scene of single machines, such as acceptors, the disks of an earlier scene are
+    // irrelevant.
     const hasDisks = machine === 'peer' && this.logs !== null
     if (!this.changed && hasDisks === (this.frames.at(-1)?.disks.length ?? 0) > 0) return
     this.changed = false
     this.frames.push({ seq, disks: hasDisks ? (this.logs?.inWords() ?? []) : [] })
   }
 
-  private isTold(stage: object): boolean {
-    this.stage ??= stage
-    return stage === this.stage
+  private isTold(demo: object): boolean {
+    this.demo ??= demo
+    return demo === this.demo
   }
 
-  /** A title and a line for each server, after this step. Nothing in a story without servers that write. */
+  /** A title and one line per server, as of this step. Empty if the scene has no disks. */
   at(seq: number, width: number): string[] {
     const disks = this.frames.findLast((frame) => frame.seq <= seq)?.disks ?? []
     if (disks.length === 0) return []
@@ -55,7 +56,7 @@ export class DisksFilm implements StageCamera {
   }
 }
 
-/** The last words that fit, with a mark if others came before. */
+/** The last words that fit, with an ellipsis if some are left out. */
 function latest(words: readonly string[], width: number): string {
   if (words.length === 0) return '·'
   const whole = words.join('  ')

@@ -1,4 +1,4 @@
-/** What the two machines of an election do, as a stage records it. */
+/** Converts the steps of the two election machines into the records of a demo. */
 import type {
   CnxEffect,
   CnxEvent,
@@ -10,7 +10,7 @@ import { formatId, type Sid } from '../../src/kernel/index.ts'
 import type { Notification } from '../../src/wire/index.ts'
 import type { StageMessage } from './demo.ts'
 
-/** One step of one machine: what it says to another server is there as a message. */
+/** One step of one machine. Packets to other servers appear as messages. */
 export interface ElectionStep {
   readonly host: string
   readonly machine: 'election' | 'connections'
@@ -18,7 +18,9 @@ export interface ElectionStep {
   readonly effects: readonly (ElectionEffect | CnxEffect | StageMessage)[]
 }
 
-/** An effect as it is told: as a message, if it says something to another server. `otherEnd` knows who is at the end of a connection. */
+/**
+ * Converts an effect that sends a packet into a message. `otherEnd` names the peer of a connection.
+ */
 export function asMessage(
   effect: CnxEffect,
   otherEnd: (connection: ElectionConnection) => Sid | undefined,

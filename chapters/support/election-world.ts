@@ -1,7 +1,7 @@
 /**
- * A world for elections alone: servers made of the two machines, a network of ordered streams with seeded delays, crashes, and
- * a sketch of what comes after an election, just enough to send servers back to LOOKING when a leadership fails. The
- * notifications travel as bytes.
+ * A simulator for elections only. Servers consist of the two election machines, and exchange
+ * encoded notifications over ordered streams with seeded delays. A stand-in for Zab sends servers
+ * back to LOOKING when their leader fails.
  */
 import type {
   CnxEvent,
@@ -25,7 +25,7 @@ import { decodeNotification, encodeNotification } from '../../src/wire/index.ts'
 import { Agenda } from './agenda.ts'
 import { asMessage, type ElectionStep } from './election-steps.ts'
 
-/** Ms that a leader may take to gather its quorum, and a learner to find its leader. */
+/** The time that a leader has to gather its quorum, and a learner to find its leader, in ms. */
 const INIT_LIMIT = 1000
 
 export interface ElectingServer {
@@ -36,14 +36,14 @@ export interface ElectingServer {
   currentEpoch: bigint
   election: ElectionState
   connections: ConnectionsState
-  /** The running number that makes older deadlines of a timer void. */
+  /** A generation number per timer, which cancels its older deadlines. */
   timers: Map<string, number>
-  /** Since when it has its present role. */
+  /** When the server took its current role. */
   since: number
   established: boolean
 }
 
-/** One end of a connection: where what is written at it comes out. */
+/** One end of a connection. */
 interface End {
   readonly server: ElectingServer
   readonly id: number
@@ -65,27 +65,27 @@ export interface WorldOptions {
   readonly configuration: EnsembleConfiguration
   /** Shortest and longest delay of a message, in ms. */
   readonly delay?: readonly [number, number]
-  /** How often a server looks whether its leadership still stands, in ms: so late it notices that its leader is gone. 50 unless said otherwise. */
+  /** How often a server checks that its leader is still there, in ms. The default is 50. */
   readonly glance?: number
-  /** Other waits than the usual ones. */
+  /** Overrides the election's waits. */
   readonly waits?: Pick<
     ElectionOptions,
     'minNotificationInterval' | 'maxNotificationInterval' | 'finalizeWait'
   >
-  /** What is wrong with it, if anything: what a server hears instead of each notification. */
+  /** The mistake to plant, if any. */
   readonly mistake?: Mistake
 }
 
 type Heard = ElectionEvent & { readonly kind: 'notification' }
 
-/** Tells a server something else than what it was told. */
+/** Rewrites a notification before a server receives it. */
 export type Mistake = (heard: Heard, server: ElectionState) => readonly Heard[]
 
 export class ElectionWorld {
   readonly servers = new Map<bigint, ElectingServer>()
   readonly sent: Sent[] = []
   readonly notes = new Set<string>()
-  /** Connections attempts as [at, from, to]. */
+  /** Connection attempts as [at, from, to]. */
   readonly attempts: [number, bigint, bigint][] = []
   /** Called after each step. */
   onStep: ((step: ElectionStep) => void) | null = null
@@ -126,7 +126,7 @@ export class ElectionWorld {
     return this.server(sid).election.role
   }
 
-  /** The process comes up with what its disk holds. */
+  /** Starts the server from what its disk holds. */
   start(sid: bigint): void {
     const server = this.server(sid)
     assert(!server.alive, `server ${sid} runs already`)
@@ -141,7 +141,7 @@ export class ElectionWorld {
     this.glance(server, server.connections)
   }
 
-  /** The process is gone; the others see their connections break. */
+  /** Crashes the server. The others see their connections break. */
   crash(sid: bigint): void {
     const server = this.server(sid)
     server.alive = false
@@ -149,7 +149,7 @@ export class ElectionWorld {
       if (mine.server === server) this.breakUp(mine, theirs)
   }
 
-  /** No new connections between the two, and the present one breaks. */
+  /** Partitions two servers: their connection breaks, and new ones fail. */
   cut(a: bigint, b: bigint): void {
     this.cuts.add(`${a} ${b}`).add(`${b} ${a}`)
     for (const { mine, theirs } of [...this.pairs.values()]) {
@@ -162,7 +162,7 @@ export class ElectionWorld {
     this.cuts.clear()
   }
 
-  /** Runs until `done`, at most until `limit`. Returns whether it came to that. */
+  /** Runs until `done` holds or the time is `limit`. Returns whether `done` holds. */
   run(limit: number, done?: () => boolean): boolean {
     return this.agenda.run(limit, done)
   }
@@ -171,7 +171,7 @@ export class ElectionWorld {
     return this.agenda.now
   }
 
-  /** Whether one established leader has every living server. */
+  /** True if every running server follows the same established leader. */
   get settled(): boolean {
     const alive = [...this.servers.values()].filter((server) => server.alive)
     return (
@@ -180,7 +180,7 @@ export class ElectionWorld {
     )
   }
 
-  /** Hands an event to a server's election and carries out what it says. */
+  /** Passes an event to a server's election machine, and executes the effects. */
   elect(server: ElectingServer, event: ElectionEvent): void {
     const before = { ...server.election }
     const effects = stepElection(server.election, event, { elapsed: this.now, wall: 0 })
@@ -304,7 +304,10 @@ export class ElectionWorld {
     this.elect(server, { kind: 'lookForLeader', ...candidacy })
   }
 
-  /** What stands for Zab: a leader that gathers a quorum which is not ahead of it reigns; everybody else gives up in time. */
+  /**
+   * The stand-in for Zab: a leader is established once it has a quorum that is not ahead of it.
+   * Other servers time out.
+   */
   private glance(server: ElectingServer, life: ConnectionsState): void {
     if (!server.alive || server.connections !== life) return
     this.at(this.now + (this.options.glance ?? 50), () => this.glance(server, life))
@@ -384,7 +387,7 @@ export class ElectionWorld {
     })
   }
 
-  /** Lets something arrive at the other end, after everything that was written before. */
+  /** Delivers something to the other end, after everything that was written before. */
   private write(connection: number, arrive: (end: End) => void): void {
     const pair = this.pairs.get(connection)
     if (pair === undefined || !pair.mine.open) return

@@ -1,16 +1,16 @@
-/** The stage of an ensemble: the director starts servers, cuts links and waits for moments, and every step of every machine is recorded. */
+/** A demo on one simulated ensemble. It records every step of every machine. */
 
 import type { Millis, TraceRecord } from '../../src/kernel/index.ts'
 import type { Ensemble, Observed } from '../../src/simulator/index.ts'
 import { Demo, type Link } from './demo.ts'
 import { traceHook } from './trace-hook.ts'
 
-/** How long a moment may be waited for. */
-const PATIENCE: Millis = 60_000
+/** The longest wait for a condition. */
+const WAIT_TIMEOUT: Millis = 60_000
 
 export class EnsembleDemo extends Demo {
   readonly ensemble: Ensemble
-  /** Called with everything that servers let be observed, in the moment in which it becomes true. */
+  /** Called with each fact that a server reports, at the moment when it becomes true. */
   readonly observers: ((observed: Observed) => void)[] = []
   private onStep: ((step: TraceRecord) => void) | null = null
 
@@ -27,7 +27,7 @@ export class EnsembleDemo extends Demo {
     traceHook.by?.opened(this, ensemble, 0, (at) => ensemble.world.runUntil(at))
   }
 
-  /** Nothing that is sent along these links arrives any more; nobody is told. */
+  /** Silently drops everything that is sent along these links. */
   override cut(links: readonly Link[], name: string, text: string): void {
     for (const [from, to] of links) this.ensemble.world.network.block(from, to)
     super.cut(links, name, text)
@@ -39,10 +39,10 @@ export class EnsembleDemo extends Demo {
     super.heal(name, text)
   }
 
-  /** Lets the world run until something is so. Throws when it never happens: then the story cannot be told. */
+  /** Runs the world until the condition holds. Throws on a timeout. */
   until(what: string, condition: () => boolean): void {
     const { world, options } = this.ensemble
-    if (world.runWhile(() => !condition(), PATIENCE)) return
+    if (world.runWhile(() => !condition(), WAIT_TIMEOUT)) return
     const endings = world.endings.map(({ host, message }) => `\n${host} ended: ${message}`)
     throw new Error(`seed ${options.seed}: gave up waiting until ${what}${endings.join('')}`)
   }

@@ -1,14 +1,14 @@
-/** A snapshot that is overtaken while it is written, and the way back from it. */
+/** Writes and loads a fuzzy snapshot: one whose tree changes while it is being written. */
 import { concatBytes, type Zxid } from '../../src/kernel/index.ts'
 import { SnapshotReader, SnapshotSerializer } from '../../src/storage/index.ts'
 import { ZKDatabase } from '../../src/tree/index.ts'
 
-/** What every tree has from its birth; they are written first. */
+/** The znodes that every tree starts with. A snapshot writes them first. */
 const FIXED_NODES = 4
 
-/** A snapshot whose writer has got no further than the fixed nodes when `meanwhile` happens. */
+/** Writes a snapshot, and calls `meanwhile` just after the fixed znodes are written. */
 export function fuzzySnapshot(database: ZKDatabase, meanwhile: () => void): Uint8Array {
-  // So short a piece holds one node.
+  // With a chunk size of 1, each chunk holds one znode.
   const serializer = new SnapshotSerializer(database, 'file', 1)
   const pieces: Uint8Array[] = []
   for (let piece = serializer.next(); piece !== null; piece = serializer.next()) {
@@ -18,7 +18,7 @@ export function fuzzySnapshot(database: ZKDatabase, meanwhile: () => void): Uint
   return concatBytes(pieces)
 }
 
-/** The database that a snapshot holds, begun when `zxid` was the last transaction. */
+/** Loads a snapshot that began when `zxid` was the last transaction. */
 export function loaded(snapshot: Uint8Array, zxid: Zxid): ZKDatabase {
   const database = new ZKDatabase()
   const reader = new SnapshotReader(database, 'file')

@@ -1,6 +1,6 @@
 /**
- * What differs from one live run to the next, taken out. Real processes have other pids, ports and times each time; two runs
- * that said the same are equal after this.
+ * Removes what differs between runs of real processes (pids, ports, times), so that their outputs
+ * can be compared.
  */
 
 const VOLATILE: readonly (readonly [RegExp, string])[] = [
@@ -14,19 +14,22 @@ const VOLATILE: readonly (readonly [RegExp, string])[] = [
   [/\b1[6-9]\d{11}\b/g, '<time>'],
   // Spans of time.
   [/\b\d+(?:\.\d+)? ?(?:ms|s|seconds?|milliseconds?|minutes?)\b/g, '<span>'],
-  // Temporary folders, up to the name that was drawn.
+  // Temporary folders, including their random names.
   [/(?:\/private)?\/(?:tmp|var\/folders)\/[\w./+-]*/g, '<folder>'],
   // Session ids have all eight bytes; zxids fewer.
   [/\b0x[\da-f]{13,16}\b/g, '<session>'],
   [/\b0x[\da-f]{9,12}\b/g, '<zxid>'],
   [/\b(127\.0\.0\.1|localhost|\[?::1\]?|0\.0\.0\.0)[:/ ]\d{2,5}\b/g, '$1:<port>'],
   [/\b(port|pid|process)([ =:]+)\d+\b/gi, '$1$2<number>'],
-  // Columns are as wide as what stands in them.
+  // The width of a column depends on its contents.
   [/[─=-]{3,}/g, '---'],
   [/ {2,}/g, '  '],
 ]
 
-/** The text without pids, ports, times, session ids, zxids, temporary paths and the widths of columns. */
+/**
+ * The text without pids, ports, times, session ids, zxids, temporary paths and the widths of
+ * columns.
+ */
 export function normalised(text: string): string {
   return VOLATILE.reduce((rest, [pattern, name]) => rest.replace(pattern, name), text)
     .split('\n')

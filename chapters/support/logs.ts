@@ -1,4 +1,4 @@
-/** Which server has which transaction in its log: a table, kept from what the servers let be observed. */
+/** Tracks which server has which transaction in its log, from the facts that the servers report. */
 
 import { formatId, type Zxid } from '../../src/kernel/index.ts'
 import type { Observed } from '../../src/simulator/index.ts'
@@ -7,7 +7,7 @@ import { decodeTransaction } from '../../src/wire/index.ts'
 interface Log {
   /** What was written, in order. */
   zxids: Zxid[]
-  /** Everything up to here outlives a power cut. */
+  /** Everything up to this zxid survives a power failure. */
   durable: Zxid
 }
 
@@ -66,7 +66,7 @@ export class Logs {
     }
   }
 
-  /** One row for each server, one column for each transaction that anybody has. */
+  /** One row per server, and one column per transaction that any server has. */
   table(): string[] {
     const zxids = [...this.names.keys()]
       .filter((zxid) => this.hosts.some((host) => this.of(host).zxids.includes(zxid)))
@@ -88,7 +88,9 @@ export class Logs {
     ]
   }
 
-  /** What each server has written, in order, in words. Brackets: a power failure may still take it away. */
+  /**
+   * Each server's transactions by name, in order. Those that are not yet durable are in brackets.
+   */
   inWords(): { readonly host: string; readonly words: readonly string[] }[] {
     return this.hosts.map((host) => {
       const { zxids, durable } = this.of(host)
@@ -103,7 +105,7 @@ export class Logs {
   }
 }
 
-/** The path of what a transaction changes, or what it is. */
+/** The path that a transaction changes, or else its kind. */
 function nameOf(bytes: Uint8Array): string {
   const { txn } = decodeTransaction(bytes)
   if (txn.kind === 'createSession') return 'session'

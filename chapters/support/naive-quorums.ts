@@ -1,4 +1,4 @@
-/** What people take for a quorum before they have met the rule. Only `majority` keeps it. */
+/** Plausible quorum rules that chapter 01 compares with the majority rule. */
 import type { Sid } from '../../src/kernel/index.ts'
 import type { QuorumVerifier } from '../../src/quorum/index.ts'
 
@@ -13,7 +13,7 @@ const NEEDED = {
 
 export type NaiveQuorum = keyof typeof NEEDED
 
-/** A verifier that counts like this. */
+/** A verifier for one of these rules. */
 export function naiveQuorum(kind: NaiveQuorum, members: Iterable<Sid>): QuorumVerifier {
   const votingMembers: ReadonlySet<Sid> = new Set(members)
   const needed = NEEDED[kind](votingMembers.size)

@@ -5,11 +5,14 @@ import type { Broken, BrokenRules } from './broken.ts'
 export interface ChapterOptions {
   /** The chapter's name, such as `04-zab`. */
   readonly chapter: string
-  /** All chance in the run comes from this number. */
+  /** The seed of all randomness in the run. */
   readonly seed: bigint
   /** How many servers; 0 in a chapter where the reader cannot choose. */
   readonly servers: number
-  /** What is printed: the story, one event at a time, a Mermaid sequence diagram, the trace, or a question. */
+  /**
+   * What is printed: the story, one event at a time, a Mermaid sequence diagram, the trace, or a
+   * question.
+   */
   readonly view: View
   /** The answer to the question; null: only ask it. */
   readonly answer: string | null
@@ -34,7 +37,7 @@ type View = 'story' | 'step' | 'diagram' | 'json' | 'ask'
 
 const VIEWS = ['step', 'diagram', 'json', 'ask'] as const satisfies readonly View[]
 
-/** What the parser makes of the options that every demo has. Each variant adds one. */
+/** The parsed options that every demo has. Each variant adds one more. */
 interface Given extends Partial<Record<Exclude<View, 'story'>, boolean>> {
   readonly seed: string
   readonly servers?: string
@@ -48,7 +51,8 @@ interface Given extends Partial<Record<Exclude<View, 'story'>, boolean>> {
  * @param chapter the chapter's name, such as `04-zab`
  * @param description what its demo shows, in one sentence
  * @param variants other versions of the story: each is an option without a value
- * @param servers the numbers of servers to choose from; the first is the default. Empty: there is no such option.
+ * @param servers the numbers of servers to choose from; the first is the default. Empty: there is
+ * no such option.
  * @param argument an argument that is not an option; null: none
  * @param broken the rules of the code that the reader can break, by name
  */
@@ -96,7 +100,7 @@ export function chapterOptions(
   }
 }
 
-/** Null: it is none. */
+/** Returns null if the text is not a whole number. */
 function seedOf(text: string): bigint | null {
   if (!/^-?(\d+|0x[\da-f]+)$/i.test(text)) return null
   return text.startsWith('-') ? -BigInt(text.slice(1)) : BigInt(text)

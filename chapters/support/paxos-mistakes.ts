@@ -1,6 +1,6 @@
 /**
- * The classic mistakes of people who write Paxos, each a small wrong belief. The machines stay as they are: a mistake rewrites
- * what a role is told, or what it wants done, or what its disk keeps, or what a quorum is.
+ * Classic mistakes in implementations of Paxos. The machines stay unchanged: a mistake rewrites a
+ * role's events, its effects, its disk, or the quorum rule.
  */
 import { note, type Sid } from '../../src/kernel/index.ts'
 import {
@@ -19,15 +19,15 @@ import type { PaxosServer, RoleName } from './paxos-world.ts'
 export interface Mistake {
   /** What its author believed. */
   readonly belief: string
-  /** What a role is told instead of this; null: nothing. */
+  /** Replaces an event before a role receives it. Null drops the event. */
   readonly before?: (server: PaxosServer, role: RoleName, event: LeaderEvent) => LeaderEvent | null
-  /** What is done instead of this. */
+  /** Replaces an effect. */
   readonly after?: (
     server: PaxosServer,
     role: RoleName,
     effects: readonly PaxosEffect[],
   ) => readonly PaxosEffect[]
-  /** Which records a power cut takes although the disk has said that it has them. */
+  /** Selects the records that a power failure loses although they were reported as durable. */
   readonly forgets?: (record: PaxosRecord) => boolean
   readonly verifier?: (sids: readonly Sid[]) => QuorumVerifier
 }
@@ -111,7 +111,9 @@ function withValue(effect: PaxosEffect, value: Value | null): PaxosEffect {
   return { ...effect, message: { ...effect.message, value } }
 }
 
-/** The value that most of the promises report; the first of several. Null: none reports any. */
+/**
+ * The value that most promises report (the first one in a tie), or null if none reports a value.
+ */
 export function mostFrequent({ proposer }: Pick<PaxosServer, 'proposer'>): Value | null {
   const counts = new Map<Value, number>()
   for (const accepted of proposer.promises.values())
@@ -124,7 +126,7 @@ export function mostFrequent({ proposer }: Pick<PaxosServer, 'proposer'>): Value
   )
 }
 
-/** Under one number for each value, so that acceptances under different ballots add up. */
+/** Gives each value one ballot number, so that acceptances of different ballots add up. */
 function byValue<Message extends PaxosMessage & { readonly value: Value }>(
   message: Message,
 ): Message {

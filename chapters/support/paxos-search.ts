@@ -1,4 +1,7 @@
-/** Every order in which things may happen, for small cases: the shortest way to two chosen values, or the knowledge that there is none. */
+/**
+ * An exhaustive search of small Paxos runs. It finds the shortest run that chooses two values, or
+ * shows that none exists.
+ */
 import {
   formatBallot,
   type PaxosMessage,
@@ -9,13 +12,16 @@ import {
 import type { Letter, PaxosServer, PaxosWorld } from './paxos-world.ts'
 
 export interface Search {
-  /** Different states that were seen; servers that have changed places do not make a different one. */
+  /**
+   * The number of distinct states visited. States that differ only in the acceptors' names count
+   * once.
+   */
   readonly states: number
-  /** What leads to two values, in order; null: no order does. */
+  /** The events that lead to two chosen values, or null if no order does. */
   readonly fault: readonly Event[] | null
 }
 
-/** A letter arrives, and the answer does or does not. */
+/** The delivery of one message, whose reply either arrives or is lost. */
 export interface Event {
   readonly letter: Letter
   readonly isAnswerLost: boolean
@@ -28,9 +34,9 @@ interface Node {
 }
 
 /**
- * Visits all states that can be reached by delivering what proposers have sent, in every order; any letter may wait for ever.
- * A promise arrives at once or never: one that arrives later is the same as an accept that does. Two values that have a
- * quorum each are the fault.
+ * Visits every state that some delivery order of the proposers' messages can reach. Any message may
+ * be delayed for ever. A promise arrives at once or never, because a late promise has the same
+ * effect as a late accept. The search stops when two values each have a quorum.
  */
 export function searchAllOrders(start: PaxosWorld): Search {
   const seen = new Set<string>()
@@ -73,7 +79,7 @@ function wayTo(node: Node): Event[] {
   return node.last === null || node.parent === null ? [] : [...wayTo(node.parent), node.last]
 }
 
-/** Two nodes with the same key have the same future. Everything is told by acceptor, and which acceptor is which does not matter. */
+/** Nodes with equal keys have the same future. The key ignores the order of the acceptors. */
 function keyOf({ world }: Node): string {
   const acceptors = world.servers.map((server) => acceptorKey(server, world)).sort(byText)
   return [...acceptors, ...world.servers.map(({ proposer }) => proposer.stage)].join('|')
@@ -105,7 +111,8 @@ function reportOf(accepted: ReadonlyMap<Slot, Proposal> | undefined): string {
 }
 
 function wordsOf(message: PaxosMessage): string {
-  return `${message.kind} ${'value' in message ? proposalOf(message) : formatBallot(message.ballot)}`
+  const contents = 'value' in message ? proposalOf(message) : formatBallot(message.ballot)
+  return `${message.kind} ${contents}`
 }
 
 function proposalOf({ ballot, value }: Proposal): string {

@@ -1,6 +1,7 @@
 /**
- * A little world for the machines of Paxos: servers that play all three roles, letters between them that arrive in any order
- * or never, and a disk for each role. Who directs it says what happens next; what is left open is drawn from the seed.
+ * A small simulator for the Paxos machines. Each server plays all three roles and has a disk per
+ * role. Messages arrive in any order, or never. The caller decides what happens next, and the seed
+ * decides the rest.
  */
 import { type Note, Prng, type Sid } from '../../src/kernel/index.ts'
 import {
@@ -32,17 +33,20 @@ import type { Mistake } from './paxos-mistakes.ts'
 export interface PaxosWorldOptions {
   readonly seed: bigint
   readonly servers: number
-  /** One decree, or a log of them with so many on their way at once. */
+  /** A single decree, or a log with this many decrees in flight. */
   readonly window: 'one decree' | number
-  /** Whether what is written is durable only when {@link PaxosWorld.flush} says so; otherwise it is at once. */
+  /**
+   * If true, writes become durable only at {@link PaxosWorld.flush}. Otherwise they are durable at
+   * once.
+   */
   readonly slowDisks?: boolean
-  /** What is wrong with it, if anything. */
+  /** The mistake to plant, if any. */
   readonly mistake?: Mistake
 }
 
 export type RoleName = 'acceptor' | 'proposer' | 'learner'
 
-/** A role's log: what was written, and how much of it outlives a power cut. */
+/** A role's log, and how much of it is durable. */
 interface Log {
   records: PaxosRecord[]
   durable: number
@@ -56,13 +60,13 @@ export interface PaxosServer {
   proposer: ProposerState | LeaderState
   learner: LearnerState
   readonly logs: { readonly acceptor: Log; readonly proposer: Log }
-  /** Whether its proposer wants to be woken. */
+  /** True if the proposer has set its timer. */
   isImpatient: boolean
-  /** What its state machine was given, in order. */
+  /** The values delivered to the state machine, in order. */
   delivered: Value[]
 }
 
-/** A value that stands as a decree, for somebody. */
+/** A value that was chosen or learned for a slot. */
 interface Proclaimed {
   readonly slot: Slot
   readonly value: Value
@@ -72,14 +76,14 @@ interface Acceptance extends Proclaimed {
   readonly acceptors: ReadonlySet<Sid>
 }
 
-/** A message on its way. */
+/** A message in flight. */
 export interface Letter {
   readonly from: string
   readonly to: string
   readonly message: PaxosMessage
 }
 
-/** One step of one role, as a stage records it. */
+/** One step of one role, as a demo records it. */
 export interface PaxosStep {
   readonly host: string
   readonly machine: RoleName
@@ -96,13 +100,13 @@ export class PaxosWorld {
   readonly random: Prng
   private readonly options: PaxosWorldOptions
   readonly verifier: QuorumVerifier
-  /** Who has ever accepted what, by decree, ballot and value: known to nobody in the world. */
+  /** Every acceptance so far, by slot, ballot and value. No server has this global view. */
   private readonly acceptances: Map<string, Acceptance>
-  /** What learners have ever taken for chosen. */
+  /** Every value that a learner has learned. */
   private readonly believed: Proclaimed[]
   private readonly cuts = new Set<string>()
 
-  /** @param original a world of which this one is to be a copy that goes its own way */
+  /** @param original a world to copy; the copy then runs independently */
   constructor(options: PaxosWorldOptions, original?: PaxosWorld) {
     this.options = options
     this.random = original?.random.clone() ?? new Prng(options.seed)
@@ -119,27 +123,30 @@ export class PaxosWorld {
     return this.servers.find((server) => server.name === name) as PaxosServer
   }
 
-  /** Tells a server's proposer something from outside. */
+  /** Sends an external event to a server's proposer. */
   ask(name: string, event: LeaderEvent): void {
     const server = this.server(name)
     if (event.kind === 'timeout') server.isImpatient = false
     this.step(server, 'proposer', event)
   }
 
-  /** Brings a letter to its reader. */
+  /** Delivers a message and removes it from the network. */
   deliver(letter: Letter): void {
     this.letters.splice(this.letters.indexOf(letter), 1)
     this.read(letter)
   }
 
-  /** Brings a letter, which may arrive once more later on. */
+  /** Delivers a message but leaves it in the network, so that it may arrive again. */
   read({ from, to, message }: Letter): void {
     const reader = this.server(to)
     if (!reader.isUp) return
     this.step(reader, readerOf(message), { kind: 'message', from: this.server(from).sid, message })
   }
 
-  /** Brings the oldest letter of this kind from one server to each of the others; they must have been written. */
+  /**
+   * Delivers the oldest message of this kind from one server to each of the given servers. The
+   * messages must exist.
+   */
   pass(kind: PaxosMessage['kind'], from: string, ...readers: readonly string[]): void {
     for (const to of readers) {
       const letter = this.letters.find(
@@ -150,7 +157,7 @@ export class PaxosWorld {
     }
   }
 
-  /** Delivers, in an order drawn from the seed, all letters that match, and those that are written meanwhile. */
+  /** Delivers all matching messages in a seeded order, including those sent meanwhile. */
   exchange(matches: (letter: Letter) => boolean = () => true): void {
     for (
       let ready = this.letters.filter(matches);
@@ -160,7 +167,7 @@ export class PaxosWorld {
       this.deliver(this.random.pick(ready))
   }
 
-  /** These letters never arrive. */
+  /** Drops the matching messages. */
   lose(matches: (letter: Letter) => boolean): void {
     this.letters = this.letters.filter((letter) => !matches(letter))
   }
@@ -174,7 +181,7 @@ export class PaxosWorld {
     this.cuts.clear()
   }
 
-  /** What this role of a server has written is durable now. */
+  /** Makes a role's writes durable. */
   flush({ name }: PaxosServer, role: 'acceptor' | 'proposer'): void {
     const server = this.server(name)
     const log = server.logs[role]
@@ -182,7 +189,7 @@ export class PaxosWorld {
     this.step(server, role, { kind: 'flushed', count: log.durable })
   }
 
-  /** The power fails: what was not durable is gone. Letters are on their way still. */
+  /** A power failure: writes that are not durable are lost. Messages stay in flight. */
   crash(name: string): void {
     const server = this.server(name)
     server.isUp = false
@@ -206,7 +213,7 @@ export class PaxosWorld {
     return new PaxosWorld(this.options, this)
   }
 
-  /** Every value that was chosen as this decree, or that a learner took for chosen. More than one: all is lost. */
+  /** Every value that was chosen or learned for this slot. Two values violate safety. */
   chosen(slot: Slot): Set<Value> {
     const chosen = [...this.acceptances.values()].filter(({ acceptors }) =>
       this.verifier.containsQuorum(acceptors),
@@ -216,7 +223,7 @@ export class PaxosWorld {
     )
   }
 
-  /** Who has ever accepted what, as text, each line once. */
+  /** Every acceptance so far, as distinct lines of text. */
   get accepted(): string[] {
     return [...this.acceptances].flatMap(([proposal, { acceptors }]) =>
       [...acceptors].map((sid) => `${nameOf(sid)} ${proposal}`),
@@ -342,8 +349,10 @@ function textOf(message: PaxosMessage): string {
   switch (message.kind) {
     case 'prepare':
       return `prepare ${ballot}`
-    case 'promise':
-      return `promise ${ballot}; accepted: ${[...message.accepted].map(([slot, proposal]) => told(slot, proposal)).join(', ') || 'nothing'}`
+    case 'promise': {
+      const accepted = [...message.accepted].map(([slot, proposal]) => told(slot, proposal))
+      return `promise ${ballot}; accepted: ${accepted.join(', ') || 'nothing'}`
+    }
     case 'accept':
     case 'accepted':
       return `${message.kind} ${told(message.slot, message)}`

@@ -2,7 +2,10 @@
 import { wrapped } from './render.ts'
 
 export interface Question {
-  /** What the reader has to know, in paragraphs. Lines that begin with a blank, such as those of a table, are not wrapped. */
+  /**
+   * What the reader has to know, in paragraphs. Lines that begin with a blank, such as those of a
+   * table, are not wrapped.
+   */
   readonly situation: string
   readonly question: string
   /** The answers to choose from. Without them, the reader types a word or a number. */
@@ -27,8 +30,8 @@ export function asked({ situation, question, choices = [] }: Question): string {
 }
 
 /**
- * Whether an answer is right, and why. The reader can give a choice, in upper or lower case, or its letter.
- * Null: the answer is not among the choices.
+ * Whether an answer is right, and why. The reader can give a choice, in upper or lower case, or its
+ * letter. Null: the answer is not among the choices.
  */
 export function judged({ choices, answer, because }: Question, given: string): Verdict | null {
   const meant =

@@ -1,9 +1,9 @@
 /** The application, as a client of an ensemble. */
 import type { Operation, Workload } from '../../src/simulator/index.ts'
 
-/** Asks what it is told to, and never asks twice. */
+/** Sends the queued requests in order, and never retries. */
 export class QueuedClient implements Workload {
-  /** Requests without an answer. */
+  /** The number of requests without a reply. */
   waiting = 0
   private readonly list: Operation['request'][] = []
 

@@ -1,22 +1,22 @@
-/** A recorded run as people read it: in a terminal, or as a sequence diagram. It knows the trace and nothing else. */
+/** Renders a trace as text for a terminal, or as a sequence diagram. */
 
 import { note, type Trace, type TraceRecord } from '../../src/kernel/index.ts'
 import { Conversation, type Message, Narrator, sequenceDiagram } from '../../src/simulator/index.ts'
 import { STAGE, type StageEvent, type StageMessage } from './demo.ts'
 
 export interface RenderOptions {
-  /** Who gets a column, from left to right. */
+  /** The hosts that get a column, from left to right. */
   readonly hosts: readonly string[]
   readonly tells: (message: Message) => boolean
-  /** The names of the notes that are told. The director's always are. */
+  /** The names of the notes to show. The script's own notes are always shown. */
   readonly notes: ReadonlySet<string>
-  /** Headings that the machines themselves give: the name of the note before which each is set. None, unless given. */
+  /** Extra headings, keyed by the name of the note that each one precedes. */
   readonly headings?: ReadonlyMap<string, string>
-  /** The names of the director's headings whose scenes are left out. */
+  /** The names of the scenes to leave out. */
   readonly omits?: ReadonlySet<string>
 }
 
-/** The lines of a story, and where each of its events ends: the number of lines up to and with the event. */
+/** The rendered lines. `ends` holds the number of lines up to and including each event. */
 export interface Told {
   readonly lines: readonly string[]
   readonly ends: readonly number[]
@@ -34,7 +34,7 @@ export function story(trace: Trace, telling: RenderOptions, colours: boolean): s
   return `${told(trace, telling, colours).lines.join('\n')}\n`
 }
 
-/** The story event by event. What comes between two events that show anything belongs to the second. The width changes lines, not events. */
+/** Renders a trace event by event. The width changes the lines, but not the events. */
 export function told(
   { records }: Trace,
   telling: RenderOptions,
@@ -58,7 +58,9 @@ export function told(
   return { lines: page.lines, ends, steps, titles }
 }
 
-/** The story as Mermaid's `sequenceDiagram`; of what the director says, headings and faults. */
+/**
+ * The story as a Mermaid `sequenceDiagram`. Of the script's records, it shows headings and faults.
+ */
 export function diagram({ records }: Trace, telling: RenderOptions): string {
   const scenes = new Scenes(telling)
   const steps = function* () {
@@ -88,17 +90,17 @@ export function wrapped(text: string, width = WIDTH): string[] {
 }
 
 /**
- * The records of a run scene by scene: with the notes that are told and the headings that the machines give. It knows, at each
- * point of the story, which links are cut and whether this scene is left out.
+ * Filters the records of a run and inserts the extra headings. It tracks which links are
+ * partitioned, and whether the current scene is omitted.
  */
 class Scenes {
-  /** For whoever tells the records, one after the other. */
+  /** The filters for a renderer that reads the records in order. */
   readonly filters = {
     tells: (message: Message) => !this.omitted && this.telling.tells(message),
     lost: ({ from, to }: Message) => this.cuts.has(`${from}>${to}`),
     listener: { hear: (record: TraceRecord) => this.hear(record) },
   }
-  /** Finds what whole servers say; what is told as messages is there to be read. */
+  /** Decodes the packets of real servers. The script's messages need no decoding. */
   private readonly servers: Conversation
   private readonly telling: RenderOptions
   private readonly cuts = new Set<string>()
@@ -161,7 +163,7 @@ class Scenes {
   }
 }
 
-/** That a host starts is told by itself; where a scene is left out, it is not. */
+/** The narrator always prints a host's start, so an omitted scene must hide that event. */
 function withoutStart(event: unknown): unknown {
   return (event as { readonly kind: string }).kind === 'start' ? { kind: 'omitted' } : event
 }

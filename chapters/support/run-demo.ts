@@ -1,9 +1,9 @@
-/** The frame of every demo: it reads the options, plays the story once and prints the view that was asked for. */
+/** Runs a chapter's demo once, and prints the view that the options ask for. */
 import { once } from 'node:events'
 import { createInterface } from 'node:readline/promises'
 import { parseTrace } from '../../src/kernel/index.ts'
 import type { Broken } from './broken.ts'
-import { DisksFilm } from './disks.ts'
+import { DiskHistory } from './disks.ts'
 import type { ChapterOptions } from './options.ts'
 import { asked, judged, type Question, type Verdict } from './question.ts'
 import { diagram, type RenderOptions, story, told } from './render.ts'
@@ -13,9 +13,9 @@ import { traceHook } from './trace-hook.ts'
 export interface Chapter {
   /** Plays the story and returns its trace, line by line. */
   readonly play: (options: ChapterOptions) => readonly string[] | Promise<readonly string[]>
-  /** How it is told in a terminal. */
+  /** How to render the trace in a terminal. */
   readonly telling: (options: ChapterOptions) => RenderOptions
-  /** What a diagram shows of it. Without this: the same as the terminal. */
+  /** How to render the trace as a diagram. The default is the same as in the terminal. */
   readonly drawing?: (options: ChapterOptions) => RenderOptions
   /** A question about the chapter; each seed asks a different one. */
   readonly ask?: (seed: bigint) => Question
@@ -49,9 +49,9 @@ async function viewed(chapter: Chapter, options: ChapterOptions): Promise<void> 
   if (process.stdout.isTTY && options.broken === null) offer(options)
 }
 
-/** Event by event. While the story is played, its disks are filmed: what is on them is not in the trace. */
+/** The view `--step`. The trace does not contain the disks, so they are recorded during the run. */
 async function walk(chapter: Chapter, options: ChapterOptions): Promise<void> {
-  const disks = new DisksFilm()
+  const disks = new DiskHistory()
   traceHook.by = disks
   const trace = parseTrace(`${(await chapter.play(options)).join('\n')}\n`)
   traceHook.by = null
@@ -61,13 +61,14 @@ async function walk(chapter: Chapter, options: ChapterOptions): Promise<void> {
   )
 }
 
-/** Says in a terminal what the reader can do next. It goes to the other output, so that it is never part of a file. */
+/** Suggests what to do next. It writes to stderr, so that the hint never ends up in a file. */
 function offer({ chapter, seed, view }: ChapterOptions): void {
   const command = `npx tsx chapters/${chapter}.ts --seed ${seed}`
   if (view === 'story') console.error(`\nGo through it event by event: ${command} --step`)
   if (view === 'diagram')
     console.error(
-      '\nThis is a Mermaid diagram: paste it into https://mermaid.live, or between ```mermaid and ``` in a file on GitHub.',
+      '\nThis is a Mermaid diagram: paste it into https://mermaid.live, ' +
+        'or between ```mermaid and ``` in a file on GitHub.',
     )
 }
 
@@ -82,7 +83,7 @@ function rendered(
     : story(parseTrace(text), telling(options), options.colours)
 }
 
-/** Compares the story with a rule broken to `usual`, the story as it is. Without colours. */
+/** Compares the output with a broken rule to `usual`, the normal output. */
 async function withBroken(broken: Broken, usual: string, chapter: string): Promise<string> {
   // Loaded here because it needs the compiler, and no other view does.
   const { playBroken } = await import('./broken.ts')
@@ -92,7 +93,10 @@ async function withBroken(broken: Broken, usual: string, chapter: string): Promi
   return playBroken(broken, usual, `chapters/${chapter}.ts`, args)
 }
 
-/** Asks the seed's question. The exit status is 0 for a right answer, 1 for a wrong one and 2 for something that is not an answer. */
+/**
+ * Asks the seed's question. The exit status is 0 for a right answer, 1 for a wrong one and 2 for
+ * something that is not an answer.
+ */
 async function ask({ ask }: Chapter, { chapter, seed, answer }: ChapterOptions): Promise<void> {
   if (!ask) return fail(`chapters/${chapter}.ts has no questions`)
   if (answer === null && process.stdin.isTTY && process.stdout.isTTY) return quiz(ask, seed)
@@ -109,7 +113,7 @@ async function ask({ ask }: Chapter, { chapter, seed, answer }: ChapterOptions):
   process.exitCode = verdict.right ? 0 : 1
 }
 
-/** In a terminal the questions follow one another. A slip of the finger is not an answer: the question stays. */
+/** In a terminal, asks one question after another. After a typo, it repeats the prompt. */
 async function quiz(ask: (seed: bigint) => Question, first: bigint): Promise<void> {
   for (let seed = first; ; seed++) {
     const question = ask(seed)
@@ -127,7 +131,7 @@ async function quiz(ask: (seed: bigint) => Question, first: bigint): Promise<voi
   }
 }
 
-/** Says what can be answered. */
+/** The message for an answer that is not among the choices. */
 function unclear({ choices = [] }: Question, given: string): string {
   const found =
     given.trim() === '' ? 'there is no answer' : `"${given.trim()}" is not one of the answers`

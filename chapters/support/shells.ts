@@ -1,8 +1,11 @@
-/** ZooKeeper's shell, typed into by a program: each line that is typed is printed behind the name of its shell, then the answer. */
+/**
+ * Drives ZooKeeper's shell from a program. Prints each command after the shell's name, and then its
+ * output.
+ */
 import { Shell } from '../../src/cli/shell/shell.ts'
 
-/** How often it looks whether what it waits for has been printed, in ms. */
-const GLANCE = 20
+/** How often `prints` polls the output, in ms. */
+const POLL_INTERVAL = 20
 
 export class ShellWindow {
   private readonly name: string
@@ -39,15 +42,15 @@ export class ShellWindow {
   /** Waits until the shell has printed something, such as the event of a watch. */
   async prints(text: string): Promise<void> {
     while (!this.printed.some((line) => line.includes(text)))
-      await new Promise((resolve) => setTimeout(resolve, GLANCE))
+      await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL))
   }
 
-  /** Ends the session without a word. */
+  /** Closes the session quietly. */
   async close(): Promise<void> {
     if (!this.shell.quit) await this.shell.close(true)
   }
 
-  /** Events of the connection come when they like, and belong to no line that was typed: they are left out. */
+  /** Hides connection events, because their timing varies from run to run. */
   private print(text: string): void {
     this.printed.push(text)
     if (text.includes('WATCHER::')) {

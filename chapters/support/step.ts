@@ -1,19 +1,20 @@
 /**
- * A story event by event, forwards and back. The trace already holds the whole run, so going back only means showing less of
- * it. In a terminal the reader presses single keys. Elsewhere each line of the input is one key, and only new events are printed.
+ * A story event by event, forwards and back. The trace already holds the whole run, so going back
+ * only means showing less of it. In a terminal the reader presses single keys. Elsewhere each line
+ * of the input is one key, and only new events are printed.
  */
 import { createInterface } from 'node:readline'
-import type { DisksFilm } from './disks.ts'
+import type { DiskHistory } from './disks.ts'
 import { type Told, WIDTH } from './render.ts'
 
 const HELP = 'n, space, Enter: next · b, p: back · g: first · G: last · h: help · q: quit'
-/** The same beside the place in the story: in 80 columns, and in fewer. */
+/** Shorter versions for the status line, from the widest to the narrowest. */
 const KEYS_IN_SHORT = [
   'n next · b back · g first · G last · h help · q quit',
   'n next · b back · h help · q quit',
   'h help · q quit',
 ]
-/** The same with all their names. */
+/** The full help, with every key. */
 const HELP_SCREEN = [
   '',
   '  n  space  Enter  →  ↓  PgDn    the next event',
@@ -26,55 +27,38 @@ const HELP_SCREEN = [
 
 type Move = 'next' | 'back' | 'first' | 'last' | 'help' | 'quit'
 
-const KEYS: Readonly<Record<string, Move>> = {
-  ...{
-    n: 'next',
-    ' ': 'next',
-    '': 'next',
-    '\r': 'next',
-    '\n': 'next',
-    '\u001b[B': 'next',
-    '\u001b[C': 'next',
-    '\u001b[6~': 'next',
-  },
-  ...{
-    b: 'back',
-    p: 'back',
-    '\u007f': 'back',
-    '\b': 'back',
-    '\u001b[A': 'back',
-    '\u001b[D': 'back',
-    '\u001b[5~': 'back',
-  },
-  ...{
-    g: 'first',
-    '\u001b[H': 'first',
-    '\u001bOH': 'first',
-    '\u001b[1~': 'first',
-    h: 'help',
-    '?': 'help',
-  },
-  ...{ G: 'last', '\u001b[F': 'last', '\u001bOF': 'last', '\u001b[4~': 'last' },
-  ...{ q: 'quit', '\u0003': 'quit', '\u0004': 'quit', '\u001b': 'quit' },
+const KEYS_BY_MOVE: Readonly<Record<Move, readonly string[]>> = {
+  next: ['n', ' ', '', '\r', '\n', '\u001b[B', '\u001b[C', '\u001b[6~'],
+  back: ['b', 'p', '\u007f', '\b', '\u001b[A', '\u001b[D', '\u001b[5~'],
+  first: ['g', '\u001b[H', '\u001bOH', '\u001b[1~'],
+  last: ['G', '\u001b[F', '\u001bOF', '\u001b[4~'],
+  help: ['h', '?'],
+  quit: ['q', '\u0003', '\u0004', '\u001b'],
+}
+
+function moveOf(key: string): Move | undefined {
+  return (Object.keys(KEYS_BY_MOVE) as Move[]).find((move) => KEYS_BY_MOVE[move].includes(key))
 }
 
 const ESCAPE = '\u001b'
 /** What a terminal sends for one key: an arrow is three characters, and Page Up four. */
 const ONE_KEY = new RegExp(`${ESCAPE}\\[[\\d;]*[A-Za-z~]|${ESCAPE}O[A-Z]|.`, 'gsu')
 
-/** The single keys in what a terminal sends at once: keys that are pressed quickly arrive together. */
+/**
+ * The single keys in what a terminal sends at once: keys that are pressed quickly arrive together.
+ */
 export function keysOf(typed: string): string[] {
   return typed.match(ONE_KEY) ?? []
 }
 
-/** Lets the reader walk through a story until they quit. `tell` lays the story out for this many columns. */
-export function stepThrough(tell: (width: number) => Told, disks: DisksFilm): Promise<void> {
+/** Lets the reader step through a story until they quit. `tell` renders it for a given width. */
+export function stepThrough(tell: (width: number) => Told, disks: DiskHistory): Promise<void> {
   return process.stdin.isTTY && process.stdout.isTTY
     ? onScreen(new Steps(tell), disks)
     : byLines(new Steps(tell))
 }
 
-/** A story and a place in it. */
+/** A story and the current position in it. */
 class Steps {
   /** The last event that is shown, counted from 0. */
   at = 0
@@ -87,7 +71,7 @@ class Steps {
     this.told = tell(WIDTH)
   }
 
-  /** Tells the story again in lines of another width. */
+  /** Renders the story again for another width. */
   layOut(width: number): void {
     if (width === this.width) return
     this.width = width
@@ -135,12 +119,15 @@ class Steps {
   }
 }
 
-/** One key on each line. Prints each event that the reader reaches; after a step back or a jump, its number comes first. */
+/**
+ * One key on each line. Prints each event that the reader reaches; after a step back or a jump, its
+ * number comes first.
+ */
 async function byLines(steps: Steps): Promise<void> {
   const show = () => console.log(steps.own.join('\n'))
   show()
   for await (const line of createInterface({ input: process.stdin })) {
-    const move = KEYS[line.trim()]
+    const move = moveOf(line.trim())
     if (move === 'quit') return
     if (move === undefined || move === 'help') {
       console.log(HELP)
@@ -156,8 +143,11 @@ async function byLines(steps: Steps): Promise<void> {
   }
 }
 
-/** The whole screen: the names of the servers, the story up to the event, which is bold, the disks, and a line with the keys. */
-function onScreen(steps: Steps, disks: DisksFilm): Promise<void> {
+/**
+ * The whole screen: the names of the servers, the story up to the event, which is bold, the disks,
+ * and a line with the keys.
+ */
+function onScreen(steps: Steps, disks: DiskHistory): Promise<void> {
   const { stdin, stdout } = process
   let key: string | null = null
   const draw = () => {
@@ -179,14 +169,13 @@ function onScreen(steps: Steps, disks: DisksFilm): Promise<void> {
         ? keysIn(columns - status.length)
         : `"${key}" does nothing here · h help`
     const lines = page.map((line) => clipped(line, columns))
-    stdout.write(
-      `\u001b[H\u001b[2J${lines.join('\r\n')}\u001b[${rows};1H${clipped(`\u001b[7m${status}\u001b[0m ${keys}`, columns)}`,
-    )
+    const statusLine = clipped(`\u001b[7m${status}\u001b[0m ${keys}`, columns)
+    stdout.write(`\u001b[H\u001b[2J${lines.join('\r\n')}\u001b[${rows};1H${statusLine}`)
   }
   return new Promise((resolve) => {
     const onKeys = (typed: string) => {
       for (const pressed of keysOf(typed)) {
-        const move = KEYS[pressed]
+        const move = moveOf(pressed)
         if (move === 'quit') return end()
         key = move === undefined ? nameOf(pressed) : move === 'help' ? 'help' : null
         if (move !== undefined) steps.go(move)
@@ -211,12 +200,12 @@ function keysIn(room: number): string {
   return KEYS_IN_SHORT.find((keys) => keys.length < room) ?? ''
 }
 
-/** A key that shows nothing when it is printed goes by its place on the keyboard. */
+/** The key's character, or "this key" if the character is invisible. */
 function nameOf(key: string): string {
   return /^[^\p{C}\p{Z}]$/u.test(key) ? key : 'this key'
 }
 
-/** A line cut off after so many columns. What colours it takes no room, and ends with it. */
+/** Clips a line to this many columns. Colour codes take no room, and are all kept. */
 export function clipped(line: string, columns: number): string {
   let room = columns
   const parts = line.match(new RegExp(`${ESCAPE}\\[[\\d;]*m|.`, 'gsu')) ?? []

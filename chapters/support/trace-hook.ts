@@ -1,19 +1,22 @@
-/** Who films what happens on a stage, besides the trace: nobody in a terminal, the lab in a page. */
+/** Lets the lab and the view `--step` observe a demo while it runs. */
 
 import type { Millis, TraceRecord } from '../../src/kernel/index.ts'
 import type { Ensemble } from '../../src/simulator/index.ts'
 
 export interface StageCamera {
-  /** An ensemble opens on this stage, at this time of its story. `runUntil` lets its world go on, with the programs that live in it. */
+  /**
+   * Called when a demo opens an ensemble, at `openedAt` on the demo's clock. `runUntil` advances
+   * the ensemble's world and its programs.
+   */
   opened(
-    stage: object,
+    demo: object,
     ensemble: Ensemble,
     openedAt: Millis,
     runUntil: (at: Millis) => void | Promise<void>,
   ): void
-  /** A step is recorded, and its line of the trace. */
-  recorded(stage: object, step: TraceRecord, line: string): void
+  /** Called for each recorded step, with its line in the trace. */
+  recorded(demo: object, step: TraceRecord, line: string): void
 }
 
-/** The camera of this process. */
+/** The observer of this process, if any. */
 export const traceHook: { by: StageCamera | null } = { by: null }

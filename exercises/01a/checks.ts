@@ -25,7 +25,8 @@ export const checks: Checks = {
           members,
           agreed,
           false,
-          'this is only half of the servers, and the other half could decide something else at the same time',
+          'this is only half of the servers, ' +
+            'and the other half could decide something else at the same time',
         )
       }
     }
@@ -66,11 +67,13 @@ export const checks: Checks = {
     const answers = [1, 2, 3].map(() => verifier.containsQuorum(agreed))
     same(answers, [true, true, true], {
       given:
-        'the voters are servers 1, 2 and 3; containsQuorum is called three times with two voters (1 and 2) and an unknown server (7)',
+        'the voters are servers 1, 2 and 3; containsQuorum is called three times with two ' +
+        'voters (1 and 2) and an unknown server (7)',
     })
     same([...agreed], [1n, 2n, 7n], {
       given:
-        'containsQuorum was called with the set {1, 2, 7}; which servers are in this set after the call?',
+        'containsQuorum was called with the set {1, 2, 7}; ' +
+        'which servers are in this set after the call?',
     })
   },
 }

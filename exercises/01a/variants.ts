@@ -6,7 +6,8 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'half-is-enough',
     tempts:
-      'For three and five servers "at least half, rounded up" gives the right number; four servers are rarely tried.',
+      'For three and five servers "at least half, rounded up" gives the right number; ' +
+      'four servers are rarely tried.',
     caughtBy: 'a set of exactly half of the servers is not a quorum',
     bodies: {
       'majority.containsQuorum': `
@@ -18,7 +19,8 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'half-rounded-down-is-enough',
     tempts:
-      'Articles say that an ensemble of N survives N/2 + 1 failures; turned around, N/2 servers are enough.',
+      'Articles say that an ensemble of N survives N/2 + 1 failures; turned around, ' +
+      'N/2 servers are enough.',
     caughtBy: 'a set of fewer than half of the servers is not a quorum',
     bodies: {
       'majority.containsQuorum': `
@@ -31,7 +33,8 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'counts-everybody',
     tempts:
-      'The size of the set is easy to get, and without observers it equals the number of votes (ZOOKEEPER-769).',
+      'The size of the set is easy to get, ' +
+      'and without observers it equals the number of votes (ZOOKEEPER-769).',
     caughtBy: 'servers without a vote do not count',
     bodies: { 'majority.containsQuorum': 'return sids.size > half' },
   },
@@ -56,7 +59,8 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'all-have-to-agree',
     tempts:
-      'That is how a two-phase commit counts. It is safe, but it stops as soon as one server fails.',
+      'That is how a two-phase commit counts. ' +
+      'It is safe, but it stops as soon as one server fails.',
     caughtBy: 'a set of more than half of the servers is a quorum',
     bodies: {
       'majority.containsQuorum':
@@ -68,7 +72,9 @@ export const wrong: readonly WrongSolution[] = [
 export const right: readonly RightSolution[] = [
   {
     name: 'counts-the-members',
-    how: 'It goes through all voters instead of the servers that agree, and checks whether more than half of them agree.',
+    how:
+      'It goes through all voters instead of the servers that agree, ' +
+      'and checks whether more than half of them agree.',
     bodies: {
       'majority.containsQuorum':
         'return 2 * [...votingMembers].filter((sid) => sids.has(sid)).length > votingMembers.size',

@@ -16,7 +16,8 @@ export const checks: Checks = {
       EQUAL,
       [1, 2, 4, 5],
       true,
-      'this set has a majority in the first two data centres, and two data centres out of three are enough',
+      'this set has a majority in the first two data centres, ' +
+        'and two data centres out of three are enough',
     )
     decides(
       CENTRES,
@@ -40,14 +41,16 @@ export const checks: Checks = {
       EQUAL,
       [1, 2, 3, 4, 7],
       false,
-      'these five servers have a majority in only one data centre, so the remaining four could form a majority in each of the other two',
+      'these five servers have a majority in only one data centre, ' +
+        'so the remaining four could form a majority in each of the other two',
     )
     decides(
       CENTRES,
       EQUAL,
       [1, 4, 7],
       false,
-      'this set has only one of the three servers in each data centre, so it does not win any data centre',
+      'this set has only one of the three servers in each data centre, ' +
+        'so it does not win any data centre',
     )
   },
 
@@ -58,7 +61,8 @@ export const checks: Checks = {
       EQUAL,
       [1, 2, 5, 6],
       false,
-      'only half of the servers in each group agree, and the other half could decide something else',
+      'only half of the servers in each group agree, ' +
+        'and the other half could decide something else',
     )
     decides(
       four,
@@ -96,7 +100,8 @@ export const checks: Checks = {
       weights,
       [2, 3],
       false,
-      'server 2 has too little weight to win group 1 (only 1 out of 6), so this set wins just one of the two groups that count',
+      'server 2 has too little weight to win group 1 (only 1 out of 6), ' +
+        'so this set wins just one of the two groups that count',
     )
   },
 
@@ -204,7 +209,9 @@ const SMALL: readonly (readonly [Groups, Weights])[] = [
 ]
 
 function grows(verifier: QuorumVerifier, set: readonly bigint[], sid: bigint): void {
-  const given = `${verifier.describe()}; the set ${set.join(' ')} is a quorum; then server ${sid} agrees as well`
+  const given =
+    `${verifier.describe()}; the set ${set.join(' ')} is a quorum; ` +
+    `then server ${sid} agrees as well`
   same(verifier.containsQuorum(new Set([...set, sid])), true, { given }, tell)
 }
 
@@ -219,7 +226,8 @@ function decides(
   const rows = [...grouped].map(([gid, members]) => {
     const cells = members.map(
       (sid) =>
-        `${agreed.includes(Number(sid)) ? '■' : '·'} ${sid}${verifier.weightOf(sid) === 1 ? '' : `×${verifier.weightOf(sid)}`}`,
+        `${agreed.includes(Number(sid)) ? '■' : '·'} ` +
+        `${sid}${verifier.weightOf(sid) === 1 ? '' : `×${verifier.weightOf(sid)}`}`,
     )
     return `group ${gid}   ${cells.join('   ')}`
   })

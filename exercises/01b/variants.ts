@@ -29,7 +29,8 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'half-of-the-groups',
     tempts:
-      'With two data centres, it seems that one should carry on without the other. But then both could carry on separately.',
+      'With two data centres, it seems that one should carry on without the other. ' +
+      'But then both could carry on separately.',
     caughtBy: 'exactly half is not enough, either to win a group or to form a quorum',
     edits: [['return won > halfOfGroups', 'return won >= halfOfGroups && won > 0']],
   },
@@ -54,14 +55,16 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'all-groups-have-to-agree',
     tempts:
-      '"Every data centre must have it" sounds like the safest way. But it stops as soon as one data centre fails.',
+      '"Every data centre must have it" sounds like the safest way. ' +
+      'But it stops as soon as one data centre fails.',
     caughtBy: 'two servers from one data centre and two from another are a quorum',
     edits: [['return won > halfOfGroups', 'return won === counted.length']],
   },
   {
     name: 'one-of-each-group',
     tempts:
-      'One copy in most of the data centres sounds safe, so one server seems enough to win a group.',
+      'One copy in most of the data centres sounds safe, ' +
+      'so one server seems enough to win a group.',
     caughtBy:
       'a set of servers is not a quorum if it wins fewer than two of the three data centres',
     edits: [['if (weight > half) won++', 'if (weight > 0) won++']],
@@ -74,19 +77,25 @@ export const right: readonly RightSolution[] = [
     how: 'It filters the groups that are won, and counts them.',
     bodies: {
       'hierarchical.containsQuorum': `
-        const votes = (members: readonly Sid[]) => members.filter((sid) => sids.has(sid) && votingMembers.has(sid)).reduce((sum, sid) => sum + weightOf(sid), 0)
+        const votes = (members: readonly Sid[]) =>
+          members
+            .filter((sid) => sids.has(sid) && votingMembers.has(sid))
+            .reduce((sum, sid) => sum + weightOf(sid), 0)
         return counted.filter(({ members, half }) => votes(members) > half).length > halfOfGroups`,
     },
   },
   {
     name: 'score-board',
-    how: 'It keeps a score: plus one for each group that is won, minus one for each group that is not.',
+    how:
+      'It keeps a score: plus one for each group that is won, ' +
+      'minus one for each group that is not.',
     bodies: {
       'hierarchical.containsQuorum': `
         let score = 0
         for (const { members } of counted) {
           let balance = 0
-          for (const sid of members) balance += sids.has(sid) && votingMembers.has(sid) ? weightOf(sid) : -weightOf(sid)
+          for (const sid of members)
+            balance += sids.has(sid) && votingMembers.has(sid) ? weightOf(sid) : -weightOf(sid)
           score += balance > 0 ? 1 : -1
         }
         return score > 0`,

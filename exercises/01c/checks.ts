@@ -30,7 +30,9 @@ export const checks: Checks = {
       const count = (voters: readonly bigint[]) =>
         voters.filter((sid) => agreed.includes(sid)).length
       const [old, next] = [count([1n, 2n, 3n]), count([3n, 4n, 5n])]
-      const because = `each configuration needs 2 of its 3 votes; the old configuration has ${old}, and the new one has ${next}`
+      const because =
+        `each configuration needs 2 of its 3 votes; the old configuration has ${old}, ` +
+        `and the new one has ${next}`
       same(
         tracker.hasAllQuorums(),
         old >= 2 && next >= 2,
@@ -65,7 +67,8 @@ export const checks: Checks = {
     same([...tracker.acks], [], {
       given: `${CHANGE}; observers 6, 7 and 0 have agreed; which servers are in acks?`,
       because:
-        'acks must contain only voters, because operators can see this set and other code counts its members',
+        'acks must contain only voters, ' +
+        'because operators can see this set and other code counts its members',
     })
   },
 

@@ -1,13 +1,15 @@
 import type { RightSolution, WrongSolution } from '../support/exercise.ts'
 
 const ALL =
-  'for (const verifier of this.verifiers) if (!verifier.containsQuorum(this.acks)) return false\n    return true'
+  'for (const verifier of this.verifiers) if (!verifier.containsQuorum(this.acks)) return ' +
+  'false\n    return true'
 
 export const wrong: readonly WrongSolution[] = [
   {
     name: 'any-configuration-will-do',
     tempts:
-      '"A quorum has agreed" seems true once one configuration has a quorum. The other may then decide differently (ZOOKEEPER-1699).',
+      '"A quorum has agreed" seems true once one configuration has a quorum. ' +
+      'The other may then decide differently (ZOOKEEPER-1699).',
     caughtBy: 'during a change, a decision needs a majority in both configurations',
     edits: [[ALL, 'return this.verifiers.some((verifier) => verifier.containsQuorum(this.acks))']],
   },
@@ -21,7 +23,8 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'only-the-oldest-counts',
     tempts:
-      'Until the change is committed the old configuration is the valid one, so it alone seems to decide.',
+      'Until the change is committed the old configuration is the valid one, ' +
+      'so it alone seems to decide.',
     caughtBy: 'during a change, a decision needs a majority in both configurations',
     edits: [[ALL, 'return this.verifiers[0]?.containsQuorum(this.acks) ?? true']],
   },
@@ -51,11 +54,13 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'strangers-are-remembered',
     tempts:
-      'containsQuorum ignores servers without a vote, so the decision stays right. But other code reads the set (ZOOKEEPER-2959).',
+      'containsQuorum ignores servers without a vote, so the decision stays right. ' +
+      'But other code reads the set (ZOOKEEPER-2959).',
     caughtBy: 'if a server has no vote in any configuration, ack ignores it and returns false',
     bodies: {
       'SyncedLearnerTracker.ack':
-        'this.acks.add(sid)\nreturn this.verifiers.some((verifier) => verifier.votingMembers.has(sid))',
+        'this.acks.add(sid)\nreturn this.verifiers.some((verifier) => ' +
+        'verifier.votingMembers.has(sid))',
     },
   },
   {
@@ -76,17 +81,22 @@ export const wrong: readonly WrongSolution[] = [
 export const right: readonly RightSolution[] = [
   {
     name: 'every-and-some',
-    how: 'It uses `some` to find out whether a server counts, and `every` to find out whether all configurations have a quorum.',
+    how:
+      'It uses `some` to find out whether a server counts, ' +
+      'and `every` to find out whether all configurations have a quorum.',
     bodies: {
       'SyncedLearnerTracker.ack':
-        'const votes = this.verifiers.some(({ votingMembers }) => votingMembers.has(sid))\nif (votes) this.acks.add(sid)\nreturn votes',
+        'const votes = this.verifiers.some(({ votingMembers }) => votingMembers.has(sid))\n' +
+        'if (votes) this.acks.add(sid)\nreturn votes',
       'SyncedLearnerTracker.hasAllQuorums':
         'return this.verifiers.every((verifier) => verifier.containsQuorum(this.acks))',
     },
   },
   {
     name: 'loops',
-    how: 'It uses plain loops. The second one counts the configurations that do not have a quorum yet.',
+    how:
+      'It uses plain loops. The second one counts the configurations that do ' +
+      'not have a quorum yet.',
     bodies: {
       'SyncedLearnerTracker.ack': `
         for (const { votingMembers } of this.verifiers) {

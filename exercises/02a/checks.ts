@@ -12,7 +12,7 @@ const BALLOTS: readonly Ballot[] = Array.from(
   ([round, proposer]) => ({ round, proposer }),
 )
 
-/** What an acceptor is told, in one word and its numbers. */
+/** A message to the acceptor, in short notation. */
 type Told =
   | readonly ['prepare', ballot: Ballot]
   | readonly ['accept', ballot: Ballot, slot: number, value: string]
@@ -40,8 +40,10 @@ export const checks: Checks = {
       if (compareBallots(proposed, promised) < 0) continue
       const because =
         compareBallots(proposed, promised) === 0
-          ? 'this is the usual case: the acceptors promise a ballot, and then the proposer uses that ballot for its proposal'
-          : 'a quorum of other acceptors has promised this ballot, even though this acceptor missed the prepare message'
+          ? 'this is the usual case: the acceptors promise a ballot, ' +
+            'and then the proposer uses that ballot for its proposal'
+          : 'a quorum of other acceptors has promised this ballot, ' +
+            'even though this acceptor missed the prepare message'
       answers(
         [['prepare', promised]],
         ['accept', proposed, 1, 'Ada'],
@@ -61,7 +63,8 @@ export const checks: Checks = {
     for (const [promised, proposed] of combinations(BALLOTS, BALLOTS)) {
       if (compareBallots(proposed, promised) >= 0) continue
       const because =
-        'this acceptor told another proposer that it had accepted nothing, and that proposer relies on this answer'
+        'this acceptor told another proposer that it had accepted nothing, ' +
+        'and that proposer relies on this answer'
       answers(
         [['prepare', promised]],
         ['accept', proposed, 1, 'Ada'],
@@ -127,7 +130,8 @@ export const checks: Checks = {
   'an acceptor holds back each answer until the necessary records are on disk'() {
     const state = acceptor()
     const given =
-      'an acceptor writes two records: one to promise ballot 1.1, and one to accept Ada under that ballot'
+      'an acceptor writes two records: one to promise ballot 1.1, ' +
+      'and one to accept Ada under that ballot'
     const sent = [
       ...tell(state, ['prepare', ballot(1, 1n)]),
       ...tell(state, ['accept', ballot(1, 1n), 1, 'Ada']),
@@ -164,7 +168,9 @@ export const checks: Checks = {
     ] as const)
       tell(other, told)
     same(flushed(other, 2).length, 3, {
-      given: `${given}; both records reach the disk at the same time; how many messages does the acceptor send?`,
+      given:
+        `${given}; both records reach the disk at the same time; ` +
+        'how many messages does the acceptor send?',
     })
   },
 
@@ -201,7 +207,7 @@ function acceptor(): AcceptorState {
   return createAcceptor({ myid: 1n, learners: [8n, 9n] })
 }
 
-/** Demands an answer of an acceptor that has been told some things before, all of it durable. */
+/** Expects this reply from an acceptor that has already processed and persisted `before`. */
 function answers(before: readonly Told[], question: Told, expected: string, because: string): void {
   const state = acceptor()
   for (const told of before) answerOf(state, told)
@@ -212,7 +218,7 @@ function answers(before: readonly Told[], question: Told, expected: string, beca
   same(answerOf(state, question), expected, { given, because })
 }
 
-/** What it says, once everything is on the disk. An old answer that it repeats is there too. */
+/** The acceptor's replies once its writes are durable, including old replies that it repeats. */
 function answerOf(state: AcceptorState, told: Told): string {
   const effects = [
     ...tell(state, told),
@@ -250,13 +256,19 @@ function describe(message: PaxosMessage): string {
   if (message.kind === 'reject')
     return `refuses, because it has promised ${formatBallot(message.promised)}`
   if (message.kind === 'accepted')
-    return `accepts ${message.value} as decree ${message.slot} under ${formatBallot(message.ballot)}`
+    return (
+      `accepts ${message.value} as decree ${message.slot} ` +
+      `under ${formatBallot(message.ballot)}`
+    )
   if (message.kind !== 'promise') return message.kind
   const accepted = [...message.accepted].map(
     ([slot, proposal]) =>
       `${proposal.value} as decree ${slot} under ${formatBallot(proposal.ballot)}`,
   )
-  return `has promised ${formatBallot(message.ballot)}; ${accepted.length === 0 ? 'has accepted nothing' : `has accepted ${accepted.join(' and ')}`}`
+  return (
+    `has promised ${formatBallot(message.ballot)}; ` +
+    `${accepted.length === 0 ? 'has accepted nothing' : `has accepted ${accepted.join(' and ')}`}`
+  )
 }
 
 function draw([kind, one, slot = 1, value = '']: Told): string {

@@ -4,7 +4,8 @@ const PROMISE = 'return compareBallots(ballot, promised) > 0'
 const ACCEPT = 'return compareBallots(ballot, promised) >= 0'
 const PROMISED = 'state.promised = record.ballot'
 const STORE =
-  "if (record.kind === 'accepted') state.accepted.set(record.slot, { ballot: record.ballot, value: record.value })"
+  "if (record.kind === 'accepted') state.accepted.set(record.slot, { ballot: record.ballot, " +
+  'value: record.value })'
 
 export const wrong: readonly WrongSolution[] = [
   {
@@ -25,7 +26,8 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'accepts-only-what-it-promised',
     tempts:
-      'The acceptor has promised only ballot 1. But a quorum of others may have promised ballot 2, and the proposer may need this acceptor.',
+      'The acceptor has promised only ballot 1. But a quorum of others may have promised ' +
+      'ballot 2, and the proposer may need this acceptor.',
     caughtBy:
       'an acceptor accepts any proposal whose ballot is at least as high as the promised ballot',
     edits: [[ACCEPT, 'return promised === null || compareBallots(ballot, promised) === 0']],
@@ -33,7 +35,8 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'accepts-above-only',
     tempts:
-      'It is tempting to reuse the rule for promises. But then the acceptor refuses the ballot that it has promised.',
+      'It is tempting to reuse the rule for promises. ' +
+      'But then the acceptor refuses the ballot that it has promised.',
     caughtBy:
       'an acceptor accepts any proposal whose ballot is at least as high as the promised ballot',
     edits: [[ACCEPT, PROMISE]],
@@ -41,7 +44,8 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'free-until-it-has-accepted',
     tempts:
-      'A promise seems to be about the future, so the first proposal that comes may be accepted, whatever was promised to others.',
+      'An acceptor that has accepted nothing seems free to accept the first proposal. ' +
+      'But it may have promised a higher ballot.',
     caughtBy: 'an acceptor refuses a proposal if it has promised a higher ballot',
     edits: [
       [
@@ -53,14 +57,17 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'accepting-is-no-promise',
-    tempts: 'Only a prepare asks for a promise.',
+    tempts:
+      'It seems that only a prepare message asks for a promise. ' +
+      'But accepting a ballot also rules out all lower ones.',
     caughtBy: 'accepting a proposal also counts as promising its ballot',
     edits: [[PROMISED, "if (record.kind === 'promised') state.promised = record.ballot"]],
   },
   {
     name: 'the-first-acceptance-stays',
     tempts:
-      '"Accepted" sounds final. But an accepted value may not have been chosen, and a higher ballot always carries any chosen value.',
+      '"Accepted" sounds final. But an accepted value may not have been chosen, ' +
+      'and a higher ballot always carries any chosen value.',
     caughtBy:
       'when an acceptor makes a promise, it reports its last accepted proposal for each decree',
     edits: [
@@ -76,7 +83,9 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'a-promise-wipes-the-slate',
-    tempts: 'A new ballot looks like a fresh start.',
+    tempts:
+      'A new ballot looks like a fresh start. ' +
+      'But the next proposer must learn what was accepted before.',
     caughtBy:
       'when an acceptor makes a promise, it reports its last accepted proposal for each decree',
     edits: [[STORE, `if (record.kind === 'promised') state.accepted.clear()\n  ${STORE}`]],
@@ -84,7 +93,8 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'one-flush-frees-all',
     tempts:
-      'A report from the disk seems to cover all the records. That is true only if one record is written at a time.',
+      'A report from the disk seems to cover all the records. ' +
+      'That is true only if one record is written at a time.',
     caughtBy: 'an acceptor holds back each answer until the necessary records are on disk',
     edits: [
       [
@@ -96,7 +106,8 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'says-it-again',
     tempts:
-      'It is easy to find the ready answers but forget to remove them. They are then sent again after each flush.',
+      'It is easy to find the ready answers but forget to remove them. ' +
+      'They are then sent again after each flush.',
     caughtBy: 'an acceptor holds back each answer until the necessary records are on disk',
     edits: [
       [
@@ -118,21 +129,28 @@ export const right: readonly RightSolution[] = [
         const out: PaxosEffect[] = []
         while ((state.unsaid[0]?.after ?? Infinity) <= count) {
           const said = state.unsaid.shift()
-          for (const to of said?.to ?? []) out.push({ kind: 'send', to, message: said?.message as PaxosMessage })
+          for (const to of said?.to ?? [])
+            out.push({ kind: 'send', to, message: said?.message as PaxosMessage })
         }
         return out`,
     },
   },
   {
     name: 'round-by-round',
-    how: 'It compares round and proposer separately. The promised ballot never becomes lower, even if the records come in a different order.',
+    how:
+      'It compares round and proposer separately. ' +
+      'The promised ballot never becomes lower, even if the records come in a different order.',
     bodies: {
       mayPromise: `
         if (promised === null) return true
-        return ballot.round === promised.round ? ballot.proposer > promised.proposer : ballot.round > promised.round`,
+        return ballot.round === promised.round
+          ? ballot.proposer > promised.proposer
+          : ballot.round > promised.round`,
       mayAccept: `
         if (promised === null) return true
-        return ballot.round === promised.round ? ballot.proposer >= promised.proposer : ballot.round > promised.round`,
+        return ballot.round === promised.round
+          ? ballot.proposer >= promised.proposer
+          : ballot.round > promised.round`,
       remember: `
         const { ballot } = record
         if (compareBallots(ballot, state.promised) >= 0) state.promised = ballot

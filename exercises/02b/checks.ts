@@ -18,7 +18,8 @@ export const checks: Checks = {
       finds(
         reports,
         'Ada under 1.1',
-        'Ada may have been chosen: if there are five acceptors, the other two may also have accepted Ada',
+        'Ada may have been chosen: if there are five acceptors, ' +
+          'the other two may also have accepted Ada',
       )
     }
   },
@@ -32,7 +33,8 @@ export const checks: Checks = {
       finds(
         reports,
         'Ben under 2.1',
-        'if Ada had been chosen, the later proposer would have heard about her from its quorum and could not have proposed Ben',
+        'if Ada had been chosen, the later proposer would have heard about her from its quorum ' +
+          'and could not have proposed Ben',
       )
     }
     for (const reports of permutations([proposal(2, 1n, 'Ben'), proposal(1, 1n, 'Ada'), null]))
@@ -60,7 +62,7 @@ export const checks: Checks = {
   },
 }
 
-/** One proposer's attempt: who promises and reports, and whom its proposal then reaches. */
+/** One proposer's attempt: the acceptors that promise, and those that receive its proposal. */
 interface Attempt {
   readonly quorum: readonly number[]
   readonly reached: readonly number[]
@@ -74,7 +76,10 @@ const ATTEMPTS: readonly Attempt[] = Array.from(
   ([quorum, reached]) => ({ quorum, reached }),
 )
 
-/** Three proposers, one after the other, each with a wish of its own. As soon as a quorum has accepted one proposal, its value is the decree. */
+/**
+ * Runs three proposers in turn, each with its own value. The first value that a quorum accepts is
+ * the decree.
+ */
 function play(schedule: readonly Attempt[]): void {
   const accepted = new Map<number, Proposal>()
   const told: string[] = []
@@ -84,12 +89,16 @@ function play(schedule: readonly Attempt[]): void {
     const reports = quorum.map((one) => accepted.get(one) ?? null)
     const value: string = highestAccepted(reports)?.value ?? (['Ada', 'Ben', 'Cleo'][i] as string)
     told.push(
-      `${i + 1}. acceptors ${quorum.join(' ')} promise ballot ${formatBallot(ballot)} and report ${reports.map(tell).join(', ')}; the proposal reaches these acceptors: ${reached.join(' ') || 'none'}`,
+      `${i + 1}. acceptors ${quorum.join(' ')} promise ballot ${formatBallot(ballot)} and ` +
+        `report ${reports.map(tell).join(', ')}; the proposal reaches these acceptors: ` +
+        `${reached.join(' ') || 'none'}`,
     )
     if (decree !== null) {
       same(value, decree, {
         given: ['acceptors 1 2 3', ...told, `what does proposer ${i + 1} propose?`],
-        because: `a quorum has accepted ${decree} under the same ballot, so ${decree} has been chosen`,
+        because:
+          `a quorum has accepted ${decree} under the same ballot, ` +
+          `so ${decree} has been chosen`,
       })
     }
     for (const one of reached) accepted.set(one, { ballot, value })

@@ -6,32 +6,46 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'what-most-of-them-say',
     tempts:
-      'Quorums are majorities, so the value that most of them report seems to be the one that was chosen.',
+      'Quorums are majorities, so the value that most of them report seems to be ' +
+      'the one that was chosen.',
     caughtBy:
       'the report with the highest ballot wins, even if another value is reported more often',
     bodies: {
       highestAccepted: `
         const all = [...reports].filter((report) => report !== null)
         const votes = (value: string) => all.filter((report) => report.value === value).length
-        return all.sort((a, b) => votes(b.value) - votes(a.value) || compareBallots(b.ballot, a.ballot))[0] ?? null`,
+        return (
+          all.sort(
+            (a, b) => votes(b.value) - votes(a.value) || compareBallots(b.ballot, a.ballot),
+          )[0] ?? null
+        )`,
     },
   },
   {
     name: 'only-what-a-majority-says',
     tempts:
-      'A chosen value needs a majority, so a single report seems too little. But the other acceptors with that value may be down.',
+      'A chosen value needs a majority, so a single report seems too little. ' +
+      'But the other acceptors with that value may be down.',
     caughtBy: 'if even one acceptor reports a value, the proposer must not choose its own',
     bodies: {
       highestAccepted: `
         const all = [...reports]
-        const candidates = all.filter((one) => one !== null && 2 * all.filter((other) => other?.value === one.value).length > all.length)
-        return candidates.sort((a, b) => compareBallots(b?.ballot ?? null, a?.ballot ?? null))[0] ?? null`,
+        const candidates = all.filter(
+          (one) =>
+            one !== null &&
+            2 * all.filter((other) => other?.value === one.value).length > all.length,
+        )
+        return (
+          candidates.sort((a, b) => compareBallots(b?.ballot ?? null, a?.ballot ?? null))[0] ??
+          null
+        )`,
     },
   },
   {
     name: 'one-nothing-is-freedom',
     tempts:
-      'If one acceptor has accepted nothing, it seems that nothing was chosen. But a quorum does not need every acceptor.',
+      'If one acceptor has accepted nothing, it seems that nothing was chosen. ' +
+      'But a quorum does not need every acceptor.',
     caughtBy: 'if even one acceptor reports a value, the proposer must not choose its own',
     edits: [
       [
@@ -43,14 +57,15 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'the-first-report',
     tempts:
-      'Whatever was accepted must be the chosen value, so all reports are thought to be equal.',
+      'Any accepted value seems to be the chosen one, ' +
+      'so the first report seems as good as any other.',
     caughtBy:
       'the report with the highest ballot wins, even if another value is reported more often',
     edits: [[COMPARED, 'highest === null']],
   },
   {
     name: 'the-last-report',
-    tempts: 'The last answer is thought to be the newest. It is only the slowest.',
+    tempts: 'The reply that arrives last seems to be the newest. But it is only the slowest.',
     caughtBy:
       'the report with the highest ballot wins, even if another value is reported more often',
     edits: [[COMPARED, 'true']],
@@ -77,7 +92,8 @@ export const right: readonly RightSolution[] = [
     how: 'It sorts all reports by their ballots. The last one is the answer.',
     bodies: {
       highestAccepted:
-        'return [...reports].sort((a, b) => compareBallots(a?.ballot ?? null, b?.ballot ?? null)).at(-1) ?? null',
+        'return [...reports].sort((a, b) => compareBallots(a?.ballot ?? null, b?.ballot ?? ' +
+        'null)).at(-1) ?? null',
     },
   },
   {

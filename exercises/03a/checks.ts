@@ -5,7 +5,7 @@ import { combinations, permutations, same } from '../support/check.ts'
 import type { Checks } from '../support/exercise.ts'
 
 const everybody = majority([1n, 2n, 3n])
-/** Server 4 votes in no group that counts. */
+/** Server 4 has weight 0. */
 const weighted = hierarchical(
   new Map([
     [1n, [1n, 2n, 3n]],
@@ -14,7 +14,10 @@ const weighted = hierarchical(
   new Map([[4n, 0]]),
 )
 
-/** A few servers, epochs and zxids. A log may end in an earlier epoch than its server has entered, but never in a later one. */
+/**
+ * A few servers, epochs and zxids. A log may end in an earlier epoch than its server has entered,
+ * but never in a later one.
+ */
 const proposals: readonly Proposal[] = Array.from(
   combinations(
     [1n, 2n, 3n],
@@ -71,7 +74,8 @@ export const checks: Checks = {
         one,
         { ...one },
         false,
-        'if an equal vote counted as better, the servers would keep sending each other votes for ever',
+        'if an equal vote counted as better, ' +
+          'the servers would keep sending each other votes for ever',
       )
   },
 
@@ -84,7 +88,8 @@ export const checks: Checks = {
           a,
           { ...b, leader: 4n },
           true,
-          'the candidate has a later epoch, and the current vote is for server 4, which must not lead',
+          'the candidate has a later epoch, and the current vote is for server 4, ' +
+            'which must not lead',
           weighted,
         )
   },

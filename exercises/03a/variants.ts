@@ -10,13 +10,16 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'zxid-alone',
     tempts:
-      'A zxid has the epoch in its upper half, so comparing zxids seems to compare epochs too. But a server enters an epoch before its first transaction.',
+      'A zxid has the epoch in its upper half, so comparing zxids seems to compare epochs too. ' +
+      'But a server enters an epoch before its first transaction.',
     caughtBy: 'a vote with a later epoch wins, even against a vote with a longer log',
     edits: [[BY_EPOCH, '']],
   },
   {
     name: 'counter-before-epoch',
-    tempts: '"The longest log wins" is how the rule is told in one sentence.',
+    tempts:
+      'The rule is often summarized as "the longest log wins". ' +
+      'But a later epoch beats a longer log.',
     caughtBy: 'a vote with a later epoch wins, even against a vote with a longer log',
     edits: [
       [BY_EPOCH, ''],
@@ -29,18 +32,23 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'each-part-may-win',
     tempts:
-      'Three conditions joined by "or" read like the rule; a candidate with the larger sid then wins against a longer log.',
+      'Three conditions joined by "or" read like the rule. ' +
+      'But then a larger sid beats a longer log.',
     caughtBy: 'a vote with a later epoch wins, even against a vote with a longer log',
     bodies: {
       supersedes: `
         if (verifier.weightOf(candidate.leader) === 0) return false
-        return candidate.peerEpoch > current.peerEpoch || candidate.zxid > current.zxid || candidate.leader > current.leader`,
+        return (
+          candidate.peerEpoch > current.peerEpoch ||
+          candidate.zxid > current.zxid ||
+          candidate.leader > current.leader
+        )`,
     },
     visibleWithin: 3,
   },
   {
     name: 'sid-before-zxid',
-    tempts: 'A chosen machine as the leader: the sid looks like a priority.',
+    tempts: 'The sid looks like a priority that picks a preferred leader. But it only breaks ties.',
     caughtBy: 'in the same epoch, the vote with the longer log wins',
     edits: [
       [
@@ -52,27 +60,32 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'equal-is-better',
     tempts:
-      '"At least as good" sounds harmless. Each equal vote is then adopted and sent to everybody again, for ever.',
+      '"At least as good" sounds harmless. ' +
+      'Each equal vote is then adopted and sent to everybody again, for ever.',
     caughtBy: 'if two votes are equal, neither is better',
     edits: [[BY_SID, 'return candidate.leader >= current.leader']],
     visibleWithin: 1,
   },
   {
     name: 'smaller-sid',
-    tempts: 'Recipes with sequential nodes choose the smallest; the election chooses the largest.',
+    tempts:
+      'Recipes with sequential znodes choose the smallest number. ' +
+      'But the election chooses the largest.',
     caughtBy: 'if two votes have the same epoch and zxid, the higher server number wins',
     edits: [[BY_SID, 'return candidate.leader < current.leader']],
   },
   {
     name: 'weight-forgotten',
-    tempts: 'With majorities every weight is 1, so nothing shows.',
+    tempts:
+      'With majorities every weight is 1, so ignoring the weight makes no visible difference.',
     caughtBy: 'a server with weight 0 never wins',
     edits: [[WEIGHT, '']],
   },
   {
     name: 'no-tie-break',
     tempts:
-      'With equal logs it does not matter who leads, so nobody is preferred; and then each server stays with its own vote.',
+      'With equal logs, it does not matter which server leads. ' +
+      'But without a tie-break, each server keeps its own vote.',
     caughtBy: 'if two votes have the same epoch and zxid, the higher server number wins',
     edits: [[BY_SID, 'return false']],
     visibleWithin: 1,
@@ -82,13 +95,16 @@ export const wrong: readonly WrongSolution[] = [
 export const right: readonly RightSolution[] = [
   {
     name: 'one-expression',
-    how: 'The three comparisons are one expression. Each one matters only if the one before it was a tie.',
+    how:
+      'The three comparisons are one expression. ' +
+      'Each one matters only if the one before it was a tie.',
     bodies: {
       supersedes: `
         const { peerEpoch, zxid, leader } = candidate
         const later = peerEpoch > current.peerEpoch
         const longer = peerEpoch === current.peerEpoch && zxid > current.zxid
-        const larger = peerEpoch === current.peerEpoch && zxid === current.zxid && leader > current.leader
+        const larger =
+          peerEpoch === current.peerEpoch && zxid === current.zxid && leader > current.leader
         return verifier.weightOf(leader) > 0 && (later || longer || larger)`,
     },
   },

@@ -76,7 +76,8 @@ export const checks: Checks = {
         one,
         joinedLater,
         true,
-        'the leader and the epoch match, so it does not matter that one voter joined in a later round',
+        'the leader and the epoch match, ' +
+          'so it does not matter that one voter joined in a later round',
       )
       compares(
         one,
@@ -95,7 +96,8 @@ export const checks: Checks = {
         old,
         newer,
         true,
-        'a version 0 vote contains the epoch from before the election, whereas later versions contain the new leader’s epoch',
+        'a version 0 vote contains the epoch from before the election, ' +
+          'whereas later versions contain the new leader’s epoch',
       )
       compares(newer, old, true, 'the order of the two votes does not matter')
     }
@@ -158,7 +160,8 @@ export const checks: Checks = {
     same(two, false, {
       given: 'servers 1, 3 and 4 agree; the two configurations are {1, 2, 3} and {4, 5, 6}',
       because:
-        'in the second configuration, only server 4 agrees, and one server out of three is not a quorum',
+        'in the second configuration, only server 4 agrees, ' +
+        'and one server out of three is not a quorum',
     })
   },
 }
@@ -181,5 +184,8 @@ function counts(votes: readonly (readonly [bigint, Vote])[], expected: readonly 
 }
 
 function tell({ leader, zxid, electionEpoch, peerEpoch, state, version }: Vote): string {
-  return `${state.padEnd(9)} votes for server ${leader}, zxid ${formatId(zxid)}, round ${electionEpoch}, epoch ${peerEpoch}, version ${version}`
+  return (
+    `${state.padEnd(9)} votes for server ${leader}, zxid ${formatId(zxid)}, ` +
+    `round ${electionEpoch}, epoch ${peerEpoch}, version ${version}`
+  )
 }

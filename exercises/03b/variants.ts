@@ -8,24 +8,28 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'the-leader-alone',
     tempts:
-      'A vote is for somebody. That it was cast for an earlier leadership of the same server shows only after a restart (ZOOKEEPER-975).',
+      'Two votes for the same server seem equal. ' +
+      'But after a restart, one of them may refer to an earlier leadership (ZOOKEEPER-975).',
     caughtBy: 'if either voter is LOOKING, the leader, zxid, round and epoch must all match',
     bodies: { sameVote: 'return a.leader === b.leader' },
   },
   {
     name: 'everything-always',
     tempts:
-      'The strict comparison seems to be the safe one. A server that comes late never finds two members that quote the same election (ZOOKEEPER-1732).',
+      'Comparing all fields seems safest. But then a late server never finds two members that ' +
+      'report the same election (ZOOKEEPER-1732).',
     caughtBy: 'if both voters have a leader, only the leaders and their epochs are compared',
     bodies: {
       sameVote:
-        'return a.leader === b.leader && a.zxid === b.zxid && a.electionEpoch === b.electionEpoch && a.peerEpoch === b.peerEpoch',
+        'return a.leader === b.leader && a.zxid === b.zxid && a.electionEpoch === ' +
+        'b.electionEpoch && a.peerEpoch === b.peerEpoch',
     },
   },
   {
     name: 'both-looking',
     tempts:
-      'LOOKING and settled votes are kept in two sets, so it seems enough to be strict when both are LOOKING.',
+      'LOOKING and settled votes are kept in two sets, ' +
+      'so it seems enough to be strict when both are LOOKING.',
     caughtBy: 'if either voter is LOOKING, the leader, zxid, round and epoch must all match',
     edits: [
       [
@@ -37,21 +41,23 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'round-forgotten',
     tempts:
-      'Votes of older rounds have been dropped before, so the round seems to be equal anyway.',
+      'Votes of older rounds were dropped earlier, so comparing the rounds seems unnecessary.',
     caughtBy: 'if either voter is LOOKING, the leader, zxid, round and epoch must all match',
     edits: [[LOOKING, 'return a.zxid === b.zxid && a.peerEpoch === b.peerEpoch']],
   },
   {
     name: 'epoch-forgotten',
     tempts:
-      'The zxid has the epoch in it. That of the vote is the one the server has entered, which may be later.',
+      'The zxid already contains an epoch. ' +
+      'But the vote holds the epoch that the server has entered, which may be later.',
     caughtBy: 'if either voter is LOOKING, the leader, zxid, round and epoch must all match',
     edits: [[LOOKING, 'return a.zxid === b.zxid && a.electionEpoch === b.electionEpoch']],
   },
   {
     name: 'versions-must-be-equal',
     tempts:
-      'Comparing versions for equality is the first thing that comes to mind; what matters is whether there is one.',
+      'It is natural to compare the two versions. ' +
+      'But what matters is whether a vote has a version at all.',
     caughtBy:
       'the epochs are ignored if both voters have a leader and exactly one vote has version 0',
     edits: [[VERSIONS, 'return a.version === b.version && a.peerEpoch === b.peerEpoch']],
@@ -59,14 +65,15 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'old-servers-taken-at-their-word',
     tempts:
-      'The epoch is in both votes, so it is compared. During a rolling upgrade old and new servers then never agree (ZOOKEEPER-1805).',
+      'The epoch is in both votes, so it is compared. ' +
+      'During a rolling upgrade old and new servers then never agree (ZOOKEEPER-1805).',
     caughtBy:
       'the epochs are ignored if both voters have a leader and exactly one vote has version 0',
     edits: [[VERSIONS, 'return a.peerEpoch === b.peerEpoch']],
   },
   {
     name: 'counts-all-who-voted',
-    tempts: 'A quorum has voted, and it is easily forgotten to ask for whom.',
+    tempts: 'It is easy to check that a quorum has voted, and to forget to check for which server.',
     caughtBy: 'only the voters that agree with the given vote are counted',
     edits: [
       ['if (sameVote(vote, cast)) tracker.ack(sid)', 'if (cast !== undefined) tracker.ack(sid)'],
@@ -74,8 +81,7 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'counts-the-candidate',
-    tempts:
-      'The vote names a leader, and it is the leader that is acknowledged, instead of the voter.',
+    tempts: 'The vote names a leader, so it is easy to count the leader instead of the voter.',
     caughtBy: 'only the voters that agree with the given vote are counted',
     edits: [
       [
@@ -116,7 +122,8 @@ export const right: readonly RightSolution[] = [
           if (a.zxid !== b.zxid) return false
           return a.peerEpoch === b.peerEpoch
         }
-        if (Math.min(a.version, b.version) === 0 && Math.max(a.version, b.version) > 0) return true
+        if (Math.min(a.version, b.version) === 0 && Math.max(a.version, b.version) > 0)
+          return true
         return a.peerEpoch === b.peerEpoch`,
     },
   },

@@ -92,7 +92,8 @@ export const checks: Checks = {
         round,
         ME,
         false,
-        `this server was elected in round ${round}, but it has since restarted and is now in round 5`,
+        `this server was elected in round ${round}, ` +
+          'but it has since restarted and is now in round 5',
       )
       believes(
         { 1: 'LEADING', 2: 'FOLLOWING' },
@@ -144,7 +145,8 @@ function believes(
     ),
   )
   const given = [
-    `server ${checker.myid} is in round ${checker.logicalclock} and is ${checker.mayLead ? '' : 'not '}allowed to lead; it asks who the leader is`,
+    `server ${checker.myid} is in round ${checker.logicalclock} and is ` +
+      `${checker.mayLead ? '' : 'not '}allowed to lead; it asks who the leader is`,
     ...Object.entries(states).map(
       ([sid, state]) =>
         `  server ${sid} is ${state}, and names server ${leader} as the leader in round ${round}`,

@@ -6,20 +6,23 @@ const OTHER = "return votes.get(leader)?.state === 'LEADING'"
 export const wrong: readonly WrongSolution[] = [
   {
     name: 'a-quorum-is-enough',
-    tempts: 'Decisions rest on quorums, and a quorum says so (ZOOKEEPER-569).',
+    tempts:
+      'A quorum decides everything else, so its report seems enough. ' +
+      'But the leader may be dead (ZOOKEEPER-569).',
     caughtBy: 'reports from followers are not enough to prove that another server is the leader',
     edits: [[OTHER, 'return votes.size > 0']],
   },
   {
     name: 'has-been-heard-of',
-    tempts: 'The leader must be alive; that it has voted at all seems to show it.',
+    tempts: 'Any vote from the leader seems to prove that it is alive. But it may not be leading.',
     caughtBy: 'a server is not accepted as the leader if it reports a role other than LEADING',
     edits: [[OTHER, 'return votes.has(leader)']],
   },
   {
     name: 'not-looking-is-leading',
     tempts:
-      'Who is settled and named as leader by a quorum must lead. It may follow somebody else by now.',
+      'A server that a quorum names, and that is not LOOKING, seems to be leading. ' +
+      'But it may follow another server by now.',
     caughtBy: 'a server is not accepted as the leader if it reports a role other than LEADING',
     edits: [
       [
@@ -31,34 +34,39 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'somebody-leads',
     tempts:
-      'There is a LEADING among the votes, and the quorum is for one leader, so it must be that one.',
+      'One of the votes says LEADING, so it seems to come from the leader that the quorum ' +
+      'names. But it may come from another server.',
     caughtBy: 'the LEADING vote must come from the proposed leader, not from some other server',
     edits: [[OTHER, "return [...votes.values()].some(({ state }) => state === 'LEADING')"]],
   },
   {
     name: 'leads-by-hearsay',
     tempts:
-      'If a quorum says that I lead, I lead. After a restart they speak of the life before (ZOOKEEPER-975).',
+      'A server that a quorum names as leader seems to be the leader. ' +
+      'But the quorum may refer to the time before its restart (ZOOKEEPER-975).',
     caughtBy: 'this server does not lead if it was elected in a round other than its current one',
     edits: [[OWN, 'return checker.mayLead']],
   },
   {
     name: 'any-earlier-round',
-    tempts: 'An election of an earlier round seems to be settled all the more.',
+    tempts:
+      'An election of an earlier round seems even more settled than one of the current round.',
     caughtBy: 'this server does not lead if it was elected in a round other than its current one',
     edits: [[OWN, 'return checker.mayLead && checker.logicalclock >= electionEpoch']],
   },
   {
     name: 'may-lead-forgotten',
     tempts:
-      'Java has no such condition: a server with a wiped disk whose round happens to be the same is talked into leading.',
+      'Java has no such condition. ' +
+      'But then a server with a wiped disk can become leader if its round happens to match.',
     caughtBy: 'if a server is not allowed to lead, it never accepts itself as the leader',
     edits: [[OWN, 'return checker.logicalclock === electionEpoch']],
   },
   {
     name: 'own-round-for-everybody',
     tempts:
-      'The round is checked for all leaders alike. A newcomer is always in another round, and never joins (ZOOKEEPER-1514).',
+      'It is simpler to check the round for every leader. ' +
+      'But a new server is always in a different round, and never joins (ZOOKEEPER-1514).',
     caughtBy: 'another server is accepted as the leader if it reports that it is LEADING',
     edits: [
       [
@@ -73,10 +81,11 @@ export const wrong: readonly WrongSolution[] = [
 export const right: readonly RightSolution[] = [
   {
     name: 'one-conditional',
-    how: 'Both cases in one expression.',
+    how: 'It handles both cases in one expression.',
     bodies: {
       leaderCheck:
-        "const { myid, mayLead, logicalclock } = checker\nreturn leader !== myid ? votes.get(leader)?.state === 'LEADING' : mayLead && electionEpoch === logicalclock",
+        'const { myid, mayLead, logicalclock } = checker\nreturn leader !== myid ? ' +
+        "votes.get(leader)?.state === 'LEADING' : mayLead && electionEpoch === logicalclock",
     },
   },
   {

@@ -5,7 +5,7 @@ import { faultIn, type Order } from './fault-in.ts'
 
 const LARGER: Order = (a, b) => a.leader > b.leader
 
-/** The right order, but for how a tie is broken. */
+/** The correct order, except that `tie` breaks ties. */
 function byHistory(tie: Order): Order {
   return (candidate, current, verifier) => {
     if (verifier.weightOf(candidate.leader) === 0) return false
@@ -33,7 +33,8 @@ export const checks: Checks = {
       byHistory((a, b) => a.leader < b.leader),
     )
     accepts(
-      'it compares the epochs, then the zxids; in a tie, server 2 ranks first, server 3 second, and server 1 last',
+      'it compares the epochs, then the zxids; in a tie, server 2 ranks first, ' +
+        'server 3 second, and server 1 last',
       byHistory((a, b) => rank(a) < rank(b)),
     )
   },
@@ -93,7 +94,8 @@ export const checks: Checks = {
 
   'your test catches a comparison that lets a vote beat an identical vote'() {
     accuses(
-      'it compares the epochs, then the zxids; in a tie, the candidate wins if its server number is higher or equal',
+      'it compares the epochs, then the zxids; in a tie, ' +
+        'the candidate wins if its server number is higher or equal',
       byHistory((a, b) => a.leader >= b.leader),
       'the servers keep adopting and resending a vote that they already have',
     )
@@ -102,7 +104,8 @@ export const checks: Checks = {
   'your test catches a comparison whose tie-breaking rule is circular (a beats b, b beats c, and c beats a)'() {
     const next = (sid: bigint) => (sid % 3n) + 1n
     accuses(
-      'it compares the epochs, then the zxids; ties are broken in a circle (server 3 beats 2, 2 beats 1, and 1 beats 3)',
+      'it compares the epochs, then the zxids; ties are broken in a circle (server 3 beats 2, ' +
+        '2 beats 1, and 1 beats 3)',
       byHistory((a, b) => a.leader === next(b.leader)),
       'servers may end up with different votes, depending on which votes reach them first',
     )
@@ -118,7 +121,7 @@ export const checks: Checks = {
   },
 }
 
-/** Everybody has weight 1. */
+/** Every server has weight 1. */
 const ALL = { weightOf: () => 1 } as unknown as Parameters<Order>[2]
 
 function rank({ leader }: Proposal): number {

@@ -1,4 +1,7 @@
-/** A property test for functions that compare votes: it checks what every correct comparison must guarantee. */
+/**
+ * A property test for functions that compare votes: it checks what every correct comparison must
+ * guarantee.
+ */
 import type { Proposal } from '../../src/election/index.ts'
 import { makeZxid } from '../../src/kernel/index.ts'
 import { hierarchical, majority, type QuorumVerifier } from '../../src/quorum/index.ts'

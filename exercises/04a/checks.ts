@@ -7,7 +7,7 @@ import { createLeader } from '../../src/zab/leader-state.ts'
 import { combinations, permutations, same } from '../support/check.ts'
 import type { Checks } from '../support/exercise.ts'
 
-/** Who reports what; an observer has no sid that counts. */
+/** A server's accepted epoch. An observer's sid is null, because it does not count. */
 type Report = readonly [sid: bigint | null, acceptedEpoch: bigint]
 
 const LEADER = 3n
@@ -55,7 +55,8 @@ export const checks: Checks = {
         [1n, 4n],
       ],
       5n,
-      'after the first report, the leader would propose epoch 5, and the second report does not change that (ZOOKEEPER-1343)',
+      'after the first report, the leader would propose epoch 5, ' +
+        'and the second report does not change that (ZOOKEEPER-1343)',
     )
   },
 
@@ -167,9 +168,11 @@ export const checks: Checks = {
     ])
     same(effects, ['write acceptedEpoch 5', 'restart the initLimit timer'], {
       given:
-        'the leader receives two reports before the epoch is decided, and two more afterwards; what does your function push to `out`?',
+        'the leader receives two reports before the epoch is decided, and two more afterwards; ' +
+        'what does your function push to `out`?',
       because:
-        'the leader must write the epoch to disk before announcing it (ZOOKEEPER-1291); it must also restart the initLimit timer for the next phase',
+        'the leader must write the epoch to disk before announcing it (ZOOKEEPER-1291); ' +
+        'it must also restart the initLimit timer for the next phase',
     })
     same(play([[LEADER, 4n]]).effects, [], {
       given: 'only the leader has reported; what does your function push to `out`?',
@@ -188,7 +191,8 @@ function decides(
     'servers 1, 2 and 3 are voters; server 3 has been elected leader',
     ...reports.map(
       ([sid, promised]) =>
-        `  ${sid === null ? 'an observer' : `server ${sid}`} has promised to follow epoch ${promised}`,
+        `  ${sid === null ? 'an observer' : `server ${sid}`} has promised to ` +
+        `follow epoch ${promised}`,
     ),
   ]
   if (!whichever)
@@ -223,10 +227,10 @@ function play(reports: readonly Report[]): {
   })
   const out: LeaderEffect[] = []
   for (const [sid, acceptedEpoch] of reports) reportAcceptedEpoch(state, out, acceptedEpoch, sid)
-  return { epoch: state.epoch, decided: state.epochDecided, effects: out.flatMap(tellEffect) }
+  return { epoch: state.epoch, decided: state.epochDecided, effects: out.flatMap(formatEffect) }
 }
 
-function tellEffect(effect: LeaderEffect): string[] {
+function formatEffect(effect: LeaderEffect): string[] {
   if (effect.kind === 'note') return []
   if (effect.kind === 'writeEpoch') return [`write ${effect.file} ${effect.epoch}`]
   return effect.kind === 'setTimer' ? [`restart the ${effect.timer} timer`] : [effect.kind]

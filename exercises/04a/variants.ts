@@ -3,21 +3,25 @@ import type { RightSolution, WrongSolution } from '../support/exercise.ts'
 const RAISE = 'if (acceptedEpoch >= state.epoch) state.epoch = acceptedEpoch + 1n'
 const COUNT = 'if (voter !== null) connectingFollowers.ack(voter)'
 const QUORUM =
-  'if (!connectingFollowers.has(settings.myid) || !connectingFollowers.hasAllQuorums()) return\n  state.epochDecided'
+  'if (!connectingFollowers.has(settings.myid) || !connectingFollowers.hasAllQuorums()) ' +
+  'return\n  state.epochDecided'
 const DECIDED = '  if (state.epochDecided) return\n  const { connectingFollowers'
 
 export const wrong: readonly WrongSolution[] = [
   {
     name: 'greater-than',
     tempts:
-      'The candidate is raised when somebody has promised more. Somebody who has promised just the candidate is overlooked (ZOOKEEPER-1343).',
+      'It seems enough to raise the epoch if a server has promised a higher one. ' +
+      'But a server may have promised exactly this epoch (ZOOKEEPER-1343).',
     caughtBy: 'the new epoch is the highest reported epoch plus one',
     edits: [[RAISE, RAISE.replace('>=', '>')]],
     visibleWithin: 1,
   },
   {
     name: 'the-highest-itself',
-    tempts: 'The highest promise is taken as the epoch: it was promised to another leader.',
+    tempts:
+      'The highest reported epoch seems to be the new one. ' +
+      'But it was promised to another leader.',
     caughtBy: 'the new epoch is the highest reported epoch plus one',
     edits: [[RAISE, 'if (acceptedEpoch >= state.epoch) state.epoch = acceptedEpoch']],
     visibleWithin: 1,
@@ -31,13 +35,14 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'leader-not-asked',
     tempts:
-      'A quorum is a quorum, with the leader or without it. Its own promise may be the highest.',
+      'Any quorum seems good enough, with or without the leader. ' +
+      "But the leader's own promise may be the highest.",
     caughtBy: 'the epoch is not decided before the leader itself has reported',
     edits: [[QUORUM, 'if (!connectingFollowers.hasAllQuorums()) return\n  state.epochDecided']],
   },
   {
     name: 'observers-vote',
-    tempts: 'Whoever reports is counted (ZOOKEEPER-2959).',
+    tempts: 'It is easy to count every server that reports, including observers (ZOOKEEPER-2959).',
     caughtBy:
       'a report from an observer can raise the new epoch, but does not count towards the quorum',
     edits: [[COUNT, 'connectingFollowers.ack(voter ?? 2n)']],
@@ -45,7 +50,8 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'observers-ignored',
     tempts:
-      'Observers have no vote, so they are left out altogether; an observer that has promised more can then never join.',
+      'Observers have no vote, so their reports seem irrelevant. ' +
+      'But an observer that has promised a higher epoch can then never join.',
     caughtBy:
       'a report from an observer can raise the new epoch, but does not count towards the quorum',
     edits: [[RAISE, RAISE.replace('if (acceptedEpoch', 'if (voter !== null && acceptedEpoch')]],
@@ -53,7 +59,8 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'raised-afterwards',
     tempts:
-      'A latecomer has promised more, so the epoch is raised for it. A quorum was told another one already.',
+      'A late server has promised a higher epoch, so raising the epoch seems right. ' +
+      'But a quorum has already received the first one.',
     caughtBy: 'once the epoch is decided, it never changes',
     edits: [
       [
@@ -64,7 +71,7 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'decided-again-and-again',
-    tempts: 'The quorum is still complete at the next report, so it is announced once more.',
+    tempts: 'The quorum is still complete at the next report, so the epoch is announced again.',
     caughtBy: 'when the epoch is decided, the leader writes its own promise to disk exactly once',
     edits: [
       [
@@ -76,7 +83,8 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'not-written-down',
     tempts:
-      'The leader leads; that it has to keep its own promise over a crash like everybody else is easily forgotten (ZOOKEEPER-1291).',
+      'It is easy to forget that the leader, like every follower, ' +
+      'must persist its promise (ZOOKEEPER-1291).',
     caughtBy: 'when the epoch is decided, the leader writes its own promise to disk exactly once',
     edits: [["out.push({ kind: 'writeEpoch', file: 'acceptedEpoch', epoch: state.epoch })\n", '']],
     visibleWithin: 1,
@@ -84,7 +92,8 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'recent-by-either',
     tempts:
-      '"A later epoch or a higher zxid": a longer log of an older epoch then beats the newer one.',
+      '"A later epoch or a higher zxid" sounds right. ' +
+      'But then a longer log of an older epoch beats a newer epoch.',
     caughtBy: 'histories are compared by epoch first, and then by last zxid',
     bodies: { isMoreRecent: 'return a.currentEpoch > b.currentEpoch || a.lastZxid > b.lastZxid' },
   },
@@ -93,10 +102,13 @@ export const wrong: readonly WrongSolution[] = [
 export const right: readonly RightSolution[] = [
   {
     name: 'highest-plus-one',
-    how: 'The proposed epoch is the larger of itself and the report plus one. The decision and its effects are in one `if`.',
+    how:
+      'The proposed epoch is the larger of itself and the report plus one. ' +
+      'The decision and its effects are in one `if`.',
     bodies: {
       isMoreRecent:
-        'return a.currentEpoch === b.currentEpoch ? a.lastZxid > b.lastZxid : a.currentEpoch > b.currentEpoch',
+        'return a.currentEpoch === b.currentEpoch ? ' +
+        'a.lastZxid > b.lastZxid : a.currentEpoch > b.currentEpoch',
       reportAcceptedEpoch: `
         if (!state.epochDecided) {
           const above = acceptedEpoch + 1n
@@ -116,7 +128,8 @@ export const right: readonly RightSolution[] = [
     how: 'It first counts the vote, and then raises the proposed epoch.',
     bodies: {
       isMoreRecent:
-        'if (a.currentEpoch < b.currentEpoch) return false\nreturn a.currentEpoch > b.currentEpoch || a.lastZxid > b.lastZxid',
+        'if (a.currentEpoch < b.currentEpoch) return false\n' +
+        'return a.currentEpoch > b.currentEpoch || a.lastZxid > b.lastZxid',
       reportAcceptedEpoch: `
         if (state.epochDecided) return
         const { acks } = state.connectingFollowers

@@ -4,7 +4,7 @@ import { decideSync, type HistoryAtHand, type SyncDecision } from '../../src/zab
 import { same, WrongAnswer } from '../support/check.ts'
 import type { Checks } from '../support/exercise.ts'
 
-/** A leader and a learner, with everything they have, which decideSync does not see. */
+/** The full histories of a leader and a learner. `decideSync` sees only a summary of them. */
 interface Situation {
   /** All that the leader has committed; the last `kept` of it are in committedLog. */
   readonly committed: readonly Zxid[]
@@ -12,16 +12,16 @@ interface Situation {
   /** What the leader has proposed since, in its epoch. */
   readonly outstanding: readonly Zxid[]
   readonly leaderEpoch: bigint
-  /** The learner's log, and where it stands if that is an epoch's start. */
+  /** The learner's log, and its position if that is the start of an epoch. */
   readonly learner: readonly Zxid[]
   readonly position: Zxid
-  /** From here on the leader's log files are whole. */
+  /** The leader's log files are complete from this zxid on. */
   readonly logFrom: Zxid | null
 }
 
 const z = (epoch: number, counter: number): Zxid => makeZxid(BigInt(epoch), BigInt(counter))
 
-/** Two epochs have gone by; the second one ended the first after its third transaction. */
+/** The history of two epochs. Epoch 1 ended after its third transaction. */
 const COMMITTED = [z(1, 1), z(1, 2), z(1, 3), z(2, 1), z(2, 2), z(2, 3)]
 
 export const checks: Checks = {
@@ -239,7 +239,7 @@ const WHY = {
   SNAP: 'the leader cannot tell from committedLog how the learner’s history differs from its own',
 } as const
 
-/** Demands this decision for a situation; what is not said is a leader of epoch 2 with two epochs of history. */
+/** Expects this decision. By default, the leader is in epoch 2 and has two epochs of history. */
 function decides(
   given: Partial<Situation>,
   kind: HistoryAtHand['kind'],
@@ -274,7 +274,7 @@ function decides(
   )
 }
 
-/** Demands that the log files are read up to here. */
+/** Expects the decision to read the log files up to this zxid. */
 function readsLog(
   given: Partial<Situation> & { readonly learner: readonly Zxid[] },
   upTo: Zxid,
@@ -319,7 +319,7 @@ function logOf({ committed, kept }: Situation): CommittedLog {
   return log
 }
 
-/** What the learner has after it has done what it was told. */
+/** The learner's history after it has carried out the decision. */
 function historyAfter(situation: Situation, decision: SyncDecision): string[] {
   const { committed, learner, position: before } = situation
   if (decision.kind === 'LOG') {
@@ -349,7 +349,10 @@ function historyAfter(situation: Situation, decision: SyncDecision): string[] {
   return shorten(end)
 }
 
-/** Leaders with each part of a history, learners with each part of it and perhaps something of their own. */
+/**
+ * Every prefix of a history as the leader's, with every prefix as the learner's. Some learners also
+ * have uncommitted transactions.
+ */
 function* worlds(): IterableIterator<Situation> {
   for (let length = 1; length <= COMMITTED.length; length++) {
     const committed = COMMITTED.slice(0, length)
@@ -364,7 +367,8 @@ function* worlds(): IterableIterator<Situation> {
             const end = learner.at(-1) ?? 0n
             for (const logFrom of [null, 0n, z(1, 2)])
               yield { committed, kept, outstanding, leaderEpoch, learner, position: end, logFrom }
-            // Who has a transaction of a later epoch was synchronised in it, so it lacks nothing of the earlier ones.
+            // A learner with a transaction of a later epoch was synchronized in that epoch, so it
+            // has all earlier ones.
             const own = (
               has === length ? [end + 1n, makeZxid((end >> 32n) + 1n, 1n)] : [end + 1n]
             ).filter(
@@ -423,11 +427,14 @@ function draw(situation: Situation): string[] {
           : '·'
   return [
     `the leader is in epoch ${situation.leaderEpoch}`,
-    `the leader’s log files ${situation.logFrom === null ? 'cannot be used' : `go back to ${formatId(situation.logFrom)}`}`,
+    situation.logFrom === null
+      ? 'the leader’s log files cannot be used'
+      : `the leader’s log files go back to ${formatId(situation.logFrom)}`,
     'in the leader’s row, ■ is a transaction in committedLog, and □ is an older transaction',
     `          ${columns.map((zxid) => formatId(zxid).padEnd(12)).join('')}`.trimEnd(),
     `leader    ${cells(ofLeader)}`.trimEnd(),
-    `learner   ${cells((zxid) => (learner.includes(zxid) ? '■' : '·'))} ends at ${formatId(position)}`,
+    `learner   ${cells((zxid) => (learner.includes(zxid) ? '■' : '·'))} ends at ` +
+      `${formatId(position)}`,
   ]
 }
 
@@ -441,5 +448,8 @@ function tell(decision: SyncDecision, situation: Situation): string {
       : from === log.size
         ? ''
         : `, then the transactions from index ${from} onwards, but committedLog has no such index`
-  return `${kind}${kind === 'DIFF' ? '' : `(${formatId(zxid)})`}${first}; the learner continues after ${formatId(continueAfter)}`
+  return (
+    `${kind}${kind === 'DIFF' ? '' : `(${formatId(zxid)})`}${first}; ` +
+    `the learner continues after ${formatId(continueAfter)}`
+  )
 }

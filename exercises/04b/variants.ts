@@ -1,7 +1,8 @@
 import type { RightSolution, WrongSolution } from '../support/exercise.ts'
 
 const TRUNC =
-  "if (peerLastZxid > max && !isEpochStart && counterOf(max) !== 0n) return { kind: 'TRUNC', zxid: max, from: nothing, continueAfter: max }"
+  "if (peerLastZxid > max && !isEpochStart && counterOf(max) !== 0n) return { kind: 'TRUNC', " +
+  'zxid: max, from: nothing, continueAfter: max }'
 const SEND_AFTER = "return { kind: 'DIFF', zxid: max, from: from + 1, continueAfter: max }"
 const KNOWN = 'if (committedLog.at(from).zxid === peerLastZxid)'
 
@@ -9,7 +10,8 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'ahead-is-up-to-date',
     tempts:
-      '"My last number is larger than yours, so I lack nothing": the first version of the chapter.',
+      'A learner with a larger zxid seems to lack nothing. ' +
+      'This is the first version in the chapter.',
     caughtBy: 'the learner must remove transactions that were never committed',
     edits: [
       [
@@ -22,7 +24,8 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'unknown-inside-the-window',
     tempts:
-      'P lies between min and max, so it seems to be in the log. It may be a transaction that another epoch has ended (ZOOKEEPER-1154).',
+      'P lies between min and max, so it seems to be in the log. ' +
+      'But a later epoch may have discarded that transaction (ZOOKEEPER-1154).',
     caughtBy:
       'the learner gets a snapshot if its last transaction falls between two entries in committedLog',
     edits: [
@@ -38,7 +41,8 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'own-proposal-cut-off',
     tempts:
-      'Java does it: what is not committed looks like what never will be. The leader still counts the follower’s earlier ack.',
+      'Java truncates every uncommitted transaction. ' +
+      "But the leader still counts the follower's earlier ACK for its own proposal.",
     caughtBy: 'the learner keeps an uncommitted proposal from the current epoch',
     edits: [
       [
@@ -49,7 +53,7 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'sends-the-last-one-again',
-    tempts: '"From P on" is easily written with P included.',
+    tempts: 'It is easy to send the transactions from P on, instead of those after P.',
     caughtBy: 'a learner that is slightly behind gets exactly the transactions that it is missing',
     edits: [[SEND_AFTER, SEND_AFTER.replace('from + 1', 'from')]],
     visibleWithin: 10,
@@ -57,14 +61,16 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'epoch-start-is-cut-off',
     tempts:
-      'The position is larger than max, so it looks like an uncommitted transaction. There is nothing to cut.',
+      'The position is larger than max, so it looks like an uncommitted transaction. ' +
+      'But there is nothing to truncate.',
     caughtBy: 'if a learner is at the start of an epoch, the leader does not send TRUNC',
     edits: [[TRUNC, TRUNC.replace(' && !isEpochStart', '')]],
   },
   {
     name: 'epoch-start-skips-one',
     tempts:
-      'An epoch’s start is treated like any other position: send what comes after the place where it was found.',
+      'The start of an epoch looks like any other position. ' +
+      'But it is not a transaction, so skipping it skips a real one.',
     caughtBy:
       'if a learner is at the start of an epoch, it gets all the transactions from that epoch onwards',
     edits: [
@@ -77,7 +83,8 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'always-a-snapshot',
     tempts:
-      'It is right every time, and in every test it is quick. With gigabytes of data a restart takes an hour.',
+      'A snapshot is always correct, and it is fast in every test. ' +
+      'But with gigabytes of data, each restart becomes very slow.',
     caughtBy: 'a learner that is slightly behind gets exactly the transactions that it is missing',
     edits: [
       [
@@ -90,7 +97,8 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'old-learner-gets-a-diff',
     tempts:
-      'indexFrom gives a place for every zxid, also for one below min: the place 0. The transactions before are missing for ever (ZOOKEEPER-2418).',
+      '`indexFrom` returns 0 for a zxid below min, which looks like a valid index. ' +
+      'The learner then misses the earlier transactions (ZOOKEEPER-2418).',
     caughtBy:
       'the learner gets a snapshot if neither committedLog nor the log files can supply the missing transactions',
     edits: [
@@ -105,7 +113,8 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'log-files-believed-to-be-whole',
     tempts:
-      'The files are there, so they are read. What was purged before their first record is then missing on the learner (ZOOKEEPER-2418).',
+      'The log files exist, so they seem to be complete. ' +
+      'But the learner then misses the transactions that were purged (ZOOKEEPER-2418).',
     caughtBy:
       'the leader uses its log files for transactions that are too old to be in committedLog',
     edits: [['logFrom !== null && logFrom <= peerLastZxid && ', 'logFrom !== null && ']],
@@ -113,7 +122,8 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'continues-after-the-learner',
     tempts:
-      'The broadcast seems to go on from where the learner was; it is then sent twice what the DIFF contained.',
+      "The broadcast seems to continue from the learner's position. " +
+      'But then the learner receives the DIFF twice.',
     caughtBy: 'a learner that is slightly behind gets exactly the transactions that it is missing',
     edits: [[SEND_AFTER, SEND_AFTER.replace('continueAfter: max', 'continueAfter: peerLastZxid')]],
   },
@@ -122,21 +132,42 @@ export const wrong: readonly WrongSolution[] = [
 export const right: readonly RightSolution[] = [
   {
     name: 'cases-by-where-P-lies',
-    how: 'It first finds out whether the last zxid lies above, inside or below the leader’s list, and then decides.',
+    how:
+      'It first finds out whether the last zxid lies above, inside or below the leader’s list, ' +
+      'and then decides.',
     bodies: {
       decideSync: `
         const { min, max, size } = committedLog
         const top = max ?? lastProcessed
         const isStart = counterOf(peerLastZxid) === 0n
-        const keep = (at: Zxid): SyncDecision => ({ kind: 'DIFF', zxid: at, from: size, continueAfter: at })
-        const snap: SyncDecision = { kind: 'SNAP', zxid: lastProcessed, from: size, continueAfter: lastProcessed }
+        const keep = (at: Zxid): SyncDecision => ({
+          kind: 'DIFF',
+          zxid: at,
+          from: size,
+          continueAfter: at,
+        })
+        const snap: SyncDecision = {
+          kind: 'SNAP',
+          zxid: lastProcessed,
+          from: size,
+          continueAfter: lastProcessed,
+        }
         if (peerLastZxid === lastProcessed) return keep(peerLastZxid)
         if (peerLastZxid > top) {
           if (isStart) return snap
-          const mine = epochOf(peerLastZxid) === epochOf(lastProposed) && peerLastZxid <= lastProposed
-          return mine ? keep(peerLastZxid) : { kind: 'TRUNC', zxid: top, from: size, continueAfter: top }
+          const mine =
+            epochOf(peerLastZxid) === epochOf(lastProposed) && peerLastZxid <= lastProposed
+          return mine
+            ? keep(peerLastZxid)
+            : { kind: 'TRUNC', zxid: top, from: size, continueAfter: top }
         }
-        if (peerLastZxid < (min ?? top) && logFrom !== null && peerLastZxid >= logFrom && counterOf(min ?? top) > 0n) return { kind: 'LOG', upTo: min ?? top }
+        if (
+          peerLastZxid < (min ?? top) &&
+          logFrom !== null &&
+          peerLastZxid >= logFrom &&
+          counterOf(min ?? top) > 0n
+        )
+          return { kind: 'LOG', upTo: min ?? top }
         if (min === null || peerLastZxid < min) return snap
         const place = committedLog.indexFrom(peerLastZxid)
         const known = committedLog.at(place).zxid === peerLastZxid
@@ -153,20 +184,29 @@ export const right: readonly RightSolution[] = [
         const at = (place: number) => committedLog.at(place).zxid
         const max = size > 0 ? at(size - 1) : lastProcessed
         const start = counterOf(peerLastZxid) === 0n
-        if (peerLastZxid === lastProcessed) return { kind: 'DIFF', zxid: max, from: size, continueAfter: peerLastZxid }
+        if (peerLastZxid === lastProcessed)
+          return { kind: 'DIFF', zxid: max, from: size, continueAfter: peerLastZxid }
         if (peerLastZxid > max && !start) {
-          const known = peerLastZxid <= lastProposed && peerLastZxid > makeZxid(epochOf(lastProposed), 0n)
+          const known =
+            peerLastZxid <= lastProposed && peerLastZxid > makeZxid(epochOf(lastProposed), 0n)
           if (known) return { kind: 'DIFF', zxid: max, from: size, continueAfter: peerLastZxid }
           return { kind: 'TRUNC', zxid: max, from: size, continueAfter: max }
         }
         if (size > 0 && peerLastZxid <= max && peerLastZxid >= at(0)) {
           let place = size
           while (place > 0 && at(place - 1) > peerLastZxid) place--
-          if (start || (place > 0 && at(place - 1) === peerLastZxid)) return { kind: 'DIFF', zxid: max, from: place, continueAfter: max }
+          if (start || (place > 0 && at(place - 1) === peerLastZxid))
+            return { kind: 'DIFF', zxid: max, from: place, continueAfter: max }
         }
         const first = size > 0 ? at(0) : lastProcessed
-        const files = logFrom !== null && logFrom <= peerLastZxid && peerLastZxid < first && counterOf(first) !== 0n
-        return files ? { kind: 'LOG', upTo: first } : { kind: 'SNAP', zxid: lastProcessed, from: size, continueAfter: lastProcessed }`,
+        const files =
+          logFrom !== null &&
+          logFrom <= peerLastZxid &&
+          peerLastZxid < first &&
+          counterOf(first) !== 0n
+        return files
+          ? { kind: 'LOG', upTo: first }
+          : { kind: 'SNAP', zxid: lastProcessed, from: size, continueAfter: lastProcessed }`,
     },
   },
 ]

@@ -38,7 +38,8 @@ export const checks: Checks = {
     ends(
       [propose(1), ack(1, 2), ack(1, 3)],
       ['COMMIT 1', 'commit 1'],
-      'two of three servers have the transaction on disk, and the leader does not have to be one of them',
+      'two of three servers have the transaction on disk, ' +
+        'and the leader does not have to be one of them',
     )
     ends(
       [propose(1), ack(1, 2)],
@@ -121,17 +122,20 @@ export const checks: Checks = {
     ends(
       [propose(1), propose(2), propose(3), ack(1, 2), ack(2, 2), flush(3)],
       ['COMMIT 1', 'COMMIT 2', 'commit 1', 'commit 2'],
-      'one flush has written three transactions to the leader’s disk, and server 2 has acknowledged two of them',
+      'one flush has written three transactions to the leader’s disk, ' +
+        'and server 2 has acknowledged two of them',
     )
     ends(
       [propose(1), propose(2), propose(3), flush(1), flush(3), ack(1, 2), ack(2, 2), ack(3, 2)],
       ['COMMIT 1', 'commit 1', 'COMMIT 2', 'commit 2', 'COMMIT 3', 'commit 3'],
-      'the leader’s disk has all three transactions, and server 2 acknowledges them one after the other',
+      'the leader’s disk has all three transactions, ' +
+        'and server 2 acknowledges them one after the other',
     )
     ends(
       [propose(1), propose(2), { kind: 'acked up to', number: 2, sid: 2 }, flush(2)],
       ['COMMIT 1', 'COMMIT 2', 'commit 1', 'commit 2'],
-      'both transactions are now on the leader’s disk, and server 2 already had them on disk when it joined',
+      'both transactions are now on the leader’s disk, ' +
+        'and server 2 already had them on disk when it joined',
     )
   },
 
@@ -139,7 +143,8 @@ export const checks: Checks = {
     ends(
       [propose(1), propose(2), ack(1, 2), ack(2, 2), flush(2)],
       ['COMMIT 1', 'COMMIT 2', 'commit 1', 'commit 2'],
-      'the leader may send a SYNC while it applies the first transaction, and both COMMITs must go out before that SYNC',
+      'the leader may send a SYNC while it applies the first transaction, ' +
+        'and both COMMITs must go out before that SYNC',
     )
   },
 
@@ -194,9 +199,10 @@ export const checks: Checks = {
       length: 25,
       draw,
       play,
-      tell: tellNext,
+      tell: formatNext,
       given:
-        'servers 1, 2 and 3 are voters, and server 1 leads; no server acknowledges a proposal that does not exist yet',
+        'servers 1, 2 and 3 are voters, and server 1 leads; ' +
+        'no server acknowledges a proposal that does not exist yet',
     })
   },
 }
@@ -253,7 +259,9 @@ function leader(voters: number): LeaderState {
   return state as LeaderState
 }
 
-/** Returns what is committed, to whom: COMMIT to the followers, commit to the own pipeline. */
+/**
+ * Returns the commits: COMMIT packets for the followers, and effects for the leader's own pipeline.
+ */
 function step(state: LeaderState, { kind, number, sid }: Op): string[] {
   const out: LeaderEffect[] = []
   const learner = state.learners.get(sid)
@@ -281,7 +289,10 @@ function draw(random: Prng): Op {
   return { kind, number: 1 + random.below(3), sid: kind === 'ack' ? random.pick([2, 3, 4]) : 1 }
 }
 
-/** The obvious version: how far each disk is, as a number. Each op moves somebody forward by `number`, as far as there are proposals. */
+/**
+ * Compares with a simple model, in which each disk's progress is a number. Each op advances one
+ * server by `number` proposals.
+ */
 function play(ops: readonly Op[]): Deviation | null {
   const state = leader(3)
   const disks = new Map([1, 2, 3, 4].map((sid) => [sid, 0]))
@@ -305,7 +316,9 @@ function play(ops: readonly Op[]): Deviation | null {
       return {
         expected: expected.join(', ') || 'nothing is committed',
         seen: seen.join(', ') || 'nothing',
-        because: `proposals on disk: ${[...disks].map(([one, count]) => `${count} on server ${one}`).join(', ')}`,
+        because:
+          'proposals on disk: ' +
+          `${[...disks].map(([one, count]) => `${count} on server ${one}`).join(', ')}`,
       }
   }
   return null
@@ -315,11 +328,13 @@ function tell({ kind, number, sid }: Op): string {
   if (kind === 'propose') return `the leader makes proposal ${number}`
   return kind === 'flush'
     ? `the leader’s disk has everything up to proposal ${number}`
-    : `server ${sid} ${kind === 'ack' ? 'acknowledges' : 'has acknowledged everything up to'} proposal ${number}`
+    : `server ${sid} ` +
+        `${kind === 'ack' ? 'acknowledges' : 'has acknowledged everything up to'} proposal ` +
+        `${number}`
 }
 
-/** The steps of a random sequence go on from where a disk is: here `number` says how many more. */
-function tellNext({ kind, number, sid }: Op): string {
+/** Formats a step of a random sequence, in which `number` is relative to the disk's progress. */
+function formatNext({ kind, number, sid }: Op): string {
   const more = number === 1 ? 'the next proposal' : `the next ${number} proposals`
   if (kind === 'propose') return 'the leader makes a proposal'
   return kind === 'flush'

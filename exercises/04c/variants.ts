@@ -2,7 +2,8 @@ import type { RightSolution, WrongSolution } from '../support/exercise.ts'
 
 const COUNT = 'countAcks(state, sid, zxid - 1n, zxid)'
 const LOOP =
-  'for (let head = state.outstandingProposals.peek(); head?.acks.hasAllQuorums(); head = state.outstandingProposals.peek()) commit(state, out, head)'
+  'for (let head = state.outstandingProposals.peek(); head?.acks.hasAllQuorums(); ' +
+  'head = state.outstandingProposals.peek()) commit(state, out, head)'
 const OWN = 'const first = state.toBeApplied.size'
 const START =
   'for (let index = after < oldest.txn.zxid ? 0 : Number(after - oldest.txn.zxid) + 1; ; index++) {'
@@ -11,14 +12,16 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'the-leader-has-it-anyway',
     tempts:
-      'The leader has proposed it, so it surely has it. In memory; its disk may be the slowest of all.',
+      'The leader made the proposal, so it seems to have it. ' +
+      'But it has it only in memory, and its disk may be the slowest.',
     caughtBy: 'the leader’s own disk counts like any other disk',
     edits: [[COUNT, `${COUNT}\n  countAcks(state, state.settings.myid, zxid - 1n, zxid)`]],
   },
   {
     name: 'the-leader-must-have-it',
     tempts:
-      'A leader that commits what its own disk lacks looks careless. But the quorum has it, and the next leader is from the quorum.',
+      "It looks careless to commit what the leader's own disk lacks. " +
+      'But a quorum has it, and so will the next leader.',
     caughtBy: 'the leader’s own disk counts like any other disk',
     edits: [
       [
@@ -33,7 +36,8 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'observers-count',
     tempts:
-      'Whoever acknowledges has it. But nobody asks an observer in an election, whatever it has on its disk.',
+      'Every server that acknowledges has the transaction. ' +
+      "But an observer's disk plays no part in an election.",
     caughtBy: 'servers without a vote do not count',
     edits: [
       ['const sid = voterSid(learner)', 'const { sid } = learner'],
@@ -45,7 +49,9 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'voters-first',
-    tempts: 'Who does not count is sent away at the door, and is soon dropped as too slow.',
+    tempts:
+      'The ACK of a non-voter does not count, so it seems safe to ignore it at once. ' +
+      'But the leader then drops that server as too slow.',
     caughtBy: 'every acknowledgement is also reported to syncLimitCheck',
     edits: [
       [
@@ -57,7 +63,8 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'all-that-is-outstanding',
     tempts:
-      'One acknowledgement is taken for "I am with you", and counted for everything that is on its way.',
+      'An ACK seems to mean that the follower is up to date, ' +
+      'so it is counted for every outstanding proposal.',
     caughtBy: 'an acknowledgement applies only to the transaction with the same zxid',
     edits: [
       [
@@ -69,7 +76,8 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'counter-as-place',
     tempts:
-      'The counter of the zxid is the place in the queue, until something has been committed.',
+      'The counter of a zxid looks like an index into the queue. ' +
+      'That is true only until the first commit.',
     caughtBy: 'an acknowledgement applies only to the transaction with the same zxid',
     edits: [[START, 'for (let index = Number(after & 0xffffffffn); ; index++) {']],
     visibleWithin: 1,
@@ -77,7 +85,8 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'late-is-for-the-oldest',
     tempts:
-      'What comes for something older than the oldest is counted for the oldest, since some proposal must be meant.',
+      'Each ACK seems to belong to some outstanding proposal, ' +
+      'so a late one is counted for the oldest.',
     caughtBy: 'an acknowledgement applies only to the transaction with the same zxid',
     edits: [
       [
@@ -89,7 +98,8 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'one-flush-one-transaction',
     tempts:
-      'Followers acknowledge one by one, so the own disk does too. With group commit one fsync is for many.',
+      'Followers acknowledge one proposal at a time, ' +
+      "so the leader's disk seems to do the same. But one fsync can cover many.",
     caughtBy: 'one flush of the leader’s log can commit several transactions',
     edits: [
       [
@@ -100,7 +110,9 @@ export const wrong: readonly WrongSolution[] = [
   },
   {
     name: 'one-commit-a-step',
-    tempts: 'One acknowledgement completes one proposal, most of the time.',
+    tempts:
+      'An ACK usually completes at most one proposal. ' +
+      'But later proposals may have been waiting for that one.',
     caughtBy: 'one flush of the leader’s log can commit several transactions',
     edits: [
       [
@@ -112,11 +124,16 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'applied-in-between',
     tempts:
-      'Commit one, apply one: the natural order. What applying asks for then overtakes the COMMITs that are still to come.',
+      'It is natural to apply each transaction right after its COMMIT. ' +
+      'But the effects of applying then overtake the remaining COMMITs.',
     caughtBy: 'the leader first sends all the COMMITs, and then applies the transactions itself',
     bodies: {
       commitInOrder: `
-        for (let head = state.outstandingProposals.peek(); head?.acks.hasAllQuorums(); head = state.outstandingProposals.peek()) {
+        for (
+          let head = state.outstandingProposals.peek();
+          head?.acks.hasAllQuorums();
+          head = state.outstandingProposals.peek()
+        ) {
           commit(state, out, head)
           out.push({ kind: 'commit', txn: head.txn })
         }`,
@@ -125,7 +142,8 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'all-that-waits-to-be-applied',
     tempts:
-      'toBeApplied is what is committed, so all of it goes to the pipeline. Its head was sent there before and only waits for the word that it is done.',
+      '`toBeApplied` holds committed transactions, ' +
+      'so all of them seem to belong in the pipeline. But the first ones are already there.',
     caughtBy: 'each transaction is committed only once',
     edits: [[OWN, 'const first = 0']],
   },
@@ -137,7 +155,8 @@ export const right: readonly RightSolution[] = [
     how: 'It looks at every outstanding proposal, and collects in a list what this step commits.',
     bodies: {
       countAcks:
-        'for (const { txn, acks } of outstandingProposals.toArray()) if (txn.zxid > after && txn.zxid <= upTo) acks.ack(sid)',
+        'for (const { txn, acks } of outstandingProposals.toArray()) if (txn.zxid > after && ' +
+        'txn.zxid <= upTo) acks.ack(sid)',
       commitInOrder: `
         const committed: EncodedTxn[] = []
         for (const proposal of state.outstandingProposals.toArray()) {
@@ -150,7 +169,9 @@ export const right: readonly RightSolution[] = [
   },
   {
     name: 'an-ack-is-for-all-before',
-    how: 'A follower acknowledges in order. So its acknowledgement of one proposal may also count for all earlier ones.',
+    how:
+      'A follower acknowledges in order. ' +
+      'So its acknowledgement of one proposal may also count for all earlier ones.',
     edits: [[COUNT, 'countAcks(state, sid, 0n, zxid)']],
     bodies: {
       onFlushed: `

@@ -41,7 +41,8 @@ export const checks: Checks = {
     does(
       [...PROPOSED, ['durable', z(3)]],
       [...appended, 'ACK 1.1', 'ACK 1.2', 'ACK 1.3'],
-      'one flush has written all three transactions, but the leader needs an acknowledgement for each one',
+      'one flush has written all three transactions, ' +
+        'but the leader needs an acknowledgement for each one',
     )
     does(
       [...PROPOSED, ['durable', z(2)], ['durable', z(3)]],
@@ -63,7 +64,8 @@ export const checks: Checks = {
     does(
       [...PROPOSED.slice(0, 2), ['COMMIT', z(1)]],
       ['append 1.1', 'append 1.2', 'commit 1.1'],
-      'a quorum has the transaction on disk, and this server does not have to be part of that quorum',
+      'a quorum has the transaction on disk, ' +
+        'and this server does not have to be part of that quorum',
     )
     does(
       [...PROPOSED.slice(0, 2), ['durable', z(2)], ['COMMIT', z(1)], ['COMMIT', z(2)]],
@@ -161,7 +163,7 @@ export const checks: Checks = {
     ] as readonly Op[])
       feed(state, out, kind, zxid)
     const logged = out.flatMap((effect) =>
-      effect.kind === 'abandon' ? effect.logged.map(({ zxid }) => tellZxid(zxid)) : [],
+      effect.kind === 'abandon' ? effect.logged.map(({ zxid }) => formatZxid(zxid)) : [],
     )
     same(logged, ['1.2', '1.3'], {
       given: [
@@ -171,7 +173,8 @@ export const checks: Checks = {
         'the follower abandons its leader: which transactions does it report as uncommitted?',
       ],
       because:
-        'the follower’s vote in the next election depends on everything that is on its disk (ZOOKEEPER-2845)',
+        'the follower’s vote in the next election depends on everything that is on its ' +
+        'disk (ZOOKEEPER-2845)',
     })
   },
 
@@ -207,9 +210,10 @@ function does(ops: readonly Op[], expected: readonly string[], because: string):
   const state = follower()
   const out: LearnerEffect[] = []
   for (const [kind, zxid] of ops) feed(state, out, kind, zxid)
-  const given = ops.map(
-    ([kind, zxid], i) =>
-      `${i + 1}. ${kind === 'durable' ? `everything up to ${tellZxid(zxid)} is on disk` : `${kind} for ${tellZxid(zxid)}`}`,
+  const given = ops.map(([kind, zxid], i) =>
+    kind === 'durable'
+      ? `${i + 1}. everything up to ${formatZxid(zxid)} is on disk`
+      : `${i + 1}. ${kind} for ${formatZxid(zxid)}`,
   )
   same(out.flatMap(describe), expected, { given, because })
 }
@@ -220,27 +224,27 @@ function feed(state: LearnerState, out: LearnerEffect[], kind: Op[0], zxid: Zxid
     onServingPacket(
       state,
       out,
-      quorumPacket(kind, zxid, kind === 'COMMIT' ? null : utf8(`txn ${tellZxid(zxid)}`)),
+      quorumPacket(kind, zxid, kind === 'COMMIT' ? null : utf8(`txn ${formatZxid(zxid)}`)),
     )
 }
 
 function describe(effect: LearnerEffect): string[] {
   if (effect.kind === 'append' || effect.kind === 'commit')
-    return [`${effect.kind} ${tellZxid(effect.txn.zxid)}`]
-  if (effect.kind === 'send') return [`${effect.packet.kind} ${tellZxid(effect.packet.zxid)}`]
+    return [`${effect.kind} ${formatZxid(effect.txn.zxid)}`]
+  if (effect.kind === 'send') return [`${effect.packet.kind} ${formatZxid(effect.packet.zxid)}`]
   return effect.kind === 'abandon' ? ['abandon'] : []
 }
 
-function tellZxid(zxid: Zxid): string {
+function formatZxid(zxid: Zxid): string {
   return `${zxid >> 32n}.${zxid & 0xffffffffn}`
 }
 
-/** How many proposals come, how many of them are committed, how many more are durable: all as far as there are any. */
+/** Draws a step: some more proposals arrive, are committed, or become durable. */
 function draw(random: Prng): Op {
   return [random.pick(['PROPOSAL', 'COMMIT', 'durable'] as const), BigInt(1 + random.below(3))]
 }
 
-/** The obvious version: three numbers. */
+/** Compares with a simple model of three counters. */
 function play(ops: readonly Op[]): Deviation | null {
   const state = follower()
   let [proposed, committed, durable] = [0, 0, 0]

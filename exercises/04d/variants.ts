@@ -7,7 +7,9 @@ const NEXT = 'if (txn === undefined || txn.zxid !== zxid) {'
 export const wrong: readonly WrongSolution[] = [
   {
     name: 'acks-at-once',
-    tempts: 'It has the proposal, so it says so. What it has is in memory.',
+    tempts:
+      'The follower has received the proposal, so it acknowledges it. ' +
+      'But the proposal is only in memory.',
     caughtBy:
       'when a proposal arrives, the follower writes it to its log, but does not acknowledge it yet',
     edits: [
@@ -20,12 +22,17 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'one-ack-for-all',
     tempts:
-      'The last one stands for all before it. The leader commits each by its own, and a Java leader counts only what is named.',
+      'The last ACK seems to cover all earlier ones. ' +
+      'But the leader counts an ACK only for the proposal that it names.',
     caughtBy: 'once transactions are on disk, the follower acknowledges them one by one, in order',
     bodies: {
       ackFlushed: `
         let last: Zxid | null = null
-        for (let zxid = state.unacked.peek(); zxid !== undefined && zxid <= upTo; zxid = state.unacked.peek()) {
+        for (
+          let zxid = state.unacked.peek();
+          zxid !== undefined && zxid <= upTo;
+          zxid = state.unacked.peek()
+        ) {
           state.unacked.shift()
           last = zxid
         }
@@ -36,14 +43,16 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'all-that-waits-is-durable',
     tempts:
-      'A flush seems to be for everything that was written; but something may have been given to the log since it began.',
+      'A flush seems to cover everything that was written. ' +
+      'But more may have been appended since the flush began.',
     caughtBy: 'once transactions are on disk, the follower acknowledges them one by one, in order',
     edits: [['zxid !== undefined && zxid <= upTo', 'zxid !== undefined']],
   },
   {
     name: 'acks-again',
     tempts:
-      'The disk reports up to where it is; acknowledging all up to there is right, and is done at every report.',
+      'It is right to acknowledge everything that is durable. ' +
+      'But without removing it from the queue, each flush repeats the ACKs.',
     caughtBy: 'each transaction is acknowledged only once',
     bodies: {
       ackFlushed: `
@@ -57,7 +66,8 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'commit-waits-for-the-disk',
     tempts:
-      'A server that shows what its own disk lacks looks careless. With all servers doing that, a client waits for the slowest.',
+      "It looks careless to apply what the follower's own disk lacks. " +
+      'But then clients wait for the slowest disk.',
     caughtBy: 'a follower commits a transaction without waiting for its own disk',
     edits: [
       [
@@ -69,7 +79,8 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'committed-needs-no-ack',
     tempts:
-      'It is committed: nobody waits for this acknowledgement any more. The leader watches who falls behind.',
+      'A committed transaction seems to need no ACK. ' +
+      'But the leader uses ACKs to detect slow followers.',
     caughtBy: 'even if a transaction is already committed, the follower still acknowledges it',
     edits: [
       [
@@ -81,7 +92,8 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'commits-what-is-named',
     tempts:
-      'The COMMIT names its transaction, so that one is looked for. If an earlier COMMIT was lost, the history has a hole.',
+      'A COMMIT names its transaction, so it is natural to search for it. ' +
+      'But if an earlier COMMIT was lost, the history gets a hole.',
     caughtBy:
       'a follower abandons its leader if a COMMIT does not match the oldest uncommitted transaction',
     bodies: {
@@ -97,13 +109,18 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'commits-up-to',
     tempts:
-      'A COMMIT of the third is taken for the first and second too, as with acknowledgements of TCP. Then a lost packet is never noticed.',
+      'A COMMIT seems to cover all earlier transactions, like an ACK in TCP. ' +
+      'But then a lost packet is never noticed.',
     caughtBy:
       'a follower abandons its leader if a COMMIT does not match the oldest uncommitted transaction',
     bodies: {
       onCommit: `
         if (zxid > state.received) return abandon(state, out, 'COMMIT of what is not known')
-        for (let txn = state.pendingTxns.peek(); txn !== undefined && txn.zxid <= zxid; txn = state.pendingTxns.peek()) {
+        for (
+          let txn = state.pendingTxns.peek();
+          txn !== undefined && txn.zxid <= zxid;
+          txn = state.pendingTxns.peek()
+        ) {
           state.pendingTxns.shift()
           out.push({ kind: 'commit', txn })
         }`,
@@ -112,14 +129,16 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'larger-is-enough',
     tempts:
-      'Zxids rise, so a larger one than the last seems to be the next one. One may be missing.',
+      'Zxids increase, so any larger zxid seems to be the next one. ' +
+      'But one may be missing in between.',
     caughtBy:
       'a follower abandons its leader if a proposal does not directly follow the previous one',
     edits: [['!follows(state.received, txn.zxid)', 'txn.zxid <= state.received']],
   },
   {
     name: 'plus-one',
-    tempts: 'The next zxid is one more, unless an epoch has begun.',
+    tempts:
+      'The next zxid is usually larger by one. But that is not true at the start of an epoch.',
     caughtBy:
       'a follower abandons its leader if a proposal does not directly follow the previous one',
     edits: [['!follows(state.received, txn.zxid)', 'txn.zxid !== state.received + 1n']],
@@ -149,12 +168,15 @@ export const right: readonly RightSolution[] = [
         out.push({ kind: 'commit', txn: oldest })
         state.pendingTxns.shift()`,
       ackFlushed: `
-        while ((state.unacked.peek() ?? upTo + 1n) <= upTo) out.push({ kind: 'send', packet: quorumPacket('ACK', state.unacked.shift() as Zxid) })`,
+        while ((state.unacked.peek() ?? upTo + 1n) <= upTo)
+          out.push({ kind: 'send', packet: quorumPacket('ACK', state.unacked.shift() as Zxid) })`,
     },
   },
   {
     name: 'append-first',
-    how: 'It first writes to the log and then fills the queues. What the disk has is taken out as a list.',
+    how:
+      'It first appends to the log, and then fills the queues. ' +
+      'It collects the durable zxids in a list.',
     bodies: {
       logProposal: `
         out.push({ kind: 'append', txn })

@@ -1,9 +1,15 @@
-/** Two series of events that expose a server that acknowledges too early. The simulator plays them line by line on three servers. */
+/**
+ * Two series of events that expose a server that acknowledges too early. The simulator plays them
+ * line by line on three servers.
+ */
 
 /** Adds one line to the series, in the language of `test/scenarios`. */
 export type Say = (line: string) => void
 
-/** A hasty follower acknowledges a sale before the sale is on its disk. With such followers, a confirmed sale is lost in this series. */
+/**
+ * A hasty follower acknowledges a sale before the sale is on its disk. With such followers, a
+ * confirmed sale is lost in this series.
+ */
 export function againstTheHastyFollower(say: Say): void {
   say('start all')
   say('await whole')
@@ -23,7 +29,10 @@ export function againstTheHastyFollower(say: Say): void {
   say('await leader')
 }
 
-/** A hasty leader counts its own ACK before the sale is on its disk. With such a leader, a confirmed sale is lost in this series. */
+/**
+ * A hasty leader counts its own ACK before the sale is on its disk. With such a leader, a confirmed
+ * sale is lost in this series.
+ */
 export function againstTheHastyLeader(say: Say): void {
   say('start all')
   say('await whole')

@@ -1,9 +1,13 @@
 import type { RightSolution, WrongSolution } from '../support/exercise.ts'
 
 const FOLLOWER =
-  "say('slow B 100000')\n  say('send c /seat-1 Ada')\n  say('run 300')\n  say('crash B power')\n  say('crash A kill')\n  say('join C')\n  say('slow B 1')\n  say('start B')\n  say('await leader')"
+  "say('slow B 100000')\n  say('send c /seat-1 Ada')\n  say('run 300')\n" +
+  "  say('crash B power')\n  say('crash A kill')\n  say('join C')\n  say('slow B 1')\n" +
+  "  say('start B')\n  say('await leader')"
 const LEADER =
-  "say('slow A 100000')\n  say('send c /seat-1 Ada')\n  say('run 300')\n  say('crash B kill')\n  say('crash A power')\n  say('join C')\n  say('slow A 1')\n  say('start A')\n  say('await leader')"
+  "say('slow A 100000')\n  say('send c /seat-1 Ada')\n  say('run 300')\n  say('crash B kill')\n" +
+  "  say('crash A power')\n  say('join C')\n  say('slow A 1')\n  say('start A')\n" +
+  "  say('await leader')"
 const FIRST = 'with hasty followers, a confirmed sale is lost in the first series'
 const SECOND = 'with a hasty leader, a confirmed sale is lost in the second series'
 
@@ -11,14 +15,16 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'a-quick-disk',
     tempts:
-      'The follower acknowledges early, so it is caught early. Its disk is done a millisecond later, and before anybody can pull the plug.',
+      'An early ACK seems enough to lose the sale. ' +
+      'But a normal disk finishes a millisecond later, before the crash.',
     caughtBy: FIRST,
     edits: [[FOLLOWER, FOLLOWER.replace("say('slow B 100000')\n  ", '')]],
   },
   {
     name: 'everybody-has-heard-of-it',
     tempts:
-      'One server lies, so one server has to be hit. The third one has the sale on its disk, and any two that elect have it.',
+      'Only one server acknowledges early, so one crash seems enough. ' +
+      'But the third server has the sale on disk too.',
     caughtBy: FIRST,
     edits: [
       [
@@ -33,28 +39,32 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'the-leader-stays',
     tempts:
-      'It is the follower that lies, so the leader is left in peace. It has the sale, and leads on.',
+      'The follower has the bug, so the schedule spares the leader. ' +
+      'But the leader has the sale and keeps leading.',
     caughtBy: FIRST,
     edits: [[FOLLOWER, FOLLOWER.replace("say('crash A kill')\n  ", '')]],
   },
   {
     name: 'all-come-back',
     tempts:
-      'A power cut hits everybody, and everybody comes back. So does the one that has the sale on its disk, and wins the election.',
+      'After a power failure, all servers restart. ' +
+      'But the server that has the sale on disk then wins the election.',
     caughtBy: FIRST,
     edits: [[FOLLOWER, FOLLOWER.replace("say('start B')", "say('start A B')")]],
   },
   {
     name: 'before-anybody-was-told',
     tempts:
-      'The quicker the better: the crash comes right behind the write. Nobody was told anything, so nothing is lost.',
+      'An early crash seems most dangerous. ' +
+      'But the sale was not confirmed yet, so losing it breaks no guarantee.',
     caughtBy: FIRST,
     edits: [[FOLLOWER, FOLLOWER.replace("say('run 300')\n  ", '')]],
   },
   {
     name: 'the-disk-stays-slow',
     tempts:
-      'The disk is slow, and that is all that is wrong with it. A server that cannot start keeps a quorum from serving, whoever lies.',
+      'It is easy to forget to make the disk fast again. ' +
+      'But then the server cannot start, and even correct servers have no quorum.',
     caughtBy: 'with correct servers, the first series does no harm',
     edits: [
       [
@@ -66,28 +76,32 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'the-same-for-the-leader',
     tempts:
-      'What has caught one liar will catch the other. This time the follower tells the truth, and it is the leader’s memory that has to go.',
+      'The schedule for the follower seems to fit the leader too. ' +
+      'But now the follower is correct, and the leader must lose its memory.',
     caughtBy: SECOND,
     edits: [[LEADER, FOLLOWER]],
   },
   {
     name: 'the-follower-that-has-it-stays',
     tempts:
-      'The leader lies and is unplugged. The follower has the sale on its disk, and C cannot win against it.',
+      'Crashing the leader seems enough. ' +
+      'But the follower has the sale on disk, and C cannot win an election against it.',
     caughtBy: SECOND,
     edits: [[LEADER, LEADER.replace("say('crash B kill')\n  ", '')]],
   },
   {
     name: 'the-leader-does-not-come-back',
     tempts:
-      'A leader that has lost its power is out of the game. Then C is alone, and there is no quorum that could forget anything.',
+      'A crashed leader seems to have no further part. ' +
+      'But then C is alone, and no quorum can form without the sale.',
     caughtBy: SECOND,
     edits: [[LEADER, LEADER.replace("say('start A')\n  ", '')]],
   },
   {
     name: 'c-is-cut-off-for-good',
     tempts:
-      'C must not hear of the sale, so it stays away. Who is to elect without those who know?',
+      'C must not receive the sale, so it stays partitioned. ' +
+      'But a quorum without the sale needs C.',
     caughtBy: SECOND,
     edits: [[LEADER, LEADER.replace("say('join C')\n  ", '')]],
   },
@@ -96,10 +110,19 @@ export const wrong: readonly WrongSolution[] = [
 export const right: readonly RightSolution[] = [
   {
     name: 'waits-for-the-answer',
-    how: 'The client waits for its answer, and with correct servers it waits in vain. Here the leader’s messages to one server are held back.',
+    how:
+      'The client waits for its answer, and with correct servers it waits in vain. ' +
+      'Here the leader’s messages to one server are held back.',
     bodies: {
       againstTheHastyFollower: `
-        for (const line of ['start all', 'await whole', 'name A = leader', 'name B = follower', 'name C = follower']) say(line)
+        for (const line of [
+          'start all',
+          'await whole',
+          'name A = leader',
+          'name B = follower',
+          'name C = follower',
+        ])
+          say(line)
         say('client c at A')
         say('block A > C')
         say('slow B 100000')
@@ -113,10 +136,19 @@ export const right: readonly RightSolution[] = [
   },
   {
     name: 'one-more-sale',
-    how: 'There is one normal sale before the failures and one after them, and all seats are read in the end.',
+    how:
+      'There is one normal sale before the failures and one after them, ' +
+      'and all seats are read in the end.',
     bodies: {
       againstTheHastyLeader: `
-        for (const line of ['start all', 'await whole', 'name A = leader', 'name B = follower', 'name C = follower']) say(line)
+        for (const line of [
+          'start all',
+          'await whole',
+          'name A = leader',
+          'name B = follower',
+          'name C = follower',
+        ])
+          say(line)
         say('client c at A')
         say('write c /seat-1 Ada')
         say('part C')

@@ -49,7 +49,8 @@ export const checks: Checks = {
 
   'the transaction contains the znode’s new version number'() {
     const because =
-      'when a server applies the transaction, it writes exactly what the transaction says, without checking anything'
+      'when a server applies the transaction, it writes exactly what the transaction says, ' +
+      'without checking anything'
     outcomes(
       [{ create: '/a' }, { set: '/a' }, { set: '/a' }, 'apply', { set: '/a' }],
       ['create /a', 'set /a to version 1', 'set /a to version 2', 'set /a to version 3'],
@@ -78,7 +79,8 @@ export const checks: Checks = {
 
   'a znode with children cannot be deleted'() {
     const because =
-      '/a can be deleted only if it will have no children after all earlier transactions have been applied'
+      '/a can be deleted only if it will have no children after all earlier ' +
+      'transactions have been applied'
     outcomes(
       [{ create: '/a' }, { create: '/a/b' }, { delete: '/a' }],
       ['create /a', 'create /a/b', 'NOTEMPTY'],
@@ -242,20 +244,24 @@ export const checks: Checks = {
     const txn = leader.ask({ set: '/a', data: '1234' })
     same(txn?.kind === 'setData' ? txn.data?.length : null, 4, {
       given:
-        'Ada creates /a with 2 bytes of data and then writes 4 bytes: how many bytes of data does the second transaction contain?',
+        'Ada creates /a with 2 bytes of data and then writes 4 bytes: ' +
+        'how many bytes of data does the second transaction contain?',
     })
     same(leader.willBe('/a')?.dataLength, 4, {
       given:
-        'Ada creates /a with 2 bytes of data and then writes 4 bytes: what is the dataLength in the record of /a now?',
+        'Ada creates /a with 2 bytes of data and then writes 4 bytes: ' +
+        'what is the dataLength in the record of /a now?',
     })
     same(leader.willBe('/a')?.zxid, 2n, {
       given:
-        'transaction 1 creates /a, and transaction 2 writes to it: what is the zxid in the record of /a now?',
+        'transaction 1 creates /a, and transaction 2 writes to it: ' +
+        'what is the zxid in the record of /a now?',
     })
     leader.ask({ set: '/a' })
     same(leader.willBe('/a')?.dataLength, 0, {
       given:
-        'Ada creates /a, writes 4 bytes, and then sets the data to null: what is the dataLength in the record of /a now?',
+        'Ada creates /a, writes 4 bytes, and then sets the data to null: ' +
+        'what is the dataLength in the record of /a now?',
     })
     leader.ask({ delete: '/a' })
     const root = leader.willBe('/')

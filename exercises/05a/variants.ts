@@ -6,7 +6,8 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'against-the-tree',
     tempts:
-      'The versions are in the tree. But prepared writes are not in the tree yet, so Ada and Ben both get the seat.',
+      'The versions are in the tree. ' +
+      'But prepared writes are not in the tree yet, so Ada and Ben both get the seat.',
     caughtBy: 'a write is checked against the results of all earlier writes',
     edits: [
       [
@@ -19,7 +20,8 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'nothing-is-noted',
     tempts:
-      'The transaction contains the whole change, and will be applied soon. But until then, the next request sees the old version.',
+      'The transaction contains the whole change, and will be applied soon. ' +
+      'But until then, the next request sees the old version.',
     caughtBy: 'a write is checked against the results of all earlier writes',
     edits: [[SET, '']],
     visibleWithin: 1,
@@ -33,7 +35,8 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'the-wish-and-one',
     tempts:
-      'The client says which version it has seen, so you add 1 to that version. But if the client sends -1, the result is always 0.',
+      'The client says which version it has seen, so you add 1 to that version. ' +
+      'But if the client sends -1, the result is always 0.',
     caughtBy: 'the transaction contains the znode’s new version number',
     edits: [
       [
@@ -46,7 +49,8 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'only-the-version-is-noted',
     tempts:
-      'The next request needs the version. But a quota also needs the length, and the zxid says when the record can be dropped.',
+      'The next request needs the version. ' +
+      'But a quota also needs the length, and the zxid says when the record can be dropped.',
     caughtBy:
       'the transaction contains the new data, and the next request sees the updated dataLength',
     edits: [[SET, 'context.changes.add({ ...node, version: newVersion })']],
@@ -55,7 +59,8 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'the-parent-keeps-the-child',
     tempts:
-      'Only the child is deleted. But the parent’s record holds the number of children, and the next delete needs that number.',
+      'Only the child is deleted. But the parent’s record holds the number of children, ' +
+      'and the next delete needs that number.',
     caughtBy: 'a znode with children cannot be deleted',
     edits: [['changes.change(parent, zxid, { childCount: parent.childCount - 1 })', '']],
   },
@@ -75,7 +80,8 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'children-before-version',
     tempts:
-      'The check for children seems more important than the check of the version, so you put it first.',
+      'The check for children seems more important than the check of the version, ' +
+      'so you put it first.',
     caughtBy: 'if a request fails several checks, the client gets the error from the first one',
     edits: [
       [
@@ -87,7 +93,8 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'quota-of-the-whole',
     tempts:
-      'The quota limits bytes, so you pass the length of the new data. But then the replaced bytes are counted twice.',
+      'The quota limits bytes, so you pass the length of the new data. ' +
+      'But then the replaced bytes are counted twice.',
     caughtBy: 'when data is replaced, only the increase in bytes counts towards the quota',
     edits: [
       [
@@ -122,7 +129,12 @@ export const right: readonly RightSolution[] = [
         const dataLength = data?.length ?? 0
         requireQuota(context, path, 0, dataLength - before.dataLength)
         if (version !== -1 && version !== before.version) refuse('BADVERSION')
-        const after = { ...before, zxid: context.zxid, version: (before.version + 1) | 0, dataLength }
+        const after = {
+          ...before,
+          zxid: context.zxid,
+          version: (before.version + 1) | 0,
+          dataLength,
+        }
         context.changes.add(after)
         return { kind: 'setData', path, data, version: after.version }`,
       removal: `
@@ -134,7 +146,9 @@ export const right: readonly RightSolution[] = [
   },
   {
     name: 'all-conditions-first',
-    how: 'One helper checks the session and the path. The call that checks the version has its own name, although its result is not used.',
+    how:
+      'One helper checks the session and the path. ' +
+      'The call that checks the version has its own name, although its result is not used.',
     bodies: {
       prepareDelete: `
         requireSession(context)
@@ -145,7 +159,9 @@ export const right: readonly RightSolution[] = [
         const node = requireNode(context, path)
         const isWanted = version === -1 || version === node.version
         if (!isWanted) return refuse('BADVERSION')
-        return node.childCount === 0 ? removal(context, 'delete', parent, node) : refuse('NOTEMPTY')`,
+        return node.childCount === 0
+          ? removal(context, 'delete', parent, node)
+          : refuse('NOTEMPTY')`,
     },
   },
 ]

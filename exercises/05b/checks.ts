@@ -34,7 +34,8 @@ export const checks: Checks = {
         },
       ],
       [
-        'multi: create /a; create /a/b; set /a to version 1; set /a to version 2; delete /a/b; delete /a',
+        'multi: create /a; create /a/b; set /a to version 1; set /a to version 2; ' +
+          'delete /a/b; delete /a',
       ],
       'the later operations depend on the results of the earlier ones',
     )
@@ -78,7 +79,8 @@ export const checks: Checks = {
         'multi: set /a to version 2; NONODE',
         'set /a to version 2',
       ],
-      'an earlier request set /a to version 1, and that change must be kept even though it has not been applied yet',
+      'an earlier request set /a to version 1, ' +
+        'and that change must be kept even though it has not been applied yet',
     )
     outcomes(
       [
@@ -145,7 +147,8 @@ export const checks: Checks = {
     }
     same(thrown, 'create /b', {
       given:
-        'a multi tries to create /b and a TTL znode, but the time to live is missing; a second request then creates /b',
+        'a multi tries to create /b and a TTL znode, but the time to live is missing; ' +
+        'a second request then creates /b',
       because: 'the multi is malformed, so all of its changes must be rolled back',
     })
     const txn = leader.ask({

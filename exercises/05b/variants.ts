@@ -9,7 +9,8 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'what-could-be-done',
     tempts:
-      'You carry out every operation that is possible. But that is only a batch, which separate requests already give you.',
+      'You carry out every operation that is possible. ' +
+      'But that is only a batch, which separate requests already give you.',
     caughtBy: 'if one operation is refused, the whole multi is undone',
     edits: [
       [ROLL_BACK, ''],
@@ -19,28 +20,32 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'no-roll-back',
     tempts:
-      'The transaction contains an error, so none of it is applied. But the leader still relies on the changes that it recorded.',
+      'The transaction contains an error, so none of it is applied. ' +
+      'But the leader still relies on the changes that it recorded.',
     caughtBy: 'if one operation is refused, the whole multi is undone',
     edits: [[ROLL_BACK, '']],
   },
   {
     name: 'back-to-the-tree',
     tempts:
-      'Rolling back seems to mean returning to the tree. But that also discards the outstanding changes of other requests.',
+      'Rolling back seems to mean returning to the tree. ' +
+      'But that also discards the outstanding changes of other requests.',
     caughtBy: 'a refused multi does not undo earlier requests',
     edits: [[ROLL_BACK, 'context.changes.rollBack(0)']],
   },
   {
     name: 'back-to-the-last-one',
     tempts:
-      'You roll back only the refused operation, as with a savepoint. But that operation has not changed anything.',
+      'You roll back only the refused operation, as with a savepoint. ' +
+      'But that operation has not changed anything.',
     caughtBy: 'if one operation is refused, the whole multi is undone',
     edits: [[ROLL_BACK, 'context.changes.rollBack(context.changes.mark())']],
   },
   {
     name: 'each-against-the-same-state',
     tempts:
-      'All the operations happen at the same moment, so you check each one against the state before the multi.',
+      'All the operations happen at the same moment, ' +
+      'so you check each one against the state before the multi.',
     caughtBy: 'each operation is checked as if the operations before it had already taken effect',
     edits: [
       [
@@ -52,21 +57,24 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'ends-at-the-refusal',
     tempts:
-      'After a refusal, there seems to be nothing more to say. But then a client sends five operations and gets three results.',
+      'After a refusal, there seems to be nothing more to say. ' +
+      'But then a client sends five operations and gets three results.',
     caughtBy: 'once an operation is refused, the remaining operations are not tried',
     edits: [[SKIP, 'break']],
   },
   {
     name: 'each-has-its-own-code',
     tempts:
-      'The client may want to know what else is wrong. But later operations are checked against a state that will never exist.',
+      'The client may want to know what else is wrong. ' +
+      'But later operations are checked against a state that will never exist.',
     caughtBy: 'once an operation is refused, the remaining operations are not tried',
     edits: [['if (failure !== 0) {', 'if (failure === 1) {']],
   },
   {
     name: 'one-code-for-all',
     tempts:
-      'The multi failed for one reason, so every operation gets that code. But then the client cannot tell which one was refused.',
+      'The multi failed for one reason, so every operation gets that code. ' +
+      'But then the client cannot tell which one was refused.',
     caughtBy: 'once an operation is refused, the remaining operations are not tried',
     edits: [
       [
@@ -78,14 +86,16 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'refused-as-a-whole',
     tempts:
-      'A refused request becomes an error transaction, so you do not catch the refusal. The client never learns which operation failed.',
+      'A refused request becomes an error transaction, so you do not catch the refusal. ' +
+      'The client never learns which operation failed.',
     caughtBy: 'if one operation is refused, the whole multi is undone',
     edits: [["txns.push({ kind: 'error', err: failure })", 'throw error']],
   },
   {
     name: 'everything-is-a-refusal',
     tempts:
-      'All errors look alike. But only a refusal has an error code, and catching other errors hides a bug in the client or the server.',
+      'All errors look alike. But only a refusal has an error code, ' +
+      'and catching other errors hides a bug in the client or the server.',
     caughtBy: 'an error that is not a Refusal is rethrown',
     edits: [
       [RETHROW, ''],
@@ -100,7 +110,9 @@ export const wrong: readonly WrongSolution[] = [
 export const right: readonly RightSolution[] = [
   {
     name: 'two-passes',
-    how: 'It goes on until an operation is refused, and then fills up the results for the remaining ones.',
+    how:
+      'It goes on until an operation is refused, ' +
+      'and then fills up the results for the remaining ones.',
     bodies: {
       prepareMulti: `
         const operations = decodeMulti(payload)
@@ -113,7 +125,8 @@ export const right: readonly RightSolution[] = [
           context.changes.rollBack(mark)
           txns.push({ kind: 'error', err: error.code })
         }
-        while (txns.length < operations.length) txns.push({ kind: 'error', err: KeeperErrorCode.RUNTIMEINCONSISTENCY })
+        while (txns.length < operations.length)
+          txns.push({ kind: 'error', err: KeeperErrorCode.RUNTIMEINCONSISTENCY })
         return { kind: 'multi', txns }`,
     },
   },

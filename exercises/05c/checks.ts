@@ -25,7 +25,8 @@ export const checks: Checks = {
     outcomes(
       [{ create: '/a' }, { create: '/a/b' }, 'apply', { create: '/a/c' }],
       ['create /a', 'create /a/b', 'create /a/c'],
-      'an earlier request creates the parent, so the parent will exist by the time its children are created',
+      'an earlier request creates the parent, ' +
+        'so the parent will exist by the time its children are created',
     )
     outcomes(
       [{ create: '/a/b' }, { create: '/a' }, { delete: '/a' }, { create: '/a/b' }],
@@ -54,7 +55,8 @@ export const checks: Checks = {
 
   'sequential znodes are numbered in order, even while earlier requests are still waiting to be applied'() {
     const because =
-      'the counter must include the requests that are still under way, or two znodes would get the same name'
+      'the counter must include the requests that are still under way, ' +
+      'or two znodes would get the same name'
     outcomes(
       [number('/n-'), number('/n-'), ['ben', number('/n-')]],
       ['create /n-0000000000', 'create /n-0000000001', 'create /n-0000000002'],
@@ -140,7 +142,8 @@ export const checks: Checks = {
 
   'an ephemeral znode cannot have children'() {
     const because =
-      'an ephemeral znode is deleted when its session ends, so any children would be left without a parent'
+      'an ephemeral znode is deleted when its session ends, ' +
+      'so any children would be left without a parent'
     outcomes(
       [{ create: '/a', mode: 'EPHEMERAL' }, { create: '/a/b' }, 'apply', { create: '/a/b' }],
       ['create /a', 'NOCHILDRENFOREPHEMERALS', 'NOCHILDRENFOREPHEMERALS'],
@@ -281,9 +284,11 @@ export const checks: Checks = {
     const root = leader.willBe('/')
     same([root?.childCount, root?.cversion, root?.zxid], [2, 1, 1n], {
       given:
-        'transaction 1 creates /a: what are the childCount, cversion and zxid in the root’s record now?',
+        'transaction 1 creates /a: what are the childCount, ' +
+        'cversion and zxid in the root’s record now?',
       because:
-        'the built-in znode /zookeeper is counted in the root’s childCount, but not in the root’s cversion',
+        'the built-in znode /zookeeper is counted in the root’s childCount, ' +
+        'but not in the root’s cversion',
     })
     const { zxid, exists, version, cversion, aversion, childCount, dataLength, ephemeralOwner } =
       leader.willBe('/a') ?? {}
@@ -301,7 +306,8 @@ export const checks: Checks = {
       },
       {
         given:
-          'transaction 1 creates /a with four bytes of data: what does the next request see in the record of /a?',
+          'transaction 1 creates /a with four bytes of data: ' +
+          'what does the next request see in the record of /a?',
       },
     )
     same(leader.willBe('/a')?.acl, OPEN_ACL_UNSAFE, {
@@ -329,7 +335,7 @@ export const checks: Checks = {
   },
 }
 
-/** Creates one node by its operation, and tells the transaction. */
+/** Prepares one create request, and formats the resulting transaction. */
 function made(
   type: number,
   path: string,
@@ -358,8 +364,7 @@ function prepared(
   const txn = leader.prepare(newRequest(sessionOf('ada'), 0, type, payload, [], 0, 0))
   if (!('parentCVersion' in txn)) return { leader, txn: txn.kind }
   const told = `${txn.kind} ${txn.path}, parentCVersion ${txn.parentCVersion}`
-  return {
-    leader,
-    txn: `${told}${'ttl' in txn ? `, ttl ${txn.ttl}` : ''}${'ephemeral' in txn && txn.ephemeral ? ', ephemeral' : ''}`,
-  }
+  const ttl = 'ttl' in txn ? `, ttl ${txn.ttl}` : ''
+  const ephemeral = 'ephemeral' in txn && txn.ephemeral ? ', ephemeral' : ''
+  return { leader, txn: told + ttl + ephemeral }
 }

@@ -2,7 +2,8 @@ import type { RightSolution, WrongSolution } from '../support/exercise.ts'
 
 const NAME = 'sequencePath(wish.path, parent.cversion)'
 const PARENT =
-  'context.changes.change(parent, zxid, { cversion: parentCVersion, childCount: parent.childCount + 1 })'
+  'context.changes.change(parent, zxid, { cversion: parentCVersion, childCount: ' +
+  'parent.childCount + 1 })'
 const CVERSION = 'const parentCVersion = (parent.cversion + 1) | 0'
 const THERE = "if (context.changes.get(path) !== undefined) refuse('NODEEXISTS')"
 
@@ -10,7 +11,8 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'number-of-children',
     tempts:
-      'The next number seems to be the number of children. But after a deletion, the last number is given out again.',
+      'The next number seems to be the number of children. ' +
+      'But after a deletion, the last number is given out again.',
     caughtBy: 'two children of the same parent never get the same number',
     edits: [[NAME, 'sequencePath(wish.path, parent.childCount)']],
     visibleWithin: 1,
@@ -18,7 +20,8 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'the-counter-in-the-tree',
     tempts:
-      'The counter belongs to a znode, so you read it from the tree. But then ten simultaneous requests get the same number.',
+      'The counter belongs to a znode, so you read it from the tree. ' +
+      'But then ten simultaneous requests get the same number.',
     caughtBy:
       'sequential znodes are numbered in order, even while earlier requests are still waiting to be applied',
     edits: [
@@ -32,7 +35,8 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'counted-before',
     tempts:
-      'You increment the counter and then use it, so the first znode gets number 1. The counter must be used first.',
+      'You increment the counter and then use it, so the first znode gets number 1. ' +
+      'The counter must be used first.',
     caughtBy:
       'sequential znodes are numbered in order, even while earlier requests are still waiting to be applied',
     edits: [[NAME, 'sequencePath(wish.path, parent.cversion + 1)']],
@@ -40,7 +44,8 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'only-numbers-count',
     tempts:
-      'The counter seems to be only for sequential znodes. But it is also the version of the list of children.',
+      'The counter seems to be only for sequential znodes. ' +
+      'But it is also the version of the list of children.',
     caughtBy: 'two children of the same parent never get the same number',
     edits: [
       [CVERSION, 'const parentCVersion = (parent.cversion + (isSequential(flags) ? 1 : 0)) | 0'],
@@ -49,7 +54,8 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'the-parent-is-not-noted',
     tempts:
-      'The request does not create the parent, so you leave its record alone. But the next name depends on the parent’s counter.',
+      'The request does not create the parent, so you leave its record alone. ' +
+      'But the next name depends on the parent’s counter.',
     caughtBy:
       'sequential znodes are numbered in order, even while earlier requests are still waiting to be applied',
     edits: [[PARENT, '']],
@@ -58,14 +64,16 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'is-it-in-the-tree',
     tempts:
-      'The tree knows whether a znode exists. But it does not know about the requests that are still under way.',
+      'The tree knows whether a znode exists. ' +
+      'But it does not know about the requests that are still under way.',
     caughtBy: 'a create request is refused if the znode already exists',
     edits: [[THERE, "if (context.database.tree.getNode(path) !== undefined) refuse('NODEEXISTS')"]],
   },
   {
     name: 'checked-without-its-number',
     tempts:
-      'You validate the client’s path, as for other requests. But the name is not complete yet, and may consist of just the number.',
+      'You validate the client’s path, as for other requests. ' +
+      'But the name is not complete yet, and may consist of just the number.',
     caughtBy: 'only the sequential modes add a number to the name',
     edits: [
       [
@@ -77,7 +85,8 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'an-owner-only-when-it-is-applied',
     tempts:
-      'Applying the transaction sets the owner, so you leave it out of the record. Until then, an ephemeral znode can get children.',
+      'Applying the transaction sets the owner, so you leave it out of the record. ' +
+      'Until then, an ephemeral znode can get children.',
     caughtBy: 'an ephemeral znode cannot have children',
     edits: [
       [
@@ -89,24 +98,28 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'any-owner-is-a-session',
     tempts:
-      'A znode with an owner seems to be ephemeral. But containers and TTL znodes also have an owner, which is not a session.',
+      'A znode with an owner seems to be ephemeral. ' +
+      'But containers and TTL znodes also have an owner, which is not a session.',
     caughtBy: 'an ephemeral znode cannot have children',
     edits: [['isEphemeralOwner(parent.ephemeralOwner)', 'parent.ephemeralOwner !== 0n']],
   },
   {
     name: 'two-modes-with-a-number',
     tempts:
-      'Most people learn four modes: persistent and ephemeral, each with or without a number. But there are seven.',
+      'Most people learn four modes: persistent and ephemeral, each with or without a number. ' +
+      'But there are seven.',
     caughtBy: 'only the sequential modes add a number to the name',
     bodies: {
       isSequential:
-        'return flags === CreateMode.PERSISTENT_SEQUENTIAL || flags === CreateMode.EPHEMERAL_SEQUENTIAL',
+        'return flags === CreateMode.PERSISTENT_SEQUENTIAL || flags === ' +
+        'CreateMode.EPHEMERAL_SEQUENTIAL',
     },
   },
   {
     name: 'everybody-may-own',
     tempts:
-      'Any session seems able to create ephemeral znodes. But only one server knows a local session, so the others cannot end it.',
+      'Any session seems able to create ephemeral znodes. ' +
+      'But only one server knows a local session, so the others cannot end it.',
     caughtBy:
       'a create request is refused if its session has moved, or if a local session asks for an ephemeral znode',
     edits: [
@@ -121,7 +134,9 @@ export const wrong: readonly WrongSolution[] = [
 export const right: readonly RightSolution[] = [
   {
     name: 'one-kind-of-transaction',
-    how: 'It first puts together what all transactions have in common. The owner comes from a table.',
+    how:
+      'It first puts together what all transactions have in common. ' +
+      'The owner comes from a table.',
     bodies: {
       prepareCreate: `
         checkFlags(type, wish, context.rules.extendedTypes)
@@ -133,7 +148,9 @@ export const right: readonly RightSolution[] = [
         if (acl === null) return refuse('INVALIDACL')
         const parent = requireNode(context, above)
         requirePermission(context, parent.acl, Perms.CREATE)
-        const path = isSequential(wish.flags) ? sequencePath(wish.path, parent.cversion) : wish.path
+        const path = isSequential(wish.flags)
+          ? sequencePath(wish.path, parent.cversion)
+          : wish.path
         if (validatePath(path) !== null) return refuse('BADARGUMENTS')
         if (context.changes.get(path)) return refuse('NODEEXISTS')
         if (isEphemeralOwner(parent.ephemeralOwner)) return refuse('NOCHILDRENFOREPHEMERALS')
@@ -142,20 +159,42 @@ export const right: readonly RightSolution[] = [
         requireQuota(context, path, 1, dataLength)
         const { zxid } = context
         const ephemeralOwner = ownerOf(type, ephemeral ? context.sessionId : 0n, wish.ttl)
-        context.changes.add({ zxid, path, exists: true, acl, version: 0, cversion: 0, aversion: 0, ephemeralOwner, childCount: 0, dataLength })
-        const after = { ...parent, zxid, cversion: (parent.cversion + 1) | 0, childCount: parent.childCount + 1 }
+        context.changes.add({
+          zxid,
+          path,
+          exists: true,
+          acl,
+          version: 0,
+          cversion: 0,
+          aversion: 0,
+          ephemeralOwner,
+          childCount: 0,
+          dataLength,
+        })
+        const after = {
+          ...parent,
+          zxid,
+          cversion: (parent.cversion + 1) | 0,
+          childCount: parent.childCount + 1,
+        }
         context.changes.add(after)
         const common = { path, data, acl, parentCVersion: after.cversion }
         if (type === OpCode.createContainer) return { kind: 'createContainer', ...common }
         if (type === OpCode.createTTL) return { kind: 'createTTL', ...common, ttl: wish.ttl }
-        return type === OpCode.create ? { kind: 'create', ...common, ephemeral } : { kind: 'create2', ...common, ephemeral }`,
+        return type === OpCode.create
+          ? { kind: 'create', ...common, ephemeral }
+          : { kind: 'create2', ...common, ephemeral }`,
       isSequential:
-        'return new Set<number>([CreateMode.PERSISTENT_SEQUENTIAL, CreateMode.EPHEMERAL_SEQUENTIAL, CreateMode.PERSISTENT_SEQUENTIAL_WITH_TTL]).has(flags)',
+        'return new Set<number>([CreateMode.PERSISTENT_SEQUENTIAL, ' +
+        'CreateMode.EPHEMERAL_SEQUENTIAL, ' +
+        'CreateMode.PERSISTENT_SEQUENTIAL_WITH_TTL]).has(flags)',
     },
   },
   {
     name: 'owner-by-type',
-    how: 'A `switch` chooses the owner, and the name of the mode says whether the znode gets a number.',
+    how:
+      'A `switch` chooses the owner, ' +
+      'and the name of the mode says whether the znode gets a number.',
     bodies: {
       ownerOf: `
         switch (type) {
@@ -167,7 +206,8 @@ export const right: readonly RightSolution[] = [
             return session
         }`,
       isSequential:
-        "return Object.entries(CreateMode).some(([name, mode]) => mode === flags && name.includes('SEQUENTIAL'))",
+        'return Object.entries(CreateMode).some(([name, ' +
+        "mode]) => mode === flags && name.includes('SEQUENTIAL'))",
     },
   },
 ]

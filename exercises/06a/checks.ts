@@ -11,7 +11,9 @@ export const checks: Checks = {
     for (const [sid, elapsed] of combinations(SIDS, TIMES)) {
       const id = initialSessionId(sid, elapsed)
       same(BigInt.asUintN(64, id) >> 56n, sid, {
-        given: `server ${sid} starts when its clock shows ${elapsed} ms, and its first id is ${show(id)}: what is the top byte?`,
+        given:
+          `server ${sid} starts when its clock shows ${elapsed} ms, ` +
+          `and its first id is ${show(id)}: what is the top byte?`,
         because: 'this byte ensures that different servers generate different ids',
       })
     }
@@ -20,7 +22,9 @@ export const checks: Checks = {
   'the top byte is followed by forty bits from the clock and then sixteen zero bits'() {
     for (const [sid, elapsed] of combinations([1n, 2n, 200n], TIMES)) {
       const id = initialSessionId(sid, elapsed)
-      const given = `server ${sid} starts when its clock shows ${elapsed} ms, and its first id is ${show(id)}`
+      const given =
+        `server ${sid} starts when its clock shows ${elapsed} ms, ` +
+        `and its first id is ${show(id)}`
       same((BigInt.asUintN(56, id) >> 16n) as bigint, BigInt(elapsed), {
         given: `${given}: what are the forty bits after the top byte?`,
       })
@@ -38,7 +42,9 @@ export const checks: Checks = {
       [2 ** 40, 2 ** 40 + 5, 2 ** 41 + 7, 2 ** 45],
     )) {
       same(show(initialSessionId(sid, elapsed)), show(idOf(sid, elapsed)), {
-        given: `server ${sid} starts when its clock shows ${elapsed} ms, a value that does not fit in forty bits`,
+        given:
+          `server ${sid} starts when its clock shows ${elapsed} ms, ` +
+          'a value that does not fit in forty bits',
       })
     }
   },
@@ -78,7 +84,8 @@ export const checks: Checks = {
     same(show(initialSessionId(128n, 0)), show(-(1n << 63n) + 1n), {
       given: 'server 128 starts when its clock shows 0 ms',
       because:
-        'the value 0x8000000000000000 is reserved for containers, so the server starts with the next number',
+        'the value 0x8000000000000000 is reserved for containers, ' +
+        'so the server starts with the next number',
     })
     same(show(initialSessionId(128n, 1)), show(idOf(128n, 1)), {
       given: 'server 128 starts when its clock shows 1 ms',
@@ -96,13 +103,15 @@ export const checks: Checks = {
       [-5, 4000],
     ] as const) {
       same(negotiateTimeout(asked, 4000, 40_000), expected, {
-        given: `the server allows timeouts from 4000 to 40000 ms, and the client asks for ${asked} ms`,
+        given:
+          'the server allows timeouts from 4000 to 40000 ms, ' +
+          `and the client asks for ${asked} ms`,
       })
     }
   },
 }
 
-/** By strings of bits. */
+/** The expected id, computed independently with strings of bits. */
 function idOf(sid: bigint, elapsed: number): bigint {
   const bits = (value: bigint, width: number) =>
     BigInt.asUintN(width, value).toString(2).padStart(width, '0')

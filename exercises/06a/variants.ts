@@ -7,52 +7,59 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'clock-into-the-top-byte',
     tempts:
-      'The clock fits into forty bits for 34 years, so nobody masks it. A clock that starts in 1970 does not (ZOOKEEPER-1622).',
+      'The clock fits into forty bits for 34 years, so a mask seems unnecessary. ' +
+      'But a clock that starts in 1970 does not fit (ZOOKEEPER-1622).',
     caughtBy: 'the time is truncated to forty bits, so it cannot overwrite the server’s number',
     edits: [[TIME, 'BigInt(Math.floor(elapsed)) << 16n']],
   },
   {
     name: 'no-room-for-counting',
     tempts:
-      'The clock is put right below the server’s byte from the bottom: then each new session has the number of a later life.',
+      'It is simplest to put the clock into the lowest bits. ' +
+      'But new sessions then get the ids that a restarted server will use.',
     caughtBy: 'the top byte is followed by forty bits from the clock and then sixteen zero bits',
     edits: [[TIME, TIME.replace('<< 16n', '<< 0n')]],
   },
   {
     name: 'unsigned',
     tempts:
-      'A bigint has no sign bit in the way, so the large number looks right until it is written into a long.',
+      'A bigint has no sign bit, so the large number looks right until it is written as a long.',
     caughtBy: 'the id is a signed 64-bit number',
     edits: [[ID, ID.replace('asIntN', 'asUintN')]],
   },
   {
     name: 'whole-sid-on-top',
-    tempts: 'Nobody cuts the id off: server 257 makes a number that does not fit.',
+    tempts:
+      'Server ids are usually small, so a mask seems unnecessary. ' +
+      'But the id of server 257 does not fit into one byte.',
     caughtBy: 'the id is a signed 64-bit number',
     edits: [[ID, '(sid << 56n) | time']],
   },
   {
     name: 'container-mark-given',
-    tempts: 'One number in 2^64 will never come up. Server 128 in the first millisecond gives it.',
+    tempts:
+      'One reserved number among 2^64 seems unreachable. ' +
+      'But server 128 produces it in its first millisecond.',
     caughtBy: 'the value reserved for containers is never used as a session id',
     edits: [['return id === CONTAINER_OWNER ? id + 1n : id', 'return id']],
   },
   {
     name: 'sid-at-the-bottom',
     tempts:
-      'The time first makes ids sort by age; counting up then runs into the next server’s numbers.',
+      'With the time first, ids sort by age. ' +
+      'But counting upwards then runs into the ids of the next server.',
     caughtBy: 'the top byte of an id is the server’s number',
     edits: [[ID, 'BigInt.asIntN(64, (time << 8n) | BigInt.asUintN(8, sid))']],
   },
   {
     name: 'clock-rounded',
-    tempts: 'Rounding is what one does with fractions.',
+    tempts: 'It is natural to round a fractional time. But it must be rounded down.',
     caughtBy: 'fractions of a millisecond are dropped',
     edits: [['Math.floor(elapsed)', 'Math.round(elapsed)']],
   },
   {
     name: 'limits-crossed',
-    tempts: 'min and max are easily taken the wrong way round: the least of the largest.',
+    tempts: 'It is easy to swap `min` and `max` when clamping a value.',
     caughtBy: 'a client gets the timeout that it asks for, within the server’s limits',
     edits: [['Math.min(Math.max(asked, min), max)', 'Math.max(Math.min(asked, min), max)']],
     visibleWithin: 1,

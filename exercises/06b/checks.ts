@@ -15,7 +15,9 @@ export const checks: Checks = {
         queue.update('ada', timeout, now)
         for (let time = now; time < now + timeout; time++) {
           same(queue.poll(time), [], {
-            given: `the interval is ${TICK} ms; ada gets a ${timeout} ms timeout at time ${now}; poll is called at time ${time}`,
+            given:
+              `the interval is ${TICK} ms; ada gets a ${timeout} ms timeout at time ${now}; ` +
+              `poll is called at time ${time}`,
             because: NEVER_EARLY,
           })
         }
@@ -28,7 +30,9 @@ export const checks: Checks = {
       for (const timeout of [1, 5, 10, 20, 35]) {
         const queue = new ExpiryQueue<string>(TICK, now)
         queue.update('ada', timeout, now)
-        const given = `the interval is ${TICK} ms; ada gets a ${timeout} ms timeout at time ${now}; poll is called at time ${now + timeout + TICK}`
+        const given =
+          `the interval is ${TICK} ms; ada gets a ${timeout} ms timeout at time ${now}; ` +
+          `poll is called at time ${now + timeout + TICK}`
         same(queue.poll(now + timeout + TICK), ['ada'], {
           given,
           because: 'rounding up delays a deadline by at most one interval',
@@ -115,7 +119,8 @@ export const checks: Checks = {
     ] as const)
       queue.update(name, timeout, 0)
     const given =
-      'five timeouts are set (dan: 42 ms, ada: 5 ms, cleo: 31 ms, ben: 6 ms, eve: 500 ms); poll is first called at time 100'
+      'five timeouts are set (dan: 42 ms, ada: 5 ms, cleo: 31 ms, ben: 6 ms, eve: 500 ms); ' +
+      'poll is first called at time 100'
     same(queue.poll(100), ['ada', 'ben', 'cleo', 'dan'], { given })
     same(queue.poll(110), [], { given: `${given}, and again at time 110` })
   },
@@ -172,7 +177,7 @@ export const checks: Checks = {
       length: 40,
       draw,
       play,
-      tell: tellOp,
+      tell: formatOp,
       given: `the interval is ${TICK} ms`,
     })
   },
@@ -196,7 +201,7 @@ function draw(random: Prng): Op {
   return kind === 'remove' ? { kind, name, after } : { kind, after }
 }
 
-/** The obvious version: everybody with a deadline in a list. */
+/** Compares with a simple model: a list of sessions and their deadlines. */
 function play(ops: readonly Op[]): Deviation | null {
   const queue = new ExpiryQueue<string>(TICK, 0)
   let waiting: { readonly name: string; readonly deadline: number }[] = []
@@ -224,7 +229,7 @@ function play(ops: readonly Op[]): Deviation | null {
   return null
 }
 
-function tellOp(op: Op): string {
+function formatOp(op: Op): string {
   const told =
     op.kind === 'update'
       ? `${op.name}’s timeout is set to ${op.timeout} ms`

@@ -7,13 +7,16 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'rounds-down',
     tempts:
-      'Which bucket a time lies in is found by rounding down, and the bucket is named by its beginning.',
+      'Rounding down is the usual way to find a bucket. ' +
+      'But then a session expires before its timeout.',
     caughtBy: 'no element expires before its deadline',
     edits: [[ROUND_UP, 'return Math.floor(time / this.interval) * this.interval']],
   },
   {
     name: 'rounds-to-the-nearest',
-    tempts: 'On average it is exact.',
+    tempts:
+      'Rounding to the nearest tick is exact on average. ' +
+      'But half of all sessions then expire too early.',
     caughtBy: 'no element expires before its deadline',
     edits: [[ROUND_UP, 'return Math.round(time / this.interval) * this.interval']],
   },
@@ -28,7 +31,8 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'old-bucket-not-left',
     tempts:
-      'The element is put where it belongs now; that it is also still where it was shows only when that bucket is due.',
+      'It is easy to add the element to its new bucket and forget the old one. ' +
+      'That shows only when the old bucket is due.',
     caughtBy: 'an update can make the deadline later or earlier',
     edits: [['if (former !== undefined) this.leave(element, former)', '']],
     visibleWithin: 10,
@@ -36,7 +40,8 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'only-prolongs',
     tempts:
-      'A touch is a sign of life, so it seems it can only prolong. A client that reconnects may ask for less.',
+      'A touch seems only ever to extend a session. ' +
+      'But a client that reconnects may ask for a shorter timeout.',
     caughtBy: 'an update can make the deadline later or earlier',
     edits: [
       ['if (deadline === former) return', 'if (former !== undefined && deadline <= former) return'],
@@ -45,7 +50,8 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'one-bucket-a-poll',
     tempts:
-      'The timer polls once an interval, so one bucket seems to be due. After a pause it is many.',
+      'The timer polls once per interval, so only one bucket seems to be due. ' +
+      'But after a pause, many are.',
     caughtBy:
       'after a long pause, poll returns everything that has expired, earliest deadline first',
     bodies: {
@@ -61,7 +67,8 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'skips-to-the-last-bucket',
     tempts:
-      'After a pause one jumps to the present interval; what was due in between is never looked at again.',
+      'After a pause, it is natural to jump to the current interval. ' +
+      'But the buckets in between are then never polled.',
     caughtBy:
       'after a long pause, poll returns everything that has expired, earliest deadline first',
     edits: [
@@ -74,19 +81,21 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'bucket-not-emptied',
     tempts:
-      'Everything in the bucket has been told, and poll never comes back to it. But it is still there.',
+      '`poll` never returns to an expired bucket, so removing it seems unnecessary. ' +
+      'But it stays in memory.',
     caughtBy: 'the listing shows exactly the elements that are still in the queue',
     edits: [['      this.buckets.delete(this.nextDeadline)\n', '']],
   },
   {
     name: 'empty-bucket-stays',
-    tempts: 'An empty set does no harm when it is polled, only in the listing, and in memory.',
+    tempts:
+      'An empty bucket does no harm in `poll`. But it takes memory, and appears in the listing.',
     caughtBy: 'the listing shows exactly the elements that are still in the queue',
     edits: [['if (bucket?.size === 0) this.buckets.delete(deadline)', '']],
   },
   {
     name: 'strictly-before-now',
-    tempts: '"Has come" taken for "has passed": each expiry waits for one more tick.',
+    tempts: 'It is easy to write `<` for `<=`. Each expiry then waits for one more tick.',
     caughtBy: 'an element expires at most one interval late',
     edits: [[POLL_LOOP, 'for (; this.nextDeadline < now; this.nextDeadline += this.interval) {']],
   },
@@ -95,10 +104,14 @@ export const wrong: readonly WrongSolution[] = [
 export const right: readonly RightSolution[] = [
   {
     name: 'searches-the-buckets',
-    how: '`poll` looks at all buckets and sorts those that have expired, instead of counting intervals.',
+    how:
+      '`poll` looks at all buckets and sorts those that have expired, ' +
+      'instead of counting intervals.',
     bodies: {
       'ExpiryQueue.poll': `
-        const due = [...this.buckets.keys()].filter((deadline) => deadline <= now).sort((a, b) => a - b)
+        const due = [...this.buckets.keys()]
+          .filter((deadline) => deadline <= now)
+          .sort((a, b) => a - b)
         const expired = due.flatMap((deadline) => [...(this.buckets.get(deadline) ?? [])])
         for (const deadline of due) this.buckets.delete(deadline)
         for (const element of expired) this.deadlines.delete(element)
@@ -107,7 +120,9 @@ export const right: readonly RightSolution[] = [
   },
   {
     name: 'remainder',
-    how: 'It rounds up with the remainder of a division, and moves an element by removing and adding it.',
+    how:
+      'It rounds up with the remainder of a division, ' +
+      'and moves an element by removing and adding it.',
     bodies: {
       'ExpiryQueue.roundUp': 'return time + this.interval - (time % this.interval)',
       'ExpiryQueue.update': `

@@ -123,7 +123,8 @@ export const checks: Checks = {
     outcomes(
       [LOCK, 'apply', 'close', ['ben', { set: '/lock' }], ['ben', LOCK]],
       ['create /lock', 'the session ends, deleting /lock', 'NONODE', 'create /lock'],
-      'another client may create the lock as soon as the leader has prepared the closeSession transaction',
+      'another client may create the lock as soon as the leader has prepared the ' +
+        'closeSession transaction',
     )
     outcomes(
       [LOCK, 'close', ['ben', LOCK]],
@@ -146,7 +147,8 @@ export const checks: Checks = {
     outcomes(
       ['close', LOCK, 'apply', LOCK],
       ['the session ends, deleting nothing', 'SESSIONEXPIRED', 'SESSIONEXPIRED'],
-      'the leader has already listed the znodes to delete, so a new ephemeral znode would stay for ever',
+      'the leader has already listed the znodes to delete, ' +
+        'so a new ephemeral znode would stay for ever',
     )
     outcomes(
       ['close', ['ben', LOCK]],

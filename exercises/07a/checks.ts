@@ -41,7 +41,8 @@ export const checks: Checks = {
           'dataWatches',
           node,
           [],
-          'the client has already seen the latest data, and changes to the children do not fire a data watch',
+          'the client has already seen the latest data, ' +
+            'and changes to the children do not fire a data watch',
         )
   },
 
@@ -80,7 +81,8 @@ export const checks: Checks = {
           'childWatches',
           node,
           [],
-          'the client has already seen the latest list of children, and changes to the data do not fire a child watch',
+          'the client has already seen the latest list of children, ' +
+            'and changes to the data do not fire a child watch',
         )
   },
 
@@ -127,7 +129,8 @@ export const checks: Checks = {
         {
           given: [
             `setWatches restores the watch on ${PATH} (in ${list})`,
-            `then ${PATH} changes twice (${change.type}): how many events does the second change cause?`,
+            `then ${PATH} changes twice (${change.type}): ` +
+              'how many events does the second change cause?',
           ],
           because: 'a standard watch is used up when it fires',
         },
@@ -151,7 +154,9 @@ export const checks: Checks = {
           watches.fire({ type: 'NodeDataChanged', path: PATH }).length,
           1,
           {
-            given: `the watch in ${list} is restored, and then ${PATH} is written twice: how many events does the ${time} write cause?`,
+            given:
+              `the watch in ${list} is restored, and then ${PATH} is written twice: ` +
+              `how many events does the ${time} write cause?`,
           },
           (count) => `${count} events`,
         )
@@ -189,7 +194,8 @@ export const checks: Checks = {
       expected,
       {
         given:
-          'all the watched znodes have changed: /a and /b (dataWatches), /e (existWatches), /c and /d (childWatches)',
+          'all the watched znodes have changed: /a and /b (dataWatches), /e (existWatches), ' +
+          '/c and /d (childWatches)',
       },
     )
     same(

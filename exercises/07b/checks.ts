@@ -14,7 +14,8 @@ export const checks: Checks = {
       [['/a', ADA, 'STANDARD']],
       ['/a', '/a'],
       [[ADA], []],
-      'a standard watch is used up when it fires; the client sets a new one when it reads the znode again',
+      'a standard watch is used up when it fires; ' +
+        'the client sets a new one when it reads the znode again',
     )
     tells(
       [['/a', ADA, 'STANDARD']],
@@ -30,7 +31,8 @@ export const checks: Checks = {
       [['/a', ADA, 'PERSISTENT']],
       ['/a', '/a', '/a/b'],
       [[ADA], [ADA], []],
-      'a persistent watch stays in place until it is removed, and reports only changes to /a itself',
+      'a persistent watch stays in place until it is removed, ' +
+        'and reports only changes to /a itself',
     )
   },
 
@@ -40,7 +42,8 @@ export const checks: Checks = {
       [['/a', ADA, 'PERSISTENT_RECURSIVE']],
       changes,
       [[ADA], [ADA], [ADA], [ADA]],
-      'a recursive watch reports every change to the znode, its children, their children, and so on',
+      'a recursive watch reports every change to the znode, its children, ' +
+        'their children, and so on',
     )
     tells(
       [['/', ADA, 'PERSISTENT_RECURSIVE']],
@@ -126,7 +129,8 @@ export const checks: Checks = {
     same(manager.remove('/a', CLEO), false, {
       given: [
         ...given,
-        'Cleo has no watches on /a: what does `remove` return if you call it for her without a mode?',
+        'Cleo has no watches on /a: ' +
+          'what does `remove` return if you call it for her without a mode?',
       ],
     })
   },
@@ -219,7 +223,7 @@ export const checks: Checks = {
       ['/c', CLEO, 'PERSISTENT'],
     ]
     const manager = managerOf(watches)
-    const given = [...watches.map(tellWatch), '/a has changed']
+    const given = [...watches.map(formatWatch), '/a has changed']
     manager.trigger('/a')
     same([manager.watchCount, manager.pathCount, manager.watcherCount], [2, 2, 2], {
       given: [...given, 'how many watches are left, on how many paths, and for how many clients?'],
@@ -248,11 +252,11 @@ export const checks: Checks = {
   },
 
   'every random sequence of watches and changes is handled correctly'() {
-    noSequenceFails({ seeds: 60, length: 25, draw, play, tell: tellOp })
+    noSequenceFails({ seeds: 60, length: 25, draw, play, tell: formatOp })
   },
 }
 
-/** Demands these watchers. */
+/** Expects these watchers. */
 function told(seen: readonly Watcher[], expected: readonly Watcher[], picture: Picture): void {
   same(seen, expected, picture, (list) => list.map(nameOf).join(', ') || 'nobody')
 }
@@ -263,7 +267,7 @@ function managerOf(watches: readonly Watch[]): WatchManager {
   return manager
 }
 
-/** Demands these lists of watchers; `anyOrder`: whoever comes first. */
+/** Expects these lists of watchers. With `anyOrder`, their order does not matter. */
 function tells(
   watches: readonly Watch[],
   changes: readonly string[],
@@ -273,7 +277,7 @@ function tells(
 ): void {
   const manager = managerOf(watches)
   const given = [
-    ...watches.map(tellWatch),
+    ...watches.map(formatWatch),
     ...changes.map((path, i) => `${i + 1}. ${path} changes: who is told?`),
   ]
   const order = (list: readonly Watcher[]) =>
@@ -303,7 +307,7 @@ function draw(random: Prng): Op {
   return { kind: random.pick(['watch', 'watch', 'watch', 'remove']), watch }
 }
 
-/** The obvious version: all watches in a list, gone through each time. */
+/** Compares with a simple model, which scans a list of all watches. */
 function play(ops: readonly Op[]): Deviation | null {
   const manager = new WatchManager()
   let watches: Watch[] = []
@@ -344,13 +348,16 @@ function play(ops: readonly Op[]): Deviation | null {
   return null
 }
 
-function tellOp(op: Op): string {
-  if (op.kind === 'watch') return tellWatch(op.watch)
-  if (op.kind === 'remove') return `if ${tellWatch(op.watch)}, this watch is removed`
-  return `${op.path} changes: who is told?${op.suppress === null ? '' : ` (${nameOf(op.suppress)} has already been told)`}`
+function formatOp(op: Op): string {
+  if (op.kind === 'watch') return formatWatch(op.watch)
+  if (op.kind === 'remove') return `if ${formatWatch(op.watch)}, this watch is removed`
+  return (
+    `${op.path} changes: who is ` +
+    `told?${op.suppress === null ? '' : ` (${nameOf(op.suppress)} has already been told)`}`
+  )
 }
 
-function tellWatch([path, watcher, mode]: Watch): string {
+function formatWatch([path, watcher, mode]: Watch): string {
   const how = {
     STANDARD: 'standard',
     PERSISTENT: 'persistent',

@@ -26,14 +26,16 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'the-whole-entry',
     tempts:
-      'A notified watcher seems to be done with the path. Before 3.9, getData with a watch ended a persistent watch (ZOOKEEPER-4466).',
+      'A notified watcher seems to be done with the path. ' +
+      'Before 3.9, getData with a watch ended a persistent watch (ZOOKEEPER-4466).',
     caughtBy: 'one client can watch the same path in several modes',
     edits: [[USED_UP, "if (this.has(path, watcher, 'STANDARD')) this.remove(path, watcher)"]],
   },
   {
     name: 'removed-with-all-modes',
     tempts:
-      'When a client could have only one watch on a path, removeWatches removed that watch regardless of its mode.',
+      'When a client could have only one watch on a path, ' +
+      'removeWatches removed that watch regardless of its mode.',
     caughtBy: 'a client can remove one watch and keep its other watches on the same path',
     edits: [[LEFT, 'const left = mode === undefined || (before & FLAG[mode]) !== 0 ? 0 : before']],
   },
@@ -47,28 +49,32 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'still-counted',
     tempts:
-      'The count of recursive watches seems only to save time. But if it drops too low, the server stops looking for them.',
+      'The count of recursive watches seems only to save time. ' +
+      'But if it drops too low, the server stops looking for them.',
     caughtBy: 'every random sequence of watches and changes is handled correctly',
     edits: [['((before ^ left) & FLAG.PERSISTENT_RECURSIVE) !== 0', 'left === 0']],
   },
   {
     name: 'one-level-up',
     tempts:
-      'You assume that a watch on a parent covers only its children, and that other watches cover the grandchildren.',
+      'You assume that a watch on a parent covers only its children, ' +
+      'and that other watches cover the grandchildren.',
     caughtBy: 'a recursive watch reports every change to its znode and to everything below it',
     edits: [[UP, 'for (let above = parentOf(path); above !== null; above = null) {']],
   },
   {
     name: 'the-nearest-one',
     tempts:
-      'The nearest watch above covers the node, so the search can stop there. Others may have set theirs further up.',
+      'The nearest watch above covers the node, so the search can stop there. ' +
+      'Others may have set theirs further up.',
     caughtBy: 'only recursive watches report changes below their znode',
     edits: [[ABOVE, `${ABOVE}\n      if (told.size > 0) break`]],
   },
   {
     name: 'begins-alike',
     tempts:
-      'A path is below another when it begins with it; that the next character must be a slash is easily forgotten.',
+      'A path is below another when it begins with it; ' +
+      'that the next character must be a slash is easily forgotten.',
     caughtBy: 'a recursive watch does not report changes to parents or siblings',
     edits: [
       [
@@ -86,7 +92,8 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'told-twice',
     tempts:
-      'You put the watchers of the path and of its ancestors into one list. But some watchers are in both groups.',
+      'You put the watchers of the path and of its ancestors into one list. ' +
+      'But some watchers are in both groups.',
     caughtBy: 'each client is notified only once per change',
     edits: [
       ['const told = new Set(this.triggerHere(path))', 'const told = [...this.triggerHere(path)]'],
@@ -97,7 +104,8 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'suppressed-and-spared',
     tempts:
-      'You skip the suppressed clients entirely. So their watches stay in place, waiting for a change that has already happened.',
+      'You skip the suppressed clients entirely. ' +
+      'So their watches stay in place, waiting for a change that has already happened.',
     caughtBy:
       'a client in `suppress` is not notified again, but its standard watch is still used up',
     edits: [
@@ -114,14 +122,16 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'an-empty-place-stays',
     tempts:
-      'You remove the watcher, and the path’s empty map seems harmless. But a million empty maps are not harmless.',
+      'You remove the watcher, and the path’s empty map seems harmless. ' +
+      'But a million empty maps are not harmless.',
     caughtBy: 'once a watch is used up, it is removed from all the tables',
     edits: [[EMPTY, '']],
   },
   {
     name: 'remembered-elsewhere',
     tempts:
-      '`pathsByWatcher` is needed only when a connection ends, so it is easy to forget that it also lists the watch.',
+      '`pathsByWatcher` is needed only when a connection ends, ' +
+      'so it is easy to forget that it also lists the watch.',
     caughtBy: 'once a watch is used up, it is removed from all the tables',
     edits: [[`${EMPTY}this.forget(path, watcher)`, EMPTY]],
   },
@@ -149,10 +159,15 @@ export const right: readonly RightSolution[] = [
   },
   {
     name: 'mode-by-mode',
-    how: 'If no mode is given, it removes all three. It collects the watches above the path before those on the path.',
+    how:
+      'If no mode is given, it removes all three. ' +
+      'It collects the watches above the path before those on the path.',
     bodies: {
       'WatchManager.remove': `
-        const modes = mode === undefined ? (['STANDARD', 'PERSISTENT', 'PERSISTENT_RECURSIVE'] as const) : [mode]
+        const modes =
+          mode === undefined
+            ? (['STANDARD', 'PERSISTENT', 'PERSISTENT_RECURSIVE'] as const)
+            : [mode]
         let removed = false
         for (const one of modes) {
           const watchers = this.watchersByPath.get(path)
@@ -169,7 +184,9 @@ export const right: readonly RightSolution[] = [
       'WatchManager.triggerWithAncestors': `
         const above: string[] = []
         for (let at = parentOf(path); at !== null; at = parentOf(at)) above.push(at)
-        const recursive = above.flatMap((at) => [...(this.watchersByPath.get(at) ?? [])]).filter(([, modes]) => (modes & FLAG.PERSISTENT_RECURSIVE) !== 0)
+        const recursive = above
+          .flatMap((at) => [...(this.watchersByPath.get(at) ?? [])])
+          .filter(([, modes]) => (modes & FLAG.PERSISTENT_RECURSIVE) !== 0)
         return [...new Set([...this.triggerHere(path), ...recursive.map(([watcher]) => watcher)])]`,
     },
   },

@@ -22,10 +22,12 @@ const ENDS = SIZES.map(
     SIZES.slice(0, i + 1).reduce((sum, size) => sum + size + RECORD_OVERHEAD, 0),
 )
 const SOUND = ['record 0x1', 'record 0x2', 'record 0x3', 'end']
-const UNTOLD =
-  'this record was still being written when the power failed, so the server had not yet confirmed it'
+const HIDDEN =
+  'this record was still being written when the power failed, ' +
+  'so the server had not yet confirmed it'
 const PROMISED =
-  'the server must refuse to start: this record was once complete, so the write may have been confirmed to a client'
+  'the server must refuse to start: this record was once complete, ' +
+  'so the write may have been confirmed to a client'
 
 export const checks: Checks = {
   'an intact log is read all the way to the end'() {
@@ -70,8 +72,9 @@ export const checks: Checks = {
       reads(
         WHOLE.slice(0, length),
         [...SOUND.slice(0, whole), 'end'],
-        `a file is cut off after ${length} bytes; its records originally ended at offsets ${ENDS.join(', ')}`,
-        UNTOLD,
+        `a file is cut off after ${length} bytes; ` +
+          `its records originally ended at offsets ${ENDS.join(', ')}`,
+        HIDDEN,
       )
     }
   },
@@ -82,13 +85,13 @@ export const checks: Checks = {
         changed(WHOLE, end - 1, 0),
         [...SOUND.slice(0, i), 'end'],
         `the end mark of record ${i + 1} is 0`,
-        UNTOLD,
+        HIDDEN,
       )
       reads(
         concatBytes([WHOLE.slice(0, end - 5), new Uint8Array(500)]),
         [...SOUND.slice(0, i), 'end'],
         `the last five bytes of record ${i + 1} are zeros`,
-        UNTOLD,
+        HIDDEN,
       )
     }
   },
@@ -145,7 +148,8 @@ export const checks: Checks = {
       reads(
         concatBytes([WHOLE, short]),
         [...SOUND.slice(0, 3), `damaged at offset ${WHOLE.length}`],
-        `a fourth record has a correct checksum and an end mark, but its transaction is only ${size} bytes long`,
+        'a fourth record has a correct checksum and an end mark, ' +
+          `but its transaction is only ${size} bytes long`,
       )
     }
   },
@@ -167,7 +171,9 @@ export const checks: Checks = {
           given: `a ${file.length}-byte file, read in chunks of ${size} bytes`,
         })
         same(ends(seen), ends(itemsOf([file])), {
-          given: `a ${file.length}-byte file, read in chunks of ${size} bytes: at what offsets do its records end?`,
+          given:
+            `a ${file.length}-byte file, read in chunks of ${size} bytes: ` +
+            'at what offsets do its records end?',
         })
       }
     }
@@ -224,7 +230,9 @@ function ends(items: readonly LogItem[]): number[] {
   return items.flatMap((item) => (item.kind === 'record' ? [item.end] : []))
 }
 
-/** What was decided. Of damage that is the place; how the message describes it is up to the reader. */
+/**
+ * Formats a result. For damage it gives only the offset, because the student chooses the message.
+ */
 function tell(item: LogItem): string {
   if (item.kind === 'damaged') return `damaged${/ at offset -?\d+$/.exec(item.message)?.[0] ?? ''}`
   return item.kind === 'record' ? `record ${formatId(item.zxid)}` : item.kind

@@ -2,21 +2,24 @@ import type { RightSolution, WrongSolution } from '../support/exercise.ts'
 
 const ZERO = 'if (length === 0) return this.end()'
 const CRC =
-  "if (this.view.getUint32(this.at) !== 0 || this.view.getUint32(this.at + 4) !== adler32(bytes)) return this.damage(offset, 'CRC check failed')"
+  'if (this.view.getUint32(this.at) !== 0 || this.view.getUint32(this.at + 4) !== ' +
+  "adler32(bytes)) return this.damage(offset, 'CRC check failed')"
 const MARK = 'if (this.bytes[end - 1] !== END_MARK) return this.end()'
 
 export const wrong: readonly WrongSolution[] = [
   {
     name: 'damage-is-the-end',
     tempts:
-      'The server should always start, so it ignores a damaged record. But then a committed transaction may be silently lost.',
+      'The server should always start, so it ignores a damaged record. ' +
+      'But then a committed transaction may be silently lost.',
     caughtBy: 'a record is damaged if it has its end mark but its checksum is wrong',
     edits: [[CRC, CRC.replace("this.damage(offset, 'CRC check failed')", 'this.end()')]],
   },
   {
     name: 'torn-is-damage',
     tempts:
-      'It seems safest to refuse every incomplete record. But then an operator has to repair the server after every power failure.',
+      'It seems safest to refuse every incomplete record. ' +
+      'But then an operator has to repair the server after every power failure.',
     caughtBy: 'if a record has no end mark, the log ends just before that record',
     edits: [
       [
@@ -28,28 +31,32 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'end-mark-not-looked-at',
     tempts:
-      'The checksum already shows whether the record is complete, so the end mark seems unnecessary. But only the end mark distinguishes a torn record from a damaged one.',
+      'The checksum already shows whether the record is complete, so the end mark seems ' +
+      'unnecessary. But only the end mark distinguishes a torn record from a damaged one.',
     caughtBy: 'if a record has no end mark, the log ends just before that record',
     edits: [[MARK, '']],
   },
   {
     name: 'checksum-not-looked-at',
     tempts:
-      'The end mark is there, so the record was written completely. But some of its bytes may have changed since then.',
+      'The end mark is there, so the record was written completely. ' +
+      'But some of its bytes may have changed since then.',
     caughtBy: 'a record is damaged if it has its end mark but its checksum is wrong',
     edits: [[CRC, '']],
   },
   {
     name: 'half-a-checksum',
     tempts:
-      'Adler-32 has 32 bits, so the upper half of the 64-bit checksum is always zero. But in a damaged record, it may not be.',
+      'Adler-32 has 32 bits, so the upper half of the 64-bit checksum is always zero. ' +
+      'But in a damaged record, it may not be.',
     caughtBy: 'a record is damaged if it has its end mark but its checksum is wrong',
     edits: [['this.view.getUint32(this.at) !== 0 || this.view', 'this.view']],
   },
   {
     name: 'padding-is-damage',
     tempts:
-      'No transaction has length 0, so a record of length 0 seems to be damaged. But these zeros are only padding (ZOOKEEPER-1489).',
+      'No transaction has length 0, so a record of length 0 seems to be damaged. ' +
+      'But these zeros are only padding (ZOOKEEPER-1489).',
     caughtBy: 'an intact log is read all the way to the end',
     edits: [[ZERO, "if (length === 0) return this.damage(offset, 'CRC check failed')"]],
     visibleWithin: 1,
@@ -63,7 +70,8 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'offset-of-the-piece',
     tempts:
-      'The offset in the chunk seems to be the offset in the file. But that is true only in the first chunk.',
+      'The offset in the chunk seems to be the offset in the file. ' +
+      'But that is true only in the first chunk.',
     caughtBy: 'the result does not depend on how the file is split into chunks',
     edits: [['end: this.base + end }', 'end }']],
   },
@@ -97,8 +105,13 @@ export const right: readonly RightSolution[] = [
         if (length === 0 || (possible && this.bytes[next - 1] !== END_MARK)) return this.end()
         if (!possible) return this.damage(offset, 'a record of unreasonable length ' + length)
         const bytes = this.bytes.slice(this.at + 12, this.at + 12 + length)
-        if (this.view.getBigUint64(this.at) !== BigInt(adler32(bytes))) return this.damage(offset, 'CRC check failed')
-        if (length < 32) return this.damage(offset, 'a record of ' + length + ' bytes, which is too short for a transaction')
+        if (this.view.getBigUint64(this.at) !== BigInt(adler32(bytes)))
+          return this.damage(offset, 'CRC check failed')
+        if (length < 32)
+          return this.damage(
+            offset,
+            'a record of ' + length + ' bytes, which is too short for a transaction',
+          )
         const zxid = this.view.getBigInt64(this.at + 24)
         this.at = next
         return { kind: 'record', zxid, bytes, end: offset + RECORD_OVERHEAD + length }`,
@@ -106,7 +119,9 @@ export const right: readonly RightSolution[] = [
   },
   {
     name: 'reads-ahead',
-    how: 'It first extracts the record, and then examines it separately. Its messages about damage are different.',
+    how:
+      'It first extracts the record, and then examines it separately. ' +
+      'Its messages about damage are different.',
     bodies: {
       'LogReader.next': `
         if (this.over) return this.end()
@@ -114,7 +129,8 @@ export const right: readonly RightSolution[] = [
         if (offset === 0) return this.header()
         if (this.bytes.length - this.at < 12) return this.breakOff()
         const length = this.view.getInt32(this.at + 8)
-        if (length < 0 || length > this.maxLength) return this.damage(offset, 'no record has such a length')
+        if (length < 0 || length > this.maxLength)
+          return this.damage(offset, 'no record has such a length')
         if (length === 0) return this.end()
         const size = length + RECORD_OVERHEAD
         if (this.bytes.length - this.at < size) return this.breakOff()
@@ -122,7 +138,8 @@ export const right: readonly RightSolution[] = [
         const view = new DataView(record.buffer)
         if (record.at(-1) !== END_MARK) return this.end()
         const bytes = record.slice(12, -1)
-        if (view.getBigInt64(0) !== BigInt(adler32(bytes))) return this.damage(offset, 'the checksum differs')
+        if (view.getBigInt64(0) !== BigInt(adler32(bytes)))
+          return this.damage(offset, 'the checksum differs')
         if (length < 32) return this.damage(offset, 'too short')
         this.at += size
         return { kind: 'record', zxid: view.getBigInt64(24), bytes, end: offset + size }`,

@@ -8,7 +8,7 @@ import { same, WrongAnswer } from '../support/check.ts'
 import { shortest } from '../support/check-sequences.ts'
 import type { Checks } from '../support/exercise.ts'
 
-/** A change, as a transaction has it: what stands in it was decided by the leader. */
+/** A change as a transaction records it, with the values that the leader has decided. */
 type Change =
   | {
       readonly kind: 'create'
@@ -28,15 +28,17 @@ export const checks: Checks = {
     const given = ['1. create /a', '2. create /a/b']
     same(outcomes, ['OK', 'OK'], { given: [...given, 'what do the functions return?'] })
     same(
-      tellNode(tree, '/a'),
-      'created by transaction 1; data: ‘new’ (version 0, mzxid 1); children: [b] (cversion 1, pzxid 2)',
+      formatNode(tree, '/a'),
+      'created by transaction 1; data: ‘new’ (version 0, mzxid 1); children: ' +
+        '[b] (cversion 1, pzxid 2)',
       {
         given: [...given, 'what does /a look like?'],
       },
     )
     same(
-      tellNode(tree, '/a/b'),
-      'created by transaction 2; data: ‘new’ (version 0, mzxid 2); children: none (cversion 0, pzxid 2)',
+      formatNode(tree, '/a/b'),
+      'created by transaction 2; data: ‘new’ (version 0, mzxid 2); children: ' +
+        'none (cversion 0, pzxid 2)',
       {
         given: [...given, 'what does /a/b look like?'],
       },
@@ -46,12 +48,14 @@ export const checks: Checks = {
     apply(counted, create('/a/b', -1), 2n)
     apply(counted, create('/a/c', -1), 3n)
     same(
-      tellNode(counted, '/a'),
-      'created by transaction 1; data: ‘new’ (version 0, mzxid 1); children: [b, c] (cversion 2, pzxid 3)',
+      formatNode(counted, '/a'),
+      'created by transaction 1; data: ‘new’ (version 0, mzxid 1); children: [b, ' +
+        'c] (cversion 2, pzxid 3)',
       {
         given: [
           'a leader running an older version of ZooKeeper creates /a, /a/b and /a/c',
-          'such a leader always sets parentCversion to -1, which means “add one to the parent’s cversion”',
+          'such a leader always sets parentCversion to -1, ' +
+            'which means “add one to the parent’s cversion”',
           'what does /a look like?',
         ],
       },
@@ -67,8 +71,9 @@ export const checks: Checks = {
     ]
     same(outcomes, ['OK', 'OK', 'OK'], { given: [...given, 'what do the functions return?'] })
     same(
-      tellNode(tree, '/a'),
-      'created by transaction 1; data: ‘free’ (version 2, mzxid 3); children: none (cversion 0, pzxid 1)',
+      formatNode(tree, '/a'),
+      'created by transaction 1; data: ‘free’ (version 2, mzxid 3); children: ' +
+        'none (cversion 0, pzxid 1)',
       {
         given: [...given, 'what does /a look like?'],
       },
@@ -90,8 +95,9 @@ export const checks: Checks = {
     const given = ['1. create /a', '2. create /a/b', '3. delete /a/b']
     same(outcomes, ['OK', 'OK', 'OK'], { given: [...given, 'what do the functions return?'] })
     same(
-      tellNode(tree, '/a'),
-      'created by transaction 1; data: ‘new’ (version 0, mzxid 1); children: none (cversion 1, pzxid 3)',
+      formatNode(tree, '/a'),
+      'created by transaction 1; data: ‘new’ (version 0, mzxid 1); children: ' +
+        'none (cversion 1, pzxid 3)',
       {
         given: [...given, 'what does /a look like?'],
       },
@@ -126,14 +132,16 @@ export const checks: Checks = {
       apply(tree, change, BigInt(20 + i))
       const stats = fromUtf8(tree.getNode(statPath('/a'))?.data ?? new Uint8Array())
       sizes.push(
-        `${tell(change)}: ${tree.approximateDataSize - empty} bytes in total; quota usage: ${stats}; session 7 owns ${[...tree.ephemeralsOf(7n)].join(' ') || 'no znodes'}`,
+        `${tell(change)}: ${tree.approximateDataSize - empty} bytes in total; quota usage: ` +
+          `${stats}; session 7 owns ${[...tree.ephemeralsOf(7n)].join(' ') || 'no znodes'}`,
       )
     }
     same(
       sizes,
       [
         'create /a: 5 bytes in total; quota usage: count=1,bytes=3; session 7 owns no znodes',
-        'create /a/b for session 7: 12 bytes in total; quota usage: count=2,bytes=6; session 7 owns /a/b',
+        'create /a/b for session 7: 12 bytes in total; quota usage: count=2,bytes=6; ' +
+          'session 7 owns /a/b',
         'set /a/b to ‘x’: 10 bytes in total; quota usage: count=2,bytes=4; session 7 owns /a/b',
         'create /a/c: 17 bytes in total; quota usage: count=3,bytes=7; session 7 owns /a/b',
         'delete /a/b: 12 bytes in total; quota usage: count=2,bytes=6; session 7 owns no znodes',
@@ -141,7 +149,8 @@ export const checks: Checks = {
       {
         given: [
           '/a has a quota',
-          'after each change below, three things are checked: the total size (paths and data), the quota usage, and session 7’s ephemeral znodes',
+          'after each change below, three things are checked: the total size (paths and data), ' +
+            'the quota usage, and session 7’s ephemeral znodes',
           ...changes.map(tell),
         ],
       },
@@ -187,35 +196,40 @@ export const checks: Checks = {
     })
     same(tree.nodeCount, new DataTree().nodeCount, {
       given:
-        'createNode and deleteNode are called for /a/b, but /a does not exist: how many znodes does the tree have?',
+        'createNode and deleteNode are called for /a/b, but /a does not exist: ' +
+        'how many znodes does the tree have?',
     })
   },
 
   'createNode leaves an existing znode as it is, except for its access list'() {
     const { tree } = after([create('/a', 1), set('/a', 'sold', 1), create('/a/b', 1)])
-    const before = tellNode(tree, '/a')
+    const before = formatNode(tree, '/a')
     const outcome = tree.createNode('/a', utf8('new'), READ_ACL_UNSAFE, 0n, 1, 1n, TIME)
-    same([name(outcome), tellNode(tree, '/a')], ['NODEEXISTS', before], {
+    same([name(outcome), formatNode(tree, '/a')], ['NODEEXISTS', before], {
       given:
-        '/a is created, its data is changed, and it gets a child. Then the create transaction for /a is replayed',
+        '/a is created, its data is changed, and it gets a child. ' +
+        'Then the create transaction for /a is replayed',
       because: 'the snapshot already contains the later changes to /a, and they must be kept',
     })
     same(tree.getAcl(tree.getNode('/a') as never), READ_ACL_UNSAFE, {
       given:
-        '/a already exists. A create transaction for /a is replayed, and it has a different access list. Which list does /a have now?',
+        '/a already exists. A create transaction for /a is replayed, ' +
+        'and it has a different access list. Which list does /a have now?',
       because:
-        'a snapshot stores access lists in a separate table. This list may have been added after that table was written',
+        'a snapshot stores access lists in a separate table. ' +
+        'This list may have been added after that table was written',
     })
   },
 
   'a parent’s cversion and pzxid never go down'() {
     const { tree } = after([create('/a', 1), create('/a/b', 1), create('/a/c', 2), remove('/a/c')])
-    const before = tellNode(tree, '/a')
+    const before = formatNode(tree, '/a')
     tree.createNode('/a/b', utf8('new'), OPEN_ACL_UNSAFE, 0n, 1, 2n, TIME)
     tree.createNode('/a/c', utf8('new'), OPEN_ACL_UNSAFE, 0n, 2, 3n, TIME)
-    same(tellNode(tree, '/a').replace('[b, c]', '[b]'), before, {
+    same(formatNode(tree, '/a').replace('[b, c]', '[b]'), before, {
       given:
-        '/a/b and /a/c are created, and /a/c is deleted. Then both create transactions are replayed. What does /a look like?',
+        '/a/b and /a/c are created, and /a/c is deleted. ' +
+        'Then both create transactions are replayed. What does /a look like?',
     })
     const { tree: other } = after([
       create('/a', 1),
@@ -224,11 +238,12 @@ export const checks: Checks = {
       remove('/a/b'),
       remove('/a/c'),
     ])
-    const then = tellNode(other, '/a')
+    const then = formatNode(other, '/a')
     other.deleteNode('/a/b', 4n)
-    same(tellNode(other, '/a'), then, {
+    same(formatNode(other, '/a'), then, {
       given:
-        'transactions 4 and 5 delete /a/b and /a/c, the two children of /a. Then transaction 4 is replayed. What does /a look like?',
+        'transactions 4 and 5 delete /a/b and /a/c, the two children of /a. ' +
+        'Then transaction 4 is replayed. What does /a look like?',
     })
   },
 
@@ -237,12 +252,14 @@ export const checks: Checks = {
     same([name(tree.deleteNode('/a/b', 9n)), tree.getNode('/a')?.pzxid], ['NONODE', 9n], {
       given: [
         'transaction 9 deletes /a/b',
-        'the snapshot captured /a before this transaction, but /a/b is already missing from the snapshot',
+        'the snapshot captured /a before this transaction, ' +
+          'but /a/b is already missing from the snapshot',
         'transaction 9 is replayed',
         'what does deleteNode return, and what is the pzxid of /a?',
       ],
       because:
-        'otherwise, a client that reconnects would not be notified of the change (ZOOKEEPER-3125, 3145)',
+        'otherwise, a client that reconnects would not be notified of the change ' +
+        '(ZOOKEEPER-3125, 3145)',
     })
   },
 
@@ -250,8 +267,9 @@ export const checks: Checks = {
     const { tree } = after([create('/a', 1), create('/a/b', 1)])
     tree.createNode('/a/b', utf8('new'), OPEN_ACL_UNSAFE, 0n, 5, 9n, TIME)
     same(
-      tellNode(tree, '/a'),
-      'created by transaction 1; data: ‘new’ (version 0, mzxid 1); children: [b] (cversion 5, pzxid 9)',
+      formatNode(tree, '/a'),
+      'created by transaction 1; data: ‘new’ (version 0, mzxid 1); children: ' +
+        '[b] (cversion 5, pzxid 9)',
       {
         given: [
           'transaction 9 creates /a/b, the fifth child ever created below /a',
@@ -276,7 +294,8 @@ export const checks: Checks = {
     })
     same(tree.getNode('/a')?.pzxid, 2n, {
       given:
-        'transaction 1 deleted a child of /a, and transaction 2 created one. Now transaction 1 is replayed. What is the pzxid of /a?',
+        'transaction 1 deleted a child of /a, and transaction 2 created one. ' +
+        'Now transaction 1 is replayed. What is the pzxid of /a?',
     })
   },
 
@@ -294,7 +313,8 @@ export const checks: Checks = {
         given: [
           ...least.map((change, i) => `${i + 1}. ${tell(change)}`),
           `the server starts a snapshot after ${Math.min(from, least.length)} of these changes`,
-          'the remaining changes happen during the snapshot, and the server replays them after a restart',
+          'the remaining changes happen during the snapshot, ' +
+            'and the server replays them after a restart',
         ],
         because: 'clients must see the same tree before and after the restart',
       })
@@ -306,14 +326,14 @@ export const checks: Checks = {
       const history = historyOf(new Prng(BigInt(seed)), 12)
       for (let from = 0; from < history.length; from += 3) {
         const { tree } = after(history)
-        const before = tellTree(tree)
+        const before = formatTree(tree)
         for (const [i, change] of history.entries())
           if (i >= from) apply(tree, change, BigInt(i + 1))
         const given = [
           ...history.map((change, i) => `${i + 1}. ${tell(change)}`),
           `then changes ${from + 1} to ${history.length} are applied again`,
         ]
-        same(tellTree(tree), before, { given })
+        same(formatTree(tree), before, { given })
       }
     }
   },
@@ -339,7 +359,7 @@ function after(changes: readonly Change[]): {
   return { tree, outcomes: changes.map((change, i) => apply(tree, change, BigInt(i + 1))) }
 }
 
-/** A tree with a quota on /a, which was made before there was a /a. */
+/** A tree with a quota on /a that was set before /a existed. */
 function limited(): DataTree {
   const tree = new DataTree()
   const paths = ['/zookeeper/quota/a', limitPath('/a'), statPath('/a')]
@@ -370,7 +390,7 @@ function apply(tree: DataTree, change: Change, zxid: bigint): string {
   }
 }
 
-/** A history as a leader makes it: everything in it can be done when its turn comes. */
+/** A random valid history: each change is possible after the previous ones. */
 function historyOf(random: Prng, length: number): Change[] {
   const changes: Change[] = []
   while (changes.length < length) {
@@ -387,7 +407,7 @@ function historyOf(random: Prng, length: number): Change[] {
   return numbered(changes)
 }
 
-/** Whether each change can be done when its turn comes. */
+/** True if each change is possible after the previous ones. */
 function isHistory(changes: readonly Change[]): boolean {
   const there = new Map<string, bigint>([['/', 0n]])
   return changes.every(({ kind, path, ...rest }) => {
@@ -401,7 +421,7 @@ function isHistory(changes: readonly Change[]): boolean {
   })
 }
 
-/** The same with the counters and versions that the leader puts in. */
+/** Adds the counters and versions that the leader would assign. */
 function numbered(changes: readonly Change[]): Change[] {
   const created = new Map<string, number>()
   const versions = new Map<string, number>()
@@ -422,7 +442,10 @@ function numbered(changes: readonly Change[]): Change[] {
   })
 }
 
-/** Takes a snapshot while the history goes on, applies the history since its beginning to it, and says where the trees differ. */
+/**
+ * Takes a fuzzy snapshot, replays the history from the snapshot's start, and reports where the
+ * trees differ.
+ */
 function fuzzy(
   changes: readonly Change[],
   from: number,
@@ -455,7 +478,7 @@ function fuzzy(
   copy.finishRestore()
   for (const [i, change] of history.entries()) if (i >= begin) apply(copy, change, BigInt(i + 1))
   const expected = modelOf(history)
-  const seen = tellTree(copy)
+  const seen = formatTree(copy)
   const at = expected.findIndex((line, i) => line !== seen[i])
   if (at < 0 && seen.length === expected.length) return null
   return {
@@ -464,7 +487,7 @@ function fuzzy(
   }
 }
 
-/** The obvious version: what a history leads to, when each transaction is applied once, in order. */
+/** A simple model: the tree after applying each transaction once, in order. */
 function modelOf(history: readonly Change[]): string[] {
   type Node = {
     data: string
@@ -512,13 +535,13 @@ function modelOf(history: readonly Change[]): string[] {
   })
 }
 
-function tellTree(tree: DataTree): string[] {
+function formatTree(tree: DataTree): string[] {
   return ['/', ...PATHS].flatMap((path) =>
-    tree.getNode(path) === undefined ? [] : [`${path}: ${tellNode(tree, path)}`],
+    tree.getNode(path) === undefined ? [] : [`${path}: ${formatNode(tree, path)}`],
   )
 }
 
-function tellNode(tree: DataTree, path: string): string {
+function formatNode(tree: DataTree, path: string): string {
   const node = tree.getNode(path)
   if (node === undefined) return 'nothing'
   const { version, czxid, mzxid, cversion, pzxid } = node
@@ -544,7 +567,9 @@ function describe(
   const { data, version, czxid, mzxid, created, pzxid } = node
   const told = children.length === 0 ? 'none' : `[${children.join(', ')}]`
   const content = `‘${data}’ (version ${version}, mzxid ${mzxid})`
-  const text = `created by transaction ${czxid}; data: ${content}; children: ${told} (cversion ${created}, pzxid ${pzxid})`
+  const text =
+    `created by transaction ${czxid}; data: ${content}; children: ` +
+    `${told} (cversion ${created}, pzxid ${pzxid})`
   return path === '' ? text : `${path}: ${text}`
 }
 

@@ -9,7 +9,8 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'counts-again',
     tempts:
-      'Creating a znode adds one to the parent’s counter. But if the snapshot already contains a newer state of the parent, the counter becomes too large.',
+      'Creating a znode adds one to the parent’s counter. But if the snapshot already contains ' +
+      'a newer state of the parent, the counter becomes too large.',
     caughtBy: 'a fuzzy snapshot and the log together restore the tree exactly',
     edits: [
       [
@@ -21,14 +22,16 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'sets-back',
     tempts:
-      'The transaction contains the parent’s counter, so that value is written. But the snapshot may contain a newer state of the parent, with a larger counter.',
+      'The transaction contains the parent’s counter, so that value is written. ' +
+      'But the snapshot may contain a newer state of the parent, with a larger counter.',
     caughtBy: 'a parent’s cversion and pzxid never go down',
     edits: [[RAISES, '{']],
   },
   {
     name: 'a-failed-creation-does-nothing',
     tempts:
-      'The znode already exists, so there seems to be nothing to do. But the snapshot may contain the parent as it was before the znode was created.',
+      'The znode already exists, so there seems to be nothing to do. ' +
+      'But the snapshot may contain the parent as it was before the znode was created.',
     caughtBy: 'createNode updates the parent even if the znode already exists',
     edits: [
       [
@@ -40,7 +43,8 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'created-anew',
     tempts:
-      'A create transaction makes a new znode, so it seems right to reset a znode that already exists. But the snapshot may already contain later changes to this znode.',
+      'A create transaction makes a new znode, so it seems right to reset a znode that already ' +
+      'exists. But the snapshot may already contain later changes to this znode.',
     caughtBy: 'createNode leaves an existing znode as it is, except for its access list',
     edits: [
       [
@@ -52,42 +56,48 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'the-list-stays',
     tempts:
-      'A znode that already exists should not change, so its access list seems to be right too. But the access lists in a fuzzy snapshot are not reliable.',
+      'A znode that already exists should not change, so its access list seems to be right ' +
+      'too. But the access lists in a fuzzy snapshot are not reliable.',
     caughtBy: 'createNode leaves an existing znode as it is, except for its access list',
     edits: [[EXISTS, 'return NODEEXISTS']],
   },
   {
     name: 'gone-and-nothing-to-tell',
     tempts:
-      'A znode that does not exist cannot be deleted, so there seems to be no reason to change its parent (ZOOKEEPER-3125).',
+      'A znode that does not exist cannot be deleted, ' +
+      'so there seems to be no reason to change its parent (ZOOKEEPER-3125).',
     caughtBy: 'deleteNode updates the parent even if the znode is already gone',
     edits: [[LATER, `if (!this.table.nodes.has(path)) return NONODE\n    ${LATER}`]],
   },
   {
     name: 'the-last-to-speak',
     tempts:
-      'A delete changes the parent, so the solution writes the delete’s zxid to the parent. But the parent may already have the zxid of a later transaction.',
+      'A delete changes the parent, so the solution writes the delete’s zxid to the parent. ' +
+      'But the parent may already have the zxid of a later transaction.',
     caughtBy: 'a parent’s cversion and pzxid never go down',
     edits: [[LATER, '{']],
   },
   {
     name: 'only-the-node-itself',
     tempts:
-      'A znode with children cannot be deleted, so there should be nothing below it. But in a fuzzy snapshot, the path may already belong to a newer znode with children.',
+      'A znode with children cannot be deleted, so there should be nothing below it. ' +
+      'But in a fuzzy snapshot, the path may already belong to a newer znode with children.',
     caughtBy: 'deleteNode also removes everything below the znode',
     edits: [[BELOW, '']],
   },
   {
     name: 'an-empty-set-stays',
     tempts:
-      'An empty set seems to be as good as null. But then a million znodes without children need twice the memory, because each of them has a set.',
+      'An empty set seems to be as good as null. But then a million znodes without children ' +
+      'need twice the memory, because each of them has a set.',
     caughtBy: 'deleteNode removes a znode and updates its parent’s children and pzxid',
     edits: [['if (parent.children.size === 0) parent.children = null', '']],
   },
   {
     name: 'version-counted',
     tempts:
-      'Each change to the data raises the version by one. But then a change that is applied again raises the version once more.',
+      'Each change to the data raises the version by one. ' +
+      'But then a change that is applied again raises the version once more.',
     caughtBy: 'if the same changes are applied again, the tree stays the same',
     edits: [
       [
@@ -99,7 +109,8 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'size-counted-again',
     tempts:
-      'The size grows by the length of the new data. It is easy to forget the old data, which is replaced.',
+      'The size grows by the length of the new data. ' +
+      'It is easy to forget the old data, which is replaced.',
     caughtBy: 'sizes, quotas, ephemeral znodes and the digest are kept up to date',
     edits: [
       ['const growth = lengthOf(data) - lengthOf(node.data)', 'const growth = lengthOf(data)'],
@@ -108,7 +119,8 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'fails-without-a-parent',
     tempts:
-      'The leader has checked that the parent exists, so it should be there. But in the snapshot, the parent may already be gone.',
+      'The leader has checked that the parent exists, so it should be there. ' +
+      'But in the snapshot, the parent may already be gone.',
     caughtBy:
       'if the parent is missing, createNode and deleteNode return NONODE and change nothing',
     edits: [
@@ -123,7 +135,9 @@ export const wrong: readonly WrongSolution[] = [
 export const right: readonly RightSolution[] = [
   {
     name: 'larger-of-two',
-    how: 'For each of the parent’s numbers, it keeps the old or the new value, whichever is larger. It removes a znode’s descendants one by one.',
+    how:
+      'For each of the parent’s numbers, it keeps the old or the new value, ' +
+      'whichever is larger. It removes a znode’s descendants one by one.',
     bodies: {
       'DataTree.createNode': `
         const parent = this.parentOf(path)
@@ -135,7 +149,15 @@ export const right: readonly RightSolution[] = [
         this.table.recomputeDigest(parentPath(path), parent)
         const before = this.table.nodes.get(path)
         if (before === undefined) {
-          this.table.add(path, new DataNode(ownCopy(data), this.aclTable.intern(acl), newStat(zxid, time, ephemeralOwner)), parent)
+          this.table.add(
+            path,
+            new DataNode(
+              ownCopy(data),
+              this.aclTable.intern(acl),
+              newStat(zxid, time, ephemeralOwner),
+            ),
+            parent,
+          )
           this.quotas.created(path, lengthOf(data))
           return OK
         }

@@ -112,25 +112,29 @@ export const checks: Checks = {
         [1, 5, 8],
         2,
         ['snap/snapshot.1', 'log/log.1', former],
-        `${former} can be deleted: snapshot 1 replaced it, and two newer snapshots (5 and 8) are kept`,
+        `${former} can be deleted: snapshot 1 replaced it, ` +
+          'and two newer snapshots (5 and 8) are kept',
       ],
       [
         [1, 5, 8],
         1,
         ['snap/snapshot.1', 'snap/snapshot.5', 'log/log.1', 'log/log.4', former, later],
-        `${former} and ${later} can be deleted: snapshots 1 and 5 replaced them, and a newer snapshot (8) is kept`,
+        `${former} and ${later} can be deleted: snapshots 1 and 5 replaced them, ` +
+          'and a newer snapshot (8) is kept',
       ],
       [
         [1, 5, 8],
         3,
         [],
-        'both replaced files are kept: `retain` is 3, but only two snapshots are newer than snapshot 1',
+        'both replaced files are kept: `retain` is 3, ' +
+          'but only two snapshots are newer than snapshot 1',
       ],
       [
         [5, 8],
         3,
         ['log/log.1'],
-        'there are only two snapshots, and `retain` is 3, so no snapshot or replaced file may be deleted',
+        'there are only two snapshots, and `retain` is 3, ' +
+          'so no snapshot or replaced file may be deleted',
       ],
     ] as const) {
       const files = [...listing(snapshots, [1, 4, 6]), ...replaced]
@@ -175,10 +179,12 @@ export const checks: Checks = {
           {
             given: [
               ...draw(files, retain, []),
-              `a server must be able to start from ${name}. Which of the necessary files were deleted?`,
+              `a server must be able to start from ${name}. ` +
+                'Which of the necessary files were deleted?',
             ],
             because:
-              'to start from a snapshot, a server also needs the part of the log that comes after it',
+              'to start from a snapshot, ' +
+              'a server also needs the part of the log that comes after it',
           },
         )
       }

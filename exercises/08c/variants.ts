@@ -13,14 +13,16 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'older-is-older',
     tempts:
-      'All files older than the oldest remaining snapshot seem to be unnecessary. But a log that begins before this snapshot may also contain later records.',
+      'All files older than the oldest remaining snapshot seem to be unnecessary. ' +
+      'But a log that begins before this snapshot may also contain later records.',
     caughtBy: 'the newest snapshots are kept, along with all the logs that they need',
     edits: [[OLD, 'file.zxid < oldest.zxid']],
   },
   {
     name: 'as-many-logs-as-snapshots',
     tempts:
-      'Snapshots and logs look like pairs, so the solution keeps the same number of each. But the logs do not begin at the same points as the snapshots.',
+      'Snapshots and logs look like pairs, so the solution keeps the same number of each. ' +
+      'But the logs do not begin at the same points as the snapshots.',
     caughtBy: 'a server can start from every snapshot that is kept',
     bodies: {
       purgeable: `
@@ -32,7 +34,9 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'the-newest-is-enough',
     tempts:
-      'A server starts from its newest snapshot, so the logs after that snapshot seem to be enough. But the older snapshots are kept in case the newest one is damaged, and they need their logs too.',
+      'A server starts from its newest snapshot, ' +
+      'so the logs after that snapshot seem to be enough. But the older snapshots are kept in ' +
+      'case the newest one is damaged, and they need their logs too.',
     caughtBy: 'a server can start from every snapshot that is kept',
     edits: [
       [
@@ -44,7 +48,8 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'broken-ones-count',
     tempts:
-      'It is easy to count every snapshot. But if the newest ones are incomplete, the last complete ones are deleted.',
+      'It is easy to count every snapshot. ' +
+      'But if the newest ones are incomplete, the last complete ones are deleted.',
     caughtBy: 'an incomplete snapshot does not count towards `retain`',
     edits: [[KEPT, 'snapshots.slice(-retain).filter(({ name }) => looksValid(name))']],
   },
@@ -63,7 +68,8 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'two-bridges',
     tempts:
-      'To be on the safe side, one more log is kept than necessary. But no server ever reads this log.',
+      'To be on the safe side, one more log is kept than necessary. ' +
+      'But no server ever reads this log.',
     caughtBy: 'the newest snapshots are kept, along with all the logs that they need',
     edits: [
       [
@@ -75,7 +81,8 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'begins-before',
     tempts:
-      'The log that is still needed usually begins before the snapshot. But it may also begin with the last record that the snapshot contains.',
+      'The log that is still needed usually begins before the snapshot. ' +
+      'But it may also begin with the last record that the snapshot contains.',
     caughtBy:
       'if a log has the same zxid as the oldest remaining snapshot, all earlier logs are deleted',
     edits: [[FOUND, FOUND.replace('<=', '<')]],
@@ -83,7 +90,8 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'replaced-files-stay',
     tempts:
-      'Files with other names are never deleted, and that seems to include replaced files. But then these files eventually fill the disk.',
+      'Files with other names are never deleted, and that seems to include replaced files. ' +
+      'But then these files eventually fill the disk.',
     caughtBy:
       'after a snapshot replaces a file, the file is kept until there are `retain` newer snapshots',
     edits: [[' && kept.length >= retain', ' && kept.length > retain']],
@@ -91,7 +99,8 @@ export const wrong: readonly WrongSolution[] = [
   {
     name: 'nothing-to-keep',
     tempts:
-      'If there is no complete snapshot, all the logs seem to be old. But they are the server’s only copy of the data.',
+      'If there is no complete snapshot, all the logs seem to be old. ' +
+      'But they are the server’s only copy of the data.',
     caughtBy: 'if there are `retain` snapshots or fewer, all of them are kept',
     edits: [
       [
@@ -105,7 +114,9 @@ export const wrong: readonly WrongSolution[] = [
 export const right: readonly RightSolution[] = [
   {
     name: 'what-is-needed',
-    how: 'It collects the files that a server needs to start from the oldest remaining snapshot, and returns all other old files.',
+    how:
+      'It collects the files that a server needs to start from the oldest remaining snapshot, ' +
+      'and returns all other old files.',
     bodies: {
       purgeable: `
         const snapshots = snapshotFiles(files)
@@ -114,22 +125,33 @@ export const right: readonly RightSolution[] = [
         const [oldest] = kept
         if (oldest === undefined) return []
         const logs = logFiles(files)
-        const needed = logs.filter((log, i) => (logs[i + 1]?.zxid ?? oldest.zxid + 1n) > oldest.zxid)
+        const needed = logs.filter(
+          (log, i) => (logs[i + 1]?.zxid ?? oldest.zxid + 1n) > oldest.zxid,
+        )
         const [limit, complete] = [oldest.zxid, kept.length]
-        const old = [...snapshots.filter(({ zxid }) => zxid < limit), ...logs.filter((log) => !needed.includes(log))]
+        const old = [
+          ...snapshots.filter(({ zxid }) => zxid < limit),
+          ...logs.filter((log) => !needed.includes(log)),
+        ]
         return [...old, ...${REPLACED}].map(({ name }) => name)`,
     },
   },
   {
     name: 'by-the-next-one',
-    how: 'It looks at each log separately: a log is no longer needed if the next one begins early enough.',
+    how:
+      'It looks at each log separately: ' +
+      'a log is no longer needed if the next one begins early enough.',
     bodies: {
       purgeable: `
-        const whole = snapshotFiles(files).filter(({ name }) => looksValid(name)).map(({ zxid }) => zxid)
+        const whole = snapshotFiles(files)
+          .filter(({ name }) => looksValid(name))
+          .map(({ zxid }) => zxid)
         const limit = whole.at(-retain) ?? whole[0]
         if (limit === undefined) return []
         const snapshots = snapshotFiles(files).filter(({ zxid }) => zxid < limit)
-        const logs = logFiles(files).filter((_, i, all) => (all[i + 1]?.zxid ?? limit + 1n) <= limit)
+        const logs = logFiles(files).filter(
+          (_, i, all) => (all[i + 1]?.zxid ?? limit + 1n) <= limit,
+        )
         const complete = whole.length
         return [...snapshots, ...logs, ...${REPLACED}].map(({ name }) => name)`,
     },

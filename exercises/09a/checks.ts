@@ -111,7 +111,8 @@ export const checks: Checks = {
         before,
         waiter('read', kinds.length),
         kinds.lastIndexOf('write'),
-        'readers do not block each other. The nearest writer waits for everyone ahead of it, so a reader needs to watch only that writer',
+        'readers do not block each other. The nearest writer waits for everyone ahead of it, ' +
+          'so a reader needs to watch only that writer',
       )
     }
   },
@@ -124,7 +125,8 @@ export const checks: Checks = {
         before,
         waiter('write', kinds.length),
         kinds.length - 1,
-        'a writer must hold the lock alone, so it waits until all the clients ahead of it have left',
+        'a writer must hold the lock alone, ' +
+          'so it waits until all the clients ahead of it have left',
       )
     }
   },
@@ -139,7 +141,8 @@ export const checks: Checks = {
       same(names(holders), names(line.slice(0, expected)), {
         given,
         because:
-          'a writer at the front of the line holds the lock alone. Readers share the lock if no writer is ahead of them',
+          'a writer at the front of the line holds the lock alone. ' +
+          'Readers share the lock if no writer is ahead of them',
       })
     }
   },
@@ -149,7 +152,7 @@ function waiter(kind: string, sequence: number): Waiter {
   return { name: `${kind}-${String(sequence).padStart(10, '0')}`, kind, sequence }
 }
 
-/** All lines of up to four. */
+/** All queues of up to four clients. */
 function lines(): string[][] {
   const all: string[][] = [[]]
   const kinds = ['read', 'write']
@@ -166,14 +169,16 @@ function reads(name: string, expected: Omit<Waiter, 'name'>, because?: string): 
     seen,
     { name, ...expected },
     {
-      given: `a znode is called ${name}: what kind of client does it belong to, and what is its number?`,
+      given:
+        `a znode is called ${name}: what kind of client does it belong to, ` +
+        'and what is its number?',
       ...(because !== undefined && { because }),
     },
     (one) => (one === undefined ? 'no waiting client' : `${one.kind} number ${one.sequence}`),
   )
 }
 
-/** `expected`: the place of the one who is waited for; null or below 0: nobody. */
+/** `expected` is the position of the client to wait for. Null or a negative number means none. */
 function waits(
   rule: Rule,
   before: readonly Waiter[],

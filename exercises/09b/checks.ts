@@ -53,7 +53,8 @@ export const checks: Checks = {
         members,
         'ada',
         { kind: 'waitFor', other, deleteMine: false },
-        'the others wait until the first member’s znode is gone, so the first member has to leave last',
+        'the others wait until the first member’s znode is gone, ' +
+          'so the first member has to leave last',
       )
     }
     leaves(
@@ -72,7 +73,8 @@ export const checks: Checks = {
           members,
           mine,
           { kind: 'waitFor', other: 'ada', deleteMine: true },
-          'the first member leaves last, and when it deletes its znode, all the others wake up at once',
+          'the first member leaves last, and when it deletes its znode, ' +
+            'all the others wake up at once',
         )
     }
   },
@@ -116,7 +118,7 @@ function tell(step: Leaving | undefined): string {
   return step?.kind ?? 'nothing'
 }
 
-/** All leave, one step of one of them at a time, as chance has it; one of them may die. */
+/** All members leave, with their steps interleaved at random. One of them may die. */
 function play(seed: number, dies: boolean): void {
   const random = new Prng(BigInt(seed))
   let members = NAMES.slice(0, 2 + random.below(4))
@@ -141,7 +143,8 @@ function play(seed: number, dies: boolean): void {
       if (victim === null)
         throw new WrongAnswer(
           'at least one member can continue',
-          `all of them are waiting: ${[...waiting].map(([name, other]) => `${name} for ${other}`).join(', ')}`,
+          'all of them are waiting: ' +
+            `${[...waiting].map(([name, other]) => `${name} for ${other}`).join(', ')}`,
           {
             given: told,
           },

@@ -5,7 +5,7 @@ import { faultIn } from './fault-in.ts'
 
 const isWriter = ({ kind }: Waiter) => kind === 'write'
 
-/** A rule with one half of its own. */
+/** A rule in which the part for readers or for writers can be replaced. */
 function ruleOf({
   reader = readersTogether,
   writer = readersTogether,
@@ -78,7 +78,8 @@ export const checks: Checks = {
     accuses(
       'if any writer is ahead of a reader, the reader waits for the client directly ahead of it',
       ruleOf({ reader }),
-      'if two readers are waiting behind a writer and the writer leaves, only the first reader wakes up',
+      'if two readers are waiting behind a writer and the writer leaves, ' +
+        'only the first reader wakes up',
     )
   },
 
@@ -87,7 +88,8 @@ export const checks: Checks = {
     accuses(
       'if any writer is ahead of a reader, the reader waits for the first client in the queue',
       ruleOf({ reader }),
-      'suppose that readers hold the lock, and the writer behind them dies. The reader behind this writer could share the lock now, but it is not woken up',
+      'suppose that readers hold the lock, and the writer behind them dies. ' +
+        'The reader behind this writer could share the lock now, but it is not woken up',
     )
   },
 
@@ -103,7 +105,8 @@ export const checks: Checks = {
     accuses(
       'a writer waits for the first client in the queue',
       ruleOf({ writer: (before) => before[0] }),
-      'when the first client leaves, all the waiting writers wake up, but at most one of them can get the lock',
+      'when the first client leaves, all the waiting writers wake up, ' +
+        'but at most one of them can get the lock',
     )
     accuses(
       'a writer waits for the client two places ahead of it',

@@ -1,4 +1,7 @@
-/** A property test for the rule of a read-write lock: it checks what every correct rule must guarantee, however it is written. */
+/**
+ * A property test for the rule of a read-write lock: it checks what every correct rule must
+ * guarantee, however it is written.
+ */
 import type { Rule, Waiter } from '../../src/recipes/rules/turn.ts'
 import { combinations } from '../support/check.ts'
 
@@ -10,7 +13,10 @@ export function lines(): Waiter[][] {
   )
 }
 
-/** Returns a sentence that says why `rule` is wrong for a read-write lock, or null if `rule` is correct. */
+/**
+ * Returns a sentence that says why `rule` is wrong for a read-write lock, or null if `rule` is
+ * correct.
+ */
 export function faultIn(rule: Rule): string | null {
   for (const line of lines()) {
     const waitsFor = (me: Waiter, there = line) => rule(there.slice(0, there.indexOf(me)), me)

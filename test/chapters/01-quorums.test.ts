@@ -39,14 +39,14 @@ describe('the demo of chapter 01', () => {
     },
   )
 
-  it('counts observers only when it is told to', () => {
+  it('counts observers only with --count-observers', () => {
     expect(scenes()[7]).not.toContain('seat-1 is sold')
     expect(scenes('--count-observers')[7]).toContain('seat-1 is sold to Ada')
   })
 })
 
-describe('what all sets of servers say', () => {
-  it('is what the formulas say of majorities (claims 1 and 30)', () => {
+describe('trying every subset of the servers', () => {
+  it('agrees with the formulas for majorities (claims 1 and 30)', () => {
     for (let servers = 1; servers <= 9; servers++) {
       const { smallest, survives, disjoint } = factsOf(
         majority(range(1, servers)),
@@ -66,7 +66,7 @@ describe('what all sets of servers say', () => {
     expect([...(disjoint?.[0] ?? [])].filter((sid) => disjoint?.[1].has(sid))).toEqual([])
   })
 
-  it('adds up: all sets together have probability 1', () => {
+  it('gives probabilities that add up to 1', () => {
     const always = { ...majority(range(1, 6)), containsQuorum: () => true }
     expect(factsOf(always, range(1, 6), 0.7).available).toBeCloseTo(1, 12)
   })
@@ -75,7 +75,7 @@ describe('what all sets of servers say', () => {
 describe('the outcome of a vote', () => {
   const sets = setsOf(range(1, 5))
 
-  it('is what every way to go on says', () => {
+  it('agrees with trying every way in which the vote can continue', () => {
     const verifier = majority(range(1, 5))
     const setOf = fc.constantFrom(...sets)
     fc.assert(
@@ -96,7 +96,7 @@ describe('the outcome of a vote', () => {
 describe('the questions of chapter 01', () => {
   const questions = Array.from({ length: 200 }, (_, seed) => ask(BigInt(seed)))
 
-  it('have their answer among the choices, and every choice is right somewhere', () => {
+  it('have their answer among the choices, and each choice is right for some seed', () => {
     expect(questions.filter(({ choices, answer }) => !choices?.includes(answer))).toEqual([])
     for (const answer of ['yes', 'no', 'won', 'lost', 'pending', '0', '1', '2', '3', '4']) {
       expect(questions.map((question) => question.answer)).toContain(answer)

@@ -17,7 +17,7 @@ function scenes(seed: number): string[] {
 
 describe('the demo of chapter 02', () => {
   it.each([1, 2])(
-    'chooses one value by the rules, two by mistakes, and parts from Zab where it should: seed %i',
+    'chooses one value, or two with a mistake, and differs from Zab: seed %i',
     (seed) => {
       const [, stuck, , second, , orders, highest, most, strict, , , multi, one, , , zab] =
         scenes(seed)
@@ -35,7 +35,7 @@ describe('the demo of chapter 02', () => {
 })
 
 describe('a log of creates', () => {
-  it('needs the parents', () => {
+  it('marks a create whose parent is missing', () => {
     expect(executed(['/a', 'no-op', '/b/c Ada', '/a/b Ben']).map(({ result }) => result)).toEqual([
       'created',
       'nothing',
@@ -48,7 +48,7 @@ describe('a log of creates', () => {
 describe('the questions of chapter 02', () => {
   const questions = Array.from({ length: 200 }, (_, seed) => ask(BigInt(seed)))
 
-  it('have their answer among the choices, and there is more than one of these', () => {
+  it('offer several choices, including the answer', () => {
     expect(
       questions.filter(
         ({ choices = [], answer }) => choices.length < 2 || !choices.includes(answer),

@@ -2,13 +2,13 @@ import { describe, expect, it } from 'vitest'
 import { ask } from '../../chapters/03-election/question.ts'
 import { quotedScenes, scenesOf } from '../../chapters/support/quotations.ts'
 import { fileAt } from '../../scripts/book/library.ts'
-import { demoOf, PATIENCE } from './demo.ts'
+import { DEMO_TIMEOUT, demoOf } from './demo.ts'
 
-describe('the demo of chapter 03', { timeout: PATIENCE }, () => {
+describe('the demo of chapter 03', { timeout: DEMO_TIMEOUT }, () => {
   const { command, printed } = demoOf('03-election')
 
   it.each(['1', '2', '5', '-7'])(
-    'elects the best, and a dead one without rounds and by hearsay: seed %s',
+    'elects the best log, but a dead server if a rule is missing: seed %s',
     async (seed) => {
       const [, first, poll, late, , noRounds, rounds, ghost, connections] = scenesOf(
         await printed(`--seed ${seed}`),
@@ -30,7 +30,7 @@ describe('the demo of chapter 03', { timeout: PATIENCE }, () => {
     },
   )
 
-  it('counts: who waits finds the best, and who backs off is quiet', async () => {
+  it('shows that finalizeWait finds the best log, and that backoff saves messages', async () => {
     const scenes = scenesOf(await printed())
     const shares = [...(scenes[4] ?? '').matchAll(/ms +(\d+) %/g)].map(([, share]) => Number(share))
     expect(shares[0]).toBeLessThan(80)
@@ -49,7 +49,7 @@ describe('the demo of chapter 03', { timeout: PATIENCE }, () => {
 })
 
 describe('the question of chapter 03', () => {
-  it('has every answer that it offers', () => {
+  it('has each of its choices as the answer for some seed', () => {
     const answers = new Set(Array.from({ length: 300 }, (_, seed) => ask(BigInt(seed)).answer))
     expect(answers.size).toBe(10)
   })
@@ -65,7 +65,7 @@ describe('the question of chapter 03', () => {
   })
 })
 
-/** What each server has become in a scene, by its number. */
+/** The final role of each server in a scene, by its number. */
 function roles(scene = ''): Record<string, string> {
   return Object.fromEntries(
     [...scene.matchAll(/server (\d) is (LEADING|FOLLOWING)/gi)].map(([, sid, role]) => [sid, role]),

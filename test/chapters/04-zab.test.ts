@@ -2,14 +2,14 @@ import { describe, expect, it } from 'vitest'
 import { quotedScenes, scenesOf } from '../../chapters/support/quotations.ts'
 import { fileAt } from '../../scripts/book/library.ts'
 import { parseTrace } from '../../src/kernel/index.ts'
-import { demoOf, PATIENCE } from './demo.ts'
+import { DEMO_TIMEOUT, demoOf } from './demo.ts'
 
 const SEEDS = ['1', '2', '3', '-7']
 
-describe('the demo of chapter 04', { timeout: PATIENCE }, () => {
+describe('the demo of chapter 04', { timeout: DEMO_TIMEOUT }, () => {
   const { command, run, printed } = demoOf('04-zab')
 
-  it('casts other servers for other seeds', async () => {
+  it('gives the servers different parts for different seeds', async () => {
     const stories = await Promise.all(SEEDS.map((seed) => printed(`--seed ${seed}`)))
     expect(stories[0]).toBe(await printed())
     expect(new Set(stories).size).toBe(SEEDS.length)
@@ -19,7 +19,7 @@ describe('the demo of chapter 04', { timeout: PATIENCE }, () => {
   })
 
   it.each([...SEEDS.map((seed) => `--seed ${seed}`), '--servers 5', '--servers 5 --seed 3'])(
-    'keeps the sale that reached a follower, and cuts the other: %s',
+    'keeps the sale that reached a follower, and truncates the other: %s',
     async (options) => {
       const story = await printed(options)
       const [, old, epoch, end] = /Server (\d) cuts its log after (0x\d)0+(\d):/.exec(story) ?? []
@@ -39,7 +39,7 @@ describe('the demo of chapter 04', { timeout: PATIENCE }, () => {
     expect(lastTable(late)).toEqual(['■■■■', '■■■■', '■■■■'])
   })
 
-  it('goes through all phases, and again', async () => {
+  it('goes through all phases in both epochs', async () => {
     const { header, records } = parseTrace(await printed('--json'))
     expect(header.options).toEqual({ chapter: '04-zab', servers: 3, late: false })
     const notes = records.flatMap((record) => record.notes.map(({ name }) => name))
@@ -71,7 +71,7 @@ describe('the demo of chapter 04', { timeout: PATIENCE }, () => {
   })
 })
 
-/** Where each name is found, searching on from the one before. */
+/** The index of each wanted name, searching from the previous match. */
 function positions(names: readonly string[], wanted: readonly string[]): number[] {
   let from = 0
   return wanted.map((name) => {

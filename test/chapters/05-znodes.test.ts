@@ -27,7 +27,7 @@ function servers(scene: string | undefined): string[][] {
 
 describe('chapter 05', () => {
   it.each([1, 2, 3])(
-    'shows a server going astray that repeats requests, and none that repeats transactions: seed %i',
+    'shows that replaying requests diverges, and replaying transactions does not: seed %i',
     (seed) => {
       const [, first, rule] = scenes(seed)
       const [s1, s2, s3] = servers(first)
@@ -40,7 +40,7 @@ describe('chapter 05', () => {
     },
   )
 
-  it('counts a sale twice over only where nobody looks at what is under way', () => {
+  it('loses an update only if the leader ignores outstanding changes', () => {
     const underWay = scenes(1)[6] ?? ''
     const [careful = '', forgetful = ''] = underWay.split(
       'sent to a leader that looks only at its tree',
@@ -50,7 +50,7 @@ describe('chapter 05', () => {
     expect(forgetful.match(/→ setData \/free "39", version 1/g)).toHaveLength(2)
   })
 
-  it('asks questions whose answer is among the choices, and of which some catch who counts children', () => {
+  it('asks varied questions whose answer is among the choices', () => {
     const questions = Array.from({ length: 40 }, (_, seed) => ask(BigInt(seed)))
     expect(questions.filter(({ choices, answer }) => !choices?.includes(answer))).toEqual([])
     expect(new Set(questions.map(({ answer }) => answer)).size).toBeGreaterThan(3)

@@ -16,7 +16,7 @@ function scenes(seed: number): string[] {
 
 describe('chapter 06', () => {
   it.each([1, 3])(
-    'loses the seat twice by a wrong idea of sessions, and once by the right one: seed %i',
+    'loses the seat under both wrong rules, and under the right one only on expiry: seed %i',
     (seed) => {
       const [, first = '', second = '', , moves = '', , silence = '', late = '', closed = ''] =
         scenes(seed)

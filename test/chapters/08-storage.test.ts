@@ -21,7 +21,7 @@ function lost(scene: string): number {
 
 describe('chapter 08', () => {
   it.each([1, 2])(
-    'loses sales only where the answer comes before the sync, and catches up in three ways: seed %i',
+    'loses sales only without fsync, and catches up in three ways: seed %i',
     (seed) => {
       const [, first = '', rule = '', group = '', , damage = '', snapshots = '', ...ways] =
         scenes(seed)
@@ -40,7 +40,7 @@ describe('chapter 08', () => {
     },
   )
 
-  it('keeps what was told, wherever the power fails', () => {
+  it('keeps a confirmed sale, wherever the power fails', () => {
     const { operations } = oneSale(7n, true, 'told')
     const cuts = [...operations.map((_, i) => i + 1), 'told' as const]
     for (const cut of cuts) {

@@ -16,7 +16,7 @@ function scenes(seed: number): string[] {
 
 describe('chapter 09', () => {
   it.each([1, 2])(
-    'shows each first version fail, and the recipe in its place hold: seed %i',
+    'shows that each first version fails and the real recipe works: seed %i',
     (seed) => {
       const [, first = '', fenced = '', lost = '', herd = '', barrier = '', queue = '', told = ''] =
         scenes(seed)
@@ -40,7 +40,7 @@ describe('chapter 09', () => {
     },
   )
 
-  it('asks of readers and writers, some of whom wait and some do not', () => {
+  it('asks about readers and writers that wait, and some that do not', () => {
     const questions = Array.from({ length: 60 }, (_, seed) => ask(BigInt(seed)))
     expect(questions.every(({ choices, answer }) => choices?.includes(answer))).toBe(true)
     const waiting = questions.filter(({ answer }) => !answer.startsWith('none')).length

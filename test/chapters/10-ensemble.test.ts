@@ -18,11 +18,11 @@ function scenes(...options: string[]): string[] {
   return scenesOf(stdout)
 }
 
-/** What the director says at the end of a scene, on one line. */
+/** The last paragraph of a scene, on one line. */
 const verdict = (scene = '') => scene.split('\n\n').at(-1)?.replaceAll('\n', ' ')
 
 describe('chapter 10', () => {
-  it.each([1, 2, 3])('keeps the three promises, and counts the same packets: seed %i', (seed) => {
+  it.each([1, 2, 3])('keeps the three guarantees, and counts the same packets: seed %i', (seed) => {
     const [, , read, race, move, cost] = scenes('--seed', String(seed))
     expect(verdict(read)).toBe('The app sees what it has sold.')
     expect(verdict(race)).toMatch(
@@ -32,7 +32,7 @@ describe('chapter 10', () => {
     expect(cost).toMatch(/3 +0 +6 +7 +1 +3\n/)
   })
 
-  it('breaks the first when reads overtake, the second when nobody looks at what is under way', () => {
+  it('breaks one guarantee with --overtaking, and another with --forgetful', () => {
     expect(verdict(scenes('--overtaking')[2])).toMatch(
       /^The answers came in the wrong order.*\(CONNECTIONLOSS\)/,
     )
@@ -41,7 +41,7 @@ describe('chapter 10', () => {
     )
   })
 
-  it('asks for a number of packets that follows from who is there', () => {
+  it('counts packets as the formula for voters and observers predicts', () => {
     for (const [voters, observers] of [
       [3, 1],
       [4, 0],

@@ -17,12 +17,12 @@ function scenes(...options: string[]): string[] {
   return scenesOf(stdout)
 }
 
-/** What the director says at the end of a scene, on one line. */
+/** The last paragraph of a scene, on one line. */
 const verdict = (scene = '') => scene.split('\n\n').at(-1)?.replaceAll('\n', ' ')
 
 describe('chapter 11', () => {
   it.each([1, 2, 3])(
-    'nobody serves at two and two, one history survives a split and a change, and order saves elections: seed %i',
+    'keeps one history through partitions, restarts and reconfiguration: seed %i',
     (seed) => {
       const [, , four, , , seat, restart, alone, replaced, torn] = scenes('--seed', String(seed))
       expect(four?.match(/^ {2}s\d {6}-$/gm)).toHaveLength(4)
@@ -47,7 +47,7 @@ describe('chapter 11', () => {
     },
   )
 
-  it('asks of halls with a quorum and of halls without', () => {
+  it('asks about data centres with and without a quorum', () => {
     const questions = Array.from({ length: 60 }, (_, seed) => ask(BigInt(seed)))
     expect(questions.every(({ choices, answer }) => choices?.includes(answer))).toBe(true)
     expect(new Set(questions.map(({ answer }) => answer)).size).toBeGreaterThan(2)

@@ -2,16 +2,16 @@ import { describe, expect, it } from 'vitest'
 import { ask } from '../../chapters/12-in-the-wild/question.ts'
 import { quotedScenes, scenesOf } from '../../chapters/support/quotations.ts'
 import { fileAt } from '../../scripts/book/library.ts'
-import { demoOf, PATIENCE } from './demo.ts'
+import { DEMO_TIMEOUT, demoOf } from './demo.ts'
 
 /** How many runs there are of each protocol: one undisturbed, and two for each step. */
 const RUNS = { HDFS: 11, HBASE: 11, KAFKA: 9, DUBBO: 7 }
 
-describe('the demo of chapter 12', { timeout: PATIENCE }, () => {
+describe('the demo of chapter 12', { timeout: DEMO_TIMEOUT }, () => {
   const { command, printed } = demoOf('12-in-the-wild')
 
   it.each(['', '--seed 2', '--seed -7'])(
-    'keeps what each protocol promises wherever somebody fails, and shows each line that is left out: %s',
+    'keeps each guarantee under every failure, and breaks it without each line: %s',
     async (options) => {
       const scenes = scenesOf(await printed(options))
       for (const [name, runs] of Object.entries(RUNS)) {
@@ -43,7 +43,7 @@ describe('the demo of chapter 12', { timeout: PATIENCE }, () => {
 describe('the question of chapter 12', () => {
   const questions = Array.from({ length: 200 }, (_, seed) => ask(BigInt(seed)))
 
-  it('offers its answer, once', () => {
+  it('has its answer among the choices exactly once', () => {
     for (const { choices, answer } of questions)
       expect(choices?.filter((choice) => choice === answer)).toHaveLength(1)
   })

@@ -7,7 +7,7 @@ import { type Exhibit, MUSEUM, withBug } from '../../src/simulator/index.ts'
 import { demoOf } from './demo.ts'
 
 const { run, printed } = demoOf('13-claims')
-/** A rule of the servers that is broken, a claim, and which of its findings is another one then. */
+/** A bug of the museum, a claim, and the number of the finding that the bug changes. */
 const BROKEN = [
   ['half-is-a-majority', 1, 4],
   ['half-is-a-majority', 13, 1],
@@ -23,14 +23,14 @@ const simulated = CLAIMS.filter(({ live }) => !live)
 
 describe('chapter 13', () => {
   it.each(simulated)(
-    'a run decides about claim $number as the book does: $claim',
+    "the run of claim $number reaches the book's verdict: $claim",
     async (claim) => {
       const { verdict, findings } = await judge(claim, 1n)
       expect({ verdict, findings }).toMatchObject({ verdict: claim.verdict })
     },
   )
 
-  it.each(BROKEN)('with %s, claim %i has another finding %i', async (bug, number, finding) => {
+  it.each(BROKEN)('the bug %s changes claim %i in finding %i', async (bug, number, finding) => {
     const exhibit = MUSEUM.find(({ name }) => name === bug) as Exhibit
     const claim = claimOf(String(number)) as Claim
     const [right, wrong] = [await judge(claim, 1n), await judge(claim, 1n, withBug(exhibit))]
@@ -77,7 +77,7 @@ describe('chapter 13', () => {
     },
   )
 
-  it('a verdict takes evidence', () => {
+  it('derives a verdict from the findings, and needs at least one', () => {
     expect(verdictOf([{ holds: true, seen: '' }])).toBe('true')
     expect(verdictOf([{ holds: false, seen: '' }])).toBe('false')
     expect(

@@ -67,7 +67,7 @@ it("the README's map has every chapter, in their order, with its title and its d
   expect(map.map(([, link, command]) => [link, command])).toEqual(rows)
 })
 
-it("a chapter's demo uses its own folder, those of earlier chapters, and what all share", () => {
+it('a demo imports nothing from a later chapter', () => {
   const numberOf = (path: string) => Number(/^chapters\/(\d\d)-/.exec(path)?.[1] ?? 0)
   const files = sources('chapters')
   const wrong = files.flatMap(({ path, tree }) =>
@@ -93,20 +93,23 @@ describe('the audit', () => {
 
   it('finds links that lead nowhere', () => {
     const text =
-      '[a](a.md) [b](b.md) [c](https://x.org/y) [d](a.md#one-two-three) [e](a.md#four) [f](a.md#four-1) [g](a.md#no-heading) `[h](h.md)`\n```text\n[i](i.md)\n```\n'
+      '[a](a.md) [b](b.md) [c](https://x.org/y) [d](a.md#one-two-three) [e](a.md#four) ' +
+      '[f](a.md#four-1) [g](a.md#no-heading) `[h](h.md)`\n```text\n[i](i.md)\n```\n'
     expect(brokenLinks('z.md', text, small)).toEqual(['b.md', 'a.md#no-heading'])
     expect(brokenLinks('src/z.md', '[a](../a.md) [b](a.md)', small)).toEqual(['a.md'])
   })
 
-  it('finds names of what does not exist', () => {
+  it('finds names of files and members that do not exist', () => {
     const text =
-      "`src/a.ts` `src/b.ts` `Peer.step` `Peer.stop()` Java's `Peer.leap` `Learner.syncWithLeader` `a.b`\n```ts\n`src/c.ts`\n```\n"
+      "`src/a.ts` `src/b.ts` `Peer.step` `Peer.stop()` Java's `Peer.leap` " +
+      '`Learner.syncWithLeader` `a.b`\n```ts\n`src/c.ts`\n```\n'
     expect(unknownSymbols(text, small)).toEqual(['src/b.ts', 'Peer.stop()'])
   })
 
   it('finds commands that cannot be typed', () => {
     const fence =
-      'Text.\n\n```sh\n$ npx tsx chapters/b.ts --x | head -3   # comment\nnpx tsx chapters/c.ts\nFOO=1 npm test && npm run chapters 4\nsudo rm -rf /\n```\n'
+      'Text.\n\n```sh\n$ npx tsx chapters/b.ts --x | head -3   # comment\n' +
+      'npx tsx chapters/c.ts\nFOO=1 npm test && npm run chapters 4\nsudo rm -rf /\n```\n'
     expect(
       faultyCommands(`${fence}\nSee:\n\n    npm run chapter 4\n    frobnicate\n`, small),
     ).toEqual(['npx tsx chapters/c.ts', 'npm run chapters 4', 'sudo rm -rf /', 'frobnicate'])
@@ -121,9 +124,10 @@ describe('the audit', () => {
     ).toBe(4)
   })
 
-  it('finds blocks that come from nowhere', () => {
+  it('finds fenced blocks without a source', () => {
     const text =
-      '<!-- code: src/a.ts f -->\n```ts\nf()\n```\n\n```sh\nls\n```\n\n```text\nmade up\n```\n\n<!-- a remark -->\n```ts\nold\n```\n\n<!-- exercises: 04 -->\n'
+      '<!-- code: src/a.ts f -->\n```ts\nf()\n```\n\n```sh\nls\n```\n\n```text\nmade up\n' +
+      '```\n\n<!-- a remark -->\n```ts\nold\n```\n\n<!-- exercises: 04 -->\n'
     expect(tally(text).quotations.map(({ kind }) => kind)).toEqual(['code', 'exercises'])
     expect(tally(text).stray).toEqual(['made up', 'old'])
   })

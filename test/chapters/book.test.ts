@@ -7,7 +7,7 @@ import { drawings, filesOf, fileTextOf } from '../../scripts/book/drawings.ts'
 import { chapters, fileAt, root } from '../../scripts/book/library.ts'
 import { Outputs } from '../../scripts/book/outputs.ts'
 import { parseTrace } from '../../src/kernel/index.ts'
-import { demoOf, PATIENCE } from './demo.ts'
+import { DEMO_TIMEOUT, demoOf } from './demo.ts'
 
 const ESCAPE = String.fromCharCode(27)
 const outputs = new Outputs()
@@ -15,13 +15,13 @@ const outputs = new Outputs()
 afterAll(() => outputs.close())
 
 it('every chapter quotes code and output as they are (npm run chapter renew puts them in)', {
-  timeout: 10 * PATIENCE,
+  timeout: 10 * DEMO_TIMEOUT,
 }, async () => {
   expect(await faultsWithoutLive()).toEqual([])
 })
 
 it('every diagram says from what it is made, and what that says (npm run diagrams draws them)', {
-  timeout: PATIENCE,
+  timeout: DEMO_TIMEOUT,
 }, async () => {
   const all = await drawings(outputs)
   for (const drawing of all)
@@ -32,10 +32,10 @@ it('every diagram says from what it is made, and what that says (npm run diagram
   )
 })
 
-describe.each(chapters('.ts'))('the demo of chapter %s', { timeout: PATIENCE }, (chapter) => {
+describe.each(chapters('.ts'))('the demo of chapter %s', { timeout: DEMO_TIMEOUT }, (chapter) => {
   const { run, printed } = demoOf(chapter)
 
-  it('tells the same story every time, byte for byte, wherever it runs', async () => {
+  it('prints the same bytes in any time zone, locale and terminal', async () => {
     const env = { ...process.env, TZ: 'Pacific/Chatham', LANG: 'tr_TR.UTF-8', COLUMNS: '40' }
     const elsewhere = spawnSync(process.execPath, ['--import', 'tsx', `chapters/${chapter}.ts`], {
       cwd: root,
@@ -54,7 +54,7 @@ describe.each(chapters('.ts'))('the demo of chapter %s', { timeout: PATIENCE }, 
     expect(await printed('--color')).toContain(ESCAPE)
   })
 
-  it('gives its trace', async () => {
+  it('prints its trace with --json', async () => {
     const { header, records } = parseTrace(await printed('--json --seed 2'))
     expect(header).toMatchObject({ seed: '0x2' })
     expect(records.map(({ seq }) => seq)).toEqual(records.map((_, i) => i + 1))
@@ -69,7 +69,8 @@ describe.each(chapters('.ts'))('the demo of chapter %s', { timeout: PATIENCE }, 
       .map((line) => line.slice(14))
     const name = `(?:${participants.join('|')})`
     const known = new RegExp(
-      `^  (?:participant ${name}|${name}(?:->>|-x)${name}: [^;#]+|Note over ${name}(?:,${name})?: (?:[^;#]|#\\d+;)+)$`,
+      `^  (?:participant ${name}|${name}(?:->>|-x)${name}: ` +
+        `[^;#]+|Note over ${name}(?:,${name})?: (?:[^;#]|#\\d+;)+)$`,
     )
     expect(lines.filter((line) => !known.test(line))).toEqual([])
   })
@@ -89,7 +90,7 @@ describe.each(chapters('.ts'))('the demo of chapter %s', { timeout: PATIENCE }, 
     }
   })
 
-  it('explains its options, and refuses what it does not know in a word', async () => {
+  it('explains its options, and refuses a wrong one in one line', async () => {
     expect(await printed('--help')).toMatch(
       /--seed[\s\S]*--step[\s\S]*--diagram[\s\S]*--json[\s\S]*--ask[\s\S]*--answer/,
     )

@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest'
 import { type BrokenRules, playBroken } from '../../chapters/support/broken.ts'
 import { quotationsOf } from '../../chapters/support/quotations.ts'
 import { fileAt, root } from '../../scripts/book/library.ts'
-import { demoOf, PATIENCE } from './demo.ts'
+import { DEMO_TIMEOUT, demoOf } from './demo.ts'
 
 const breaking = readdirSync(join(root, 'chapters'), { withFileTypes: true })
   .filter(
@@ -17,7 +17,7 @@ const breaking = readdirSync(join(root, 'chapters'), { withFileTypes: true })
   .map(({ name }) => name)
 
 describe.each(breaking)('chapter %s', (chapter) => {
-  it('quotes what comes of each rule that it breaks, and so has it run', async () => {
+  it('quotes the result of each rule that it can break', async () => {
     const { broken } = (await import(
       pathToFileURL(join(root, `chapters/${chapter}/broken.ts`)).href
     )) as { broken: BrokenRules }
@@ -28,7 +28,7 @@ describe.each(breaking)('chapter %s', (chapter) => {
   })
 })
 
-describe('breaking a rule', { timeout: PATIENCE }, () => {
+describe('breaking a rule', { timeout: DEMO_TIMEOUT }, () => {
   const { run, printed } = demoOf('01-quorums')
 
   it('shows the change and the scenes that end differently', async () => {
@@ -38,7 +38,7 @@ describe('breaking a rule', { timeout: PATIENCE }, () => {
     expect(output).toContain('Ada has already been told that it is hers')
   })
 
-  it('says so when nothing does', async () => {
+  it('says so if no scene changes', async () => {
     expect(await printed('--broken no-early-no')).toMatch(
       /\n\nNothing changes: every scene ends as before\.\n$/,
     )

@@ -1,17 +1,17 @@
-/** A chapter's demo, for the tests of a file: each command line is played once. */
+/** Runs a chapter's demo for tests. The output of each command line is cached. */
 import { afterAll, expect } from 'vitest'
 import { Outputs } from '../../scripts/book/outputs.ts'
 import type { Played } from '../../scripts/book/player.ts'
 
 /** Demos are short, but the machine may be busy with other tests. In milliseconds. */
-export const PATIENCE = 120_000
+export const DEMO_TIMEOUT = 120_000
 
 export interface Demo {
   /** The command without options. */
   readonly command: string
   /** Plays it with these options. */
   readonly run: (options?: string) => Promise<Played>
-  /** What it prints with these options; it has to end well and in silence. */
+  /** The output for these options. The demo must exit with 0 and write nothing to stderr. */
   readonly printed: (options?: string) => Promise<string>
 }
 

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { ask } from '../../chapters/04-zab/question.ts'
 import { Demo } from '../../chapters/support/demo.ts'
-import { DisksFilm } from '../../chapters/support/disks.ts'
+import { DiskHistory } from '../../chapters/support/disks.ts'
 import { asked, judged, type Question } from '../../chapters/support/question.ts'
 import { QueuedClient } from '../../chapters/support/queued-client.ts'
 import { diagram, type RenderOptions, story, told } from '../../chapters/support/render.ts'
@@ -26,26 +26,26 @@ function run(options: string, input = '') {
 }
 
 describe('a story without an ensemble', () => {
-  const stage = new Demo(7n, { chapter: 'none' })
-  stage.say('heading', 'begin', 'TWO CASHIERS')
-  stage.tell('alice', 'bob', 'QUESTION', 'is seat 1 free?')
-  stage.think('bob', 'looks', 'There is nobody in seat 1.')
-  stage.cut([['bob', 'alice']], 'fault', 'The line goes dead.')
-  stage.tell('bob', 'alice', 'ANSWER', 'yes')
-  stage.step('bob', 'counter', { kind: 'count' }, [
+  const demo = new Demo(7n, { chapter: 'none' })
+  demo.say('heading', 'begin', 'TWO CASHIERS')
+  demo.tell('alice', 'bob', 'QUESTION', 'is seat 1 free?')
+  demo.think('bob', 'looks', 'There is nobody in seat 1.')
+  demo.cut([['bob', 'alice']], 'fault', 'The line goes dead.')
+  demo.tell('bob', 'alice', 'ANSWER', 'yes')
+  demo.step('bob', 'counter', { kind: 'count' }, [
     { kind: 'send' },
     note('counted', 'One.', 'nowhere'),
     note('untold', 'Two.', 'nowhere'),
   ])
-  stage.show(['  a table'])
-  const trace = parseTrace(stage.lines.join('\n'))
+  demo.show(['  a table'])
+  const trace = parseTrace(demo.lines.join('\n'))
   const telling: RenderOptions = {
     hosts: ['alice', 'bob'],
     tells: () => true,
     notes: new Set(['counted']),
   }
 
-  it('is told in columns as wide as the names, without times', () => {
+  it('is printed in columns as wide as the names, without times', () => {
     expect(story(trace, telling, false)).toBe(
       [
         `── TWO CASHIERS ${'─'.repeat(64)}`,
@@ -77,7 +77,7 @@ describe('a story without an ensemble', () => {
 })
 
 describe('going through a story', () => {
-  it('shows each event, and less again', () => {
+  it('steps forwards, back, and to both ends', () => {
     const { stdout, stderr, status } = run('--step', 'n\n\nn\nb\nG\nn\nx\ng\nq\nn\n')
     expect([stderr, status]).toEqual(['', 0])
     const lines = stdout.split('\n')
@@ -114,7 +114,7 @@ describe('going through a story', () => {
 
   it('shows what is on the disks, and what a power failure may still take away', () => {
     const ensemble = new Ensemble(ensembleOptions(1n, { servers: 3, clients: 0 }), createPeer)
-    const film = new DisksFilm()
+    const film = new DiskHistory()
     film.opened(film, ensemble)
     let seq = 0
     ensemble.world.onStep = (step) => film.recorded(film, { ...step, seq: seq++ })
@@ -143,9 +143,9 @@ describe('going through a story', () => {
     expect(frames().some((frame) => frame.includes('(session)'))).toBe(true)
   })
 
-  it('shows no disks of a run on another stage', () => {
+  it('ignores the disks of another demo', () => {
     const ensemble = new Ensemble(ensembleOptions(1n, { servers: 3, clients: 0 }), createPeer)
-    const [film, story, another] = [new DisksFilm(), new Demo(1n, {}), new Demo(1n, {})]
+    const [film, story, another] = [new DiskHistory(), new Demo(1n, {}), new Demo(1n, {})]
     const step = { seq: 1, at: 0, host: 's1', event: { kind: 'start' }, effects: [], notes: [] }
     film.recorded(story, { ...step, machine: 'acceptor' })
     film.opened(another, ensemble)
@@ -153,7 +153,7 @@ describe('going through a story', () => {
     expect(film.at(1, 40)).toEqual([])
   })
 
-  it('ends where its input ends, and event by event it is the whole story', () => {
+  it('prints the whole story step by step, and stops at the end of its input', () => {
     const forward = run('--step', 'n\n'.repeat(200)).stdout.replace(/^\(event .*\n/gm, '')
     expect(forward).toBe(run('--seed 1').stdout)
   })
@@ -184,13 +184,13 @@ describe('a question', () => {
     })
   })
 
-  it('wants one of the choices, if there are any', () => {
+  it('accepts only one of the choices, if there are any', () => {
     expect(judged(question, 'c')).toBeNull()
     const { choices: _, ...open } = question
     expect([judged(open, 'Two')?.right, judged(open, 'c')?.right]).toEqual([true, false])
   })
 
-  it('of chapter 04 has every answer for some seed, one of its choices', () => {
+  it('of chapter 04 has each choice as its answer for some seed', () => {
     const questions = Array.from({ length: 200 }, (_, seed) => ask(BigInt(seed)))
     expect(questions.filter(({ choices, answer }) => !choices?.includes(answer))).toEqual([])
     expect(new Set(questions.map(({ answer }) => answer))).toEqual(

@@ -3,7 +3,7 @@ import { chapters, fileAt } from '../../scripts/book/library.ts'
 import { sources } from '../support/source.ts'
 import { folderOf } from '../tidy/import-rules.ts'
 
-/** The folders of `src/` that `src/README.md` links to their doors, each with the chapters that it links to. */
+/** The folders that `src/README.md` lists, each with the chapters that its row links to. */
 const guide = [
   ...fileAt('src/README.md').matchAll(/^\|[ \d]*\| \[`(.+)\/`\]\(\1\/index\.ts\) .*\|(.*)\|$/gm),
 ].map(([, folder = '', cell = '']) => ({
@@ -39,7 +39,8 @@ it('every chapter leads to the folders that it explains', () => {
       .map((chapter) => `${chapter}: src/${row.folder}`),
   )
   expect(missing).toEqual([])
-  // Chapters 12 and 13 explain nothing new: they use all there is. Chapter 00 comes before any code.
+  // Chapters 12 and 13 explain nothing new: they use all there is. Chapter 00 comes before any
+  // code.
   const explaining = new Set(taught.flatMap((row) => row.chapters))
   expect(
     chapters('.md')

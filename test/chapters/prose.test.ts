@@ -57,17 +57,20 @@ describe('quotations', () => {
     [
       'the exercises',
       'exercises: 04',
-      `${wayIn('04-acks')}\n- **[04-acks · Count acks](../exercises/04-acks/README.md)** (about 20 minutes): Count them.\n`,
+      `${wayIn('04-acks')}\n- **[04-acks · Count acks](../exercises/04-acks/README.md)** ` +
+        '(about 20 minutes): Count them.\n',
     ],
     [
       'that there are no exercises',
       'exercises: 05',
-      'This chapter has no exercises. The exercises in the earlier chapters already cover everything that this chapter uses.\n',
+      'This chapter has no exercises. ' +
+        'The exercises in the earlier chapters already cover everything that this chapter uses.\n',
     ],
     [
       'a picture',
       'diagram: diagrams/a.mmd',
-      '![npx tsx a.ts --diagram](../diagrams/a.svg)\n*Drawn by `npm run diagrams` from the output of `npx tsx a.ts --diagram`.*\n',
+      '![npx tsx a.ts --diagram](../diagrams/a.svg)\n' +
+        '*Drawn by `npm run diagrams` from the output of `npx tsx a.ts --diagram`.*\n',
     ],
   ])('put %s below their comment, up to the next blank line', (_, source, content) => {
     for (const before of ['', 'x\n', 'x\ny\n', content])

@@ -18,7 +18,7 @@ class Door {
   }
 }
 
-it('an arrow bears the name of the function that took the step', () => {
+it('labels an arrow with the name of the function that changed the state', () => {
   const [seen, door, other] = [new Transitions(), new Door(), new Door()]
   for (const one of [door, other]) seen.watchField(one, 'state')
   door.open()
