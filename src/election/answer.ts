@@ -1,4 +1,4 @@
-/** Who is answered, and with what: a pure decision made for every notification before anything else happens to it. */
+/** Decides whether a notification is counted, and which reply its sender gets. */
 import type { ServerState } from '../wire/index.ts'
 
 /** What the decision depends on. */
@@ -11,13 +11,14 @@ export interface ReplyInputs {
   readonly logicalclock: bigint
 }
 
-/** What a server does with a notification, and what it tells its sender. */
+/** What a server does with a notification. */
 export interface ReplyDecision {
   /** Whether the notification takes part in this server's own election. */
   readonly take: boolean
   /**
-   * What the sender is told. `proposal`: what this server proposes in its present round. `currentVote`: the result of its
-   * last election, in that election's round. `currentVoteInThisRound`: the same result under the present round.
+   * The vote to send back. `proposal`: this server's vote in the current round. `currentVote`: the
+   * result of its last election, with that election's round. `currentVoteInThisRound`: the same
+   * result, with the current round.
    */
   readonly reply: 'nothing' | 'proposal' | 'currentVote' | 'currentVoteInThisRound'
 }
@@ -25,15 +26,16 @@ export interface ReplyDecision {
 /**
  * The table:
  *
- * | sender | this server | sender's state | taken | told |
+ * | sender | this server | sender's state | counted | reply |
  * |---|---|---|---|---|
- * | no voter | any | any | no | result of the last election, under the present round |
+ * | non-voter | any | any | no | result of the last election, under the present round |
  * | voter | LOOKING | LOOKING, in an older round | yes | present proposal: catch up |
  * | voter | LOOKING | anything else | yes | nothing |
  * | voter | settled | LOOKING | no | result of the last election |
  * | voter | settled | settled | no | nothing |
  *
- * So a settled ensemble is silent, a leader never announces itself, and who looks for a leader has to ask.
+ * So an ensemble with a leader sends no votes, a leader never announces itself, and a server that
+ * is looking for a leader has to ask.
  * Source: `FastLeaderElection.Messenger.WorkerReceiver.run`.
  */
 export function answerTo({

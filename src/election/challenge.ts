@@ -2,10 +2,11 @@
 import type { Sid } from '../kernel/index.ts'
 
 /**
- * Two servers that want to talk call each other, often at the same moment, and must agree which connection to keep without
- * talking about it. The rule: **a connection is kept only if the larger sid has opened it.** A smaller server calls, says who it
- * is and hangs up: its call means "call me". Tells what the other end is compared with this server.
- * Source: `QuorumCnxManager.startConnection`, `handleConnection`.
+ * Compares the sid of the other end with this server's. Two servers often connect to each other at
+ * the same moment, and must agree which connection to keep without negotiating. The rule: **a
+ * connection is kept only if the server with the larger sid opened it.** The smaller server
+ * connects, sends its sid and disconnects, which means "connect to me". Source:
+ * `QuorumCnxManager.startConnection`, `handleConnection`.
  */
 export function challenge(myid: Sid, other: Sid): 'smaller' | 'itself' | 'larger' {
   return other < myid ? 'smaller' : other > myid ? 'larger' : 'itself'

@@ -5,45 +5,43 @@ import type { InitialMessage, Notification } from '../wire/index.ts'
 import { challenge } from './challenge.ts'
 import type { CnxEffect, CnxEvent, ElectionConnection } from './events.ts'
 
-/** What the connections of one server need to know. */
 export interface ConnectionsOptions {
   readonly myid: Sid
-  /** Where this server can be called back: its own election addresses, `host:port`. */
+  /** This server's election addresses as `host:port`. A larger server connects back to them. */
   readonly addresses: readonly string[]
   /** How long an accepted connection may stay silent; Java takes tickTime × syncLimit. */
   readonly handshakeTimeout: Millis
 }
 
-/** What is kept for another server from the first notification or connection on. */
+/** The state for one other server. It exists from the first notification or connection on. */
 export interface Link {
   connection: ElectionConnection | null
-  /** A `connect` is under way. */
+  /** True while a `connect` is in flight. */
   connecting: boolean
-  /** The send queue: it holds one notification, and a newer one takes its place. */
+  /** The send queue. It holds one notification, and a newer one replaces it. */
   waiting: Notification | null
-  /** What this server was told last, to be told again on a new connection. */
+  /** The last notification sent. It is sent again on every new connection. */
   lastSent: Notification | null
 }
 
 /** Plain data; `stepConnections` changes it. */
 export interface ConnectionsState extends ConnectionsOptions {
-  /** They change when the ensemble is told that this server has moved. */
+  /** They change when a reconfiguration moves this server. */
   addresses: readonly string[]
   readonly links: Map<Sid, Link>
-  /** Connections in use, and who is at the other end. */
+  /** The connections in use, each with the sid of its other end. */
   readonly introduced: Map<ElectionConnection, Sid>
-  /** Accepted connections that have not said who they are, and until when (`elapsed`) they may wait. */
+  /** Accepted connections that have not sent their sid yet, each with its deadline (`elapsed`). */
   readonly silent: Map<ElectionConnection, Millis>
 }
 
-/** A server without connections. */
 export function createConnections(options: ConnectionsOptions): ConnectionsState {
   return { ...options, links: new Map(), introduced: new Map(), silent: new Map() }
 }
 
 /**
- * Whether notifications get out: for at least one server none is waiting. False when nothing was ever sent.
- * Source: `QuorumCnxManager.haveDelivered`.
+ * True if the send queue of at least one server is empty. False if nothing was ever sent. Source:
+ * `QuorumCnxManager.haveDelivered`.
  */
 export function haveDelivered({ links }: ConnectionsState): boolean {
   for (const { waiting } of links.values()) if (waiting === null) return true
@@ -55,7 +53,7 @@ export const connectionsMachine: Machine<ConnectionsState, CnxEvent, CnxEffect> 
   step: stepConnections,
 }
 
-/** Takes one event; changes `state`; returns what is to be done. Source: `QuorumCnxManager`. */
+/** Handles one event: changes `state` and returns the effects. Source: `QuorumCnxManager`. */
 export function stepConnections(
   state: ConnectionsState,
   event: CnxEvent,
@@ -113,7 +111,7 @@ function onToSend(
   else sendWaiting(link, link.connection, effects)
 }
 
-/** An accepted connection has said who it is: the challenge. Source: `QuorumCnxManager.handleConnection`. */
+/** An accepted connection has sent its sid. Source: `QuorumCnxManager.handleConnection`. */
 function onIntroduced(
   state: ConnectionsState,
   connection: ElectionConnection,
@@ -138,11 +136,11 @@ function onIntroduced(
       effects.push({
         kind: 'close',
         connection,
-        reason: `somebody claims to be server ${sid}, which is this server`,
+        reason: `another server claims to be server ${sid}, which is this server`,
       })
       break
     case 'smaller':
-      finish(state, sid, `server ${sid} has called: it no longer uses this connection`, effects)
+      finish(state, sid, `server ${sid} has connected again`, effects)
       effects.push({
         kind: 'close',
         connection,
@@ -163,7 +161,10 @@ function onIntroduced(
   }
 }
 
-/** This server's own call was taken: it says who it is, and keeps the connection only if it is the larger one. Source: `startConnection`. */
+/**
+ * An outgoing connection is open. This server sends its sid, and keeps the connection only if its
+ * sid is the larger one. Source: `QuorumCnxManager.startConnection`.
+ */
 function onConnected(
   state: ConnectionsState,
   sid: Sid,
@@ -190,7 +191,7 @@ function onConnected(
   }
 }
 
-/** Forgets the attempt; the next notification or retry makes another. */
+/** The next notification or retry starts a new attempt. */
 function onConnectFailed(
   state: ConnectionsState,
   sid: Sid,
@@ -217,7 +218,7 @@ function onReceived(
   if (from !== undefined) effects.push({ kind: 'deliver', from, notification })
 }
 
-/** Nothing is done about a broken connection until there is something to say on it. */
+/** A broken connection is opened again only when there is something to send. */
 function onClosed(
   state: ConnectionsState,
   connection: ElectionConnection,
@@ -249,7 +250,10 @@ function onHalt(state: ConnectionsState, effects: CnxEffect[]): void {
   state.silent.clear()
 }
 
-/** Calls a server unless it is being called or connected already. Source: `QuorumCnxManager.connectOne`. */
+/**
+ * Connects to a server, unless a connection is open or being opened. Source:
+ * `QuorumCnxManager.connectOne`.
+ */
 function connectOne(
   state: ConnectionsState,
   sid: Sid,
@@ -263,8 +267,9 @@ function connectOne(
 }
 
 /**
- * From now on this connection carries everything between the two servers; an older one is finished. With nothing waiting,
- * the last notification is sent again: it may have been lost with the old connection. Source: `SendWorker.run`.
+ * Makes this the connection between the two servers, and closes an older one. If the send queue is
+ * empty, the last notification is sent again, because it may have been lost with the old
+ * connection. Source: `SendWorker.run`.
  */
 function use(
   state: ConnectionsState,
@@ -304,7 +309,7 @@ function linkTo(state: ConnectionsState, sid: Sid): Link {
   return link
 }
 
-/** One timer serves all silent connections: it is set to the first that runs out, which is the oldest. */
+/** One timer covers all silent connections. It is set to the deadline of the oldest one. */
 function setHandshakeTimer(state: ConnectionsState, now: Now, effects: CnxEffect[]): void {
   const [first] = state.silent.values()
   if (first === undefined) effects.push({ kind: 'cancelTimer', timer: 'handshake' })

@@ -1,4 +1,4 @@
-/** FastLeaderElection as a machine: which event goes where. */
+/** FastLeaderElection as a machine. This file dispatches its events. */
 import type { Epoch, Machine, Now, Sid } from '../kernel/index.ts'
 import { note, unreachable } from '../kernel/index.ts'
 import {
@@ -37,7 +37,7 @@ export const electionMachine: Machine<ElectionState, ElectionEvent, ElectionEffe
   step: stepElection,
 }
 
-/** Takes one event; changes `state`; returns what is to be done. Source: `FastLeaderElection`. */
+/** Handles one event: changes `state` and returns the effects. Source: `FastLeaderElection`. */
 export function stepElection(
   state: ElectionState,
   event: ElectionEvent,
@@ -90,7 +90,9 @@ function onLookForLeader(state: ElectionState, initial: Proposal, effects: Elect
   state.initial = initial
   beginRound(state)
   state.currentVote ??= lookingVote({ ...initial, leader: state.myid }, -1n)
-  const text = `Server ${state.myid} is LOOKING, round ${state.logicalclock}: it votes for ${describeVote(state.proposal)}.`
+  const text =
+    `Server ${state.myid} is LOOKING, round ${state.logicalclock}: ` +
+    `it votes for ${describeVote(state.proposal)}.`
   effects.push(note('looking', text, 'FastLeaderElection.lookForLeader'))
   sendNotifications(state, effects)
   countVotesOfRound(state, effects)
@@ -103,7 +105,9 @@ function beginRound(state: ElectionState): void {
   state.proposal = firstVote(state, state.logicalclock)
 }
 
-/** Answers the sender if it needs one, and takes its vote if this server is looking for a leader itself. */
+/**
+ * Replies to the sender if necessary. Counts its vote if this server is looking for a leader too.
+ */
 function onNotification(
   state: ElectionState,
   from: Sid,
@@ -143,11 +147,16 @@ function answer(
 ): void {
   if (!mayReplyAgainTo(state, to)) return
   effects.push({ kind: 'sendNotification', to, notification: notificationOf(state, vote, round) })
-  const text = `Server ${state.myid}, ${state.role}, answers server ${to}: ${describeVote(vote)} won round ${round}.`
+  const text =
+    `Server ${state.myid}, ${state.role}, answers server ${to}: ` +
+    `${describeVote(vote)} won round ${round}.`
   effects.push(note('answered', text, 'FastLeaderElection.Messenger.WorkerReceiver.run'))
 }
 
-/** Nothing has come for a while: ask again, or make sure that there is somebody to ask, and be more patient. */
+/**
+ * No notification has arrived for a while. Sends the vote again, or reconnects, and doubles the
+ * timeout.
+ */
 function onNotificationTimeout(
   state: ElectionState,
   delivered: boolean,
@@ -162,23 +171,29 @@ function onNotificationTimeout(
     effects.push({ kind: 'connectAll' })
   }
   state.notTimeout = Math.min(2 * state.notTimeout, state.maxNotificationInterval)
-  const text = `Server ${state.myid} has heard nothing and ${delivered ? 'asks again' : 'tries to connect'}; the next time is in ${state.notTimeout} ms.`
+  const text =
+    `Server ${state.myid} has heard nothing and ` +
+    `${delivered ? 'asks again' : 'tries to connect'}; ` +
+    `the next time is in ${state.notTimeout} ms.`
   effects.push(note('asked-again', text, 'FastLeaderElection.lookForLeader'))
   awaitNotification(state, effects)
 }
 
-/** From now on the vote names the epoch of the reign; zxid and round stay as elected. */
+/**
+ * From now on the vote carries the leader's epoch. Its zxid and round stay as they were elected.
+ */
 function onEstablished(state: ElectionState, epoch: Epoch): void {
   if (state.currentVote !== null) state.currentVote = { ...state.currentVote, peerEpoch: epoch }
 }
 
 /**
- * A server that was away while the members changed learns it here, from whoever answers. It does so only while it looks for a
- * leader: if it has one, it will be told by it, in the right order. Returns true when the election has to begin anew.
+ * Adopts a newer configuration from a notification. Returns true if the election must start again.
+ * This is how a server learns of a reconfiguration that happened while it was down. A server that
+ * has a leader ignores the configuration, because the leader sends it in the right order.
  *
- * Where members cannot change, Java servers may still number their configuration, also one that nobody has ever changed, and
- * follow no leader whose number is lower. So when the same servers vote in it, this server takes the number over before it may
- * have to lead. Source: `FastLeaderElection.Messenger.WorkerReceiver.run`.
+ * Even without `reconfigEnabled`, Java servers give their configuration a version, and they refuse
+ * to follow a leader with a lower one. So if the voters are the same, this server adopts the
+ * version in case it has to lead. Source: `FastLeaderElection.Messenger.WorkerReceiver.run`.
  */
 function learnConfiguration(
   state: ElectionState,
@@ -193,7 +208,9 @@ function learnConfiguration(
     if (version <= state.configuration.version) return false
     if (state.reconfigEnabled) {
       if (state.role !== 'LOOKING') return false
-      const text = `Server ${from} knows the newer configuration ${version.toString(16)}: server ${state.myid} takes it over.`
+      const text =
+        `Server ${from} knows the newer configuration ${version.toString(16)}: ` +
+        `server ${state.myid} takes it over.`
       effects.push(note('configuration-learned', text, 'QuorumPeer.processReconfig'), {
         kind: 'learned',
         configuration: theirs,
@@ -208,7 +225,9 @@ function learnConfiguration(
     const consequence = isSame
       ? 'has the same members and takes over its number'
       : 'has other members and cannot lead that server'
-    const text = `Server ${from} knows the newer configuration ${version.toString(16)}. Server ${state.myid} ${consequence}.`
+    const text =
+      `Server ${from} knows the newer configuration ${version.toString(16)}. ` +
+      `Server ${state.myid} ${consequence}.`
     effects.push(
       note('newer-configuration', text, 'FastLeaderElection.Messenger.WorkerReceiver.run'),
     )

@@ -1,26 +1,28 @@
-/** The boundaries of the two machines of an election: the election itself and the connections that carry it. */
+/** The events and effects of the two machines in this folder: the election and its connections. */
 import type { Epoch, Note, Sid, Zxid } from '../kernel/index.ts'
 import type { EnsembleConfiguration } from '../quorum/index.ts'
 import type { InitialMessage, Notification, ServerState } from '../wire/index.ts'
 
-/** Whom a server wants as leader. Source: `Vote`. */
+/** A server's choice of leader. Source: `Vote`. */
 export interface Vote {
   readonly leader: Sid
   readonly zxid: Zxid
   readonly electionEpoch: bigint
   readonly peerEpoch: Epoch
-  /** State of whoever cast it. */
+  /** The state of the server that cast the vote. */
   readonly state: ServerState
   /** Version of the notification that carried it. */
   readonly version: number
 }
 
-/** `notification`: ask again. `finalizeWait`: a quorum agrees, and a better vote has had time to come. */
+/**
+ * `notification`: time to send the vote again. `finalizeWait`: the wait for a better vote is over.
+ */
 export type ElectionTimer = 'notification' | 'finalizeWait'
 
-/** What goes into the election. */
+/** The input of the election. */
 export type ElectionEvent =
-  /** Begin an election with this server's own proposal (`NO_SID` and minimum values for who may not lead). */
+  /** Starts an election. A server that must not lead passes `NO_SID` and minimum values. */
   | {
       readonly kind: 'lookForLeader'
       readonly leader: Sid
@@ -28,26 +30,37 @@ export type ElectionEvent =
       readonly peerEpoch: Epoch
     }
   | { readonly kind: 'notification'; readonly from: Sid; readonly notification: Notification }
-  /** `delivered`: at least one notification has left this server (`haveDelivered` of the connections). */
+  /**
+   * `delivered`: at least one notification has left this server (`haveDelivered` of the
+   * connections).
+   */
   | { readonly kind: 'timeout'; readonly timer: ElectionTimer; readonly delivered: boolean }
-  /** The leader of this server is established: from now on its vote names this epoch. Source: `QuorumPeer.updateElectionVote`. */
+  /**
+   * The leader of this server is established: from now on its vote names this epoch. Source:
+   * `QuorumPeer.updateElectionVote`.
+   */
   | { readonly kind: 'established'; readonly epoch: Epoch }
-  /** The ensemble has another configuration, or `next` is proposed to it (null: nothing is). */
+  /** The configuration has changed, or `next` has been proposed (null if none is). */
   | {
       readonly kind: 'configured'
       readonly configuration: EnsembleConfiguration
       readonly next: EnsembleConfiguration | null
     }
-  /** A change of the members has named a leader, so that no election is needed; `zxid` is that of the change. Source: `QuorumPeer.updateVote`. */
+  /**
+   * The reconfiguration `zxid` has designated a leader, so no election is needed. Source:
+   * `QuorumPeer.updateVote`.
+   */
   | { readonly kind: 'appointed'; readonly leader: Sid; readonly zxid: Zxid }
 
-/** What comes out of it. */
+/** The output of the election. */
 export type ElectionEffect =
-  /** To another server; to itself never: the machine treats its own vote as received at once. */
+  /** Never addressed to this server, which counts its own vote directly. */
   | { readonly kind: 'sendNotification'; readonly to: Sid; readonly notification: Notification }
   /** Try to reach every server for which a notification waits. */
   | { readonly kind: 'connectAll' }
-  /** Somebody knows a later configuration: it is in force, and the election has to begin anew with it. */
+  /**
+   * Another server has sent a newer active configuration. The election must start again with it.
+   */
   | { readonly kind: 'learned'; readonly configuration: EnsembleConfiguration }
   /** The election is over and this server's role is decided. */
   | {
@@ -59,15 +72,15 @@ export type ElectionEffect =
   | { readonly kind: 'cancelTimer'; readonly timer: ElectionTimer }
   | Note
 
-/** Names an election connection; chosen by the peer. */
+/** Identifies an election connection. The peer chooses the number. */
 export type ElectionConnection = number
 
-/** What goes into the connections of the election port. */
+/** The input of the connections machine. */
 export type CnxEvent =
-  /** Queue a notification for a server (newest wins) and see to a connection. */
+  /** Queues a notification in place of any older one, and connects if necessary. */
   | { readonly kind: 'toSend'; readonly sid: Sid; readonly notification: Notification }
   | { readonly kind: 'connectAll' }
-  /** Somebody has connected; its initial message is still to come. */
+  /** A connection was accepted. Its initial message has not arrived yet. */
   | { readonly kind: 'accepted'; readonly connection: ElectionConnection }
   /** An accepted connection has introduced itself. */
   | {
@@ -85,12 +98,15 @@ export type CnxEvent =
     }
   | { readonly kind: 'closed'; readonly connection: ElectionConnection }
   | { readonly kind: 'timeout'; readonly timer: 'handshake' }
-  /** Close everything: this object is of no more use. Source: `QuorumCnxManager.halt`. */
+  /** Closes all connections for good. Source: `QuorumCnxManager.halt`. */
   | { readonly kind: 'halt' }
 
-/** What comes out of them. */
+/** The output of the connections machine. */
 export type CnxEffect =
-  /** Open a connection to a server; answered by `connected` or `connectFailed`. `addresses` (host:port) are where it said it can be called back; empty: the configured ones. */
+  /**
+   * Opens a connection; `connected` or `connectFailed` follows. `addresses` are the `host:port`
+   * pairs from that server's initial message. If they are empty, the configured ones are used.
+   */
   | { readonly kind: 'connect'; readonly sid: Sid; readonly addresses: readonly string[] }
   | {
       readonly kind: 'introduce'

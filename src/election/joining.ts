@@ -1,4 +1,4 @@
-/** Votes of servers that are settled: is there an ensemble to join? */
+/** Handles the votes of servers that already have a leader: is there an ensemble to join? */
 import type { Sid } from '../kernel/index.ts'
 import { note } from '../kernel/index.ts'
 import type { Notification } from '../wire/index.ts'
@@ -11,9 +11,10 @@ import { countVotes, describeVote, voteOf } from './vote.ts'
 const SOURCE = 'FastLeaderElection.receivedFollowingNotification'
 
 /**
- * Takes what a FOLLOWING or LEADING voter says. If it happened in this very round, it counts together with the votes of those
- * still LOOKING; in any case it counts together with what other settled servers say, whatever the round, and then this server
- * takes over that round.
+ * Handles the vote of a FOLLOWING or LEADING voter. A vote of the current round is counted together
+ * with the votes of the LOOKING servers. Every vote is also counted together with those of the
+ * other servers that have a leader, whatever their round. If these form a quorum, this server
+ * adopts their round.
  */
 export function onSettledNotification(
   state: ElectionState,
@@ -36,7 +37,7 @@ function join(
   vote: Vote,
   effects: ElectionEffect[],
 ): boolean {
-  // To follow, a quorum of one configuration will do: whether a leader needs two is for the leader to know.
+  // A quorum of one configuration is enough to follow. The leader checks whether it needs two.
   const tracker = countVotes(votes, vote, quorumsOf(state))
   if (!tracker.verifiers.some((verifier) => verifier.containsQuorum(tracker.acks))) return false
   const { myid, logicalclock } = state
@@ -47,7 +48,9 @@ function join(
       mayLead: mayLead(state),
     })
   ) {
-    const text = `Server ${myid} does not follow ${describeVote(vote)}: servers ${[...tracker.acks].join(', ')} say that it leads, but it has not said so itself.`
+    const text =
+      `Server ${myid} does not follow ${describeVote(vote)}: ` +
+      `servers ${[...tracker.acks].join(', ')} say that it leads, but it has not said so itself.`
     effects.push(note('leader-check-failed', text, 'FastLeaderElection.checkLeader'))
     return false
   }
@@ -55,7 +58,8 @@ function join(
   effects.push(
     note(
       'ensemble-found',
-      `Server ${myid} finds an ensemble that follows ${describeVote(vote)}: servers ${[...tracker.acks].join(', ')}.`,
+      `Server ${myid} finds an ensemble that follows ${describeVote(vote)}: ` +
+        `servers ${[...tracker.acks].join(', ')}.`,
       SOURCE,
     ),
   )

@@ -1,4 +1,4 @@
-/** Votes of servers that are LOOKING as well: compare, adopt, count, and be sure. */
+/** Handles the votes of other LOOKING servers: compare, adopt, count, and wait for a better one. */
 import type { Sid } from '../kernel/index.ts'
 import { note } from '../kernel/index.ts'
 import type { SyncedLearnerTracker } from '../quorum/index.ts'
@@ -19,7 +19,7 @@ import { countVotes, describeVote, lookingVote } from './vote.ts'
 
 const SOURCE = 'FastLeaderElection.lookForLeader'
 
-/** Takes the vote of a LOOKING voter for a voter. */
+/** Handles the vote of a LOOKING voter. */
 export function onLookingNotification(
   state: ElectionState,
   from: Sid,
@@ -38,7 +38,9 @@ export function onLookingNotification(
   }
   const verifier = candidacy(state)
   if (notification.electionEpoch < state.logicalclock) {
-    const text = `Server ${state.myid} drops the vote of server ${from}: round ${notification.electionEpoch} is over.`
+    const text =
+      `Server ${state.myid} drops the vote of server ${from}: ` +
+      `round ${notification.electionEpoch} is over.`
     effects.push(note('vote-of-older-round', text, SOURCE))
     return
   }
@@ -55,17 +57,23 @@ export function onLookingNotification(
   countVotesOfRound(state, effects)
 }
 
-/** Counts the votes that agree with this server's own; with a quorum of them, the last wait begins. */
+/**
+ * Counts the votes that agree with this server's own. If they form a quorum, `finalizeWait` starts.
+ */
 export function countVotesOfRound(state: ElectionState, effects: ElectionEffect[]): void {
   const tracker = agreeing(state)
   if (state.finalizing || !tracker.hasAllQuorums()) return
   state.finalizing = true
   effects.push({ kind: 'cancelTimer', timer: 'notification' })
-  const text = `Server ${state.myid} sees a quorum for ${describeVote(state.proposal)}: servers ${[...tracker.acks].join(', ')}.`
+  const text =
+    `Server ${state.myid} sees a quorum for ${describeVote(state.proposal)}: ` +
+    `servers ${[...tracker.acks].join(', ')}.`
   effects.push(note('quorum-of-votes', text, SOURCE))
 }
 
-/** During the last wait somebody has settled otherwise: without its vote there may be no quorum any more. */
+/**
+ * A server may find another leader during `finalizeWait`. Without its vote, the quorum may be gone.
+ */
 export function recountVotesOfRound(state: ElectionState, effects: ElectionEffect[]): void {
   if (!state.finalizing || agreeing(state).hasAllQuorums()) return
   endFinalizing(state, effects)
@@ -78,12 +86,15 @@ export function recountVotesOfRound(state: ElectionState, effects: ElectionEffec
   )
 }
 
-/** No better vote has come: the election is won. */
+/** No better vote has arrived, so the election is over. */
 export function onFinalizeWait(state: ElectionState, effects: ElectionEffect[]): void {
   if (state.finalizing) decide(state, lookingVote(state.proposal, state.logicalclock), effects)
 }
 
-/** Somebody is rounds ahead: go there with a clean slate, comparing its vote with this server's own candidacy. */
+/**
+ * Joins a later round: forgets all votes, and compares the sender's vote with this server's first
+ * one.
+ */
 function onLaterRound(
   state: ElectionState,
   from: Sid,
@@ -94,14 +105,16 @@ function onLaterRound(
   state.recvset.clear()
   const own = firstVote(state, state.logicalclock)
   state.proposal = supersedes(notification, own, candidacy(state)) ? proposalOf(notification) : own
-  const text = `Server ${state.myid} joins server ${from} in round ${state.logicalclock} and votes for ${describeVote(state.proposal)}.`
+  const text =
+    `Server ${state.myid} joins server ${from} in round ${state.logicalclock} and votes for ` +
+    `${describeVote(state.proposal)}.`
   effects.push(note('later-round-joined', text, SOURCE))
   sendNotifications(state, effects)
 }
 
 /**
- * Whoever votes for less has not heard this server's vote: it was still settled when the vote was sent, and dropped it. Told
- * at once, it does not have to wait until this server asks again.
+ * A server that sends a worse vote has missed this server's vote: it still had a leader when the
+ * vote arrived, and dropped it. Replying at once saves it the wait for the next retry.
  */
 function sendBetterVote(
   state: ElectionState,
@@ -120,7 +133,9 @@ function sendBetterVote(
     to: from,
     notification: notificationOf(state, state.proposal, state.logicalclock),
   })
-  const text = `Server ${state.myid} tells server ${from} about a better vote: ${describeVote(state.proposal)}.`
+  const text =
+    `Server ${state.myid} tells server ${from} about a better vote: ` +
+    `${describeVote(state.proposal)}.`
   effects.push(
     note('better-vote-told', text, 'ours; FastLeaderElection waits for its next notification'),
   )
@@ -132,7 +147,9 @@ function adopt(
   notification: Notification,
   effects: ElectionEffect[],
 ): void {
-  const text = `Server ${state.myid} adopts the vote of server ${from}: ${describeVote(notification)} is better than ${describeVote(state.proposal)}.`
+  const text =
+    `Server ${state.myid} adopts the vote of server ${from}: ` +
+    `${describeVote(notification)} is better than ${describeVote(state.proposal)}.`
   effects.push(note('vote-adopted', text, 'FastLeaderElection.totalOrderPredicate'))
   state.proposal = proposalOf(notification)
   sendNotifications(state, effects)

@@ -1,4 +1,4 @@
-/** What an electing server remembers, and the three things it does in more than one place: propose, wait, decide. */
+/** The state of an election, and the steps that several files share: propose, wait, decide. */
 import type { Millis, Sid } from '../kernel/index.ts'
 import { NO_SID, note } from '../kernel/index.ts'
 import type { EnsembleConfiguration, LearnerType, QuorumVerifier } from '../quorum/index.ts'
@@ -8,19 +8,18 @@ import type { ElectionEffect, Vote } from './events.ts'
 import type { Proposal } from './supersedes.ts'
 import { describeVote, lookingVote } from './vote.ts'
 
-/** What the election of one server needs to know. */
 export interface ElectionOptions {
   readonly myid: Sid
   readonly learnerType: LearnerType
   readonly configuration: EnsembleConfiguration
-  /** Proposed and not in force yet; null, or left out: nothing is. */
+  /** A configuration that is proposed but not active yet. */
   readonly next?: EnsembleConfiguration | null
-  /** `reconfigEnabled`: whether a later configuration that others know is to be taken over. */
+  /** `reconfigEnabled`: whether to adopt a newer configuration from other servers. */
   readonly reconfigEnabled?: boolean
-  /** First and longest wait before asking again; 200 and 60000 ms unless said otherwise. */
+  /** The first and the longest wait before the vote is sent again. */
   readonly minNotificationInterval?: Millis
   readonly maxNotificationInterval?: Millis
-  /** How long no better vote may come before a quorum is believed; 200 ms unless said otherwise. */
+  /** How long to wait for a better vote once a quorum agrees. The default is 200 ms. */
   readonly finalizeWait?: Millis
 }
 
@@ -28,9 +27,9 @@ export interface ElectionOptions {
 export interface ElectionState {
   readonly myid: Sid
   learnerType: LearnerType
-  /** In force; where it cannot change, the version may still be one that others have told. */
+  /** The active configuration. Without `reconfigEnabled`, only its version may change. */
   configuration: EnsembleConfiguration
-  /** Proposed and not in force yet: until it is, a decision needs quorums of both. */
+  /** A proposed configuration. Until it is active, a decision needs a quorum of both. */
   next: EnsembleConfiguration | null
   readonly reconfigEnabled: boolean
   /** The configuration as every notification carries it. */
@@ -39,28 +38,31 @@ export interface ElectionState {
   readonly maxNotificationInterval: Millis
   readonly finalizeWait: Millis
   role: ServerState
-  /** Result of the last election, with which others are answered; before the first one, this server's wish; null before that. */
+  /**
+   * The result of the last election, sent in replies. During the first election it is this server's
+   * initial vote, and before that null.
+   */
   currentVote: Vote | null
-  /** The round. Never stored: it starts at 0 with every life. */
+  /** The round. It is not persisted, and starts at 0 in every process. */
   logicalclock: bigint
   /** This server's own candidacy. */
   initial: Proposal
-  /** For whom it votes now. */
+  /** This server's vote in the current round. */
   proposal: Proposal
   /** Votes of this round, its own included. */
   readonly recvset: Map<Sid, Vote>
-  /** What settled servers say, of any round. */
+  /** The votes of servers that have a leader, from any round. */
   readonly outofelection: Map<Sid, Vote>
-  /** The present wait before asking again; doubles each time. */
+  /** How long to wait before sending the vote again. It doubles each time. */
   notTimeout: Millis
-  /** A quorum agrees; waiting whether a better vote comes. */
+  /** True while a quorum agrees and this server waits for a better vote. */
   finalizing: boolean
-  /** How often each server has been answered since this one last asked everybody. */
+  /** The number of replies to each server since this server last broadcast its vote. */
   readonly answered: Map<Sid, number>
 }
 
-/** How often a server that looks for a leader answers another one before it asks everybody again. */
-const MOST_ANSWERS = 100
+/** The most replies that a LOOKING server sends to one other server between two broadcasts. */
+const MAX_REPLIES = 100
 const MIN_VALUE: bigint = NO_SID
 const NOBODY: Proposal = { leader: NO_SID, zxid: MIN_VALUE, peerEpoch: MIN_VALUE }
 
@@ -98,19 +100,20 @@ export function createElection(options: ElectionOptions): ElectionState {
   }
 }
 
-/** Whether the votes of `sid`, and votes for it, mean anything. Source: `FastLeaderElection.validVoter`. */
+/** Whether votes from `sid` and for `sid` count. Source: `FastLeaderElection.validVoter`. */
 export function isVoter(state: ElectionState, sid: Sid): boolean {
   return quorumsOf(state).some(({ votingMembers }) => votingMembers.has(sid))
 }
 
-/** What a leader needs a quorum of. */
+/** The configurations in each of which a leader needs a quorum. */
 export function quorumsOf({ configuration, next }: ElectionState): readonly QuorumVerifier[] {
   return next === null ? [configuration.verifier] : [configuration.verifier, next.verifier]
 }
 
 /**
- * Whether `sid` may be elected in this round. A server that only the proposed configuration names is a candidate in every fourth
- * round: an old member that has not heard of the proposal cannot follow it, yet it may be the only one whose log is long enough.
+ * Whether `sid` may be elected in this round. A server that is only in the proposed configuration
+ * is a candidate in every fourth round. An old member that has not seen the proposal cannot follow
+ * it, but it may be the only server whose log is long enough.
  */
 export function isCandidate(
   { configuration, next }: ElectionState,
@@ -123,7 +126,7 @@ export function isCandidate(
   )
 }
 
-/** By which rule candidates are compared: whoever has weight in one of the configurations may lead. */
+/** The weights for comparing candidates: a server with weight in either configuration may lead. */
 export function candidacy({ configuration, next }: ElectionState): QuorumVerifier {
   if (next === null) return configuration.verifier
   return {
@@ -132,7 +135,7 @@ export function candidacy({ configuration, next }: ElectionState): QuorumVerifie
   }
 }
 
-/** The vote with which this server begins a round: for itself, or for nobody when it is no candidate there. */
+/** This server's first vote in a round: for itself, or for nobody if it is not a candidate. */
 export function firstVote(state: ElectionState, round: bigint): Proposal {
   const { initial, next } = state
   return next === null || isCandidate(state, initial.leader, round)
@@ -140,22 +143,22 @@ export function firstVote(state: ElectionState, round: bigint): Proposal {
     : { ...initial, leader: NO_SID }
 }
 
-/** Whether this server is a candidate: its vote has weight, and its data is not lost (a zxid of -1 says so). */
+/** True if this server's vote has weight and it has not lost its data (zxid -1). */
 export function mayLead(state: ElectionState): boolean {
   return candidacy(state).weightOf(state.myid) > 0 && state.initial.zxid !== -1n
 }
 
 /**
- * Whether to answer `sid` once more. Two servers whose configurations differ may each drop what the other one says and reply, and
- * would never stop. A server that has a leader answers whoever asks.
+ * Counts a reply to `sid`, and returns whether it may be sent. Two LOOKING servers with different
+ * configurations could otherwise drop and answer each other's votes for ever. A server that has a
+ * leader always replies.
  */
 export function mayReplyAgainTo({ role, answered }: ElectionState, sid: Sid): boolean {
   const times = answered.get(sid) ?? 0
   answered.set(sid, times + 1)
-  return role !== 'LOOKING' || times < MOST_ANSWERS
+  return role !== 'LOOKING' || times < MAX_REPLIES
 }
 
-/** A notification as this server sends it. */
 export function notificationOf(
   state: ElectionState,
   { leader, zxid, peerEpoch }: Proposal,
@@ -173,28 +176,30 @@ export function notificationOf(
 }
 
 /**
- * Tells every other voter the present proposal, and casts this server's own vote. Java sends the notification to itself as
- * well and casts the vote when it comes back through the receive queue; here it counts at once (nowhere, for an observer).
- * Source: `FastLeaderElection.sendNotifications`.
+ * Sends the current vote to every other voter, and counts this server's own vote. Java sends the
+ * notification to itself too, and counts it when it comes out of the receive queue. Source:
+ * `FastLeaderElection.sendNotifications`.
  */
 export function sendNotifications(state: ElectionState, effects: ElectionEffect[]): void {
   const notification = notificationOf(state, state.proposal, state.logicalclock)
   state.answered.clear()
-  for (const to of whomToAsk(state)) {
+  for (const to of recipients(state)) {
     if (to !== state.myid) effects.push({ kind: 'sendNotification', to, notification })
   }
   if (state.initial.zxid !== -1n)
     state.recvset.set(state.myid, lookingVote(state.proposal, state.logicalclock))
 }
 
-/** All voters; where members can change, observers as well: one of them may know a later configuration. */
-function whomToAsk({ configuration, next, reconfigEnabled }: ElectionState): Iterable<Sid> {
+/**
+ * All voters. With `reconfigEnabled`, observers too, because they may know a newer configuration.
+ */
+function recipients({ configuration, next, reconfigEnabled }: ElectionState): Iterable<Sid> {
   return reconfigEnabled
     ? new Set([...configuration.servers.keys(), ...(next?.servers.keys() ?? [])])
     : configuration.verifier.votingMembers
 }
 
-/** Starts the wait for the next notification anew: each one that comes restarts it. */
+/** Restarts the timer. Every notification does that. */
 export function awaitNotification(state: ElectionState, effects: ElectionEffect[]): void {
   if (state.role !== 'LOOKING') return
   if (state.finalizing)
@@ -215,7 +220,7 @@ export function decide(state: ElectionState, vote: Vote, effects: ElectionEffect
   state.currentVote = lookingVote(vote, vote.electionEpoch)
   effects.push({ kind: 'cancelTimer', timer: 'notification' })
   effects.push({ kind: 'cancelTimer', timer: 'finalizeWait' })
-  // When the members change, the last leader may name another one. No round is won then.
+  // A reconfiguration may designate the next leader. Then no round was won.
   const isNamed = vote.electionEpoch < 0n
   const reason = isNamed
     ? `the last leader has named server ${vote.leader} as its successor`

@@ -1,4 +1,7 @@
-/** The order of votes, `totalOrderPredicate` in Java: which of two servers would make the better leader. */
+/**
+ * The order of votes, `totalOrderPredicate` in Java: which of two servers would make the better
+ * leader.
+ */
 import type { Epoch, Sid, Zxid } from '../kernel/index.ts'
 import type { QuorumVerifier } from '../quorum/index.ts'
 
@@ -10,10 +13,11 @@ export interface Proposal {
 }
 
 /**
- * Whether `candidate` is a better vote than `current`. The later epoch wins, then the longer log, then the larger sid, so that there
- * is always a winner. The epoch comes first because a long log of an older epoch may end in transactions that the newer epoch has
- * abandoned. A server of weight 0 could never gather a quorum, so it never wins.
- * Source: `FastLeaderElection.totalOrderPredicate`.
+ * Whether `candidate` is a better vote than `current`. The later epoch wins, then the longer log,
+ * then the larger sid, so that there is always a winner. The epoch comes first because a long log
+ * of an older epoch may end in transactions that the newer epoch has abandoned. A server of weight
+ * 0 could never gather a quorum, so it never wins. Source:
+ * `FastLeaderElection.totalOrderPredicate`.
  */
 export function supersedes(
   candidate: Proposal,

@@ -8,10 +8,11 @@ import type { Vote } from './events.ts'
 import type { Proposal } from './supersedes.ts'
 
 /**
- * Whether two votes are for the same leadership. If either voter is LOOKING, everything must agree: candidate, log, round and epoch.
- * Members of an established ensemble may have joined it through different elections, so for their votes only the leader and its epoch
- * are compared. If just one of the two voters is too old to know about versions, it may name a different epoch, so only the leader is
- * compared. Source: `Vote.equals`.
+ * Whether two votes are for the same leadership. If either voter is LOOKING, everything must agree:
+ * candidate, log, round and epoch. Members of an established ensemble may have joined it through
+ * different elections, so for their votes only the leader and its epoch are compared. If just one
+ * of the two voters is too old to know about versions, it may name a different epoch, so only the
+ * leader is compared. Source: `Vote.equals`.
  */
 export function sameVote(a: Vote, b: Vote): boolean {
   if (a.leader !== b.leader) return false
@@ -22,8 +23,8 @@ export function sameVote(a: Vote, b: Vote): boolean {
 }
 
 /**
- * Collects the servers in `votes` that agree with `vote`. The returned tracker tells whether they form a quorum of every verifier.
- * Source: `FastLeaderElection.getVoteTracker`.
+ * Collects the servers in `votes` that agree with `vote`. The returned tracker tells whether they
+ * form a quorum of every verifier. Source: `FastLeaderElection.getVoteTracker`.
  */
 export function countVotes(
   votes: ReadonlyMap<Sid, Vote>,

@@ -3,8 +3,8 @@ import type { Now } from '../kernel/index.ts'
 const origin = Math.floor(performance.timeOrigin)
 
 /**
- * The two clocks of this process. `elapsed` never goes back while the process lives. It begins at the time of day at which the
- * process began, not at 0: session ids are made of it, and a server that has been restarted must not give out the same again.
+ * Reads both clocks. `elapsed` is monotonic. It starts at the wall-clock time of the process's
+ * start, not at 0, because session ids are derived from it and must not repeat after a restart.
  */
 export function readClock(): Now {
   return { elapsed: origin + Math.floor(performance.now()), wall: Date.now() }

@@ -13,10 +13,11 @@ const SMALL_HEAP = 128 << 20
 const CHECK_INTERVAL = 1000
 
 /**
- * Lets a small heap grow to four times its size between two full garbage collections. V8 allows that much only if it finds collections
- * slow. Otherwise it allows a few megabytes, and it counts the bytes of requests and replies against them. So a busy server with a small
- * tree would pause several times a second. V8's own rule applies again once the heap is large. Only for a process that is a server and
- * nothing else, since the setting holds for the whole process.
+ * Lets a small heap grow to four times its size between two full garbage collections. V8 allows
+ * that much only if it finds collections slow. Otherwise it allows a few megabytes, and it counts
+ * the bytes of requests and replies against them. So a busy server with a small tree would pause
+ * several times a second. V8's own rule applies again once the heap is large. Only for a process
+ * that is a server and nothing else, since the setting holds for the whole process.
  */
 export function collectSmallHeapRarely(): void {
   let wasSmall = false
@@ -29,9 +30,11 @@ export function collectSmallHeapRarely(): void {
 }
 
 /**
- * Makes every object begin in the young generation. If most objects from one line of code survive a collection, V8 normally creates all
- * later ones as old objects ("pretenuring"). One burst of requests can cause that for a line that every request passes. From then on, only
- * a full collection frees those requests, and a server with a large tree needs one every second. This too holds for the whole process.
+ * Makes every object begin in the young generation. If most objects from one line of code survive a
+ * collection, V8 normally creates all later ones as old objects ("pretenuring"). One burst of
+ * requests can cause that for a line that every request passes. From then on, only a full
+ * collection frees those requests, and a server with a large tree needs one every second. This too
+ * holds for the whole process.
  */
 export function keepNewObjectsYoung(): void {
   v8.setFlagsFromString('--no-allocation-site-pretenuring')

@@ -2,7 +2,7 @@ import fs from 'node:fs'
 import path from 'node:path'
 import { fileURLToPath } from 'node:url'
 
-/** The folder of this package: the nearest above this code that has a `package.json`, wherever the code was put. Throws an Error when there is none. */
+/** The nearest folder above this code that has a `package.json`. Throws if there is none. */
 export function packageRoot(): string {
   const own = path.dirname(fileURLToPath(import.meta.url))
   let folder = own

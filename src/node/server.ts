@@ -33,7 +33,7 @@ export interface DescribedMachine extends ServerMachine, BackedUpServer {}
 
 /** A running server. */
 export interface RunningServer {
-  /** Asks it to end in good order. */
+  /** Asks the server to shut down cleanly. */
   stop(): void
   /** Resolves when it has ended. */
   readonly ended: Promise<{ readonly code: number; readonly message: string }>
@@ -52,8 +52,10 @@ export class MetricsPortFailed extends Error {
 }
 
 /**
- * Starts a server, with AdminServer and metrics as configured. Rejects with {@link UnusableFolder}, {@link FolderInUse}, {@link AdminServerFailed} or
- * {@link MetricsPortFailed}; everything later, such as a port that is taken, is how the server ends.
+ * Starts a server, with its AdminServer and metrics port if configured. Rejects with
+ * {@link UnusableFolder}, {@link FolderInUse}, {@link AdminServerFailed} or
+ * {@link MetricsPortFailed}. Later failures, such as a client port in use, are reported through
+ * `ended`.
  */
 export async function runServer(
   configuration: ServerConfiguration,
@@ -126,7 +128,7 @@ export async function runServer(
   return { stop, ended }
 }
 
-/** Where a server whose ensemble can change writes down who is in it. */
+/** Returns the hook that writes the dynamic configuration file. */
 function configurationFiles(
   { file, peer }: ServerConfiguration,
   log: Log,
@@ -140,7 +142,10 @@ function configurationFiles(
 
 const HOUR = 3_600_000
 
-/** Does something now and every so many hours; returns what ends that. Node's timers reach no further than 596 hours, so each hour is counted. */
+/**
+ * Runs `act` now and every `hours` hours, and returns a function that stops it. It counts single
+ * hours, because Node's timers cannot be longer than 596 hours.
+ */
 function everyHours(hours: number, act: () => void): () => void {
   let passed = 0
   act()
@@ -148,7 +153,7 @@ function everyHours(hours: number, act: () => void): () => void {
   return () => clearInterval(timer)
 }
 
-/** Who begins, and where its clients and its data are. */
+/** The first line of the log. */
 function startingLine({ peer, dataDir, dataLogDir }: ServerConfiguration): string {
   const { ensemble, clientPort, clientPortAddress } = peer
   const role =
@@ -156,7 +161,10 @@ function startingLine({ peer, dataDir, dataLogDir }: ServerConfiguration): strin
   const clients =
     clientPort === null ? 'no client port' : `clients at ${clientPortAddress}:${clientPort}`
   const logs = dataLogDir === dataDir ? '' : `, txn log in ${dataLogDir}`
-  return `Starting ${fullVersion()}, ${role}, ${clients}, data in ${dataDir}${logs}, at most ${Math.floor(heap().limit / 2 ** 20)} MB of heap`
+  return (
+    `Starting ${fullVersion()}, ${role}, ${clients}, data in ${dataDir}${logs}, ` +
+    `at most ${Math.floor(heap().limit / 2 ** 20)} MB of heap`
+  )
 }
 
 async function openAdminServer(
@@ -185,7 +193,8 @@ async function openAdminServer(
     return () => server.close()
   } catch (error) {
     if (settings.isRequired) throw error
-    // The second server on a machine finds the usual port taken, and nobody has asked for it.
+    // A second server on one machine finds the default port in use. The operator did not ask for
+    // it.
     log('warn', `${(error as Error).message}: going on without it`)
     return () => undefined
   }
@@ -215,7 +224,8 @@ async function openMetricsPort(
     return () => server.close()
   } catch (error) {
     throw new MetricsPortFailed(
-      `Cannot serve metrics on ${host}:${port}: ${(error as Error).message}: choose another metricsProvider.httpPort`,
+      `Cannot serve metrics on ${host}:${port}: ${(error as Error).message}: ` +
+        'choose another metricsProvider.httpPort',
     )
   }
 }
@@ -224,8 +234,9 @@ async function openMetricsPort(
 const METRICS_IDLE_TIMEOUT = 30_000
 
 /**
- * An operator declares a server as new by a file `initialize`, which counts for one start. Java's script puts it into dataDir, and its
- * server looks in dataLogDir. Source: `FileTxnSnapLog.restore`, `zkServer-initialize.sh`.
+ * Deletes the file `initialize`, with which an operator marks a server as new for one start.
+ * Returns true if it existed. Java's script puts it into dataDir, but its server looks in
+ * dataLogDir. Source: `FileTxnSnapLog.restore`, `zkServer-initialize.sh`.
  */
 function takeInitializeFile({ dataDir, dataLogDir }: ServerConfiguration): boolean {
   const files = [...new Set([dataDir, dataLogDir])]
@@ -235,12 +246,16 @@ function takeInitializeFile({ dataDir, dataLogDir }: ServerConfiguration): boole
   return files.length > 0
 }
 
-/** Makes `version-2` below a configured folder, unless folders must be there already, and tries to write there. */
+/**
+ * Returns the folder `version-2`, creates it if `autocreate` allows, and checks that it is
+ * writable.
+ */
 function useFolder(key: string, configured: string, autocreate: boolean): string {
   const folder = path.resolve(configured, 'version-2')
   if (!autocreate && !fs.existsSync(folder))
     throw new UnusableFolder(
-      `${key}=${configured}: ${folder} is not there, and datadir.autocreate=false: mount the disk, or make the folder`,
+      `${key}=${configured}: ${folder} is not there, and datadir.autocreate=false: ` +
+        'mount the disk, or make the folder',
     )
   try {
     fs.mkdirSync(folder, { recursive: true })
@@ -249,7 +264,8 @@ function useFolder(key: string, configured: string, autocreate: boolean): string
   } catch (error) {
     const { message } = error as Error
     throw new UnusableFolder(
-      `${key}=${configured} cannot be used: ${message}: give this user the right to write there, or choose another folder`,
+      `${key}=${configured} cannot be used: ${message}: ` +
+        'give this user the right to write there, or choose another folder',
     )
   }
 }

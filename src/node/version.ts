@@ -5,7 +5,10 @@ import { packageRoot } from './package-root.ts'
 /** The release of ZooKeeper that this server behaves like. */
 const BEHAVES_AS = '3.8.0'
 
-/** Version and date, in the form of `Version.getFullVersion`, which programs take apart: `3.8.0-…, built on …`. */
+/**
+ * Version and date, in the form of `Version.getFullVersion`, which programs take apart: `3.8.0-…,
+ * built on …`.
+ */
 export function fullVersion(): string {
   const { version, date } = readPackage()
   return `${BEHAVES_AS}-zookeeper-from-scratch-${version}, built on ${date}`
@@ -17,7 +20,7 @@ export function versionLine(): string {
   return `zookeeper-from-scratch, version ${BEHAVES_AS}-${version} ${date}`
 }
 
-/** Read once: the words are answered with it, also when no file can be opened any more. */
+/** Cached, so that four-letter words still work when the process is out of file descriptors. */
 let known: { readonly version: string; readonly date: string } | undefined
 
 function readPackage(): { readonly version: string; readonly date: string } {

@@ -1,4 +1,7 @@
-/** What the commands of the AdminServer tell. Names of fields and their order are ZooKeeper's. Source: `Commands`. */
+/**
+ * The responses of the AdminServer's commands, with ZooKeeper's field names and order. Source:
+ * `Commands`.
+ */
 import { counterOf, epochOf } from '../kernel/index.ts'
 import type { ConnectionView, PeerSettings, ServerView, SizesView } from '../peer/index.ts'
 import type { HostFacts } from './facts.ts'
@@ -184,7 +187,7 @@ export function votingView({ settings }: ServerView): Fields {
   return { current_config: new Map(shown) }
 }
 
-/** A server knows its own clients' address from `clientPort`, too. */
+/** A server's own client address may come from `clientPort` instead of its server line. */
 function clientAddressOf({ id, clientAddress }: QuorumServer, settings: PeerSettings): string {
   if (id === settings.myid) return `${settings.clientPortAddress}:${settings.clientPort ?? 0}`
   return clientAddress === null ? '' : `${clientAddress.host}:${clientAddress.port}`
@@ -229,7 +232,10 @@ export function zabState(view: ServerView): Fields {
   }
 }
 
-/** What Jackson makes of Java's `MultipleAddresses`, which has more getters than meaning. All addresses count as reachable. */
+/**
+ * Jackson's serialisation of Java's `MultipleAddresses`: one field for each getter. All addresses
+ * count as reachable.
+ */
 function multipleAddresses(addresses: readonly (readonly [string, number])[]): Fields {
   const all = addresses.map(([host, port]) => `${host}:${port}`)
   const ports = [...new Set(addresses.map(([, port]) => port))]

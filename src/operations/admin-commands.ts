@@ -1,4 +1,4 @@
-/** The commands of the AdminServer: names, who may run when, and how a result becomes a response. */
+/** The table of the AdminServer's commands, and how their results become responses. */
 import type { AdminAction, ServerView } from '../peer/index.ts'
 import {
   configuration,
@@ -29,7 +29,7 @@ interface Command {
   /** Whether it needs a server that serves. */
   readonly serving: boolean
   readonly run: (view: ServerView, facts: HostFacts, query: ReadonlyMap<string, string>) => Fields
-  /** What the server is to do. */
+  /** The change that the command makes to the server. */
   readonly action?: (query: ReadonlyMap<string, string>) => AdminAction | null
 }
 
@@ -76,7 +76,7 @@ const COMMANDS: readonly Command[] = [
   { names: ['last_snapshot', 'lsnp'], serving: true, run: lastSnapshot },
   { names: ['leader', 'lead'], serving: true, run: leader },
   { names: ['monitor', 'mntr'], serving: false, run: monitor },
-  // No learner is served by anybody but the leader, so there is nothing to reset.
+  // Only the leader serves learners here, so there is nothing to reset.
   { names: ['observer_connection_stat_reset', 'orst'], serving: true, run: nothing },
   { names: ['observers', 'obsr'], serving: true, run: observers },
   { names: ['ruok'], serving: true, run: nothing },
@@ -85,7 +85,7 @@ const COMMANDS: readonly Command[] = [
     names: ['set_trace_mask', 'stmk'],
     serving: false,
     run: (_, __, query) => traceMaskSet(query),
-    action: traceMaskWish,
+    action: traceMaskAction,
   },
   {
     names: ['stat_reset', 'srst'],
@@ -111,7 +111,7 @@ const BY_NAME: ReadonlyMap<string, Command> = new Map(
   COMMANDS.flatMap((command) => command.names.map((name) => [name, command])),
 )
 
-/** A response and what the server is to do. */
+/** A response, and the change that the host must make to the server. */
 export interface AdminResponse {
   /** JSON. */
   readonly body: string
@@ -143,23 +143,23 @@ export function runAdminCommand(
   return { body: printJson(response), action: command.action?.(query) ?? null }
 }
 
-/** The response of a command that has done what it was asked, and has these fields to tell. */
+/** The response of a successful command. */
 export function finishedCommand(command: string, fields: Fields): string {
   return printJson({ ...fields, command, error: null })
 }
 
-/** The response of a command that has not done it. */
+/** The response of a failed command. */
 export function failedCommand(command: string, error: string): string {
   return printJson({ command, error })
 }
 
-/** The commands that the host answers by itself, since they need rights. */
-const OF_THE_HOST = ['restore', 'shed_connections', 'snapshot']
+/** The commands that need authorization. The host runs them itself. */
+const HOST_COMMANDS = ['restore', 'shed_connections', 'snapshot']
 
 /** The page at `/commands`: a link for each command. Source: `JettyAdminServer.commandLinks`. */
 export function adminCommandLinks(commandUrl: string): string {
-  const names = [...OF_THE_HOST, ...COMMANDS.map(({ names }) => names[0] as string)].sort((a, b) =>
-    a < b ? -1 : 1,
+  const names = [...HOST_COMMANDS, ...COMMANDS.map(({ names }) => names[0] as string)].sort(
+    (a, b) => (a < b ? -1 : 1),
   )
   return names.map((name) => `<a href="${commandUrl}/${name}">${name}</a>\n<br/>\n`).join('')
 }
@@ -181,7 +181,7 @@ function traceMaskSet(query: ReadonlyMap<string, string>): Fields {
     : { tracemask: mask }
 }
 
-function traceMaskWish(query: ReadonlyMap<string, string>): AdminAction | null {
+function traceMaskAction(query: ReadonlyMap<string, string>): AdminAction | null {
   const mask = parseLong(query.get('traceMask') ?? '')
   return mask === null ? null : { kind: 'setTraceMask', mask }
 }

@@ -2,7 +2,10 @@
 import type { PeerSettings, ServerView } from '../peer/index.ts'
 import type { HostFacts } from './facts.ts'
 
-/** One `key=value` per line; in an ensemble the membership follows. Source: `ConfCommand`, `ZooKeeperServerConf`, `QuorumZooKeeperServer.dumpConf`. */
+/**
+ * One `key=value` per line; in an ensemble the membership follows. Source: `ConfCommand`,
+ * `ZooKeeperServerConf`, `QuorumZooKeeperServer.dumpConf`.
+ */
 export function configurationReport(
   { settings, membership, mode }: ServerView,
   facts: HostFacts,

@@ -1,4 +1,4 @@
-/** The four-letter words: which are allowed, and what each is answered. */
+/** The four-letter words: the whitelist, and the reply to each word. */
 import type { AdminAction, ServerView } from '../peer/index.ts'
 import { configurationReport } from './configuration-report.ts'
 import type { HostFacts } from './facts.ts'
@@ -12,7 +12,7 @@ import {
 import { monitorReport } from './monitor-report.ts'
 import { connectionsReport, serverReport } from './server-report.ts'
 
-/** What a word is answered, and what the server is to do before. */
+/** The reply to a word, and the change that the host must make to the server first. */
 export interface WordAnswer {
   readonly text: string
   readonly action?: AdminAction
@@ -32,7 +32,8 @@ const ALWAYS: ReadonlyMap<string, Answer> = new Map<string, Answer>([
   [
     'envi',
     (_, { version, environment }) =>
-      `Environment:\nzookeeper.version=${version}\n${environment.map(([key, value]) => `${key}=${value}\n`).join('')}`,
+      `Environment:\nzookeeper.version=${version}\n` +
+      environment.map(([key, value]) => `${key}=${value}\n`).join(''),
   ],
 ])
 
@@ -53,9 +54,9 @@ const SERVING: ReadonlyMap<string, Answer> = new Map<string, Answer>([
 ])
 
 /**
- * Whether a word may be answered. `whitelist` is the value of `4lw.commands.whitelist`: words separated by commas, `*` for all.
- * `srvr` always is, since scripts need it, and `isro` where servers may be read-only, since clients ask it.
- * Source: `FourLetterCommands.isEnabled`.
+ * Whether a word may be answered. `whitelist` is the value of `4lw.commands.whitelist`: words
+ * separated by commas, `*` for all. `srvr` always is, since scripts need it, and `isro` where
+ * servers may be read-only, since clients ask it. Source: `FourLetterCommands.isEnabled`.
  */
 export function isAllowed(word: string, whitelist: string, readOnlyMode: boolean): boolean {
   if (word === 'srvr' || (word === 'isro' && readOnlyMode)) return true

@@ -1,4 +1,4 @@
-/** JSON as ZooKeeper's AdminServer prints it, so that what cuts it apart by lines goes on working. */
+/** Prints JSON exactly as ZooKeeper's AdminServer does, because scripts parse it line by line. */
 import { type Double, double } from './numbers.ts'
 
 /** A map stands for an object whose keys are data. */
@@ -13,7 +13,10 @@ export type Json =
   | ReadonlyMap<string, Json>
   | { readonly [key: string]: Json }
 
-/** Two spaces for each depth of objects, ` : ` behind a key, arrays on one line. Source: Jackson's `DefaultPrettyPrinter`. */
+/**
+ * Two spaces for each depth of objects, ` : ` behind a key, arrays on one line. Source: Jackson's
+ * `DefaultPrettyPrinter`.
+ */
 export function printJson(value: Json, indent = ''): string {
   if (
     value === null ||

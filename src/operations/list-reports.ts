@@ -1,10 +1,16 @@
-/** The words that list what can be long: `dump` (sessions), `wchs`, `wchc`, `wchp` (watches) and `hash` (digests). */
+/**
+ * The words with long replies: `dump` (sessions), `wchc` and `wchp` (watches), and `hash`
+ * (digests); also `wchs`.
+ */
 import { formatId, type Millis, type SessionId } from '../kernel/index.ts'
 import type { ServerView } from '../peer/index.ts'
 import type { HostFacts } from './facts.ts'
 import { socketAddress } from './server-report.ts'
 
-/** Source: `DumpCommand`, `SessionTrackerImpl.dumpSessions`, `LearnerSessionTracker.dumpSessions`, `DataTree.dumpEphemerals`. */
+/**
+ * Source: `DumpCommand`, `SessionTrackerImpl.dumpSessions`, `LearnerSessionTracker.dumpSessions`,
+ * `DataTree.dumpEphemerals`.
+ */
 export function dumpReport({ lists }: ServerView, facts: HostFacts): string {
   const expiry = lists.sessionExpiry()
   const ephemerals = lists.ephemerals()
@@ -24,7 +30,8 @@ export function dumpReport({ lists }: ServerView, facts: HostFacts): string {
       'Connections Sets',
       lists.connectionExpiry(),
       (connection) =>
-        `ip: /${socketAddress(connection)} sessionId: ${formatId(connection.session?.sessionId ?? 0n)}`,
+        `ip: /${socketAddress(connection)} sessionId: ` +
+        `${formatId(connection.session?.sessionId ?? 0n)}`,
       facts,
     ),
   ]

@@ -1,11 +1,11 @@
-/** Everything that is measured, under ZooKeeper's names: `mntr`, the AdminServer's monitor and Prometheus tell the same. */
+/** All metrics under ZooKeeper's names, shared by `mntr`, the AdminServer and Prometheus. */
 import type { LeadingView, Metrics, ServerView } from '../peer/index.ts'
 import type { HostFacts } from './facts.ts'
 import { average, type Double } from './numbers.ts'
 
 export type MonitorValue = number | string | Double
 
-/** What a server is: the values that are no numbers. Source: `ZooKeeperServer.dumpMonitorValues`. */
+/** The values that are not numbers. Source: `ZooKeeperServer.dumpMonitorValues`. */
 export function identityValues(
   { mode, peerState, settings }: ServerView,
   { version }: HostFacts,
@@ -18,7 +18,9 @@ export function identityValues(
   return values
 }
 
-/** What is looked at rather than counted. Source: `ZooKeeperServer.registerMetrics`, `LeaderZooKeeperServer.registerMetrics`. */
+/**
+ * The gauges. Source: `ZooKeeperServer.registerMetrics`, `LeaderZooKeeperServer.registerMetrics`.
+ */
 export function gaugeValues(view: ServerView, facts: HostFacts): [string, number | Double][] {
   const { traffic, tree } = view
   const values: [string, number | Double][] = [
@@ -84,7 +86,9 @@ export function namedQuotaValues(view: ServerView): [string, number][] {
   return quotaValues(view).map(([metric, namespace, value]) => [`${namespace}_${metric}`, value])
 }
 
-/** Counters as they are, summaries as several values each. Source: `DefaultMetricsProvider.dump`. */
+/**
+ * Counters as they are, summaries as several values each. Source: `DefaultMetricsProvider.dump`.
+ */
 export function countedValues({
   counters,
   summaries,

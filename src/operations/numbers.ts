@@ -11,7 +11,10 @@ export function double(value: number): string {
   return Number.isInteger(value) ? `${value}.0` : String(value)
 }
 
-/** The mean, rounded to four digits behind the point; 0 before the first value. Source: `AvgMinMaxCounter.getAvg`. */
+/**
+ * The mean, rounded to four digits behind the point; 0 before the first value. Source:
+ * `AvgMinMaxCounter.getAvg`.
+ */
 export function average({ total, count }: Pick<LatencyView, 'total' | 'count'>): number {
   return count === 0 ? 0 : Math.round((total / count) * 10_000) / 10_000
 }

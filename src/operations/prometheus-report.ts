@@ -5,8 +5,9 @@ import { gaugeValues, quotaValues } from './monitor-values.ts'
 import { double } from './numbers.ts'
 
 /**
- * The answer to `GET /metrics`. Every metric has two lines about it and one for each value; all values are doubles. Gauges are
- * there only while the server serves, as their sources are. Source: `PrometheusMetricsProvider`, `TextFormat.write004`.
+ * The response to `GET /metrics`. Each metric has a HELP line, a TYPE line and a line for each
+ * value. All values are doubles. As in Java, the gauges exist only while the server serves. Source:
+ * `PrometheusMetricsProvider`, `TextFormat.write004`.
  */
 export function prometheusReport(view: ServerView, facts: HostFacts): string {
   const { counters, summaries, distributions } = view.metrics

@@ -4,7 +4,10 @@ import type { ConnectionView, ServerView } from '../peer/index.ts'
 import type { HostFacts } from './facts.ts'
 import { average, double } from './numbers.ts'
 
-/** `srvr`, or `stat` when `withClients`: the same with a line for each connection. Source: `StatCommand`, `ServerStats.toString`. */
+/**
+ * `srvr`, or `stat` when `withClients`: the same with a line for each connection. Source:
+ * `StatCommand`, `ServerStats.toString`.
+ */
 export function serverReport(
   view: ServerView,
   { version }: HostFacts,
@@ -16,7 +19,8 @@ export function serverReport(
   if (withClients)
     lines.push('Clients:', ...view.connections.map((connection) => `${briefly(connection)})`), '')
   lines.push(
-    `Latency min/avg/max: ${traffic.latency.min}/${double(average(traffic.latency))}/${traffic.latency.max}`,
+    'Latency min/avg/max: ' +
+      `${traffic.latency.min}/${double(average(traffic.latency))}/${traffic.latency.max}`,
     `Received: ${traffic.packetsReceived}`,
     `Sent: ${traffic.packetsSent}`,
     `Connections: ${view.connections.length}`,
@@ -32,15 +36,25 @@ export function serverReport(
   return `${lines.join('\n')}\n`
 }
 
-/** `cons`: one line for each connection, with more about those that have a session. Source: `ConsCommand`. */
+/**
+ * `cons`: one line for each connection, with more about those that have a session. Source:
+ * `ConsCommand`.
+ */
 export function connectionsReport({ connections }: ServerView): string {
-  return `${connections.map((connection) => `${briefly(connection)}${inDetail(connection)})\n`).join('')}\n`
+  const lines = connections.map((connection) => `${briefly(connection)}${inDetail(connection)})\n`)
+  return `${lines.join('')}\n`
 }
 
-/** Source: `ServerCnxn.dumpConnectionInfo`. The bracket is Java's selector mask: 1 reading, 4 writing. */
+/**
+ * Source: `ServerCnxn.dumpConnectionInfo`. The bracket is Java's selector mask: 1 reading, 4
+ * writing.
+ */
 function briefly(connection: ConnectionView): string {
   const { reading, outstanding, packetsReceived, packetsSent } = connection
-  return ` /${socketAddress(connection)}[${reading ? 1 : 0}](queued=${outstanding},recved=${packetsReceived},sent=${packetsSent}`
+  return (
+    ` /${socketAddress(connection)}[${reading ? 1 : 0}](queued=${outstanding},` +
+    `recved=${packetsReceived},sent=${packetsSent}`
+  )
 }
 
 /** Address and port of a client; IPv6 addresses in brackets. */

@@ -4,9 +4,11 @@ import { ZKDatabase } from '../tree/index.ts'
 import { decodeTransaction } from '../wire/index.ts'
 
 /**
- * A copy of the database as it is after one transaction, made in small steps while others are applied. The snapshots that a server writes for
- * itself are fuzzy: they need the log that was written beside them. A backup has to stand on its own. So the tree is read into a second one,
- * which then takes in every transaction that came meanwhile, and only that copy, which nothing changes any more, is written.
+ * A copy of the database as it is after one transaction, made in small steps while others are
+ * applied. The snapshots that a server writes for itself are fuzzy: they need the log that was
+ * written beside them. A backup has to stand on its own. So the tree is read into a second one,
+ * which then takes in every transaction that came meanwhile, and only that copy, which nothing
+ * changes any more, is written.
  */
 export class Backup {
   private readonly source: ZKDatabase
@@ -19,7 +21,10 @@ export class Backup {
   private failure: string | null = null
   private readonly copied: () => void
 
-  /** @param copied called once, when the backup no longer has to hear of what is applied: the copy is whole, or will never be */
+  /**
+   * @param copied called once, when the backup no longer has to hear of what is applied: the copy
+   * is whole, or will never be
+   */
   constructor(source: ZKDatabase, maxLength: number, copied: () => void) {
     this.source = source
     this.copied = copied
@@ -37,14 +42,20 @@ export class Backup {
     this.meanwhile.push(bytes)
   }
 
-  /** The database is about to be replaced by another one, or nobody wants the backup any more. Once the copy is whole, this changes nothing. */
+  /**
+   * The database is about to be replaced by another one, or nobody wants the backup any more. Once
+   * the copy is whole, this changes nothing.
+   */
   giveUp(reason: string): void {
     if (this.writing !== null || this.failure !== null) return
     this.failure = reason
     this.copied()
   }
 
-  /** Does a part of the work. Returns the next piece of a snapshot file, of no bytes while the copy grows, and null after the last one. Throws when there will be none. */
+  /**
+   * Does a part of the work. Returns the next piece of a snapshot file, of no bytes while the copy
+   * grows, and null after the last one. Throws when there will be none.
+   */
   next(): Uint8Array | null {
     if (this.failure !== null) throw new Error(this.failure)
     if (this.writing !== null) return this.writing.next()

@@ -1,40 +1,46 @@
 /**
- * The boundary of a server: bytes on connections, file contents, timers. What a host gives to the peer is a
- * {@link PeerEvent}, what it has to carry out, in order, a {@link PeerEffect}. A host knows connections and file names and
- * nothing else; the simulator and the Node process implement the same boundary.
+ * The boundary between a server and its host: bytes on connections, file contents and timers. The
+ * host delivers {@link PeerEvent}s and carries out {@link PeerEffect}s. It knows only connections
+ * and file names. The simulator and the Node process are the two hosts.
  *
- * The contract of a host: one event at a time; after all events that were ready, one `turn`. Effects of one step are carried
- * out in their order; what is sent on one connection arrives in the order sent; bytes may be held back until the turn ends.
+ * The host's contract: it delivers one event at a time, and one `turn` after all events that were
+ * ready. It carries out the effects of a step in order. Bytes sent on one connection arrive in
+ * order, but the host may buffer them until the turn ends.
  */
 import type { Note, SessionId, Zxid } from '../kernel/index.ts'
 import type { DiskEffect, DiskResult } from '../storage/index.ts'
 import type { PeerTimer } from './timers.ts'
 
-/** Names a connection while it lives. Accepted connections are numbered by the host from 1 up, opened ones by the peer from -1 down. */
+/**
+ * Identifies a connection. The host numbers accepted connections 1, 2, 3 and so on. The peer
+ * numbers outgoing connections -1, -2, -3 and so on.
+ */
 export type ConnectionId = number
 
-/** The ports of a server. The quorum port is open only while it leads; the secure client port is the one that always speaks TLS. */
+/** The quorum port is open only while the server leads. The secure client port always uses TLS. */
 export type Port = 'client' | 'secureClient' | 'quorum' | 'election'
 
-/** Where a server takes calls. */
 export interface Address {
   readonly host: string
   readonly port: number
 }
 
-/** What a host tells a server. */
+/** What a host delivers to a server. */
 export type PeerEvent =
-  /** First event of a life: the process is up, the disk can be read. */
+  /** The first event: the process is up and the disk can be read. */
   | { readonly kind: 'start' }
-  /** An operator has asked for something. */
+  /** An operator's command. */
   | { readonly kind: 'administer'; readonly action: AdminAction }
-  /** SIGTERM: end in good order. Answered in the end by `exit` with code 0. */
+  /** SIGTERM: shut down cleanly. An `exit` with code 0 follows. */
   | { readonly kind: 'stop' }
   /** A `listen` has succeeded. */
   | { readonly kind: 'listening'; readonly port: Port }
   /** A `listen` has failed; `message` says why (address in use …). */
   | { readonly kind: 'listenFailed'; readonly port: Port; readonly message: string }
-  /** Somebody has connected. `subject`: who the client is by its certificate, verified, as RFC 2253 writes names. */
+  /**
+   * A connection was accepted. `subject` is the verified name in the client's certificate (RFC
+   * 2253).
+   */
   | {
       readonly kind: 'accepted'
       readonly connection: ConnectionId
@@ -45,49 +51,61 @@ export type PeerEvent =
     }
   /** A `connect` has succeeded. */
   | { readonly kind: 'connected'; readonly connection: ConnectionId }
-  /** Bytes have arrived. They are the peer's only until the step returns: what it keeps it copies. */
+  /** The bytes are valid only until the step returns, so the peer copies what it keeps. */
   | { readonly kind: 'data'; readonly connection: ConnectionId; readonly bytes: Uint8Array }
-  /** The answer to `askDrained`; also one answer to several questions. */
+  /** The reply to one or more `askDrained`. */
   | { readonly kind: 'drained'; readonly connection: ConnectionId }
-  /** The connection is gone, or could not be made. Not sent for connections that the peer closed itself. */
+  /**
+   * The connection is gone, or could not be made. Not sent for connections that the peer closed
+   * itself.
+   */
   | { readonly kind: 'closed'; readonly connection: ConnectionId; readonly reason: string }
-  /** The deadline of a timer has come; it is no longer set. */
+  /** A timer has expired, and is no longer set. */
   | { readonly kind: 'timeout'; readonly timer: PeerTimer }
-  /** The answer to a `disk` effect. */
+  /** The result of a `disk` effect. */
   | { readonly kind: 'disk'; readonly token: number; readonly result: DiskResult }
-  /** The answer to a `configure`. */
+  /** A `configure` is durable. */
   | { readonly kind: 'configured' }
   /** Everything that was ready has been delivered: time to write the log in one go. */
   | { readonly kind: 'turn' }
 
-/** What an operator brings back: the last transaction in it, and the database in the form that follows SNAP. */
+/** A backup to restore: its last zxid, and the database in the format that follows SNAP. */
 export interface RestoredHistory {
   readonly zxid: Zxid
   readonly stream: readonly Uint8Array[]
 }
 
-/** What an operator may change in a server that runs. */
+/** What an operator can change in a running server. */
 export type AdminAction =
-  /** `srst`: the counters of the server back to 0. */
+  /** `srst`: resets the server's counters. */
   | { readonly kind: 'resetServerStats' }
-  /** `crst`: those of each connection. */
+  /** `crst`: resets the counters of each connection. */
   | { readonly kind: 'resetConnectionStats' }
-  /** `stmk`: what is to be traced, one bit each. This server keeps the mask and traces nothing. Source: `ZooTrace`. */
+  /** `stmk`: this server stores the mask but traces nothing. Source: `ZooTrace`. */
   | { readonly kind: 'setTraceMask'; readonly mask: bigint }
-  /** End a session as if its client had been silent for too long. Source: `ConnectionMXBean.terminateSession`. */
+  /**
+   * End a session as if its client had been silent for too long. Source:
+   * `ConnectionMXBean.terminateSession`.
+   */
   | { readonly kind: 'terminateSession'; readonly sessionId: SessionId }
-  /** Disconnect so many clients, the oldest connections first. Their sessions live on. */
+  /** Disconnects this many clients, oldest connection first. Their sessions stay alive. */
   | { readonly kind: 'shedConnections'; readonly count: number }
-  /** Put a backup in the place of the database. */
+  /** Replaces the database with a backup. */
   | { readonly kind: 'restore'; readonly history: RestoredHistory }
 
-/** What a server asks of its host; to be done in order. */
+/** What a server asks its host to do, in order. */
 export type PeerEffect =
-  /** Open a port; answered by `listening` or `listenFailed`. Asked several times for one port, it is open as long as one of these places is. */
+  /**
+   * Opens a port; `listening` or `listenFailed` follows. A port may be opened at several addresses,
+   * and counts as open while one of them is.
+   */
   | { readonly kind: 'listen'; readonly port: Port; readonly host: string; readonly number: number }
   /** Stop listening; connections stay. */
   | { readonly kind: 'unlisten'; readonly port: Port }
-  /** Open a connection within `timeout` ms; answered by `connected` or `closed`. `others`: where the same server may be reached as well. */
+  /**
+   * Opens a connection within `timeout` ms; `connected` or `closed` follows. `others` are further
+   * addresses of the same server.
+   */
   | {
       readonly kind: 'connect'
       readonly connection: ConnectionId
@@ -100,25 +118,25 @@ export type PeerEffect =
   /** Send what is waiting, then close. No event follows. */
   | { readonly kind: 'close'; readonly connection: ConnectionId; readonly reason: string }
   /**
-   * Say `drained` once what was sent on this connection has left this host, and the other side takes it. A machine that has much
-   * to send sends a piece, asks, and goes on when it is answered: what waits in memory is never more than that piece. A
-   * connection that ends before is answered by `closed` alone.
+   * Asks for a `drained` event once everything sent on this connection has left the host's buffers.
+   * This is the flow control: a machine sends one chunk, asks, and waits before it sends the next.
+   * If the connection ends first, only `closed` follows.
    */
   | { readonly kind: 'askDrained'; readonly connection: ConnectionId }
   /** Stop or resume reading from a connection. */
   | { readonly kind: 'pause' | 'resume'; readonly connection: ConnectionId }
-  /** A deadline `delay` ms from now, instead of any earlier one of this timer. */
+  /** Sets the timer to expire in `delay` ms. This replaces its earlier deadline. */
   | { readonly kind: 'setTimer'; readonly timer: PeerTimer; readonly delay: number }
   | { readonly kind: 'cancelTimer'; readonly timer: PeerTimer }
   | DiskEffect
   /**
-   * Write down who is in the ensemble, where the operator's settings are: the configuration in force, and the one that is proposed.
-   * Both are texts as in `/zookeeper/config`. Answered by `configured` when they are durable; the next start begins with them.
+   * Persists the active and the proposed configuration beside zoo.cfg, as texts in the format of
+   * `/zookeeper/config`. `configured` follows when they are durable. The next start uses them.
    */
   | { readonly kind: 'configure'; readonly configuration: string; readonly next: string | null }
   /**
-   * A four-letter word has come in: answer it from `describe()` (see `operations/`), then close the connection and say `closed`.
-   * `argument` is what has arrived behind the word.
+   * A four-letter word has arrived. The host replies from `describe()` (see `operations/`), closes
+   * the connection and delivers `closed`. `argument` holds the bytes after the word.
    */
   | {
       readonly kind: 'adminCommand'

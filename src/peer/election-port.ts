@@ -37,23 +37,23 @@ import { DEFAULT_TIMINGS, type EnsembleTimings } from './timings.ts'
 
 /** What the election port needs of the server behind it. */
 export interface ElectionService {
-  /** Opens a connection and sees to it that what happens on it comes back here. */
-  openElectionConnection(places: readonly Address[], timeout: number): ConnectionId
+  /** Opens a connection whose events are routed to the election port. */
+  openElectionConnection(targets: readonly Address[], timeout: number): ConnectionId
   /** The election is over. */
   elected(state: Exclude<ServerState, 'LOOKING'>, vote: Vote, now: Now): void
-  /** Somebody has told of a later configuration. */
+  /** Another server has sent a newer configuration. */
   learned(configuration: EnsembleConfiguration, now: Now): void
 }
 
 interface ElectionCnxn {
   readonly incoming: FrameDecoder
-  /** Whoever accepts waits for the initial message of whoever called. */
+  /** False until the initial message of an accepted connection has arrived. */
   introduced: boolean
 }
 
 /**
- * The election port: bytes to notifications and back, and the two machines behind it, the election and its connections.
- * Source: `QuorumCnxManager`, `FastLeaderElection.Messenger`.
+ * The election port. It encodes and decodes notifications, and connects the two machines of
+ * `election/` to each other. Source: `QuorumCnxManager`, `FastLeaderElection.Messenger`.
  */
 export class ElectionPort {
   readonly election: ElectionState
@@ -61,10 +61,10 @@ export class ElectionPort {
   private readonly service: ElectionService
   private readonly out: PeerEffect[]
   private readonly connections = new Map<ConnectionId, ElectionCnxn>()
-  /** Connections being opened, by the server that is called. */
+  /** Connections that are being opened, each with the server that it goes to. */
   private readonly opening = new Map<ConnectionId, Sid>()
   private readonly timings: EnsembleTimings
-  private readonly outOfReach = new UnreachableWarnings()
+  private readonly unreachable = new UnreachableWarnings()
   private readonly noLeader = new NoLeader()
 
   constructor(
@@ -89,7 +89,7 @@ export class ElectionPort {
     })
     this.cnx = createConnections({
       myid,
-      addresses: placesOf(me),
+      addresses: electionAddressesOf(me),
       handshakeTimeout: timings.quorumCnxnTimeout ?? tickTime * syncLimit,
     })
   }
@@ -113,10 +113,10 @@ export class ElectionPort {
   ): void {
     this.elect({ kind: 'configured', configuration, next }, now)
     const me = configuration.servers.get(this.cnx.myid)
-    if (me !== undefined) this.cnx.addresses = placesOf(me)
+    if (me !== undefined) this.cnx.addresses = electionAddressesOf(me)
   }
 
-  /** A change of the members has named the leader: no election is needed. */
+  /** A reconfiguration has designated the leader, so no election is needed. */
   appointed(leader: Sid, zxid: Zxid, now: Now): void {
     this.elect({ kind: 'appointed', leader, zxid }, now)
   }
@@ -128,7 +128,7 @@ export class ElectionPort {
         'warn',
         this.noLeader.tell(
           this.otherVoters(),
-          (sid) => this.outOfReach.isReachable(sid),
+          (sid) => this.unreachable.isReachable(sid),
           now.elapsed,
         ),
       )
@@ -146,7 +146,7 @@ export class ElectionPort {
     const sid = this.opening.get(connection)
     if (sid === undefined) return
     this.opening.delete(connection)
-    this.log('info', this.outOfReach.reached(sid, now.elapsed))
+    this.log('info', this.unreachable.reached(sid, now.elapsed))
     this.noLeader.call(sid)
     this.connections.set(connection, { incoming: new FrameDecoder(), introduced: true })
     this.connect({ kind: 'connected', sid, connection }, now)
@@ -156,7 +156,7 @@ export class ElectionPort {
     const sid = this.opening.get(connection)
     this.opening.delete(connection)
     if (sid !== undefined) {
-      this.log('warn', this.outOfReach.failed(sid, reason, now.elapsed))
+      this.log('warn', this.unreachable.failed(sid, reason, now.elapsed))
       this.connect({ kind: 'connectFailed', sid, reason }, now)
     } else if (this.connections.delete(connection))
       this.connect({ kind: 'closed', connection }, now)
@@ -176,13 +176,14 @@ export class ElectionPort {
     }
   }
 
-  /** Takes one message; false when the next has not arrived whole. */
+  /** Handles one message. Returns false if it has not arrived completely. */
   private takeOne(connection: ConnectionId, cnxn: ElectionCnxn, now: Now): boolean {
     if (!cnxn.introduced) {
       const message = cnxn.incoming.value(readInitialMessage)
       if (message === null) return false
       cnxn.introduced = true
-      if (message.sid === this.cnx.myid) this.log('warn', twin(message.sid, message.addresses))
+      if (message.sid === this.cnx.myid)
+        this.log('warn', duplicateIdWarning(message.sid, message.addresses))
       this.connect({ kind: 'introduced', connection, message }, now)
       return true
     }
@@ -243,7 +244,7 @@ export class ElectionPort {
         return
       case 'deliver':
         this.noLeader.hear(effect.from)
-        this.log('info', this.outOfReach.reached(effect.from, now.elapsed))
+        this.log('info', this.unreachable.reached(effect.from, now.elapsed))
         return this.elect(
           { kind: 'notification', from: effect.from, notification: effect.notification },
           now,
@@ -253,28 +254,31 @@ export class ElectionPort {
     }
   }
 
-  /** Calls a server where it said it can be called back, else where the configuration says. */
+  /**
+   * Connects to the addresses from the server's initial message, or else to the configured ones.
+   */
   private open(sid: Sid, addresses: readonly string[], now: Now): void {
-    const told = addresses.flatMap((address) => parseAddress(address) ?? [])
-    const places = told.length > 0 ? told : this.configuredPlaces(sid)
-    if (places.length === 0) {
+    const announced = addresses.flatMap((address) => parseAddress(address) ?? [])
+    const targets = announced.length > 0 ? announced : this.configuredAddresses(sid)
+    if (targets.length === 0) {
       this.connect(
         { kind: 'connectFailed', sid, reason: `server ${sid} is not in the configuration` },
         now,
       )
       return
     }
-    this.opening.set(this.service.openElectionConnection(places, this.timings.cnxTimeout), sid)
+    this.opening.set(this.service.openElectionConnection(targets, this.timings.cnxTimeout), sid)
   }
 
   /**
-   * A connection does not notice that its network has been cut. So if a silent server has several addresses, its connection is given
-   * up, and the next notification calls it at all of them. Java asks by an ICMP echo: `SendWorker.asyncValidateIfSocketIsStillReachable`.
+   * A connection does not notice that its network has been cut. So if a silent server has several
+   * addresses, its connection is given up, and the next notification calls it at all of them. Java
+   * asks by an ICMP echo: `SendWorker.asyncValidateIfSocketIsStillReachable`.
    */
   private leaveSilentConnections(now: Now): void {
     for (const sid of this.noLeader.silent(this.otherVoters(), now.elapsed)) {
       const connection = this.cnx.links.get(sid)?.connection ?? null
-      if (connection === null || this.configuredPlaces(sid).length < 2) continue
+      if (connection === null || this.configuredAddresses(sid).length < 2) continue
       const reason = `server ${sid} is silent: another of its addresses may lead to it`
       this.out.push({ kind: 'close', connection, reason })
       this.closed(connection, reason, now)
@@ -291,21 +295,24 @@ export class ElectionPort {
     if (message !== null) this.out.push({ kind: 'log', level, message })
   }
 
-  private configuredPlaces(sid: Sid): readonly Address[] {
+  private configuredAddresses(sid: Sid): readonly Address[] {
     const { configuration, next } = this.election
     const addresses = (configuration.servers.get(sid) ?? next?.servers.get(sid))?.addresses ?? []
     return addresses.map(({ host, electionPort }) => ({ host, port: electionPort }))
   }
 }
 
-/** Where the election port of a server is, as it tells others. */
-function placesOf({ addresses }: QuorumServer): readonly string[] {
+/** The election addresses of a server, as its initial message lists them. */
+function electionAddressesOf({ addresses }: QuorumServer): readonly string[] {
   return addresses.map(({ host, electionPort }) => formatPlace(host, electionPort))
 }
 
-function twin(myid: Sid, addresses: readonly string[]): string {
-  const who = `A server at ${addresses.join(' or ')} says that it is server ${myid}, and so is this one`
-  return `${who}: give each server a myid of its own, and check whether the line of another server leads to this one`
+function duplicateIdWarning(myid: Sid, addresses: readonly string[]): string {
+  return (
+    `A server at ${addresses.join(' or ')} says that it is server ${myid}, and so is this one: ` +
+    'give each server a myid of its own, ' +
+    'and check whether the line of another server leads to this one'
+  )
 }
 
 function parseAddress(text: string): Address | undefined {

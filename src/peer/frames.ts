@@ -2,10 +2,11 @@ import { JuteError, JuteReader, longestTransaction } from '../jute/index.ts'
 import { newBytes, putInt, ReceiveBuffer } from '../kernel/index.ts'
 import { QuorumPacket, quorumPacketLength } from '../wire/index.ts'
 
-/** Bytes that have arrived on one connection, and how each port cuts them into messages. */
+/** Splits the bytes that arrive on one connection into messages. */
 export class FrameDecoder extends ReceiveBuffer {
   /**
-   * The next frame without its length, or null while it has not arrived. Throws `JuteError` for a length out of bounds.
+   * The next frame without its length, or null while it has not arrived. Throws `JuteError` for a
+   * length out of bounds.
    * @param maxLength the longest frame to accept, in bytes
    */
   frame(maxLength: number): Uint8Array | null {
@@ -19,7 +20,8 @@ export class FrameDecoder extends ReceiveBuffer {
   }
 
   /**
-   * The next packet of the quorum port, or null while it has not arrived whole. Its data is a view. Throws `JuteError`.
+   * The next packet of the quorum port, or null while it has not arrived whole. Its data is a view.
+   * Throws `JuteError`.
    * @param maxFrame `jute.maxbuffer`, in bytes
    */
   packet(maxFrame: number): QuorumPacket | null {
@@ -31,7 +33,8 @@ export class FrameDecoder extends ReceiveBuffer {
   }
 
   /**
-   * Reads one value without frame, or null while it has not arrived whole. Throws `JuteError` when it is malformed.
+   * Reads one value without frame, or null while it has not arrived whole. Throws `JuteError` when
+   * it is malformed.
    * @param read reads from the reader; throws an `incomplete` error when bytes are missing
    */
   value<T>(read: (reader: JuteReader) => T): T | null {
@@ -47,7 +50,7 @@ export class FrameDecoder extends ReceiveBuffer {
   }
 }
 
-/** A frame: the length of the body and the body. */
+/** Prefixes the body with its length. */
 export function framed(body: Uint8Array): Uint8Array {
   const frame = newBytes(4 + body.length)
   putInt(frame, 0, body.length)

@@ -34,17 +34,18 @@ import { Standalone } from './roles/standalone.ts'
 import { lookInterval } from './timers.ts'
 import { DEFAULT_TIMINGS } from './timings.ts'
 
-/** Whoever lives this life: a server that roles are given to. */
+/** The server whose lifecycle this is. */
 export interface LifecycleHost extends Server {
   role: Role | null
   readonly clients: ClientPort
-  /** Ends the backups that are still copying the database: after a role, another database may take its place. */
+  /** Aborts the backups that are still copying. After a role ends, the database may be replaced. */
   giveUpBackups(reason: string): void
 }
 
 /**
- * The life of a server, from one role to the next: it reads its disk, looks for a leader, plays the role that the election
- * gives it, and when that is over waits until its log is durable, before it looks again. Source: `QuorumPeer.run`.
+ * Takes a server from one role to the next. The server reads its disk, looks for a leader, and
+ * takes the role that the election gives it. When the role ends, it waits until its log is durable
+ * and looks for a leader again. Source: `QuorumPeer.run`.
  */
 export class Lifecycle {
   phase: /** Nothing has happened yet. */
@@ -53,10 +54,10 @@ export class Lifecycle {
     | 'recovering'
     /** A role is over; waiting until everything logged is durable. */
     | 'draining'
-    /** A backup takes the place of the database. */
+    /** Replacing the database with a backup. */
     | 'restoring'
     | 'LOOKING'
-    /** Leading, following, observing, or alone. */
+    /** Leader, follower, observer or standalone. */
     | 'role'
     /** Told to stop; waiting until everything logged is durable. */
     | 'stopping'
@@ -64,7 +65,7 @@ export class Lifecycle {
   /** When the present role began to serve, on the clock of `Now.elapsed`. */
   servingSince: Millis = 0
   private lookingSince: Millis = 0
-  /** Since when this server serves no longer; null before it has ever served, and while it does. */
+  /** When this server stopped serving. Null while it serves, and before it first does. */
   private unavailableSince: Millis | null = null
   /** What has to be applied, or read again, once the log is durable. */
   private afterDraining: { readonly logged: readonly EncodedTxn[]; readonly reload: boolean } = {
@@ -77,7 +78,7 @@ export class Lifecycle {
   private readonly electionPort: ElectionPort | null
   private readonly random: Prng
 
-  /** @param electionPort null for a server that stands alone */
+  /** @param electionPort null on a standalone server */
   constructor(
     server: LifecycleHost,
     ports: Ports,
@@ -95,7 +96,7 @@ export class Lifecycle {
     this.server.store.recover(now)
   }
 
-  /** The database is what the disk holds. */
+  /** The database has been loaded from the disk. */
   recovered(result: Recovered, now: Now): void {
     const { server } = this
     server.committedLog.clear()
@@ -109,13 +110,16 @@ export class Lifecycle {
     server.store.currentEpoch = epochs.current
     if (this.hasLostData) {
       const how =
-        'If the whole ensemble is new, put an empty file called "initialize" into its dataDir and start it again'
+        'If the whole ensemble is new, ' +
+        'put an empty file called "initialize" into its dataDir and start it again'
       this.log(
         'warn',
-        `The data folder is empty and db.autocreate=false: this server does not vote before a leader has sent it the data. ${how}`,
+        'The data folder is empty and db.autocreate=false: ' +
+          `this server does not vote before a leader has sent it the data. ${how}`,
       )
     }
-    // A server of an ensemble promises an epoch before it logs anything: without a promise, an operator has put the files there.
+    // A member of an ensemble persists acceptedEpoch before it logs anything. If that file is
+    // missing, an operator has copied the data here.
     if (result.acceptedEpoch === null && this.recorded !== null) {
       this.setConfigNode()
       server.store.takeSnapshot(now)
@@ -129,7 +133,7 @@ export class Lifecycle {
     if (this.ports.open()) this.setTick()
   }
 
-  /** Twice in a tick this server looks after its clients and its role. */
+  /** Sets the timer for the periodic checks of the clients and the role. */
   setTick(): void {
     const { out, settings } = this.server
     out.push({ kind: 'setTimer', timer: 'tick', delay: lookInterval(settings) })
@@ -151,7 +155,7 @@ export class Lifecycle {
     const { settings, store, database, metrics } = this.server
     assert(
       this.electionPort !== null && store.settled,
-      'an election needs fellows and a durable log',
+      'an election needs an ensemble and a durable log',
     )
     this.phase = 'LOOKING'
     this.takeUpChange(now)
@@ -173,7 +177,7 @@ export class Lifecycle {
       )
   }
 
-  /** Somebody knows a later configuration than this server, which looks for a leader: it begins anew, and now asks the right servers. */
+  /** Another server has sent a newer configuration. The election starts again with its members. */
   learned(configuration: EnsembleConfiguration, now: Now): void {
     if (this.phase !== 'LOOKING') return
     this.ports.activate(configuration, null, now)
@@ -182,7 +186,7 @@ export class Lifecycle {
 
   /** An election has ended for this server: its role begins. */
   elected(state: Exclude<ServerState, 'LOOKING'>, vote: Vote, now: Now): void {
-    // An election does not stop with the server: it may end in the same turn.
+    // An election may end in the same turn in which the server is told to stop.
     if (this.phase === 'stopping') return
     const { server, ports } = this
     this.endReadOnly()
@@ -211,7 +215,7 @@ export class Lifecycle {
     this.endRole('an election has ended')
   }
 
-  /** The election takes long: meanwhile clients may read. */
+  /** The election is taking long, so clients may read in the meantime. */
   serveReadOnly(now: Now): void {
     const { server } = this
     if (this.phase !== 'LOOKING' || server.role !== null || this.hasLostData) return
@@ -257,7 +261,7 @@ export class Lifecycle {
     server.clients.closeAll(reason)
   }
 
-  /** The turn is over: goes on if all that it waited for was a durable log. */
+  /** At the end of a turn, continues a phase that was waiting for the disk. */
   turn(now: Now): void {
     if (!this.server.store.settled || this.ports.membership?.settled === false) return
     if (this.phase === 'restoring' && this.restoration?.turn(now)) return this.restored(now)
@@ -266,8 +270,9 @@ export class Lifecycle {
   }
 
   /**
-   * Everything logged is durable. What was logged without being committed goes into the tree: the next vote must tell what the
-   * disk holds, neither more nor less (ZOOKEEPER-2845). Source: `ZKDatabase.fastForwardDataBase`.
+   * The log is durable. Applies the transactions that were logged but not committed, because the
+   * next vote must say exactly what is on the disk (ZOOKEEPER-2845). Source:
+   * `ZKDatabase.fastForwardDataBase`.
    */
   private drained(now: Now): void {
     const { logged, reload } = this.afterDraining
@@ -281,7 +286,10 @@ export class Lifecycle {
     this.server.out.push({ kind: 'setTimer', timer: 'observerDelay', delay: this.observerDelay() })
   }
 
-  /** By chance, so that many observers do not come back together. Source: `Observer.waitForReconnectDelay`, `QuorumPeer.run`. */
+  /**
+   * A random delay, so that many observers do not reconnect together. Source:
+   * `Observer.waitForReconnectDelay`, `QuorumPeer.run`.
+   */
   private observerDelay(): Millis {
     const { observerElectionDelay, observerReconnectDelay } =
       this.server.settings.timings ?? DEFAULT_TIMINGS
@@ -291,7 +299,9 @@ export class Lifecycle {
     )
   }
 
-  /** An operator brings a backup: the role ends, and a new one begins with it. A server that is getting the data of a leader finishes that first. */
+  /**
+   * Ends the role and replaces the database with a backup. Refused while the server is not serving.
+   */
   restore(history: RestoredHistory): void {
     const { role, store, database, settings } = this.server
     if (this.phase !== 'role' || !role?.serving)
@@ -308,11 +318,12 @@ export class Lifecycle {
     )
     this.log(
       'warn',
-      `A backup takes the place of the database, as zxid ${formatId(this.restoration.zxid)}; the former files are kept`,
+      `A backup takes the place of the database, as zxid ${formatId(this.restoration.zxid)}; ` +
+        'the former files are kept',
     )
   }
 
-  /** The database that was sent, or restored, is on the disk. */
+  /** A snapshot from the leader, or a restored backup, is durable. */
   installed(): void {
     this.restoration?.installed()
   }
@@ -329,7 +340,7 @@ export class Lifecycle {
     else this.look(now)
   }
 
-  /** The log is given the time it needs; clients find another server. */
+  /** Disconnects the clients. The server exits when its log is durable. */
   stop(): void {
     this.log('info', 'Stopping')
     this.endRole('the server stops')
@@ -337,7 +348,7 @@ export class Lifecycle {
     this.phase = 'stopping'
   }
 
-  /** The end. @param code of the process: 0 after a clean stop, else as in Java's `ExitCode` */
+  /** @param code the exit code: 0 after a clean stop, otherwise as in Java's `ExitCode` */
   exit(code: number, message: string): void {
     this.phase = 'ended'
     this.server.out.push({ kind: 'exit', code, message })
@@ -353,9 +364,10 @@ export class Lifecycle {
   }
 
   /**
-   * What this server's history says about the members; null where they cannot change, or a superuser has written something else. The
-   * first leader numbers a configuration before anybody can change it. So if that of this server has no number, the history is from
-   * another ensemble: an operator has copied it.
+   * The configuration in `/zookeeper/config`. Null without `reconfigEnabled`, or if a super user
+   * has overwritten the znode. Also null if this server's own configuration has no version: the
+   * first leader assigns one before any reconfiguration, so the data must have been copied from
+   * another ensemble.
    */
   private get recorded(): EnsembleConfiguration | null {
     const data = this.server.database.tree.getNode(CONFIG_NODE)?.data
@@ -370,27 +382,34 @@ export class Lifecycle {
   }
 
   /**
-   * The latest change of the members may stand in the history and nowhere else: it came with the history of a leader, or a crash came
-   * between the log and the file of the proposed configuration. It may have been decided, so it counts as proposed.
+   * The latest reconfiguration may exist only in the database: it came with a leader's history, or
+   * the server crashed before it wrote the file of the proposed configuration. It may have been
+   * committed, so it counts as proposed.
    */
   private takeUpChange(now: Now): void {
     const { recorded, ports } = this
     const { next } = ports
     if (recorded === null || recorded.version <= (next ?? ports.configuration).version) return
-    // A leader proposes a change only when the one before it is in force.
+    // A leader proposes a reconfiguration only after the previous one is active.
     if (next !== null && epochOf(next.version) === epochOf(recorded.version))
       ports.activate(next, null, now)
     ports.propose(recorded, now)
   }
 
-  /** `/zookeeper/config` tells clients who is in the ensemble. Each server writes it for itself, unless a transaction has. */
+  /**
+   * `/zookeeper/config` tells clients who is in the ensemble. Each server writes it for itself,
+   * unless a transaction has.
+   */
   private writeConfigNode(): void {
     if (this.server.settings.ensemble === null) return
     if (this.recorded !== null && this.recorded.version > this.ports.configuration.version) return
     this.setConfigNode()
   }
 
-  /** Whatever the node says: with the database of another ensemble, a server must not look for the members of that ensemble. */
+  /**
+   * Overwrites the znode. A server with another ensemble's database must not look for that
+   * ensemble's members.
+   */
   private setConfigNode(): void {
     const { configuration } = this.ports
     this.server.database.tree.setConfigData(

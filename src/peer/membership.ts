@@ -11,22 +11,22 @@ import type { PeerEffect } from './boundary.ts'
 import type { ElectionPort } from './election-port.ts'
 import type { PeerSettings } from './settings.ts'
 
-/** Whom a change of the members has named as leader; `zxid` is that of the change. */
+/** The leader that the reconfiguration `zxid` has designated. */
 export interface DesignatedLeader {
   readonly leader: Sid
   readonly zxid: Zxid
 }
 
 /**
- * What a server knows of its ensemble: the configuration in force, and the one that is proposed to follow it. Both are kept in the
- * files of its operator, and nothing is acknowledged while they are being written: a server that forgot a configuration which it
- * has helped to decide on could later decide with the former one alone. Source: `QuorumPeer.processReconfig`,
- * `setLastSeenQuorumVerifier`.
+ * The active configuration and the proposed one. Both are persisted beside zoo.cfg, and the server
+ * acknowledges nothing while they are being written. If it forgot a configuration that it helped to
+ * commit, it could later form a quorum of the old configuration alone. Source:
+ * `QuorumPeer.processReconfig`, `setLastSeenQuorumVerifier`.
  */
 export class Membership {
-  /** Where this server is reached; it stays when the server is taken out of the ensemble. */
+  /** This server's addresses. They are kept when the server is removed from the ensemble. */
   own: QuorumServer
-  /** Set when a change of the members ends the role of this server and says which is next. */
+  /** Set when a reconfiguration ends this server's role and designates the next leader. */
   private appointment: DesignatedLeader | null = null
   private readonly myid: Sid
   private readonly isChangeable: boolean
@@ -49,17 +49,17 @@ export class Membership {
     this.out = out
   }
 
-  /** In force. */
+  /** The active configuration. */
   get configuration(): EnsembleConfiguration {
     return this.electionPort.election.configuration
   }
 
-  /** Proposed and not in force; null: nothing is. */
+  /** The proposed configuration, if there is one. */
   get next(): EnsembleConfiguration | null {
     return this.electionPort.election.next
   }
 
-  /** Whether this server has a vote, or follows without one although it is no observer. */
+  /** Whether this server votes. A removed server follows without a vote. */
   get type(): LearnerType {
     return roleIn(this.configuration, this.myid)
   }
@@ -69,14 +69,17 @@ export class Membership {
     return [this.configuration, this.next].some((one) => one?.verifier.votingMembers.has(this.myid))
   }
 
-  /** The line of a server, in force or proposed. */
+  /** A server's entry in the active configuration, or else in the proposed one. */
   lineOf(sid: Sid): QuorumServer | undefined {
     return sid === this.myid
       ? this.own
       : (this.configuration.servers.get(sid) ?? this.next?.servers.get(sid))
   }
 
-  /** A configuration is proposed to follow the present one. Source: `QuorumPeer.setLastSeenQuorumVerifier`. */
+  /**
+   * A configuration is proposed to follow the present one. Source:
+   * `QuorumPeer.setLastSeenQuorumVerifier`.
+   */
   propose(configuration: EnsembleConfiguration, now: Now): void {
     if (!this.isChangeable || configuration.version === (this.next ?? this.configuration).version)
       return
@@ -88,9 +91,10 @@ export class Membership {
   }
 
   /**
-   * A configuration is in force. Returns whether this server has to leave its role: its part has changed, or its leader has. With an
-   * appointment it then goes on without an election. Source: `QuorumPeer.processReconfig`.
-   * @param leader whom it follows, or itself; null while it looks for one
+   * Activates a configuration. Returns true if this server must leave its role, because its type or
+   * its leader has changed. If a leader is designated, no election follows. Source:
+   * `QuorumPeer.processReconfig`.
+   * @param leader the current leader, or null during an election
    */
   activate(
     configuration: EnsembleConfiguration,
@@ -116,30 +120,30 @@ export class Membership {
     return true
   }
 
-  /** What follows on the role that is over, if a change of the members has said so. */
+  /** Returns the designated leader, if there is one, and forgets it. */
   takeAppointment(): DesignatedLeader | null {
     const { appointment } = this
     this.appointment = null
     return appointment
   }
 
-  /** Whether the role that is over has a successor already. */
+  /** True if a leader has been designated. */
   get isAppointed(): boolean {
     return this.appointment !== null
   }
 
-  /** Whether everything that this server knows is written down. */
+  /** True if both configurations have been persisted. */
   get settled(): boolean {
     return this.writes === 0
   }
 
-  /** Does something as soon as that is so. */
+  /** Runs `action` as soon as both configurations have been persisted. */
   whenSettled(action: (now: Now) => void, now: Now): void {
     if (this.settled) action(now)
     else this.waiting.push(action)
   }
 
-  /** The answer to `configure`. */
+  /** Handles the event `configured`. */
   written(now: Now): void {
     this.writes--
     while (this.settled) {

@@ -45,9 +45,10 @@ import type { PeerTimer } from './timers.ts'
 const NOTHING: readonly PeerEffect[] = []
 
 /**
- * One whole ZooKeeper server as one machine: bytes on connections, contents of files and timers go in and come out. It owns the
- * database and what is durable, and hands what arrives to the part that it is for: a port, the store, or the role of the moment,
- * which its `Lifecycle` decides. Source: `QuorumPeer`, `ZooKeeperServer`.
+ * One whole ZooKeeper server as a machine. Its inputs and outputs are bytes on connections, file
+ * contents and timers. It owns the database and the store, and routes each event to a port, the
+ * store or the current role. Its `Lifecycle` decides which role that is. Source: `QuorumPeer`,
+ * `ZooKeeperServer`.
  */
 export class Peer implements LifecycleHost, ClientService, ElectionService, StoreListener {
   readonly settings: PeerSettings
@@ -57,23 +58,25 @@ export class Peer implements LifecycleHost, ClientService, ElectionService, Stor
   readonly watches = new CountedWatches(this.metrics)
   readonly committedLog: CommittedLog
   readonly digestLog = new DigestLog()
-  /** Those that are still copying the database. A finished one belongs to whoever writes it, and its copy goes with it. */
+  /** The backups that are still copying the database. */
   private readonly backups = new Set<Backup>()
-  private readonly room = new ZnodeLimitWarnings()
+  private readonly znodeLimitWarnings = new ZnodeLimitWarnings()
   private readonly quotaWarnings = new QuotaWarnings()
   readonly store: Store
   readonly clients: ClientPort
   readonly life: Lifecycle
   readonly out: PeerEffect[] = []
-  /** Who is told what happens, if anybody wants to know: checkers do. */
+  /** Receives the observations. The simulator's checkers set it. */
   observer: Observer | null = null
   role: Role | null = null
-  /** Client requests, sessions, event delivery, warnings: the bits that are set at the start. Source: `ZooTrace`. */
+  /**
+   * The default bits: client requests, sessions, event delivery and warnings. Source: `ZooTrace`.
+   */
   traceMask = 306n
   private readonly electionPort: ElectionPort | null
   readonly membership: Membership | null
   private readonly ports: Ports
-  /** Ports that have been open in this life. */
+  /** The ports that this process has opened at some time. */
   private readonly opened = new Set<Port>()
   private nextSessionId: SessionId = 0n
   private nonces = 0
@@ -103,7 +106,9 @@ export class Peer implements LifecycleHost, ClientService, ElectionService, Stor
     this.life = new Lifecycle(this, this.ports, this.electionPort, random)
   }
 
-  /** Takes one event; returns what the host has to do, in this order. */
+  /**
+   * Handles one event, and returns the effects in the order in which the host must carry them out.
+   */
   step(event: PeerEvent, now: Now): readonly PeerEffect[] {
     if (this.life.phase === 'ended') return NOTHING
     this.dispatch(event, now)
@@ -113,7 +118,7 @@ export class Peer implements LifecycleHost, ClientService, ElectionService, Stor
     return effects
   }
 
-  /** A picture of the server for four-letter words and metrics. */
+  /** A read-only view of the server, for four-letter words and metrics. */
   describe(): ServerView {
     return describePeer(this)
   }
@@ -198,7 +203,7 @@ export class Peer implements LifecycleHost, ClientService, ElectionService, Stor
     return authorizeAdmin(authorization, remoteAddress, this.database, this.settings)
   }
 
-  /** Whether a backup is taking the place of the database. */
+  /** True while a backup is replacing the database. */
   get isRestoring(): boolean {
     return this.life.phase === 'restoring'
   }
@@ -221,7 +226,8 @@ export class Peer implements LifecycleHost, ClientService, ElectionService, Stor
   private onListenFailed(port: Port, message: string): void {
     const isForClients = port === 'client' || port === 'secureClient'
     if (isForClients && this.opened.has(port)) {
-      // The members have changed, and with them the port. The other servers still need this one. Source: `NIOServerCnxnFactory.reconfigure`.
+      // A reconfiguration has moved the client port. The server keeps running, because the ensemble
+      // needs it. Source: `NIOServerCnxnFactory.reconfigure`.
       const remedy =
         'clients have to use other servers until this one has an address for them that it can use'
       this.out.push({
@@ -233,7 +239,8 @@ export class Peer implements LifecycleHost, ClientService, ElectionService, Stor
     }
     const hint = isForClients
       ? ''
-      : `. It is the port of server.${this.settings.myid}: check whether that is the right myid for this machine`
+      : `. It is the port of server.${this.settings.myid}: ` +
+        'check whether that is the right myid for this machine'
     this.life.exit(
       isForClients ? 1 : 14,
       `Cannot listen on the ${port} port ${this.ports.numberOf(port)}: ${message}${hint}`,
@@ -244,7 +251,7 @@ export class Peer implements LifecycleHost, ClientService, ElectionService, Stor
     switch (timer) {
       case 'tick':
         this.life.setTick()
-        this.room.tick(this.database.tree.nodeCount, this.out)
+        this.znodeLimitWarnings.tick(this.database.tree.nodeCount, this.out)
         if (this.role?.mode === 'leader' || this.role?.mode === 'standalone')
           this.quotaWarnings.tick(this.database.tree, this.out)
         this.clients.tick(now)
@@ -273,7 +280,7 @@ export class Peer implements LifecycleHost, ClientService, ElectionService, Stor
     this.life.turn(now)
   }
 
-  // What the store tells.
+  // StoreListener
 
   recovered(result: Recovered, now: Now): void {
     this.life.recovered(result, now)
@@ -291,7 +298,9 @@ export class Peer implements LifecycleHost, ClientService, ElectionService, Stor
     }, now)
   }
 
-  /** Whatever is told to others rests on the configuration that this server knows: that has to be durable first. */
+  /**
+   * Every acknowledgement depends on the configuration, so the configuration must be durable first.
+   */
   private whenConfigured(action: (now: Now) => void, now: Now): void {
     if (this.membership === null) action(now)
     else this.membership.whenSettled(action, now)
@@ -322,10 +331,10 @@ export class Peer implements LifecycleHost, ClientService, ElectionService, Stor
     this.life.exit(1, `The disk has failed: ${message}`)
   }
 
-  // What the election port asks and tells.
+  // ElectionService
 
-  openElectionConnection(places: readonly Address[], timeout: Millis): ConnectionId {
-    return this.ports.callElectionPort(places, timeout)
+  openElectionConnection(addresses: readonly Address[], timeout: Millis): ConnectionId {
+    return this.ports.connectToElectionPort(addresses, timeout)
   }
 
   elected(state: Exclude<ServerState, 'LOOKING'>, vote: Vote, now: Now): void {
@@ -336,7 +345,7 @@ export class Peer implements LifecycleHost, ClientService, ElectionService, Stor
     this.life.learned(configuration, now)
   }
 
-  // What the client port asks.
+  // ClientService
 
   get serving(): boolean {
     return (
@@ -352,12 +361,11 @@ export class Peer implements LifecycleHost, ClientService, ElectionService, Stor
     return this.role?.mode === 'read-only'
   }
 
-  /** The id of the next session that begins here; none is given twice. */
   newSessionId(): SessionId {
     return this.nextSessionId++
   }
 
-  /** Hashed, for what the source of chance draws next follows from what it has drawn. */
+  /** The seed is hashed, because the output of the random number generator is predictable. */
   newNonce(): string {
     return hexOf(sha256(utf8(`${this.settings.seed}:${this.nonces++}`)))
   }
@@ -374,7 +382,7 @@ export class Peer implements LifecycleHost, ClientService, ElectionService, Stor
     this.role?.revalidate(sessionId, timeout, connection, now)
   }
 
-  // What the role asks and tells.
+  // Server: the interface for roles
 
   sessionReady(connection: ConnectionId, valid: boolean, now: Now): void {
     this.clients.sessionReady(connection, valid, now)
@@ -404,7 +412,6 @@ export class Peer implements LifecycleHost, ClientService, ElectionService, Stor
     this.life.leaveRole(reason, logged, reload)
   }
 
-  /** Tells the onlooker, if there is one. */
   observe(observation: Parameters<Observer>[0]): void {
     this.observer?.(observation)
   }

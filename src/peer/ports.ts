@@ -8,27 +8,27 @@ import type { QuorumPorts } from './roles/ensemble.ts'
 import type { Role } from './roles/role.ts'
 import type { PeerSettings } from './settings.ts'
 
-/** Whoever plays the role that the quorum port belongs to. */
+/** Gives access to the current role, which owns the connections of the quorum port. */
 export interface RoleHolder {
   readonly role: Role | null
 }
 
-/** The ports of a server and the connections on them: each event goes to whoever the connection belongs to. */
+/** The ports of a server. Routes the events of each connection to its owner. */
 export class Ports implements QuorumPorts {
-  private readonly player: RoleHolder
+  private readonly holder: RoleHolder
   private readonly settings: PeerSettings
   private readonly clients: ClientPort
   private readonly elections: ElectionPort | null
-  /** Null on a server that stands alone. */
+  /** Null on a standalone server. */
   readonly membership: Membership | null
   private readonly out: PeerEffect[]
-  /** The port of each connection; a connection to the leader's quorum port is not listed, its role knows it. */
+  /** The port of each connection. The connection to the leader is not listed: the role knows it. */
   private readonly ports = new Map<ConnectionId, Port>()
   private lastOpened: ConnectionId = 0
   private isOpen = false
 
   constructor(
-    player: RoleHolder,
+    holder: RoleHolder,
     settings: PeerSettings,
     clients: ClientPort,
     elections: ElectionPort | null,
@@ -36,7 +36,7 @@ export class Ports implements QuorumPorts {
     out: PeerEffect[],
   ) {
     this.membership = membership
-    this.player = player
+    this.holder = holder
     this.settings = settings
     this.clients = clients
     this.elections = elections
@@ -56,7 +56,7 @@ export class Ports implements QuorumPorts {
     return true
   }
 
-  /** As the election knows it: other servers may have told its version. */
+  /** The active configuration. Its version may come from another server's vote. */
   get configuration(): EnsembleConfiguration {
     assert(this.elections !== null, 'a standalone server has no ensemble')
     return this.elections.election.configuration
@@ -70,18 +70,18 @@ export class Ports implements QuorumPorts {
     this.membership?.propose(configuration, now)
   }
 
-  /** The ports of this server may be others from now on. */
+  /** Activates a configuration, and moves this server's ports if it changes them. */
   activate(
     configuration: EnsembleConfiguration,
     appointment: DesignatedLeader | null,
     now: Now,
   ): boolean {
-    const { membership, player } = this
+    const { membership, holder } = this
     if (membership === null) return false
     const { own } = membership
     const hasToLeave = membership.activate(
       configuration,
-      player.role?.leader ?? null,
+      holder.role?.leader ?? null,
       appointment,
       now,
     )
@@ -90,13 +90,13 @@ export class Ports implements QuorumPorts {
   }
 
   private move(from: QuorumServer, to: QuorumServer): void {
-    const electionPlaces = ({ addresses }: QuorumServer) =>
+    const electionAddresses = ({ addresses }: QuorumServer) =>
       addresses.map(({ host, electionPort }) => `${host} ${electionPort}`).join()
-    if (electionPlaces(from) !== electionPlaces(to)) {
+    if (electionAddresses(from) !== electionAddresses(to)) {
       this.out.push({ kind: 'unlisten', port: 'election' })
       this.listenForServers('election')
     }
-    const [former, { clientAddress }] = [from.clientAddress ?? this.clientPlace(), to]
+    const [former, { clientAddress }] = [from.clientAddress ?? this.clientAddress(), to]
     if (
       clientAddress === null ||
       (clientAddress.host === former?.host && clientAddress.port === former.port)
@@ -106,7 +106,7 @@ export class Ports implements QuorumPorts {
     this.listen('client', clientAddress.host, clientAddress.port)
   }
 
-  private clientPlace(): Address | null {
+  private clientAddress(): Address | null {
     const { clientPort, clientPortAddress } = this.settings
     return clientPort === null ? null : { host: clientPortAddress, port: clientPort }
   }
@@ -121,16 +121,19 @@ export class Ports implements QuorumPorts {
   }
 
   callQuorumPort(sid: Sid, timeout: Millis): ConnectionId | null {
-    const places = this.addressesOf(sid).map(({ host, quorumPort }) => ({ host, port: quorumPort }))
-    return places.length === 0 ? null : this.call(places, timeout)
+    const addresses = this.addressesOf(sid).map(({ host, quorumPort }) => ({
+      host,
+      port: quorumPort,
+    }))
+    return addresses.length === 0 ? null : this.connect(addresses, timeout)
   }
 
   established(epoch: Epoch, now: Now): void {
     this.elections?.established(epoch, now)
   }
 
-  callElectionPort(places: readonly Address[], timeout: Millis): ConnectionId {
-    const connection = this.call(places, timeout)
+  connectToElectionPort(addresses: readonly Address[], timeout: Millis): ConnectionId {
+    const connection = this.connect(addresses, timeout)
     this.ports.set(connection, 'election')
     return connection
   }
@@ -144,8 +147,8 @@ export class Ports implements QuorumPorts {
 
   accepted(event: PeerEvent & { kind: 'accepted' }, now: Now): void {
     const { connection } = event
-    const { role } = this.player
-    // Behind its handshake a connection over TLS is like any other.
+    const { role } = this.holder
+    // After its handshake, a TLS connection is like any other.
     const port = event.port === 'secureClient' ? 'client' : event.port
     if (port === 'quorum' && role?.mode !== 'leader') {
       this.out.push({ kind: 'close', connection, reason: 'not leading' })
@@ -165,7 +168,7 @@ export class Ports implements QuorumPorts {
   }
 
   connected(connection: ConnectionId, now: Now): void {
-    const { role } = this.player
+    const { role } = this.holder
     if (this.ports.get(connection) === 'election') this.elections?.connected(connection, now)
     else if (!role?.connected(connection, now))
       this.out.push({ kind: 'close', connection, reason: 'no longer wanted' })
@@ -173,7 +176,7 @@ export class Ports implements QuorumPorts {
 
   data(connection: ConnectionId, bytes: Uint8Array, now: Now): void {
     const port = this.ports.get(connection)
-    const { role } = this.player
+    const { role } = this.holder
     if (port === 'client') this.clients.data(connection, bytes, now)
     else if (port === 'election') this.elections?.data(connection, bytes, now)
     else role?.data(connection, bytes, now)
@@ -181,34 +184,39 @@ export class Ports implements QuorumPorts {
 
   /** What was sent on a connection has left this host. */
   drained(connection: ConnectionId, now: Now): void {
-    const { role } = this.player
+    const { role } = this.holder
     if (this.ports.get(connection) === 'client') this.clients.drained(connection, now)
     else role?.drained(connection, now)
   }
 
   closed(connection: ConnectionId, reason: string, now: Now): void {
     const port = this.ports.get(connection)
-    const { role } = this.player
+    const { role } = this.holder
     this.ports.delete(connection)
     if (port === 'client') this.clients.closed(connection, reason)
     else if (port === 'election') this.elections?.closed(connection, reason, now)
     else role?.closed(connection, reason, now)
   }
 
-  /** Of connections that this server closes no event follows. */
+  /**
+   * Forgets the connections that these effects close, because no `closed` event follows for them.
+   */
   forget(effects: readonly PeerEffect[]): void {
     for (const effect of effects) if (effect.kind === 'close') this.ports.delete(effect.connection)
   }
 
-  /** Opens a port at each address of this server. With `quorumListenOnAllIPs`, several addresses may mean the same port: it is opened once. */
+  /**
+   * Opens a port at each address of this server. With `quorumListenOnAllIPs`, several addresses may
+   * mean the same port: it is opened once.
+   */
   private listenForServers(port: 'election' | 'quorum'): void {
     const opened = new Set<string>()
     for (const own of this.addressesOf(this.settings.myid)) {
       const host = this.settings.quorumListenOnAllIPs ? '' : own.host
       const number = port === 'quorum' ? own.quorumPort : own.electionPort
-      const place = `${host} ${number}`
-      if (!opened.has(place)) this.listen(port, host, number)
-      opened.add(place)
+      const address = `${host} ${number}`
+      if (!opened.has(address)) this.listen(port, host, number)
+      opened.add(address)
     }
   }
 
@@ -216,9 +224,9 @@ export class Ports implements QuorumPorts {
     this.out.push({ kind: 'listen', port, host, number })
   }
 
-  private call(places: readonly Address[], timeout: Millis): ConnectionId {
-    const [first, ...others] = places
-    assert(first !== undefined, 'a call needs an address')
+  private connect(addresses: readonly Address[], timeout: Millis): ConnectionId {
+    const [first, ...others] = addresses
+    assert(first !== undefined, 'a connection needs an address')
     const connection = --this.lastOpened
     this.out.push({
       kind: 'connect',

@@ -6,13 +6,16 @@ import type { Store } from './disk/store.ts'
 const COUNTERS = 1 << 30
 
 /**
- * Puts a backup in the place of a server's history; what was there before is kept beside it, under other names.
+ * Puts a backup in the place of a server's history; what was there before is kept beside it, under
+ * other names.
  *
- * The backup becomes the end of an epoch that is newer than everything the server has seen. So whoever leads next with this history brings
- * it to all others as a whole: nobody takes it for an earlier state of his own. The counter comes from the content, so two different
- * backups are never taken for the same one.
+ * The backup becomes the end of an epoch that is newer than everything the server has seen. So
+ * whoever leads next with this history brings it to all others as a whole: nobody takes it for an
+ * earlier state of his own. The counter comes from the content, so two different backups are never
+ * taken for the same one.
  *
- * The steps come one after the other, each durable before the next: the promise to follow no older epoch, the history, the epoch.
+ * The steps come one after the other, each durable before the next: the promise to follow no older
+ * epoch, the history, the epoch.
  */
 export class Restoration {
   readonly epoch: Epoch
@@ -26,7 +29,8 @@ export class Restoration {
   /**
    * @param last the end of the present history
    * @param hasEpochs whether the server is one of an ensemble
-   * @param adapt changes in the database what must not come from the backup, before it is written to the disk
+   * @param adapt changes in the database what must not come from the backup, before it is written
+   * to the disk
    */
   constructor(
     store: Store,

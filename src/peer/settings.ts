@@ -1,20 +1,24 @@
-/** What a server is told when it starts. Parsed from zoo.cfg by `node/config/load.ts`; made up by the simulator. */
+/**
+ * The settings of a server. `node/config/` reads them from zoo.cfg; the simulator generates them.
+ */
 import type { Millis, Sid } from '../kernel/index.ts'
 import type { EnsembleConfiguration, QuorumServer } from '../quorum/index.ts'
 import type { ClientSettings } from './clients/client-settings.ts'
 import type { EnsembleTimings } from './timings.ts'
 
-/** What a server needs to know when the members of its ensemble may change (`reconfigEnabled`). */
+/** The settings that exist only with `reconfigEnabled`. */
 export interface ReconfigurationSettings {
-  /** A configuration that was proposed to it in an earlier life, and that it does not know to be in force; null: none. */
+  /** A configuration that was proposed before the last restart and is not known to be active. */
   readonly next: EnsembleConfiguration | null
-  /** Its own line, if the configuration has none: it was taken out and follows without a vote. */
+  /**
+   * This server's addresses, if it was removed from the configuration and follows without a vote.
+   */
   readonly own?: QuorumServer
-  /** How few voters there may be: 2, or 1 where `standaloneEnabled=false`. */
+  /** The minimum number of voters: 2, or 1 with `standaloneEnabled=false`. */
   readonly fewestVoters: number
 }
 
-/** All that a server is told when it is made. */
+/** All settings of a server. */
 export interface PeerSettings extends ClientSettings {
   /** This server's id; 1 for a standalone server. */
   readonly myid: Sid
@@ -36,26 +40,38 @@ export interface PeerSettings extends ClientSettings {
   readonly clientPortAddress: string
   /** Connections allowed from one address; 0 for any number. */
   readonly maxClientCnxns: number
-  /** Transactions between two snapshots; the real number is drawn between half of it and all of it. */
+  /**
+   * Transactions between two snapshots; the real number is drawn between half of it and all of it.
+   */
   readonly snapCount: number
   /** Bytes of log between two snapshots, drawn likewise; 0 for any number, 4 GiB when left out. */
   readonly snapSizeLimit?: number
-  /** Whether the log that is replayed at the start counts towards these two limits. It does on every server with a zoo.cfg. */
+  /**
+   * Whether the log that is replayed at the start counts towards these two limits. It does on every
+   * server with a zoo.cfg.
+   */
   readonly countsReplayed?: boolean
   /** By how many bytes a log file grows at a time. */
   readonly preAllocSize: number
   /** Committed transactions kept in memory to bring learners up to date. */
   readonly commitLogCount: number
   /**
-   * A learner that lacks more than these is sent the log files, if they are no longer than this share of the newest snapshot; 0
-   * for any length, less than 0 for never (`zookeeper.snapshotSizeFactor`).
+   * A learner that lacks more than these is sent the log files, if they are no longer than this
+   * share of the newest snapshot; 0 for any length, less than 0 for never
+   * (`zookeeper.snapshotSizeFactor`).
    */
   readonly snapshotSizeFactor: number
-  /** Whether an empty data folder is that of a new server; otherwise the server has lost its data, and does not vote before a leader has sent it. Yes, unless said otherwise. */
+  /**
+   * Whether an empty data folder is that of a new server; otherwise the server has lost its data,
+   * and does not vote before a leader has sent it. Yes, unless said otherwise.
+   */
   readonly mayBeginEmpty?: boolean
   /** The longest frame of a client, in bytes (`jute.maxbuffer`). */
   readonly juteMaxBuffer: number
-  /** How much of a snapshot is made in one step at most, for the disk or for a learner, in bytes; 64 KiB when left out. */
+  /**
+   * How much of a snapshot is made in one step at most, for the disk or for a learner, in bytes; 64
+   * KiB when left out.
+   */
   readonly snapshotPiece?: number
   /** `forceSync=no` leaves out the fsync: fast and unsafe. */
   readonly forceSync: boolean
@@ -67,7 +83,10 @@ export interface PeerSettings extends ClientSettings {
   readonly quorumListenOnAllIPs: boolean
   /** How long servers wait for each other; ZooKeeper's defaults when left out. */
   readonly timings?: EnsembleTimings
-  /** How many packets of each learner's connection are kept for the log (`messageTracker.*`); none when left out. */
+  /**
+   * How many packets of each learner's connection are kept for the log (`messageTracker.*`); none
+   * when left out.
+   */
   readonly trackedMessages?: number
   /** Seed of everything that the server draws at random. */
   readonly seed: bigint

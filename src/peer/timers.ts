@@ -18,15 +18,17 @@ export type PeerTimer =
   | 'leaderSilence'
   /** Learner: try to reach the leader again. */
   | 'connectRetry'
-  /** Looking for a leader has taken so long that clients may read meanwhile, if the settings allow it. */
+  /** The election has taken so long that the server may serve read-only clients. */
   | 'readOnly'
   /** Observer: a short random wait before it looks for a leader again. */
   | 'observerDelay'
 
-/** No clock is looked at more often than this, in ms. */
+/** The shortest interval of the periodic checks, in ms. */
 const SHORTEST = 10
 
-/** How often a server looks after its clients and its role: twice in a tick, or as often as containers are to be looked at. */
+/**
+ * The interval of the periodic checks: half a tick, or less if containers are checked more often.
+ */
 export function lookInterval({
   tickTime,
   containerCheckInterval,

@@ -5,7 +5,9 @@ import { GetChildrenResponse } from '../wire/index.ts'
 
 /** How many lists are kept unless `maxGetChildrenResponseCacheSize` says otherwise. */
 export const DEFAULT_CACHED_CHILD_LISTS = 400
-/** All lists together have at most this many bytes. A longer list is encoded again for each answer. */
+/**
+ * All lists together have at most this many bytes. A longer list is encoded again for each answer.
+ */
 const MAX_BYTES = 16 << 20
 
 const NO_CHILDREN = encode(GetChildrenResponse, { children: [] })
@@ -22,8 +24,9 @@ interface ChildList {
  * When a child watch fires, many clients ask for the same list at once, and
  * it is encoded only for the first.
  *
- * A deleted child changes its parent's `pzxid`, and a new child raises the number of children. So a list is valid while both stay the
- * same. When the cache is full, it is emptied. Source: `ResponseCache`, which drops only its oldest entry.
+ * A deleted child changes its parent's `pzxid`, and a new child raises the number of children. So a
+ * list is valid while both stay the same. When the cache is full, it is emptied. Source:
+ * `ResponseCache`, which drops only its oldest entry.
  */
 export class ChildListCache {
   private readonly maxLists: number

@@ -4,12 +4,12 @@ import type { FinalRequestProcessor } from './final-processor.ts'
 import { needsQuorum, type Request } from './request.ts'
 
 /**
- * Keeps the promises on order. Committed transactions are applied in the order in which they come, which is that of their
- * zxids. A session's own requests are answered in the order in which it sent them: behind a write that is not committed yet,
- * its later requests wait, while other sessions go on reading.
+ * Enforces the ordering guarantees. Committed transactions are applied in the order in which they
+ * arrive, which is zxid order. The requests of one session are answered in the order in which it
+ * sent them: requests behind an uncommitted write wait, while other sessions keep reading.
  *
- * A committed transaction belongs to a client of this server if it is the oldest waiting write of its session; then the
- * waiting request is completed with it. Source: `CommitProcessor`; `zab.md` 7.6.
+ * A committed transaction answers a request at this server if it matches the oldest waiting write
+ * of its session. Source: `CommitProcessor`.
  */
 export class CommitProcessor {
   private readonly next: FinalRequestProcessor
@@ -68,7 +68,7 @@ export class CommitProcessor {
     if (queue !== undefined) this.drain(request.sessionId, queue)
   }
 
-  /** Answers what no longer has a write before it. */
+  /** Answers the requests at the head of the queue, up to the next uncommitted write. */
   private drain(sessionId: SessionId, queue: Request[]): void {
     let done = 0
     while (done < queue.length && !this.needsCommit(queue[done] as Request))

@@ -13,9 +13,9 @@ import type { Request } from './request.ts'
 import type { RequestRules } from './rules.ts'
 
 /**
- * Whether the ACLs in this server's tree allow a write. It saves the ensemble the work of refusing it; whatever passes is looked at once
- * more where transactions are made, since this tree may be behind. What cannot be judged here passes: a multi, a node that is not there,
- * a request that cannot be read. Source: `ZooKeeperServer.authWriteRequest`.
+ * Whether the ACLs in this server's tree allow a write. Refusing it here saves the leader the work.
+ * The leader checks again, because this tree may be behind. Whatever cannot be judged here passes:
+ * a multi, a missing znode, a malformed request. Source: `ZooKeeperServer.authWriteRequest`.
  */
 export function permitsEagerly(
   { type, payload, authInfo }: Request,
@@ -23,12 +23,12 @@ export function permitsEagerly(
   { access }: RequestRules,
 ): boolean {
   try {
-    const wish = wishOf(type, payload)
-    const node = wish === null ? undefined : tree.getNode(wish.path)
+    const required = requiredPermission(type, payload)
+    const node = required === null ? undefined : tree.getNode(required.path)
     return (
-      wish === null ||
+      required === null ||
       node === undefined ||
-      access.permits(tree.getAcl(node), wish.permission, authInfo)
+      access.permits(tree.getAcl(node), required.permission, authInfo)
     )
   } catch (error) {
     if (error instanceof JuteError) return true
@@ -37,7 +37,7 @@ export function permitsEagerly(
 }
 
 /** The node whose ACL counts, and the permission that is needed there. */
-function wishOf(
+function requiredPermission(
   type: number,
   payload: Uint8Array,
 ): { readonly path: string; readonly permission: number } | null {

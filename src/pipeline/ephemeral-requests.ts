@@ -3,7 +3,10 @@ import { CreateRequest, OpCode } from '../wire/index.ts'
 import { isEphemeral } from './prep/create.ts'
 import { decodeMulti } from './prep/multi.ts'
 
-/** Whether the request makes an ephemeral node if it succeeds. Source: `QuorumZooKeeperServer.checkUpgradeSession`. */
+/**
+ * Whether the request makes an ephemeral node if it succeeds. Source:
+ * `QuorumZooKeeperServer.checkUpgradeSession`.
+ */
 export function createsEphemeral(type: number, payload: Uint8Array): boolean {
   try {
     if (type === OpCode.create || type === OpCode.create2)

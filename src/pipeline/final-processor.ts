@@ -27,9 +27,10 @@ import { isWrite, type Request } from './request.ts'
 import type { Identities, RequestRules } from './rules.ts'
 
 /**
- * The last processor, the only one that touches the tree. A transaction is applied, the watches on what it changed are told,
- * and only then its client gets the answer; a read is answered from the tree as it is. So an event always precedes the first
- * answer that could show the change. Source: `FinalRequestProcessor.processRequest`.
+ * The last processor, and the only one that touches the tree. It applies a transaction, fires the
+ * watches on what changed, and only then replies to the client. A read is answered from the current
+ * tree. So an event always precedes the first reply that could show the change. Source:
+ * `FinalRequestProcessor.processRequest`.
  */
 export class FinalRequestProcessor implements ReadService {
   readonly database: ZKDatabase
@@ -38,10 +39,10 @@ export class FinalRequestProcessor implements ReadService {
   readonly childLists: ChildListCache
   private readonly identities: Identities
   private readonly out: PipelineEffect[]
-  /** Where this server prepares: what was outstanding is now in the tree. Null on learners. */
+  /** The changes that are prepared but not applied. Null on learners, which prepare nothing. */
   private readonly changes: OutstandingChanges | null
 
-  /** @param out where effects are put; the pipeline hands them on */
+  /** @param out collects the effects */
   constructor(
     database: ZKDatabase,
     watches: Watches,
@@ -61,13 +62,14 @@ export class FinalRequestProcessor implements ReadService {
 
   /**
    * Applies a committed transaction.
-   * @param request the request of a client of this server that it answers; null when it came from elsewhere
+   * @param request the request of a client of this server that it answers; null when it came from
+   * elsewhere
    */
   apply(transaction: Transaction, zxid: Zxid, bytes: Uint8Array, request: Request | null): void {
     const result = this.database.apply(transaction, request !== null)
     this.changes?.applied(zxid)
     for (const change of result.changes)
-      for (const event of this.watches.fire(change)) this.tell(change, event, zxid)
+      for (const event of this.watches.fire(change)) this.notifyIfReadable(change, event, zxid)
     this.out.push({ kind: 'applied', zxid, bytes })
     if (request !== null && request.connection !== 0) this.answerWrite(request, transaction, result)
     if (transaction.txn.kind === 'closeSession')
@@ -91,7 +93,7 @@ export class FinalRequestProcessor implements ReadService {
     }
   }
 
-  /** Tells a client that a watch of its has fired. @param zxid of the transaction that has caused it, -1 if it isn't known */
+  /** Sends a watch event. `zxid` is the transaction that caused it, or -1 if that is unknown. */
   notify(connection: number, type: EventTypeName, path: string, zxid: Zxid): void {
     this.out.push({
       kind: 'reply',
@@ -102,16 +104,21 @@ export class FinalRequestProcessor implements ReadService {
   }
 
   /**
-   * An event says that a node is there, so it goes only to who may read the node; to others its watch has fired in vain. Of a
-   * changed list of children the list's owner is the parent. Source: `NIOServerCnxn.process` (3.8.4, ZOOKEEPER-4799).
+   * An event reveals that a znode exists, so only clients that may read the znode get it. The watch
+   * is used up in any case. For a changed list of children, the parent's ACL counts. Source:
+   * `NIOServerCnxn.process` (3.8.4, ZOOKEEPER-4799).
    */
-  private tell(change: TreeChange, { watcher, type, path }: WatchEvent, zxid: Zxid): void {
+  private notifyIfReadable(
+    change: TreeChange,
+    { watcher, type, path }: WatchEvent,
+    zxid: Zxid,
+  ): void {
     const acl = type === 'NodeChildrenChanged' ? (change.parentAcl ?? []) : change.acl
     if (this.access.permits(acl, Perms.READ, this.identities.authInfoOf(watcher)))
       this.notify(watcher, type, path, zxid)
   }
 
-  /** The begin or the end of a session that only this server knows. */
+  /** Opens or closes a local session. */
   private answerLocally(request: Request): void {
     const { connection, cxid, sessionId, type } = request
     if (type === OpCode.createSession) {
@@ -138,7 +145,8 @@ export class FinalRequestProcessor implements ReadService {
   }
 
   private refuse(request: Request, code: number): void {
-    // A client that has moved learns it by losing this connection: an error code would only be returned by the library.
+    // A client whose session has moved loses this connection. With an error code, its library would
+    // only pass the error on and stay here.
     if (code === KeeperErrorCode.SESSIONMOVED) {
       this.out.push({
         kind: 'closeClient',
@@ -200,10 +208,12 @@ function writeReply(type: number, cxid: number, zxid: Zxid, { path, stat }: TxnR
   }
 }
 
-/** The answer to a multi: per operation its header and result. Source: `MultiResponse.serialize`. */
+/**
+ * The answer to a multi: per operation its header and result. Source: `MultiResponse.serialize`.
+ */
 const MultiResponse: Pick<Codec<readonly TxnResult[]>, 'write'> = {
   write(writer, results) {
-    // One failure makes errors of all: those before it carry 0, those after it RUNTIMEINCONSISTENCY.
+    // If one operation fails, all are errors: 0 before it, and RUNTIMEINCONSISTENCY after it.
     const failed = results.some((result) => result.err !== 0)
     for (const result of results) {
       if (failed) {

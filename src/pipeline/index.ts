@@ -1,40 +1,46 @@
 /**
  * # pipeline: from a request to an answer
  *
- * A ZooKeeper server is a row of request processors. Each does a single thing, and passes the request on:
+ * A ZooKeeper server is a row of request processors. Each does a single thing, and passes the
+ * request on:
  *
- *     leader       Prep → Proposal → Commit → Final        Prep gives the write its zxid and turns it into a transaction;
- *                                                          Proposal (the peer, through zab) sends it to all; Commit waits for
- *                                                          the quorum and keeps the order of each session; Final applies and answers
- *     follower     Forward → Commit → Final                writes and syncs go to the leader, reads stay here
+ *     leader       Prep → Proposal → Commit → Final
+ *     follower     Forward → Commit → Final            writes and syncs go to the leader
  *     observer     the same
- *     standalone   Prep → Sync → Commit → Final            its own disk takes the place of the quorum
+ *     standalone   Prep → Sync → Commit → Final        its own disk replaces the quorum
  *
- * Followers and observers have a second row for the transactions of their leader: write them to the log. A follower then
- * acknowledges them. That part is in `zab/` and `peer/`.
+ * Prep gives a write its zxid and turns it into a transaction. Proposal (the peer, through zab)
+ * sends it to all servers. Commit waits for the quorum and keeps the order of each session. Final
+ * applies the transaction and replies.
  *
- * **Why writes become transactions.** The result of "set /a if its version is 3" depends on the moment when it is carried
- * out. Prep works out the result once. It looks at the tree *and* at everything that is prepared but not applied yet (the
- * outstanding changes). The other servers get the result: "/a is now …, version 4". Applying such a change twice does no
- * harm, and a server that restarts from a fuzzy snapshot needs that. A refused write also becomes a transaction, of type
- * error, so that the refusal comes in the right place.
+ * Followers and observers have a second row for the transactions of their leader: write them to the
+ * log. A follower then acknowledges them. That part is in `zab/` and `peer/`.
  *
- * **What a client may rely on.** It gets its answers in the order of its requests. All servers apply writes in the order of
- * their zxids. A read waits only for earlier writes of the same session. It may be older than what other servers already know
- * (use sync). The event of a watch is sent before any answer that could show the change.
+ * **Why writes become transactions.** The result of "set /a if its version is 3" depends on the
+ * moment when it is carried out. Prep works out the result once. It looks at the tree *and* at
+ * everything that is prepared but not applied yet (the outstanding changes). The other servers get
+ * the result: "/a is now …, version 4". Applying such a change twice does no harm, and a server
+ * that restarts from a fuzzy snapshot needs that. A refused write also becomes a transaction, of
+ * type error, so that the refusal comes in the right place.
  *
- * **What may be refused, and where.** Everything that depends on the state is decided in Prep: versions, rights, quotas,
- * sessions. Everything that depends only on the server is decided earlier: an unknown operation, or a write in read-only
- * mode. Such a request carries its error along, and is answered in the right place without becoming a transaction. The
- * beginning and the end of a *local* session, which only one server knows, go the same way.
+ * **What a client may rely on.** It gets its answers in the order of its requests. All servers
+ * apply writes in the order of their zxids. A read waits only for earlier writes of the same
+ * session. It may be older than what other servers already know (use sync). The event of a watch is
+ * sent before any answer that could show the change.
  *
- * **Differences from Java.** In Java, each processor is a thread, with queues in between. Here a single step takes a request
- * as far as it can go. A standalone Java server holds back all reads while it waits for its disk. Here it holds back only the
- * reads of the session that wrote, as an ensemble does. Transactions are proposed without a digest of the tree, which is
- * optional.
+ * **What may be refused, and where.** Everything that depends on the state is decided in Prep:
+ * versions, rights, quotas, sessions. Everything that depends only on the server is decided
+ * earlier: an unknown operation, or a write in read-only mode. Such a request carries its error
+ * along, and is answered in the right place without becoming a transaction. The beginning and the
+ * end of a *local* session, which only one server knows, go the same way.
  *
- * Chapter: `chapters/10-ensemble.md`.
- * Source: `org.apache.zookeeper.server.PrepRequestProcessor`, `…quorum.CommitProcessor`, `…FinalRequestProcessor`.
+ * **Differences from Java.** In Java, each processor is a thread, with queues in between. Here a
+ * single step takes a request as far as it can go. A standalone Java server holds back all reads
+ * while it waits for its disk. Here it holds back only the reads of the session that wrote, as an
+ * ensemble does. Transactions are proposed without a digest of the tree, which is optional.
+ *
+ * Chapter: `chapters/10-ensemble.md`. Source: `org.apache.zookeeper.server.PrepRequestProcessor`,
+ * `…quorum.CommitProcessor`, `…FinalRequestProcessor`.
  *
  * @packageDocumentation
  */

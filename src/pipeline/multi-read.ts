@@ -14,7 +14,7 @@ import type { ReadService } from './read-service.ts'
 import { replyFrame } from './replies.ts'
 import type { Request } from './request.ts'
 
-/** One read of a multiRead: what was asked, and the node, or why it is not given. */
+/** The result of one read in a multiRead: the node, or an error code. */
 interface ReadResult {
   readonly type: number
   readonly node: DataNode | null
@@ -22,13 +22,13 @@ interface ReadResult {
 }
 
 /**
- * Several getData and getChildren in one round trip. They are answered at one moment, so what they tell belongs together; but
- * it is no transaction: one that fails has its code in its own place and spoils no other. Watches cannot be set. A request of a
- * few bytes could ask for one large node a thousand times; so there is a limit, which Java has not.
- * Source: `FinalRequestProcessor`, case multiRead.
+ * Several getData and getChildren in one round trip. They all see the same state of the tree. But a
+ * multiRead is not a transaction: a read that fails gets its own error code, and the others still
+ * succeed. It cannot set watches. A small request could ask for one large znode a thousand times,
+ * so the reply has a size limit, which Java lacks. Source: `FinalRequestProcessor`, case multiRead.
  *
- * Reads and writes cannot be mixed: that is a malformed request, and writes alone are answered with an empty list and
- * MARSHALLINGERROR, as Java does. Throws `JuteError` for a malformed one.
+ * A mixture of reads and writes is malformed, and throws `JuteError`. Writes alone get an empty
+ * list and MARSHALLINGERROR, as in Java.
  */
 export function multiRead(final: ReadService, request: Request): Uint8Array {
   const operations = decodeReads(request.payload)
@@ -50,7 +50,7 @@ function read(
   return { type, node, err: 0 }
 }
 
-/** The reads asked for; null when it begins with a write. */
+/** Returns null if the first operation is a write. */
 function decodeReads(
   payload: Uint8Array,
 ): { readonly type: number; readonly path: string }[] | null {
@@ -77,7 +77,7 @@ const WRITES: ReadonlySet<number> = new Set([
   OpCode.check,
 ])
 
-/** An answer of more bytes is not made longer: the reads that are left have an error in their places. */
+/** Once the reply has this many bytes, the remaining reads fail with MARSHALLINGERROR. */
 const MAX_ANSWER_BYTES = 4 << 20
 
 const resultsCodec: Codec<readonly ReadResult[]> = {

@@ -2,7 +2,10 @@ import { Queue, ShortLivedMap, type Zxid } from '../kernel/index.ts'
 import type { DataTree } from '../tree/index.ts'
 import type { ACL } from '../wire/index.ts'
 
-/** What a znode will be once everything prepared so far is applied; `exists` false once it will be deleted. Source: `ZooKeeperServer.ChangeRecord`. */
+/**
+ * A znode as it will be once all prepared transactions are applied. `exists` is false if it will be
+ * deleted. Source: `ZooKeeperServer.ChangeRecord`.
+ */
 export interface ChangeRecord {
   readonly zxid: Zxid
   readonly path: string
@@ -23,19 +26,23 @@ const ROOT = ''
 
 interface Entry {
   readonly record: ChangeRecord
-  /** What stood in the table for this path before: needed to take the entry back. */
+  /** The previous record for this path, for a rollback. */
   readonly previous: ChangeRecord | undefined
 }
 
 /**
- * The difference between the tree and the tree as it will be when all prepared transactions are applied. Many writes are in
- * flight at once, and each must be checked against the state that its predecessors will leave behind, not against the state
- * of now. Source: `ZooKeeperServer.outstandingChanges` and `outstandingChangesForPath`.
+ * The difference between the tree and the tree as it will be when all prepared transactions are
+ * applied. Many writes are in flight at once, and each must be checked against the state that its
+ * predecessors will leave behind, not against the state of now. Source:
+ * `ZooKeeperServer.outstandingChanges` and `outstandingChangesForPath`.
  */
 export class OutstandingChanges {
   private readonly tree: DataTree
   private readonly byPath = new ShortLivedMap<string, ChangeRecord>()
-  /** The records of znodes that a session owns, by session. Few writes concern any, and the end of a session asks for its own. */
+  /**
+   * The records of ephemeral znodes by session, so that closing a session need not scan all
+   * records.
+   */
   private readonly byOwner = new ShortLivedMap<bigint, Set<ChangeRecord>>()
   private readonly queue = new Queue<Entry>()
 
@@ -48,7 +55,10 @@ export class OutstandingChanges {
     return this.queue.size
   }
 
-  /** The znode as it will be, or undefined when it will not exist. Source: `PrepRequestProcessor.getRecordForPath`. */
+  /**
+   * The znode as it will be, or undefined when it will not exist. Source:
+   * `PrepRequestProcessor.getRecordForPath`.
+   */
   get(wanted: string): ChangeRecord | undefined {
     const path = wanted === '/' ? ROOT : wanted
     const outstanding = this.byPath.get(path)
@@ -69,7 +79,7 @@ export class OutstandingChanges {
     }
   }
 
-  /** Notes how the transaction being prepared will leave a znode. */
+  /** Records the state in which the transaction being prepared will leave a znode. */
   add(record: ChangeRecord): void {
     this.queue.push({ record, previous: this.byPath.get(record.path) })
     this.byPath.set(record.path, record)
@@ -81,8 +91,9 @@ export class OutstandingChanges {
   }
 
   /**
-   * Notes that the transaction being prepared changes a znode; what `difference` does not name stays as it is. Field by field,
-   * because every write comes through here, and the engine takes five times as long for an object that begins with a spread.
+   * Records a change to a znode. Fields that `difference` does not name keep their values. They are
+   * copied one by one, because every write passes here and V8 is five times slower at building an
+   * object that starts with a spread.
    */
   change(
     node: ChangeRecord,
@@ -120,7 +131,7 @@ export class OutstandingChanges {
     for (const { record } of this.queue.toArray()) yield record
   }
 
-  /** Those of the znodes that a session owns, found without a look at any other, in the same order. */
+  /** The records of a session's ephemeral znodes, in the order in which they were added. */
   recordsOf(session: bigint): Iterable<ChangeRecord> {
     return this.byOwner.get(session) ?? []
   }
@@ -130,7 +141,10 @@ export class OutstandingChanges {
     return this.size
   }
 
-  /** Takes back everything added since the mark: a multi has failed. Source: `PrepRequestProcessor.rollbackPendingChanges`. */
+  /**
+   * Takes back everything added since the mark: a multi has failed. Source:
+   * `PrepRequestProcessor.rollbackPendingChanges`.
+   */
   rollBack(mark: number): void {
     while (this.size > mark) {
       const { record, previous } = this.queue.pop() as Entry
@@ -140,7 +154,7 @@ export class OutstandingChanges {
     }
   }
 
-  /** The transaction is in the tree now: its records, and all before, have done their duty. */
+  /** Drops the records of a transaction that has been applied, and all earlier ones. */
   applied(zxid: Zxid): void {
     while (this.size > 0) {
       const { record } = this.queue.peek() as Entry

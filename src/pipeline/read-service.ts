@@ -10,6 +10,6 @@ export interface ReadService {
   readonly watches: Watches
   readonly access: AccessControl
   readonly childLists: ChildListCache
-  /** Tells a client that a watch of its has fired. @param zxid of the transaction that has caused it, -1 if it isn't known */
+  /** Sends a watch event. `zxid` is the transaction that caused it, or -1 if that is unknown. */
   notify(connection: number, type: EventTypeName, path: string, zxid: Zxid): void
 }

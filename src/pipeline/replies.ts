@@ -36,8 +36,8 @@ export function replyFrame<T>(
 }
 
 /**
- * The frame that tells a client that a watch has fired. In its header is the zxid of the transaction that has caused it, -1 if
- * it isn't known. Source: `NIOServerCnxn.process` (3.9; -1 always before).
+ * The frame of a watch event. Its header has the zxid of the transaction that caused it, or -1 if
+ * that is unknown. Source: `NIOServerCnxn.process` (3.9; always -1 before).
  */
 export function notificationFrame(type: EventTypeName, path: string, zxid: Zxid): Uint8Array {
   const event = { type: EventType[type], state: KeeperState.SyncConnected, path }

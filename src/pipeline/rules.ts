@@ -2,7 +2,7 @@ import type { EnsembleConfiguration } from '../quorum/index.ts'
 import type { AccessControl } from '../tree/index.ts'
 import type { Id } from '../wire/index.ts'
 
-/** What a server's settings say about requests. */
+/** The settings that affect how requests are handled. */
 export interface RequestRules {
   /** Whether znodes with a time to live may be created. */
   readonly extendedTypes: boolean
@@ -17,18 +17,18 @@ export interface RequestRules {
 
 /** The ensemble whose members are to change, as its leader sees it. */
 export interface ChangingEnsemble {
-  /** In force. */
+  /** The active configuration. */
   readonly configuration: EnsembleConfiguration
-  /** A change is under way: the next one has to wait. */
+  /** True while a reconfiguration is in flight. Another one is refused meanwhile. */
   readonly isChanging: boolean
-  /** How few voters it may have: 2, or 1 where `standaloneEnabled=false`. */
+  /** The minimum number of voters: 2, or 1 with `standaloneEnabled=false`. */
   readonly fewestVoters: number
   /** Whether a quorum of this configuration is connected and in sync. */
   hasQuorum(configuration: EnsembleConfiguration): boolean
 }
 
-/** Who is behind a connection of this server. */
+/** Looks up the identities of this server's clients. */
 export interface Identities {
-  /** Whom the client has proved to be by now; nobody when the connection is gone. */
+  /** The client's current identities. Empty if the connection has closed. */
   authInfoOf(connection: number): readonly Id[]
 }

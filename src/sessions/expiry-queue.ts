@@ -1,9 +1,10 @@
 import type { Millis } from '../kernel/index.ts'
 
 /**
- * Holds deadlines that change all the time, in buckets that are one interval wide. A deadline is rounded up to the end of its
- * interval. So most updates leave the element in its bucket and cost only two comparisons, and a whole bucket expires at once. Because
- * of the rounding, an element expires up to one interval late, but never early. Source: `ExpiryQueue`.
+ * Holds deadlines that change all the time, in buckets that are one interval wide. A deadline is
+ * rounded up to the end of its interval. So most updates leave the element in its bucket and cost
+ * only two comparisons, and a whole bucket expires at once. Because of the rounding, an element
+ * expires up to one interval late, but never early. Source: `ExpiryQueue`.
  */
 export class ExpiryQueue<E> {
   private readonly interval: Millis
@@ -17,7 +18,10 @@ export class ExpiryQueue<E> {
     this.nextDeadline = this.roundUp(now)
   }
 
-  /** Sets the element's deadline to `timeout` from now, rounded up. This replaces any deadline that it had before. */
+  /**
+   * Sets the element's deadline to `timeout` from now, rounded up. This replaces any deadline that
+   * it had before.
+   */
   update(element: E, timeout: Millis, now: Millis): void {
     const deadline = this.roundUp(now + timeout)
     const former = this.deadlines.get(element)
@@ -38,8 +42,8 @@ export class ExpiryQueue<E> {
   }
 
   /**
-   * Removes and returns all elements whose deadline has come: the earliest bucket first, and within a bucket in the order in which
-   * they entered it.
+   * Removes and returns all elements whose deadline has come: the earliest bucket first, and within
+   * a bucket in the order in which they entered it.
    */
   poll(now: Millis): E[] {
     const expired: E[] = []

@@ -3,36 +3,37 @@ import { ExpiryQueue } from './expiry-queue.ts'
 
 interface Session {
   readonly timeout: Millis
-  /** Its end has been decided: nothing is taken from it any more, and no touch prolongs it. */
+  /** True once its closeSession is prepared. Its requests are refused, and touches are ignored. */
   isClosing: boolean
   /** Where its client is connected; null until its first request. */
   owner: number | null
 }
 
-/** What the tracker says to a request of a session. */
+/** The result of checking a request's session. */
 export type SessionVerdict = 'ok' | 'SESSIONEXPIRED' | 'SESSIONMOVED'
 
-/** Which sessions the ensemble need not know: `LocalSessions` says it. */
+/** Recognises local sessions. `LocalSessions` implements it. */
 export interface LocalRule {
   /** Whether a session of this id may be known to this server alone. */
   mayBeLocal(id: SessionId): boolean
 }
 
 /**
- * The sessions of the whole ensemble, with their deadlines: kept by the leader, or by a standalone server. A session is
- * tracked from the moment at which its creation is *prepared*, so that it can expire even if its client is never heard of
- * again; the table in the database, by contrast, changes when transactions are applied. Source: `SessionTrackerImpl`.
+ * The sessions of the whole ensemble with their deadlines, kept by the leader or by a standalone
+ * server. A session is tracked as soon as its creation is *prepared*, so that it can expire even if
+ * its client is never seen again. The session table in the database changes only when transactions
+ * are applied. Source: `SessionTrackerImpl`.
  */
 export class SessionTracker {
   private readonly sessions = new Map<bigint, Session>()
   private readonly queue: ExpiryQueue<bigint>
-  /** Those that only this server knows; null where there are no local sessions. */
+  /** Null unless local sessions are enabled. */
   locals: LocalRule | null = null
 
   /**
    * @param tickTime the width of an expiry bucket
-   * @param known the sessions in the database: each gets its full timeout anew, which after a change of leader is the only
-   * fair assumption
+   * @param known the sessions in the database. Each gets its full timeout again, because a new
+   * leader cannot know when its client was last seen.
    */
   constructor(
     tickTime: Millis,
@@ -49,7 +50,9 @@ export class SessionTracker {
     return this.sessions.size
   }
 
-  /** Begins to watch over a session, or touches it. Returns whether it is new. Source: `trackSession`. */
+  /**
+   * Starts to track a session, or touches it. Returns true if it is new. Source: `trackSession`.
+   */
   trackSession(id: SessionId, timeout: Millis, now: Millis): boolean {
     const isNew = !this.sessions.has(id)
     if (isNew) this.sessions.set(id, { timeout, isClosing: false, owner: null })
@@ -57,14 +60,17 @@ export class SessionTracker {
     return isNew
   }
 
-  /** The session's createSession has been applied: it is tracked even if another leader had prepared it. Source: `commitSession`. */
+  /**
+   * The session's createSession has been applied: it is tracked even if another leader had prepared
+   * it. Source: `commitSession`.
+   */
   commitSession(id: SessionId, timeout: Millis, now: Millis): void {
     if (!this.sessions.has(id)) this.trackSession(id, timeout, now)
   }
 
   /**
-   * The client has been heard of: its session gets `timeout` from now. False, with no effect, when it is unknown or closing.
-   * Source: `touchSession`.
+   * Extends the session to `timeout` from now. Returns false if it is unknown or closing. Source:
+   * `touchSession`.
    */
   touchSession(id: SessionId, timeout: Millis, now: Millis): boolean {
     const session = this.sessions.get(id)
@@ -73,7 +79,10 @@ export class SessionTracker {
     return true
   }
 
-  /** From now on nothing is taken from the session. Decided when its end is prepared, not when it is applied. Source: `setSessionClosing`. */
+  /**
+   * Refuses the session's requests from now on. Called when its closeSession is prepared, not when
+   * it is applied. Source: `setSessionClosing`.
+   */
   setSessionClosing(id: SessionId): void {
     const session = this.sessions.get(id)
     if (session === undefined) return
@@ -86,7 +95,7 @@ export class SessionTracker {
     return this.sessions.get(id)?.timeout ?? 0
   }
 
-  /** Whether the end of a session that is still tracked has been decided. */
+  /** True if the session's closeSession is prepared but not applied yet. */
   isClosing(id: SessionId): boolean {
     return this.sessions.get(id)?.isClosing === true
   }
@@ -98,9 +107,10 @@ export class SessionTracker {
   }
 
   /**
-   * Whether a request of the session that comes from `owner` may be carried out. The first one who asks becomes the owner; a
-   * request by a way that the client has left since is refused, or it could overtake what the client sends on its new way.
-   * A session that is not known may be a local one. Source: `checkSession`, `LeaderSessionTracker.checkSession`.
+   * Checks a request that arrives through `owner`. The first request sets the owner. A request
+   * through an earlier owner is refused, because it could be applied after requests that the client
+   * has sent on its new connection. An unknown session may be a local one. Source: `checkSession`,
+   * `LeaderSessionTracker.checkSession`.
    *
    * @param owner the learner's connection, or the constant for this server's own clients
    */
@@ -109,7 +119,7 @@ export class SessionTracker {
     return this.checkGlobalSession(id, owner)
   }
 
-  /** The same for what only a session that the whole ensemble knows may do: to own a node. Source: `checkGlobalSession`. */
+  /** Like {@link checkSession}, but a local session is refused. Source: `checkGlobalSession`. */
   checkGlobalSession(id: SessionId, owner: number): SessionVerdict {
     const session = this.sessions.get(id)
     if (session === undefined || session.isClosing) return 'SESSIONEXPIRED'
@@ -117,7 +127,10 @@ export class SessionTracker {
     return session.owner === owner ? 'ok' : 'SESSIONMOVED'
   }
 
-  /** The client has taken up its session at `owner`. False when the session is unknown or closing. Source: `setOwner`. */
+  /**
+   * The client has resumed its session at `owner`. Returns false if it is unknown or closing.
+   * Source: `setOwner`.
+   */
   setOwner(id: SessionId, owner: number): boolean {
     const session = this.sessions.get(id)
     if (session === undefined || session.isClosing) return false
@@ -125,14 +138,19 @@ export class SessionTracker {
     return true
   }
 
-  /** The sessions whose time is up, each told once; they are closing from now on. Source: `SessionTrackerImpl.run`. */
+  /**
+   * The sessions that have expired since the last call. They are closing from now on. Source:
+   * `SessionTrackerImpl.run`.
+   */
   expired(now: Millis): SessionId[] {
     const ids = this.queue.poll(now)
     for (const id of ids) this.setSessionClosing(id)
     return ids
   }
 
-  /** The sessions that expire at each deadline, the earliest first: for the four-letter word `dump`. */
+  /**
+   * The sessions that expire at each deadline, the earliest first: for the four-letter word `dump`.
+   */
   listing(): [Millis, readonly SessionId[]][] {
     return this.queue.listing()
   }

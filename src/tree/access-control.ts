@@ -2,13 +2,15 @@ import type { ACL, Id } from '../wire/index.ts'
 import { checkAcl, fixupAcl } from './acl-check.ts'
 import { type AuthenticationProvider, providers, saslProvider } from './providers.ts'
 
-/** What an operator may set about access. */
+/** The settings that affect access control. */
 export interface AccessSettings {
-  /** `zookeeper.skipACL=yes`: nobody is refused anything. Lists are still checked when they are written. */
+  /** `zookeeper.skipACL=yes`: permissions are not checked. New ACLs are still validated. */
   readonly skipACL: boolean
-  /** `zookeeper.DigestAuthenticationProvider.enabled`: whether there is the scheme `digest` at all. */
+  /**
+   * `zookeeper.DigestAuthenticationProvider.enabled`: whether there is the scheme `digest` at all.
+   */
   readonly digestEnabled: boolean
-  /** Whether there is the scheme `x509`: when clients may connect over TLS. */
+  /** Whether the scheme `x509` exists. It does if clients can connect over TLS. */
   readonly x509Enabled: boolean
   /** Whether there is the scheme `sasl`. */
   readonly saslEnabled: boolean
@@ -16,7 +18,10 @@ export interface AccessSettings {
   readonly anySaslUser: string | null
 }
 
-/** Who may do what, on a server with given settings. Source: `ZooKeeperServer.checkACL`, `ProviderRegistry`. */
+/**
+ * Checks permissions with the schemes that a server has enabled. Source:
+ * `ZooKeeperServer.checkACL`, `ProviderRegistry`.
+ */
 export class AccessControl {
   /** The schemes whose ids may stand in an ACL besides `world`. */
   readonly schemes: ReadonlyMap<string, AuthenticationProvider>

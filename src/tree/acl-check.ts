@@ -6,8 +6,8 @@ import { type AuthenticationProvider, providers } from './providers.ts'
 type Schemes = ReadonlyMap<string, AuthenticationProvider>
 
 /**
- * Whether a client with these ids has one of the permissions. No list is no restriction, and a client with an id of scheme
- * `super` may do everything. Nodes inherit nothing: only the list of the node asked about counts.
+ * Whether a client with these ids has one of the permissions. An empty ACL allows everything, and
+ * so does an id of scheme `super`. ACLs are not inherited: only the znode's own ACL counts.
  * Source: `ZooKeeperServer.checkACL`.
  *
  * @param perm a sum of `Perms`: any one of them suffices
@@ -35,9 +35,10 @@ function matches({ scheme, id }: Id, ids: readonly Id[], schemes: Schemes): bool
 }
 
 /**
- * The list to store for the list that a client gave: duplicates are dropped and `auth` becomes the ids that the client has
- * proved. Null when the list is refused (INVALIDACL): empty, an unknown scheme, an id that the scheme does not take, `auth`
- * from a client that has proved nothing. Permission bits are taken as they are. Source: `PrepRequestProcessor.fixupACL`.
+ * The list to store for the list that a client gave: duplicates are dropped and `auth` becomes the
+ * ids that the client has proved. Null when the list is refused (INVALIDACL): empty, an unknown
+ * scheme, an id that the scheme does not take, `auth` from a client that has proved nothing.
+ * Permission bits are taken as they are. Source: `PrepRequestProcessor.fixupACL`.
  */
 export function fixupAcl(
   acl: readonly ACL[],
@@ -73,7 +74,10 @@ function withoutDuplicates(acl: readonly ACL[]): readonly ACL[] {
   })
 }
 
-/** `DigestAuthenticationProvider.digestAlg`: how the scheme `digest` hashes. All servers of an ensemble must agree. */
+/**
+ * `DigestAuthenticationProvider.digestAlg`: how the scheme `digest` hashes. All servers of an
+ * ensemble must agree.
+ */
 export type DigestAlgorithm = 'SHA1' | 'SHA-256'
 
 const DIGESTS: Readonly<Record<DigestAlgorithm, (bytes: Uint8Array) => Uint8Array>> = {
@@ -82,8 +86,9 @@ const DIGESTS: Readonly<Record<DigestAlgorithm, (bytes: Uint8Array) => Uint8Arra
 }
 
 /**
- * The id that a client proves with auth data of scheme `digest`, usually `user:password`: the user and the Base64 of the
- * hash of the whole text. Source: `DigestAuthenticationProvider.handleAuthentication`, `generateDigest`.
+ * The id that a client proves with auth data of scheme `digest`, usually `user:password`: the user
+ * and the Base64 of the hash of the whole text. Source:
+ * `DigestAuthenticationProvider.handleAuthentication`, `generateDigest`.
  */
 export function digestId(auth: Uint8Array, algorithm: DigestAlgorithm = 'SHA1'): string {
   const text = fromUtf8(auth)

@@ -1,9 +1,12 @@
 import { type ACL, OPEN_ACL_UNSAFE } from '../wire/index.ts'
 
-/** Stands for {@link OPEN_ACL_UNSAFE}, which has no entry in the table. Source: `ReferenceCountedACLCache.OPEN_UNSAFE_ACL_ID`. */
+/**
+ * Stands for {@link OPEN_ACL_UNSAFE}, which has no entry in the table. Source:
+ * `ReferenceCountedACLCache.OPEN_UNSAFE_ACL_ID`.
+ */
 export const OPEN_ACL_ID = -1n
 
-/** The list of a number that is not in the table: nobody but a super user gets past it. */
+/** The ACL for a number that is not in the table. It admits only a super user. */
 const NOBODY: readonly ACL[] = [{ perms: 0, id: { scheme: 'world', id: 'anyone' } }]
 
 interface Entry {
@@ -13,9 +16,10 @@ interface Entry {
 }
 
 /**
- * Access control lists by number: thousands of nodes share a few lists, so a node stores a number, and so does a snapshot.
- * A list lives while a node uses it; its number is never given to another. Source: `ReferenceCountedACLCache`; departs from
- * it in giving the open list -1 always, which Java reads but writes only for nodes without a list.
+ * ACLs by number. Thousands of znodes share a few ACLs, so znodes and snapshots store only the
+ * number. An ACL is kept while a znode uses it, and its number is never reused. The open ACL always
+ * has the number -1. Java reads that too, but writes it only for znodes without an ACL. Source:
+ * `ReferenceCountedACLCache`.
  */
 export class AclTable {
   private readonly byId = new Map<bigint, Entry>()
@@ -27,7 +31,7 @@ export class AclTable {
     return this.byId.size
   }
 
-  /** The number of a list for one more node, a new number if the list is new. Source: `convertAcls`. */
+  /** Adds a reference to the ACL, and returns its number. Source: `convertAcls`. */
   intern(acl: readonly ACL[]): bigint {
     if (isOpen(acl)) return OPEN_ACL_ID
     const key = aclKey(acl)
@@ -41,14 +45,18 @@ export class AclTable {
     return id
   }
 
-  /** The list of a number; one that lets nobody in when there is none. Source: `convertLong`. */
+  /**
+   * The ACL with this number. An unknown number gives an ACL that admits no client. Source:
+   * `convertLong`.
+   */
   get(id: bigint): readonly ACL[] {
     return id === OPEN_ACL_ID ? OPEN_ACL_UNSAFE : (this.byId.get(id)?.acl ?? NOBODY)
   }
 
   /**
-   * One more node has the number. In a fuzzy snapshot a node may be younger than the table and have a number that is not in
-   * it; the replay brings its list. Until then the number must not be given away. Source: `addUsage`.
+   * Adds a reference. In a fuzzy snapshot, a znode may be newer than the table and have an unknown
+   * number. The replay restores its ACL, and until then the number must not be reused. Source:
+   * `addUsage`.
    */
   use(id: bigint): void {
     const entry = this.byId.get(id)
@@ -56,7 +64,7 @@ export class AclTable {
     else if (id > this.highestId) this.highestId = id
   }
 
-  /** One node fewer has the number. Source: `removeUsage`. */
+  /** Removes a reference. Source: `removeUsage`. */
   release(id: bigint): void {
     const entry = this.byId.get(id)
     if (entry === undefined || --entry.uses > 0) return
@@ -82,7 +90,7 @@ export class AclTable {
     for (const [id, { uses }] of this.byId) if (uses === 0) this.release(id)
   }
 
-  /** A copy that can change by itself. */
+  /** An independent copy. */
   clone(): AclTable {
     const copy = new AclTable()
     for (const [id, entry] of this.byId) copy.byId.set(id, { ...entry })
@@ -92,7 +100,10 @@ export class AclTable {
   }
 }
 
-/** A text that two lists share only if they are equal: lengths keep apart what is written by clients. */
+/**
+ * A text that is equal only for equal ACLs. The lengths keep a client's text from forging a
+ * separator.
+ */
 export function aclKey(acl: readonly ACL[]): string {
   let key = ''
   for (const { perms, id } of acl)

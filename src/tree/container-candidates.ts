@@ -3,13 +3,14 @@ import type { DataTree } from './data-tree.ts'
 import { ttlOf } from './ephemeral-type.ts'
 
 /**
- * The nodes that have had their time, in the order in which they were created: the server deletes them, nobody asks for it.
+ * Returns the znodes that the server should delete by itself, in the order of their creation.
  *
- * A *container* goes when its last child has gone. One that never had a child stays, or a client that has just made it would
- * lose it before it could use it; `maxNeverUsed` sets an end to that. A node with a *time to live* goes when it has no children
- * and its data have not been changed for that long; children that come and go do not count as a change. Time is the wall clock
- * of whoever leads, against a time stamp made by the wall clock of whoever led then: with clocks that disagree, such nodes live
- * longer or shorter, and nothing else depends on it. Source: `ContainerManager.getCandidates`.
+ * A *container* expires when its last child is deleted. A container that never had a child stays,
+ * because otherwise its creator could lose it before using it; `maxNeverUsed` limits that. A znode
+ * with a *time to live* expires when it has no children and its data has not changed for that long.
+ * Changes to its children do not count. The age compares the current leader's wall clock with a
+ * time stamp from an earlier leader's. If the clocks disagree, these znodes live longer or shorter,
+ * and nothing else is affected. Source: `ContainerManager.getCandidates`.
  *
  * @param wall milliseconds since 1970
  * @param maxNeverUsed milliseconds a container may go without ever having had a child; 0 for ever
@@ -36,7 +37,7 @@ function hasOutlived(node: DataNode, wall: number): boolean {
   return node.children === null && age(node, wall) > ttlOf(node.ephemeralOwner)
 }
 
-/** Since the data were last changed. */
+/** The time since the data last changed, in ms. */
 function age(node: DataNode, wall: number): bigint {
   return BigInt(wall) - node.mtime
 }

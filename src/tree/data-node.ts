@@ -2,8 +2,8 @@ import type { Stat, StatPersisted } from '../wire/index.ts'
 import { ephemeralType } from './ephemeral-type.ts'
 
 /**
- * One znode. All fields are set in the constructor and in one order, so that the engine keeps a single shape for all nodes;
- * numbers that are equal share one bigint. Source: `DataNode`, `StatPersisted`.
+ * One znode. The constructor sets all fields in a fixed order, so that V8 gives all nodes one
+ * hidden class. Equal numbers share one bigint. Source: `DataNode`, `StatPersisted`.
  */
 export class DataNode {
   /** Never changed in place: a new value is a new array. */
@@ -15,7 +15,10 @@ export class DataNode {
   readonly ctime: bigint
   mtime: bigint
   version: number
-  /** Raw: how many children have ever been created. Clients are shown creations plus deletions, see {@link copyStat}. */
+  /**
+   * Raw: how many children have ever been created. Clients are shown creations plus deletions, see
+   * {@link copyStat}.
+   */
   cversion: number
   aversion: number
   readonly ephemeralOwner: bigint
@@ -26,7 +29,9 @@ export class DataNode {
   digest: number
   /** Where it is in the tree; set when it is added. */
   path: string
-  /** How many nodes had been added to the tree before this one; null while it is not in the tree. */
+  /**
+   * How many nodes had been added to the tree before this one; null while it is not in the tree.
+   */
   serial: number | null
 
   constructor(data: Uint8Array | null, aclId: bigint, stat: StatPersisted) {
@@ -48,7 +53,10 @@ export class DataNode {
   }
 }
 
-/** Each bigint that is read from a snapshot is an object of its own. If an equal one is kept anyway, the node needs only that one. */
+/**
+ * Each bigint that is read from a snapshot is an object of its own. If an equal one is kept anyway,
+ * the node needs only that one.
+ */
 function shared(value: bigint, kept: bigint): bigint {
   return value === kept ? kept : value
 }
@@ -69,8 +77,9 @@ export function newStat(zxid: bigint, time: bigint, ephemeralOwner: bigint): Sta
 }
 
 /**
- * What a client sees. Every deleted child was created before, so creations plus deletions are twice the creations minus
- * those that are still there. Containers and nodes with a time to live show no owner. Source: `DataNode.copyStat`.
+ * What a client sees. Every deleted child was created before, so creations plus deletions are twice
+ * the creations minus those that are still there. Containers and nodes with a time to live show no
+ * owner. Source: `DataNode.copyStat`.
  */
 export function copyStat(node: DataNode): Stat {
   const numChildren = node.children === null ? 0 : node.children.size

@@ -10,12 +10,16 @@ const NO_CHANGES: readonly TreeChange[] = []
 const { OK, RUNTIMEINCONSISTENCY } = KeeperErrorCode
 
 /**
- * Everything that transactions change: the tree and the table of sessions. There is one way to apply a transaction, whether
- * it comes from the log, from a leader that brings this server up to date, or out of the broadcast. Source: `ZKDatabase`.
+ * Everything that transactions change: the tree and the table of sessions. There is one way to
+ * apply a transaction, whether it comes from the log, from a leader that brings this server up to
+ * date, or out of the broadcast. Source: `ZKDatabase`.
  */
 export class ZKDatabase {
   readonly tree: DataTree
-  /** The timeout in ms of each session whose createSession has been applied and whose closeSession has not. */
+  /**
+   * The timeout in ms of each session whose createSession has been applied and whose closeSession
+   * has not.
+   */
   readonly sessions = new Map<bigint, number>()
   /** The last transaction whose effects are all in the database. */
   lastProcessedZxid: Zxid = 0n
@@ -27,10 +31,10 @@ export class ZKDatabase {
   /**
    * Applies a transaction.
    *
-   * `lastProcessedZxid` is raised last: a snapshot that begins at any moment claims no more than it holds.
-   * Source: `DataTree.processTxn`, `FileTxnSnapLog.processTransaction`.
+   * `lastProcessedZxid` is raised last: a snapshot that begins at any moment claims no more than it
+   * holds. Source: `DataTree.processTxn`, `FileTxnSnapLog.processTransaction`.
    *
-   * @param wantStat whether anybody is waiting for the stat of the changed node
+   * @param wantStat whether a client is waiting for the stat of the changed node
    */
   apply({ header, txn }: Transaction, wantStat = true): TxnResult {
     const result = this.applyTxn(header, txn, wantStat)
@@ -53,7 +57,10 @@ export class ZKDatabase {
     return copy
   }
 
-  /** A text that two databases share only if tree and sessions are the same; the zxid does not count. */
+  /**
+   * A text that two databases share only if tree and sessions are the same; the zxid does not
+   * count.
+   */
   hash(): string {
     const sessions = Array.from(
       this.sessions,
@@ -143,8 +150,9 @@ export class ZKDatabase {
   }
 
   /**
-   * The nodes that the leader listed go in its order, even if this tree lacks some, since their parents must learn the zxid;
-   * then any other ephemeral of the session that this tree has. Source: `DataTree.killSession`.
+   * Deletes the znodes that the leader listed, in its order. A missing one still updates the pzxid
+   * of its parent. Then deletes any other ephemeral znodes of the session. Source:
+   * `DataTree.killSession`.
    */
   private onCloseSession(
     { clientId, zxid }: TxnHeader,
@@ -157,7 +165,10 @@ export class ZKDatabase {
     return finished('closeSession', OK, null, changes)
   }
 
-  /** All or nothing: a multi that failed while it was prepared is logged with its error, and applying it changes nothing. */
+  /**
+   * All or nothing: a multi that failed while it was prepared is logged with its error, and
+   * applying it changes nothing.
+   */
   private onMulti(header: TxnHeader, entries: readonly Txn[], wantStat: boolean): TxnResult {
     const failure = entries.findIndex(({ kind }) => kind === 'error')
     const results =
@@ -214,7 +225,7 @@ function finished(
   return { kind, err, path, stat: null, results: null, changes }
 }
 
-/** Those before the failure would have succeeded and carry 0; those after it were not tried. */
+/** Operations before the failure get the code 0. Those after it were not tried. */
 function failedMulti(entries: readonly Txn[], failure: number): TxnResult[] {
   return entries.map((entry, i) => {
     const err = entry.kind === 'error' ? entry.err : i < failure ? OK : RUNTIMEINCONSISTENCY

@@ -2,10 +2,11 @@ import { crc32, utf8 } from '../kernel/index.ts'
 import type { StatPersisted } from '../wire/index.ts'
 
 /**
- * The digest of a tree is the sum of the digests of its nodes, modulo 2^64. A sum can be kept up to date without looking at
- * the rest of the tree: take away the old value of a node, add the new one (the idea is called AdHash). Two servers that have
- * applied the same transactions have the same sum; the leader writes it into each transaction, so that each server can notice
- * on the spot that its tree has gone astray.
+ * The digest of a tree is the sum of the digests of its nodes, modulo 2^64. A sum can be updated
+ * without reading the rest of the tree: subtract a node's old digest and add the new one (this is
+ * called AdHash). Two servers that have applied the same transactions have the same sum. Java's
+ * leader writes it into each transaction, so that a server notices at once if its tree has
+ * diverged.
  */
 export const DIGEST_VERSION = 2
 
@@ -14,8 +15,9 @@ const stats = new DataView(new ArrayBuffer(60))
 const statBytes = new Uint8Array(stats.buffer)
 
 /**
- * A node's part of the sum: CRC-32 of path, data and stat, an unsigned 32-bit number. The root's path is empty. What is below
- * `/zookeeper` counts nothing, since servers change it on their own. Source: `DigestCalculator.calculateDigest`.
+ * A node's part of the sum: CRC-32 of path, data and stat, an unsigned 32-bit number. The root's
+ * path is empty. What is below `/zookeeper` counts nothing, since servers change it on their own.
+ * Source: `DigestCalculator.calculateDigest`.
  *
  * @param stat the stored one, with the raw cversion
  */
@@ -39,7 +41,9 @@ export function nodeDigest(
   return crc32(statBytes, crc)
 }
 
-/** The sum after one node has changed; a node that is not there counts 0. Signed, as jute writes it. */
+/**
+ * The sum after one node has changed; a node that is not there counts 0. Signed, as jute writes it.
+ */
 export function updateDigest(sum: bigint, before: number, after: number): bigint {
   return BigInt.asIntN(64, sum + BigInt(after - before))
 }

@@ -5,7 +5,10 @@ import { NodesByPath } from './nodes-by-path.ts'
 import { nameOf } from './paths.ts'
 import { cloneNodes } from './whole-tree.ts'
 
-/** All nodes by path, and what is known of them as a whole: which of them go by themselves, their size, their digest. */
+/**
+ * All nodes by path, with indexes of the ephemeral, container and TTL nodes, the total size and the
+ * digest.
+ */
 export class NodeTable {
   readonly nodes: NodesByPath
   /** Paths of the ephemeral nodes of each session that has any. */
@@ -26,7 +29,7 @@ export class NodeTable {
     this.nodes = nodes
   }
 
-  /** Puts a node under its path and into everything that is counted; the root alone has no parent. */
+  /** Adds a node to the table and its indexes. Only the root has no parent. */
   add(path: string, node: DataNode, parent: DataNode | null): void {
     if (parent !== null) {
       parent.children ??= new Set()
@@ -47,7 +50,7 @@ export class NodeTable {
     }
   }
 
-  /** The opposite of {@link add}; its parent and its access control list are the caller's business. */
+  /** Undoes {@link add}. The caller must update the parent and release the ACL. */
   remove(path: string, node: DataNode): void {
     this.nodes.delete(path)
     this.dataSize -= path.length + lengthOf(node.data)
@@ -80,7 +83,6 @@ export class NodeTable {
   }
 }
 
-/** How many bytes; none where there are no data. */
 export function lengthOf(data: Uint8Array | null): number {
   return data === null ? 0 : data.length
 }

@@ -7,8 +7,9 @@ type Family = Map<string, DataNode>
 /**
  * A map from paths to znodes. You can read it as one `Map`: it is split only for speed.
  *
- * In one `Map` with a million entries, every look-up waits for the main memory several times. But znodes are mostly created, saved and
- * loaded together with their siblings. So each family has a small `Map`, which stays in the processor's cache meanwhile.
+ * In one `Map` with a million entries, every look-up waits for the main memory several times. But
+ * znodes are mostly created, saved and loaded together with their siblings. So each family has a
+ * small `Map`, which stays in the processor's cache meanwhile.
  */
 export class NodesByPath {
   /** How many znodes there are. */
@@ -17,7 +18,10 @@ export class NodesByPath {
   added = 0
   /** By the path of the parent. The root has no parent, and is filed under the empty path. */
   private readonly families = new Map<string, Family>()
-  /** The znode that was found last. One request asks for the same path several times, and siblings ask for the same parent. */
+  /**
+   * The znode that was found last. One request asks for the same path several times, and siblings
+   * ask for the same parent.
+   */
   private lastNode: DataNode | undefined = undefined
   /** The family that was asked for last, and the path of its parent. */
   private lastFamily: Family | undefined = undefined

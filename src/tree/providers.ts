@@ -2,15 +2,20 @@ import { isDistinguishedName } from './distinguished-name.ts'
 
 /** What the server knows of one authentication scheme. Source: `AuthenticationProvider`. */
 export interface AuthenticationProvider {
-  /** Whether having such an id means that the client has proved who it is; the scheme `auth` stands for these ids. */
+  /**
+   * Whether having such an id means that the client has proved who it is; the scheme `auth` stands
+   * for these ids.
+   */
   readonly isAuthenticated: boolean
   /** Whether the id may stand in an ACL. */
   isValid(id: string): boolean
-  /** Whether the id of a client is one that the id in an ACL means. */
+  /** Whether a client's id matches an id in an ACL. */
   matches(clientId: string, aclId: string): boolean
 }
 
-/** `<address>` or `<address>/<bits>`; IPv4 only, as in 3.8.0. Source: `IPAuthenticationProvider`. */
+/**
+ * `<address>` or `<address>/<bits>`; IPv4 only, as in 3.8.0. Source: `IPAuthenticationProvider`.
+ */
 const ip: AuthenticationProvider = {
   isAuthenticated: false,
   isValid: (id) => parseAddressRange(id) !== null,
@@ -24,7 +29,7 @@ const ip: AuthenticationProvider = {
 /** `<user>:<hash of user and password>`. Source: `DigestAuthenticationProvider`. */
 const digest: AuthenticationProvider = {
   isAuthenticated: true,
-  // Two parts. Java's split forgets empty parts at the end: `a:` is one part, `a:b:` two.
+  // Two parts. Java's `split` drops trailing empty parts: `a:` has one part, and `a:b:` has two.
   isValid: (id) => /^[^:]*:[^:]+:*$/.test(id),
   matches: (clientId, aclId) => clientId === aclId,
 }
@@ -37,8 +42,9 @@ const x509: AuthenticationProvider = {
 }
 
 /**
- * A name that SASL has proved, `user`, `user/host@realm` and the like. Source: `SASLAuthenticationProvider`, `KerberosName`.
- * @param anyUser the id in an ACL that means whoever has such a name; null for none
+ * A name that SASL has proved, `user`, `user/host@realm` and the like. Source:
+ * `SASLAuthenticationProvider`, `KerberosName`.
+ * @param anyUser the id in an ACL that matches every SASL user; null for none
  */
 export function saslProvider(anyUser: string | null): AuthenticationProvider {
   return {
@@ -48,7 +54,10 @@ export function saslProvider(anyUser: string | null): AuthenticationProvider {
   }
 }
 
-/** The schemes that a server has unless it is told otherwise, besides `world`. Source: `ProviderRegistry`. */
+/**
+ * The schemes that a server has unless it is told otherwise, besides `world`. Source:
+ * `ProviderRegistry`.
+ */
 export const providers: ReadonlyMap<string, AuthenticationProvider> = new Map([
   ['ip', ip],
   ['digest', digest],

@@ -6,7 +6,7 @@ const QUOTA = '/zookeeper/quota'
 const LIMITS = 'zookeeper_limits'
 const STATS = 'zookeeper_stats'
 
-/** Where the limits of a subtree stand. Source: `Quotas.limitPath`. */
+/** The znode that holds the limits of a subtree. Source: `Quotas.limitPath`. */
 export function limitPath(path: string): string {
   return `${QUOTA}${path}/${LIMITS}`
 }
@@ -22,9 +22,9 @@ export function isQuotaStats(path: string): boolean {
 }
 
 /**
- * What the data of a limits or stats node say: numbers by name, `count` and `bytes` and the hard limits `countHardLimit` and
- * `byteHardLimit`. What is missing or no number is -1: no limit. Source: `StatsTrack`; departs from it in that Java's server ends
- * on a text that cannot be read, which any client may write.
+ * Parses the data of a limits or stats znode: `count`, `bytes`, `countHardLimit` and
+ * `byteHardLimit`. A missing or malformed value is -1, which means no limit. Java's server exits on
+ * a malformed text, which any client can write. Source: `StatsTrack`.
  */
 export class StatsTrack {
   private readonly values = new Map<string, bigint>()
@@ -47,7 +47,10 @@ export class StatsTrack {
     this.values.set(key, value)
   }
 
-  /** `count` and `bytes` in the form of old servers; then, behind an `=` at which those stop reading, everything else. */
+  /**
+   * Writes `count` and `bytes` in the old format. The other values follow an `=`, at which old
+   * servers stop reading.
+   */
   format(): Uint8Array {
     const others = [...this.values]
       .filter(([key]) => key !== 'count' && key !== 'bytes')
@@ -61,7 +64,7 @@ export class StatsTrack {
   }
 }
 
-/** What the quotas of a part of the tree allow and what is used; a limit of -1 for each that has none. */
+/** The limits and the usage of some quotas. A missing limit is -1. */
 export interface QuotaUse {
   readonly countLimit: bigint
   readonly bytesLimit: bigint
@@ -97,10 +100,11 @@ export interface QuotaTree {
 }
 
 /**
- * Keeps the counts of subtrees that have a quota. A quota is two nodes below `/zookeeper/quota`: the limits, which an operator
- * writes, and the stats, which every server writes for itself, with each change of the subtree and anew after a start. It begins
- * with the creation of the limits node. Counting refuses nothing: that is the business of who prepares writes.
- * Source: `DataTree.updateQuotaStat`, `PathTrie`.
+ * Counts the znodes and bytes of subtrees that have a quota. A quota is two znodes below
+ * `/zookeeper/quota`. An operator writes the limits, and creating that znode starts the quota. Each
+ * server writes the stats itself, after each change to the subtree and after a start. This class
+ * only counts: `pipeline/prep/quota.ts` refuses writes. Source: `DataTree.updateQuotaStat`,
+ * `PathTrie`.
  */
 export class Quotas {
   /** The subtrees that have limits. */
@@ -111,7 +115,10 @@ export class Quotas {
     this.tree = tree
   }
 
-  /** The nearest quota that covers the path; quotas do not add up. One for the root is never looked at. Source: `getMaxPrefixWithQuota`. */
+  /**
+   * The nearest quota that covers the path. Quotas are not nested, and one on the root is ignored.
+   * Source: `getMaxPrefixWithQuota`.
+   */
   prefixOf(path: string): string | null {
     if (this.paths.size === 0) return null
     for (let prefix = path; prefix.length > 1; prefix = parentPath(prefix))
@@ -119,7 +126,10 @@ export class Quotas {
     return null
   }
 
-  /** Limits and use of all quotas, summed up by the first name of their paths. Source: `QuotaMetricsUtils`. */
+  /**
+   * Limits and use of all quotas, summed up by the first name of their paths. Source:
+   * `QuotaMetricsUtils`.
+   */
   byNamespace(): ReadonlyMap<string, QuotaUse> {
     const sums = new Map<string, QuotaUse>()
     for (const path of this.paths) {
@@ -144,7 +154,9 @@ export class Quotas {
     return sums
   }
 
-  /** The subtrees that are beyond a limit; where there is a hard limit it counts, else the soft one. */
+  /**
+   * The subtrees that are beyond a limit; where there is a hard limit it counts, else the soft one.
+   */
   *exceeded(): Generator<Excess> {
     for (const path of this.paths) {
       const limits = new StatsTrack(this.tree.getNode(limitPath(path))?.data)
@@ -158,7 +170,7 @@ export class Quotas {
     }
   }
 
-  /** A node was created: it counts, and begins a quota if it is the limits of one. */
+  /** Counts a new znode. A limits znode starts a quota. */
   created(path: string, bytes: number): void {
     if (path.startsWith(`${QUOTA}/`)) {
       const limited = parentPath(path).slice(QUOTA.length)
@@ -168,7 +180,7 @@ export class Quotas {
     this.count(path, 1, bytes)
   }
 
-  /** A node was deleted, which had so many bytes; with its limits a quota ends. */
+  /** Counts a deleted znode. Deleting a limits znode ends its quota. */
   deleted(path: string, bytes: number): void {
     if (path.startsWith(`${QUOTA}/`) && nameOf(path) === LIMITS)
       this.paths.delete(parentPath(path).slice(QUOTA.length))
@@ -183,7 +195,7 @@ export class Quotas {
     this.count(path, 0, growth)
   }
 
-  /** The tree was read from a snapshot, and what its stats say may be of another moment. Source: `setupQuota`. */
+  /** Recounts after a snapshot was loaded, whose stats may be out of date. Source: `setupQuota`. */
   rebuild(): void {
     this.paths.clear()
     for (const path of this.tree.pathsBelow(QUOTA)) {

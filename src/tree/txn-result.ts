@@ -4,15 +4,18 @@ import type { ACL, Stat, TxnKind } from '../wire/index.ts'
 export interface TreeChange {
   readonly type: 'NodeCreated' | 'NodeDeleted' | 'NodeDataChanged'
   readonly path: string
-  /** Who may see the node's events: its list for this change, and that of its parent (null when data changed). */
+  /** The ACLs that decide who gets the events. `parentAcl` is null for a change of data. */
   readonly acl: readonly ACL[]
   readonly parentAcl: readonly ACL[] | null
 }
 
-/** What became of a transaction. Source: `DataTree.ProcessTxnResult`. */
+/** The result of applying a transaction. Source: `DataTree.ProcessTxnResult`. */
 export interface TxnResult {
   readonly kind: TxnKind
-  /** 0, or the KeeperException code of an error transaction, of a failed multi, or of a replay that found no node. */
+  /**
+   * 0, or the KeeperException code of an error transaction, of a failed multi, or of a replay that
+   * found no node.
+   */
   readonly err: number
   /** The node that was changed; null for sessions, errors and multis. */
   readonly path: string | null

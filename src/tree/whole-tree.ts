@@ -20,9 +20,10 @@ interface Level {
 }
 
 /**
- * Walks over a subtree, one node at a call, depth first. Between two calls the tree may change: a node is reported as it is
- * when its turn comes, one that has gone is left out, one that is new may or may not be met. So what the walk reports is no
- * state that the tree ever had, but replaying the transactions since its start makes it one. Source: `DataTree.serializeNode`.
+ * Walks over a subtree depth first, one node per call. The tree may change between calls. A node is
+ * reported in its state at that moment, a deleted node is skipped, and a new node may or may not be
+ * visited. So the result is not a state that the tree ever had, but replaying the transactions
+ * since the walk began turns it into one. Source: `DataTree.serializeNode`.
  */
 export class TreeCursor {
   private readonly nodes: NodesByPath
@@ -83,8 +84,9 @@ export function cloneNodes(nodes: NodesByPath): NodesByPath {
 }
 
 /**
- * SHA-1 over everything that servers with the same history must have in common: paths, data, stats, access control lists.
- * Left out are what each server writes for itself, the node `local` and the counts of quotas, and the numbers of the lists.
+ * SHA-1 over everything that servers with the same history must have in common: paths, data, stats,
+ * access control lists. Left out are what each server writes for itself, the node `local` and the
+ * counts of quotas, and the numbers of the lists.
  */
 export function hashNodes(nodes: NodesByPath, acls: AclTable, local: string): string {
   const lines: string[] = []

@@ -1,4 +1,7 @@
-/** STANDARD watches fire once; PERSISTENT ones until removed; PERSISTENT_RECURSIVE ones also for all nodes below. Source: `WatcherMode`. */
+/**
+ * STANDARD watches fire once; PERSISTENT ones until removed; PERSISTENT_RECURSIVE ones also for all
+ * nodes below. Source: `WatcherMode`.
+ */
 export type WatcherMode = 'STANDARD' | 'PERSISTENT' | 'PERSISTENT_RECURSIVE'
 
 /** A client's connection: watches belong to it, not to the session. */
@@ -13,24 +16,34 @@ export type WatchEventType =
 
 const NOBODY: readonly Watcher[] = []
 
-/** The modes of one watcher on one path, as bits. Such a set is cheap enough for a hundred thousand watches. Source: `WatchStats` (3.9). */
+/**
+ * The modes of one watcher on one path, as bits. Such a set is cheap enough for a hundred thousand
+ * watches. Source: `WatchStats` (3.9).
+ */
 const FLAG = { STANDARD: 1, PERSISTENT: 2, PERSISTENT_RECURSIVE: 4 } as const satisfies Record<
   WatcherMode,
   number
 >
 
 /**
- * One table of watches. A watcher has at most one entry for a path, and that entry holds one or more modes. When the watcher's
- * standard watch fires and is used up, a persistent watch on the same path stays. Source: `WatchManager` (3.9).
+ * One table of watches. A watcher has at most one entry for a path, and that entry holds one or
+ * more modes. When the watcher's standard watch fires and is used up, a persistent watch on the
+ * same path stays. Source: `WatchManager` (3.9).
  */
 export class WatchManager {
   private readonly watchersByPath = new Map<string, Map<Watcher, number>>()
   private readonly pathsByWatcher = new Map<Watcher, Set<string>>()
-  /** The number of recursive watches. While it is 0, no watch on an ancestor can fire, so only the path itself is looked up. */
+  /**
+   * The number of recursive watches. While it is 0, no watch on an ancestor can fire, so only the
+   * path itself is looked up.
+   */
   private recursiveCount = 0
   private total = 0
 
-  /** The number of entries. Each pair of a watcher and a path counts once, however many modes it has. Source: `size`. */
+  /**
+   * The number of entries. Each pair of a watcher and a path counts once, however many modes it
+   * has. Source: `size`.
+   */
   get watchCount(): number {
     return this.total
   }
@@ -45,7 +58,10 @@ export class WatchManager {
     return this.pathsByWatcher.size
   }
 
-  /** Registers a watch, and keeps the watcher's watches in other modes. The path need not exist. Source: `addWatch`. */
+  /**
+   * Registers a watch, and keeps the watcher's watches in other modes. The path need not exist.
+   * Source: `addWatch`.
+   */
   add(path: string, watcher: Watcher, mode: WatcherMode): void {
     const watchers = this.watchersOf(path)
     const before = watchers.get(watcher) ?? 0
@@ -60,7 +76,10 @@ export class WatchManager {
     else paths.add(path)
   }
 
-  /** Whether the watcher has a watch on the path in this mode, or in any mode if `mode` is left out. Source: `containsWatcher`. */
+  /**
+   * Whether the watcher has a watch on the path in this mode, or in any mode if `mode` is left out.
+   * Source: `containsWatcher`.
+   */
   has(path: string, watcher: Watcher, mode?: WatcherMode): boolean {
     const modes = this.watchersByPath.get(path)?.get(watcher) ?? 0
     return mode === undefined ? modes !== 0 : (modes & FLAG[mode]) !== 0
@@ -95,10 +114,12 @@ export class WatchManager {
   }
 
   /**
-   * Called when something has happened to the path. Returns the watchers to notify, each only once, and uses up the standard watches
-   * on the path. A recursive watch fires for its own path and for every path below it. Source: `triggerWatch`.
+   * Called when something has happened to the path. Returns the watchers to notify, each only once,
+   * and uses up the standard watches on the path. A recursive watch fires for its own path and for
+   * every path below it. Source: `triggerWatch`.
    *
-   * @param suppress watchers that have already been notified in another way; they are not returned, but their watches are still used up
+   * @param suppress watchers that have already been notified in another way; they are not returned,
+   * but their watches are still used up
    */
   trigger(path: string, suppress?: ReadonlySet<Watcher>): readonly Watcher[] {
     const told =

@@ -28,7 +28,10 @@ export interface LastChanges {
   readonly pzxid: bigint
 }
 
-/** The `type` of checkWatches and removeWatches; the last two are known from 3.9 on. Source: `WatcherType`. */
+/**
+ * The `type` of checkWatches and removeWatches; the last two are known from 3.9 on. Source:
+ * `WatcherType`.
+ */
 export const WatcherType = {
   Children: 1,
   Data: 2,
@@ -46,9 +49,10 @@ const modeOf: ReadonlyMap<number, WatcherMode> = new Map([
 ])
 
 /**
- * The watches of a server, in two tables: one for nodes and their data, and one for lists of children. The methods show which
- * operation registers a watch in which table. {@link fire} shows which change fires the watches of which table.
- * Source: `DataTree.dataWatches`, `DataTree.childWatches`.
+ * The watches of a server, in two tables: one for nodes and their data, and one for lists of
+ * children. The methods show which operation registers a watch in which table. {@link fire} shows
+ * which change fires the watches of which table. Source: `DataTree.dataWatches`,
+ * `DataTree.childWatches`.
  */
 export class Watches {
   private readonly data: WatchManager
@@ -70,8 +74,9 @@ export class Watches {
   }
 
   /**
-   * Registers the watch of an addWatch request. A recursive watch goes only into the data table: it gets an event for each child that
-   * is created or deleted, but no event for the changed list of children. Source: `DataTree.addWatch`.
+   * Registers the watch of an addWatch request. A recursive watch goes only into the data table: it
+   * gets an event for each child that is created or deleted, but no event for the changed list of
+   * children. Source: `DataTree.addWatch`.
    */
   addWatch(path: string, watcher: Watcher, mode: WatcherMode): void {
     this.data.add(path, watcher, mode)
@@ -92,7 +97,8 @@ export class Watches {
   }
 
   /**
-   * Removes the connection's watches of this type on the path, and keeps its other watches. Source: `DataTree.removeWatch`.
+   * Removes the connection's watches of this type on the path, and keeps its other watches. Source:
+   * `DataTree.removeWatch`.
    *
    * @param type one of {@link WatcherType}
    * @returns whether there was such a watch
@@ -111,8 +117,9 @@ export class Watches {
   }
 
   /**
-   * Returns the events that a change causes, in the order in which to send them. When a node is deleted, the connections that watch
-   * its children are notified too, but no connection gets that event twice. Source: `DataTree.createNode`, `deleteNode`, `setData`.
+   * Returns the events that a change causes, in the order in which to send them. When a node is
+   * deleted, the connections that watch its children are notified too, but no connection gets that
+   * event twice. Source: `DataTree.createNode`, `deleteNode`, `setData`.
    */
   fire({ type, path }: WatchedChange): readonly WatchEvent[] {
     const events: WatchEvent[] = []
@@ -130,9 +137,10 @@ export class Watches {
   }
 
   /**
-   * A client has reconnected, and sends lists of the watches that it had and the last zxid that it has seen. A watch that has missed a
-   * change fires at once, with one event for each list that the path is in. The other watches are registered for the new connection.
-   * Comparing the wrong zxid of the node would lose an event or invent one: see `index.ts`. Source: `DataTree.setWatches`.
+   * A client has reconnected, and sends lists of the watches that it had and the last zxid that it
+   * has seen. A watch that has missed a change fires at once, with one event for each list that the
+   * path is in. The other watches are registered for the new connection. Comparing the wrong zxid
+   * of the node would lose an event or invent one: see `index.ts`. Source: `DataTree.setWatches`.
    *
    * @param lookup the node at a path, `undefined` when there is none
    */
@@ -167,7 +175,10 @@ export class Watches {
     return this.data.watchCount + this.child.watchCount
   }
 
-  /** Describes the data table, the only table that `wchs`, `wchc` and `wchp` report on. Source: `DataTree.dumpWatches`, `dumpWatchesSummary`. */
+  /**
+   * Describes the data table, the only table that `wchs`, `wchc` and `wchp` report on. Source:
+   * `DataTree.dumpWatches`, `dumpWatchesSummary`.
+   */
   describe(): WatchesDescription {
     const { watchCount, pathCount, watcherCount } = this.data
     return {

@@ -17,7 +17,7 @@ function two() {
     pass: (ms: number) => {
       elapsed += ms
     },
-    /** A call of `sid` on `connection`, without the timers. */
+    /** An incoming connection from `sid`. Returns the effects without the timers. */
     called(
       connection: number,
       sid: bigint,
@@ -44,7 +44,7 @@ const say = (electionEpoch: bigint): Notification => ({
 const kinds = (effects: readonly CnxEffect[]) => effects.map(({ kind }) => kind)
 
 describe('the challenge', () => {
-  test('calling a smaller server: introduce, keep, send what waits', () => {
+  test('keeps an outgoing connection to a smaller server, and sends the queued vote', () => {
     const server = two()
     expect(server.tell(1n, 1n)).toEqual([{ kind: 'connect', sid: 1n, addresses: [] }])
     expect(server.step({ kind: 'connected', sid: 1n, connection: -1 })).toEqual([
@@ -53,7 +53,7 @@ describe('the challenge', () => {
     ])
   })
 
-  test('calling a larger server: introduce, hang up, wait for its call', () => {
+  test('closes an outgoing connection to a larger server after the initial message', () => {
     const server = two()
     server.tell(3n, 1n)
     expect(kinds(server.step({ kind: 'connected', sid: 3n, connection: -1 }))).toEqual([
@@ -63,7 +63,7 @@ describe('the challenge', () => {
     expect(server.called(1, 3n)).toEqual([{ kind: 'send', connection: 1, notification: say(1n) }])
   })
 
-  test('called by a smaller server: finish what there is, hang up, call back where it said', () => {
+  test('closes a connection from a smaller server, and connects back to its address', () => {
     const server = two()
     server.tell(1n, 1n)
     server.step({ kind: 'connected', sid: 1n, connection: -1 })
@@ -76,7 +76,7 @@ describe('the challenge', () => {
     ])
   })
 
-  test('a stranger that calls is called back too', () => {
+  test('connects back to an unknown server too', () => {
     expect(two().called(1, -7n, ['10.9.9.9:1'])).toContainEqual({
       kind: 'connect',
       sid: -7n,
@@ -84,14 +84,14 @@ describe('the challenge', () => {
     })
   })
 
-  test('called by a larger server: keep; a second call replaces the first', () => {
+  test('keeps a connection from a larger server, and replaces it with a second one', () => {
     const server = two()
     expect(server.called(1, 3n)).toEqual([])
     expect(server.called(2, 3n)).toMatchObject([{ kind: 'close', connection: 1 }])
     expect(server.tell(3n, 1n)).toEqual([{ kind: 'send', connection: 2, notification: say(1n) }])
   })
 
-  test('called by itself, or with an address that is none: close', () => {
+  test('closes a connection with its own sid or an invalid address', () => {
     expect(kinds(two().called(1, 2n))).toEqual(['close'])
     expect(kinds(two().called(1, 3n, ['nonsense']))).toEqual(['close'])
     expect(kinds(two().called(1, 1n, ['nonsense']))).toEqual(['close'])
@@ -99,7 +99,7 @@ describe('the challenge', () => {
 })
 
 describe('sending', () => {
-  test('while there is no connection the newest notification takes the place of the one that waits', () => {
+  test('a newer notification replaces the queued one while there is no connection', () => {
     const server = two()
     server.tell(1n, 1n)
     expect(server.tell(1n, 2n)).toEqual([])
@@ -109,7 +109,7 @@ describe('sending', () => {
     ])
   })
 
-  test('the last notification is said again on a new connection, unless a newer one waits', () => {
+  test('repeats the last notification on a new connection, unless a newer one is queued', () => {
     const server = two()
     server.called(1, 3n)
     server.tell(3n, 1n)
@@ -131,7 +131,7 @@ describe('sending', () => {
 })
 
 describe('connecting', () => {
-  test('one attempt at a time; after a failure the next occasion makes another', () => {
+  test('makes one attempt at a time, and another one after a failure', () => {
     const server = two()
     expect(kinds(server.tell(1n, 1n))).toEqual(['connect'])
     expect(server.step({ kind: 'connectAll' })).toEqual([])
@@ -139,7 +139,7 @@ describe('connecting', () => {
     expect(kinds(server.step({ kind: 'connectAll' }))).toEqual(['connect'])
   })
 
-  test('connectAll leaves connected servers alone; a broken connection is not mended by itself', () => {
+  test('connectAll skips connected servers; a broken connection is not reopened by itself', () => {
     const server = two()
     server.called(1, 3n)
     expect(server.step({ kind: 'connectAll' })).toEqual([])
@@ -151,7 +151,7 @@ describe('connecting', () => {
 })
 
 describe('receiving', () => {
-  test('delivers with the name of the sender; a connection without a name delivers nothing', () => {
+  test('delivers with the sid of the sender, and nothing before the initial message', () => {
     const server = two()
     server.step({ kind: 'accepted', connection: 1 })
     expect(server.step({ kind: 'received', connection: 1, notification: say(1n) })).toEqual([])
@@ -165,7 +165,7 @@ describe('receiving', () => {
 })
 
 describe('silence', () => {
-  test('an accepted connection may be silent for a while only, each for its own while', () => {
+  test('closes each accepted connection that stays silent until its own deadline', () => {
     const server = two()
     expect(server.step({ kind: 'accepted', connection: 1 })).toEqual([
       { kind: 'setTimer', timer: 'handshake', delay: 1000 },

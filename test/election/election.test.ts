@@ -45,7 +45,7 @@ function sent(effects: readonly ElectionEffect[]) {
   return effects.flatMap((effect) => (effect.kind === 'sendNotification' ? [effect] : []))
 }
 
-/** Who was told what, as [to, state, leader, zxid, round, peerEpoch]. */
+/** The notifications sent, as [to, state, leader, zxid, round, peerEpoch]. */
 function told(effects: readonly ElectionEffect[]) {
   return sent(effects).map(({ to, notification: n }) => [
     to,
@@ -103,7 +103,7 @@ describe('beginning', () => {
     )
   })
 
-  test('a lonely voter elects itself', () => {
+  test('a single voter elects itself', () => {
     const alone = server(1n, { configuration: parseConfiguration('server.1=a:1:2') })
     expect(timers(alone.look())).toContainEqual({
       kind: 'setTimer',
@@ -113,12 +113,12 @@ describe('beginning', () => {
     expect(elected(alone.timeout('finalizeWait'))).toMatchObject({ state: 'LEADING' })
   })
 
-  test('before the first election nobody is answered', () => {
+  test('does not reply before its first election', () => {
     expect(server(1n).hear(2n, {})).toEqual([])
   })
 })
 
-describe('asking again', () => {
+describe('sending the vote again', () => {
   test('the wait doubles up to a minute; without delivery it connects instead of sending', () => {
     const one = server(1n)
     one.look()
@@ -150,7 +150,7 @@ describe('asking again', () => {
     expect(timers(one.look())).toEqual([{ kind: 'setTimer', timer: 'notification', delay: 200 }])
   })
 
-  test('each notification starts the same wait anew', () => {
+  test('each notification restarts the wait', () => {
     const one = server(1n)
     one.look()
     one.timeout('notification')
@@ -161,7 +161,7 @@ describe('asking again', () => {
 })
 
 describe('a vote of a LOOKING server', () => {
-  test('a better one is adopted, told to all, counted with the own one; 200 ms later it stands', () => {
+  test('a better one is adopted, broadcast and counted, and wins 200 ms later', () => {
     const one = server(1n)
     one.look()
     const effects = one.hear(2n, { leader: 2n })
@@ -187,7 +187,7 @@ describe('a vote of a LOOKING server', () => {
     })
   })
 
-  test('a worse one is kept and changes nothing, but its sender is told of the better one', () => {
+  test('a worse one is recorded, and its sender gets the better one', () => {
     const two = server(2n)
     two.look()
     expect(told(two.hear(1n, { leader: 1n }))).toEqual([[1n, 'LOOKING', 2n, 0n, 1n, 0n]])
@@ -195,7 +195,7 @@ describe('a vote of a LOOKING server', () => {
     expect(two.state.finalizing).toBe(false)
   })
 
-  test('a later round empties the ballot box and compares with the own candidacy, not with the present vote', () => {
+  test('a later round clears the votes and is compared with the initial vote', () => {
     const one = server(1n, { configuration: FIVE })
     one.look(5n)
     one.hear(3n, { leader: 3n, zxid: 9n })
@@ -220,7 +220,7 @@ describe('a vote of a LOOKING server', () => {
     ])
   })
 
-  test('an older round is dropped and told where the others are', () => {
+  test('an older round is dropped, and its sender gets the current round', () => {
     const one = server(1n)
     one.look()
     one.look()
@@ -229,7 +229,7 @@ describe('a vote of a LOOKING server', () => {
     expect(one.state.recvset.has(3n)).toBe(false)
   })
 
-  test('neither sender nor candidate may be a stranger', () => {
+  test('is ignored if the sender or the candidate is not a voter', () => {
     const one = server(1n)
     one.look()
     one.hear(2n, { leader: 9n, zxid: 99n })
@@ -272,7 +272,7 @@ describe('the last 200 ms', () => {
     }
   })
 
-  test('a better-looking vote that would be dropped does not: of an older round, of a server without data, for a stranger', () => {
+  test('a vote that would be dropped does not interrupt them, even if it looks better', () => {
     for (const stale of [
       { electionEpoch: 1n },
       { zxid: -1n, electionEpoch: 2n },
@@ -285,7 +285,7 @@ describe('the last 200 ms', () => {
     }
   })
 
-  test('any other vote only starts them anew, and is forgotten', () => {
+  test('any other vote only restarts them, and is forgotten', () => {
     const two = finalizing()
     const effects = two.hear(3n, { leader: 1n, electionEpoch: 5n })
     expect(timers(effects)).toEqual([{ kind: 'setTimer', timer: 'finalizeWait', delay: 200 }])
@@ -300,7 +300,7 @@ describe('the last 200 ms', () => {
   })
 })
 
-describe('what settled servers say', () => {
+describe('votes of servers that have a leader', () => {
   const settled = (
     state: ServerState,
     electionEpoch = 7n,
@@ -333,7 +333,7 @@ describe('what settled servers say', () => {
     expect(elected(three.hear(2n, settled('LEADING', 7n)))).toBeDefined()
   })
 
-  test('what was said before the present election is forgotten', () => {
+  test('votes from before the current election are forgotten', () => {
     for (const round of [1n, 7n]) {
       const three = server(3n)
       three.look()
@@ -360,7 +360,7 @@ describe('what settled servers say', () => {
     expect(elected(three.hear(2n, settled('LEADING', 7n, 3n)))).toBeUndefined()
   })
 
-  test('without the word of the leader itself nobody follows it: the ghost (ZOOKEEPER-975)', () => {
+  test('a leader is not followed until it confirms that it leads (ZOOKEEPER-975)', () => {
     const five = server(5n, { configuration: FIVE })
     five.look()
     five.hear(1n, settled('FOLLOWING'))
@@ -381,7 +381,7 @@ describe('what settled servers say', () => {
     expect(outcome(1n)).toMatchObject({ state: 'LEADING' })
   })
 
-  test('and not at all when it lost its data or has no weight', () => {
+  test('a server without data or weight is never talked into leading', () => {
     const weightless = parseConfiguration(`${TEXT}\ngroup.1=1:2:3\nweight.2=0`)
     for (const [zxid, configuration] of [
       [-1n, parseConfiguration(TEXT)],
@@ -405,7 +405,7 @@ describe('what settled servers say', () => {
     })
   })
 
-  test('they are heard during the last 200 ms as well', () => {
+  test('they also count during the last 200 ms', () => {
     const three = server(3n)
     three.look()
     three.hear(1n, { leader: 3n })
@@ -415,7 +415,7 @@ describe('what settled servers say', () => {
     expect(elected(three.hear(2n, settled('LEADING')))).toBeDefined()
   })
 
-  test('a voter that has gone elsewhere takes its vote out of the quorum', () => {
+  test('a voter that follows another leader no longer counts for the quorum', () => {
     const two = server(2n)
     two.look()
     two.hear(1n, { leader: 2n })
@@ -427,7 +427,7 @@ describe('what settled servers say', () => {
     ])
   })
 
-  test('observers say nothing that matters', () => {
+  test('votes of observers are ignored', () => {
     const three = server(3n)
     three.look()
     three.hear(1n, settled('OBSERVING'))
@@ -436,7 +436,7 @@ describe('what settled servers say', () => {
   })
 })
 
-describe('a settled server', () => {
+describe('a server that has a leader', () => {
   function following() {
     const one = server(1n)
     one.look(3n)
@@ -455,18 +455,18 @@ describe('a settled server', () => {
     expect(one.state.logicalclock).toBe(1n)
   })
 
-  test('names the epoch of the reign once it is established; zxid and round stay', () => {
+  test('sends the epoch of the established leader, with the elected zxid and round', () => {
     const one = following()
     one.step({ kind: 'established', epoch: 4n })
     expect(told(one.hear(3n, {}))).toEqual([[3n, 'FOLLOWING', 2n, 4n, 1n, 4n]])
   })
 
-  test('takes no notice of timers that were late', () => {
+  test('ignores late timeouts', () => {
     const one = following()
     expect([...one.timeout('notification'), ...one.timeout('finalizeWait')]).toEqual([])
   })
 
-  test('while it looks again, it answers strangers with the old result under the new round', () => {
+  test('while LOOKING again, replies to non-voters with the old result and the new round', () => {
     const one = following()
     one.look(3n)
     expect(told(one.hear(9n, {}))).toEqual([[9n, 'LOOKING', 2n, 4n, 2n, 0n]])
@@ -486,7 +486,7 @@ describe('configurations in notifications', () => {
     ).not.toContain('newer-configuration')
   })
 
-  test('the number of a newer one with the same members is taken over, that of another one is not', () => {
+  test('adopts the version of a newer one only if it has the same members', () => {
     const two = server(1n)
     two.look()
     two.hear(2n, { config: `${TEXT}\nserver.4=a:1:2\nversion=6`, electionEpoch: 0n })
@@ -499,7 +499,7 @@ describe('configurations in notifications', () => {
     expect(two.state.configurationText).toContain('version=100000000')
   })
 
-  test('an unreadable one costs nothing but a note', () => {
+  test('a malformed one only causes a note', () => {
     const effects = one.hear(2n, { config: '\u0000garbage', leader: 2n })
     expect(notes(effects)).toContain('configuration-unreadable')
     expect(one.state.proposal.leader).toBe(2n)

@@ -1,4 +1,7 @@
-/** Elections while the members change: some servers know of the change that was proposed, others do not. */
+/**
+ * Elections while the members change: some servers know of the change that was proposed, others do
+ * not.
+ */
 import { expect, test } from 'vitest'
 import type { ElectionEffect, ElectionEvent, ElectionState } from '../../src/election/index.ts'
 import { createElection, stepElection } from '../../src/election/index.ts'
@@ -23,7 +26,10 @@ interface Fellow {
 /** How long a server waits for a leader that does not lead, in ms. */
 const PATIENCE = 2000
 
-/** Lets these servers elect with a network that takes 2 ms. Returns whom each of them follows, and how many messages that took. */
+/**
+ * Runs an election with a latency of 2 ms. Returns each server's leader, and the number of
+ * messages.
+ */
 function elect(former: readonly bigint[], next: readonly bigint[], fellows: readonly Fellow[]) {
   const events: { at: number; sid: bigint; event: ElectionEvent }[] = []
   const timers = new Map<string, number>()
@@ -96,7 +102,7 @@ function elect(former: readonly bigint[], next: readonly bigint[], fellows: read
   return { leaders, messages, now }
 }
 
-test('an old member that has not heard of the newcomer needs a leader that it knows', () => {
+test('an old member that does not know the new server gets a leader that it knows', () => {
   const { leaders, messages } = elect(
     [1n, 2n],
     [1n, 2n, 3n],

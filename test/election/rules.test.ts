@@ -57,7 +57,7 @@ describe('supersedes', () => {
     ]).toEqual([true, true, true])
   })
 
-  test('whoever has weight 0 never wins, strangers neither', () => {
+  test('a server with weight 0 never wins, and neither does an unknown one', () => {
     const weighted = hierarchical(new Map([[1n, sids]]), new Map([[5n, 0]]))
     fc.assert(
       fc.property(proposals, proposals, (a, b) => {
@@ -127,7 +127,7 @@ describe('countVotes', () => {
 })
 
 describe('answerTo', () => {
-  /** election.md section 5, row by row: [sender, my state, sender's state, take, reply]. */
+  /** The table in `answer.ts`, row by row: [sender, my state, sender's state, take, reply]. */
   const rows: [
     boolean,
     ServerState[],
@@ -205,7 +205,7 @@ describe('leaderCheck', () => {
     expect(leaderCheck(new Map([[3n, says('LEADING')]]), 3n, 4n, me(1n))).toBe(true)
   })
 
-  test('what is said of this server counts in its present round only', () => {
+  test('votes for this server count only in its current round', () => {
     expect([4n, 5n, 6n].map((round) => leaderCheck(new Map(), 3n, round, me(3n)))).toEqual([
       false,
       true,

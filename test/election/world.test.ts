@@ -24,7 +24,10 @@ function scatterLogs(world: ElectionWorld, random: Prng): void {
   }
 }
 
-/** Crashes, restarts, wipes and cuts for `until` ms of world time, then lets everything run undisturbed. */
+/**
+ * Crashes, restarts, wipes and cuts for `until` ms of world time, then lets everything run
+ * undisturbed.
+ */
 function torment(world: ElectionWorld, random: Prng, until: number): void {
   const sids = [...world.servers.keys()]
   for (const sid of sids) if (random.below(4) > 0) world.start(sid)
@@ -44,7 +47,7 @@ function torment(world: ElectionWorld, random: Prng, until: number): void {
 /** Long enough for a wait of 60 s between two questions to come round. */
 const PATIENCE = 300_000
 
-describe('over many seeds the properties hold and, once left in peace, everybody finds one leader', () => {
+describe('the invariants hold over many seeds, and all servers find one leader in the end', () => {
   test.each([
     ['3 servers', ensemble(3), 300],
     ['5 servers', ensemble(5), 200],
@@ -187,12 +190,12 @@ describe('the captured first election', () => {
       '2→1 LOOKING leader 2 zxid 0 round 1 pe 0',
       '1→2 LOOKING leader 1 zxid 0 round 1 pe 0',
       '1→2 LOOKING leader 2 zxid 0 round 1 pe 0',
-      // Not in the capture: ours tells whoever votes for less.
+      // Not in the capture: our server replies to a worse vote.
       '2→1 LOOKING leader 2 zxid 0 round 1 pe 0',
     ])
   })
 
-  test('server 3 is told first what had waited for it, then how things stand', () => {
+  test('server 3 first gets the queued vote, and then the result', () => {
     const late = firstElection().sent.filter(
       ({ at, from, to }) => at >= 5000 && (from === 1n || to === 1n),
     )
@@ -200,7 +203,8 @@ describe('the captured first election', () => {
       '3→1 LOOKING leader 3 zxid 0 round 1 pe 0',
       '1→3 LOOKING leader 2 zxid 0 round 1 pe 0',
       '1→3 FOLLOWING leader 2 zxid 0 round 1 pe 1',
-      // Not in the capture: ours tells whoever votes for less, and a settled server answers that too.
+      // Not in the capture: our server replies to a worse vote, and a server with a leader replies
+      // to that too.
       '3→1 LOOKING leader 3 zxid 0 round 1 pe 0',
       '1→3 FOLLOWING leader 2 zxid 0 round 1 pe 1',
     ])
@@ -210,7 +214,7 @@ describe('the captured first election', () => {
     })
   })
 
-  test('a lonely server tries to connect after 0, 0.2, 0.6, 1.4 and 3 s', () => {
+  test('a server that is alone tries to connect after 0, 0.2, 0.6, 1.4 and 3 s', () => {
     const world = checkedWorld({ seed: 1n, configuration: ensemble(3) })
     world.start(1n)
     world.run(5000)
@@ -220,7 +224,7 @@ describe('the captured first election', () => {
   })
 })
 
-test('the same seed tells the same story', () => {
+test('the same seed gives the same run', () => {
   const story = () => {
     const random = new Prng(7n)
     const world = checkedWorld({ seed: 7n, configuration: ensemble(5) })

@@ -1,4 +1,4 @@
-/** Frames as nobody should send them: made at random from a seed, most of them from good ones. */
+/** Generates malformed frames from a seed, mostly by mutating valid ones. */
 import { type Codec, encode, JuteWriter } from '../../src/jute/index.ts'
 import type { Prng } from '../../src/kernel/index.ts'
 import {
@@ -25,14 +25,14 @@ import {
   WatchesRequest,
 } from '../../src/wire/index.ts'
 
-/** The ports of a server, each with its own language. */
+/** The ports of a server. Each has its own protocol. */
 export type FuzzedPort = 'client' | 'quorum' | 'election'
 
-/** What somebody writes to a connection before it breaks off, a piece per frame. */
+/** The frames that one connection sends before it closes. */
 export function conversation(port: FuzzedPort, random: Prng): Uint8Array[] {
   const good = corpus[port]
   const pieces: Uint8Array[] = []
-  // Mostly a good beginning, for what follows to be looked at.
+  // Usually start with a valid handshake, so that the later frames are parsed.
   if (random.below(10) < 8) pieces.push(good.beginning)
   for (let count = 1 + random.below(8); count > 0; count--) pieces.push(piece(good.frames, random))
   return pieces
@@ -51,7 +51,7 @@ function piece(good: readonly Uint8Array[], random: Prng): Uint8Array {
       return frame.subarray(0, random.below(frame.length + 1))
     }
     case 4: {
-      // The length is right and what it measures is not.
+      // A correct length with a damaged body.
       const frame = random.pick(good)
       return frame.length <= 4
         ? frame
@@ -118,7 +118,7 @@ function request<T>(type: number, codec?: Codec<T>, body?: T): Uint8Array {
   return framed(writer.finish())
 }
 
-// Everything happens below one node of its own, as an ephemeral: what fuzzed sessions leave goes with them.
+// Only ephemeral znodes below one parent, so that fuzzed sessions leave nothing behind.
 const path = '/fuzz'
 const data = new Uint8Array([1, 2, 3])
 const acl = OPEN_ACL_UNSAFE

@@ -1,6 +1,6 @@
 /**
- * Frames as nobody should send them, on all three ports of a leader, from a seed. `ZK_FUZZ_FRAMES` says how many in all,
- * `ZK_FUZZ_SEED` where to begin.
+ * Sends malformed frames to all three ports of a leader. `ZK_FUZZ_FRAMES` sets their number, and
+ * `ZK_FUZZ_SEED` the first seed.
  */
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
@@ -12,13 +12,16 @@ import { Target } from './target.ts'
 const frames = Number(process.env['ZK_FUZZ_FRAMES'] ?? 15_000)
 const seed = BigInt(process.env['ZK_FUZZ_SEED'] ?? 1)
 
-/** How much more memory may be in use at the end than at the begin, in bytes: caches fill, code is compiled. */
+/** The allowed growth of memory in bytes, for caches and compiled code. */
 const allowance = 48 * 1024 * 1024
 
-/** Conversations between two looks at the other client, and one second of the server's time. */
+/**
+ * The number of connections between two checks of the healthy client. They take one second of
+ * server time.
+ */
 const betweenLooks = 200
 
-describe('frames as nobody should send them', () => {
+describe('malformed frames', () => {
   it.each<FuzzedPort>(['client', 'quorum', 'election'])(
     'on the %s port: no harm to the server or to another client, and nothing is left of them',
     {
@@ -63,7 +66,7 @@ function memoryInUse(): number {
   return heapUsed + arrayBuffers
 }
 
-/** What a server holds on behalf of others. */
+/** The connections, sessions and watches that a server holds. */
 function leftovers(target: Target) {
   const { connections, globalSessions, tree, leading } = target.server.peer.describe()
   return {

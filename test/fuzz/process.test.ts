@@ -1,7 +1,7 @@
 /**
- * The same frames over real sockets, against a process that leads: it holds no more connections and file descriptors afterwards
- * than before, its memory stays bounded however many frames come, and a client that was connected all the time has lost nothing.
- * `ZK_FUZZ_SOCKET_FRAMES` says how many in all.
+ * Sends the same frames to a real leader process. Afterwards it must hold no more connections or
+ * file descriptors than before, its memory must be bounded, and a client that stayed connected must
+ * have lost nothing. `ZK_FUZZ_SOCKET_FRAMES` sets the number of frames.
  */
 import { readFileSync } from 'node:fs'
 import { connect } from 'node:net'
@@ -14,13 +14,13 @@ import { conversation, type FuzzedPort } from './frames.ts'
 const frames = Number(process.env['ZK_FUZZ_SOCKET_FRAMES'] ?? 3000)
 const seed = BigInt(process.env['ZK_FUZZ_SEED'] ?? 1)
 const atOnce = 16
-/** How much more memory the process may hold at any time, in MiB: buffers of what is under way, garbage, code that was compiled. */
+/** The allowed growth of the process in MiB, for buffers, garbage and compiled code. */
 const allowance = 128
 
 /** Server 1 needs nobody to elect it; the frames pretend to come from server 2. */
 const alone = { 'group.1': '1:2', 'weight.1': 1, 'weight.2': 0 }
 
-it('a process that leads is none the worse for frames as nobody should send them, on any of its ports', {
+it('a leader process survives malformed frames on all its ports', {
   timeout: 3_600_000,
 }, async () => {
   await using ensemble = await Ensemble.prepare(['ours', 'ours'], { extra: alone })
@@ -53,7 +53,7 @@ it('a process that leads is none the worse for frames as nobody should send them
   })
   expect(server.running).toBe(true)
   expect(await server.mode()).toBe('leader')
-  // Nor is anything left that keeps others from writing.
+  // Other clients can still write.
   await other.setData(path, 'still there')
 })
 
@@ -64,7 +64,7 @@ async function converse(port: number, pieces: readonly Uint8Array[]): Promise<vo
       for (const bytes of pieces) socket.write(bytes)
       socket.end()
     })
-    // What comes back does not matter, but has to be read for the end to be seen.
+    // The replies must be read, or the end of the connection would not be noticed.
     socket.resume()
     socket.setTimeout(1000, () => socket.destroy())
     socket.on('error', () => {})

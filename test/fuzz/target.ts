@@ -1,4 +1,4 @@
-/** A leader in memory, all three ports of which can be written to, and a client that watches over it. */
+/** A leader in memory with three ports to fuzz, and a healthy client that checks it. */
 import { decode } from '../../src/jute/index.ts'
 import { parseConfiguration } from '../../src/quorum/index.ts'
 import type { DiskOperation, DiskResult } from '../../src/storage/disk.ts'
@@ -18,7 +18,10 @@ class ForgetfulDisk extends MemoryDisk {
   }
 }
 
-/** The only vote that weighs is its own, so it elects itself; the fuzzed connections pretend to be the other server. */
+/**
+ * Only its own vote has weight, so it elects itself. The fuzzed connections pretend to be the other
+ * server.
+ */
 const ensemble = parseConfiguration(`server.1=127.0.0.1:2888:3888:participant
 server.2=127.0.0.1:2889:3889:participant
 group.1=1:2
@@ -46,7 +49,7 @@ export class Target {
     this.server.create(this.#client, ++this.#xid, '/untouched', 1, 'as it was')
   }
 
-  /** Everything that somebody writes to a port until one of the two hangs up. Returns how many pieces were taken. */
+  /** Sends frames to a port until either side closes. Returns the number of frames sent. */
   converse(port: FuzzedPort, pieces: readonly Uint8Array[]): number {
     const connection = ++this.#lastConnection
     this.server.event({
@@ -70,7 +73,7 @@ export class Target {
     return taken
   }
 
-  /** Lets time go by, with all that is due in it; the other client keeps its session. */
+  /** Advances time and fires the timers. The healthy client keeps its session. */
   pass(milliseconds: number): void {
     this.#letPass(milliseconds)
     this.server.request(this.#client, -2, OpCode.ping)
@@ -112,7 +115,7 @@ export class Target {
     return reply?.err === 0
   }
 
-  /** The timers that are set anew, and what must never be: the end of the server. */
+  /** Records the timers, and fails if the server exits. */
   #carryOut(): void {
     for (const effect of this.server.effects.splice(0)) {
       if (effect.kind === 'setTimer')

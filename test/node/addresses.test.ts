@@ -1,4 +1,7 @@
-/** Where servers find each other: several addresses of one server, and every kind of member that an ensemble may have. */
+/**
+ * Where servers find each other: several addresses of one server, and every kind of member that an
+ * ensemble may have.
+ */
 import { once } from 'node:events'
 import net from 'node:net'
 import { afterEach, describe, expect, it } from 'vitest'
@@ -15,14 +18,14 @@ async function start(...args: Parameters<typeof startHere>): Promise<void> {
 }
 
 describe('a server with several addresses', () => {
-  it('is reached at any of them, by those who call it and by those who follow it', async () => {
+  it('is reached at any of them, on the election port and on the quorum port', async () => {
     const [client1, client2, dead1, dead2, a, b, c, d, e, f] = (await freePorts(10)) as [
       number,
       ...number[],
     ]
     const several = ['multiAddress.enabled=true', 'multiAddress.reachabilityCheckEnabled=false']
     const one = `server.1=127.0.0.1:${e}:${f}`
-    // Server 2 leads, and server 1 knows it first under an address where nobody is.
+    // Server 2 leads. Nothing listens at the first address that server 1 has for it.
     await start(1, client1, [
       ...several,
       one,
@@ -36,7 +39,7 @@ describe('a server with several addresses', () => {
     expect(await serveHere(servers)).toEqual(['follower', 'leader'])
   })
 
-  it('takes calls at each of them', async () => {
+  it('listens at each of them', async () => {
     const [client1, client2, dead1, dead2, a, b, c, d, e, f] = (await freePorts(10)) as [
       number,
       number,

@@ -1,4 +1,7 @@
-/** The host with a machine of the tests instead of a peer: what it delivers, in which order, and what becomes of the effects. */
+/**
+ * Tests the host with a scripted machine in place of a peer: its events, their order, and the
+ * effects.
+ */
 import { spawn } from 'node:child_process'
 import dns from 'node:dns'
 import fs from 'node:fs'
@@ -69,7 +72,10 @@ async function freePort(): Promise<number> {
   return port
 }
 
-/** From now on each name means 127.0.0.1 when it is looked up for the first time, and after that DNS does not answer. */
+/**
+ * From now on each name means 127.0.0.1 when it is looked up for the first time, and after that DNS
+ * does not answer.
+ */
 function losesDns(): void {
   const known = new Set<string>()
   // `listen` looks up an address without options.
@@ -110,7 +116,7 @@ const echo: React = (event) =>
     : []
 
 describe('the Node host', () => {
-  it('carries bytes in and out and tells who came and went', async () => {
+  it('carries bytes in and out, and reports connections that open and close', async () => {
     const { events, port } = await hostOf(echo)
     const client = clientOf(port)
     client.socket.write('hello')
@@ -163,7 +169,7 @@ describe('the Node host', () => {
     expect(kinds.slice(kinds.lastIndexOf('accepted') + 1)).toEqual(['turn', 'turn', 'turn'])
   })
 
-  it('reads what has come before it tells that a deadline has, however long a step was', async () => {
+  it('delivers received bytes before a timeout, however long a step took', async () => {
     const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'zk-late-'))
     const [go, done] = [path.join(folder, 'go'), path.join(folder, 'done')]
     const waitFor = (file: string) => {
@@ -255,7 +261,7 @@ describe('the Node host', () => {
     expect(client.received.endsWith('az')).toBe(true)
   })
 
-  it('says when what was sent has gone, so that a machine never has more than one piece waiting', async () => {
+  it('reports drained, so that a machine never has more than one chunk waiting', async () => {
     const piece = new Uint8Array(1 << 20)
     const portion = (connection: number): PeerEffect[] => [
       { kind: 'send', connection, bytes: piece },

@@ -8,7 +8,10 @@ import { type HttpRequest, type HttpResponse, serveHttp } from '../../src/node/a
 
 const IDLE_TIMEOUT = 200
 
-/** Opens a server that answers with `answer`. Returns a function that connects to it and says `text`. */
+/**
+ * Opens a server that answers with `answer`. Returns a function that connects to it and says
+ * `text`.
+ */
 async function serve(
   answer: (question: HttpRequest) => Promise<HttpResponse>,
   idleTimeout = IDLE_TIMEOUT,
@@ -24,7 +27,8 @@ async function serve(
 
 it('waits for an answer that takes longer than a connection may be silent, as a backup does', async () => {
   const connect = await serve(async () => {
-    // This connection says nothing. When the server ends it, the one with the question has been silent for longer.
+    // This connection is silent. When the server closes it, the one with the request has been
+    // silent for longer.
     await once(connect('').resume(), 'close')
     return { status: 200, type: 'text/plain', body: 'the backup' }
   })
@@ -34,7 +38,7 @@ it('waits for an answer that takes longer than a connection may be silent, as a 
   expect(answer).toMatch(/^HTTP\/1.1 200 OK\r\n.*\r\n\r\nthe backup$/s)
 })
 
-it('ends a connection whose client stops in the middle of its question', async () => {
+it('closes a connection whose client stops in the middle of its request', async () => {
   const connect = await serve(async ({ body }) => {
     for await (const _ of body);
     return { status: 200, type: 'text/plain', body: 'all of it' }

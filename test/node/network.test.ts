@@ -10,7 +10,7 @@ afterEach(() => {
   vi.restoreAllMocks()
 })
 
-it('forgets the TLS server of a port that it closes, so that each term as leader does not leave one behind', async () => {
+it('releases the TLS server of a port that it closes', async () => {
   const quorum: PortTls = {
     options: {},
     plainToo: false,

@@ -8,8 +8,9 @@ afterEach(() => {
   vi.restoreAllMocks()
 })
 
-it('listens at the IPv4 address of a name that has both kinds, as localhost often has: clients come to 127.0.0.1', async () => {
-  // What a machine answers whose /etc/hosts says `::1 localhost` too. Node looks up an address as well; since version 22 it asks for a list.
+it('listens at the IPv4 address of a name that also has an IPv6 address', async () => {
+  // What a machine answers whose /etc/hosts says `::1 localhost` too. Node looks up an address as
+  // well; since version 22 it asks for a list.
   const lookup = (host: string, ...rest: readonly unknown[]) => {
     const answer = rest.at(-1) as (
       error: null,
@@ -48,7 +49,7 @@ it('says so when the name of its host is not known', async () => {
   )
 })
 
-it('warns when other machines cannot call a server, because its name is 127.0.1.1 on its own machine, as Debian sets it up', () => {
+it('warns if the host name resolves to 127.0.1.1, as Debian sets it up', () => {
   expect(warnOfLoopback('zk1', '127.0.1.1')).toMatch(
     /^zk1 means 127.0.1.1 on this machine, so other machines cannot connect to this server: /,
   )

@@ -34,7 +34,10 @@ function temporaryFolder(): string {
   return folder
 }
 
-/** Starts a server with these lines more in its zoo.cfg, on these data files, and waits until it serves. */
+/**
+ * Starts a server with these lines more in its zoo.cfg, on these data files, and waits until it
+ * serves.
+ */
 async function serverWith(
   more: string,
   files: Readonly<Record<string, Uint8Array>> = {},
@@ -102,7 +105,7 @@ function ask(port: number, target: string, method = 'GET'): Promise<Answer> {
 }
 
 describe('an empty data folder', () => {
-  it('is that of a new server by default, and with db.autocreate=false when the file `initialize` says so, for one start', async () => {
+  it('counts as new by default, and with db.autocreate=false only once after `initialize`', async () => {
     const folder = temporaryFolder()
     const file = path.join(folder, 'zoo.cfg')
     const marker = path.join(folder, 'initialize')
@@ -221,10 +224,10 @@ describe('the AdminServer', () => {
   })
 })
 
-describe('an AdminServer that nobody asked for', () => {
-  it('goes on without a port that nobody asked for, with one warning', async () => {
+describe('an AdminServer that zoo.cfg does not mention', () => {
+  it('is left out with one warning if its port is in use', async () => {
     const blocker = http.createServer()
-    // Somebody else may have it already: that is as good.
+    // Another program may already have the port, which works just as well.
     await new Promise<void>((resolve) =>
       blocker.once('error', () => resolve()).listen(8080, () => resolve()),
     )
@@ -279,7 +282,7 @@ describe('metrics for Prometheus', () => {
 })
 
 describe('leaderServes=no', () => {
-  it('keeps clients from the leader, which goes on telling operators its mode', async () => {
+  it('keeps clients from the leader, which still reports its mode', async () => {
     const [client1, client2, a, b, c, d] = (await freePorts(6)) as [number, number, ...number[]]
     const lines = [
       `server.1=127.0.0.1:${a}:${b}`,

@@ -1,4 +1,4 @@
-/** The AdminServer's commands: names, order of fields and print as recorded from ZooKeeper 3.8.0. */
+/** The AdminServer's commands, compared with responses recorded from ZooKeeper 3.8.0. */
 import { describe, expect, it } from 'vitest'
 import { adminCommandLinks, runAdminCommand } from '../../src/operations/index.ts'
 import { printJson } from '../../src/operations/json.ts'
@@ -7,7 +7,7 @@ import { electing, facts, leader, standalone } from './views.ts'
 const run = (name: string, view = standalone, query: Record<string, string> = {}) =>
   runAdminCommand(name, new Map(Object.entries(query)), view, facts)
 
-describe('the print of Jackson', () => {
+describe('JSON in the format of Jackson', () => {
   it('has a blank on both sides of a colon and keeps arrays on one line', () => {
     expect(
       printJson({ a: 1, b: [], c: {}, d: { double: 2 }, e: 1n << 62n, f: null, g: true, h: 'x\n' }),
@@ -113,7 +113,7 @@ describe('commands', () => {
     expect(run('connections').body).toContain('"session_id" : 72057756570681344,')
   })
 
-  it('tell the last snapshot in seconds', () => {
+  it('report the time of the last snapshot in seconds', () => {
     expect(JSON.parse(run('lsnp').body)).toMatchObject({ zxid: '1f', timestamp: 1_795_167_676 })
     expect(JSON.parse(run('lsnp', { ...standalone, lastSnapshot: null }).body)).toMatchObject({
       zxid: 'ffffffffffffffff',

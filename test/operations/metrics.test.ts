@@ -1,4 +1,4 @@
-/** Counters and summaries, and how mntr and Prometheus tell them. */
+/** Counters and summaries, and how mntr and Prometheus report them. */
 import { describe, expect, it } from 'vitest'
 import { answerWord, prometheusReport } from '../../src/operations/index.ts'
 import { createPeer } from '../../src/peer/index.ts'
@@ -41,7 +41,7 @@ describe('mntr', () => {
   const linesOf = (view = standalone) =>
     answerWord('mntr', new Uint8Array(0), '*', view, facts).text.split('\n')
 
-  it('tells counters as they are, summaries as five values and distributions as nine', () => {
+  it('reports a counter as one value, a summary as five and a distribution as nine', () => {
     const metrics = fresh()
     metrics.bytesReceived.add(583)
     for (const value of [1, 2, 2]) metrics.fsyncTime.add(value)
@@ -81,7 +81,7 @@ describe('mntr', () => {
 })
 
 describe('the page for Prometheus', () => {
-  it('tells gauges, counters and summaries as doubles', () => {
+  it('reports gauges, counters and summaries as doubles', () => {
     const metrics = fresh()
     metrics.fsyncTime.add(4)
     metrics.readLatency.add(3)
@@ -118,7 +118,7 @@ describe('the page for Prometheus', () => {
 })
 
 describe('quotas', () => {
-  it('are told by namespace, as ZooKeeper names them', () => {
+  it('are reported by namespace, under the names of ZooKeeper', () => {
     const server = new LoneServer()
     const { connection } = server.connect()
     let xid = 0

@@ -1,4 +1,4 @@
-/** Pictures of servers as the reports get them, with the numbers of replies that were recorded from ZooKeeper 3.8.0. */
+/** Server views with the numbers of replies recorded from ZooKeeper 3.8.0. */
 import type { HostFacts } from '../../src/operations/index.ts'
 import {
   type ConnectionView,

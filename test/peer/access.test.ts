@@ -102,7 +102,7 @@ describe('each operation', () => {
     ['getChildren2', Perms.READ, (client) => client.read(OpCode.getChildren2, '/a/n')],
     ['setData', Perms.WRITE, (client) => client.setData('/a/n')],
     ['setACL', Perms.ADMIN, (client) => client.setACL('/a/n', [open])?.err],
-  ])('%s asks for its own bit on the node and for no other', (_name, bit, operate) => {
+  ])('%s needs exactly its own permission on the znode', (_name, bit, operate) => {
     for (const perms of [1, 2, 4, 8, 16]) {
       const client = new Client(new LoneServer())
       client.create('/a', [open])
@@ -115,7 +115,7 @@ describe('each operation', () => {
   it.each<[string, number, (client: Client) => number | undefined]>([
     ['create', Perms.CREATE, (client) => client.create('/a/new', [open])],
     ['delete', Perms.DELETE, (client) => client.delete('/a/n')],
-  ])('%s asks for its bit on the parent', (_name, bit, operate) => {
+  ])('%s needs its permission on the parent', (_name, bit, operate) => {
     for (const perms of [1, 2, 4, 8, 16]) {
       const client = new Client(new LoneServer())
       client.create('/a', [open])
@@ -127,7 +127,7 @@ describe('each operation', () => {
 })
 
 describe('getACL and setACL', () => {
-  it('hide the hash from who may read but not administer', () => {
+  it('hide the hash from a client that may read but not administer', () => {
     const server = new LoneServer()
     const [bob, stranger] = [new Client(server), new Client(server)]
     bob.auth('digest', 'bob:pw')
@@ -138,7 +138,7 @@ describe('getACL and setACL', () => {
     expect(stranger.getACL('/a')).toBe(NOAUTH)
   })
 
-  it('count their own version and look at the list before the version', () => {
+  it('have their own version, and check the ACL before the version', () => {
     const client = new Client(new LoneServer())
     client.create('/a', [open])
     expect(client.setACL('/a', [open], 1)?.err).toBe(BADVERSION)
@@ -161,7 +161,7 @@ describe('identities', () => {
     expect(client.whoAmI()).toEqual(['ip:127.0.0.1', 'digest:bob', 'digest:eve'])
   })
 
-  it('a connection that fails to prove one is told and closed', () => {
+  it('a failed authentication gets an error and closes the connection', () => {
     for (const [scheme, auth] of [
       ['kerberos', 'x'],
       ['digest', null],
@@ -172,7 +172,7 @@ describe('identities', () => {
     }
   })
 
-  it('by the scheme ensemble a client says which ensemble it wants, and is sent away by another one', () => {
+  it('the scheme ensemble disconnects a client that names another ensemble', () => {
     const client = (ensembleNames: readonly string[] | null) =>
       new Client(new LoneServer(undefined, { ensembleNames }))
     expect(client(['green', 'blue']).auth('ensemble', 'blue')).toBe(0)
@@ -193,8 +193,8 @@ describe('identities', () => {
   })
 })
 
-describe('what an operator may set', () => {
-  it('a super user, who may do everything but what nobody may', () => {
+describe('access settings', () => {
+  it('a super user bypasses ACLs, but no other check', () => {
     const server = new LoneServer(undefined, { superDigest: BOB })
     const [bob, other] = [new Client(server), new Client(server)]
     other.auth('digest', 'eve:x')
@@ -207,7 +207,7 @@ describe('what an operator may set', () => {
     expect(bob.setACL('/a', [acl(31, 'super', '')])?.err).toBe(INVALIDACL)
   })
 
-  it('skipACL: nobody is refused, and lists are still checked', () => {
+  it('skipACL: permissions are not checked, but new ACLs are still validated', () => {
     const server = new LoneServer(undefined, { skipACL: true })
     const client = new Client(server)
     expect(client.create('/a', [acl(0, 'digest', 'eve:x')])).toBe(0)
@@ -215,7 +215,7 @@ describe('what an operator may set', () => {
     expect(client.create('/b', [acl(1, 'kerberos', 'x')])).toBe(INVALIDACL)
   })
 
-  it('no digest: its credentials prove nothing, its ids stand in no new list, and old lists let nobody in', () => {
+  it('without digest: its credentials and new ACLs fail, and old ACLs admit no client', () => {
     const server = new LoneServer()
     const bob = new Client(server)
     bob.auth('digest', 'bob:pw')
@@ -227,7 +227,7 @@ describe('what an operator may set', () => {
     expect(new Client(again).read(OpCode.getData, '/a')).toBe(NOAUTH)
   })
 
-  it('another hash, which all ids are then made with', () => {
+  it('digestAlg changes the hash of all ids', () => {
     const server = new LoneServer(undefined, { digestAlgorithm: 'SHA-256' })
     const bob = new Client(server)
     bob.auth('digest', 'bob:pw')
@@ -237,7 +237,7 @@ describe('what an operator may set', () => {
     expect(new Client(server).getACL('/a')).toBe(NOAUTH)
   })
 
-  it('schemes of which one must be proved: the session is there, the first request ends it', () => {
+  it('enforced schemes: the first unauthenticated request closes the connection', () => {
     const server = new LoneServer(undefined, { enforcedAuthSchemes: ['digest'] })
     const [stranger, bob] = [new Client(server), new Client(server)]
     const refused = server.request(stranger.connection, 1, OpCode.exists, PathWatchRequest, {

@@ -1,10 +1,16 @@
-/** `audit.enable=true`: what the log says of writes. `test/interop/audit.test.ts` compares the lines with those of Java. */
+/**
+ * `audit.enable=true`: what the log says of writes. `test/interop/audit.test.ts` compares the lines
+ * with those of Java.
+ */
 import { expect, it } from 'vitest'
 import { formatId } from '../../src/kernel/index.ts'
 import { CreateMode, CreateRequest, OpCode } from '../../src/wire/index.ts'
 import { createRequest, LoneServer, requestFrame } from '../support/lone-server.ts'
 
-/** A server whose user is `zk`, with one client; the audit log so far, without the number of the session. */
+/**
+ * A server whose user is `zk`, with one client; the audit log so far, without the number of the
+ * session.
+ */
 function audited(auditUser: string | null = 'zk') {
   const server = new LoneServer(undefined, { auditUser })
   const { connection, response } = server.connect()
@@ -16,7 +22,7 @@ function audited(auditUser: string | null = 'zk') {
   return { server, connection, log: () => lines().map((line) => line.replace(session, 'S')) }
 }
 
-it('names the session, the address, the operation and its result; what goes with a session is the deed of the server', () => {
+it('logs session, address, operation and result, and the deletion of ephemerals', () => {
   const { server, connection, log } = audited()
   server.create(connection, 1, '/a')
   server.create(connection, 2, '/a')
@@ -30,7 +36,7 @@ it('names the session, the address, the operation and its result; what goes with
   ])
 })
 
-it('names a write, too, whose client has gone before it is committed', () => {
+it('logs a write whose client disconnects before the commit', () => {
   const { server, connection, log } = audited()
   server.diskIsPrompt = false
   server.send(connection, requestFrame(1, OpCode.create, CreateRequest, createRequest('/a')))
@@ -52,7 +58,7 @@ it('lets no client write a field or a line of its own', () => {
   ])
 })
 
-it('is empty unless it is wanted', () => {
+it('is off by default', () => {
   const { server, connection, log } = audited(null)
   server.create(connection, 1, '/a')
   expect(log()).toEqual([])

@@ -8,7 +8,9 @@ import { settings } from '../support/lone-server.ts'
 
 const now = { elapsed: 0, wall: 0 }
 
-/** What server 2 says first when it calls server 1, with this line for itself, or after a change to another one. */
+/**
+ * The initial message of server 2 to server 1, with this server line, or after a reconfiguration.
+ */
 function introductionOf(line: string, changed = line): readonly string[] {
   const out: PeerEffect[] = []
   const service = { openElectionConnection: () => -1, elected: () => {}, learned: () => {} }
@@ -33,13 +35,16 @@ describe('the first message of an election connection', () => {
     ])
   })
 
-  it('names the new address after the server has moved: a larger server calls back there', () => {
+  it('names the new address after a reconfiguration, so that a larger server finds it', () => {
     expect(introductionOf('10.0.0.2:2888:3888', '10.0.0.2:2999:3999')).toEqual(['10.0.0.2:3999'])
   })
 })
 
 describe('a server that hears nothing from another one while it looks for a leader', () => {
-  /** What server 2 does about its connection to server 1, which has this line, after 1.4 s of silence. */
+  /**
+   * What server 2 does about its connection to server 1, which has this line, after 1.4 s of
+   * silence.
+   */
   function afterSilence(line: string): readonly string[] {
     const out: PeerEffect[] = []
     const deeds: string[] = []

@@ -47,7 +47,7 @@ function idle(ensemble: Ensemble, client: HandClient, connection: number, time: 
 }
 
 describe('a session that moves', () => {
-  it('goes on at another server with all that belongs to it', () => {
+  it('continues at another server with its ephemeral znodes', () => {
     const ensemble = wholeEnsemble(1n)
     const client = new HandClient(ensemble)
     const first = client.connect(follower(ensemble, 0))
@@ -88,7 +88,7 @@ describe('a session that moves', () => {
     },
   )
 
-  it('is refused with a wrong password at any server, and goes on where it is', () => {
+  it('is refused with a wrong password, and the old connection stays', () => {
     const ensemble = wholeEnsemble(3n)
     const client = new HandClient(ensemble)
     const first = client.connect(follower(ensemble, 0))
@@ -108,7 +108,7 @@ describe('a session that moves', () => {
 })
 
 describe('expiry in an ensemble', () => {
-  it('comes for a silent client of a follower between its timeout and little later, for all servers at one zxid', () => {
+  it('happens shortly after the timeout, at the same zxid on all servers', () => {
     const ensemble = wholeEnsemble(4n)
     const client = new HandClient(ensemble)
     const silent = client.connect(follower(ensemble), { timeOut: 5000 })
@@ -124,7 +124,8 @@ describe('expiry in an ensemble', () => {
     }
     for (const after of left.values()) {
       expect(after).toBeGreaterThanOrEqual(5000)
-      // A touch reaches the leader half a tick later, deadlines are rounded up to a tick, and are looked at each half tick.
+      // A touch reaches the leader half a tick later, deadlines are rounded up to a tick, and are
+      // looked at each half tick.
       expect(after).toBeLessThan(5000 + 3 * 500)
     }
     expect(client.isClosed(silent.connection)).toBe(true)
@@ -144,7 +145,7 @@ describe('expiry in an ensemble', () => {
     }
   })
 
-  it('begins anew under a new leader: nobody knows how long the client has been silent', () => {
+  it('restarts under a new leader, which cannot know when the client was last seen', () => {
     const ensemble = wholeEnsemble(6n)
     const client = new HandClient(ensemble)
     const silent = client.connect(follower(ensemble), { timeOut: 8000 })

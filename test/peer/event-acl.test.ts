@@ -69,7 +69,7 @@ class Story {
 }
 
 describe('an event', () => {
-  it('of a node that may not be read is not told, whatever happens to it', () => {
+  it('is not sent for a znode that the client may not read', () => {
     const story = new Story()
     story.create('/a', open)
     story.watch(story.stranger, '/a')
@@ -81,7 +81,7 @@ describe('an event', () => {
     expect(story.events(story.stranger)).toEqual([[1, '/a/public']])
   })
 
-  it('is told to a client that has proved whom the list names', () => {
+  it('is sent to a client with an identity that the ACL names', () => {
     const story = new Story()
     const other = story.server.connect().connection
     story.create('/a', open)
@@ -95,7 +95,7 @@ describe('an event', () => {
     expect(story.events(other)).toEqual([[1, '/a/secret']])
   })
 
-  it('of a list of children asks for the right to read the parent, not the child', () => {
+  it('about children needs the right to read the parent, not the child', () => {
     const story = new Story()
     story.create('/a', open)
     story.server.request(story.stranger, 1, OpCode.getChildren, PathWatchRequest, {
@@ -106,7 +106,7 @@ describe('an event', () => {
     expect(story.events(story.stranger)).toEqual([[4, '/a']])
   })
 
-  it('that is not told has used up its watch all the same', () => {
+  it('that is withheld still uses up its watch', () => {
     const story = new Story()
     story.create('/a', open)
     story.server.request(story.stranger, 1, OpCode.getData, PathWatchRequest, {

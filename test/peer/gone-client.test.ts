@@ -1,4 +1,4 @@
-/** A client sends a write and more behind it, and is gone before the write is committed. */
+/** A client sends a write and further requests, and disconnects before the write is committed. */
 import { expect, it } from 'vitest'
 import { concatBytes } from '../../src/kernel/index.ts'
 import {

@@ -9,7 +9,7 @@ import { createRequest, LoneServer, requestFrame } from '../support/lone-server.
 const create = (xid: number, data = '') =>
   requestFrame(xid, OpCode.create, CreateRequest, createRequest('/n', 2, data))
 
-/** The connections that are not read from, as the host has been told. */
+/** The connections that the server has paused. */
 function paused(server: LoneServer): Set<number> {
   const connections = new Set<number>()
   for (const effect of server.effects) {
@@ -19,8 +19,8 @@ function paused(server: LoneServer): Set<number> {
   return connections
 }
 
-describe('too many requests under way', () => {
-  it('stop the reading from who has one unanswered, and everybody may have one', () => {
+describe('too many requests in flight', () => {
+  it('pause a client that has one in flight, but every client may send one', () => {
     const server = new LoneServer(undefined, { globalOutstandingLimit: 2 })
     const [a, b, c] = [
       server.connect().connection,
@@ -39,7 +39,7 @@ describe('too many requests under way', () => {
     expect([a, b, c].map((client) => server.replies(client).length)).toEqual([2, 1, 1])
   })
 
-  it('leave requests that have arrived already to their turn: none is lost, and their order stays', () => {
+  it('delay the requests that have arrived, without losing or reordering any', () => {
     const server = new LoneServer(undefined, { globalOutstandingLimit: 3 })
     const { connection } = server.connect()
     server.diskIsPrompt = false
@@ -55,7 +55,7 @@ describe('too many requests under way', () => {
     expect(answered).toEqual(xids)
   })
 
-  it('never leave anybody waiting for ever, whatever is sent and whoever goes', () => {
+  it('never leave a client waiting for ever, whatever is sent and whichever clients leave', () => {
     const move = fc.record({
       client: fc.nat(3),
       kind: fc.constantFrom('send', 'send', 'send', 'disk', 'drop'),
@@ -103,7 +103,7 @@ describe('limits of connections and requests', () => {
     expect(server.closed.has(server.accept('10.0.0.4'))).toBe(false)
   })
 
-  it('closes the connection beyond maxClientCnxns from one address; one that has gone makes room for one', () => {
+  it('closes the connection beyond maxClientCnxns, and admits one when another leaves', () => {
     const server = new LoneServer(undefined, { maxClientCnxns: 2 })
     const accepts = (address: string) => !server.closed.has(server.accept(address))
     const first = server.accept('10.0.0.1')
@@ -121,7 +121,7 @@ describe('limits of connections and requests', () => {
     ]).toEqual([true, false, true, false])
   })
 
-  it('closes the connection whose large request no longer fits among those under way', () => {
+  it('closes the connection whose large request exceeds largeRequestMaxBytes', () => {
     const server = new LoneServer(undefined, {
       largeRequestThreshold: 100,
       largeRequestMaxBytes: 500,
@@ -150,7 +150,7 @@ describe('limits of connections and requests', () => {
     expect(server.elapsed - begun).toBeGreaterThanOrEqual(10_000)
   })
 
-  it('jute.maxbuffer holds wherever data go: through a follower, over the quorum, into the log and a snapshot, and back', () => {
+  it('jute.maxbuffer applies to followers, proposals, the log and snapshots', () => {
     const juteMaxBuffer = 4 << 20
     const data = 'x'.repeat(3 << 20)
     const ensemble = wholeEnsemble(1n, { juteMaxBuffer, snapCount: 2 })

@@ -61,7 +61,7 @@ describe.each(['leader', 'follower'] as const)('a local session at a %s', (kind)
     for (const member of ensemble.members) expect(peer(member).database.sessions.size).toBe(0)
   })
 
-  it('may be taken up again at its own server and nowhere else', () => {
+  it('can be resumed only at its own server', () => {
     const ensemble = wholeEnsemble(2n, local)
     const client = new HandClient(ensemble)
     const home = at(ensemble)
@@ -126,7 +126,7 @@ describe.each(['leader', 'follower'] as const)('a local session at a %s', (kind)
     }
   })
 
-  it('ends where it is: by its client without a transaction, or by silence', () => {
+  it('ends without a transaction, when it is closed or expires', () => {
     const ensemble = wholeEnsemble(6n, local)
     const client = new HandClient(ensemble)
     const before = lastZxid(ensemble)

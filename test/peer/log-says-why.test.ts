@@ -1,4 +1,4 @@
-/** The questions that people ask a server's log at night. */
+/** The log explains why a session expired, and why there is no leader. */
 import { expect, it } from 'vitest'
 import { formatId } from '../../src/kernel/index.ts'
 import type { PeerEffect } from '../../src/peer/index.ts'

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { LoneServer } from '../support/lone-server.ts'
 
 describe('sessions that expire together', () => {
-  it('end in portions, between which others are answered', () => {
+  it('are closed in batches, between which other clients are served', () => {
     const server = new LoneServer(undefined, { maxClientCnxns: 0 })
     const alive = server.connect({ timeOut: 40_000 }).connection
     for (let i = 0; i < 300; i++) {

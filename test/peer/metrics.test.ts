@@ -13,7 +13,9 @@ import { LoneServer } from '../support/lone-server.ts'
 
 const create = (path: string) => ({ path, data: utf8('x'), acl: OPEN_ACL_UNSAFE, flags: 0 })
 
-/** A server with one client that has created /a (request 1) and read it with a watch (request 2). */
+/**
+ * A server with one client that has created /a (request 1) and read it with a watch (request 2).
+ */
 function used(): {
   readonly server: LoneServer
   readonly connection: number
@@ -104,7 +106,7 @@ describe('the metrics of a server', () => {
     expect(watchBytes.value).toBeGreaterThan(0)
   })
 
-  it('count clients that go, that say nothing, and that are too many', () => {
+  it('count dropped, silent and rejected connections', () => {
     const server = new LoneServer(undefined, { maxClientCnxns: 2 })
     const { connection } = server.connect()
     server.accept()
@@ -165,7 +167,7 @@ describe('an operator', () => {
     expect(server.peer.describe().traceMask).toBe(2n)
   })
 
-  it('is given what came behind a four-letter word', () => {
+  it('receives the bytes after a four-letter word', () => {
     const server = new LoneServer()
     const connection = server.accept()
     server.send(connection, utf8('stmk12345678'))
@@ -179,7 +181,7 @@ describe('an operator', () => {
 })
 
 describe('the lists of a server', () => {
-  it('tell who watches what, who holds ephemerals, and when silence ends', () => {
+  it('show watches, ephemeral znodes and the deadlines of connections', () => {
     const { server, connection, sessionId } = used()
     server.request(connection, 3, OpCode.create, CreateRequest, { ...create('/a/e'), flags: 1 })
     const { lists } = server.peer.describe()

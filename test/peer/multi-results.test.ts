@@ -20,7 +20,7 @@ it('a create2 in a multi gives path and Stat, as it does alone', () => {
   })
 })
 
-it('a multi on the old connection of a session that has moved costs that connection, as a create does', () => {
+it('a multi on the old connection of a moved session closes that connection', () => {
   for (const what of ['create', 'multi'] as const) {
     const ensemble = wholeEnsemble(4n)
     const client = new HandClient(ensemble)

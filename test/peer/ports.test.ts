@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { parseConfiguration } from '../../src/quorum/index.ts'
 import { LoneServer } from '../support/lone-server.ts'
 
-test('a server that listens on all addresses opens a port once, although several of its addresses have this port', () => {
+test('opens a port once with quorumListenOnAllIPs, even if several addresses share it', () => {
   const ensemble = parseConfiguration(
     'server.1=10.0.0.1:2888:3888|10.0.1.1:2888:3888|10.0.2.1:2889:3889',
   )

@@ -51,7 +51,7 @@ describe('a hard quota', () => {
     expect(set(server, client, '/a/1', '')).toBe(0)
   })
 
-  it('stands before the version: what is too much is refused for that', () => {
+  it('is checked before the version', () => {
     const { server, client } = limited('count=-1,bytes=-1=;byteHardLimit=4')
     const reply = server.request(client, 5, OpCode.setData, SetDataRequest, {
       path: '/a',
@@ -87,7 +87,7 @@ describe('a soft quota', () => {
     expect(stats()).toBe('count=2,bytes=3')
   })
 
-  it('is counted anew after a restart', () => {
+  it('is recounted after a restart', () => {
     const { server, client, stats } = limited('count=1,bytes=1')
     server.create(client, 5, '/a/1', 0, 'xyz')
     expect(set(server, client, statPath('/a'), 'count=99,bytes=99=;countHardLimit=5')).toBe(0)

@@ -19,7 +19,7 @@ const settings = {
   localSessionsUpgradingEnabled: true,
 }
 
-/** One server of three is left, with what all had written: it serves nobody, and read-only after a while. */
+/** One server of three is left, with all data. It stops serving, and later becomes read-only. */
 function minority(changed = {}): {
   ensemble: Ensemble
   client: HandClient
@@ -45,7 +45,7 @@ function becomeReadOnly({ ensemble, left }: { ensemble: Ensemble; left: Member }
 }
 
 describe('a server without a quorum', () => {
-  it('serves reads to clients that can do with that, and says so; the others are sent away', () => {
+  it('serves reads to read-only clients, and disconnects the others', () => {
     const story = minority()
     const { client, left } = story
     becomeReadOnly(story)
@@ -63,7 +63,7 @@ describe('a server without a quorum', () => {
     expect(client.request(connection, XID_PING, OpCode.ping)?.err).toBe(0)
   })
 
-  it('refuses every write, and sync, which nobody could answer truly', () => {
+  it('refuses every write, and sync', () => {
     const story = minority()
     const { client, left } = story
     becomeReadOnly(story)
@@ -90,7 +90,7 @@ describe('a server without a quorum', () => {
     expect(client.request(connection, 6, OpCode.closeSession)?.err).toBe(0)
   })
 
-  it('takes up no global session, which would be lost to its client, and answers a new one only if it may be local', () => {
+  it('resumes no global session, and opens a new session only if it can be local', () => {
     const story = minority()
     becomeReadOnly(story)
     const { sessionId, passwd } = story.global.response as { sessionId: bigint; passwd: Uint8Array }
@@ -115,7 +115,7 @@ describe('a server without a quorum', () => {
     ).toBeUndefined()
   })
 
-  it('sends its clients away when there is a leader again, and serves all', () => {
+  it('disconnects its clients when there is a leader again, and then serves all', () => {
     const story = minority()
     const { ensemble, client, left } = story
     becomeReadOnly(story)

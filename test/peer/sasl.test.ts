@@ -155,7 +155,7 @@ describe('SASL with DIGEST-MD5', () => {
     expect(early.send('username="bob"')).toEqual({ err: AUTHFAILED, token: null })
   })
 
-  it('answers with no token where SASL is not set up, and disconnects whoever sends none', () => {
+  it('replies with no token without SASL, and disconnects a client that sends none', () => {
     const client = new SaslClient({})
     expect(client.send('')).toEqual({ err: 0, token: null })
     expect(client.whoAmI()).toEqual(['ip:127.0.0.1'])
@@ -186,7 +186,7 @@ describe('SASL with DIGEST-MD5', () => {
     expect(client.create('/b', 'sasl', 'a@b@c')).toBe(INVALIDACL)
   })
 
-  it('keeps whoever fails: allowSaslFailedClients', () => {
+  it('keeps a client whose login fails: allowSaslFailedClients', () => {
     const client = new SaslClient({ ...sasl, allowSaslFailedClients: true })
     expect(client.login('bob', 'guess')).toEqual({ err: 0, token: null })
     expect(client.whoAmI()).toEqual(['ip:127.0.0.1'])

@@ -36,7 +36,7 @@ function serverWithBigNode(): { server: LoneServer; client: number; read: () => 
   return { server, client, read: () => server.event({ kind: 'drained', connection: client }) }
 }
 
-/** Whether the host reads from the client, as far as it has been told. */
+/** Whether the server has told the host to read from the client. */
 function isReadFrom(server: LoneServer, client: number): boolean {
   const orders = server.effects.filter(
     (effect) =>
@@ -45,8 +45,8 @@ function isReadFrom(server: LoneServer, client: number): boolean {
   return orders.at(-1)?.kind !== 'pause'
 }
 
-describe('a client that asks and does not read', () => {
-  it('has 4 MiB made for it; its other requests wait until it reads, and keep their order', () => {
+describe('a client that sends requests and reads no replies', () => {
+  it('gets 4 MiB of replies; its other requests wait in order until it reads', () => {
     const { server, client, read } = serverWithBigNode()
     const xids = Array.from({ length: 100 }, (_, i) => i + 2)
     server.send(client, concatBytes(xids.map(get)))
@@ -102,7 +102,7 @@ describe('a client that asks and does not read', () => {
     expect(server.closed.has(client)).toBe(true)
   })
 
-  it('is heard again as soon as the reads behind its write are answered, though it has not taken them', () => {
+  it('is read from again once the reads behind its write are answered', () => {
     const { server, client } = serverWithBigNode()
     server.diskIsPrompt = false
     server.send(
@@ -114,7 +114,7 @@ describe('a client that asks and does not read', () => {
     expect(isReadFrom(server, client)).toBe(true)
   })
 
-  it('has a megabyte of requests waiting, and is then read from no more until it reads', () => {
+  it('is paused once a megabyte of its requests is waiting', () => {
     const { server, client, read } = serverWithBigNode()
     server.send(client, concatBytes(Array.from({ length: 5 }, (_, i) => get(i + 2))))
     server.send(client, set(7, DATA.slice(0, MIB / 2)))

@@ -75,7 +75,7 @@ describe('the handshake', () => {
     expect(server.closed).toContain(first.connection)
   })
 
-  it('tells a client with a wrong password that its session is over, and leaves the holder alone', () => {
+  it('refuses a wrong password without disconnecting the client of the session', () => {
     const server = new LoneServer()
     const first = server.connect()
     const guess = server.connect({
@@ -360,7 +360,7 @@ describe('sessions', () => {
     ).toBe(KeeperErrorCode.NONODE)
   })
 
-  it('takes no ephemeral from a session whose end is on its way (ZOOKEEPER-1208)', () => {
+  it('creates no ephemeral for a session that is closing (ZOOKEEPER-1208)', () => {
     const server = new LoneServer()
     const { connection } = server.connect()
     server.diskIsPrompt = false
@@ -404,7 +404,7 @@ describe('a restart', () => {
     ])
   })
 
-  it('stops in good order: the log is finished first', () => {
+  it('stops cleanly, after the log is durable', () => {
     const server = new LoneServer()
     const { connection } = server.connect()
     server.diskIsPrompt = false

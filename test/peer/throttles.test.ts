@@ -1,4 +1,4 @@
-/** What an operator may set to hold clients back, and what is told when they go too far. */
+/** The throttles, and the warnings about quotas. */
 import { describe, expect, it } from 'vitest'
 import { concatBytes } from '../../src/kernel/index.ts'
 import { ConnectionThrottle } from '../../src/peer/clients/connection-throttle.ts'
@@ -47,7 +47,7 @@ describe('connection_throttle_*', () => {
     expect(throttle.admits('localSession', 1)).toBe(true)
   })
 
-  it('refuses a growing share by chance while there are no tokens', () => {
+  it('drops a growing share at random while there are no tokens', () => {
     const settings = {
       ...NO_CONNECTION_THROTTLE,
       tokens: 1,
@@ -64,7 +64,7 @@ describe('connection_throttle_*', () => {
 })
 
 describe('request_throttle_*', () => {
-  /** Two clients; the disk does not answer, so what they write stays under way. */
+  /** Two clients. The disk does not respond, so their writes stay in flight. */
   function busy(changed: Partial<typeof NO_REQUEST_THROTTLE>) {
     const server = serverWith({
       requestThrottle: { ...NO_REQUEST_THROTTLE, maxRequests: 1, ...changed },
@@ -81,7 +81,7 @@ describe('request_throttle_*', () => {
     server.answerDisk()
   }
 
-  it('works on so many requests at a time; the others follow in their order', () => {
+  it('limits the requests in the pipeline; the others follow in order', () => {
     const { server, first, second } = busy({})
     expect(server.peer.metrics.throttleWaits.value).toBe(1)
     letDiskGoOn(server)
@@ -117,7 +117,7 @@ describe('request_throttle_*', () => {
     )
   })
 
-  it('drops what is staler than its session may be, unless told otherwise', () => {
+  it('drops a request that has waited longer than its session timeout, if configured', () => {
     const stale = busy({ staleLatencyCheck: true })
     stale.server.elapsed += 20_000
     letDiskGoOn(stale.server)

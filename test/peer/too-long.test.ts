@@ -50,7 +50,7 @@ describe('a transaction that no server could read back is never logged', () => {
     },
   )
 
-  it('the end of a session names one ephemeral under each parent, or none', () => {
+  it('a closeSession lists one ephemeral for each parent, or none', () => {
     const close = (paths2Delete: string[] | null) =>
       ({ kind: 'closeSession', paths2Delete }) as const
     expect(shortened(close(['/a/1', '/b/1', '/a/2', '/c', '/d']))).toEqual(

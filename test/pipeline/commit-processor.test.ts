@@ -1,4 +1,4 @@
-/** What the last step but one promises: who is answered by a commit, and in which order. */
+/** Which request a commit answers, and the order of the replies. */
 import { expect, it } from 'vitest'
 import { decode, encode } from '../../src/jute/index.ts'
 import { CommitProcessor } from '../../src/pipeline/commit-processor.ts'
@@ -62,7 +62,7 @@ function learner() {
     ephemeral: false,
     parentCVersion: 1,
   })
-  /** The answers since the last call: whose connection, which request, as of which zxid. */
+  /** The replies since the last call: connection, request and zxid. */
   const answers = () => {
     const replies = out.splice(0).flatMap((effect) => (effect.kind === 'reply' ? [effect] : []))
     return replies.map(({ connection, bytes }) => {
@@ -96,7 +96,7 @@ const read = (cxid: number, session = ME, connection = 1): Request =>
   )
 const changed = (version: number) => ({ kind: 'setData', path: '/a', data: null, version }) as const
 
-it('a read waits behind the writes of its session, and for nobody else’s', () => {
+it('a read waits only for the writes of its own session', () => {
   const { processor, commit, answers } = learner()
   for (const request of [write(1), read(2), write(3), read(4), read(1, 8n, 2)])
     processor.process(request)
@@ -110,7 +110,7 @@ it('a read waits behind the writes of its session, and for nobody else’s', () 
   expect(processor.waitingSessions).toBe(0)
 })
 
-it('a write that the session has sent to an earlier server answers none that waits here', () => {
+it('a write that the session sent to its previous server answers no request here', () => {
   const { processor, commit, answers } = learner()
   processor.process(write(5))
   commit(ME, 4, changed(1))
@@ -119,7 +119,7 @@ it('a write that the session has sent to an earlier server answers none that wai
   expect(answers()).toEqual(['1: 5 at 3'])
 })
 
-it('a sync waits for the leader, and what comes behind it for the sync', () => {
+it('a sync waits for the leader, and later requests wait for the sync', () => {
   const { processor, commit, answers } = learner()
   const sync = newRequest(ME, 1, OpCode.sync, encode(SyncRequest, { path: '/a' }), [], 1, 0)
   for (const request of [sync, read(2)]) processor.process(request)

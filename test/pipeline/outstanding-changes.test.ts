@@ -56,7 +56,10 @@ function requestOf({ type, path, flags, version }: Command, cxid: number): Reque
   return newRequest(session, cxid, OpCode[type], record, [], 0, 0)
 }
 
-/** Runs the commands with at most `inFlight` of them prepared and not yet applied; gives the tree and the transactions. */
+/**
+ * Runs the commands with at most `inFlight` of them prepared and not yet applied; gives the tree
+ * and the transactions.
+ */
 function run(commands: readonly Command[], inFlight: number): { hash: string; txns: string[] } {
   const database = new ZKDatabase()
   const sessions = new SessionTracker(2000, new Map([[session, 10_000]]), 0)
@@ -95,7 +98,7 @@ describe('outstanding changes', () => {
     )
   })
 
-  it('are found by the session that owns the node, without a look at those of others', () => {
+  it('are found by the owning session without a scan', () => {
     const change = fc.record({
       path: fc.constantFrom('/a', '/b', '/c'),
       owner: fc.constantFrom(0n, 1n, 2n),
@@ -142,7 +145,7 @@ describe('outstanding changes', () => {
     )
   })
 
-  it('are taken back in the order in which they came', () => {
+  it('are rolled back in order', () => {
     const changes = new OutstandingChanges(new ZKDatabase().tree)
     const root = changes.get('')
     expect(root).toBeDefined()

@@ -8,7 +8,7 @@ import {
 } from '../../src/sessions/index.ts'
 
 describe('session ids', () => {
-  it('have the server on top, then its clock, then room to count', () => {
+  it('consist of the server id, the clock and a counter', () => {
     expect(initialSessionId(1n, 0xa1fe4)).toBe(0x0100000a1fe40000n)
     expect(initialSessionId(4n, 0xc9ee5)).toBe(0x0400000c9ee50000n)
   })
@@ -42,7 +42,7 @@ describe('passwords', () => {
   })
 })
 
-it('timeouts are what is asked for within the limits', () => {
+it('a requested timeout is clamped to the limits', () => {
   expect(
     [0, -5, 3999, 4000, 10_000, 40_001].map((asked) => negotiateTimeout(asked, 4000, 40_000)),
   ).toEqual([4000, 4000, 4000, 4000, 10_000, 40_000])

@@ -83,7 +83,7 @@ describe('SessionTracker', () => {
     expect(tracker.expired(1300)).toEqual([A])
   })
 
-  it('tells of an expired session once, and refuses it everything from then on', () => {
+  it('reports an expired session once, and refuses its requests from then on', () => {
     const tracker = new SessionTracker(TICK, new Map([[A, 50]]), 0)
     expect(tracker.checkSession(A, 1)).toBe('ok')
     expect(tracker.expired(100)).toEqual([A])
@@ -98,7 +98,7 @@ describe('SessionTracker', () => {
     expect([tracker.isClosing(A), tracker.size]).toEqual([false, 0])
   })
 
-  it('does not expire a session whose end is already under way', () => {
+  it('does not expire a session that is already closing', () => {
     const tracker = new SessionTracker(TICK, new Map([[A, 50]]), 0)
     tracker.setSessionClosing(A)
     expect(tracker.expired(10_000)).toEqual([])
@@ -107,7 +107,7 @@ describe('SessionTracker', () => {
     expect(tracker.expired(20_000)).toEqual([])
   })
 
-  it('knows one owner, the first who asks or who was set last', () => {
+  it('takes the owner from the first request or from the last setOwner', () => {
     const tracker = new SessionTracker(TICK, new Map([[A, 50]]), 0)
     expect([
       tracker.checkSession(A, 1),
@@ -155,7 +155,7 @@ describe('SessionTracker', () => {
 })
 
 describe('LearnerSessionTracker', () => {
-  it('tells each touch once, with the last timeout', () => {
+  it('reports each touch once, with the last timeout', () => {
     const sessions = new Map([[A, 1000]])
     const tracker = new LearnerSessionTracker(sessions)
     tracker.touch(A, 1000)
@@ -170,7 +170,7 @@ describe('LearnerSessionTracker', () => {
     expect(tracker.isGlobalSession(B)).toBe(true)
   })
 
-  it('has nothing to tell of a session that has ended', () => {
+  it('reports nothing about a session that has ended', () => {
     const tracker = new LearnerSessionTracker(new Map([[A, 1000]]))
     tracker.touch(A, 1000)
     const copy = tracker.clone(new Map())

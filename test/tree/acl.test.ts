@@ -99,7 +99,7 @@ describe('fixupAcl', () => {
     expect(fixupAcl(acl, [])).toEqual([acl[0], acl[1], acl[3]])
   })
 
-  it('puts the proven ids in the place of auth; an address proves nothing', () => {
+  it('replaces auth with the authenticated ids, which exclude the address', () => {
     expect(fixupAcl([entry(5, 'auth', '')], [here, bob])).toEqual([entry(5, 'digest', bob.id)])
     expect(fixupAcl([entry(5, 'auth', null)], [bob])).toEqual([entry(5, 'digest', bob.id)])
     expect(fixupAcl([entry(5, 'auth', '')], [here, { scheme: 'super', id: '' }])).toBeNull()
@@ -171,13 +171,13 @@ describe('AclTable', () => {
     expect(table.intern(read)).toBe(3n)
   })
 
-  it('keeps apart lists that read alike', () => {
+  it('distinguishes ACLs whose texts look alike', () => {
     const table = new AclTable()
     expect(table.intern([entry(1, 'a', 'b,1,c')])).not.toBe(table.intern([entry(1, 'a,b', '1,c')]))
     expect(table.intern([entry(1, 'a', null)])).not.toBe(table.intern([entry(1, 'a', '')]))
   })
 
-  it('lets nobody in by a number that it does not know, and never gives that number away', () => {
+  it('denies access for an unknown number, and never reuses that number', () => {
     const table = new AclTable()
     table.restore(4n, read)
     table.use(9n)

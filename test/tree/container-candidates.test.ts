@@ -10,7 +10,7 @@ const node = fc.record({
   mtime: fc.nat(20),
 })
 
-it('names those nodes that have had their time, and no others', () => {
+it('returns exactly the containers and TTL znodes that have expired', () => {
   const prop = fc.property(
     fc.array(node, { maxLength: 6 }),
     fc.nat(30),

@@ -68,7 +68,7 @@ describe('a fresh database', () => {
     expect(tree.acls.entries()).toEqual([[1n, READ_ACL_UNSAFE]])
   })
 
-  it('is what clear leads back to', () => {
+  it('is restored by clear', () => {
     const fresh = database.hash()
     apply({ kind: 'createSession', timeOut: 1000 })
     apply(create('/a', 1))
@@ -184,7 +184,7 @@ describe('transactions', () => {
     ])
   })
 
-  it('changes carry the lists that say who may hear of them', () => {
+  it('changes carry the ACLs that decide who gets their events', () => {
     apply(create('/a', 1, { acl: READ_ACL_UNSAFE }))
     const [created] = apply(create('/a/b', 1)).changes
     expect(created).toMatchObject({ acl: OPEN_ACL_UNSAFE, parentAcl: READ_ACL_UNSAFE })
@@ -247,7 +247,7 @@ describe('the tree as a whole', () => {
     expect(node('/a').data?.buffer.byteLength).toBe(4)
   })
 
-  it('ends a walk at the first znode that is too new, without a look at its younger siblings', () => {
+  it('ends a walk at the first znode that is too new, and skips its younger siblings', () => {
     const { tree } = database
     apply(create('/a', 1))
     const cursor = tree.cursor(1)
@@ -286,7 +286,7 @@ describe('the tree as a whole', () => {
     expect(database.hash()).toBe(before)
   })
 
-  it('refuses snapshots that are no tree', () => {
+  it('refuses a snapshot that is not a tree', () => {
     const { tree } = database
     const stat = {
       czxid: 1n,

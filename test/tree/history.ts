@@ -10,7 +10,7 @@ import {
   type Txn,
 } from '../../src/wire/index.ts'
 
-/** One wish of a client; the numbers are drawn at random and mean what there is to mean. */
+/** One request. Its random numbers are mapped onto the znodes that exist. */
 export type Wish =
   | {
       readonly kind: 'create'
@@ -42,7 +42,7 @@ const simple: fc.Arbitrary<Wish>[] = [
   fc.record({ kind: fc.constant('setACL' as const), path, acl }),
 ]
 
-/** One wish, a multi of up to three among them. */
+/** One request, which may be a multi of up to three operations. */
 export const wish: fc.Arbitrary<Wish> = fc.oneof(
   ...simple,
   ...simple.slice(0, 2),
@@ -61,12 +61,15 @@ const ACLS: readonly (readonly ACL[])[] = [
   [{ perms: 3, id: { scheme: 'digest', id: 'bob:x' } }],
 ]
 
-/** A leader in small: makes transactions out of wishes that can be fulfilled, and applies them. */
+/** A minimal leader: turns valid requests into transactions, and applies them. */
 export class Leader {
   readonly database = new ZKDatabase(new DataTree({ digest: true }))
   readonly transactions: Transaction[] = []
 
-  /** The transaction, already applied to {@link database}; undefined for a wish that would be refused. */
+  /**
+   * Returns the transaction after applying it to {@link database}, or undefined if the request is
+   * refused.
+   */
   propose(wanted: Wish): Transaction | undefined {
     const zxid = this.database.lastProcessedZxid + 1n
     if (wanted.kind === 'multi') return this.proposeMulti(wanted.parts, zxid)

@@ -102,7 +102,7 @@ describe('the count of a quota', () => {
     expect(t.stats('/a')).toBe('count=1,bytes=0')
   })
 
-  it('does not stumble over stats that a client has overwritten', () => {
+  it('survives stats that a client has overwritten', () => {
     const t = new Tree()
     t.create('/a')
     t.quota('/a')
@@ -111,7 +111,7 @@ describe('the count of a quota', () => {
     expect(t.stats('/a')).toBe('count=0,bytes=0')
   })
 
-  it('does not stumble over a quota on the root, which is never looked at', () => {
+  it('ignores a quota on the root', () => {
     const t = new Tree()
     t.create('/zookeeper/quota/zookeeper_limits', 'count=1,bytes=1')
     t.create('/zookeeper/quota/zookeeper_stats', 'count=0,bytes=0')

@@ -12,7 +12,10 @@ import { Leader, transaction, type Wish, wish } from './history.ts'
 
 const history = fc.array(wish, { minLength: 20, maxLength: 60, size: 'max' })
 
-/** A database that is put together from a walk during which `steps[i]` nodes were visited after the i-th transaction. */
+/**
+ * A database that is put together from a walk during which `steps[i]` nodes were visited after the
+ * i-th transaction.
+ */
 function fuzzyCopy(
   leader: Leader,
   wishes: readonly Wish[],
@@ -98,7 +101,7 @@ describe('replay', () => {
     )
   })
 
-  it('tells the parent of a node that is gone already when it was deleted (ZOOKEEPER-3125, 3145)', () => {
+  it('updates the parent of a znode that is already gone (ZOOKEEPER-3125, 3145)', () => {
     const leader = new Leader()
     leader.propose({ kind: 'create', path: '/a', how: 'persistent', acl: 0, session: 0 })
     const database = new ZKDatabase(leader.database.tree.clone())
@@ -155,8 +158,8 @@ describe('counters over a tree that is ahead', () => {
   })
 })
 
-describe('the running figures', () => {
-  it('digest, size and counts are those that counting anew gives', () => {
+describe('the running totals', () => {
+  it('digest, size and counts equal those of a recount', () => {
     fc.assert(
       fc.property(history, (wishes) => {
         const leader = new Leader()
@@ -179,7 +182,7 @@ describe('the running figures', () => {
     )
   })
 
-  it('the count of all nodes below the root needs no walk, which would stop a server with millions of them', () => {
+  it('the number of znodes below the root needs no walk', () => {
     const tree = new DataTree()
     const root = tree.getNode('/') as DataNode
     // A walk would find nothing now.
@@ -187,7 +190,7 @@ describe('the running figures', () => {
     expect(tree.countDescendants('/')).toBe(3)
   })
 
-  it('the sets of special nodes and the table of lists hold what the nodes say', () => {
+  it('the indexes of special znodes and the ACL table match the znodes', () => {
     fc.assert(
       fc.property(history, (wishes) => {
         const leader = new Leader()

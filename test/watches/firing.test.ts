@@ -24,7 +24,7 @@ type Entry = {
 const PATHS = ['/', '/p', '/p/n', '/p/n/c', '/px'] as const
 const TYPES = ['NodeCreated', 'NodeDeleted', 'NodeDataChanged'] as const
 
-/** The rules once more, as a list that is filtered: slow, and close to the words of the reference. */
+/** A slow and obvious model of the rules: a list of watches that is filtered. */
 class SlowWatches {
   entries: Entry[] = []
 
@@ -209,7 +209,7 @@ describe('what fires', () => {
     ])
   })
 
-  it('a watch on data and children of a node that is deleted tells once and is used up in both tables', () => {
+  it('a deletion sends one event for a data and a child watch, and uses up both', () => {
     const watches = new Watches()
     watches.addData('/p', 1)
     watches.addChild('/p', 1)
@@ -265,7 +265,7 @@ describe('checkWatches and removeWatches', () => {
     expect(watches.watchCount).toBe(0)
   })
 
-  it('know a persistent and a recursive watch from the others on the path', () => {
+  it('distinguish persistent and recursive watches from the others on the path', () => {
     const all = () => {
       const watches = new Watches()
       watches.addData('/p', 1)
@@ -283,7 +283,7 @@ describe('checkWatches and removeWatches', () => {
     }
   })
 
-  it('a recursive watch that was removed is told of nothing any more, a standard one beside it is', () => {
+  it('a removed recursive watch no longer fires, but a standard watch beside it does', () => {
     const watches = new Watches()
     watches.addWatch('/', 1, 'PERSISTENT_RECURSIVE')
     watches.addData('/', 1)

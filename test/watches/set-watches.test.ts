@@ -24,7 +24,10 @@ function histories(length: number): Step[][] {
   return all
 }
 
-/** The database after a history, each step being one transaction; zxid 1 is something else, so that no step has zxid 1. */
+/**
+ * The database after a history, each step being one transaction; zxid 1 is something else, so that
+ * no step has zxid 1.
+ */
 function replay(history: readonly Step[]): ZKDatabase {
   const database = new ZKDatabase()
   history.forEach((step, i) => {
@@ -59,7 +62,7 @@ function txnOf(step: Step, { tree }: ZKDatabase): Txn {
   }
 }
 
-/** What a client that was away during `missed` has to be told, worked out from the history alone; null: its watch stays. */
+/** The event that a client must get after missing these steps, or null if its watch stays. */
 const owed = {
   data(missed: readonly Step[], exists: boolean): string | null {
     if (!missed.some((step) => step === 'set' || step === 'delete')) return null
@@ -114,7 +117,7 @@ describe('setWatches, for every history of up to six steps and every moment of l
   )
 })
 
-it('a node in several lists is told once for each', () => {
+it('a znode in several lists gets one event for each', () => {
   const lists = {
     relativeZxid: 1n,
     dataWatches: ['/x'],

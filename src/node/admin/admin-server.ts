@@ -10,7 +10,7 @@ import {
   serveHttp,
 } from './http.ts'
 
-/** Runs a command and does what it asks for. */
+/** Runs a command, including its action on the server, and returns the response body. */
 export type AdminRunner = (
   name: string,
   query: ReadonlyMap<string, string>,
@@ -30,8 +30,8 @@ export async function startAdminServer(
 ): Promise<HttpServer> {
   const { address, port, commandUrl, idleTimeout } = settings
   try {
-    return await serveHttp(address, port, idleTimeout, (question) =>
-      answerAdmin(commandUrl, question, run, backups),
+    return await serveHttp(address, port, idleTimeout, (request) =>
+      answerAdmin(commandUrl, request, run, backups),
     )
   } catch (error) {
     const where = `on address ${address}, port ${port} and command URL ${commandUrl}`
@@ -44,22 +44,22 @@ export async function startAdminServer(
 
 async function answerAdmin(
   commandUrl: string,
-  question: HttpRequest,
+  request: HttpRequest,
   run: AdminRunner,
   backups: BackupCommands,
 ): Promise<HttpResponse> {
-  const { method, url } = question
+  const { method, url } = request
   if (method === 'TRACE') return { status: 403, type: null, body: '' }
   const path = decodePath(url.pathname)
   if (path !== commandUrl && !path.startsWith(`${commandUrl}/`)) return httpError(404, 'Not Found')
   const name = path.slice(commandUrl.length + 1)
-  const backup = await backups.answer(name, question)
+  const backup = await backups.answer(name, request)
   if (backup !== null) return backup
   if (method !== 'GET' && method !== 'HEAD')
     return httpError(405, `HTTP method ${method} is not supported by this URL`)
   if (name === '') return { status: 200, type: null, body: adminCommandLinks(commandUrl) }
   const query = new Map<string, string>()
-  // The first of a name counts.
+  // If a parameter is repeated, its first value counts.
   for (const [key, value] of url.searchParams) if (!query.has(key)) query.set(key, value)
   return { status: 200, type: 'application/json', body: run(name, query) }
 }

@@ -1,6 +1,7 @@
 /**
- * The commands of the AdminServer for operators who have all rights on the root: backups, and sending clients to other servers.
- * Source: `Commands.SnapshotCommand`, `Commands.RestoreCommand`; ZooKeeper 3.10 for `shed_connections`.
+ * The commands of the AdminServer for operators who have all rights on the root: backups, and
+ * sending clients to other servers. Source: `Commands.SnapshotCommand`, `Commands.RestoreCommand`;
+ * ZooKeeper 3.10 for `shed_connections`.
  */
 import fs from 'node:fs'
 import path from 'node:path'
@@ -113,7 +114,9 @@ export class BackupCommands {
     if (last !== undefined && performance.now() - last < this.settings.interval)
       return {
         status: 429,
-        error: `${command} was run less than ${this.settings.interval} ms ago (admin.rateLimiterIntervalInMS)`,
+        error:
+          `${command} was run less than ${this.settings.interval} ms ago ` +
+          '(admin.rateLimiterIntervalInMS)',
       }
     this.lastRun.set(command, performance.now())
     return null
@@ -145,7 +148,10 @@ export class BackupCommands {
     return { status: 200, type: 'application/octet-stream', body: { file, size }, headers }
   }
 
-  /** Clients that are disconnected go to another server of their list. Those that have been here for the longest time go first. */
+  /**
+   * Clients that are disconnected go to another server of their list. Those that have been here for
+   * the longest time go first.
+   */
   private async shed(body: AsyncIterable<Uint8Array>): Promise<HttpResponse> {
     let text = ''
     for await (const piece of body)
@@ -218,7 +224,10 @@ async function write(backup: Backup, file: string): Promise<void> {
   }
 }
 
-/** The last transaction that has left a trace in the tree. A snapshot names its last one only beside a digest, and most have none. */
+/**
+ * The last transaction that has left a trace in the tree. A snapshot names its last one only beside
+ * a digest, and most have none.
+ */
 async function lastZxidIn({ tree }: ZKDatabase): Promise<Zxid> {
   const cursor = tree.cursor()
   let last = 0n

@@ -1,47 +1,46 @@
-/** What is served over HTTP beside the client port: the AdminServer and the page for Prometheus. */
+/** The HTTP server behind the AdminServer and the metrics port. */
 import fs from 'node:fs'
 import http from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { pipeline } from 'node:stream'
 import { plainAddress } from '../security/tls.ts'
 
-/** A question. */
 export interface HttpRequest {
   readonly method: string
   readonly url: URL
   readonly remoteAddress: string
-  /** The header of this name. */
+  /** The `Authorization` header. */
   readonly authorization: string | undefined
-  /** What comes with it; thrown away when nobody reads it. */
+  /** Discarded if the handler does not read it. */
   readonly body: AsyncIterable<Uint8Array>
 }
 
-/** An answer; `null` as type for none. */
 export interface HttpResponse {
   readonly status: number
   readonly type: string | null
-  /** A text, or the file that is sent. */
+  /** A text, or a file to send. */
   readonly body: string | { readonly file: string; readonly size: number }
   readonly headers?: Readonly<Record<string, string>>
 }
 
-/** A server over HTTP that is open. */
+/** A listening HTTP server. */
 export interface HttpServer {
   readonly port: number
-  /** Ends it and all its connections. */
+  /** Closes the port and all connections. */
   close(): void
 }
 
 type Answer = (question: HttpRequest) => HttpResponse | Promise<HttpResponse>
 
 const HTML = 'text/html;charset=iso-8859-1'
-/** How long a client may take to send the headers of a question, in ms: Node's default. */
+/** How long a client may take to send its headers, in ms. This is Node's default. */
 const HEADERS_TIMEOUT = 60_000
 
 /**
- * Opens a port and answers questions with `answer`. Rejects when the port cannot be opened.
+ * Opens a port and handles its requests with `answer`. Rejects if the port cannot be opened.
  * @param address where to listen; `0.0.0.0` for everywhere
- * @param idleTimeout how long a connection may be silent, in ms, unless its client waits for an answer; 0 or less for no limit
+ * @param idleTimeout how long a connection may be silent, in ms, unless its client waits for an
+ * answer; 0 or less for no limit
  */
 export function serveHttp(
   address: string,
@@ -49,11 +48,13 @@ export function serveHttp(
   idleTimeout: number,
   answer: Answer,
 ): Promise<HttpServer> {
-  // An upload may take any time, unless it is silent. Node then limits the headers only if it is told to.
+  // An upload may take any time, as long as it is not idle. Without a request timeout, Node limits
+  // the headers only if `headersTimeout` is set.
   const server = http.createServer(
     { requestTimeout: 0, headersTimeout: HEADERS_TIMEOUT },
     (request, response) => {
-      // A client that waits for its answer is silent, but not idle. With a listener, Node leaves it to the listener to end the connection.
+      // A client that waits for its response is not idle. If this listener exists, Node leaves it
+      // to the listener to close the connection.
       response.on('timeout', () => {
         if (!request.complete || response.headersSent) request.socket.destroy()
       })
@@ -79,9 +80,11 @@ export function serveHttp(
   })
 }
 
-/** A page that says what is wrong. */
+/** An HTML error page. */
 export function httpError(status: number, message: string): HttpResponse {
-  const body = `<html>\n<head><title>Error ${status} ${message}</title></head>\n<body><h2>HTTP ERROR ${status} ${message}</h2></body>\n</html>\n`
+  const body =
+    `<html>\n<head><title>Error ${status} ${message}</title></head>\n` +
+    `<body><h2>HTTP ERROR ${status} ${message}</h2></body>\n</html>\n`
   return { status, type: HTML, body }
 }
 
@@ -93,7 +96,8 @@ function send(response: http.ServerResponse, { status, type, body, headers }: Ht
     'Content-Length': length,
   })
   if (typeof body === 'string') response.end(body)
-  // A reader who goes away in the middle, or a file that cannot be read, ends the connection: the length tells that something is missing.
+  // If the client disconnects or the file cannot be read, the connection ends. The client sees from
+  // Content-Length that the body is incomplete.
   else pipeline(fs.createReadStream(body.file), response, () => undefined)
 }
 
@@ -110,7 +114,7 @@ async function answerSafely(request: http.IncomingMessage, answer: Answer): Prom
       body: request,
     })
   } catch (error) {
-    // A question must not end the server that it is about.
+    // A failing request must not end the server.
     return httpError(500, `Cannot answer: ${(error as Error).message.replace(/[<&]/g, ' ')}`)
   }
 }

@@ -1,4 +1,4 @@
-/** What this process and the machine under it tell of themselves. */
+/** Information about this process and its machine. */
 import fs from 'node:fs'
 import os from 'node:os'
 import path from 'node:path'
@@ -9,14 +9,19 @@ import type { ServerConfiguration } from '../config/load.ts'
 import { heap } from '../heap.ts'
 import { fullVersion } from '../version.ts'
 
-/** What the configuration tells of itself. */
-type Told = Pick<ServerConfiguration, 'clientPortListenBacklog' | 'text' | 'properties'>
+type Configuration = Pick<ServerConfiguration, 'clientPortListenBacklog' | 'text' | 'properties'>
 
 /**
- * Everything at once. `snap` and `logs` are the two `version-2` folders. Each fact may be refused: a user id need not have a name,
- * as in a container, and without a free file descriptor nothing can be looked up. Then the others are still told.
+ * Collects the facts for a report. `snap` and `logs` are the two `version-2` folders. Each look-up
+ * may fail: in a container a user id may have no name, and the process may be out of file
+ * descriptors. The other facts are still reported.
  */
-export function gatherFacts(configuration: Told, snap: string, logs: string, now: Now): HostFacts {
+export function gatherFacts(
+  configuration: Configuration,
+  snap: string,
+  logs: string,
+  now: Now,
+): HostFacts {
   return {
     version: fullVersion(),
     elapsed: now.elapsed,
@@ -34,8 +39,8 @@ export function gatherFacts(configuration: Told, snap: string, logs: string, now
   }
 }
 
-/** What the system answers, or `unknown` where it refuses. */
-function asked<T>(ask: () => T, unknown: T): T {
+/** Returns the result of `ask`, or `unknown` if it throws. */
+function orDefault<T>(ask: () => T, unknown: T): T {
   try {
     return ask()
   } catch {
@@ -43,7 +48,7 @@ function asked<T>(ask: () => T, unknown: T): T {
   }
 }
 
-/** The bytes of the files in a folder; -1 where the system does not tell. */
+/** The total size of the files in a folder, or -1 if it cannot be read. */
 function sizeOf(folder: string): number {
   const sum = () =>
     fs
@@ -54,15 +59,20 @@ function sizeOf(folder: string): number {
           sum + (fs.statSync(path.join(folder, name), { throwIfNoEntry: false })?.size ?? 0),
         0,
       )
-  return asked(sum, -1)
+  return orDefault(sum, -1)
 }
 
-/** The keys of `envi` that mean something without a JVM. Like Java, `?` for a user without a name. */
+/**
+ * The keys of `envi` that mean something without a JVM. Like Java, `?` for a user without a name.
+ */
 function describeSystem(): [string, string][] {
-  const { username, homedir } = asked<{ username: string; homedir: string }>(() => os.userInfo(), {
-    username: '?',
-    homedir: '?',
-  })
+  const { username, homedir } = orDefault<{ username: string; homedir: string }>(
+    () => os.userInfo(),
+    {
+      username: '?',
+      homedir: '?',
+    },
+  )
   const {
     total_heap_size: total,
     used_heap_size: used,
@@ -77,7 +87,7 @@ function describeSystem(): [string, string][] {
     ['os.version', os.release()],
     ['user.name', username],
     ['user.home', homedir],
-    ['user.dir', asked(() => process.cwd(), '?')],
+    ['user.dir', orDefault(() => process.cwd(), '?')],
     ['os.memory.free', megabytes(total - used)],
     ['os.memory.max', megabytes(most)],
     ['os.memory.total', megabytes(total)],
@@ -88,47 +98,55 @@ function megabytes(bytes: number): string {
   return `${Math.floor(bytes / 2 ** 20)}MB`
 }
 
-/** Open and allowed file descriptors; -1 where the system does not tell. */
+/** The number of open file descriptors and their limit. Each is -1 if it is not available. */
 function fileDescriptors(): Pick<HostFacts, 'openFileDescriptors' | 'maxFileDescriptors'> {
   const [, limit = '-1'] =
     /^Max open files\s+(\d+)/m.exec(
-      asked(() => fs.readFileSync('/proc/self/limits', 'utf8'), ''),
+      orDefault(() => fs.readFileSync('/proc/self/limits', 'utf8'), ''),
     ) ?? []
   return {
-    openFileDescriptors: asked(() => fs.readdirSync('/proc/self/fd').length, -1),
+    openFileDescriptors: orDefault(() => fs.readdirSync('/proc/self/fd').length, -1),
     maxFileDescriptors: Number(limit),
   }
 }
 
-/** What Prometheus' own libraries tell of every process, by their names, and the limit of the heap. */
+/** The process metrics that Prometheus' client libraries export, and the heap limit. */
 function processGauges(): [string, number][] {
   const { user, system } = process.cpuUsage()
   const { used, limit } = heap()
   return [
     ['process_cpu_seconds_total', (user + system) / 1e6],
     ['process_start_time_seconds', performance.timeOrigin / 1000],
-    ['process_resident_memory_bytes', asked(() => process.memoryUsage.rss(), -1)],
+    ['process_resident_memory_bytes', orDefault(() => process.memoryUsage.rss(), -1)],
     ['nodejs_heap_size_used_bytes', used],
     ['nodejs_heap_size_limit_bytes', limit],
   ]
 }
 
-/** Prints moments on the clock of `Now.elapsed` as `java.util.Date` does: `Fri Nov 20 10:05:10 UTC 2026`. */
+/**
+ * Prints moments on the clock of `Now.elapsed` as `java.util.Date` does: `Fri Nov 20 10:05:10 UTC
+ * 2026`.
+ */
 function dateFormat({ elapsed, wall }: Now): (elapsed: number) => string {
   const parts = new Intl.DateTimeFormat('en-US', {
-    ...{ weekday: 'short', month: 'short', day: '2-digit', year: 'numeric' },
-    ...{
-      hour: '2-digit',
-      minute: '2-digit',
-      second: '2-digit',
-      hourCycle: 'h23',
-      timeZoneName: 'short',
-    },
+    weekday: 'short',
+    month: 'short',
+    day: '2-digit',
+    year: 'numeric',
+    hour: '2-digit',
+    minute: '2-digit',
+    second: '2-digit',
+    hourCycle: 'h23',
+    timeZoneName: 'short',
   })
   return (at) => {
     const part = Object.fromEntries(
       parts.formatToParts(wall + at - elapsed).map(({ type, value }) => [type, value]),
     )
-    return `${part['weekday']} ${part['month']} ${part['day']} ${part['hour']}:${part['minute']}:${part['second']} ${part['timeZoneName']} ${part['year']}`
+    return (
+      `${part['weekday']} ${part['month']} ${part['day']} ` +
+      `${part['hour']}:${part['minute']}:${part['second']} ${part['timeZoneName']} ` +
+      `${part['year']}`
+    )
   }
 }

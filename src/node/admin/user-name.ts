@@ -1,6 +1,6 @@
 import os from 'node:os'
 
-/** The user of this process; `?` where the system knows no name, as in a container. */
+/** The name of this process's user, or `?` if it has none, as in some containers. */
 export function userName(): string {
   try {
     return os.userInfo().username

@@ -10,7 +10,10 @@ const REASONS: ReadonlyMap<string, string> = new Map([
   ['ETIMEDOUT', 'there is no answer'],
 ])
 
-/** A sentence with the address, the cause, and the system's name for it. A name may have several addresses, each with a cause of its own. */
+/**
+ * Formats the address, the cause and its error code. If a name has several addresses, each has its
+ * own cause.
+ */
 export function explainFailure(error: Error, host: string, port: number): string {
   if (error instanceof AggregateError)
     return error.errors.map((each) => explainFailure(each, host, port)).join('; ')

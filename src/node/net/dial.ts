@@ -4,16 +4,19 @@ import type { Address } from '../../peer/index.ts'
 import { formatPlace } from '../../quorum/index.ts'
 import { explainFailure } from './connect-failure.ts'
 
-/** After so many ms without an answer from one address the next one is tried as well. Source: RFC 8305, section 8. */
+/**
+ * If an address has not responded after this many ms, the next one is tried too. Source: RFC 8305,
+ * section 8.
+ */
 const NEXT_AFTER = 250
-/** After so many ms an address that has failed is tried again, if another one still keeps the call waiting. */
+/** A failed address is retried after this many ms, as long as another one is still pending. */
 const AGAIN_AFTER = 250
 
-/** What a call needs, and how it ends. */
-export interface Caller {
+/** The callbacks of a {@link Dial}. */
+export interface Dialer {
   /** Begins to connect. */
-  dial(place: Address): net.Socket
-  /** The event by which such a socket tells that it can be used. */
+  dial(address: Address): net.Socket
+  /** The event that shows that the socket is usable. */
   readonly ready: 'connect' | 'secureConnect'
   /** Called once, unless {@link Dial.end} comes before. */
   connected(socket: net.Socket): void
@@ -21,81 +24,82 @@ export interface Caller {
 }
 
 /**
- * Calls a server at its addresses in their order. The next one has its turn when one has failed, or has not answered for a moment,
- * and the first that answers is taken. An address on a network that is cut may keep silent to the end. Meanwhile the others are tried
- * again: a new leader refuses until its port is open. Source: `MultipleAddresses`, `Learner.LeaderConnector`.
+ * Connects to the first address of a server that responds. The addresses are tried in order: the
+ * next one starts when one fails or is slow. An address in a partitioned network may stay silent
+ * until the timeout. Meanwhile the failed ones are retried, because a new leader refuses
+ * connections until its port is open. Source: `MultipleAddresses`, `Learner.LeaderConnector`.
  */
 export class Dial {
-  readonly #caller: Caller
-  /** Those that have not been tried. */
-  readonly #places: Address[]
-  readonly #sockets = new Set<net.Socket>()
-  /** Why each address has failed, the last time. */
-  readonly #failures = new Map<Address, string>()
-  readonly #retries = new Set<NodeJS.Timeout>()
-  readonly #timer: NodeJS.Timeout
-  #next: NodeJS.Timeout | undefined
-  #over = false
+  private readonly dialer: Dialer
+  /** The addresses that have not been tried yet. */
+  private readonly addresses: Address[]
+  private readonly sockets = new Set<net.Socket>()
+  /** The last failure of each address. */
+  private readonly failures = new Map<Address, string>()
+  private readonly retries = new Set<NodeJS.Timeout>()
+  private readonly timer: NodeJS.Timeout
+  private next: NodeJS.Timeout | undefined
+  private over = false
 
   /** @param timeout for all addresses together, in ms */
-  constructor(places: readonly Address[], timeout: number, caller: Caller) {
-    this.#places = [...places]
-    this.#caller = caller
-    const silence = (place: Address) =>
-      `${formatPlace(place.host, place.port)}: no answer within ${timeout} ms`
-    this.#timer = setTimeout(
-      () => this.#fail(places.map((place) => this.#failures.get(place) ?? silence(place))),
+  constructor(addresses: readonly Address[], timeout: number, dialer: Dialer) {
+    this.addresses = [...addresses]
+    this.dialer = dialer
+    const silence = (address: Address) =>
+      `${formatPlace(address.host, address.port)}: no answer within ${timeout} ms`
+    this.timer = setTimeout(
+      () => this.fail(addresses.map((address) => this.failures.get(address) ?? silence(address))),
       timeout,
     )
-    this.#dialNext()
+    this.dialNext()
   }
 
-  /** Nobody wants the connection any more. */
+  /** Cancels the attempt. */
   end(): void {
-    this.#finish(null)
+    this.finish(null)
   }
 
-  #dialNext(): void {
-    clearTimeout(this.#next)
-    const place = this.#places.shift()
-    if (place === undefined) return
-    this.#dial(place)
-    if (this.#places.length > 0) this.#next = setTimeout(() => this.#dialNext(), NEXT_AFTER)
+  private dialNext(): void {
+    clearTimeout(this.next)
+    const address = this.addresses.shift()
+    if (address === undefined) return
+    this.dial(address)
+    if (this.addresses.length > 0) this.next = setTimeout(() => this.dialNext(), NEXT_AFTER)
   }
 
-  #dial(place: Address): void {
-    const socket = this.#caller.dial(place)
-    this.#sockets.add(socket)
+  private dial(address: Address): void {
+    const socket = this.dialer.dial(address)
+    this.sockets.add(socket)
     socket.on('error', (error) =>
-      this.#onFailure(socket, place, explainFailure(error, place.host, place.port)),
+      this.onFailure(socket, address, explainFailure(error, address.host, address.port)),
     )
-    socket.once(this.#caller.ready, () => {
-      if (this.#over) return
-      this.#finish(socket)
-      this.#caller.connected(socket)
+    socket.once(this.dialer.ready, () => {
+      if (this.over) return
+      this.finish(socket)
+      this.dialer.connected(socket)
     })
   }
 
-  #onFailure(socket: net.Socket, place: Address, reason: string): void {
-    if (this.#over || !this.#sockets.delete(socket)) return
-    this.#failures.set(place, reason)
-    this.#dialNext()
-    if (this.#sockets.size === 0) return this.#fail([...this.#failures.values()])
-    this.#retries.add(setTimeout(() => this.#dial(place), AGAIN_AFTER))
+  private onFailure(socket: net.Socket, address: Address, reason: string): void {
+    if (this.over || !this.sockets.delete(socket)) return
+    this.failures.set(address, reason)
+    this.dialNext()
+    if (this.sockets.size === 0) return this.fail([...this.failures.values()])
+    this.retries.add(setTimeout(() => this.dial(address), AGAIN_AFTER))
   }
 
-  #fail(reasons: readonly string[]): void {
-    this.#finish(null)
-    this.#caller.failed(reasons.join('; '))
+  private fail(reasons: readonly string[]): void {
+    this.finish(null)
+    this.dialer.failed(reasons.join('; '))
   }
 
-  /** Only this socket is kept. */
-  #finish(kept: net.Socket | null): void {
-    this.#over = true
-    clearTimeout(this.#timer)
-    clearTimeout(this.#next)
-    for (const retry of this.#retries) clearTimeout(retry)
-    for (const socket of this.#sockets) if (socket !== kept) socket.destroy()
-    this.#sockets.clear()
+  /** Closes all sockets except `kept`. */
+  private finish(kept: net.Socket | null): void {
+    this.over = true
+    clearTimeout(this.timer)
+    clearTimeout(this.next)
+    for (const retry of this.retries) clearTimeout(retry)
+    for (const socket of this.sockets) if (socket !== kept) socket.destroy()
+    this.sockets.clear()
   }
 }

@@ -15,35 +15,38 @@ import { Outbox } from './outbox.ts'
 import { PortListener, type SocketSettings, warnOfLoopback } from './port-listener.ts'
 import { shareReadBuffer } from './socket-fast-path.ts'
 
-/** How long one of several addresses of a name may take to answer before Node gives it up for the next, in ms. */
+/**
+ * How long one of several addresses of a name may take to answer before Node gives it up for the
+ * next, in ms.
+ */
 const ADDRESS_TIMEOUT = 1000
 const NOTHING = new Uint8Array(0)
 const NO_REASON = 'the other side closed the connection'
 
 export class Network {
-  readonly #deliver: (event: PeerEvent) => void
-  readonly #log: Log
-  /** How logins at other servers end. */
-  readonly #tellLogin: DedupedLog
-  readonly #misunderstandings: TlsMismatchDetector
-  readonly #clientBacklog: number
-  readonly #sockets: SocketSettings
-  readonly #names = new Resolver()
-  #tls: ServerTls
-  readonly #listeners = new Map<Port, Set<PortListener>>()
-  /** How servers prove who they are; null when they need not. */
-  readonly #auth: QuorumAuth | null
-  readonly #saslDoor: SaslAcceptor | null
-  readonly #doors = new Map<TlsAcceptor, Port>()
-  readonly #connections = new ShortLivedMap<ConnectionId, Connection>()
+  private readonly deliver: (event: PeerEvent) => void
+  private readonly log: Log
+  /** Logs the outcome of logins at other servers. */
+  private readonly logLogin: DedupedLog
+  private readonly tlsMismatches: TlsMismatchDetector
+  private readonly clientBacklog: number
+  private readonly sockets: SocketSettings
+  private readonly resolver = new Resolver()
+  private tls: ServerTls
+  private readonly listeners = new Map<Port, Set<PortListener>>()
+  /** How servers authenticate to each other. Null if they do not. */
+  private readonly auth: QuorumAuth | null
+  private readonly saslAcceptor: SaslAcceptor | null
+  private readonly tlsAcceptors = new Map<TlsAcceptor, Port>()
+  private readonly connections = new ShortLivedMap<ConnectionId, Connection>()
   /** Connections that are being made. */
-  readonly #calls = new Map<ConnectionId, Dial>()
+  private readonly dials = new Map<ConnectionId, Dial>()
   /** The connections that have something to send. */
-  readonly #outbox = new Outbox()
-  #lastAccepted = 0
-  #partitioned = false
+  private readonly outbox = new Outbox()
+  private lastAccepted = 0
+  private partitioned = false
 
-  /** `clientBacklog`: how many connections may wait to be accepted on the client port; -1 leaves it to the system. */
+  /** @param clientBacklog the listen backlog of the client port; -1 uses the kernel's default */
   constructor(
     deliver: (event: PeerEvent) => void,
     log: Log,
@@ -52,224 +55,231 @@ export class Network {
     tls: ServerTls,
     auth: QuorumAuth | null,
   ) {
-    this.#deliver = deliver
-    this.#log = log
-    this.#tellLogin = dedupe(log)
-    this.#misunderstandings = new TlsMismatchDetector(log)
-    this.#clientBacklog = clientBacklog
-    this.#sockets = sockets
-    this.#tls = tls
-    this.#auth = auth
-    this.#saslDoor = auth && new SaslAcceptor(auth, log)
+    this.deliver = deliver
+    this.log = log
+    this.logLogin = dedupe(log)
+    this.tlsMismatches = new TlsMismatchDetector(log)
+    this.clientBacklog = clientBacklog
+    this.sockets = sockets
+    this.tls = tls
+    this.auth = auth
+    this.saslAcceptor = auth && new SaslAcceptor(auth, log)
   }
 
   listen(port: Port, host: string, number: number): void {
-    const door = this.#door(port)
-    const { tcpKeepAlive, clientTcpKeepAlive, electionPortBindRetry } = this.#sockets
+    const acceptor = this.createTlsAcceptor(port)
+    const { tcpKeepAlive, clientTcpKeepAlive, electionPortBindRetry } = this.sockets
     const clients = isClient(port)
     const options = { noDelay: true, keepAlive: clients ? clientTcpKeepAlive : tcpKeepAlive }
     const server = net.createServer(options, (socket) =>
-      door === null ? this.#onPlain(port, socket) : door.admit(socket),
+      acceptor === null ? this.onPlain(port, socket) : acceptor.admit(socket),
     )
     // Not on other ports: a TLS handshake and a server's login read from the stream.
-    if (clients && door === null) server.once('listening', () => shareReadBuffer(server, options))
+    if (clients && acceptor === null)
+      server.once('listening', () => shareReadBuffer(server, options))
     server.on(
       'error',
-      (error) => server.listening && this.#log('warn', `${port} port: ${error.message}`),
+      (error) => server.listening && this.log('warn', `${port} port: ${error.message}`),
     )
     const retries = clients ? 0 : electionPortBindRetry || Number.POSITIVE_INFINITY
-    const where = { host, number, backlog: clients ? this.#clientBacklog : -1, retries }
-    const listeners = this.#listeners.get(port) ?? new Set()
-    const listener = new PortListener(server, where, this.#names.lookup, (failure) => {
+    const where = { host, number, backlog: clients ? this.clientBacklog : -1, retries }
+    const listeners = this.listeners.get(port) ?? new Set()
+    const listener = new PortListener(server, where, this.resolver.lookup, (failure) => {
       if (failure === null) {
         const warning =
           port === 'election'
             ? warnOfLoopback(host, (server.address() as net.AddressInfo).address)
             : null
-        if (warning !== null) this.#log('warn', warning)
-        return this.#deliver({ kind: 'listening', port })
+        if (warning !== null) this.log('warn', warning)
+        return this.deliver({ kind: 'listening', port })
       }
       listeners.delete(listener)
       if (listeners.size > 0)
-        return this.#log('warn', `${port} port: ${failure}: going on with the other addresses`)
-      this.#listeners.delete(port)
-      this.#deliver({ kind: 'listenFailed', port, message: failure })
+        return this.log('warn', `${port} port: ${failure}: going on with the other addresses`)
+      this.listeners.delete(port)
+      this.deliver({ kind: 'listenFailed', port, message: failure })
     })
-    this.#listeners.set(port, listeners.add(listener))
+    this.listeners.set(port, listeners.add(listener))
   }
 
   unlisten(port: Port): void {
-    for (const listener of this.#listeners.get(port) ?? []) listener.close()
-    this.#listeners.delete(port)
-    for (const [door, itsPort] of this.#doors) {
+    for (const listener of this.listeners.get(port) ?? []) listener.close()
+    this.listeners.delete(port)
+    for (const [acceptor, itsPort] of this.tlsAcceptors) {
       if (itsPort !== port) continue
-      door.close()
-      this.#doors.delete(door)
+      acceptor.close()
+      this.tlsAcceptors.delete(acceptor)
     }
   }
 
-  /** Calls a server at the first of its addresses that answers. */
-  connect(id: ConnectionId, places: readonly Address[], timeout: number): void {
-    const call = new Dial(places, timeout, {
-      // Behind a broken network a connection is not refused: nothing comes back.
-      dial: ({ host, port }) => (this.#partitioned ? new net.Socket() : this.#dial(host, port)),
-      ready: this.#tls.dial === null ? 'connect' : 'secureConnect',
+  /** Connects to the first address that responds. */
+  connect(id: ConnectionId, addresses: readonly Address[], timeout: number): void {
+    const attempt = new Dial(addresses, timeout, {
+      // A partitioned network does not refuse a connection. It just never responds.
+      dial: ({ host, port }) => (this.partitioned ? new net.Socket() : this.openSocket(host, port)),
+      ready: this.tls.dial === null ? 'connect' : 'secureConnect',
       connected: (socket) => {
-        this.#calls.delete(id)
-        const connection = this.#adopt(id, socket, false)
-        this.#misunderstandings.onDialed(socket)
-        if (this.#auth === null || this.#auth.login === null) this.#listenTo(id, connection)
-        else connection.logInFirst(this.#loginOf(id, connection, this.#auth))
-        if (this.#partitioned) connection.setHeld(true)
-        this.#deliver({ kind: 'connected', connection: id })
+        this.dials.delete(id)
+        const connection = this.adopt(id, socket, false)
+        this.tlsMismatches.onDialed(socket)
+        if (this.auth === null || this.auth.login === null) this.listenTo(id, connection)
+        else connection.logInFirst(this.loginOf(id, connection, this.auth))
+        if (this.partitioned) connection.setHeld(true)
+        this.deliver({ kind: 'connected', connection: id })
       },
       failed: (reason) => {
-        this.#calls.delete(id)
-        this.#deliver({ kind: 'closed', connection: id, reason })
+        this.dials.delete(id)
+        this.deliver({ kind: 'closed', connection: id, reason })
       },
     })
-    this.#calls.set(id, call)
+    this.dials.set(id, attempt)
   }
 
   send(id: ConnectionId, bytes: Uint8Array): void {
-    const connection = this.#connections.get(id)
-    if (connection?.queue(bytes)) this.#outbox.add(connection)
+    const connection = this.connections.get(id)
+    if (connection?.queue(bytes)) this.outbox.add(connection)
   }
 
-  /** Says `drained` when the socket wants more: after the turn, or when the other side has read on. */
+  /**
+   * Delivers `drained` when the socket's buffer has room: after this turn, or when the other side
+   * has read.
+   */
   askDrained(id: ConnectionId): void {
-    const connection = this.#connections.get(id)
+    const connection = this.connections.get(id)
     if (connection === undefined) return
     connection.whenDrained(() => {
-      if (this.#connections.get(id) === connection)
-        this.#deliver({ kind: 'drained', connection: id })
+      if (this.connections.get(id) === connection) this.deliver({ kind: 'drained', connection: id })
     })
-    this.#outbox.add(connection)
+    this.outbox.add(connection)
   }
 
   setPaused(id: ConnectionId, paused: boolean): void {
-    this.#connections.get(id)?.setPaused(paused)
+    this.connections.get(id)?.setPaused(paused)
   }
 
   close(id: ConnectionId): void {
-    this.#calls.get(id)?.end()
-    this.#calls.delete(id)
-    const connection = this.#connections.get(id)
-    this.#connections.delete(id)
+    this.dials.get(id)?.end()
+    this.dials.delete(id)
+    const connection = this.connections.get(id)
+    this.connections.delete(id)
     connection?.close()
   }
 
   /** Ends a turn: what was sent goes out, as far as the outbox allows. */
   flush(isLogBusy: boolean): void {
-    this.#outbox.flush(isLogBusy)
+    this.outbox.flush(isLogBusy)
   }
 
   /** Whether some connections still wait for a {@link flush}. */
   get hasUnflushed(): boolean {
-    return !this.#outbox.isEmpty
+    return !this.outbox.isEmpty
   }
 
   /**
-   * Cuts the connections between servers, or heals them. While they are cut nothing gets through and nothing is lost: what was sent
-   * arrives after the healing, if the other side has not given up. Connections that others open meanwhile come to nothing.
+   * Partitions this server from the others, or heals the partition. Bytes are delayed, not lost:
+   * they arrive after the healing, unless the other side has given up. Connections that other
+   * servers open in the meantime are dropped.
    */
   setPartitioned(partitioned: boolean): void {
-    this.#partitioned = partitioned
-    for (const [, connection] of this.#connections.toArray())
+    this.partitioned = partitioned
+    for (const [, connection] of this.connections.toArray())
       if (!connection.isClient) connection.setHeld(partitioned)
   }
 
-  /** From now on connections are made and taken with these certificates. */
+  /** New connections use these certificates. */
   renewTls(renewed: ServerTls): void {
-    this.#tls = renewed
-    for (const [door, port] of this.#doors) {
+    this.tls = renewed
+    for (const [acceptor, port] of this.tlsAcceptors) {
       const settings = renewed.ports.get(port)
-      if (settings !== undefined) door.renew(settings)
+      if (settings !== undefined) acceptor.renew(settings)
     }
   }
 
   /** Closes everything at once; nothing more is sent. */
   destroyAll(): void {
-    this.#closePorts()
-    for (const [id, { socket }] of this.#connections.toArray()) {
-      this.#connections.delete(id)
+    this.closePorts()
+    for (const [id, { socket }] of this.connections.toArray()) {
+      this.connections.delete(id)
       socket.destroy()
     }
   }
 
   /** Closes all ports, and all connections after sending what is waiting. */
   closeAll(): void {
-    this.#closePorts()
-    for (const [id] of this.#connections.toArray()) this.close(id)
+    this.closePorts()
+    for (const [id] of this.connections.toArray()) this.close(id)
   }
 
-  #closePorts(): void {
-    for (const port of this.#listeners.keys()) this.unlisten(port)
-    this.#saslDoor?.close()
-    for (const call of this.#calls.values()) call.end()
-    this.#calls.clear()
+  private closePorts(): void {
+    for (const port of this.listeners.keys()) this.unlisten(port)
+    this.saslAcceptor?.close()
+    for (const attempt of this.dials.values()) attempt.end()
+    this.dials.clear()
   }
 
-  /** What stands between a port and those who call when the port speaks TLS. */
-  #door(port: Port): TlsAcceptor | null {
-    const settings = this.#tls.ports.get(port)
+  /** Creates the TLS acceptor of a port. Null if the port does not use TLS. */
+  private createTlsAcceptor(port: Port): TlsAcceptor | null {
+    const settings = this.tls.ports.get(port)
     if (settings === undefined) return null
-    // A server that is refused comes again and again. Of clients each one is told: behind one address there may be many.
-    const troubles = isClient(port) ? null : new WarnOnce(this.#log)
-    const door = new TlsAcceptor(
+    // A refused server retries all the time, so it is logged once. Every client is logged, because
+    // many may share one address.
+    const warnings = isClient(port) ? null : new WarnOnce(this.log)
+    const acceptor = new TlsAcceptor(
       settings,
       (socket, subject) => {
         const address = plainAddress(socket.remoteAddress ?? '')
-        troubles?.end(address, `${port} port: ${address} connects again`)
-        this.#onArrived(port, socket, subject)
+        warnings?.end(address, `${port} port: ${address} connects again`)
+        this.onArrived(port, socket, subject)
       },
       (address, reason) => {
         const message = `${port} port: ${reason}`
-        if (troubles === null) this.#log('warn', message)
-        else troubles.tell(address, message)
+        if (warnings === null) this.log('warn', message)
+        else warnings.tell(address, message)
       },
     )
-    this.#doors.set(door, port)
-    return door
+    this.tlsAcceptors.set(acceptor, port)
+    return acceptor
   }
 
-  #dial(host: string, port: number): net.Socket {
-    const { dial } = this.#tls
+  private openSocket(host: string, port: number): net.Socket {
+    const { dial } = this.tls
     const where = {
       host,
       port,
-      lookup: this.#names.lookup,
+      lookup: this.resolver.lookup,
       autoSelectFamilyAttemptTimeout: ADDRESS_TIMEOUT,
     }
     const socket = dial === null ? net.connect(where) : tls.connect({ ...dial, ...where })
-    return socket.setNoDelay(true).setKeepAlive(this.#sockets.tcpKeepAlive)
+    return socket.setNoDelay(true).setKeepAlive(this.sockets.tcpKeepAlive)
   }
 
-  #onPlain(port: Port, socket: net.Socket): void {
-    this.#misunderstandings.onPlain(socket, port)
-    this.#onArrived(port, socket, null)
+  private onPlain(port: Port, socket: net.Socket): void {
+    this.tlsMismatches.onPlain(socket, port)
+    this.onArrived(port, socket, null)
   }
 
-  /** Other servers may have to log in before the peer hears of them. */
-  #onArrived(port: Port, socket: net.Socket, subject: string | null): void {
-    if (this.#saslDoor === null || isClient(port)) this.#onAccepted(port, socket, subject, NOTHING)
+  /** Other servers may have to log in before their connection is delivered to the peer. */
+  private onArrived(port: Port, socket: net.Socket, subject: string | null): void {
+    if (this.saslAcceptor === null || isClient(port))
+      this.onAccepted(port, socket, subject, NOTHING)
     else
-      void this.#saslDoor.admit(port, socket, (head) =>
-        this.#onAccepted(port, socket, subject, head),
+      void this.saslAcceptor.admit(port, socket, (head) =>
+        this.onAccepted(port, socket, subject, head),
       )
   }
 
-  #loginOf(id: ConnectionId, connection: Connection, auth: QuorumAuth): Login {
+  private loginOf(id: ConnectionId, connection: Connection, auth: QuorumAuth): Login {
     const { socket } = connection
     const where = `${plainAddress(socket.remoteAddress ?? '')}:${socket.remotePort}`
     return async (introduction) => {
       try {
         const head = await logInAtServer(socket, introduction, auth)
-        this.#tellLogin(where, 'info', `this server has logged in to the server at ${where}`)
-        if (this.#connections.get(id) === connection) this.#listenTo(id, connection, head)
+        this.logLogin(where, 'info', `this server has logged in to the server at ${where}`)
+        if (this.connections.get(id) === connection) this.listenTo(id, connection, head)
       } catch (error) {
-        const reason = `this server cannot log in at the server at ${where}: ${(error as Error).message}`
-        this.#tellLogin(where, 'warn', reason)
+        const reason =
+          `this server cannot log in at the server at ${where}: ` + `${(error as Error).message}`
+        this.logLogin(where, 'warn', reason)
         socket.destroy(new Error(reason))
       }
     }
@@ -279,48 +289,53 @@ export class Network {
    * @param subject of the client's certificate; null without one
    * @param head what has arrived already
    */
-  #onAccepted(port: Port, socket: net.Socket, subject: string | null, head: Uint8Array): void {
+  private onAccepted(
+    port: Port,
+    socket: net.Socket,
+    subject: string | null,
+    head: Uint8Array,
+  ): void {
     const { remoteAddress, remotePort } = socket
-    // Gone again already, or come through where nothing gets through.
-    const isCut = this.#partitioned && !isClient(port)
+    // The connection has already closed, or this server is partitioned.
+    const isCut = this.partitioned && !isClient(port)
     if (remoteAddress === undefined || remotePort === undefined || isCut)
       return void socket.destroy()
-    const id = ++this.#lastAccepted
-    const connection = this.#adopt(id, socket, isClient(port))
+    const id = ++this.lastAccepted
+    const connection = this.adopt(id, socket, isClient(port))
     const who = {
       remoteAddress: plainAddress(remoteAddress),
       remotePort,
       ...(subject !== null && { subject }),
     }
-    this.#deliver({ kind: 'accepted', connection: id, port, ...who })
-    this.#listenTo(id, connection, head)
+    this.deliver({ kind: 'accepted', connection: id, port, ...who })
+    this.listenTo(id, connection, head)
   }
 
-  #adopt(id: ConnectionId, socket: net.Socket, isClient: boolean): Connection {
+  private adopt(id: ConnectionId, socket: net.Socket, isClient: boolean): Connection {
     const connection = new Connection(socket, isClient)
-    this.#connections.set(id, connection)
+    this.connections.set(id, connection)
     let reason = NO_REASON
-    socket.on('end', () => this.#lose(id, connection, reason))
+    socket.on('end', () => this.lose(id, connection, reason))
     socket.on('error', (error) => {
       reason = error.message
     })
-    socket.on('close', () => this.#lose(id, connection, reason))
+    socket.on('close', () => this.lose(id, connection, reason))
     return connection
   }
 
-  /** Passes on what arrives, after what has arrived already. */
-  #listenTo(id: ConnectionId, { socket }: Connection, head: Uint8Array = NOTHING): void {
-    if (head.length > 0) this.#deliver({ kind: 'data', connection: id, bytes: head })
-    socket.on('data', (bytes) => this.#deliver({ kind: 'data', connection: id, bytes }))
+  /** Delivers `head`, and then all bytes that arrive. */
+  private listenTo(id: ConnectionId, { socket }: Connection, head: Uint8Array = NOTHING): void {
+    if (head.length > 0) this.deliver({ kind: 'data', connection: id, bytes: head })
+    socket.on('data', (bytes) => this.deliver({ kind: 'data', connection: id, bytes }))
   }
 
   /** A connection is over and the peer did not close it itself. */
-  #lose(id: ConnectionId, connection: Connection, reason: string): void {
-    if (this.#connections.get(id) !== connection) return
-    this.#connections.delete(id)
-    this.#misunderstandings.onLost(connection.socket, connection.socket instanceof tls.TLSSocket)
+  private lose(id: ConnectionId, connection: Connection, reason: string): void {
+    if (this.connections.get(id) !== connection) return
+    this.connections.delete(id)
+    this.tlsMismatches.onLost(connection.socket, connection.socket instanceof tls.TLSSocket)
     connection.socket.destroy()
-    this.#deliver({ kind: 'closed', connection: id, reason })
+    this.deliver({ kind: 'closed', connection: id, reason })
   }
 }
 

@@ -1,17 +1,17 @@
 /**
- * `observerMasterPort`: observers that are told to join by way of a follower, and know no other way. The follower passes their connections on
- * to the leader, which serves them as it serves all observers. Java's follower serves them by itself, and so spares the leader the work.
- * Source: `ObserverMaster`, `Observer.observeLeader`.
+ * `observerMasterPort`: the port of a follower at which observers connect. This follower only
+ * forwards their connections to the leader. Java's follower serves them itself, which takes load
+ * off the leader. Source: `ObserverMaster`, `Observer.observeLeader`.
  */
 import net from 'node:net'
 import type { ServerView } from '../../peer/index.ts'
 import type { Log } from '../log.ts'
 import { Dial } from './dial.ts'
 
-/** How often a server looks whether it still follows, in ms. Observers try again by themselves. */
-const GLANCE = 500
+/** How often the server checks whether it is a follower, in ms. Observers retry by themselves. */
+const POLL_INTERVAL = 500
 
-/** Opens the port whenever the server follows; returns what ends that. */
+/** Keeps the port open while the server is a follower. Returns a function that stops this. */
 export function serveObservers(port: number, describe: () => ServerView, log: Log): () => void {
   let open: { readonly server: net.Server; readonly sockets: Set<net.Socket> } | null = null
   let lastFailure: string | null = null
@@ -25,9 +25,9 @@ export function serveObservers(port: number, describe: () => ServerView, log: Lo
     if (view.mode !== 'follower') return close()
     if (open !== null) return
     const sockets = new Set<net.Socket>()
-    const server = net.createServer((observer) => passOn(observer, describe(), sockets))
+    const server = net.createServer((observer) => forward(observer, describe(), sockets))
     server.on('error', (error) => {
-      // It is tried again; one line is enough.
+      // The port is retried, so the same error is logged only once.
       if (error.message !== lastFailure) log('warn', `observerMasterPort ${port}: ${error.message}`)
       lastFailure = error.message
       if (open?.server === server) open = null
@@ -37,7 +37,7 @@ export function serveObservers(port: number, describe: () => ServerView, log: Lo
     server.listen({ port, ...(host !== undefined && { host }) })
     open = { server, sockets }
   }
-  const timer = setInterval(look, GLANCE)
+  const timer = setInterval(look, POLL_INTERVAL)
   return () => {
     clearInterval(timer)
     close()
@@ -45,7 +45,7 @@ export function serveObservers(port: number, describe: () => ServerView, log: Lo
 }
 
 /** Connects an observer to the leader, at the first of the leader's addresses that answers. */
-function passOn(
+function forward(
   observer: net.Socket,
   { settings, leader }: ServerView,
   sockets: Set<net.Socket>,
@@ -57,18 +57,18 @@ function passOn(
   observer.on('error', () => observer.destroy())
   observer.once('close', () => {
     sockets.delete(observer)
-    call.end()
+    attempt.end()
   })
-  const places = addresses.map(({ host, quorumPort }) => ({ host, port: quorumPort }))
-  const call = new Dial(places, settings.tickTime * settings.syncLimit, {
-    dial: (place) => net.connect({ ...place, noDelay: true }),
+  const targets = addresses.map(({ host, quorumPort }) => ({ host, port: quorumPort }))
+  const attempt = new Dial(targets, settings.tickTime * settings.syncLimit, {
+    dial: (address) => net.connect({ ...address, noDelay: true }),
     ready: 'connect',
     connected: (upstream) => join(observer.setNoDelay(true), upstream, sockets),
     failed: () => observer.destroy(),
   })
 }
 
-/** What one says the other hears, and they end together. */
+/** Pipes the two sockets into each other. When one closes, so does the other. */
 function join(observer: net.Socket, upstream: net.Socket, sockets: Set<net.Socket>): void {
   sockets.add(upstream)
   upstream.on('error', () => observer.destroy())

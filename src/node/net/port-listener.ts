@@ -1,11 +1,11 @@
 /** Opens the ports of a server. */
 import net from 'node:net'
 
-/** How sockets are treated, by the names of the admin guide. */
+/** The socket options, by their names in ZooKeeper's admin guide. */
 export interface SocketSettings {
-  /** How often a port for other servers is tried again while another program has it; 0 for ever. */
+  /** How often to retry a port for other servers while it is in use. 0 means for ever. */
   readonly electionPortBindRetry: number
-  /** Whether the system probes silent connections between servers. */
+  /** Whether connections between servers use TCP keep-alive. */
   readonly tcpKeepAlive: boolean
   /** The same for clients. */
   readonly clientTcpKeepAlive: boolean
@@ -21,7 +21,7 @@ export const DEFAULT_SOCKETS: SocketSettings = {
 /** Between two tries, in ms. Source: `QuorumCnxManager.Listener`. */
 const RETRY_DELAY = 1000
 
-/** Failures that may be over after a while. */
+/** Failures that may be temporary. */
 const MAY_PASS: ReadonlySet<string | undefined> = new Set([
   'EADDRINUSE',
   'EADDRNOTAVAIL',
@@ -33,7 +33,7 @@ const MAY_PASS: ReadonlySet<string | undefined> = new Set([
 export interface Listening {
   readonly host: string
   readonly number: number
-  /** How many connections may wait to be accepted; -1 leaves it to the system. */
+  /** The listen backlog. -1 uses the kernel's default. */
   readonly backlog: number
   /** How many times a port that is taken, or a name that is unknown, is tried again. */
   readonly retries: number
@@ -41,75 +41,86 @@ export interface Listening {
 
 /** One port of a server: open, about to be, or closed. */
 export class PortListener {
-  readonly #server: net.Server
-  readonly #where: Listening
-  readonly #lookup: net.LookupFunction
-  readonly #tell: (failure: string | null) => void
-  #retriesLeft: number
-  #retry: NodeJS.Timeout | undefined
-  #closed = false
+  private readonly server: net.Server
+  private readonly where: Listening
+  private readonly lookup: net.LookupFunction
+  private readonly onResult: (failure: string | null) => void
+  private retriesLeft: number
+  private retry: NodeJS.Timeout | undefined
+  private closed = false
 
   /**
    * @param lookup finds the address of a name, as `dns.lookup` does
-   * @param tell is called once: with null when the port is open, or with a sentence that says why not and what to do
+   * @param onResult is called once: with null when the port is open, or with a sentence that says
+   * why not and what to do
    */
   constructor(
     server: net.Server,
     where: Listening,
     lookup: net.LookupFunction,
-    tell: (failure: string | null) => void,
+    onResult: (failure: string | null) => void,
   ) {
-    this.#server = server
-    this.#where = where
-    this.#lookup = lookup
-    this.#tell = tell
-    this.#retriesLeft = where.retries
-    server.on('error', (error) => this.#onError(error))
-    server.once('listening', () => tell(null))
-    this.#open()
+    this.server = server
+    this.where = where
+    this.lookup = lookup
+    this.onResult = onResult
+    this.retriesLeft = where.retries
+    server.on('error', (error) => this.onError(error))
+    server.once('listening', () => onResult(null))
+    this.open()
   }
 
   close(): void {
-    this.#closed = true
-    clearTimeout(this.#retry)
-    this.#server.close()
+    this.closed = true
+    clearTimeout(this.retry)
+    this.server.close()
   }
 
   /**
-   * Of the addresses of a name an IPv4 one is taken, as Java does: `localhost` is often both, and clients come to 127.0.0.1.
-   * Without a host Node listens on IPv6 and IPv4, as Java does for the wildcard address.
+   * If a name has several addresses, an IPv4 one is preferred, as in Java: `localhost` often has
+   * both kinds, and clients connect to 127.0.0.1. Without a host, Node listens on IPv6 and IPv4, as
+   * Java does for the wildcard address.
    */
-  #open(): void {
-    const { host } = this.#where
-    if (isWildcard(host)) return this.#listen({})
-    this.#lookup(host, { order: 'ipv4first' }, (error, address) => {
-      if (error === null) this.#listen({ host: address as string })
-      else this.#onError(error)
+  private open(): void {
+    const { host } = this.where
+    if (isWildcard(host)) return this.listen({})
+    this.lookup(host, { order: 'ipv4first' }, (error, address) => {
+      if (error === null) this.listen({ host: address as string })
+      else this.onError(error)
     })
   }
 
-  #listen(address: { readonly host?: string }): void {
-    const { number, backlog } = this.#where
-    if (!this.#closed)
-      this.#server.listen({ ...address, ...(backlog > 0 && { backlog }), port: number })
+  private listen(address: { readonly host?: string }): void {
+    const { number, backlog } = this.where
+    if (!this.closed)
+      this.server.listen({ ...address, ...(backlog > 0 && { backlog }), port: number })
   }
 
-  /** A program that ends may still have the port for a moment, as this very server before a restart; and a machine may be there before its name. */
-  #onError(error: NodeJS.ErrnoException): void {
+  /**
+   * Retries, because the previous process may hold the port for a moment, and a new machine's name
+   * may not be in DNS yet.
+   */
+  private onError(error: NodeJS.ErrnoException): void {
     // Later errors concern one connection, such as no file descriptor for it.
-    if (this.#closed || this.#server.listening) return
-    if (!MAY_PASS.has(error.code) || this.#retriesLeft-- <= 0)
-      return this.#tell(explain(error, this.#where))
-    this.#retry = setTimeout(() => this.#open(), RETRY_DELAY)
+    if (this.closed || this.server.listening) return
+    if (!MAY_PASS.has(error.code) || this.retriesLeft-- <= 0)
+      return this.onResult(explain(error, this.where))
+    this.retry = setTimeout(() => this.open(), RETRY_DELAY)
   }
 }
 
-/** Debian's installer writes `127.0.1.1 NAME` into /etc/hosts: a server that listens at its name is then alone. Returns a line for the log, or null. */
+/**
+ * Returns a warning if the host name resolves to a loopback address. Debian's installer writes
+ * `127.0.1.1 NAME` into /etc/hosts, and other machines cannot reach a server that listens there.
+ */
 export function warnOfLoopback(host: string, address: string): string | null {
   const isLoopback = address.startsWith('127.') || address === '::1'
   if (!isLoopback || host === 'localhost' || net.isIP(host) !== 0) return null
   const remedy = 'correct /etc/hosts, or set quorumListenOnAllIPs=true'
-  return `${host} means ${address} on this machine, so other machines cannot connect to this server: ${remedy}`
+  return (
+    `${host} means ${address} on this machine, so other machines cannot connect to this server: ` +
+    `${remedy}`
+  )
 }
 
 function isWildcard(host: string): boolean {

@@ -1,8 +1,10 @@
 /**
- * Two shortcuts past Node's streams, for TCP without TLS. They matter when many clients send one request each.
+ * Two shortcuts past Node's streams, for TCP without TLS. They matter when many clients send one
+ * request each.
  *
- * Both need the handles behind Node's servers and sockets, which Node does not document. This is the only file that touches them. If a
- * handle lacks what is needed, the work is left to the stream. On Windows, for example, a socket has no file descriptor.
+ * Both need the handles behind Node's servers and sockets, which Node does not document. This is
+ * the only file that touches them. If a handle lacks what is needed, the work is left to the
+ * stream. On Windows, for example, a socket has no file descriptor.
  */
 import fs from 'node:fs'
 import net from 'node:net'
@@ -19,10 +21,12 @@ type SocketWithHandle = net.Socket & {
 const landing = new Uint8Array(64 << 10)
 
 /**
- * Makes a listening server hand out sockets that read into one buffer. The bytes of their `data` events are valid only until the listeners
- * return, and they are lost if nobody listens. So add a listener at once.
+ * Makes a listening server hand out sockets that read into one buffer. The bytes of their `data`
+ * events are valid only until the listeners return, and they are lost if nobody listens. So add a
+ * listener at once.
  *
- * Node lets a socket read into a given buffer, but a server cannot pass that option on. So we make the sockets in the server's place.
+ * Node lets a socket read into a given buffer, but a server cannot pass that option on. So we make
+ * the sockets in the server's place.
  */
 export function shareReadBuffer(
   server: ServerWithHandle,
@@ -43,7 +47,8 @@ function socketOn(handle: unknown): net.Socket {
     return true
   }
   const onread = { buffer: landing, callback }
-  // Node copies the options and sets the last four to these values. If it has to add them, each copy gets a hidden class of its own.
+  // Node copies the options and sets the last four to these values. If it has to add them, each
+  // copy gets a hidden class of its own.
   const options = {
     handle,
     onread,
@@ -56,7 +61,10 @@ function socketOn(handle: unknown): net.Socket {
   return socket
 }
 
-/** Does what `socket.write` does. But the stream gets only those bytes that the system does not take at once. */
+/**
+ * Does what `socket.write` does. But the stream gets only those bytes that the system does not take
+ * at once.
+ */
 export function writeDirectly(socket: net.Socket, bytes: Uint8Array): void {
   const taken = socket.writableLength === 0 ? tryToWrite(descriptorOf(socket), bytes) : 0
   if (taken < bytes.length) socket.write(bytes.subarray(taken))
@@ -68,12 +76,16 @@ function tryToWrite(descriptor: number | null, bytes: Uint8Array): number {
   try {
     return fs.writeSync(descriptor, bytes)
   } catch {
-    // The connection is full or broken. The stream finds out the same, and then it waits or reports the error.
+    // The connection is full or broken. The stream finds out the same, and then it waits or reports
+    // the error.
     return 0
   }
 }
 
-/** Null if the socket does not have one. Also null with TLS: bytes written to that descriptor would not be encrypted. */
+/**
+ * Null if the socket does not have one. Also null with TLS: bytes written to that descriptor would
+ * not be encrypted.
+ */
 function descriptorOf(socket: SocketWithHandle): number | null {
   const descriptor = socket.encrypted ? undefined : socket._handle?.fd
   return descriptor !== undefined && descriptor >= 0 ? descriptor : null

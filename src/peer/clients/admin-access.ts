@@ -5,14 +5,17 @@ import type { PeerSettings } from '../settings.ts'
 import { prove } from './authentication.ts'
 import { requestRules } from './client-settings.ts'
 
-/** Whether a command that needs rights may be run: 200, or the status and the reason of the refusal. */
+/**
+ * Whether a command that needs rights may be run: 200, or the status and the reason of the refusal.
+ */
 export interface AdminVerdict {
   readonly status: 200 | 401 | 403
   readonly error: string | null
 }
 
 /**
- * Somebody who asks the AdminServer for the whole database, or for another one, must have all rights on the root.
+ * Somebody who asks the AdminServer for the whole database, or for another one, must have all
+ * rights on the root.
  * @param authorization the header of that name, `<scheme> <data>`, such as `digest user:password`
  * Source: `Commands.handleAuthentication`, `Commands.handleAuthorization`.
  */

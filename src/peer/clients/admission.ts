@@ -1,11 +1,11 @@
-/** What the client port finds out about a connection before there is a session: whether there is room for it, and what it speaks. */
+/** Checks on a new connection before it has a session: limits, and four-letter words. */
 
 import { formatId, type Now, type Zxid } from '../../kernel/index.ts'
 import type { ConnectRequest } from '../../wire/index.ts'
 import type { PeerSettings } from '../settings.ts'
 import type { ConnectionThrottle } from './connection-throttle.ts'
 
-/** Why a client gets no session here at the moment; null when it may have one. */
+/** Returns why this server refuses the connect request, or null if it accepts it. */
 export function refusalOf(
   { sessionId, readOnly, lastZxidSeen }: ConnectRequest,
   service: {
@@ -22,15 +22,18 @@ export function refusalOf(
     return 'this server can only be read from at the moment'
   const { lastProcessedZxid } = service.database
   if (lastZxidSeen > lastProcessedZxid)
-    return `client has seen zxid ${formatId(lastZxidSeen)}, our last zxid is ${formatId(lastProcessedZxid)}`
-  const wish =
+    return (
+      `client has seen zxid ${formatId(lastZxidSeen)}, ` +
+      `our last zxid is ${formatId(lastProcessedZxid)}`
+    )
+  const kind =
     sessionId !== 0n ? 'renewedSession' : localSessionsEnabled ? 'localSession' : 'globalSession'
-  return throttle.admits(wish, now.elapsed) ? null : 'too many clients come at once'
+  return throttle.admits(kind, now.elapsed) ? null : 'too many clients come at once'
 }
 
 /**
- * How many connections there are from each address. It is counted, because thousands of clients come at once when a leader has
- * failed, and the server cannot look through all connections for each of them.
+ * The number of connections from each address. Thousands of clients reconnect at once after a
+ * leader fails, so scanning all connections for each of them would be too slow.
  */
 export class Addresses {
   private readonly counts = new Map<string, number>()
@@ -50,7 +53,7 @@ export class Addresses {
   }
 }
 
-/** Why there is no room for one more connection; null when there is. @param total how many there are from anywhere */
+/** Returns which connection limit a new connection would exceed, or null. */
 export function tooManyConnections(
   total: number,
   addresses: Addresses,
@@ -64,8 +67,8 @@ export function tooManyConnections(
 }
 
 /**
- * The four-letter words by the number that their four bytes are, which come where the length of the first frame is expected: as a
- * length they would be absurdly large. Source: `FourLetterCommands`.
+ * The four-letter words, keyed by their four bytes as an int. They arrive in place of the first
+ * frame's length, where such a number would be far too large. Source: `FourLetterCommands`.
  */
 export const FOUR_LETTER_WORDS: ReadonlyMap<number, string> = new Map(
   'conf cons crst dirs dump envi gtmk ruok stmk srst srvr stat wchc wchp wchs mntr isro hash'

@@ -1,4 +1,7 @@
-/** The audit log: who has changed what, from where, and whether it succeeded. Source: `AuditHelper`, `AuditEvent`. */
+/**
+ * The audit log: who has changed what, from where, and whether it succeeded. Source: `AuditHelper`,
+ * `AuditEvent`.
+ */
 import { JuteError, JuteReader, ustring } from '../../jute/index.ts'
 import { formatId } from '../../kernel/index.ts'
 import type { Request } from '../../pipeline/index.ts'
@@ -20,8 +23,8 @@ import {
   Stat,
 } from '../../wire/index.ts'
 
-/** What a line tells besides who, from where, and the result. */
-interface Deed {
+/** The fields of an audit line that depend on the operation. */
+interface Operation {
   readonly operation: string
   readonly znode?: string | null
   readonly znode_type?: string | undefined
@@ -32,16 +35,13 @@ const MODES: ReadonlyMap<number, string> = new Map(
   Object.entries(CreateMode).map(([name, flags]) => [flags, name.toLowerCase()]),
 )
 
-/**
- * The lines for a request of a client that is being answered; none when it changes nothing.
- * @param reply the answer as it is sent
- */
+/** Returns the audit lines for a request and its encoded reply. A read has none. */
 export function auditLines(request: Request, reply: Uint8Array): readonly string[] {
   if (!AUDITED.has(request.type)) return []
   try {
     return linesOf(request, reply)
   } catch (error) {
-    // The request could not be read and has changed nothing: there is no telling what was meant.
+    // A malformed request has changed nothing, and names no operation to log.
     if (error instanceof JuteError) return []
     throw error
   }
@@ -54,25 +54,33 @@ function linesOf(request: Request, reply: Uint8Array): readonly string[] {
   const result = hasFailed ? 'failure' : 'success'
   if (type !== OpCode.multi)
     return [
-      lineOf(request, deedOf(type, new JuteReader(payload), hasFailed ? null : answer), result),
+      lineOf(
+        request,
+        operationOf(type, new JuteReader(payload), hasFailed ? null : answer),
+        result,
+      ),
     ]
-  const deeds = hasFailed ? null : deedsOfMulti(new JuteReader(payload), answer)
-  if (deeds === null) return [lineOf(request, { operation: 'multiOperation' }, 'failure')]
-  return deeds.map((deed) => lineOf(request, deed, 'success'))
+  const operations = hasFailed ? null : operationsOfMulti(new JuteReader(payload), answer)
+  if (operations === null) return [lineOf(request, { operation: 'multiOperation' }, 'failure')]
+  return operations.map((operation) => lineOf(request, operation, 'success'))
 }
 
 const AUDITED: ReadonlySet<number> = new Set([
-  ...[OpCode.create, OpCode.create2, OpCode.createContainer, OpCode.createTTL, OpCode.delete],
-  ...[OpCode.setData, OpCode.setACL, OpCode.multi, OpCode.reconfig],
+  OpCode.create,
+  OpCode.create2,
+  OpCode.createContainer,
+  OpCode.createTTL,
+  OpCode.delete,
+  OpCode.setData,
+  OpCode.setACL,
+  OpCode.multi,
+  OpCode.reconfig,
 ])
 
-/** Where the header of an encoded transaction has its type: behind clientId, cxid, zxid and time. */
+/** The offset of `type` in an encoded transaction: after clientId, cxid, zxid and time. */
 const TYPE_OFFSET = 28
 
-/**
- * The ephemerals that went with their session: the server has deleted them, in its own name.
- * @param bytes a transaction that is applied
- */
+/** If the encoded transaction closes a session, returns a line for each deleted ephemeral znode. */
 export function endedEphemerals(user: string, bytes: Uint8Array): readonly string[] {
   if (new DataView(bytes.buffer, bytes.byteOffset).getInt32(TYPE_OFFSET) !== OpCode.closeSession)
     return []
@@ -85,7 +93,7 @@ export function endedEphemerals(user: string, bytes: Uint8Array): readonly strin
   return paths.map((znode) => joined({ session, user, operation, znode, result: 'success' }))
 }
 
-/** The begin or the end of a server. */
+/** The line for the start or the stop of a server. */
 export function serverLine(
   user: string,
   operation: 'serverStart' | 'serverStop',
@@ -94,8 +102,8 @@ export function serverLine(
   return joined({ user, operation, result })
 }
 
-/** @param answer behind its header; null when the request has failed */
-function deedOf(type: number, request: JuteReader, answer: JuteReader | null): Deed {
+/** @param answer the reply after its header, or null if the request failed */
+function operationOf(type: number, request: JuteReader, answer: JuteReader | null): Operation {
   switch (type) {
     case OpCode.delete:
       return { operation: 'delete', znode: DeleteRequest.read(request).path }
@@ -110,7 +118,7 @@ function deedOf(type: number, request: JuteReader, answer: JuteReader | null): D
     default: {
       const { path, flags } =
         type === OpCode.createTTL ? CreateTTLRequest.read(request) : CreateRequest.read(request)
-      // The number of a sequential node is known from the answer alone.
+      // Only the reply contains the number of a sequential znode.
       return {
         operation: 'create',
         znode: answer === null ? path : ustring.read(answer),
@@ -120,26 +128,26 @@ function deedOf(type: number, request: JuteReader, answer: JuteReader | null): D
   }
 }
 
-/** A line for each operation; null when one of them has failed, and so all have. Checks change nothing. */
-function deedsOfMulti(request: JuteReader, answer: JuteReader): readonly Deed[] | null {
-  const deeds: Deed[] = []
+/** Returns an entry for each operation except checks, or null if the multi failed. */
+function operationsOfMulti(request: JuteReader, answer: JuteReader): readonly Operation[] | null {
+  const operations: Operation[] = []
   for (let asked = MultiHeader.read(request); !asked.done; asked = MultiHeader.read(request)) {
     const { type } = MultiHeader.read(answer)
     if (type === OpCode.error) return null
     if (asked.type === OpCode.check) CheckVersionRequest.read(request)
-    else deeds.push(deedOf(asked.type, request, answer))
+    else operations.push(operationOf(asked.type, request, answer))
     if (type === OpCode.create2 || type === OpCode.setData) Stat.read(answer)
   }
-  return deeds
+  return operations
 }
 
 function lineOf(
   { sessionId, authInfo }: Request,
-  { operation, znode, znode_type, acl }: Deed,
+  { operation, znode, znode_type, acl }: Operation,
   result: string,
 ): string {
   const user = authInfo.flatMap(userOf).join(',')
-  // Every client has its address among its identities, from the beginning.
+  // A client's address is always one of its identities.
   const ip = authInfo.find(({ scheme }) => scheme === 'ip')?.id
   return joined({
     session: formatId(sessionId),
@@ -153,7 +161,7 @@ function lineOf(
   })
 }
 
-/** Of a digest the hash is left out. Source: `AuthUtil.getUsers`. */
+/** Leaves out the hash of a digest identity. Source: `AuthUtil.getUsers`. */
 function userOf({ scheme, id }: Id): string | readonly [] {
   return (scheme === 'digest' ? id?.split(':')[0] : id)?.trim() || []
 }

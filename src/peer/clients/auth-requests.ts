@@ -6,16 +6,19 @@ import type { ClientCnxn } from './client-cnxn.ts'
 import type { ClientSettings } from './client-settings.ts'
 import { DigestMd5 } from './digest-md5.ts'
 
-/** How a client is answered that shows, or fails to show, who it is. */
+/** The outcome of an authentication request. */
 export interface AuthAnswer {
   readonly reply: Uint8Array
-  /** Why the connection ends after the reply; null when it goes on. */
+  /** Why the connection is closed after the reply, or null if it stays open. */
   readonly ends: string | null
-  /** What the operator is told; null for nothing. */
+  /** A line for the log. */
   readonly warning: string | null
 }
 
-/** Credentials of a scheme: an identity more for the connection, or its end. Later requests carry the new list. Source: `ZooKeeperServer.processPacket`. */
+/**
+ * Handles an auth packet: adds an identity to the connection, or closes it. Later requests carry
+ * the new list of identities. Source: `ZooKeeperServer.processPacket`.
+ */
 export function onAuth(
   cnxn: ClientCnxn,
   xid: number,
@@ -35,9 +38,10 @@ export function onAuth(
 }
 
 /**
- * One step of a SASL exchange. A server without SASL answers with no token. Source: `ZooKeeperServer.processSasl`.
+ * One step of a SASL exchange. A server without SASL answers with no token. Source:
+ * `ZooKeeperServer.processSasl`.
  *
- * @param newNonce a text that nobody can guess and that never comes again
+ * @param newNonce returns an unpredictable string that is never repeated
  */
 export function onSasl(
   cnxn: ClientCnxn,
@@ -72,11 +76,16 @@ export function onSasl(
   return {
     reply: replyFrame(xid, 0n, error, SaslToken, { token: null }),
     ends: tolerated ? null : `SASL authentication failed: ${outcome.failure}`,
-    warning: `Client ${cnxn.remoteAddress}:${cnxn.remotePort} failed to SASL authenticate: ${outcome.failure}`,
+    warning:
+      `Client ${cnxn.remoteAddress}:${cnxn.remotePort} failed to SASL authenticate: ` +
+      `${outcome.failure}`,
   }
 }
 
-/** The answer to a request of a client that has not shown who it is as the settings demand. Source: `AuthenticationHelper.enforceAuthentication`. */
+/**
+ * Refuses a client that has not authenticated with one of the `enforce.auth.schemes`. Source:
+ * `AuthenticationHelper.enforceAuthentication`.
+ */
 export function demandAuthentication(
   cnxn: ClientCnxn,
   xid: number,
@@ -88,6 +97,8 @@ export function demandAuthentication(
   return {
     reply: replyFrame(xid, 0n, KeeperErrorCode.SESSIONCLOSEDREQUIRESASLAUTH),
     ends: 'the client has not authenticated as the settings demand',
-    warning: `Closing client ${cnxn.remoteAddress}:${cnxn.remotePort}: it has shown who it is by ${shown}, and one of these is demanded: ${demanded}`,
+    warning:
+      `Closing client ${cnxn.remoteAddress}:${cnxn.remotePort}: ` +
+      `it has authenticated with ${shown}, but one of these schemes is required: ${demanded}`,
   }
 }

@@ -4,13 +4,14 @@ import type { Id } from '../../wire/index.ts'
 import type { ClientSettings } from './client-settings.ts'
 
 /**
- * The identities that an auth packet proves, null when it proves nothing. An address is what the connection shows by itself. A
- * digest identity is whatever name and password hash to: nothing is compared, for the identity is only worth what lists name
- * it. One of them may be set up as that of a super user, who is let in everywhere. Of scheme `x509` there is nothing to say
- * that the handshake has not said.
- * Source: `DigestAuthenticationProvider.handleAuthentication`, `IPAuthenticationProvider`, `X509AuthenticationProvider`.
+ * Returns the identities that an auth packet proves, or null if authentication fails. `ip` and
+ * `x509` only repeat what the connection already shows. A `digest` identity is the hash of any name
+ * and password. It is not checked against anything: it is useful only if an ACL names it, or if it
+ * is the super user's.
+ * Source: `DigestAuthenticationProvider.handleAuthentication`, `IPAuthenticationProvider`,
+ * `X509AuthenticationProvider`.
  *
- * @param auth the credentials in the form of the scheme
+ * @param auth the credentials, in the format of the scheme
  */
 export function prove(
   scheme: string | null,
@@ -34,7 +35,10 @@ export function prove(
     : [{ scheme, id }]
 }
 
-/** A client that has come to the wrong ensemble, by an old address for example, must not be served. Source: `EnsembleAuthenticationProvider`. */
+/**
+ * Refuses a client that has reached the wrong ensemble, for example through an outdated address.
+ * Source: `EnsembleAuthenticationProvider`.
+ */
 function isMeant(name: Uint8Array | null, names: readonly string[] | null): boolean {
   return (
     names !== null &&
@@ -42,7 +46,7 @@ function isMeant(name: Uint8Array | null, names: readonly string[] | null): bool
   )
 }
 
-/** What a client has before it says anything: its address, and whom its certificate names. */
+/** The identities of a new connection: its address and the subject of its certificate. */
 export function initialIds(
   remoteAddress: string,
   subject: string | null,
@@ -60,19 +64,19 @@ function certifiedIds(subject: string, { x509SuperUser }: ClientSettings): reado
   return subject === x509SuperUser ? [{ scheme: 'super', id: subject }, own] : [own]
 }
 
-/** Whom a SASL exchange has proved the client to be. Source: `ZooKeeperServer.processSasl`. */
+/** The identities of a user who has logged in with SASL. Source: `ZooKeeperServer.processSasl`. */
 export function saslIds(user: string, { saslSuperUsers }: ClientSettings): readonly Id[] {
   const own = { scheme: 'sasl', id: user }
   return saslSuperUsers.includes(user) ? [own, { scheme: 'super', id: '' }] : [own]
 }
 
-/** What a connection shows of its client by itself. */
+/** What the connection itself proves about its client. */
 interface Shown {
   readonly remoteAddress: string
   readonly subject: string | null
 }
 
-/** The identities with further ones, each once. */
+/** Adds identities to a list, without duplicates. */
 export function withIdentities(known: readonly Id[], proved: readonly Id[]): readonly Id[] {
   const added = proved.filter(
     ({ scheme, id }) => !known.some((other) => other.scheme === scheme && other.id === id),
@@ -80,7 +84,10 @@ export function withIdentities(known: readonly Id[], proved: readonly Id[]): rea
   return added.length === 0 ? known : [...known, ...added]
 }
 
-/** Whether the operator lets somebody with these identities make requests. Source: `AuthenticationHelper.enforceAuthentication`. */
+/**
+ * Whether a client with these identities may send requests. Source:
+ * `AuthenticationHelper.enforceAuthentication`.
+ */
 export function maySend(ids: readonly Id[], { enforcedAuthSchemes }: ClientSettings): boolean {
   return (
     enforcedAuthSchemes.length === 0 ||

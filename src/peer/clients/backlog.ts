@@ -1,25 +1,31 @@
 import type { ConnectionId, PeerEffect } from '../boundary.ts'
 
-/** With so many bytes for a client on their way, the host is asked whether they have left. */
+/** From this many unsent bytes on, the server asks the host to report when they have drained. */
 const ASKED_FROM = 1 << 20
-/** With so many, the client's requests wait until they have: reads, too, for it is they that make the most. */
+/**
+ * From this many unsent bytes on, the client's requests wait. Reads wait too: their replies are the
+ * largest.
+ */
 export const MAX_UNSENT_BYTES = 4 << 20
-/** With so many, a client that is sent still more, as events of watches, is disconnected: it does not read at all. */
+/** A client with this many unsent bytes is disconnected when another watch event is due. */
 export const MAX_BACKLOG_BYTES = 64 << 20
-/** While its requests wait, so many bytes of them are taken in, since its pings come behind them. Then TCP makes the client wait. */
+/**
+ * While a client's requests wait, the server still reads this many bytes of them, because the
+ * client's pings come after them. Then TCP's flow control stops the client.
+ */
 export const MAX_UNREAD_BYTES = 1 << 20
 
-/** What has been made for one client and may still be in this server's memory. */
+/** The replies and events for one client that may still be in this server's memory. */
 export interface Unsent {
-  /** Counted since the host last said that everything had left. */
+  /** Counted since the last `drained` event. */
   unsentBytes: number
-  /** Whether the host has been asked, and has not answered. */
+  /** True between `askDrained` and `drained`. */
   isDraining: boolean
-  /** For how many half ticks the client has had to wait; 0 while it need not. */
+  /** For how many half ticks the buffer has been full. */
   fullFor: number
 }
 
-/** Counts bytes that go out to a client, and asks the host in time. */
+/** Counts bytes sent to a client, and asks for a `drained` event when they add up. */
 export function countUnsent(
   cnxn: Unsent & { readonly id: ConnectionId },
   length: number,
@@ -31,19 +37,19 @@ export function countUnsent(
   out.push({ kind: 'askDrained', connection: cnxn.id })
 }
 
-/** Whether the client has to take what there is before anything more is made for it. */
+/** True if the client must read its replies before the server handles more of its requests. */
 export function isFull({ unsentBytes }: Unsent): boolean {
   return unsentBytes >= MAX_UNSENT_BYTES
 }
 
-/** Half a tick has passed. Returns whether it is time to tell the operator that the client is too slow. */
+/** Called every half tick. Returns true once, when it is time to warn about a slow client. */
 export function isSlow(cnxn: Unsent): boolean {
   if (!isFull(cnxn)) return false
   cnxn.fullFor++
   return cnxn.fullFor === 2
 }
 
-/** Everything that was made for the client has left. */
+/** Called when the connection has drained. */
 export function forgetUnsent(cnxn: Unsent): void {
   cnxn.unsentBytes = 0
   cnxn.isDraining = false

@@ -13,11 +13,14 @@ export interface ClientCnxn extends ConnectionLoad, Unsent {
   readonly id: ConnectionId
   readonly remoteAddress: string
   readonly remotePort: number
-  /** Whom the client's certificate names; null without one. */
+  /** The subject of the client's certificate, if it has one. */
   readonly subject: string | null
   readonly incoming: FrameDecoder
   readonly since: Millis
-  /** `new` until the ConnectRequest, `connecting` until its answer, `admin` once it has sent a four-letter word. */
+  /**
+   * `new` until the ConnectRequest, `connecting` until its answer, `admin` once it has sent a
+   * four-letter word.
+   */
   state: 'new' | 'connecting' | 'established' | 'admin'
   sessionId: SessionId
   sessionTimeout: Millis
@@ -29,9 +32,9 @@ export interface ClientCnxn extends ConnectionLoad, Unsent {
   lastHeard: Millis
   received: number
   sent: number
-  /** Not read from for now. */
+  /** True while the server does not handle this client's requests. */
   paused: boolean
-  /** When it was made, in ms since 1970. */
+  /** When the connection was accepted, in ms since 1970. */
   readonly established: Millis
   /** From a request's arrival to its answer, in ms. */
   readonly latency: Summary
@@ -45,7 +48,7 @@ export interface ClientCnxn extends ConnectionLoad, Unsent {
   } | null
 }
 
-/** A connection that has just been made. @param who what is known of its client by the connection alone */
+/** @param who what the connection itself shows about its client */
 export function newClientCnxn(
   who: Pick<ClientCnxn, 'id' | 'remoteAddress' | 'remotePort' | 'subject' | 'authInfo'>,
   { elapsed, wall }: Now,
@@ -71,12 +74,13 @@ export function newClientCnxn(
     established: wall,
     latency: new Summary(),
     lastAnswer: null,
-    // At the end: at the beginning it would give each connection a hidden class of its own, and make every look at one slow.
+    // The spread comes last. If it came first, V8 would give each connection its own hidden class,
+    // and every access would be slow.
     ...who,
   }
 }
 
-/** A request of this connection gets an answer of so many bytes. */
+/** Updates the statistics for a reply of `length` bytes. */
 export function countAnswer(
   cnxn: ClientCnxn,
   { type, cxid, createTime }: Request,
@@ -99,7 +103,7 @@ export function countAnswer(
   cnxn.lastAnswer = { type, cxid, zxid: database.lastProcessedZxid, at: now.elapsed, latency }
 }
 
-/** Its counters back to 0. Source: `ServerCnxn.resetStats`. */
+/** Source: `ServerCnxn.resetStats`. */
 export function resetStats(cnxn: ClientCnxn): void {
   cnxn.received = 0
   cnxn.sent = 0
@@ -107,15 +111,15 @@ export function resetStats(cnxn: ClientCnxn): void {
   cnxn.lastAnswer = null
 }
 
-/** What is counted of all connections together. Source: `ServerStats`. */
+/** The statistics of all connections together. Source: `ServerStats`. */
 export class Traffic {
   received = 0
   sent = 0
-  /** Clients that gave credentials which were not accepted. */
+  /** The number of failed authentications. */
   authFailed = 0
   /** From a request's arrival to its answer, in ms. */
   readonly latency = new Summary()
-  /** Bytes of answers; -1 before the first. */
+  /** In bytes; -1 before the first reply. */
   responseSize = { last: -1, min: -1, max: -1 }
 
   addResponse(size: number): void {

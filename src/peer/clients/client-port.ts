@@ -41,22 +41,22 @@ export interface ClientService {
   readonly metrics: Metrics
   /** Whether clients are served: not while there is no leader. */
   readonly serving: boolean
-  /** Whether they are served although there is no leader: only those that can do with reading. */
+  /** True while there is no leader and the server accepts only read-only clients. */
   readonly readOnly: boolean
   newSessionId(): SessionId
-  /** A text that nobody can guess and that never comes again. */
+  /** Returns an unpredictable string that is never repeated. */
   newNonce(): string
   /** Whether the ACLs that this server knows allow a write. */
   permits(request: Request): boolean
   /** Hands a request to the pipeline. */
   submit(request: Request, now: Now): void
-  /** A client has been heard of. */
+  /** Records that the client of a session is alive. */
   touch(sessionId: SessionId, timeout: Millis, now: Now): void
   /** Finds out whether a session lives, then calls `ClientPort.sessionReady`. */
   revalidate(sessionId: SessionId, timeout: Millis, connection: ConnectionId, now: Now): void
 }
 
-/** Requests that come from clients and are no operation of the pipeline. */
+/** Operations that a client must not send. */
 const NOT_FOR_CLIENTS: ReadonlySet<number> = new Set([
   OpCode.check,
   OpCode.createSession,
@@ -65,12 +65,16 @@ const NOT_FOR_CLIENTS: ReadonlySet<number> = new Set([
   OpCode.notification,
 ])
 
-/** Silent connections without a session are closed after this many ms. Source: `nio.sessionlessCnxnTimeout`. */
+/**
+ * Silent connections without a session are closed after this many ms. Source:
+ * `nio.sessionlessCnxnTimeout`.
+ */
 const SESSIONLESS_TIMEOUT = 10_000
 
 /**
- * The client port: connections, the handshake that gives each its session, and the way of requests into the pipeline and of
- * answers out of it. Source: `NIOServerCnxn`, `ZooKeeperServer.processConnectRequest`, `ZooKeeperServer.processPacket`.
+ * The client port. It holds the connections, gives each a session in the handshake, passes requests
+ * to the pipeline, and sends the replies. Source: `NIOServerCnxn`,
+ * `ZooKeeperServer.processConnectRequest`, `ZooKeeperServer.processPacket`.
  */
 export class ClientPort implements Identities {
   readonly connections = new Map<ConnectionId, ClientCnxn>()
@@ -81,7 +85,7 @@ export class ClientPort implements Identities {
   private readonly load: Load
   private readonly connectionThrottle: ConnectionThrottle
   private readonly throttle: RequestThrottle
-  /** Connections that may be read from again at the end of the turn. */
+  /** Paused connections that can resume at the end of the turn. */
   private readonly resumable = new Set<ClientCnxn>()
   private readonly service: ClientService
   private readonly settings: PeerSettings
@@ -146,7 +150,7 @@ export class ClientPort implements Identities {
   /** The connection is gone; its session lives on. */
   closed(id: ConnectionId, reason: string): void {
     const cnxn = this.connections.get(id)
-    if (cnxn?.state === 'established') this.tell(cnxn, `has lost its connection: ${reason}`)
+    if (cnxn?.state === 'established') this.logClient(cnxn, `has lost its connection: ${reason}`)
     if (cnxn !== undefined && cnxn.state !== 'admin') this.service.metrics.connectionsDropped.add()
     this.forget(id)
   }
@@ -178,24 +182,21 @@ export class ClientPort implements Identities {
       if (cnxn.state !== 'new') this.close(cnxn.id, reason)
   }
 
-  /** Disconnects so many clients, the oldest connections first. */
+  /** Disconnects this many clients, oldest connection first. */
   shed(count: number): void {
     for (const cnxn of [...this.bySession.values()].slice(0, count))
       this.close(cnxn.id, 'an operator sends clients to other servers')
   }
 
-  /** A session has ended; whoever holds it here is disconnected. */
+  /** Disconnects the client of a session that has ended. */
   sessionClosed(sessionId: SessionId): void {
     const cnxn = this.bySession.get(sessionId)
     if (cnxn !== undefined) this.close(cnxn.id, `session ${formatId(sessionId)} has ended`)
   }
 
-  /**
-   * Sends the answer to a request, or what a watch has seen.
-   * @param request what is answered; null for a watch
-   */
+  /** Sends a reply, or a watch event if `request` is null. */
   answer(id: ConnectionId, bytes: Uint8Array, request: Request | null, now: Now): void {
-    // Also when the client has gone meanwhile: what it has written is written.
+    // A write is audited even if its client has disconnected in the meantime.
     if (request !== null && this.settings.auditUser !== null)
       for (const line of auditLines(request, bytes)) this.log(line)
     const cnxn = this.connections.get(id)
@@ -217,7 +218,7 @@ export class ClientPort implements Identities {
     this.send(id, bytes)
   }
 
-  /** Whether nothing more is taken from a client for now. */
+  /** True if the server must stop handling this client's requests for now. */
   private mustWait(cnxn: ClientCnxn): boolean {
     return isFull(cnxn) || this.load.isTooMuch(cnxn)
   }
@@ -230,12 +231,12 @@ export class ClientPort implements Identities {
     if (cnxn.paused && cnxn.state === 'established' && !this.mustWait(cnxn)) this.resume(cnxn, now)
   }
 
-  /** Counters of the server back to 0: the four-letter word `srst`. */
+  /** The four-letter word `srst`. */
   resetServerStats(): void {
     this.traffic = new Traffic()
   }
 
-  /** Counters of each connection back to 0: the four-letter word `crst`. Source: `ServerCnxn.resetStats`. */
+  /** The four-letter word `crst`. Source: `ServerCnxn.resetStats`. */
   resetConnectionStats(): void {
     for (const cnxn of this.connections.values()) resetStats(cnxn)
   }
@@ -249,7 +250,10 @@ export class ClientPort implements Identities {
     countUnsent(cnxn, bytes.length, this.out)
   }
 
-  /** Whether the session of this connection lives has been found out: answer the ConnectRequest. Source: `ZooKeeperServer.finishSessionInit`. */
+  /**
+   * Replies to the ConnectRequest, once it is known whether the session is valid. Source:
+   * `ZooKeeperServer.finishSessionInit`.
+   */
   sessionReady(id: ConnectionId, valid: boolean, now: Now): void {
     const cnxn = this.connections.get(id)
     if (cnxn === undefined || cnxn.state !== 'connecting') return
@@ -267,7 +271,7 @@ export class ClientPort implements Identities {
     this.resume(cnxn, now)
   }
 
-  /** The turn is over: whoever was made to wait and need not any more is read from again. */
+  /** At the end of a turn, resumes the connections that no longer have to wait. */
   turn(now: Now): void {
     this.throttle.release(now)
     for (const cnxn of this.resumable) {
@@ -286,18 +290,22 @@ export class ClientPort implements Identities {
     )
   }
 
-  /** Ends connections that never asked for a session or have been silent longer than theirs may last. */
+  /**
+   * Ends connections that never asked for a session or have been silent longer than theirs may
+   * last.
+   */
   tick(now: Now): void {
     for (const cnxn of [...this.connections.values()]) {
       if (isSlow(cnxn))
         this.warn(
           cnxn,
-          `leaves more than ${MAX_UNSENT_BYTES} bytes of replies unread: its requests wait until it reads them`,
+          `leaves more than ${MAX_UNSENT_BYTES} bytes of replies unread: ` +
+            'its requests wait until it reads them',
         )
       if (now.elapsed <= this.silentUntil(cnxn) || (cnxn.paused && cnxn.state === 'established'))
         continue
       if (cnxn.state === 'established')
-        this.tell(
+        this.logClient(
           cnxn,
           `has said nothing for ${now.elapsed - cnxn.lastHeard} ms: its connection is closed`,
         )
@@ -306,7 +314,7 @@ export class ClientPort implements Identities {
     }
   }
 
-  private tell({ remoteAddress, remotePort, sessionId }: ClientCnxn, message: string): void {
+  private logClient({ remoteAddress, remotePort, sessionId }: ClientCnxn, message: string): void {
     this.log(`Client ${remoteAddress}:${remotePort}, session ${formatId(sessionId)}, ${message}`)
   }
 
@@ -327,7 +335,7 @@ export class ClientPort implements Identities {
     this.traffic.received++
   }
 
-  /** Takes what has arrived, as far as the state of the connection allows. */
+  /** Handles the frames that have arrived, as far as the state of the connection allows. */
   private process(cnxn: ClientCnxn, now: Now): void {
     try {
       while (this.connections.has(cnxn.id)) {
@@ -357,7 +365,10 @@ export class ClientPort implements Identities {
     if (!this.isHeard(cnxn)) this.out.push({ kind: 'pause', connection: cnxn.id })
   }
 
-  /** Whether the bytes of a paused client are still taken in. Its requests wait, but a client that reads slowly must not lose its session. */
+  /**
+   * Whether the socket of a paused client is still read. Its requests wait, but a client that reads
+   * its replies slowly must not lose its session.
+   */
   private isHeard(cnxn: ClientCnxn): boolean {
     return (
       cnxn.state === 'established' &&
@@ -366,13 +377,13 @@ export class ClientPort implements Identities {
     )
   }
 
-  /** Whatever has come, a ping or a request whose turn comes later: the client lives. */
+  /** Any bytes show that the client is alive, even if they are not handled yet. */
   private heardWhilePaused(cnxn: ClientCnxn, now: Now): void {
     this.service.touch(cnxn.sessionId, cnxn.sessionTimeout, now)
     if (!this.isHeard(cnxn)) this.out.push({ kind: 'pause', connection: cnxn.id })
   }
 
-  /** Takes what had to wait; whatever comes now may come. */
+  /** Resumes reading, and handles the requests that had to wait. */
   private resume(cnxn: ClientCnxn, now: Now): void {
     if (cnxn.paused) this.out.push({ kind: 'resume', connection: cnxn.id })
     cnxn.paused = false
@@ -426,7 +437,10 @@ export class ClientPort implements Identities {
     )
   }
 
-  /** The password is checked before the holder of the session is disconnected: a guess must not do that. Departs from 3.8.0. */
+  /**
+   * Checks the password before it disconnects the session's current client, so that a wrong guess
+   * does no harm. ZooKeeper 3.8.0 does it the other way round.
+   */
   private reopenSession(
     cnxn: ClientCnxn,
     sessionId: SessionId,

@@ -1,4 +1,4 @@
-/** What an operator may set about clients: limits, access, kinds of session. Plain data; the defaults are ZooKeeper's. */
+/** The settings that concern clients: limits, access, and kinds of session. */
 import type { Millis } from '../../kernel/index.ts'
 import { DEFAULT_CACHED_CHILD_LISTS, type RequestRules } from '../../pipeline/index.ts'
 import { AccessControl, type DigestAlgorithm } from '../../tree/index.ts'
@@ -9,70 +9,111 @@ import {
   type RequestThrottleSettings,
 } from './throttle-settings.ts'
 
-/** The part of a server's settings that concerns its clients; the names are those of `zoo.cfg` and of the system properties. */
+/**
+ * The part of a server's settings that concerns its clients; the names are those of `zoo.cfg` and
+ * of the system properties.
+ */
 export interface ClientSettings {
   /** `maxCnxns`: client connections in total; 0 for any number. */
   readonly maxCnxns: number
-  /** `globalOutstandingLimit`: requests under way above which a client with an unanswered one is not read from. */
+  /**
+   * `globalOutstandingLimit`: above this many requests in flight, a client that has one in flight
+   * is paused.
+   */
   readonly globalOutstandingLimit: number
   /** `largeRequestThreshold`: requests of more bytes than this count as large; -1 for none. */
   readonly largeRequestThreshold: number
-  /** `largeRequestMaxBytes`: large requests under way, in bytes; the one beyond costs its connection. */
+  /**
+   * `largeRequestMaxBytes`: the bytes of all large requests in flight. A request beyond it closes
+   * its connection.
+   */
   readonly largeRequestMaxBytes: number
-  /** `enforceQuota`: whether hard quotas are refusals. */
+  /** `enforceQuota`: whether a write beyond a hard quota is refused. */
   readonly enforceQuota: boolean
-  /** `znode.container.checkIntervalMs`: how often containers and nodes with a time to live are looked through. */
+  /**
+   * `znode.container.checkIntervalMs`: how often the leader looks for expired containers and TTL
+   * znodes.
+   */
   readonly containerCheckInterval: Millis
   /** `znode.container.maxPerMinute`: how many of them are deleted in a minute. */
   readonly containerMaxPerMinute: number
-  /** `znode.container.maxNeverUsedIntervalMs`: how long a container may go without ever having had a child; 0 for ever. */
+  /**
+   * `znode.container.maxNeverUsedIntervalMs`: how long a container may go without ever having had a
+   * child; 0 for ever.
+   */
   readonly containerMaxNeverUsedInterval: Millis
-  /** `skipACL=yes`: nobody is refused anything. */
+  /** `skipACL=yes`: ACLs are not checked. */
   readonly skipACL: boolean
   /** `DigestAuthenticationProvider.enabled` */
   readonly digestEnabled: boolean
   /** `DigestAuthenticationProvider.digestAlg` */
   readonly digestAlgorithm: DigestAlgorithm
-  /** `DigestAuthenticationProvider.superDigest`: the digest id that may do everything; null for nobody. */
+  /**
+   * `DigestAuthenticationProvider.superDigest`: the digest id that may do everything; null for
+   * nobody.
+   */
   readonly superDigest: string | null
   /** `secureClientPort`: where clients connect over TLS; null when there is no such port. */
   readonly secureClientPort: number | null
   readonly secureClientPortAddress: string
-  /** Whether there is the scheme `x509`: when clients may connect over TLS. */
+  /** Whether the scheme `x509` exists. It does if clients can connect over TLS. */
   readonly x509Enabled: boolean
-  /** `X509AuthenticationProvider.superUser`: the subject of a certificate that may do everything; null for nobody. */
+  /**
+   * `X509AuthenticationProvider.superUser`: the subject of a certificate that may do everything;
+   * null for nobody.
+   */
   readonly x509SuperUser: string | null
-  /** Whether there is the scheme `sasl`: when `authProvider.<n>` names its provider. */
+  /** Whether the scheme `sasl` exists. It does if `authProvider.<n>` names its provider. */
   readonly saslEnabled: boolean
-  /** Passwords by user, from the section `Server` of the JAAS file; null when SASL is not set up. */
+  /**
+   * Passwords by user, from the section `Server` of the JAAS file; null when SASL is not set up.
+   */
   readonly saslUsers: ReadonlyMap<string, string> | null
   /** `superUser`, `superUser.<name>`: the SASL users that may do everything. */
   readonly saslSuperUsers: readonly string[]
-  /** `allowSaslFailedClients`: whoever fails to prove who he is stays connected. */
+  /** `allowSaslFailedClients`: a client whose SASL login fails stays connected. */
   readonly allowSaslFailedClients: boolean
   /** `letAnySaslUserDoX`: the id in an ACL that means every SASL user; null for none. */
   readonly anySaslUser: string | null
-  /** `ensembleAuthName`: the names under which clients may look for this ensemble; empty for any, null where there is no scheme `ensemble`. */
+  /**
+   * `ensembleAuthName`: the names of this ensemble. Empty accepts any name; null disables the
+   * scheme `ensemble`.
+   */
   readonly ensembleNames: readonly string[] | null
-  /** `enforce.auth.schemes`, if `enforce.auth.enabled`: a client must have proved an id of one of them. Empty: it need not. */
+  /**
+   * `enforce.auth.schemes`: a client must authenticate with one of them. Empty if
+   * `enforce.auth.enabled` is off.
+   */
   readonly enforcedAuthSchemes: readonly string[]
   /** `localSessionsEnabled`: new sessions are known to their own server only. */
   readonly localSessionsEnabled: boolean
-  /** `localSessionsUpgradingEnabled`: a local session becomes a global one when it creates an ephemeral. */
+  /**
+   * `localSessionsUpgradingEnabled`: a local session becomes a global one when it creates an
+   * ephemeral.
+   */
   readonly localSessionsUpgradingEnabled: boolean
   /** `readonlymode.enabled`: a server without a quorum serves reads to clients that ask for it. */
   readonly readOnlyModeEnabled: boolean
-  /** `connection_throttle_*`: how many clients may begin or resume a session in a time. */
+  /** `connection_throttle_*`: the rate at which clients may open or resume sessions. */
   readonly connectionThrottle: ConnectionThrottleSettings
   /** `request_throttle_*`: how many requests are worked on at a time. */
   readonly requestThrottle: RequestThrottleSettings
-  /** `enableEagerACLCheck`: a learner refuses writes that the ACL forbids by itself, before it asks the leader. */
+  /**
+   * `enableEagerACLCheck`: a learner refuses writes that the ACL forbids by itself, before it asks
+   * the leader.
+   */
   readonly eagerAclCheck: boolean
-  /** `maxGetChildrenResponseCacheSize`: for how many znodes the encoded list of children is kept; 400 when this is left out. */
+  /**
+   * `maxGetChildrenResponseCacheSize`: for how many znodes the encoded list of children is kept;
+   * 400 when this is left out.
+   */
   readonly cachedChildLists?: number
   /** `leaderServes=no`: a server takes no clients while it leads. */
   readonly leaderServes: boolean
-  /** `audit.enable`: the user of this process, in whose name the audit log tells what the server does by itself; null for no audit log. */
+  /**
+   * `audit.enable`: the user of this process, logged for the server's own actions. Null turns the
+   * audit log off.
+   */
   readonly auditUser: string | null
 }
 
@@ -112,7 +153,7 @@ export const DEFAULT_CLIENT_SETTINGS: Required<ClientSettings> = {
   auditUser: null,
 }
 
-/** What the settings say to the pipeline. */
+/** The part of the settings that the pipeline needs. */
 export function requestRules(
   settings: ClientSettings & {
     readonly extendedTypesEnabled: boolean

@@ -5,17 +5,18 @@ import type { ConnectionThrottleSettings } from './throttle-settings.ts'
 export type ConnectKind = 'globalSession' | 'renewedSession' | 'localSession'
 
 /**
- * How many clients may begin or resume a session in a time: when a thousand of them come back at once, those who are let in can be
- * served, and the others try again. Each costs a token, and tokens come back with time. Besides, a share of all may be refused by
- * chance, which rises as long as there are no tokens: so a herd is thinned out before it uses everything up. Source: `BlueThrottle`.
+ * A token bucket that limits the rate of new connections. When a thousand clients reconnect at
+ * once, the admitted ones are served properly and the others retry. Optionally, connections are
+ * also dropped at random, with a probability that rises while the bucket is empty. Source:
+ * `BlueThrottle`.
  */
 export class ConnectionThrottle {
   private readonly settings: ConnectionThrottleSettings
   private readonly random: Prng
   private tokens: number
   private filledAt: Millis = 0
-  private chance = 0
-  private chanceSetAt: Millis = 0
+  private dropProbability = 0
+  private adjustedAt: Millis = 0
 
   constructor(settings: ConnectionThrottleSettings, seed: bigint) {
     this.settings = settings
@@ -23,13 +24,13 @@ export class ConnectionThrottle {
     this.tokens = settings.tokens
   }
 
-  /** Whether a client may come in now. */
-  admits(wish: ConnectKind, now: Millis): boolean {
+  /** Takes the tokens for one connection. Returns false if the connection is refused. */
+  admits(kind: ConnectKind, now: Millis): boolean {
     const { tokens, weights, freezeTime } = this.settings
     if (tokens === 0) return true
     this.fill(now)
-    if (freezeTime !== -1 && this.isUnlucky(now)) return false
-    const cost = weights?.[wish] ?? 1
+    if (freezeTime !== -1 && this.dropsAtRandom(now)) return false
+    const cost = weights?.[kind] ?? 1
     if (this.tokens < cost) return false
     this.tokens -= cost
     return true
@@ -43,15 +44,15 @@ export class ConnectionThrottle {
     this.filledAt = now
   }
 
-  private isUnlucky(now: Millis): boolean {
+  private dropsAtRandom(now: Millis): boolean {
     const { tokens, freezeTime, dropIncrease, dropDecrease, decreaseRatio } = this.settings
-    if (now - this.chanceSetAt > freezeTime) {
+    if (now - this.adjustedAt > freezeTime) {
       const inUse = tokens - this.tokens
-      if (inUse === tokens) this.chance = Math.min(1, this.chance + dropIncrease)
+      if (inUse === tokens) this.dropProbability = Math.min(1, this.dropProbability + dropIncrease)
       else if (inUse <= Math.round(tokens * decreaseRatio))
-        this.chance = Math.max(0, this.chance - dropDecrease)
-      this.chanceSetAt = now
+        this.dropProbability = Math.max(0, this.dropProbability - dropDecrease)
+      this.adjustedAt = now
     }
-    return this.random.float() < this.chance
+    return this.random.float() < this.dropProbability
   }
 }

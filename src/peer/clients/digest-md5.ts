@@ -9,19 +9,23 @@ import {
   rawBytes,
 } from '../../wire/index.ts'
 
-/** What a token has led to: a token to send back and, at the end, who the client is; or why the exchange has failed. */
+/**
+ * A token to send back (with the user, after the last step), or the reason why the login failed.
+ */
 export type SaslOutcome =
   | { readonly token: Uint8Array; readonly user: string | null }
   | { readonly failure: string }
 
-/** A longer answer is refused unread. Source: `com.sun.security.sasl.digest.DigestMD5Base`. */
+/**
+ * A longer token is refused without parsing. Source: `com.sun.security.sasl.digest.DigestMD5Base`.
+ */
 const LONGEST_TOKEN = 4096
 
 /**
- * One SASL exchange by the mechanism DIGEST-MD5, on the side of the server. The client asks with an empty token and gets a
- * nonce; it answers with a hash of nonce and password; the server, which can compute the same, answers with a hash that it
- * could not know without the password either. The password itself never travels, but MD5 is weak: prefer TLS and `x509`.
- * Source: RFC 2831; `ZooKeeperSaslServer`.
+ * The server's side of one SASL login with DIGEST-MD5. The client sends an empty token and gets a
+ * nonce. It replies with a hash of the nonce and its password. The server checks the hash, and
+ * sends another one to prove that it knows the password too. The password is never sent, but MD5 is
+ * weak: prefer TLS and `x509`. Source: RFC 2831; `ZooKeeperSaslServer`.
  */
 export class DigestMd5 {
   private readonly nonce: string
@@ -30,9 +34,9 @@ export class DigestMd5 {
   private step: 'asked' | 'challenged' | 'over' = 'asked'
 
   /**
-   * @param nonce not to be guessed, and never used for another exchange
-   * @param users passwords by the names of their users
-   * @param service what they log in to
+   * @param nonce unpredictable, and never used for another login
+   * @param users passwords by user name
+   * @param service the realm and URI that the client logs in to
    */
   constructor(nonce: string, users: ReadonlyMap<string, string>, service = CLIENT_LOGIN) {
     this.nonce = nonce
@@ -40,7 +44,7 @@ export class DigestMd5 {
     this.service = service
   }
 
-  /** Takes what the client has sent, and says what to answer and whether that was the end. */
+  /** Handles the client's next token. */
   evaluate(token: Uint8Array): SaslOutcome {
     const { step } = this
     this.step = step === 'asked' ? 'challenged' : 'over'

@@ -4,26 +4,27 @@ import type { Counter } from '../report/metrics.ts'
 import type { ClientSettings } from './client-settings.ts'
 
 /**
- * So many reads of one connection may wait behind a write of the same client. They are answered in one go as soon as the write
- * is, since the client must not see what it writes after them; so their number bounds what is made then.
+ * The most reads of one connection that may wait behind its write. They are all answered in the
+ * step that commits the write, before the client's next write is applied. So this number bounds the
+ * size of that burst of replies.
  */
 export const MAX_WAITING_READS = 32
 
-/** What one connection has under way. */
+/** The requests that one connection has in flight. */
 export interface ConnectionLoad {
   /** Requests without an answer so far. */
   outstanding: number
-  /** Those of them that change nothing. */
+  /** How many of them are reads. */
   reads: number
-  /** Bytes of those that are large. */
+  /** The bytes of the large ones. */
   largeBytes: number
 }
 
 /**
- * How much clients have asked that is not answered yet. Requests wait in memory, and clients may send without waiting; so when
- * too much is under way the server stops reading from those that have an unanswered request. TCP then makes them wait, memory
- * stays bounded, and everybody may still have one request under way, so nobody is shut out.
- * Source: `ZooKeeperServer.shouldThrottle`, `ServerCnxn.incrOutstandingAndCheckThrottle`.
+ * Counts the requests in flight. Clients may pipeline requests, and these wait in memory. So above
+ * a limit, the server stops reading from every client that has a request in flight, and TCP's flow
+ * control stops the client. A client can always send one request, so none is locked out. Source:
+ * `ZooKeeperServer.shouldThrottle`, `ServerCnxn.incrOutstandingAndCheckThrottle`.
  */
 export class Load {
   private readonly settings: ClientSettings
@@ -37,7 +38,10 @@ export class Load {
     this.rejected = rejected
   }
 
-  /** A request has come. Throws `JuteError`, which costs the connection, when there is no room for one so large. */
+  /**
+   * Counts a new request. Throws `JuteError`, which closes the connection, if it is too large to
+   * fit.
+   */
   begin(connection: ConnectionLoad, type: number, length: number): void {
     if (this.isLarge(length)) {
       const bytes = this.largeBytes + length
@@ -63,7 +67,7 @@ export class Load {
     connection.largeBytes -= length
   }
 
-  /** The connection is gone, and nobody waits for its answers any more. */
+  /** Stops counting the requests of a closed connection. */
   forget(connection: ConnectionLoad): void {
     this.requests -= connection.outstanding
     this.largeBytes -= connection.largeBytes
@@ -74,7 +78,7 @@ export class Load {
     return this.requests
   }
 
-  /** Whether the connection is not to be read from for now. */
+  /** True if the connection must be paused. */
   isTooMuch({ outstanding, reads }: ConnectionLoad): boolean {
     return (
       reads >= MAX_WAITING_READS ||

@@ -12,7 +12,6 @@ interface Connections {
   close(id: ConnectionId, reason: string): void
 }
 
-/** Where requests go, and what is counted of them. */
 interface RequestSink {
   readonly metrics: Metrics
   submit(request: Request, now: Now): void
@@ -23,47 +22,59 @@ interface Waiting {
   readonly request: Request
 }
 
-/** Begins and ends of sessions are never refused, nor is a sign of life. Source: `Request.isThrottlable`. */
+/** These requests are never throttled. Source: `Request.isThrottlable`. */
 const NEVER_REFUSED: ReadonlySet<number> = new Set([
   OpCode.ping,
   OpCode.closeSession,
   OpCode.createSession,
 ])
 
-/** Lets so many requests into the pipeline at a time, in the order in which they came. Source: `RequestThrottler`. */
+/**
+ * Limits the number of requests in the pipeline. The others wait in arrival order. Source:
+ * `RequestThrottler`.
+ */
 export class RequestThrottle {
   private readonly settings: RequestThrottleSettings
   private readonly port: Connections
-  private readonly entrance: RequestSink
+  private readonly sink: RequestSink
   private readonly metrics: Metrics
   private readonly unanswered: () => number
   private readonly waiting: Waiting[] = []
-  /** Connections that have lost a request: what the client sent after it must not be carried out either. Source: `ServerCnxn.setInvalid`. */
+  /**
+   * Connections of which a request was dropped. Their later requests must be dropped too. Source:
+   * `ServerCnxn.setInvalid`.
+   */
   private readonly dropped = new WeakSet<ClientCnxn>()
 
-  /** @param unanswered how many requests of connected clients have no answer yet, those that wait here included */
+  /**
+   * @param unanswered how many requests of connected clients have no answer yet, those that wait
+   * here included
+   */
   constructor(
     settings: RequestThrottleSettings,
     port: Connections,
-    entrance: RequestSink,
+    sink: RequestSink,
     unanswered: () => number,
   ) {
     this.settings = settings
     this.port = port
-    this.entrance = entrance
-    this.metrics = entrance.metrics
+    this.sink = sink
+    this.metrics = sink.metrics
     this.unanswered = unanswered
   }
 
-  /** Takes a request: it goes on at once if there is room. */
+  /** Submits the request, or queues it if the pipeline is full. */
   take(cnxn: ClientCnxn, request: Request, now: Now): void {
-    if (this.settings.maxRequests === 0) return this.entrance.submit(request, now)
+    if (this.settings.maxRequests === 0) return this.sink.submit(request, now)
     this.waiting.push({ cnxn, request })
     if (this.waiting.length === 1) this.release(now)
     if (this.waiting.length > 0) this.metrics.throttleWaits.add()
   }
 
-  /** Lets in as many as there is room for. A read is answered at once, and so makes room for the next one. */
+  /**
+   * Submits as many queued requests as fit. A read is answered at once, which makes room for the
+   * next.
+   */
   release(now: Now): void {
     let done = 0
     let waiting = this.countWaiting(0)
@@ -71,13 +82,13 @@ export class RequestThrottle {
       const next = this.waiting[done++] as Waiting
       const wasConnected = this.isConnected(next.cnxn)
       if (wasConnected) waiting--
-      this.letIn(next, now)
+      this.admit(next, now)
       if (wasConnected && !this.isConnected(next.cnxn)) waiting = this.countWaiting(done)
     }
     if (done > 0) this.waiting.splice(0, done)
   }
 
-  /** How many unanswered requests wait here, from this place in the queue on. Requests of a client that has gone do not count as unanswered. */
+  /** Counts the queued requests from index `from` on whose clients are still connected. */
   private countWaiting(from: number): number {
     let count = 0
     for (let i = from; i < this.waiting.length; i++)
@@ -85,7 +96,7 @@ export class RequestThrottle {
     return count
   }
 
-  private letIn({ cnxn, request }: Waiting, now: Now): void {
+  private admit({ cnxn, request }: Waiting, now: Now): void {
     if (this.dropped.has(cnxn)) return
     const waited = now.elapsed - request.createTime
     if (this.settings.dropStale && this.isStale(cnxn, request, waited)) {
@@ -103,14 +114,14 @@ export class RequestThrottle {
       this.metrics.throttledOps.add()
       request.error = KeeperErrorCode.THROTTLEDOP
     }
-    this.entrance.submit(request, now)
+    this.sink.submit(request, now)
   }
 
   private isConnected({ id }: ClientCnxn): boolean {
     return this.port.connections.has(id)
   }
 
-  /** The end of a session outlives its client: what the session owns has to go. */
+  /** A closeSession is never stale: the session's ephemeral znodes must be deleted. */
   private isStale(cnxn: ClientCnxn, { type }: Request, waited: Millis): boolean {
     if (type === OpCode.closeSession) return false
     const { staleConnectionCheck, staleLatencyCheck } = this.settings

@@ -1,4 +1,4 @@
-/** What an operator may set to hold clients back. Plain data; the defaults are ZooKeeper's. */
+/** The settings of the connection throttle and the request throttle. */
 import type { Millis } from '../../kernel/index.ts'
 
 /** `connection_throttle_*`, by the names of the admin guide. */
@@ -8,13 +8,16 @@ export interface ConnectionThrottleSettings {
   /** Every `fillTime` ms, `fillCount` tokens come back. */
   readonly fillTime: Millis
   readonly fillCount: number
-  /** How often the chance of a refusal may change, in ms; -1 for no refusals by chance. */
+  /** How often the drop probability may change, in ms. -1 turns random drops off. */
   readonly freezeTime: Millis
-  /** By how much the chance rises while no token is left, and falls while at most `decreaseRatio` of them are in use. */
+  /**
+   * The drop probability rises while no token is left, and falls while at most `decreaseRatio` of
+   * the tokens are in use.
+   */
   readonly dropIncrease: number
   readonly dropDecrease: number
   readonly decreaseRatio: number
-  /** What a connection costs, by what it asks for; 1 for all when not set. */
+  /** The tokens that each kind of connection costs. Null means 1 for all. */
   readonly weights: {
     readonly globalSession: number
     readonly renewedSession: number
@@ -36,15 +39,22 @@ export const NO_CONNECTION_THROTTLE: ConnectionThrottleSettings = {
 
 /** `request_throttle_*` and `throttled_op_wait_time`, by the names of the admin guide. */
 export interface RequestThrottleSettings {
-  /** How many requests of this server's clients are worked on at a time; the others wait. 0 for any number. */
+  /**
+   * How many requests of this server's clients are worked on at a time; the others wait. 0 for any
+   * number.
+   */
   readonly maxRequests: number
-  /** Whether a request that has become stale while it waited is dropped, and its connection closed. */
+  /**
+   * Whether a request that has become stale while it waited is dropped, and its connection closed.
+   */
   readonly dropStale: boolean
-  /** Stale is a request whose client has gone. */
+  /** Whether a request is stale if its client has disconnected. */
   readonly staleConnectionCheck: boolean
-  /** Stale is a request that has waited longer than its session may be silent. */
+  /** Whether a request is stale if it has waited longer than its session timeout. */
   readonly staleLatencyCheck: boolean
-  /** A request that has waited longer than this many ms is answered with THROTTLEDOP; 0 for never. */
+  /**
+   * A request that has waited longer than this many ms is answered with THROTTLEDOP; 0 for never.
+   */
   readonly throttledOpWaitTime: Millis
 }
 

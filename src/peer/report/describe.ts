@@ -16,7 +16,7 @@ import type { DigestLog } from './digest-log.ts'
 import type { Metrics } from './metrics.ts'
 import type { ConnectionView, LeadingView, ListsView, ServerView, WatchesView } from './view.ts'
 
-/** The parts of a server that can be seen. */
+/** The parts of a server that reports read. */
 export interface Describable {
   readonly settings: PeerSettings
   readonly membership: Pick<Membership, 'configuration'> | null
@@ -31,7 +31,7 @@ export interface Describable {
   readonly digestLog: Pick<DigestLog, 'entries'>
 }
 
-/** The picture that four-letter words and metrics are made from. */
+/** Builds the view from which four-letter words and metrics are made. */
 export function describePeer(peer: Describable): ServerView {
   const { role, clients, database, settings } = peer
   const { tree } = database
@@ -107,7 +107,7 @@ function listsOf({
   }
 }
 
-/** Rounded up to whole ticks, in which silence is looked for. */
+/** The deadlines are rounded up to whole ticks, as in Java. */
 function connectionExpiry(clients: ClientPort, tickTime: Millis): [Millis, ConnectionView[]][] {
   const buckets = new Map<Millis, ConnectionView[]>()
   for (const cnxn of clients.connections.values()) {

@@ -8,8 +8,9 @@ interface Message {
 }
 
 /**
- * Keeps the last packets of each connection between a leader and a learner, and tells them when the connection breaks off: what the
- * two had said to each other often shows why. Off unless `zookeeper.messageTracker.Enabled` is set. Source: `MessageTracker`.
+ * Keeps the last packets of each connection between a leader and a learner, and logs them when the
+ * connection breaks. They often show the cause. Off unless `zookeeper.messageTracker.Enabled` is
+ * set. Source: `MessageTracker`.
  */
 export class MessageTracker {
   private readonly size: number
@@ -28,7 +29,7 @@ export class MessageTracker {
     if (this.size > 0) this.keep(connection, 'received', packet, now)
   }
 
-  /** The connection has ended as it should not. Adds a line to the log, if there is anything to tell. */
+  /** Logs the last packets of a connection that has broken. */
   tell(connection: ConnectionId, now: Now, out: PeerEffect[]): void {
     const messages = this.messages.get(connection)
     if (messages === undefined) return

@@ -1,6 +1,6 @@
 /**
- * What a server counts. Counting is cheap (an addition), so it is always on; names are ZooKeeper's, so that the dashboards
- * made for it work. Nothing that a server does depends on these numbers. Source: `ServerMetrics`.
+ * A server's metrics. Counting is cheap, so it is always on. The names are ZooKeeper's, so that
+ * existing dashboards work. The server's behaviour never depends on them. Source: `ServerMetrics`.
  */
 import { Prng } from '../../kernel/index.ts'
 import { type WatchEvent, type WatchedChange, Watches } from '../../watches/index.ts'
@@ -10,25 +10,25 @@ import { OpCode, type OpCodeName } from '../../wire/index.ts'
 export class Counter {
   value = 0
 
-  /** Counts up. */
   add(amount = 1): void {
     this.value += amount
   }
 
-  /** Back to 0. */
   reset(): void {
     this.value = 0
   }
 }
 
-/** Smallest, greatest, mean and number of values, all 0 before the first. Source: `AvgMinMaxCounter`. */
+/**
+ * Smallest, greatest, mean and number of values, all 0 before the first. Source:
+ * `AvgMinMaxCounter`.
+ */
 export class Summary {
   count = 0
   total = 0
   min = 0
   max = 0
 
-  /** Takes in one value, in the unit of its name. */
   add(value: number): void {
     if (this.count === 0 || value < this.min) this.min = value
     if (this.count === 0 || value > this.max) this.max = value
@@ -36,7 +36,6 @@ export class Summary {
     this.count++
   }
 
-  /** Back to 0. */
   reset(): void {
     this.count = 0
     this.total = 0
@@ -49,8 +48,8 @@ export class Summary {
 const SAMPLES = 4096
 
 /**
- * A summary that also knows its distribution, by a sample in which every value so far is equally likely to be (algorithm R).
- * Source: `AvgMinMaxPercentileCounter`.
+ * A summary with percentiles. It keeps a uniform sample of all values (reservoir sampling). Source:
+ * `AvgMinMaxPercentileCounter`.
  */
 export class Distribution extends Summary {
   private samples: number[] = []
@@ -71,7 +70,10 @@ export class Distribution extends Summary {
     this.samples = []
   }
 
-  /** The values that these shares of all values do not exceed, interpolated and rounded; 0 before the first. Source: `UniformSnapshot.getValue`. */
+  /**
+   * The quantiles for these fractions, interpolated and rounded. 0 before the first value. Source:
+   * `UniformSnapshot.getValue`.
+   */
   percentiles(shares: readonly number[]): number[] {
     const sorted = [...this.samples].sort((a, b) => a - b)
     return shares.map((share) => {
@@ -88,7 +90,7 @@ export class Metrics {
   /** By ZooKeeper's names. */
   readonly counters = new Map<string, Counter>()
   readonly summaries = new Map<string, Distribution>()
-  /** Those of which more percentiles are told. */
+  /** The summaries that report more percentiles. */
   readonly distributions = new Map<string, Distribution>()
 
   // Clients.
@@ -104,7 +106,10 @@ export class Metrics {
   /** From a request's arrival to its answer, in ms. */
   readonly readLatency = this.distribution('readlatency')
   readonly updateLatency = this.distribution('updatelatency')
-  /** Operations of clients, in total and each by itself. Pings are left out. The names are those of ZooKeeper 3.10. */
+  /**
+   * Operations of clients, in total and each by itself. Pings are left out. The names are those of
+   * ZooKeeper 3.10.
+   */
   private readonly operations = this.counter('op_count_total')
   private readonly byOperation = new Map<number, Counter>(
     COUNTED_OPERATIONS.map(({ type, name }) => [
@@ -125,12 +130,13 @@ export class Metrics {
   readonly databaseInitTime = this.summary('dbinittime')
   readonly unrecoverableErrors = this.counter('unrecoverable_error_count')
 
-  // Requests that have to wait their turn, where `request_throttle_max_requests` is set.
+  // Requests that wait because of `request_throttle_max_requests`.
   readonly throttledOps = this.counter('throttled_ops')
   readonly throttleWaits = this.counter('request_throttle_wait_count')
   readonly staleRequestsDropped = this.counter('stale_requests_dropped')
 
-  // What never happens here, told because alarms ask for it: no reply is stale, no ensemble is authenticated.
+  // What never happens here, told because alarms ask for it: no reply is stale, no ensemble is
+  // authenticated.
   readonly zeros = [
     ...['stale_requests', 'stale_replies'],
     ...[
@@ -143,7 +149,8 @@ export class Metrics {
   ].map((name) => this.counter(name))
   readonly throttleQueueTime = this.distribution('request_throttle_queue_time_ms')
 
-  // The ensemble. Times in ms; latencies are measured from the time that the leader wrote into the transaction.
+  // The ensemble. Times in ms; latencies are measured from the time that the leader wrote into the
+  // transaction.
   readonly looking = this.counter('looking_count')
   readonly electionTime = this.summary('election_time')
   readonly unavailableTime = this.summary('unavailable_time')
@@ -172,7 +179,7 @@ export class Metrics {
     this.operations.add()
   }
 
-  /** Everything back to 0: the four-letter word `srst`. */
+  /** The four-letter word `srst`. */
   reset(): void {
     for (const metrics of [this.counters, this.summaries, this.distributions])
       for (const metric of metrics.values()) metric.reset()
@@ -208,7 +215,7 @@ function counterName(operation: OpCodeName): string {
   return `op_count_${words.toLowerCase()}`
 }
 
-/** What clients ask for, without what is a part of a connection or of another request. */
+/** The operations of clients, without pings, authentication and internal operations. */
 function countedOperations(): readonly OpCodeName[] {
   const others: readonly OpCodeName[] = [
     'notification',
@@ -222,11 +229,12 @@ function countedOperations(): readonly OpCodeName[] {
   return (Object.keys(OpCode) as OpCodeName[]).filter((name) => !others.includes(name))
 }
 
-/** Where the header of an encoded transaction has its time: behind clientId, cxid and zxid. */
+/** The offset of `time` in an encoded transaction: after clientId, cxid and zxid. */
 const TIME_OFFSET = 20
 
 /**
- * How long ago the leader prepared a transaction, in ms; 0 when its clock is ahead of this server's.
+ * How long ago the leader prepared a transaction, in ms; 0 when its clock is ahead of this
+ * server's.
  * @param bytes the encoded transaction
  * @param wall this server's time of day
  */

@@ -1,6 +1,9 @@
 import type { Millis, Sid } from '../../kernel/index.ts'
 
-/** An election takes less than a second. After this long something is wrong, and the operator should know what. */
+/**
+ * An election takes less than a second. After this long something is wrong, and the operator should
+ * know what.
+ */
 const FIRST_LINE = 5000
 /** A server that runs and can be reached has sent its vote by then. */
 const VOTE_WITHIN = 1000
@@ -53,13 +56,22 @@ export class NoLeader {
     return `No leader for ${Math.round((now - this.since) / 1000)} s: ${votes}${hint}`
   }
 
-  /** A connection does not notice that its network has been cut. One that is new shows that the network works. */
+  /**
+   * A connection does not notice that its network has been cut. One that is new shows that the
+   * network works.
+   */
   private hint(silent: readonly Sid[]): string {
     const called = silent.filter((sid) => this.called.has(sid))
     if (called.length > 0)
-      return `. Connections to ${named(called)} can be made: look for a refused login above, and for a second server with the myid of this one`
+      return (
+        `. Connections to ${named(called)} can be made: look for a refused login above, ` +
+        'and for a second server with the myid of this one'
+      )
     if (silent.length === 0) return ''
-    return `. The connection to ${named(silent)} is an old one, and silent: check whether the network between the servers is cut`
+    return (
+      `. The connection to ${named(silent)} is an old one, and silent: ` +
+      'check whether the network between the servers is cut'
+    )
   }
 }
 

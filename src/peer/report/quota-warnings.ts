@@ -1,7 +1,10 @@
 import type { DataTree } from '../../tree/index.ts'
 import type { PeerEffect } from '../boundary.ts'
 
-/** Tells the log when a subtree goes beyond its quota: once, until it has been below again. Source: `ZooKeeperServer.checkQuota`. */
+/**
+ * Logs a warning when a subtree exceeds its quota, once until it falls below again. Source:
+ * `ZooKeeperServer.checkQuota`.
+ */
 export class QuotaWarnings {
   private known: ReadonlySet<string> = new Set()
 

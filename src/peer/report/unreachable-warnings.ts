@@ -1,46 +1,46 @@
 import type { Millis, Sid } from '../../kernel/index.ts'
 
-interface Trouble {
+interface Outage {
   readonly since: Millis
-  /** When the log heard of it last; null when it has not yet. */
-  told: Millis | null
+  /** When the last warning was logged, or null if none was. */
+  warnedAt: Millis | null
 }
 
-/** Servers that start together miss each other for a moment: nobody needs to hear of that. */
+/** Servers that start together miss each other for a moment. That is not worth a warning. */
 const GRACE = 1000
-/** A server that stays away is told at least this often, as long as somebody tries to reach it. */
-const RARELY = 300_000
+/** The longest time between two warnings about a server that stays unreachable. */
+const MAX_INTERVAL = 300_000
 
 /**
- * Which servers cannot be reached, for the log. An election tries again and again, so not every attempt is told: the first after
- * a second, and then one each time that the trouble has lasted twice as long.
+ * Decides when to warn about an unreachable server. An election retries all the time, so the first
+ * warning comes after a second, and the next ones each time the outage has doubled in length.
  */
 export class UnreachableWarnings {
-  private readonly troubles = new Map<Sid, Trouble>()
+  private readonly outages = new Map<Sid, Outage>()
 
   /** An attempt has failed. Returns a line for the log, or null. */
   failed(sid: Sid, reason: string, now: Millis): string | null {
-    const trouble = this.troubles.get(sid) ?? { since: now, told: null }
-    this.troubles.set(sid, trouble)
-    const { since, told } = trouble
-    const pause = told === null ? GRACE : Math.min(told - since, RARELY)
-    if (now - (told ?? since) < pause) return null
-    trouble.told = now
+    const outage = this.outages.get(sid) ?? { since: now, warnedAt: null }
+    this.outages.set(sid, outage)
+    const { since, warnedAt } = outage
+    const pause = warnedAt === null ? GRACE : Math.min(warnedAt - since, MAX_INTERVAL)
+    if (now - (warnedAt ?? since) < pause) return null
+    outage.warnedAt = now
     return `Server ${sid} cannot be reached, for ${inSeconds(now - since)} now: ${reason}`
   }
 
   /** Whether the last attempt has succeeded, or there was none. */
   isReachable(sid: Sid): boolean {
-    return !this.troubles.has(sid)
+    return !this.outages.has(sid)
   }
 
   /** An attempt has succeeded. Returns a line for the log, or null. */
   reached(sid: Sid, now: Millis): string | null {
-    const trouble = this.troubles.get(sid)
-    this.troubles.delete(sid)
-    return (trouble?.told ?? null) === null
+    const outage = this.outages.get(sid)
+    this.outages.delete(sid)
+    return (outage?.warnedAt ?? null) === null
       ? null
-      : `Server ${sid} can be reached again, after ${inSeconds(now - (trouble?.since ?? now))}`
+      : `Server ${sid} can be reached again, after ${inSeconds(now - (outage?.since ?? now))}`
   }
 }
 

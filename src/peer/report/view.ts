@@ -1,6 +1,6 @@
 /**
- * What a server tells about itself: one read-only picture, taken when somebody asks. Four-letter words, the AdminServer and
- * metrics are pure functions of it (`operations/`).
+ * A read-only view of a server, taken on request. Four-letter words, the AdminServer and metrics
+ * are pure functions of it (`operations/`).
  */
 
 import type { Epoch, Millis, SessionId, Sid, Zxid } from '../../kernel/index.ts'
@@ -8,22 +8,30 @@ import type { QuotaUse } from '../../tree/index.ts'
 import type { PeerSettings } from '../settings.ts'
 import type { Metrics } from './metrics.ts'
 
-/** What `srvr` calls the server's mode; null while it serves nobody: starting, looking for a leader or synchronising. */
+/** The mode that `srvr` prints. */
 export type ServerMode = 'standalone' | 'leader' | 'follower' | 'observer' | 'read-only'
 
 /** A server as an operator sees it at one moment. */
 export interface ServerView {
   readonly settings: PeerSettings
   readonly mode: ServerMode | null
-  /** What the server is and how far it has come, such as `following - broadcast`. Source: `QuorumPeer.getDetailedPeerState`. */
+  /**
+   * The role and its phase, such as `following - broadcast`. Source:
+   * `QuorumPeer.getDetailedPeerState`.
+   */
   readonly peerState: string
   /** The leader that this server follows or is; null when there is none. */
   readonly leader: Sid | null
-  /** When the server began to serve, on the clock of `Now.elapsed`; meaningless while it does not. */
+  /**
+   * When the server began to serve, on the clock of `Now.elapsed`; meaningless while it does not.
+   */
   readonly servingSince: Millis
   /** The last transaction that was applied to the tree. */
   readonly lastZxid: Zxid
-  /** The two epochs on its disk: the one that it has promised to follow, and the one whose history it has. */
+  /**
+   * The two epochs on its disk: the one that it has promised to follow, and the one whose history
+   * it has.
+   */
   readonly epochs: { readonly accepted: Epoch; readonly current: Epoch }
   readonly tree: TreeView
   readonly traffic: TrafficView
@@ -37,40 +45,52 @@ export interface ServerView {
   readonly leading: LeadingView | null
   /** The ensemble's configuration as text (`formatConfiguration`); null for a standalone server. */
   readonly membership: string | null
-  /** Phase of the protocol: election, discovery, synchronization or broadcast; empty for a standalone server. */
+  /**
+   * Phase of the protocol: election, discovery, synchronization or broadcast; empty for a
+   * standalone server.
+   */
   readonly zabState: string
-  /** The last durable snapshot of this life, `at` in ms since 1970; null before the first. */
+  /**
+   * The last durable snapshot of this process, with `at` in ms since 1970. Null before the first.
+   */
   readonly lastSnapshot: { readonly zxid: Zxid; readonly at: Millis } | null
   /** Syncs of the log that took longer than `fsync.warningthresholdms`. */
   readonly slowSyncs: number
-  /** Counters and summaries, as they are at the moment of looking. */
+  /** The live counters and summaries. */
   readonly metrics: Metrics
   readonly traceMask: bigint
-  /** Long lists: made only when somebody asks. */
+  /** Long lists, which are built only on demand. */
   readonly lists: ListsView
 }
 
-/** What can be as long as there are sessions, ephemerals or watches. */
+/** Lists that grow with the number of sessions, ephemeral znodes or watches. */
 export interface ListsView {
   /**
-   * Sessions by the moment at which they expire, on the clock of `Now.elapsed`; null for a learner, which does not know.
+   * Sessions by the moment at which they expire, on the clock of `Now.elapsed`; null for a learner,
+   * which does not know.
    */
   readonly sessionExpiry: () => readonly (readonly [Millis, readonly SessionId[]])[] | null
   /** The sessions of the whole ensemble with their timeouts. */
   readonly globalSessions: () => readonly (readonly [SessionId, Millis])[]
   /** The ephemeral nodes of every session that has any. */
   readonly ephemerals: () => readonly (readonly [SessionId, readonly string[]])[]
-  /** Connections by the moment at which they would be closed for silence, with their sessions (0 for none). */
+  /**
+   * Connections by the moment at which they would be closed for silence, with their sessions (0 for
+   * none).
+   */
   readonly connectionExpiry: () => readonly (readonly [Millis, readonly ConnectionView[]])[]
   /** Who watches what, with whom. */
   readonly watches: () => WatchesView
-  /** What this leader has proposed and not committed yet, the oldest first, with the servers that have it on disk; empty unless it leads. */
+  /** The leader's uncommitted proposals, oldest first, each with the servers that have acked it. */
   readonly proposals: () => readonly (readonly [Zxid, readonly Sid[]])[]
   /** Digests of the tree after certain transactions, the oldest first. */
   readonly digests: () => readonly { readonly zxid: Zxid; readonly digest: bigint }[]
 }
 
-/** The table of data watches: of existence, of data, and this half of persistent ones. Source: `DataTree.getWatches`. */
+/**
+ * The table of data watches: of existence, of data, and this half of persistent ones. Source:
+ * `DataTree.getWatches`.
+ */
 export interface WatchesView {
   readonly connections: number
   readonly paths: number
@@ -79,7 +99,7 @@ export interface WatchesView {
   readonly bySession: readonly (readonly [SessionId, readonly string[]])[]
 }
 
-/** How much its database holds. */
+/** The size of the database. */
 export interface TreeView {
   readonly znodes: number
   /** Bytes of paths and data. Source: `DataTree.approximateDataSize`. */
@@ -87,24 +107,27 @@ export interface TreeView {
   readonly ephemerals: number
   /** Data and child watches. */
   readonly watches: number
-  /** Quotas by the first name of their paths. */
+  /** Quotas by the first component of their paths. */
   readonly quotas: ReadonlyMap<string, QuotaUse>
 }
 
-/** Counted since the server started to serve; latencies are in ms from a request's arrival to its reply. */
+/**
+ * Counted since the server started to serve; latencies are in ms from a request's arrival to its
+ * reply.
+ */
 export interface TrafficView {
   readonly packetsReceived: number
   readonly packetsSent: number
-  /** Requests that are under way. */
+  /** Requests in flight. */
   readonly outstanding: number
   readonly latency: LatencyView
-  /** Clients that gave credentials which were not accepted. */
+  /** The number of failed authentications. */
   readonly authFailed: number
   /** Bytes of answers; -1 before the first. */
   readonly responseSize: SizesView
 }
 
-/** Bytes of the last, the smallest and the greatest; -1 before the first. Source: `BufferStats`. */
+/** The last, smallest and largest size in bytes. -1 before the first. Source: `BufferStats`. */
 export interface SizesView {
   readonly last: number
   readonly min: number
@@ -133,13 +156,15 @@ export interface ConnectionView {
   readonly session: ConnectionSessionView | null
 }
 
-/** The session of a connection, and how its requests have fared. */
+/** The session of a connection, and the statistics of its requests. */
 export interface ConnectionSessionView {
   readonly sessionId: SessionId
   readonly timeout: Millis
   /** When the connection was made, in ms since 1970. */
   readonly established: Millis
-  /** Short form of the last operation, such as `GETD`. Source: `Request.op2String`, `ServerCnxn`. */
+  /**
+   * Short form of the last operation, such as `GETD`. Source: `Request.op2String`, `ServerCnxn`.
+   */
   readonly lastOperation: string
   /** The client's number of its last request. */
   readonly lastCxid: number

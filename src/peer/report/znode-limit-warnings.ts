@@ -1,7 +1,10 @@
 import { MAX_ZNODES } from '../../tree/index.ts'
 import type { PeerEffect } from '../boundary.ts'
 
-/** Tells the operator that the tree is getting full, at nine tenths and at the end, once each until there is room again. */
+/**
+ * Tells the operator that the tree is getting full, at nine tenths and at the end, once each until
+ * there is room again.
+ */
 export class ZnodeLimitWarnings {
   private told: 0 | 1 | 2 = 0
 

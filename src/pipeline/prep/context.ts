@@ -6,13 +6,13 @@ import type { ChangeRecord, OutstandingChanges } from '../outstanding-changes.ts
 import type { ChangingEnsemble, RequestRules } from '../rules.ts'
 import { refuse } from './failure.ts'
 
-/** What one request is prepared against, and for whom. */
+/** The state against which a request is prepared, and the client that sent it. */
 export interface PrepContext {
   readonly database: ZKDatabase
   readonly changes: OutstandingChanges
   readonly sessions: SessionTracker
   readonly rules: RequestRules
-  /** Null on a server that stands alone. */
+  /** Null on a standalone server. */
   readonly ensemble: ChangingEnsemble | null
   /** The zxid that the transaction will have. */
   readonly zxid: Zxid
@@ -23,13 +23,19 @@ export interface PrepContext {
   readonly elapsed: Millis
 }
 
-/** The session must live and belong to whoever sent the request. Source: `SessionTrackerImpl.checkSession`. */
+/**
+ * Refuses unless the session is alive and the request comes from its owner. Source:
+ * `SessionTrackerImpl.checkSession`.
+ */
 export function requireSession(context: PrepContext): void {
   const verdict = context.sessions.checkSession(context.sessionId, context.owner)
   if (verdict !== 'ok') refuse(verdict)
 }
 
-/** The session must be one that the whole ensemble knows: it is to own a node. Source: `SessionTracker.checkGlobalSession`. */
+/**
+ * Like {@link requireSession}, but refuses a local session, which cannot own a znode. Source:
+ * `SessionTracker.checkGlobalSession`.
+ */
 export function requireGlobalSession(context: PrepContext): void {
   const verdict = context.sessions.checkGlobalSession(context.sessionId, context.owner)
   if (verdict !== 'ok') refuse(verdict)
@@ -49,13 +55,19 @@ export function requirePermission(
   if (!context.rules.access.permits(acl, permission, context.authInfo)) refuse('NOAUTH')
 }
 
-/** The version after the change; -1 matches every version. Source: `PrepRequestProcessor.checkAndIncVersion`. */
+/**
+ * The version after the change; -1 matches every version. Source:
+ * `PrepRequestProcessor.checkAndIncVersion`.
+ */
 export function nextVersion(current: number, expected: number): number {
   if (expected !== -1 && expected !== current) refuse('BADVERSION')
   return (current + 1) | 0
 }
 
-/** The parent of a path that a client gave, if it can have one. Source: `PrepRequestProcessor.validatePathForCreate`. */
+/**
+ * The parent of a path that a client gave, if it can have one. Source:
+ * `PrepRequestProcessor.validatePathForCreate`.
+ */
 export function requireParent(path: string): string {
   const slash = path.lastIndexOf('/')
   if (slash === -1 || path.includes('\0')) refuse('BADARGUMENTS')

@@ -1,6 +1,6 @@
 import { KeeperErrorCode, type KeeperErrorName } from '../../wire/index.ts'
 
-/** A request that may not be carried out: the client gets the code. Thrown while preparing, caught by the prep processor. */
+/** Thrown while a request is prepared. The prep processor turns it into an error transaction. */
 export class Refusal extends Error {
   readonly code: number
   constructor(name: KeeperErrorName) {
@@ -11,7 +11,7 @@ export class Refusal extends Error {
 
 const prepared = new Map<KeeperErrorName, Refusal>()
 
-/** Refuses the request. One object per code: a stack trace for each wrong version would cost more than the write. */
+/** Refuses the request. The errors are cached, because a stack trace costs more than a write. */
 export function refuse(name: KeeperErrorName): never {
   let refusal = prepared.get(name)
   if (refusal === undefined) {

@@ -3,9 +3,10 @@ import type { PrepContext } from './context.ts'
 import { refuse } from './failure.ts'
 
 /**
- * A write must not take its subtree beyond a hard limit. It is compared with what the tree holds now, as Java does it: writes
- * that are in flight together may overshoot together, and so may the operations of one multi. Source: `ZooKeeperServer.checkQuota`.
- * Beyond the number of znodes that a server can hold nothing is created, whether or not quotas are enforced.
+ * A write must not take its subtree beyond a hard limit. It is compared with what the tree holds
+ * now, as Java does it: writes that are in flight together may overshoot together, and so may the
+ * operations of one multi. Source: `ZooKeeperServer.checkQuota`. Beyond the number of znodes that a
+ * server can hold nothing is created, whether or not quotas are enforced.
  *
  * @param nodes how many nodes the write adds
  * @param bytes how many bytes of data it adds, negative when it takes some away

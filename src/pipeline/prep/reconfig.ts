@@ -14,9 +14,10 @@ import { refuse } from './failure.ts'
 const CONFIG_NODE = '/zookeeper/config'
 
 /**
- * Changes the members of the ensemble. The new configuration is written into a znode like any data, and its version is the zxid
- * of this transaction. The order of the checks is what clients see. Source: `PrepRequestProcessor.pRequest2Txn`,
- * case reconfig. Throws `JuteError` for a request that cannot be read.
+ * Changes the members of the ensemble. The new configuration is written into a znode like any data,
+ * and its version is the zxid of this transaction. The order of the checks is what clients see.
+ * Source: `PrepRequestProcessor.pRequest2Txn`, case reconfig. Throws `JuteError` for a request that
+ * cannot be read.
  */
 export function prepareReconfig(context: PrepContext, payload: Uint8Array): Txn {
   const { rules, ensemble, changes, zxid } = context

@@ -2,8 +2,8 @@ import type { Txn } from '../../wire/index.ts'
 import type { PrepContext } from './context.ts'
 
 /**
- * The leader tracks a session as soon as it prepares the createSession. The database learns of the session only when that transaction
- * is applied.
+ * The leader tracks a session as soon as it prepares the createSession. The database learns of the
+ * session only when that transaction is applied.
  */
 export function prepareCreateSession(context: PrepContext, timeOut: number): Txn {
   context.sessions.trackSession(context.sessionId, timeOut, context.elapsed)
@@ -12,9 +12,10 @@ export function prepareCreateSession(context: PrepContext, timeOut: number): Txn
 }
 
 /**
- * The transaction that closes a session lists all the ephemeral nodes to delete with it: those in the tree, minus those that are about
- * to be deleted, plus those that are about to be created. From here on the session is closing, and the leader accepts no more requests
- * from it. Otherwise an ephemeral node prepared after this list was made would outlive its session (ZOOKEEPER-1208).
+ * The transaction that closes a session lists all the ephemeral nodes to delete with it: those in
+ * the tree, minus those that are about to be deleted, plus those that are about to be created. From
+ * here on the session is closing, and the leader accepts no more requests from it. Otherwise an
+ * ephemeral node prepared after this list was made would outlive its session (ZOOKEEPER-1208).
  * Source: `PrepRequestProcessor.pRequest2Txn`, case closeSession.
  */
 export function prepareCloseSession(context: PrepContext): Txn {

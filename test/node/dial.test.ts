@@ -1,4 +1,4 @@
-/** How a server is called that has several addresses. */
+/** Connecting to a server that has several addresses. */
 import { once } from 'node:events'
 import net from 'node:net'
 import { expect, it, onTestFinished } from 'vitest'
@@ -7,7 +7,7 @@ import { freePorts, until } from '../support/servers.ts'
 
 const CUT_OFF = { host: '10.0.0.2', port: 2888 }
 
-/** Calls server 2 at an address whose network is cut, so that nothing comes back, and at this port. */
+/** Connects to server 2 at two addresses: a partitioned one that never responds, and this port. */
 function call(port: number, timeout: number) {
   const seen = { dialled: 0, outcome: '' }
   new Dial([{ host: '127.0.0.1', port }, CUT_OFF], timeout, {
@@ -27,7 +27,7 @@ function call(port: number, timeout: number) {
   return seen
 }
 
-it('an address that refuses is tried again while another one keeps silent: a new leader is about to open its port', async () => {
+it('retries an address that refuses while another one is silent', async () => {
   const [port = 0] = await freePorts(1)
   const seen = call(port, 60_000)
   await until('both addresses have been tried', () => seen.dialled >= 2)
@@ -39,7 +39,7 @@ it('an address that refuses is tried again while another one keeps silent: a new
   )
 })
 
-it('a call that fails says of each address what was wrong', async () => {
+it('reports the failure of each address', async () => {
   const [port = 0] = await freePorts(1)
   const seen = call(port, 300)
   expect(await until('the call is over', () => seen.outcome !== '' && seen.outcome)).toBe(

@@ -1,4 +1,4 @@
-/** What the log of a real server says when other servers are the trouble. */
+/** What a real server logs when it has trouble with other servers. */
 import fs from 'node:fs'
 import net from 'node:net'
 import os from 'node:os'
@@ -10,7 +10,9 @@ import { createPeer } from '../../src/peer/index.ts'
 import { encodeInitialMessage } from '../../src/wire/index.ts'
 import { freePorts, until } from '../support/servers.ts'
 
-/** Starts server 1 of three; nobody answers for the others. Returns its log and its election port. */
+/**
+ * Starts server 1 of three; nobody answers for the others. Returns its log and its election port.
+ */
 async function startAlone(): Promise<{
   readonly log: readonly string[]
   readonly electionPort: number

@@ -54,7 +54,7 @@ Node count: 7
     expect(ask('stat')).toBe([version, ...clients, ...rest].join('\n'))
   })
 
-  it('cons tells more of a connection with a session', () => {
+  it('cons shows more details for a connection with a session', () => {
     const detail =
       'sid=0x1000025d7b50000,lop=ADDW,est=1795169100215,to=10000,lcxid=0x6,lzxid=0x3,lresp=2493827,llat=1,minlat=0,avglat=6,maxlat=30'
     expect(ask('cons')).toBe(
@@ -176,7 +176,7 @@ Connections Sets (1)/(2):
 })
 
 describe('the words that change something', () => {
-  it('srst and crst say so and ask for it', () => {
+  it('srst and crst confirm the reset and return its action', () => {
     const answer = (word: string) => answerWord(word, nothing, '*', standalone, facts)
     expect(answer('srst')).toEqual({
       text: 'Server stats reset.\n',
@@ -188,7 +188,7 @@ describe('the words that change something', () => {
     })
   })
 
-  it('gtmk tells the trace mask, stmk sets the one behind it', () => {
+  it('gtmk returns the trace mask, and stmk sets it', () => {
     expect(ask('gtmk')).toBe('306')
     const mask = Uint8Array.of(0, 0, 0, 0, 0, 0, 1, 0x32)
     expect(answerWord('stmk', mask, '*', standalone, facts)).toEqual({
@@ -217,7 +217,7 @@ describe('a server without a leader', () => {
     expect(ask(word, electing)).toBe('This ZooKeeper instance is not currently serving requests\n')
   })
 
-  it('is alive, and neither read-only nor not', () => {
+  it('answers ruok with imok, and isro with null', () => {
     expect(ask('ruok', electing)).toBe('imok')
     expect(ask('isro', electing)).toBe('null')
     expect(ask('envi', electing)).toMatch(/^Environment:\n/)
@@ -238,7 +238,7 @@ describe('the whitelist', () => {
     expect(isAllowed('isro', '', true)).toBe(true)
   })
 
-  it('refuses in words', () => {
+  it('replies to a refused word with a sentence', () => {
     const refused = answerWord('ruok', nothing, 'srvr', standalone, facts)
     expect(refused).toEqual({ text: 'ruok is not executed because it is not in the whitelist.\n' })
   })

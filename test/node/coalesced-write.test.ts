@@ -1,9 +1,9 @@
 import { once } from 'node:events'
 import net from 'node:net'
 import { expect, it } from 'vitest'
-import { writeJoined } from '../../src/node/net/coalesced-write.ts'
+import { writeCoalesced } from '../../src/node/net/coalesced-write.ts'
 
-it('what waits in the socket of a slow reader is not overwritten by writes to other sockets', async () => {
+it('bytes queued for a slow reader are not overwritten by writes to other sockets', async () => {
   const server = net.createServer().listen(0, '127.0.0.1')
   await once(server, 'listening')
   const pairs: { reader: net.Socket; writer: net.Socket; sent: Uint8Array[] }[] = []
@@ -13,15 +13,15 @@ it('what waits in the socket of a slow reader is not overwritten by writes to ot
     pairs.push({ reader, writer, sent: [] })
   }
   server.close()
-  // Until every socket has been full for a while. Each piece has a content of its own.
+  // Until every socket has been full for a while. Each chunk has a content of its own.
   for (let count = 0; pairs.some(({ writer }) => writer.writableLength < 1 << 20); count++) {
     for (const [i, { writer, sent }] of pairs.entries()) {
-      const pieces = [
+      const chunks = [
         Buffer.alloc(1 + ((count * 7919) % 300_000), `${i}:${count},`),
         Buffer.from(`end of ${count}`),
       ]
-      sent.push(...pieces)
-      writeJoined(writer, pieces, Buffer.concat(pieces).length)
+      sent.push(...chunks)
+      writeCoalesced(writer, chunks, Buffer.concat(chunks).length)
     }
   }
   for (const { reader, writer, sent } of pairs) {

@@ -1,6 +1,7 @@
 /**
- * Whole servers. The disk of a leader's snapshots hangs, that of its log does not. The leader is cut off with writes that no other
- * server has, the others go on without it, and when it comes back it is told to cut them off.
+ * The leader's snapshot disk hangs while its log disk works. The leader is partitioned with writes
+ * that no other server has. The others go on without it, and when it rejoins it must truncate those
+ * writes.
  */
 import { describe, expect, it } from 'vitest'
 import type { Peer } from '../../src/peer/index.ts'
@@ -19,7 +20,10 @@ interface Case {
   readonly seeds: readonly bigint[]
 }
 
-/** How many of the writes that were never committed are in the old leader's tree in the end, and how many trees differ. */
+/**
+ * How many of the writes that were never committed are in the old leader's tree in the end, and how
+ * many trees differ.
+ */
 function comeBack(seed: bigint, { hangs, finished, data }: Case) {
   const ensemble = wholeEnsemble(seed, { snapCount: 8 })
   const { world } = ensemble
@@ -84,7 +88,7 @@ function comeBack(seed: bigint, { hangs, finished, data }: Case) {
   }
 }
 
-describe('what a leader has logged alone and was told to cut off', () => {
+describe('uncommitted writes that a former leader must truncate', () => {
   const cases: readonly (readonly [string, Case])[] = [
     [
       'a snapshot that is due while the log is cut',

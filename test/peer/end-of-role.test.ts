@@ -20,7 +20,7 @@ function settled(ensemble: Ensemble): boolean {
 }
 
 describe('a transaction of an unknown type', () => {
-  it('costs the connection to the leader that sends it, and neither the log nor the process', () => {
+  it('closes the connection to the leader, and harms neither the log nor the process', () => {
     const ensemble = wholeEnsemble(1n)
     const { world } = ensemble
     const leader = ensemble.leader() as Member
@@ -73,15 +73,16 @@ describe('SIGTERM', () => {
 })
 
 describe('the last transactions of an epoch', () => {
-  it('are in the memory of the leader too, when the counter is used up while they are applied', () => {
+  it('reach the memory of the leader when the counter overflows while they are applied', () => {
     const ensemble = wholeEnsemble(1n)
     const { world } = ensemble
     const leader = ensemble.leader() as Member
     useUpCounter(ensemble, leader, 0xfffffffan)
     const client = new HandClient(ensemble)
     const first = client.connect(leader)
-    // While the leader's disk writes one transaction, two more come, and are committed together. The first of them is a session
-    // whose client has sent a request already, and that one gets the number that is never given.
+    // While the leader's disk writes one transaction, two more arrive and are committed together.
+    // The first opens a session whose client has already sent a request. That request gets the
+    // counter value that is never used.
     const { name } = follower(ensemble)
     world.crash(name, 'kill')
     world.diskOf(leader.name).slowness = 100
@@ -130,7 +131,7 @@ describe('the last transactions of an epoch', () => {
   })
 })
 
-/** Nobody writes four thousand million transactions for a test: all servers are told that it has happened. */
+/** Sets the zxid counter of all servers, in place of four billion transactions. */
 function useUpCounter(ensemble: Ensemble, leader: Member, counter: bigint): void {
   const lastZxid = makeZxid(leader.serving?.epoch as bigint, counter)
   for (const { server } of ensemble.members) {
