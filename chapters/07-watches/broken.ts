@@ -4,7 +4,7 @@ import type { BrokenRules } from '../support/broken.ts'
 const WATCH_TABLES = 'src/watches/watch-tables.ts'
 
 const TELL =
-  'for (const change of result.changes) for (const event of this.watches.fire(change)) this.tell(change, event, zxid)'
+  'for (const change of result.changes) for (const event of this.watches.fire(change)) this.notifyIfReadable(change, event, zxid)'
 const ANSWER =
   'if (request !== null && request.connection !== 0) this.answerWrite(request, transaction, result)'
 
