@@ -1,4 +1,4 @@
-/** Writes `docs/settings.md` anew from the server's own table: `npm run settings`. A test compares the two. */
+/** `npm run settings` regenerates `docs/settings.md`. A test checks that the page is current. */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { settingsPage } from './settings/page.ts'

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
 import { clientSettings } from '../../src/node/config/client-settings.ts'
 import { ConfigErrors, InvalidConfiguration } from '../../src/node/config/errors.ts'
-import { staticKeys } from '../../src/node/config/schema.ts'
+import { readSettings } from '../../src/node/config/read-settings.ts'
 import { DEFAULT_CLIENT_SETTINGS } from '../../src/peer/index.ts'
 
 const PROVIDER = {
@@ -21,19 +21,21 @@ function jaas(text: string): Record<string, string> {
 
 function read(properties: Record<string, string>, keys: Record<string, string> = {}) {
   const warnings: string[] = []
-  const faults = new ConfigErrors('zoo.cfg')
-  const settings = clientSettings(
-    staticKeys.parse({ dataDir: '/d', ...keys }),
-    new Map(Object.entries(properties)),
-    faults,
-    (message) => warnings.push(message),
-  )
-  faults.throwIfAny()
+  const errors = new ConfigErrors('zoo.cfg')
+  const warn = (message: string) => warnings.push(message)
+  const lines = Object.entries({ dataDir: '/d', ...keys }).map(([key, value]) => ({
+    key,
+    value,
+    line: 1,
+  }))
+  const flags = new Map(Object.entries(properties))
+  const settings = clientSettings(readSettings(lines, flags, errors, warn), flags, errors, warn)
+  errors.throwIfAny()
   return { settings, warnings }
 }
 
 describe('settings about clients', () => {
-  it('are those of ZooKeeper when nothing is said', () => {
+  it("have ZooKeeper's defaults", () => {
     const { settings, warnings } = read({})
     expect(DEFAULT_CLIENT_SETTINGS).toMatchObject(settings)
     expect(warnings).toEqual([])
@@ -82,7 +84,7 @@ describe('settings about clients', () => {
     })
   })
 
-  it('without the prefix zookeeper. have no effect in zoo.cfg, where every unknown key gets it', () => {
+  it('are not read with the prefix zookeeper. if Java reads them without it', () => {
     const { settings } = read({
       'zookeeper.readonlymode.enabled': 'true',
       'zookeeper.znode.container.checkIntervalMs': '1',
@@ -92,17 +94,17 @@ describe('settings about clients', () => {
 
   it.each([
     ['an unknown hash', { 'zookeeper.DigestAuthenticationProvider.digestAlg': 'MD5' }],
-    ['authentication that no scheme can give', { 'zookeeper.enforce.auth.enabled': 'true' }],
+    ['enforced authentication without a scheme', { 'zookeeper.enforce.auth.enabled': 'true' }],
     [
-      'a scheme that nobody can have',
+      'an unknown scheme',
       { 'zookeeper.enforce.auth.enabled': 'true', 'zookeeper.enforce.auth.schemes': 'digset' },
     ],
     ['SASL demanded without its provider', { 'zookeeper.sessionRequireClientSASLAuth': 'true' }],
-  ])('are no settings with %s', (_what, properties) =>
+  ])('are refused with %s', (_what, properties) =>
     expect(() => read(properties)).toThrow(InvalidConfiguration),
   )
 
-  it('that demand SASL without users shut everybody out, with a warning', () => {
+  it('warn if SASL is required but there are no users', () => {
     const { settings, warnings } = read({
       ...PROVIDER,
       'zookeeper.sessionRequireClientSASLAuth': 'true',
@@ -120,7 +122,7 @@ describe('settings about clients', () => {
     ).toEqual([])
   })
 
-  it('name providers; one that is not known is told', () => {
+  it('warn about an unknown authProvider', () => {
     const { settings, warnings } = read({
       ...PROVIDER,
       'zookeeper.authProvider.2': 'com.example.Kerberos',
@@ -129,7 +131,7 @@ describe('settings about clients', () => {
     expect(warnings).toEqual([expect.stringContaining('com.example.Kerberos')])
   })
 
-  it('know several super users of SASL', () => {
+  it('allow several SASL superusers', () => {
     const { settings } = read({
       'zookeeper.superUser': 'ada',
       'zookeeper.superUser.2': 'ben',
@@ -168,7 +170,7 @@ describe('a JAAS file', () => {
     ).toEqual(new Map())
   })
 
-  it('sets up nothing when it is empty, nor without the section, which is told', () => {
+  it('defines no users if it is empty, and warns if the section is missing', () => {
     expect(read(jaas(''))).toMatchObject({ settings: { saslUsers: null }, warnings: [] })
     expect(read(jaas('Client { x.DigestLoginModule required; };'))).toMatchObject({
       settings: { saslUsers: null },
@@ -183,17 +185,17 @@ describe('a JAAS file', () => {
       /nowhere.*create it/,
     ],
     [
-      'is no login configuration',
+      'has a syntax error',
       jaas('Server { DigestLoginModule user_x="y"; };'),
       /no login configuration/,
     ],
-    ['does not end', jaas('Server { DigestLoginModule required user_x='), /no login configuration/],
+    ['is cut off', jaas('Server { DigestLoginModule required user_x='), /no login configuration/],
     [
       'asks for Kerberos',
       jaas('Server { com.sun.security.auth.module.Krb5LoginModule required; };'),
       /Krb5LoginModule is not known/,
     ],
-  ])('that %s is no configuration', (_what, properties, message) =>
+  ])('is refused if it %s', (_what, properties, message) =>
     expect(() => read(properties)).toThrow(message),
   )
 })

@@ -16,7 +16,7 @@ const file = path.join(root, 'zoo.cfg')
 const dynamic = path.join(root, 'zoo.cfg.dynamic.100000000')
 
 interface Files {
-  /** Replaced in texts: `$` is the folder. */
+  /** A `$` in the text stands for the folder. */
   readonly cfg: string
   readonly myid?: string
   readonly dynamic?: string
@@ -34,8 +34,8 @@ function load(
   return loadConfiguration(file, environment)
 }
 
-/** The message and exit code of a configuration that nobody can run with. */
-function faultOf(files: Files): string {
+/** The exit code and message for an invalid configuration. */
+function errorOf(files: Files): string {
   try {
     load(files)
   } catch (error) {
@@ -43,7 +43,7 @@ function faultOf(files: Files): string {
       return `${error.exitCode} ${error.message.replaceAll(root, '$')}`
     throw error
   }
-  return 'no fault'
+  return 'no error'
 }
 
 const THREE = `
@@ -58,7 +58,7 @@ server.3=c:2888:3888:observer
 `
 
 describe('a standalone zoo.cfg', () => {
-  it('needs no more than a folder', () => {
+  it('needs only dataDir', () => {
     const { peer, dataDir, dataLogDir, whitelist, warnings, clientPortListenBacklog } = load({
       cfg: 'dataDir=$\n',
     })
@@ -104,7 +104,7 @@ describe('a standalone zoo.cfg', () => {
     expect(dataLogDir).toBe('/a/b')
   })
 
-  it('turns unknown keys into properties, which go before -D words', () => {
+  it('turns other keys into properties, which override -D flags', () => {
     const flags = {
       JVMFLAGS:
         '-Xmx1g -Dzookeeper.snapCount=7 -Djute.maxbuffer=0x100 -Dzookeeper.commitLogCount=900',
@@ -127,7 +127,7 @@ describe('a standalone zoo.cfg', () => {
     expect(whitelist).toBe('ruok, stat')
   })
 
-  it('may have numbers as long as Java has them, and 0 for a port that is not wanted', () => {
+  it('accepts the largest Java int, and 0 to turn a port off', () => {
     const most = 2 ** 31 - 1
     const { peer } = load({
       cfg: `dataDir=$\nclientPort=0\nsecureClientPort=0\nmaxSessionTimeout=${most}\nmaxClientCnxns=${most}\n`,
@@ -140,7 +140,7 @@ describe('a standalone zoo.cfg', () => {
     })
   })
 
-  it('is for clients of this machine alone when clientPortAddress is empty', () => {
+  it('listens on loopback if clientPortAddress is empty', () => {
     expect(
       load({ cfg: 'dataDir=$\nclientPort=2181\nclientPortAddress=\n' }).peer.clientPortAddress,
     ).toBe('127.0.0.1')
@@ -154,7 +154,7 @@ describe('a standalone zoo.cfg', () => {
     ).toEqual([400, 7, 0])
   })
 
-  it('may protect the server: each of these settings works or is named as one that does not', () => {
+  it('applies throttles and audit settings, and warns about ignored ones', () => {
     const throttles = 'connection_throttle_tokens=100\nrequest_throttle_max_requests=5\n'
     const others =
       'audit.enable=true\nenableEagerACLCheck=true\nleaderServes=no\nsnapSizeLimitInKb=1024\nsnapshot.compression.method=gz\n'
@@ -174,14 +174,14 @@ describe('a standalone zoo.cfg', () => {
     ])
   })
 
-  it('says how often a port for other servers is tried again', () => {
+  it('sets electionPortBindRetry', () => {
     expect(load({ cfg: 'dataDir=$\n' }).sockets.electionPortBindRetry).toBe(3)
     expect(
       load({ cfg: 'dataDir=$\nelectionPortBindRetry=20\n' }).sockets.electionPortBindRetry,
     ).toBe(20)
   })
 
-  it('purges nothing unless told how often, and never leaves fewer than three snapshots', () => {
+  it('purges only with an interval, and keeps at least three snapshots', () => {
     expect(load({ cfg: 'dataDir=$\n' }).autopurge).toBeNull()
     expect(load({ cfg: 'dataDir=$\nautopurge.purgeInterval=24\n' }).autopurge).toEqual({
       hours: 24,
@@ -192,7 +192,7 @@ describe('a standalone zoo.cfg', () => {
     expect(few.warnings).toEqual(['autopurge.snapRetainCount=2 is too few: keeping 3 snapshots'])
   })
 
-  it('has an AdminServer unless told otherwise', () => {
+  it('has an AdminServer by default', () => {
     const backups = { snapshotEnabled: true, restoreEnabled: false, interval: 300_000 }
     const usual = {
       address: '0.0.0.0',
@@ -234,7 +234,7 @@ describe('a standalone zoo.cfg', () => {
     })
   })
 
-  it('warns of slow syncs above a threshold, under its new name or its old', () => {
+  it('reads fsync.warningthresholdms with and without the prefix', () => {
     expect(load({ cfg: 'dataDir=$\n' }).peer.fsyncWarningThreshold).toBe(1000)
     expect(
       load({ cfg: 'dataDir=$\nfsync.warningthresholdms=20\n' }).peer.fsyncWarningThreshold,
@@ -245,13 +245,13 @@ describe('a standalone zoo.cfg', () => {
     ).toBe(30)
   })
 
-  it('falls back with a warning when a property is no number, as Java does', () => {
+  it('warns and uses the default if a property is not a number', () => {
     const { peer, warnings } = load({ cfg: 'dataDir=$\nsnapCount=many\n' })
     expect(peer.snapCount).toBe(100_000)
-    expect(warnings).toEqual(['zookeeper.snapCount=many is not a number: using 100000'])
+    expect(warnings).toEqual(['snapCount=many: not a whole number; using 100000'])
   })
 
-  it('is what one participant alone amounts to', () => {
+  it('may have a single server line', () => {
     const { peer, warnings } = load({ cfg: 'dataDir=$\nclientPort=2181\nserver.7=a:1:2\n' })
     expect(peer).toMatchObject({ ensemble: null, myid: 1n })
     expect(warnings).toEqual(['only one server is specified: running standalone'])
@@ -326,7 +326,7 @@ describe('the zoo.cfg of an ensemble', () => {
     })
   })
 
-  it('warns of an even number of voters, of a peerType that does not count and of keys without effect', () => {
+  it('warns about an even number of voters, a conflicting peerType and ignored keys', () => {
     const { warnings } = load({
       cfg: `${THREE}server.4=d:1:2\nserver.5=e:1:2\npeerType=observer\nquorum.cnxn.threads.size=1\n`,
       myid: '1',
@@ -341,9 +341,9 @@ describe('the zoo.cfg of an ensemble', () => {
 
 const NAME_A_STORE = "name a PEM or PKCS12 file with this server's key and certificate"
 
-describe('a configuration that nobody can run with', () => {
+describe('an invalid configuration', () => {
   const at = (line: number) => `2 $/zoo.cfg:${line}:`
-  const faults: readonly (readonly [string, Files, string])[] = [
+  const cases: readonly (readonly [string, Files, string])[] = [
     [
       'no dataDir',
       { cfg: 'clientPort=2181' },
@@ -360,22 +360,22 @@ describe('a configuration that nobody can run with', () => {
       `${at(2)} clientPort=70000: port out of range: choose one from 0 to 65535`,
     ],
     [
-      'half a number',
+      'a number with a unit',
       { cfg: 'dataDir=$\ntickTime=2000ms' },
       `${at(2)} tickTime=2000ms: not a whole number`,
     ],
     [
-      'no tick',
+      'a tick of 0 ms',
       { cfg: 'dataDir=$\n\ntickTime=0' },
       `${at(3)} tickTime=0: a tick must be longer than 0 ms; 2000 is usual`,
     ],
     [
-      'half a boolean',
+      'yes instead of true',
       { cfg: 'dataDir=$\nstandaloneEnabled=yes' },
       `${at(2)} standaloneEnabled=yes: choose 'true' or 'false'`,
     ],
     [
-      'another election',
+      'another election algorithm',
       { cfg: 'dataDir=$\nelectionAlg=0' },
       `${at(2)} electionAlg=0: Invalid electionAlg value. Only 3 is supported: remove the line`,
     ],
@@ -410,12 +410,12 @@ describe('a configuration that nobody can run with', () => {
       `${at(2)} standaloneEnabled=false: false, but no server line names a participant`,
     ],
     [
-      'half a server line',
+      'a server line without an election port',
       { cfg: 'dataDir=$\nserver.1=a:2888' },
       `${at(2)} server.1=a:2888: expected host:quorumPort:electionPort[:participant|observer]`,
     ],
     [
-      'one port for two',
+      'the same port for quorum and election',
       { cfg: 'dataDir=$\nserver.1=a:1:1' },
       `${at(2)} server.1=a:1:1: quorum and election port must differ`,
     ],
@@ -425,7 +425,7 @@ describe('a configuration that nobody can run with', () => {
       `${at(2)} server.1: several addresses, but multiAddress.enabled is not true: set it, or keep one address`,
     ],
     [
-      'an observer beside a server that stands alone',
+      'an observer of a standalone server',
       { cfg: 'dataDir=$\nserver.1=a:1:2\nserver.2=b:1:2:observer' },
       '2 $/zoo.cfg: observers need an ensemble: name a second participant, or set standaloneEnabled=false',
     ],
@@ -435,7 +435,7 @@ describe('a configuration that nobody can run with', () => {
       `${at(2)} no server is a participant: there is nobody to elect a leader`,
     ],
     [
-      'no limits',
+      'an initLimit of 0',
       { cfg: 'dataDir=$\nserver.1=a:1:2\nserver.2=b:1:2\nsyncLimit=5\ninitLimit=0', myid: '1' },
       `${at(5)} initLimit=0: initLimit is not set: an ensemble needs it; initLimit=10 and syncLimit=5 are usual`,
     ],
@@ -450,7 +450,7 @@ describe('a configuration that nobody can run with', () => {
       '2 $/myid: serverid abc is not a number: write one of 1, 2, 3 into it',
     ],
     [
-      'a strange myid',
+      'a myid without a server line',
       { cfg: THREE, myid: '9' },
       '1 $/myid: my id 9 is not in the list of servers (1, 2, 3): correct it, or add a line server.9=…',
     ],
@@ -465,7 +465,7 @@ describe('a configuration that nobody can run with', () => {
       `${at(2)} parameter: server.1 must be in a separate dynamic config file: move it to $/zoo.cfg.dynamic.100000000`,
     ],
     [
-      'a strange key in the dynamic file',
+      'a static key in the dynamic file',
       { cfg: `dataDir=$\ndynamicConfigFile=${dynamic}`, dynamic: 'server.1=a:1:2\ntickTime=1' },
       '2 $/zoo.cfg.dynamic.100000000:2: Unrecognised parameter: tickTime: only server, group and weight lines belong here',
     ],
@@ -475,15 +475,15 @@ describe('a configuration that nobody can run with', () => {
       "2 $/zoo.cfg.dynamic.100000000:1: dynamic file shouldn't have version inside: it is the end of the file's name; remove the line",
     ],
   ]
-  it.each(faults)('%s', (_, files, message) => {
-    expect(faultOf(files)).toBe(message)
+  it.each(cases)('%s', (_, files, message) => {
+    expect(errorOf(files)).toBe(message)
   })
 
-  it('is told all its faults at once', () => {
-    expect(faultOf({ cfg: 'clientPort=x\ntickTime=y' }).split('\n')).toHaveLength(3)
+  it('reports all errors at once', () => {
+    expect(errorOf({ cfg: 'clientPort=x\ntickTime=y' }).split('\n')).toHaveLength(3)
   })
 
-  it('may be missing altogether', () => {
+  it('reports a missing file', () => {
     expect(() => loadConfiguration(path.join(root, 'none.cfg'), {})).toThrow(
       'none.cfg file is missing: create it, or name another one',
     )

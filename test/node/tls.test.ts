@@ -504,7 +504,7 @@ describeWith(['the program openssl'], 'TLS between servers', () => {
     for (const sid of [1, 2]) await ensemble.start(sid, `sslQuorum=true\n${quorumStores()}`)
     await ensemble.start(3, lines())
     const where = `127.0.0.1:${ensemble.electionPort(1)}`
-    const told = `warn The server at ${where} ends each connection without a word: ${cause}. The log of that server says why`
+    const told = `warn The server at ${where} closes each connection without a reply: ${cause}. The log of that server says why`
     await until(
       'the warning',
       () => ensemble.logs.includes(told),

@@ -1,16 +1,19 @@
-/** Where a server keeps its data, for commands that have to work even when its zoo.cfg has been spoilt since the server was started. */
+/**
+ * Finds the data folder for commands such as `stop`, which must work even if zoo.cfg has errors.
+ */
 import { parseProperties } from '../../quorum/index.ts'
 import { ConfigErrors } from './errors.ts'
 
-/** The `dataDir` of a zoo.cfg, of which nothing else is checked. Throws {@link InvalidConfiguration} when there is none. */
+/** Reads only `dataDir`. Throws `InvalidConfiguration` if it is not set. */
 export function dataDirOf(file: string): string {
-  const faults = new ConfigErrors(file)
-  const lines = parseProperties(faults.read(file, `${file} file is missing`))
+  const errors = new ConfigErrors(file)
+  const lines = parseProperties(errors.read(file, `${file} file is missing`))
   const dataDir = lines.findLast(({ key }) => key === 'dataDir')?.value
   return (
     dataDir ||
-    faults.fail(
-      `${file}: dataDir is not set: add a line dataDir=<folder> that says where the server keeps its data`,
+    errors.fail(
+      `${file}: dataDir is not set: ` +
+        'add a line dataDir=<folder> that says where the server keeps its data',
     )
   )
 }

@@ -1,7 +1,8 @@
 /**
- * The files in which a server keeps the configuration of its ensemble when that can change: `zoo.cfg.dynamic.<version>` holds the one
- * in force, `zoo.cfg.dynamic.next` one that is proposed, and `zoo.cfg` names the first. They are as Java writes and reads them, but
- * comments in zoo.cfg stay. Source: `QuorumPeerConfig.writeDynamicConfig`, `editStaticConfig`, `backupOldConfig`.
+ * Persists the members of the ensemble after a reconfig. `zoo.cfg.dynamic.<version>` holds the
+ * current configuration, `zoo.cfg.dynamic.next` holds a proposed one, and `zoo.cfg` points to the
+ * current file. The format is Java's, but comments in zoo.cfg are kept. Source:
+ * `QuorumPeerConfig.writeDynamicConfig`, `editStaticConfig`, `backupOldConfig`.
  */
 import fs from 'node:fs/promises'
 import path from 'node:path'
@@ -10,75 +11,79 @@ import { compareTexts, parseConfiguration } from '../../quorum/index.ts'
 import type { Log } from '../log.ts'
 import { decodeText } from './text-file.ts'
 
-/** How a server that was taken out remembers its own line, which its configuration no longer has: a comment for everybody else. */
+/** A removed server keeps its own line in a comment, so that it can still open its ports. */
 const OWN_LINE = /^#own (server\.\d+)=(.*)$/m
 
-/** The line of this server in a dynamic file that says nothing of it otherwise; null when there is none. */
+/** Returns the line that a removed server has kept in its dynamic file, if any. */
 export function ownLineIn(text: string): { readonly key: string; readonly value: string } | null {
   const [, key, value] = OWN_LINE.exec(text) ?? []
   return key === undefined || value === undefined ? null : { key, value }
 }
 
-/** The file for a configuration that is proposed. */
+/** The file that holds a proposed configuration. */
 export function nextFileOf(file: string): string {
   return `${file}.dynamic.next`
 }
 
 /** Writes the files of one server. */
 export class DynamicFiles {
-  readonly #file: string
-  readonly #key: string
-  readonly #log: Log
-  /** The last line that this server had. */
-  #ownLine: string
-  #version: bigint | null = null
-  #last: Promise<void> = Promise.resolve()
+  private readonly file: string
+  private readonly key: string
+  private readonly log: Log
+  /** This server's line in the last configuration that had one. */
+  private ownLine: string
+  private version: bigint | null = null
+  private last: Promise<void> = Promise.resolve()
 
-  /** @param file its zoo.cfg @param ownLine the value of its own `server.N` */
+  /** `file` is the server's zoo.cfg, and `ownLine` is the value of its `server.N` line. */
   constructor(file: string, myid: Sid, ownLine: string, log: Log) {
-    this.#file = path.resolve(file)
-    this.#key = `server.${myid}`
-    this.#ownLine = ownLine
-    this.#log = log
+    this.file = path.resolve(file)
+    this.key = `server.${myid}`
+    this.ownLine = ownLine
+    this.log = log
   }
 
-  /** Writes both configurations, one call after the other. A folder that cannot be written to is told, and the server goes on, as in Java. */
+  /**
+   * Writes the current and the proposed configuration, after all earlier writes. If a file cannot
+   * be written, the server logs an error and continues, as in Java.
+   */
   write(configuration: string, next: string | null): Promise<void> {
-    this.#last = this.#last
-      .then(() => this.#write(configuration, next))
+    this.last = this.last
+      .then(() => this.writeNow(configuration, next))
       .catch((error: Error) =>
-        this.#log(
+        this.log(
           'error',
-          `The new configuration cannot be written down, and the next start begins with the former one: ${error.message}`,
+          'The new configuration cannot be saved, so the next start will use the previous one: ' +
+            error.message,
         ),
       )
-    return this.#last
+    return this.last
   }
 
-  async #write(configuration: string, next: string | null): Promise<void> {
-    const nextFile = nextFileOf(this.#file)
+  private async writeNow(configuration: string, next: string | null): Promise<void> {
+    const nextFile = nextFileOf(this.file)
     if (next !== null) await replace(nextFile, linesOf(next, true).join('\n'))
     const { version } = parseConfiguration(configuration)
-    if (version !== this.#version && version !== 0n)
-      await this.#putInForce(version, linesOf(configuration, false))
-    this.#version = version
+    if (version !== this.version && version !== 0n)
+      await this.writeCurrent(version, linesOf(configuration, false))
+    this.version = version
     if (next === null) await fs.rm(nextFile, { force: true })
   }
 
-  async #putInForce(version: bigint, lines: readonly string[]): Promise<void> {
-    const file = `${this.#file}.dynamic.${version.toString(16)}`
-    const own = lines.find((line) => line.startsWith(`${this.#key}=`))
-    if (own !== undefined) this.#ownLine = own.slice(this.#key.length + 1)
-    const comment = own === undefined ? [`#own ${this.#key}=${this.#ownLine}`] : []
+  private async writeCurrent(version: bigint, lines: readonly string[]): Promise<void> {
+    const file = `${this.file}.dynamic.${version.toString(16)}`
+    const own = lines.find((line) => line.startsWith(`${this.key}=`))
+    if (own !== undefined) this.ownLine = own.slice(this.key.length + 1)
+    const comment = own === undefined ? [`#own ${this.key}=${this.ownLine}`] : []
     await replace(file, [...comment, ...lines].join('\n'))
-    const bytes = await fs.readFile(this.#file)
+    const bytes = await fs.readFile(this.file)
     const text = decodeText(bytes)
-    if (!/^\s*dynamicConfigFile\b/m.test(text)) await replace(`${this.#file}.bak`, bytes)
-    await replace(this.#file, pointedAt(text, file, this.#ownLine.includes(';')))
+    if (!/^\s*dynamicConfigFile\b/m.test(text)) await replace(`${this.file}.bak`, bytes)
+    await replace(this.file, pointedAt(text, file, this.ownLine.includes(';')))
   }
 }
 
-/** Sorted, as Java has them. */
+/** Java sorts the lines too. */
 function linesOf(configuration: string, withVersion: boolean): string[] {
   return configuration
     .split('\n')
@@ -86,7 +91,9 @@ function linesOf(configuration: string, withVersion: boolean): string[] {
     .sort(compareTexts)
 }
 
-/** The static file without what the dynamic one says, and with its name. */
+/**
+ * Returns zoo.cfg without the lines that moved to the dynamic file, and with the path of that file.
+ */
 function pointedAt(text: string, file: string, hasClientAddress: boolean): string {
   const moved = hasClientAddress
     ? /^\s*(server\.|group|weight|dynamicConfigFile|peerType|clientPort(Address)?\b)/

@@ -1,73 +1,71 @@
-/** What is wrong with a configuration. */
+/** Errors in a configuration. */
 import fs from 'node:fs'
-import { decodeText, isGuessed } from './text-file.ts'
+import { decodeText, isLatin1 } from './text-file.ts'
 
-/** A configuration that no server can run with. The message has one line for each fault. */
+/** Reports a problem that does not keep the server from starting. */
+export type Warn = (message: string) => void
+
+/** A configuration with which a server cannot start. The message has one line for each error. */
 export class InvalidConfiguration extends Error {
   override name = 'InvalidConfiguration'
-  /** What the process ends with: 2, or 1 where Java fails only after it has read everything. */
+  /** 2, or 1 for the errors that Java finds only after it has parsed the files. */
   readonly exitCode: number
 
-  constructor(faults: readonly string[], exitCode = 2) {
-    super(faults.join('\n'))
+  constructor(errors: readonly string[], exitCode = 2) {
+    super(errors.join('\n'))
     this.exitCode = exitCode
   }
 }
 
-/** Collects faults and knows the line of each key, so that every message can say where. */
+/** Collects errors, and adds the file and line to each message. */
 export class ConfigErrors {
-  readonly #file: string
-  readonly #places = new Map<string, { readonly value: string; readonly line: number }>()
-  readonly #faults: string[] = []
-  readonly #guessed = new Set<string>()
+  /** The path of zoo.cfg. */
+  readonly file: string
+  private readonly locations = new Map<string, { readonly value: string; readonly line: number }>()
+  private readonly messages: string[] = []
+  private readonly latin1Files = new Set<string>()
 
   constructor(file: string) {
-    this.#file = file
+    this.file = file
   }
 
-  /** Remembers where a key stands. */
-  place(key: string, value: string, line: number): void {
-    this.#places.set(key, { value, line })
+  get isEmpty(): boolean {
+    return this.messages.length === 0
   }
 
-  /** Whether the key is in the file. */
-  knows(key: string): boolean {
-    return this.#places.has(key)
+  setLocation(key: string, value: string, line: number): void {
+    this.locations.set(key, { value, line })
   }
 
-  /** A fault of a key, at its line, or of the file when the key is not in it. */
+  /** Adds an error about a key, with the key's line if the key is in the file. */
   add(key: string, message: string): void {
-    const place = this.#places.get(key)
-    this.#faults.push(
-      place === undefined
-        ? `${this.#file}: ${message}`
-        : `${this.#file}:${place.line}: ${key}=${place.value}: ${message}`,
-    )
+    const location = this.locations.get(key)
+    if (location === undefined) this.messages.push(`${this.file}: ${message}`)
+    else this.addAt(this.file, location.line, `${key}=${location.value}: ${message}`)
   }
 
-  /** A fault at a line of a file. */
   addAt(file: string, line: number, message: string): void {
-    this.#faults.push(`${file}:${line}: ${message}`)
+    this.messages.push(`${file}:${line}: ${message}`)
   }
 
-  /** One more fault, and the end. */
+  /** Throws this error together with the earlier ones. */
   fail(message: string, exitCode = 2): never {
-    throw new InvalidConfiguration([...this.#faults, message], exitCode)
+    throw new InvalidConfiguration([...this.messages, message], exitCode)
   }
 
   throwIfAny(): void {
-    if (this.#faults.length > 0) this.throwAll()
+    if (!this.isEmpty) this.throwAll()
   }
 
   throwAll(): never {
-    throw new InvalidConfiguration(this.#faults)
+    throw new InvalidConfiguration(this.messages)
   }
 
-  /** The text of a file; one that cannot be read is the end, with `missing` as the message when there is none. */
+  /** Returns the text of a file, or throws. `missing` is the message if there is no such file. */
   read(file: string, missing: string): string {
     try {
       const bytes = fs.readFileSync(file)
-      if (isGuessed(bytes)) this.#guessed.add(file)
+      if (isLatin1(bytes)) this.latin1Files.add(file)
       return decodeText(bytes)
     } catch (error) {
       const { code, message } = error as NodeJS.ErrnoException
@@ -79,13 +77,8 @@ export class ConfigErrors {
     }
   }
 
-  /** Whether this file, which has been read, is neither UTF-8 nor UTF-16. */
-  isGuessed(file: string): boolean {
-    return this.#guessed.has(file)
-  }
-
-  /** The name of the configuration file. */
-  get file(): string {
-    return this.#file
+  /** True if {@link read} had to guess that this file is in Latin-1. */
+  wasLatin1(file: string): boolean {
+    return this.latin1Files.has(file)
   }
 }

@@ -1,32 +1,37 @@
-/** JAAS login configurations, as far as servers read them: who may log in by SASL, and with which password. */
-import type { ConfigErrors } from './errors.ts'
+/**
+ * JAAS login configurations, as far as servers read them: who may log in by SASL, and with which
+ * password.
+ */
+import type { ConfigErrors, Warn } from './errors.ts'
+import type { Settings } from './known-settings.ts'
 import type { SystemProperties } from './system-properties.ts'
 
 /** A section: modules, each with its options. `Name { module flag option="value" …; … };` */
 type Modules = readonly { readonly name: string; readonly options: ReadonlyMap<string, string> }[]
 
 /**
- * Passwords by user from the options `user_<name>="<password>"` of the server's section in the file that the property
- * `java.security.auth.login.config` names; null when no file is named, or it has no such section.
- * Source: `ServerCnxnFactory.configureSaslLogin`, `SaslServerCallbackHandler`.
+ * Passwords by user from the options `user_<name>="<password>"` of the server's section in the file
+ * that the property `java.security.auth.login.config` names; null when no file is named, or it has
+ * no such section. Source: `ServerCnxnFactory.configureSaslLogin`, `SaslServerCallbackHandler`.
  */
 export function saslUsers(
+  settings: Settings,
   properties: SystemProperties,
-  faults: ConfigErrors,
-  warn: (message: string) => void,
+  errors: ConfigErrors,
+  warn: Warn,
 ): ReadonlyMap<string, string> | null {
   const file = properties.get(FILE)
   if (file === undefined) return null
-  const sections = readJaas(file, faults)
-  const name = properties.get('zookeeper.sasl.serverconfig') ?? 'Server'
+  const sections = readJaas(file, errors)
+  const name = settings['sasl.serverconfig']
   const modules = sections.get(name)
   if (modules === undefined) {
     if (sections.size > 0 || properties.has('zookeeper.sasl.serverconfig'))
       warn(`${file} has no section ${name}: clients cannot use SASL`)
     return null
   }
-  const users = usersOf(digestOptions(file, modules, faults))
-  const superPassword = properties.get('zookeeper.SASLAuthenticationProvider.superPassword')
+  const users = usersOf(digestOptions(file, modules, errors))
+  const superPassword = settings['SASLAuthenticationProvider.superPassword']
   if (superPassword !== undefined && users.has('super')) users.set('super', superPassword)
   return users
 }
@@ -38,7 +43,7 @@ export function saslUsers(
 export function quorumLogins(
   properties: SystemProperties,
   contexts: { readonly server: string; readonly learner: string },
-  faults: ConfigErrors,
+  errors: ConfigErrors,
 ): {
   readonly users: ReadonlyMap<string, string>
   readonly username: string
@@ -46,20 +51,20 @@ export function quorumLogins(
 } {
   const file = properties.get(FILE)
   if (file === undefined)
-    return faults.fail(
+    return errors.fail(
       `quorum.auth.enableSasl=true needs a JAAS file with passwords: write JVMFLAGS="-D${FILE}=<file>" into java.env beside zoo.cfg`,
     )
-  const sections = readJaas(file, faults)
+  const sections = readJaas(file, errors)
   const options = (name: string) => {
     const modules =
       sections.get(name) ??
-      faults.fail(`${file} has no section ${name}, which quorum.auth.enableSasl=true needs: add it`)
-    return digestOptions(file, modules, faults)
+      errors.fail(`${file} has no section ${name}, which quorum.auth.enableSasl=true needs: add it`)
+    return digestOptions(file, modules, errors)
   }
   const [users, own] = [usersOf(options(contexts.server)), new Map(options(contexts.learner))]
   const [username, password] = [own.get('username'), own.get('password')]
   if (username === undefined || password === undefined)
-    return faults.fail(
+    return errors.fail(
       `${file}: section ${contexts.learner} needs username="<name>" and password="<password>", with which this server logs in`,
     )
   return { users, username, password }
@@ -68,21 +73,21 @@ export function quorumLogins(
 const FILE = 'java.security.auth.login.config'
 type Options = readonly (readonly [string, string])[]
 
-function readJaas(file: string, faults: ConfigErrors): ReadonlyMap<string, Modules> {
-  const sections = parseJaas(faults.read(file, `${file}, which ${FILE} names, is missing`))
+function readJaas(file: string, errors: ConfigErrors): ReadonlyMap<string, Modules> {
+  const sections = parseJaas(errors.read(file, `${file}, which ${FILE} names, is missing`))
   return (
     sections ??
-    faults.fail(
+    errors.fail(
       `${file} is no login configuration: write Server { <module> required user_<name>="<password>"; };`,
     )
   )
 }
 
 /** The options of a section for DIGEST-MD5; other modules, such as Kerberos, are refused. */
-function digestOptions(file: string, modules: Modules, faults: ConfigErrors): Options {
+function digestOptions(file: string, modules: Modules, errors: ConfigErrors): Options {
   const foreign = modules.find((module) => !module.name.endsWith('.DigestLoginModule'))
   if (foreign !== undefined)
-    faults.fail(
+    errors.fail(
       `${file}: ${foreign.name} is not known to this server: use org.apache.zookeeper.server.auth.DigestLoginModule`,
     )
   return modules.flatMap((module) => [...module.options])
@@ -98,7 +103,10 @@ function usersOf(options: Options): Map<string, string> {
 
 const TOKEN = /\s+|\/\/[^\n]*|\/\*.*?\*\/|"((?:[^"\\\n]|\\.)*)"|([^\s"{};=]+)|([{};=])/gsy
 
-/** The sections of a login configuration; null when the text is none. Source: `sun.security.provider.ConfigFile`. */
+/**
+ * The sections of a login configuration; null when the text is none. Source:
+ * `sun.security.provider.ConfigFile`.
+ */
 function parseJaas(text: string): ReadonlyMap<string, Modules> | null {
   const tokens: string[] = []
   let end = 0

@@ -5,15 +5,18 @@ import { decodeText } from './text-file.ts'
 
 type Environment = Readonly<Record<string, string | undefined>>
 
-/** What the environment is once the files have been read, and what of them could not be followed. */
+/**
+ * What the environment is once the files have been read, and what of them could not be followed.
+ */
 export interface AmendedEnvironment {
   readonly environment: Environment
   readonly warnings: readonly string[]
 }
 
 /**
- * Adds what `zookeeper-env.sh` and `java.env` in the folder of `zoo.cfg` say to the environment. For ZooKeeper's scripts they are pieces of
- * shell; here their assignments count, `NAME=value` with or without `export`, and any other line is named in a warning. Source: `zkEnv.sh`.
+ * Adds what `zookeeper-env.sh` and `java.env` in the folder of `zoo.cfg` say to the environment.
+ * For ZooKeeper's scripts they are pieces of shell; here their assignments count, `NAME=value` with
+ * or without `export`, and any other line is named in a warning. Source: `zkEnv.sh`.
  */
 export function withJavaEnv(zooCfg: string, environment: Environment): AmendedEnvironment {
   const amended: Record<string, string | undefined> = { ...environment }

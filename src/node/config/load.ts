@@ -1,71 +1,79 @@
-/** From a zoo.cfg and a myid file to what a server is told when it starts. */
+/** Turns zoo.cfg, myid and the environment into the configuration of a server. */
 import { randomBytes } from 'node:crypto'
 import fs from 'node:fs'
 import path from 'node:path'
-import type { PeerSettings } from '../../peer/index.ts'
+import type { EnsembleTimings, PeerSettings } from '../../peer/index.ts'
 import type { EnsembleConfiguration, QuorumServer } from '../../quorum/index.ts'
-import { type Property, parseProperties } from '../../quorum/index.ts'
+import { parseProperties } from '../../quorum/index.ts'
 import type { BackupSettings } from '../admin/backup.ts'
 import { heap } from '../heap.ts'
-import { DEFAULT_SOCKETS, type SocketSettings } from '../net/port-listener.ts'
+import type { SocketSettings } from '../net/port-listener.ts'
 import type { QuorumAuth } from '../security/quorum-auth.ts'
 import type { ServerTls } from '../security/tls.ts'
 import { type TlsRenewal, tlsRenewal } from '../security/tls-reload.ts'
 import { clientSettings } from './client-settings.ts'
-import { ConfigErrors, InvalidConfiguration } from './errors.ts'
+import { ConfigErrors, type Warn } from './errors.ts'
 import { withJavaEnv } from './java-env.ts'
-import { checkLines, checkNames, checkProperties, checkValues, tellOfBackslashes } from './lint.ts'
+import { PROMETHEUS_PROVIDER, type Settings } from './known-settings.ts'
+import {
+  checkValues,
+  warnAboutBackslashes,
+  warnAboutEncoding,
+  warnAboutLines,
+  warnAboutProperties,
+  warnAboutWhitelist,
+} from './lint.ts'
 import { quorumAuthSettings } from './quorum-auth-settings.ts'
-import { PROMETHEUS_PROVIDER, type StaticKeys, sessionTimeouts, staticKeys } from './schema.ts'
-import { readEnsemble, readReconfiguration, tellOfSharedPorts } from './server-lines.ts'
+import { readSettings, sessionTimeouts } from './read-settings.ts'
+import { readEnsemble, readReconfiguration, warnAboutSharedPorts } from './server-lines.ts'
 import { storageSettings } from './storage-settings.ts'
 import {
-  numberProperty,
+  type Environment,
+  heapWarning,
   propertiesOfEnvironment,
   type SystemProperties,
-  tellOfHeap,
 } from './system-properties.ts'
-import { ensembleTimings, trackedMessages } from './throttle-settings.ts'
 import { serverTls } from './tls-settings.ts'
 
 /** Everything that a server process needs to know. */
 export interface ServerConfiguration {
   readonly peer: PeerSettings
+  /** The value of each setting, by its name in zoo.cfg. */
+  readonly settings: Settings
   /** The folders as configured; the files are in `version-2` below them. */
   readonly dataDir: string
   readonly dataLogDir: string
-  /** `datadir.autocreate=false`: a folder that is missing keeps the server from starting, since its disk may not be mounted. */
+  /** If false, a missing folder stops the start, because its disk may not be mounted. */
   readonly dataDirAutocreate: boolean
-  /** Whether a server with an empty data folder is a new one; if not, it needs a file `initialize` to begin empty. */
+  /** If false, a server with an empty data folder needs a file `initialize` to count as new. */
   readonly dbAutocreate: boolean
-  /** -1 leaves it to the system. */
+  /** -1 means Node's default. */
   readonly clientPortListenBacklog: number
-  /** How the system treats the sockets. */
   readonly sockets: SocketSettings
-  /** Which connections are over TLS, with which keys. */
+  /** Which ports use TLS, and with which keys. */
   readonly tls: ServerTls
   /** `quorum.auth.*`; null when servers need not log in to each other. */
   readonly quorumAuth: QuorumAuth | null
-  /** Certificates that may change while the server runs; null when they are read once. */
+  /** Null if the certificates are read only once. */
   readonly tlsRenewal: TlsRenewal | null
   /** `4lw.commands.whitelist` */
   readonly whitelist: string
-  /** Old snapshots and logs are deleted every so many hours, all but this many; null for never. */
+  /** How often old files are deleted, and how many snapshots stay; null for never. */
   readonly autopurge: { readonly hours: number; readonly retain: number } | null
   /** `autopurge.snapRetainCount`: how many snapshots any purge keeps. */
   readonly retain: number
-  /** Where a follower takes observers; null for nowhere. */
+  /** The port on which a follower accepts observers, if any. */
   readonly observerMasterPort: number | null
   /** Null when `admin.enableServer=false`. */
   readonly admin: AdminSettings | null
-  /** Where Prometheus asks; null without its provider. */
+  /** Null unless the metrics provider for Prometheus is configured. */
   readonly prometheus: PrometheusSettings | null
-  /** Where it was read, and its text. */
+  /** The path and the text of zoo.cfg. */
   readonly file: string
   readonly text: string
-  /** Java's system properties: those of the environment and the unknown keys of the file. */
+  /** The `-D` flags, and the lines of zoo.cfg that Java turns into system properties. */
   readonly properties: SystemProperties
-  /** What the operator should know and what does not keep the server from running. */
+  /** Problems that do not keep the server from starting. */
   readonly warnings: readonly string[]
 }
 
@@ -73,7 +81,7 @@ export interface ServerConfiguration {
 export interface AdminSettings {
   readonly address: string
   readonly port: number
-  /** Whether somebody has asked for this port: then the server does not run without it. */
+  /** True if the port was set explicitly. Then the server does not start without it. */
   readonly isRequired: boolean
   /** The path of the commands. */
   readonly commandUrl: string
@@ -86,243 +94,203 @@ export interface AdminSettings {
 export interface PrometheusSettings {
   readonly host: string
   readonly port: number
-  /** Whether to tell of the process, too. */
+  /** Whether to include the metrics of the process. */
   readonly exportJvmInfo: boolean
 }
 
-type Environment = Readonly<Record<string, string | undefined>>
-
 /**
- * Reads the configuration file, `java.env` and `zookeeper-env.sh` beside it, the dynamic file that it may name, and `myid`. Throws
- * {@link InvalidConfiguration} with all faults that it finds, each saying what is wrong, where, and what to do. Source: `QuorumPeerConfig.parse`.
+ * Reads zoo.cfg, `java.env` and `zookeeper-env.sh` beside it, the dynamic configuration file and
+ * `myid`. Throws `InvalidConfiguration` with all the errors that it finds. Source:
+ * `QuorumPeerConfig.parse`.
  */
 export function loadConfiguration(
   file: string,
   environment: Environment = process.env,
 ): ServerConfiguration {
-  const faults = new ConfigErrors(file)
-  const text = faults.read(file, `${file} file is missing`)
+  const errors = new ConfigErrors(file)
+  const text = errors.read(file, `${file} file is missing`)
   const amended = withJavaEnv(file, environment)
   const warnings = [...amended.warnings]
-  const heapWarning = tellOfHeap(amended.environment, heap().limit)
-  if (heapWarning !== null) warnings.push(heapWarning)
-  tellOfBackslashes(text, (message) => warnings.push(message))
-  return interpret(text, faults, propertiesOfEnvironment(amended.environment), warnings)
+  const warn = (message: string) => void warnings.push(message)
+  const aboutHeap = heapWarning(amended.environment, heap().limit)
+  if (aboutHeap !== null) warn(aboutHeap)
+  const lines = parseProperties(text)
+  checkValues(lines, errors)
+  errors.throwIfAny()
+  const properties = propertiesOfEnvironment(amended.environment)
+  warnAboutBackslashes(text, warn)
+  warnAboutProperties(properties, warn)
+  if (errors.wasLatin1(file)) warnAboutEncoding(lines, warn)
+  warnAboutLines(lines, warn)
+  const settings = readSettings(lines, properties, errors, warn)
+  warnAboutWhitelist(settings['4lw.commands.whitelist'], warn)
+  const members = readEnsemble(lines, settings, errors)
+  errors.throwIfAny()
+  return { ...interpret(settings, members, properties, errors, warn), file, text, warnings }
 }
 
 function interpret(
-  text: string,
-  faults: ConfigErrors,
+  settings: Settings,
+  members: EnsembleConfiguration | null,
   properties: SystemProperties,
-  before: readonly string[],
-): ServerConfiguration {
-  const lines = parseProperties(text)
-  const warnings = [...before]
-  const warn = (message: string) => void warnings.push(message)
-  checkValues(lines, faults)
-  faults.throwIfAny()
-  checkProperties(properties, faults, warn)
-  const keys = readStaticKeys(lines, faults, properties)
-  checkLines(lines, faults, warn)
-  const members = readEnsemble(lines, keys, faults)
-  faults.throwIfAny()
-  const membership = readMembership(members, keys, faults, warn)
+  errors: ConfigErrors,
+  warn: Warn,
+): Omit<ServerConfiguration, 'file' | 'text' | 'warnings'> {
+  const membership = readMembership(members, settings, errors, warn)
   const line =
     members?.servers.get(membership.myid) ??
-    loneLine(members, keys, faults) ??
+    standaloneLine(members, settings, errors) ??
     membership.reconfiguration?.own
-  const [minSessionTimeout, maxSessionTimeout] = sessionTimeouts(keys)
-  const secure = secureClientAddress(keys, line?.secureClientAddress ?? null)
+  const [minSessionTimeout, maxSessionTimeout] = sessionTimeouts(settings)
+  const secure = secureClientAddress(settings, line?.secureClientAddress ?? null)
   const readTls = (found: ConfigErrors) =>
-    serverTls(keys, secure.secureClientPort !== null, properties, found)
-  const tls = readTls(faults)
+    serverTls(settings, secure.secureClientPort !== null, properties, found)
+  const tls = readTls(errors)
   const peer: PeerSettings = {
     ...membership,
-    tickTime: keys.tickTime,
-    initLimit: keys.initLimit,
-    syncLimit: keys.syncLimit,
+    tickTime: settings.tickTime,
+    initLimit: settings.initLimit ?? 0,
+    syncLimit: settings.syncLimit ?? 0,
     minSessionTimeout,
     maxSessionTimeout,
-    ...clientAddress(keys, line?.clientAddress ?? null, faults),
-    maxClientCnxns: Math.max(0, keys.maxClientCnxns),
-    ...storageSettings(properties, warn),
-    quorumListenOnAllIPs: keys.quorumListenOnAllIPs,
-    extendedTypesEnabled:
-      properties.get('zookeeper.extendedTypesEnabled')?.toLowerCase() === 'true',
-    ...clientSettings(keys, properties, faults, warn),
+    ...clientAddress(settings, line?.clientAddress ?? null, errors),
+    maxClientCnxns: settings.maxClientCnxns,
+    ...storageSettings(settings),
+    quorumListenOnAllIPs: settings.quorumListenOnAllIPs,
+    extendedTypesEnabled: settings.extendedTypesEnabled,
+    ...clientSettings(settings, properties, errors, warn),
     ...secure,
     x509Enabled: tls.ports.has('client') || tls.ports.has('secureClient'),
-    timings: ensembleTimings(keys, properties, warn),
-    trackedMessages: trackedMessages(properties, warn),
+    timings: ensembleTimings(settings),
+    trackedMessages: settings['messageTracker.Enabled'] ? settings['messageTracker.BufferSize'] : 0,
     seed: randomBytes(8).readBigUInt64BE(),
   }
-  faults.throwIfAny()
-  warnAboutEnsemble(peer, keys, faults, warn)
-  const { dataDir, dataLogDir = dataDir, clientPortListenBacklog } = keys
-  const whitelist = properties.get('zookeeper.4lw.commands.whitelist') ?? 'srvr'
-  const dbAutocreate =
-    (properties.get('zookeeper.db.autocreate') ?? 'true').toLowerCase() === 'true'
-  const dataDirAutocreate =
-    properties.get('zookeeper.datadir.autocreate')?.toLowerCase() !== 'false'
-  const renewal = tlsRenewal(keys, properties, tls, () => {
-    const found = new ConfigErrors(faults.file)
+  errors.throwIfAny()
+  warnAboutEnsemble(peer, settings, warn)
+  const renewal = tlsRenewal(settings, properties, tls, () => {
+    const found = new ConfigErrors(errors.file)
     const renewed = readTls(found)
     found.throwIfAny()
     return renewed
   })
   return {
     peer,
-    dataDir,
-    dataLogDir,
-    dataDirAutocreate,
-    dbAutocreate,
-    clientPortListenBacklog,
-    sockets: socketSettings(properties, warn),
+    settings,
+    dataDir: settings.dataDir,
+    dataLogDir: settings.dataLogDir ?? settings.dataDir,
+    dataDirAutocreate: settings['datadir.autocreate'],
+    dbAutocreate: settings['db.autocreate'],
+    clientPortListenBacklog: settings.clientPortListenBacklog,
+    sockets: {
+      electionPortBindRetry: settings.electionPortBindRetry,
+      tcpKeepAlive: settings.tcpKeepAlive,
+      clientTcpKeepAlive: settings.clientTcpKeepAlive,
+    },
     tls,
-    quorumAuth: quorumAuthSettings(keys, peer, properties, faults),
+    quorumAuth: quorumAuthSettings(settings, peer, properties, errors),
     tlsRenewal: renewal,
-    whitelist,
-    ...purgeSettings(keys, warn),
-    observerMasterPort: keys.observerMasterPort || null,
-    admin: adminSettings(properties, warn),
-    prometheus: prometheusSettings(keys),
-    file: faults.file,
-    text,
+    whitelist: settings['4lw.commands.whitelist'],
+    ...purgeSettings(settings, warn),
+    observerMasterPort: settings.observerMasterPort || null,
+    admin: adminSettings(settings),
+    prometheus: prometheusSettings(settings),
     properties,
-    warnings,
   }
 }
 
-/** Which server this is, and of which ensemble. */
+/** The id of this server, and the members of its ensemble. */
 function readMembership(
   members: EnsembleConfiguration | null,
-  keys: StaticKeys,
-  faults: ConfigErrors,
-  warn: (message: string) => void,
+  settings: Settings,
+  errors: ConfigErrors,
+  warn: Warn,
 ): Pick<PeerSettings, 'myid' | 'ensemble' | 'reconfiguration'> {
-  const ensemble = ensembleOrStandalone(members, keys, faults, warn)
-  const reconfiguration = readReconfiguration(keys, faults)
+  const ensemble = ensembleOrStandalone(members, settings, errors, warn)
+  const reconfiguration = readReconfiguration(settings, errors)
   const myid =
-    ensemble === null ? 1n : readMyid(keys, ensemble, reconfiguration?.own?.id ?? null, faults)
+    ensemble === null ? 1n : readMyid(settings, ensemble, reconfiguration?.own?.id ?? null, errors)
   return { myid, ensemble, ...(reconfiguration !== null && { reconfiguration }) }
 }
 
-function socketSettings(
-  properties: SystemProperties,
-  warn: (message: string) => void,
-): SocketSettings {
-  const isOn = (name: string) => properties.get(name)?.toLowerCase() === 'true'
-  const retries = numberProperty(
-    properties,
-    'zookeeper.electionPortBindRetry',
-    DEFAULT_SOCKETS.electionPortBindRetry,
-    warn,
-  )
+function ensembleTimings(settings: Settings): EnsembleTimings {
   return {
-    electionPortBindRetry: Math.max(0, retries),
-    tcpKeepAlive: isOn('zookeeper.tcpKeepAlive'),
-    clientTcpKeepAlive: isOn('zookeeper.clientTcpKeepAlive'),
+    cnxTimeout: settings.cnxTimeout,
+    quorumCnxnTimeout: settings.quorumCnxnTimeoutMs || null,
+    minNotificationInterval: settings['fastleader.minNotificationInterval'],
+    maxNotificationInterval: settings['fastleader.maxNotificationInterval'],
+    maxTimeToWaitForEpoch: settings['leader.maxTimeToWaitForEpoch'] || null,
+    connectToLearnerMasterLimit: settings.connectToLearnerMasterLimit || null,
+    leaderConnectRetryDelay: settings.leaderConnectDelayDuringRetryMs || null,
+    observerReconnectDelay: settings['observer.reconnectDelayMs'],
+    observerElectionDelay: settings['observer.election.DelayMs'],
   }
 }
 
 /** Source: `DatadirCleanupManager`. */
 function purgeSettings(
-  keys: StaticKeys,
-  warn: (message: string) => void,
+  settings: Settings,
+  warn: Warn,
 ): Pick<ServerConfiguration, 'autopurge' | 'retain'> {
-  const hours = keys['autopurge.purgeInterval']
-  const asked = keys['autopurge.snapRetainCount']
-  const retain = Math.max(LEAST_SNAPSHOTS, asked)
+  const hours = settings['autopurge.purgeInterval']
+  const asked = settings['autopurge.snapRetainCount']
+  const retain = Math.max(MIN_SNAPSHOTS, asked)
   if (hours <= 0) return { autopurge: null, retain }
-  if (asked < LEAST_SNAPSHOTS)
-    warn(`autopurge.snapRetainCount=${asked} is too few: keeping ${LEAST_SNAPSHOTS} snapshots`)
+  if (asked < MIN_SNAPSHOTS)
+    warn(`autopurge.snapRetainCount=${asked} is too few: keeping ${MIN_SNAPSHOTS} snapshots`)
   return { autopurge: { hours, retain }, retain }
 }
 
-/** Fewer snapshots are never left. Source: `QuorumPeerConfig.MIN_SNAP_RETAIN_COUNT`. */
-const LEAST_SNAPSHOTS = 3
+/** Source: `QuorumPeerConfig.MIN_SNAP_RETAIN_COUNT`. */
+const MIN_SNAPSHOTS = 3
 
 /** Source: `AdminServerFactory`, `JettyAdminServer`. */
-function adminSettings(
-  properties: SystemProperties,
-  warn: (message: string) => void,
-): AdminSettings | null {
-  if (properties.get('zookeeper.admin.enableServer')?.toLowerCase() === 'false') return null
+function adminSettings(settings: Settings): AdminSettings | null {
+  if (!settings['admin.enableServer']) return null
   return {
-    address: properties.get('zookeeper.admin.serverAddress') ?? '0.0.0.0',
-    port: numberProperty(properties, 'zookeeper.admin.serverPort', 8080, warn),
-    isRequired: properties.has('zookeeper.admin.serverPort'),
-    commandUrl: properties.get('zookeeper.admin.commandURL') ?? '/commands',
-    idleTimeout: numberProperty(properties, 'zookeeper.admin.idleTimeout', 30_000, warn),
+    address: settings['admin.serverAddress'],
+    port: settings['admin.serverPort'] ?? 8080,
+    isRequired: settings['admin.serverPort'] !== undefined,
+    commandUrl: settings['admin.commandURL'],
+    idleTimeout: settings['admin.idleTimeout'],
     backups: {
-      snapshotEnabled:
-        properties.get('zookeeper.admin.snapshot.enabled')?.toLowerCase() !== 'false',
-      restoreEnabled: properties.get('zookeeper.admin.restore.enabled')?.toLowerCase() === 'true',
-      interval: numberProperty(
-        properties,
-        'zookeeper.admin.rateLimiterIntervalInMS',
-        300_000,
-        warn,
-      ),
+      snapshotEnabled: settings['admin.snapshot.enabled'],
+      restoreEnabled: settings['admin.restore.enabled'],
+      interval: settings['admin.rateLimiterIntervalInMS'],
     },
   }
 }
 
-function prometheusSettings(keys: StaticKeys): PrometheusSettings | null {
-  if (keys['metricsProvider.className'] !== PROMETHEUS_PROVIDER) return null
-  const [host, port] = [keys['metricsProvider.httpHost'], keys['metricsProvider.httpPort']]
-  return { host, port, exportJvmInfo: keys['metricsProvider.exportJvmInfo'] }
+function prometheusSettings(settings: Settings): PrometheusSettings | null {
+  if (settings['metricsProvider.className'] !== PROMETHEUS_PROVIDER) return null
+  const [host, port] = [settings['metricsProvider.httpHost'], settings['metricsProvider.httpPort']]
+  return { host, port, exportJvmInfo: settings['metricsProvider.exportJvmInfo'] }
 }
 
-/** Checks the keys that are ZooKeeper's own; the others become properties with the prefix `zookeeper.`. */
-function readStaticKeys(
-  lines: readonly Property[],
-  faults: ConfigErrors,
-  properties: SystemProperties,
-): StaticKeys {
-  const given: Record<string, string> = {}
-  for (const { key, value, line } of lines) {
-    if (/^(server\.|group|weight)/.test(key)) continue
-    if (!(key in staticKeys.shape)) {
-      // Whatever else is for the provider is not for us.
-      if (key.startsWith('metricsProvider.')) continue
-      properties.set(`zookeeper.${key}`, value)
-      continue
-    }
-    given[key] = value
-    faults.place(key, value, line)
-  }
-  const result = staticKeys.safeParse(given)
-  if (result.success) return result.data
-  checkNames(lines, faults)
-  for (const { path, message } of result.error.issues) faults.add(String(path[0]), message)
-  return faults.throwAll()
-}
-
-/** One participant alone needs no ensemble, unless `standaloneEnabled=false` wants one of one member. */
+/** A single participant runs standalone (null), unless `standaloneEnabled=false`. */
 function ensembleOrStandalone(
   members: EnsembleConfiguration | null,
-  keys: StaticKeys,
-  faults: ConfigErrors,
-  warn: (message: string) => void,
+  settings: Settings,
+  errors: ConfigErrors,
+  warn: Warn,
 ): EnsembleConfiguration | null {
   if (members === null) {
-    if (!keys.standaloneEnabled)
-      faults.add('standaloneEnabled', 'false, but no server line names a participant')
+    if (!settings.standaloneEnabled)
+      errors.add('standaloneEnabled', 'false, but no server line names a participant')
     return null
   }
   const voters = members.verifier.votingMembers.size
-  if (members.servers.size > 1 || !keys.standaloneEnabled) {
-    if (voters === 1 && keys.standaloneEnabled) {
-      faults.add(
+  if (members.servers.size > 1 || !settings.standaloneEnabled) {
+    if (voters === 1 && settings.standaloneEnabled) {
+      errors.add(
         'standaloneEnabled',
-        'observers need an ensemble: name a second participant, or set standaloneEnabled=false',
+        'observers need an ensemble: name a second participant, ' +
+          'or set standaloneEnabled=false',
       )
-      faults.throwAll()
+      errors.throwAll()
     }
     for (const key of ['initLimit', 'syncLimit'] as const) {
-      if (keys[key] <= 0)
-        faults.add(
+      if ((settings[key] ?? 0) <= 0)
+        errors.add(
           key,
           `${key} is not set: an ensemble needs it; initLimit=10 and syncLimit=5 are usual`,
         )
@@ -335,55 +303,60 @@ function ensembleOrStandalone(
 
 /** Source: `QuorumPeerConfig.setupMyId`, `QuorumPeerMain.runFromConfig`. */
 function readMyid(
-  { dataDir }: StaticKeys,
+  { dataDir }: Settings,
   ensemble: EnsembleConfiguration,
   former: bigint | null,
-  faults: ConfigErrors,
+  errors: ConfigErrors,
 ): bigint {
   const file = path.join(dataDir, 'myid')
   const known = [...ensemble.servers.keys()].join(', ')
   if (!fs.existsSync(file))
-    faults.fail(
+    errors.fail(
       `${file}: myid file is missing: write this server's number into it, one of ${known}`,
     )
-  const text = firstLine(file, faults)
+  const text = firstLine(file, errors)
   if (!NUMBER.test(text))
-    faults.fail(`${file}: serverid ${text} is not a number: write one of ${known} into it`)
+    errors.fail(`${file}: serverid ${text} is not a number: write one of ${known} into it`)
   const myid = BigInt(text)
   if (!ensemble.servers.has(myid) && myid !== former)
-    faults.fail(
-      `${file}: my id ${myid} is not in the list of servers (${known}): correct it, or add a line server.${myid}=…`,
+    errors.fail(
+      `${file}: my id ${myid} is not in the list of servers (${known}): ` +
+        `correct it, or add a line server.${myid}=…`,
       1,
     )
   return myid
 }
 
-/** A server that stands alone works as server 1, but its line has the number in its myid file. Source: `QuorumPeerConfig.setupClientPort`. */
-function loneLine(
+/**
+ * Finds the line of a standalone server. Such a server runs as server 1, but its line has the
+ * number from its myid file. Source: `QuorumPeerConfig.setupClientPort`.
+ */
+function standaloneLine(
   members: EnsembleConfiguration | null,
-  { dataDir }: StaticKeys,
-  faults: ConfigErrors,
+  { dataDir }: Settings,
+  errors: ConfigErrors,
 ): QuorumServer | undefined {
   const file = path.join(dataDir, 'myid')
   if (members === null || !fs.existsSync(file)) return undefined
-  const text = firstLine(file, faults)
+  const text = firstLine(file, errors)
   return NUMBER.test(text) ? members.servers.get(BigInt(text)) : undefined
 }
 
 const NUMBER = /^-?\d{1,18}$/
 
-function firstLine(file: string, faults: ConfigErrors): string {
-  return (faults.read(file, `${file}: myid file is missing`).split('\n')[0] as string).trim()
+function firstLine(file: string, errors: ConfigErrors): string {
+  return (errors.read(file, `${file}: myid file is missing`).split('\n')[0] as string).trim()
 }
 
 /**
- * Where clients connect: this server's line goes before `clientPort`, and must not contradict it. Port 0 means that there is none,
- * an empty address this machine alone. Source: `QuorumPeerConfig.setupClientPort`.
+ * The address for clients. This server's line takes precedence over `clientPort`, and must not
+ * contradict it. Port 0 means no port, and an empty address means loopback. Source:
+ * `QuorumPeerConfig.setupClientPort`.
  */
 function clientAddress(
-  { clientPort, clientPortAddress }: StaticKeys,
+  { clientPort, clientPortAddress }: Settings,
   line: { readonly host: string; readonly port: number } | null,
-  faults: ConfigErrors,
+  errors: ConfigErrors,
 ): Pick<PeerSettings, 'clientPort' | 'clientPortAddress'> {
   const host = clientPortAddress === '' ? LOOPBACK : (clientPortAddress ?? WILDCARD)
   if (line === null) return { clientPort: clientPort || null, clientPortAddress: host }
@@ -391,7 +364,7 @@ function clientAddress(
     clientPort &&
     (clientPort !== line.port || (host !== WILDCARD && plainHost(host) !== plainHost(line.host)))
   if (contradicts)
-    faults.add(
+    errors.add(
       'clientPort',
       `the server line of this server says ${line.host}:${line.port}: remove one of the two`,
     )
@@ -407,7 +380,7 @@ function plainHost(host: string): string {
 
 /** The same for clients that use TLS. */
 function secureClientAddress(
-  { secureClientPort, secureClientPortAddress }: StaticKeys,
+  { secureClientPort, secureClientPortAddress }: Settings,
   line: { readonly host: string; readonly port: number } | null,
 ): Pick<PeerSettings, 'secureClientPort' | 'secureClientPortAddress'> {
   if (line !== null) return { secureClientPort: line.port, secureClientPortAddress: line.host }
@@ -419,20 +392,20 @@ function secureClientAddress(
 
 function warnAboutEnsemble(
   { ensemble, myid }: PeerSettings,
-  { peerType }: StaticKeys,
-  faults: ConfigErrors,
-  warn: (message: string) => void,
+  { peerType }: Settings,
+  warn: Warn,
 ): void {
   if (ensemble === null) return
-  tellOfSharedPorts(ensemble, warn)
+  warnAboutSharedPorts(ensemble, warn)
   const voters = ensemble.verifier.votingMembers.size
   if (voters <= 2)
     warn('no server failure will be tolerated: at least 3 servers are needed for that')
   else if (voters % 2 === 0)
     warn(
-      `an ensemble of ${voters} servers survives no more failures than one of ${voters - 1}: consider an odd number`,
+      `an ensemble of ${voters} servers survives no more failures than one of ${voters - 1}: ` +
+        'consider an odd number',
     )
   const type = ensemble.servers.get(myid)?.type
-  if (faults.knows('peerType') && type !== peerType)
+  if (peerType !== undefined && type !== peerType)
     warn(`peerType is ${peerType}, but the server line says ${type}, which counts`)
 }

@@ -3,24 +3,26 @@ import type { PeerSettings } from '../../peer/index.ts'
 import type { QuorumAuth } from '../security/quorum-auth.ts'
 import type { ConfigErrors } from './errors.ts'
 import { quorumLogins } from './jaas.ts'
-import type { StaticKeys } from './schema.ts'
+import type { Settings } from './known-settings.ts'
 import type { SystemProperties } from './system-properties.ts'
 
-/** Null when servers need not log in, or there is no other server. Source: `QuorumPeer.initialize`. */
+/**
+ * Null if servers do not log in, or if this server is standalone. Source: `QuorumPeer.initialize`.
+ */
 export function quorumAuthSettings(
-  keys: StaticKeys,
+  settings: Settings,
   peer: PeerSettings,
   properties: SystemProperties,
-  faults: ConfigErrors,
+  errors: ConfigErrors,
 ): QuorumAuth | null {
-  if (!keys['quorum.auth.enableSasl'] || peer.ensemble === null) return null
-  const server = keys['quorum.auth.server.saslLoginContext']
-  const learner = keys['quorum.auth.learner.saslLoginContext']
-  const { users, username, password } = quorumLogins(properties, { server, learner }, faults)
+  if (!settings['quorum.auth.enableSasl'] || peer.ensemble === null) return null
+  const server = settings['quorum.auth.server.saslLoginContext']
+  const learner = settings['quorum.auth.learner.saslLoginContext']
+  const { users, username, password } = quorumLogins(properties, { server, learner }, errors)
   return {
     users,
-    isRequired: keys['quorum.auth.serverRequireSasl'],
-    login: keys['quorum.auth.learnerRequireSasl'] ? { username, password } : null,
+    isRequired: settings['quorum.auth.serverRequireSasl'],
+    login: settings['quorum.auth.learnerRequireSasl'] ? { username, password } : null,
     timeout: peer.timings?.quorumCnxnTimeout ?? peer.tickTime * peer.syncLimit,
   }
 }

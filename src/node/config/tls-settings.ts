@@ -5,7 +5,7 @@ import tls from 'node:tls'
 import type { Port } from '../../peer/index.ts'
 import type { PortTls, ServerTls } from '../security/tls.ts'
 import type { ConfigErrors } from './errors.ts'
-import type { StaticKeys } from './schema.ts'
+import type { Settings } from './known-settings.ts'
 import type { SystemProperties } from './system-properties.ts'
 
 /** Settings of TLS that cannot be followed; the message says what to do. */
@@ -23,8 +23,17 @@ interface TlsProperties {
   readonly handshakeTimeout: number
 }
 
-/** Whoever sets one of these expects a protection, and must not get a server that quietly does without. */
-const UNSUPPORTED = ['ciphersuites', 'crl', 'ocsp', 'context.supplier.class', 'authProvider']
+/**
+ * Whoever sets one of these expects a protection, and must not get a server that quietly does
+ * without.
+ */
+const UNSUPPORTED = [
+  'ciphersuites',
+  'crl',
+  'ocsp',
+  'context.supplier.class',
+  'clientHostnameVerification',
+]
 const VERSIONS = ['TLSv1.2', 'TLSv1.3'] as const
 const DEFAULT_HANDSHAKE_TIMEOUT = 5000
 
@@ -33,7 +42,7 @@ const DEFAULT_HANDSHAKE_TIMEOUT = 5000
  * @param secureClients whether there is a secure client port
  */
 export function serverTls(
-  keys: StaticKeys,
+  keys: Settings,
   secureClients: boolean,
   properties: SystemProperties,
   faults: ConfigErrors,
@@ -71,7 +80,9 @@ export function serverTls(
   return { ports, dial }
 }
 
-/** How a client connects by these properties; throws {@link InvalidTls}. Source: `ClientX509Util`. */
+/**
+ * How a client connects by these properties; throws {@link InvalidTls}. Source: `ClientX509Util`.
+ */
 export function clientTls(properties: SystemProperties): tls.ConnectionOptions {
   return dialOptions(readTlsProperties(properties, 'zookeeper.ssl.'))
 }
@@ -131,7 +142,10 @@ function readTlsProperties(properties: SystemProperties, prefix: string): TlsPro
 
 type Get = (name: string) => string | undefined
 
-/** The versions from the lowest to the highest of those named; both when none is. Source: `ssl.enabledProtocols`, `ssl.protocol`. */
+/**
+ * The versions from the lowest to the highest of those named; both when none is. Source:
+ * `ssl.enabledProtocols`, `ssl.protocol`.
+ */
 function versions(
   get: Get,
   prefix: string,
@@ -150,7 +164,10 @@ function versions(
   }
 }
 
-/** The own key with its chain of certificates: one PEM file with both, or a PKCS12 file. Null when none is configured. */
+/**
+ * The own key with its chain of certificates: one PEM file with both, or a PKCS12 file. Null when
+ * none is configured.
+ */
 function keyStore(get: Get, prefix: string): tls.SecureContextOptions | null {
   const store = readStore(get, prefix, 'keyStore')
   if (store === null) return null
@@ -169,7 +186,10 @@ function trustStore(get: Get, prefix: string): tls.SecureContextOptions {
   )
 }
 
-/** The file and its type, which is told by its name unless `.type` says it. Source: `KeyStoreFileType`. */
+/**
+ * The file and its type, which is told by its name unless `.type` says it. Source:
+ * `KeyStoreFileType`.
+ */
 function readStore(
   get: Get,
   prefix: string,

@@ -1,11 +1,10 @@
-/** Who a certificate is for, in the form that stands in ACLs. */
+/** The subject of a certificate, in the form that ACLs use. */
 
 /**
- * The subject of a certificate in the form of RFC 2253 as Java writes it: `CN=bob,OU=tests,O=Example`, the last part of the name
- * first. ACLs compare this text letter by letter, so it has to be Java's to the letter; what OpenSSL and Node print is not.
- * Source: `X500Principal.getName`, through `X509AuthenticationProvider.getClientId`.
- *
- * @param certificate its DER encoding, which has been verified already
+ * Formats the subject of a verified certificate (DER) by RFC 2253: `CN=bob,OU=tests,O=Example`,
+ * with the last part first. ACLs compare this text exactly, so it must match Java's, and the text
+ * that Node prints does not. Source: `X500Principal.getName`,
+ * `X509AuthenticationProvider.getClientId`.
  */
 export function subjectOf(certificate: Uint8Array): string {
   const fields = childrenOf(childrenOf(readElement(certificate, 0))[0] as Element)
@@ -17,7 +16,7 @@ export function subjectOf(certificate: Uint8Array): string {
 const TAG_VERSION = 0xa0
 const TAG_OID = 0x06
 
-/** What has a keyword in RFC 2253; all else is written as a number with the encoded value. */
+/** The attributes that have a keyword in RFC 2253. Others are written as an OID and hex. */
 const KEYWORDS: ReadonlyMap<string, string> = new Map([
   ['2.5.4.3', 'CN'],
   ['2.5.4.6', 'C'],
@@ -30,7 +29,7 @@ const KEYWORDS: ReadonlyMap<string, string> = new Map([
   ['0.9.2342.19200300.100.1.1', 'UID'],
 ])
 
-/** How the bytes of a string are to be read, by the tag of its type. */
+/** The encoding of each ASN.1 string type, by tag. */
 const ENCODINGS: ReadonlyMap<number, string> = new Map([
   [0x0c, 'utf-8'], // UTF8String
   [0x13, 'latin1'], // PrintableString
@@ -75,7 +74,7 @@ function readElement(bytes: Uint8Array, at: number): Element {
   let start = at + 2
   let length = bytes[at + 1] as number
   if (length > 0x7f) {
-    // A long form: so many bytes of length follow.
+    // The long form: the low seven bits say how many bytes of length follow.
     start += length & 0x7f
     length = bytes.subarray(at + 2, start).reduce((sum, byte) => sum * 256 + byte, 0)
   }
@@ -102,7 +101,7 @@ function oidText(bytes: Uint8Array): string {
   for (const byte of bytes) {
     number = number * 128 + (byte & 0x7f)
     if (byte > 0x7f) continue
-    // The first two numbers share one, the first being 0, 1 or 2.
+    // The first two numbers, x and y, are encoded together as 40x + y, where x is 0, 1 or 2.
     if (numbers.length === 0)
       numbers.push(
         Math.min(2, Math.floor(number / 40)),

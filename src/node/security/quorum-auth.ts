@@ -1,7 +1,8 @@
 /**
- * `quorum.auth.enableSasl`: servers prove to each other that they know a password, by SASL's mechanism DIGEST-MD5. This happens on the socket,
- * behind the TLS handshake if there is one, and before the peer hears of it. On the election port a server first says who it is.
- * Source: `SaslQuorumAuthLearner`, `SaslQuorumAuthServer`, `QuorumCnxManager.startConnection`.
+ * `quorum.auth.enableSasl`: servers prove to each other that they know a password, with SASL's
+ * mechanism DIGEST-MD5. The login follows the TLS handshake, if any, and is complete before the
+ * peer learns of the connection. On the election port, a server sends its id first. Source:
+ * `SaslQuorumAuthLearner`, `SaslQuorumAuthServer`, `QuorumCnxManager.startConnection`.
  */
 import { randomBytes } from 'node:crypto'
 import type net from 'node:net'
@@ -18,46 +19,46 @@ import {
 } from '../../wire/index.ts'
 import { SocketReader } from '../net/socket-reader.ts'
 
-/** What a server demands of other servers, and shows them. */
+/** The settings for logins between servers. */
 export interface QuorumAuth {
-  /** Passwords by the names of the users that other servers may log in as. */
+  /** The users that other servers may log in as, with their passwords. */
   readonly users: ReadonlyMap<string, string>
-  /** `quorum.auth.serverRequireSasl`: a server that does not log in is sent away. */
+  /** `quorum.auth.serverRequireSasl`: disconnect a server that does not log in. */
   readonly isRequired: boolean
-  /** As whom this server logs in; null with `quorum.auth.learnerRequireSasl=false`: it does not. */
+  /** This server's credentials; null with `quorum.auth.learnerRequireSasl=false`. */
   readonly login: { readonly username: string; readonly password: string } | null
-  /** How long the other side may take for all of it, in ms. */
+  /** The timeout for the whole login, in ms. */
   readonly timeout: number
 }
 
-/** Another server that has called, and what became of its login. */
-export interface Caller {
-  /** The number that it gives itself on the election port; null when it has not said one. */
+/** The result of another server's login. */
+interface LoginResult {
+  /** The id that the server sent on the election port, if any. */
   readonly sid: bigint | null
-  readonly mayGoOn: boolean
-  /** What it has said to the peer so far. */
+  readonly isAccepted: boolean
+  /** Bytes that were read during the login and belong to the peer. */
   readonly head: Uint8Array
-  /** As whom it has logged in; null when it has not. */
+  /** Null if the server did not log in. */
   readonly user: string | null
-  /** Why its login came to nothing; null when it did not, or when there was none. */
+  /** Why the login failed, if it did. */
   readonly failure: string | null
 }
 
-/** Longer tokens and first messages are refused unread. */
-const LONGEST = 4096
-const NOTHING = new Uint8Array(0)
+/** The limit for a token or an initial message, in bytes. */
+const MAX_LENGTH = 4096
+const EMPTY = new Uint8Array(0)
 
 /**
- * Lets a server log in that has called.
- * @param introduced whether it first says who it is, as on the election port
+ * Checks the login of a server that has connected. `introduced` is true if an initial message comes
+ * first, as on the election port.
  */
 export async function admitServer(
   socket: net.Socket,
   introduced: boolean,
   { users, isRequired, timeout }: QuorumAuth,
-): Promise<Caller> {
+): Promise<LoginResult> {
   const reader = new SocketReader(socket, timeout)
-  let introduction: Uint8Array = NOTHING
+  let introduction: Uint8Array = EMPTY
   try {
     if (introduced) introduction = await readIntroduction(reader)
     const user = (await isLogin(reader)) ? await checkLogin(socket, reader, users) : null
@@ -65,7 +66,7 @@ export async function admitServer(
       throw new Error('it does not log in, and quorum.auth.serverRequireSasl=true demands it')
     return {
       sid: sidIn(introduction),
-      mayGoOn: true,
+      isAccepted: true,
       head: Buffer.concat([introduction, reader.finish()]),
       user,
       failure: null,
@@ -74,7 +75,7 @@ export async function admitServer(
     const head = Buffer.concat([introduction, reader.finish()])
     return {
       sid: sidIn(introduction),
-      mayGoOn: !isRequired,
+      isAccepted: !isRequired,
       head,
       user: null,
       failure: (error as Error).message,
@@ -82,14 +83,14 @@ export async function admitServer(
   }
 }
 
-/** The number in an introduction of ZooKeeper 3.5 or later: it follows the negative version. */
+/** Since ZooKeeper 3.5, the id follows a negative version in the initial message. */
 function sidIn(introduction: Uint8Array): bigint | null {
   return introduction[0] === 0xff ? Buffer.from(introduction).readBigInt64BE(8) : null
 }
 
 /**
- * Logs in at a server that was called; resolves to what that server has already said to the peer.
- * @param introduction what goes before, on the election port
+ * Logs in to another server, after sending `introduction`. Resolves to the bytes that followed the
+ * login, which belong to the peer.
  */
 export async function logInAtServer(
   socket: net.Socket,
@@ -100,7 +101,7 @@ export async function logInAtServer(
   const { username, password } = login
   const reader = new SocketReader(socket, timeout)
   try {
-    socket.write(Buffer.concat([introduction, encodeQuorumAuth('IN_PROGRESS', NOTHING)]))
+    socket.write(Buffer.concat([introduction, encodeQuorumAuth('IN_PROGRESS', EMPTY)]))
     const given = directives((await readPacket(reader)).token)
     const [realm = '', nonce = ''] = [given?.get('realm'), given?.get('nonce')]
     const cnonce = randomBytes(16).toString('hex')
@@ -128,9 +129,10 @@ export async function logInAtServer(
   }
 }
 
-/** A first message of the election port, whole but unread. See `readInitialMessage`. */
+/** Reads the initial message without parsing it. See `readInitialMessage`. */
 async function readIntroduction(reader: SocketReader): Promise<Uint8Array> {
-  // Before ZooKeeper 3.5 it was the number of the server alone. Today a negative version, the number, and text with its length.
+  // Before ZooKeeper 3.5, the message was only the id. Now it is a negative version, the id, and an
+  // address with its length.
   const isBare = (await reader.peek(8)).readBigInt64BE() >= 0n
   return reader.take(isBare ? 8 : 20 + lengthAt(await reader.peek(20), 16))
 }
@@ -148,7 +150,7 @@ async function checkLogin(
   for (;;) {
     const outcome = exchange.evaluate((await readPacket(reader)).token)
     if ('failure' in outcome) {
-      socket.write(encodeQuorumAuth('ERROR', NOTHING))
+      socket.write(encodeQuorumAuth('ERROR', EMPTY))
       throw new Error(outcome.failure)
     }
     socket.write(encodeQuorumAuth(outcome.user === null ? 'IN_PROGRESS' : 'SUCCESS', outcome.token))
@@ -166,10 +168,10 @@ async function readPacket(
   return { status: header.readInt32BE(8), token: packet.subarray(QUORUM_AUTH_HEADER) }
 }
 
-/** The length of what follows; -1 stands for nothing. */
+/** Reads a length field, in which -1 means empty. */
 function lengthAt(bytes: Buffer, offset: number): number {
   const length = bytes.readInt32BE(offset)
-  if (length < -1 || length > LONGEST)
-    throw new Error(`it announces ${length} bytes, which is no login`)
+  if (length < -1 || length > MAX_LENGTH)
+    throw new Error(`it announces ${length} bytes, which is too long for a login`)
   return Math.max(0, length)
 }

@@ -1,6 +1,7 @@
 /**
- * Connections on which the two sides do not understand each other: one speaks TLS and the other does not, or one refuses the other's
- * certificate. The side that is refused learns nothing from the protocol, and its log would have nothing to say.
+ * Warns when one side of a connection uses TLS and the other does not, or when the other side
+ * rejects this server's certificate. The rejected side only sees the connection close, so its log
+ * would otherwise be empty.
  */
 import type net from 'node:net'
 import type { Port } from '../../peer/index.ts'
@@ -8,8 +9,11 @@ import { formatPlace } from '../../quorum/index.ts'
 import { type DedupedLog, dedupe, type Log } from '../log.ts'
 import { HANDSHAKE, plainAddress } from './tls.ts'
 
-/** So many connections in a row have to end without a word: a server with a smaller number is called back, and one such end is usual. */
-const TELLING = 3
+/**
+ * Warn after this many connections in a row have closed without data. A single one is normal: a
+ * server closes election connections from smaller ids, and connects back.
+ */
+const WARN_AFTER = 3
 
 const REMEDIES: Readonly<Record<Port, string>> = {
   client: 'set client.portUnification=true, or let it connect to the secureClientPort',
@@ -19,52 +23,56 @@ const REMEDIES: Readonly<Record<Port, string>> = {
 }
 
 export class TlsMismatchDetector {
-  readonly #tell: DedupedLog
-  /** Connections that this server has made and on which nothing has arrived yet, with the other end's address and port. */
-  readonly #silent = new WeakMap<net.Socket, { readonly address: string; readonly where: string }>()
-  /** By address: how many such connections have ended in a row, by the place that was called. */
-  readonly #ends = new Map<string, Map<string, number>>()
+  private readonly log: DedupedLog
+  /** Outgoing connections on which nothing has arrived yet. */
+  private readonly silent = new WeakMap<
+    net.Socket,
+    { readonly address: string; readonly where: string }
+  >()
+  /** How many of those have closed in a row, by address and then by address with port. */
+  private readonly ends = new Map<string, Map<string, number>>()
 
   constructor(log: Log) {
-    this.#tell = dedupe(log)
+    this.log = dedupe(log)
   }
 
   /** This server has connected to another. */
   onDialed(socket: net.Socket): void {
     const address = plainAddress(socket.remoteAddress ?? '')
-    this.#silent.set(socket, { address, where: formatPlace(address, socket.remotePort ?? 0) })
-    // Not `once`, which would set the bytes flowing before anybody listens.
+    this.silent.set(socket, { address, where: formatPlace(address, socket.remotePort ?? 0) })
+    // `once` would start the stream before its real reader is attached.
     socket.prependOnceListener('data', () => {
-      this.#silent.delete(socket)
-      this.#ends.delete(address)
+      this.silent.delete(socket)
+      this.ends.delete(address)
     })
   }
 
-  /** The other side has ended a connection. @param isSecure whether it was over TLS */
+  /** The other side has closed a connection. `isSecure` is true if it used TLS. */
   onLost(socket: net.Socket, isSecure: boolean): void {
-    const silent = this.#silent.get(socket)
+    const silent = this.silent.get(socket)
     if (silent === undefined) return
-    const ends = this.#ends.get(silent.address) ?? new Map<string, number>()
+    const ends = this.ends.get(silent.address) ?? new Map<string, number>()
     const count = (ends.get(silent.where) ?? 0) + 1
-    this.#ends.set(silent.address, ends.set(silent.where, count))
-    if (count < TELLING) return
+    this.ends.set(silent.address, ends.set(silent.where, count))
+    if (count < WARN_AFTER) return
     const guess = isSecure
       ? 'it may not accept the certificate of this server'
       : 'it may want TLS, which this server uses with sslQuorum=true'
-    this.#tell(
+    this.log(
       silent.where,
       'warn',
-      `The server at ${silent.where} ends each connection without a word: ${guess}. The log of that server says why`,
+      `The server at ${silent.where} closes each connection without a reply: ${guess}. ` +
+        'The log of that server says why',
     )
   }
 
   /** Another server or a client has connected to a port without TLS. */
   onPlain(socket: net.Socket, port: Port): void {
     const address = plainAddress(socket.remoteAddress ?? '')
-    if (port !== 'client') this.#ends.delete(address)
+    if (port !== 'client') this.ends.delete(address)
     socket.prependOnceListener('data', (bytes: Uint8Array) => {
       if (bytes[0] === HANDSHAKE)
-        this.#tell(
+        this.log(
           address,
           'warn',
           `${port} port: ${address} speaks TLS, and this port does not: ${REMEDIES[port]}`,

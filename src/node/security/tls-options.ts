@@ -1,11 +1,14 @@
-/** What a client may say about TLS. The types are spelled out, so that a program which uses the package needs none of Node's to be compiled. */
+/**
+ * The TLS options of a client. The types are declared here, so that a program that uses the package
+ * compiles without Node's types.
+ */
 
-/** Node's Buffer where its types are known. */
+/** Node's Buffer if its types are installed, and Uint8Array otherwise. */
 type Bytes = typeof globalThis extends { Buffer: { prototype: infer Buffer } } ? Buffer : Uint8Array
-/** A certificate, a key or a store, as text or as the Buffer that `fs.readFile` returns: they go to Node's `tls`, whose types ask for these. */
+/** A certificate, key or store, as text or as the Buffer that `fs.readFile` returns. */
 type Pem = string | Bytes
 
-/** What is known of the certificate that a server has shown; the object is Node's `PeerCertificate` and holds more than this. */
+/** The certificate that a server presented: a subset of Node's `PeerCertificate`. */
 export interface ServerCertificate {
   /** The names that the certificate is for, such as `DNS:zk1.example.com, IP Address:10.0.0.1`. */
   readonly subjectaltname?: string | undefined
@@ -15,27 +18,28 @@ export interface ServerCertificate {
 }
 
 /**
- * How to connect over TLS, in the words of Node's `tls.connect`; `{}` suffices for a server whose certificate comes from an authority
- * that Node knows. `key` and `cert`, or `pfx`, say who the client is, for scheme x509. The server's certificate must name the host of the
- * connect string, unless `checkServerIdentity` sees it otherwise.
+ * How to connect over TLS, with the options of Node's `tls.connect`. `{}` is enough if Node trusts
+ * the server's authority. `key` and `cert`, or `pfx`, identify the client for the scheme x509. The
+ * server's certificate must name the host in the connect string, unless you supply
+ * `checkServerIdentity`.
  */
 export interface TlsOptions {
-  /** Whose certificates to believe, instead of the authorities that Node knows. */
+  /** The authorities to trust, instead of Node's built-in list. */
   readonly ca?: Pem | Pem[] | undefined
   readonly cert?: Pem | Pem[] | undefined
   readonly key?: Pem | (Pem | { pem: Pem; passphrase?: string | undefined })[] | undefined
   /** Key and certificate together, as PKCS12. */
   readonly pfx?: Pem | (Pem | { buf: Pem; passphrase?: string | undefined })[] | undefined
-  /** Opens `key` or `pfx`. */
+  /** The password of `key` or `pfx`. */
   readonly passphrase?: string | undefined
   readonly minVersion?: 'TLSv1' | 'TLSv1.1' | 'TLSv1.2' | 'TLSv1.3' | undefined
   readonly maxVersion?: 'TLSv1' | 'TLSv1.1' | 'TLSv1.2' | 'TLSv1.3' | undefined
-  /** The name to ask for, when it is not the host of the connect string. */
+  /** The server's name, if it differs from the host in the connect string. */
   readonly servername?: string | undefined
   /** Returns an Error when the certificate is not that of `host`. */
   readonly checkServerIdentity?:
     | { check(host: string, certificate: ServerCertificate): Error | undefined }['check']
     | undefined
-  /** Whether a server that cannot prove who it is is refused (true). */
+  /** Whether to reject a server whose certificate cannot be verified. The default is true. */
   readonly rejectUnauthorized?: boolean | undefined
 }

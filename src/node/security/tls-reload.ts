@@ -1,30 +1,33 @@
-/** Certificates that are renewed while the server runs: `client.certReload`, `sslQuorumReloadCertFiles`. Source: `X509Util.enableCertFileReloading`. */
+/**
+ * Reloads certificates while the server runs: `client.certReload`, `sslQuorumReloadCertFiles`.
+ * Source: `X509Util.enableCertFileReloading`.
+ */
 import fs from 'node:fs'
 import type { Port } from '../../peer/index.ts'
-import type { StaticKeys } from '../config/schema.ts'
+import type { Settings } from '../config/known-settings.ts'
 import type { SystemProperties } from '../config/system-properties.ts'
 import type { Log } from '../log.ts'
 import type { ServerTls } from './tls.ts'
 
-/** The files that may change, and what to do then. */
+/** The key stores and trust stores to watch. */
 export interface TlsRenewal {
   readonly files: readonly string[]
   /** Reads the files again. Throws `InvalidConfiguration` when they cannot be used. */
   read(): ServerTls
 }
 
-/** How often the files are looked at, in ms. */
-const GLANCE = 1000
+/** In ms. */
+const POLL_INTERVAL = 1000
 
-/** Null when nothing is to be renewed. @param read what the settings say about TLS, from the files as they are */
+/** Null if reloading is off. `read` reads all stores again. */
 export function tlsRenewal(
-  keys: StaticKeys,
+  settings: Settings,
   properties: SystemProperties,
   before: ServerTls,
   read: () => ServerTls,
 ): TlsRenewal | null {
-  const forClients = properties.get('zookeeper.client.certReload')?.toLowerCase() === 'true'
-  const forServers = keys.sslQuorumReloadCertFiles === true
+  const forClients = settings['client.certReload']
+  const forServers = settings.sslQuorumReloadCertFiles
   const prefixes = [
     ...(forClients ? ['zookeeper.ssl.'] : []),
     ...(forServers ? ['zookeeper.ssl.quorum.'] : []),
@@ -40,9 +43,9 @@ export function tlsRenewal(
     read() {
       const fresh = read()
       const ports = new Map(
-        [...before.ports].map(([port, settings]) => [
+        [...before.ports].map(([port, current]) => [
           port,
-          (isRenewed(port) && fresh.ports.get(port)) || settings,
+          (isRenewed(port) && fresh.ports.get(port)) || current,
         ]),
       )
       return { ports, dial: forServers ? fresh.dial : before.dial }
@@ -51,8 +54,9 @@ export function tlsRenewal(
 }
 
 /**
- * Looks at the files until it is told to stop. New connections get the new certificates; those that are open go on. What cannot be
- * used changes nothing: a file may be half written.
+ * Polls the files until the returned function is called. New connections get the new certificates,
+ * and open connections continue. An unusable file changes nothing, because it may be only half
+ * written.
  */
 export function watchCertificates(
   { files, read }: TlsRenewal,
@@ -66,11 +70,13 @@ export function watchCertificates(
     } catch (error) {
       log(
         'warn',
-        `Certificates have changed and cannot be used, the former ones stay: ${(error as Error).message}`,
+        'Certificates have changed and cannot be used, so the previous ones stay: ' +
+          (error as Error).message,
       )
     }
   }
-  for (const file of files) fs.watchFile(file, { interval: GLANCE, persistent: false }, onChange)
+  for (const file of files)
+    fs.watchFile(file, { interval: POLL_INTERVAL, persistent: false }, onChange)
   return () => {
     for (const file of files) fs.unwatchFile(file, onChange)
   }

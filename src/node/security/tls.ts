@@ -1,6 +1,7 @@
 /**
- * TLS around the bytes of ZooKeeper, which stay what they are. The peer hears of a connection when the handshake is done, as if
- * there had been none; what it learns besides is the name in the client's certificate.
+ * TLS around the bytes of ZooKeeper, which stay what they are. The peer hears of a connection when
+ * the handshake is done, as if there had been none; what it learns besides is the name in the
+ * client's certificate.
  */
 import type net from 'node:net'
 import tls from 'node:tls'
@@ -32,23 +33,34 @@ export interface ServerTls {
 /** Every connection is plain TCP. */
 export const NO_TLS: ServerTls = { ports: new Map(), dial: null }
 
-/** The first byte of TLS: a record of type handshake. No first byte of ZooKeeper's own is that on any port. */
+/**
+ * The first byte of TLS: a record of type handshake. No first byte of ZooKeeper's own is that on
+ * any port.
+ */
 export const HANDSHAKE = 0x16
 
-/** Lets connections to one port in: a handshake with each that begins one. Source: `UnifiedServerSocket`, `NettyServerCnxnFactory`. */
+/**
+ * Lets connections to one port in: a handshake with each that begins one. Source:
+ * `UnifiedServerSocket`, `NettyServerCnxnFactory`.
+ */
 export class TlsAcceptor {
   readonly #settings: PortTls
   readonly #handshakes: tls.Server
   /** Connections that are not through yet, by the other end's address and port. */
   readonly #waiting = new Map<string, net.Socket>()
-  /** Addresses of those in the middle of a handshake, by the same: a connection that is gone does not tell any more whose it was. */
+  /**
+   * Addresses of those in the middle of a handshake, by the same: a connection that is gone does
+   * not tell any more whose it was.
+   */
   readonly #shaking = new Map<string, string>()
   readonly #enter: (socket: net.Socket, subject: string | null) => void
   readonly #refuse: (address: string, reason: string) => void
 
   /**
-   * @param enter called with a connection that may be used, and the subject of the certificate that came with it
-   * @param refuse called with the other end's address and a sentence when a connection has come to nothing
+   * @param enter called with a connection that may be used, and the subject of the certificate that
+   * came with it
+   * @param refuse called with the other end's address and a sentence when a connection has come to
+   * nothing
    */
   constructor(
     settings: PortTls,
@@ -58,7 +70,8 @@ export class TlsAcceptor {
     this.#settings = settings
     this.#enter = enter
     this.#refuse = refuse
-    // It listens on no port: connections are handed to it. Certificates are judged after the handshake, when there is somebody to name.
+    // It listens on no port: connections are handed to it. Certificates are judged after the
+    // handshake, when there is somebody to name.
     const { options, handshakeTimeout } = settings
     this.#handshakes = tls.createServer({ ...options, rejectUnauthorized: false, handshakeTimeout })
     this.#handshakes.on('secureConnection', (socket) => this.#onSecure(socket))
@@ -102,7 +115,10 @@ export class TlsAcceptor {
     this.#handshakes.emit('connection', socket)
   }
 
-  /** Whoever connects speaks first, on every port of ZooKeeper's: the first byte tells what it speaks. */
+  /**
+   * Whoever connects speaks first, on every port of ZooKeeper's: the first byte tells what it
+   * speaks.
+   */
   #listenFirst(socket: net.Socket): void {
     const giveUp = () => socket.destroy()
     const timer = setTimeout(giveUp, this.#settings.handshakeTimeout)
@@ -143,7 +159,10 @@ export class TlsAcceptor {
     return this.#settings.options.rejectUnauthorized ? 'it shows no certificate' : null
   }
 
-  /** A name that the address stands for in DNS does not count: whoever owns an address says what that is. Source: ZOOKEEPER-4986. */
+  /**
+   * A name that the address stands for in DNS does not count: whoever owns an address says what
+   * that is. Source: ZOOKEEPER-4986.
+   */
   #addressFault(socket: tls.TLSSocket): string | null {
     if (!this.#settings.verifyAddress) return null
     return (

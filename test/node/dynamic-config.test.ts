@@ -1,4 +1,4 @@
-/** Where a server writes down who is in its ensemble: the files are those of Java. */
+/** The dynamic configuration files, which have Java's format. */
 import fs from 'node:fs'
 import os from 'node:os'
 import path from 'node:path'
@@ -127,6 +127,6 @@ describe('the files of a configuration that can change', () => {
       logs.push(`${level} ${message}`),
     )
     await files.write(`${MEMBERS}\nversion=1`, null)
-    expect(logs.join()).toContain('error The new configuration cannot be written down')
+    expect(logs.join()).toContain('error The new configuration cannot be saved')
   })
 })

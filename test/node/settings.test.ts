@@ -1,4 +1,4 @@
-/** No setting of the admin guide is taken without a word, however the file was saved. */
+/** Every setting of the admin guide works, causes a warning or is refused. */
 import fs from 'node:fs'
 import os from 'node:os'
 import path from 'node:path'
@@ -6,7 +6,10 @@ import { afterAll, describe, expect, it } from 'vitest'
 import { settingsPage } from '../../scripts/settings/page.ts'
 import { KNOWN_SETTINGS } from '../../src/node/config/known-settings.ts'
 import { settingOf } from '../../src/node/config/lint.ts'
+import type { Setting } from '../../src/node/config/setting.ts'
 import { InvalidConfiguration, loadConfiguration } from '../../src/node/index.ts'
+import { DEFAULT_SOCKETS } from '../../src/node/net/port-listener.ts'
+import { DEFAULT_TIMINGS } from '../../src/peer/index.ts'
 
 const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'zk-guide-'))
 afterAll(() => fs.rmSync(folder, { recursive: true }))
@@ -14,41 +17,59 @@ const file = path.join(folder, 'zoo.cfg')
 
 /** The names of the settings in the administrator's guides of 3.8 and 3.9, as in zoo.cfg. */
 const NAMES = `
-4lw.commands.whitelist DigestAuthenticationProvider.digestAlg DigestAuthenticationProvider.enabled DigestAuthenticationProvider.superDigest
-IPAuthenticationProvider.usexforwardedfor X509AuthenticationProvider.superUser admin.commandURL admin.enableServer admin.forceHttps
-admin.idleTimeout admin.needClientAuth admin.portUnification admin.rateLimiterIntervalInMS admin.restore.enabled admin.serverAddress
-admin.serverPort admin.snapshot.enabled audit.enable audit.impl.class authProvider.1 autopurge.purgeInterval autopurge.snapRetainCount
-bitHashCacheSize client.certReload client.portUnification clientPort clientPortAddress clientPortListenBacklog clientTcpKeepAlive cnxTimeout
-closeSessionTxn.enabled commitLogCount commitProcessor.maxCommitBatchSize commitProcessor.maxReadBatchSize commitProcessor.numWorkerThreads
-commitProcessor.shutdownTimeout connectToLearnerMasterLimit connection_throttle_decrease_ratio connection_throttle_drop_decrease
-connection_throttle_drop_increase connection_throttle_fill_count connection_throttle_fill_time connection_throttle_freeze_time
-connection_throttle_global_session_weight connection_throttle_local_session_weight connection_throttle_renew_session_weight
-connection_throttle_tokens connection_throttle_weight_enabled dataDir dataLogDir datadir.autocreate db.autocreate digest.enabled
-dynamicConfigFile electionAlg electionPortBindRetry emulate353TTLNodes enableEagerACLCheck enforce.auth.enabled enforce.auth.schemes
-enforceQuota ensembleAuthName extendedTypesEnabled fastleader.maxNotificationInterval fastleader.minNotificationInterval fips-mode flushDelay
-follower.skipLearnerRequestToNextProcessor forceSync forward_learner_requests_to_commit_processor_disabled fsync.warningthresholdms
-globalOutstandingLimit group.1 initLimit jute.maxbuffer jute.maxbuffer.extrasize jvm.pause.info-threshold.ms jvm.pause.monitor
-jvm.pause.sleep.time.ms jvm.pause.warn-threshold.ms kerberos.removeHostFromPrincipal kerberos.removeRealmFromPrincipal largeRequestMaxBytes
-largeRequestThreshold leader.closeSocketAsync leader.maxConcurrentDiffSyncs leader.maxConcurrentSnapSyncs leader.maxTimeToWaitForEpoch
-leaderServes learner.asyncSending learner.closeSocketAsync localSessionsEnabled localSessionsUpgradingEnabled maxBatchSize maxClientCnxns
-maxCnxns maxGetChildrenResponseCacheSize maxInProcessingDeadWatchers maxResponseCacheSize maxSessionTimeout maxWriteQueuePollTime
-messageTracker.BufferSize messageTracker.Enabled metricsProvider.className metricsProvider.exportJvmInfo metricsProvider.httpHost
-metricsProvider.httpPort metricsProvider.maxQueueSize metricsProvider.numWorkerThreads metricsProvider.workerShutdownTimeoutMs
-minSessionTimeout multiAddress.enabled multiAddress.reachabilityCheckEnabled multiAddress.reachabilityCheckTimeoutMs
-netty.advancedFlowControl.enabled netty.server.earlyDropSecureConnectionHandshakes netty.server.outstandingHandshake.limit
-nio.numSelectorThreads nio.numWorkerThreads observer.election.DelayMs observer.reconnectDelayMs observerMasterPort oraclePath peerType
-portUnification preAllocSize quorum.auth.enableSasl quorum.auth.kerberos.servicePrincipal quorum.auth.learner.saslLoginContext
-quorum.auth.learnerRequireSasl quorum.auth.server.saslLoginContext quorum.auth.serverRequireSasl quorum.cnxn.threads.size quorumCnxnTimeoutMs
-quorumListenOnAllIPs readonlymode.enabled reconfigEnabled request_throttle_drop_stale request_throttle_max_requests
-request_throttle_stall_time secureClientPort secureClientPortAddress serializeLastProcessedZxid.enabled server.1 serverCnxnFactory
-sessionRequireClientSASLAuth skipACL snapCount snapSizeLimitInKb snapshot.compression.method snapshot.trust.empty snapshotSizeFactor
-ssl.allowReverseDnsLookup ssl.authProvider ssl.ciphersuites ssl.clientAuth ssl.clientHostnameVerification ssl.context.supplier.class ssl.crl
-ssl.enabledProtocols ssl.handshakeDetectionTimeoutMillis ssl.hostnameVerification ssl.keyStore.location ssl.keyStore.password
-ssl.keyStore.passwordPath ssl.keyStore.type ssl.ocsp ssl.protocol ssl.quorum.ciphersuites ssl.quorum.clientHostnameVerification
-ssl.quorum.keyStore.location ssl.quorum.trustStore.location ssl.sslProvider ssl.trustStore.location ssl.trustStore.password
-ssl.trustStore.passwordPath ssl.trustStore.type sslQuorum sslQuorumReloadCertFiles standaloneEnabled superUser syncEnabled syncLimit
-tcpKeepAlive throttled_op_wait_time tickTime txnLogSizeLimitInKb watchManagerName watcherCleanIntervalInSeconds watcherCleanThreadsNum
-watcherCleanThreshold weight.1 znode.container.checkIntervalMs znode.container.maxNeverUsedIntervalMs znode.container.maxPerMinute
+4lw.commands.whitelist DigestAuthenticationProvider.digestAlg DigestAuthenticationProvider.enabled
+DigestAuthenticationProvider.superDigest IPAuthenticationProvider.usexforwardedfor
+X509AuthenticationProvider.superUser admin.commandURL admin.enableServer admin.forceHttps
+admin.idleTimeout admin.needClientAuth admin.portUnification admin.rateLimiterIntervalInMS
+admin.restore.enabled admin.serverAddress admin.serverPort admin.snapshot.enabled audit.enable
+audit.impl.class authProvider.1 autopurge.purgeInterval autopurge.snapRetainCount bitHashCacheSize
+client.certReload client.portUnification clientPort clientPortAddress clientPortListenBacklog
+clientTcpKeepAlive cnxTimeout closeSessionTxn.enabled commitLogCount
+commitProcessor.maxCommitBatchSize commitProcessor.maxReadBatchSize commitProcessor.numWorkerThreads
+commitProcessor.shutdownTimeout connectToLearnerMasterLimit connection_throttle_decrease_ratio
+connection_throttle_drop_decrease connection_throttle_drop_increase connection_throttle_fill_count
+connection_throttle_fill_time connection_throttle_freeze_time
+connection_throttle_global_session_weight connection_throttle_local_session_weight
+connection_throttle_renew_session_weight connection_throttle_tokens
+connection_throttle_weight_enabled dataDir dataLogDir datadir.autocreate db.autocreate
+digest.enabled dynamicConfigFile electionAlg electionPortBindRetry emulate353TTLNodes
+enableEagerACLCheck enforce.auth.enabled enforce.auth.schemes enforceQuota ensembleAuthName
+extendedTypesEnabled fastleader.maxNotificationInterval fastleader.minNotificationInterval fips-mode
+flushDelay follower.skipLearnerRequestToNextProcessor forceSync
+forward_learner_requests_to_commit_processor_disabled fsync.warningthresholdms
+globalOutstandingLimit group.1 initLimit jute.maxbuffer jute.maxbuffer.extrasize
+jvm.pause.info-threshold.ms jvm.pause.monitor jvm.pause.sleep.time.ms jvm.pause.warn-threshold.ms
+kerberos.removeHostFromPrincipal kerberos.removeRealmFromPrincipal largeRequestMaxBytes
+largeRequestThreshold leader.closeSocketAsync leader.maxConcurrentDiffSyncs
+leader.maxConcurrentSnapSyncs leader.maxTimeToWaitForEpoch leaderServes learner.asyncSending
+learner.closeSocketAsync localSessionsEnabled localSessionsUpgradingEnabled maxBatchSize
+maxClientCnxns maxCnxns maxGetChildrenResponseCacheSize maxInProcessingDeadWatchers
+maxResponseCacheSize maxSessionTimeout maxWriteQueuePollTime messageTracker.BufferSize
+messageTracker.Enabled metricsProvider.className metricsProvider.exportJvmInfo
+metricsProvider.httpHost metricsProvider.httpPort metricsProvider.maxQueueSize
+metricsProvider.numWorkerThreads metricsProvider.workerShutdownTimeoutMs minSessionTimeout
+multiAddress.enabled multiAddress.reachabilityCheckEnabled multiAddress.reachabilityCheckTimeoutMs
+netty.advancedFlowControl.enabled netty.server.earlyDropSecureConnectionHandshakes
+netty.server.outstandingHandshake.limit nio.numSelectorThreads nio.numWorkerThreads
+observer.election.DelayMs observer.reconnectDelayMs observerMasterPort oraclePath peerType
+portUnification preAllocSize quorum.auth.enableSasl quorum.auth.kerberos.servicePrincipal
+quorum.auth.learner.saslLoginContext quorum.auth.learnerRequireSasl
+quorum.auth.server.saslLoginContext quorum.auth.serverRequireSasl quorum.cnxn.threads.size
+quorumCnxnTimeoutMs quorumListenOnAllIPs readonlymode.enabled reconfigEnabled
+request_throttle_drop_stale request_throttle_max_requests request_throttle_stall_time
+secureClientPort secureClientPortAddress serializeLastProcessedZxid.enabled server.1
+serverCnxnFactory sessionRequireClientSASLAuth skipACL snapCount snapSizeLimitInKb
+snapshot.compression.method snapshot.trust.empty snapshotSizeFactor ssl.allowReverseDnsLookup
+ssl.authProvider ssl.ciphersuites ssl.clientAuth ssl.clientHostnameVerification
+ssl.context.supplier.class ssl.crl ssl.enabledProtocols ssl.handshakeDetectionTimeoutMillis
+ssl.hostnameVerification ssl.keyStore.location ssl.keyStore.password ssl.keyStore.passwordPath
+ssl.keyStore.type ssl.ocsp ssl.protocol ssl.quorum.ciphersuites
+ssl.quorum.clientHostnameVerification ssl.quorum.keyStore.location ssl.quorum.trustStore.location
+ssl.sslProvider ssl.trustStore.location ssl.trustStore.password ssl.trustStore.passwordPath
+ssl.trustStore.type sslQuorum sslQuorumReloadCertFiles standaloneEnabled superUser syncEnabled
+syncLimit tcpKeepAlive throttled_op_wait_time tickTime txnLogSizeLimitInKb watchManagerName
+watcherCleanIntervalInSeconds watcherCleanThreadsNum watcherCleanThreshold weight.1
+znode.container.checkIntervalMs znode.container.maxNeverUsedIntervalMs znode.container.maxPerMinute
 `
   .trim()
   .split(/\s+/)
@@ -58,8 +79,8 @@ function load(text: string | Uint8Array, environment: Record<string, string> = {
   return loadConfiguration(file, environment)
 }
 
-/** What keeps a server with this file from starting. */
-function faultsOf(text: string): string {
+/** The errors that keep a server with this zoo.cfg from starting. */
+function errorsOf(text: string): string {
   try {
     return `none, and the warnings ${load(text).warnings.join('; ')}`
   } catch (error) {
@@ -69,40 +90,63 @@ function faultsOf(text: string): string {
 }
 
 describe('the settings of the admin guide', () => {
-  it('have a fate each', () => {
+  it('are all in the table', () => {
     expect(NAMES.filter((name) => settingOf(name) === undefined)).toEqual([])
   })
 
-  it('are named at start when they have no effect', () => {
-    for (const { name, fate, text } of KNOWN_SETTINGS.flatMap(({ settings }) => settings)) {
-      if (
-        fate !== 'idle' ||
-        /[*]|^(observerMasterPort|connectToLearner|quorum\.cnxn|metricsProvider|multiAddress|jvm|.*(true|Enabled)$)/.test(
-          name,
-        )
-      )
-        continue
-      expect(load(`dataDir=${folder}\n${name}=true\n`).warnings, name).toContain(
-        `${name} has no effect: ${text}`,
-      )
-    }
+  it('cause a warning if they have no effect, and only then', () => {
+    for (const [name, { support, text }] of Object.entries<Setting>(KNOWN_SETTINGS))
+      if (support === 'ignored')
+        expect(load(`dataDir=${folder}\n${name}=true\n`).warnings, name).toEqual([
+          `${name} has no effect: ${text}`,
+        ])
+    const working =
+      'observerMasterPort=2191\nconnectToLearnerMasterLimit=3\nsslQuorumReloadCertFiles=true'
+    expect(load(`dataDir=${folder}\n${working}`).warnings).toEqual([])
   })
 
-  it('keep the server from starting when they ask for a protection that is not there', () => {
-    expect(faultsOf(`dataDir=${folder}\nssl.crl=true`)).toMatch(
+  it('have a default, except dataDir', () => {
+    const required = Object.entries<Setting>(KNOWN_SETTINGS).filter(
+      ([, { type }]) => !type.schema.safeParse(undefined).success,
+    )
+    expect(required.map(([name]) => name)).toEqual(['dataDir'])
+  })
+
+  it('have the same defaults as a peer in the simulator', () => {
+    const { peer, sockets } = load(`dataDir=${folder}`)
+    expect(peer.timings).toEqual(DEFAULT_TIMINGS)
+    expect(sockets).toEqual(DEFAULT_SOCKETS)
+  })
+
+  it('cause a warning if a value is raised to its minimum', () => {
+    const { peer, warnings } = load(`dataDir=${folder}\nsnapCount=1\nmaxCnxns=-1`)
+    expect(peer).toMatchObject({ snapCount: 2, maxCnxns: 0 })
+    expect(warnings).toEqual(['snapCount=1 is too small: using 2'])
+  })
+
+  it('stop the start if the value of a protection is invalid', () => {
+    expect(errorsOf(`dataDir=${folder}\nenforce.auth.enabled=yes`)).toBe(
+      "2: enforce.auth.enabled=yes: choose 'true' or 'false'",
+    )
+    const JVMFLAGS = '-Dzookeeper.sessionRequireClientSASLAuth=1'
+    expect(() => load(`dataDir=${folder}`, { JVMFLAGS })).toThrow(`${JVMFLAGS}: choose 'true' or`)
+  })
+
+  it('stop the start if they ask for a missing protection', () => {
+    expect(errorsOf(`dataDir=${folder}\nssl.crl=true`)).toMatch(
       /^2: ssl\.crl=true: this server does not have/,
     )
-    expect(faultsOf(`dataDir=${folder}\nssl.crl=false`)).toBe('none, and the warnings ')
+    expect(errorsOf(`dataDir=${folder}\nssl.crl=false`)).toBe('none, and the warnings ')
   })
 
-  it('stand on the page that `npm run settings` writes', () => {
+  it('are on the page that `npm run settings` writes', () => {
     expect(fs.readFileSync(path.join(import.meta.dirname, '../../docs/settings.md'), 'utf8')).toBe(
       settingsPage(),
     )
   })
 })
 
-describe('a zoo.cfg as people save it', () => {
+describe('zoo.cfg as editors save it', () => {
   const text = `# für Tests\ndataDir=${folder}\nclientPort=2181\ntickTime=1234\n`
   const utf16 = Buffer.from(text, 'utf16le')
   it.each<[string, string | Uint8Array]>([
@@ -110,7 +154,7 @@ describe('a zoo.cfg as people save it', () => {
     ['in UTF-16', Buffer.concat([Buffer.from([0xff, 0xfe]), utf16])],
     ['in UTF-16 without a mark', utf16],
     [
-      'in UTF-16, the other way round',
+      'in big-endian UTF-16',
       Buffer.concat([Buffer.from([0xfe, 0xff]), Buffer.from(utf16).swap16()]),
     ],
     ['in Latin-1', Buffer.from(text, 'latin1')],
@@ -119,32 +163,34 @@ describe('a zoo.cfg as people save it', () => {
   ])('is read %s', (_, saved) => {
     const { dataDir, peer, warnings } = load(saved)
     expect({ dataDir, clientPort: peer.clientPort, tickTime: peer.tickTime, warnings }).toEqual({
-      ...{ dataDir: folder, clientPort: 2181, tickTime: 1234 },
+      dataDir: folder,
+      clientPort: 2181,
+      tickTime: 1234,
       warnings: [],
     })
   })
 
-  it('is refused with the cause when the value is more than was meant', () => {
+  it('is refused if a value has quotes or a trailing comment', () => {
     const comment = 'the comment counts as part of the value: move it to its own line'
     const quotes = 'the quotes count as part of the value: remove them'
-    expect(faultsOf(`dataDir=${folder}\ntickTime=2000 # two seconds`)).toBe(
+    expect(errorsOf(`dataDir=${folder}\ntickTime=2000 # two seconds`)).toBe(
       `2: tickTime=2000 # two seconds: ${comment}`,
     )
-    expect(faultsOf('dataDir=/data # the disk')).toBe(`1: dataDir=/data # the disk: ${comment}`)
-    expect(faultsOf('dataDir="/data"')).toBe(`1: dataDir="/data": ${quotes}`)
+    expect(errorsOf('dataDir=/data # the disk')).toBe(`1: dataDir=/data # the disk: ${comment}`)
+    expect(errorsOf('dataDir="/data"')).toBe(`1: dataDir="/data": ${quotes}`)
     expect(load(`dataDir=${folder}\nssl.keyStore.password=a #1`).warnings).toEqual([])
   })
 
-  it('is refused with the name that was meant when one is missing, and with the line that has no value', () => {
-    expect(faultsOf(`DATADIR=${folder}\nclientPort=2181`)).toContain(
+  it('is refused if dataDir is misspelt or a number is missing', () => {
+    expect(errorsOf(`DATADIR=${folder}\nclientPort=2181`)).toContain(
       '1: DATADIR is not a setting of ZooKeeper and has no effect: did you mean dataDir?',
     )
-    expect(faultsOf(`dataDir=${folder}\nclientPort=`)).toBe(
+    expect(errorsOf(`dataDir=${folder}\nclientPort=`)).toBe(
       '2: clientPort=: the value is missing: write a number after the =, or remove the line',
     )
   })
 
-  it('is told which letters were guessed when it is in an encoding of its own', () => {
+  it('causes a warning for values that were decoded as Latin-1', () => {
     const cyrillic = Buffer.concat([
       Buffer.from(`# \xff\ndataDir=${folder}\nadmin.commandURL=`, 'latin1'),
       Buffer.from([0xc7, 0xf3]),
@@ -154,22 +200,22 @@ describe('a zoo.cfg as people save it', () => {
     ])
   })
 
-  it('gives each server one line', () => {
+  it('is refused if a server has two different lines', () => {
     const two = `dataDir=${folder}\ninitLimit=1\nsyncLimit=1\nserver.1=a:1:2\nserver.1=b:1:2\n`
-    expect(faultsOf(two)).toContain(
+    expect(errorsOf(two)).toContain(
       '5: server.1 is already set in line 4: give each server its own number',
     )
-    expect(faultsOf(two.replace('server.1=b', 'server.01=b'))).toContain(
+    expect(errorsOf(two.replace('server.1=b', 'server.01=b'))).toContain(
       '5: server.01 is already set in line 4',
     )
     const dynamic = path.join(folder, 'members')
     fs.writeFileSync(dynamic, 'server.1=a:1:2;3\nserver.1=b:1:2;3\n')
     expect(
-      faultsOf(`dataDir=${folder}\ninitLimit=1\nsyncLimit=1\ndynamicConfigFile=${dynamic}`),
+      errorsOf(`dataDir=${folder}\ninitLimit=1\nsyncLimit=1\ndynamicConfigFile=${dynamic}`),
     ).toBe(`${dynamic}:2: server.1 is already set in line 1: give each server its own number`)
   })
 
-  it('is told when a line was copied and only the number of the server was changed', () => {
+  it('causes a warning if two servers have the same address', () => {
     fs.writeFileSync(path.join(folder, 'myid'), '1')
     const { warnings } = load(
       `dataDir=${folder}\ninitLimit=1\nsyncLimit=1\nserver.1=a:1:2\nserver.2=a:1:2\nserver.3=c:1:2\n`,
@@ -180,17 +226,17 @@ describe('a zoo.cfg as people save it', () => {
     ])
   })
 
-  it('is told of a value that its setting does not understand', () => {
+  it('causes a warning for an invalid value of an option', () => {
     const lines = [
       'forceSync=false',
-      'enforce.auth.enabled=yes',
+      'enforceQuota=yes',
       'leaderServes=no',
       'audit.enable=FALSE',
       '4lw.commands.whitelist=mntr ruok',
     ]
     expect(load(`dataDir=${folder}\n${lines.join('\n')}`).warnings).toEqual([
-      'forceSync=false is not what this setting understands: write yes or no',
-      'enforce.auth.enabled=yes is not what this setting understands: write true or false',
+      "forceSync=false: choose 'yes' or 'no'; using yes",
+      "enforceQuota=yes: choose 'true' or 'false'; using false",
       "4lw.commands.whitelist: 'mntr ruok' is not a four-letter word: separate the words by commas",
     ])
     expect(
@@ -198,10 +244,10 @@ describe('a zoo.cfg as people save it', () => {
     ).toMatchObject({ warnings: [], admin: null })
   })
 
-  it('is told of the paths of Windows, whose backslashes disappear', () => {
-    const told =
+  it('causes a warning for single backslashes in a Windows path', () => {
+    const warning =
       'line 2: dataLogDir: a single backslash does not count as one, as in Java: write / or two backslashes'
-    expect(load(`dataDir=${folder}\ndataLogDir=C:\\zookeeper\\log\n`).warnings).toEqual([told])
+    expect(load(`dataDir=${folder}\ndataLogDir=C:\\zookeeper\\log\n`).warnings).toEqual([warning])
     for (const line of [
       'dataLogDir=C:\\\\zk\\\\log',
       'dataLogDir=C:/zk',
@@ -212,7 +258,7 @@ describe('a zoo.cfg as people save it', () => {
       expect(load(`dataDir=${folder}\n${line}\n`).warnings, line).toEqual([])
   })
 
-  it('is told which of two lines counts, and what a name was meant to be', () => {
+  it('causes warnings for duplicate lines and misspelt names', () => {
     const { warnings } = load(
       `dataDir=${folder}\nclientport=1\nmaxClientCnxn=5\nmyOwnKey=1\ntickTime=1\ntickTime=2\njute.maxbuffer=9\n`,
     )
@@ -229,7 +275,7 @@ describe('a zoo.cfg as people save it', () => {
 describe('a setting in the wrong place or under another name', () => {
   const warned = (flags: string) => load(`dataDir=${folder}\n`, { JVMFLAGS: flags }).warnings
 
-  it('is told where it belongs', () => {
+  it('causes a warning that says where to put it', () => {
     expect(warned('-DmaxClientCnxns=5')).toEqual([
       '-DmaxClientCnxns has no effect: write maxClientCnxns=5 into zoo.cfg',
     ])
@@ -267,19 +313,19 @@ describe('a setting in the wrong place or under another name', () => {
       'sever.3=a:1:2',
       'sever.3 is not a setting of ZooKeeper and has no effect: did you mean server.3?',
     ],
-  ])('%s is told the right one', (line, warning) => {
+  ])('%s causes a warning with the right name', (line, warning) => {
     expect(load(`dataDir=${folder}\n${line}\n`).warnings).toContain(`line 2: ${warning}`)
   })
 })
 
-describe('the environment of the scripts', () => {
-  it('keeps a server from making its folder with ZOO_DATADIR_AUTOCREATE_DISABLE', () => {
+describe('the environment variables of zkServer.sh', () => {
+  it('turn off datadir.autocreate with ZOO_DATADIR_AUTOCREATE_DISABLE', () => {
     expect(
       load(`dataDir=${folder}\n`, { ZOO_DATADIR_AUTOCREATE_DISABLE: '1' }).dataDirAutocreate,
     ).toBe(false)
   })
 
-  it('asks in vain for more heap than this process may have, and the log says how to get it', () => {
+  it('cause a warning if they ask for more heap than the process has', () => {
     const remedy =
       'for more, set NODE_OPTIONS=--max-old-space-size=2097152 before you start the server'
     for (const environment of [{ JVMFLAGS: '-Xmx2t' }, { ZK_SERVER_HEAP: '2097152' }])
@@ -291,7 +337,7 @@ describe('the environment of the scripts', () => {
 })
 
 describe('a password', () => {
-  it('is never told to the log', () => {
+  it('never appears in a warning', () => {
     const { warnings } = load(
       `dataDir=${folder}\nssl.keyStore.password=first\nssl.keyStore.password=second\n`,
     )
@@ -319,7 +365,7 @@ describe('java.env beside zoo.cfg', () => {
     expect(withEnv("SERVER_JVMFLAGS='-Djute.maxbuffer=7'\r\n").peer.juteMaxBuffer).toBe(7)
   })
 
-  it('comes after zookeeper-env.sh, which may set what it uses', () => {
+  it('can use variables from zookeeper-env.sh', () => {
     const script = path.join(folder, 'zookeeper-env.sh')
     fs.writeFileSync(script, 'BUFFER=-Djute.maxbuffer=8\n')
     try {
