@@ -24,7 +24,7 @@ export const broken: BrokenRules = {
   },
   'own-wish': {
     source: 'src/paxos/proposer.ts',
-    edits: [['return highestAccepted(reports)?.value ?? wish', 'return wish']],
+    edits: [['return highestAccepted(reports)?.value ?? ownValue', 'return ownValue']],
   },
   'out-of-order': {
     source: 'src/paxos/learner.ts',

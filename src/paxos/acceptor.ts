@@ -1,6 +1,6 @@
 /**
- * The acceptor remembers what it has promised and accepted. It answers each message on its own, and knows neither the quorums nor
- * which value is chosen.
+ * The acceptor remembers what it has promised and accepted. It answers each message on its own, and
+ * knows neither the quorums nor which value is chosen.
  */
 import { type Machine, type Now, note, type Sid, unreachable } from '../kernel/index.ts'
 import { type Ballot, compareBallots, formatBallot } from './ballot.ts'
@@ -15,25 +15,34 @@ import type {
 
 /** What an acceptor must never forget. */
 export interface AcceptorMemory {
-  /** The highest ballot that the acceptor has promised. It refuses every message with a lower ballot. */
+  /**
+   * The highest ballot that the acceptor has promised. It refuses every message with a lower
+   * ballot.
+   */
   promised: Ballot | null
-  /** For each decree, the last proposal that the acceptor has accepted. That is also the one with the highest ballot. */
+  /**
+   * For each decree, the last proposal that the acceptor has accepted. That is also the one with
+   * the highest ballot.
+   */
   readonly accepted: Map<Slot, Proposal>
 }
 
 /** What an acceptor needs to know. */
 export interface AcceptorOptions {
   readonly myid: Sid
-  /** The servers that are told what it accepts. */
+  /** The servers that the acceptor notifies of each acceptance. */
   readonly learners: readonly Sid[]
 }
 
 /** Plain data; {@link stepAcceptor} changes it. */
 export interface AcceptorState extends AcceptorMemory {
   readonly options: AcceptorOptions
-  /** The number of records in the acceptor's log, including those that are still on their way to the disk. */
+  /** The number of records in the acceptor's log, including those that are not durable yet. */
   written: number
-  /** Answers that are not sent yet, oldest first. Each may be sent once `after` records are on the disk. */
+  /**
+   * Answers that are not sent yet, oldest first. Each may be sent once `after` records are on the
+   * disk.
+   */
   readonly unsaid: {
     readonly after: number
     readonly to: readonly Sid[]
@@ -62,20 +71,27 @@ export function createAcceptor(
   return state
 }
 
-/** Whether an acceptor with this memory may promise `ballot`: it must be higher than every ballot promised so far. Source: PMS 2.2, P1a. */
+/**
+ * Whether an acceptor with this memory may promise `ballot`: it must be higher than every ballot
+ * promised so far. Source: PMS 2.2, P1a.
+ */
 export function mayPromise({ promised }: AcceptorMemory, ballot: Ballot): boolean {
   return compareBallots(ballot, promised) > 0
 }
 
 /**
- * Whether an acceptor with this memory may accept a proposal under `ballot`. It may, unless it has promised a higher ballot. An
- * *equal* ballot is the usual case: the proposal has exactly the ballot that the acceptor has promised. Source: PMS 2.2, P1a.
+ * Whether an acceptor with this memory may accept a proposal under `ballot`. It may, unless it has
+ * promised a higher ballot. An *equal* ballot is the usual case: the proposal has exactly the
+ * ballot that the acceptor has promised. Source: PMS 2.2, P1a.
  */
 export function mayAccept({ promised }: AcceptorMemory, ballot: Ballot): boolean {
   return compareBallots(ballot, promised) >= 0
 }
 
-/** Takes one event; changes `state`; returns what is to be done. Source: Lamport, *Paxos Made Simple* (PMS), section 2. */
+/**
+ * Handles one event, changes `state`, and returns the effects. Source: Lamport, *Paxos Made Simple*
+ * (PMS), section 2.
+ */
 export function stepAcceptor(
   state: AcceptorState,
   event: PaxosEvent,
@@ -101,14 +117,16 @@ function onPrepare(
 ): PaxosEffect[] {
   if (!mayPromise(state, ballot)) return [refusal(state, from, ballot)]
   const accepted = new Map([...state.accepted].filter(([slot]) => slot >= first))
-  const text = `Server ${state.options.myid} promises ballot ${formatBallot(ballot)}; it has accepted ${describeAccepted(accepted)}.`
+  const text =
+    `Server ${state.options.myid} promises ballot ${formatBallot(ballot)}; ` +
+    `it has accepted ${describeAccepted(accepted)}.`
   return [
     note('promised', text, 'PMS 2.2, phase 1b'),
     ...write(state, { kind: 'promised', ballot }, [from], { kind: 'promise', ballot, accepted }),
   ]
 }
 
-/** Phase 2b: accepts, and tells the learners. */
+/** Phase 2b: accepts, and notifies the learners. */
 function onAccept(
   state: AcceptorState,
   from: Sid,
@@ -149,7 +167,10 @@ function remember(state: AcceptorMemory, record: PaxosRecord): void {
     state.accepted.set(record.slot, { ballot: record.ballot, value: record.value })
 }
 
-/** A refusal depends on nothing that a crash could erase, so the acceptor sends it at once. Source: PMS 2.4 (an optimisation). */
+/**
+ * A refusal depends on nothing that a crash could erase, so the acceptor sends it at once. Source:
+ * PMS 2.4 (an optimisation).
+ */
 function refusal({ promised }: AcceptorMemory, to: Sid, ballot: Ballot): PaxosEffect {
   return { kind: 'send', to, message: { kind: 'reject', ballot, promised: promised ?? ballot } }
 }

@@ -1,16 +1,17 @@
-/** The numbers of proposals: whoever tries to get something chosen does so under a number that nobody else uses. */
+/** Ballots number the proposals. Each attempt to get a value chosen uses a ballot of its own. */
 import type { Sid } from '../kernel/index.ts'
 
 /**
- * The number of a proposal. Two proposers never use the same one, because the proposer's own id is a part of it, and one
- * proposer never uses it twice, because it is on its disk before it is sent.
+ * The number of a proposal. Two proposers never use the same ballot, because it contains the
+ * proposer's id. A proposer never uses a ballot twice, because it persists the ballot before
+ * sending it.
  */
 export interface Ballot {
   readonly round: number
   readonly proposer: Sid
 }
 
-/** Orders ballots: by round, and within a round by proposer. `null`, no ballot at all, comes before every one. */
+/** Orders ballots by round, then by proposer. `null` (no ballot) comes before every ballot. */
 export function compareBallots(a: Ballot | null, b: Ballot | null): number {
   if (a === null || b === null) return (a === null ? 0 : 1) - (b === null ? 0 : 1)
   if (a.round !== b.round) return a.round - b.round
@@ -24,7 +25,7 @@ export function ballotAbove(ballot: Ballot | null, proposer: Sid): Ballot {
   return { round: isSameRound ? round : round + 1, proposer }
 }
 
-/** As it is printed: `2.1` is round 2 of server 1. */
+/** `2.1` is round 2 of server 1. */
 export function formatBallot({ round, proposer }: Ballot): string {
   return `${round}.${proposer}`
 }

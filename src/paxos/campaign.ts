@@ -1,13 +1,16 @@
-/** Phase 1, which is the same for one decree and for a log: find a ballot of one's own, and get a quorum to promise it. */
+/**
+ * Phase 1, which is the same for one decree and for a log: pick a ballot, and get a quorum to
+ * promise it.
+ */
 import { type Millis, note, type Sid } from '../kernel/index.ts'
 import type { QuorumVerifier } from '../quorum/index.ts'
 import { type Ballot, ballotAbove, compareBallots, formatBallot } from './ballot.ts'
 import type { PaxosEffect, PaxosMessage, PaxosRecord, Proposal, Slot } from './events.ts'
 
-/** What whoever asks for promises needs to know. */
+/** The settings of a proposer or leader. */
 export interface CampaignOptions {
   readonly myid: Sid
-  /** Who the acceptors are, and which of them are a quorum. */
+  /** The acceptors, and the rule for their quorums. */
   readonly verifier: QuorumVerifier
   /** How long to wait before another attempt, in milliseconds. */
   readonly retryAfter: Millis
@@ -17,23 +20,23 @@ export interface CampaignOptions {
 export interface Campaign {
   readonly options: CampaignOptions
   /**
-   * IDLE: not trying. NUMBERING: the ballot is on its way to the disk. PREPARING: waiting for promises. PROPOSING: a quorum has
-   * promised, so phase 2 goes on.
+   * IDLE: not trying. NUMBERING: persisting the ballot. PREPARING: waiting for promises. PROPOSING:
+   * a quorum has promised, and phase 2 is running.
    */
   stage: 'IDLE' | 'NUMBERING' | 'PREPARING' | 'PROPOSING'
   /** The ballot of the present attempt. */
   ballot: Ballot | null
-  /** The highest ballot that this server has used or heard of. */
+  /** The highest ballot that this server has used or seen. */
   seen: Ballot | null
-  /** Who has promised the present ballot, with what each has accepted. */
+  /** The acceptors that have promised the current ballot, and what each has accepted. */
   readonly promises: Map<Sid, ReadonlyMap<Slot, Proposal>>
-  /** Records of this role's log. */
+  /** The number of records in this role's log. */
   written: number
 }
 
 type Promised = PaxosMessage & { readonly kind: 'promise' }
 
-/** A campaign that has not begun; `log` holds the ballots that were used in earlier lives. */
+/** Creates an idle campaign. `log` holds the ballots that this server used before its restart. */
 export function createCampaign(options: CampaignOptions, log: readonly PaxosRecord[]): Campaign {
   return {
     options,
@@ -45,7 +48,10 @@ export function createCampaign(options: CampaignOptions, log: readonly PaxosReco
   }
 }
 
-/** Takes a ballot above all that are known. Nothing is sent before it is on the disk: after a crash it must not be used again. */
+/**
+ * Picks a ballot above all known ones, and persists it before sending anything, so that it is not
+ * reused after a crash.
+ */
 export function begin(campaign: Campaign): PaxosEffect[] {
   const { myid, retryAfter } = campaign.options
   const ballot = ballotAbove(campaign.seen, myid)
@@ -60,7 +66,10 @@ export function begin(campaign: Campaign): PaxosEffect[] {
   ]
 }
 
-/** The ballot is on the disk: asks all acceptors to promise it, for the decrees from `first` on. Source: PMS 2.2, phase 1a. */
+/**
+ * The ballot is on the disk: asks all acceptors to promise it, for the decrees from `first` on.
+ * Source: PMS 2.2, phase 1a.
+ */
 export function prepare(campaign: Campaign, count: number, first: Slot): PaxosEffect[] {
   const { stage, ballot, written } = campaign
   if (stage !== 'NUMBERING' || ballot === null || count < written) return []
@@ -86,7 +95,7 @@ export function reportsFor({ promises }: Campaign, slot: Slot): (Proposal | null
   return [...promises.values()].map((accepted) => accepted.get(slot) ?? null)
 }
 
-/** Somebody is ahead: this attempt is given up. Source: PMS 2.4. */
+/** An acceptor has promised a higher ballot, so this attempt is abandoned. Source: PMS 2.4. */
 export function onReject(campaign: Campaign, from: Sid, promised: Ballot): PaxosEffect[] {
   if (compareBallots(promised, campaign.seen) > 0) campaign.seen = promised
   if (
@@ -96,7 +105,9 @@ export function onReject(campaign: Campaign, from: Sid, promised: Ballot): Paxos
   )
     return []
   campaign.stage = 'IDLE'
-  const text = `Server ${campaign.options.myid} gives up ballot ${formatBallot(campaign.ballot)}: server ${from} has promised ${formatBallot(promised)}.`
+  const text =
+    `Server ${campaign.options.myid} gives up ballot ${formatBallot(campaign.ballot)}: ` +
+    `server ${from} has promised ${formatBallot(promised)}.`
   return [note('given-up', text, 'PMS 2.4')]
 }
 

@@ -1,14 +1,17 @@
-/** The messages of Paxos, and the boundaries of its machines: what is told to them, and what they want done. */
+/** The messages of Paxos, and the events and effects of its machines. */
 import type { Millis, Note, Sid } from '../kernel/index.ts'
 import type { Ballot } from './ballot.ts'
 
-/** What is decided upon. No machine of Paxos looks into it. */
+/** The thing to agree on. Paxos never looks inside it. */
 export type Value = string
 
-/** The number of a decree, from 1. Single-decree Paxos knows number 1 only; a log has one for each of its places. */
+/**
+ * The number of a decree, from 1. Single-decree Paxos has only slot 1. A log has one slot per
+ * entry.
+ */
 export type Slot = number
 
-/** A value under a number: the only thing that can be accepted. */
+/** A value with a ballot. Acceptors accept proposals, never bare values. */
 export interface Proposal {
   readonly ballot: Ballot
   readonly value: Value
@@ -17,11 +20,11 @@ export interface Proposal {
 /**
  * | message | from, to | means |
  * |---|---|---|
- * | prepare | proposer to acceptors | phase 1a: promise to take nothing below this ballot, in this decree and all later ones |
+ * | prepare | proposer to acceptors | phase 1a: accept no lower ballot, from this decree on |
  * | promise | acceptor to proposer | phase 1b: promised; this is what I have accepted so far |
  * | accept | proposer to acceptors | phase 2a: accept this value under this ballot |
  * | accepted | acceptor to learners | phase 2b: accepted |
- * | reject | acceptor to proposer | neither: I have promised more than you ask under |
+ * | reject | acceptor to proposer | I have promised a higher ballot |
  */
 export type PaxosMessage =
   | { readonly kind: 'prepare'; readonly ballot: Ballot; readonly from: Slot }
@@ -39,7 +42,10 @@ export type PaxosMessage =
     }
   | { readonly kind: 'reject'; readonly ballot: Ballot; readonly promised: Ballot }
 
-/** What is written before anything is said that rests on it. Each role has a log of its own. */
+/**
+ * A record that must be durable before any message that depends on it is sent. Each role has its
+ * own log.
+ */
 export type PaxosRecord =
   /** An acceptor's promise. */
   | { readonly kind: 'promised'; readonly ballot: Ballot }
@@ -53,34 +59,34 @@ export type PaxosRecord =
   /** A proposer's ballot: it may have been sent, so it may not be used again. */
   | { readonly kind: 'tried'; readonly ballot: Ballot }
 
-/** What every role may be told. */
+/** The events of every role. */
 export type PaxosEvent =
   | { readonly kind: 'message'; readonly from: Sid; readonly message: PaxosMessage }
-  /** The first `count` records of this role's log are on the disk for good. */
+  /** The first `count` records of this role's log are durable. */
   | { readonly kind: 'flushed'; readonly count: number }
 
-/** What proposers and leaders may be told besides. */
+/** The events of proposers and leaders. */
 export type ProposerEvent =
   | PaxosEvent
-  /** Get this value chosen, if it can be. */
+  /** Try to get this value chosen. */
   | { readonly kind: 'propose'; readonly value: Value }
-  /** The learner of this server knows what a decree is. */
+  /** This server's learner has learned a decree. */
   | { readonly kind: 'chosen'; readonly slot: Slot; readonly value: Value }
-  /** Nothing has come of the last attempt. */
+  /** The last attempt has timed out. */
   | { readonly kind: 'timeout'; readonly timer: 'retry' }
 
-/** What a leader may be told besides: to try to lead. */
+/** `lead` makes a server try to become the leader. */
 export type LeaderEvent = ProposerEvent | { readonly kind: 'lead' }
 
-/** What comes out of every role. */
+/** The effects of every role. */
 export type PaxosEffect =
-  /** To other servers, and to this one too: the host brings it back. */
+  /** A server also sends messages to itself, through the host. */
   | { readonly kind: 'send'; readonly to: Sid; readonly message: PaxosMessage }
   /** Write this at the end of this role's log; answered by `flushed`. */
   | { readonly kind: 'append'; readonly record: PaxosRecord }
-  /** A learner knows what a decree is. */
+  /** A learner has learned a decree. */
   | { readonly kind: 'chosen'; readonly slot: Slot; readonly value: Value }
-  /** And all before it: the state machine may take it. */
+  /** This decree and all earlier ones are known, so the state machine may apply it. */
   | { readonly kind: 'deliver'; readonly slot: Slot; readonly value: Value }
   | { readonly kind: 'setTimer'; readonly timer: 'retry'; readonly delay: Millis }
   | { readonly kind: 'cancelTimer'; readonly timer: 'retry' }

@@ -1,4 +1,7 @@
-/** The leader of Multi-Paxos: one phase 1 for the whole rest of the log, then one phase 2 for each value, many at a time. */
+/**
+ * The leader of Multi-Paxos: one phase 1 for the whole rest of the log, then one phase 2 for each
+ * value, many at a time.
+ */
 import { type Machine, type Now, note, type Sid, unreachable } from '../kernel/index.ts'
 import { type Ballot, formatBallot } from './ballot.ts'
 import {
@@ -15,12 +18,12 @@ import {
 import type { LeaderEvent, PaxosEffect, PaxosMessage, PaxosRecord, Slot, Value } from './events.ts'
 import { highestAccepted } from './highest-accepted.ts'
 
-/** What fills a place in the log for which nobody has a value: it does nothing. Source: PMS 3. */
+/** Fills a slot for which no acceptor reports a value. It does nothing. Source: PMS 3. */
 export const NO_OP: Value = 'no-op'
 
 /** What a leader of Multi-Paxos needs to know. */
 export interface LeaderOptions extends CampaignOptions {
-  /** How many decrees may be on their way at once, at least 1. Source: PMS 3, where it is called α. */
+  /** How many decrees may be in flight at once, at least 1. Source: PMS 3, where it is called α. */
   readonly window: number
 }
 
@@ -38,7 +41,7 @@ export interface LeaderState extends Campaign {
 /** The machine of {@link stepLeader}. */
 export const leaderMachine: Machine<LeaderState, LeaderEvent, PaxosEffect> = { step: stepLeader }
 
-/** A server that may lead but does not try yet. `log`: the ballots of its earlier lives. */
+/** Creates an idle leader. `log` holds the ballots that this server used before its restart. */
 export function createLeader(
   options: LeaderOptions,
   log: readonly PaxosRecord[] = [],
@@ -46,7 +49,10 @@ export function createLeader(
   return { ...createCampaign(options, log), options, chosen: new Set(), next: 1, queue: [] }
 }
 
-/** Takes one event; changes `state`; returns what is to be done. Source: Lamport, *Paxos Made Simple* (PMS), section 3. */
+/**
+ * Handles one event, changes `state`, and returns the effects. Source: Lamport, *Paxos Made Simple*
+ * (PMS), section 3.
+ */
 export function stepLeader(
   state: LeaderState,
   event: LeaderEvent,
@@ -79,8 +85,8 @@ function onMessage(state: LeaderState, from: Sid, message: PaxosMessage): PaxosE
 }
 
 /**
- * In the step that completes the quorum of promises: every decree that anybody reports, and that may therefore be chosen, is
- * proposed again, each by itself; gaps between them get a no-op. Then the log goes on with values of its own.
+ * Runs when a quorum has promised. Any reported decree may already be chosen, so the leader
+ * proposes each one again, and fills the gaps with no-ops. Then it continues with its own values.
  */
 function takeOver(state: LeaderState): PaxosEffect[] {
   const { ballot, options, promises } = state
@@ -91,7 +97,9 @@ function takeOver(state: LeaderState): PaxosEffect[] {
     ...state.chosen,
     ...[...promises.values()].flatMap((accepted) => [...accepted.keys()]),
   )
-  const text = `Server ${options.myid} leads in ballot ${formatBallot(ballot)}, promised by servers ${[...promises.keys()].join(', ')}.`
+  const text =
+    `Server ${options.myid} leads in ballot ${formatBallot(ballot)}, ` +
+    `promised by servers ${[...promises.keys()].join(', ')}.`
   const out: PaxosEffect[] = [note('leads', text, 'PMS 3')]
   for (let slot = first; slot <= last; slot++)
     if (!state.chosen.has(slot)) out.push(...proposeAgain(state, ballot, slot))
@@ -138,7 +146,7 @@ function firstUnknown({ chosen }: LeaderState): Slot {
   return slot
 }
 
-/** There is nothing left to try again. */
+/** Cancels the retry timer if there is nothing left to retry. */
 function rest(state: LeaderState): PaxosEffect[] {
   return isIdle(state) ? [{ kind: 'cancelTimer', timer: 'retry' }] : []
 }

@@ -1,4 +1,7 @@
-/** The learner, which finds out what has been chosen. Nobody decides that; it is so once a quorum has accepted one proposal. */
+/**
+ * The learner finds out what has been chosen. No server decides that: a value is chosen once a
+ * quorum has accepted one proposal.
+ */
 import { type Machine, type Now, note, type Sid } from '../kernel/index.ts'
 import { type QuorumVerifier, SyncedLearnerTracker } from '../quorum/index.ts'
 import { formatBallot } from './ballot.ts'
@@ -7,14 +10,17 @@ import type { PaxosEffect, PaxosEvent, PaxosMessage, Slot, Value } from './event
 /** What a learner needs to know. */
 export interface LearnerOptions {
   readonly myid: Sid
-  /** Who the acceptors are, and which of them are a quorum. */
+  /** The acceptors, and the rule for their quorums. */
   readonly verifier: QuorumVerifier
 }
 
 /** Plain data; {@link stepLearner} changes it. */
 export interface LearnerState {
   readonly options: LearnerOptions
-  /** Who has accepted which proposal, by decree and ballot: acceptances of one value under two ballots do not add up. */
+  /**
+   * The acceptors of each proposal, by decree and ballot. Acceptances of one value under two
+   * ballots do not add up.
+   */
   readonly acceptances: Map<string, SyncedLearnerTracker>
   readonly chosen: Map<Slot, Value>
   /** Up to here every decree is known and handed to the state machine. */
@@ -29,7 +35,10 @@ export function createLearner(options: LearnerOptions): LearnerState {
   return { options, acceptances: new Map(), chosen: new Map(), delivered: 0 }
 }
 
-/** Takes one event; changes `state`; returns what is to be done. Source: Lamport, *Paxos Made Simple* (PMS), 2.3 and 3. */
+/**
+ * Handles one event, changes `state`, and returns the effects. Source: Lamport, *Paxos Made Simple*
+ * (PMS), 2.3 and 3.
+ */
 export function stepLearner(
   state: LearnerState,
   event: PaxosEvent,
@@ -48,7 +57,9 @@ function onAccepted(
   if (!isChosenBy(state, from, `${slot} ${formatBallot(ballot)}`) || state.chosen.has(slot))
     return []
   state.chosen.set(slot, value)
-  const text = `Server ${state.options.myid} learns that ${slot} = ${value} is chosen: a quorum has accepted it under ballot ${formatBallot(ballot)}.`
+  const text =
+    `Server ${state.options.myid} learns that ${slot} = ${value} is chosen: ` +
+    `a quorum has accepted it under ballot ${formatBallot(ballot)}.`
   return [
     note('chosen', text, 'PMS 2.3'),
     { kind: 'chosen', slot, value },
@@ -56,7 +67,7 @@ function onAccepted(
   ]
 }
 
-/** Counts an acceptance; tells whether a quorum has accepted this very proposal. */
+/** Counts an acceptance. Returns whether a quorum has accepted this proposal. */
 function isChosenBy({ acceptances, options }: LearnerState, from: Sid, proposal: string): boolean {
   const tracker = acceptances.get(proposal) ?? new SyncedLearnerTracker([options.verifier])
   acceptances.set(proposal, tracker)
@@ -64,7 +75,7 @@ function isChosenBy({ acceptances, options }: LearnerState, from: Sid, proposal:
   return tracker.hasAllQuorums()
 }
 
-/** A state machine takes decree after decree: what comes after a gap has to wait. Source: PMS 3. */
+/** The state machine applies decrees in order, so a decree after a gap must wait. Source: PMS 3. */
 function deliverInOrder(state: LearnerState): PaxosEffect[] {
   const out: PaxosEffect[] = []
   for (let slot = state.delivered + 1; state.chosen.has(slot); slot++) {

@@ -1,4 +1,7 @@
-/** The proposer of single-decree Paxos: it tries to get its value chosen, and settles for another one that may have been. */
+/**
+ * The proposer of single-decree Paxos. It proposes its own value, unless another value may already
+ * have been chosen.
+ */
 import { type Machine, type Now, note, type Sid, unreachable } from '../kernel/index.ts'
 import { formatBallot } from './ballot.ts'
 import {
@@ -28,8 +31,8 @@ export const THE_DECREE: Slot = 1
 
 /** Plain data; {@link stepProposer} changes it. */
 export interface ProposerState extends Campaign {
-  /** What it would like to be chosen; null when there is nothing to try any more. */
-  wish: Value | null
+  /** The value that this proposer wants chosen. Null if it has stopped trying. */
+  ownValue: Value | null
   /** The decree, once it is known. */
   decree: Value | null
 }
@@ -39,20 +42,26 @@ export const proposerMachine: Machine<ProposerState, ProposerEvent, PaxosEffect>
   step: stepProposer,
 }
 
-/** A proposer that does not try yet. `log`: the ballots of its earlier lives. */
+/** Creates an idle proposer. `log` holds the ballots that this server used before its restart. */
 export function createProposer(
   options: CampaignOptions,
   log: readonly PaxosRecord[] = [],
 ): ProposerState {
-  return { ...createCampaign(options, log), wish: null, decree: null }
+  return { ...createCampaign(options, log), ownValue: null, decree: null }
 }
 
-/** What must be proposed in phase 2: what may have been chosen already, and only otherwise the own wish. Source: PMS 2.2, P2c. */
-export function valueToPropose(reports: Iterable<Proposal | null>, wish: Value): Value {
-  return highestAccepted(reports)?.value ?? wish
+/**
+ * The value for phase 2: one that may already be chosen, or else the proposer's own. Source: PMS
+ * 2.2, P2c.
+ */
+export function valueToPropose(reports: Iterable<Proposal | null>, ownValue: Value): Value {
+  return highestAccepted(reports)?.value ?? ownValue
 }
 
-/** Takes one event; changes `state`; returns what is to be done. Source: Lamport, *Paxos Made Simple* (PMS), sections 2.2 to 2.4. */
+/**
+ * Handles one event, changes `state`, and returns the effects. Source: Lamport, *Paxos Made Simple*
+ * (PMS), sections 2.2 to 2.4.
+ */
 export function stepProposer(
   state: ProposerState,
   event: ProposerEvent,
@@ -66,10 +75,10 @@ export function stepProposer(
     case 'message':
       return onMessage(state, event.from, event.message)
     case 'timeout':
-      return state.wish === null ? [] : begin(state)
+      return state.ownValue === null ? [] : begin(state)
     case 'chosen':
       state.decree = event.value
-      state.wish = null
+      state.ownValue = null
       state.stage = 'IDLE'
       return [{ kind: 'cancelTimer', timer: 'retry' }]
     default:
@@ -77,10 +86,10 @@ export function stepProposer(
   }
 }
 
-/** Once there is a decree, wishes come too late. */
+/** Once the decree is known, a new value comes too late. */
 function onPropose(state: ProposerState, value: Value): PaxosEffect[] {
   if (state.decree !== null) return []
-  state.wish = value
+  state.ownValue = value
   return begin(state)
 }
 
@@ -92,14 +101,16 @@ function onMessage(state: ProposerState, from: Sid, message: PaxosMessage): Paxo
 
 /** Phase 2a, in the step that completes the quorum of promises. */
 function proposeValue(state: ProposerState): PaxosEffect[] {
-  const { ballot, wish, promises, options } = state
-  if (ballot === null || wish === null) return []
+  const { ballot, ownValue, promises, options } = state
+  if (ballot === null || ownValue === null) return []
   const reports = reportsFor(state, THE_DECREE)
-  const value = valueToPropose(reports, wish)
+  const value = valueToPropose(reports, ownValue)
   const why = reports.some((report) => report !== null)
     ? 'the value accepted under the highest ballot'
     : 'its own choice: nothing was accepted'
-  const text = `Server ${options.myid} has promises from servers ${[...promises.keys()].join(', ')} for ballot ${formatBallot(ballot)} and proposes ${value}, ${why}.`
+  const text =
+    `Server ${options.myid} has promises from servers ${[...promises.keys()].join(', ')} for ` +
+    `ballot ${formatBallot(ballot)} and proposes ${value}, ${why}.`
   return [
     note('value-proposed', text, 'PMS 2.2, phase 2a'),
     ...toAcceptors(state, { kind: 'accept', ballot, slot: THE_DECREE, value }),

@@ -1,10 +1,10 @@
-/** The next configuration, made from the present one and the words of an administrator. */
+/** Computes the next configuration from the current one and a reconfig request. */
 import type { Sid } from '../kernel/index.ts'
 import type { EnsembleConfiguration, QuorumServer } from './configuration.ts'
 import { ConfigurationError, configurationOf } from './configuration.ts'
 import { formatPlace, idOf, parseConfiguration, parseServerLine } from './text.ts'
 
-/** What an administrator asks for: some servers to add or change and some to take out, or else all members anew. */
+/** A reconfig request: servers to add, change or remove, or else a complete new list of members. */
 export interface ConfigurationChange {
   /** Lines such as `server.4=host:2888:3888:participant;2181`, separated by commas. */
   readonly joiningServers: string | null
@@ -15,8 +15,8 @@ export interface ConfigurationChange {
 }
 
 /**
- * The configuration that follows on `current`. Throws {@link ConfigurationError} when the words cannot be read, or when the result
- * makes no sense. Source: `PrepRequestProcessor.pRequest2Txn`, case reconfig.
+ * Applies a change to `current`. Throws {@link ConfigurationError} if the change cannot be parsed
+ * or the result is invalid. Source: `PrepRequestProcessor.pRequest2Txn`, case reconfig.
  */
 export function changedConfiguration(
   current: EnsembleConfiguration,
@@ -29,21 +29,24 @@ export function changedConfiguration(
   if (current.groups !== null)
     throw new ConfigurationError('with groups or weights all members must be named anew')
   const servers = new Map(current.servers)
-  for (const sid of wordsOf(leavingServers)) servers.delete(idOf(`server.${sid}`))
-  for (const line of wordsOf(joiningServers)) {
+  for (const sid of splitList(leavingServers)) servers.delete(idOf(`server.${sid}`))
+  for (const line of splitList(joiningServers)) {
     const server = joinerOf(line)
-    for (const other of servers.values()) checkPlaces(server, other)
+    for (const other of servers.values()) checkAddresses(server, other)
     servers.set(server.id, server)
   }
   return configurationOf(servers.values(), { version })
 }
 
-/** What this server is in a configuration: one that is not named in it follows without a vote. Source: `QuorumPeer.updateLearnerType`. */
+/**
+ * A server's type in a configuration. A server that is not listed follows like a participant, but
+ * has no vote. Source: `QuorumPeer.updateLearnerType`.
+ */
 export function roleIn({ servers }: EnsembleConfiguration, sid: Sid): QuorumServer['type'] {
   return servers.get(sid)?.type ?? 'participant'
 }
 
-function wordsOf(text: string | null): string[] {
+function splitList(text: string | null): string[] {
   return (text ?? '')
     .split(',')
     .map((word) => word.trim())
@@ -60,16 +63,19 @@ function joinerOf(line: string): QuorumServer {
   return server
 }
 
-/** Two servers cannot talk to others on one port. Source: `QuorumServer.checkAddressDuplicate`, which looks at fewer ports. */
-function checkPlaces(server: QuorumServer, other: QuorumServer): void {
+/**
+ * Two servers must not share a quorum or election address. Source:
+ * `QuorumServer.checkAddressDuplicate`, which checks fewer ports.
+ */
+function checkAddresses(server: QuorumServer, other: QuorumServer): void {
   if (server.id === other.id) return
-  const taken = new Set(placesOf(other))
-  const shared = placesOf(server).find((place) => taken.has(place))
+  const taken = new Set(addressesOf(other))
+  const shared = addressesOf(server).find((address) => taken.has(address))
   if (shared !== undefined)
     throw new ConfigurationError(`server.${server.id}: ${shared} belongs to server ${other.id}`)
 }
 
-function placesOf({ addresses }: QuorumServer): string[] {
+function addressesOf({ addresses }: QuorumServer): string[] {
   return addresses.flatMap(({ host, quorumPort, electionPort }) => [
     formatPlace(host, quorumPort),
     formatPlace(host, electionPort),

@@ -1,4 +1,4 @@
-/** Who is in the ensemble, where it is reached, and what is a quorum of it. */
+/** The members of an ensemble, their addresses, and the rule for its quorums. */
 import type { Sid } from '../kernel/index.ts'
 import { hierarchical } from './hierarchical.ts'
 import { majority } from './majority.ts'
@@ -7,13 +7,13 @@ import type { QuorumVerifier } from './verifier.ts'
 /** Whether a server votes, or only follows. Source: `QuorumPeer.LearnerType`. */
 export type LearnerType = 'participant' | 'observer'
 
-/** Where a server takes clients. */
+/** The address on which a server accepts clients. */
 export interface ClientAddress {
   readonly host: string
   readonly port: number
 }
 
-/** One address of a server, with the ports on which servers talk to it. */
+/** One address of a server, with the ports that other servers connect to. */
 export interface QuorumAddress {
   readonly host: string
   readonly quorumPort: number
@@ -42,7 +42,7 @@ export interface EnsembleConfiguration {
   readonly groups: ReadonlyMap<bigint, readonly Sid[]> | null
   /** The weights that were stated; see {@link QuorumVerifier.weightOf} for the rest. */
   readonly weights: ReadonlyMap<Sid, number>
-  /** The quorum rule that follows from all this. */
+  /** The quorum rule for these servers, groups and weights. */
   readonly verifier: QuorumVerifier
 }
 
@@ -51,7 +51,7 @@ export class ConfigurationError extends Error {
   override name = 'ConfigurationError'
 }
 
-/** What turns majorities into hierarchical quorums, and which version it is. */
+/** Groups or weights make the quorums hierarchical. */
 export interface ConfigurationOptions {
   readonly version?: bigint
   readonly groups?: ReadonlyMap<bigint, readonly Sid[]>
@@ -59,8 +59,9 @@ export interface ConfigurationOptions {
 }
 
 /**
- * The configuration of these servers: hierarchical as soon as there is a group or a weight, majorities otherwise.
- * Throws {@link ConfigurationError} when it makes no sense. Source: `QuorumPeerConfig.parseDynamicConfig`.
+ * Builds a configuration. Its quorums are hierarchical if there is a group or a weight, and
+ * majorities otherwise. Throws {@link ConfigurationError} if it is invalid. Source:
+ * `QuorumPeerConfig.parseDynamicConfig`.
  */
 export function configurationOf(
   servers: Iterable<QuorumServer>,
@@ -91,17 +92,17 @@ export function configurationOf(
 }
 
 /**
- * Whether two configurations mean the same, whatever their versions: the same servers with the same addresses and types, and
- * the same groups and weights. Source: `QuorumMaj.equals`, `QuorumHierarchical.equals` (which skip the comparison when the
- * versions are equal).
+ * Whether two configurations mean the same, whatever their versions: the same servers with the same
+ * addresses and types, and the same groups and weights. Source: `QuorumMaj.equals`,
+ * `QuorumHierarchical.equals` (which skip the comparison when the versions are equal).
  */
 export function sameMembers(a: EnsembleConfiguration, b: EnsembleConfiguration): boolean {
   return fingerprint(a) === fingerprint(b)
 }
 
 /**
- * Whether the same servers vote and observe, with the same groups and weights, wherever each of them is reached: what is a
- * quorum of one configuration is a quorum of the other.
+ * Whether two configurations have the same voters, observers, groups and weights, ignoring
+ * addresses. If so, they have the same quorums.
  */
 export function sameElectorate(a: EnsembleConfiguration, b: EnsembleConfiguration): boolean {
   return JSON.stringify(electorateOf(a)) === JSON.stringify(electorateOf(b))
@@ -112,7 +113,7 @@ export function compareIds(a: bigint, b: bigint): number {
   return a < b ? -1 : a > b ? 1 : 0
 }
 
-/** Orders addresses by host alone, as Java does where their order shows. */
+/** Orders addresses by host only, as Java does when it prints them. */
 export function compareHosts(a: QuorumAddress, b: QuorumAddress): number {
   return a.host < b.host ? -1 : a.host > b.host ? 1 : 0
 }
@@ -160,7 +161,7 @@ function electorateOf({ servers, groups, verifier }: EnsembleConfiguration): unk
   return [verifier.kind, members, teams]
 }
 
-/** Orders texts by their characters, whatever the language. */
+/** Orders strings by code unit, independently of the locale. */
 export function compareTexts(a: string, b: string): number {
   return a < b ? -1 : a > b ? 1 : 0
 }

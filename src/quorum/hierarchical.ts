@@ -2,11 +2,13 @@ import type { Sid } from '../kernel/index.ts'
 import type { QuorumVerifier } from './verifier.ts'
 
 /**
- * A quorum wins more than half of the groups; a group is won by more than half of its weight. Groups of total weight 0 are
- * not counted at all. Source: `flexible.QuorumHierarchical`.
+ * A quorum wins more than half of the groups; a group is won by more than half of its weight.
+ * Groups of total weight 0 are not counted at all. Source: `flexible.QuorumHierarchical`.
  *
- * @param groups which servers belong together, for instance one group per data centre; no server is in two
- * @param weights how much each server counts; without an entry, a server with a vote counts 1, and any other server 0
+ * @param groups which servers belong together, for instance one group per data centre; no server is
+ * in two
+ * @param weights how much each server counts; without an entry, a server with a vote counts 1, and
+ * any other server 0
  * @param voters the servers that have a vote; if left out, all servers of all groups
  */
 export function hierarchical(

@@ -2,8 +2,8 @@ import type { Sid } from '../kernel/index.ts'
 import type { QuorumVerifier } from './verifier.ts'
 
 /**
- * A quorum is more than half of the members. Each member counts 1.
- * Source: `flexible.QuorumMaj`, which relies on its callers to pass only voters. Here, servers that are not voters are ignored.
+ * A quorum is more than half of the members. Each member counts 1. Source: `flexible.QuorumMaj`,
+ * which relies on its callers to pass only voters. Here, servers that are not voters are ignored.
  */
 export function majority(members: Iterable<Sid>): QuorumVerifier {
   const votingMembers: ReadonlySet<Sid> = new Set(members)
@@ -13,7 +13,8 @@ export function majority(members: Iterable<Sid>): QuorumVerifier {
     votingMembers,
     weightOf: (sid) => (votingMembers.has(sid) ? 1 : 0),
     containsQuorum(sids) {
-      // This runs for every acknowledgement. Most of the time the size alone shows that the set is not a quorum.
+      // This runs for every acknowledgement. Most of the time the size alone shows that the set is
+      // not a quorum.
       if (sids.size <= half) return false
       let count = 0
       for (const sid of sids) if (votingMembers.has(sid)) count++

@@ -7,29 +7,30 @@ export interface Property {
 }
 
 /**
- * Reads the syntax of Java property files, in the order of the lines; a key may come twice, and then the later one counts.
- * The first `=`, `:` or blank ends the key; `#` and `!` begin comments; a backslash escapes the next character, and at the end
- * of a line joins the next one to it. Blanks around a value are dropped. Source: `java.util.Properties.load`.
+ * Parses a Java properties file, in line order. A key may appear twice, and then the later one
+ * counts. The first `=`, `:` or blank ends the key. `#` and `!` begin comments. A backslash escapes
+ * the next character, or continues the line. Blanks around a value are dropped. Source:
+ * `java.util.Properties.load`.
  */
 export function parseProperties(text: string): Property[] {
   const properties: Property[] = []
   const lines = text.split(/\r\n|\r|\n/)
   for (let i = 0; i < lines.length; i++) {
     const line = i + 1
-    let piece = (lines[i] as string).trimStart()
-    if (piece === '' || piece.startsWith('#') || piece.startsWith('!')) continue
-    const pieces: string[] = []
-    for (; goesOn(piece) && i + 1 < lines.length; piece = (lines[++i] as string).trimStart())
-      pieces.push(piece.slice(0, -1))
-    const logical = pieces.join('') + piece
+    let part = (lines[i] as string).trimStart()
+    if (part === '' || part.startsWith('#') || part.startsWith('!')) continue
+    const parts: string[] = []
+    for (; isContinued(part) && i + 1 < lines.length; part = (lines[++i] as string).trimStart())
+      parts.push(part.slice(0, -1))
+    const logical = parts.join('') + part
     const [, key = '', value = ''] = /^((?:\\.|[^\\=:\s])*)\s*[=:]?\s*(.*)$/s.exec(logical) ?? []
     properties.push({ key: unescape(key), value: unescape(value).trimEnd(), line })
   }
   return properties
 }
 
-/** Whether a line ends with a backslash that escapes the end of the line: of an even number, each second one escapes the one before it. */
-function goesOn(line: string): boolean {
+/** Whether a line is continued: it ends with an odd number of backslashes. */
+function isContinued(line: string): boolean {
   let start = line.length
   while (line[start - 1] === '\\') start--
   return (line.length - start) % 2 === 1

@@ -1,6 +1,6 @@
 /**
- * The configuration as text: what notifications and NEWLEADER carry, what dynamic configuration files and
- * `/zookeeper/config` hold, and the `server.N` lines of zoo.cfg.
+ * The text form of a configuration. Election notifications, NEWLEADER, dynamic configuration files,
+ * `/zookeeper/config` and the `server.N` lines of zoo.cfg all use it.
  */
 import type { Sid } from '../kernel/index.ts'
 import { toHex } from '../kernel/index.ts'
@@ -15,8 +15,8 @@ import { ConfigurationError, compareHosts, compareIds, configurationOf } from '.
 import { parseProperties } from './properties.ts'
 
 /**
- * Reads a whole configuration. Throws {@link ConfigurationError} naming the line for anything it does not know or cannot use.
- * Source: `QuorumPeerConfig.parseDynamicConfig`.
+ * Reads a whole configuration. Throws {@link ConfigurationError} naming the line for anything it
+ * does not know or cannot use. Source: `QuorumPeerConfig.parseDynamicConfig`.
  */
 export function parseConfiguration(text: string): EnsembleConfiguration {
   const servers = new Map<Sid, QuorumServer>()
@@ -40,9 +40,9 @@ export function parseConfiguration(text: string): EnsembleConfiguration {
 }
 
 /**
- * Reads the value of `server.N`: `host:quorumPort:electionPort[:type]`, several of them separated by `|`, then optionally
- * `;[host:]clientPort` and `;[host:]secureClientPort`. Throws {@link ConfigurationError}.
- * Source: `QuorumServer.initializeWithAddressString`.
+ * Reads the value of `server.N`: `host:quorumPort:electionPort[:type]`, several of them separated
+ * by `|`, then optionally `;[host:]clientPort` and `;[host:]secureClientPort`. Throws
+ * {@link ConfigurationError}. Source: `QuorumServer.initializeWithAddressString`.
  */
 export function parseServerLine(key: string, value: string): QuorumServer {
   const [server = '', client = '', secure = '', ...more] = value.split(';')
@@ -80,9 +80,9 @@ export function idOf(key: string): bigint {
 }
 
 /**
- * Writes a configuration byte for byte as Java does: servers, groups, weights, each in the order of a Java HashMap, and
- * the version, without a line feed at the end. Only an abbreviated IPv6 address stays as it was written.
- * Source: `QuorumMaj.toString`, `QuorumHierarchical.toString`.
+ * Writes a configuration byte for byte as Java does: servers, groups, weights, each in the order of
+ * a Java HashMap, and the version, without a line feed at the end. Only an abbreviated IPv6 address
+ * stays as it was written. Source: `QuorumMaj.toString`, `QuorumHierarchical.toString`.
  */
 export function formatConfiguration({
   version,
@@ -107,7 +107,9 @@ export function formatConfiguration({
   return lines.join('\n')
 }
 
-/** The value of a `server.N` line; the type is always spelled out. Source: `QuorumServer.toString`. */
+/**
+ * The value of a `server.N` line; the type is always spelled out. Source: `QuorumServer.toString`.
+ */
 export function formatServerLine({
   addresses,
   type,
@@ -119,25 +121,27 @@ export function formatServerLine({
     .map(({ host, quorumPort, electionPort }) => `${delimited(host)}:${quorumPort}:${electionPort}`)
   let line = `${parts.join('|')}:${type}`
   if (clientAddress !== null) line += `;${formatPlace(clientAddress.host, clientAddress.port)}`
-  if (secureClientAddress !== null)
-    line += `${clientAddress === null ? ';' : ''};${formatPlace(secureClientAddress.host, secureClientAddress.port)}`
+  if (secureClientAddress !== null) {
+    const { host, port } = secureClientAddress
+    line += `${clientAddress === null ? ';' : ''};${formatPlace(host, port)}`
+  }
   return line
 }
 
 /**
- * Long keys in the order in which a Java HashMap yields them: by the low bits of their hash, as many as its table needs. The
- * table starts with 16 places and doubles when it is three quarters full. Keys that share a place come in ascending order here
- * (in Java, as they were put in). Source: `java.util.HashMap.hash`, `Long.hashCode`.
+ * Sorts long keys into the iteration order of a Java HashMap, which is by bucket. The table starts
+ * with 16 buckets and doubles when it is three quarters full. Keys in one bucket come in ascending
+ * order here, and in insertion order in Java. Source: `java.util.HashMap.hash`, `Long.hashCode`.
  */
 export function hashMapOrder(keys: Iterable<bigint>): bigint[] {
   const ids = [...new Set(keys)]
   let capacity = 16
   while (ids.length > capacity * 0.75) capacity *= 2
-  const placeOf = (id: bigint) => {
+  const bucketOf = (id: bigint) => {
     const hash = Number(BigInt.asIntN(32, id ^ (id >> 32n)))
     return (hash ^ (hash >>> 16)) & (capacity - 1)
   }
-  return ids.sort((a, b) => placeOf(a) - placeOf(b) || compareIds(a, b))
+  return ids.sort((a, b) => bucketOf(a) - bucketOf(b) || compareIds(a, b))
 }
 
 function parseAddress(key: string, text: string, types: Set<LearnerType>): QuorumAddress {

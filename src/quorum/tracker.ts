@@ -2,9 +2,9 @@ import type { Sid } from '../kernel/index.ts'
 import type { QuorumVerifier } from './verifier.ts'
 
 /**
- * Collects the servers that have agreed to one thing, until they form all the required quorums. While the ensemble changes from one
- * configuration to the next, there are two verifiers. Then both must have a quorum, and each counts only its own voters.
- * Source: `SyncedLearnerTracker`.
+ * Collects the servers that have agreed to one thing, until they form all the required quorums.
+ * While the ensemble changes from one configuration to the next, there are two verifiers. Then both
+ * must have a quorum, and each counts only its own voters. Source: `SyncedLearnerTracker`.
  */
 export class SyncedLearnerTracker {
   readonly verifiers: readonly QuorumVerifier[]
@@ -16,7 +16,10 @@ export class SyncedLearnerTracker {
     this.acks = new Set(acks)
   }
 
-  /** Counts the agreement of `sid`. If that server is not a voter of any verifier, records nothing and returns false. Source: `addAck`. */
+  /**
+   * Counts the agreement of `sid`. If that server is not a voter of any verifier, records nothing
+   * and returns false. Source: `addAck`.
+   */
   ack(sid: Sid): boolean {
     if (!this.verifiers.some((verifier) => verifier.votingMembers.has(sid))) return false
     this.acks.add(sid)

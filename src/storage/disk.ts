@@ -1,41 +1,54 @@
 /**
- * What a server asks of its disk. Files are named `log/<name>` (the txn log, in `dataLogDir/version-2`) or `snap/<name>`
- * (snapshots and epoch files, in `dataDir/version-2`).
+ * The operations that a server can request from its disk. Files are named `log/<name>` (the
+ * transaction log, in `dataLogDir/version-2`) or `snap/<name>` (snapshots and epoch files, in
+ * `dataDir/version-2`).
  *
- * Each operation goes its {@link Lane}. The operations of one lane happen one after the other in the order in which they were
- * asked. The lanes know nothing of each other: one that hangs holds up no other. So the log never waits for a snapshot, and an
- * epoch file, on which an election depends, waits for neither. What reads sees what was answered before it was asked; of what
- * is still under way it may see all, a part, or nothing.
+ * Each operation belongs to a {@link Lane}, which is a queue. A lane runs its operations in order,
+ * one at a time, and never waits for another lane. So the log does not wait for a snapshot, and an
+ * election's epoch file waits for neither. A read sees every operation that completed before the
+ * read was requested. It may see all, part or none of a write in flight.
  */
 export type DiskOperation =
   /**
-   * All files. → `listing`. `behind` a lane: after all that was asked there before. Whoever will delete or believe what it finds
-   * lists behind the snapshots, since one that was given up may still be on its way to its name.
+   * Lists all files. → `listing`. With `behind`, it waits for the earlier operations of that lane.
+   * Recovery and truncation list behind the snapshot lane, because an abandoned snapshot may still
+   * be about to be renamed.
    */
   | { readonly kind: 'list'; readonly behind?: Lane }
-  /** A file's bytes from `offset` (default 0), at most `length` (default: the rest). → `content`, null when there is no such file. */
+  /**
+   * Reads at most `length` bytes (default: the rest) from `offset` (default 0). → `content`, which
+   * is null if the file does not exist.
+   */
   | {
       readonly kind: 'read'
       readonly file: string
       readonly offset?: number
       readonly length?: number
     }
-  /** Puts bytes at a position; makes the file when there is none. Not durable before a `sync`. → `done` */
+  /**
+   * Writes bytes at a position, and creates the file if necessary. Not durable before a `sync`. →
+   * `done`
+   */
   | {
       readonly kind: 'write'
       readonly file: string
       readonly position: number
       readonly bytes: Uint8Array
     }
-  /** Cuts the file, or grows it with zeros (sparsely). Not durable before a `sync`. → `done` */
+  /**
+   * Truncates the file, or extends it with zeros (sparsely). Not durable before a `sync`. → `done`
+   */
   | { readonly kind: 'resize'; readonly file: string; readonly size: number }
-  /** Makes durable what was written to the file before, and the file's name. → `done` */
+  /** Makes the earlier writes to the file durable, and also its directory entry. → `done` */
   | { readonly kind: 'sync'; readonly file: string }
-  /** Replaces the file as a whole, atomically and durably: `<file>.tmp`, fsync, rename, fsync of the folder. → `done` */
+  /**
+   * Replaces the file as a whole, atomically and durably: `<file>.tmp`, fsync, rename, fsync of the
+   * folder. → `done`
+   */
   | { readonly kind: 'replace'; readonly file: string; readonly bytes: Uint8Array }
   /**
-   * Renames within a folder, durably. The file must have been synced before. A file that has the new name already is lost, or
-   * called `former` from then on. → `done`
+   * Renames a synced file within its folder, durably. An existing file with the new name is
+   * overwritten, or kept as `former` if that is given. → `done`
    */
   | {
       readonly kind: 'rename'
@@ -43,15 +56,17 @@ export type DiskOperation =
       readonly to: string
       readonly former?: string
     }
-  /** Takes a file out of use: gives it another name in its folder, durably; no file is no error. → `done` */
+  /**
+   * Renames a file that is no longer to be used, durably. A missing file is not an error. → `done`
+   */
   | { readonly kind: 'setAside'; readonly file: string; readonly to: string }
-  /** Removes the file, durably; no file is no error. → `done` */
+  /** Removes the file, durably. A missing file is not an error. → `done` */
   | { readonly kind: 'delete'; readonly file: string }
 
-/** What does not wait for each other: writing the log, writing snapshots, replacing epoch files, and looking at what is there. */
+/** The disk's four independent queues. */
 export type Lane = 'log' | 'snapshot' | 'epoch' | 'reading'
 
-/** The lane of an operation. Reading has one of its own: neither a learner that is sent old logs nor a listing holds up a write. */
+/** Reads have their own lane, so that sending old logs to a learner never delays a write. */
 export function laneOf(operation: DiskOperation): Lane {
   if (operation.kind === 'list') return operation.behind ?? 'reading'
   if (operation.kind === 'read') return 'reading'
@@ -62,7 +77,7 @@ export function laneOf(operation: DiskOperation): Lane {
     : 'snapshot'
 }
 
-/** How an operation ended. After `failed` the disk is not to be trusted: the server stops. */
+/** The result of an operation. After `failed`, the disk cannot be trusted, and the server stops. */
 export type DiskResult =
   | { readonly kind: 'done' }
   | { readonly kind: 'content'; readonly bytes: Uint8Array | null }
@@ -75,7 +90,10 @@ export interface DiskFile {
   readonly size: number
 }
 
-/** Asks the disk. The answer comes back as an event with the same token; token 0 wants none (but a failure is always told). */
+/**
+ * A request to the disk. The result comes back as an event with the same token. With token 0, only
+ * a failure is reported.
+ */
 export interface DiskEffect {
   readonly kind: 'disk'
   readonly token: number

@@ -1,4 +1,4 @@
-/** How the files of a data directory are called, and how a name is read back. */
+/** Builds and parses the names of the files in a data directory. */
 import { toHex, type Zxid } from '../kernel/index.ts'
 import type { DiskFile } from './disk.ts'
 import { LOG_HEADER_LENGTH } from './txn-log.ts'
@@ -8,38 +8,55 @@ export function logFile(zxid: Zxid): string {
   return `log/log.${toHex(zxid)}`
 }
 
-/** Whether a file of this name, without its folder, belongs to the log: where both have one folder, only the name tells. */
+/**
+ * Whether a file name (without folder) is that of a log. Needed when logs and snapshots share a
+ * folder.
+ */
 export function isLogFile(name: string): boolean {
   return name.startsWith('log.')
 }
 
-/** The snapshot that was begun when `zxid` was the last transaction applied. Source: `Util.makeSnapshotName`. */
+/**
+ * The snapshot that was begun when `zxid` was the last transaction applied. Source:
+ * `Util.makeSnapshotName`.
+ */
 export function snapshotFile(zxid: Zxid): string {
   return `snap/snapshot.${toHex(zxid)}`
 }
 
-/** Where a snapshot grows until it is whole. No reader, Java's neither, takes this name for a snapshot. */
+/**
+ * The name of a snapshot while it is being written. Neither this server nor Java takes it for a
+ * snapshot.
+ */
 export function unfinishedSnapshotFile(zxid: Zxid): string {
   return `snap/unfinished.${toHex(zxid)}`
 }
 
-/** Whether a file is what {@link unfinishedSnapshotFile} names: the remains of a crash, when found at start. */
+/**
+ * Whether this is an {@link unfinishedSnapshotFile}. At startup, such a file is left over from a
+ * crash.
+ */
 export function isUnfinishedSnapshot(name: string): boolean {
   return name.startsWith('snap/unfinished.')
 }
 
 /**
- * What a file of the former history is called once the database of a leader has taken its place: its own name, behind when that was
- * and by which snapshot. No reader, Java's neither, takes it for a log or a snapshot any more.
+ * The new name of a log or snapshot after a leader's snapshot has replaced this server's history.
+ * The prefix holds the time and the zxid of that snapshot. Neither this server nor Java reads such
+ * a file.
  *
- * @param at the time of day in ms
+ * @param at the wall-clock time in ms
  */
 export function replacedFile(file: string, by: Zxid, at: number): string {
   const [folder, name] = file.split('/')
-  return `${folder}/replaced-${new Date(at).toISOString().replace(/[:.]/g, '-')}-by-${toHex(by)}.${name}`
+  return `${folder}/replaced-${timestamp(at)}-by-${toHex(by)}.${name}`
 }
 
-/** The snapshot that has taken the place of a {@link replacedFile}; null for all other files. */
+function timestamp(at: number): string {
+  return new Date(at).toISOString().replace(/[:.]/g, '-')
+}
+
+/** The zxid of the snapshot that replaced a {@link replacedFile}; null for all other files. */
 export function replacedBy(file: string): Zxid | null {
   const zxid = /^\w+\/replaced-[\dTZ-]+-by-([0-9a-f]{1,16})\./.exec(file)?.[1]
   return zxid === undefined ? null : BigInt(`0x${zxid}`)
@@ -50,12 +67,12 @@ export interface NamedFile extends DiskFile {
   readonly zxid: Zxid
 }
 
-/** The log files of a listing, oldest first. Files with foreign names are left out. */
+/** The log files of a listing, oldest first. */
 export function logFiles(files: readonly DiskFile[]): NamedFile[] {
   return named(files, 'log/log.')
 }
 
-/** The snapshots of a listing, oldest first, compressed ones included. Files with foreign names are left out. */
+/** The snapshots of a listing, oldest first, including compressed ones. */
 export function snapshotFiles(files: readonly DiskFile[]): NamedFile[] {
   return named(files, 'snap/snapshot.')
 }
@@ -74,8 +91,8 @@ function named(files: readonly DiskFile[], prefix: string): NamedFile[] {
 }
 
 /**
- * The log files that are shorter than their header, without the newest one. They hold nothing: the server died while it made them,
- * and later went on in another file.
+ * The log files that are shorter than a header, except the newest log. The server died while
+ * creating such a file, and later continued in another one.
  */
 export function emptyLogs(files: readonly DiskFile[]): NamedFile[] {
   return logFiles(files)
@@ -84,8 +101,9 @@ export function emptyLogs(files: readonly DiskFile[]): NamedFile[] {
 }
 
 /**
- * The log files that can hold the record `from` or later ones, oldest first: from the file with the greatest name not above
- * `from` on, and without {@link emptyLogs}. Source: `FileTxnLog.FileTxnIterator.init`.
+ * The log files that can hold the record `from` or later ones, oldest first: from the file with the
+ * greatest name not above `from` on, and without {@link emptyLogs}. Source:
+ * `FileTxnLog.FileTxnIterator.init`.
  */
 export function logFilesFrom(files: readonly DiskFile[], from: Zxid): NamedFile[] {
   const logs = logFiles(files).filter(

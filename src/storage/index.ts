@@ -1,51 +1,63 @@
 /**
  * # storage: what a server knows after a crash
  *
- * The state of a server follows from its history: apply the transactions in order, and you get the tree. So the **log of
- * transactions** is the truth. A record that is safely in the log is a promise: by acknowledging it, the server has told the
- * ensemble that this transaction will survive any crash. A **snapshot** only makes the restart shorter. It is the tree as it
- * was after some transaction, and the log is read from there on.
+ * The state of a server follows from its history: apply the transactions in order, and you get the
+ * tree. So the **log of transactions** is the truth. A record that is safely in the log is a
+ * promise: by acknowledging it, the server has told the ensemble that this transaction will survive
+ * any crash. A **snapshot** only makes the restart shorter. It is the tree as it was after some
+ * transaction, and the log is read from there on.
  *
  * ## The rules
  *
- * 1. *First the disk, then the answer.* {@link txnLog} reports `flushed` only after a sync, and before that no client or
- *    server hears of the transaction. One sync serves all transactions that arrived during the sync before it (group commit),
- *    so this costs little.
- * 2. *A torn end is harmless, a damaged record is not.* An incomplete record was still being written when the server died,
- *    so the server had not acknowledged it. A record that is complete except for a wrong checksum may have been acknowledged. If the
- *    server dropped it silently, it could undo a confirmed write. So it refuses to start ({@link LogReader}). A record with a
- *    hole in its middle is torn too, and `torn-tail.ts` says how a hole differs from damage.
- * 3. *Fuzzy snapshots.* The server writes a snapshot while it goes on applying transactions, and names it after the last one
- *    applied before the snapshot began. It may contain results of later ones. Applying these again does no harm, because a
- *    transaction says what the new values are, and not how to change the old ones ({@link SnapshotSerializer}).
- * 4. *Recovery*: load the newest complete snapshot, and then apply every later record of the log, committed or not
- *    ({@link recovery}). If there are logs but no snapshot, the beginning of the history is lost, and the server refuses to
- *    start (ZOOKEEPER-2325).
- * 5. *After every crash, a beginning of the history is left*, and never one with a hole. So {@link truncate} and
- *    {@link snapshotWriter} do one thing at a time, and delete the newest files first.
- * 6. The epoch files, `acceptedEpoch` and `currentEpoch`, are always replaced as a whole. `zab/` decides when to write them.
+ * 1. *First the disk, then the answer.* {@link txnLog} reports `flushed` only after a sync, and
+ *    before that no client or server hears of the transaction. One sync serves all transactions
+ *    that arrived during the sync before it (group commit), so this costs little.
+ * 2. *A torn end is harmless, a damaged record is not.* An incomplete record was still being
+ *    written when the server died, so the server had not acknowledged it. A record that is complete
+ *    except for a wrong checksum may have been acknowledged. If the server dropped it silently, it
+ *    could undo a confirmed write. So it refuses to start ({@link LogReader}). A record with a hole
+ *    in its middle is torn too, and `torn-tail.ts` says how a hole differs from damage.
+ * 3. *Fuzzy snapshots.* The server writes a snapshot while it goes on applying transactions, and
+ *    names it after the last one applied before the snapshot began. It may contain results of later
+ *    ones. Applying these again does no harm, because a transaction says what the new values are,
+ *    and not how to change the old ones ({@link SnapshotSerializer}).
+ * 4. *Recovery*: load the newest complete snapshot, and then apply every later record of the log,
+ *    committed or not ({@link recovery}). If there are logs but no snapshot, the beginning of the
+ *    history is lost, and the server refuses to start (ZOOKEEPER-2325).
+ * 5. *After every crash, a beginning of the history is left*, and never one with a hole. So
+ *    {@link truncate} and {@link snapshotWriter} do one thing at a time, and delete the newest
+ *    files first.
+ * 6. The epoch files, `acceptedEpoch` and `currentEpoch`, are always replaced as a whole. `zab/`
+ *    decides when to write them.
  *
  * ## How it is built
  *
- * Nothing here touches a file. Five machines ask for {@link DiskOperation}s and get {@link DiskResult}s: {@link txnLog},
- * {@link snapshotWriter}, {@link recovery}, {@link truncate}, {@link logRange}. Each numbers its requests from 1, and a
- * program that runs several of them keeps these numbers apart. `txn-log.ts` and `snapshot-*.ts` convert to and from bytes.
- * The SNAP stream between servers uses them too. {@link purgeable} and {@link replacedLongAgo} decide what may be deleted.
+ * Nothing here touches a file. Five machines ask for {@link DiskOperation}s and get
+ * {@link DiskResult}s: {@link txnLog}, {@link snapshotWriter}, {@link recovery}, {@link truncate},
+ * {@link logRange}. Each numbers its requests from 1, and a program that runs several of them keeps
+ * these numbers apart. `txn-log.ts` and `snapshot-*.ts` convert to and from bytes. The SNAP stream
+ * between servers uses them too. {@link purgeable} and {@link replacedLongAgo} decide what may be
+ * deleted.
  *
  * ## Differences from Java (the bytes are always the same)
  *
- * - All snapshots are written under another name, synced and renamed. In Java this is so only after SNAP (ZOOKEEPER-2872).
+ * - All snapshots are written under another name, synced and renamed. In Java this is so only after
+ *   SNAP (ZOOKEEPER-2872).
  * - The name of a new log file is made durable with its first sync.
- * - The newest log file may have an incomplete header, in any way that a crash can cause. Recovery deletes such a file. Java
- *   does this only for an empty file (ZOOKEEPER-2332). An empty log is harmless in any other place too, unless transactions are
- *   missing there.
- * - A record in which whole sectors never reached the disk is cut off at the start. Java refuses to start then.
- * - Truncation is durable, and deletes snapshots of what is cut off (ZOOKEEPER-4837). A zxid that the server never had is
- *   refused, where Java cuts near it. If the history begins with a snapshot of exactly this zxid, it can be cut to that.
- * - After a SNAP, the log and the snapshots of the old history are renamed, so that no recovery takes them for the present one. Java
- *   leaves them where they are.
- * - If loading a snapshot fails halfway, no sessions of it are left when the next older one is tried.
- * - Compressed snapshots are refused with a message. Falling back to an older one could lose transactions.
+ * - The newest log file may have an incomplete header, in any way that a crash can cause. Recovery
+ *   deletes such a file. Java does this only for an empty file (ZOOKEEPER-2332). An empty log is
+ *   harmless in any other place too, unless transactions are missing there.
+ * - A record in which whole sectors never reached the disk is cut off at the start. Java refuses to
+ *   start then.
+ * - Truncation is durable, and deletes snapshots of what is cut off (ZOOKEEPER-4837). A zxid that
+ *   the server never had is refused, where Java cuts near it. If the history begins with a snapshot
+ *   of exactly this zxid, it can be cut to that.
+ * - After a SNAP, the log and the snapshots of the old history are renamed, so that no recovery
+ *   takes them for the present one. Java leaves them where they are.
+ * - If loading a snapshot fails halfway, no sessions of it are left when the next older one is
+ *   tried.
+ * - Compressed snapshots are refused with a message. Falling back to an older one could lose
+ *   transactions.
  *
  * Chapter: `chapters/08-storage.md`.
  * Source: `org.apache.zookeeper.server.persistence`, `SyncRequestProcessor`, `ZKDatabase`.

@@ -1,4 +1,7 @@
-/** The first half of recovery: the newest snapshot that is whole becomes the database. Source: `FileSnap.deserialize`. */
+/**
+ * The first half of recovery: the newest snapshot that is whole becomes the database. Source:
+ * `FileSnap.deserialize`.
+ */
 import { concatBytes, note } from '../kernel/index.ts'
 import type { ZKDatabase } from '../tree/index.ts'
 import { logFiles, type NamedFile, snapshotFile } from './file-names.ts'
@@ -9,7 +12,7 @@ import {
   fail,
   type RecoveryEffect,
   type RecoveryState,
-  readOn,
+  readChunk,
 } from './recovery-state.ts'
 import { finish, replayLogs } from './replay-logs.ts'
 import { SnapshotReader } from './snapshot-reader.ts'
@@ -22,7 +25,8 @@ export function tryNextSnapshot(state: RecoveryState): RecoveryEffect[] {
   if (isCompressed(candidate)) {
     return fail(
       state,
-      `${candidate.name} is compressed, which is not supported: let ZooKeeper write an uncompressed snapshot first`,
+      `${candidate.name} is compressed, which is not supported: ` +
+        'let ZooKeeper write an uncompressed snapshot first',
     )
   }
   state.file = candidate
@@ -36,33 +40,29 @@ export function onSnapshotTail(state: RecoveryState, tail: Uint8Array | null): R
   const file = state.file as NamedFile
   if (!looksValid(file, tail)) {
     return [
-      note(
-        'snapshot-skipped',
-        `${file.name} is not complete.`,
-        'storage.md 4.5; SnapStream.isValidSnapshot',
-      ),
+      note('snapshot-skipped', `${file.name} is not complete.`, 'SnapStream.isValidSnapshot'),
       ...tryNextSnapshot(state),
     ]
   }
   state.phase = 'snapshot'
   state.offset = 0
   state.snapshotReader = new SnapshotReader(state.database, 'file', state.maxLength)
-  return [readOn(state)]
+  return [readChunk(state)]
 }
 
-/** A piece of the candidate has been read. */
-export function onSnapshotPiece(state: RecoveryState, piece: Uint8Array): RecoveryEffect[] {
+/** A chunk of the candidate has been read. */
+export function onSnapshotChunk(state: RecoveryState, chunk: Uint8Array): RecoveryEffect[] {
   const reader = state.snapshotReader as SnapshotReader
   const file = state.file as NamedFile
-  state.offset += piece.length
-  const taken = reader.push(piece)
-  if (taken.kind === 'more' && piece.length === READ_LENGTH) return [readOn(state)]
+  state.offset += chunk.length
+  const taken = reader.push(chunk)
+  if (taken.kind === 'more' && chunk.length === READ_LENGTH) return [readChunk(state)]
   const verdict = taken.kind === 'more' ? reader.finish() : taken
   state.snapshotReader = null
   if (verdict.kind === 'failed') {
     state.lastFailure = `${file.name}: ${verdict.message}`
     return [
-      note('snapshot-skipped', `${state.lastFailure}.`, 'storage.md 7; FileSnap.deserialize'),
+      note('snapshot-skipped', `${state.lastFailure}.`, 'FileSnap.deserialize'),
       ...tryNextSnapshot(state),
     ]
   }
@@ -71,14 +71,15 @@ export function onSnapshotPiece(state: RecoveryState, piece: Uint8Array): Recove
   const loaded = note(
     'snapshot-loaded',
     `${file.name} is the newest complete snapshot.`,
-    'zab.md 14.3; FileSnap.deserialize',
+    'FileSnap.deserialize',
   )
   return [loaded, ...compareDigest(state), ...replayLogs(state)]
 }
 
 /**
- * No snapshot at all is a new server, unless there is a log: then the beginning of the history is lost (ZOOKEEPER-2325). Where a new
- * server has to be declared as one, an empty disk means that the data is lost, and zxid -1 says so. Source: `FileTxnSnapLog.restore`.
+ * No snapshot at all is a new server, unless there is a log: then the beginning of the history is
+ * lost (ZOOKEEPER-2325). Where a new server has to be declared as one, an empty disk means that the
+ * data is lost, and zxid -1 says so. Source: `FileTxnSnapLog.restore`.
  */
 function onNoSnapshot(state: RecoveryState): RecoveryEffect[] {
   if (state.lastFailure !== null)
@@ -95,7 +96,7 @@ function onNoSnapshot(state: RecoveryState): RecoveryEffect[] {
       note(
         'data-lost',
         'There is no snapshot and no log, and this server is not a new one.',
-        'storage.md 6; ZOOKEEPER-261',
+        'ZOOKEEPER-261',
       ),
       ...finish(state),
     ]
@@ -105,7 +106,7 @@ function onNoSnapshot(state: RecoveryState): RecoveryEffect[] {
     note(
       'empty-database',
       'There is no snapshot and no log: this server is new.',
-      'storage.md 7; FileTxnSnapLog.restore',
+      'FileTxnSnapLog.restore',
     ),
     ask(state, { kind: 'replace', file: snapshotFile(0n), bytes: wholeSnapshot(state.database) }),
   ]
@@ -113,7 +114,7 @@ function onNoSnapshot(state: RecoveryState): RecoveryEffect[] {
 
 function wholeSnapshot(database: ZKDatabase): Uint8Array {
   const serializer = new SnapshotSerializer(database, 'file')
-  const pieces: Uint8Array[] = []
-  for (let piece = serializer.next(); piece !== null; piece = serializer.next()) pieces.push(piece)
-  return concatBytes(pieces)
+  const chunks: Uint8Array[] = []
+  for (let chunk = serializer.next(); chunk !== null; chunk = serializer.next()) chunks.push(chunk)
+  return concatBytes(chunks)
 }

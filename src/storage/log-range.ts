@@ -1,6 +1,7 @@
 /**
- * Reads committed transactions back from the log, for a learner that is too far behind for the leader's memory but not so far
- * that a snapshot would be cheaper. Source: `ZKDatabase.getProposalsFromTxnLog`, `calculateTxnLogSizeLimit`.
+ * Reads committed transactions back from the log, for a learner that is too far behind for the
+ * leader's memory but not so far that a snapshot would be cheaper. Source:
+ * `ZKDatabase.getProposalsFromTxnLog`, `calculateTxnLogSizeLimit`.
  */
 import { DEFAULT_MAX_LENGTH } from '../jute/index.ts'
 import { assert, formatId, type Machine, unreachable, type Zxid } from '../kernel/index.ts'
@@ -41,15 +42,21 @@ export type LogRangeEffect =
       readonly kind: 'txns'
       readonly txns: readonly { readonly zxid: Zxid; readonly bytes: Uint8Array }[]
     }
-  /** The log has no more transactions of the range. Whether it reached the end of the range is for the caller to see. */
+  /**
+   * The log has no more transactions of the range. Whether it reached the end of the range is for
+   * the caller to see.
+   */
   | { readonly kind: 'rangeEnd' }
-  /** The log does not reach back far enough, is too long, or is damaged: send a snapshot instead. */
+  /**
+   * The log does not reach back far enough, is too long, or is damaged: send a snapshot instead.
+   */
   | { readonly kind: 'unusable'; readonly reason: string }
 
 /**
- * The transactions `from` to `upTo`, both included. The log must reach back to `from`: its first record that is read must not
- * be newer. The log files to read may be as long as `snapshotSizeFactor` times the newest snapshot together, or any length
- * if that is 0 (`zookeeper.snapshotSizeFactor`, 0.33). `maxLength` as for {@link LogReader}.
+ * The transactions `from` to `upTo`, both included. The log must reach back to `from`: its first
+ * record that is read must not be newer. The log files to read may be as long as
+ * `snapshotSizeFactor` times the newest snapshot together, or any length if that is 0
+ * (`zookeeper.snapshotSizeFactor`, 0.33). `maxLength` as for {@link LogReader}.
  */
 export function newLogRange(
   from: Zxid,
@@ -72,14 +79,14 @@ export function newLogRange(
   }
 }
 
-/** The machine; it holds one piece of the log at a time in memory. */
+/** The machine; it holds one chunk of the log at a time in memory. */
 export const logRange: Machine<LogRangeState, LogRangeEvent, LogRangeEffect> = {
   step(state, event) {
     switch (event.kind) {
       case 'start':
         return [ask(state, { kind: 'list' })]
       case 'continue':
-        return state.phase === 'paused' ? readOn(state) : []
+        return state.phase === 'paused' ? readChunk(state) : []
       case 'disk':
         return onDisk(state, event.token, event.result)
       default:
@@ -116,10 +123,10 @@ function readNextLog(state: LogRangeState): LogRangeEffect[] {
   state.file = log
   state.offset = 0
   state.reader = new LogReader(log.name, state.logs.length === 0, state.maxLength)
-  return readOn(state)
+  return readChunk(state)
 }
 
-function readOn(state: LogRangeState): LogRangeEffect[] {
+function readChunk(state: LogRangeState): LogRangeEffect[] {
   state.phase = 'reading'
   return [
     ask(state, {
@@ -131,17 +138,17 @@ function readOn(state: LogRangeState): LogRangeEffect[] {
   ]
 }
 
-function onPiece(state: LogRangeState, piece: Uint8Array): LogRangeEffect[] {
+function onPiece(state: LogRangeState, chunk: Uint8Array): LogRangeEffect[] {
   const reader = state.reader as LogReader
   const txns: { zxid: Zxid; bytes: Uint8Array }[] = []
-  state.offset += piece.length
-  reader.push(piece)
-  if (piece.length < READ_LENGTH) reader.finish()
+  state.offset += chunk.length
+  reader.push(chunk)
+  if (chunk.length < READ_LENGTH) reader.finish()
   for (;;) {
     const item = reader.next()
     switch (item.kind) {
       case 'more':
-        return txns.length === 0 ? readOn(state) : pause(state, txns)
+        return txns.length === 0 ? readChunk(state) : pause(state, txns)
       case 'end':
       case 'unwritten':
         return txns.length === 0 ? readNextLog(state) : pause(state, txns)

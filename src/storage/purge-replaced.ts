@@ -1,15 +1,19 @@
-/** Which replaced files can go on a server that often gets the whole database from its leader. */
+/**
+ * Decides which replaced files to delete on a server that often gets a snapshot from its leader.
+ */
 import type { Zxid } from '../kernel/index.ts'
 import type { DiskFile } from './disk.ts'
 import { replacedBy, snapshotFiles } from './file-names.ts'
 
 /**
- * The replaced files whose replacement has been followed by `retain` newer snapshots. Each snapshot from a leader sets all others
- * aside, so `purgeable` may never see that many. Here a leader's snapshot still counts after it has been set aside, as it does in
- * Java, where it keeps its name. Source: `PurgeTxnLog.purge`.
+ * The replaced files whose replacement has been followed by `retain` newer snapshots. Each snapshot
+ * from a leader sets all others aside, so `purgeable` may never see that many. Here a leader's
+ * snapshot still counts after it has been set aside, as it does in Java, where it keeps its name.
+ * Source: `PurgeTxnLog.purge`.
  *
  * @param files a listing
- * @param looksValid whether the snapshot of this name looks whole: without such a snapshot, all files stay
+ * @param looksValid whether the snapshot of this name looks whole: without such a snapshot, all
+ * files stay
  * @param retain how many snapshots stay, at least 3
  */
 export function replacedLongAgo(
@@ -19,7 +23,8 @@ export function replacedLongAgo(
 ): string[] {
   const whole = snapshotFiles(files).filter(({ name }) => looksValid(name))
   if (whole.length === 0) return []
-  // A greater zxid alone does not make a snapshot newer: an ensemble that has lost its data begins again with small zxids.
+  // A greater zxid alone does not make a snapshot newer: an ensemble that has lost its data begins
+  // again with small zxids.
   const later = new Set<Zxid>(whole.map(({ zxid }) => zxid))
   const old: string[] = []
   for (const { name } of [...files].sort(lastReplacedFirst)) {

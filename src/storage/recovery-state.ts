@@ -19,17 +19,26 @@ export interface Recovered {
   readonly kind: 'recovered'
   readonly database: ZKDatabase
   /**
-   * The last transaction on disk: that of the log, or of the snapshot when no record follows it; 0 for an empty database, and -1 for
-   * one that is empty because the server has lost its data.
+   * The last transaction on disk: that of the log, or of the snapshot when no record follows it; 0
+   * for an empty database, and -1 for one that is empty because the server has lost its data.
    */
   readonly lastZxid: Zxid
-  /** From here on the log files hold one history without a hole, up to `lastZxid`, which it is when they do not. */
+  /**
+   * From here on the log files hold one history without a hole, up to `lastZxid`, which it is when
+   * they do not.
+   */
   readonly logFrom: Zxid
-  /** The last replayed transactions as they were logged, oldest first, for the leader's committedLog. */
+  /**
+   * The last replayed transactions as they were logged, oldest first, for the leader's
+   * committedLog.
+   */
   readonly recent: readonly { readonly zxid: Zxid; readonly bytes: Uint8Array }[]
   /** How many transactions the log holds after the snapshot, and their size in bytes. */
   readonly replayed: { readonly count: number; readonly size: number }
-  /** The content of the epoch files; null where there is none. The last one is the remains of an interrupted write. */
+  /**
+   * The content of the epoch files; null where there is none. The last one is the remains of an
+   * interrupted write.
+   */
   readonly currentEpoch: Epoch | null
   readonly acceptedEpoch: Epoch | null
   readonly currentEpochTmp: Epoch | null
@@ -125,8 +134,8 @@ export function newRecovery(
   }
 }
 
-/** Asks for the next piece of the file that is being read. */
-export function readOn(state: RecoveryState): DiskEffect {
+/** Asks for the next chunk of the file that is being read. */
+export function readChunk(state: RecoveryState): DiskEffect {
   return ask(state, {
     kind: 'read',
     file: (state.file as NamedFile).name,

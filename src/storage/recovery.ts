@@ -1,11 +1,12 @@
 /**
- * Start-up: from the files on disk to a database. The newest snapshot that is whole, then every log record after it.
- * Source: `FileTxnSnapLog.restore`, `FileSnap.deserialize`, `ZooKeeperServer.loadData`, `QuorumPeer.loadDataBase`.
+ * Start-up: from the files on disk to a database. The newest snapshot that is whole, then every log
+ * record after it. Source: `FileTxnSnapLog.restore`, `FileSnap.deserialize`,
+ * `ZooKeeperServer.loadData`, `QuorumPeer.loadDataBase`.
  */
 import { assert, fromUtf8, type Machine, unreachable } from '../kernel/index.ts'
 import type { DiskEffect, DiskFile, DiskResult } from './disk.ts'
 import { isUnfinishedSnapshot, snapshotFiles } from './file-names.ts'
-import { onSnapshotPiece, onSnapshotTail, tryNextSnapshot } from './load-snapshot.ts'
+import { onSnapshotChunk, onSnapshotTail, tryNextSnapshot } from './load-snapshot.ts'
 import {
   ask,
   EPOCH_FILES,
@@ -15,9 +16,9 @@ import {
   type RecoveryEvent,
   type RecoveryState,
 } from './recovery-state.ts'
-import { finish, onLogPiece, readNextLog } from './replay-logs.ts'
+import { finish, onLogChunk, readNextLog } from './replay-logs.ts'
 
-/** The machine: reads one piece of one file at a time. */
+/** The machine: reads one chunk of one file at a time. */
 export const recovery: Machine<RecoveryState, RecoveryEvent, RecoveryEffect> = {
   step(state, event) {
     switch (event.kind) {
@@ -58,9 +59,9 @@ function onContent(state: RecoveryState, bytes: Uint8Array | null): RecoveryEffe
     case 'snapshotTail':
       return onSnapshotTail(state, bytes)
     case 'snapshot':
-      return onSnapshotPiece(state, bytes ?? new Uint8Array(0))
+      return onSnapshotChunk(state, bytes ?? new Uint8Array(0))
     default:
-      return onLogPiece(state, bytes ?? new Uint8Array(0))
+      return onLogChunk(state, bytes ?? new Uint8Array(0))
   }
 }
 
@@ -104,7 +105,8 @@ function onEpochFile(state: RecoveryState, bytes: Uint8Array | null): RecoveryEf
   if (bytes !== null) {
     const line = fromUtf8(bytes).split(/\r?\n/)[0] as string
     if (/^-?\d{1,19}$/.test(line)) state.epochs.set(name, BigInt(line))
-    // A temporary file that is no number was torn while it was written, and nobody has relied on it.
+    // A temporary file that is no number was torn while it was written, and nobody has relied on
+    // it.
     else if (name !== 'currentEpoch.tmp')
       return fail(state, `the file ${name} holds "${line}", which is no number`)
   }

@@ -1,4 +1,7 @@
-/** The second half of recovery: every log record after the snapshot is applied. Source: `FileTxnSnapLog.fastForwardFromEdits`. */
+/**
+ * The second half of recovery: every log record after the snapshot is applied. Source:
+ * `FileTxnSnapLog.fastForwardFromEdits`.
+ */
 import { JuteError } from '../jute/index.ts'
 import { follows, formatId, note, type Zxid } from '../kernel/index.ts'
 import { decodeTransaction } from '../wire/index.ts'
@@ -12,7 +15,7 @@ import {
   type Recovered,
   type RecoveryEffect,
   type RecoveryState,
-  readOn,
+  readChunk,
 } from './recovery-state.ts'
 import type { TornTail } from './torn-tail.ts'
 import { LogReader } from './txn-log.ts'
@@ -32,21 +35,21 @@ export function readNextLog(state: RecoveryState): RecoveryEffect[] {
   state.file = log
   state.offset = 0
   state.logReader = new LogReader(log.name, state.logs.length === 0, state.maxLength)
-  return [readOn(state)]
+  return [readChunk(state)]
 }
 
-/** A piece of a log has been read. */
-export function onLogPiece(state: RecoveryState, piece: Uint8Array): RecoveryEffect[] {
+/** A chunk of a log has been read. */
+export function onLogChunk(state: RecoveryState, chunk: Uint8Array): RecoveryEffect[] {
   const reader = state.logReader as LogReader
   const notes: RecoveryEffect[] = []
-  state.offset += piece.length
-  reader.push(piece)
-  if (piece.length < READ_LENGTH) reader.finish()
+  state.offset += chunk.length
+  reader.push(chunk)
+  if (chunk.length < READ_LENGTH) reader.finish()
   for (;;) {
     const item = reader.next()
     switch (item.kind) {
       case 'more':
-        return [...notes, readOn(state)]
+        return [...notes, readChunk(state)]
       case 'end':
         if (state.torn?.isOneBatch === false) return fail(state, state.torn.damage)
         if (state.torn?.offset === 0)
@@ -84,9 +87,10 @@ export function onLogPiece(state: RecoveryState, piece: Uint8Array): RecoveryEff
 }
 
 /**
- * What was read need not be durable: after the death of the process alone, or a sync that failed, it may be in the operating
- * system's memory only. From here on this server votes with it and never writes it again, so it is made durable first. Java
- * leaves this out, and can lose what it has promised to the power cut after the next.
+ * What was read need not be durable: after the death of the process alone, or a sync that failed,
+ * it may be in the operating system's memory only. From here on this server votes with it and never
+ * writes it again, so it is made durable first. Java leaves this out, and can lose what it has
+ * promised to the power cut after the next.
  */
 function makeDurable(state: RecoveryState): RecoveryEffect[] {
   const cut = state.torn === null ? [] : cutTorn(state, state.torn)
@@ -94,12 +98,15 @@ function makeDurable(state: RecoveryState): RecoveryEffect[] {
   return [...cut, ask(state, { kind: 'sync', file: (state.file as NamedFile).name })]
 }
 
-/** The file will not be the newest for long, and then a torn record in it would count as damage, for Java too. */
+/**
+ * The file will not be the newest for long, and then a torn record in it would count as damage, for
+ * Java too.
+ */
 function cutTorn(state: RecoveryState, { offset }: TornTail): RecoveryEffect[] {
   const file = (state.file as NamedFile).name
   const text = `${file} is cut at offset ${offset}: what follows was being written when the power failed.`
   return [
-    note('torn-tail-cut', text, 'storage.md 9'),
+    note('torn-tail-cut', text, 'Util.readTxnBytes'),
     { kind: 'disk', token: 0, operation: { kind: 'resize', file, size: offset } },
   ]
 }
@@ -110,26 +117,34 @@ function deleteUnwritten({ name: file }: NamedFile): RecoveryEffect[] {
     note(
       'unwritten-log-deleted',
       `${file} is empty: the server died while creating it.`,
-      'storage.md 9; ZOOKEEPER-2332',
+      'ZOOKEEPER-2332',
     ),
     { kind: 'disk', token: 0, operation: { kind: 'delete', file } },
   ]
 }
 
 /**
- * An empty log does no harm where the history goes on as if the file had never been there. Where it does not, the file has lost
- * transactions that may have been acknowledged.
+ * An empty log does no harm where the history goes on as if the file had never been there. Where it
+ * does not, the file has lost transactions that may have been acknowledged.
  */
 function gapBefore({ files, database }: RecoveryState, zxid: Zxid): string | null {
   const position = database.lastProcessedZxid
   if (follows(position, zxid)) return null
   const empty = emptyLogs(files).find((log) => log.zxid > position && log.zxid <= zxid)
   if (empty === undefined) return null
-  const what = `${empty.name} is empty, and the transactions between ${formatId(position)} and ${formatId(zxid)} are missing`
-  return `${what}: put the file back from a backup, or let this server join the others with an empty data folder`
+  const what =
+    `${empty.name} is empty, and the transactions between ${formatId(position)} and ` +
+    `${formatId(zxid)} are missing`
+  return (
+    `${what}: put the file back from a backup, ` +
+    'or let this server join the others with an empty data folder'
+  )
 }
 
-/** All logged transactions are applied, committed or not: those that the ensemble did not keep are cut off when it is met again. */
+/**
+ * All logged transactions are applied, committed or not: those that the ensemble did not keep are
+ * cut off when it is met again.
+ */
 function replay(state: RecoveryState, zxid: Zxid, bytes: Uint8Array): string | null {
   try {
     state.database.apply(decodeTransaction(bytes), false)
@@ -145,7 +160,10 @@ function replay(state: RecoveryState, zxid: Zxid, bytes: Uint8Array): string | n
   return null
 }
 
-/** The log may break off before the snapshot begins, when that came from a leader and a crash spared what it replaces. */
+/**
+ * The log may break off before the snapshot begins, when that came from a leader and a crash spared
+ * what it replaces.
+ */
 function logFrom({ unbrokenFrom, lastRecord, database }: RecoveryState): Zxid {
   return unbrokenFrom !== null && lastRecord === database.lastProcessedZxid
     ? unbrokenFrom
@@ -173,5 +191,5 @@ export function finish(state: RecoveryState): RecoveryEffect[] {
     currentEpochTmp: epochs.get('currentEpoch.tmp') ?? null,
   }
   const text = `The history on disk ends with ${formatId(recovered.lastZxid)}.`
-  return [...notes, note('recovered', text, 'zab.md 14.3; FileTxnSnapLog.restore'), recovered]
+  return [...notes, note('recovered', text, 'FileTxnSnapLog.restore'), recovered]
 }

@@ -1,4 +1,4 @@
-/** The bytes of a snapshot back to a database, in whatever pieces they come. */
+/** Parses a snapshot into a database, from chunks of any size. */
 import { DEFAULT_MAX_LENGTH, JuteError, JuteReader, vector } from '../jute/index.ts'
 import { adler32, concatBytes, type Zxid } from '../kernel/index.ts'
 import type { ZKDatabase } from '../tree/index.ts'
@@ -13,19 +13,19 @@ import {
 
 const AclList = vector(ACL)
 
-/** What a snapshot file says about its tree: after the transaction `zxid` has been applied, `digest` must be the tree's. */
+/** The digest in a snapshot file: the tree must have this digest after transaction `zxid`. */
 export interface SnapshotDigest {
   readonly zxid: Zxid
   readonly digest: bigint
 }
 
-/** What has become of a snapshot with the bytes pushed so far. */
+/** The state of the reader after a chunk. */
 export type SnapshotReading =
-  /** All bytes have been taken in; there are more to come. */
+  /** The snapshot is not complete yet. */
   | { readonly kind: 'more' }
-  /** The database is restored. `leftover` is the number of pushed bytes, at the end, that are not the snapshot's. */
+  /** The database is restored. The last `leftover` bytes of the chunk come after the snapshot. */
   | { readonly kind: 'done'; readonly leftover: number }
-  /** These bytes are no snapshot; the database is half filled and of no use. */
+  /** The bytes are not a valid snapshot. The database is partly filled and must not be used. */
   | { readonly kind: 'failed'; readonly message: string }
 
 type Section =
@@ -40,12 +40,12 @@ type Section =
   | 'tail'
   | 'over'
 
-/** What is wrong with the content of a snapshot. */
 class BadSnapshot extends Error {}
 
 /**
- * Reads a snapshot into a database, which it clears first. `lastProcessedZxid` is left to the caller: it is in a file's name
- * or in the SNAP packet, not in the snapshot. Source: `FileSnap.deserialize`, `SerializeUtils.deserializeSnapshot`.
+ * Reads a snapshot into a database, which it clears first. `lastProcessedZxid` is left to the
+ * caller: it is in a file's name or in the SNAP packet, not in the snapshot. Source:
+ * `FileSnap.deserialize`, `SerializeUtils.deserializeSnapshot`.
  */
 export class SnapshotReader {
   /** From the tail of a file; null when there is none. */
@@ -55,14 +55,14 @@ export class SnapshotReader {
   private section: Section
   /** How many entries are left in the section; null before its count has been read. */
   private left: number | null = null
-  /** What has been pushed and not been understood yet. */
+  /** Bytes that have been pushed but not parsed yet. */
   private input: Uint8Array = new Uint8Array(0)
   /** How much of the input is in the checksum. */
   private summed = 0
   private checksum = 1
   private readonly maxLength: number
 
-  /** @param maxLength the longest path or data to believe in, in bytes */
+  /** @param maxLength the longest path or data to accept, in bytes */
   constructor(database: ZKDatabase, form: SnapshotForm, maxLength = DEFAULT_MAX_LENGTH) {
     this.maxLength = maxLength
     this.database = database
@@ -71,7 +71,7 @@ export class SnapshotReader {
     database.clear()
   }
 
-  /** Takes the next bytes in. Not to be called after it has said `done` or `failed`. */
+  /** Parses the next chunk. Do not call it again after `done` or `failed`. */
   push(bytes: Uint8Array): SnapshotReading {
     this.input = this.input.length === 0 ? bytes : concatBytes([this.input, bytes])
     this.summed = 0
@@ -93,8 +93,8 @@ export class SnapshotReader {
   }
 
   /**
-   * Says that the file ends here. A file may end behind its first seal, as those of ZooKeeper before 3.6 do; what comes after
-   * the digest is of no interest.
+   * Call this at the end of the file. Before ZooKeeper 3.6, a snapshot ends after its first seal.
+   * Anything after the digest is ignored.
    */
   finish(): SnapshotReading {
     if (this.section === 'digest' || this.section === 'tail') return { kind: 'done', leftover: 0 }
@@ -189,7 +189,7 @@ export class SnapshotReader {
   private readDigest(reader: JuteReader): void {
     const zxid = reader.long()
     const version = reader.int()
-    // Before version 2 the digest was a hexadecimal text, computed by a rule that is not known here.
+    // Before version 2, the digest was a hexadecimal string, which this server cannot verify.
     if (version < 2) reader.ustring()
     else {
       const digest = reader.long()

@@ -1,4 +1,7 @@
-/** Writes a snapshot file beside running transactions, so that it is there wholly and durably or not at all. */
+/**
+ * Writes a snapshot file beside running transactions, so that it is there wholly and durably or not
+ * at all.
+ */
 import {
   assert,
   formatId,
@@ -22,12 +25,16 @@ import {
 import { SnapshotSerializer } from './snapshot-serializer.ts'
 
 /**
- * How much is written between two syncs, in bytes. A file system takes what it has to write in the order in which it has come: after a
- * sync of hundreds of megabytes the log and the epoch files would wait a second, if they are on the same device.
+ * How much is written between two syncs, in bytes. A file system takes what it has to write in the
+ * order in which it has come: after a sync of hundreds of megabytes the log and the epoch files
+ * would wait a second, if they are on the same device.
  */
 const SYNC_LENGTH = 1 << 20
 
-/** Beside a server that serves, a piece has this many bytes, and this many more for each transaction since the last piece. */
+/**
+ * Beside a server that serves, a chunk has this many bytes, and this many more for each transaction
+ * since the last chunk.
+ */
 const SHORTEST_PIECE = 16 << 10
 const PER_TRANSACTION = 256
 
@@ -36,7 +43,7 @@ export interface SnapshotWriterState {
   readonly zxid: Zxid
   readonly database: ZKDatabase
   readonly serializer: SnapshotSerializer
-  /** The transaction that was applied last when the last piece was made. */
+  /** The transaction that was applied last when the last chunk was made. */
   lastPieceAt: Zxid
   /** See {@link newSnapshotWriter}. */
   readonly replacesHistory: boolean
@@ -62,7 +69,10 @@ export type SnapshotWriterEvent =
 /** What comes out of it. */
 export type SnapshotWriterEffect =
   | DiskEffect
-  /** The snapshot is on disk under its name; `size` in bytes. `former` is how the names of the files begin that it has replaced. */
+  /**
+   * The snapshot is on disk under its name; `size` in bytes. `former` is how the names of the files
+   * begin that it has replaced.
+   */
   | {
       readonly kind: 'snapshotWritten'
       readonly zxid: Zxid
@@ -73,23 +83,25 @@ export type SnapshotWriterEffect =
   | Note
 
 /**
- * A snapshot of `database`, named after the transaction applied last. From `start` on the database may change; it must stay
- * the same database until the end: a role that replaces it drops this machine and its answers.
+ * A snapshot of `database`, named after the transaction applied last. From `start` on the database
+ * may change; it must stay the same database until the end: a role that replaces it drops this
+ * machine and its answers.
  *
- * `replacesHistory` says that the database did not grow out of what is on this disk but came from a leader by SNAP: once it is
- * durable, the log and all other snapshots tell another history and are set aside. They may be the last copy of what the other
- * servers have lost, so an operator can go back to them until they are purged. For this the log must be idle, and it must be `reset`
- * afterwards. `pieceLength` as for {@link SnapshotSerializer}.
+ * `replacesHistory` says that the database did not grow out of what is on this disk but came from a
+ * leader by SNAP: once it is durable, the log and all other snapshots tell another history and are
+ * set aside. They may be the last copy of what the other servers have lost, so an operator can go
+ * back to them until they are purged. For this the log must be idle, and it must be `reset`
+ * afterwards. `chunkLength` as for {@link SnapshotSerializer}.
  */
 export function newSnapshotWriter(
   database: ZKDatabase,
   replacesHistory: boolean,
-  pieceLength?: number,
+  chunkLength?: number,
 ): SnapshotWriterState {
   return {
     zxid: database.lastProcessedZxid,
     database,
-    serializer: new SnapshotSerializer(database, 'file', pieceLength),
+    serializer: new SnapshotSerializer(database, 'file', chunkLength),
     lastPieceAt: database.lastProcessedZxid,
     replacesHistory,
     phase: 'writing',
@@ -103,8 +115,8 @@ export function newSnapshotWriter(
 }
 
 /**
- * Whether a snapshot that came from a leader is taking the place of the former history. This ends soon, and whoever reads the disk
- * waits for it: it would find files that are gone a moment later.
+ * Whether a snapshot that came from a leader is taking the place of the former history. This ends
+ * soon, and whoever reads the disk waits for it: it would find files that are gone a moment later.
  */
 export function isReplacing({ replacesHistory, phase }: SnapshotWriterState): boolean {
   return (
@@ -112,7 +124,10 @@ export function isReplacing({ replacesHistory, phase }: SnapshotWriterState): bo
   )
 }
 
-/** The machine: it asks for one thing at a time, so a slow disk holds up the snapshot and nothing else. */
+/**
+ * The machine: it asks for one thing at a time, so a slow disk holds up the snapshot and nothing
+ * else.
+ */
 export const snapshotWriter: Machine<
   SnapshotWriterState,
   SnapshotWriterEvent,
@@ -139,7 +154,7 @@ function onStart(state: SnapshotWriterState): SnapshotWriterEffect[] {
   const begun = note(
     'snapshot-begun',
     `A snapshot begins: the state after ${formatId(state.zxid)}.`,
-    'storage.md 4.6; FileTxnSnapLog.save',
+    'FileTxnSnapLog.save',
   )
   return [begun, leftover, ...writeNext(state)]
 }
@@ -188,15 +203,16 @@ function writeNext(state: SnapshotWriterState): SnapshotWriterEffect[] {
 }
 
 /**
- * Requests wait while a piece is made, so the pieces are short. But the longer a snapshot takes, the more of the log a restart has to
- * replay. So when many writes come between two pieces, the pieces grow to their full length.
+ * Requests wait while a chunk is made, so the chunks are short. But the longer a snapshot takes,
+ * the more of the log a restart has to replay. So when many writes come between two chunks, the
+ * chunks grow to their full length.
  */
 function nextBesideRequests(state: SnapshotWriterState): Uint8Array | null {
   const transactions = Number(state.database.lastProcessedZxid - state.lastPieceAt)
   state.lastPieceAt = state.database.lastProcessedZxid
   const { serializer } = state
   return serializer.next(
-    Math.min(SHORTEST_PIECE + PER_TRANSACTION * Math.max(0, transactions), serializer.pieceLength),
+    Math.min(SHORTEST_PIECE + PER_TRANSACTION * Math.max(0, transactions), serializer.chunkLength),
   )
 }
 
@@ -218,9 +234,10 @@ function list(state: SnapshotWriterState): SnapshotWriterEffect[] {
 }
 
 /**
- * The log first and newest first: a crash on the way leaves the beginning of the old history under the newer snapshot, or this
- * snapshot, with as little as possible of what does not belong to it. Older snapshots go too: with their log gone, falling
- * back to one would leave a hole in the history.
+ * The log first and newest first: a crash on the way leaves the beginning of the old history under
+ * the newer snapshot, or this snapshot, with as little as possible of what does not belong to it.
+ * Older snapshots go too: with their log gone, falling back to one would leave a hole in the
+ * history.
  */
 function replaceFormer(
   state: SnapshotWriterState,
@@ -248,7 +265,7 @@ function finish(state: SnapshotWriterState): SnapshotWriterEffect[] {
     note(
       'snapshot-written',
       `The snapshot of ${formatId(state.zxid)} is on disk.`,
-      'storage.md 12; ZOOKEEPER-2872',
+      'ZOOKEEPER-2872',
     ),
     {
       kind: 'snapshotWritten',

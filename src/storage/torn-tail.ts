@@ -1,30 +1,37 @@
 /**
  * What a power cut leaves of the end of a log, and how it differs from decay.
  *
- * The log is synced batch by batch, and a batch is written only when the one before it is durable. So a power cut tears the last
- * batch of the newest log and nothing else, and nobody has been told of a transaction in it. The operating system writes the pages of
- * a batch in any order: some reach the disk, and others stay the zeros with which the file was grown. Then a record can have its
+ * The log is synced batch by batch, and a batch is written only when the one before it is durable.
+ * So a power cut tears the last batch of the newest log and nothing else, and nobody has been told
+ * of a transaction in it. The operating system writes the pages of a batch in any order: some reach
+ * the disk, and others stay the zeros with which the file was grown. Then a record can have its
  * beginning and its end mark, a wrong checksum, and sound records behind it.
  *
- * A record that was whole and has decayed may have been acknowledged, and no server may go on without it. It looks much the same, so a
- * record counts as torn only if all of this is true:
+ * A record that was whole and has decayed may have been acknowledged, and no server may go on
+ * without it. It looks much the same, so a record counts as torn only if all of this is true:
  *
  * 1. *It is in the newest log.* The server made every older one durable before it began the next.
- * 2. *A sector of it holds only zeros*, or the part of it in its first sector does, which is its checksum. Data may consist of zeros
- *    as well. But such data begins and ends anywhere in a sector, and a hole begins and ends where a sector does. Zeros that do so at
- *    neither end are data.
- * 3. *It and what follows it can be one batch.* A batch contains what arrived during one sync. If the times of its transactions are
- *    more than {@link LONGEST_SYNC} apart, there was a sync between them, and this record was acknowledged.
+ * 2. *A sector of it holds only zeros*, or the part of it in its first sector does, which is its
+ *    checksum. Data may consist of zeros as well. But such data begins and ends anywhere in a
+ *    sector, and a hole begins and ends where a sector does. Zeros that do so at neither end are
+ *    data.
+ * 3. *It and what follows it can be one batch.* A batch contains what arrived during one sync. If
+ *    the times of its transactions are more than {@link LONGEST_SYNC} apart, there was a sync
+ *    between them, and this record was acknowledged.
  *
- * In doubt the server refuses to start: that costs an operator some time, and a lost write cannot be brought back. So a server may refuse
- * that was catching up with hours of history when the power failed. And one case stays that no sign tells apart: a sector that was
- * synced in the last minute of the log and has turned into zeros since.
+ * In doubt the server refuses to start: that costs an operator some time, and a lost write cannot
+ * be brought back. So a server may refuse that was catching up with hours of history when the power
+ * failed. And one case stays that no sign tells apart: a sector that was synced in the last minute
+ * of the log and has turned into zeros since.
  */
 
 /** Disks write this many bytes as a whole. */
 const SECTOR = 512
 
-/** The longest time that the transactions of one batch are apart, in ms: no disk that a server can live with syncs for so long. */
+/**
+ * The longest time that the transactions of one batch are apart, in ms: no disk that a server can
+ * live with syncs for so long.
+ */
 export const LONGEST_SYNC = 60_000
 
 /** A record begins with its checksum, as a long of which the first half is always 0. */
@@ -58,7 +65,10 @@ function isBlank(bytes: Uint8Array): boolean {
 
 /** A log from its first torn record on. */
 export class TornTail {
-  /** Where the log ends: the offset of the torn record in its file; 0 if not even the file's header was written. */
+  /**
+   * Where the log ends: the offset of the torn record in its file; 0 if not even the file's header
+   * was written.
+   */
   readonly offset: number
   /** What is to be said if the record is not torn after all. */
   readonly damage: string

@@ -1,6 +1,6 @@
 /**
- * Cuts the end off the history on disk: what the leader's TRUNC demands of a learner that has logged transactions which the
- * ensemble did not keep. The rule that decides is {@link cutAfter}.
+ * Truncates the history on disk. The leader orders this with TRUNC if a learner has logged
+ * transactions that the ensemble did not commit. The decisive rule is in {@link cutAfter}.
  */
 import { DEFAULT_MAX_LENGTH } from '../jute/index.ts'
 import {
@@ -17,20 +17,20 @@ import { logFiles, logFilesFrom, type NamedFile, snapshotFiles } from './file-na
 import { looksValid, READ_LENGTH, SNAPSHOT_TAIL_LENGTH } from './reading.ts'
 import { LogReader } from './txn-log.ts'
 
-/** Plain data: where to cut, and what is still to be looked at or deleted. */
+/** Plain data: where to truncate, and which files are still to be read or deleted. */
 export interface TruncateState {
   readonly zxid: Zxid
   readonly maxLength: number
-  phase: 'listing' | 'checkingSnapshot' | 'searching' | 'deleting' | 'cutting' | 'over'
+  phase: 'listing' | 'checkingSnapshot' | 'searching' | 'deleting' | 'truncating' | 'over'
   files: readonly DiskFile[]
-  /** Snapshots at or below the cut that have not been looked at, oldest first. */
+  /** Snapshots at or below the zxid that have not been checked, oldest first. */
   candidates: NamedFile[]
   snapshotZxid: Zxid
-  /** The file in which the cut is looked for, and how much of it has been read. */
+  /** The log that is searched for the zxid, and how much of it has been read. */
   log: NamedFile | null
   reader: LogReader | null
   offset: number
-  /** Where the cut is, and the zxid of the record before it; -1 while there is none. */
+  /** The end offset and the zxid of the last record to keep; -1 until there is one. */
   cut: number
   lastKept: Zxid
   /** Files to delete; the last one goes next. */
@@ -38,21 +38,25 @@ export interface TruncateState {
   token: number
 }
 
-/** What goes into a truncation. */
 export type TruncateEvent =
   | { readonly kind: 'start' }
   | { readonly kind: 'disk'; readonly token: number; readonly result: DiskResult }
 
-/** What comes out of it. */
 export type TruncateEffect =
   | DiskEffect
-  /** Log and snapshots end with `zxid` now, durably. The database must be read anew. */
+  /** The log and the snapshots now end at `zxid`, durably. The database must be reloaded. */
   | { readonly kind: 'truncated'; readonly zxid: Zxid }
-  /** Nothing has been changed (`damaged` false: ask for SNAP), or the disk is not to be trusted (`damaged` true: stop). */
+  /**
+   * If `damaged` is false, nothing was changed, and the server needs a SNAP. If it is true, the
+   * server must stop.
+   */
   | { readonly kind: 'failed'; readonly message: string; readonly damaged: boolean }
   | Note
 
-/** Truncation to `zxid`, which stays. The log must be idle, and be `reset` afterwards; `maxLength` as for {@link LogReader}. */
+/**
+ * Removes everything after `zxid`. The log must be idle, and must be `reset` afterwards. For
+ * `maxLength`, see {@link LogReader}.
+ */
 export function newTruncate(zxid: Zxid, maxLength = DEFAULT_MAX_LENGTH): TruncateState {
   return {
     zxid,
@@ -71,7 +75,9 @@ export function newTruncate(zxid: Zxid, maxLength = DEFAULT_MAX_LENGTH): Truncat
   }
 }
 
-/** The machine; it asks the disk for one thing at a time, since the order is what makes a crash harmless. */
+/**
+ * The machine requests one disk operation at a time, because their order makes a crash harmless.
+ */
 export const truncate: Machine<TruncateState, TruncateEvent, TruncateEffect> = {
   step(state, event) {
     switch (event.kind) {
@@ -97,16 +103,16 @@ function onDisk(state: TruncateState, token: number, result: DiskResult): Trunca
       return onSnapshotTail(state, result.bytes)
     case 'searching':
       assert(result.kind === 'content', 'a read is answered by content')
-      return onLogPiece(state, result.bytes ?? new Uint8Array(0))
+      return onLogChunk(state, result.bytes ?? new Uint8Array(0))
     case 'deleting':
       return deleteNext(state)
-    case 'cutting':
+    case 'truncating':
       state.phase = 'over'
       return [
         note(
           'log-truncated',
           `The log now ends with ${formatId(state.zxid)}.`,
-          'storage.md 10; FileTxnLog.truncate',
+          'FileTxnLog.truncate',
         ),
         { kind: 'truncated', zxid: state.zxid },
       ]
@@ -122,7 +128,7 @@ function onListing(state: TruncateState, files: readonly DiskFile[]): TruncateEf
   return checkNextSnapshot(state)
 }
 
-/** Without a snapshot to begin with, the log that is left would be worth nothing (ZOOKEEPER-4837). */
+/** The remaining log is useless without a snapshot to start from (ZOOKEEPER-4837). */
 function checkNextSnapshot(state: TruncateState): TruncateEffect[] {
   const candidate = state.candidates.at(-1)
   if (candidate === undefined)
@@ -152,11 +158,11 @@ function readNext(state: TruncateState): TruncateEffect {
   })
 }
 
-function onLogPiece(state: TruncateState, piece: Uint8Array): TruncateEffect[] {
+function onLogChunk(state: TruncateState, chunk: Uint8Array): TruncateEffect[] {
   const reader = state.reader as LogReader
-  state.offset += piece.length
-  reader.push(piece)
-  if (piece.length < READ_LENGTH) reader.finish()
+  state.offset += chunk.length
+  reader.push(chunk)
+  if (chunk.length < READ_LENGTH) reader.finish()
   for (;;) {
     const item = reader.next()
     switch (item.kind) {
@@ -176,15 +182,17 @@ function onLogPiece(state: TruncateState, piece: Uint8Array): TruncateEffect[] {
 }
 
 /**
- * The cut comes after the record `zxid`, or, where the history on this disk begins with a snapshot of just this zxid, before
- * the first record. Any other zxid is none that this server has had, and cutting near it would lose or keep the wrong thing.
+ * The zxid must be that of a record, or of the snapshot with which the history on this disk begins.
+ * This server has never had any other zxid, and truncating near it would lose or keep the wrong
+ * transactions.
  */
 function cutAfter(state: TruncateState): TruncateEffect[] {
   const known = state.lastKept === state.zxid || state.snapshotZxid === state.zxid
   if (!known) return fail(state, `transaction ${formatId(state.zxid)} is not in the log`)
   const snapshots = snapshotFiles(state.files).filter(({ zxid }) => zxid > state.zxid)
   const logs = logFiles(state.files).filter(({ zxid }) => zxid > state.zxid)
-  // Newest first, snapshots before logs, the cut last: a crash on the way leaves a beginning of the old history, never a hole.
+  // Delete the newest first, snapshots before logs, and truncate last. A crash in between then
+  // leaves a prefix of the old history, never a gap.
   state.doomed = [...logs, ...snapshots].map(({ name }) => name)
   state.phase = 'deleting'
   return deleteNext(state)
@@ -193,7 +201,7 @@ function cutAfter(state: TruncateState): TruncateEffect[] {
 function deleteNext(state: TruncateState): TruncateEffect[] {
   const file = state.doomed.pop()
   if (file !== undefined) return [ask(state, { kind: 'delete', file })]
-  state.phase = 'cutting'
+  state.phase = 'truncating'
   if (state.log === null || state.cut === -1) return onDisk(state, state.token, { kind: 'done' })
   const { name } = state.log
   return [

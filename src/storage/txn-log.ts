@@ -1,6 +1,7 @@
 /**
- * The format of a txn log file: a header, then the records one after another, then zeros up to the size to which the file was grown in
- * advance. The key rule is in {@link LogReader.next}, which tells the end of the log from damage.
+ * The format of a txn log file: a header, then the records one after another, then zeros up to the
+ * size to which the file was grown in advance. The key rule is in {@link LogReader.next}, which
+ * tells the end of the log from damage.
  */
 
 import { DEFAULT_MAX_LENGTH } from '../jute/index.ts'
@@ -12,14 +13,20 @@ export const LOG_HEADER_LENGTH = 16
 /** What a record adds to its transaction: checksum, length, end mark. */
 export const RECORD_OVERHEAD = 13
 
-/** The offset of the transaction in its record, and the length of the header that starts every transaction. Source: `TxnHeader`. */
+/**
+ * The offset of the transaction in its record, and the length of the header that starts every
+ * transaction. Source: `TxnHeader`.
+ */
 const TXN_OFFSET = 12
 const TXN_HEADER_LENGTH = 32
 
 const LOG_MAGIC = 0x5a4b4c47
 const END_MARK = 0x42
 
-/** Puts the file header at the start of `into`: magic `ZKLG`, version 2, dbid 0. Source: `FileHeader`. */
+/**
+ * Puts the file header at the start of `into`: magic `ZKLG`, version 2, dbid 0. Source:
+ * `FileHeader`.
+ */
 export function putLogHeader(into: DataView): void {
   into.setInt32(0, LOG_MAGIC)
   into.setInt32(4, 2)
@@ -30,8 +37,9 @@ const HEADER = new Uint8Array(LOG_HEADER_LENGTH)
 putLogHeader(new DataView(HEADER.buffer))
 
 /**
- * Writes the record of one encoded transaction at `at`: the transaction's Adler-32 checksum as a long, the transaction's length, the
- * transaction itself, and the end mark. Returns the position after the record. Source: `FileTxnLog.append`.
+ * Writes the record of one encoded transaction at `at`: the transaction's Adler-32 checksum as a
+ * long, the transaction's length, the transaction itself, and the end mark. Returns the position
+ * after the record. Source: `FileTxnLog.append`.
  */
 export function putLogRecord(
   into: Uint8Array,
@@ -57,18 +65,24 @@ export function encodeLogRecord(txn: Uint8Array): Uint8Array {
 
 /** What {@link LogReader.next} finds. */
 export type LogItem =
-  /** A valid record. `end` is the offset right after its end mark. `bytes` is a copy of the encoded transaction. */
+  /**
+   * A valid record. `end` is the offset right after its end mark. `bytes` is a copy of the encoded
+   * transaction.
+   */
   | {
       readonly kind: 'record'
       readonly zxid: Zxid
       readonly bytes: Uint8Array
       readonly end: number
     }
-  /** The reader needs more of the file before it can answer: push the next piece. */
+  /** The reader needs more of the file before it can answer: push the next chunk. */
   | { readonly kind: 'more' }
   /** The records of this file end here. */
   | { readonly kind: 'end' }
-  /** The server died while it was creating this file. The file holds nothing, and would count as damaged once a newer log file exists. */
+  /**
+   * The server died while it was creating this file. The file holds nothing, and would count as
+   * damaged once a newer log file exists.
+   */
   | { readonly kind: 'unwritten' }
   /** The file must not be used; `message` names the file and the offset. */
   | { readonly kind: 'damaged'; readonly message: string }
@@ -78,8 +92,8 @@ const END: LogItem = { kind: 'end' }
 const UNWRITTEN: LogItem = { kind: 'unwritten' }
 
 /**
- * Reads the records of one log file, which you feed to it in pieces. Call `push` with a piece, call `next` until it asks for more, and
- * repeat. Call `finish` when you have pushed the whole file.
+ * Reads the records of one log file, which you feed to it in chunks. Call `push` with a chunk, call
+ * `next` until it asks for more, and repeat. Call `finish` when you have pushed the whole file.
  */
 export class LogReader {
   private readonly file: string
@@ -95,7 +109,8 @@ export class LogReader {
 
   /**
    * @param file the file's name, for messages
-   * @param newest whether this is the last log file; if so, a crash may have left it without its header
+   * @param newest whether this is the last log file; if so, a crash may have left it without its
+   * header
    * @param maxLength the longest transaction to accept, in bytes; a greater length counts as damage
    */
   constructor(file: string, newest: boolean, maxLength = DEFAULT_MAX_LENGTH) {
@@ -104,27 +119,28 @@ export class LogReader {
     this.maxLength = maxLength
   }
 
-  /** Adds the next piece of the file. */
-  push(piece: Uint8Array): void {
+  /** Adds the next chunk of the file. */
+  push(chunk: Uint8Array): void {
     const rest = this.bytes.subarray(this.at)
     this.base += this.at
     this.at = 0
-    this.bytes = rest.length === 0 ? piece : concatBytes([rest, piece])
+    this.bytes = rest.length === 0 ? chunk : concatBytes([rest, chunk])
     this.view = new DataView(this.bytes.buffer, this.bytes.byteOffset, this.bytes.byteLength)
   }
 
-  /** Says that all pieces have been pushed. */
+  /** Says that all chunks have been pushed. */
   finish(): void {
     this.whole = true
   }
 
   /**
-   * Returns the next item in the file. A record is incomplete if the file ends inside it, its length is 0, or its end mark is missing.
-   * Such a record was being written when the server died. The server never acknowledged it, so the log ends before it.
+   * Returns the next item in the file. A record is incomplete if the file ends inside it, its
+   * length is 0, or its end mark is missing. Such a record was being written when the server died.
+   * The server never acknowledged it, so the log ends before it.
    *
-   * A record with an end mark but a wrong checksum was once complete and may have been acknowledged. That is damage, and a server must
-   * not continue without that record.
-   * Source: `FileTxnLog.FileTxnIterator.next`, `Util.readTxnBytes`.
+   * A record with an end mark but a wrong checksum was once complete and may have been
+   * acknowledged. That is damage, and a server must not continue without that record. Source:
+   * `FileTxnLog.FileTxnIterator.next`, `Util.readTxnBytes`.
    */
   next(): LogItem {
     if (this.over) return END
@@ -152,9 +168,10 @@ export class LogReader {
   }
 
   /**
-   * Call this after `next` has reported damage. If parts of the record never reached the disk, the reader continues after the record,
-   * and everything it finds there belongs to the torn tail. Returns null if the record was once complete. `torn-tail.ts` explains how
-   * to tell the two cases apart.
+   * Call this after `next` has reported damage. If parts of the record never reached the disk, the
+   * reader continues after the record, and everything it finds there belongs to the torn tail.
+   * Returns null if the record was once complete. `torn-tail.ts` explains how to tell the two cases
+   * apart.
    */
   passTorn(damage: string): TornTail | null {
     const length = this.has(12) ? RECORD_OVERHEAD + this.view.getInt32(this.at + 8) : 0
@@ -171,9 +188,9 @@ export class LogReader {
   }
 
   /**
-   * Call this after `next` has returned `unwritten`. It may be that only the beginning of the file never reached the disk. Then the
-   * reader continues at the first valid record after that hole, and everything it finds belongs to the torn tail. Returns null if
-   * there is no such record.
+   * Call this after `next` has returned `unwritten`. It may be that only the beginning of the file
+   * never reached the disk. Then the reader continues at the first valid record after that hole,
+   * and everything it finds belongs to the torn tail. Returns null if there is no such record.
    */
   passTornBeginning(): TornTail | null {
     for (let at = LOG_HEADER_LENGTH; at + RECORD_OVERHEAD < this.bytes.length; at++) {
@@ -210,9 +227,9 @@ export class LogReader {
   }
 
   /**
-   * The server writes the header and the first records together, and syncs them before it acknowledges any record. So the server died
-   * while creating the file if the file is empty, holds only a part of the header, or has only zeros where the header and the first
-   * record belong.
+   * The server writes the header and the first records together, and syncs them before it
+   * acknowledges any record. So the server died while creating the file if the file is empty, holds
+   * only a part of the header, or has only zeros where the header and the first record belong.
    * Source: ZOOKEEPER-2332, which covers only the file of length 0.
    */
   private headerWasNeverWritten(): boolean {

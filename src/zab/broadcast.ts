@@ -1,7 +1,7 @@
 /**
- * Phase 3: the leader numbers transactions, sends each to every follower and to its own log, and commits them strictly in
- * order, each when a quorum has it on disk. All steps are O(1): zxids of an epoch are consecutive, so a proposal is found
- * by subtraction.
+ * Phase 3: the leader numbers transactions and sends each one to every follower and to its own log.
+ * It commits them strictly in order, each when a quorum has it on disk. All steps are O(1): the
+ * zxids of an epoch are consecutive, so the leader finds a proposal by subtraction.
  */
 import { assert, counterOf, formatId, note, type Sid, type Zxid } from '../kernel/index.ts'
 import { type EnsembleConfiguration, SyncedLearnerTracker } from '../quorum/index.ts'
@@ -11,13 +11,17 @@ import type { LearnerHandler } from './learner-handler.ts'
 import { activating, quorumPacket } from './packets.ts'
 import { beginChange, commitChange, quorumsOf } from './reconfiguration.ts'
 
-/** The leader never proposes this counter value. After it, the zxids would run into the next epoch, which no leader has started (ZOOKEEPER-1277). */
+/**
+ * The leader never proposes this counter value. After it, the zxids would run into the next epoch,
+ * which no leader has started (ZOOKEEPER-1277).
+ */
 const EXHAUSTED = 0xffffffffn
 
 /**
- * Proposes the next transaction: sends it to all forwarding followers, whether they vote or not, and appends it to the leader's own
- * log. The leader's disk counts no more than any other: a quorum of followers may get a proposal committed before the leader has it on
- * disk. Source: `Leader.propose`.
+ * Proposes the next transaction: sends it to all forwarding followers, whether they vote or not,
+ * and appends it to the leader's own log. The leader's disk counts no more than any other: a quorum
+ * of followers may get a proposal committed before the leader has it on disk. Source:
+ * `Leader.propose`.
  */
 export function onPropose(
   state: LeaderState,
@@ -35,7 +39,8 @@ export function onPropose(
     out.push(
       note(
         'counter-exhausted',
-        `Zxid ${formatId(txn.zxid)} would overflow its counter: the leader steps down so that a new epoch begins.`,
+        `Zxid ${formatId(txn.zxid)} would overflow its counter: ` +
+          'the leader steps down so that a new epoch begins.',
         'Leader.propose',
       ),
     )
@@ -84,7 +89,10 @@ export function onAckUpTo(state: LeaderState, out: LeaderEffect[], sid: Sid, upT
   commitInOrder(state, out)
 }
 
-/** The leader's own log is durable up to `upTo`. Counts only the proposals that the leader has not acked yet. Source: `AckRequestProcessor`. */
+/**
+ * The leader's own log is durable up to `upTo`. Counts only the proposals that the leader has not
+ * acked yet. Source: `AckRequestProcessor`.
+ */
 export function onFlushed(state: LeaderState, out: LeaderEffect[], upTo: Zxid): void {
   countAcks(state, state.settings.myid, state.lastFlushed, upTo)
   if (upTo > state.lastFlushed) state.lastFlushed = upTo
@@ -92,8 +100,8 @@ export function onFlushed(state: LeaderState, out: LeaderEffect[], upTo: Zxid): 
 }
 
 /**
- * The pipeline has applied a transaction. Once committedLog has the transaction, toBeApplied need not keep it.
- * Source: `Leader.ToBeAppliedRequestProcessor`.
+ * The pipeline has applied a transaction. Once committedLog has the transaction, toBeApplied need
+ * not keep it. Source: `Leader.ToBeAppliedRequestProcessor`.
  */
 export function onApplied(state: LeaderState, zxid: Zxid): void {
   state.lastProcessed = zxid
@@ -101,8 +109,8 @@ export function onApplied(state: LeaderState, zxid: Zxid): void {
 }
 
 /**
- * Drops from toBeApplied the transactions that are in committedLog. It does not matter whether the peer first fills committedLog or
- * first reports `applied`.
+ * Drops from toBeApplied the transactions that are in committedLog. It does not matter whether the
+ * peer first fills committedLog or first reports `applied`.
  */
 export function forgetApplied(state: LeaderState): void {
   const max = state.settings.committedLog.max
@@ -117,8 +125,9 @@ export function forgetApplied(state: LeaderState): void {
 }
 
 /**
- * The leader answers a learner's sync request when everything proposed so far is committed. SYNC travels in the same stream as the
- * COMMITs, after them. So the learner has applied those commits by the time it reads SYNC. Source: `Leader.processSync`.
+ * The leader answers a learner's sync request when everything proposed so far is committed. SYNC
+ * travels in the same stream as the COMMITs, after them. So the learner has applied those commits
+ * by the time it reads SYNC. Source: `Leader.processSync`.
  */
 export function onSync(
   state: LeaderState,
@@ -133,8 +142,9 @@ export function onSync(
 }
 
 /**
- * Sends UPTODATE to every learner that has acked NEWLEADER, once everything in that learner's history is committed. If UPTODATE came
- * earlier, the learner could show its first clients a proposal that may still be lost.
+ * Sends UPTODATE to every learner that has acked NEWLEADER, once everything in that learner's
+ * history is committed. If UPTODATE came earlier, the learner could show its first clients a
+ * proposal that may still be lost.
  */
 export function bringUpToDate(state: LeaderState, out: LeaderEffect[]): void {
   for (const learner of state.learners.values()) {
@@ -156,7 +166,10 @@ export function bringUpToDate(state: LeaderState, out: LeaderEffect[]): void {
   }
 }
 
-/** Counts a server's ack for the outstanding proposals above `after`, up to and including `upTo`. Ignores zxids that are committed or unknown. */
+/**
+ * Counts a server's ack for the outstanding proposals above `after`, up to and including `upTo`.
+ * Ignores zxids that are committed or unknown.
+ */
 function countAcks({ outstandingProposals }: LeaderState, sid: Sid, after: Zxid, upTo: Zxid): void {
   const oldest = outstandingProposals.peek()
   if (oldest === undefined) return
@@ -175,7 +188,8 @@ function commitInOrder(state: LeaderState, out: LeaderEffect[]): void {
     head = state.outstandingProposals.peek()
   )
     commit(state, out, head)
-  // The leader's own pipeline comes last. Anything it sends while it applies, such as SYNC, must follow all these COMMITs in the streams.
+  // The leader's own pipeline comes last. Anything it sends while it applies, such as SYNC, must
+  // follow all these COMMITs in the streams.
   for (let index = first; index < state.toBeApplied.size; index++)
     out.push({ kind: 'commit', txn: state.toBeApplied.at(index) as EncodedTxn })
 }

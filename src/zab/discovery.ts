@@ -1,6 +1,7 @@
 /**
- * Phase 1: the leader agrees with a quorum on an epoch that none of them has promised before, and makes sure that none of
- * them is ahead of its own history. From then on no older leader can commit anything.
+ * Phase 1: the leader agrees with a quorum on an epoch that no server of the quorum has promised
+ * before. It also checks that none of these servers has a more recent history than its own. From
+ * then on, no older leader can commit anything.
  */
 import { type Epoch, formatId, type Millis, note, type Sid, type Zxid } from '../kernel/index.ts'
 import type { EpochFile, LeaderEffect } from './events.ts'
@@ -16,7 +17,10 @@ export interface StateSummary {
   readonly lastZxid: Zxid
 }
 
-/** Whether history `a` is more recent than `b`: a later epoch, or the same one and further on. Source: `StateSummary.isMoreRecentThan`. */
+/**
+ * Whether history `a` is more recent than `b`: it has a later epoch, or the same epoch and a higher
+ * zxid. Source: `StateSummary.isMoreRecentThan`.
+ */
 export function isMoreRecent(a: StateSummary, b: StateSummary): boolean {
   return (
     a.currentEpoch > b.currentEpoch ||
@@ -25,9 +29,9 @@ export function isMoreRecent(a: StateSummary, b: StateSummary): boolean {
 }
 
 /**
- * A server reports the epoch that it has promised. Every report may raise the proposed epoch, even an observer's, but only voters
- * count towards the quorum. The epoch is decided when a quorum that includes the leader has reported.
- * Source: `Leader.getEpochToPropose`.
+ * A server reports the epoch that it has promised. Every report may raise the proposed epoch, even
+ * an observer's, but only voters count towards the quorum. The epoch is decided when a quorum that
+ * includes the leader has reported. Source: `Leader.getEpochToPropose`.
  */
 export function reportAcceptedEpoch(
   state: LeaderState,
@@ -54,11 +58,12 @@ export function reportAcceptedEpoch(
 }
 
 /**
- * A voter joins late and has already promised a later epoch, to a server that then failed to lead. That voter can never follow this
- * leader. If the voter is still shut out after a tick, the leader promises the same epoch and steps down. The next epoch will then be
- * higher than that promise, and every voter can follow. The leader does not step down after a single message, because any program may
- * have sent it.
- * In Java the leader continues, and the voter stays shut out until the next election.
+ * A voter joins late and has already promised a later epoch, to a server that then failed to lead.
+ * That voter can never follow this leader. If the voter is still shut out after a tick, the leader
+ * promises the same epoch and steps down. The next epoch will then be higher than that promise, and
+ * every voter can follow. The leader does not step down after a single message, because any program
+ * may have sent it. In Java the leader continues, and the voter stays shut out until the next
+ * election.
  */
 export function onLaterPromise(
   state: LeaderState,
@@ -80,7 +85,9 @@ export function onLaterPromise(
     elapsed - outsider.since >= settings.tickTime &&
     promised > (state.higherEpochSeen ?? 0n)
   ) {
-    const text = `Server ${sid} has promised epoch ${formatId(promised)}, which is later than this one. A new election will agree on an epoch that every server can accept.`
+    const text =
+      `Server ${sid} has promised epoch ${formatId(promised)}, which is later than this one. ` +
+      'A new election will agree on an epoch that every server can accept.'
     out.push(note('overtaken', text, 'LearnerHandler.run'), {
       kind: 'writeEpoch',
       file: 'acceptedEpoch',
@@ -90,7 +97,7 @@ export function onLaterPromise(
   }
 }
 
-/** One of the leader's own promises is on disk. */
+/** One of the leader's own epoch files is durable. */
 export function onLeaderEpochWritten(
   state: LeaderState,
   out: LeaderEffect[],
@@ -112,7 +119,7 @@ export function onLeaderEpochWritten(
   }
 }
 
-/** Tells a learner the new epoch, but only if the leader has already promised that epoch itself. */
+/** Sends the new epoch to a learner, but only once the leader has promised that epoch itself. */
 export function sendLeaderInfo(
   state: LeaderState,
   out: LeaderEffect[],
@@ -125,9 +132,10 @@ export function sendLeaderInfo(
 }
 
 /**
- * A learner has promised the epoch. Until a quorum has promised, the leader turns away any learner that is ahead of it. Otherwise the
- * leader's history would not be the most recent one in its quorum. An epoch of -1 means that the learner had already promised this
- * epoch, perhaps to another leader, so the learner is not counted. Source: `Leader.waitForEpochAck`.
+ * A learner has promised the epoch. Until a quorum has promised, the leader turns away any learner
+ * that is ahead of it. Otherwise the leader's history would not be the most recent one in its
+ * quorum. An epoch of -1 means that the learner had already promised this epoch, perhaps to another
+ * leader, so the learner is not counted. Source: `Leader.waitForEpochAck`.
  */
 export function onAckEpoch(
   state: LeaderState,
@@ -166,7 +174,8 @@ function countHistory(state: LeaderState, out: LeaderEffect[], sid: Sid): void {
   out.push(
     note(
       'histories-checked',
-      `Servers ${servers} have promised epoch ${formatId(state.epoch)}, and no history is ahead of the leader's.`,
+      `Servers ${servers} have promised epoch ${formatId(state.epoch)}, ` +
+        `and no history is ahead of the leader's.`,
       'Leader.waitForEpochAck',
     ),
   )
@@ -176,7 +185,10 @@ function countHistory(state: LeaderState, out: LeaderEffect[], sid: Sid): void {
     if (learner.phase === 'PROMISED') synchronize(state, out, learner)
 }
 
-/** Restarts the timer: each of the leader's waits gets its own initLimit ticks, or `longest` if that is shorter. */
+/**
+ * Restarts the timer: each of the leader's waits gets its own initLimit ticks, or `longest` if that
+ * is shorter.
+ */
 export function restartInitLimit(
   { settings }: LeaderState,
   out: LeaderEffect[],

@@ -1,73 +1,87 @@
 /**
  * # zab: one leader, one history
  *
- * **The problem.** All servers hold the same tree, so they must apply the same changes in the same order, although any of
- * them may crash and come back, the leader too. ZooKeeper's leader carries out a request on its own state, and sends out the
- * *change* that resulted ("set /a to w2, version 1"), and not the request. A change only makes sense in the state that all
- * earlier changes have produced. So it is not enough to agree on each position separately, as plain Multi-Paxos does. If a
- * leader proposed A and then B, no server may ever apply B without A before it. Zab guarantees this *primary order*, with any
- * number of changes under way, because a new leader takes over **one whole history**, and never a mixture.
+ * **The problem.** All servers hold the same tree, so they must apply the same changes in the same
+ * order, although any of them may crash and come back, the leader too. ZooKeeper's leader carries
+ * out a request on its own state, and sends out the *change* that resulted ("set /a to w2, version
+ * 1"), and not the request. A change only makes sense in the state that all earlier changes have
+ * produced. So it is not enough to agree on each position separately, as plain Multi-Paxos does. If
+ * a leader proposed A and then B, no server may ever apply B without A before it. Zab guarantees
+ * this *primary order*, with any number of changes in flight, because a new leader takes over **one
+ * whole history**, and never a mixture.
  *
- * **A position** is a zxid: the epoch of the leader, and a counter. Each server keeps two more numbers on its disk:
- * `acceptedEpoch`, the highest epoch that it has promised to follow, and `currentEpoch`, the latest epoch whose starting
- * history it has completely.
+ * **A position** is a zxid: the epoch of the leader, and a counter. Each server keeps two more
+ * numbers on its disk: `acceptedEpoch`, the highest epoch that it has promised to follow, and
+ * `currentEpoch`, the latest epoch whose starting history it has completely.
  *
- * **Four phases.** ELECTION names the server with the best (currentEpoch, last zxid) of a quorum. It may be wrong, and
- * nothing here relies on it. In DISCOVERY, a quorum promises an epoch that is higher than all that any of them has promised
- * before. This shuts out every older leader. The leader also makes sure that none of these servers has a better history than
- * its own. In SYNCHRONIZATION, the leader brings each learner to its own history, and a quorum has it on disk before the
- * leader serves clients. BROADCAST is a two-phase commit that cannot be aborted: propose, collect acknowledgements, commit in
- * order. After any failure, the server goes back to ELECTION.
+ * **Four phases.** ELECTION names the server with the best (currentEpoch, last zxid) of a quorum.
+ * It may be wrong, and nothing here relies on it. In DISCOVERY, a quorum promises an epoch that is
+ * higher than all that any of them has promised before. This shuts out every older leader. The
+ * leader also makes sure that none of these servers has a better history than its own. In
+ * SYNCHRONIZATION, the leader brings each learner to its own history, and a quorum has it on disk
+ * before the leader serves clients. BROADCAST is a two-phase commit that cannot be aborted:
+ * propose, collect acknowledgements, commit in order. After any failure, the server goes back to
+ * ELECTION.
  *
- * | packet | from, to | phase | means |
- * |---|---|---|---|
- * | FOLLOWERINFO, OBSERVERINFO | learner to leader | DISCOVERY | I have promised this epoch |
- * | LEADERINFO | leader to learner | DISCOVERY | I propose this epoch (and have promised it myself) |
- * | ACKEPOCH | learner to leader | DISCOVERY | promised; my history is (currentEpoch, last zxid) |
- * | DIFF, TRUNC, SNAP | leader to learner | SYNCHRONIZATION | keep, cut, or replace your history |
- * | PROPOSAL, COMMIT | leader to learner | SYNCHRONIZATION | what you lack |
- * | NEWLEADER | leader to learner | SYNCHRONIZATION | end of the history; it also carries the configuration |
- * | ACK of `epoch << 32` | learner to leader | SYNCHRONIZATION | the history, and then currentEpoch, are on my disk |
- * | UPTODATE | leader to learner | SYNCHRONIZATION | the history is committed: serve clients |
- * | PROPOSAL, ACK, COMMIT | leader, follower, leader | BROADCAST | log it; it is on my disk; a quorum has it |
- * | INFORM | leader to observer | BROADCAST | PROPOSAL and COMMIT in one |
- * | REQUEST, SYNC, REVALIDATE | learner and leader | BROADCAST | a client's write; its sync; its session |
- * | PING | leader to learner and back | all after NEWLEADER | I am alive, and have heard from these sessions |
+ * | packet | sender | means |
+ * |---|---|---|
+ * | *DISCOVERY* | | |
+ * | FOLLOWERINFO, OBSERVERINFO | learner | I have promised this epoch |
+ * | LEADERINFO | leader | I propose this epoch (and have promised it myself) |
+ * | ACKEPOCH | learner | promised; my history is (currentEpoch, last zxid) |
+ * | *SYNCHRONIZATION* | | |
+ * | DIFF, TRUNC, SNAP | leader | keep, truncate, or replace your history |
+ * | PROPOSAL, COMMIT | leader | what you lack |
+ * | NEWLEADER | leader | end of the history; it also carries the configuration |
+ * | ACK of `epoch << 32` | learner | the history, and then currentEpoch, are on my disk |
+ * | UPTODATE | leader | the history is committed: serve clients |
+ * | *BROADCAST* | | |
+ * | PROPOSAL, ACK, COMMIT | leader, follower, leader | log it; it is on my disk; a quorum has it |
+ * | INFORM | leader | PROPOSAL and COMMIT in one, for observers |
+ * | REQUEST, SYNC, REVALIDATE | both | a client's write; its sync; its session |
+ * | PING | both | I am alive, and so are these sessions |
  *
- * **What must be on disk before what.** acceptedEpoch before LEADERINFO and before ACKEPOCH. The history before currentEpoch,
- * and currentEpoch before the ACK of NEWLEADER. If a server claimed an epoch without having its history, it could win the
- * next election against servers that have committed data. A proposal before its ACK, and the leader's own disk counts like
- * any other. In the code, the step that asks for a write never sends the acknowledgement. The step that hears of its end does
- * (`epochWritten`, `flushed`, `truncated`, `snapshotTaken`). That is why a test can crash the server at each of these
- * moments.
+ * **What must be on disk before what.** acceptedEpoch before LEADERINFO and before ACKEPOCH. The
+ * history before currentEpoch, and currentEpoch before the ACK of NEWLEADER. If a server claimed an
+ * epoch without having its history, it could win the next election against servers that have
+ * committed data. A proposal before its ACK, and the leader's own disk counts like any other. In
+ * the code, the step that starts a write never sends the acknowledgement. The step that handles its
+ * completion does (`epochWritten`, `flushed`, `truncated`, `snapshotTaken`). That is why a test can
+ * crash the server at each of these moments.
  *
- * **Differences from the paper.** In the paper, followers send their histories, and the leader picks the best one. Here the
- * leader keeps its own history. It turns away followers that are ahead, until it has a quorum that is not. The paper replaces
- * whole histories. Here a rule ({@link decideSync}) sends only the difference. Each learner goes through the phases at its
- * own speed, and gets the running broadcast in the same stream. So a learner that is synchronised late misses nothing. If a
- * server had already promised this epoch before, the leader serves it but does not count it, because the promise may have
- * been given to another leader.
+ * **Differences from the paper.** In the paper, followers send their histories, and the leader
+ * picks the best one. Here the leader keeps its own history. It turns away followers that are
+ * ahead, until it has a quorum that is not. The paper replaces whole histories. Here a rule
+ * ({@link decideSync}) sends only the difference. Each learner goes through the phases at its own
+ * speed, and gets the running broadcast in the same stream. So a learner that is synchronized late
+ * misses nothing. If a server had already promised this epoch before, the leader serves it but does
+ * not count it, because the promise may have been given to another leader.
  *
- * **Differences from Java.** A follower that reconnects with proposals of this very epoch keeps them. It counts for them once
- * it has acknowledged NEWLEADER, and gets UPTODATE when they are committed. (Java has them cut off, but goes on counting
- * them.) Acknowledgements that arrive before the one of NEWLEADER are kept and counted after it. Java takes the first of them
- * for it. TRUNC needs no snapshot, because what follows is logged as after DIFF, so the memory never runs ahead of the disk.
- * Observers log their starting history too. If a COMMIT does not match, the server stops following, but its process goes on:
- * the database is fine, and only the stream is not. If a server connects again, its older connection is closed. A voter that
- * follows as an observer does not count. For a learner that is far behind, the leader reads its log files in small steps and
- * without a lock. Protocols before Zab 1.0 are refused.
+ * **Differences from Java.** A follower that reconnects with proposals of this very epoch keeps
+ * them. It counts for them once it has acknowledged NEWLEADER, and gets UPTODATE when they are
+ * committed. (Java has them cut off, but goes on counting them.) Acknowledgements that arrive
+ * before the one of NEWLEADER are kept and counted after it. Java takes the first of them for it.
+ * TRUNC needs no snapshot, because what follows is logged as after DIFF, so the memory never runs
+ * ahead of the disk. Observers log their starting history too. If a COMMIT does not match, the
+ * server stops following, but its process goes on: the database is fine, and only the stream is
+ * not. If a server connects again, its older connection is closed. A voter that follows as an
+ * observer does not count. For a learner that is far behind, the leader reads its log files in
+ * small steps and without a lock. Protocols before Zab 1.0 are refused.
  *
- * **A long history takes its time.** What a learner lacks may be gigabytes. The leader sends it in pieces, the next one when the
- * learner has taken the last, and goes on serving. So a snapshot after SNAP is *fuzzy*: some of its znodes are newer than others.
- * The transactions that were committed meanwhile follow before NEWLEADER. The learner applies them, which makes its database
- * whole, and only then writes it to its disk. The length of all this does not count against a learner; only silence does.
+ * **Catching up under load.** A learner may lack gigabytes. The leader sends them in chunks, each
+ * when the previous one has drained, and continues to serve clients. So a snapshot after SNAP is
+ * *fuzzy*: some of its znodes are newer than others. The leader queues the transactions that it
+ * commits meanwhile, and sends them before NEWLEADER. The learner applies them, which makes its
+ * database consistent, and only then writes the database to disk. A transfer may take any length of
+ * time. Only silence makes it time out.
  *
- * Read on in this order: `sync-decision.ts`, then the leader (`leader.ts`, `discovery.ts`, `synchronization.ts`,
- * `broadcast.ts`, `reconfiguration.ts`), then the learner (`learner.ts`, `learner-sync.ts`, `following.ts`).
+ * Read on in this order: `sync-decision.ts`, then the leader (`leader.ts`, `discovery.ts`,
+ * `synchronization.ts`, `broadcast.ts`, `reconfiguration.ts`), then the learner (`learner.ts`,
+ * `learner-sync.ts`, `learner-broadcast.ts`).
  *
- * Chapter: `chapters/04-zab.md`.
- * Source: Junqueira, Reed, Serafini, *Zab: High-performance broadcast for primary-backup systems* (DSN 2011); Medeiros,
- * *ZooKeeper's atomic broadcast protocol* (2012); `Leader`, `LearnerHandler`, `Learner`, `Follower`, `Observer`.
+ * Chapter: `chapters/04-zab.md`. Source: Junqueira, Reed, Serafini, *Zab: High-performance
+ * broadcast for primary-backup systems* (DSN 2011); Medeiros, *ZooKeeper's atomic broadcast
+ * protocol* (2012); `Leader`, `LearnerHandler`, `Learner`, `Follower`, `Observer`.
  *
  * @packageDocumentation
  */

@@ -17,16 +17,18 @@ import type { CommittedLog } from './committed-log.ts'
 import type { EncodedTxn, LeaderEffect, LearnerConnection } from './events.ts'
 import type { LearnerHandler } from './learner-handler.ts'
 
-/** What a leader is made with. */
 export interface LeaderSettings {
   readonly myid: Sid
-  /** Who is in the ensemble and what is a quorum of it: the only thing that is ever counted by. */
+  /** The members of the ensemble and the rule for its quorums. */
   readonly configuration: EnsembleConfiguration
   /** The same as text, for NEWLEADER. */
   readonly configurationText: string
-  /** Proposed by the last leader, and perhaps not in force: a decision needs quorums of both. Null, or left out: nothing is. */
+  /**
+   * A configuration that the previous leader proposed and that may not be in force. If it is set, a
+   * decision needs a quorum of both configurations.
+   */
   readonly next?: EnsembleConfiguration | null
-  /** Whether the members may change. */
+  /** Whether reconfiguration is allowed. */
   readonly reconfigEnabled?: boolean
   readonly tickTime: Millis
   /** Ticks that discovery and synchronization may take. */
@@ -35,7 +37,10 @@ export interface LeaderSettings {
   readonly syncLimit: number
   /** How long a quorum may take to follow this leader, in ms; null or left out for initLimit. */
   readonly maxTimeToWaitForEpoch?: Millis | null
-  /** The peer's; it must hold the log as of the `lead` event, and get every transaction as it is applied. */
+  /**
+   * Belongs to the peer, which fills it before the `lead` event and adds each transaction that it
+   * applies.
+   */
   readonly committedLog: CommittedLog
 }
 
@@ -46,50 +51,61 @@ export type ZabState = 'ELECTION' | 'DISCOVERY' | 'SYNCHRONIZATION' | 'BROADCAST
 export interface Proposal {
   readonly txn: EncodedTxn
   readonly acks: SyncedLearnerTracker
-  /** What it makes of the ensemble; null for a usual write. */
+  /** The new configuration if this is a reconfiguration, otherwise null. */
   readonly configuration: EnsembleConfiguration | null
   /** Learners whose sync request came when this was the last proposal. */
   pendingSyncs: LearnerConnection[] | null
 }
 
-/** A leader, from its election to its abdication. Everything that somebody may be waited for is stored when it comes, never missed. */
+/**
+ * A leader, from its election until it steps down. Every ack is recorded when it arrives, even if
+ * the leader needs it only later.
+ */
 export interface LeaderState {
   /** Replaced when another configuration comes into force. */
   settings: LeaderSettings
-  /** The configuration that learners are told with NEWLEADER. */
+  /** The configuration that NEWLEADER carries. */
   configurationData: Uint8Array
-  /** Proposed and not in force. */
+  /** A configuration that is proposed but not yet in force. */
   next: EnsembleConfiguration | null
-  /** Which quorums a proposal needs, once that has changed in this epoch. */
+  /** The quorums that a proposal needs. Null until a reconfiguration in this epoch changes them. */
   quorums: readonly QuorumVerifier[] | null
-  /** Since when another server is to lead and this one commits nothing more, on the clock of `Now.elapsed`; null: it goes on leading. */
+  /**
+   * When this leader handed over to a successor and stopped committing (`Now.elapsed`). Null while
+   * it leads.
+   */
   handedOverAt: Millis | null
-  /** What this leader has proposed and leaves to the next one to commit. */
+  /** Proposals that this leader leaves to its successor to commit. */
   handedOffProposals: readonly EncodedTxn[]
-  /** `Now.elapsed` of the step that is being taken. */
+  /** `Now.elapsed` of the current step. */
   elapsed: Millis
   zabState: ZabState
-  /** True after `abdicate`: nothing is done any more. */
+  /** True after `abdicate`. All further events are ignored. */
   over: boolean
   readonly learners: Map<LearnerConnection, LearnerHandler>
 
-  /** Discovery: while undecided the highest acceptedEpoch reported plus 1; then the epoch of this reign. */
+  /**
+   * This leader's epoch. Until it is decided: the highest acceptedEpoch reported so far, plus 1.
+   */
   epoch: Epoch
   epochDecided: boolean
-  /** The epoch is this server's own acceptedEpoch, on disk: it may be told to others. */
+  /**
+   * True once the epoch is this server's own acceptedEpoch on disk. Only then may it be sent to
+   * learners.
+   */
   epochPromised: boolean
-  /** Voters that have promised a later epoch than this one, and since when they have come in vain. */
+  /** Voters that have promised a later epoch than this one, and when each was first turned away. */
   readonly outsiders: Map<Sid, { readonly promised: Epoch; readonly since: Millis }>
   /** A later epoch that a voter has promised. The leader promises it too, and then steps down. */
   higherEpochSeen: Epoch | null
   readonly connectingFollowers: SyncedLearnerTracker
-  /** The leader's own summary. */
+  /** The leader's own history when it was elected. */
   currentEpoch: Epoch
   lastZxid: Zxid
-  /** From here on its log files hold its history without a hole; null when they are not to be read. */
+  /** From this zxid on, the log files have no gap. Null if they must not be read for learners. */
   logFrom: Zxid | null
   readonly electingFollowers: SyncedLearnerTracker
-  /** A quorum of histories has been found not to be ahead of the leader's. */
+  /** True once a quorum has reported histories that are not ahead of the leader's. */
   historiesChecked: boolean
 
   /** Synchronization. */
@@ -99,17 +115,23 @@ export interface LeaderState {
   lastProposed: Zxid
   lastCommitted: Zxid
   lastProcessed: Zxid
-  /** End of the own log that is known to be durable. */
+  /** The leader's own log is durable up to here. */
   lastFlushed: Zxid
   /** In zxid order without gap, so that a proposal is found by subtraction. */
   readonly outstandingProposals: Queue<Proposal>
   /** Committed, and not yet known to be in committedLog. */
   readonly toBeApplied: Queue<EncodedTxn>
-  /** Who gets PROPOSAL and COMMIT; replaced, never changed, so that effects may refer to it. */
+  /**
+   * The receivers of PROPOSAL and COMMIT. The array is replaced and never mutated, because effects
+   * refer to it.
+   */
   forwardingFollowers: readonly LearnerConnection[]
-  /** Who gets INFORM; replaced, never changed. */
+  /** The receivers of INFORM. Also never mutated. */
   observingLearners: readonly LearnerConnection[]
-  /** The highest position at which a learner has joined: only up to here COMMIT and INFORM are not for everybody. */
+  /**
+   * The highest position at which a learner has joined. Above it, every learner gets every COMMIT
+   * or INFORM.
+   */
   furthestPosition: Zxid
 
   /** Liveness. */
@@ -117,7 +139,7 @@ export interface LeaderState {
   isHalfTick: boolean
 }
 
-/** A leader that has been elected and waits for its `lead` event. Learners may come before it. */
+/** Creates a leader that waits for its `lead` event. Learners may connect before that event. */
 export function createLeader(settings: LeaderSettings): LeaderState {
   const { configuration, configurationText, next = null } = settings
   const verifiers =
@@ -159,20 +181,20 @@ export function createLeader(settings: LeaderSettings): LeaderState {
   }
 }
 
-/** Where this reign's history begins: the position before its first transaction. */
+/** The zxid with this leader's epoch and counter 0: the position before its first transaction. */
 export function epochStart({ epoch }: LeaderState): Zxid {
   return makeZxid(epoch, 0n)
 }
 
 /**
- * In whose name a learner's acks may count; null for one that follows as an observer, since observers owe nobody durability.
- * Whether that server votes at all is for the configuration to say, that is, for the tracker that is asked to count it.
+ * The server for which a learner's acks count. Null for an observer, because an observer does not
+ * promise durability. The quorum tracker decides whether that server has a vote.
  */
 export function voterSid({ learnerType, sid }: LearnerHandler): Sid | null {
   return learnerType === 'participant' ? sid : null
 }
 
-/** Closes a learner's connection: what a peer that misbehaves, or falls silent, costs. */
+/** Closes the connection of a learner that misbehaves or has timed out. */
 export function closeLearner(
   state: LeaderState,
   out: LeaderEffect[],
@@ -183,14 +205,16 @@ export function closeLearner(
   out.push({ kind: 'closeLearner', connection, reason })
 }
 
-/** Takes a learner out of all sets. What it has durably promised and acked goes on counting. */
+/** Removes a learner. Its earlier promises and acks still count, because they are on its disk. */
 export function forgetLearner(state: LeaderState, connection: LearnerConnection): void {
   state.learners.delete(connection)
   state.forwardingFollowers = state.forwardingFollowers.filter((other) => other !== connection)
   state.observingLearners = state.observingLearners.filter((other) => other !== connection)
 }
 
-/** Ends the reign. What is committed may still be on its way through the pipeline, which stops here. */
+/**
+ * Steps down. The pipeline stops too, although it may not have applied every committed transaction.
+ */
 export function abdicate(state: LeaderState, out: LeaderEffect[], reason: string): void {
   state.over = true
   const applied = state.settings.committedLog.max ?? 0n

@@ -1,6 +1,6 @@
 /**
- * The leader as a machine: discovery, synchronization and broadcast seen from the server that was elected. This file is
- * the entry: it dispatches events and keeps time; each phase is a file of its own.
+ * The leader's state machine. This file dispatches events and handles timeouts. Discovery,
+ * synchronization and broadcast each have their own file.
  * Source: `Leader.lead`.
  */
 import { type Millis, type Now, note, unreachable } from '../kernel/index.ts'
@@ -21,10 +21,12 @@ import { quorumPacket, revalidateReply } from './packets.ts'
 import { syncedServers } from './reconfiguration.ts'
 import { onDrained, onSnapshotSent, serveQueue } from './synchronization.ts'
 
-/** Why a leader steps down that a change of the members has left without the lead. */
 const HANDED_OVER = 'the new configuration has another leader'
 
-/** Takes one event. After `abdicate` everything is ignored. Effects are to be carried out in their order. */
+/**
+ * Handles one event. The caller must carry out the effects in order. After `abdicate`, all events
+ * are ignored.
+ */
 export function stepLeader(
   state: LeaderState,
   event: LeaderEvent,
@@ -51,7 +53,7 @@ export function stepLeader(
     case 'sync':
       onSync(state, out, event.connection)
       break
-    case 'taken':
+    case 'drained':
       onDrained(state, out, event.connection)
       break
     case 'snapshotSent':
@@ -130,7 +132,7 @@ function onLearnerConnected(state: LeaderState, connection: LearnerConnection): 
   )
 }
 
-/** A long packet is on its way: its sender is not silent. */
+/** Part of a long packet has arrived, so its sender is alive. */
 function onHeard(state: LeaderState, connection: LearnerConnection): void {
   const learner = state.learners.get(connection)
   if (learner === undefined) return
@@ -139,11 +141,14 @@ function onHeard(state: LeaderState, connection: LearnerConnection): void {
     learner.tickOfNextAckDeadline = state.tick + state.settings.syncLimit
 }
 
-/** Only silence counts: a voter that is getting a long history, or writes it to its disk, is waited for as long as it goes on. */
+/**
+ * Steps down unless the quorum is only waiting for a voter that is still receiving or persisting a
+ * long history.
+ */
 function onInitLimit(state: LeaderState, out: LeaderEffect[]): void {
   if (state.zabState === 'BROADCAST') return
   if (
-    [...state.learners.values()].some((learner) => isBrought(state, learner)) &&
+    [...state.learners.values()].some((learner) => isCatchingUp(state, learner)) &&
     isQuorumInReach(state)
   )
     return restartInitLimit(state, out)
@@ -155,8 +160,11 @@ function onInitLimit(state: LeaderState, out: LeaderEffect[]): void {
   abdicate(state, out, `no quorum of ${missing} within initLimit`)
 }
 
-/** Whether the quorum may only wait for this learner: it has a vote, and is getting a history or writing one that took time to send. */
-function isBrought({ settings, next }: LeaderState, learner: LearnerHandler): boolean {
+/**
+ * Whether this learner is a voter that is receiving its history, or persisting a history that took
+ * time to send.
+ */
+function isCatchingUp({ settings, next }: LeaderState, learner: LearnerHandler): boolean {
   const sid = voterSid(learner)
   const isVoter =
     sid !== null &&
@@ -167,7 +175,10 @@ function isBrought({ settings, next }: LeaderState, learner: LearnerHandler): bo
   )
 }
 
-/** Whether NEWLEADER would have a quorum if this server and every connected voter acked it. If not, waiting for a transfer does not help. */
+/**
+ * Whether NEWLEADER would have a quorum if this server and every connected voter acked it. If not,
+ * waiting for a transfer does not help.
+ */
 function isQuorumInReach({ newLeaderAcks, learners, settings }: LeaderState): boolean {
   const possible = newLeaderAcks.clone()
   for (const sid of [settings.myid, ...[...learners.values()].map(voterSid)])
@@ -175,7 +186,10 @@ function isQuorumInReach({ newLeaderAcks, learners, settings }: LeaderState): bo
   return possible.hasAllQuorums()
 }
 
-/** Every half tick: learners that fell silent, pings; every tick: is there still a quorum? Source: the loop in `Leader.lead`. */
+/**
+ * Every half tick, drops learners that have timed out and pings the others. Every tick, checks the
+ * quorum. Source: the loop in `Leader.lead`.
+ */
 function onHalfTick(state: LeaderState, out: LeaderEffect[]): void {
   out.push({ kind: 'setTimer', timer: 'halfTick', delay: state.settings.tickTime / 2 })
   for (const learner of [...state.learners.values()]) {
@@ -185,7 +199,7 @@ function onHalfTick(state: LeaderState, out: LeaderEffect[]): void {
   serveQueue(state, out)
   if (state.zabState === 'BROADCAST') {
     state.isHalfTick = !state.isHalfTick
-    // Everybody has had half a tick to read who leads now.
+    // The learners have had half a tick to read who the new leader is.
     if (
       state.handedOverAt !== null &&
       state.elapsed - state.handedOverAt >= state.settings.tickTime / 2
@@ -201,7 +215,10 @@ function onHalfTick(state: LeaderState, out: LeaderEffect[]): void {
     out.push({ kind: 'broadcast', connections, packet: quorumPacket('PING', state.lastProposed) })
 }
 
-/** Counts a tick, then the voters that have been heard within syncLimit ticks. Source: `Leader.lead`, `LearnerHandler.synced`. */
+/**
+ * Counts a tick, and checks that the voters seen within syncLimit ticks are a quorum. Source:
+ * `Leader.lead`, `LearnerHandler.synced`.
+ */
 function stillHasQuorum(state: LeaderState): boolean {
   state.tick++
   const { configuration } = state.settings
@@ -211,9 +228,9 @@ function stillHasQuorum(state: LeaderState): boolean {
 }
 
 /**
- * Why a learner has to go: it owes an answer, or the ack of a proposal, or takes nothing of its history, for too long. Null when it
- * does not. Between NEWLEADER and its ACK a learner writes the history to its disk and may not say a word, so it has as much time
- * more as it took to send it the history.
+ * Why a learner has timed out, or null if it has not. A learner times out if it is late with a
+ * reply or an ack, or stops reading its history. Between NEWLEADER and its ACK, a learner silently
+ * writes the history to disk. For that it gets as much extra time as the transfer took.
  */
 function lateness({ settings, elapsed }: LeaderState, learner: LearnerHandler): string | null {
   const { tickTime, initLimit, syncLimit } = settings

@@ -1,7 +1,8 @@
 /**
- * Phase 3 on a learner: a follower logs proposals, acks each one when it is on disk, and commits in the leader's order. An
- * observer is told only what is committed.
- * Source: `Follower.processPacket`, `FollowerZooKeeperServer`, `SendAckRequestProcessor`, `Observer.processPacket`.
+ * Phase 3 on a learner: a follower logs proposals, acks each one when it is on disk, and commits in
+ * the leader's order. An observer receives only committed transactions.
+ * Source: `Follower.processPacket`, `FollowerZooKeeperServer`, `SendAckRequestProcessor`,
+ * `Observer.processPacket`.
  */
 import { follows, formatId, note, type Zxid } from '../kernel/index.ts'
 import type { QuorumPacket } from '../wire/index.ts'
@@ -9,7 +10,10 @@ import type { EncodedTxn, LearnerEffect } from './events.ts'
 import { abandon, type LearnerState } from './learner-state.ts'
 import { quorumPacket, readRevalidateReply } from './packets.ts'
 
-/** Handles a packet that arrives while this learner is serving. As in Java, a learner ignores packets that its kind of learner does not expect. */
+/**
+ * Handles a packet that arrives while this learner is serving. As in Java, a learner ignores
+ * packets that its kind of learner does not expect.
+ */
 export function onServingPacket(
   state: LearnerState,
   out: LearnerEffect[],
@@ -48,7 +52,10 @@ export function onServingPacket(
   }
 }
 
-/** Puts a transaction into the log of a follower; it is acked when it is durable. Source: `FollowerZooKeeperServer.logRequest`. */
+/**
+ * Puts a transaction into the log of a follower; it is acked when it is durable. Source:
+ * `FollowerZooKeeperServer.logRequest`.
+ */
 export function logProposal(state: LearnerState, out: LearnerEffect[], txn: EncodedTxn): void {
   state.pendingTxns.push(txn)
   state.unacked.push(txn.zxid)
@@ -56,8 +63,8 @@ export function logProposal(state: LearnerState, out: LearnerEffect[], txn: Enco
 }
 
 /**
- * Commits the oldest pending transaction. It may not be durable here yet, because other servers formed the quorum. Source:
- * `FollowerZooKeeperServer.commit`.
+ * Commits the oldest pending transaction. It may not be durable here yet, because other servers
+ * formed the quorum. Source: `FollowerZooKeeperServer.commit`.
  */
 export function onCommit(state: LearnerState, out: LearnerEffect[], zxid: Zxid): void {
   const txn = state.pendingTxns.peek()
@@ -65,14 +72,18 @@ export function onCommit(state: LearnerState, out: LearnerEffect[], zxid: Zxid):
     return abandon(
       state,
       out,
-      `COMMIT of ${formatId(zxid)}, but ${txn === undefined ? 'nothing' : formatId(txn.zxid)} is next`,
+      `COMMIT of ${formatId(zxid)}, but ` +
+        `${txn === undefined ? 'nothing' : formatId(txn.zxid)} is next`,
     )
   }
   state.pendingTxns.shift()
   out.push({ kind: 'commit', txn })
 }
 
-/** The log is durable up to `upTo`. Sends one ACK for each transaction, in order, because the leader commits each one separately. */
+/**
+ * The log is durable up to `upTo`. Sends one ACK for each transaction, in order, because the leader
+ * commits each one separately.
+ */
 export function ackFlushed(state: LearnerState, out: LearnerEffect[], upTo: Zxid): void {
   for (
     let zxid = state.unacked.peek();
@@ -84,7 +95,10 @@ export function ackFlushed(state: LearnerState, out: LearnerEffect[], upTo: Zxid
   }
 }
 
-/** The transaction in a PROPOSAL or INFORM, or null if there is none. In INFORMANDACTIVATE, the id of a designated leader comes before it. */
+/**
+ * The transaction in a PROPOSAL or INFORM, or null if there is none. In INFORMANDACTIVATE, the id
+ * of a designated leader comes before it.
+ */
 export function transactionOf({ kind, zxid, data }: QuorumPacket): EncodedTxn | null {
   if (data === null) return null
   return { zxid, bytes: kind === 'INFORMANDACTIVATE' ? data.subarray(8) : data }

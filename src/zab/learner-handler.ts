@@ -3,12 +3,17 @@ import type { LearnerType } from '../quorum/index.ts'
 import type { LearnerConnection } from './events.ts'
 
 /**
- * How far a learner has come at its leader. In CONNECTED, PROMISING, SYNCHRONIZING and SERVING the learner has to say
- * something; in the others the leader has, as soon as a quorum allows it. A long history is sent in PROMISED, piece by piece.
+ * The leader's view of a learner's progress. In CONNECTED, PROMISING, SYNCHRONIZING and SERVING,
+ * the leader waits for the learner. In the other phases, the learner waits for the leader. A long
+ * history is sent during PROMISED, in chunks.
  *
- *     CONNECTED      FOLLOWERINFO ->  INTRODUCED     (the epoch is decided)   LEADERINFO ->
- *     PROMISING      ACKEPOCH     ->  PROMISED       (histories are checked)  DIFF | TRUNC | SNAP … NEWLEADER ->
- *     SYNCHRONIZING  ACK          ->  SYNCHRONIZED   (the leader serves)      UPTODATE ->
+ *     phase          ends with
+ *     CONNECTED      FOLLOWERINFO from the learner
+ *     INTRODUCED     LEADERINFO, once the epoch is decided
+ *     PROMISING      ACKEPOCH from the learner
+ *     PROMISED       DIFF, TRUNC or SNAP … NEWLEADER, once the histories are checked
+ *     SYNCHRONIZING  ACK from the learner
+ *     SYNCHRONIZED   UPTODATE, once the leader serves
  *     SERVING
  */
 export type LearnerPhase =
@@ -20,17 +25,17 @@ export type LearnerPhase =
   | 'SYNCHRONIZED'
   | 'SERVING'
 
-/** What a learner is getting piece by piece. */
+/** What a learner is getting chunk by chunk. */
 export type Transfer =
   /** Transactions from the log files: from where, and whether the leader's history has that. */
   | { readonly kind: 'log'; readonly from: Zxid; isFromKnown: boolean }
-  /** Transactions from committedLog, more than one piece of them. */
+  /** Transactions from committedLog, more than one chunk of them. */
   | { readonly kind: 'memory' }
   | { readonly kind: 'snapshot' }
   /** Nothing yet: enough others are getting a snapshot. */
   | { readonly kind: 'queue' }
 
-/** What a leader knows of one learner. Source: `LearnerHandler`. */
+/** The leader's record of one learner. Source: `LearnerHandler`. */
 export interface LearnerHandler {
   readonly connection: LearnerConnection
   phase: LearnerPhase
@@ -39,21 +44,30 @@ export interface LearnerHandler {
   learnerType: LearnerType
   /** The end of its log, from ACKEPOCH. */
   lastZxid: Zxid
-  /** The first packet of its synchronization; null before. */
+  /** How the learner is synchronized. Null until that packet has been sent. */
   method: 'DIFF' | 'TRUNC' | 'SNAP' | null
-  /** Null while nothing is sent to it in pieces. */
+  /** Null while nothing is sent to it in chunks. */
   transfer: Transfer | null
-  /** Whether it has to take a piece before anything more is sent, and how many bytes of its history it has not taken yet. */
+  /**
+   * Whether it has to take a chunk before anything more is sent, and how many bytes of its history
+   * it has not taken yet.
+   */
   awaitingDrain: boolean
   bytesInFlight: number
-  /** When its synchronization began, on the clock of `Now.elapsed`, and how long it took to send it the history. */
+  /** When its synchronization began (`Now.elapsed`), and how long it took to send the history. */
   syncBegan: Millis
   transferTime: Millis
-  /** What synchronization has brought it to; PROPOSAL, COMMIT and INFORM are only for what comes after. */
+  /** The last zxid that synchronization has sent. The broadcast skips everything up to here. */
   position: Zxid
-  /** Up to here its disk will hold the history once it has acked NEWLEADER: `position`, or more if it has acked early. */
+  /**
+   * Up to here its disk will hold the history once it has acked NEWLEADER: `position`, or more if
+   * it has acked early.
+   */
   durable: Zxid
-  /** When it was last heard of, or last asked for something, on the clock of `Now.elapsed`. */
+  /**
+   * The start of its current timeout (`Now.elapsed`): its last packet, or the leader's last
+   * request.
+   */
   lastHeard: Millis
   /** The last tick in which it still counts as synced. */
   tickOfNextAckDeadline: number
@@ -87,14 +101,15 @@ export function createLearnerHandler(
   }
 }
 
-/** Whether its stream has started, that is, whether it may be sent a PING. */
+/** Whether the learner has joined the broadcast, so that it may get a PING. */
 export function isStreaming({ phase }: LearnerHandler): boolean {
   return phase === 'SYNCHRONIZING' || phase === 'SYNCHRONIZED' || phase === 'SERVING'
 }
 
 /**
- * How long a follower has left a proposal unacked. It watches one proposal at a time, and then the latest one sent: exact
- * enough for a limit of several ticks, and two numbers per follower however many proposals are under way.
+ * Measures how long a follower has left a proposal unacked. It tracks only two proposals: the one
+ * that it watches, and the latest one sent. That is exact enough for a limit of several ticks,
+ * however many proposals are in flight.
  * Source: `LearnerHandler.SyncLimitCheck`.
  */
 export class SyncLimitCheck {
@@ -108,7 +123,6 @@ export class SyncLimitCheck {
     this.started = true
   }
 
-  /** A proposal has been sent. */
   sent(zxid: Zxid, now: Millis): void {
     if (!this.started) return
     if (this.watched === null) {
@@ -120,7 +134,7 @@ export class SyncLimitCheck {
     }
   }
 
-  /** It has been acked, and with it all before. */
+  /** An ack also covers all earlier proposals. */
   acked(zxid: Zxid): void {
     if (this.watched === null || zxid < this.watched) return
     const isCaughtUp = this.latest === null || zxid >= this.latest
@@ -129,7 +143,7 @@ export class SyncLimitCheck {
     this.latest = null
   }
 
-  /** How long, in milliseconds, the watched proposal has waited; 0 when none does. */
+  /** How long the watched proposal has waited, in ms; 0 if there is none. */
   waited(now: Millis): Millis {
     return this.watched === null ? 0 : now - this.watchedSince
   }

@@ -1,6 +1,6 @@
 /**
- * What a leader does with a learner's packet, by the learner's phase. Whatever is malformed or out of turn closes this one
- * connection, with a reason. Source: `LearnerHandler.run`.
+ * How a leader handles a learner's packets in each phase. A malformed or unexpected packet closes
+ * only that connection, with a reason. Source: `LearnerHandler.run`.
  */
 import { epochOf, formatId, note } from '../kernel/index.ts'
 import { PROTOCOL_VERSION, type QuorumPacket } from '../wire/index.ts'
@@ -21,7 +21,6 @@ import { onNewLeaderAck } from './synchronization.ts'
 /** ACKEPOCH carries the epoch as a signed 32-bit integer. */
 const MAX_EPOCH = 0x7fffffffn
 
-/** A packet has come from a learner. */
 export function onLearnerPacket(
   state: LeaderState,
   out: LeaderEffect[],
@@ -37,7 +36,7 @@ export function onLearnerPacket(
     return onAckEpochPacket(state, out, learner, packet)
   if (phase === 'SYNCHRONIZING' && packet.kind === 'ACK')
     return onNewLeaderAck(state, out, learner, packet.zxid)
-  // Old followers ack what they logged while synchronising as soon as it is on disk, also before UPTODATE.
+  // Older Java followers ack what they logged during synchronization, even before UPTODATE.
   if (phase === 'SYNCHRONIZED' && packet.kind === 'ACK')
     return onAck(state, out, learner, packet.zxid)
   closeLearner(state, out, learner, `${packet.kind} is out of turn while ${phase}`)
@@ -67,14 +66,15 @@ function onLearnerInfo(
     return closeLearner(state, out, learner, `accepted epoch ${acceptedEpoch} cannot be`)
   if (sid === myid) return closeLearner(state, out, learner, `its id ${sid} is the leader's own`)
   if (configVersion > version) {
-    // Where members change, a server that comes to lead with a former configuration has to learn the present one first.
+    // This leader has an outdated configuration. It must learn the current one before it may lead.
     if (state.settings.reconfigEnabled && state.zabState !== 'BROADCAST')
       return abdicate(state, out, `server ${sid} knows a newer configuration`)
     return closeLearner(
       state,
       out,
       learner,
-      `its configuration ${formatId(configVersion)} is newer than the leader's ${formatId(version)}`,
+      `its configuration ${formatId(configVersion)} is newer than the leader's ` +
+        `${formatId(version)}`,
     )
   }
   closeEarlierConnection(state, out, learner, sid)
@@ -98,7 +98,7 @@ function onLearnerInfo(
   else reportAcceptedEpoch(state, out, acceptedEpoch, voter)
 }
 
-/** A server has one connection; what an older one still says no longer describes its disk. */
+/** Each server has one connection. Packets on an older connection no longer describe its disk. */
 function closeEarlierConnection(
   state: LeaderState,
   out: LeaderEffect[],

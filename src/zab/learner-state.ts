@@ -2,24 +2,24 @@ import { type Epoch, type Millis, makeZxid, Queue, type Sid, type Zxid } from '.
 import type { LearnerType } from '../quorum/index.ts'
 import type { EncodedTxn, LearnerEffect } from './events.ts'
 
-/** What a learner is made with. */
 export interface LearnerSettings {
   readonly myid: Sid
   readonly learnerType: LearnerType
   /** Version of its committed configuration. */
   readonly configVersion: bigint
   readonly tickTime: Millis
-  /** Ticks that connecting and synchronising may take without a word from the leader. */
+  /** The timeout in ticks while connecting and synchronizing. */
   readonly initLimit: number
-  /** Ticks of silence after that. */
+  /** The timeout in ticks after synchronization. */
   readonly syncLimit: number
-  /** Between two tries to connect to the leader; null or left out for a short one that grows. */
+  /** The delay between two attempts to connect. By default it is short and grows. */
   readonly leaderConnectRetryDelay?: Millis | null
 }
 
 /**
- * How far a learner has come. Its own disk has the next word in PROMISING, SNAPSHOTTING, LOGGING and ENTERING; the leader
- * has it in all others (in RESTORING: the leader for SNAP, the disk for TRUNC).
+ * A learner's progress. In PROMISING, SNAPSHOTTING, LOGGING and ENTERING, it waits for its own
+ * disk. In the other stages, it waits for the leader. In RESTORING, it waits for the leader after
+ * SNAP, and for the disk after TRUNC.
  *
  *     IDLE           follow ->
  *     CONNECTING     connected          FOLLOWERINFO ->
@@ -63,18 +63,21 @@ export interface LearnerState {
 
   /** How many connections have been tried. */
   attempts: number
-  /** When the leader was last heard, on the clock of `Now.elapsed`. */
+  /** When bytes last arrived from the leader (`Now.elapsed`). */
   lastHeard: Millis
-  /** `Now.elapsed` of the step that is being taken. */
+  /** `Now.elapsed` of the current step. */
   elapsed: Millis
 
-  /** What the leader has sent first. */
+  /** How the leader synchronizes this learner. */
   method: 'DIFF' | 'TRUNC' | 'SNAP'
-  /** The database holds what a restart would not find, until a snapshot or the cut is durable. */
+  /**
+   * True while the database differs from what a restart would recover: until the snapshot or the
+   * truncation is durable.
+   */
   isMemoryAhead: boolean
   /** NEWLEADER came before the restore was finished. */
   newLeaderCame: boolean
-  /** Where the leader's snapshot is; 0 when there was none. */
+  /** The zxid of the leader's snapshot; 0 if there was none. */
   snapshotZxid: Zxid
   /** End of the history received, logged or not: the next transaction must follow it. */
   received: Zxid
@@ -117,12 +120,12 @@ export function createLearner(settings: LearnerSettings): LearnerState {
   }
 }
 
-/** The position where the leader's epoch begins, which is what acks NEWLEADER and UPTODATE. */
+/** The zxid with the leader's epoch and counter 0. The acks of NEWLEADER and UPTODATE carry it. */
 export function epochStartOf({ epoch }: LearnerState): Zxid {
   return makeZxid(epoch, 0n)
 }
 
-/** Whether it is this server itself that is to be waited for, and not the leader. */
+/** Whether the learner is waiting for its own disk rather than for the leader. */
 export function waitsForOwnDisk({ stage, method }: LearnerState): boolean {
   return (
     stage === 'PROMISING' ||
@@ -133,7 +136,10 @@ export function waitsForOwnDisk({ stage, method }: LearnerState): boolean {
   )
 }
 
-/** Gives up following. Whoever has memory that no disk has must read its database again (ZOOKEEPER-5094, ZOOKEEPER-3642). */
+/**
+ * Stops following. If the memory is ahead of the disk, the server must reload its database
+ * (ZOOKEEPER-5094, ZOOKEEPER-3642).
+ */
 export function abandon(state: LearnerState, out: LearnerEffect[], reason: string): void {
   state.stage = 'ABANDONED'
   out.push(

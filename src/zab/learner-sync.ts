@@ -1,7 +1,8 @@
 /**
- * Phase 2 on a learner. The order at NEWLEADER is the safety argument: the history on disk, then currentEpoch, then the ACK.
- * Each other order has lost committed data (ZOOKEEPER-4643, 4646, 3911): a server that claims an epoch whose history it lacks
- * wins elections against those who have it.
+ * Phase 2 on a learner. Safety depends on the order at NEWLEADER: persist the history, then
+ * currentEpoch, and then send the ACK. Every other order has lost committed data (ZOOKEEPER-4643,
+ * 4646, 3911). A server that claims an epoch without having its history wins elections against
+ * servers that do have it.
  * Source: `Learner.syncWithLeader`.
  */
 import { type Epoch, follows, formatId, note, type Zxid } from '../kernel/index.ts'
@@ -11,7 +12,10 @@ import { logProposal, onCommit, transactionOf } from './learner-broadcast.ts'
 import { abandon, epochStartOf, type LearnerState } from './learner-state.ts'
 import { quorumPacket } from './packets.ts'
 
-/** The leader's first word on the history. The position is never taken from DIFF: it is where the own log ends (ZOOKEEPER-2355). */
+/**
+ * Handles DIFF, TRUNC or SNAP. After DIFF, the position is the end of this server's log, never the
+ * zxid in the packet (ZOOKEEPER-2355).
+ */
 export function onSyncMethod(
   state: LearnerState,
   out: LearnerEffect[],
@@ -39,7 +43,7 @@ export function onSyncMethod(
     out.push(
       note(
         'trunc-received',
-        `Server ${myid} cuts its log after ${formatId(zxid)}: the rest was never committed.`,
+        `Server ${myid} truncates its log after ${formatId(zxid)}: the rest was never committed.`,
         'Learner.syncWithLeader',
       ),
     )
@@ -57,7 +61,10 @@ export function onSyncMethod(
   }
 }
 
-/** The cut is durable and the database is what the disk holds. A snapshot as in Java is not needed: what follows is logged. */
+/**
+ * The truncation is durable, and the database is reloaded. Java takes a snapshot here. We need
+ * none, because we log what follows.
+ */
 export function onTruncated(state: LearnerState, out: LearnerEffect[]): void {
   if (state.stage !== 'RESTORING' || state.method !== 'TRUNC') return
   state.isMemoryAhead = false
@@ -65,15 +72,15 @@ export function onTruncated(state: LearnerState, out: LearnerEffect[]): void {
 }
 
 /**
- * The leader's database is in memory; it will be on disk before NEWLEADER is acked. It is *fuzzy*: the leader went on while it sent it,
- * so some znodes are newer than others, and only with the last transaction that was committed meanwhile is it a state that the
- * leader was in. These transactions come before NEWLEADER.
+ * The leader's database is in memory. It is *fuzzy*: the leader kept committing while it sent the
+ * snapshot, so some znodes are newer than others. Those commits arrive before NEWLEADER and make
+ * the database consistent. The learner persists it before it acks NEWLEADER.
  */
 export function onSnapshotInstalled(state: LearnerState, out: LearnerEffect[]): void {
   if (state.stage === 'RESTORING' && state.method === 'SNAP') onRestored(state, out)
 }
 
-/** A packet has come between DIFF, TRUNC or SNAP and UPTODATE. Pings and what is unknown are ignored. */
+/** Handles a packet between DIFF, TRUNC or SNAP and UPTODATE. Ignores pings and unknown packets. */
 export function onSyncPacket(
   state: LearnerState,
   out: LearnerEffect[],
@@ -105,12 +112,12 @@ export function onSnapshotTaken(state: LearnerState, out: LearnerEffect[]): void
   logHistory(state, out)
 }
 
-/** The log has grown on disk: is the history complete there? */
+/** Enters the new epoch once the whole history is durable. */
 export function onHistoryFlushed(state: LearnerState, out: LearnerEffect[], upTo: Zxid): void {
   if (state.stage === 'LOGGING' && upTo >= state.historyEnd) enterEpoch(state, out)
 }
 
-/** currentEpoch is on disk, after the history it stands for: now the ACK may go. */
+/** The history and then currentEpoch are on disk, so the learner may ack NEWLEADER. */
 export function onCurrentEpochWritten(
   state: LearnerState,
   out: LearnerEffect[],
@@ -125,7 +132,8 @@ export function onCurrentEpochWritten(
   out.push(
     note(
       'history-durable',
-      `Server ${myid} has the history and epoch ${formatId(epoch)} on disk: it acknowledges NEWLEADER.`,
+      `Server ${myid} has the history and epoch ${formatId(epoch)} on disk: ` +
+        'it acknowledges NEWLEADER.',
       'Learner.syncWithLeader',
     ),
   )
@@ -147,7 +155,9 @@ function onProposal(state: LearnerState, out: LearnerEffect[], packet: QuorumPac
   state.notLogged.push(txn)
 }
 
-/** A COMMIT is looked up among what has been received: it must be the oldest one not committed (ZOOKEEPER-4394). */
+/**
+ * A COMMIT must match the oldest received transaction that is not committed yet (ZOOKEEPER-4394).
+ */
 function onCommitted(state: LearnerState, out: LearnerEffect[], zxid: Zxid): void {
   if (isInSnapshot(state, zxid)) return
   const txn = state.notLogged.at(state.committedCount)
@@ -155,10 +165,11 @@ function onCommitted(state: LearnerState, out: LearnerEffect[], zxid: Zxid): voi
     return abandon(
       state,
       out,
-      `COMMIT of ${formatId(zxid)}, but ${txn === undefined ? 'nothing' : formatId(txn.zxid)} is next`,
+      `COMMIT of ${formatId(zxid)}, but ` +
+        `${txn === undefined ? 'nothing' : formatId(txn.zxid)} is next`,
     )
   if (state.method === 'SNAP' && state.stage === 'RECEIVING') {
-    // A snapshot on disk has to be whole: what makes it so goes into the database first, and with the snapshot to the disk.
+    // The snapshot on disk must be consistent, so apply this transaction before writing it.
     state.notLogged.shift()
     out.push({ kind: 'apply', txn, isWhole: false })
   } else {
@@ -166,7 +177,10 @@ function onCommitted(state: LearnerState, out: LearnerEffect[], zxid: Zxid): voi
   }
 }
 
-/** A Java leader may repeat, after SNAP, transactions that the snapshot holds already: it starts the stream before it reads the snapshot's zxid. */
+/**
+ * After SNAP, a Java leader may send transactions that are already in the snapshot. It queues them
+ * before it reads the snapshot's zxid.
+ */
 function isInSnapshot({ snapshotZxid }: LearnerState, zxid: Zxid): boolean {
   return zxid <= snapshotZxid
 }
@@ -185,17 +199,22 @@ function onNewLeader(state: LearnerState, out: LearnerEffect[], zxid: Zxid): voi
   else abandon(state, out, `NEWLEADER comes again while ${state.stage}`)
 }
 
-/** NEWLEADER ends the leader's history: it has to be on disk before the epoch. */
+/** NEWLEADER ends the leader's history. The learner must persist the history before the epoch. */
 function completeHistory(state: LearnerState, out: LearnerEffect[]): void {
   const { myid } = state.settings
-  const text = `Server ${myid} has received the history of epoch ${formatId(state.epoch)}. It writes the history first, then the epoch.`
+  const text =
+    `Server ${myid} has received the history of epoch ${formatId(state.epoch)}. ` +
+    'It writes the history first, then the epoch.'
   out.push(note('newleader-received', text, 'Learner.syncWithLeader'))
   if (state.method !== 'SNAP') return logHistory(state, out)
   state.stage = 'SNAPSHOTTING'
   out.push({ kind: 'takeSnapshot' })
 }
 
-/** Logs and applies what is committed; what is only proposed waits until this server serves, since it is no part of the history. */
+/**
+ * Logs and applies the committed transactions. Uncommitted proposals are not part of the history,
+ * and wait until this server serves.
+ */
 function logHistory(state: LearnerState, out: LearnerEffect[]): void {
   if (state.committedCount === 0) return enterEpoch(state, out)
   state.stage = 'LOGGING'
@@ -213,8 +232,9 @@ function enterEpoch(state: LearnerState, out: LearnerEffect[]): void {
 }
 
 /**
- * The leader serves: so may this server. What came since NEWLEADER goes to the log, and what of it is committed to the
- * pipeline. An observer drops what is only proposed: it will be told when it is committed (ZOOKEEPER-1551).
+ * The leader is serving, so this server may serve too. It logs the proposals that have waited, and
+ * passes the committed ones to the pipeline. An observer drops uncommitted proposals, because it
+ * will get an INFORM for each (ZOOKEEPER-1551).
  */
 function onUpToDate(state: LearnerState, out: LearnerEffect[]): void {
   if (state.stage !== 'SYNCHRONIZED') return abandon(state, out, `UPTODATE while ${state.stage}`)

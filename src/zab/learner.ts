@@ -1,6 +1,6 @@
 /**
- * The learner as a machine: a follower or an observer, from the connection to its leader to the end of following. This file
- * is the entry and holds discovery; synchronization and broadcast are files of their own.
+ * The state machine of a learner, which is a follower or an observer. This file dispatches events
+ * and contains discovery. Synchronization and broadcast each have their own file.
  * Source: `Learner`, `Follower.followLeader`, `Observer.observeLeader`.
  */
 import { type Epoch, formatId, type Millis, type Now, note, unreachable } from '../kernel/index.ts'
@@ -26,12 +26,16 @@ import {
 } from './packets.ts'
 
 /**
- * A follower may have left the election before its leader has opened the port: mostly by a few ms, so the first tries follow
- * each other quickly, where Java makes five, 100 ms apart. Source: `Learner.connectToLeader`.
+ * A follower may finish the election a few ms before its leader has opened the quorum port. So the
+ * first retries come quickly. Java makes five attempts, 100 ms apart. Source:
+ * `Learner.connectToLeader`.
  */
 const CONNECT_RETRY_DELAYS: readonly Millis[] = [10, 20, 40, 80, 100, 100, 100]
 
-/** Takes one event. After `abandon` everything is ignored. Effects are to be carried out in their order. */
+/**
+ * Handles one event. The caller must carry out the effects in order. After `abandon`, all events
+ * are ignored.
+ */
 export function stepLearner(
   state: LearnerState,
   event: LearnerEvent,
@@ -139,7 +143,9 @@ function onConnected(state: LearnerState, out: LearnerEffect[]): void {
   const { myid, learnerType, configVersion } = state.settings
   state.stage = 'REGISTERING'
   state.lastHeard = state.elapsed
-  const text = `Server ${myid} tells its leader ${state.leader}: the highest epoch it has promised is ${formatId(state.acceptedEpoch)}.`
+  const text =
+    `Server ${myid} tells its leader ${state.leader}: ` +
+    `the highest epoch it has promised is ${formatId(state.acceptedEpoch)}.`
   out.push(note('registering', text, 'Learner.registerWithLeader'))
   const kind = learnerType === 'observer' ? 'OBSERVERINFO' : 'FOLLOWERINFO'
   out.push({ kind: 'send', packet: learnerInfo(kind, state.acceptedEpoch, myid, configVersion) })
@@ -157,7 +163,9 @@ function onDisconnected(state: LearnerState, out: LearnerEffect[], reason: strin
   })
 }
 
-/** The leader proposes an epoch: promise it durably, or leave. Source: `Learner.registerWithLeader`. */
+/**
+ * The leader proposes an epoch: promise it durably, or leave. Source: `Learner.registerWithLeader`.
+ */
 function onLeaderInfo(state: LearnerState, out: LearnerEffect[], packet: QuorumPacket): void {
   const epoch = packet.kind === 'LEADERINFO' ? readLeaderInfo(packet) : null
   if (epoch === null)
@@ -183,11 +191,13 @@ function onLeaderInfo(state: LearnerState, out: LearnerEffect[], packet: QuorumP
     out.push({ kind: 'writeEpoch', file: 'acceptedEpoch', epoch })
     return
   }
-  // The promise may have been given to another leader that computed the same number: it is not given twice.
+  // The earlier promise may have gone to another leader that chose the same epoch. It must not
+  // count twice.
   out.push(
     note(
       'epoch-known',
-      `Server ${myid} has promised epoch ${formatId(epoch)} before: this promise does not count as a vote.`,
+      `Server ${myid} has promised epoch ${formatId(epoch)} before: ` +
+        'this promise does not count as a vote.',
       'Learner.registerWithLeader',
     ),
   )
@@ -206,7 +216,10 @@ function sendAckEpoch(state: LearnerState, out: LearnerEffect[], currentEpoch: E
   out.push({ kind: 'send', packet: ackEpoch(state.lastZxid, currentEpoch) })
 }
 
-/** The timer is not set anew for each packet: when it fires, it looks how long the silence really is. */
+/**
+ * Packets do not restart the timer. When it fires, the learner checks how long the leader has
+ * really been silent.
+ */
 function onLeaderSilence(state: LearnerState, out: LearnerEffect[]): void {
   const { initLimit, syncLimit, tickTime } = state.settings
   if (waitsForOwnDisk(state)) state.lastHeard = state.elapsed

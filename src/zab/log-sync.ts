@@ -1,9 +1,12 @@
 /**
- * A learner that lacks more than the leader's memory holds gets it from the leader's log files, in pieces, while everything else
- * goes on. The next piece is read when the learner has taken the last ones. What the memory holds may move on meanwhile, so at the end of the pieces the rule of synchronization decides again
- * from where the learner has come to. Only what is committed is read: the range ends where committedLog begins.
+ * A learner that lacks more than the leader's memory holds gets it from the leader's log files, in
+ * chunks, while everything else goes on. The next chunk is read when the learner has taken the last
+ * ones. What the memory holds may move on meanwhile, so at the end of the chunks the rule of
+ * synchronization decides again from where the learner has come to. Only what is committed is read:
+ * the range ends where committedLog begins.
  *
- * Source: `ZKDatabase.getProposalsFromTxnLog`, `LearnerHandler.queueCommittedProposals`; Java holds a lock during all of it.
+ * Source: `ZKDatabase.getProposalsFromTxnLog`, `LearnerHandler.queueCommittedProposals`; Java holds
+ * a lock during all of it.
  */
 import { follows, formatId, note } from '../kernel/index.ts'
 import type { EncodedTxn, LeaderEffect, LearnerConnection } from './events.ts'
@@ -11,7 +14,10 @@ import { closeLearner, type LeaderState } from './leader-state.ts'
 import { quorumPacket } from './packets.ts'
 import { mustWaitForDrain, sendHistory, synchronize } from './synchronization.ts'
 
-/** The next piece. The first transaction of all has to be the learner's last one, unless that is an epoch's start. */
+/**
+ * The next chunk. The first transaction of all has to be the learner's last one, unless that is an
+ * epoch's start.
+ */
 export function onLogRead(
   state: LeaderState,
   out: LeaderEffect[],
@@ -54,7 +60,10 @@ export function onLogEnd(
   synchronize(state, out, learner)
 }
 
-/** A learner that has got nothing yet gets a snapshot; one that has got a part of the history has to come again. */
+/**
+ * A learner that has got nothing yet gets a snapshot; one that has got a part of the history has to
+ * come again.
+ */
 export function onLogUnusable(
   state: LeaderState,
   out: LeaderEffect[],

@@ -1,4 +1,7 @@
-/** The data inside the packets of Zab. The `read` functions answer null for bytes that are no such record: what the other side sent never throws. */
+/**
+ * Builds and parses the payloads of Zab's packets. The `read` functions return null for malformed
+ * bytes, so a remote peer cannot make them throw.
+ */
 import {
   type Codec,
   decode,
@@ -33,7 +36,6 @@ import {
   type SessionTouch,
 } from '../wire/index.ts'
 
-/** A packet whose data, if any, is at hand as bytes. */
 export { quorumPacket }
 
 /** FOLLOWERINFO or OBSERVERINFO. */
@@ -59,7 +61,7 @@ export function leaderInfo(epoch: Epoch): QuorumPacket {
   )
 }
 
-/** ACKEPOCH; an epoch of -1 is no vote. */
+/** ACKEPOCH. With an epoch of -1, the promise does not count towards a quorum. */
 export function ackEpoch(lastZxid: Zxid, currentEpoch: Epoch): QuorumPacket {
   return quorumPacket(
     'ACKEPOCH',
@@ -68,7 +70,10 @@ export function ackEpoch(lastZxid: Zxid, currentEpoch: Epoch): QuorumPacket {
   )
 }
 
-/** What commits a change of the configuration, for followers and for observers: who leads from now on, and for observers the transaction. */
+/**
+ * The two packets that commit a reconfiguration: one for followers, one for observers. Both name
+ * the next leader, and the observers' packet also carries the transaction.
+ */
 export function activating(
   zxid: Zxid,
   leader: Sid,

@@ -1,7 +1,8 @@
 /**
- * How a leader changes the members of its ensemble. From the proposal of a new configuration until it is committed, every decision
- * needs a quorum of the old one and a quorum of the new one. So no moment exists in which two quorums could decide without each
- * other. With the commit the new configuration is in force. If the leader is not a voter in it, it names a successor.
+ * How a leader changes the members of its ensemble. From the proposal of a new configuration until
+ * its commit, every decision needs a quorum of the old configuration and a quorum of the new one.
+ * So two quorums can never decide independently. The commit puts the new configuration in force. If
+ * the leader is not a voter in it, the leader names a successor.
  * Source: `Leader.propose`, `Leader.tryToCommit`, `Leader.getDesignatedLeader`.
  */
 import { formatId, note, type Sid, utf8 } from '../kernel/index.ts'
@@ -21,8 +22,9 @@ export function quorumsOf({ quorums, newLeaderAcks }: LeaderState): readonly Quo
 }
 
 /**
- * A configuration that nobody has ever changed has number 0, and so has that of a newcomer who may know only a part of the ensemble.
- * The first leader gives it a number, so that it goes before all of those. Source: `Leader.lead`, ZOOKEEPER-1783.
+ * An initial configuration has version 0. So has that of a new server, which may list only a part
+ * of the ensemble. The first leader gives its configuration a higher version, so that it takes
+ * precedence. Source: `Leader.lead`, ZOOKEEPER-1783.
  */
 export function numberConfiguration(state: LeaderState, out: LeaderEffect[]): void {
   const { configuration, reconfigEnabled } = state.settings
@@ -38,7 +40,7 @@ export function beginChange(state: LeaderState, configuration: EnsembleConfigura
   state.quorums = [state.settings.configuration.verifier, configuration.verifier]
 }
 
-/** What NEWLEADER tells a learner: the configuration that its history ends with. */
+/** The configuration that NEWLEADER carries: the one with which this learner's history ends. */
 export function configurationFor(
   { next, configurationData, settings }: LeaderState,
   { position }: LearnerHandler,
@@ -47,14 +49,17 @@ export function configurationFor(
   return position >= next.version ? utf8(formatConfiguration(next)) : configurationData
 }
 
-/** The epoch begins: a change that the last leader did not finish is finished now. Source: `Leader.startZkServer`. */
+/**
+ * At the start of the epoch, completes a reconfiguration that the previous leader left unfinished.
+ * Source: `Leader.startZkServer`.
+ */
 export function finishChange(state: LeaderState, out: LeaderEffect[]): void {
   const { next } = state
   if (next === null) return
   putInForce(state, out, next, mayStay(state, next) ? state.settings.myid : null)
 }
 
-/** The proposal that changes the configuration is committed. Returns who leads from now on. */
+/** Puts a committed configuration in force. Returns the server that leads from now on. */
 export function commitChange(
   state: LeaderState,
   out: LeaderEffect[],
@@ -63,17 +68,20 @@ export function commitChange(
 ): Sid {
   const stays = mayStay(state, configuration)
   const leader = stays ? state.settings.myid : successorOf(state, acks.acks, configuration)
-  const text = `The configuration ${formatId(txn.zxid)} is in force. Server ${leader} ${leader === state.settings.myid ? 'goes on leading' : 'is to lead'}.`
+  const text =
+    `The configuration ${formatId(txn.zxid)} is in force. ` +
+    `Server ${leader} ${leader === state.settings.myid ? 'goes on leading' : 'is to lead'}.`
   out.push(note('configuration-changed', text, 'Leader.tryToCommit'))
   putInForce(state, out, configuration, leader)
-  // The only voter follows on itself, where it is reached from now on.
+  // A sole voter whose address has changed succeeds itself, at the new address.
   if (!stays && leader === state.settings.myid) handOver(state)
   return leader
 }
 
 /**
- * Whether a quorum of a configuration follows and has the whole history on disk. Java also counts followers that are still getting
- * it: then all writes could have to wait for a newcomer's snapshot. Source: `Leader.isQuorumSynced`.
+ * Whether a quorum of this configuration is connected and has the whole history on disk. Java also
+ * counts followers that are still synchronizing, so all writes may have to wait for a new server's
+ * snapshot. Source: `Leader.isQuorumSynced`.
  */
 export function isQuorumSynced(state: LeaderState, { verifier }: EnsembleConfiguration): boolean {
   const learners = [...state.learners.values()].filter(
@@ -82,7 +90,7 @@ export function isQuorumSynced(state: LeaderState, { verifier }: EnsembleConfigu
   return verifier.containsQuorum(syncedServers(state, learners))
 }
 
-/** This server and those of the followers that have been heard within syncLimit ticks. Source: `LearnerHandler.synced`. */
+/** This server and the followers seen within syncLimit ticks. Source: `LearnerHandler.synced`. */
 export function syncedServers(
   { tick, settings }: LeaderState,
   learners: Iterable<LearnerHandler>,
@@ -110,27 +118,30 @@ function putInForce(
   out.push({ kind: 'activate', configuration, leader })
 }
 
-/** Another server is to lead: this one commits nothing more, and tells nobody that it does. Source: `Leader.allowedToCommit`. */
+/** Another server will lead, so this one stops committing. Source: `Leader.allowedToCommit`. */
 function handOver(state: LeaderState): void {
   state.handedOverAt = state.elapsed
   state.handedOffProposals = state.outstandingProposals.toArray().map(({ txn }) => txn)
   state.outstandingProposals.clear()
 }
 
-/** A leader stays if it votes in the new configuration and its followers find it where it was. */
+/** A leader stays if it is a voter in the new configuration and its quorum address is unchanged. */
 function mayStay({ settings }: LeaderState, { verifier, servers }: EnsembleConfiguration): boolean {
   const { myid, configuration } = settings
-  const placesOf = (members: EnsembleConfiguration['servers']) =>
+  const addressesOf = (members: EnsembleConfiguration['servers']) =>
     members
       .get(myid)
       ?.addresses.map(({ host, quorumPort }) => `${host} ${quorumPort}`)
       .sort(compareTexts)
       .join()
-  const former = placesOf(configuration.servers)
-  return verifier.weightOf(myid) > 0 && (former === undefined || former === placesOf(servers))
+  const former = addressesOf(configuration.servers)
+  return verifier.weightOf(myid) > 0 && (former === undefined || former === addressesOf(servers))
 }
 
-/** Of the other voters that have the change on disk, the one that has most of what was proposed after it. Without any, this server. */
+/**
+ * Picks the next leader: the other voter that acked the change and the most later proposals. If
+ * there is none, picks this server.
+ */
 function successorOf(
   { outstandingProposals, settings }: LeaderState,
   acks: ReadonlySet<Sid>,

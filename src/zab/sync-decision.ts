@@ -1,31 +1,36 @@
 /**
- * How a leader makes a learner's history equal to its own: the central rule of synchronization, as a pure function of the facts.
+ * How a leader makes a learner's history equal to its own: the central rule of synchronization, as
+ * a pure function of the facts.
  *
- * P is the learner's last zxid, and L is the last zxid that the leader has processed. min and max are the first and last zxids in the
- * leader's committedLog (both are L when it is empty). The first row that fits decides:
+ * P is the learner's last zxid, and L is the last zxid that the leader has processed. min and max
+ * are the first and last zxids in the leader's committedLog (both are L when it is empty). The
+ * first row that fits decides:
  *
- *     1  P = L                                        DIFF(P)      nothing to send
- *     2  P is a transaction of this epoch above max   DIFF(P)      it is known, though not applied yet
- *     3  P > max, and both are transactions           TRUNC(max)   the learner has transactions that were never committed
- *     4  min <= P <= max, P in the log                DIFF(max)    send what comes after P
- *        min <= P <= max, P an epoch's start          DIFF(max)    send what comes after P
- *        min <= P <= max, P unknown                   SNAP(L)      P's epoch ended differently here
- *     5  P < min, min is a transaction, and the log
- *        files go back to P                           LOG(min)     read on from P, then decide again
- *     6  otherwise                                    SNAP(L)
+ *     1  P = L                                   DIFF(P)     nothing to send
+ *     2  P > max, P a proposal of this epoch     DIFF(P)     it is known, but not applied yet
+ *     3  P > max, and both are transactions      TRUNC(max)  the rest was never committed
+ *     4  min <= P <= max, P in the log           DIFF(max)   send what comes after P
+ *        min <= P <= max, P an epoch's start     DIFF(max)   send what comes after P
+ *        min <= P <= max, P unknown              SNAP(L)     P's epoch ended differently here
+ *     5  P < min, min is a transaction, and
+ *        the log files go back to P              LOG(min)    send the log files from P to min
+ *     6  otherwise                               SNAP(L)
  *
- * An epoch's start (counter 0) is not a transaction. It is the position of a server that has installed a leader's snapshot before
- * the first proposal of the epoch. So it cannot be looked up in a log, and it cannot be cut off.
+ * An epoch's start (counter 0) is not a transaction. It is the position of a server that has
+ * installed a leader's snapshot before the first proposal of the epoch. So it cannot be looked up
+ * in a log, and it cannot be cut off.
  *
- * Java does not have row 2. Suppose a follower has logged and acked a proposal that is still outstanding, and then reconnects
- * within the epoch. Java's leader tells the follower to cut that proposal off, but still counts the earlier ack. A commit may then
- * rely on a disk that no longer has the transaction. Here the leader treats the proposal as known and continues after it.
+ * Java does not have row 2. Suppose a follower has logged and acked a proposal that is still
+ * outstanding, and then reconnects within the epoch. Java's leader tells the follower to cut that
+ * proposal off, but still counts the earlier ack. A commit may then rely on a disk that no longer
+ * has the transaction. Here the leader treats the proposal as known and continues after it.
  *
- * In row 4 Java has one more case: if P is unknown and the next transaction in the log is of the same epoch, Java sends TRUNC to the
- * transaction before P. That case needs a gap in the log, and our log refuses gaps.
+ * In row 4 Java has one more case: if P is unknown and the next transaction in the log is of the
+ * same epoch, Java sends TRUNC to the transaction before P. That case needs a gap in the log, and
+ * our log refuses gaps.
  *
- * In row 5 Java can also send TRUNC, to a learner whose last transaction is not in the log. Here the leader finds that out while it
- * reads the log, and the learner gets SNAP.
+ * In row 5 Java can also send TRUNC, to a learner whose last transaction is not in the log. Here
+ * the leader finds that out while it reads the log, and the learner gets SNAP.
  *
  * Source: `LearnerHandler.syncFollower`, `LearnerHandler.queueCommittedProposals`.
  */
@@ -38,17 +43,26 @@ export interface SyncFacts {
   readonly peerLastZxid: Zxid
   /** The position of the leader's database. */
   readonly lastProcessed: Zxid
-  /** The zxid of the leader's last proposal in this epoch, or `epoch << 32` if it has not proposed anything yet. */
+  /**
+   * The zxid of the leader's last proposal in this epoch, or `epoch << 32` if it has not proposed
+   * anything yet.
+   */
   readonly lastProposed: Zxid
   readonly committedLog: Pick<CommittedLog, 'min' | 'max' | 'size' | 'at' | 'indexFrom'>
-  /** From this zxid on, the leader's log files hold its history without a gap. Null if the log files must not be read. */
+  /**
+   * From this zxid on, the leader's log files hold its history without a gap. Null if the log files
+   * must not be read.
+   */
   readonly logFrom: Zxid | null
 }
 
 /** How the leader brings a learner up to date. */
 export type SyncDecision = HistoryAtHand | HistoryInLog
 
-/** The transactions that the learner lacks are in the log files. Read from after the learner's last zxid, up to and including `upTo`. */
+/**
+ * The transactions that the learner lacks are in the log files. Read from after the learner's last
+ * zxid, up to and including `upTo`.
+ */
 export interface HistoryInLog {
   readonly kind: 'LOG'
   readonly upTo: Zxid
@@ -57,15 +71,24 @@ export interface HistoryInLog {
 /** What the learner lacks is in memory. */
 export interface HistoryAtHand {
   readonly kind: 'DIFF' | 'TRUNC' | 'SNAP'
-  /** The zxid of the packet: where to cut (TRUNC), where the snapshot is (SNAP), informative only (DIFF). */
+  /**
+   * The zxid in the packet: where to truncate (TRUNC), or the position of the snapshot (SNAP).
+   * Learners ignore it in DIFF.
+   */
   readonly zxid: Zxid
-  /** The index in committedLog of the first transaction to send, with its COMMIT. If there is nothing to send, the size of committedLog. */
+  /**
+   * The index in committedLog of the first transaction to send, with its COMMIT. If there is
+   * nothing to send, the size of committedLog.
+   */
   readonly from: number
-  /** The learner's position once it has received all of this. The broadcast continues after this zxid. */
+  /**
+   * The learner's position once it has received all of this. The broadcast continues after this
+   * zxid.
+   */
   readonly continueAfter: Zxid
 }
 
-/** Decides how to synchronise one learner. */
+/** Decides how to synchronize one learner. */
 export function decideSync({
   peerLastZxid,
   lastProcessed,

@@ -1,7 +1,7 @@
 /**
- * Phase 2: every learner is brought to the leader's history and joins the stream of the broadcast in the same step, so
- * that nothing is sent twice or not at all. NEWLEADER marks the end of the history; when a quorum has acked it, the history
- * is committed and the leader serves.
+ * Phase 2: every learner is brought to the leader's history and joins the stream of the broadcast
+ * in the same step, so that nothing is sent twice or not at all. NEWLEADER marks the end of the
+ * history; when a quorum has acked it, the history is committed and the leader serves.
  */
 import { assert, counterOf, follows, formatId, note, type Sid, type Zxid } from '../kernel/index.ts'
 import { bringUpToDate, forgetApplied, onAckUpTo } from './broadcast.ts'
@@ -12,18 +12,26 @@ import { quorumPacket } from './packets.ts'
 import { configurationFor, finishChange } from './reconfiguration.ts'
 import { decideSync, type HistoryAtHand } from './sync-decision.ts'
 
-/** With so many bytes of the history on their way to a learner, the leader waits until they have been taken. */
+/**
+ * With so many bytes of the history on their way to a learner, the leader waits until they have
+ * been taken.
+ */
 const MAX_BYTES_IN_FLIGHT = 1 << 20
-/** An observer waits for its snapshot while so many others get theirs. Source: `zookeeper.leader.maxConcurrentSnapSyncs`. */
+/**
+ * An observer waits for its snapshot while so many others get theirs. Source:
+ * `zookeeper.leader.maxConcurrentSnapSyncs`.
+ */
 export const MAX_SNAPSHOTS = 10
 
 /**
- * Sends a learner the history, the rest of the stream and NEWLEADER. What is long is sent in pieces, while the leader goes on
- * serving: the learner comes back here when it has taken one, a little further on, and the rule decides again from there. So it
- * costs the leader the same memory however much a learner lacks, and the learner joins the broadcast with the last piece.
- * Source: `LearnerHandler.syncFollower` and `run`.
+ * Sends a learner the history, the rest of the stream and NEWLEADER. What is long is sent in
+ * chunks, while the leader goes on serving: the learner comes back here when it has taken one, a
+ * little further on, and the rule decides again from there. So it costs the leader the same memory
+ * however much a learner lacks, and the learner joins the broadcast with the last chunk. Source:
+ * `LearnerHandler.syncFollower` and `run`.
  *
- * @param logFrom from where the log files may be read for a learner that has got nothing yet; null: not at all
+ * @param logFrom from where the log files may be read for a learner that has got nothing yet; null:
+ * not at all
  */
 export function synchronize(
   state: LeaderState,
@@ -61,7 +69,7 @@ export function synchronize(
     join(state, out, learner, decision.continueAfter)
 }
 
-/** A learner has taken what was sent to it: it gets the next piece of its history. */
+/** A learner has taken what was sent to it: it gets the next chunk of its history. */
 export function onDrained(
   state: LeaderState,
   out: LeaderEffect[],
@@ -73,13 +81,14 @@ export function onDrained(
   if (learner.transfer?.kind === 'snapshot') return
   learner.awaitingDrain = false
   learner.bytesInFlight = 0
-  if (learner.transfer?.kind === 'log') out.push({ kind: 'readOn', connection })
+  if (learner.transfer?.kind === 'log') out.push({ kind: 'resumeLogRead', connection })
   else if (learner.transfer?.kind === 'memory') synchronize(state, out, learner)
 }
 
 /**
- * The last piece of a snapshot is on its way. What was committed meanwhile is in the snapshot in part, and follows as a whole: the
- * learner applies it once more. Then it is the turn of another one that waits for a snapshot.
+ * The last chunk of a snapshot is on its way. What was committed meanwhile is in the snapshot in
+ * part, and follows as a whole: the learner applies it once more. Then it is the turn of another
+ * one that waits for a snapshot.
  */
 export function onSnapshotSent(
   state: LeaderState,
@@ -100,9 +109,10 @@ export function serveQueue(state: LeaderState, out: LeaderEffect[]): void {
 }
 
 /**
- * The end of the history with which the leader was elected is the same place as the start of its epoch, and only that is followed by
- * the transactions of the epoch. It matters where committedLog has nothing older: after a restart from a snapshot alone. An empty
- * server gets a snapshot nevertheless, as from Java.
+ * The end of the history with which the leader was elected is the same place as the start of its
+ * epoch, and only that is followed by the transactions of the epoch. It matters where committedLog
+ * has nothing older: after a restart from a snapshot alone. An empty server gets a snapshot
+ * nevertheless, as from Java.
  */
 function normalizedZxid(state: LeaderState, { position, method }: LearnerHandler): Zxid {
   const { min } = state.settings.committedLog
@@ -130,11 +140,15 @@ function tellDecision(
   const count = settings.committedLog.size - from
   const transactions = count === 1 ? 'one transaction' : `${count} transactions`
   if (method === 'SNAP') {
-    const text = `While server ${sid} got the snapshot, the leader went on: ${transactions} more are sent to it.`
+    const text =
+      `While server ${sid} got the snapshot, the leader went on: ` +
+      `${transactions} more are sent to it.`
     if (count > 0) out.push(note('snapshot-overtaken', text, 'LearnerHandler.syncFollower'))
     return
   }
-  const text = `The log of server ${sid} ends at ${formatId(position)}: the leader sends ${kind}(${formatId(zxid)})${count > 0 ? ` and ${transactions}` : ''}.`
+  const text =
+    `The log of server ${sid} ends at ${formatId(position)}: ` +
+    `the leader sends ${kind}(${formatId(zxid)})${count > 0 ? ` and ${transactions}` : ''}.`
   out.push(note('sync-decided', text, 'LearnerHandler.syncFollower'))
   if (method !== null) return
   learner.method = kind
@@ -150,7 +164,10 @@ function readLog(
   const { connection, sid, position, method } = learner
   const isFromKnown = method !== null || counterOf(position) === 0n
   learner.transfer = { kind: 'log', from: position, isFromKnown }
-  const text = `The log of server ${sid} ends at ${formatId(position)}, which the leader no longer has in memory: it reads its log files up to ${formatId(upTo)}.`
+  const text =
+    `The log of server ${sid} ends at ${formatId(position)}, ` +
+    'which the leader no longer has in memory: ' +
+    `it reads its log files up to ${formatId(upTo)}.`
   out.push(note('log-read', text, 'ZKDatabase.getProposalsFromTxnLog'))
   // The log may begin with this epoch, behind a snapshot.
   const from = isFromKnown && position >= epochStart(state) ? position + 1n : position
@@ -170,7 +187,10 @@ function sendSnapshot(
   out.push({ kind: 'sendSnapshot', connection: learner.connection })
 }
 
-/** What committedLog holds from a place on. Returns false when the learner has to take a piece first. */
+/**
+ * What committedLog holds from a place on. Returns false when the learner has to take a chunk
+ * first.
+ */
 function sendFromMemory(
   state: LeaderState,
   out: LeaderEffect[],
@@ -188,7 +208,7 @@ function sendFromMemory(
   return true
 }
 
-/** Whether enough is on its way to a learner; then `taken` will tell when to go on. */
+/** Whether enough is on its way to a learner; then `drained` will tell when to go on. */
 export function mustWaitForDrain(
   state: LeaderState,
   out: LeaderEffect[],
@@ -198,7 +218,7 @@ export function mustWaitForDrain(
   if (learner.bytesInFlight < MAX_BYTES_IN_FLIGHT) return false
   learner.awaitingDrain = true
   learner.lastHeard = state.elapsed
-  out.push({ kind: 'askTaken', connection: learner.connection })
+  out.push({ kind: 'askDrained', connection: learner.connection })
   return true
 }
 
@@ -221,8 +241,9 @@ function join(
 }
 
 /**
- * Joins a learner to the broadcast after a position: what is committed but not in committedLog yet, then, for followers, what
- * is outstanding, then everything to come. Source: `Leader.startForwarding`.
+ * Joins a learner to the broadcast after a position: what is committed but not in committedLog yet,
+ * then, for followers, what is outstanding, then everything to come. Source:
+ * `Leader.startForwarding`.
  */
 function startForwarding(
   state: LeaderState,
@@ -253,10 +274,11 @@ function startForwarding(
 }
 
 /**
- * An ACK before UPTODATE. With the epoch's start it says: the history is on my disk, and currentEpoch after it. With another
- * zxid it comes from an old server whose log thread has overtaken it (ZOOKEEPER-4785): its promise for that proposal is kept
- * until the server has acked the epoch, since before that a crash could bring it back with the old epoch and lose an
- * election against a shorter log. Source: `Leader.waitForNewLeaderAck`.
+ * An ACK before UPTODATE. With the epoch's start it says: the history is on my disk, and
+ * currentEpoch after it. With another zxid it comes from an old server whose log thread has
+ * overtaken it (ZOOKEEPER-4785): its promise for that proposal is kept until the server has acked
+ * the epoch, since before that a crash could bring it back with the old epoch and lose an election
+ * against a shorter log. Source: `Leader.waitForNewLeaderAck`.
  */
 export function onNewLeaderAck(
   state: LeaderState,
@@ -279,7 +301,10 @@ export function onNewLeaderAck(
   if (state.zabState === 'BROADCAST') bringUpToDate(state, out)
 }
 
-/** Counts who has the history of this epoch; with a quorum the broadcast begins. The leader itself must be among them. */
+/**
+ * Counts who has the history of this epoch; with a quorum the broadcast begins. The leader itself
+ * must be among them.
+ */
 export function countNewLeaderAck(state: LeaderState, out: LeaderEffect[], sid: Sid): void {
   const { newLeaderAcks, settings } = state
   if (!newLeaderAcks.ack(sid)) return
@@ -299,7 +324,10 @@ export function countNewLeaderAck(state: LeaderState, out: LeaderEffect[], sid: 
   startServing(state, out)
 }
 
-/** Only now is the epoch's start a position: before, no quorum stood behind it (ZOOKEEPER-790). Source: `Leader.startZkServer`. */
+/**
+ * Only now is the epoch's start a position: before, no quorum stood behind it (ZOOKEEPER-790).
+ * Source: `Leader.startZkServer`.
+ */
 function startServing(state: LeaderState, out: LeaderEffect[]): void {
   const { epoch, newLeaderAcks } = state
   state.zabState = 'BROADCAST'
@@ -309,7 +337,8 @@ function startServing(state: LeaderState, out: LeaderEffect[]): void {
   out.push(
     note(
       'leader-serves',
-      `Servers ${servers} are a quorum: the history is committed and epoch ${formatId(epoch)} begins.`,
+      `Servers ${servers} are a quorum: the history is committed and epoch ` +
+        `${formatId(epoch)} begins.`,
       'Leader.startZkServer',
     ),
   )
@@ -318,7 +347,7 @@ function startServing(state: LeaderState, out: LeaderEffect[]): void {
   bringUpToDate(state, out)
 }
 
-/** A transaction that the learner lacked, as a part of the pieces that it gets. */
+/** A transaction that the learner lacked, as a part of the chunks that it gets. */
 export function sendHistory(out: LeaderEffect[], learner: LearnerHandler, txn: EncodedTxn): void {
   learner.position = txn.zxid
   learner.bytesInFlight += txn.bytes.length

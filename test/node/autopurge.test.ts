@@ -6,7 +6,10 @@ import { purgeFolders } from '../../src/node/index.ts'
 import { replacedFile, SnapshotSerializer, snapshotFile } from '../../src/storage/index.ts'
 import { ZKDatabase } from '../../src/tree/index.ts'
 
-/** A server has received snapshots in this order, and now has the snapshots `whole`. Returns the received ones whose replaced log survives. */
+/**
+ * A server has received snapshots in this order, and now has the snapshots `whole`. Returns the
+ * received ones whose replaced log survives.
+ */
 async function survivors(received: readonly bigint[], whole: readonly bigint[]): Promise<bigint[]> {
   const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'autopurge-'))
   onTestFinished(() => fs.rmSync(folder, { recursive: true }))
@@ -15,8 +18,8 @@ async function survivors(received: readonly bigint[], whole: readonly bigint[]):
   for (const file of received.map(replaced)) fs.writeFileSync(file, 'former')
   for (const zxid of whole) {
     const serializer = new SnapshotSerializer(new ZKDatabase(), 'file')
-    for (let piece = serializer.next(); piece !== null; piece = serializer.next())
-      fs.appendFileSync(place(snapshotFile(zxid)), piece)
+    for (let chunk = serializer.next(); chunk !== null; chunk = serializer.next())
+      fs.appendFileSync(place(snapshotFile(zxid)), chunk)
   }
   await purgeFolders({ log: folder, snap: folder }, 3, () => undefined)
   return received.filter((by, at) => fs.existsSync(replaced(by, at)))

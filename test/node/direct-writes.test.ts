@@ -35,7 +35,10 @@ async function begin(size = 8 << 20) {
   await Promise.all([write(0, 100, 1), perform({ kind: 'resize', file, size }), sync()])
 }
 
-/** Asks the system, and not the code under test: a writer that never opens must fail these tests. The numbers are ext4 and XFS. */
+/**
+ * Asks the kernel, not the code under test, so that a writer that never opens fails these tests.
+ * The numbers are those of ext4 and XFS.
+ */
 const hasDirectWrites =
   process.platform === 'linux' && [0xef53, 0x58465342].includes(fs.statfsSync(os.tmpdir()).type)
 
@@ -48,7 +51,7 @@ function nextWriteEnds(error: Error | null, written = 0) {
 const errorOf = (code: string) => Object.assign(new Error(code), { code })
 
 describe('a log that is synced after every write', () => {
-  it('has the same bytes as the disk in memory, in whatever order it is appended to, overwritten, grown, cut and opened again', async () => {
+  it('matches an in-memory file after any mix of appends, overwrites, resizes and reopens', async () => {
     const length = fc.oneof(fc.integer({ min: 1, max: 9000 }), fc.constantFrom(4096, 8192, 100_000))
     const step = fc.oneof(
       { weight: 8, arbitrary: fc.record({ kind: fc.constant('append'), length }) },
@@ -157,7 +160,7 @@ describe.runIf(hasDirectWrites)('a direct write', () => {
     ['wants other blocks', errorOf('EINVAL')],
     ['has no room for the zeros', errorOf('ENOSPC')],
     ['takes only a part', null],
-  ])('goes through the cache from the moment the disk %s', async (_, error) => {
+  ])('falls back to cached writes once the disk %s', async (_, error) => {
     await begin()
     const [writes, fdatasync] = [nextWriteEnds(error), vi.spyOn(fs, 'fdatasync')]
     expect(await Promise.all([write(100, 10, 2), sync(), write(110, 10, 3), sync()])).toEqual([

@@ -33,7 +33,7 @@ describeDisk('the disk in memory', () => {
 })
 
 describe('a disk over folders', () => {
-  it('writes the pieces of a snapshot in their order while they give way to a busy log', async () => {
+  it('writes the chunks of a snapshot in order while they yield to a busy log', async () => {
     const disk = diskIn(false)
     const asked = [1, 2, 3, 4].flatMap((byte) => [
       disk.perform({ kind: 'sync', file: 'log/log.1' }),
@@ -52,7 +52,7 @@ describe('a disk over folders', () => {
     disk.dispose()
   })
 
-  it('tells why an operation failed and goes on with the next', async () => {
+  it('reports why an operation failed, and continues with the next', async () => {
     const disk = diskIn(false)
     fs.mkdirSync(path.join(disk.root, 'log', 'log.1'))
     const write = (file: string) =>
@@ -66,7 +66,7 @@ describe('a disk over folders', () => {
     disk.dispose()
   })
 
-  it('never fills anything with zeros that was written, in whatever order the log is written, grown, cut and opened again', async () => {
+  it('never overwrites data with zeros, after any mix of writes, resizes and reopens', async () => {
     const [offset, file] = [fc.nat(1 << 20), 'log/log.1']
     const operation = fc.oneof(
       fc.record({
@@ -153,7 +153,7 @@ describe('a disk over folders', () => {
     disk.dispose()
   })
 
-  it('leaves a replaced file under its name alone', async () => {
+  it('leaves no temporary file after a replace', async () => {
     const disk = diskIn(false)
     await disk.perform({ kind: 'replace', file: 'snap/acceptedEpoch', bytes: Uint8Array.of(49) })
     expect(fs.readdirSync(path.join(disk.root, 'snap'))).toEqual(['acceptedEpoch'])

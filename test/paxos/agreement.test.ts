@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest'
 import { MISTAKES, type Mistake } from '../../chapters/support/paxos-mistakes.ts'
 import { searchAllOrders } from '../../chapters/support/paxos-search.ts'
 import { PaxosWorld, type PaxosWorldOptions } from '../../chapters/support/paxos-world.ts'
-import { contested, heal, settle, tormented } from './torment.ts'
+import { afterFaults, contested, heal, settle } from './faults.ts'
 
 const TURNS = 300
 
@@ -34,7 +34,7 @@ describe('every order of the messages of two proposers', () => {
   })
 })
 
-describe('with crashes, losses, doubles and slow disks', () => {
+describe('with crashes, lost and duplicated messages, and slow disks', () => {
   test.each<[string, Omit<PaxosWorldOptions, 'seed'>, number]>([
     ['one decree, 3 servers', { servers: 3, window: 'one decree' }, 200],
     ['one decree, 5 servers', { servers: 5, window: 'one decree' }, 150],
@@ -44,7 +44,7 @@ describe('with crashes, losses, doubles and slow disks', () => {
     '%s: one value for each decree, and once left in peace all proposals come to an end',
     (_, options, seeds) => {
       for (let seed = 1n; seed <= seeds; seed++) {
-        const world = tormented({ ...options, seed }, TURNS)
+        const world = afterFaults({ ...options, seed }, TURNS)
         expect(contested(world), `seed ${seed}`).toEqual([])
         heal(world)
         expect(contested(world), `seed ${seed}, healed`).toEqual([])
@@ -71,13 +71,13 @@ describe('with crashes, losses, doubles and slow disks', () => {
     } as const
     expect(
       range(1, 1000).find(
-        (seed) => contested(tormented({ ...options, seed: BigInt(seed) }, TURNS)).length > 0,
+        (seed) => contested(afterFaults({ ...options, seed: BigInt(seed) }, TURNS)).length > 0,
       ),
     ).toBeDefined()
   })
 })
 
-describe('the mistakes that need a longer story', () => {
+describe('mistakes that only a longer schedule reveals', () => {
   test.each([
     ['most-frequent', 5, mostFrequent],
     ['values-counted', 3, valuesCounted],
@@ -99,7 +99,10 @@ describe('the mistakes that need a longer story', () => {
     },
   )
 
-  /** Two have accepted Ada, then three have Ben, and somebody asks the two and one of the three. */
+  /**
+   * Two acceptors accept Ada, then three accept Ben. A proposer then asks the first two and one of
+   * the three.
+   */
   function mostFrequent(world: PaxosWorld): void {
     attempt(world, 's1', 'Ada', ['s1', 's2', 's3'], ['s1', 's2'])
     attempt(world, 's5', 'Ben', ['s3', 's4', 's5'], ['s3', 's4', 's5'])
@@ -114,7 +117,10 @@ describe('the mistakes that need a longer story', () => {
     attempt(world, 's2', 'Dan', ['s1', 's2'], ['s1', 's2'])
   }
 
-  /** A proposer wakes up, proposes something else under its old ballot, and an old promise comes late. */
+  /**
+   * A proposer wakes up, proposes something else under its old ballot, and an old promise comes
+   * late.
+   */
   function ballotForgotten(world: PaxosWorld): void {
     world.ask('s1', { kind: 'propose', value: 'Ada' })
     world.pass('prepare', 's1', 's1', 's2')
@@ -133,7 +139,10 @@ describe('the mistakes that need a longer story', () => {
     for (const letter of accepts) if (letter.to !== 's3') world.deliver(letter)
   }
 
-  /** A server tries to get a value chosen; only these promise, and only these accept. Learners hear of it later. */
+  /**
+   * A server tries to get a value chosen. Only the given acceptors promise and accept. The learners
+   * are notified later.
+   */
   function attempt(
     world: PaxosWorld,
     proposer: string,

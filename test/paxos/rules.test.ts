@@ -55,7 +55,7 @@ describe('ballots', () => {
 })
 
 describe('the highest accepted proposal', () => {
-  /** Sorted, and the last taken. */
+  /** The reference: sort, and take the last. */
   const slow = (reports: readonly (Proposal | null)[]) =>
     reports.toSorted((a, b) => compareBallots(a?.ballot ?? null, b?.ballot ?? null)).at(-1) ?? null
 
@@ -75,7 +75,7 @@ describe('the highest accepted proposal', () => {
     )
   })
 
-  test('binds the proposer; without one it is free', () => {
+  test('determines the proposed value; without one, the proposer may choose', () => {
     const [first, second] = [
       { ballot: ballotOf(1, 1), value: 'Ada' },
       { ballot: ballotOf(2, 1), value: 'Ben' },
@@ -106,7 +106,7 @@ describe('an acceptor', () => {
     }
   })
 
-  test('says nothing before it is on the disk, and then everything in order', () => {
+  test('sends no reply before it is durable, and then sends the replies in order', () => {
     const state = createAcceptor({ myid: 1n, learners: [1n, 2n] })
     expect(said(stepAcceptor(state, prepare(ballotOf(1, 1)), NOW))).toEqual([])
     expect(said(stepAcceptor(state, accept(ballotOf(1, 1)), NOW))).toEqual([])
@@ -132,7 +132,7 @@ describe('an acceptor', () => {
     ])
   })
 
-  test('is after a crash what its log says', () => {
+  test('restores its state from its log after a crash', () => {
     const state = createAcceptor({ myid: 1n, learners: [] })
     const events = [prepare(ballotOf(1, 1)), accept(ballotOf(1, 1)), prepare(ballotOf(3, 2))]
     const log = events
@@ -179,13 +179,13 @@ describe('a proposer', () => {
     expect(stepProposer(state, promise(ballotOf(1, 1), 3n), NOW)).toEqual([])
   })
 
-  test('uses no ballot twice, not even in another life', () => {
+  test('never reuses a ballot, even after a restart', () => {
     const state = createProposer(options, [{ kind: 'tried', ballot: ballotOf(4, 1) }])
     const [append] = stepProposer(state, { kind: 'propose', value: 'Ada' }, NOW)
     expect(append).toEqual({ kind: 'append', record: { kind: 'tried', ballot: ballotOf(5, 1) } })
   })
 
-  test('gives up for a higher promise, and comes back above it', () => {
+  test('gives up when it sees a higher promise, and retries with a higher ballot', () => {
     const state = createProposer(options)
     stepProposer(state, { kind: 'propose', value: 'Ada' }, NOW)
     stepProposer(state, { kind: 'flushed', count: 1 }, NOW)
@@ -204,7 +204,7 @@ describe('a learner', () => {
   const accepted = (ballot: Ballot, slot: number, value: string, from: bigint) =>
     ({ kind: 'message', from, message: { kind: 'accepted', ballot, slot, value } }) as const
 
-  test('learns from a quorum of one ballot, and hands out in order', () => {
+  test('learns from a quorum of one ballot, and delivers in order', () => {
     const state = createLearner({ myid: 1n, verifier: majority([1n, 2n, 3n]) })
     const told = (from: bigint, slot: number, ballot = ballotOf(1, 1)) =>
       stepLearner(state, accepted(ballot, slot, `v${slot}`, from), NOW).flatMap((effect) =>

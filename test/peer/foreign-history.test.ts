@@ -1,6 +1,7 @@
 /**
- * An operator brings the database of another ensemble: to try a backup, or to move to other machines. The database says who is in that
- * ensemble, in `/zookeeper/config`. But these servers must stay in their own ensemble.
+ * An operator brings the database of another ensemble: to try a backup, or to move to other
+ * machines. The database says who is in that ensemble, in `/zookeeper/config`. But these servers
+ * must stay in their own ensemble.
  */
 import { expect, it } from 'vitest'
 import { fromUtf8, utf8 } from '../../src/kernel/index.ts'
@@ -13,7 +14,7 @@ import { databaseAt, wholeSnapshot } from '../storage/support.ts'
 
 const LAST = 0x700000005n
 
-/** A database of servers 1, 2 and 3 at places where nobody answers. */
+/** A database of servers 1, 2 and 3 at unreachable addresses. */
 function foreign(): ZKDatabase {
   const database = databaseAt(5n)
   const servers = [1, 2, 3]
@@ -31,7 +32,10 @@ function changeable(): Ensemble {
   )
 }
 
-/** The ensemble becomes whole, also after all its servers have been restarted, with the data that it was given and its own members. */
+/**
+ * Expects the ensemble to serve the given data with its own members, also after a restart of all
+ * servers.
+ */
 function expectOwnMembers(ensemble: Ensemble): void {
   const { world, members } = ensemble
   for (const time of ['first', 'second']) {

@@ -1,4 +1,4 @@
-/** The log and the snapshots go their own ways to the disk: a write of the log takes hardly longer beside a snapshot. */
+/** The log and the snapshots use separate lanes, so a snapshot hardly slows down the log. */
 import { expect, test } from 'vitest'
 import { concatBytes, utf8 } from '../../src/kernel/index.ts'
 import { createPeer } from '../../src/peer/index.ts'
@@ -25,12 +25,12 @@ function largeSnapshot(megabytes: number, zxid: bigint): Uint8Array {
     )
   database.lastProcessedZxid = zxid
   const serializer = new SnapshotSerializer(database, 'file')
-  const pieces: Uint8Array[] = []
-  for (let piece = serializer.next(); piece !== null; piece = serializer.next()) pieces.push(piece)
-  return concatBytes(pieces)
+  const chunks: Uint8Array[] = []
+  for (let chunk = serializer.next(); chunk !== null; chunk = serializer.next()) chunks.push(chunk)
+  return concatBytes(chunks)
 }
 
-/** The one at this share of the way from the shortest to the longest. */
+/** The given quantile. */
 const quantile = (times: readonly number[], share: number) =>
   times.toSorted((a, b) => a - b)[Math.floor(share * times.length)] as number
 
@@ -39,7 +39,7 @@ test('a write of the log takes at most twice as long beside a running snapshot, 
     ensembleOptions(1n, {
       clients: 5,
       pace: { thinkMax: 5, restMax: 10 },
-      // A piece of 64 KiB keeps a real server busy for half a millisecond.
+      // A chunk of 64 KiB keeps a real server busy for half a millisecond.
       effort: { perEffect: 0.01, perKilobyte: 0.008 },
       settings: { snapCount: 200 },
     }),

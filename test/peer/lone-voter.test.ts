@@ -6,7 +6,7 @@ import { parseConfiguration } from '../../src/quorum/index.ts'
 import { OpCode, ReconfigRequest } from '../../src/wire/index.ts'
 import { LoneServer } from '../support/lone-server.ts'
 
-/** A server that is an ensemble: it also has timers and writes down configurations. */
+/** A server that is a whole ensemble, with timers and persisted configurations. */
 class OnlyVoter extends LoneServer {
   quorumPort = 0
   /** A port that another program has. */
@@ -68,7 +68,7 @@ test('the only voter can move to other ports', () => {
   expect(server.peer.serving).toBe(true)
 })
 
-test('a server lives on if it cannot open the client port that a change of the members gives it', () => {
+test('keeps running if it cannot open the client port that a reconfig gives it', () => {
   const server = new OnlyVoter()
   server.live(3000)
   server.takenPort = 2182

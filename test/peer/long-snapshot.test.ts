@@ -1,4 +1,7 @@
-/** A server with an empty disk joins others that have a large tree: it disturbs nobody, and the length of the transfer does not count against it. */
+/**
+ * A server with an empty disk joins an ensemble with a large tree. The transfer neither stalls the
+ * leader nor times out.
+ */
 import { describe, expect, it } from 'vitest'
 import { concatBytes, utf8 } from '../../src/kernel/index.ts'
 import { createPeer, type Peer } from '../../src/peer/index.ts'
@@ -41,12 +44,15 @@ function largeSnapshot(): Uint8Array {
   }
   database.lastProcessedZxid = LAST_ZXID
   const serializer = new SnapshotSerializer(database, 'file')
-  const pieces: Uint8Array[] = []
-  for (let piece = serializer.next(); piece !== null; piece = serializer.next()) pieces.push(piece)
-  return concatBytes(pieces)
+  const chunks: Uint8Array[] = []
+  for (let chunk = serializer.next(); chunk !== null; chunk = serializer.next()) chunks.push(chunk)
+  return concatBytes(chunks)
 }
 
-/** Two servers with a large tree serve; the third, and newcomers if there are any, have empty disks and do not run yet. */
+/**
+ * Two servers with a large tree serve; the third, and newcomers if there are any, have empty disks
+ * and do not run yet.
+ */
 function withoutThird(newcomers = 0) {
   const ensemble = new Ensemble(ensembleOptions(1n, { clients: 0, newcomers }), createPeer)
   const { world, members } = ensemble
@@ -64,7 +70,7 @@ function withoutThird(newcomers = 0) {
   return { ensemble, world, wait, leader: ensemble.leader() as Member, third }
 }
 
-/** A line to this host that carries so many bytes a second, one after the other. */
+/** Limits the link to this host to this many bytes a second. */
 function narrow({ world }: Ensemble, host: string, rate: number): void {
   type Segment = { readonly kind: string; at: number; readonly bytes?: Uint8Array }
   const network = world.network as unknown as {
@@ -84,7 +90,7 @@ function narrow({ world }: Ensemble, host: string, rate: number): void {
 }
 
 describe('a server that needs a large tree', () => {
-  it('costs its leader short steps', () => {
+  it('does not make the leader’s steps long', () => {
     const { ensemble, world, wait, leader, third } = withoutThird()
     let most = 0
     let sum = 0
@@ -103,10 +109,10 @@ describe('a server that needs a large tree', () => {
     expect(most).toBeLessThan(MEGABYTE / 2)
   })
 
-  it('joins over a line that is slow but never silent, while the others go on writing', () => {
+  it('joins over a slow link while clients keep writing', () => {
     const { ensemble, world, wait, leader, third } = withoutThird()
     const { initLimit, tickTime } = leader.settings
-    // Twice as long as a silent learner is waited for.
+    // Twice the timeout for a silent learner.
     narrow(ensemble, third.name, (3 * MEGABYTE) / ((2 * initLimit * tickTime) / 1000))
     const begun = world.now
     world.start(third.name)
@@ -132,7 +138,7 @@ describe('a server that needs a large tree', () => {
     expect(new Set(trees).size).toBe(1)
   })
 
-  it('can become a member that the others depend on only when it has the tree', () => {
+  it('can become a voter that the quorum needs only once it has the tree', () => {
     const { ensemble, world, wait, leader } = withoutThird(1)
     const newcomer = ensemble.member('s4') as Member
     const { initLimit, tickTime } = leader.settings

@@ -22,7 +22,7 @@ function wipe(disk: SimulatedDisk): void {
 }
 
 describe('servers that have to be declared as new', () => {
-  it('do not vote with an empty disk: a wiped majority serves no empty tree, and gets the data back', () => {
+  it('do not vote with an empty disk, and get the data back from the last server that has it', () => {
     // The file `initialize` of each server; it counts for one start.
     const declared = new Set([1n, 2n, 3n])
     const ensemble = new Ensemble(ensembleOptions(1n, { clients: 0 }), (settings) =>
@@ -50,7 +50,8 @@ describe('servers that have to be declared as new', () => {
     world.start(s1.name)
     expect(world.runWhile(() => s1.serving === null, 60_000)).toBe(false)
 
-    // An operator says that one of them may begin empty. The other needs no such word once there is a leader.
+    // An operator lets one of them start empty. The other needs no such permission once there is a
+    // leader.
     world.crash(s2.name, 'kill')
     declared.add(2n)
     world.start(s2.name)

@@ -1,9 +1,12 @@
-/** Where the members cannot change, some servers may still have a number for their configuration: Java servers do, and write it down. */
+/**
+ * Even with reconfiguration disabled, a server's configuration may have a version: Java servers
+ * assign and persist one.
+ */
 import { expect, test } from 'vitest'
 import { createPeer, type PeerSettings } from '../../src/peer/index.ts'
 import { Ensemble, ensembleOptions, type Member } from '../../src/simulator/index.ts'
 
-/** Server 5 has `reconfigEnabled=true`, and a number for the configuration that the others know without one. */
+/** Server 5 has `reconfigEnabled=true`, so only its configuration has a version. */
 function numbered(settings: PeerSettings): PeerSettings {
   const { myid, ensemble } = settings
   const own = ensemble?.servers.get(5n)
@@ -15,7 +18,7 @@ function numbered(settings: PeerSettings): PeerSettings {
   }
 }
 
-test('a leader takes in a server that has a later number for the same members, and then everybody who has heard of it', () => {
+test('a leader accepts servers that have a later version of the same configuration', () => {
   const ensemble = new Ensemble(ensembleOptions(1n, { servers: 5, clients: 0 }), (settings) =>
     createPeer(numbered(settings)),
   )
@@ -28,7 +31,7 @@ test('a leader takes in a server that has a later number for the same members, a
   const leader = ensemble.leader()
   world.start(last.name)
   wait(() => ensemble.isWhole())
-  // It was told the same number, so it had nothing to write down.
+  // It received the same version, so it had nothing to persist.
   expect(last.written).toBeNull()
 
   const follower = others.find((member) => member !== leader) as Member

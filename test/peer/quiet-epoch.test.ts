@@ -15,18 +15,18 @@ function restored(): Ensemble {
   const database = new ZKDatabase()
   database.lastProcessedZxid = 0x100000005n
   const serializer = new SnapshotSerializer(database, 'file')
-  const pieces: Uint8Array[] = []
-  for (let piece = serializer.next(); piece !== null; piece = serializer.next()) pieces.push(piece)
+  const chunks: Uint8Array[] = []
+  for (let chunk = serializer.next(); chunk !== null; chunk = serializer.next()) chunks.push(chunk)
   for (const { name } of ensemble.members) {
     const disk = ensemble.world.diskOf(name)
-    disk.plant('snap/snapshot.100000005', concatBytes(pieces))
+    disk.plant('snap/snapshot.100000005', concatBytes(chunks))
     for (const file of ['currentEpoch', 'acceptedEpoch']) disk.plant(`snap/${file}`, utf8('1'))
   }
   return ensemble
 }
 
 describe('an epoch without a transaction', () => {
-  it('is no place to cut a log at: a follower with a proposal of it joins, and does not end', () => {
+  it('is never the target of a TRUNC: a follower with a proposal from it still joins', () => {
     const ensemble = restored()
     const { world } = ensemble
     const [s1, s2, s3] = ensemble.members as [Member, Member, Member]
@@ -38,7 +38,7 @@ describe('an epoch without a transaction', () => {
     world.start(s2.name)
     wait(() => ensemble.isWhole())
     expect(s3.serving?.role).toBe('leader')
-    // The leader proposes a session when nobody hears it any more.
+    // The leader proposes a session while it is partitioned from the others.
     const client = new HandClient(ensemble)
     const connection = client.open(s3)
     for (const { name } of [s1, s2]) {

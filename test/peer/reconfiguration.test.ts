@@ -1,4 +1,7 @@
-/** The members of an ensemble change while it works: what an administrator is answered, and what becomes of the servers. */
+/**
+ * Reconfiguration of a running ensemble: the replies to the administrator, and the servers' new
+ * roles.
+ */
 import { describe, expect, it, test } from 'vitest'
 import { decode } from '../../src/jute/index.ts'
 import { fromUtf8, utf8 } from '../../src/kernel/index.ts'
@@ -19,7 +22,7 @@ import { LoneServer, settings as lone, requestFrame } from '../support/lone-serv
 
 const ANY = { joiningServers: null, leavingServers: null, newMembers: null, curConfigId: -1n }
 
-/** An ensemble whose members may change, whole, and a client of one of its servers. */
+/** A serving ensemble with reconfiguration enabled, and a client of one of its servers. */
 class Changing {
   readonly ensemble: Ensemble
   readonly client: HandClient
@@ -48,7 +51,7 @@ class Changing {
     return this.ensemble.leader() as Member
   }
 
-  /** All that runs serves, in one epoch. */
+  /** Waits until all running servers serve in one epoch. */
   settle(): void {
     const { world, members } = this.ensemble
     const up = () => members.filter(({ name }) => world.isUp(name))
@@ -61,7 +64,7 @@ class Changing {
     ).toBe(true)
   }
 
-  /** A server takes its new part a moment after the change. */
+  /** A server takes its new role shortly after the change. */
   awaitRole(name: string, role: string): void {
     const { ensemble } = this
     expect(
@@ -129,7 +132,7 @@ function votersIn(text: string): string {
 }
 
 describe('an ensemble whose members may change', () => {
-  it('takes a server out, which then follows without a vote, and takes it in again', () => {
+  it('removes a server, which then follows without a vote, and adds it again', () => {
     const changing = new Changing({ servers: 4 })
     const other = changing.ensemble.members.find((member) => member !== changing.leader) as Member
     const id = other.name.slice(1)
@@ -138,7 +141,7 @@ describe('an ensemble whose members may change', () => {
     expect(changing.configuration()).toBe(without)
     expect(other.serving?.role).toBe('follower')
 
-    // It was away, and comes back with what it has written down.
+    // It restarts with the configuration that it has persisted.
     changing.ensemble.world.crash(other.name, 'power')
     changing.ensemble.world.start(other.name)
     changing.settle()
@@ -150,7 +153,7 @@ describe('an ensemble whose members may change', () => {
     ).toBe('1 2 3 4')
   })
 
-  it('goes on under another leader when its leader is taken out, without an election', () => {
+  it('continues under another leader, without an election, when its leader is removed', () => {
     const changing = new Changing({ servers: 3 })
     const former = changing.leader
     const began = changing.ensemble.world.now
@@ -183,7 +186,7 @@ describe('an ensemble whose members may change', () => {
     changing.awaitRole('s4', 'observer')
   })
 
-  it('tells a server that was away for several changes, from whoever it can reach', () => {
+  it('updates a server that missed several changes, through any server that it can reach', () => {
     const changing = new Changing({ servers: 5 })
     const [away, gone, ...others] = changing.ensemble.members.filter(
       (member) => member !== changing.leader,
@@ -197,7 +200,7 @@ describe('an ensemble whose members may change', () => {
   })
 })
 
-test('a change that is in the log counts, even if the power failed before the file with the configuration was written', () => {
+test('honours a logged change, even if the power failed before its file was written', () => {
   let counted = 0
   for (let moment = 2; moment < 10; moment += 0.25) {
     const changing = new Changing({ servers: 3 })

@@ -1,4 +1,7 @@
-/** An observer acks nothing. If its line carries less than the clients write, what waits for it must not take the leader's memory. */
+/**
+ * An observer acks nothing. If its link is slower than the writes, its queue must not fill the
+ * leader's memory.
+ */
 import { expect, it } from 'vitest'
 import { concatBytes } from '../../src/kernel/index.ts'
 import { createPeer, type Peer } from '../../src/peer/index.ts'
@@ -12,7 +15,7 @@ const LIMIT = 4 << 20
 /** Bytes per millisecond: the clients write twice as much. */
 const RATE = 5000
 
-/** Makes the line to this host narrow. Returns how many bytes have been sent and not delivered. */
+/** Slows down the link to this host. Returns a counter of the bytes in flight. */
 function narrow({ world }: Ensemble, host: string): () => number {
   type Segment = { readonly kind: string; readonly bytes?: Uint8Array }
   const network = world.network as unknown as {
@@ -28,7 +31,7 @@ function narrow({ world }: Ensemble, host: string): () => number {
   return () => Math.max(0, freeAt - world.now) * RATE
 }
 
-it('an observer that takes less than the clients write is disconnected, and catches up when they write less', () => {
+it('disconnects an observer that falls behind, and lets it catch up when the load drops', () => {
   const ensemble = new Ensemble(ensembleOptions(1n, { clients: 0, observers: 1 }), createPeer)
   const { world, members } = ensemble
   ensemble.start()

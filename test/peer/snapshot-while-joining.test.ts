@@ -1,6 +1,7 @@
 /**
- * A follower gets the history of a new leader while its own snapshot is half written. Nothing of that history is committed yet, so the
- * snapshot must not carry it through a power failure: the log need not have it, and no later leader would know that it is there.
+ * A follower gets the history of a new leader while its own snapshot is half written. Nothing of
+ * that history is committed yet, so the snapshot must not carry it through a power failure: the log
+ * need not have it, and no later leader would know that it is there.
  */
 import { expect, it } from 'vitest'
 import type { Peer } from '../../src/peer/index.ts'
@@ -11,8 +12,9 @@ import { HandClient, wholeEnsemble } from '../support/hand-client.ts'
 import { createRequest, requestFrame } from '../support/lone-server.ts'
 
 /**
- * A leader logs writes alone, then leads once more and brings them to a follower, whose log hangs. The power fails as soon as the
- * follower's snapshot is finished, and the leader never comes back. Returns how many of the writes each of the other two has in the end.
+ * A leader logs writes alone, then leads once more and brings them to a follower, whose log hangs.
+ * The power fails as soon as the follower's snapshot is finished, and the leader never comes back.
+ * Returns how many of the writes each of the other two has in the end.
  */
 function loseLeader(seed: bigint): readonly number[] {
   const ensemble = wholeEnsemble(seed, { snapCount: 8 })

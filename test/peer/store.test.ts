@@ -19,13 +19,13 @@ import { MemoryDisk } from '../support/memory-disk.ts'
 
 const now = { elapsed: 1000, wall: 0 }
 
-/** A store on a disk of which the test says which lane moves. */
+/** A store on a disk whose lanes advance only when the test says so. */
 class SlowStore {
   readonly disk: MemoryDisk
   readonly database = new ZKDatabase()
   readonly store: Store
   recovered: Recovered | null = null
-  /** What the listener has been told is durable. */
+  /** The zxids that the store has reported as durable. */
   readonly flushed: bigint[] = []
   private readonly out: PeerEffect[] = []
   private readonly lanes: Record<Lane, DiskEffect[]> = {
@@ -73,7 +73,7 @@ class SlowStore {
     return true
   }
 
-  /** Lets these lanes come to rest. */
+  /** Runs these lanes until they are idle. */
   settle(...lanes: Lane[]): void {
     while (lanes.some((lane) => this.advance(lane)));
   }
@@ -82,8 +82,8 @@ class SlowStore {
   receive(zxid: bigint): void {
     const serializer = new SnapshotSerializer(new ZKDatabase(), 'stream')
     this.store.beginSnapshotStream(zxid)
-    for (let piece = serializer.next(); piece !== null; piece = serializer.next())
-      this.store.readSnapshotStream(piece)
+    for (let chunk = serializer.next(); chunk !== null; chunk = serializer.next())
+      this.store.readSnapshotStream(chunk)
     this.store.installSnapshot(now)
   }
 
@@ -100,7 +100,7 @@ function fail(message: string): never {
 }
 
 describe('the store', () => {
-  it('brings nothing back that was cut off, however slow a lane is and whatever snapshot is due', () => {
+  it('never brings back truncated transactions, whichever lane is slow', () => {
     for (let seed = 1n; seed <= 60n; seed++) {
       const random = new Prng(seed)
       const slow = new SlowStore(4)
@@ -158,7 +158,7 @@ describe('the store', () => {
     expect(slow.store.lastSnapshot).not.toBeNull()
   })
 
-  it('lets nobody read the disk while the database of a leader takes the place of the former history', () => {
+  it('is not settled while a leader’s snapshot replaces the former history', () => {
     for (let operations = 0; operations < 12; operations++) {
       const slow = new SlowStore(100)
       slow.store.recover(now)
@@ -182,13 +182,13 @@ describe('the store', () => {
     }
   })
 
-  it('takes no second job on while the disk is read or cut', () => {
+  it('begins no other job while it recovers or truncates', () => {
     const slow = new SlowStore(100)
     slow.store.recover(now)
     expect(() => slow.store.takeSnapshot(now)).toThrow('snapshot while recovering')
     expect(() => slow.store.truncate(0n, now)).toThrow('cut while recovering')
-    const busy: readonly Activity[] = ['recovering', 'cutting']
-    const jobs: readonly Job[] = ['recover', 'cut', 'receive', 'install', 'snapshot']
+    const busy: readonly Activity[] = ['recovering', 'truncating']
+    const jobs: readonly Job[] = ['recover', 'truncate', 'receive', 'install', 'snapshot']
     for (const activity of busy)
       for (const job of jobs) expect(['never', 'later']).toContain(transitionFor(job, activity))
   })
@@ -205,11 +205,11 @@ describe('a batch of the log that has become durable', () => {
     return slow
   }
 
-  it('is told at once when no other batch waits', () => {
+  it('is reported at once if no other batch waits', () => {
     expect(withBatches(1n).flushed).toEqual([1n])
   })
 
-  it('is told once, in a later step, when the next batch can go to the disk first', () => {
+  it('is reported once, in a later step, if the next batch can go to the disk first', () => {
     const { store, flushed } = withBatches(2n)
     expect(flushed).toEqual([])
     expect(store.settled).toBe(false)
@@ -218,7 +218,7 @@ describe('a batch of the log that has become durable', () => {
     expect(flushed).toEqual([1n])
   })
 
-  it('is never told after a later one', () => {
+  it('is never reported after a later one', () => {
     const slow = withBatches(2n)
     slow.settle('log')
     slow.store.notifyFlushed(now)

@@ -1,7 +1,8 @@
 /**
- * The members change, and soon change again. Servers 1 and 2 have the second change in their logs, when the power fails before they have
- * written down that the first one is in force. But a second change is proposed only after the first has come into force. So a majority of
- * servers 3, 4 and 5 may have gone on without them, and servers 1 and 2 must not elect a leader among themselves.
+ * The members change, and soon change again. Servers 1 and 2 have the second change in their logs,
+ * when the power fails before they have written down that the first one is in force. But a second
+ * change is proposed only after the first has come into force. So a majority of servers 3, 4 and 5
+ * may have gone on without them, and servers 1 and 2 must not elect a leader among themselves.
  */
 import { expect, it } from 'vitest'
 import { utf8 } from '../../src/kernel/index.ts'
@@ -45,7 +46,7 @@ it('a change that was followed by another one has been in force', () => {
   expect(world.runWhile(() => ensemble.leader() === null, 60_000)).toBe(false)
 })
 
-it('a server that joins between two changes remembers the first one when it hears of the second', () => {
+it('a server that joins between two changes activates the first when it gets the second', () => {
   const [first, second] = [0x100000005n, 0x100000009n]
   const out: PeerEffect[] = []
   const service = { openElectionConnection: () => -1, elected: () => {}, learned: () => {} }
@@ -60,19 +61,19 @@ it('a server that joins between two changes remembers the first one when it hear
     out,
   )
   const now = { elapsed: 0, wall: 0 }
-  const news = new LearnerReconfig({
+  const reconfig = new LearnerReconfig({
     propose: (configuration: EnsembleConfiguration) => membership.propose(configuration, now),
     activate: (configuration: EnsembleConfiguration) =>
       membership.activate(configuration, 3n, null, now),
   } as unknown as Fellows)
   const data = utf8(configurationOf(second, [1, 2, 3]))
   const header = { clientId: 0n, cxid: 0, zxid: second, time: 0n, type: OpCode.reconfig }
-  news.hear(
+  reconfig.beforePacket(
     quorumPacket('NEWLEADER', 0x100000000n, utf8(configurationOf(first, [1, 3, 4]))),
     null,
     now,
   )
-  news.hear(
+  reconfig.beforePacket(
     quorumPacket('PROPOSAL', second, data),
     {
       header,

@@ -28,7 +28,7 @@ describe('the next configuration', () => {
     )
   })
 
-  it('can be named as a whole, with commas or lines, and then have groups', () => {
+  it('can be given as a whole, with commas or lines, and may then have groups', () => {
     const whole = 'server.7=g:1:2,server.8=h:1:2,group.1=7:8'
     expect(next({ newMembers: whole })).toBe(next({ newMembers: whole.replaceAll(',', '\n') }))
     expect(next({ newMembers: whole })).toContain('group.1=7:8')
@@ -47,11 +47,11 @@ describe('the next configuration', () => {
     ['server.4=d:1:2', 'a client port is missing'],
     ['server.4=a:1:9;14', 'a:1 belongs to server 1'],
     ['server.4=d:1:1;14', 'must differ'],
-  ])('is not made from %s', (joiningServers, message) => {
+  ])('is refused for %s', (joiningServers, message) => {
     expect(() => next({ joiningServers })).toThrow(message)
   })
 
-  it('is not made by steps where groups vote, nor without a voter', () => {
+  it('cannot be incremental with groups, and needs a voter', () => {
     const grouped = parseConfiguration('server.1=a:1:2\nserver.2=b:1:2\ngroup.1=1:2')
     expect(() => next({ leavingServers: '1' }, grouped)).toThrow('named anew')
     expect(() => next({ leavingServers: '1,2,3' })).toThrow('nobody to elect')

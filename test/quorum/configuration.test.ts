@@ -123,7 +123,8 @@ describe('parsing', () => {
 describe('properties', () => {
   test('separators, comments, escapes and continued lines', () => {
     const text =
-      '# c\n! c\n\na=1\n b : 2 \nc 3\nd\\=e=f\\tg\nlong=one \\\n   two\nempty=\n\\u0041=x\nurl=http://h:1/p=q\r\nlast=C:\\\\dir'
+      '# c\n! c\n\na=1\n b : 2 \nc 3\nd\\=e=f\\tg\nlong=one \\\n   ' +
+      'two\nempty=\n\\u0041=x\nurl=http://h:1/p=q\r\nlast=C:\\\\dir'
     expect(parseProperties(text).map(({ key, value, line }) => [key, value, line])).toEqual([
       ['a', '1', 4],
       ['b', '2', 5],
@@ -137,14 +138,15 @@ describe('properties', () => {
     ])
   })
 
-  test('a line goes on after an odd number of backslashes, also in the middle of a continued line', () => {
+  test('a line continues after an odd number of backslashes, also within a continued line', () => {
     const values = parseProperties('a=1\\\\\nb=2\\\\\\\n3\nc=4\\\n\\\n5\nd=\\').map(
       ({ key, value }) => `${key}=${value}`,
     )
     expect(values).toEqual(['a=1\\', 'b=2\\3', 'c=45', 'd='])
   })
 
-  // Any client may send such a text in a request to change the members. In quadratic time it would take far longer than a test may.
+  // Any client may send such a text in a request to change the members. In quadratic time it would
+  // take far longer than a test may.
   test('very many continued lines are read in linear time', () => {
     expect(parseProperties(`a=${'x\\\n'.repeat(400_000)}`)[0]?.value).toHaveLength(400_000)
   })
@@ -252,11 +254,11 @@ describe('sameMembers', () => {
     ['a client address', of('server.1=127.0.0.1:24011:24021;2181')],
     ['a member more', of('server.4=a:1:2')],
     ['groups', of('group.1=1:2:3')],
-  ])('sees %s', (_, other) => {
+  ])('notices %s', (_, other) => {
     expect(sameMembers(of(), other)).toBe(false)
   })
 
-  test('sees other weights and other groups, and takes a stated weight of 1 as what it is', () => {
+  test('notices other weights and groups, and treats a stated weight of 1 as the default', () => {
     const grouped = of('group.1=1:2:3')
     expect(sameMembers(grouped, of('group.1=3:2:1', 'weight.2=1'))).toBe(true)
     expect(sameMembers(grouped, of('group.1=1:2:3', 'weight.2=2'))).toBe(false)

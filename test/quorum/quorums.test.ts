@@ -17,7 +17,9 @@ function disjoint(a: ReadonlySet<bigint>, b: ReadonlySet<bigint>): boolean {
   return ![...a].some((sid) => b.has(sid))
 }
 
-/** The one rule, for a verifier over these servers: any two quorums have a server in common, and all together are a quorum. */
+/**
+ * Checks the rule: any two quorums have a server in common, and all servers together are a quorum.
+ */
 function expectToIntersect(verifier: QuorumVerifier, sids: Sids): void {
   const quorums = subsets(sids).filter((set) => verifier.containsQuorum(set))
   for (const a of quorums)
@@ -25,7 +27,7 @@ function expectToIntersect(verifier: QuorumVerifier, sids: Sids): void {
       if (disjoint(a, b)) expect.fail(`${[...a]} and ${[...b]}: ${verifier.describe()}`)
 }
 
-/** election.md 6.2, word for word and slow. */
+/** A slow but obvious version of the hierarchical rule. */
 function slowHierarchical(
   groups: ReadonlyMap<bigint, Sids>,
   weights: ReadonlyMap<bigint, number>,
@@ -56,7 +58,7 @@ describe('majority', () => {
     },
   )
 
-  test('strangers and observers do not count', () => {
+  test('unknown servers and observers do not count', () => {
     const verifier = majority([1n, 2n, 3n])
     expect(verifier.containsQuorum(new Set([1n, 4n, 5n, 6n]))).toBe(false)
     expect(verifier.containsQuorum(new Set([1n, 2n, 4n]))).toBe(true)
@@ -83,7 +85,7 @@ describe('hierarchical', () => {
     expect(verifier.containsQuorum(new Set())).toBe(false)
   })
 
-  test('one won group of three is no quorum, whichever groups are present in the set (ZOOKEEPER-479)', () => {
+  test('one won group of three is not a quorum, whichever groups are present (ZOOKEEPER-479)', () => {
     const verifier = hierarchical(threeByThree, new Map())
     expect(verifier.containsQuorum(new Set([1n, 2n, 3n]))).toBe(false)
   })
@@ -97,7 +99,7 @@ describe('hierarchical', () => {
     expect(verifier.weightOf(10n)).toBe(0)
   })
 
-  test('nobody decides where all weights are 0', () => {
+  test('there is no quorum if all weights are 0', () => {
     const verifier = hierarchical(
       new Map([[1n, [1n, 2n]]]),
       new Map([1n, 2n].map((sid) => [sid, 0])),
@@ -111,7 +113,7 @@ describe('hierarchical', () => {
     expect(verifier.weightOf(3n)).toBe(2)
   })
 
-  test('up to 3 groups of up to 3 servers with weights 0 to 2: as the slow version says, and any two quorums intersect', () => {
+  test('agrees with the slow version on all small cases, and any two quorums intersect', () => {
     const ensembles = fc.array(
       fc.array(fc.integer({ min: 0, max: 2 }), { minLength: 1, maxLength: 3 }),
       { minLength: 1, maxLength: 3 },
@@ -140,7 +142,7 @@ describe('hierarchical', () => {
 })
 
 describe('SyncedLearnerTracker', () => {
-  test('forgets who votes nowhere', () => {
+  test('ignores a server that has no vote', () => {
     const tracker = new SyncedLearnerTracker([majority([1n, 2n, 3n])])
     expect(tracker.ack(9n)).toBe(false)
     expect(tracker.has(9n)).toBe(false)
@@ -162,7 +164,7 @@ describe('SyncedLearnerTracker', () => {
     }
   })
 
-  test('a clone goes its own way', () => {
+  test('a clone counts independently', () => {
     const tracker = new SyncedLearnerTracker([majority([1n, 2n, 3n])], [1n])
     const copy = tracker.clone()
     copy.ack(2n)

@@ -26,7 +26,7 @@ const aftermaths: readonly [string, (disk: MemoryDisk) => void][] = [
   ['kept', (disk) => disk.keepEverything()],
 ]
 
-/** Lets the first `count` operations happen. Tells whether that was all of them. */
+/** Allows the first `count` operations, and records whether more were requested. */
 function budget(count: number) {
   const spent = { left: count, exhausted: false }
   const mayPerform = () => {
@@ -36,7 +36,10 @@ function budget(count: number) {
   return { spent, mayPerform }
 }
 
-/** Runs `attempt` with 0, 1, 2 … operations before the crash until it gets through. Gives how many there are. */
+/**
+ * Runs `attempt` with a crash after 0, 1, 2 … operations, until it completes. Returns the number of
+ * operations.
+ */
 function atEveryOperation(
   attempt: (count: number, crash: (disk: MemoryDisk) => void) => boolean,
 ): number {
@@ -53,7 +56,7 @@ function newDisk(): MemoryDisk {
 }
 
 describe('a crash between any two operations', () => {
-  it('of the log loses nothing that was called flushed, and leaves no hole', () => {
+  it('of the log loses nothing that was reported as flushed, and leaves no gap', () => {
     const operations = atEveryOperation((count, crash) => {
       const disk = newDisk()
       const { spent, mayPerform } = budget(count)
@@ -148,7 +151,7 @@ describe('a crash between any two operations', () => {
     expect(operations).toBeGreaterThan(5)
   })
 
-  it('of a snapshot that came by SNAP never mixes the new history with the former one, of which a newer snapshot exists', () => {
+  it('of a snapshot from SNAP never mixes the new history with a newer former snapshot', () => {
     atEveryOperation((count, crash) => {
       const disk = newDisk()
       for (const from of [1n, 5n, 9n]) logUp(disk, from, from + 3n, 2)
@@ -175,7 +178,7 @@ describe('a crash between any two operations', () => {
 
   for (const snapshots of [[3n, 7n, 11n], [3n], [1n], [7n]]) {
     for (const zxid of [1n, 2n, 4n, 6n]) {
-      it(`of a truncation to ${zxid} with snapshots at 0, ${snapshots.join(', ')} leaves a beginning of the history that is long enough`, () => {
+      it(`of a truncation to ${zxid} (snapshots 0, ${snapshots.join(', ')}) leaves a prefix`, () => {
         const operations = atEveryOperation((count, crash) => {
           const disk = newDisk()
           for (const from of [1n, 5n, 9n]) logUp(disk, from, from + 3n, 2)
@@ -204,7 +207,7 @@ describe('a crash between any two operations', () => {
 })
 
 describe('the history that a leader has replaced', () => {
-  /** Takes in a database by SNAP, as of `zxid`. */
+  /** Installs a database from SNAP at `zxid`. */
   function replaceWith(disk: MemoryDisk, zxid: bigint): string | null {
     const received = databaseAt(0n)
     received.lastProcessedZxid = zxid
@@ -215,7 +218,7 @@ describe('the history that a leader has replaced', () => {
     return done.former
   }
 
-  it('can be gone back to, even when the new snapshot has the name of an old one', () => {
+  it('can be restored, even if the new snapshot has the name of an old one', () => {
     for (const zxid of [4n, 9n]) {
       const disk = newDisk()
       logUp(disk, 1n, 4n)

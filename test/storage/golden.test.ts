@@ -117,7 +117,7 @@ describe('files written by ZooKeeper 3.8.0', () => {
     expect(again.hash()).toBe(database.hash())
   })
 
-  it('any changed byte of a snapshot is noticed', () => {
+  it('detects any changed byte of a snapshot', () => {
     const good = read('snapshot.0')
     for (let at = 0; at < good.length; at++) {
       const bad = good.slice()
@@ -125,12 +125,12 @@ describe('files written by ZooKeeper 3.8.0', () => {
       const reader = new SnapshotReader(newDatabase(), 'file')
       const reading = reader.push(bad)
       const verdict = reading.kind === 'more' ? reader.finish() : reading
-      // Version and dbid of the header and the texts behind the checksums are not looked at, but all of them are summed up but the last.
+      // The checksums cover every byte except the text after the last checksum.
       if (at < good.length - 5) expect(verdict.kind, `byte ${at}`).toBe('failed')
     }
   })
 
-  it('the empty snapshot is the one of the reference', () => {
+  it('writes the same empty snapshot as Java', () => {
     const bytes = read('snapshot.0')
     expect(bytes.length).toBe(457)
     expect(hexOf(bytes.slice(424 - 13, 424))).toBe(hexOf(fromHex('00000000b8a23b49 00000001 2f')))

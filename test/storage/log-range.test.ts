@@ -15,7 +15,7 @@ function diskWith(): MemoryDisk {
   return disk
 }
 
-/** Reads a range to its end, asking for more after each portion. */
+/** Reads a range to its end, asking for more after each chunk. */
 function read(disk: MemoryDisk, from: bigint, upTo: bigint, factor = 0): LogRangeEffect[] {
   const state: LogRangeState = newLogRange(from, upTo, factor)
   const effects: LogRangeEffect[] = runOnDisk(disk, logRange, state, { kind: 'start' })
@@ -46,18 +46,18 @@ describe('reading a range of the log', () => {
     })
   })
 
-  it('hands out one portion at a time', () => {
+  it('delivers one chunk at a time', () => {
     const effects = runOnDisk(diskWith(), logRange, newLogRange(3n, 11n, 0), { kind: 'start' })
     expect(zxids(effects)).toEqual([3n, 4n, 5n])
   })
 
-  it('passes over an empty log', () => {
+  it('skips an empty log', () => {
     const disk = diskWith()
     disk.put('log/log.7', new Uint8Array(0))
     expect(zxids(read(disk, 7n, 10n))).toEqual([7n, 8n, 9n, 10n])
   })
 
-  it('is of no use when the log begins later, is too long, or is damaged', () => {
+  it('is unusable if the log begins later, is too long, or is damaged', () => {
     expect(read(diskWith(), 2n, 5n)).toEqual([
       { kind: 'unusable', reason: 'the log begins with 0x3 only' },
     ])

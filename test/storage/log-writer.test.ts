@@ -34,7 +34,7 @@ const told = (effects: readonly TxnLogEffect[]) =>
   )
 
 describe('TxnLog', () => {
-  it('writes nothing before the turn ends, then everything at once with one sync, and only then says flushed', () => {
+  it('writes a turn’s transactions with one sync, and reports flushed only after it', () => {
     const log = newTxnLog(0n, logOptions)
     expect(append(log, 1n)).toEqual([])
     expect(append(log, 2n)).toEqual([])
@@ -87,7 +87,7 @@ describe('TxnLog', () => {
     expect(recoveredZxid(disk)).toBe(3n)
   })
 
-  it('after a reset a new file is begun, which replaces torn remains of the same name', () => {
+  it('starts a new file after a reset, replacing a torn file of the same name', () => {
     const disk = new MemoryDisk()
     disk.put('log/log.5', new Uint8Array(20_000).fill(0xee))
     logUp(disk, 5n, 6n)
@@ -95,14 +95,14 @@ describe('TxnLog', () => {
     expect(disk.get('log/log.5')?.at(-1)).toBe(0)
   })
 
-  it('refuses to go back, and to be reset while something is on its way', () => {
+  it('refuses an older zxid, and a reset while a batch is in flight', () => {
     const log = newTxnLog(4n, logOptions)
     expect(() => append(log, 4n)).toThrow('append of 0x4 after 0x4')
     append(log, 5n)
     expect(() => step(log, { kind: 'reset', lastZxid: 1n })).toThrow('on their way')
   })
 
-  it('a failure of the disk is passed on, whatever was asked', () => {
+  it('reports a failure of any disk operation', () => {
     const log = newTxnLog(0n, logOptions)
     append(log, 1n)
     turn(log)

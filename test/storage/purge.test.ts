@@ -12,7 +12,7 @@ const listing = (snapshots: readonly number[], logs: readonly number[]) =>
   }))
 
 describe('purging', () => {
-  it('keeps the newest snapshots and the logs that go on behind the oldest of them', () => {
+  it('keeps the newest snapshots, and the logs with records after the oldest of them', () => {
     const files = listing([1, 5, 10, 20, 30], [1, 4, 9, 12, 25])
     expect(purgeable(files, () => true, 3)).toEqual([
       'snap/snapshot.1',
@@ -24,7 +24,7 @@ describe('purging', () => {
     expect(purgeable(files, () => false, 3)).toEqual([])
   })
 
-  it('does not count snapshots that do not look whole, and deletes old ones of them too', () => {
+  it('does not count incomplete snapshots, and deletes the old ones', () => {
     const files = listing([1, 5, 10, 20, 30], [1, 4, 9, 12, 25])
     expect(purgeable(files, (name) => !/\.(14|5)$/.test(name), 3)).toEqual([])
     expect(purgeable(files, (name) => !/\.(14|1)$/.test(name), 3)).toEqual([
@@ -47,7 +47,7 @@ describe('purging', () => {
     ])
   })
 
-  it('deletes what a leader has replaced when that snapshot would go as well, and as many stay as are wanted', () => {
+  it('deletes replaced files once their replacement is old enough to be deleted', () => {
     const former = [replacedFile('log/log.50', 10n, 0), replacedFile('snap/snapshot.1', 10n, 0)]
     const purged = (...snapshots: number[]) =>
       purgeable(

@@ -23,7 +23,10 @@ import {
   wholeSnapshot,
 } from './support.ts'
 
-/** A disk with a snapshot after each of `snapshots` and the log 1..`to`, a new file after each snapshot. */
+/**
+ * A disk with a snapshot after each of `snapshots` and the log 1..`to`, a new file after each
+ * snapshot.
+ */
 function diskWith(to: bigint, ...snapshots: bigint[]): MemoryDisk {
   const disk = new MemoryDisk()
   const log = logUp(disk, 1n, 0n)
@@ -48,7 +51,7 @@ const failure = (disk: MemoryDisk) => {
 }
 
 describe('recovery', () => {
-  it('of nothing is an empty database, whose snapshot is on disk at once', () => {
+  it('of an empty folder gives an empty database, and persists its snapshot', () => {
     const disk = new MemoryDisk()
     expect(recover(disk)).toMatchObject({
       lastZxid: 0n,
@@ -83,7 +86,7 @@ describe('recovery', () => {
     )
   })
 
-  it('applies once what two files hold, as a Java server may leave them', () => {
+  it('applies a transaction once, even if two of Java’s log files hold it', () => {
     const disk = diskWith(9n, 0n)
     for (const [file, bytes] of filesOf(5n, 12n)) disk.put(file, bytes)
     const outcome = recover(disk)
@@ -104,7 +107,7 @@ describe('recovery', () => {
     }
   })
 
-  it('falls back to the next older snapshot when one is torn or corrupted, and nothing of it is left', () => {
+  it('falls back to an older snapshot if the newest is incomplete or damaged', () => {
     const expected = databaseAt(9n).hash()
     const bytes = wholeSnapshot(databaseAt(6n))
     for (let length = 0; length < bytes.length; length += 7) {
@@ -165,7 +168,7 @@ describe('recovery', () => {
     )
   })
 
-  it('names file and offset of a corrupted record, and does not look at files that it does not need', () => {
+  it('names the file and offset of a damaged record, and reads only the files it needs', () => {
     const disk = diskWith(9n, 0n, 6n)
     const old = disk.get('log/log.1') as Uint8Array
     const recent = disk.get('log/log.7') as Uint8Array
@@ -189,7 +192,7 @@ describe('recovery', () => {
     )
   })
 
-  it('goes on after a torn tail, which the next transaction replaces', () => {
+  it('continues after a torn tail, which the next transaction replaces', () => {
     const disk = diskWith(5n, 0n)
     const log = disk.get('log/log.1') as Uint8Array
     disk.put('log/log.1', log.slice(0, log.lastIndexOf(0x42) - 3))
@@ -198,7 +201,7 @@ describe('recovery', () => {
     expect(recoveredZxid(disk)).toBe(7n)
   })
 
-  it('deletes a newest log file that never got its header, since the next one may have another name (ZOOKEEPER-2332)', () => {
+  it('deletes a newest log that never got its header (ZOOKEEPER-2332)', () => {
     for (const length of [0, 7, 8192]) {
       const disk = diskWith(5n, 0n)
       disk.put('log/log.6', new Uint8Array(length))
@@ -207,7 +210,7 @@ describe('recovery', () => {
     }
   })
 
-  it('passes over an empty log that is no longer the newest, where the history goes on as if it had never been there', () => {
+  it('skips an older empty log if no transaction is missing', () => {
     for (const length of [0, 7]) {
       const disk = diskWith(9n, 0n, 6n)
       disk.put('log/log.4', new Uint8Array(length))
@@ -217,7 +220,7 @@ describe('recovery', () => {
     }
   })
 
-  it('refuses an empty log in whose place transactions are missing, as often as it is started', () => {
+  it('refuses, at every start, an empty log whose transactions are missing', () => {
     const disk = diskWith(9n, 0n, 6n)
     disk.put('log/log.7', new Uint8Array(0))
     disk.put('snap/snapshot.6', new Uint8Array(0))
@@ -252,7 +255,7 @@ describe('recovery', () => {
     expect(disk.names()).not.toContain('snap/unfinished.2')
   })
 
-  it('removes ephemeral nodes whose session is in no table, at the last zxid', () => {
+  it('removes ephemeral znodes whose session no longer exists', () => {
     const database = newDatabase()
     const disk = new MemoryDisk()
     disk.put('snap/snapshot.0', wholeSnapshot(database))
@@ -284,7 +287,7 @@ describe('recovery', () => {
     expect(notesOf(disk)).toContain('digest-mismatch')
   })
 
-  it('says that the disk failed', () => {
+  it('reports a failure of the disk', () => {
     const state = newRecovery(newDatabase(), 500)
     const now = { elapsed: 0, wall: 0 }
     recovery.step(state, { kind: 'start' }, now)
@@ -316,7 +319,10 @@ function notesOf(disk: MemoryDisk): string[] {
   return effects.flatMap((effect) => (effect.kind === 'note' ? [effect.name] : []))
 }
 
-/** A snapshot with the digest that another one states: the last 33 bytes are digest (20) and seal (13). */
+/**
+ * A snapshot with the digest that another one states: the last 33 bytes are digest (20) and seal
+ * (13).
+ */
 function withDigestOf(snapshot: Uint8Array, other: Uint8Array): Uint8Array {
   const bytes = new Uint8Array([
     ...snapshot.slice(0, -33),

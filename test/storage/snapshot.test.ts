@@ -22,8 +22,11 @@ const ACLS: readonly (readonly ACL[])[] = [
   [{ perms: 3, id: { scheme: 'digest', id: 'bob:x' } }],
 ]
 
-/** One wish of a client, as small numbers; {@link prepare} makes a transaction of it, or an error transaction where it cannot be. */
-interface Wish {
+/**
+ * One client request, as small numbers. {@link prepare} turns it into a transaction, or into an
+ * error transaction.
+ */
+interface ClientRequest {
   readonly kind: 'create' | 'delete' | 'setData' | 'setACL' | 'open' | 'close' | 'multi'
   readonly path: string
   readonly session: bigint
@@ -31,7 +34,7 @@ interface Wish {
   readonly ephemeral: boolean
 }
 
-const wish: fc.Arbitrary<Wish> = fc.record({
+const request: fc.Arbitrary<ClientRequest> = fc.record({
   kind: fc.constantFrom(
     'create',
     'create',
@@ -49,8 +52,11 @@ const wish: fc.Arbitrary<Wish> = fc.record({
   ephemeral: fc.boolean(),
 })
 
-/** What a leader makes of a wish: an idempotent transaction with absolute values. */
-function prepare(database: ZKDatabase, { kind, path, session, acl, ephemeral }: Wish): Transaction {
+/** Prepares a request as a leader does: an idempotent transaction with absolute values. */
+function prepare(
+  database: ZKDatabase,
+  { kind, path, session, acl, ephemeral }: ClientRequest,
+): Transaction {
   const zxid = database.lastProcessedZxid + 1n
   const txn = (): Txn => {
     const node = database.tree.getNode(path)
@@ -102,11 +108,14 @@ function prepare(database: ZKDatabase, { kind, path, session, acl, ephemeral }: 
   }
 }
 
-/** Grants the wishes to a new database. */
-function grant(wishes: readonly Wish[]): { database: ZKDatabase; history: Uint8Array[] } {
+/** Applies the requests to a new database. */
+function grant(requests: readonly ClientRequest[]): {
+  database: ZKDatabase
+  history: Uint8Array[]
+} {
   const database = newDatabase()
   const history: Uint8Array[] = []
-  for (const each of wishes) {
+  for (const each of requests) {
     const transaction = prepare(database, each)
     history.push(encodeTransaction(transaction))
     database.apply(transaction)
@@ -115,19 +124,22 @@ function grant(wishes: readonly Wish[]): { database: ZKDatabase; history: Uint8A
 }
 
 function restore(
-  pieces: readonly Uint8Array[],
+  chunks: readonly Uint8Array[],
   form: 'file' | 'stream',
 ): { database: ZKDatabase; reader: SnapshotReader } {
   const database = newDatabase()
   const reader = new SnapshotReader(database, form)
   let reading = reader.push(new Uint8Array(0))
-  for (const piece of pieces) if (reading.kind === 'more') reading = reader.push(piece)
+  for (const chunk of chunks) if (reading.kind === 'more') reading = reader.push(chunk)
   if (reading.kind === 'more' && form === 'file') reading = reader.finish()
   if (reading.kind !== 'done') throw new Error(JSON.stringify(reading))
   return { database, reader }
 }
 
-/** Begins a snapshot after `start` transactions and applies one more before the pieces that `schedule` names. */
+/**
+ * Begins a snapshot after `start` transactions and applies one more before the chunks that
+ * `schedule` names.
+ */
 function fuzzy(
   history: readonly Uint8Array[],
   start: number,
@@ -137,24 +149,24 @@ function fuzzy(
   const database = newDatabase()
   for (const bytes of history.slice(0, start)) database.apply(decodeTransaction(bytes))
   const serializer = new SnapshotSerializer(database, form, 1)
-  const pieces: Uint8Array[] = []
+  const chunks: Uint8Array[] = []
   let next = start
-  for (let piece = serializer.next(), i = 0; piece !== null; piece = serializer.next(), i++) {
-    pieces.push(piece)
+  for (let chunk = serializer.next(), i = 0; chunk !== null; chunk = serializer.next(), i++) {
+    chunks.push(chunk)
     for (const at of schedule)
       if (at === i && next < history.length)
         database.apply(decodeTransaction(history[next++] as Uint8Array))
   }
-  return pieces
+  return chunks
 }
 
 function replayed(
-  pieces: readonly Uint8Array[],
+  chunks: readonly Uint8Array[],
   form: 'file' | 'stream',
   history: readonly Uint8Array[],
   start: number,
 ): string {
-  const { database, reader } = restore(pieces, form)
+  const { database, reader } = restore(chunks, form)
   for (const bytes of history.slice(start)) {
     const transaction = decodeTransaction(bytes)
     database.apply(transaction)
@@ -166,21 +178,21 @@ function replayed(
 }
 
 describe('snapshots', () => {
-  it('are read back as they were, from a file and from a stream, in pieces of any length', () => {
+  it('are read back as they were, from a file and from a stream, in chunks of any length', () => {
     fc.assert(
       fc.property(
-        fc.array(wish, { maxLength: 30 }),
+        fc.array(request, { maxLength: 30 }),
         fc.constantFrom('file' as const, 'stream' as const),
         fc.integer({ min: 1, max: 100 }),
-        (wishes, form, length) => {
-          const { database } = grant(wishes)
-          const whole = concatBytes(fuzzy(grant(wishes).history, wishes.length, [], form))
-          const pieces = Array.from({ length: Math.ceil(whole.length / length) }, (_, i) =>
+        (requests, form, length) => {
+          const { database } = grant(requests)
+          const whole = concatBytes(fuzzy(grant(requests).history, requests.length, [], form))
+          const chunks = Array.from({ length: Math.ceil(whole.length / length) }, (_, i) =>
             whole.slice(i * length, (i + 1) * length),
           )
-          const again = restore(pieces, form)
+          const again = restore(chunks, form)
           expect(again.database.hash()).toBe(database.hash())
-          if (form === 'file' && wishes.length > 0)
+          if (form === 'file' && requests.length > 0)
             expect(again.reader.digest).toEqual({
               zxid: database.lastProcessedZxid,
               digest: database.tree.digest,
@@ -194,23 +206,29 @@ describe('snapshots', () => {
   it('that are written while transactions go on give the same database after the replay', () => {
     fc.assert(
       fc.property(
-        fc.array(wish, { minLength: 5, maxLength: 25 }),
+        fc.array(request, { minLength: 5, maxLength: 25 }),
         fc.nat(),
         fc.array(fc.nat(12), { maxLength: 12 }),
         fc.constantFrom('file' as const, 'stream' as const),
-        (wishes, begin, schedule, form) => {
+        (requests, begin, schedule, form) => {
           const open = SESSIONS.map(
-            (session): Wish => ({ kind: 'open', path: '/', session, acl: [], ephemeral: false }),
+            (session): ClientRequest => ({
+              kind: 'open',
+              path: '/',
+              session,
+              acl: [],
+              ephemeral: false,
+            }),
           )
-          const { database, history } = grant([...open, ...wishes])
+          const { database, history } = grant([...open, ...requests])
           const start = begin % (history.length + 1)
-          const pieces = fuzzy(
+          const chunks = fuzzy(
             history,
             start,
             schedule.sort((a, b) => a - b),
             form,
           )
-          expect(replayed(pieces, form, history, start)).toBe(database.hash())
+          expect(replayed(chunks, form, history, start)).toBe(database.hash())
         },
       ),
       { numRuns: 1500 },
@@ -218,7 +236,12 @@ describe('snapshots', () => {
   })
 
   it('ZOOKEEPER-3125, -3145, -3249, -3306: every moment of every short history', () => {
-    const of = (kind: Wish['kind'], path: string, ephemeral = false, acl = 0): Wish => ({
+    const of = (
+      kind: ClientRequest['kind'],
+      path: string,
+      ephemeral = false,
+      acl = 0,
+    ): ClientRequest => ({
       kind,
       path,
       session: 0x10n,
@@ -253,7 +276,7 @@ describe('snapshots', () => {
     }
   })
 
-  it('a stream ends exactly behind its signature, and what follows is left over', () => {
+  it('a stream ends right after its signature, and later bytes are left over', () => {
     const { database } = grant([
       { kind: 'open', path: '/', session: 0x10n, acl: [], ephemeral: false },
     ])
@@ -267,7 +290,7 @@ describe('snapshots', () => {
     })
   })
 
-  it('a stream that is none fails without an exception', () => {
+  it('an invalid stream fails without an exception', () => {
     const stream = new SnapshotSerializer(newDatabase(), 'stream').next() as Uint8Array
     const signature = stream.slice()
     signature.set([0x42, 0x43], stream.length - 10)
@@ -296,7 +319,7 @@ describe('snapshots', () => {
 })
 
 describe('a snapshot of a tree that grows fast', () => {
-  it('has every znode that was there at its start, whatever its zxid, and only the first 1000 of the later ones', () => {
+  it('has all znodes that existed at its start, and only the first 1000 later ones', () => {
     const [database, copy] = [newDatabase(), newDatabase()]
     const create = (path: string, zxid: bigint) =>
       database.tree.createNode(path, null, OPEN_ACL_UNSAFE, 0n, -1, zxid, 0n)
@@ -305,8 +328,8 @@ describe('a snapshot of a tree that grows fast', () => {
     const reader = new SnapshotReader(copy, 'stream')
     for (let i = 0; i < 2; i++) reader.push(serializer.next() as Uint8Array)
     for (let i = 0; i < 3000; i++) create(`/a/${i}`, BigInt(i))
-    for (let piece = serializer.next(); piece !== null; piece = serializer.next())
-      reader.push(piece)
+    for (let chunk = serializer.next(); chunk !== null; chunk = serializer.next())
+      reader.push(chunk)
     expect(copy.tree.getNode('/a')?.children?.size).toBe(1000)
   })
 })

@@ -25,7 +25,10 @@ function create(zxid: bigint, data: Uint8Array, time = 1000n): Uint8Array {
   })
 }
 
-/** An empty tree, and a log with a batch for each of `batches`, whose transactions are numbered from 1 on. Gives where each batch ends. */
+/**
+ * An empty tree and a log with these batches, numbered from zxid 1. Also returns the end offset of
+ * each batch.
+ */
 function diskWith(...batches: readonly Uint8Array[][]): { disk: MemoryDisk; ends: number[] } {
   const disk = new MemoryDisk()
   disk.put('snap/snapshot.0', wholeSnapshot(databaseAt(0n)))
@@ -66,7 +69,7 @@ function lastItem(file: Uint8Array): string {
 const filled = (length: number) => new Uint8Array(length).fill(0x78)
 
 describe('sectors that never reached the disk', () => {
-  it('wherever they are in the last batch, cost nothing that was acknowledged, and every later start is sound', () => {
+  it('lose no acknowledged write, wherever they are in the last batch', () => {
     const lengths = fc.array(fc.integer({ min: 0, max: 6000 }), { minLength: 1, maxLength: 5 })
     fc.assert(
       fc.property(
@@ -102,7 +105,7 @@ describe('sectors that never reached the disk', () => {
     )
   })
 
-  it('may be more than one piece of the file that is read at a time', () => {
+  it('may span several chunks of the file', () => {
     const { disk, ends } = diskWith(
       [create(1n, filled(10))],
       [create(2n, filled(900_000)), create(3n, filled(900_000)), create(4n, filled(10))],
@@ -142,7 +145,7 @@ describe('a record that was whole and is damaged', () => {
     }
   })
 
-  it('is not taken for a torn one when the file has lost its beginning, and more follows than one batch can hold', () => {
+  it('is not taken for a torn one if the file’s start is lost and several batches follow', () => {
     for (const [later, refused] of [
       [LONGEST_SYNC, false],
       [LONGEST_SYNC + 1, true],

@@ -30,7 +30,7 @@ const cut = (disk: MemoryDisk, zxid: bigint): TruncateEffect | undefined =>
   runOnDisk(disk, truncate, newTruncate(zxid), { kind: 'start' }).at(-1)
 
 describe('truncation', () => {
-  it('to any transaction leaves the history up to it, and writing can go on (ZOOKEEPER-1489, -1156)', () => {
+  it('keeps the history up to the zxid, and writing can continue (ZOOKEEPER-1489, -1156)', () => {
     for (let zxid = 1n; zxid <= 12n; zxid++) {
       const disk = diskWith(0n)
       expect(cut(disk, zxid)).toEqual({ kind: 'truncated', zxid })
@@ -46,7 +46,7 @@ describe('truncation', () => {
     }
   })
 
-  it('deletes the snapshots of what is cut off (ZOOKEEPER-4837)', () => {
+  it('deletes snapshots that contain truncated transactions (ZOOKEEPER-4837)', () => {
     const disk = diskWith(0n, 3n, 6n, 11n)
     cut(disk, 6n)
     expect(disk.names()).toEqual([
@@ -70,7 +70,7 @@ describe('truncation', () => {
     }
   })
 
-  it('needs a snapshot to begin with that looks whole', () => {
+  it('needs a complete snapshot at or before the zxid', () => {
     const disk = diskWith(8n)
     expect(cut(disk, 6n)).toEqual({
       kind: 'failed',
@@ -93,14 +93,14 @@ describe('truncation', () => {
     expect(recoveredZxid(disk)).toBe(8n)
   })
 
-  it('does not look for the cut in an empty log', () => {
+  it('does not search an empty log', () => {
     const disk = diskWith(0n)
     disk.put('log/log.7', new Uint8Array(0))
     expect(cut(disk, 8n)).toEqual({ kind: 'truncated', zxid: 8n })
     expect(recoveredZxid(disk)).toBe(8n)
   })
 
-  it('passes on damage in the log, and a failure of the disk as what it is', () => {
+  it('distinguishes a damaged log from a failure of the disk', () => {
     const disk = diskWith(0n)
     const bytes = disk.get('log/log.5') as Uint8Array
     bytes[40] = 0xff

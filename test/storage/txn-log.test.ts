@@ -27,8 +27,8 @@ const SECOND = fromHex(`
   00000002 000000010706f897
   42`)
 
-/** All items of a file that comes in pieces of `pieceLength` bytes, up to its end or damage. */
-function readAll(bytes: Uint8Array, newest = true, pieceLength = 1 << 20): LogItem[] {
+/** All items of a file that comes in chunks of `chunkLength` bytes, up to its end or damage. */
+function readAll(bytes: Uint8Array, newest = true, chunkLength = 1 << 20): LogItem[] {
   const reader = new LogReader('log/log.1', newest)
   const items: LogItem[] = []
   let at = 0
@@ -37,8 +37,8 @@ function readAll(bytes: Uint8Array, newest = true, pieceLength = 1 << 20): LogIt
     if (item.kind !== 'more') items.push(item)
     if (item.kind !== 'more' && item.kind !== 'record') return items
     if (item.kind !== 'more') continue
-    reader.push(bytes.subarray(at, at + pieceLength))
-    at += pieceLength
+    reader.push(bytes.subarray(at, at + chunkLength))
+    at += chunkLength
     if (at >= bytes.length) reader.finish()
   }
 }
@@ -48,7 +48,7 @@ const zxids = (items: LogItem[]) =>
 const last = (items: LogItem[]) => items.at(-1)
 
 describe('log records', () => {
-  it('are the bytes of the reference', () => {
+  it('match the bytes that Java writes', () => {
     expect(header).toEqual(fromHex('5a4b4c47 00000002 0000000000000000'))
     const clientId = 0x0100000ecf010000n
     const session = encodeTransaction({
@@ -72,10 +72,10 @@ describe('log records', () => {
     expect(encodeLogRecord(create)).toEqual(SECOND)
   })
 
-  it('are read back, however the file is cut into pieces, with the offsets of their ends', () => {
+  it('are read back with their end offsets, however the file is split into chunks', () => {
     const file = concatBytes([header, FIRST, SECOND, new Uint8Array(100)])
-    for (let pieceLength = 1; pieceLength <= file.length; pieceLength++) {
-      const items = readAll(file, true, pieceLength)
+    for (let chunkLength = 1; chunkLength <= file.length; chunkLength++) {
+      const items = readAll(file, true, chunkLength)
       expect(
         items.map((item) => (item.kind === 'record' ? [item.zxid, item.end] : item.kind)),
       ).toEqual([[1n, 16 + FIRST.length], [2n, 16 + FIRST.length + SECOND.length], 'end'])
@@ -93,14 +93,14 @@ describe('log records', () => {
         fc.array(fc.string({ maxLength: 40 }), { maxLength: 8 }),
         fc.integer({ min: 0, max: 40 }),
         fc.integer({ min: 1, max: 64 }),
-        (names, padding, piece) => {
+        (names, padding, chunk) => {
           const txns = names.map((name, i) =>
             encoded(BigInt(i + 1), { kind: 'delete', path: `/${name}` }),
           )
           const items = readAll(
             concatBytes([header, ...txns.map(encodeLogRecord), new Uint8Array(padding)]),
             true,
-            piece,
+            chunk,
           )
           expect(items.flatMap((item) => (item.kind === 'record' ? [item.bytes] : []))).toEqual(
             txns,
@@ -123,7 +123,7 @@ describe('damage', () => {
     return bytes
   }
 
-  it('a newest file cut at any byte holds a prefix of the records', () => {
+  it('a newest file truncated at any byte holds a prefix of the records', () => {
     for (let length = 0; length <= file.length; length++) {
       const items = readAll(file.slice(0, length))
       expect(last(items), `length ${length}`).toEqual({ kind: length < 16 ? 'unwritten' : 'end' })
@@ -142,7 +142,7 @@ describe('damage', () => {
     }
   })
 
-  it('a checksum that does not fit a record with its end mark is fatal, in the last record too, and is named', () => {
+  it('rejects a complete record with a wrong checksum, even the last one', () => {
     for (let at = lastStart + 12; at < file.length - 1; at++) {
       const items = readAll(changed((bytes) => bytes.set([(bytes[at] as number) ^ 0x10], at)))
       expect(last(items)).toEqual({
@@ -180,7 +180,7 @@ describe('damage', () => {
     expect(last(readAll(new Uint8Array(8192), false))?.kind).toBe('damaged')
   })
 
-  it('another magic number is fatal', () => {
+  it('rejects a log with the wrong magic number', () => {
     const items = readAll(changed((bytes) => bytes.set([0x5b], 0)))
     expect(items).toEqual([
       {

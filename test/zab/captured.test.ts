@@ -1,4 +1,4 @@
-/** Exchanges captured between Java servers, spoken by our machines, byte for byte. */
+/** Our machines reproduce, byte for byte, exchanges that were captured between Java servers. */
 import { expect, test } from 'vitest'
 import { encode } from '../../src/jute/index.ts'
 import { fromHex, hexOf, utf8 } from '../../src/kernel/index.ts'
@@ -16,7 +16,10 @@ import { ensembleOf, TICK } from './machines.ts'
 
 const TEXT = 'server.1=s1:2888:3888:participant\nversion=0'
 
-/** Leader 2 and follower 1, whose disks answer at once. Every packet is recorded as its bytes on the wire. */
+/**
+ * Leader 2 and follower 1, whose disks answer at once. Every packet is recorded as its bytes on the
+ * wire.
+ */
 class Exchange {
   readonly lines: string[] = []
   private readonly committedLog = new CommittedLog()
@@ -90,7 +93,10 @@ class Exchange {
   }
 }
 
-/** A line of a capture, `1→L ACK 100000000 [hex]`, as bytes: type, zxid, data (null without brackets), null authinfo. */
+/**
+ * A line of a capture, `1→L ACK 100000000 [hex]`, as bytes: type, zxid, data (null without
+ * brackets), null authinfo.
+ */
 function bytesOf(line: string): string {
   const [, way, kind, zxid, data] = /^(\S+) (\S+) +(\S+)(?: +\[(.*)\])?$/.exec(line) as unknown as [
     string,
@@ -105,7 +111,10 @@ function bytesOf(line: string): string {
       .padStart(bits / 4, '0')
   const bare = data?.replace(/\s/g, '')
   const buffer = bare === undefined ? 'ffffffff' : number(BigInt(bare.length / 2), 32) + bare
-  return `${way} ${number(BigInt(PacketType[kind]), 32)}${number(zxid === '-1' ? -1n : BigInt(`0x${zxid}`), 64)}${buffer}ffffffff`
+  return (
+    `${way} ` +
+    `${number(BigInt(PacketType[kind]), 32)}${number(zxid === '-1' ? -1n : BigInt(`0x${zxid}`), 64)}${buffer}ffffffff`
+  )
 }
 
 test('first start', () => {
@@ -132,7 +141,8 @@ test('a session through follower 1: a write, a sync, a renewed session', () => {
   exchange.lines.length = 0
   const session = 0x01000009998c0000n
   const record =
-    '01000009998c0000 00000000 0000000100000001 000001a1f84e78fd fffffff6 00001f40 00000002 0000000051c6d660'
+    '01000009998c0000 00000000 0000000100000001 000001a1f84e78fd fffffff6 00001f40 00000002 ' +
+    '0000000051c6d660'
   exchange.atLearner({
     kind: 'request',
     request: { sessionId: session, cxid: 0, type: -10, payload: fromHex('00001f40') },

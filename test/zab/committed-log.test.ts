@@ -47,7 +47,7 @@ test.each([
   expect(() => log.add(txn(zxid))).toThrow(AssertionError)
 })
 
-test('a clone goes its own way; equal logs have equal hashes', () => {
+test('a clone is independent, and equal logs have equal hashes', () => {
   const log = new CommittedLog()
   log.add(txn(1n))
   const copy = log.clone()

@@ -1,4 +1,7 @@
-/** Historical faults of ZooKeeper as schedules of the small world: three servers, epoch 1 led by server 2, one write everywhere. */
+/**
+ * Historical bugs of ZooKeeper as schedules of the small world: three servers, epoch 1 led by
+ * server 2, and one write on all servers.
+ */
 import { expect, test } from 'vitest'
 import { type Server, sameHistory, World } from './world.ts'
 
@@ -9,7 +12,10 @@ interface Story {
   readonly c: Server
 }
 
-/** B leads epoch 1 and ⟨1.1⟩ is committed everywhere; then C goes down and ⟨1.2⟩ is committed by A and B. */
+/**
+ * B leads epoch 1 and ⟨1.1⟩ is committed everywhere; then C goes down and ⟨1.2⟩ is committed by A
+ * and B.
+ */
 function missedByC(): Story {
   const world = new World(1n, { voters: 3 })
   const [a, b, c] = world.servers as [Server, Server, Server]
@@ -40,7 +46,7 @@ function until(world: World, what: string, condition: () => boolean): void {
   }
 }
 
-test('known bugs 1 to 3 (ZOOKEEPER-4643, 4646, 3911): C crashes at every step of its synchronization, and never forgets what it has acked', () => {
+test('ZOOKEEPER-4643, 4646, 3911: C crashes at every step of syncing and keeps what it acked', () => {
   for (let steps = 0; ; steps++) {
     const story = missedByC()
     const { world, a, b, c } = story
@@ -65,7 +71,7 @@ test('known bugs 1 to 3 (ZOOKEEPER-4643, 4646, 3911): C crashes at every step of
   }
 })
 
-test('known bug 6 (ZOOKEEPER-5094): C is cut off at every step of TRUNC and what follows, and its memory is its disk', () => {
+test('ZOOKEEPER-5094: C is disconnected at every step of TRUNC, and its memory matches its disk', () => {
   for (let steps = 0; ; steps++) {
     const world = new World(2n, { voters: 3 })
     const [a, b, c] = world.servers as [Server, Server, Server]
@@ -73,7 +79,7 @@ test('known bug 6 (ZOOKEEPER-5094): C is cut off at every step of TRUNC and what
     world.settle()
     world.write(c)
     world.settle()
-    // ⟨1.2⟩ reaches nobody else.
+    // ⟨1.2⟩ reaches no other server.
     for (const link of [...world.links]) world.cut(link)
     while (world.noticeCut());
     world.write(c)
@@ -102,7 +108,7 @@ test('known bug 6 (ZOOKEEPER-5094): C is cut off at every step of TRUNC and what
   }
 })
 
-test('known bug 7 (ZOOKEEPER-3642): C is cut off at every step of SNAP, and its memory is its disk', () => {
+test('ZOOKEEPER-3642: C is disconnected at every step of SNAP, and its memory matches its disk', () => {
   for (let steps = 0; ; steps++) {
     const { world, a, b, c } = missedByC()
     world.crash(a)
@@ -132,7 +138,7 @@ test('known bug 7 (ZOOKEEPER-3642): C is cut off at every step of SNAP, and its 
   }
 })
 
-test('known bug 10 (ZOOKEEPER-2845): the old leader does not forget its own uncommitted proposal; it is truncated', () => {
+test('ZOOKEEPER-2845: the old leader reports its uncommitted proposal, which is then truncated', () => {
   const world = new World(3n, { voters: 3 })
   const [a, b, c] = world.servers as [Server, Server, Server]
   world.elect(a, [b, c])

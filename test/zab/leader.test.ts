@@ -7,7 +7,7 @@ import { ackEpoch, LeaderBench, learnerInfo, packet, TICK } from './machines.ts'
 const E1 = 0x100000000n
 
 describe('discovery', () => {
-  test('the epoch is above everything reported, and on the own disk before anybody hears of it (known bug 25)', () => {
+  test('picks an epoch above all reports, and persists it before sending it (known bug 25)', () => {
     const leader = new LeaderBench(3, [], { accepted: 3n, current: 3n })
     expect(leader.on(leader.lead)).toEqual(['halfTick in 50', 'initLimit in 1000'])
     expect(leader.connect(2, 2n, 7n)).toEqual(['acceptedEpoch = 8', 'initLimit in 1000'])
@@ -19,7 +19,7 @@ describe('discovery', () => {
     expect(leader.connect(4, 4n, 1n)).toEqual(['4: LEADERINFO 0x800000000'])
   })
 
-  test('known bug 26 (ZOOKEEPER-1343): the second to report the same epoch raises the proposal no further, but is above it', () => {
+  test('known bug 26 (ZOOKEEPER-1343): picks an epoch above one that two servers report', () => {
     const leader = new LeaderBench(5, [], { accepted: 3n, current: 3n })
     leader.on(leader.lead)
     leader.connect(2, 2n, 4n)
@@ -41,13 +41,13 @@ describe('discovery', () => {
     expect(leader.state.zabState).toBe('SYNCHRONIZATION')
   })
 
-  test('a server with a vote that follows as an observer is not counted: it owes nobody durability', () => {
+  test('does not count a voter that follows as an observer', () => {
     const leader = new LeaderBench()
     leader.on(leader.lead)
     expect(leader.connect(2, 2n, 0n, 'OBSERVERINFO')).toEqual([])
   })
 
-  test('an epoch promised before (-1) is no vote; a learner that is ahead is turned away', () => {
+  test('does not count a repeated promise (-1), and turns away a learner that is ahead', () => {
     const leader = new LeaderBench(3, [E1 + 1n], { accepted: 1n, current: 1n })
     leader.on(leader.lead)
     leader.connect(2, 2n, 1n)
@@ -72,7 +72,7 @@ describe('discovery', () => {
     ])
   })
 
-  test('a voter that has promised a later epoch ends this reign, so that the next epoch is one for all', () => {
+  test('steps down for a voter that has promised a later epoch', () => {
     const leader = new LeaderBench(3, [E1 + 1n], { accepted: 1n, current: 1n }).serve()
     const turnedAway = 'close 3: it has promised epoch 0x8, and this is epoch 0x2'
     expect(leader.connect(3, 3n, 8n)).toEqual([turnedAway])
@@ -91,7 +91,7 @@ describe('discovery', () => {
     )
   })
 
-  test('known bug 35 (ZOOKEEPER-1191): whoever is faster than the leader is not missed', () => {
+  test('known bug 35 (ZOOKEEPER-1191): counts a learner that reports before the leader', () => {
     const leader = new LeaderBench()
     expect(leader.connect(2, 2n, 0n)).toEqual([])
     expect(leader.on(leader.lead)).toContain('acceptedEpoch = 1')
@@ -106,7 +106,7 @@ describe('discovery', () => {
     expect(leader.written('currentEpoch')).toEqual(['no initLimit', 'serve', '2: UPTODATE -1'])
   })
 
-  test('without a quorum in initLimit the leader gives up, whatever it waits for', () => {
+  test('steps down without a quorum within initLimit, in every phase', () => {
     const reasons = [
       (leader: LeaderBench) => void leader,
       (leader: LeaderBench) => void leader.connect(2, 2n, 0n),
@@ -130,7 +130,7 @@ describe('discovery', () => {
     ])
   })
 
-  test('known bug 19 (ZOOKEEPER-790): the epoch’s start is no position before a quorum has acked NEWLEADER', () => {
+  test('ZOOKEEPER-790: enters the epoch only once a quorum has acked NEWLEADER', () => {
     const leader = new LeaderBench(3, [E1 + 1n], { accepted: 1n, current: 1n })
     leader.on(leader.lead)
     leader.connect(2, 2n, 1n)
@@ -143,8 +143,8 @@ describe('discovery', () => {
   })
 })
 
-describe('synchronization joins the broadcast without a seam (known bug 14)', () => {
-  test('committed but unapplied ones with COMMIT, outstanding ones without, then everything to come', () => {
+describe('synchronization joins the broadcast without a gap (known bug 14)', () => {
+  test('sends committed transactions with COMMIT, outstanding ones without, then the rest', () => {
     const leader = new LeaderBench().serve()
     for (const zxid of [E1 + 1n, E1 + 2n, E1 + 3n]) leader.propose(zxid)
     leader.on({ kind: 'flushed', upTo: E1 + 3n })
@@ -185,7 +185,7 @@ describe('synchronization joins the broadcast without a seam (known bug 14)', ()
     },
   )
 
-  test('known bug 20 (ZOOKEEPER-1551): an observer gets no outstanding proposal, and INFORM when it is committed', () => {
+  test('ZOOKEEPER-1551: an observer gets no outstanding proposal, only its INFORM', () => {
     const leader = new LeaderBench(3, [], { accepted: 0n, current: 0n }, 1).serve()
     leader.propose(E1 + 1n)
     expect(leader.join(4, 4n, 0n, 'OBSERVERINFO')).toEqual([
@@ -202,7 +202,7 @@ describe('synchronization joins the broadcast without a seam (known bug 14)', ()
     ])
   })
 
-  test('known bug 4 (ZOOKEEPER-4785): an ack of a proposal is not the ack of NEWLEADER, and counts only after it', () => {
+  test('ZOOKEEPER-4785: an ack of a proposal counts only after the ack of NEWLEADER', () => {
     const leader = new LeaderBench(5).serve()
     leader.propose(E1 + 1n)
     leader.on({ kind: 'flushed', upTo: E1 + 1n })
@@ -217,7 +217,7 @@ describe('synchronization joins the broadcast without a seam (known bug 14)', ()
     ])
   })
 
-  test('known bug 50 f: a reconnecting follower keeps the outstanding proposal that it has logged, and it counts again', () => {
+  test('known bug 50 f: a reconnecting follower keeps its logged proposal, which counts again', () => {
     const leader = new LeaderBench().serve()
     leader.propose(E1 + 1n)
     leader.propose(E1 + 2n)
@@ -236,7 +236,7 @@ describe('synchronization joins the broadcast without a seam (known bug 14)', ()
     ])
   })
 
-  test('nobody serves clients a proposal that is still outstanding', () => {
+  test('no learner serves clients a proposal that is still outstanding', () => {
     const leader = new LeaderBench().serve()
     leader.propose(E1 + 1n)
     leader.on({ kind: 'learnerClosed', connection: 2 })
@@ -318,7 +318,7 @@ describe('broadcast', () => {
     ])
   })
 
-  test('known bug 45 (ZOOKEEPER-1277): the last counter is never proposed; leadership ends with what was logged', () => {
+  test('ZOOKEEPER-1277: steps down instead of proposing the last counter value', () => {
     const leader = new LeaderBench(3).serve()
     leader.state.lastProposed = 0x1fffffffcn
     expect(leader.propose(0x1fffffffdn)).toContain('append 0x1fffffffd')
@@ -331,7 +331,7 @@ describe('broadcast', () => {
     expect(leader.propose(0x200000000n)).toEqual([])
   })
 
-  test('a proposal out of order is a bug of ours', () => {
+  test('asserts that proposals come in order', () => {
     expect(() => new LeaderBench(3).serve().propose(E1 + 2n)).toThrow(AssertionError)
   })
 })
@@ -339,7 +339,7 @@ describe('broadcast', () => {
 describe('liveness', () => {
   const halfTick = { kind: 'timeout', timer: 'halfTick' } as const
 
-  /** Lets half ticks pass; `heard` says which learners answer each ping. */
+  /** Lets half ticks pass. `heard` lists the learners that answer each ping. */
   function pass(leader: LeaderBench, halfTicks: number, heard: readonly number[]): string[] {
     const effects: string[] = []
     for (let i = 0; i < halfTicks; i++) {
@@ -372,7 +372,7 @@ describe('liveness', () => {
     )
   })
 
-  test('a follower that is silent for syncLimit ticks is no follower', () => {
+  test('drops a follower that is silent for syncLimit ticks', () => {
     const leader = new LeaderBench(3).serve()
     expect(pass(leader, 20, [2]).every((effect) => effect.startsWith('2: PING'))).toBe(true)
     const effects = pass(leader, 12, [])
@@ -387,7 +387,7 @@ describe('liveness', () => {
     expect(pass(leader, 1, [2])).toContain('close 2: a proposal is unacked for 550 ms')
   })
 
-  test('a connection that never says who it is is closed after initLimit', () => {
+  test('closes a connection that sends no FOLLOWERINFO within initLimit', () => {
     const leader = new LeaderBench(3).serve()
     leader.on({ kind: 'learnerConnected', connection: 9 })
     const effects = pass(leader, 21, [2])
@@ -395,7 +395,7 @@ describe('liveness', () => {
   })
 })
 
-describe('a learner that misbehaves costs its own connection', () => {
+describe('a learner that misbehaves loses only its own connection', () => {
   const close = (reason: string) => [`close 9: ${reason}`]
 
   test.each([
@@ -450,7 +450,7 @@ describe('a learner that misbehaves costs its own connection', () => {
     }
   })
 
-  test('what a leader does not expect from a serving learner is ignored', () => {
+  test('ignores unexpected packets from a serving learner', () => {
     const leader = new LeaderBench().serve()
     expect(leader.from(2, packet('NEWLEADER', 0n))).toEqual([])
     expect(leader.from(2, { ...quorumPacket('ACK', 0n), kind: 'UNKNOWN' })).toEqual([])

@@ -33,7 +33,7 @@ describe('discovery', () => {
     expect(learner.on({ kind: 'connected' })).toEqual([])
   })
 
-  test('promises the epoch on disk before it says so', () => {
+  test('persists the epoch before it sends ACKEPOCH', () => {
     const learner = new LearnerBench()
     learner.on(follow)
     expect(learner.on({ kind: 'connected' })).toEqual(['FOLLOWERINFO 0x100000000'])
@@ -79,7 +79,7 @@ describe('discovery', () => {
 })
 
 describe('synchronization', () => {
-  test('known bugs 1 to 3 (ZOOKEEPER-4643, 4646, 3911): history on disk, then currentEpoch on disk, then the ACK', () => {
+  test('ZOOKEEPER-4643, 4646, 3911: persists the history, then currentEpoch, then sends the ACK', () => {
     const learner = new LearnerBench()
     learner.register(E1 + 1n)
     expect(learner.receive('DIFF', E1 + 3n)).toEqual([])
@@ -100,7 +100,7 @@ describe('synchronization', () => {
     expect(learner.receive('UPTODATE', -1n)).toEqual(['ACK 0x200000000', 'serve'])
   })
 
-  test('nothing is acked one by one before NEWLEADER is (ZOOKEEPER-4785)', () => {
+  test('acks no proposal before NEWLEADER (ZOOKEEPER-4785)', () => {
     const learner = new LearnerBench()
     learner.register(E1 + 1n)
     learner.receive('DIFF', E1 + 2n)
@@ -151,7 +151,7 @@ describe('synchronization', () => {
     )
   })
 
-  test('a cut needs no snapshot: it is durable, and what follows is logged', () => {
+  test('takes no snapshot after TRUNC, and logs what follows', () => {
     const learner = new LearnerBench()
     learner.register(E1 + 9n)
     expect(learner.receive('TRUNC', E1 + 1n)).toEqual(['truncate 0x100000001'])
@@ -160,14 +160,15 @@ describe('synchronization', () => {
     expect(learner.on({ kind: 'flushed', upTo: E1 + 2n })).toEqual(['currentEpoch = 2'])
   })
 
-  test('a snapshot is made whole, then it is on disk, before what follows it and before the epoch', () => {
+  test('completes a fuzzy snapshot, and persists it before later commits and the epoch', () => {
     const learner = new LearnerBench()
     learner.register(E1 + 1n)
     expect(learner.receive('SNAP', E1 + 7n)).toEqual(['receiveSnapshot 0x100000007'])
     expect(learner.on({ kind: 'snapshotInstalled' })).toEqual([])
     // A Java leader may repeat what the snapshot holds.
     expect(learner.receiveCommitted(E1 + 7n)).toEqual([])
-    // What was committed while the snapshot was on its way makes the database whole, and is not collected.
+    // What was committed while the snapshot was on its way makes the database whole, and is not
+    // collected.
     expect(learner.receiveCommitted(E1 + 8n)).toEqual(['apply 0x100000008'])
     expect(learner.state.notLogged.size).toBe(0)
     expect(learner.receive('NEWLEADER', E2)).toEqual(['takeSnapshot'])
@@ -227,7 +228,7 @@ describe('synchronization', () => {
     expect(propose(learner, zxid).at(-1)).toMatch(/^abandon .*does not follow/)
   })
 
-  test('the first packet must say how; NEWLEADER must be of this epoch; UPTODATE has its place', () => {
+  test('refuses a wrong first packet, a NEWLEADER of another epoch, and an early UPTODATE', () => {
     const wrong = (kind: PacketKind, zxid: bigint, ...before: PacketKind[]) => {
       const learner = new LearnerBench()
       learner.register(E1 + 1n)
@@ -246,7 +247,7 @@ describe('synchronization', () => {
     expect(wrong('PING', E2, 'DIFF')).toBeUndefined()
   })
 
-  test('known bug 20 (ZOOKEEPER-1551): an observer logs and commits what came before UPTODATE, and is told of the rest again', () => {
+  test('ZOOKEEPER-1551: before UPTODATE, an observer keeps commits and drops proposals', () => {
     const learner = new LearnerBench('observer')
     learner.register(E1 + 1n)
     learner.receive('DIFF', E1 + 1n)
@@ -310,7 +311,7 @@ describe('broadcast', () => {
     expect(learner.receive('REVALIDATE', -1n, new Uint8Array(3)).at(-1)).toMatch(/^abandon/)
   })
 
-  test('an observer is not interested in proposals and commits', () => {
+  test('an observer ignores proposals and commits', () => {
     const learner = new LearnerBench('observer').serve(E1 + 1n)
     expect(propose(learner, E2 + 1n)).toEqual([])
     expect(learner.receive('COMMIT', E2 + 1n)).toEqual([])
@@ -318,7 +319,7 @@ describe('broadcast', () => {
 })
 
 describe('the leader’s silence', () => {
-  test('initLimit while synchronising, syncLimit while serving; each word counts', () => {
+  test('times out after initLimit while synchronizing, and after syncLimit while serving', () => {
     const learner = new LearnerBench()
     learner.register(E1 + 1n)
     learner.elapsed = 999
@@ -338,7 +339,7 @@ describe('the leader’s silence', () => {
     )
   })
 
-  test('a long snapshot is no silence, nor is the own disk', () => {
+  test('does not time out during a long snapshot, or while it waits for its own disk', () => {
     const learner = new LearnerBench()
     learner.register(E1 + 1n)
     learner.receive('SNAP', E1 + 2n)

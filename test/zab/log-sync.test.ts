@@ -1,4 +1,4 @@
-/** A learner that lacks more than committedLog holds: the leader reads its log files for it, piece by piece. */
+/** The leader reads its log files for a learner that lacks more than committedLog holds. */
 import { describe, expect, test } from 'vitest'
 import type { Zxid } from '../../src/kernel/index.ts'
 import { LeaderBench, txn } from './machines.ts'
@@ -43,7 +43,7 @@ describe('a learner older than committedLog', () => {
     expect(leader.on(end)).toEqual(['3: NEWLEADER 0x200000000'])
   })
 
-  test('gets a snapshot when the log lacks its last transaction, or is of no use', () => {
+  test('gets a snapshot if the log lacks its last transaction or is unusable', () => {
     const stranger = leaderWithLog()
     expect(stranger.join(3, 3n, at(3))).toEqual(['readLog'])
     expect(stranger.on(read(4, 5))).toEqual([
@@ -63,7 +63,7 @@ describe('a learner older than committedLog', () => {
     expect(short.on(end)).toContain('3: SNAP 0x200000000')
   })
 
-  test('has to come again when the log fails after a part of it was sent', () => {
+  test('is disconnected if the log fails after a part of it was sent', () => {
     const leader = leaderWithLog()
     leader.join(3, 3n, at(3))
     leader.on(read(3, 4))
@@ -73,7 +73,7 @@ describe('a learner older than committedLog', () => {
     expect(leader.on(end)).toEqual([])
   })
 
-  test('may go while the log is read', () => {
+  test('may disconnect while the log is read', () => {
     const leader = leaderWithLog()
     leader.join(3, 3n, at(3))
     leader.on({ kind: 'learnerClosed', connection: 3 })

@@ -1,4 +1,4 @@
-/** Short words for tests that speak to one machine, packet by packet. */
+/** Helpers for tests that drive one machine, packet by packet. */
 
 import { encode } from '../../src/jute/index.ts'
 import { formatId, utf8, type Zxid } from '../../src/kernel/index.ts'
@@ -82,9 +82,15 @@ function wordsOf(effect: LeaderEffect | LearnerEffect): string {
     case 'closeLearner':
       return `close ${effect.connection}: ${effect.reason}`
     case 'abdicate':
-      return `abdicate [${effect.logged.map(({ zxid }) => formatId(zxid)).join(' ')}]: ${effect.reason}`
+      return (
+        `abdicate [${effect.logged.map(({ zxid }) => formatId(zxid)).join(' ')}]: ` +
+        `${effect.reason}`
+      )
     case 'abandon':
-      return `abandon [${effect.logged.map(({ zxid }) => formatId(zxid)).join(' ')}]${effect.reload ? ' and reload' : ''}: ${effect.reason}`
+      return (
+        'abandon ' +
+        `[${effect.logged.map(({ zxid }) => formatId(zxid)).join(' ')}]${effect.reload ? ' and reload' : ''}: ${effect.reason}`
+      )
     case 'setTimer':
       return `${effect.timer} in ${effect.delay}`
     case 'cancelTimer':
@@ -102,7 +108,7 @@ export class LeaderBench {
   readonly committedLog = new CommittedLog()
   readonly state
   elapsed = 0
-  /** Whether a snapshot is sent in the moment in which it is begun; if not, `snapshotSent` is for the test to tell. */
+  /** If true, a snapshot completes at once. Otherwise the test sends `snapshotSent`. */
   isQuick = true
 
   constructor(
@@ -171,7 +177,10 @@ export class LeaderBench {
     return this.on({ kind: 'applied', zxid })
   }
 
-  /** Up to BROADCAST, with just enough followers, each on the connection of its number, which have the leader's history. */
+  /**
+   * Up to BROADCAST, with just enough followers, each on the connection of its number, which have
+   * the leader's history.
+   */
   serve(): this {
     const { lastZxid, acceptedEpoch, currentEpoch } = this.lead as LeaderEvent & { kind: 'lead' }
     const voters = this.state.settings.configuration.verifier.votingMembers.size

@@ -5,7 +5,7 @@ import { CommittedLog, decideSync } from '../../src/zab/index.ts'
 const EPOCH = 4n
 const none = new Uint8Array()
 
-/** A leader's knowledge: zxids say all, since one zxid is never given to two transactions. */
+/** A leader's history as zxids. They identify the transactions, because no zxid is used twice. */
 interface Leader {
   readonly applied: readonly Zxid[]
   /** Committed but not applied, then outstanding. */
@@ -44,8 +44,9 @@ function* leaders(): Generator<Leader> {
 }
 
 /**
- * All learners that can come to this leader. Stale transactions are of one epoch, directly after what the leader has of that
- * epoch and before: whoever got a proposal of an epoch had its whole initial history, which every later leader has.
+ * All learners that can connect to this leader. A learner's stale transactions belong to one epoch,
+ * and directly follow what the leader has up to that epoch. That is because a server that got a
+ * proposal of an epoch had the epoch's whole initial history, which every later leader also has.
  */
 function* learners({ applied, pending, isServing }: Leader): Generator<Learner> {
   const known = [...applied, ...pending]
@@ -87,8 +88,8 @@ function factsOf(leader: Leader, { lastZxid }: Learner, logFrom: Zxid | null) {
 }
 
 /**
- * The learner takes the packets, one by one, as a list of zxids; `kept` is what is left before anything is sent again. With
- * `readsLog` the leader's log files go back to the beginning.
+ * The learner takes the packets, one by one, as a list of zxids; `kept` is what is left before
+ * anything is sent again. With `readsLog` the leader's log files go back to the beginning.
  */
 function simulate(leader: Leader, learner: Learner, readsLog: boolean): Outcome {
   const facts = factsOf(leader, learner, readsLog ? (leader.applied[0] ?? null) : null)
@@ -122,7 +123,9 @@ interface Outcome {
   readonly result: readonly Zxid[]
 }
 
-/** The log is read from the learner's last transaction on; where it lacks that one, it is of no use. */
+/**
+ * The log is read from the learner's last transaction on; where it lacks that one, it is of no use.
+ */
 function readOn(leader: Leader, learner: Learner, upTo: Zxid): Outcome {
   const { lastZxid, history } = learner
   if (counterOf(lastZxid) !== 0n && !leader.applied.includes(lastZxid))
@@ -140,16 +143,20 @@ function readOn(leader: Leader, learner: Learner, upTo: Zxid): Outcome {
 describe('every learner gets exactly the history of its leader', () => {
   const show = (zxids: readonly Zxid[]) => zxids.map(formatId).join(' ')
 
-  test('exhaustively, against what the log must become', () => {
+  test('exhaustively: the learner’s log ends up equal to the leader’s', () => {
     const counts = { DIFF: 0, TRUNC: 0, SNAP: 0, LOG: 0 }
     for (const [leader, learner, readsLog] of cases()) {
       const known = [...leader.applied, ...leader.pending]
       const { kind, zxid, kept, result } = simulate(leader, learner, readsLog)
-      const story = `leader ${show(leader.applied)} | ${show(leader.pending)} -${leader.forgotten}, learner ${show(learner.history)} at ${formatId(learner.lastZxid)}: ${kind} ${formatId(zxid)}`
+      const story =
+        `leader ${show(leader.applied)} | ${show(leader.pending)} -${leader.forgotten}, ` +
+        `learner ${show(learner.history)} at ${formatId(learner.lastZxid)}: ` +
+        `${kind} ${formatId(zxid)}`
       if (show(result) !== show(known)) expect.fail(`${story} gives ${show(result)}`)
       const lost = learner.history.filter((mine) => known.includes(mine) && !kept.includes(mine))
       if (lost.length > 0) expect.fail(`${story} throws away ${show(lost)}`)
-      // What the leader lacks is cut off, and replaced by a snapshot only where there is no transaction to cut after.
+      // What the leader lacks is cut off, and replaced by a snapshot only where there is no
+      // transaction to cut after.
       if (
         kind === 'SNAP' &&
         counterOf(learner.lastZxid) !== 0n &&
@@ -163,7 +170,7 @@ describe('every learner gets exactly the history of its leader', () => {
       expect(counts[kind]).toBeGreaterThan(500)
   })
 
-  test('exhaustively: the cheapest way that the log in memory allows', () => {
+  test('exhaustively: picks the cheapest method that committedLog allows', () => {
     for (const leader of leaders()) {
       const known = [...leader.applied, ...leader.pending]
       const window = leader.applied.slice(leader.forgotten)
@@ -210,7 +217,7 @@ describe('row by row', () => {
     expect(decideSync({ ...facts, peerLastZxid })).toMatchObject({ kind, zxid, from })
   })
 
-  test('older than memory: the log files up to it, if they go back that far', () => {
+  test('older than committedLog: LOG, if the log files go back that far', () => {
     const older = { ...facts, peerLastZxid: 0x100000001n }
     expect(decideSync({ ...older, logFrom: 0x100000001n })).toEqual({
       kind: 'LOG',
@@ -222,7 +229,7 @@ describe('row by row', () => {
     )
   })
 
-  test('nothing in memory at an epoch’s start: what came after it is replaced, for there is no transaction to cut after', () => {
+  test('empty committedLog at an epoch’s start: SNAP, as there is no zxid to truncate to', () => {
     const start = {
       lastProcessed: 0x200000000n,
       lastProposed: 0x300000000n,
@@ -235,7 +242,7 @@ describe('row by row', () => {
     })
   })
 
-  test('nothing in memory: everything but the same position and the epoch’s own proposals costs a snapshot or a cut', () => {
+  test('empty committedLog: DIFF only for the same position or this epoch’s proposals', () => {
     const empty = {
       lastProcessed: 0x100000005n,
       lastProposed: 0x200000000n,

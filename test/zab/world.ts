@@ -1,7 +1,8 @@
 /**
- * A small world for the two machines of Zab alone: servers whose disk is a list with an explicit durable part, FIFO links,
- * an oracle instead of an election, and a scheduler that takes any of the possible next steps. Every step is checked against the
- * invariants of the protocol; a broken one throws {@link Violation}.
+ * A small world for the two machines of Zab alone: servers whose disk is a list with an explicit
+ * durable part, FIFO links, an oracle instead of an election, and a scheduler that takes any of the
+ * possible next steps. Every step is checked against the invariants of the protocol; a broken one
+ * throws {@link Violation}.
  */
 
 import {
@@ -74,7 +75,7 @@ export class Server {
   leader: LeaderState | null = null
   learner: LearnerState | null = null
   link: Link | null = null
-  /** What the machine of the role that ended had logged and not applied; and whether memory is void. */
+  /** What the last role had logged but not applied, and whether the database must be reloaded. */
   ended: { logged: readonly EncodedTxn[]; reload: boolean } | null = null
   isServing = false
   readonly timers = new Map<string, number>()
@@ -92,9 +93,9 @@ export class Server {
 export interface WorldOptions {
   readonly voters: number
   readonly observers?: number
-  /** A planted fault: `flushed` is told before the disk has it. */
+  /** A planted fault: `flushed` is reported before the disk has the transaction. */
   readonly lyingDisk?: boolean
-  /** The peer fills committedLog after it has told `applied`. */
+  /** The peer fills committedLog after it has reported `applied`. */
   readonly fillsLate?: boolean
 }
 
@@ -105,7 +106,7 @@ export class World {
   readonly configuration: EnsembleConfiguration
   readonly options: WorldOptions
   readonly leaders = new Map<bigint, bigint>()
-  /** What has been committed, by anybody, ever. */
+  /** Every transaction that any leader has committed. */
   committed: EncodedTxn[] = []
   readonly proposed = new Set<EncodedTxn['bytes']>()
   clock = 0
@@ -135,7 +136,7 @@ export class World {
     return this.servers[id - 1] as Server
   }
 
-  // ---- life -------------------------------------------------------------------------------------------------------
+  // Life.
 
   start(server: Server): void {
     this.reload(server)
@@ -219,7 +220,7 @@ export class World {
     })
   }
 
-  /** Whoever is best of these leads them. */
+  /** The server with the most recent history leads the others. */
   electBestOf(servers: readonly Server[]): void {
     const voters = servers.filter(({ isObserver }) => !isObserver)
     const better = (a: Server, b: Server) =>
@@ -235,7 +236,7 @@ export class World {
     )
   }
 
-  // ---- network ----------------------------------------------------------------------------------------------------
+  // Network.
 
   connect(server: Server): void {
     const leader = this.server(Number(server.learner?.leader))
@@ -262,7 +263,10 @@ export class World {
       if (link.learner === server || link.leader === server) this.cut(link)
   }
 
-  /** The link breaks; what is under way is lost. Each side learns of it later, see {@link noticeCut}. */
+  /**
+   * The link breaks, and packets in flight are lost. Each side notices later, see
+   * {@link noticeCut}.
+   */
   cut(link: Link): void {
     link.toLeader.length = 0
     link.toLearner.length = 0
@@ -312,7 +316,7 @@ export class World {
     this.stepLearner(learner, { kind: 'snapshotInstalled' })
   }
 
-  // ---- disk -------------------------------------------------------------------------------------------------------
+  // Disk.
 
   makeDurable(server: Server, txn: EncodedTxn): void {
     const { disk } = server
@@ -361,7 +365,7 @@ export class World {
     }
   }
 
-  /** In two pieces; between them anything may happen. */
+  /** In two chunks; between them anything may happen. */
   readLog(server: Server, { connection, from, upTo }: Operation & { kind: 'readLog' }): void {
     const log = [...server.disk.history, ...server.unflushed].filter(
       ({ zxid }) => zxid >= from && zxid <= upTo,
@@ -416,7 +420,7 @@ export class World {
     if (server.isServing) this.checkDelivered(server)
   }
 
-  // ---- clients ----------------------------------------------------------------------------------------------------
+  // Clients.
 
   canWrite({ leader, isServing }: Server): boolean {
     return leader !== null && isServing && !leader.over
@@ -432,9 +436,12 @@ export class World {
     return txn
   }
 
-  // ---- roles ------------------------------------------------------------------------------------------------------
+  // Roles.
 
-  /** The role is over when the disk has done what it was asked: memory must be what the disk holds, then. */
+  /**
+   * The role is over when the disk has done what it was asked: memory must be what the disk holds,
+   * then.
+   */
   endRole(server: Server): void {
     if (server.unflushed.length > 0) return this.flush(server)
     if (server.operations.length > 0) return this.operate(server)
@@ -636,13 +643,16 @@ export class World {
       this.stepLearner(server, { kind: 'timeout', timer })
   }
 
-  // ---- invariants -------------------------------------------------------------------------------------------------
+  // Invariants.
 
   demand(condition: boolean, what: string): void {
     if (!condition) throw new Violation(what)
   }
 
-  /** Commit quorum, and one sequence for all: a leader commits only what a quorum has on disk, in the one order there is. */
+  /**
+   * Commit quorum, and one sequence for all: a leader commits only what a quorum has on disk, in
+   * the one order there is.
+   */
   private onCommitted(server: Server, txn: EncodedTxn): void {
     const holders = new Set(
       this.servers
@@ -662,7 +672,10 @@ export class World {
     )
   }
 
-  /** Prefix consistency and integrity: who serves has delivered nothing that is not committed, in the same order. */
+  /**
+   * Prefix consistency and integrity: a serving server has delivered only committed transactions,
+   * in order.
+   */
   private checkDelivered(server: Server): void {
     this.demand(
       startsWith(this.committed, server.memory),
@@ -704,7 +717,7 @@ export class World {
     )
   }
 
-  /** Committed-log durability: a quorum goes on having what is committed. */
+  /** Durability: a quorum keeps every committed transaction. */
   private checkNothingLost(server: Server): void {
     const holders = new Set(
       this.servers
@@ -717,7 +730,7 @@ export class World {
     )
   }
 
-  // ---- scheduler --------------------------------------------------------------------------------------------------
+  // Scheduler.
 
   /** All steps that are possible now, apart from faults. */
   steps(): (() => void)[] {
@@ -807,9 +820,10 @@ export class World {
   }
 
   /**
-   * Ends all faults and lets the ensemble recover; every server must serve, with one history, and take a write. Whoever has
-   * promised an epoch that came to nothing cannot join the leader of an earlier one, in ZooKeeper as here: those, and nobody
-   * else, may have to wait for the next election, for which all servers are restarted.
+   * Ends all faults and lets the ensemble recover. Every server must then serve with the same
+   * history, and accept a write. As in ZooKeeper, a server that has promised a failed epoch cannot
+   * join the leader of an earlier one. Only such servers may need another election, for which all
+   * servers are restarted.
    */
   heal(): void {
     for (const server of this.servers) if (server.role === 'DOWN') this.start(server)
@@ -821,7 +835,8 @@ export class World {
       )
       this.demand(
         isReason,
-        `not all serve: ${this.servers.map(({ id, role, reasons }) => `${id} ${role} (${reasons.at(-1)})`).join(', ')}`,
+        'not all serve: ' +
+          `${this.servers.map(({ id, role, reasons }) => `${id} ${role} (${reasons.at(-1)})`).join(', ')}`,
       )
       for (const server of this.servers) this.crash(server)
       for (const server of this.servers) this.start(server)
@@ -845,7 +860,8 @@ export class World {
     const writer = this.servers.find((server) => this.canWrite(server))
     this.demand(
       writer !== undefined,
-      `nobody serves: ${this.servers.map(({ id, role, reasons }) => `${id} ${role} (${reasons.at(-1)})`).join(', ')}`,
+      'nobody serves: ' +
+        `${this.servers.map(({ id, role, reasons }) => `${id} ${role} (${reasons.at(-1)})`).join(', ')}`,
     )
     if (writer === undefined) return
     const txn = this.write(writer)

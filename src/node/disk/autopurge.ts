@@ -1,4 +1,7 @@
-/** Deletes snapshots and logs that nobody needs any more. Source: `DatadirCleanupManager`, `PurgeTxnLog`. */
+/**
+ * Deletes snapshots and logs that are no longer needed. Source: `DatadirCleanupManager`,
+ * `PurgeTxnLog`.
+ */
 import {
   type DiskOperation,
   type DiskResult,
@@ -11,7 +14,7 @@ import {
 import type { Log } from '../log.ts'
 import { NodeDisk } from './disk.ts'
 
-/** The same for a server that need not run. */
+/** Like {@link purge}, for the folders of a server that may be stopped. */
 export async function purgeFolders(
   folders: { readonly log: string; readonly snap: string },
   retain: number,
@@ -22,7 +25,7 @@ export async function purgeFolders(
   disk.close()
 }
 
-/** Never rejects: what could not be deleted now will be next time. */
+/** Never rejects. The next purge retries any file that could not be deleted. */
 export async function purge(disk: NodeDisk, retain: number, log: Log): Promise<void> {
   const listing = await perform(disk, { kind: 'list' })
   if (listing.kind !== 'listing') return log('warn', 'Purge: the data folders could not be listed')
@@ -46,7 +49,8 @@ export async function purge(disk: NodeDisk, retain: number, log: Log): Promise<v
   if (deleted > 0)
     log(
       'info',
-      `Purge: deleted ${deleted} files; the newest ${retain} snapshots and the logs behind them stay`,
+      `Purge: deleted ${deleted} files; the newest ${retain} snapshots and the logs ` +
+        'behind them stay',
     )
 }
 

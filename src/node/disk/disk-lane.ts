@@ -1,7 +1,7 @@
 /**
- * One lane of the disk: its operations happen one after the other, whatever other lanes wait for.
+ * One lane of the disk: a queue that runs its operations in order, independently of other lanes.
  *
- * What waits for the device is left to libuv's thread pool. It has four threads, one for each lane.
+ * Blocking calls run in libuv's thread pool, which has four threads: one for each lane.
  */
 import fs from 'node:fs'
 import path from 'node:path'
@@ -14,105 +14,108 @@ import {
 } from '../../storage/index.ts'
 import type { NodeCallback, OpenFile } from './open-file.ts'
 
-/** Takes how an operation ended; may be called before the operation's call returns. */
+/** Receives an operation's result, possibly before the call that started the operation returns. */
 export type DiskCallback = (result: DiskResult) => void
-/** Where the files are whose names begin with `log/` and `snap/`; may be one folder for both. */
+/** The folders of the files named `log/…` and `snap/…`. They may be the same folder. */
 export type DataFolders = { readonly log: string; readonly snap: string }
 
 const DONE: DiskResult = { kind: 'done' }
 
 export class Lane {
-  readonly #folders: DataFolders
-  readonly #openFile: (path: string) => OpenFile
-  readonly #queue: (() => void)[] = []
-  #busy = false
+  private readonly folders: DataFolders
+  private readonly openFile: (path: string) => OpenFile
+  private readonly queue: (() => void)[] = []
+  private busy = false
   /** The file that was written to last stays open. */
-  #open: OpenFile | null = null
-  /** Files that this lane has made and whose names are not durable yet. */
-  readonly #unnamed = new Set<string>()
-  /** The name that was asked for last, with its path: the log asks for the same one with every batch. */
-  #last = { file: '', path: '' }
+  private current: OpenFile | null = null
+  /** Files that this lane has created, and whose directory entries are not durable yet. */
+  private readonly unnamed = new Set<string>()
+  /** Caches the last path, because the log uses the same one for every batch. */
+  private last = { file: '', path: '' }
 
   constructor(folders: DataFolders, openFile: (path: string) => OpenFile) {
-    this.#folders = folders
-    this.#openFile = openFile
+    this.folders = folders
+    this.openFile = openFile
   }
 
   add(operation: DiskOperation, done: DiskCallback): void {
-    this.#enqueue(() => {
+    this.enqueue(() => {
       const finish = (result: DiskResult) => {
         done(result)
-        this.#next()
+        this.next()
       }
       try {
-        this.#perform(operation, finish)
+        this.perform(operation, finish)
       } catch (error) {
         finish(failed(error as Error))
       }
     })
   }
 
-  /** Whether an operation is under way. */
+  /** Whether an operation is in flight. */
   get isBusy(): boolean {
-    return this.#busy
+    return this.busy
   }
 
-  /** Does nothing for this many ms, after what has been added so far. */
+  /** Queues a pause of this many ms. */
   rest(duration: number): void {
-    this.#enqueue(() => setTimeout(() => this.#next(), duration))
+    this.enqueue(() => setTimeout(() => this.next(), duration))
   }
 
-  /** Forgets what is still waiting, and calls back when nothing is under way and no file is open any more. */
+  /**
+   * Drops the queued operations. Calls back once the one in flight has ended and the file is
+   * closed.
+   */
   abandon(done: () => void): void {
-    this.#queue.length = 0
-    this.#enqueue(() => {
+    this.queue.length = 0
+    this.enqueue(() => {
       this.close()
       done()
     })
   }
 
   close(): void {
-    this.#open?.close()
-    this.#open = null
+    this.current?.close()
+    this.current = null
   }
 
-  #enqueue(job: () => void): void {
-    this.#queue.push(job)
-    if (!this.#busy) this.#next()
+  private enqueue(job: () => void): void {
+    this.queue.push(job)
+    if (!this.busy) this.next()
   }
 
-  #next(): void {
-    const job = this.#queue.shift()
-    this.#busy = job !== undefined
+  private next(): void {
+    const job = this.queue.shift()
+    this.busy = job !== undefined
     job?.()
   }
 
-  #perform(operation: DiskOperation, finish: DiskCallback): void {
-    if (operation.kind === 'list') return list(this.#folders, finish)
+  private perform(operation: DiskOperation, finish: DiskCallback): void {
+    if (operation.kind === 'list') return list(this.folders, finish)
     const settle: NodeCallback = (error) => finish(error === null ? DONE : failed(error))
-    const file = this.#pathOf(operation.file)
+    const file = this.pathOf(operation.file)
     switch (operation.kind) {
       case 'write':
-        return this.#opened(file).write(operation.bytes, operation.position, settle)
+        return this.opened(file).write(operation.bytes, operation.position, settle)
       case 'resize':
-        return this.#opened(file).resize(operation.size, settle)
+        return this.opened(file).resize(operation.size, settle)
       case 'sync':
-        return this.#opened(file).sync((error) =>
-          error === null ? this.#makeNameDurable(file, settle) : settle(error),
+        return this.opened(file).sync((error) =>
+          error === null ? this.makeNameDurable(file, settle) : settle(error),
         )
       case 'read':
         return read(file, operation.offset ?? 0, operation.length, finish)
       case 'replace':
-        return this.#replace(file, operation.bytes, settle)
+        return this.replace(file, operation.bytes, settle)
       case 'rename':
-        return this.#rename(file, this.#pathOf(operation.to), operation.former, settle)
+        return this.rename(file, this.pathOf(operation.to), operation.former, settle)
       case 'setAside':
-        this.#forget(file)
-        return fs.rename(file, this.#pathOf(operation.to), (error) =>
+        this.forget(file)
+        return fs.rename(file, this.pathOf(operation.to), (error) =>
           isMissing(error) ? settle(null) : thenSyncFolder(file, settle)(error),
         )
       case 'delete':
-        this.#forget(file)
+        this.forget(file)
         return fs.unlink(file, (error) =>
           isMissing(error) ? settle(null) : thenSyncFolder(file, settle)(error),
         )
@@ -121,8 +124,8 @@ export class Lane {
     }
   }
 
-  #replace(file: string, bytes: Uint8Array, settle: NodeCallback): void {
-    this.#forget(file)
+  private replace(file: string, bytes: Uint8Array, settle: NodeCallback): void {
+    this.forget(file)
     // `flush` makes writeFile fsync before it closes.
     fs.writeFile(`${file}.tmp`, bytes, { flush: true }, (error) => {
       if (error !== null) settle(error)
@@ -130,44 +133,48 @@ export class Lane {
     })
   }
 
-  #rename(file: string, to: string, former: string | undefined, settle: NodeCallback): void {
-    this.#forget(file)
-    this.#forget(to)
+  private rename(file: string, to: string, former: string | undefined, settle: NodeCallback): void {
+    this.forget(file)
+    this.forget(to)
     const rename = () => fs.rename(file, to, thenSyncFolder(file, settle))
-    // Where there is no such file, nothing is to be kept. Where a file cannot have two names, nothing can be, as with Java.
+    // Errors of link() are ignored: either there is no file to keep, or the file system has no hard
+    // links and the file is overwritten, as in Java.
     if (former === undefined) rename()
-    else fs.link(to, this.#pathOf(former), rename)
+    else fs.link(to, this.pathOf(former), rename)
   }
 
-  /** The open file of this name, made when there is none. */
-  #opened(file: string): OpenFile {
-    if (this.#open?.path === file) return this.#open
+  /** Opens the file unless it is open already, and creates it if necessary. */
+  private opened(file: string): OpenFile {
+    if (this.current?.path === file) return this.current
     this.close()
-    if (!fs.existsSync(file)) this.#unnamed.add(file)
-    this.#open = this.#openFile(file)
-    return this.#open
+    if (!fs.existsSync(file)) this.unnamed.add(file)
+    this.current = this.openFile(file)
+    return this.current
   }
 
-  #forget(file: string): void {
-    this.#unnamed.delete(file)
-    if (this.#open?.path === file) this.close()
+  private forget(file: string): void {
+    this.unnamed.delete(file)
+    if (this.current?.path === file) this.close()
   }
 
-  /** Names live in the folder: a new file may be gone after a power cut although its contents were synced. */
-  #makeNameDurable(file: string, settle: NodeCallback): void {
-    if (this.#unnamed.delete(file)) thenSyncFolder(file, settle)(null)
+  /**
+   * Until its folder is synced, a new file may vanish in a power cut, even if its contents were
+   * synced.
+   */
+  private makeNameDurable(file: string, settle: NodeCallback): void {
+    if (this.unnamed.delete(file)) thenSyncFolder(file, settle)(null)
     else settle(null)
   }
 
-  #pathOf(file: string): string {
-    if (file === this.#last.file) return this.#last.path
+  private pathOf(file: string): string {
+    if (file === this.last.file) return this.last.path
     const [kind, name] = file.split('/') as ['log' | 'snap', string]
-    this.#last = { file, path: path.join(this.#folders[kind], name) }
-    return this.#last.path
+    this.last = { file, path: path.join(this.folders[kind], name) }
+    return this.last.path
   }
 }
 
-/** Goes on with the folder of a file, unless what was done to the file has failed. */
+/** A callback that syncs the file's folder, unless the operation has failed. */
 function thenSyncFolder(file: string, settle: NodeCallback): NodeCallback {
   return (error) => {
     if (error !== null) return settle(error)
@@ -196,7 +203,7 @@ async function filesIn(
   const files: DiskFile[] = []
   for (const entry of await fs.promises.readdir(folder, { withFileTypes: true })) {
     if (!entry.isFile() || !belongs(entry.name)) continue
-    // A file may go while the others are looked at.
+    // A file may be deleted during the listing.
     const size = await fs.promises
       .stat(path.join(folder, entry.name))
       .then(({ size }) => size, ignoreMissing)
@@ -210,7 +217,7 @@ function ignoreMissing(error: NodeJS.ErrnoException): null {
   throw error
 }
 
-/** Reads as much of a stretch of a file as there is. */
+/** Reads a range of a file, or less if the file ends before. */
 function read(
   file: string,
   offset: number,
@@ -238,8 +245,8 @@ function fill(
 ): void {
   if (at === bytes.length) return close({ kind: 'content', bytes })
   // One call reads less than 2 GiB.
-  const piece = Math.min(bytes.length - at, 1 << 30)
-  fs.read(fd, bytes, at, piece, offset + at, (error, count) => {
+  const chunk = Math.min(bytes.length - at, 1 << 30)
+  fs.read(fd, bytes, at, chunk, offset + at, (error, count) => {
     if (error !== null) close(failed(error))
     else if (count === 0) close({ kind: 'content', bytes: bytes.subarray(0, at) })
     else fill(fd, bytes, at + count, offset, close)

@@ -11,11 +11,13 @@ export class FolderInUse extends Error {
 }
 
 /**
- * Takes a folder for this process; returns what gives it back. Rejects with {@link FolderInUse} when a server has it already: two of
- * them would write one log, and each would cut off what the other has acknowledged.
+ * Takes a folder for this process; returns what gives it back. Rejects with {@link FolderInUse}
+ * when a server has it already: two of them would write one log, and each would cut off what the
+ * other has acknowledged.
  *
- * The lock is a name that one socket on a machine can have. It ends with its process, however that dies, and leaves nothing in the
- * folder. Servers in containers with networks of their own do not see each other's.
+ * The lock is a name that one socket on a machine can have. It ends with its process, however that
+ * dies, and leaves nothing in the folder. Servers in containers with networks of their own do not
+ * see each other's.
  */
 export async function lockFolder(folder: string): Promise<() => void> {
   const { dev, ino } = fs.statSync(folder)
@@ -26,7 +28,8 @@ export async function lockFolder(folder: string): Promise<() => void> {
       : path.join(process.platform === 'win32' ? '\\\\.\\pipe' : os.tmpdir(), name)
   let lock = await listenAs(place)
   if (lock === null && !(await isAnswered(place))) {
-    // Elsewhere than on Linux and Windows the name is a file, which a process that was killed leaves behind.
+    // Elsewhere than on Linux and Windows the name is a file, which a process that was killed
+    // leaves behind.
     fs.rmSync(place, { force: true })
     lock = await listenAs(place)
   }

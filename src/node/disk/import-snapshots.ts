@@ -1,4 +1,6 @@
-/** Data folders of Java servers that this server cannot read as they are: it makes them readable before it starts. */
+/**
+ * Converts a Java server's data folder before startup, where this server cannot read it as it is.
+ */
 import fs from 'node:fs'
 import path from 'node:path'
 import { pipeline } from 'node:stream/promises'
@@ -10,10 +12,12 @@ import { decompressSnappy } from './snappy.ts'
 const SNAPSHOT = /^snapshot\.([0-9a-f]{1,16})(\.gz|\.snappy)?$/i
 
 /**
- * - A server with `snapshot.compression.method` has left compressed snapshots. If the newest one is compressed, it is written again without
- *   compression. A file that cannot be read stays as it is: then the server says that it does not start, and why.
- * - ZooKeeper 3.4 wrote no snapshot at its first start. With `snapshot.trust.empty=true` a log alone counts as a whole history, and gets the
- *   empty snapshot that it begins with.
+ * - With `snapshot.compression.method`, Java writes compressed snapshots. If the newest snapshot is
+ *   compressed, this function decompresses it. An unreadable file stays as it is, and recovery then
+ *   refuses to start.
+ * - ZooKeeper 3.4 wrote no snapshot at its first start. With `snapshot.trust.empty=true`, a log
+ *   alone counts as the whole history, and this function writes the empty snapshot that precedes
+ *   it.
  */
 export async function makeReadable(
   snap: string,
@@ -33,7 +37,8 @@ export async function makeReadable(
     replace(path.join(snap, 'snapshot.0'), emptySnapshot())
     log(
       'warn',
-      'There are logs and no snapshot: snapshot.trust.empty=true says that they are the whole history. Remove it when the server has started',
+      'There are logs and no snapshot: snapshot.trust.empty=true says that they are the ' +
+        'whole history. Remove it when the server has started',
     )
     return
   }
@@ -68,9 +73,9 @@ export async function makeReadable(
 
 function emptySnapshot(): Uint8Array {
   const serializer = new SnapshotSerializer(new ZKDatabase(), 'file')
-  const pieces: Uint8Array[] = []
-  for (let piece = serializer.next(); piece !== null; piece = serializer.next()) pieces.push(piece)
-  return Buffer.concat(pieces)
+  const chunks: Uint8Array[] = []
+  for (let chunk = serializer.next(); chunk !== null; chunk = serializer.next()) chunks.push(chunk)
+  return Buffer.concat(chunks)
 }
 
 function replace(file: string, bytes: Uint8Array): void {

@@ -1,4 +1,7 @@
-/** A file that a lane of the disk is writing. Writes, changes of size and syncs run in libuv's thread pool. */
+/**
+ * A file that a lane of the disk is writing. Writes, changes of size and syncs run in libuv's
+ * thread pool.
+ */
 import fs from 'node:fs'
 
 /** Gets null if the operation has succeeded. */

@@ -1,9 +1,12 @@
-/** Snappy as ZooKeeper's snapshots have it: blocks behind a header, each with its length. Source: `SnappyInputStream` of snappy-java; the format's description. */
+/**
+ * Decompresses ZooKeeper's Snappy snapshots: a header, then blocks that each start with their
+ * length. Source: `SnappyInputStream` of snappy-java; the Snappy format description.
+ */
 
-/** The bytes that such a stream begins with; two numbers of four bytes follow. */
+/** The start of the header. Two 32-bit version numbers follow. */
 const MAGIC = Buffer.from([0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0])
 
-/** Everything that a stream holds. Throws an `Error` when it is none. */
+/** Throws if the input is not a Snappy stream. */
 export function decompressSnappy(stream: Uint8Array): Uint8Array {
   const bytes = Buffer.from(stream.buffer, stream.byteOffset, stream.length)
   if (!bytes.subarray(0, MAGIC.length).equals(MAGIC))
@@ -17,7 +20,7 @@ export function decompressSnappy(stream: Uint8Array): Uint8Array {
   return Buffer.concat(blocks)
 }
 
-/** A block is the length of what it holds, and then pieces of text and copies of what came before. */
+/** A block is its uncompressed length, followed by literals and copies of earlier output. */
 function decompressBlock(block: Buffer): Uint8Array {
   let at = 0
   let length = 0
@@ -44,7 +47,7 @@ function decompressBlock(block: Buffer): Uint8Array {
       const count = kind === 1 ? 4 + (size & 7) : 1 + size
       at += bytes
       if (offset === 0 || offset > end) throw new Error('a copy begins before the text')
-      // What is copied may reach into itself: then it repeats.
+      // A copy may overlap its own output, which repeats the bytes.
       for (let i = 0; i < count; i++, end++) out[end] = out[end - offset] as number
     }
   }

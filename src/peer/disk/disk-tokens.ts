@@ -1,6 +1,6 @@
 import type { DiskEffect } from '../../storage/index.ts'
 
-/** The machines that use the disk. The low digit of a token says whose it is. */
+/** The machines that use the disk. The last decimal digit of a token identifies the machine. */
 const TASKS = { log: 1, recovery: 2, snapshot: 3, truncate: 4, epoch: 5, range: 6 } as const
 export type Task = keyof typeof TASKS
 const TASK_NAMES: readonly (Task | undefined)[] = [
@@ -14,14 +14,19 @@ const TASK_NAMES: readonly (Task | undefined)[] = [
 ]
 const RADIX = 10
 
-/** Each machine that uses the disk numbers its questions from 1 up; here they get numbers that differ, so that each answer finds its way back. */
+/**
+ * Each machine numbers its disk requests from 1. This class maps those numbers to unique tokens and
+ * back.
+ */
 export class DiskTokens {
-  /** Per task, the last number given out and the one before the first of the present machine. */
+  /**
+   * Per task: the last number used, and the last number used before the current machine started.
+   */
   private readonly tasks = Object.fromEntries(
     Object.keys(TASKS).map((task) => [task, { base: 0, last: 0 }]),
   ) as Record<Task, { base: number; last: number }>
 
-  /** A machine's question under its number outside; 0 stays 0, which wants no answer. */
+  /** Gives a request its unique token. Token 0 expects no result, and stays 0. */
   outward(task: Task, { token, operation }: DiskEffect): DiskEffect {
     if (token === 0) return { kind: 'disk', token, operation }
     const numbers = this.tasks[task]
@@ -29,7 +34,7 @@ export class DiskTokens {
     return { kind: 'disk', token: (numbers.base + token) * RADIX + TASKS[task], operation }
   }
 
-  /** Whose question an answer belongs to, and its number there. */
+  /** The task that a result belongs to, and the token as that task numbered it. */
   inward(token: number): { readonly task: Task | undefined; readonly local: number } {
     const task = TASK_NAMES[token % RADIX]
     return {
@@ -38,7 +43,10 @@ export class DiskTokens {
     }
   }
 
-  /** A new machine counts from 1 again: what is still answered to its predecessor must not be taken for its own. */
+  /**
+   * Call this when a task starts a new machine, so that it does not get late results of the
+   * previous one.
+   */
   renumber(task: Task): void {
     this.tasks[task].base = this.tasks[task].last
   }

@@ -2,10 +2,12 @@ import { type Epoch, epochOf, formatId } from '../../kernel/index.ts'
 import type { Recovered } from '../../storage/index.ts'
 
 /**
- * The epochs of a server as its files and its history tell them, or why they contradict each other.
+ * Derives a server's epochs from its epoch files and its history, or explains why they contradict
+ * each other.
  *
- * A history with a transaction of epoch e contains all that came before e, so a currentEpoch that is behind may be raised to
- * e once acceptedEpoch allows it; Java refuses to start then, unless a temporary file is left (ZOOKEEPER-4269, known bug 24).
+ * A history with a transaction of epoch e contains everything before e. So a lower currentEpoch may
+ * be raised to e if acceptedEpoch allows it. Java refuses to start then, unless a temporary file is
+ * left (ZOOKEEPER-4269).
  * Source: `QuorumPeer.loadDataBase`.
  */
 export function epochsOf({
@@ -21,13 +23,17 @@ export function epochsOf({
     const raised = currentEpochTmp === last || accepted >= last
     if (!raised)
       return {
-        failure: `The current epoch, ${formatId(current)}, is older than the last zxid, ${formatId(lastZxid)}`,
+        failure:
+          `The current epoch, ${formatId(current)}, is older than the last zxid, ` +
+          `${formatId(lastZxid)}`,
       }
     current = last
   }
   if (accepted < current)
     return {
-      failure: `The accepted epoch, ${formatId(accepted)} is less than the current epoch, ${formatId(current)}`,
+      failure:
+        `The accepted epoch, ${formatId(accepted)} is less than the current epoch, ` +
+        `${formatId(current)}`,
     }
   return { accepted, current }
 }

@@ -8,21 +8,22 @@ import {
 } from '../../storage/index.ts'
 import type { EncodedTxn, LearnerConnection } from '../../zab/index.ts'
 
-/** Who wants to have the log read. */
+/** Receives the transactions that are read from the log. */
 export interface LogReader {
-  /** A piece of what was asked for. Returns whether more is wanted: at once, after `LogRanges.readOn`, or not at all. */
+  /**
+   * Delivers a chunk. Returns when to read the next one: now, after `LogRanges.resume`, or never.
+   */
   logRead(
     connection: LearnerConnection,
     txns: readonly EncodedTxn[],
     now: Now,
   ): 'now' | 'later' | 'never'
-  /** There is no more: it has been read, or cannot be, for this reason. */
+  /** The range has ended. `reason` is null on success. */
   logReadOver(connection: LearnerConnection, reason: string | null, now: Now): void
 }
 
-/** What the readings of the log need of the disk. */
 export interface RangeDisk {
-  /** Another machine begins to ask. */
+  /** A different machine uses the disk from now on. */
   begin(): void
   ask(effect: DiskEffect): void
 }
@@ -34,13 +35,13 @@ interface Reading {
 }
 
 /**
- * Parts of the log that are read for learners, one after the other, while the log goes on being written. A learner that has enough
- * for now does not hold up the others.
+ * Reads ranges of the log for learners, one at a time, while the log is being written. A learner
+ * whose socket is full does not delay the others.
  */
 export class LogRanges {
   /** The first is being read. */
   private queue: Reading[] = []
-  private readonly resting = new Map<LearnerConnection, Reading>()
+  private readonly paused = new Map<LearnerConnection, Reading>()
   private readonly reader: LogReader
   private readonly disk: RangeDisk
 
@@ -53,26 +54,25 @@ export class LogRanges {
     this.enqueue({ connection, range, isBegun: false }, now)
   }
 
-  /** Who wanted more `later` wants it now. */
-  readOn(connection: LearnerConnection, now: Now): void {
-    const reading = this.resting.get(connection)
+  /** Continues a range whose reader returned `later`. */
+  resume(connection: LearnerConnection, now: Now): void {
+    const reading = this.paused.get(connection)
     if (reading === undefined) return
-    this.resting.delete(connection)
+    this.paused.delete(connection)
     this.enqueue(reading, now)
   }
 
-  /** Whoever has asked is no longer there. */
+  /** Drops a learner's paused range. */
   forget(connection: LearnerConnection): void {
-    this.resting.delete(connection)
+    this.paused.delete(connection)
   }
 
-  /** Nobody who has asked is there any more. */
   clear(): void {
     this.queue = []
-    this.resting.clear()
+    this.paused.clear()
   }
 
-  /** The answer to what the present reading has asked of the disk. */
+  /** Passes a disk result to the range that is being read. */
   onDisk(token: number, result: DiskResult, now: Now): void {
     const [head] = this.queue
     if (head !== undefined)
@@ -96,25 +96,25 @@ export class LogRanges {
   private carryOut(effects: readonly LogRangeEffect[], now: Now): void {
     const [head] = this.queue
     for (const effect of effects) {
-      // What is told to the reader may end the role, and with it all reading.
+      // The reader's callback may end the role, which clears the queue.
       if (head === undefined || this.queue[0] !== head) return
       if (effect.kind === 'disk') this.disk.ask(effect)
       else if (effect.kind !== 'txns')
         this.end(effect.kind === 'unusable' ? effect.reason : null, now)
-      else this.hand(head, effect.txns, now)
+      else this.deliver(head, effect.txns, now)
     }
   }
 
-  private hand(head: Reading, txns: readonly EncodedTxn[], now: Now): void {
+  private deliver(head: Reading, txns: readonly EncodedTxn[], now: Now): void {
     const wants = this.reader.logRead(head.connection, txns, now)
     if (this.queue[0] !== head) return
     if (wants === 'never') return this.end(null, now)
-    // Of a range that is over the end is still to be told.
+    // The effect that ends the range comes next.
     if (head.range.phase === 'over') return
     if (wants === 'now')
       return this.carryOut(logRange.step(head.range, { kind: 'continue' }, now), now)
     this.queue.shift()
-    this.resting.set(head.connection, head)
+    this.paused.set(head.connection, head)
     this.start(now)
   }
 

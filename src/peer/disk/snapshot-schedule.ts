@@ -1,17 +1,26 @@
 import type { Prng } from '../../kernel/index.ts'
 
-/** When the next snapshot is due. Whether it may begin then is for `may-begin.ts` to say. Source: `SyncRequestProcessor.shouldSnapshot`. */
+/**
+ * Decides when the next snapshot is due. `store-transitions.ts` decides whether it may begin.
+ * Source: `SyncRequestProcessor.shouldSnapshot`.
+ */
 export class SnapshotSchedule {
   private readonly snapCount: number
   private readonly sizeLimit: number
   private readonly random: Prng
-  /** Transactions logged since the last snapshot was begun, how many it had waited for, and how many make the next one due. */
+  /**
+   * Transactions logged since the last snapshot began, transactions that this snapshot covers, and
+   * the count at which the next one is due.
+   */
   private logged = 0
   private covered = 0
   private due: number
   /** Bytes logged since the last snapshot was begun. */
   private size = 0
-  /** Nothing has been logged since the recovery, so a leader may still cut off what was replayed: a snapshot would be premature. */
+  /**
+   * True until something is logged after recovery. A leader may still truncate what was replayed,
+   * so a snapshot would be premature.
+   */
   private isJustRecovered = false
 
   /**
@@ -33,7 +42,10 @@ export class SnapshotSchedule {
     )
   }
 
-  /** The log holds `count` transactions after the last snapshot. If they did not count, a server that restarts often would never take another. */
+  /**
+   * The log holds `count` transactions after the last snapshot. If they did not count, a server
+   * that restarts often would never take another.
+   */
   recovered(count: number, bytes: number): void {
     this.logged = count
     this.size = bytes
@@ -46,7 +58,7 @@ export class SnapshotSchedule {
     this.size += bytes
   }
 
-  /** One is begun. */
+  /** A snapshot has begun. */
   begun(): void {
     this.covered = this.logged
     this.logged = 0
@@ -54,13 +66,16 @@ export class SnapshotSchedule {
     this.due = this.drawDue()
   }
 
-  /** The one that was begun will never be there. */
+  /** The snapshot was abandoned, so its transactions count again. */
   givenUp(): void {
     this.logged += this.covered
     this.covered = 0
   }
 
-  /** Between half of snapCount and all of it, so that the servers of an ensemble do not all snapshot at the same time. */
+  /**
+   * Between half of snapCount and all of it, so that the servers of an ensemble do not all snapshot
+   * at the same time.
+   */
   private drawDue(): number {
     const half = Math.max(1, Math.floor(this.snapCount / 2))
     return half + this.random.below(half)

@@ -1,70 +1,75 @@
 /**
- * What the store of a server does to its history, one thing at a time: THE table of the disk. The log is written beside all of it
- * but recovering and cutting, which need it to be at rest.
+ * Which job the store may begin during which activity. The log is written during all activities
+ * except recovering and truncating, which need an idle log.
  *
- *     to begin →      recover    cut        receive    install    snapshot
+ *     to begin →      recover    truncate   receive    install    snapshot
  *     idle            now        now        now        never      now
  *     recovering      never      never      never      never      later
- *     cutting         never      never      never      never      later
+ *     truncating      never      never      never      never      later
  *     receiving       instead    never      never      now        later
  *     installing      instead    never      never      never      later
  *     snapshotting    instead    instead    instead    never      later
  *
- * - *Recovering* reads the disk into memory, *cutting* takes the end off the log and then recovers. Nothing may change the files or
- *   the database meanwhile. A snapshot that began then would hold what is being cut off, and bring it back at the next start.
- * - *Receiving* replaces the database by the leader's, *installing* writes that one to the disk. If the role ends on the way, the
- *   disk still has the old history, and is read again.
- * - *Snapshotting* only shortens the next start. Whatever else is to be done to the history, it is given up for, and is due again.
+ * - *Recovering* loads the disk into memory. *Truncating* removes the end of the log and then
+ *   recovers. Nothing may change the files or the database meanwhile. A snapshot that began then
+ *   would contain the truncated transactions, and bring them back at the next start.
+ * - *Receiving* replaces the database with the leader's, and *installing* writes that database to
+ *   disk. If the role ends in between, the disk still has the old history, which is then reloaded.
+ * - *Snapshotting* only shortens the next start. Any other job aborts it, and the snapshot is due
+ *   again.
  */
 
 /** What the store is doing. */
 export type Activity =
   | 'idle'
   | 'recovering'
-  | 'cutting'
+  | 'truncating'
   | 'receiving'
   | 'installing'
   | 'snapshotting'
 
-/** What it may be asked to do. */
-export type Job = 'recover' | 'cut' | 'receive' | 'install' | 'snapshot'
+/** What the store can be asked to do. */
+export type Job = 'recover' | 'truncate' | 'receive' | 'install' | 'snapshot'
 
-/** Whether a job may begin: `instead` of what is going on, which is given up; `later`, when the store is idle; `never`, a mistake of ours. */
+/**
+ * `instead`: abort the current activity. `later`: wait until the store is idle. `never`: the
+ * request is a bug.
+ */
 export type Permission = 'now' | 'instead' | 'later' | 'never'
 
 const TABLE: Readonly<Record<Activity, Readonly<Record<Job, Permission>>>> = {
-  idle: { recover: 'now', cut: 'now', receive: 'now', install: 'never', snapshot: 'now' },
+  idle: { recover: 'now', truncate: 'now', receive: 'now', install: 'never', snapshot: 'now' },
   recovering: {
     recover: 'never',
-    cut: 'never',
+    truncate: 'never',
     receive: 'never',
     install: 'never',
     snapshot: 'later',
   },
-  cutting: {
+  truncating: {
     recover: 'never',
-    cut: 'never',
+    truncate: 'never',
     receive: 'never',
     install: 'never',
     snapshot: 'later',
   },
   receiving: {
     recover: 'instead',
-    cut: 'never',
+    truncate: 'never',
     receive: 'never',
     install: 'now',
     snapshot: 'later',
   },
   installing: {
     recover: 'instead',
-    cut: 'never',
+    truncate: 'never',
     receive: 'never',
     install: 'never',
     snapshot: 'later',
   },
   snapshotting: {
     recover: 'instead',
-    cut: 'instead',
+    truncate: 'instead',
     receive: 'instead',
     install: 'never',
     snapshot: 'later',

@@ -45,29 +45,32 @@ import { LogRanges, type LogReader } from './log-ranges.ts'
 import { SnapshotSchedule } from './snapshot-schedule.ts'
 import { type Job, transitionFor } from './store-transitions.ts'
 
-/** What the store tells the server. Each call may come at any event of the disk. */
+/** The store's callbacks. Any disk result may trigger any of them. */
 export interface StoreListener extends LogReader {
   observe(observation: Observation): void
-  /** The database is what the disk holds. */
+  /** The database has been loaded from disk. */
   recovered(result: Recovered, now: Now): void
   flushed(upTo: Zxid, now: Now): void
   epochWritten(file: EpochFile, epoch: Epoch, now: Now): void
   /** The database that a leader has sent is on the disk. */
   snapshotTaken(now: Now): void
-  /** The log could not be cut; nothing was changed. */
+  /** The log could not be truncated. Nothing was changed. */
   truncateFailed(message: string, now: Now): void
-  /** The disk is not to be trusted any more. */
+  /** The disk cannot be trusted any more. */
   diskFailed(message: string): void
 }
 
 /** `snapSizeLimitInKb` unless it is set. */
 const DEFAULT_SNAP_SIZE_LIMIT = 2 ** 32
 
-/** What the store is doing to the history, and with which machine; `may-begin.ts` says what may follow on what. `since` is on the clock of `Now.elapsed`. */
+/**
+ * The store's current activity and its machine. `store-transitions.ts` has the allowed transitions.
+ * `since` is a `Now.elapsed`.
+ */
 type StoreState =
   | { readonly kind: 'idle' }
   | { readonly kind: 'recovering'; readonly machine: RecoveryState; readonly since: Millis }
-  | { readonly kind: 'cutting'; readonly machine: TruncateState }
+  | { readonly kind: 'truncating'; readonly machine: TruncateState }
   /** The database is being replaced by the leader's, as of `zxid`. */
   | { readonly kind: 'receiving'; readonly reader: SnapshotReader; readonly zxid: Zxid }
   | {
@@ -77,8 +80,8 @@ type StoreState =
     }
 
 /**
- * Everything durable of one server: log, snapshots, epochs. It holds the machines of `storage/` and lets them take turns: the log
- * and the epoch files are written at any time, and of the rest one thing is done after the other.
+ * A server's durable state: log, snapshots and epochs. The store runs the machines of `storage/`.
+ * It writes the log and the epoch files at any time, and runs the other machines one at a time.
  */
 export class Store {
   acceptedEpoch: Epoch = 0n
@@ -89,14 +92,14 @@ export class Store {
   private readonly out: PeerEffect[]
   private readonly metrics: Metrics
   private log: TxnLogState
-  private doing: StoreState = { kind: 'idle' }
+  private activity: StoreState = { kind: 'idle' }
   private readonly schedule: SnapshotSchedule
-  /** The last durable snapshot of this life; null before the first. `at` is the time of day in ms. */
+  /** The last snapshot that this process has written. `at` is the wall-clock time in ms. */
   lastSnapshot: { readonly zxid: Zxid; readonly at: Millis } | null = null
-  /** The last cut that a leader has ordered could not be made; see `refused-cut.ts`. */
-  hasRefusedCut = false
+  /** True if the last TRUNC could not be carried out. See `failed-truncate.ts`. */
+  hasFailedTruncate = false
   private readonly ranges: LogRanges
-  /** From here on the log files hold the history of the database without a hole. */
+  /** From this zxid on, the log files have no gap. */
   private unbrokenFrom: Zxid = 0n
   private readonly tokens = new DiskTokens()
   private readonly epochWrites: {
@@ -105,11 +108,11 @@ export class Store {
     readonly epoch: Epoch
   }[] = []
   private lastEpochToken = 0
-  /** When the sync of the log began that is under way, on the clock of `Now.elapsed`. */
+  /** When the sync in flight began (`Now.elapsed`). */
   private syncBegan: Millis = 0
   /** Transactions logged since the last sync was asked for. */
   private unsynced = 0
-  /** The end of a batch that is durable, while the listener has not heard of it yet. See {@link notifyFlushed}. */
+  /** The last zxid of a durable batch that has not been reported yet. See {@link notifyFlushed}. */
   private pendingFlushZxid: Zxid | null = null
   /** Syncs that took longer than `fsync.warningthresholdms`. */
   slowSyncs = 0
@@ -139,14 +142,17 @@ export class Store {
     )
   }
 
-  /** Whether everything logged is durable, both epoch files too, and the log is not being read, cut or replaced: only then may a role begin. */
+  /**
+   * True if the log and both epoch files are durable, and the log is not being replayed, truncated
+   * or replaced. Only then may a role begin.
+   */
   get settled(): boolean {
-    const { doing } = this
-    if (doing.kind === 'recovering' || doing.kind === 'cutting') return false
+    const { activity } = this
+    if (activity.kind === 'recovering' || activity.kind === 'truncating') return false
     return (
       isLogIdle(this.log) &&
       this.epochWrites.length === 0 &&
-      !(doing.kind === 'installing' && isReplacing(doing.machine))
+      !(activity.kind === 'installing' && isReplacing(activity.machine))
     )
   }
 
@@ -174,16 +180,17 @@ export class Store {
     this.unsynced++
   }
 
-  /** The turn is over: write the log, and begin a snapshot if one is due and its turn has come. */
+  /** At the end of a turn: writes the log, and begins a snapshot if one is due and allowed. */
   turn(now: Now): void {
     this.onLog(txnLog.step(this.log, { kind: 'turn' }, now), now)
-    if (this.schedule.isDue && transitionFor('snapshot', this.doing.kind) === 'now')
+    if (this.schedule.isDue && transitionFor('snapshot', this.activity.kind) === 'now')
       this.takeSnapshot(now)
   }
 
   /**
-   * Tells the listener what has become durable. If another batch was waiting, this is put off until the end of the turn. So the host
-   * starts that batch first, and the disk works while the server applies the finished one.
+   * Reports the last durable batch to the listener. If another batch was waiting, this is delayed
+   * until the end of the turn. The host then starts that batch first, and the disk works while the
+   * server applies the finished one.
    */
   notifyFlushed(now: Now): void {
     const upTo = this.pendingFlushZxid
@@ -191,27 +198,30 @@ export class Store {
     if (upTo !== null) this.listener.flushed(upTo, now)
   }
 
-  /** Begins a snapshot of the database as it is, beside everything else. */
+  /** Begins a snapshot in the background. */
   takeSnapshot(now: Now): void {
     this.writeSnapshot('snapshot', now)
   }
 
   /**
-   * The database is about to take in what may still be cut off. A snapshot that began before would hold a part of it, under a name
-   * that no cut takes for too new.
+   * Call this before applying transactions that may still be truncated. A running snapshot would
+   * contain some of them, but its name would be too old for a truncation to delete it.
    */
   giveUpSnapshot(): void {
-    if (this.doing.kind === 'snapshotting') this.giveUp()
+    if (this.activity.kind === 'snapshotting') this.giveUp()
   }
 
-  /** Writes the database that a leader has sent, in place of the history that the disk holds; `snapshotTaken` follows. The log begins after it. */
+  /**
+   * Writes the leader's database in place of the history on disk, and restarts the log after it.
+   * `snapshotTaken` follows.
+   */
   installSnapshot(now: Now): void {
     this.startLog(this.database.lastProcessedZxid)
     this.unbrokenFrom = this.database.lastProcessedZxid
     this.writeSnapshot('install', now)
   }
 
-  /** The log goes on in a new file. */
+  /** Every snapshot also rolls the log. */
   private writeSnapshot(job: 'snapshot' | 'install', now: Now): void {
     this.onLog(txnLog.step(this.log, { kind: 'roll' }, now), now)
     this.tokens.renumber('snapshot')
@@ -225,23 +235,29 @@ export class Store {
     this.onSnapshot(snapshotWriter.step(machine, { kind: 'start' }, now), now)
   }
 
-  /** Cuts the log after `zxid` and reads the database anew; `recovered` or `truncateFailed` follows. */
+  /**
+   * Truncates the log after `zxid` and reloads the database. `recovered` or `truncateFailed`
+   * follows.
+   */
   truncate(zxid: Zxid, now: Now): void {
-    assert(isLogIdle(this.log), 'the log is cut while it is written')
+    assert(isLogIdle(this.log), 'the log is truncated while it is written')
     this.tokens.renumber('truncate')
     const machine = newTruncate(zxid, longestTransaction(this.settings.juteMaxBuffer))
-    this.begin('cut', { kind: 'cutting', machine })
+    this.begin('truncate', { kind: 'truncating', machine })
     this.onTruncate(truncate.step(machine, { kind: 'start' }, now), now)
   }
 
-  /** From where the log may be read for learners; null when it may not. Source: `ZKDatabase.isTxnLogSyncEnabled`. */
+  /**
+   * From where the log may be read for learners; null when it may not. Source:
+   * `ZKDatabase.isTxnLogSyncEnabled`.
+   */
   get logFrom(): Zxid | null {
     return this.settings.snapshotSizeFactor < 0 ? null : this.unbrokenFrom
   }
 
   /**
-   * Reads the transactions `from` to `upTo`, both included, from the log for a learner; `logRead` and `logReadOver` follow. One
-   * learner after the other is served, while the log goes on being written. `anyLength`: whatever `snapshotSizeFactor` says.
+   * Reads the transactions `from` to `upTo`, both included, for a learner. `logRead` and
+   * `logReadOver` follow. With `anyLength`, `snapshotSizeFactor` does not apply.
    */
   readLog(
     connection: LearnerConnection,
@@ -263,17 +279,14 @@ export class Store {
     )
   }
 
-  /** A learner that had enough for a while wants more. */
-  readLogOn(connection: LearnerConnection, now: Now): void {
-    this.ranges.readOn(connection, now)
+  resumeLogRead(connection: LearnerConnection, now: Now): void {
+    this.ranges.resume(connection, now)
   }
 
-  /** A learner is no longer there. */
   forgetReader(connection: LearnerConnection): void {
     this.ranges.forget(connection)
   }
 
-  /** Nobody who has asked is there any more. */
   stopReadingLog(): void {
     this.ranges.clear()
   }
@@ -300,14 +313,15 @@ export class Store {
   }
 
   /**
-   * Takes bytes of the stream after SNAP.
-   * @returns what of the bytes comes after the stream, null while the stream goes on, or why it is none
+   * Parses the next bytes of the snapshot after SNAP.
+   * @returns null if more is needed, the bytes after the snapshot once it is complete, or the
+   * failure
    */
   readSnapshotStream(
     bytes: Uint8Array,
   ): { readonly rest: Uint8Array } | { readonly failure: string } | null {
-    assert(this.doing.kind === 'receiving', 'no snapshot stream is expected')
-    const { reader, zxid } = this.doing
+    assert(this.activity.kind === 'receiving', 'no snapshot stream is expected')
+    const { reader, zxid } = this.activity
     const reading = reader.push(bytes)
     if (reading.kind === 'more') return null
     if (reading.kind === 'failed') return { failure: reading.message }
@@ -316,42 +330,45 @@ export class Store {
     return { rest: bytes.subarray(bytes.length - reading.leftover) }
   }
 
-  /** The answer to a disk effect. */
+  /** Routes a disk result to its machine. */
   onDisk(token: number, result: DiskResult, now: Now): void {
     const { task, local } = this.tokens.inward(token)
     const event = { kind: 'disk', token: local, result } as const
     if (result.kind === 'failed' && task !== 'recovery' && task !== 'truncate' && task !== 'range')
       return this.listener.diskFailed(result.message)
-    const { doing } = this
+    const { activity } = this
     if (task === 'log') this.onLog(txnLog.step(this.log, event, now), now)
     else if (task === 'epoch') this.onEpochWritten(local, now)
     else if (task === 'range') this.ranges.onDisk(local, result, now)
-    else if (task === 'recovery' && doing.kind === 'recovering')
-      this.onRecovery(recovery.step(doing.machine, event, now), now)
-    else if (task === 'truncate' && doing.kind === 'cutting')
-      this.onTruncate(truncate.step(doing.machine, event, now), now)
-    else if (task === 'snapshot' && (doing.kind === 'installing' || doing.kind === 'snapshotting'))
-      this.onSnapshot(snapshotWriter.step(doing.machine, event, now), now)
+    else if (task === 'recovery' && activity.kind === 'recovering')
+      this.onRecovery(recovery.step(activity.machine, event, now), now)
+    else if (task === 'truncate' && activity.kind === 'truncating')
+      this.onTruncate(truncate.step(activity.machine, event, now), now)
+    else if (
+      task === 'snapshot' &&
+      (activity.kind === 'installing' || activity.kind === 'snapshotting')
+    )
+      this.onSnapshot(snapshotWriter.step(activity.machine, event, now), now)
   }
 
-  /** The one place where one activity follows on another. */
+  /** Every activity begins here, so that the transition table is always checked. */
   private begin(job: Job, next: StoreState): void {
-    const permission = transitionFor(job, this.doing.kind)
-    assert(permission === 'now' || permission === 'instead', `${job} while ${this.doing.kind}`)
+    const permission = transitionFor(job, this.activity.kind)
+    assert(permission === 'now' || permission === 'instead', `${job} while ${this.activity.kind}`)
     this.giveUp()
-    this.doing = next
+    this.activity = next
   }
 
-  /** What is going on is over. A snapshot that is given up is due again, and its file goes when the disk is done with it. */
+  /** Aborts the current activity. An aborted snapshot is due again, and its file is deleted. */
   private giveUp(): void {
-    const { doing } = this
-    this.doing = { kind: 'idle' }
-    if (doing.kind !== 'snapshotting') return
+    const { activity } = this
+    this.activity = { kind: 'idle' }
+    if (activity.kind !== 'snapshotting') return
     this.schedule.givenUp()
     this.disk('snapshot', {
       kind: 'disk',
       token: 0,
-      operation: { kind: 'delete', file: unfinishedSnapshotFile(doing.machine.zxid) },
+      operation: { kind: 'delete', file: unfinishedSnapshotFile(activity.machine.zxid) },
     })
   }
 
@@ -373,7 +390,7 @@ export class Store {
     }
   }
 
-  /** The last operation of a batch is the one that is answered. */
+  /** Only the last operation of a batch has a token. */
   private writeLog(effect: DiskEffect, now: Now): void {
     this.disk('log', effect)
     if (effect.token === 0) return
@@ -388,7 +405,9 @@ export class Store {
     this.metrics.fsyncTime.add(took)
     if (took <= this.settings.fsyncWarningThreshold) return
     this.slowSyncs++
-    const message = `fsync of the txn log took ${took} ms: every write waits for it; give the log a disk of its own (dataLogDir) or a faster one`
+    const message =
+      `fsync of the txn log took ${took} ms: every write waits for it; ` +
+      'give the log a disk of its own (dataLogDir) or a faster one'
     this.out.push({ kind: 'log', level: 'warn', message })
   }
 
@@ -402,9 +421,9 @@ export class Store {
   }
 
   private onRecovered(result: Recovered, now: Now): void {
-    assert(this.doing.kind === 'recovering', 'only a recovery recovers')
-    this.metrics.databaseInitTime.add(now.elapsed - this.doing.since)
-    this.doing = { kind: 'idle' }
+    assert(this.activity.kind === 'recovering', 'only a recovery recovers')
+    this.metrics.databaseInitTime.add(now.elapsed - this.activity.since)
+    this.activity = { kind: 'idle' }
     this.startLog(result.lastZxid)
     this.unbrokenFrom = result.logFrom
     if (this.settings.countsReplayed)
@@ -423,20 +442,24 @@ export class Store {
   }
 
   private onSnapshotWritten(former: string | null, now: Now): void {
-    const { doing } = this
+    const { activity } = this
     assert(
-      doing.kind === 'installing' || doing.kind === 'snapshotting',
+      activity.kind === 'installing' || activity.kind === 'snapshotting',
       'only a snapshot is written',
     )
-    this.metrics.snapshotTime.add(now.elapsed - doing.since)
-    this.lastSnapshot = { zxid: doing.machine.zxid, at: now.wall }
-    this.doing = { kind: 'idle' }
+    this.metrics.snapshotTime.add(now.elapsed - activity.since)
+    this.lastSnapshot = { zxid: activity.machine.zxid, at: now.wall }
+    this.activity = { kind: 'idle' }
     if (former !== null) {
-      const back = `stop all servers, move log.* and snapshot.* away, remove "${former}" from the names, and copy the folder to the other servers`
-      const message = `The leader's database has replaced what this server had. The former files are kept as ${former}*. To go back to them, ${back}`
+      const back =
+        'stop all servers, move log.* and snapshot.* away, ' +
+        `remove "${former}" from the names, and copy the folder to the other servers`
+      const message =
+        `The leader's database has replaced what this server had. ` +
+        `The former files are kept as ${former}*. To go back to them, ${back}`
       this.out.push({ kind: 'log', level: 'warn', message })
     }
-    if (doing.kind === 'installing') this.listener.snapshotTaken(now)
+    if (activity.kind === 'installing') this.listener.snapshotTaken(now)
   }
 
   private onTruncate(effects: readonly TruncateEffect[], now: Now): void {
@@ -444,13 +467,13 @@ export class Store {
       if (effect.kind === 'disk') this.disk('truncate', effect)
       else if (effect.kind === 'note') this.out.push(effect)
       else if (effect.kind === 'truncated') {
-        this.doing = { kind: 'idle' }
+        this.activity = { kind: 'idle' }
         this.listener.observe({ kind: 'truncated', zxid: effect.zxid })
         this.recover(now)
       } else if (effect.damaged) this.listener.diskFailed(effect.message)
       else {
-        this.doing = { kind: 'idle' }
-        this.hasRefusedCut = true
+        this.activity = { kind: 'idle' }
+        this.hasFailedTruncate = true
         this.listener.truncateFailed(effect.message, now)
       }
     }

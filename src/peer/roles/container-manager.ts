@@ -7,22 +7,24 @@ import { lookInterval } from '../timers.ts'
 
 const MINUTE = 60_000
 
-/** Where its requests go. */
 export interface RequestSink {
   submit(request: Request, now: Now): void
 }
 
-/** A node that has had its time. If the path has another `mzxid` later, a client has replaced the node or changed its data. */
+/**
+ * An expired znode. If its `mzxid` changes later, a client has replaced the znode or changed its
+ * data.
+ */
 interface Candidate {
   readonly path: string
   readonly mzxid: bigint | undefined
 }
 
 /**
- * Deletes containers and nodes with a time to live that have had their time. Only the server that prepares transactions does
- * it, by a request of its own that goes the way of all writes. A bound per minute keeps a great sweep from holding up clients.
- * So a node may have to wait, and a client may replace or renew it meanwhile: then it stays. Writes that are still under way
- * are considered when the request is prepared. Source: `ContainerManager`.
+ * Deletes empty containers and expired TTL znodes. Only the server that prepares transactions does
+ * this, with requests that go through the pipeline like any write. A limit per minute keeps a large
+ * sweep from delaying clients. If a client replaces or renews a znode while it waits, the znode
+ * stays. Writes in flight are checked when the request is prepared. Source: `ContainerManager`.
  */
 export class ContainerManager {
   private readonly settings: PeerSettings
@@ -39,7 +41,10 @@ export class ContainerManager {
     this.nextCheck = now.elapsed + settings.containerCheckInterval
   }
 
-  /** Half a tick has passed: looks through the nodes if it is time, and deletes as many as may be by now. */
+  /**
+   * Called every half tick. Looks for expired znodes if a check is due, and deletes as many as the
+   * rate limit allows.
+   */
   tick(now: Now): void {
     const { containerCheckInterval, containerMaxNeverUsedInterval } = this.settings
     if (now.elapsed >= this.nextCheck && this.waiting.length === 0) {
@@ -56,7 +61,7 @@ export class ContainerManager {
     }
   }
 
-  /** A half tick's share of the bound per minute; what is left of a whole one is kept for the next time. */
+  /** Half a tick's share of the limit per minute. A fraction is carried over to the next call. */
   private takeAllowance(): number {
     const share = (this.settings.containerMaxPerMinute * lookInterval(this.settings)) / MINUTE
     const allowed = Math.min(this.allowance + share, Math.max(1, share))

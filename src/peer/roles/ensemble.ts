@@ -3,14 +3,13 @@ import type { EnsembleConfiguration } from '../../quorum/index.ts'
 import type { ConnectionId } from '../boundary.ts'
 import type { DesignatedLeader } from '../membership.ts'
 
-/** What the roles of an ensemble's member need besides a server: its fellows and its quorum port. */
+/** What a role in an ensemble needs besides its server: the configuration and the quorum port. */
 export interface QuorumPorts {
   readonly configuration: EnsembleConfiguration
-  /** Proposed and not in force; null: nothing is. */
+  /** A configuration that is proposed but not yet in force. */
   readonly next: EnsembleConfiguration | null
-  /** A configuration is proposed. */
   propose(configuration: EnsembleConfiguration, now: Now): void
-  /** A configuration is in force; returns whether this server has to leave its role. */
+  /** Puts a configuration in force. Returns whether this server must leave its role. */
   activate(
     configuration: EnsembleConfiguration,
     appointment: DesignatedLeader | null,
@@ -18,7 +17,7 @@ export interface QuorumPorts {
   ): boolean
   openQuorumPort(): void
   closeQuorumPort(): void
-  /** Opens a connection to a server's quorum port; null when it is in no configuration. */
+  /** Connects to a server's quorum port. Returns null if no configuration lists that server. */
   callQuorumPort(sid: Sid, timeout: Millis): ConnectionId | null
   /** The leader of this epoch, this server or the one it follows, is established. */
   established(epoch: Epoch, now: Now): void

@@ -41,8 +41,9 @@ import { Role, type RoleTimer, type Server } from './role.ts'
 import { type PipelineRouter, ServingPipeline } from './serving-pipeline.ts'
 
 /**
- * A server that follows or observes a leader: the machine of `zab/learner.ts` with the connection to the leader on one side
- * and the pipeline on the other. Source: `Learner`, `Follower`, `Observer`, `LearnerZooKeeperServer`.
+ * The role of a follower or observer. It connects the machine of `zab/learner.ts` to the leader's
+ * connection, the store and the pipeline. Source: `Learner`, `Follower`, `Observer`,
+ * `LearnerZooKeeperServer`.
  */
 export class Following extends Role implements PipelineRouter {
   readonly mode: 'follower' | 'observer'
@@ -55,20 +56,20 @@ export class Following extends Role implements PipelineRouter {
   private incoming = new FrameDecoder()
   /** Whether the raw stream after a SNAP packet is being read. */
   private readingSnapshot = false
-  /** Logged transactions that are not committed, decoded when they came. */
+  /** Logged but uncommitted transactions, as decoded on arrival. */
   private readonly decoded = new ShortLivedMap<Zxid, Transaction>()
-  /** What the packet that is being handled carries. */
+  /** The transaction in the current packet. */
   private transaction: Transaction | null = null
   private readonly sessions: LearnerSessionTracker
-  /** Null where the members cannot change. */
-  private readonly news: LearnerReconfig | null
+  /** Null if reconfiguration is disabled. */
+  private readonly reconfig: LearnerReconfig | null
   private pipeline: ServingPipeline | null = null
-  /** Clients whose sessions the leader has been asked about, in the order of the questions. */
+  /** Clients that wait for the leader to revalidate their sessions, oldest first. */
   private readonly revalidating: ConnectionId[] = []
   private over = false
-  /** Whether it has told the leader a position to which only a snapshot leads; see `refused-cut.ts`. */
+  /** True if this server has reported a position that forces a SNAP. See `failed-truncate.ts`. */
   private needsSnapshot = false
-  /** When it began to look for the leader, on the clock of `Now.elapsed`. */
+  /** When this role began (`Now.elapsed`). */
   private since: Millis = 0
 
   constructor(
@@ -97,18 +98,19 @@ export class Following extends Role implements PipelineRouter {
       syncLimit,
       leaderConnectRetryDelay,
     })
-    this.news = server.settings.reconfiguration === undefined ? null : new LearnerReconfig(ensemble)
+    this.reconfig =
+      server.settings.reconfiguration === undefined ? null : new LearnerReconfig(ensemble)
     this.sessions = new LearnerSessionTracker(server.database.sessions)
   }
 
-  /** Begins to look for the leader that was elected. */
+  /** Connects to the elected leader. */
   begin(now: Now): void {
     this.since = now.elapsed
     const role = this.mode === 'follower' ? 'FOLLOWING' : 'OBSERVING'
     const { store, database } = this.server
     const { acceptedEpoch, currentEpoch } = store
-    this.needsSnapshot = store.hasRefusedCut
-    store.hasRefusedCut = false
+    this.needsSnapshot = store.hasFailedTruncate
+    store.hasFailedTruncate = false
     const lastZxid = this.needsSnapshot
       ? positionForSnapshot(database.lastProcessedZxid)
       : database.lastProcessedZxid
@@ -138,7 +140,10 @@ export class Following extends Role implements PipelineRouter {
     if (!this.pipeline?.touchLocal(sessionId, timeout, now)) this.sessions.touch(sessionId, timeout)
   }
 
-  /** Only the leader knows whether a session lives, unless it is a local one. Source: `Learner.validateSession`. */
+  /**
+   * Only the leader knows whether a global session is still valid. Source:
+   * `Learner.validateSession`.
+   */
   revalidate(sessionId: SessionId, timeout: Millis, connection: ConnectionId, now: Now): void {
     if (this.pipeline?.touchLocal(sessionId, timeout, now))
       return this.server.sessionReady(connection, true, now)
@@ -213,9 +218,9 @@ export class Following extends Role implements PipelineRouter {
         if (this.needsSnapshot && (packet.kind === 'DIFF' || packet.kind === 'TRUNC'))
           return this.giveUp(`${packet.kind} where only a snapshot helps`, now)
         this.transaction = transactionIn(packet)
-        const hasToLeave = this.news?.hear(packet, this.transaction, now)
+        const hasToLeave = this.reconfig?.beforePacket(packet, this.transaction, now)
         if (!hasToLeave) this.step({ kind: 'packet', packet }, now)
-        if (hasToLeave || this.news?.follow(packet, now))
+        if (hasToLeave || this.reconfig?.afterPacket(packet, now))
           this.step({ kind: 'disconnected', reason: 'the ensemble has a new configuration' }, now)
       }
     } catch (error) {
@@ -229,11 +234,11 @@ export class Following extends Role implements PipelineRouter {
     this.step({ kind: 'disconnected', reason }, now)
   }
 
-  // What the pipeline wants.
+  // The pipeline's callbacks.
 
   propose(): void {}
 
-  /** createSession carries no identities: there is nobody yet to have any. */
+  /** createSession and closeSession are forwarded without identities. */
   forward(request: Request, now: Now): void {
     const { sessionId, cxid, type, payload, authInfo } = request
     const auth = type === OpCode.createSession || type === OpCode.closeSession ? null : authInfo
@@ -279,7 +284,7 @@ export class Following extends Role implements PipelineRouter {
       case 'append':
         return this.append(effect.txn, now)
       case 'apply':
-        // Before UPTODATE no quorum need have it.
+        // Before UPTODATE, this transaction may still be truncated.
         store.giveUpSnapshot()
         this.decoded.delete(effect.txn.zxid)
         return this.server.apply(effect.txn, effect.isWhole)
@@ -345,7 +350,7 @@ export class Following extends Role implements PipelineRouter {
     this.pipeline?.commit(zxid, bytes, transaction, now)
   }
 
-  /** Reads on in the stream after SNAP; false when more has to arrive. */
+  /** Parses more of the snapshot after SNAP. Returns false until it is complete. */
   private readSnapshot(now: Now): boolean {
     const reading = this.server.store.readSnapshotStream(this.incoming.take(this.incoming.length))
     if (reading === null) {
@@ -381,8 +386,9 @@ export class Following extends Role implements PipelineRouter {
 }
 
 /**
- * The transaction that the leader sends in a packet, null in one of another kind. Throws `JuteError` for one that this server
- * does not know: in its log it would stop every later start, so it gets no further than here.
+ * Decodes the transaction in a packet; null if the packet carries none. Throws `JuteError` for a
+ * transaction that this server cannot decode. Once in the log, such a transaction would stop every
+ * later start.
  */
 function transactionIn(packet: QuorumPacket): Transaction | null {
   if (packet.kind !== 'PROPOSAL' && packet.kind !== 'INFORM' && packet.kind !== 'INFORMANDACTIVATE')

@@ -43,14 +43,14 @@ import { SessionExpirer } from './session-expirer.ts'
 import { SnapshotStreams } from './snapshot-streams.ts'
 
 /**
- * A server that leads, or tries to: the machine of `zab/leader.ts` with its learners' connections on one side and the
- * pipeline on the other. Source: `Leader`, `LeaderZooKeeperServer`.
+ * The role of a leader. It connects the machine of `zab/leader.ts` to the learners' connections,
+ * the store and the pipeline. Source: `Leader`, `LeaderZooKeeperServer`.
  */
 export class Leading extends Role implements PipelineRouter {
   readonly mode = 'leader'
   override readonly leader: Sid
   readonly machine: LeaderState
-  /** When it began, on the clock of `Now.elapsed`. */
+  /** When this role began (`Now.elapsed`). */
   readonly since: Millis
   /** Bytes of proposals; -1 before the first. */
   proposalSize = { last: -1, min: -1, max: -1 }
@@ -85,8 +85,13 @@ export class Leading extends Role implements PipelineRouter {
       maxTimeToWaitForEpoch: timings?.maxTimeToWaitForEpoch ?? null,
     }
     this.machine = createLeader({
-      ...{ myid, next, reconfigEnabled, ...limits, committedLog: server.committedLog },
-      // Read anew each time: where the members cannot change, other servers may still tell a later number for them.
+      myid,
+      next,
+      reconfigEnabled,
+      ...limits,
+      committedLog: server.committedLog,
+      // Getters, because another server may report a higher version even if reconfiguration is
+      // disabled.
       get configuration() {
         return ensemble.configuration
       },
@@ -212,11 +217,11 @@ export class Leading extends Role implements PipelineRouter {
     this.step({ kind: 'learnerConnected', connection }, now)
   }
 
-  /** A learner has taken all that was sent to it. */
+  /** Everything sent to a learner has left the host. */
   override drained(connection: ConnectionId, now: Now): void {
     this.backlogs.drained(connection)
-    this.step({ kind: 'taken', connection }, now)
-    this.sendSnapshotPiece(connection, now)
+    this.step({ kind: 'drained', connection }, now)
+    this.sendSnapshotChunk(connection, now)
   }
 
   override closed(connection: ConnectionId, _reason: string, now: Now): void {
@@ -253,7 +258,7 @@ export class Leading extends Role implements PipelineRouter {
     }
   }
 
-  // What the pipeline wants.
+  // The pipeline's callbacks.
 
   propose(zxid: Zxid, bytes: Uint8Array, now: Now): void {
     const { min, max } = this.proposalSize
@@ -271,7 +276,6 @@ export class Leading extends Role implements PipelineRouter {
     )
   }
 
-  /** Forgets the sizes of the proposals so far. */
   override resetStats(): void {
     this.proposalSize = { last: -1, min: -1, max: -1 }
   }
@@ -322,12 +326,12 @@ export class Leading extends Role implements PipelineRouter {
       case 'sendSnapshot':
         metrics.snaps.add()
         this.snapshots.begin(effect.connection)
-        return this.sendSnapshotPiece(effect.connection, now)
+        return this.sendSnapshotChunk(effect.connection, now)
       case 'readLog':
         return store.readLog(effect.connection, effect.from, effect.upTo, effect.anyLength, now)
-      case 'readOn':
-        return store.readLogOn(effect.connection, now)
-      case 'askTaken':
+      case 'resumeLogRead':
+        return store.resumeLogRead(effect.connection, now)
+      case 'askDrained':
         out.push({ kind: 'askDrained', connection: effect.connection })
         return
       case 'closeLearner':
@@ -359,21 +363,22 @@ export class Leading extends Role implements PipelineRouter {
       case 'request':
       case 'revalidate':
       case 'touch':
-        return this.onLearnerAsks(effect, now)
+        return this.onForwarded(effect, now)
       default:
         out.push(effect)
     }
   }
 
-  /** What learners pass on from their clients. */
-  private onLearnerAsks(
+  /** Handles what learners forward from their clients. */
+  private onForwarded(
     effect: LeaderEffect & { kind: 'request' | 'revalidate' | 'touch' },
     now: Now,
   ): void {
     switch (effect.kind) {
       case 'request': {
         const { sessionId, cxid, type, payload } = effect.request
-        // Nothing else may reach the leader: a transaction that learners cannot decode would stop the ensemble (ZOOKEEPER-2623).
+        // Drop other requests: a transaction that learners cannot decode would stop the ensemble
+        // (ZOOKEEPER-2623).
         if (!isWrite(type) && type !== OpCode.sync) return
         return this.submit(
           newRequest(
@@ -400,25 +405,29 @@ export class Leading extends Role implements PipelineRouter {
     }
   }
 
-  /** Whether a learner may be sent this much more. An observer that has too much waiting gets what it lacks in pieces when it comes back. */
+  /**
+   * Whether this many more bytes may be queued for a learner. Disconnects an observer with too long
+   * a queue. It catches up when it reconnects.
+   */
   private hasRoom(connection: ConnectionId, length: number, now: Now): boolean {
     const learner = this.machine.learners.get(connection)
-    // Before it serves, an Apache ZooKeeper writes a snapshot and reads nothing meanwhile.
+    // Before it serves, a Java observer writes a snapshot and reads nothing meanwhile.
     if (learner?.learnerType !== 'observer' || learner.phase !== 'SERVING')
       return this.learners.has(connection)
     const waiting = this.backlogs.add(connection, length)
     if (waiting === null) return true
     this.closeLearner(
       connection,
-      `observer ${learner.sid} takes less than the ensemble writes, and ${waiting} bytes wait for it`,
+      `observer ${learner.sid} takes less than the ensemble writes, ` +
+        `and ${waiting} bytes wait for it`,
       now,
     )
     this.step({ kind: 'learnerClosed', connection }, now)
     return false
   }
 
-  private sendSnapshotPiece(connection: ConnectionId, now: Now): void {
-    if (this.snapshots.sendPiece(connection)) this.step({ kind: 'snapshotSent', connection }, now)
+  private sendSnapshotChunk(connection: ConnectionId, now: Now): void {
+    if (this.snapshots.sendChunk(connection)) this.step({ kind: 'snapshotSent', connection }, now)
   }
 
   /** Returns whether there was such a learner. */
@@ -440,17 +449,19 @@ export class Leading extends Role implements PipelineRouter {
     this.server.out.push({ kind: 'close', connection, reason })
   }
 
-  /** The epoch's start becomes this server's position only now that a quorum has it (ZOOKEEPER-790). */
+  /**
+   * The epoch's start becomes this server's position only now that a quorum has it (ZOOKEEPER-790).
+   */
   private serve(epoch: bigint, now: Now): void {
     this.server.database.lastProcessedZxid = makeZxid(epoch, 0n)
-    const { watch, pipeline } = SessionExpirer.start(
+    const { expirer, pipeline } = SessionExpirer.start(
       this.server,
       this.clients,
       this,
       now,
       changing(this.machine, this.server.settings),
     )
-    this.sessions = watch
+    this.sessions = expirer
     this.pipeline = pipeline
     this.server.observe({ kind: 'established', epoch })
     this.ensemble.established(epoch, now)
@@ -458,7 +469,7 @@ export class Leading extends Role implements PipelineRouter {
   }
 }
 
-/** What a change of the members is checked against. */
+/** The live view of the ensemble against which the pipeline checks a reconfig request. */
 function changing(machine: LeaderState, { reconfiguration }: PeerSettings): ChangingEnsemble {
   return {
     get configuration() {

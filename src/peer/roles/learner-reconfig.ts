@@ -15,7 +15,10 @@ import {
 import type { DesignatedLeader } from '../membership.ts'
 import type { QuorumPorts } from './ensemble.ts'
 
-/** The configuration in this text. Throws `JuteError`: whoever sends another cannot be understood. */
+/**
+ * Parses a configuration from a packet. Throws `JuteError` if it is invalid, as for any malformed
+ * packet.
+ */
 export function configurationIn(data: Uint8Array | null): EnsembleConfiguration {
   try {
     return parseConfiguration(fromUtf8(data ?? new Uint8Array(0)))
@@ -26,7 +29,7 @@ export function configurationIn(data: Uint8Array | null): EnsembleConfiguration 
   }
 }
 
-/** The configuration that a prepared transaction makes of the ensemble; null for a usual write. */
+/** The new configuration if the transaction is a reconfiguration, otherwise null. */
 export function configurationOfTxn(bytes: Uint8Array): EnsembleConfiguration | null {
   if (decodeTxnHeader(bytes).type !== OpCode.reconfig) return null
   const { txn } = decodeTransaction(bytes)
@@ -34,13 +37,14 @@ export function configurationOfTxn(bytes: Uint8Array): EnsembleConfiguration | n
 }
 
 /**
- * What a learner hears of the configuration from its leader. NEWLEADER carries the one that the epoch begins with, and UPTODATE puts
- * it in force. Later ones are proposed like any write, and come into force with the packet that commits them.
+ * Tracks the configurations that a learner receives. NEWLEADER carries the one with which the epoch
+ * begins, and UPTODATE puts it in force. Later configurations are proposed like any write, and
+ * their commit puts them in force.
  * Source: `Learner.syncWithLeader`, `Follower.processPacket`, `Observer.processPacket`.
  */
 export class LearnerReconfig {
   private readonly ensemble: QuorumPorts
-  /** What NEWLEADER has brought. */
+  /** The configuration from NEWLEADER. */
   private first: EnsembleConfiguration | null = null
   private isServing = false
   private readonly proposed = new Map<Zxid, EnsembleConfiguration>()
@@ -54,8 +58,15 @@ export class LearnerReconfig {
     this.ensemble = ensemble
   }
 
-  /** Hears a packet before the learner does. Returns true when the learner has to leave its leader. */
-  hear({ kind, zxid, data }: QuorumPacket, transaction: Transaction | null, now: Now): boolean {
+  /**
+   * Call this before the learner handles a packet. Returns true if the learner must leave its
+   * leader.
+   */
+  beforePacket(
+    { kind, zxid, data }: QuorumPacket,
+    transaction: Transaction | null,
+    now: Now,
+  ): boolean {
     if (kind === 'NEWLEADER' && data !== null && data.length > 1) {
       this.first = configurationIn(data)
       this.ensemble.propose(this.first, now)
@@ -75,8 +86,11 @@ export class LearnerReconfig {
     return false
   }
 
-  /** The learner has taken the packet. Returns true when it has to leave its leader. */
-  follow({ kind, zxid, data }: QuorumPacket, now: Now): boolean {
+  /**
+   * Call this after the learner has handled a packet. Returns true if the learner must leave its
+   * leader.
+   */
+  afterPacket({ kind, zxid, data }: QuorumPacket, now: Now): boolean {
     if (kind === 'COMMITANDACTIVATE' || kind === 'INFORMANDACTIVATE') {
       const configuration = this.proposed.get(zxid)
       this.proposed.delete(zxid)

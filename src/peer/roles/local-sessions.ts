@@ -5,8 +5,9 @@ import { KeeperErrorCode, OpCode } from '../../wire/index.ts'
 import type { PeerSettings } from '../settings.ts'
 
 /**
- * Stands where the requests of a server's own clients enter the pipeline, and sees to local sessions: new ones are local, and
- * their end concerns nobody else. Source: `QuorumZooKeeperServer.setLocalSessionFlag`, `checkUpgradeSession`.
+ * Handles local sessions at the entry of the pipeline. New sessions are local, and no other server
+ * learns that they open or close. Source: `QuorumZooKeeperServer.setLocalSessionFlag`,
+ * `checkUpgradeSession`.
  */
 export class LocalSessionGate {
   readonly sessions: LocalSessions
@@ -18,8 +19,9 @@ export class LocalSessionGate {
   }
 
   /**
-   * Marks the request as one that concerns this server only, or refuses it, if that is so.
-   * @returns the request that has to go before it: a createSession for the ensemble when a local session is to own a node
+   * Marks the request as local or refuses it, where necessary.
+   * @returns a global createSession to submit first, if a local session is about to create an
+   * ephemeral znode
    */
   admit(request: Request, now: Now): Request | null {
     const { sessionId, type, payload } = request
@@ -40,7 +42,7 @@ export class LocalSessionGate {
     return this.sessions.touch(sessionId, timeout, now.elapsed)
   }
 
-  /** Requests that end the sessions whose time is up. */
+  /** Returns a closeSession request for each expired session. */
   expire(now: Now): Request[] {
     return this.sessions.expired(now.elapsed).map((sessionId) => {
       const request = newRequest(
@@ -63,7 +65,8 @@ export class LocalSessionGate {
       return null
     }
     const { sessionId } = request
-    // The ensemble will not hear of the local closeSession that is on its way, so the ephemeral would outlive its session.
+    // The ensemble will not see the pending local closeSession, so the ephemeral znode would
+    // outlive its session.
     if (this.sessions.isClosing(sessionId)) {
       request.error = KeeperErrorCode.SESSIONEXPIRED
       return null

@@ -1,18 +1,18 @@
 import type { ConnectionId, PeerEffect } from '../boundary.ts'
 
-/** What one observer has been sent and may still be in this server's memory, in bytes. */
+/** Bytes that were sent to one observer and may still be in this server's memory. */
 interface Backlog {
   unsent: number
-  /** How much of it the host has been asked about and has not answered yet. */
+  /** The part of them that a pending `askDrained` covers. */
   asked: number
 }
 
 /**
- * What waits for each observer that serves. An observer acks nothing, so only this shows that it takes less than the ensemble writes.
- * What waits for a follower is bounded by the acks that it owes.
+ * Tracks the unsent bytes of each serving observer. An observer acks nothing, so only this shows
+ * that it is falling behind. A follower's queue is bounded by its ack timeout.
  */
 export class ObserverBacklogs {
-  /** With so many bytes waiting for it, an observer is disconnected. One that stalls for less than syncLimit stays below. */
+  /** An observer with this many unsent bytes is disconnected. */
   limit = 256 << 20
   private readonly out: PeerEffect[]
   private readonly backlogs = new Map<ConnectionId, Backlog>()
@@ -21,7 +21,10 @@ export class ObserverBacklogs {
     this.out = out
   }
 
-  /** Counts what an observer is about to be sent. Returns null, or how many bytes wait already, if that would be too much. */
+  /**
+   * Counts bytes that are about to be sent. Returns null if they fit, otherwise the number of bytes
+   * already waiting.
+   */
   add(connection: ConnectionId, length: number): number | null {
     const backlog = this.backlogs.get(connection) ?? { unsent: 0, asked: 0 }
     this.backlogs.set(connection, backlog)
@@ -34,7 +37,7 @@ export class ObserverBacklogs {
     return null
   }
 
-  /** An observer has taken all that had been sent to it when the host was asked. */
+  /** Everything sent before the last `askDrained` has left the host. */
   drained(connection: ConnectionId): void {
     const backlog = this.backlogs.get(connection)
     if (backlog === undefined) return
@@ -42,7 +45,6 @@ export class ObserverBacklogs {
     backlog.asked = 0
   }
 
-  /** The observer is no longer there. */
   drop(connection: ConnectionId): void {
     this.backlogs.delete(connection)
   }

@@ -7,10 +7,11 @@ import { Role, type Server } from './role.ts'
 import { type PipelineRouter, ServingPipeline } from './serving-pipeline.ts'
 
 /**
- * A server that has been looking for a leader for a while and meanwhile lets clients read what it has, if they have said that
- * they can do with it. What they read may be old, but not older than what they have read before: a client that has seen more
- * than the server has is refused as always. Sessions must be local, since nothing can be agreed on now; and
- * global ones are sent away, for here their clients could only lose them. Source: `ReadOnlyZooKeeperServer`, `ReadOnlyRequestProcessor`.
+ * The role of a server that has been without a leader for a while, and meanwhile serves clients
+ * that accept read-only mode. They may read stale data, but never older data than before: as
+ * always, the server refuses a client that has seen a later zxid. Sessions must be local, because
+ * there is no quorum. Clients with global sessions are disconnected, because this server cannot
+ * keep those sessions alive. Source: `ReadOnlyZooKeeperServer`, `ReadOnlyRequestProcessor`.
  */
 export class ReadOnly extends Role implements PipelineRouter {
   readonly mode = 'read-only'
@@ -62,7 +63,7 @@ export class ReadOnly extends Role implements PipelineRouter {
 
   sessionClosed(): void {}
 
-  /** A session is opened and closed here without the ensemble, if that is allowed at all. */
+  /** Refuses writes and syncs. Sessions may open and close only if local sessions are enabled. */
   private isRefused({ type }: Request): boolean {
     if (type === OpCode.createSession || type === OpCode.closeSession)
       return this.pipeline.locals === null

@@ -8,10 +8,10 @@ import type { Metrics } from '../report/metrics.ts'
 import type { Observation } from '../report/observation.ts'
 import type { PeerSettings } from '../settings.ts'
 
-/** What a role (leading, following, alone) needs of the server that plays it. */
+/** What a role (leader, follower, standalone …) needs from its server. */
 export interface Server {
   readonly settings: PeerSettings
-  /** What the settings say to the pipeline. */
+  /** The settings that the pipeline uses. */
   readonly rules: RequestRules
   readonly database: ZKDatabase
   readonly committedLog: CommittedLog
@@ -21,8 +21,8 @@ export interface Server {
   readonly out: PeerEffect[]
   observe(observation: Observation): void
   /**
-   * Applies a committed transaction outside the pipeline: while synchronising, or when a role ends. `isWhole` is false as long as the
-   * tree is a mixture that no other server has.
+   * Applies a committed transaction outside the pipeline: during synchronization, or when a role
+   * ends. `isWhole` is false while the tree is still fuzzy.
    */
   apply(txn: EncodedTxn, isWhole?: boolean): void
   /** The pipeline has applied a committed transaction. */
@@ -32,25 +32,25 @@ export interface Server {
   /** The answer to a client's ConnectRequest with an existing session. */
   sessionReady(connection: ConnectionId, valid: boolean, now: Now): void
   /**
-   * The role is over. `logged` are in the log but not in the tree, in order; `reload` says that memory is ahead of the disk
-   * and must be read from it again.
+   * The role is over. `logged` are in the log but not in the tree, in order; `reload` says that
+   * memory is ahead of the disk and must be read from it again.
    */
   leaveRole(reason: string, logged: readonly EncodedTxn[], reload: boolean): void
 }
 
-/** The timers that a role sets. Another role may be there when one runs out. */
+/** The timers that a role sets. The role may have changed by the time that one fires. */
 export type RoleTimer = 'halfTick' | 'initLimit' | 'leaderSilence' | 'connectRetry'
 
 /**
- * What a server is to its clients and to the other servers. Whatever happens is told to the role, and each role says here what it makes
- * of it; what does not concern a role does nothing there.
+ * The base class of all roles. The server passes every event to its current role. By default, a
+ * role ignores the event.
  */
 export abstract class Role {
   /** What the role is called in `srvr`. */
   abstract readonly mode: 'standalone' | 'leader' | 'follower' | 'observer' | 'read-only'
   /** Whether clients are served. */
   abstract readonly serving: boolean
-  /** The leader whom this server follows, or itself; null when there is none. */
+  /** The server that this one follows, or this server if it leads. Null if there is no leader. */
   readonly leader: Sid | null = null
 
   abstract submit(request: Request, now: Now): void
@@ -84,7 +84,7 @@ export abstract class Role {
   /** A server has connected to the quorum port, which only a leader opens. */
   accepted(_connection: ConnectionId, _now: Now): void {}
 
-  /** A connection that was called has been made. Returns whether it is still wanted. */
+  /** An outgoing connection is established. Returns whether the role still needs it. */
   connected(_connection: ConnectionId, _now: Now): boolean {
     return false
   }
@@ -96,7 +96,8 @@ export abstract class Role {
 
   closed(_connection: ConnectionId, _reason: string, _now: Now): void {}
 
-  // The own disk. Where a role returns whether it has asked for something, the server itself has if the role has not.
+  // Disk events. A boolean result says whether the role has handled the event. If not, the server
+  // handles it.
 
   epochWritten(_file: EpochFile, _epoch: Epoch, _now: Now): boolean {
     return false
@@ -107,7 +108,7 @@ export abstract class Role {
     return false
   }
 
-  /** The log was cut, and the database read again. */
+  /** The log was truncated, and the database reloaded. */
   truncated(_now: Now): boolean {
     return false
   }
@@ -115,7 +116,7 @@ export abstract class Role {
   /** The log is durable up to here. */
   flushed(_upTo: Zxid, _now: Now): void {}
 
-  /** A piece of the log for a learner; returns whether and when it wants more. */
+  /** Delivers a chunk of the log for a learner. Returns when to read the next one. */
   logRead(
     _connection: ConnectionId,
     _txns: readonly EncodedTxn[],
@@ -124,10 +125,10 @@ export abstract class Role {
     return 'never'
   }
 
-  /** The log has been read for a learner, or cannot be, for this reason. */
+  /** The log has been read for a learner. `reason` is null on success. */
   logReadOver(_connection: ConnectionId, _reason: string | null, _now: Now): void {}
 
-  /** The counters of the server are set back: the four-letter word `srst`. */
+  /** The four-letter word `srst` resets the counters. */
   resetStats(): void {}
 
   /** The role is over: close what it has opened. */

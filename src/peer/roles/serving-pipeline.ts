@@ -17,7 +17,7 @@ import { ageOf } from '../report/metrics.ts'
 import { LocalSessionGate } from './local-sessions.ts'
 import type { Server } from './role.ts'
 
-/** What becomes of the effects of a pipeline that depend on the role. */
+/** Handles the pipeline's effects that depend on the role. */
 export interface PipelineRouter {
   propose(zxid: Zxid, bytes: Uint8Array, now: Now): void
   forward(request: Request, now: Now): void
@@ -26,7 +26,7 @@ export interface PipelineRouter {
   sessionClosed(sessionId: SessionId): void
 }
 
-/** A pipeline at work: it takes what clients ask and what the ensemble has committed, and its effects go where they belong. */
+/** Feeds client requests and commits into a pipeline, and routes its effects. */
 export class ServingPipeline {
   private readonly pipeline: Pipeline
   private readonly server: Server
@@ -59,12 +59,12 @@ export class ServingPipeline {
     this.route(this.pipeline.submit(request, now), now)
   }
 
-  /** The client of a local session has been heard of. False when the session is no local one. */
+  /** Renews a local session. Returns false if the session is not local. */
   touchLocal(sessionId: SessionId, timeout: Millis, now: Now): boolean {
     return this.locals?.touch(sessionId, timeout, now) ?? false
   }
 
-  /** Ends the local sessions whose time is up. */
+  /** Closes expired local sessions. */
   tick(now: Now): void {
     for (const request of this.locals?.expire(now) ?? [])
       this.route(this.pipeline.submit(request, now), now)

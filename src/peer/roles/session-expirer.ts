@@ -10,12 +10,15 @@ import { ContainerManager } from './container-manager.ts'
 import type { Server } from './role.ts'
 import { type PipelineRouter, ServingPipeline } from './serving-pipeline.ts'
 
-/** Sessions end in portions of about this many znodes, each session counted as one: a few milliseconds of work. */
-const PORTION = 250
+/**
+ * Sessions are closed in batches of about this many znodes, which is a few ms of work. Each session
+ * also counts as one.
+ */
+const BATCH_SIZE = 250
 
 /**
- * A server that gives out zxids also watches over all sessions: it alone decides that one has expired, or that a container has
- * had its time. That is the leader of an ensemble, or a server that stands alone. Source: `SessionTrackerImpl`, `ZooKeeperServer.expire`.
+ * Expires sessions and containers. Only the server that assigns zxids does this: the leader, or a
+ * standalone server. Source: `SessionTrackerImpl`, `ZooKeeperServer.expire`.
  */
 export class SessionExpirer {
   readonly tracker: SessionTracker
@@ -24,9 +27,9 @@ export class SessionExpirer {
   private readonly metrics: Metrics
   private readonly tree: DataTree
   private readonly out: PeerEffect[]
-  /** Sessions whose time is up and whose end is not proposed yet, the earliest first. */
+  /** Expired sessions whose closeSession is not proposed yet, oldest first. */
   private readonly expired: SessionId[] = []
-  /** The last of those whose end has been proposed. */
+  /** The last session whose closeSession was proposed. */
   private lastEnding: SessionId = 0n
 
   private constructor(
@@ -44,8 +47,9 @@ export class SessionExpirer {
   }
 
   /**
-   * Starts the pipeline of a server that prepares its own transactions. Every session gets its full timeout anew: how long its
-   * client has been silent is not known here, and expiry may be late but never early.
+   * Starts the pipeline of a server that prepares its own transactions. Every session gets its full
+   * timeout again. This server does not know how long a client has been silent, so it must not
+   * count that time.
    */
   static start(
     server: Server,
@@ -53,7 +57,7 @@ export class SessionExpirer {
     router: PipelineRouter,
     now: Now,
     ensemble: ChangingEnsemble | null = null,
-  ): { watch: SessionExpirer; pipeline: ServingPipeline } {
+  ): { expirer: SessionExpirer; pipeline: ServingPipeline } {
     const { database, settings, rules } = server
     const tracker = new SessionTracker(settings.tickTime, database.sessions, now.elapsed)
     const preparing = new PreparingPipeline(
@@ -68,19 +72,19 @@ export class SessionExpirer {
     const pipeline = new ServingPipeline(preparing, server, clients, router, now)
     tracker.locals = pipeline.locals?.sessions ?? null
     const containers = new ContainerManager(settings, database.tree, pipeline, now)
-    return { watch: new SessionExpirer(tracker, pipeline, containers, server), pipeline }
+    return { expirer: new SessionExpirer(tracker, pipeline, containers, server), pipeline }
   }
 
-  /** Whether the session lives; if so it belongs to `owner` now. */
+  /** Whether the session is still valid. If so, `owner` owns it from now on. */
   revalidate(sessionId: SessionId, timeout: Millis, owner: number, now: Now): boolean {
     const valid = this.tracker.touchSession(sessionId, timeout, now.elapsed)
     if (valid) this.tracker.setOwner(sessionId, owner)
     return valid
   }
 
-  /** Half a tick has passed: ends what has had its time. */
+  /** Called every half tick. */
   tick(now: Now): void {
-    // Nothing is taken from these sessions any more, however long it takes until their turn comes.
+    // The tracker refuses further requests of these sessions, even while they wait to be closed.
     for (const sessionId of this.tracker.expired(now.elapsed)) {
       const silence = `nothing was heard from its client for ${this.tracker.timeoutOf(sessionId)} ms`
       this.out.push({
@@ -95,14 +99,14 @@ export class SessionExpirer {
   }
 
   /**
-   * Closes sessions whose clients have been silent for too long. When a data centre goes dark, thousands expire together, and a
-   * leader that ends them all in one step says nothing to its followers meanwhile. So they end in portions: the next one
-   * begins when the last one is committed and applied. Called at the end of each turn.
+   * Closes the next batch of expired sessions, once the previous batch has been applied. When a
+   * data centre fails, thousands of sessions expire together. A leader that closed them all in one
+   * step would send no pings meanwhile. Called at the end of each turn.
    */
   endExpired(now: Now): void {
     if (this.expired.length === 0 || this.tracker.isClosing(this.lastEnding)) return
     let count = 0
-    for (let size = 0; size < PORTION && count < this.expired.length; count++)
+    for (let size = 0; size < BATCH_SIZE && count < this.expired.length; count++)
       size += 1 + this.tree.ephemeralsOf(this.expired[count] as SessionId).size
     for (const sessionId of this.expired.splice(0, count)) {
       this.lastEnding = sessionId

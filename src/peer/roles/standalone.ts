@@ -8,7 +8,10 @@ import { Role, type Server } from './role.ts'
 import type { PipelineRouter, ServingPipeline } from './serving-pipeline.ts'
 import { SessionExpirer } from './session-expirer.ts'
 
-/** A server on its own: what its disk has is committed. Source: `ZooKeeperServer` as `ZooKeeperServerMain` runs it. */
+/**
+ * The role of a single server: a transaction is committed once it is on this server's disk. Source:
+ * `ZooKeeperServer` as `ZooKeeperServerMain` runs it.
+ */
 export class Standalone extends Role implements PipelineRouter {
   readonly mode = 'standalone'
   readonly serving = true
@@ -21,9 +24,9 @@ export class Standalone extends Role implements PipelineRouter {
   constructor(server: Server, clients: ClientPort, now: Now) {
     super()
     this.server = server
-    const { watch, pipeline } = SessionExpirer.start(server, clients, this, now)
+    const { expirer, pipeline } = SessionExpirer.start(server, clients, this, now)
     this.pipeline = pipeline
-    this.sessions = watch
+    this.sessions = expirer
   }
 
   get tracker(): SessionTracker {

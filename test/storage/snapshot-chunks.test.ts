@@ -3,7 +3,10 @@ import { newSnapshotWriter, snapshotWriter } from '../../src/storage/index.ts'
 import { OPEN_ACL_UNSAFE } from '../../src/wire/index.ts'
 import { newDatabase } from './support.ts'
 
-/** The length of the second piece of a snapshot, in whole KiB, when this many transactions were applied after the first piece. */
+/**
+ * The length of the second chunk of a snapshot, in whole KiB, when this many transactions were
+ * applied after the first chunk.
+ */
 function secondPiece(transactions: bigint, replacesHistory: boolean) {
   const database = newDatabase()
   for (let i = 0; i < 2000; i++)
@@ -16,12 +19,12 @@ function secondPiece(transactions: bigint, replacesHistory: boolean) {
   return (writer.position - first) >> 10
 }
 
-it('beside requests, the pieces of a snapshot are short, and grow with the writes up to their full length', () => {
+it('beside requests, the chunks of a snapshot are short, and grow with the writes up to their full length', () => {
   expect([0n, 64n, 100_000n].map((transactions) => secondPiece(transactions, false))).toEqual([
     16, 32, 64,
   ])
 })
 
-it('a snapshot from the leader is written in full pieces, because no request is waiting', () => {
+it('a snapshot from the leader is written in full chunks, because no request is waiting', () => {
   expect(secondPiece(0n, true)).toBe(64)
 })

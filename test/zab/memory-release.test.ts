@@ -1,4 +1,4 @@
-/** Transactions may be a megabyte each: whatever leaves a queue has to leave the memory too, and not only with the thousandth after it. */
+/** A transaction may be a megabyte, so a queue must release each one as soon as it is removed. */
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import { expect, test } from 'vitest'
@@ -8,7 +8,10 @@ import { CommittedLog, type EncodedTxn } from '../../src/zab/index.ts'
 setFlagsFromString('--expose-gc')
 const collectGarbage = runInNewContext('gc') as () => void
 
-/** Makes this many transactions, hands each over, and returns how many are still in memory afterwards. */
+/**
+ * Makes this many transactions, hands each over, and returns how many are still in memory
+ * afterwards.
+ */
 async function countKept(count: number, take: (txn: EncodedTxn) => void): Promise<number> {
   const made: WeakRef<EncodedTxn>[] = []
   for (let zxid = 1n; zxid <= count; zxid++) {
@@ -16,7 +19,7 @@ async function countKept(count: number, take: (txn: EncodedTxn) => void): Promis
     made.push(new WeakRef(txn))
     take(txn)
   }
-  // What a WeakRef was made for stays until the running code has returned to the event loop.
+  // The target of a new WeakRef stays alive until the code returns to the event loop.
   await new Promise(setImmediate)
   collectGarbage()
   return made.filter((txn) => txn.deref() !== undefined).length
@@ -34,7 +37,7 @@ test('a queue keeps nothing that has left it', async () => {
   )
 })
 
-test('committedLog keeps as many transactions as it is told to, and no more', async () => {
+test('committedLog keeps no more transactions than its limit', async () => {
   const log = new CommittedLog(50)
   expect(await countKept(99, (txn) => log.add(txn))).toBe(50)
   expect(log.size).toBe(50)

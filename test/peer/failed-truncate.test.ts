@@ -16,7 +16,7 @@ function filesOf(zxid: bigint, logged: bigint): MemoryDisk {
   return disk
 }
 
-describe('a follower that is told to cut its log where it cannot', () => {
+describe('a follower that cannot carry out a TRUNC', () => {
   const cases = [
     ['in the epoch of its snapshot', filesOf(0x100000007n, 0n)],
     ['in an epoch before its snapshot', filesOf(0x200000000n, 2n)],

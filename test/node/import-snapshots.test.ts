@@ -1,4 +1,4 @@
-/** Data folders as Java servers with other settings, or of other times, leave them. */
+/** Data folders of Java servers with other settings or of older versions. */
 import fs from 'node:fs'
 import os from 'node:os'
 import path from 'node:path'
@@ -43,7 +43,7 @@ const stream = (...block: number[]) =>
     ...block,
   ])
 
-it('snappy: text, and copies that reach into themselves', () => {
+it('snappy: literals, and copies that overlap their own output', () => {
   // 9 bytes: the text "ab", then 7 bytes that begin 2 before the end.
   const bytes = stream(9, (2 - 1) << 2, 0x61, 0x62, 1 | ((7 - 4) << 2), 2)
   expect(Buffer.from(decompressSnappy(bytes)).toString()).toBe('ababababa')
@@ -51,7 +51,7 @@ it('snappy: text, and copies that reach into themselves', () => {
   expect(() => decompressSnappy(Buffer.from('text'))).toThrow('it does not begin as Snappy does')
 })
 
-it('the newest snapshot is written again without compression', async () => {
+it('decompresses the newest snapshot', async () => {
   const folder = folderWith({ 'snapshot.9.gz': 'older', 'snapshot.1f.gz': gzipSync('newest') })
   expect((await readable(folder)).names).toEqual(['snapshot.1f', 'snapshot.9.gz'])
   expect(fs.readFileSync(path.join(folder, 'snapshot.1f'), 'utf8')).toBe('newest')

@@ -1,19 +1,22 @@
-/** Everything that may go wrong, drawn from a seed: letters late, doubled and lost, slow disks, crashes, and impatient proposers. */
+/**
+ * Seeded faults: late, duplicated and lost messages, slow disks, crashes, and proposers that retry
+ * too early.
+ */
 import { PaxosWorld, type PaxosWorldOptions } from '../../chapters/support/paxos-world.ts'
 import type { Prng } from '../../src/kernel/index.ts'
 import type { Slot, Value } from '../../src/paxos/index.ts'
 
 const VALUES = ['Ada', 'Ben', 'Cleo', 'Dan', 'Eve']
 
-/** A world in which all this has happened, `turns` times something. */
-export function tormented(options: PaxosWorldOptions, turns: number): PaxosWorld {
+/** A world after `turns` random steps and faults. */
+export function afterFaults(options: PaxosWorldOptions, turns: number): PaxosWorld {
   const world = new PaxosWorld({ slowDisks: true, ...options })
   const { random } = world
   for (let turn = 0; turn < turns; turn++) disturb(world, random)
   return world
 }
 
-/** The decrees as which more than one value was chosen. */
+/** The decrees for which more than one value was chosen. */
 export function contested(world: PaxosWorld): [Slot, Value[]][] {
   const slots = Array.from({ length: 40 }, (_, i) => i + 1)
   return slots
@@ -21,7 +24,9 @@ export function contested(world: PaxosWorld): [Slot, Value[]][] {
     .filter(([, values]) => values.length > 1)
 }
 
-/** No more faults: servers come up, disks are quick, letters arrive, and whoever is impatient tries again, one at a time. */
+/**
+ * Ends all faults: servers restart, disks and messages complete, and proposers retry one at a time.
+ */
 export function heal(world: PaxosWorld): void {
   for (const { name, isUp } of world.servers) if (!isUp) world.start(name)
   for (let round = 0; round < 20; round++) {

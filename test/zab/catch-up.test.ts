@@ -1,4 +1,7 @@
-/** What a learner lacks is sent in pieces, each when the last one has been taken; and only silence counts against a learner. */
+/**
+ * The leader sends a long history in chunks, each when the previous one has drained. Only silence
+ * makes a learner time out.
+ */
 import { describe, expect, test } from 'vitest'
 import type { Zxid } from '../../src/kernel/index.ts'
 import { MAX_SNAPSHOTS } from '../../src/zab/synchronization.ts'
@@ -11,7 +14,7 @@ const committed = (connection: number, ...zxids: Zxid[]) =>
     `${connection}: COMMIT 0x${zxid.toString(16)}`,
   ])
 const sent = { kind: 'snapshotSent', connection: 3 } as const
-const taken = { kind: 'taken', connection: 3 } as const
+const drained = { kind: 'drained', connection: 3 } as const
 
 /** A leader with one follower, whose snapshots take as long as the test wants. */
 function slowLeader(voters = 3, observers = 0): LeaderBench {
@@ -28,7 +31,10 @@ function write(leader: LeaderBench, zxid: Zxid): void {
   leader.apply(zxid)
 }
 
-/** Lets time pass, half tick by half tick; the follower on connection 2 lives. Returns what happened to others than that one. */
+/**
+ * Lets time pass, half tick by half tick; the follower on connection 2 lives. Returns what happened
+ * to others than that one.
+ */
 function pass(leader: LeaderBench, ticks: number, meanwhile = () => {}): string[] {
   const effects: string[] = []
   for (let i = 0; i < 2 * ticks; i++) {
@@ -41,7 +47,7 @@ function pass(leader: LeaderBench, ticks: number, meanwhile = () => {}): string[
 }
 
 describe('a snapshot that takes long', () => {
-  test('is followed by what was committed meanwhile, and only then the learner joins the broadcast', () => {
+  test('is followed by the commits made meanwhile, and then by the broadcast', () => {
     const leader = slowLeader()
     write(leader, E1 + 1n)
     expect(leader.join(3, 3n, 0n)).toEqual(['3: SNAP 0x100000001', 'sendSnapshot'])
@@ -89,24 +95,24 @@ describe('a snapshot that takes long', () => {
     expect(leader.on({ kind: 'logEnd', connection: 3 })).toEqual(['3: NEWLEADER 0x200000000'])
   })
 
-  test('keeps a learner as long as it takes something, and no longer', () => {
+  test('does not time out while the learner keeps reading', () => {
     const leader = slowLeader()
     leader.join(3, 3n, 0n)
-    expect(pass(leader, 100, () => leader.on(taken))).toEqual([])
+    expect(pass(leader, 100, () => leader.on(drained))).toEqual([])
     expect(pass(leader, 11)).toEqual(['close 3: silent for 1050 ms while PROMISED'])
     expect(leader.on(sent)).toEqual([])
   })
 
-  test('gives the learner as much time again to write it to its disk', () => {
+  test('gives the learner the same time again to persist it', () => {
     const leader = slowLeader()
     leader.join(3, 3n, 0n)
-    pass(leader, 100, () => leader.on(taken))
+    pass(leader, 100, () => leader.on(drained))
     leader.on(sent)
     expect(pass(leader, 110)).toEqual([])
     expect(pass(leader, 1)).toEqual(['close 3: silent for 11050 ms while SYNCHRONIZING'])
   })
 
-  test('does not keep a leader without a quorum once the learner has the history, nor when it has no vote', () => {
+  test('does not keep a leader without a quorum once it is sent, or if it goes to a non-voter', () => {
     const initLimit = { kind: 'timeout', timer: 'initLimit' } as const
     // Of five servers, three are needed.
     const leader = new LeaderBench(5, [E1 + 7n], { accepted: 1n, current: 1n })
@@ -170,7 +176,7 @@ describe('a snapshot that takes long', () => {
     leader.from(3, ackEpoch(0n, 0))
     leader.written('currentEpoch')
     const initLimit = { kind: 'timeout', timer: 'initLimit' } as const
-    pass(leader, 100, () => leader.on(taken))
+    pass(leader, 100, () => leader.on(drained))
     expect(leader.on(initLimit)).toEqual(['initLimit in 1000'])
     leader.on(sent)
     expect(leader.on(initLimit)).toEqual(['initLimit in 1000'])
@@ -178,7 +184,7 @@ describe('a snapshot that takes long', () => {
     expect(leader.on(initLimit).at(-1)).toMatch(/^abdicate/)
   })
 
-  test('does not get its turn while ten others get theirs; a follower does', () => {
+  test('waits for an observer while ten others get theirs, but never for a follower', () => {
     const leader = slowLeader(3, MAX_SNAPSHOTS + 2)
     const observe = (id: number) => leader.join(id, BigInt(id), 0n, 'OBSERVERINFO')
     for (let id = 4; id < 4 + MAX_SNAPSHOTS; id++) expect(observe(id)).toContain('sendSnapshot')
@@ -202,23 +208,23 @@ describe('transactions that are many or large', () => {
     expect(leader.join(3, 3n, E1 + 1n)).toEqual([
       '3: DIFF 0x100000005',
       ...committed(3, E1 + 2n, E1 + 3n),
-      'askTaken',
+      'askDrained',
     ])
-    expect(leader.on(taken)).toEqual([
+    expect(leader.on(drained)).toEqual([
       ...committed(3, E1 + 4n, E1 + 5n),
       '3: NEWLEADER 0x200000000',
     ])
   })
 
-  test('from the log files: the next piece is read when the learner has taken the last', () => {
+  test('from the log files: the next chunk is read when the learner has taken the last', () => {
     const leader = new LeaderBench(3, [E1 + 9n], { accepted: 1n, current: 1n }, 0, E1 + 1n).serve()
     expect(leader.join(3, 3n, E1 + 1n)).toEqual(['readLog'])
     const txns = [txn(E1 + 1n), large(E1 + 2n), large(E1 + 3n)]
     expect(leader.on({ kind: 'logRead', connection: 3, txns })).toEqual([
       '3: DIFF 0x100000002',
       ...committed(3, E1 + 2n, E1 + 3n),
-      'askTaken',
+      'askDrained',
     ])
-    expect(leader.on(taken)).toEqual(['readOn'])
+    expect(leader.on(drained)).toEqual(['resumeLogRead'])
   })
 })

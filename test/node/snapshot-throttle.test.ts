@@ -2,20 +2,23 @@ import { describe, expect, it } from 'vitest'
 import { SnapshotThrottle } from '../../src/node/disk/snapshot-throttle.ts'
 
 const PIECE = 1 << 16
-/** How long it takes to write a piece and to make the next, in ms. */
+/** How long it takes to write a chunk and to make the next, in ms. */
 const WORK = 1
 
-/** How many MB per second a snapshot grows beside a log that grows by `logSpeed`. The time is made up. */
+/**
+ * How many MB per second a snapshot grows beside a log that grows by `logSpeed`. The time is made
+ * up.
+ */
 function snapshotSpeed(logSpeed: number, isLogBusy = true): number {
   const pace = new SnapshotThrottle()
-  const pieces = 1000
+  const chunks = 1000
   let now = 0
-  for (let i = 0; i < pieces; i++) {
+  for (let i = 0; i < chunks; i++) {
     const passed = pace.pauseBefore(PIECE, isLogBusy, now) + WORK
     pace.countLogged(passed * logSpeed * 1000)
     now += passed
   }
-  return (pieces * PIECE) / now / 1000
+  return (chunks * PIECE) / now / 1000
 }
 
 describe('the pace of a snapshot', () => {
@@ -42,7 +45,7 @@ describe('the pace of a snapshot', () => {
     expect(snapshotSpeed(5, false)).toBe(PIECE / WORK / 1000)
   })
 
-  it('lets the first piece of the next snapshot pass at once', () => {
+  it('lets the first chunk of the next snapshot pass at once', () => {
     const pace = new SnapshotThrottle()
     expect([1000, 1001, 5000].map((now) => pace.pauseBefore(PIECE, true, now))).toEqual([0, 47, 0])
   })
