@@ -10,9 +10,9 @@ import {
   type BatchSummary,
   EXTRA_FAULT_KINDS,
   FAULT_KINDS,
-  newBlock,
+  formatBatch,
+  newBatch,
   type RunResult,
-  tellBlock,
   violations,
   WORSE_FAULT_KINDS,
 } from '../src/simulator/index.ts'
@@ -129,7 +129,7 @@ async function many(options: Options, watchdog: Watchdog): Promise<number> {
   }
   saveBlock(options, block)
   const explained = options.keepGoing || !options.picture ? null : found
-  const told = tellBlock(block)
+  const told = formatBatch(block)
   // Statistics would distract from an explained violation, or from a learner's verdict.
   console.log(`\n${(explained === null && !hasSwaps ? told : told.slice(0, 1)).join('\n')}`)
   if (hasSwaps && block.violated.length + block.undecided === 0) console.log(ALL_KEPT)
@@ -180,9 +180,9 @@ function commitOfSource(): string {
 /** Loads the batch from the state file, or starts a new one. Exits if the file is invalid. */
 function openBlock({ state, from: first, for: minutes }: Options): BatchSummary {
   const from = first ?? (minutes === undefined ? 1n : BigInt(Date.now()) * 1000n)
-  if (state === undefined || !existsSync(state)) return newBlock(from)
+  if (state === undefined || !existsSync(state)) return newBatch(from)
   try {
-    const block = { ...newBlock(from), ...JSON.parse(readFileSync(state, 'utf8')) } as BatchSummary
+    const block = { ...newBatch(from), ...JSON.parse(readFileSync(state, 'utf8')) } as BatchSummary
     if (first === undefined || BigInt(block.from) === first) return block
     console.error(
       `${state} holds the block from seed ${block.from}: ` +

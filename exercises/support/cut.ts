@@ -1,6 +1,7 @@
 /** Cuts exercises out of the reference code: the starter, and the variants, are the source file with some bodies replaced. */
 import { posix } from 'node:path'
 import ts from 'typescript'
+import { versionLine } from '../../src/cli/source-version.ts'
 import type { Exercise, Variant } from './exercise.ts'
 
 /** What a body that the reader has to write throws. */
@@ -13,8 +14,10 @@ export interface Range {
 }
 
 /** A replacement of a piece of a text. */
-interface Edit extends Range {
+export interface Edit extends Range {
   readonly text: string
+  /** The order of insertions at the same position. */
+  readonly order?: number
 }
 
 /**
@@ -36,10 +39,12 @@ export function starterOf(
   const bodies = cut.map((name) =>
     replaceBody(text, tree, name, `throw new Error('${NOT_SOLVED}')`),
   )
-  const hidden = hide.map((name): Edit => ({ ...declarationOf(text, tree, name), text: '' }))
+  const hidden = hide.map((name): Edit => ({ ...declarationOf(tree, name), text: '' }))
   const head = [
     `// Exercise ${id}. It takes the place of: ${source}`,
-    `// Write the bodies that throw '${NOT_SOLVED}'. The task: exercises/${id}/README.md. The verdict, at each save: npm run learn -- ${id}`,
+    `// Write the bodies that throw '${NOT_SOLVED}'. The task: exercises/${id}/README.md`,
+    `// The verdict, at each save: npm run learn -- ${id}`,
+    versionLine(text),
     '',
   ]
   return `${head.join('\n')}\n${apply(text, [...bodies, ...hidden, ...relocate(text, tree, source, importsFrom)])}`
@@ -100,7 +105,7 @@ export function occurrencesOf(code: string, text: string): Range[] {
 export function bodiesOf(text: string, names: readonly string[]): Range[] {
   const tree = parse(text)
   return names
-    .map((name) => bodyOf(tree, name))
+    .map((name) => functionNamed(tree, name).body)
     .map((body) => ({ start: body.getStart(tree), end: body.end }))
 }
 
@@ -109,15 +114,17 @@ export function parse(text: string): ts.SourceFile {
   return ts.createSourceFile('source.ts', text, ts.ScriptTarget.ES2023, true)
 }
 
-function apply(text: string, edits: readonly Edit[]): string {
+/** Applies edits that do not overlap. */
+export function apply(text: string, edits: readonly Edit[]): string {
+  const backwards = edits.toSorted((a, b) => b.start - a.start || (b.order ?? 0) - (a.order ?? 0))
   let changed = text
-  for (const { start, end, text: put } of [...edits].sort((a, b) => b.start - a.start))
+  for (const { start, end, text: put } of backwards)
     changed = changed.slice(0, start) + put + changed.slice(end)
   return changed
 }
 
 function replaceBody(text: string, tree: ts.SourceFile, name: string, statements: string): Edit {
-  const body = bodyOf(tree, name)
+  const body = functionNamed(tree, name).body
   const start = body.getStart(tree)
   const lineStart = text.lastIndexOf('\n', start) + 1
   const indent = /^ */.exec(text.slice(lineStart))?.[0] ?? ''
@@ -127,32 +134,21 @@ function replaceBody(text: string, tree: ts.SourceFile, name: string, statements
   return { start, end: body.end, text: `{\n${lines.join('\n')}\n${indent}}` }
 }
 
-/** The body of the function that a path of names leads to. */
-function bodyOf(tree: ts.SourceFile, path: string): ts.Node {
-  let place: ts.Node = tree
-  for (const name of path.split('.')) place = nodeNamed(place, name, path)
-  const functions =
-    ts.isVariableDeclaration(place) || ts.isPropertyAssignment(place) ? place.initializer : place
-  if (
-    functions === undefined ||
-    !ts.isFunctionLike(functions) ||
-    !('body' in functions) ||
-    functions.body === undefined
-  ) {
-    throw new Error(`${path} is no function with a body`)
-  }
-  return functions.body as ts.Node
+/** The function that a path of names, such as `ExpiryQueue.poll`, leads to. */
+export function functionNamed(tree: ts.SourceFile, path: string): ts.SignatureDeclaration & { readonly body: ts.Node } {
+  let node: ts.Node = tree
+  for (const name of path.split('.')) node = nodeNamed(node, name, path)
+  const value = ts.isVariableDeclaration(node) || ts.isPropertyAssignment(node) ? node.initializer : node
+  if (value === undefined || !ts.isFunctionLike(value) || !('body' in value) || !value.body)
+    throw new Error(`${path} is not a function with a body`)
+  return value as ts.SignatureDeclaration & { readonly body: ts.Node }
 }
 
 /** From the start of its comment to the end of its last line. */
-function declarationOf(text: string, tree: ts.SourceFile, path: string): Range {
+function declarationOf(tree: ts.SourceFile, path: string): Range {
   let place: ts.Node = tree
   for (const name of path.split('.')) place = nodeNamed(place, name, path)
-  const start = place.getFullStart()
-  return {
-    start: /^\r?\n/.exec(text.slice(start))?.[0].length === 1 ? start : start,
-    end: place.end,
-  }
+  return { start: place.getFullStart(), end: place.end }
 }
 
 function nodeNamed(within: ts.Node, name: string, path: string): ts.Node {

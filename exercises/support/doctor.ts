@@ -2,9 +2,8 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type Entry, root } from './catalogue.ts'
-import { bodiesOf } from './cut.ts'
 import { changedChecks } from './record.ts'
-import { hasBegun, mineOf, starterFor } from './workspace.ts'
+import { hasBegun, update } from './workspace.ts'
 
 /** What was found, line by line. */
 export interface Examination {
@@ -46,24 +45,8 @@ function packages(): string {
 function ofExercise(entry: Entry): string[] {
   const changed = changedChecks(entry)
   const findings = changed === null ? [] : [`✗ ${changed}`]
-  if (!hasBegun(entry)) return findings
-  const stale = surroundingsOf(mineOf(entry), entry) !== surroundingsOf(starterFor(entry), entry)
-  const told = stale
-    ? `▸ ${entry.mine}: the code around yours differs from today’s starter. If you did not change it yourself, npm run learn -- reset ${entry.id} gives you a new starter, and keeps your file beside it`
-    : `✔ ${entry.mine}`
-  return [...findings, told]
-}
-
-/** A file without the bodies that the reader writes; null when they are not to be found. */
-function surroundingsOf(text: string, { cut }: Entry): string | null {
-  try {
-    let rest = text
-    for (const { start, end } of bodiesOf(text, cut).toSorted((a, b) => b.start - a.start))
-      rest = rest.slice(0, start) + rest.slice(end)
-    return rest.replaceAll('\r\n', '\n')
-  } catch {
-    return null
-  }
+  const updated = update(entry).map((line) => `▸ ${line}`)
+  return [...findings, ...updated, ...(hasBegun(entry) ? [`✔ ${entry.mine}`] : [])]
 }
 
 /** The version of the course that is installed. */

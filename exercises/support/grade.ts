@@ -1,6 +1,6 @@
 /** Judges folders of solutions, as an instructor gets them. The checks are those of this checkout, whatever was handed in. */
-import { existsSync, readFileSync } from 'node:fs'
-import { basename, join, resolve } from 'node:path'
+import { readFileSync } from 'node:fs'
+import { basename, dirname, join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { allExercises, type Entry } from './catalogue.ts'
 import { courseVersion } from './doctor.ts'
@@ -9,6 +9,7 @@ import { Runner } from './runner.ts'
 import { Scratch } from './scratch.ts'
 import { typeErrors } from './types.ts'
 import { isPassed } from './verdict.ts'
+import { savedFileIn, upToDate } from './workspace.ts'
 
 /** How one solution was found. */
 export interface Grade {
@@ -77,9 +78,10 @@ async function gradeOne(
   scratch: Scratch,
 ): Promise<Grade> {
   const { id, title } = entry
-  const file = resolve(folder, entry.mine.slice('my/'.length))
-  if (!existsSync(file)) return { id, title, status: 'missing', kept: 0, promises: 0, faults: [] }
-  const text = readFileSync(file, 'utf8')
+  const own = resolve(folder, basename(dirname(entry.mine)))
+  const name = savedFileIn(own, entry)
+  if (name === undefined) return { id, title, status: 'missing', kept: 0, promises: 0, faults: [] }
+  const text = upToDate(readFileSync(join(own, name), 'utf8'), entry)
   const copy = scratch.write(basename(entry.mine), text)
   const verdict = await runner.run(entry, copy)
   const failed = verdict.results

@@ -1,6 +1,9 @@
 /** The reader's folder `my/`: one folder per exercise, a `tsconfig.json` for the editor, the progress. */
-import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { basename, dirname, join, posix } from 'node:path'
+import ts from 'typescript'
+import { versionLine } from '../../src/cli/source-version.ts'
+import { carryOver } from './carry-over.ts'
 import { type Entry, referenceOf, root, urlOf } from './catalogue.ts'
 import { NOT_SOLVED, starterOf } from './cut.ts'
 import { fromWorkspace } from './scratch.ts'
@@ -34,11 +37,57 @@ export function reset(entry: Entry): string | null {
     begin(entry)
     return null
   }
-  let number = 1
-  while (existsSync(`${file}.${number}.old`)) number++
-  renameSync(file, `${file}.${number}.old`)
+  const backup = backUp(entry.mine)
   begin(entry)
-  return `${entry.mine}.${number}.old`
+  return backup
+}
+
+/** Renames a file to an unused name that ends in `.old`, and returns that name. */
+function backUp(path: string): string {
+  let number = 1
+  while (existsSync(join(root, `${path}.${number}.old`))) number++
+  renameSync(join(root, path), join(root, `${path}.${number}.old`))
+  return `${path}.${number}.old`
+}
+
+/** The solution in an exercise's folder. An older release may have given it another file name. */
+export function savedFileIn(folder: string, entry: Entry): string | undefined {
+  if (!existsSync(folder)) return undefined
+  const names = readdirSync(folder).filter((name) => name.endsWith('.ts'))
+  if (names.includes(basename(entry.mine))) return basename(entry.mine)
+  return names.find((name) =>
+    readFileSync(join(folder, name), 'utf8').includes(`// Exercise ${entry.id}. It takes`),
+  )
+}
+
+/**
+ * Returns a saved solution as a file of today's source. It is returned unchanged if it is up to
+ * date, or so incomplete that its functions cannot be found; its checks then say what is wrong.
+ */
+export function upToDate(saved: string, entry: Entry): string {
+  if (saved.includes(versionLine(referenceOf(entry)))) return saved
+  if (ts.transpileModule(saved, { reportDiagnostics: true }).diagnostics?.length) return saved
+  try {
+    return carryOver(saved.replaceAll('\r\n', '\n'), starterFor(entry), entry.cut)
+  } catch {
+    return saved
+  }
+}
+
+/** Brings the learner's file up to date after the course has changed. Returns what to print. */
+export function update(entry: Entry): string[] {
+  const folder = posix.dirname(entry.mine)
+  const name = savedFileIn(join(root, folder), entry)
+  if (name === undefined) return []
+  const saved = readFileSync(join(root, folder, name), 'utf8')
+  const updated = upToDate(saved, entry)
+  if (updated === saved && name === basename(entry.mine)) return []
+  const backup = backUp(`${folder}/${name}`)
+  writeFileSync(join(root, entry.mine), updated)
+  return [
+    `${entry.source} has changed since you began ${entry.id}. Your functions are now in a fresh ` +
+      `copy of it, ${entry.mine}. Your old file is ${backup}.`,
+  ]
 }
 
 /** Whether the reader has a file for this exercise. */

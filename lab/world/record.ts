@@ -28,7 +28,7 @@ import {
   runEnsemble,
   type ServerSnapshot,
   searchOptions,
-  tellFault,
+  formatFault,
   type Violation,
   variedOptions,
   withBug,
@@ -287,7 +287,7 @@ async function recordRun(
       kind: 'fault',
       host: '',
       name: '',
-      text: tellFault(fault),
+      text: formatFault(fault),
     })
   recorder.paragraphs.sort((a, b) => a.at - b.at)
   recorder.lines.unshift(traceHeaderToJson(options.seed, { ...options }))

@@ -6,7 +6,7 @@
 import { Demo } from '../../chapters/support/demo.ts'
 import type { RenderOptions } from '../../chapters/support/render.ts'
 import { type Millis, parseTrace, type Trace, type TraceRecord } from '../../src/kernel/index.ts'
-import { Conversation, type Fault, tellFault, type Verdict } from '../../src/simulator/index.ts'
+import { Conversation, type Fault, formatFault, type Verdict } from '../../src/simulator/index.ts'
 
 /** Notes that are always kept, because they mark the turning points of a run. */
 const TURNS = new Set([
@@ -71,7 +71,7 @@ export class Excerpt {
     const ahead = faults.filter(({ at }) => at >= now).sort((a, b) => a.at - b.at)
     for (const { at, host, to, text } of this.moments) {
       for (; ahead[0] !== undefined && ahead[0].at <= at; ahead.shift())
-        stage.say('fault', ahead[0].kind, tellFault(ahead[0]))
+        stage.say('fault', ahead[0].kind, formatFault(ahead[0]))
       now = at
       if (to === null) stage.think(host, 'turn', text)
       else stage.tell(host, to, 'packet', text)

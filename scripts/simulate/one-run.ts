@@ -7,13 +7,13 @@ import {
   type EnsembleOptions,
   eventsOf,
   type Fault,
+  formatFault,
   isTelling,
   Narrator,
   type RunResult,
   runEnsemble,
   sequenceDiagram,
   shrinkRun,
-  tellFault,
   type Verdict,
   violations,
 } from '../../src/simulator/index.ts'
@@ -79,7 +79,7 @@ export function reportRun(run: Run, result: RunResult): number {
   console.log(
     faults.length === 0 ? 'Nothing went wrong on purpose.' : 'What went wrong, on purpose:',
   )
-  for (const fault of faults) console.log(`  ${tellFault(fault)}`)
+  for (const fault of faults) console.log(`  ${formatFault(fault)}`)
   printVerdicts(result)
   const [verdict] = violations(result)
   if (verdict === undefined) return 0

@@ -5,8 +5,8 @@ import { createPeer } from '../../src/peer/index.ts'
 import {
   type EnsembleOptions,
   type Fault,
+  formatFault,
   runEnsemble,
-  tellFault,
   type Verdict,
 } from '../../src/simulator/index.ts'
 import { Excerpt } from './excerpt.ts'
@@ -34,7 +34,7 @@ export function pictureOf(
     '',
     ...row('promised', [promiseOf(checker)]),
     ...row('seen', [sentence, ...evidence.flatMap(withoutStack)]),
-    ...row('it takes', faults.length === 0 ? ['no fault at all'] : faults.map(tellFault)),
+    ...row('it takes', faults.length === 0 ? ['no fault at all'] : faults.map(formatFault)),
     '',
     ...told.split('\n'),
   ]

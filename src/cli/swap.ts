@@ -1,8 +1,10 @@
 /** Replaces a source file with a learner's file when modules are resolved: see `swap-hooks.js`. */
+import { spawnSync } from 'node:child_process'
 import fs from 'node:fs'
 import path from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { packageRoot } from '../node/index.ts'
+import { versionLine } from './source-version.ts'
 
 export interface Swap {
   /** The replaced file, relative to the package root. */
@@ -29,7 +31,7 @@ const HOOKS = new URL('./swap-hooks.js', import.meta.url)
  */
 export function parseSwap(text: string): Swap {
   const [, name = '', servers] = /^(.*?)(?:@([\d,]+))?$/.exec(text) ?? []
-  const file = theFile(name)
+  const file = upToDateFile(name)
   const written = fs.readFileSync(file, 'utf8')
   const [, source] = /takes the place of: (src\/\S+\.ts)/.exec(written.slice(0, 1000)) ?? []
   if (source === undefined)
@@ -55,6 +57,22 @@ export function swapEnvironment(
   if (ours.length === 0) return {}
   const options = [process.env['NODE_OPTIONS'] ?? '', `--import=${HOOKS.href}`].join(' ').trim()
   return { ZK_SWAP: ours.map(({ from, to }) => `${from}>${to}`).join(' '), NODE_OPTIONS: options }
+}
+
+/** Has `learn` carry an exercise over to today's source, if it was begun on an older version. */
+function upToDateFile(name: string): string {
+  const file = theFile(name)
+  const written = fs.readFileSync(file, 'utf8')
+  const [, source] = /^\/\/ Exercise \w+\. It takes the place of: (\S+)/m.exec(written) ?? []
+  if (source === undefined) return file
+  const today = path.join(packageRoot(), source)
+  if (fs.existsSync(today) && written.includes(versionLine(fs.readFileSync(today, 'utf8'))))
+    return file
+  spawnSync(process.execPath, ['--import', 'tsx', 'scripts/learn.ts', 'doctor'], {
+    cwd: packageRoot(),
+    stdio: 'inherit',
+  })
+  return theFile(fs.existsSync(file) ? file : path.dirname(file))
 }
 
 function theFile(name: string): string {

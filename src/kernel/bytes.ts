@@ -9,30 +9,33 @@ export function utf8(text: string): Uint8Array {
 }
 
 /**
- * The text of UTF-8 bytes; malformed input becomes U+FFFD, as in Java. A byte-order mark at the start is dropped, because some editors
- * put one into the files that they save.
+ * The text of UTF-8 bytes; malformed input becomes U+FFFD, as in Java. A byte-order mark at the
+ * start is dropped, because some editors put one into the files that they save.
  */
 export function fromUtf8(bytes: Uint8Array): string {
   return decoder.decode(bytes)
 }
 
-/** Small arrays are cut from pieces of this many bytes: an ArrayBuffer of its own costs many times what it holds. */
-const PIECE_LENGTH = 16_384
-let piece = new ArrayBuffer(PIECE_LENGTH)
+/**
+ * Small arrays are views into pooled chunks of this size, because an ArrayBuffer of their own is
+ * expensive.
+ */
+const POOL_SIZE = 16_384
+let pool = new ArrayBuffer(POOL_SIZE)
 let used = 0
 
 /** A new array of this many zeros. */
 export function newBytes(length: number): Uint8Array {
-  if (length > PIECE_LENGTH >> 2) return new Uint8Array(length)
-  if (used + length > PIECE_LENGTH) {
-    piece = new ArrayBuffer(PIECE_LENGTH)
+  if (length > POOL_SIZE >> 2) return new Uint8Array(length)
+  if (used + length > POOL_SIZE) {
+    pool = new ArrayBuffer(POOL_SIZE)
     used = 0
   }
   used += length
-  return new Uint8Array(piece, used - length, length)
+  return new Uint8Array(pool, used - length, length)
 }
 
-/** Up to this many bytes, a loop has copied them before the engine has made a view of them. */
+/** Up to this many bytes, copying in a loop is faster than creating a view. */
 const FEW_BYTES = 48
 
 /** A new array with the same bytes, or with those from `start` up to `end`. */
@@ -67,7 +70,7 @@ export function equalBytes(a: Uint8Array, b: Uint8Array): boolean {
   return true
 }
 
-/** The big-endian 32-bit integer at `at`, which must be there: a single one is not worth a DataView. */
+/** Reads a big-endian 32-bit integer without a DataView. The four bytes must exist. */
 export function intAt(bytes: Uint8Array, at: number): number {
   return (
     ((bytes[at] as number) << 24) |
@@ -77,13 +80,19 @@ export function intAt(bytes: Uint8Array, at: number): number {
   )
 }
 
-/** One 64-bit integer, and the same memory as two halves. The engine converts through these arrays twice as fast as through a DataView. */
+/**
+ * One 64-bit integer, and the same memory as two halves. V8 converts through these arrays twice as
+ * fast as through a DataView.
+ */
 const oneLong = BigInt64Array.of(1n)
 const halves = new Int32Array(oneLong.buffer)
 const LOW = halves.indexOf(1)
 const HIGH = 1 - LOW
 
-/** Each bigint is an object, and the same few come again and again: a session's id, the time, 0. So the last ones are kept for reuse. */
+/**
+ * A cache of recent bigints. Each bigint is a heap object, and a few values recur all the time:
+ * session ids, times, 0.
+ */
 const recentLongs = Array.from({ length: 64 }, () => ({ high: 0, low: 0, value: 0n }))
 
 /** The big-endian 64-bit integer at `at`, which must be there. */
@@ -117,7 +126,10 @@ export function putLong(view: DataView, at: number, value: bigint): void {
 
 const DIGITS = utf8('0123456789abcdef')
 
-/** Lower-case hexadecimal of the bytes. Traces are full of them, so it writes the digits as bytes and makes one text of all. */
+/**
+ * Encodes bytes as lower-case hex. Traces need a lot of it, so the digits are collected as bytes
+ * and decoded once.
+ */
 export function hexOf(bytes: Uint8Array): string {
   const digits = newBytes(2 * bytes.length)
   for (let i = 0; i < bytes.length; i++) {
@@ -128,7 +140,7 @@ export function hexOf(bytes: Uint8Array): string {
   return decoder.decode(digits)
 }
 
-/** The bytes of a hexadecimal text; blanks are ignored. */
+/** Decodes hex. Spaces are ignored. */
 export function fromHex(text: string): Uint8Array {
   const digits = text.replace(/\s+/g, '')
   const bytes = new Uint8Array(digits.length / 2)

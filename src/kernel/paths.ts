@@ -1,11 +1,12 @@
 /**
- * The names of znodes. A path is a slash and names between slashes; the root is `/`, and the server also takes the empty path
- * for the root, because `parent + '/' + name` then holds for every node.
+ * The names of znodes. A path is a slash and names between slashes; the root is `/`, and the server
+ * also takes the empty path for the root, because `parent + '/' + name` then holds for every node.
  */
 
 /**
- * Why `path` names no znode, in the words that Java's client shows; null when it is valid. Only the UTF-16 units are looked
- * at, so nothing outside the basic plane is allowed. Source: `PathUtils.validatePath`.
+ * Returns why `path` is invalid, in the words of Java's client, or null if it is valid. The check
+ * works on UTF-16 units, so characters outside the basic plane are invalid. Source:
+ * `PathUtils.validatePath`.
  */
 export function validatePath(path: string): string | null {
   if (path.length === 0) return 'Path length must be > 0'
@@ -14,7 +15,7 @@ export function validatePath(path: string): string | null {
   if (path.charCodeAt(path.length - 1) === SLASH) return 'Path must not end with / character'
   for (let i = 1; i < path.length; i++) {
     const unit = path.charCodeAt(i)
-    // Letters and digits are what names are made of: one comparison for nearly every character.
+    // A fast path: one comparison accepts nearly every character of a usual name.
     if (unit > DOT_AND_SLASH && unit < 0x7f) continue
     const fault = faultAt(path, i, unit)
     if (fault !== null) return `Invalid path string "${path}" caused by ${fault} @${i}`
@@ -24,7 +25,10 @@ export function validatePath(path: string): string | null {
 
 const SLASH = 0x2f
 const DOT = 0x2e
-/** `.` and `/` are neighbours in ASCII, and everything below them but control characters is harmless. */
+/**
+ * `.` and `/` are neighbours in ASCII, and everything below them but control characters is
+ * harmless.
+ */
 const DOT_AND_SLASH = SLASH
 
 function faultAt(path: string, at: number, unit: number): string | null {
@@ -54,7 +58,7 @@ export function nameOf(path: string): string {
   return path.slice(lastSlash(path) + 1)
 }
 
-/** The same as `lastIndexOf('/')`, for which the engine would leave its compiled code. */
+/** The same as `lastIndexOf('/')`, which V8 does not inline. */
 function lastSlash(path: string): number {
   let at = path.length - 1
   while (at >= 0 && path.charCodeAt(at) !== SLASH) at--
@@ -62,8 +66,9 @@ function lastSlash(path: string): number {
 }
 
 /**
- * The name of a sequential node: the prefix and the parent's raw counter of creations before this one, in ten digits. The
- * counter is a signed int, so that after 2147483647 names become longer and no longer sort; ZooKeeper has it so.
+ * The name of a sequential znode: the prefix and the parent's counter, in ten digits. As in
+ * ZooKeeper, the counter is a signed int, so after 2147483647 the names become longer and no longer
+ * sort.
  * Source: `PrepRequestProcessor.pRequest2TxnCreate`, `String.format("%010d")`.
  */
 export function sequencePath(prefix: string, rawCversion: number): string {

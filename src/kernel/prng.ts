@@ -1,9 +1,9 @@
 /**
- * A seeded source of random numbers. Whoever needs chance in a machine keeps one of these in its state: the same seed tells
- * the same story, on every machine and in every browser. `split` gives each part of a world a source of its own, so that one
- * part drawing a number more does not change what all the others draw.
+ * A seeded source of random numbers. A machine that needs randomness keeps one in its state, so the
+ * same seed gives the same run on every computer and in every browser. `split` gives each part of a
+ * world its own source, so that an extra draw in one part does not affect the others.
  *
- * The generator is sfc32 of the PractRand suite: 128 bits of state, a handful of 32-bit operations. Not for secrets.
+ * The generator is sfc32 from the PractRand suite. Do not use it for secrets.
  */
 export class Prng {
   private a: number
@@ -31,7 +31,10 @@ export class Prng {
     return drawn >>> 0
   }
 
-  /** An integer from 0 up to, but not including, `n`; `n` from 1 to 2^32. Every one is equally likely. */
+  /**
+   * An integer from 0 up to, but not including, `n`; `n` from 1 to 2^32. Every one is equally
+   * likely.
+   */
   below(n: number): number {
     const limit = 2 ** 32 - (2 ** 32 % n)
     let drawn = this.next()
@@ -44,7 +47,7 @@ export class Prng {
     return this.next() / 2 ** 32
   }
 
-  /** One of the items, which must not be none. */
+  /** A random item. The array must not be empty. */
   pick<T>(items: readonly T[]): T {
     return items[this.below(items.length)] as T
   }
@@ -54,7 +57,7 @@ export class Prng {
     return new Prng((BigInt(this.next()) << 32n) | BigInt(this.next()))
   }
 
-  /** A copy that draws what this one will draw. */
+  /** A copy that will draw the same numbers as this source. */
   clone(): Prng {
     const copy = new Prng(0n)
     copy.a = this.a

@@ -1,27 +1,25 @@
 /**
- * A first-in-first-out queue in an array: `shift` empties a place and moves an index, and the empty front is cut off now and then, so each
- * step is O(1) amortised.
+ * A first-in-first-out queue in an array. `shift` only moves an index, and the empty front is
+ * removed from time to time, so each operation is O(1) amortised.
  */
 export class Queue<T> {
   private items: (T | undefined)[] = []
   private head = 0
 
-  /** How many elements wait. */
   get size(): number {
     return this.items.length - this.head
   }
 
-  /** The element at this place, 0 being the oldest; undefined when there is none. */
+  /** The element at this index, where 0 is the oldest. */
   at(index: number): T | undefined {
     return index < 0 ? undefined : this.items[this.head + index]
   }
 
-  /** The oldest element, which stays; undefined when there is none. */
+  /** Returns the oldest element without removing it. */
   peek(): T | undefined {
     return this.items[this.head]
   }
 
-  /** Adds an element behind all the others. */
   push(item: T): void {
     this.items.push(item)
   }
@@ -45,7 +43,6 @@ export class Queue<T> {
     return this.size === 0 ? undefined : this.items.pop()
   }
 
-  /** Removes all elements. */
   clear(): void {
     this.items = []
     this.head = 0
@@ -57,7 +54,10 @@ export class Queue<T> {
   }
 }
 
-/** Moves all elements into a new array. Unlike after `splice(0)`, the emptied array keeps its room for the next ones. */
+/**
+ * Moves all elements into a new array. Unlike after `splice(0)`, the emptied array keeps its room
+ * for the next ones.
+ */
 export function takeAll<T>(items: T[]): T[] {
   const taken = items.slice()
   while (items.length > 0) items.pop()

@@ -3,14 +3,17 @@ import { intAt, newBytes } from './bytes.ts'
 const NOTHING = new Uint8Array(0)
 
 /**
- * Bytes that have arrived on one connection and are not taken yet. A long message comes in many small chunks; while it is
- * incomplete, its memory doubles whenever it is full. So each byte is copied about twice, however long the message is.
+ * The received bytes of one connection that have not been consumed yet. A long message arrives in
+ * many chunks. The buffer doubles whenever it is full, so each byte is copied about twice, however
+ * long the message is.
  */
 export class ReceiveBuffer {
   private memory: Uint8Array = NOTHING
-  /** The part of the memory that is filled. These bytes never change: views of them have been given away. */
+  /**
+   * The filled part of the buffer. These bytes never change, because callers hold views of them.
+   */
   protected arrived: Uint8Array = NOTHING
-  /** How many of these bytes have been taken. */
+  /** How many of these bytes have been consumed. */
   protected position = 0
 
   /** Bytes that are waiting. */
@@ -23,7 +26,7 @@ export class ReceiveBuffer {
     return this.position === 0 ? this.arrived : this.arrived.subarray(this.position)
   }
 
-  /** Takes in what has arrived, as a copy: the host may use its buffer again. */
+  /** Appends a copy of the bytes, because the host may reuse its buffer. */
   push(bytes: Uint8Array): void {
     if (this.arrived.length + bytes.length > this.memory.length) this.makeRoom(bytes.length)
     const end = this.arrived.length + bytes.length
@@ -31,19 +34,21 @@ export class ReceiveBuffer {
     this.arrived = end === this.memory.length ? this.memory : this.memory.subarray(0, end)
   }
 
-  /** The int at the front, or undefined while its four bytes have not arrived. It is not taken. */
+  /** Returns the int at the front without consuming it, or undefined if it is incomplete. */
   peekInt(): number | undefined {
     return this.length < 4 ? undefined : intAt(this.arrived, this.position)
   }
 
-  /** Takes this many bytes, which must have arrived, as a view. */
+  /** Consumes this many bytes, which must have arrived, and returns a view of them. */
   take(count: number): Uint8Array {
     const taken = this.arrived.subarray(this.position, this.position + count)
     this.skip(count)
     return taken
   }
 
-  /** Takes this many bytes and drops them. When none are left, the memory is dropped too: an idle connection needs none. */
+  /**
+   * Discards this many bytes. An empty buffer is released, so an idle connection needs no memory.
+   */
   skip(count: number): void {
     this.position += count
     if (this.length > 0) return

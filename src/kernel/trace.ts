@@ -1,6 +1,7 @@
 /**
- * The trace: the one record of what happened in a run, from which narration, diagrams, checkers and the lab are derived. It
- * is a text of JSON lines. The first line says how to repeat the run, each other line is one step of one machine.
+ * The trace: the one record of what happened in a run, from which narration, diagrams, checkers and
+ * the lab are derived. It is a text of JSON lines. The first line says how to repeat the run, each
+ * other line is one step of one machine.
  */
 
 import { hexOf } from './bytes.ts'
@@ -10,7 +11,7 @@ import type { Note } from './machine.ts'
 /** The version of the format, in the first line of every trace. */
 export const TRACE_VERSION = 1
 
-/** The first line: what repeats the run. */
+/** The first line: everything that is needed to repeat the run. */
 export interface TraceHeader {
   readonly version: number
   /** The seed of the run, as `0x…`. */
@@ -19,15 +20,15 @@ export interface TraceHeader {
 }
 
 /**
- * One step. `event` and `effects` are the machine's own while they are written; in a trace that was read back 64-bit numbers
- * are `0x…` strings and bytes are hexadecimal.
+ * One step of one machine. In a trace that was parsed from text, 64-bit numbers are `0x…` strings
+ * and bytes are hex.
  */
 export interface TraceRecord {
   /** 1, 2, 3 … over the whole run. */
   readonly seq: number
   /** The time of the run in milliseconds. */
   readonly at: number
-  /** Whose machine it is, such as a server's name. */
+  /** The name of the machine's host. */
   readonly host: string
   readonly machine: string
   readonly event: unknown
@@ -51,7 +52,9 @@ export function traceHeaderToJson(
   return JSON.stringify(header, plain)
 }
 
-/** The line of one step, without its line end. The fields come in the order of {@link TraceRecord}. */
+/**
+ * The line of one step, without its line end. The fields come in the order of {@link TraceRecord}.
+ */
 export function traceRecordToJson({
   seq,
   at,
@@ -64,7 +67,7 @@ export function traceRecordToJson({
   return JSON.stringify({ seq, at, host, machine, event, effects, notes }, plain)
 }
 
-/** Reads the text of a trace. Throws when a line is no JSON or the version is another one. */
+/** Parses a trace. Throws if a line is not JSON, or if the version is unknown. */
 export function parseTrace(text: string): Trace {
   const [first, ...rest] = text.split('\n').filter((line) => line !== '')
   const header = JSON.parse(first ?? '{}') as TraceHeader
@@ -73,7 +76,7 @@ export function parseTrace(text: string): Trace {
   return { header, records: rest.map((line) => JSON.parse(line) as TraceRecord) }
 }
 
-/** What JSON has no notation for: 64-bit numbers, bytes, maps (as lists of pairs) and sets (as lists). */
+/** Encodes what JSON lacks: 64-bit numbers, bytes, maps (as lists of pairs) and sets (as lists). */
 function plain(_key: string, value: unknown): unknown {
   if (typeof value === 'bigint') return formatId(value)
   if (value instanceof Uint8Array) return hexOf(value)

@@ -1,6 +1,7 @@
 /**
- * The ensemble world: servers that are the peer of `src/peer` as it stands, and clients that load them. Nothing here knows
- * the protocol; who leads is learnt from what the servers let themselves be observed doing.
+ * A simulated ensemble: unchanged servers from `src/peer`, and clients that send them requests.
+ * This file does not know the protocol. It learns which server leads from the servers'
+ * observations.
  */
 import type { Epoch, Millis, Zxid } from '../kernel/index.ts'
 import { Prng } from '../kernel/index.ts'
@@ -28,31 +29,36 @@ import type { WrittenConfiguration } from './world/host.ts'
 import { World } from './world/world.ts'
 import { QUIET, type WorldOptions } from './world/world-options.ts'
 
-/** Every knob of a run. Plain data: a run can be repeated from it, and it stands in the first line of the trace. */
+/** All options of a run, as plain data. They determine the run, and are the trace's first line. */
 export interface EnsembleOptions extends WorldOptions {
   /** Voting members, and members without a vote. */
   readonly servers: number
   readonly observers: number
-  /** Servers that are not members yet. They know the members, and the members do not know them. If there are any, the members can change. */
+  /**
+   * Servers that are not members yet, and that the members do not know. If there are any,
+   * reconfiguration is enabled.
+   */
   readonly newcomers?: number
   readonly clients: number
-  /** How long faults are injected and load is made. */
+  /** How long the faults and the load last. */
   readonly duration: Millis
   /** How clients spend their time. */
   readonly pace: Pace
-  /** How many requests a client may have on its way at once, at most; each draws its own number. */
+  /**
+   * The maximum number of requests that a client has in flight. Each client draws its own limit.
+   */
   readonly depthMax: number
-  /** The longest data that clients write, in bytes; 0: a few words. */
+  /** The maximum length of written data, in bytes. With 0, clients write only a few words. */
   readonly dataMax: number
   readonly sessionTimeout: Millis
   readonly faults: FaultOptions
-  /** What stands on the disks before the first start; null: nothing. */
+  /** The data on the disks before the first start, or null for empty disks. */
   readonly planted: Planted | null
-  /** What the servers are told in addition; see {@link defaultSettings}. */
+  /** Settings that override {@link defaultSettings}. */
   readonly settings: Partial<Omit<PeerSettings, 'myid' | 'ensemble' | 'seed'>>
 }
 
-/** A usual run: three servers, three clients, a minute of everything that may go wrong. */
+/** The default run: three servers, three clients, and a minute with all kinds of fault. */
 export function ensembleOptions(
   seed: bigint,
   changes: Partial<Omit<EnsembleOptions, 'seed'>> = {},
@@ -75,15 +81,17 @@ export function ensembleOptions(
   }
 }
 
-/** A server that a world can watch: a `Peer`. */
+/** A server that reports observations to the world, as `Peer` does. */
 export interface ObservedServer extends HostedMachine {
   observer: Observer | null
 }
 
-/** Makes a server. A variant with a planted bug is another one of these. */
+/** Creates a server. The museum passes a function that creates a server with a planted bug. */
 export type CreateServer = (settings: PeerSettings) => ObservedServer
 
-/** An observation with its place and time; `started`, `ended` and `toldToStop` are seen by the world. */
+/**
+ * An observation with its host and time. The world itself adds `started`, `ended` and `toldToStop`.
+ */
 export interface Observed {
   readonly at: Millis
   readonly host: string
@@ -104,11 +112,11 @@ export interface Member {
   /** The last transaction that was applied. */
   lastZxid: Zxid
   server: ObservedServer | null
-  /** What it has written down of the ensemble, if that can change. */
+  /** The configuration that the server has persisted, if reconfiguration is enabled. */
   written: WrittenConfiguration | null
 }
 
-/** A client that makes load. */
+/** A client that generates load. */
 export interface Load {
   readonly name: string
   /** Null before it has started. */
@@ -123,7 +131,7 @@ const CLIENT_PORT = 2181
 const QUORUM_PORT = 2888
 const ELECTION_PORT = 3888
 
-/** An ensemble with its clients in a seeded world: servers are started, faults happen, and time passes when it is told to. */
+/** An ensemble and its clients in a seeded world. The caller decides when time passes. */
 export class Ensemble {
   readonly world: World
   readonly options: EnsembleOptions
@@ -133,14 +141,14 @@ export class Ensemble {
   readonly load: Load[] = []
   /** Called with everything that is observed. */
   onObserved: ((observed: Observed) => void) | null = null
-  /** Whoever else looks on, and is told the same: the lab. */
+  /** Further listeners, such as the lab. */
   readonly onlookers: ((observed: Observed) => void)[] = []
-  /** For whoever else belongs to this world. */
+  /** The random source for anything else that runs in this world. */
   readonly random: Prng
-  /** For drawing faults: a run with a given schedule is otherwise the same as the one that drew it. */
+  /** Faults have their own random source, so that replacing the schedule changes nothing else. */
   readonly faultRandom: Prng
   private readonly clientRandom: Prng
-  /** Null where the members do not change. */
+  /** Null if reconfiguration is disabled. */
   private readonly administrator: Administrator | null
 
   constructor(options: EnsembleOptions, createServer: CreateServer) {
@@ -175,7 +183,10 @@ export class Ensemble {
     }
   }
 
-  /** Adds a client and starts it. Returns how to get at it. `servers`: whom it may connect to, if not to all. */
+  /**
+   * Starts a client and returns a getter for it. `servers` restricts the servers that it may
+   * connect to.
+   */
   addClient(
     name: string,
     workload: Workload,
@@ -208,7 +219,10 @@ export class Ensemble {
     return () => client
   }
 
-  /** Has an administrator ask for another part of these servers, or for their removal. `onAsked` is called when it first does. */
+  /**
+   * Requests a new role for these servers, or their removal. Calls `onAsked` when the request is
+   * first sent.
+   */
   reconfigure(names: Iterable<string>, part: MemberRole, onAsked: () => void): void {
     const servers = [...new Set(names)].flatMap(
       (name) => this.member(name)?.settings.reconfiguration?.own ?? [],
@@ -216,24 +230,22 @@ export class Ensemble {
     if (servers.length > 0) this.administrator?.order({ servers, part, onAsked })
   }
 
-  /** The members stay as they are from now on. */
+  /** Stops further reconfigurations. */
   dismissAdministrator(): void {
     if (this.administrator !== null) this.world.crash(ADMINISTRATOR, 'kill')
   }
 
-  /** Tells a server to end in good order, as SIGTERM does. */
+  /** Shuts a server down cleanly, as SIGTERM does. */
   stop(name: string): void {
     if (!this.world.isUp(name)) return
     this.tell({ at: this.world.now, host: name, fact: { kind: 'toldToStop' } })
     this.world.tell(name, { kind: 'stop' })
   }
 
-  /** All servers, as clients are told of them. */
   get connectString(): string {
     return this.members.map(({ address }) => `${address.host}:${address.port}`).join()
   }
 
-  /** The server of this name; undefined when there is none. */
   member(name: string): Member | undefined {
     return this.members.find((member) => member.name === name)
   }
@@ -243,7 +255,7 @@ export class Ensemble {
     return this.members.slice(0, this.options.servers + this.options.observers)
   }
 
-  /** The server that leads; of two that believe so, the one with the later epoch. Null: nobody. */
+  /** The leader, or null. If two servers believe that they lead, the one with the later epoch. */
   leader(): Member | null {
     let leader: Member | null = null
     for (const member of this.members) {
@@ -272,7 +284,7 @@ export class Ensemble {
       address: member.address.host,
       machine: 'peer',
       boot: (life) => {
-        // Every life draws other numbers, as a process with a fresh source of randomness does.
+        // Each start of the process gets a new seed, like a real process.
         const server = createServer({
           ...settingsAsWritten(member),
           seed: member.settings.seed + BigInt(life),
@@ -330,7 +342,7 @@ export class Ensemble {
   }
 }
 
-/** What a simulated server is told unless the options say otherwise: short waits, and small limits so that all are reached. */
+/** The defaults of a simulated server: short timeouts, and limits so low that runs reach them. */
 export function defaultSettings(): Omit<PeerSettings, 'myid' | 'ensemble' | 'seed'> {
   return {
     ...DEFAULT_CLIENT_SETTINGS,
@@ -354,12 +366,12 @@ export function defaultSettings(): Omit<PeerSettings, 'myid' | 'ensemble' | 'see
   }
 }
 
-/** Where the client of this name lives, in every ensemble world. */
+/** The address of the client with this name. */
 export function clientAddress(name: string): string {
   return CLIENT_PREFIX + name
 }
 
-/** The name of the host with this address, in every ensemble world. */
+/** The name of the host with this address. */
 export function hostAt(address: string): string {
   if (address.startsWith(SERVER_PREFIX)) return `s${address.slice(SERVER_PREFIX.length)}`
   return address.startsWith(CLIENT_PREFIX) ? address.slice(CLIENT_PREFIX.length) : address
@@ -404,7 +416,7 @@ function settingsOf(
   return { ...usual, skipACL: true, reconfiguration: { next: null, own, fewestVoters: 2 } }
 }
 
-/** Each life begins with the configuration that the last one has written down. */
+/** A restarted server uses the configuration that it persisted last. */
 function settingsAsWritten({ settings, written }: Member): PeerSettings {
   const { reconfiguration } = settings
   if (written === null || reconfiguration === undefined) return settings

@@ -1,10 +1,12 @@
-/** Draws the knobs of a run from its seed: many small worlds of different shapes find more than many of the same. */
+/** Draws the options of a run from its seed. Varied worlds find more bugs than identical ones. */
 import { Prng } from '../kernel/index.ts'
 import { type EnsembleOptions, ensembleOptions } from './ensemble.ts'
 import { EXPIRING, JOINING, SNAPSHOTTING } from './faults/benign.ts'
 import { WORSE_FAULT_KINDS } from './faults/fault.ts'
 
-/** Options for this seed; what is given in `fixed` is not drawn. Limits are low, so that runs go beyond all of them. */
+/**
+ * Draws every option that `fixed` does not set. Limits are low, so that runs exceed all of them.
+ */
 export function variedOptions(
   seed: bigint,
   fixed: Partial<Omit<EnsembleOptions, 'seed'>>,
@@ -38,8 +40,9 @@ export function variedOptions(
 }
 
 /**
- * The same for worlds as bad as the real one. Most add their faults to those that were asked for: disks that hang, holes, SIGTERM.
- * One in four is kind to the leader instead and gives it much to do, so that it shows whether anybody is disturbed by that.
+ * Draws the options of a worse world. Most of these add hanging disks, holes in files and SIGTERM
+ * to the requested faults. One in four has only benign faults and a heavy load, to check that the
+ * ensemble stays responsive.
  */
 export function worseOptions(
   seed: bigint,

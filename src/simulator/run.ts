@@ -1,6 +1,7 @@
 /**
- * One run from beginning to end: start, load and faults, heal, stop the load, restart every server from its disk once more,
- * read everything back from each, judge. Many bugs show only after that last restart.
+ * One run from beginning to end: start, load and faults, heal, stop the load, restart every server
+ * from its disk once more, read everything back from each, judge. Many bugs show only after that
+ * last restart.
  */
 import {
   type Millis,
@@ -24,10 +25,9 @@ import { ListedWorkload, SHARED } from './workload/workload.ts'
 
 /** How long a healed ensemble may take to serve again. */
 const LIVENESS_BOUND: Millis = 120_000
-/** How long one server may take to answer everything it is asked in the end. */
+/** How long one server may take to answer the final reads. */
 const AUDIT_BOUND: Millis = 60_000
 
-/** What a run has shown. */
 export interface RunResult {
   readonly options: EnsembleOptions
   readonly faults: readonly Fault[]
@@ -44,7 +44,7 @@ export interface RunResult {
   readonly acknowledged: number
 }
 
-/** What is not as the seed draws it, and who looks on. */
+/** Overrides of what the seed draws, and listeners. */
 export interface RunOptions {
   /** The faults, if not those that the seed draws. */
   readonly faults?: readonly Fault[]
@@ -86,7 +86,7 @@ export function runEnsemble(
   return conclude(ensemble, checkers, schedule)
 }
 
-/** Lets the checkers see everything that is observed in an ensemble from now on. */
+/** Passes all further observations of the ensemble to the checkers. */
 export function watch(ensemble: Ensemble, checkers: readonly Checker[]): void {
   const observing = checkers.filter((checker) => checker.observe !== undefined)
   ensemble.onObserved = (observed) => {
@@ -94,7 +94,10 @@ export function watch(ensemble: Ensemble, checkers: readonly Checker[]): void {
   }
 }
 
-/** Ends a run: heals everything, waits, restarts every server from its disk, reads everything back, and lets the checkers judge. */
+/**
+ * Ends a run: heals everything, waits, restarts every server from its disk, reads everything back,
+ * and lets the checkers judge.
+ */
 export function conclude(
   ensemble: Ensemble,
   checkers: readonly Checker[],
@@ -137,7 +140,9 @@ export function conclude(
   }
 }
 
-/** Waits until every server serves and a probe has written. Returns when; null: not within the bound. */
+/**
+ * Waits until every server serves and a probe has written. Returns the time, or null on timeout.
+ */
 function untilServing(ensemble: Ensemble): Millis | null {
   const { world } = ensemble
   const probe = new ListedWorkload([{ kind: 'sync', path: '/' }, { kind: 'closeSession' }])
@@ -147,7 +152,7 @@ function untilServing(ensemble: Ensemble): Millis | null {
     : null
 }
 
-/** Waits until each client has written once more: it is not enough that the ensemble serves somebody. */
+/** Waits until every client has written again. Serving only some clients is not enough. */
 function untilAllWrite({ world, load }: Ensemble): boolean {
   const before = load.map(({ workload }) => workload.writes)
   return world.runWhile(
@@ -156,7 +161,10 @@ function untilAllWrite({ world, load }: Ensemble): boolean {
   )
 }
 
-/** Lets the clients finish what they have asked. All but the first close their sessions. False: they could not, within the bound. */
+/**
+ * Lets the clients finish their requests; all but the first then close their sessions. Returns
+ * false on timeout.
+ */
 function stopLoad({ world, load }: Ensemble): boolean {
   for (const [i, { workload }] of load.entries()) workload.finish(i > 0)
   const ended = world.runWhile(
@@ -175,7 +183,7 @@ function restartAll({ world, members }: Ensemble): void {
   for (const { name } of members) world.start(name)
 }
 
-/** Waits until one leader has had the time to end every session whose client is gone: no ephemeral may be left then. */
+/** Waits until one leader has had time to expire every abandoned session. */
 function untilSessionsOver({ world, members, options }: Ensemble): boolean {
   const { tickTime } = (members[0] as Member).settings
   const enough = 1.1 * options.sessionTimeout + 4 * tickTime

@@ -1,28 +1,29 @@
 /**
- * Scenarios: a schedule told in a small language of verbs, one per line, and played on the ensemble. `#` begins a comment.
+ * Scenarios: a schedule of events in a small language, with one verb per line. `#` begins a
+ * comment.
  *
  *     servers 3                     how many vote; before the first `start`
- *     seed 7                        what chance does in the rest
- *     setting commitLogCount 3      a number among the settings of all servers
- *     variant NAME by CHECKER …     the exhibit of the museum that this scenario is about, and who must catch it
+ *     seed 7                        the seed for everything random
+ *     setting commitLogCount 3      a numeric setting of all servers
+ *     variant NAME by CHECKER …     an exhibit of the museum, and the checkers that catch it
  *     start NAME … | all            starts servers
- *     await whole | leader          waits until all that run serve in one epoch; until somebody leads
+ *     await whole | leader          waits until all running servers serve, or until one leads
  *     name A = leader               `leader` or `follower`: from now on this server is called A
  *     client c at A                 a client that knows only this server
  *     write c /path text            creates or sets a znode and waits for the answer
  *     send c /path text             the same without waiting
- *     read c /path                  syncs, reads, and tells what it read
- *     ask c /path                   the same without waiting, and without telling
- *     crash A power | kill          ends a server; `crash A power at disk 3`: after so many more disk operations
+ *     read c /path                  syncs, reads, and prints what it read
+ *     ask c /path                   the same without waiting, and without printing
+ *     crash A power | kill          ends a server; add `at disk 3` to wait 3 disk operations
  *     block A > B … | unblock A > B what A sends to B waits
- *     part A | join A               cuts a server off from the other servers, breaking its connections; ends that
- *     slow A 100                    A's disk takes 100 times as long as it should; 1 is normal again
+ *     part A | join A               partitions A from the other servers, or heals that
+ *     slow A 100                    A's disk takes 100 times as long; 1 is normal again
  *     fail A                        the next operation of A's disk fails
  *     full A | room A               A's disk has no room for more; has room again
- *     run 500                       lets so many milliseconds pass
+ *     run 500                       lets this many milliseconds pass
  *
- * In the end everything is healed, all servers are restarted once more from their disks, and the checkers judge. The transcript
- * tells what happened at each line, so that it reads as a story; tests compare it word by word.
+ * At the end, all faults are healed, all servers restart from their disks, and the checkers judge
+ * the run. The transcript shows the result of each line.
  */
 import { fromUtf8, utf8 } from '../kernel/index.ts'
 import { CreateMode, KeeperErrorCode } from '../wire/index.ts'
@@ -32,10 +33,10 @@ import { conclude, violations, watch } from './run.ts'
 import type { ClientRequest, Operation } from './workload/history.ts'
 import type { ScriptedClient, Workload } from './workload/scripted-client.ts'
 
-/** How long a line may wait for what it waits for, in ms. */
-const PATIENCE = 60_000
+/** How long a line may wait for its condition, in ms. */
+const LINE_TIMEOUT = 60_000
 
-/** A scenario as it was read. */
+/** A parsed scenario. */
 export interface Scenario {
   readonly servers: number
   readonly seed: bigint
@@ -46,10 +47,10 @@ export interface Scenario {
   readonly lines: readonly (readonly string[])[]
 }
 
-/** What became of a scenario. */
+/** The result of playing a scenario. */
 export interface Played {
   readonly transcript: readonly string[]
-  /** The checkers whose promise was broken. */
+  /** The checkers that found a violation. */
   readonly broken: readonly string[]
 }
 
@@ -58,7 +59,6 @@ export class ScenarioError extends Error {
   override name = 'ScenarioError'
 }
 
-/** Reads a scenario. */
 export function parseScenario(text: string): Scenario {
   let scenario: Scenario = { servers: 3, seed: 1n, settings: {}, variant: null, lines: [] }
   for (const line of text.split('\n')) {
@@ -76,18 +76,17 @@ export function parseScenario(text: string): Scenario {
   return scenario
 }
 
-/** Plays a scenario on servers of this kind. */
+/** Plays a scenario on the servers that `createServer` creates. */
 export function playScenario(scenario: Scenario, createServer: CreateServer): Played {
   const player = new Player(scenario, createServer)
   for (const line of scenario.lines) player.play(line)
   return player.end()
 }
 
-/** Does what it is told, in order, and leaves again to the client what a broken connection left without an answer. */
-export class ToldWorkload implements Workload {
+/** Sends the queued requests in order. */
+export class QueuedWorkload implements Workload {
   private readonly requests: ClientRequest[] = []
 
-  /** Adds a request to what the client has to ask. */
   tell(request: ClientRequest): void {
     this.requests.push(request)
   }
@@ -101,13 +100,13 @@ export class ToldWorkload implements Workload {
 }
 
 interface ToldClient {
-  readonly workload: ToldWorkload
+  readonly workload: QueuedWorkload
   readonly client: () => ScriptedClient | null
 }
 
 class Player {
   private readonly ensemble: Ensemble
-  /** All but the one that asks whether the ensemble was left in peace: here it is not. */
+  /** Without `steadiness`, because scenarios disturb the ensemble on purpose. */
   private readonly checkers = allCheckers().filter(({ name }) => name !== 'steadiness')
   private readonly names = new Map<string, string>()
   private readonly clients = new Map<string, ToldClient>()
@@ -123,9 +122,8 @@ class Player {
 
   play(words: readonly string[]): void {
     const [verb = '', ...rest] = words
-    const told = this.carryOut(verb, rest)
-    const at = (this.ensemble.world.now / 1000).toFixed(1).padStart(6)
-    this.transcript.push(`${at}  ${words.join(' ')}${told === '' ? '' : `  → ${told}`}`)
+    const result = this.carryOut(verb, rest)
+    this.transcript.push(words.join(' ') + (result === '' ? '' : `  → ${result}`))
   }
 
   end(): Played {
@@ -133,7 +131,7 @@ class Player {
     const broken = violations(result)
     for (const { checker, sentence } of broken)
       this.transcript.push(`broken: ${checker}: ${sentence}`)
-    if (broken.length === 0) this.transcript.push('all promises are kept')
+    if (broken.length === 0) this.transcript.push('all guarantees hold')
     return { transcript: this.transcript, broken: broken.map(({ checker }) => checker) }
   }
 
@@ -198,7 +196,7 @@ class Player {
     const isWhole = () =>
       epoch() !== undefined && up().every(({ serving }) => serving?.epoch === epoch())
     const done = what === 'whole' ? isWhole : () => ensemble.leader() !== null
-    if (!world.runWhile(() => !done(), PATIENCE)) return `in vain`
+    if (!world.runWhile(() => !done(), LINE_TIMEOUT)) return `in vain`
     return `${ensemble.leader()?.name} leads epoch ${epoch()}`
   }
 
@@ -218,7 +216,7 @@ class Player {
     const addresses = servers
       .map((server) => this.ensemble.member(this.server(server))?.address)
       .filter((address) => address !== undefined)
-    const workload = new ToldWorkload()
+    const workload = new QueuedWorkload()
     this.clients.set(name, {
       workload,
       client: this.ensemble.addClient(name, workload, addresses, 16),
@@ -226,7 +224,7 @@ class Player {
     return ''
   }
 
-  /** Writes: the first write of a path creates it. */
+  /** The first write of a path creates the znode. */
   private tell(name: string, path: string, text: string, waits: boolean): string {
     const { history } = this.ensemble
     const data = utf8(text)
@@ -254,7 +252,7 @@ class Player {
     if (client === undefined) throw new ScenarioError(`there is no client ${name}`)
     client.workload.tell(request)
     const find = () => history.operations.findLast((operation) => operation.request === request)
-    if (waits) world.runWhile(() => (find()?.outcome ?? 'pending') === 'pending', PATIENCE)
+    if (waits) world.runWhile(() => (find()?.outcome ?? 'pending') === 'pending', LINE_TIMEOUT)
     return find()
   }
 

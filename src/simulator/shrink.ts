@@ -1,7 +1,8 @@
 /**
- * Makes a run smaller while it still breaks the promise: what is left is what the bug needs. The load is made quieter, the end
- * comes earlier, and faults are left out, half of them, a quarter, … one by one (Zeller's delta debugging); then those that last
- * are made to last half as long.
+ * Shrinks a run for as long as it still violates the guarantee, so that only what the bug needs is
+ * left. First the load is reduced and the run ends earlier. Then faults are left out: half of them,
+ * a quarter, and finally one at a time (Zeller's delta debugging). The remaining faults are
+ * shortened.
  */
 import type { Millis } from '../kernel/index.ts'
 import type { CreateServer, EnsembleOptions } from './ensemble.ts'
@@ -15,14 +16,14 @@ export interface Shrunk {
   readonly runs: number
 }
 
-/** What a small run has instead of what its seed drew. Plain data, for JSON. */
+/** The options in which a shrunk run differs from its seed's run. Plain data, for JSON. */
 export interface SmallRun {
   readonly clients: number
   readonly pace: Pace
   /** How long load and faults last. */
   readonly duration: Millis
   readonly faults: readonly Fault[]
-  /** How many clients, requests and faults there are: all that happens to the servers from outside. */
+  /** The size of the run: the number of clients, requests and faults. */
   readonly events: number
 }
 
@@ -35,15 +36,15 @@ const QUIETER: readonly (Pick<SmallRun, 'clients'> & { readonly pace: Pace })[] 
   ),
 )
 
-/** Clients would not even have a session in less. */
+/** In a shorter run, the clients would not even get a session. */
 const SHORTEST: Millis = 1000
 
 /**
- * Makes a run as small as it gets.
+ * Shrinks a run as far as the budget allows.
  *
- * @param result what the options gave
- * @param stillFails whether a run breaks the same promise
- * @param budget at most so many runs
+ * @param result the result of the original run
+ * @param stillFails whether a run violates the same guarantee
+ * @param budget the maximum number of runs
  */
 export function shrinkRun(
   options: EnsembleOptions,
@@ -79,7 +80,7 @@ export function shrinkRun(
   return small
 }
 
-/** Runs what {@link shrinkRun} has left, under the options that it was made from. */
+/** Replays the result of {@link shrinkRun} under the original options. */
 export function runSmall(
   options: EnsembleOptions,
   small: Omit<SmallRun, 'events'>,
@@ -89,16 +90,16 @@ export function runSmall(
   return runEnsemble({ ...options, clients, pace, duration }, createServer, { faults })
 }
 
-/** How much happened to the servers of a run from outside: clients, requests and faults. */
+/** The size of a run: the number of clients, requests and faults. */
 export function eventsOf({ options, requests, faults }: RunResult): number {
   return options.clients + requests + faults.length
 }
 
 /**
- * Makes a schedule of faults smaller.
+ * Shrinks a schedule of faults.
  *
- * @param stillFails runs the world with this schedule; whether the same promise is broken again
- * @param budget at most so many runs
+ * @param stillFails runs this schedule, and returns whether the same guarantee is violated
+ * @param budget the maximum number of runs
  */
 export function shrinkFaults(
   faults: readonly Fault[],

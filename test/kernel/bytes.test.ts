@@ -24,7 +24,7 @@ describe('bytes', () => {
 
   const seeded = { seed: 1 }
 
-  it('hold integers as a DataView reads them', () => {
+  it('reads and writes integers like a DataView', () => {
     const agrees = fc.property(
       fc.uint8Array({ minLength: 16, maxLength: 16 }),
       fc.nat(8),
@@ -39,7 +39,7 @@ describe('bytes', () => {
     fc.assert(agrees, seeded)
   })
 
-  it('are copied in any part, and the copy does not change with the original', () => {
+  it('copies any range, independently of the original', () => {
     for (const start of [0, 1, 7]) {
       for (let end = start; end <= 100; end++) {
         const bytes = Uint8Array.from({ length: 100 }, (_, i) => i + 1)
@@ -52,7 +52,7 @@ describe('bytes', () => {
 })
 
 describe('hexadecimal', () => {
-  it('is what Node writes, and reads back, in either case and with blanks', () => {
+  it("matches Node's hex, and decodes either case with spaces", () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 300 }), (bytes) => {
         const text = Buffer.from(bytes).toString('hex')

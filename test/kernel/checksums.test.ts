@@ -56,7 +56,7 @@ describe('checksums', () => {
     )
   })
 
-  it('adler32 and crc32 of pieces are those of the whole', () => {
+  it('adler32 and crc32 give the same result in chunks as in one call', () => {
     fc.assert(
       fc.property(bytes, bytes, (left, right) => {
         const whole = new Uint8Array([...left, ...right])
@@ -76,7 +76,8 @@ describe('checksums', () => {
   })
 
   it('javaRandomBytes is java.util.Random.nextBytes', () => {
-    // new Random(42).nextBytes(new byte[8]) and a session password: Random(sessionId ^ 0xB3415C00), 16 bytes.
+    // new Random(42).nextBytes(new byte[8]) and a session password: Random(sessionId ^ 0xB3415C00),
+    // 16 bytes.
     expect(javaRandomBytes(42n, 8)).toEqual(fromHex('359d41baf78afe0d'))
     expect(javaRandomBytes(0x0100000ecf010000n ^ 0xb3415c00n, 16)).toEqual(
       fromHex('85d522de2e99dbd96b5888d02710c42b'),

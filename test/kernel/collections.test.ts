@@ -18,7 +18,7 @@ it('a short-lived map holds what a Map holds, across many renewals', () => {
   }
 })
 
-it('a queue gives its oldest and its newest element as an array does', () => {
+it('Queue returns its oldest and newest element like an array', () => {
   const actions = fc.array(fc.constantFrom('push', 'push', 'shift', 'pop'), { size: 'large' })
   const agrees = fc.property(actions, (steps) => {
     const [ours, plain] = [new Queue<number>(), [] as number[]]

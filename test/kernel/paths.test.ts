@@ -39,11 +39,11 @@ describe('validatePath', () => {
     '/\u3042',
     '/\uf900',
     '/\u00a0',
-  ])('takes %j', (path) => {
+  ])('accepts %j', (path) => {
     expect(validatePath(path)).toBeNull()
   })
 
-  it('takes what the regular expression takes, and nothing else', () => {
+  it('accepts exactly what the reference regular expression accepts', () => {
     const unit = fc.constantFrom(
       '/',
       '/',
@@ -74,7 +74,7 @@ describe('validatePath', () => {
   })
 })
 
-it('names and parents', () => {
+it('splits a path into parent and name', () => {
   expect([parentPath('/a'), parentPath('/a/b/c'), nameOf('/a'), nameOf('/a/b/c')]).toEqual([
     '/',
     '/a/b',
@@ -83,7 +83,7 @@ it('names and parents', () => {
   ])
 })
 
-it('sequence numbers are ten digits wide, and negative once the counter has gone round', () => {
+it('sequence numbers have ten digits, and turn negative on overflow', () => {
   expect(sequencePath('/a/', 2)).toBe('/a/0000000002')
   expect(sequencePath('/q-', 2147483647)).toBe('/q-2147483647')
   expect(sequencePath('/q-', -2147483648)).toBe('/q--2147483648')

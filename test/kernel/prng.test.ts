@@ -5,7 +5,7 @@ import { Prng } from '../../src/kernel/index.ts'
 const draw = (prng: Prng, count: number) => Array.from({ length: count }, () => prng.next())
 
 describe('Prng', () => {
-  it('the same seed gives the same numbers, another seed others', () => {
+  it('gives the same numbers for the same seed, and different ones for another seed', () => {
     expect(draw(new Prng(7n), 20)).toEqual(draw(new Prng(7n), 20))
     fc.assert(
       fc.property(
@@ -22,7 +22,7 @@ describe('Prng', () => {
     expect(draw(new Prng(1n), 4)).toEqual([3387734806, 1080862987, 3546521498, 2861869171])
   })
 
-  it('a clone goes on as the original would', () => {
+  it('a clone draws the same numbers as the original', () => {
     const prng = new Prng(3n)
     draw(prng, 5)
     const copy = prng.clone()

@@ -33,7 +33,7 @@ describe('trace', () => {
     expect(trace.records.map(traceRecordToJson)).toEqual(lines.slice(1))
   })
 
-  it('refuses a text that is no trace of this version', () => {
+  it('rejects a text that is not a trace of this version', () => {
     expect(() => parseTrace('')).toThrow('version 1')
     expect(() => parseTrace('{"version":2}')).toThrow('version 1')
   })

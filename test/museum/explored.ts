@@ -1,4 +1,7 @@
-/** The bugs that the explorer finds from an established epoch with two writes, a power cut and an election: the promise that is broken, and in how many steps at least. */
+/**
+ * The bugs that the explorer finds from an established epoch with two writes, a power cut and an
+ * election: the promise that is broken, and in how many steps at least.
+ */
 export const EXPLORED: Readonly<Record<string, readonly [promise: string, steps: number]>> = {
   'follower-acks-at-once': ['ack durability', 2],
   'leader-counts-itself-at-once': ['commit quorum', 4],

@@ -20,7 +20,7 @@ const SOMETIMES = [
 ]
 
 describe('the explorer', { timeout: 300_000 }, () => {
-  it('visits every state of an established epoch with two writes and a power cut, and no promise is broken', () => {
+  it('finds no violation in an established epoch with two writes and a power cut', () => {
     const { breach, exhausted, states, marks } = explore(
       new SmallWorld(BOUNDS).establish(1),
       Number.POSITIVE_INFINITY,
@@ -49,7 +49,7 @@ describe('the explorer', { timeout: 300_000 }, () => {
     expect(breach?.way).toHaveLength(steps)
   })
 
-  it('tells the shortest way to a broken promise', () => {
+  it('reports the shortest run that violates an invariant', () => {
     const bugs = MUSEUM.find(({ name }) => name === 'half-is-a-majority')?.bugs
     const { breach } = explore(new SmallWorld(BOUNDS, bugs).establish(1), Number.POSITIVE_INFINITY)
     expect(breach).toMatchObject({

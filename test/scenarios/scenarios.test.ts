@@ -10,14 +10,15 @@ import {
   withBug,
 } from '../../src/simulator/index.ts'
 
-/** `UPDATE_GOLDEN=1 npx vitest run test/scenarios` writes the transcripts anew; read the difference before it is committed. */
+/** Set by `npm run regenerate`, which rewrites the golden transcripts. */
 const UPDATE = process.env['UPDATE_GOLDEN'] === '1'
 
 const folder = new URL('./', import.meta.url)
 const names = readdirSync(folder).filter((name) => name.endsWith('.txt'))
 
-function story({ transcript }: Played): string {
-  return `${transcript.join('\n')}\n`
+/** The transcript without clock times, so that a changed timeout does not change the file. */
+function goldenOf({ transcript }: Played): string {
+  return `${transcript.join('\n').replaceAll(/\d+\.\d ms/g, '… ms')}\n`
 }
 
 describe('scenarios', () => {
@@ -25,21 +26,21 @@ describe('scenarios', () => {
     const scenario = parseScenario(readFileSync(new URL(name, folder), 'utf8'))
     const played = playScenario(scenario, createPeer)
     expect(played.broken).toEqual([])
-    let told = story(played)
+    let transcript = goldenOf(played)
     if (scenario.variant !== null) {
       const { name: variant, checkers } = scenario.variant
       const exhibit = MUSEUM.find((other) => other.name === variant)
       expect(exhibit, variant).toBeDefined()
       const broken = exhibit && playScenario(scenario, withBug(exhibit))
       expect(broken?.broken.filter((checker) => checkers.includes(checker))).not.toEqual([])
-      if (broken !== undefined) told += `\nWith ${variant}:\n\n${story(broken)}`
+      if (broken !== undefined) transcript += `\nWith ${variant}:\n\n${goldenOf(broken)}`
     }
     const golden = new URL(`golden/${name}`, folder)
-    if (UPDATE) writeFileSync(golden, told)
-    expect(told).toBe(readFileSync(golden, 'utf8'))
+    if (UPDATE) writeFileSync(golden, transcript)
+    expect(transcript).toBe(readFileSync(golden, 'utf8'))
   })
 
-  it('name the line that cannot be played', () => {
+  it('name what is wrong with a line that cannot be played', () => {
     const play = (text: string) => () => playScenario(parseScenario(text), createPeer)
     expect(play('dance s1')).toThrow(new ScenarioError('there is no verb ‘dance’'))
     expect(play('start s9')).toThrow(new ScenarioError('there is no server s9'))

@@ -109,7 +109,7 @@ const serving = (role: 'leader' | 'follower' | 'standalone', zxid: bigint, epoch
   ({ kind: 'serving', role, epoch, zxid }) as const
 
 describe('committed-order', () => {
-  it('accepts servers that deliver the same, one of them behind', () => {
+  it('accepts servers that deliver the same sequence, even if one lags', () => {
     const verdict = watch(new CommittedOrder(), [
       ['s1', serving('leader', 0n)],
       ['s2', serving('follower', 0n)],
@@ -126,7 +126,7 @@ describe('committed-order', () => {
     })
   })
 
-  it('finds another order, other bytes, a second time, a hole', () => {
+  it('detects a different order, different bytes, a duplicate and a gap', () => {
     const two: readonly (readonly [string, Observed['fact']])[] = [
       ['s1', serving('leader', 0n)],
       ['s2', serving('follower', 0n)],
@@ -156,7 +156,7 @@ describe('committed-order', () => {
     expect(verdict).toMatchObject({ outcome: 'violated', evidence: ['0x1'] })
   })
 
-  it('lets a leader that stood still lack what a later epoch has committed, but nothing earlier', () => {
+  it('allows a paused leader to lack commits of a later epoch, but not earlier ones', () => {
     const later = [
       ['s1', serving('leader', 0n, 3n)],
       ['s1', applied(0x3_0000_0001n)],
@@ -175,7 +175,7 @@ describe('committed-order', () => {
     ).toBe('violated')
   })
 
-  it('does not mind what was never committed: a tail that is lost, or cut', () => {
+  it('accepts the loss or truncation of uncommitted transactions', () => {
     const verdict = watch(new CommittedOrder(), [
       ['s1', serving('leader', 0n)],
       ['s1', appended(1n)],
@@ -191,7 +191,7 @@ describe('committed-order', () => {
     expect(verdict.outcome).toBe('holds')
   })
 
-  it('takes the history of the leader with its snapshot', () => {
+  it("gives a learner the leader's history after SNAP", () => {
     const verdict = watch(new CommittedOrder(), [
       ['s1', serving('leader', 0n)],
       ['s1', applied(1n)],
@@ -229,7 +229,7 @@ describe('epochs', () => {
     )
   })
 
-  it('allows no epoch to fall, and no current one above the accepted one', () => {
+  it('rejects a decreasing epoch, and a currentEpoch above acceptedEpoch', () => {
     const wrote = (file: 'acceptedEpoch' | 'currentEpoch', epoch: bigint) =>
       ['s1', { kind: 'epochWritten', file, epoch }] as const
     expect(
@@ -257,7 +257,7 @@ describe('durability', () => {
         : { outcome: 'failed', error },
     )
 
-  it('holds when every server shows what was acknowledged, is unknown when one was not asked', () => {
+  it('holds if all servers have the acknowledged writes, and is unknown if one is silent', () => {
     const history = new History()
     answered(history, create('/a'), 0, 1, 1n)
     expect(
@@ -268,7 +268,7 @@ describe('durability', () => {
     expect(new Durability().judge(run(history, { audits }))).toMatchObject({ outcome: 'holds' })
   })
 
-  it('finds what is missing, old, wrong, back again, or different', () => {
+  it('detects missing, stale, wrong, resurrected and diverging znodes', () => {
     const verdict = (
       second: (history: History) => Operation,
       before: (history: History) => void = () => {},
@@ -306,7 +306,7 @@ describe('durability', () => {
     expect(verdict((history) => audit(history, -101), remove).outcome).toBe('holds')
   })
 
-  it('finds servers that differ where no client was promised anything', () => {
+  it('detects servers that differ on an unacknowledged write', () => {
     const history = new History()
     const audits = new Map([
       ['s1', [audit(history, 0)]],
@@ -319,7 +319,7 @@ describe('durability', () => {
 })
 
 describe('membership', () => {
-  it('wants every server to know the last change of the members', () => {
+  it('requires every server to have the last committed configuration', () => {
     const change = (zxid: bigint): Txn => [
       zxid,
       {
@@ -352,7 +352,7 @@ describe('membership', () => {
 })
 
 describe('what clients see', () => {
-  it('client-order: zxids of one session never fall, nor does what it reads', () => {
+  it('client-order: the zxids and the data that a session sees never go back', () => {
     const history = new History()
     answered(history, create('/a'), 0, 1, 5n)
     answered(history, read('/a'), 2, 3, 5n, { answer: { stat: { ...STAT, mzxid: 5n } } })
@@ -380,7 +380,7 @@ describe('what clients see', () => {
     )
   })
 
-  it('synced-reads: a sync reaches what was acknowledged before it, but for a leader that was replaced', () => {
+  it('synced-reads: a read after sync sees earlier writes, except on a replaced leader', () => {
     const history = new History()
     const sync = (from: number, to: number, zxid: bigint, sessionId = 2n) =>
       answered(history, { kind: 'sync', path: '/' }, from, to, zxid, { sessionId })
@@ -415,7 +415,7 @@ describe('what clients see', () => {
     expect(new Sequence().judge(run(history)).outcome).toBe('violated')
   })
 
-  it('sequence: no name is taken, versions go up', () => {
+  it('sequence: names are unique, and versions increase', () => {
     const history = new History()
     const taken = new History()
     answered(taken, create('/q-', 2), 0, 1, 1n, { outcome: 'failed', error: -110 })
@@ -459,7 +459,7 @@ describe('what clients see', () => {
     )
   })
 
-  it('ephemerals: their session takes all of them along, and nothing comes after it', () => {
+  it('ephemerals: closing a session deletes them all, and none is created later', () => {
     const create = (zxid: bigint, path: string): Txn => [
       zxid,
       { kind: 'create', path, data: null, acl: [], ephemeral: true, parentCVersion: 1 },
@@ -479,7 +479,7 @@ describe('what clients see', () => {
     )
   })
 
-  it('reads: what is shown is the state at the zxid of the answer', () => {
+  it('reads: a read returns the state at the zxid of its reply', () => {
     const order = committed(CREATED, CHANGED)
     const stat = (mzxid: bigint, version: number) => ({
       stat: { ...STAT, czxid: 1n, mzxid, version },
@@ -512,7 +512,7 @@ describe('what clients see', () => {
     expect(verdict(['a', 'b']).sentence).toContain('with [b]')
   })
 
-  it('watches: an event comes before anything newer, for a change, to whoever asked', () => {
+  it('watches: an event reaches the watching client before any newer data', () => {
     const order = committed(CREATED, CHANGED)
     const verdict = (event: boolean, seen: bigint, after = false) => {
       const history = new History()
@@ -541,11 +541,11 @@ describe('what clients see', () => {
     const stray = new History()
     stray.strayEvents.push({ at: 1, client: 'c1', what: 'NodeCreated of /a' })
     expect(new Watches(order).judge(run(stray)).sentence).toBe(
-      'A client was told of a change that it did not watch.',
+      'A client received an event for a watch that it had not set.',
     )
   })
 
-  it('watches: nothing fires without a change, and what came and went between two connections leaves no trace', () => {
+  it('watches: an event needs a change, and a znode may come and go while disconnected', () => {
     const wait = { kind: 'exists', path: '/a', watch: true } as const
     const missing = { outcome: 'failed', error: -101 } as const
     const history = new History()
@@ -568,7 +568,7 @@ describe('what clients see', () => {
     )
   })
 
-  it('expiry: only after a silence, a pause, or when the client has asked', () => {
+  it('expiry: a session ends only after a silence, a pause, or a close request', () => {
     const header = { clientId: 1n, cxid: 0, zxid: 9n, time: 0n, type: -11 } as const
     const bytes = encodeTransaction({
       header,
@@ -599,7 +599,8 @@ describe('what clients see', () => {
     expect(verdict([3000])).toBe('holds')
     expect(verdict([9900])).toBe('violated')
     expect(verdict([9900], {}, true)).toBe('holds')
-    // Seed 78917: what was held back for so long arrived just before the end, too late for the leader to hear of it.
+    // Seed 78917: what was held back for so long arrived just before the end, too late for the
+    // leader to hear of it.
     expect(verdict([3000, 9900])).toBe('holds')
     expect(verdict([4100, 9900])).toBe('violated')
     expect(
@@ -648,7 +649,7 @@ describe('what clients see', () => {
     expect(verdict([2n, 0x700000001n], [1n, 0x600000018n], [1n, 0x700000002n])).toBe('violated')
   })
 
-  it('expiry: nobody is told that a session has ended which nobody has ended', () => {
+  it('expiry: a server never reports an open session as expired', () => {
     const history = new History()
     history.sessions.set(1n, {
       client: 'c1',
@@ -661,11 +662,11 @@ describe('what clients see', () => {
       moves: 0,
     })
     expect(new Expiry().judge(run(history)).sentence).toBe(
-      'Session 0x1 is unknown to a server, but nobody has ended it.',
+      'Session 0x1 is unknown to a server, but no transaction has closed it.',
     )
   })
 
-  it('liveness and no-crash say what the run says', () => {
+  it('liveness and no-crash report the outcome of the run', () => {
     const history = new History()
     expect(new Liveness().judge(run(history)).outcome).toBe('holds')
     expect(new Liveness().judge(run(history, { servedAgainAt: null })).outcome).toBe('violated')

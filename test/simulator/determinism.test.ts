@@ -14,7 +14,7 @@ function inAnotherProcess(seed: bigint, timeZone: string): string {
 }
 
 describe('a seed', () => {
-  it('gives the same trace twice, another one another', () => {
+  it('gives the same trace twice, and another seed gives a different trace', () => {
     expect(traceHash(5n)).toBe(traceHash(5n))
     expect(traceHash(5n)).not.toBe(traceHash(6n))
   })

@@ -23,7 +23,7 @@ const write = (position: number, text: string, file = A): DiskOperation => ({
 const text = (bytes: Uint8Array | null) => bytes && new TextDecoder().decode(bytes)
 
 describe('a simulated disk', () => {
-  it('reads what was written, in pieces, with zeros in the gaps', () => {
+  it('reads back what was written, in chunks, with zeros in the gaps', () => {
     const disk = newDisk()
     perform(disk, [write(2, 'hello'), { kind: 'resize', file: A, size: 10 }])
     expect(text(disk.peek(A))).toBe('\0\0hello\0\0\0')
@@ -36,7 +36,7 @@ describe('a simulated disk', () => {
     ])
   })
 
-  it('shows zeros, not the past, after a cut and a new growth', () => {
+  it('reads zeros, not old data, after a file was truncated and extended', () => {
     const disk = newDisk()
     perform(disk, [
       write(0, 'secret'),
@@ -66,7 +66,7 @@ describe('a simulated disk', () => {
     expect(perform(disk, [{ kind: 'delete', file: 'snap/gone' }])).toEqual([{ kind: 'done' }])
   })
 
-  it('works on a lane in order, on all lanes at once, and lists behind one of them if it is asked to', () => {
+  it('keeps the order within a lane, runs lanes in parallel, and can list after one lane', () => {
     const disk = newDisk()
     const log = [
       disk.submit(write(0, 'a'), 1, 0),
@@ -94,7 +94,7 @@ describe('a simulated disk', () => {
     }
   })
 
-  it('keeps through a power cut what was synced, and of the rest some beginning', () => {
+  it('keeps all synced data and a prefix of the rest through a power cut', () => {
     const found = new Set<string>()
     for (let seed = 1n; seed < 200n; seed++) {
       const disk = newDisk(seed)
@@ -145,7 +145,7 @@ describe('a simulated disk', () => {
     expect(found.size).toBeGreaterThan(8)
   })
 
-  it('hangs with one kind of work while the others go on', () => {
+  it('can hang one lane while the others continue', () => {
     const disk = newDisk()
     const snapshot = write(0, 'a', 'snap/unfinished.1')
     disk.hang('snapshot', 5000)
@@ -167,7 +167,7 @@ describe('a simulated disk', () => {
     expect(found).toEqual(new Set(['old', 'new']))
   })
 
-  it('that lies answers a sync before it is true', () => {
+  it('with lieFor, completes a sync before the data is durable', () => {
     const kept = (at: number) => {
       let count = 0
       for (let seed = 1n; seed < 50n; seed++) {
@@ -197,7 +197,7 @@ describe('a simulated disk', () => {
     ).toEqual(['failed', 'content', 'failed'])
   })
 
-  it('has remains after the last record of the last log, until they are cut off', () => {
+  it('keeps garbage after the last log record until it is repaired', () => {
     for (const remains of ['torn', 'garbage'] as const) {
       const disk = newDisk()
       const [older, newest] = ['log/log.9', 'log/log.10']
@@ -225,7 +225,7 @@ describe('a simulated disk', () => {
     }
   })
 
-  it('shows after a power cut the synced bytes with a prefix of the later changes, whatever they were (against a slow model)', () => {
+  it('agrees with a slow model on what survives a power cut', () => {
     const change = fc.oneof(
       fc.record({
         kind: fc.constant('write' as const),

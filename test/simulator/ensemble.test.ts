@@ -21,7 +21,7 @@ const CREATE_A = {
 } as const
 
 describe('an ensemble in the simulator', () => {
-  it('elects a leader, takes a write, loses the leader, elects another, and still has the write', () => {
+  it('keeps a write through the loss of the leader and a new election', () => {
     const ensemble = new Ensemble(ensembleOptions(1n, { clients: 0 }), createPeer)
     const { world } = ensemble
     ensemble.start()
@@ -54,7 +54,7 @@ describe('an ensemble in the simulator', () => {
     expect(world.endings).toEqual([])
   })
 
-  it.each([1n, 2n, 3n])('keeps every promise without faults (seed %s)', (seed) => {
+  it.each([1n, 2n, 3n])('keeps every guarantee without faults (seed %s)', (seed) => {
     const result = runEnsemble(
       variedOptions(seed, { duration: 10_000, faults: { kinds: [], interval: 1000 } }),
       createPeer,
@@ -76,7 +76,7 @@ describe('an ensemble in the simulator', () => {
   )
 
   it.each([1n, 2n, 3n])(
-    'keeps every promise over corrupted tails of the log: it reads up to a torn one, and refuses garbage (seed %s)',
+    'reads a log up to a torn record, and refuses one that ends in garbage (seed %s)',
     (seed) => {
       const refusals = (remains: 'torn' | 'garbage') => {
         const options = variedOptions(seed, { duration: 20_000 })
@@ -102,7 +102,7 @@ describe('an ensemble in the simulator', () => {
     },
   )
 
-  it('is healed from damage that a server on a slow disk comes to later', () => {
+  it('recovers when a server with a slow disk finds its corrupt log after the healing', () => {
     const faults = [
       { kind: 'slowDisk', at: 9400, lasts: 3000, server: 's2', factor: 300 },
       { kind: 'corruptTail', at: 9500, lasts: 200, server: 's2', remains: 'garbage' },
@@ -123,7 +123,7 @@ describe('an ensemble in the simulator', () => {
     expect(results.filter(({ late }) => late > 0).length).toBeGreaterThan(0)
   })
 
-  it('is caught when it acknowledges before the disk has it', () => {
+  it('is caught if it acknowledges a write before the write is durable', () => {
     const verdicts = (seed: bigint, lieFor: number) => {
       const options = variedOptions(seed, {
         duration: 10_000,

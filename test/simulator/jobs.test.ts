@@ -30,7 +30,7 @@ it('several jobs stop at the same first violation as one job, with the same sums
   expect(simulate(...lying, '--jobs', '2')).toEqual(alone)
 })
 
-it('refuses a number of jobs that makes no sense', () => {
+it('rejects an invalid number of jobs', () => {
   expect(simulate('--jobs', '0')).toMatchObject({
     status: 1,
     complaint: 'error: --jobs 0: expected at least 1\n',

@@ -1,4 +1,7 @@
-/** The checker of writes against one that tries every order, and all checkers against histories that make no sense. */
+/**
+ * The checker of writes against one that tries every order, and all checkers against histories that
+ * make no sense.
+ */
 import { expect, it } from 'vitest'
 import { Prng, utf8 } from '../../src/kernel/index.ts'
 import {
@@ -44,7 +47,10 @@ function drawRequest(random: Prng): Operation['request'] {
   ] as const)
 }
 
-/** A history in which each write has taken effect at one point, some without an answer; half of them spoilt afterwards. */
+/**
+ * A history in which each write has taken effect at one point, some without an answer; half of them
+ * spoilt afterwards.
+ */
 function drawHistory(random: Prng): History {
   const history = new History()
   const points: { readonly operation: Operation; readonly at: number }[] = []
@@ -104,7 +110,10 @@ function spoil(operation: Operation, random: Prng, last: bigint): void {
     Object.assign(operation, { outcome: 'unknown', endedAt: Number.POSITIVE_INFINITY, answer: {} })
 }
 
-/** Whether some order of the answered writes and of some of the others agrees with real time, zxids and answers. */
+/**
+ * Whether some order of the answered writes and of some of the others agrees with real time, zxids
+ * and answers.
+ */
 function bruteForce({ operations }: History): boolean {
   const decided = operations.filter(
     ({ request, outcome, error }) =>
@@ -147,7 +156,7 @@ function isPossible(order: readonly Operation[]): boolean {
   return true
 }
 
-it('write-order says of 4,000 small histories what trying every order says', () => {
+it('write-order agrees with a brute-force search on 4,000 small histories', () => {
   const random = new Prng(2026n)
   const count = { holds: 0, violated: 0, unknown: 0 }
   for (let i = 0; i < 4000; i++) {
@@ -165,7 +174,7 @@ it('write-order says of 4,000 small histories what trying every order says', () 
   expect(count.holds).toBeGreaterThan(1000)
 })
 
-it('no checker throws, hangs, or says nothing on a history that makes no sense', () => {
+it('every checker returns a verdict on a nonsensical history', () => {
   const random = new Prng(7n)
   const number = () =>
     random.pick([0, 1, -1, 5, Number.POSITIVE_INFINITY, Number.NaN, random.below(100)])

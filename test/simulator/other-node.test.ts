@@ -5,7 +5,9 @@ import { traceHash } from './trace-hash.ts'
 
 const SCRIPT = fileURLToPath(new URL('./trace-hash.ts', import.meta.url))
 const ROOT = fileURLToPath(new URL('../..', import.meta.url))
-/** The npm package `node` brings the program; it is too large to be installed with everything else. */
+/**
+ * The npm package `node` brings the program; it is too large to be installed with everything else.
+ */
 const OTHER = process.versions.node.startsWith('22.') ? 'node@20' : 'node@22'
 
 function otherNode(...args: string[]): string {

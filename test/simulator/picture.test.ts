@@ -12,15 +12,18 @@ import {
   violations,
 } from '../../src/simulator/index.ts'
 
-/** Its disks say that all is durable long before it is, so the last restart loses what was acknowledged. */
+/**
+ * Its disks say that all is durable long before it is, so the last restart loses what was
+ * acknowledged.
+ */
 const lying = {
   clients: 1,
   duration: 3000,
   disk: { ...ensembleOptions(5n).disk, lieFor: 1_000_000 },
 }
 
-describe('the picture of a broken promise', () => {
-  it('says what was promised and seen, which faults it takes, and what led to it', () => {
+describe('the report of a violation', () => {
+  it('names the guarantee, the observation, the faults and the preceding messages', () => {
     const options = ensembleOptions(5n, lying)
     const faults: readonly Fault[] = [
       { kind: 'break', at: 1500, lasts: 0, server: 's1', other: 's2' },
@@ -35,7 +38,7 @@ describe('the picture of a broken promise', () => {
     expect(mermaid).toMatch(/^sequenceDiagram\n {2}participant s1\n/)
   })
 
-  it('tells what the verdict names, up to the last moment of which it speaks', () => {
+  it('shows the hosts that the verdict names, up to its last timestamp', () => {
     const verdict = {
       checker: 'reads',
       outcome: 'violated',
@@ -58,7 +61,7 @@ describe('the picture of a broken promise', () => {
     expect(texts.at(-1)).toBe('✗ over')
   })
 
-  it('knows what each checker holds an ensemble to', () => {
+  it("has a description of each checker's guarantee", () => {
     for (const { name } of allCheckers()) expect(promiseOf(name)).not.toBe(name)
   })
 })

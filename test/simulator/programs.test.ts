@@ -20,7 +20,10 @@ async function build(seed = 1n, servers = 3) {
   }
 }
 
-/** Three programs that count in one znode while servers crash and connections break: the trace's hash, and what they have seen. */
+/**
+ * Three programs that count in one znode while servers crash and connections break: the trace's
+ * hash, and what they have seen.
+ */
 async function counted(seed: bigint) {
   const { ensemble, world, programs, options } = await build(seed)
   const hash = createHash('sha256')
@@ -49,7 +52,7 @@ async function counted(seed: bigint) {
 }
 
 describe('programs in a world', () => {
-  it('do the same for the same seed, and are told what is lost', async () => {
+  it('are deterministic, and learn when a connection is lost', async () => {
     const first = await counted(1n)
     const codes = new Set(first.told.filter((line) => !line.startsWith('/')))
     expect(codes).toEqual(new Set(['CONNECTIONLOSS', 'a is done', 'b is done', 'c is done']))
@@ -57,7 +60,7 @@ describe('programs in a world', () => {
     expect((await counted(2n)).hash).not.toBe(first.hash)
   })
 
-  it('get one event at a time, with all that follows from it', async () => {
+  it('get one event at a time, and their promises settle in between', async () => {
     const { world, programs, options } = await build(1n, 1)
     const order: string[] = []
     programs.add('a', async (host) => {
@@ -117,7 +120,7 @@ describe('programs in a world', () => {
     expect(ensemble.isWhole()).toBe(true)
   })
 
-  it('die with their process and begin anew with the next life', async () => {
+  it('die with their process, and run again after a restart', async () => {
     const { world, programs, options } = await build(1n, 1)
     const lives: number[] = []
     const created: string[] = []

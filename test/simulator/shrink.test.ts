@@ -7,13 +7,13 @@ import {
   eventsOf,
   FAULT_KINDS,
   type Fault,
-  newBlock,
+  formatBatch,
+  newBatch,
   type RunResult,
   runEnsemble,
   runSmall,
   shrinkFaults,
   shrinkRun,
-  tellBlock,
   variedOptions,
   violations,
 } from '../../src/simulator/index.ts'
@@ -27,27 +27,27 @@ const crash = (at: number, lasts = 1000): Fault => ({
 })
 
 describe('shrinking', () => {
-  it('leaves what the failure needs, as short as it may be', () => {
+  it('keeps only the faults that the failure needs, and shortens them', () => {
     const faults = Array.from({ length: 20 }, (_, i) => crash(i))
     const needs = (candidate: readonly Fault[]) =>
       [3, 17].every((at) => candidate.some((fault) => fault.at === at && fault.lasts >= 100))
     expect(shrinkFaults(faults, needs).faults).toEqual([crash(3, 125), crash(17, 125)])
   })
 
-  it('stops when the budget is spent, with something that fails', () => {
+  it('returns a failing schedule when the budget runs out', () => {
     const faults = Array.from({ length: 64 }, (_, i) => crash(i))
     const { faults: rest, runs } = shrinkFaults(faults, (candidate) => candidate.length >= 8, 10)
     expect(runs).toBeLessThanOrEqual(10)
     expect(rest.length).toBeGreaterThanOrEqual(8)
   })
 
-  it('comes down to nothing when nothing is needed', () => {
+  it('returns an empty schedule if the failure needs no fault', () => {
     expect(shrinkFaults([crash(1), crash(2), crash(3)], () => true).faults).toEqual([])
   })
 })
 
-describe('a run that breaks a promise', () => {
-  it('is made smaller, and what is left breaks it again, event for event', () => {
+describe('a run with a violation', () => {
+  it('is shrunk to a run that reproduces the violation exactly', () => {
     const drawn = variedOptions(2n, {
       duration: 8000,
       faults: { kinds: ['blackout'], interval: 1000 },
@@ -79,7 +79,7 @@ describe('a given schedule', () => {
     expect(given).toEqual(drawn)
   })
 
-  it('is drawn apart from everything else', () => {
+  it('does not affect the other random draws', () => {
     const [one, other] = [1, 2].map(() => new Ensemble(ensembleOptions(1n), createPeer)) as [
       Ensemble,
       Ensemble,
@@ -89,39 +89,39 @@ describe('a given schedule', () => {
   })
 })
 
-describe('a block of seeds', () => {
-  it('comes to the same sum when it is broken off and taken up again', () => {
+describe('a batch of seeds', () => {
+  it('gives the same totals after being interrupted and resumed', () => {
     const result = (seed: bigint) =>
       runEnsemble(
         variedOptions(seed, { duration: 2000, faults: { kinds: ['crash'], interval: 500 } }),
         createPeer,
       )
-    const whole = newBlock(5n)
+    const whole = newBatch(5n)
     for (const seed of [5n, 6n, 7n]) addRun(whole, result(seed), 'abc')
-    let parts = newBlock(5n)
+    let parts = newBatch(5n)
     for (const seed of [5n, 6n, 7n]) {
       addRun(parts, result(seed), 'abc')
       parts = JSON.parse(JSON.stringify(parts))
     }
     expect(parts).toEqual(whole)
-    expect(tellBlock(whole)[0]).toBe('Seeds 5 to 7: 0 with violations, 0 undecided.')
-    expect(tellBlock(whole).join('\n')).toMatch(/crash {2,}\d+\n/)
+    expect(formatBatch(whole)[0]).toBe('Seeds 5 to 7: 0 with violations, 0 undecided.')
+    expect(formatBatch(whole).join('\n')).toMatch(/crash {2,}\d+\n/)
   })
 
-  it('counts the changes that an administrator has asked for', () => {
-    const block = newBlock(1n)
+  it('counts the requested reconfigurations', () => {
+    const block = newBatch(1n)
     const result = runEnsemble(
       variedOptions(1n, { duration: 6000, faults: { kinds: ['reconfig'], interval: 1000 } }),
       createPeer,
     )
     addRun(block, result, 'abc')
-    expect(tellBlock(block).join('\n')).toMatch(
+    expect(formatBatch(block).join('\n')).toMatch(
       new RegExp(`reconfig {2,}${result.faults.length}\n`),
     )
   })
 
   it('names the seeds with violations and the faults that took part', () => {
-    const block = newBlock(1n)
+    const block = newBatch(1n)
     const verdict = {
       checker: 'durability',
       outcome: 'violated',
@@ -144,12 +144,12 @@ describe('a block of seeds', () => {
       },
       'abc',
     )
-    expect(tellBlock(block).slice(0, 2)).toEqual([
+    expect(formatBatch(block).slice(0, 2)).toEqual([
       'Seeds 1 to 1: 1 with violations, 0 undecided.',
       'Seeds with violations: 1',
     ])
-    expect(tellBlock(block).join('\n')).toContain('1, in 1 runs with a violation')
-    expect(tellBlock(block)).toContain('Commit abc.')
-    expect(tellBlock(block)).toContain('Each run had at least 0 virtual seconds and 1 faults.')
+    expect(formatBatch(block).join('\n')).toContain('1, in 1 runs with a violation')
+    expect(formatBatch(block)).toContain('Commit abc.')
+    expect(formatBatch(block)).toContain('Each run had at least 0 virtual seconds and 1 faults.')
   })
 })

@@ -1,4 +1,7 @@
-/** Two small machines to try the world on: one counts what it is told and keeps the count on disk, one tells it. */
+/**
+ * Two small machines to try the world on: one counts what it is told and keeps the count on disk,
+ * one tells it.
+ */
 
 import type { Now } from '../../src/kernel/index.ts'
 import type { HostEffect, HostEvent, HostedMachine, HostSpec } from '../../src/simulator/index.ts'
@@ -7,7 +10,10 @@ export const COUNTER_ADDRESS = '10.0.0.1'
 export const COUNTER_PORT = 7000
 const FILE = 'snap/count'
 
-/** Adds up every byte that it gets; answers each batch with the sum (one byte), once that is durable. */
+/**
+ * Adds up every byte that it gets; answers each batch with the sum (one byte), once that is
+ * durable.
+ */
 export class Counter implements HostedMachine {
   count = 0
   private unanswered: number[] = []
@@ -66,7 +72,9 @@ export class Counter implements HostedMachine {
   }
 }
 
-/** Sends a 1 every 50 ms, and connects again when the connection is lost. Keeps what it was told. */
+/**
+ * Sends a 1 every 50 ms, and connects again when the connection is lost. Keeps what it was told.
+ */
 export class Teller implements HostedMachine {
   readonly answers: number[] = []
   readonly losses: string[] = []

@@ -20,7 +20,7 @@ function build(seed = 1n, lieFor = 0) {
 }
 
 describe('a world', () => {
-  it('carries bytes in order, keeps timers and the disk, and jumps over the time between', () => {
+  it('delivers bytes in order, runs timers and disks, and skips idle time', () => {
     const { world, teller, counter } = build()
     world.runUntil(5000)
     expect(world.now).toBe(5000)
@@ -29,7 +29,7 @@ describe('a world', () => {
     expect(teller.losses).toEqual([])
   })
 
-  it('gives the turn after everything that was ready', () => {
+  it('delivers turn after all ready events', () => {
     const { world } = build()
     const kinds: string[] = []
     world.onStep = ({ host, event }) => host === 'counter' && kinds.push(event.kind)
@@ -39,7 +39,7 @@ describe('a world', () => {
     expect(kinds.filter((kind, i) => kind === 'turn' && kinds[i - 1] === 'turn')).toEqual([])
   })
 
-  it('lets work take time where it has a price, in proportion to what was done', () => {
+  it('charges processor time in proportion to the work of a step', () => {
     const answersIn = (perKilobyte: number) => {
       const world = new World({ ...QUIET, seed: 1n, effort: { perEffect: 0, perKilobyte } })
       const answers: number[] = []
@@ -74,7 +74,7 @@ describe('a world', () => {
     expect([...(kept as unknown as { bytes: Uint8Array }).bytes]).toEqual([0xdd])
   })
 
-  it('tells the other end of a killed process, and a restarted one goes on from its disk', () => {
+  it('closes the connections of a killed process, which restarts from its disk', () => {
     const { world, teller, counter } = build()
     world.runUntil(1000)
     const answered = teller.answers.at(-1) as number
@@ -88,7 +88,7 @@ describe('a world', () => {
     expect(counter().count).toBeGreaterThan(answered)
   })
 
-  it('says nothing when the power fails: the other end learns of it from the next life, or by its own timeout', () => {
+  it('leaves connections hanging after a power cut, until a restart or a timeout', () => {
     const { world, teller } = build()
     world.runUntil(1000)
     world.crash('counter', 'power')
@@ -99,7 +99,7 @@ describe('a world', () => {
     expect(teller.losses[0]).toBe('connection reset by peer')
   })
 
-  it('lets an attempt to reach a dark host run into its timeout', () => {
+  it('times out a connection attempt to a host without power', () => {
     const { world, teller } = build()
     world.runUntil(50)
     world.crash('counter', 'power')
@@ -121,7 +121,7 @@ describe('a world', () => {
     expect(teller.losses).toEqual([])
   })
 
-  it('partitions one way: the answers get lost, the questions do not', () => {
+  it('can block one direction, so that requests arrive and replies do not', () => {
     const { world, teller, counter } = build()
     world.runUntil(1000)
     world.network.block('counter', 'teller')
@@ -132,7 +132,7 @@ describe('a world', () => {
     expect(counter().count).toBeGreaterThan(count + 10)
   })
 
-  it('breaks connections: both ends hear of it', () => {
+  it('notifies both ends of a broken connection', () => {
     const { world, teller } = build()
     world.runUntil(1000)
     world.network.breakConnections('counter', 'teller')
@@ -141,7 +141,7 @@ describe('a world', () => {
     expect(teller.connections).toBe(2)
   })
 
-  it('holds a paused process, which then finds everything waiting', () => {
+  it('delivers the pending events when a paused process resumes', () => {
     const { world, counter } = build()
     world.runUntil(1000)
     world.pause('counter')
@@ -153,7 +153,7 @@ describe('a world', () => {
     expect(counter().count).toBeGreaterThan(before + 15)
   })
 
-  it('says that bytes have gone when the far end has taken them, which one that does not read never does', () => {
+  it('reports drained only after the far end has read the bytes', () => {
     const { world } = build()
     const piece: HostEffect[] = [
       { kind: 'send', connection: 1, bytes: new Uint8Array([1]) },
@@ -200,7 +200,7 @@ describe('a world', () => {
     expect(world.diskOf('counter').finished).toBe(finished + 3)
   })
 
-  it('loses nothing that was answered, on an honest disk; on a lying one it does', () => {
+  it('loses synced data only on a disk with lieFor', () => {
     const lost = (lieFor: number) => {
       let count = 0
       for (let seed = 1n; seed <= 60n; seed++) {
@@ -219,7 +219,7 @@ describe('a world', () => {
     expect(lost(200)).toBeGreaterThan(5)
   })
 
-  it('records a machine that throws as an ending', () => {
+  it('records a machine that throws as an exit of its process', () => {
     const { world } = build()
     world.add(
       inhabitant('thrower', '10.0.0.9', () => ({

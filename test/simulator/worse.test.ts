@@ -23,7 +23,7 @@ const RUN: FinishedRun = {
   endings: [],
 }
 
-describe('the checker of steadiness', () => {
+describe('the stability checker', () => {
   const served = () => {
     const checker = new Stability()
     for (const [i, host] of ['s1', 's2', 's3'].entries()) {
@@ -36,7 +36,7 @@ describe('the checker of steadiness', () => {
     return checker
   }
 
-  it('wants the leader to stay where only followers come and go', () => {
+  it('requires the leader to stay while only followers restart', () => {
     const checker = served()
     checker.observe({ at: 2000, host: 's1', fact: { kind: 'ended' } })
     expect(checker.judge(RUN).outcome).toBe('holds')
@@ -47,7 +47,7 @@ describe('the checker of steadiness', () => {
     })
   })
 
-  it('says nothing where something was done to the leader', () => {
+  it('does not judge a run with a fault of the leader', () => {
     const checker = served()
     checker.observe({ at: 3000, host: 's2', fact: { kind: 'ended' } })
     const faults = [
@@ -56,7 +56,7 @@ describe('the checker of steadiness', () => {
     expect(checker.judge({ ...RUN, faults }).outcome).toBe('holds')
   })
 
-  it('wants every request answered soon', () => {
+  it('requires a prompt reply to every request', () => {
     const history = new History()
     for (const waits of [100, 2500]) {
       const operation = history.invoke('c1', 1n, 's1', { kind: 'sync', path: '/' }, 1000)
@@ -69,8 +69,8 @@ describe('the checker of steadiness', () => {
   })
 })
 
-describe('the checker of obedience', () => {
-  it('wants a server that is told to stop to end, and not to serve once more', () => {
+describe('the shutdown checker', () => {
+  it('requires a server to exit after SIGTERM, without serving again', () => {
     const told = () => {
       const checker = new CleanShutdown()
       checker.observe({ at: 1000, host: 's1', fact: { kind: 'toldToStop' } })
@@ -98,7 +98,7 @@ describe('the checker of obedience', () => {
 })
 
 describe('an ensemble', () => {
-  it('is disturbed by nobody when followers come and go and disks are busy with snapshots', () => {
+  it('stays responsive while followers restart and disks write snapshots', () => {
     const options = ensembleOptions(1n, {
       duration: 20_000,
       faults: { kinds: [], interval: 3000, gentle: true },

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { root } from '../support/source.ts'
 
-it('the last line of a run says how many tests passed, failed and were skipped; a file says which failed', () => {
+it('the reporter ends with the totals, and writes the failed tests to a file', () => {
   const folder = mkdtempSync(join(tmpdir(), 'closing-line-'))
   try {
     writeFileSync(join(folder, 'good.test.ts'), 'it("a", () => {}); it("b", () => {})')

@@ -10,8 +10,8 @@ import {
 } from '../../scripts/book/sentences.ts'
 
 /**
- * What makes a sentence sound translated, as far as a search can find it. CONTRIBUTING.md has the rules. Beside each pattern
- * stands what is said instead.
+ * What makes a sentence sound translated, as far as a search can find it. CONTRIBUTING.md has the
+ * rules. Beside each pattern stands what is said instead.
  */
 const PATTERNS: readonly (readonly [RegExp, string])[] = [
   [

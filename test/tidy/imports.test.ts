@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest'
 import { parse, sources } from '../support/source.ts'
-import { breachesOf, folderOf, mayImport } from './import-rules.ts'
+import { folderOf, mayImport, violationsOf } from './import-rules.ts'
 
 const files = sources('src')
 
-describe('who may import whom', () => {
+describe('the table of allowed imports', () => {
   it('holds in src/', () => {
-    expect(breachesOf(files)).toEqual([])
+    expect(violationsOf(files)).toEqual([])
   })
 
   it('names every folder of src/', () => {
@@ -25,9 +25,9 @@ describe('who may import whom', () => {
   })
 })
 
-/** What the checker says of a small house that holds these files. */
-function judge(house: Record<string, string>): string[] {
-  return breachesOf(Object.entries(house).map(([path, text]) => parse(path, text)))
+/** What the checker says of a small files that holds these files. */
+function judge(files: Record<string, string>): string[] {
+  return violationsOf(Object.entries(files).map(([path, text]) => parse(path, text)))
 }
 
 describe('the checker of imports', () => {
@@ -43,12 +43,12 @@ describe('the checker of imports', () => {
       ['zab may not import tree'],
     ],
     [
-      'a file behind the door',
+      'a file behind the index',
       { 'src/peer/a.ts': `import type { A } from '../zab/events.ts'` },
       ['zab is entered by ../zab/events.ts, not by its index.ts'],
     ],
     [
-      'a door within',
+      'a index within',
       { 'src/wire/client/a.ts': `import { b } from '../../jute/reader.ts'` },
       ['jute is entered by ../../jute/reader.ts, not by its index.ts'],
     ],
@@ -84,9 +84,9 @@ describe('the checker of imports', () => {
       ['../../test/support/source.ts lies outside of src/'],
     ],
     [
-      'its own door',
+      'its own index.ts',
       { 'src/zab/a.ts': `import { b } from './index.ts'` },
-      ['a file imports its own door'],
+      ['a file imports its own index.ts'],
     ],
     [
       'a new folder',
@@ -105,17 +105,17 @@ describe('the checker of imports', () => {
     ['a shorthand', { 'src/peer/a.ts': `f({ process })` }, ['peer touches process']],
     ['a promise', { 'src/zab/a.ts': `const p: Promise<void> = f()` }, ['zab uses a promise']],
     ['async', { 'src/zab/a.ts': `async function f() {}` }, ['zab uses a promise']],
-  ])('refuses %s', (_, house, breaches) => {
-    expect(judge(house).map((line) => line.replace(/^\S+: /, ''))).toEqual(breaches)
+  ])('refuses %s', (_, files, violations) => {
+    expect(judge(files).map((line) => line.replace(/^\S+: /, ''))).toEqual(violations)
   })
 
-  it('refuses a cycle, of types too, and says along which files', () => {
-    const house = {
+  it('rejects a cycle, even of types, and names its files', () => {
+    const files = {
       'src/zab/a.ts': `import type { B } from './b.ts'`,
       'src/zab/b.ts': `import { c } from './c.ts'`,
       'src/zab/c.ts': `import './a.ts'`,
     }
-    expect(judge(house)).toEqual([
+    expect(judge(files)).toEqual([
       'src/zab/a.ts: cycle src/zab/a.ts → src/zab/b.ts → src/zab/c.ts → src/zab/a.ts',
     ])
   })

@@ -13,25 +13,25 @@ const shortestTheory = 20
 const src = sources('src')
 const everything = [...src, ...sources('test', 'chapters', 'exercises', 'scripts', 'bin')]
 
-describe('the house is tidy', () => {
-  it('every folder of src/ has a door, and the door opens with its theory', () => {
+describe('the source', () => {
+  it('has an index.ts in every folder of src/, which opens with a page of theory', () => {
     const folders = [...new Set(src.map((file) => folderOf(file.path)))].filter(
       (folder) => folder !== '' && folder !== 'cli',
     )
-    expect(folders.flatMap((folder) => faultOfDoor(folder, src))).toEqual([])
+    expect(folders.flatMap((folder) => indexErrors(folder, src))).toEqual([])
   })
 
   it(`no function in src/ is longer than ${longestFunction} lines`, () => {
     expect(src.flatMap(longFunctions)).toEqual([])
   })
 
-  it('nothing is left undone, silenced or left out', () => {
+  it('has no unfinished work, silenced errors or disabled tests', () => {
     expect(
       everything.filter((file) => !file.path.startsWith('test/tidy/')).flatMap(leftovers),
     ).toEqual([])
   })
 
-  it('nothing is sorted without saying how', () => {
+  it('passes a comparator to every sort', () => {
     expect(everything.flatMap(bareSorts)).toEqual([])
   })
 
@@ -43,27 +43,27 @@ describe('the house is tidy', () => {
   })
 })
 
-describe('the checker of tidiness', () => {
-  it('sees a missing door and a door without theory', () => {
+describe('the checks of the source', () => {
+  it('detect a missing index.ts, and one without theory', () => {
     const theory = `/**\n${' * A line.\n'.repeat(shortestTheory)} */\nexport * from './a.ts'`
-    expect(faultOfDoor('zab', [parse('src/zab/a.ts', '')])).toEqual(['src/zab: no index.ts'])
+    expect(indexErrors('zab', [parse('src/zab/a.ts', '')])).toEqual(['src/zab: no index.ts'])
     expect(
-      faultOfDoor('zab', [parse('src/zab/index.ts', `/** Zab. */\nexport * from './a.ts'`)]),
+      indexErrors('zab', [parse('src/zab/index.ts', `/** Zab. */\nexport * from './a.ts'`)]),
     ).toEqual(['src/zab/index.ts: no page of theory'])
     expect(
-      faultOfDoor('zab', [parse('src/zab/index.ts', `export const a = 1\n${theory}`)]),
+      indexErrors('zab', [parse('src/zab/index.ts', `export const a = 1\n${theory}`)]),
     ).toEqual(['src/zab/index.ts: no page of theory'])
-    expect(faultOfDoor('zab', [parse('src/zab/index.ts', theory)])).toEqual([])
+    expect(indexErrors('zab', [parse('src/zab/index.ts', theory)])).toEqual([])
   })
 
-  it('sees a long function', () => {
+  it('detect a long function', () => {
     const body = (lines: number) =>
       parse('src/a.ts', `class A {\n  method() {\n${'    f()\n'.repeat(lines)}  }\n}`)
     expect(longFunctions(body(longestFunction - 2))).toEqual([])
     expect(longFunctions(body(longestFunction - 1))).toEqual(['src/a.ts:2: 101 lines'])
   })
 
-  it('sees what is left undone', () => {
+  it('detect unfinished work', () => {
     const bad = [
       '// TODO later',
       'it.only("a", f)',
@@ -78,7 +78,7 @@ describe('the checker of tidiness', () => {
     ).toEqual([])
   })
 
-  it('sees a bare sort', () => {
+  it('detect a sort without a comparator', () => {
     expect(bareSorts(parse('a.ts', 'a.sort()\nb.toSorted()\nc.sort(byName)'))).toEqual([
       'a.ts:1: a.sort()',
       'a.ts:2: b.toSorted()',
@@ -86,11 +86,11 @@ describe('the checker of tidiness', () => {
   })
 })
 
-function faultOfDoor(folder: string, files: readonly Source[]): string[] {
-  const door = files.find((file) => file.path === `src/${folder}/index.ts`)
-  if (!door) return [`src/${folder}: no index.ts`]
-  const theory = /^\/\*\*[\s\S]*?\*\//.exec(door.text)?.[0] ?? ''
-  return theory.split('\n').length < shortestTheory ? [`${door.path}: no page of theory`] : []
+function indexErrors(folder: string, files: readonly Source[]): string[] {
+  const index = files.find((file) => file.path === `src/${folder}/index.ts`)
+  if (!index) return [`src/${folder}: no index.ts`]
+  const theory = /^\/\*\*[\s\S]*?\*\//.exec(index.text)?.[0] ?? ''
+  return theory.split('\n').length < shortestTheory ? [`${index.path}: no page of theory`] : []
 }
 
 function longFunctions(file: Source): string[] {

@@ -1,10 +1,11 @@
 /**
- * What one client sees goes forward: within a session the zxids of its answers never fall, over a move to another server
- * either, and a write is seen by the reads that follow it. Source: `ZooKeeperServer.processConnectRequest` (the client that is
- * ahead), documentation: single system image, FIFO client order.
+ * A client never goes back in time. Within a session, the zxids of the replies never decrease, even
+ * after a move to another server, and a read sees the session's earlier writes.
+ * Source: `ZooKeeperServer.processConnectRequest`; the guarantees "single system image" and "FIFO
+ * client order".
  */
 import type { SessionId, Zxid } from '../../kernel/index.ts'
-import { type Operation, tellOperation } from '../workload/history.ts'
+import { formatOperation, type Operation } from '../workload/history.ts'
 import { type Checker, type FinishedRun, holds, type Verdict, violated } from './verdict.ts'
 
 export class ClientOrder implements Checker {
@@ -41,7 +42,7 @@ export class ClientOrder implements Checker {
     return violated(
       this.name,
       `${after.client} went back in time.`,
-      [before, after].map(tellOperation),
+      [before, after].map(formatOperation),
     )
   }
 }

@@ -1,7 +1,8 @@
 /**
- * All servers deliver the same transactions in the same order, and what a leader has once established stays: prefix
- * consistency, total order, integrity and leader completeness of Zab in one. The checker keeps the one sequence that the
- * ensemble has committed; whatever a serving server has, must agree with it. Source: Zab (DSN 2011), section III.
+ * All servers deliver the same transactions in the same order, and a committed transaction is never
+ * lost. This covers Zab's prefix consistency, total order, integrity and leader completeness. The
+ * checker keeps the one committed sequence, and compares every serving server with it.
+ * Source: Zab (DSN 2011), section III.
  */
 import { JuteError } from '../../jute/index.ts'
 import { counterOf, epochOf, equalBytes, formatId, type Zxid } from '../../kernel/index.ts'
@@ -11,18 +12,20 @@ import { type Checker, type FinishedRun, holds, type Verdict, violated } from '.
 
 const NO_BYTES = new Uint8Array(0)
 
-/** Where something was seen, and when. */
 type Place = Pick<Observed, 'at' | 'host'>
 
 interface Copy {
-  /** The zxids of the server's log with the snapshot it builds on, in order. */
+  /** The zxids in the server's snapshot and log, in order. */
   log: Zxid[]
-  /** What it was before a snapshot of the leader replaced it: until the snapshot is durable, a restart comes back to it. */
+  /**
+   * The log before the leader's snapshot replaced it. A restart returns to this log until the
+   * snapshot is durable.
+   */
   former: Zxid[]
-  /** How many of them it has applied. */
+  /** The number of transactions that the server has applied. */
   applied: number
   serving: boolean
-  /** Whom it has elected last. */
+  /** The leader that the server elected last. */
   leader: string
 }
 
@@ -32,7 +35,7 @@ export class CommittedOrder implements Checker {
   readonly committed: Zxid[] = []
   private readonly contents = new Map<Zxid, Uint8Array>()
   private readonly copies = new Map<string, Copy>()
-  /** What {@link transactions} has returned, until more is observed. Several checkers ask for it. */
+  /** Caches the result of {@link transactions}, which several checkers need. */
   private decoded: readonly Transaction[] | null = null
   violation: Verdict | null = null
 
@@ -82,7 +85,7 @@ export class CommittedOrder implements Checker {
     )
   }
 
-  /** What was committed, in order, without what cannot be read. */
+  /** The committed transactions in order, except those that cannot be decoded. */
   transactions(): Transaction[] {
     this.decoded ??= this.committed.flatMap((zxid) => {
       try {
@@ -107,7 +110,10 @@ export class CommittedOrder implements Checker {
     copy.applied = Math.min(copy.applied, copy.log.length)
   }
 
-  /** From disk: what was not durable is lost. From the leader: its history up to this position. */
+  /**
+   * A restore from disk drops what was not durable. A restore from the leader copies the leader's
+   * history up to `zxid`.
+   */
   private restore(copy: Copy, zxid: Zxid, from: 'disk' | 'leader', place: Place): void {
     const upTo = (log: readonly Zxid[]) => log.filter((other) => other <= zxid)
     const endsHere = (log: readonly Zxid[]) => (log.at(-1) ?? 0n) === zxid || counterOf(zxid) === 0n
@@ -123,7 +129,8 @@ export class CommittedOrder implements Checker {
     if (endsHere(copy.log)) return
     this.fail(
       place,
-      `has a database at ${formatId(zxid)}, but its history ends with ${formatId(copy.log.at(-1) ?? 0n)}.`,
+      `has a database at ${formatId(zxid)}, ` +
+        `but its history ends with ${formatId(copy.log.at(-1) ?? 0n)}.`,
       [],
     )
   }
@@ -140,9 +147,10 @@ export class CommittedOrder implements Checker {
   }
 
   /**
-   * Everything that a server has when it begins to serve is committed, and a leader has whatever was committed before its epoch.
-   * It may lack what a later epoch has committed: a leader that stood still while others took over learns, when it goes on, of
-   * the quorum that has followed it long ago, and then that it is gone.
+   * When a server begins to serve, its whole log counts as committed, and a leader must have
+   * everything that was committed before its epoch. A leader may lack commits of a later epoch: if
+   * it was paused while another leader took over, it resumes, reads the old acks of its quorum, and
+   * only then learns that it was replaced.
    */
   private serve(
     copy: Copy,
@@ -177,7 +185,8 @@ export class CommittedOrder implements Checker {
         .join(' ')} …`
       this.fail(
         place,
-        `delivered ${formatId(zxid)} as number ${index + 1}, where others delivered ${formatId(agreed)}.`,
+        `delivered ${formatId(zxid)} as number ${index + 1}, ` +
+          `where others delivered ${formatId(agreed)}.`,
         [around],
       )
       return false
@@ -185,7 +194,7 @@ export class CommittedOrder implements Checker {
     return true
   }
 
-  /** One zxid, one content: a transaction is its number and its bytes. */
+  /** Checks that a zxid has the same bytes on every server. */
   private checkContent(zxid: Zxid, bytes: Uint8Array, place: Place): void {
     const known = this.contents.get(zxid)
     if (known === undefined) this.contents.set(zxid, bytes)

@@ -1,10 +1,10 @@
 /**
- * What was acknowledged is there: after everything is healed and all servers were started once more from their disks, every
- * server shows every write that any client saw acknowledged, and all servers show the same.
+ * An acknowledged write is never lost. After the faults have ended and all servers have restarted
+ * from their disks, every server has every acknowledged write, and all servers agree.
  */
 import { formatId, fromUtf8, type Zxid } from '../../kernel/index.ts'
 import { KeeperErrorCode } from '../../wire/index.ts'
-import { type History, isWrite, type Operation, tellOperation } from '../workload/history.ts'
+import { formatOperation, type History, isWrite, type Operation } from '../workload/history.ts'
 import {
   type Checker,
   type FinishedRun,
@@ -21,9 +21,9 @@ interface Expectation {
   last: Operation | null
   /** The acknowledged delete with the highest zxid. */
   deleted: Operation | null
-  /** Somebody asked for a delete and never learnt what became of it. */
+  /** A client sent a delete and never received the reply. */
   maybeDeleted: boolean
-  /** It goes with its session: another checker's concern. */
+  /** The checker `ephemerals` is responsible for such znodes. */
   isEphemeral: boolean
 }
 
@@ -37,7 +37,7 @@ export class Durability implements Checker {
     for (const [server, answers] of audits) {
       for (const answer of answers) {
         const expected = expectations.get((answer.request as { path: string }).path)
-        const fault = expected && faultOf(expected, answer)
+        const fault = expected && errorOf(expected, answer)
         if (fault) lost.push(`${server}: ${fault}`)
       }
     }
@@ -55,15 +55,16 @@ export class Durability implements Checker {
         different,
       )
     if (unasked.length > 0)
-      return unknown(this.name, `${unasked.join(', ')} could not be asked after the last restart.`)
+      return unknown(this.name, `${unasked.join(', ')} did not answer after the last restart.`)
     return holds(
       this.name,
-      `All ${history.acknowledged().length} acknowledged writes are on all ${servers.length} servers.`,
+      `All ${history.acknowledged().length} acknowledged writes are on all ` +
+        `${servers.length} servers.`,
     )
   }
 }
 
-/** Every znode of which a client knows something, by its path. */
+/** What the clients know about each znode, by path. */
 export function expectationsOf(history: History): Map<string, Expectation> {
   const expectations = new Map<string, Expectation>()
   const of = (path: string) => {
@@ -91,8 +92,8 @@ export function expectationsOf(history: History): Map<string, Expectation> {
   return expectations
 }
 
-/** What is wrong with an answer; null when nothing is. */
-function faultOf(
+/** Returns why the reply is wrong, or null if it is right. */
+function errorOf(
   { path, last, deleted, maybeDeleted, isEphemeral }: Expectation,
   read: Operation,
 ): string | null {
@@ -101,18 +102,19 @@ function faultOf(
   if (isEphemeral) return null
   if (deleted !== null) {
     return exists && createdBefore(read, deleted.zxid)
-      ? `${path} is there in spite of: ${tellOperation(deleted)}`
+      ? `${path} is there in spite of: ${formatOperation(deleted)}`
       : null
   }
   if (last === null) return null
-  if (!exists) return maybeDeleted ? null : `${path} is missing in spite of: ${tellOperation(last)}`
+  if (!exists)
+    return maybeDeleted ? null : `${path} is missing in spite of: ${formatOperation(last)}`
   const mzxid = read.answer.stat?.mzxid ?? 0n
   if (mzxid < last.zxid)
-    return `${path} is as of ${formatId(mzxid)}, before: ${tellOperation(last)}`
+    return `${path} is as of ${formatId(mzxid)}, before: ${formatOperation(last)}`
   const data = read.answer.data
   const written = 'data' in last.request ? fromUtf8(last.request.data) : ''
   if (mzxid === last.zxid && data && fromUtf8(data) !== written)
-    return `${path} holds ‘${fromUtf8(data).trimEnd()}’ after: ${tellOperation(last)}`
+    return `${path} holds ‘${fromUtf8(data).trimEnd()}’ after: ${formatOperation(last)}`
   return null
 }
 
@@ -120,7 +122,7 @@ function createdBefore({ answer }: Operation, zxid: Zxid): boolean {
   return (answer.stat?.czxid ?? 0n) <= zxid
 }
 
-/** Where two servers gave different answers to the same question. */
+/** Lists the reads to which two servers gave different replies. */
 function differences(audits: ReadonlyMap<string, readonly Operation[]>): string[] {
   const [first, ...rest] = audits
   if (first === undefined) return []
@@ -136,7 +138,10 @@ function differences(audits: ReadonlyMap<string, readonly Operation[]>): string[
   return found
 }
 
-/** The servers are asked one after the other, and sessions go on expiring: an ephemeral may be gone later, never back again. */
+/**
+ * The servers are read one after another while sessions expire, so an ephemeral znode may disappear
+ * in between. It must never reappear.
+ */
 function hasExpired(earlier: Operation, later: Operation): boolean {
   return (
     (earlier.answer.stat?.ephemeralOwner ?? 0n) !== 0n && later.error === KeeperErrorCode.NONODE
@@ -149,6 +154,10 @@ function tellAnswer({ request, error, answer }: Operation): string {
   const { stat, data } = answer
   const numbers =
     stat &&
-    `czxid ${formatId(stat.czxid)} mzxid ${formatId(stat.mzxid)} version ${stat.version} cversion ${stat.cversion} mtime ${stat.mtime}`
-  return `${path} ‘${data ? fromUtf8(data).trimEnd() : ''}’ ${numbers} owner ${stat && formatId(stat.ephemeralOwner)} children ${stat?.numChildren}`
+    `czxid ${formatId(stat.czxid)} mzxid ${formatId(stat.mzxid)} version ${stat.version} ` +
+      `cversion ${stat.cversion} mtime ${stat.mtime}`
+  return (
+    `${path} ‘${data ? fromUtf8(data).trimEnd() : ''}’ ${numbers} owner ` +
+    `${stat && formatId(stat.ephemeralOwner)} children ${stat?.numChildren}`
+  )
 }

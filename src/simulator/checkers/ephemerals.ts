@@ -1,10 +1,12 @@
 /**
- * An ephemeral znode lives exactly as long as its session: its own client always finds it, the transaction that ends the session
- * deletes every one of them, none is created after it, and in the end no server shows any. Source: reference documentation, Ephemeral Nodes; ZOOKEEPER-1367.
+ * An ephemeral znode lives exactly as long as its session. Its owner always finds it, the
+ * transaction that closes the session deletes it, and no ephemeral znode of that session is created
+ * later.
+ * Source: Programmer's Guide, "Ephemeral Nodes"; ZOOKEEPER-1367.
  */
 import { formatId, type SessionId } from '../../kernel/index.ts'
 import { CreateMode, KeeperErrorCode, type Transaction } from '../../wire/index.ts'
-import { type Operation, tellOperation } from '../workload/history.ts'
+import { formatOperation, type Operation } from '../workload/history.ts'
 import type { CommittedOrder } from './committed-order.ts'
 import {
   type Checker,
@@ -19,13 +21,12 @@ export class Ephemerals implements Checker {
   readonly name = 'ephemerals'
   private readonly order: CommittedOrder
 
-  /** @param order knows what was committed */
   constructor(order: CommittedOrder) {
     this.order = order
   }
 
   judge({ history, audits, sessionsOver }: FinishedRun): Verdict {
-    const fault = faultIn(this.order.transactions())
+    const fault = errorIn(this.order.transactions())
     if (fault !== null) return violated(this.name, fault, [])
     const created = new Map<string, Operation>()
     for (const operation of history.operations) {
@@ -42,7 +43,7 @@ export class Ephemerals implements Checker {
           return violated(
             this.name,
             'A client did not find an ephemeral znode of its living session.',
-            [create, operation].map(tellOperation),
+            [create, operation].map(formatOperation),
           )
         }
       }
@@ -62,8 +63,8 @@ export class Ephemerals implements Checker {
   }
 }
 
-/** Where sessions and their znodes part in what was committed; null: nowhere. */
-function faultIn(transactions: readonly Transaction[]): string | null {
+/** Returns the first mismatch between sessions and their ephemeral znodes, or null. */
+function errorIn(transactions: readonly Transaction[]): string | null {
   const owned = new Map<SessionId, Set<string>>()
   const ended = new Set<SessionId>()
   for (const { header, txn } of transactions) {

@@ -1,6 +1,7 @@
 /**
- * One leader per epoch, ever; and the two epochs on a disk never fall, currentEpoch never above acceptedEpoch.
- * Source: Zab, TLA+ specification: Leadership 1 and 2; system specification: epoch order.
+ * An epoch has at most one leader. The two epochs on a disk never decrease, and currentEpoch never
+ * exceeds acceptedEpoch.
+ * Source: Zab's TLA+ specification (Leadership 1 and 2) and ZooKeeper's system specification.
  */
 import type { Epoch } from '../../kernel/index.ts'
 import type { Observed } from '../ensemble.ts'
@@ -9,7 +10,7 @@ import { type Checker, type FinishedRun, holds, type Verdict, violated } from '.
 export class Epochs implements Checker {
   readonly name = 'epochs'
   private readonly leaders = new Map<Epoch, { readonly host: string; readonly at: number }>()
-  /** What each server has written in this life. */
+  /** The epochs that each server has written since its process started. */
   private readonly accepted = new Map<string, Epoch>()
   private readonly current = new Map<string, Epoch>()
   violation: Verdict | null = null
@@ -22,10 +23,11 @@ export class Epochs implements Checker {
       if (first === undefined) this.leaders.set(fact.epoch, { host, at })
       else
         this.fail(
-          `${place} leads epoch ${fact.epoch}, which ${first.host} has led since ${first.at.toFixed(1)} ms.`,
+          `${place} leads epoch ${fact.epoch}, ` +
+            `which ${first.host} has led since ${first.at.toFixed(1)} ms.`,
         )
     }
-    // What was being written when a process ended may be on its disk or not.
+    // A write that was in flight when the process ended may or may not be on the disk.
     if (fact.kind === 'ended') this.accepted.delete(host)
     if (fact.kind !== 'epochWritten') return
     const files = fact.file === 'acceptedEpoch' ? this.accepted : this.current

@@ -1,4 +1,4 @@
-/** The checkers, each an observer of its own that knows one promise of ZooKeeper. */
+/** The checkers. Each one observes a run and checks one of ZooKeeper's guarantees. */
 import { ClientOrder } from './client-order.ts'
 import { CommittedOrder } from './committed-order.ts'
 import { Durability } from './durability.ts'
@@ -37,7 +37,7 @@ export * from './watches.ts'
 export * from './write-order.ts'
 export * from './write-results.ts'
 
-/** A fresh one of each. */
+/** Creates a new instance of every checker. */
 export function allCheckers(): Checker[] {
   const order = new CommittedOrder()
   return [

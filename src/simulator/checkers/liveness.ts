@@ -1,5 +1,7 @@
-/** Once everything is healed, the ensemble serves again: all servers in one epoch, a write is acknowledged, and every
- * client can finish its work, in time. */
+/**
+ * After the faults have ended, the ensemble serves again within a bounded time: all servers are in
+ * one epoch, a write is acknowledged, and every client can finish its work.
+ */
 import { type Checker, type FinishedRun, holds, type Verdict, violated } from './verdict.ts'
 
 export class Liveness implements Checker {
@@ -24,7 +26,8 @@ export class Liveness implements Checker {
       )
     return holds(
       this.name,
-      `Served again ${((servedAgainAt - healedAt) / 1000).toFixed(1)} s after everything was healed.`,
+      `Served again ${((servedAgainAt - healedAt) / 1000).toFixed(1)} s after ` +
+        'everything was healed.',
     )
   }
 }

@@ -1,19 +1,19 @@
 /**
- * A change of the members is as durable as a write: after the last restart, every server knows the latest configuration that was
- * committed. Source: `Leader.tryToCommit`, `QuorumPeer.processReconfig`.
+ * A reconfiguration is as durable as a write: after the last restart, every server has the latest
+ * committed configuration.
+ * Source: `Leader.tryToCommit`, `QuorumPeer.processReconfig`.
  */
 import { fromUtf8 } from '../../kernel/index.ts'
 import type { CommittedOrder } from './committed-order.ts'
 import { type Checker, type FinishedRun, holds, type Verdict, violated } from './verdict.ts'
 
-/** Where each server shows who is in the ensemble. */
+/** The znode in which each server publishes its configuration. */
 export const MEMBERS = '/zookeeper/config'
 
 export class Membership implements Checker {
   readonly name = 'membership'
   private readonly order: CommittedOrder
 
-  /** @param order knows what was committed */
   constructor(order: CommittedOrder) {
     this.order = order
   }
@@ -34,7 +34,7 @@ export class Membership implements Checker {
     if (wrong.length > 0)
       return violated(
         this.name,
-        `${wrong.length} servers do not know who is in the ensemble after the last restart.`,
+        `${wrong.length} servers have a wrong configuration after the last restart.`,
         wrong,
       )
     return holds(

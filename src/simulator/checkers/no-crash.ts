@@ -1,4 +1,4 @@
-/** No machine threw: an assumption of our own that breaks is a finding, whatever else went well. */
+/** No machine throws. A failed assertion is a bug, even if all guarantees held. */
 import { type Checker, type FinishedRun, holds, type Verdict, violated } from './verdict.ts'
 
 export class NoCrash implements Checker {

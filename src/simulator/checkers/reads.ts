@@ -1,11 +1,11 @@
 /**
- * A read shows one state that the ensemble went through: the one after exactly the transactions up to the zxid in its answer.
- * So a server may be behind, but what it shows is never a mixture, and never something that was not committed. Source: reference
- * documentation, Consistency Guarantees: single system image, sequential consistency.
+ * A read returns a state that really existed: the state after the transactions up to the zxid in
+ * the reply. A server may be behind, but it never returns a mixture of states, or uncommitted data.
+ * Source: Programmer's Guide, "Consistency Guarantees".
  */
 import { equalBytes, formatId } from '../../kernel/index.ts'
 import { KeeperErrorCode } from '../../wire/index.ts'
-import { type Operation, tellOperation } from '../workload/history.ts'
+import { formatOperation, type Operation } from '../workload/history.ts'
 import type { CommittedOrder } from './committed-order.ts'
 import { TreeHistory } from './tree-history.ts'
 import { type Checker, type FinishedRun, holds, type Verdict, violated } from './verdict.ts'
@@ -14,7 +14,6 @@ export class Reads implements Checker {
   readonly name = 'reads'
   private readonly order: CommittedOrder
 
-  /** @param order knows what was committed */
   constructor(order: CommittedOrder) {
     this.order = order
   }
@@ -25,11 +24,11 @@ export class Reads implements Checker {
     for (const operation of history.operations) {
       if (!('path' in operation.request) || operation.request.path.startsWith('/zookeeper'))
         continue
-      const fault = faultOf(operation, tree)
+      const fault = errorOf(operation, tree)
       if (fault === undefined) continue
       if (fault !== null)
         return violated(this.name, `A read shows what was not there: ${fault}.`, [
-          tellOperation(operation),
+          formatOperation(operation),
         ])
       count++
     }
@@ -40,8 +39,11 @@ export class Reads implements Checker {
   }
 }
 
-/** What is wrong with a read; null: nothing; undefined: it is none, or it was not answered. */
-function faultOf(
+/**
+ * Returns why a read is wrong, null if it is right, or undefined if the operation is not an
+ * answered read.
+ */
+function errorOf(
   { request, outcome, error, zxid, answer }: Operation,
   tree: TreeHistory,
 ): string | null | undefined {
@@ -52,7 +54,7 @@ function faultOf(
   if (request.kind === 'getChildren2')
     return isMissing
       ? undefined
-      : childrenFault(request.path, answer.children ?? [], tree.childrenAt(request.path, zxid))
+      : childrenError(request.path, answer.children ?? [], tree.childrenAt(request.path, zxid))
   const state = tree.stateAt(request.path, zxid)
   if (isMissing)
     return state === null
@@ -62,7 +64,10 @@ function faultOf(
   if (state === null) return `${request.path}, which was not there at ${formatId(zxid)}`
   const { czxid = 0n, mzxid = 0n, version = 0 } = answer.stat ?? {}
   if (czxid !== state.czxid || mzxid !== state.mzxid || version !== state.version) {
-    return `${request.path} as version ${version} of ${formatId(mzxid)}, where version ${state.version} of ${formatId(state.mzxid)} is due`
+    return (
+      `${request.path} as version ${version} of ${formatId(mzxid)}, ` +
+      `where version ${state.version} of ${formatId(state.mzxid)} is due`
+    )
   }
   const { data } = answer
   const isSame =
@@ -74,8 +79,8 @@ function faultOf(
 
 const NO_DATA = new Uint8Array(0)
 
-/** `/zookeeper` is there without any transaction. */
-function childrenFault(
+/** `/zookeeper` exists from the start, without a transaction that creates it. */
+function childrenError(
   path: string,
   answer: readonly string[],
   due: ReadonlySet<string>,

@@ -1,9 +1,10 @@
 /**
- * Numbers count: sequential names are given once, and in the order of the transactions that gave them; the version of a znode
- * goes up with every write of it. Source: `PrepRequestProcessor`, cversion of the parent and `checkAndIncVersion`.
+ * Sequence numbers are unique and follow the order of their transactions. Every write to a znode
+ * increases its version.
+ * Source: `PrepRequestProcessor` (the parent's cversion, and `checkAndIncVersion`).
  */
 import { CreateMode, KeeperErrorCode } from '../../wire/index.ts'
-import { type Operation, tellOperation } from '../workload/history.ts'
+import { formatOperation, type Operation } from '../workload/history.ts'
 import { type Checker, type FinishedRun, holds, type Verdict, violated } from './verdict.ts'
 
 export class Sequence implements Checker {
@@ -14,7 +15,7 @@ export class Sequence implements Checker {
     const taken = sequential.find(({ error }) => error === KeeperErrorCode.NODEEXISTS)
     if (taken !== undefined)
       return violated(this.name, 'A sequential znode got a name that was taken.', [
-        tellOperation(taken),
+        formatOperation(taken),
       ])
     const given = inOrder(sequential)
     for (let i = 1; i < given.length; i++) {
@@ -23,7 +24,7 @@ export class Sequence implements Checker {
         return violated(
           this.name,
           'A later sequential znode did not get the higher number.',
-          [a, b].map(tellOperation),
+          [a, b].map(formatOperation),
         )
     }
     const written = new Map<string, Operation>()
@@ -37,7 +38,7 @@ export class Sequence implements Checker {
         return violated(
           this.name,
           `Two writes of a znode made it version ${version}.`,
-          [before, write].map(tellOperation),
+          [before, write].map(formatOperation),
         )
       written.set(key, write)
     }
@@ -56,7 +57,7 @@ function isSequential({ request }: Operation): boolean {
   )
 }
 
-/** Those that were acknowledged, in the order of their transactions. */
+/** The acknowledged operations, in zxid order. */
 function inOrder(operations: readonly Operation[]): Operation[] {
   return operations
     .filter(({ outcome }) => outcome === 'ok')

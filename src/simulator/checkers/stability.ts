@@ -1,16 +1,16 @@
 /**
- * What concerns one server disturbs nobody else: a follower that comes back and needs everything, sessions that expire together, a
- * snapshot that takes its time. The leader goes on leading, and no request waits long. The checker judges only runs in which
- * nothing worse was done on purpose.
+ * Heavy work on one server does not disturb the others: a follower that needs a full snapshot,
+ * sessions that expire together, or a slow snapshot. The leader keeps leading, and no request waits
+ * long. The checker judges only runs that have no worse faults.
  */
 import { formatId, type Millis } from '../../kernel/index.ts'
 import type { Observed } from '../ensemble.ts'
 import { isBenign } from '../faults/benign.ts'
-import { tellOperation } from '../workload/history.ts'
+import { formatOperation } from '../workload/history.ts'
 import { type Checker, type FinishedRun, holds, type Verdict, violated } from './verdict.ts'
 
 /** No request may wait longer. */
-const PATIENCE: Millis = 2000
+const MAX_LATENCY: Millis = 2000
 
 export class Stability implements Checker {
   readonly name = 'steadiness'
@@ -35,7 +35,7 @@ export class Stability implements Checker {
 
   judge({ history, servers, faults, healedAt }: FinishedRun): Verdict {
     if (!faults.every(isBenign))
-      return holds(this.name, 'Worse things were done than those that must disturb nobody.')
+      return holds(this.name, 'This run has faults that may disturb the whole ensemble.')
     const serving = new Set<string>()
     let leader: string | null = null
     let wholeAt = Number.POSITIVE_INFINITY
@@ -55,12 +55,12 @@ export class Stability implements Checker {
     const answered = history.operations.filter(
       ({ invokedAt, endedAt }) => invokedAt > wholeAt && endedAt < healedAt,
     )
-    const late = answered.filter(({ invokedAt, endedAt }) => endedAt - invokedAt > PATIENCE)
+    const late = answered.filter(({ invokedAt, endedAt }) => endedAt - invokedAt > MAX_LATENCY)
     if (late.length > 0)
       return violated(
         this.name,
-        `${late.length} requests waited longer than ${PATIENCE} ms.`,
-        late.map(tellOperation),
+        `${late.length} requests waited longer than ${MAX_LATENCY} ms.`,
+        late.map(formatOperation),
       )
     return holds(
       this.name,

@@ -1,8 +1,9 @@
 /**
- * Reads come from one server and may be old; a read after a `sync` is not: it shows every write that was acknowledged before
- * the sync was asked for. One exception is known, recognised and counted, never hidden: a leader that was replaced and does not
- * know it yet answers a sync without asking anybody. It is one only if the server that answered was still serving in an epoch
- * before that of the write. Source: reference documentation, Consistency Guarantees; `Leader.processSync`.
+ * A plain read may be stale, but a read after a `sync` sees every write that was acknowledged
+ * before the sync was sent. There is one known exception, which the checker counts and reports: a
+ * leader that was replaced, and does not know it yet, answers a sync on its own. The exception
+ * applies only if the server that replied was still serving in an epoch before that of the write.
+ * Source: Programmer's Guide, "Consistency Guarantees"; `Leader.processSync`.
  */
 import {
   type Epoch,
@@ -13,10 +14,10 @@ import {
   type Zxid,
 } from '../../kernel/index.ts'
 import type { Observed } from '../ensemble.ts'
-import { type Operation, tellOperation } from '../workload/history.ts'
+import { formatOperation, type Operation } from '../workload/history.ts'
 import { type Checker, type FinishedRun, holds, type Verdict, violated } from './verdict.ts'
 
-/** A time in which a server served. */
+/** An interval during which a server served clients. */
 interface Service {
   readonly epoch: Epoch
   readonly from: Millis
@@ -42,7 +43,7 @@ export class SyncedReads implements Checker {
     const highest: Zxid[] = []
     for (const { zxid } of acknowledged)
       highest.push(zxid > (highest.at(-1) ?? 0n) ? zxid : (highest.at(-1) as Zxid))
-    /** What each session has to see since its last sync. */
+    /** For each session, the zxid that its reads must have reached since its last sync. */
     const dues = new Map<SessionId, Zxid>()
     let [syncs, replaced] = [0, 0]
     const answers = history.operations.filter(
@@ -59,7 +60,7 @@ export class SyncedReads implements Checker {
       }
       const due = dues.get(sessionId) ?? 0n
       if (zxid >= due) continue
-      const evidence = [`due: ${formatId(due)}`, tellOperation(operation)]
+      const evidence = [`due: ${formatId(due)}`, formatOperation(operation)]
       return violated(
         this.name,
         'A sync did not bring its server up to a write acknowledged before it.',
@@ -79,7 +80,7 @@ export class SyncedReads implements Checker {
   }
 }
 
-/** How many operations, which are in the order of their ends, had ended before this time. */
+/** Counts the operations that had ended before `at`. They must be sorted by their end. */
 function countUntil(operations: readonly Operation[], at: number): number {
   let low = 0
   let high = operations.length

@@ -1,4 +1,7 @@
-/** What the committed transactions did to every znode: not the tree of `src/tree`, but a second, slower opinion. */
+/**
+ * The history of every znode, computed from the committed transactions. It shares no code with
+ * `src/tree`, so that it can check that code.
+ */
 import type { SessionId, Zxid } from '../../kernel/index.ts'
 import type { Transaction, Txn } from '../../wire/index.ts'
 
@@ -8,25 +11,24 @@ export interface NodeState {
   readonly mzxid: Zxid
   readonly version: number
   readonly data: Uint8Array | null
-  /** The session that it lives as long as; 0 for none. */
+  /** The session that owns the ephemeral znode; 0 for a persistent one. */
   readonly owner: SessionId
 }
 
 /** What a transaction did to a path. `children`: it created or deleted one of its children. */
 export type ChangeKind = 'created' | 'changed' | 'deleted' | 'children'
 
-/** One transaction as one path saw it. */
+/** The effect of one transaction on one path. */
 interface Change {
   readonly zxid: Zxid
   readonly kind: ChangeKind
-  /** What it is from then on; null: not there. */
+  /** The znode after the transaction; null if it does not exist. */
   readonly state: NodeState | null
 }
 
-/** Every znode's life, from the committed transactions. */
 export class TreeHistory {
   private readonly changes = new Map<string, Change[]>()
-  /** The paths that have ever been below each path. */
+  /** For each path, all children that it has ever had. */
   private readonly families = new Map<string, string[]>()
 
   /** @param transactions the committed ones, in order */
@@ -41,7 +43,7 @@ export class TreeHistory {
     return count === 0 ? null : (changes[count - 1] as Change).state
   }
 
-  /** The first transaction after `zxid` that did one of these things to the path; undefined: none did. */
+  /** The first transaction after `zxid` that made one of these kinds of change to the path. */
   firstChange(path: string, kinds: readonly ChangeKind[], zxid: Zxid): Zxid | undefined {
     const changes = this.changes.get(path) ?? []
     for (let i = firstAfter(changes, zxid); i < changes.length; i++) {
@@ -128,7 +130,7 @@ function append<T>(lists: Map<string, T[]>, key: string, item: T): void {
   else list.push(item)
 }
 
-/** How many of the changes, which are in order, come up to and including `zxid`. */
+/** Counts the changes up to and including `zxid`. They must be sorted. */
 function firstAfter(changes: readonly Change[], zxid: Zxid): number {
   let low = 0
   let high = changes.length

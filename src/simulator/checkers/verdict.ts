@@ -1,14 +1,13 @@
-/** What a checker says, and what it is told. */
+/** The interface of a checker: what it observes, and the verdict that it returns. */
 import type { Millis } from '../../kernel/index.ts'
 import type { Observed } from '../ensemble.ts'
 import type { Fault } from '../faults/fault.ts'
 import type { History, Operation } from '../workload/history.ts'
 import type { ProcessExit } from '../world/world.ts'
 
-/** `unknown`: what was seen does not suffice to say, for instance because the run was cut short. */
+/** `unknown` means that the evidence is not enough, for example because the run ended early. */
 export type Outcome = 'holds' | 'violated' | 'unknown'
 
-/** What one checker says of one run. */
 export interface Verdict {
   readonly checker: string
   readonly outcome: Outcome
@@ -23,44 +22,53 @@ export interface FinishedRun {
   readonly history: History
   /** Every server's name. */
   readonly servers: readonly string[]
-  /** What went wrong, on purpose. */
+  /** The faults that were injected. */
   readonly faults: readonly Fault[]
-  /** When the faults were ended, and when after that every server served and a write was acknowledged; null: not in time. */
+  /**
+   * When the faults ended, and when the ensemble next served and acknowledged a write (null if it
+   * did not within the bound).
+   */
   readonly healedAt: Millis
   readonly servedAgainAt: Millis | null
-  /** Whether every client could write then and finish its work, and all but the first could close their session. */
+  /**
+   * Whether every client could then write and finish its work, and all but the first could close
+   * their sessions.
+   */
   readonly loadEnded: boolean
-  /** The same after the last restart of all servers from their disks. */
+  /** When the ensemble served again after the final restart of all servers. */
   readonly servedAfterRestartAt: Millis | null
-  /** Whether after that a leader was waited for until every session without a client must have expired. */
+  /** Whether the run then waited until every abandoned session had to have expired. */
   readonly sessionsOver: boolean
-  /** What every server answered after that restart: a read of each path, in the same order; missing when it was not asked to the end. */
+  /**
+   * Each server's replies after that restart: one read per path, in the same order. A server that
+   * did not answer all reads is missing.
+   */
   readonly audits: ReadonlyMap<string, readonly Operation[]>
   readonly endings: readonly ProcessExit[]
 }
 
-/** Watches a run from outside and judges it at the end. It never throws, whatever it sees. */
+/** Observes a run from outside and judges it at the end. A checker never throws. */
 export interface Checker {
   readonly name: string
-  /** Called for each fact that a server lets be known, while the run goes on. */
+  /** Called for each observation while the run is in progress. */
   observe?(observed: Observed): void
-  /** The promise that it has seen broken while the run went on; null: none so far. Many checkers can only say so in the end. */
+  /** A violation found during the run, or null. Many checkers can only decide at the end. */
   readonly violation?: Verdict | null
   /** Called once, at the end. */
   judge(run: FinishedRun): Verdict
 }
 
-/** The promise was kept. */
+/** The guarantee held. */
 export function holds(checker: string, sentence: string): Verdict {
   return { checker, outcome: 'holds', sentence, evidence: [] }
 }
 
-/** Nobody can say; the sentence tells why. */
+/** The checker cannot decide; `sentence` says why. */
 export function unknown(checker: string, sentence: string): Verdict {
   return { checker, outcome: 'unknown', sentence, evidence: [] }
 }
 
-/** The first few pieces of evidence are enough. */
+/** The guarantee was violated. Only the first few lines of evidence are kept. */
 export function violated(checker: string, sentence: string, evidence: readonly string[]): Verdict {
   return { checker, outcome: 'violated', sentence, evidence: evidence.slice(0, 8) }
 }

@@ -1,17 +1,17 @@
 /**
- * A watch fires once, for a change that happened after it was set, and before its client is told anything newer than that
- * change: neither a moved session nor a lost connection makes it miss one. So the rule for every watch and every answer of its
- * session is: no answer at or behind the change may come before the event. Source: Programmer's Guide, What ZooKeeper Guarantees
- * about Watches; `DataTree.setWatches`.
+ * A watch fires once, for a change that happened after the watch was set. The event reaches the
+ * client before any reply whose zxid is at or after that change. Neither a moved session nor a lost
+ * connection makes the client miss an event.
+ * Source: Programmer's Guide, "What ZooKeeper Guarantees about Watches"; `DataTree.setWatches`.
  *
- * One miss is documented, counted, and shown: a znode that was created and deleted again while its client was between two
- * connections leaves no trace for a watch that waits for it to exist.
+ * ZooKeeper documents one exception, which the checker counts and reports: an `exists` watch misses
+ * a znode that is created and deleted while the client is disconnected.
  */
 import { formatId, type SessionId, type Zxid } from '../../kernel/index.ts'
 import {
+  formatOperation,
   type History,
   type Operation,
-  tellOperation,
   type WatchRecord,
 } from '../workload/history.ts'
 import type { CommittedOrder } from './committed-order.ts'
@@ -22,7 +22,6 @@ export class Watches implements Checker {
   readonly name = 'watches'
   private readonly order: CommittedOrder
 
-  /** @param order knows what was committed */
   constructor(order: CommittedOrder) {
     this.order = order
   }
@@ -30,7 +29,7 @@ export class Watches implements Checker {
   judge({ history }: FinishedRun): Verdict {
     const [stray] = history.strayEvents
     if (stray !== undefined) {
-      return violated(this.name, 'A client was told of a change that it did not watch.', [
+      return violated(this.name, 'A client received an event for a watch that it had not set.', [
         `${stray.client} at ${stray.at.toFixed(1)} ms: ${stray.what}`,
       ])
     }
@@ -63,7 +62,8 @@ export class Watches implements Checker {
       missed > 0 ? `, and ${missed} missed a znode that came and went between two connections` : ''
     return holds(
       this.name,
-      `${fired} of ${history.watches.length} watches fired, each once and before anything newer was seen${gap}.`,
+      `${fired} of ${history.watches.length} watches fired, ` +
+        `each once and before anything newer was seen${gap}.`,
     )
   }
 
@@ -79,12 +79,12 @@ export class Watches implements Checker {
     return violated(
       this.name,
       `A watch ${what} of ${formatId(change)}, of which its client saw the effects.`,
-      [tellWatch(watch), tellOperation(seen)],
+      [tellWatch(watch), formatOperation(seen)],
     )
   }
 }
 
-/** What fires a watch that this read has set. */
+/** The kinds of change that fire the watch that this read has set. */
 function changesFor({ request, outcome }: Operation): readonly ChangeKind[] {
   if (request.kind === 'getChildren2') return ['children', 'deleted']
   return outcome === 'failed' ? ['created'] : ['changed', 'deleted']
@@ -115,7 +115,7 @@ function answersBySession({ operations }: History): Map<SessionId, Operation[]> 
   return told
 }
 
-/** The last answer before this place. */
+/** The last reply that the client received before this position in the history. */
 function lastBefore(answers: readonly Operation[], place: number): Operation | undefined {
   let low = 0
   let high = answers.length
@@ -128,5 +128,8 @@ function lastBefore(answers: readonly Operation[], place: number): Operation | u
 }
 
 function tellWatch({ read, event }: WatchRecord): string {
-  return `set by ${tellOperation(read)}; ${event === null ? 'never fired' : `${event.type} at ${event.at.toFixed(1)} ms`}`
+  return (
+    `set by ${formatOperation(read)}; ` +
+    `${event === null ? 'never fired' : `${event.type} at ${event.at.toFixed(1)} ms`}`
+  )
 }

@@ -1,13 +1,17 @@
 /**
- * Writes are linearizable: each takes effect at one point between its request and its answer, and the zxid is the order of
- * these points. So no two have the same zxid; a write that was asked for after another was answered has the higher one; and
- * what they were answered is what a single znode would have answered in this order ({@link explain}). What was never answered
- * may have happened at any time after it was asked for, or not at all. Source: Herlihy and Wing, Linearizability, 1990; since
- * linearizability is local, each znode can be looked at alone.
+ * Writes are linearizable: each takes effect at one point between its request and its reply, and
+ * the zxids give the order of these points. So:
+ * - no two writes have the same zxid;
+ * - a write that was sent after the reply to another write has the higher zxid;
+ * - the replies are those that a single znode would give in this order ({@link explain}).
+ *
+ * A write without a reply may have taken effect at any time after it was sent, or never.
+ * Linearizability is local, so each znode is checked on its own.
+ * Source: Herlihy and Wing, "Linearizability", 1990.
  */
 import { formatId, type Zxid } from '../../kernel/index.ts'
 import { CreateMode } from '../../wire/index.ts'
-import { type History, isWrite, type Operation, tellOperation } from '../workload/history.ts'
+import { formatOperation, type History, isWrite, type Operation } from '../workload/history.ts'
 import {
   type Checker,
   type FinishedRun,
@@ -25,7 +29,7 @@ export class WriteOrder implements Checker {
     return this.judgeZxids(history) ?? this.judgeResults(history)
   }
 
-  /** Zxids against real time. */
+  /** Checks that the order of zxids agrees with real time. */
   private judgeZxids(history: History): Verdict | null {
     const writes = history.acknowledged()
     const byZxid = new Map<Zxid, Operation>()
@@ -35,18 +39,18 @@ export class WriteOrder implements Checker {
         return violated(
           this.name,
           `Two writes were acknowledged as ${formatId(write.zxid)}.`,
-          [other, write].map(tellOperation),
+          [other, write].map(formatOperation),
         )
       byZxid.set(write.zxid, write)
     }
-    // In the order of zxids, no write may have ended before an earlier one of that order was asked for.
+    // No write may have ended before a write with a lower zxid was sent.
     let latest: Operation | null = null
     for (const write of writes.sort(byOrder)) {
       if (latest !== null && write.endedAt < latest.invokedAt) {
         return violated(
           this.name,
-          'A write came into effect before one that was acknowledged before it was asked for.',
-          [write, latest].map(tellOperation),
+          'A write is ordered before an earlier write that had already been acknowledged.',
+          [write, latest].map(formatOperation),
         )
       }
       if (latest === null || write.invokedAt > latest.invokedAt) latest = write
@@ -54,7 +58,7 @@ export class WriteOrder implements Checker {
     return null
   }
 
-  /** Answers against what a znode would say. */
+  /** Checks the replies against a model of a single znode. */
   private judgeResults(history: History): Verdict {
     let [count, undecided] = [0, 0]
     for (const [path, { answered, unanswered }] of writesByPath(history)) {
@@ -66,7 +70,7 @@ export class WriteOrder implements Checker {
         return violated(
           this.name,
           `No order explains the answers to the writes of ${path}.`,
-          shortest(answered, unanswered).map(tellOperation),
+          shortest(answered, unanswered).map(formatOperation),
         )
       }
     }
@@ -77,7 +81,8 @@ export class WriteOrder implements Checker {
       )
     return holds(
       this.name,
-      `${count} answered writes are in one order that agrees with real time and explains every answer.`,
+      `${count} answered writes are in one order that agrees with real time and ` +
+        'explains every answer.',
     )
   }
 }
@@ -87,7 +92,7 @@ interface Writes {
   readonly unanswered: Operation[]
 }
 
-/** The writes of each znode, but for ephemeral ones: those go without being written. */
+/** The writes of each znode. Ephemeral znodes are left out, because they vanish without a write. */
 function writesByPath({ operations }: History): Map<string, Writes> {
   const writes = new Map<string, Writes>()
   const ephemerals = new Set<string>()
@@ -110,7 +115,7 @@ function writesByPath({ operations }: History): Map<string, Writes> {
   return writes
 }
 
-/** The end of the shortest beginning that nothing explains. */
+/** Finds the shortest prefix of the writes that cannot be linearized. */
 function shortest(
   answered: readonly Operation[],
   unanswered: readonly Operation[],

@@ -1,18 +1,18 @@
 /**
- * Whether the answers to all writes of one znode can be had from one znode: the writes that were answered take effect in the order
- * of their zxids, and of those without an answer each does so at some point after it was asked for, or never. The search tries
- * the answered one first, so for a healthy history it walks straight through.
+ * Searches for a linearization of the writes to one znode. Answered writes take effect in zxid
+ * order. An unanswered write takes effect at some point after it was sent, or never. The search
+ * tries the next answered write first, so it does not backtrack on a correct history.
  */
 import { KeeperErrorCode } from '../../wire/index.ts'
 import type { ClientRequest, Operation } from '../workload/history.ts'
 
-/** `unknown`: the search was broken off. */
+/** `unknown` means that the search ran out of its budget. */
 export type Explanation = 'explained' | 'unexplained' | 'unknown'
 
-/** A znode as far as writes see it: its version; null: it is not there. */
+/** The model of a znode: its version, or null if it does not exist. */
 type Znode = number | null
 
-/** How many situations are looked at, at most. */
+/** The maximum number of states that the search visits. */
 const BUDGET = 20_000
 
 const MODELLED: ReadonlySet<number> = new Set([
@@ -21,7 +21,7 @@ const MODELLED: ReadonlySet<number> = new Set([
   KeeperErrorCode.BADVERSION,
 ])
 
-/** Whether the answer to this write is one that the znode alone decides. */
+/** Whether the reply to this write depends only on the state of the znode. */
 export function isDecided({ request, outcome, error }: Operation): boolean {
   if (request.kind === 'create')
     return outcome === 'ok' || (outcome === 'failed' && error === KeeperErrorCode.NODEEXISTS)
@@ -29,9 +29,9 @@ export function isDecided({ request, outcome, error }: Operation): boolean {
 }
 
 /**
- * Whether one znode can have given these answers.
- * @param answered the writes of the znode that were answered, in the order of their zxids
- * @param unanswered those of which nobody knows
+ * Decides whether a single znode could have given these replies.
+ * @param answered the answered writes, in zxid order
+ * @param unanswered the writes whose outcome is unknown
  */
 export function explain(
   answered: readonly Operation[],
@@ -80,7 +80,10 @@ interface Unanswered {
   readonly notBefore: number
 }
 
-/** Writes that do the same are interchangeable: of each group the one that was asked for first is tried first. */
+/**
+ * Groups writes that have the same effect. They are interchangeable, so the search only tries the
+ * earliest of each group.
+ */
 function groupsOf(
   answered: readonly Operation[],
   unanswered: readonly Operation[],
@@ -96,7 +99,7 @@ function groupsOf(
   return [...groups.values()].map((group) => group.sort((a, b) => a.notBefore - b.notBefore))
 }
 
-/** What a write makes of a znode. Source: `PrepRequestProcessor.pRequest2Txn`. */
+/** Applies a write to the model. Source: `PrepRequestProcessor.pRequest2Txn`. */
 export function write(
   request: ClientRequest,
   znode: Znode,
@@ -109,7 +112,7 @@ export function write(
   return { znode: request.kind === 'delete' ? null : znode + 1, error: 0 }
 }
 
-/** Whether a write with this effect is answered like this. */
+/** Whether the reply matches the effect that the write had on the model. */
 export function isAnswer(
   { outcome, error, answer }: Operation,
   after: { readonly znode: Znode; readonly error: number },

@@ -1,27 +1,30 @@
-/** The state of the small world while a move is taken: what is changed is copied first. */
+/** A copy-on-write state of the small world, used while one move is applied. */
 import type { PublicRecord } from './global-invariants.ts'
 import type { Breach } from './search.ts'
 import { type Input, TO_LEADER } from './small-server.ts'
 
-/** How much may happen. What is possible within it happens in every order. */
+/** Limits on the events of a run. Within them, the explorer tries every order. */
 export interface Bounds {
   /** Transactions that are proposed. */
   readonly writes: number
   /** Power cuts of a server; a server that is down may come back at any time. */
   readonly crashes: number
-  /** Connections that break while both ends live. */
+  /** Connections that break while both servers run. */
   readonly cuts: number
-  /** How often somebody is elected, whoever it is. */
+  /** Elections, of any server. */
   readonly elections: number
 }
 
-/** A connection from a learner to its leader. What one end has sent may still arrive when that end is gone, up to any point. */
+/**
+ * A connection from a learner to its leader. After one end is gone, any prefix of what it sent may
+ * still arrive.
+ */
 export interface Link {
   readonly learner: number
   readonly leader: number
   /** Which of the leader's connections to this learner it is. */
   readonly rank: number
-  /** Numbers of items on their way. */
+  /** The interned numbers of the items in flight. */
   readonly toLearner: readonly number[]
   readonly toLeader: readonly number[]
   readonly learnerEnd: boolean
@@ -30,7 +33,7 @@ export interface Link {
 }
 
 export interface SmallWorldState {
-  /** Numbers of the servers' states. */
+  /** The interned numbers of the servers' states. */
   readonly servers: readonly number[]
   readonly links: readonly Link[]
   readonly record: PublicRecord
@@ -45,7 +48,7 @@ export type SmallWorldMove =
 
 const RANKS = 8
 
-/** What the leader calls a connection. */
+/** The leader's id for a connection. */
 export function connectionOf({ learner, rank }: Link): number {
   return learner * RANKS + rank
 }
@@ -70,13 +73,13 @@ export class Draft {
     this.left = left
   }
 
-  /** The new state: connections that nobody holds any more are gone. */
+  /** Returns the new state, without the connections that both ends have closed. */
   finish(): SmallWorldState {
     const links = this.links.filter(({ learnerEnd, leaderEnd }) => learnerEnd || leaderEnd)
     return { servers: this.servers, links, record: this.record, left: this.left }
   }
 
-  /** What this input costs. */
+  /** Charges this input to the bounds. */
   spend({ kind }: Input): void {
     const { left } = this
     if (kind === 'crash') this.left = { ...left, crashes: left.crashes - 1 }
@@ -108,7 +111,7 @@ export class Draft {
     this.links = this.links.map((other) => (other === old ? link : other))
   }
 
-  /** Puts an item on its way, if there is anybody to get it. */
+  /** Sends an item, unless the receiving end is closed. */
   send(server: number, connection: number, item: number): void {
     const link = this.linkOf(server, connection)
     if (link === undefined || link.broken) return
@@ -118,13 +121,13 @@ export class Draft {
       this.replace(link, { ...link, toLearner: [...link.toLearner, item] })
   }
 
-  /** A server lets go of a connection. */
+  /** Closes one end of a connection. */
   close(server: number, connection: number): void {
     const link = this.linkOf(server, connection)
     if (link !== undefined) this.closeEnd(link, connection === TO_LEADER ? 'learner' : 'leader')
   }
 
-  /** A server is gone, and with it its ends of connections. */
+  /** Closes all ends that this server holds. */
   closeAll(server: number): void {
     for (const link of this.links) {
       if (link.learner === server) this.closeEnd(link, 'learner')

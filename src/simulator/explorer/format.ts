@@ -1,17 +1,20 @@
-/** One line on each move of the small world, for the story of how a promise was broken. */
+/** Formats each move of the small world as one line of a counterexample. */
 import { formatId, fromUtf8 } from '../../kernel/index.ts'
 import type { SmallWorldMove } from './draft.ts'
 import type { Item, SmallServer } from './small-server.ts'
 
 /** @param serverOf the state of a server before the move */
-export function tellMove(
+export function formatMove(
   move: SmallWorldMove,
   serverOf: (server: number) => SmallServer,
   itemOf: (item: number) => Item,
 ): string {
   switch (move.kind) {
     case 'cut':
-      return `the connection between ${name(move.link.learner)} and ${name(move.link.leader)} breaks`
+      return (
+        `the connection between ${name(move.link.learner)} and ` +
+        `${name(move.link.leader)} breaks`
+      )
     case 'connect':
       return `${name(move.server)} connects to ${name(move.leader)}`
     case 'notice': {
@@ -24,7 +27,7 @@ export function tellMove(
       const { learner, leader, toLearner, toLeader } = move.link
       const [from, to, queue] =
         move.to === 'learner' ? [leader, learner, toLearner] : [learner, leader, toLeader]
-      return `${name(from)} → ${name(to)}: ${tellItem(itemOf(queue[0] as number))}`
+      return `${name(from)} → ${name(to)}: ${formatItem(itemOf(queue[0] as number))}`
     }
     case 'step':
       return tellStep(serverOf(move.server), move)
@@ -54,7 +57,7 @@ function tellStep(
     case 'flush':
       return `the disk of ${who} has ${formatId(server.unflushed[0]?.zxid ?? 0n)}`
     case 'operate':
-      return `the disk of ${who} has ${tellTask(server)}`
+      return `the disk of ${who} has ${formatTask(server)}`
     case 'propose':
       return `${who} proposes ${formatId((server.leading?.lastProposed ?? 0n) + 1n)}`
     default:
@@ -62,7 +65,7 @@ function tellStep(
   }
 }
 
-function tellTask({ tasks: [task] }: SmallServer): string {
+function formatTask({ tasks: [task] }: SmallServer): string {
   if (task === undefined) return 'nothing to do'
   if (task.kind === 'takeSnapshot') return `a snapshot as of ${formatId(task.position)}`
   if (task.kind === 'readLog') return `read its log up to ${formatId(task.upTo)}`
@@ -71,9 +74,11 @@ function tellTask({ tasks: [task] }: SmallServer): string {
     : `${task.kind} ${task.epoch}`
 }
 
-function tellItem(item: Item): string {
-  if (item.kind === 'database')
-    return `its database, ${item.history.length === 0 ? 'empty' : item.history.map(({ bytes }) => fromUtf8(bytes)).join(', ')}`
+function formatItem(item: Item): string {
+  if (item.kind === 'database') {
+    const writes = item.history.map(({ bytes }) => fromUtf8(bytes))
+    return `its database, ${writes.length === 0 ? 'empty' : writes.join(', ')}`
+  }
   return `${item.kind} ${formatId(item.zxid)}`
 }
 

@@ -1,7 +1,7 @@
 /**
- * What the whole ensemble has promised so far, as somebody would know who sees everything: the one sequence of committed
- * transactions, and who has led which epoch. Every fact that servers let be seen is judged by it. Names are those of the
- * properties in the Zab paper and in ZooKeeper's TLA+ specifications.
+ * The invariants of the whole ensemble. A global record holds the one sequence of committed
+ * transactions and the leader of each epoch, and every output of a server is checked against it.
+ * The invariants have the names that the Zab paper and ZooKeeper's TLA+ specifications use.
  */
 import { type Epoch, epochOf, formatId, type Sid } from '../../kernel/index.ts'
 import type { EncodedTxn } from '../../zab/index.ts'
@@ -11,54 +11,60 @@ import { type Output, startsWith } from './small-server.ts'
 export interface Leadership {
   readonly epoch: Epoch
   readonly leader: Sid
-  /** How long the history was with which it began to serve; null: it does not serve yet. */
+  /** The length of the leader's history when it began to serve; null until then. */
   readonly length: number | null
 }
 
 export interface PublicRecord {
   readonly committed: readonly EncodedTxn[]
-  readonly reigns: readonly Leadership[]
+  readonly leaderships: readonly Leadership[]
 }
 
-export const NOTHING_YET: PublicRecord = { committed: [], reigns: [] }
+export const NOTHING_YET: PublicRecord = { committed: [], leaderships: [] }
 
-/** A fact, and who lets it be seen. `isQuorum`: whether a quorum has this transaction on disk now. */
+/** An output of a server. `isQuorum` tells whether a quorum has the transaction on disk now. */
 export interface Fact {
   readonly output: Exclude<Output, { readonly kind: 'send' | 'close' }>
   readonly sid: Sid
   readonly isOnQuorum: (txn: EncodedTxn) => boolean
 }
 
-/** The record with this fact in it, or the promise that it breaks. */
+/** Returns the record with this fact added, or the invariant that the fact violates. */
 export function judge(
   record: PublicRecord,
   { output, sid, isOnQuorum }: Fact,
 ): PublicRecord | Breach {
-  const { committed, reigns } = record
+  const { committed, leaderships } = record
   switch (output.kind) {
     case 'established': {
-      const other = reigns.find(({ epoch }) => epoch === output.epoch)
+      const other = leaderships.find(({ epoch }) => epoch === output.epoch)
       if (other !== undefined)
         return breach(
           'leadership',
           `Epoch ${output.epoch} has two leaders, s${other.leader} and s${sid}`,
         )
-      return { committed, reigns: [...reigns, { epoch: output.epoch, leader: sid, length: null }] }
+      return {
+        committed,
+        leaderships: [...leaderships, { epoch: output.epoch, leader: sid, length: null }],
+      }
     }
-    case 'reigns': {
+    case 'leads': {
       const { epoch, history } = output
-      const begun = reigns.map((reign) =>
-        reign.epoch === epoch ? { ...reign, length: history.length } : reign,
+      const begun = leaderships.map((leadership) =>
+        leadership.epoch === epoch ? { ...leadership, length: history.length } : leadership,
       )
-      // An ack may come so late that a later epoch has begun: whoever leads in vain must at least have nothing that the later one lacks.
-      const later = reigns.find((reign) => reign.epoch > epoch && reign.length !== null)
+      // An ack may arrive after a later epoch has begun. The stale leader must then have nothing
+      // that the later leader lacks.
+      const later = leaderships.find(
+        (leadership) => leadership.epoch > epoch && leadership.length !== null,
+      )
       if (later === undefined && startsWith(history, committed))
-        return { committed: history, reigns: begun }
+        return { committed: history, leaderships: begun }
       if (later !== undefined && startsWith(committed.slice(0, later.length ?? 0), history))
-        return { committed, reigns: begun }
+        return { committed, leaderships: begun }
       return breach(
         'leader completeness',
-        `s${sid} leads epoch ${epoch} with another history than what is committed`,
+        `s${sid} leads epoch ${epoch} with a history that differs from the committed one`,
       )
     }
     case 'committed': {
@@ -68,18 +74,19 @@ export function judge(
           'commit quorum',
           `s${sid} commits ${formatId(txn.zxid)}, which no quorum has on disk`,
         )
-      const later = reigns.find(
+      const later = leaderships.find(
         ({ epoch, length }) => epoch > epochOf(txn.zxid) && length !== null && length <= place,
       )
       if (later !== undefined)
         return breach(
           'primary order',
-          `s${sid} commits ${formatId(txn.zxid)}, but s${later.leader} leads epoch ${later.epoch} without it`,
+          `s${sid} commits ${formatId(txn.zxid)}, ` +
+            `but s${later.leader} leads epoch ${later.epoch} without it`,
         )
       if (place > committed.length)
         return breach('total order', `s${sid} commits ${formatId(txn.zxid)} out of order`)
       return place === committed.length
-        ? { committed: [...committed, txn], reigns }
+        ? { committed: [...committed, txn], leaderships }
         : agreeing(record, sid, txn, place)
     }
     case 'delivered':

@@ -1,42 +1,48 @@
 /**
- * # explorer: everything that can happen
+ * # explorer: every order of events
  *
- * The simulator samples: it runs some of the orders in which a system can fail, chosen by seeds. This explorer leaves none out. It
- * takes a world so small that all orders can be tried (three servers, two writes, a power cut, an election or two) and visits
- * every state that can be reached, breadth first. What it finds is one of the shortest stories there are; when it finds
- * nothing and ends, there is nothing to be found within its bounds.
+ * The simulator samples: each seed runs one of the many orders in which things can happen. The
+ * explorer is a model checker, and tries all of them. Its world is small enough for that: three
+ * servers, two writes, a power cut, an election or two. It visits every reachable state, breadth
+ * first, so a counterexample is as short as possible. If the search ends without one, there is none
+ * within the bounds.
  *
- * **The machines** are those of `zab/`, leader and learner, to the letter. Around each is as much of the peer as they need
- * ({@link stepServer}): a disk that does what it is asked one thing at a time, the database as the list of what was applied, and the
- * way from one role to the next.
+ * **The machines** are the unchanged leader and learner of `zab/`. Each gets only as much of the
+ * peer as it needs ({@link stepServer}): a disk that performs one operation at a time, a database
+ * that is a list of applied transactions, and the change from one role to the next.
  *
- * **The election is an oracle** that may be wrong: at any time any server that is LOOKING may be elected, and any other may follow
- * whoever leads, up to date or not. Every outcome of every election is among these, so what holds here holds whatever the
- * election does: Zab's safety must not hang on it.
+ * **The election is an oracle** that may be wrong. At any time, any LOOKING server may be elected,
+ * and any other server may follow any leader, up to date or not. This includes every outcome of a
+ * real election. So Zab's safety is shown not to depend on the election.
  *
- * **What may happen** ({@link SmallWorld.moves}), each as a step of its own: the next packet of a connection arrives; a disk
- * finishes the oldest thing it was asked for; a leader proposes; somebody is elected, follows, connects, finds a connection
- * gone, gives up; and, within {@link Bounds}, a server loses its power or a connection breaks. What a dead server
- * had sent may still arrive, up to any point. The power takes all that the disk has not finished; that a part of it survives is the
- * same as finishing it first and then losing whatever was said about it. Time does not pass: where a timer would act, the
- * world may. Two transactions that reach the disk in one batch are two steps here.
+ * **The moves** ({@link SmallWorld.moves}) are: the next packet of a connection arrives; a disk
+ * finishes its oldest operation; a leader proposes; a server is elected, follows, connects, notices
+ * a closed connection, or gives up; and, within {@link Bounds}, a server loses power or a
+ * connection breaks. Any prefix of what a dead server sent may still arrive. A power cut loses all
+ * unfinished disk operations. That covers partial survival too: an operation finishes, and the
+ * server dies before it acts on the result. Time does not pass: a timeout is a move like any other.
+ * Two transactions that would reach the disk in one batch are two moves here.
  *
- * **How it can be done.** A machine's step depends on its state and the event alone. So each pair of them is tried once and
- * remembered, and a state of the world is a few numbers: which state each server is in, what is on its way, what was promised, how much is
- * left of the bounds ({@link Catalogue}). Millions of states of the world come from a few thousand states of a server. Equal states
- * have equal texts ({@link textOf}), and servers that differ in their names only are the same, so of the up to six states that a swap of
- * names makes of one, one is visited. Nothing else is left out: no order is taken for another one, and no hash for a state.
+ * **Why it is feasible.** A machine's step depends only on its state and the event, so each such
+ * pair is computed once and cached. A state of the world is then a few numbers: the state of each
+ * server, the packets in flight, the global record, and what is left of the bounds
+ * ({@link Catalogue}). A few thousand states of a server make millions of states of the world.
+ * Equal states have equal keys ({@link textOf}). States that differ only in the servers' names are
+ * equivalent, so only one of up to six is visited. There is no other reduction: no partial-order
+ * reduction, and no hashing of states.
  *
- * **What is checked**, after every step: by each server, that it promises and acks only what is on its disk, that its epochs never
- * fall, that its log has no gap, that it votes with what its disk holds, that nobody sends it what he must not; by the record of
- * the whole ensemble ({@link judge}), that an epoch has one leader, that a quorum has on disk what is committed, that leaders have
- * all of it, that all servers deliver the same in the same order, that nothing committed is cut off. Progress is not
- * checked: it needs time.
+ * **The invariants** are checked after every move. Each server promises and acks only what is on
+ * its disk, never lowers an epoch, has no gap in its log, votes with the state on its disk, and
+ * receives no packet that violates the protocol. For the whole ensemble ({@link judge}): an epoch
+ * has one leader, a committed transaction is on the disks of a quorum, a leader has all committed
+ * transactions, all servers deliver them in the same order, and none is truncated. Liveness is not
+ * checked, because it needs time.
  *
- * **Would it notice?** The bugs of the museum that are planted at Zab's machines are planted here as well, the same objects.
+ * **To test the explorer itself**, it is run on those bugs of the museum that affect only Zab's
+ * machines.
  *
- * Source: the idea is that of SPIN and TLC (its collapsed states, its symmetry sets); the properties are those of Zab (DSN 2011)
- * and of ZooKeeper's TLA+ specifications.
+ * Source: SPIN and TLC (state compression, symmetry sets); the invariants are those of Zab (DSN
+ * 2011) and of ZooKeeper's TLA+ specifications.
  */
 export type { Bounds } from './draft.ts'
 export * from './search.ts'

@@ -1,4 +1,4 @@
-/** Things that are equal when their texts are, each kept once and called by a number. */
+/** Stores each distinct value once and gives it a number. Values are equal if their keys are. */
 export class Interned<T> {
   private readonly numbers = new Map<string, number>()
   private readonly things: T[] = []
@@ -7,7 +7,7 @@ export class Interned<T> {
     return this.things.length
   }
 
-  /** The number of the thing with this text; the first one with it stays. */
+  /** Returns the number for this key, and stores `thing` if the key is new. */
   numberOf(text: string, thing: T): number {
     const known = this.numbers.get(text)
     if (known !== undefined) return known

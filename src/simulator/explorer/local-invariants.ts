@@ -1,13 +1,13 @@
 /**
- * What a server of the small world promises for itself alone, whatever the others do. Each function is given the server at the
- * moment of which the promise speaks and throws {@link Violation} when it is not kept.
+ * The invariants of a single server, which hold whatever the other servers do. Each function throws
+ * {@link Violation} if its invariant does not hold.
  */
 import { counterOf, type Epoch, epochOf, formatId, type Zxid } from '../../kernel/index.ts'
 import type { QuorumPacket } from '../../wire/index.ts'
 import type { EpochFile } from '../../zab/index.ts'
 import { type SmallServer, startsWith } from './small-server.ts'
 
-/** A promise that was not kept: its name, and what happened as a sentence. */
+/** A violated invariant, with its name and a sentence on what happened. */
 export class Violation extends Error {
   readonly promise: string
 
@@ -17,12 +17,12 @@ export class Violation extends Error {
   }
 }
 
-/** Why a role or a connection may end only when somebody has said what he must not say. */
+/** Reasons for closing that only a protocol violation by the other end can cause. */
 const BAD_STREAM =
   /COMMIT of|does not follow|out of turn|instead of|cannot be read|without|comes again|while/
 
-/** It looks for a leader with what is on its disk, neither more nor less. */
-export function looksWithItsDisk({ sid, memory, position, disk }: SmallServer): void {
+/** A server votes with exactly the state that is on its disk. */
+export function checkVoteMatchesDisk({ sid, memory, position, disk }: SmallServer): void {
   const same = memory.length === disk.history.length && startsWith(memory, disk.history)
   demand(
     same,
@@ -37,8 +37,8 @@ export function looksWithItsDisk({ sid, memory, position, disk }: SmallServer): 
   )
 }
 
-/** Its log has no holes. `zxid` is about to be logged. */
-export function logsInOrder({ sid, disk }: SmallServer, zxid: Zxid): void {
+/** The log has no gaps. `zxid` is about to be logged. */
+export function checkLogOrder({ sid, disk }: SmallServer, zxid: Zxid): void {
   const last = disk.history.at(-1)
   const follows =
     last === undefined ||
@@ -51,8 +51,15 @@ export function logsInOrder({ sid, disk }: SmallServer, zxid: Zxid): void {
   )
 }
 
-/** Its epochs rise, and it is in none that it has not accepted. `epoch` is about to be written. */
-export function raisesItsEpochs({ sid, disk }: SmallServer, file: EpochFile, epoch: Epoch): void {
+/**
+ * Epochs only increase, and currentEpoch never exceeds acceptedEpoch. `epoch` is about to be
+ * written.
+ */
+export function checkEpochsIncrease(
+  { sid, disk }: SmallServer,
+  file: EpochFile,
+  epoch: Epoch,
+): void {
   demand(epoch >= disk[file], 'epoch order', `s${sid} writes ${file} ${epoch} over ${disk[file]}`)
   demand(
     file === 'acceptedEpoch' || epoch <= disk.acceptedEpoch,
@@ -61,8 +68,8 @@ export function raisesItsEpochs({ sid, disk }: SmallServer, file: EpochFile, epo
   )
 }
 
-/** A leader serves no epoch that its disk does not have. */
-export function servesItsEpoch({ sid, disk }: SmallServer, epoch: Epoch): void {
+/** A leader serves only after its epoch is on its disk. */
+export function checkEpochIsDurable({ sid, disk }: SmallServer, epoch: Epoch): void {
   demand(
     disk.currentEpoch === epoch,
     'epoch order',
@@ -70,8 +77,8 @@ export function servesItsEpoch({ sid, disk }: SmallServer, epoch: Epoch): void {
   )
 }
 
-/** What it promises to its leader is on its disk before the packet goes. */
-export function hasWhatItPromises(
+/** A learner acknowledges only what is already on its disk. */
+export function checkAckIsDurable(
   { sid, disk, memory, serving, following }: SmallServer,
   { kind, zxid, data }: QuorumPacket,
 ): void {
@@ -91,8 +98,8 @@ export function hasWhatItPromises(
   }
 }
 
-/** It ends neither its role nor a connection for a `reason` that only a wrong stream of packets can give. */
-export function hearsNothingWrong({ sid }: SmallServer, ends: string, reason: string): void {
+/** A server never closes a role or a connection because of a protocol violation. */
+export function checkNoProtocolError({ sid }: SmallServer, ends: string, reason: string): void {
   demand(!BAD_STREAM.test(reason), 'stream', `s${sid} ${ends}: ${reason}`)
 }
 

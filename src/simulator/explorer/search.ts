@@ -1,30 +1,32 @@
-/** Breadth-first search through everything that can happen, so that the first breach found is one of the shortest. */
+/**
+ * A breadth-first search of all reachable states, so the first violation found is a shortest one.
+ */
 
-/** A world that can be searched: what may happen in a state, and what comes of it. States are values; a step makes a new one. */
+/** A state space: the moves of each state, and their results. States are immutable. */
 export interface Model<State, Move> {
   readonly initial: State
-  /** What may happen next; always the same, in the same order, for the same state. */
+  /** The possible moves, always in the same order for the same state. */
   moves(state: State): readonly Move[]
-  /** The state after a move, and whether it breaks a promise. */
+  /** Applies a move, and checks the invariants. */
   take(state: State, move: Move): Taken<State>
-  /** Equal for states from which the same can happen, and for no others. */
+  /** Two states have the same key if and only if they are equivalent. */
   keyOf(state: State): string
-  /** One line on a move, before it is taken. */
+  /** Describes a move in one line. `state` is the state before it. */
   tell(state: State, move: Move): string
 }
 
-/** A promise that is not kept. */
+/** A violated invariant. */
 export interface Breach {
-  /** The name of the promise. */
+  /** The invariant's name. */
   readonly promise: string
   readonly sentence: string
 }
 
-/** What comes of a move. */
+/** The result of a move. */
 export interface Taken<State> {
   readonly state: State
   readonly breach: Breach | null
-  /** Names of things that should happen sometimes. */
+  /** Coverage marks: names of things that should happen in some run. */
   readonly marks: readonly string[]
 }
 
@@ -34,19 +36,19 @@ export interface Explored {
   readonly states: number
   /** Moves taken. */
   readonly steps: number
-  /** The longest of the shortest ways from the beginning to a state. */
+  /** The greatest distance of any state from the initial state. */
   readonly depth: number
-  /** Nothing was left out: every state that can be reached was reached. */
+  /** True if every reachable state was visited. */
   readonly exhausted: boolean
   /** How many steps made each mark. */
   readonly marks: ReadonlyMap<string, number>
-  /** The first breach, and the way to it, a line each. */
+  /** The first violation, and the moves that lead to it. */
   readonly breach: (Breach & { readonly way: readonly string[] }) | null
 }
 
 /**
- * Searches until everything has been seen, a promise is broken, or `limit` states have been seen.
- * @param onLayer told after each layer: its depth, the states so far
+ * Searches until all states are visited, an invariant is violated, or `limit` states are visited.
+ * @param onLayer called after each layer, with its depth and the number of states so far
  */
 export function explore<State, Move>(
   model: Model<State, Move>,
@@ -55,7 +57,7 @@ export function explore<State, Move>(
 ): Explored {
   const seen = new Set([model.keyOf(model.initial)])
   const marks = new Map<string, number>()
-  const ways = new Ways()
+  const ways = new Predecessors()
   let layer: (readonly [State, number])[] = [[model.initial, 0]]
   let [steps, depth] = [0, 0]
   const summary = () => ({ states: seen.size, steps, depth, marks })
@@ -85,8 +87,8 @@ export function explore<State, Move>(
   return { ...summary(), exhausted: true, breach: null }
 }
 
-/** How each state was first reached: from which other, by which of its moves. The initial state has the number 0. */
-class Ways {
+/** For each state, its predecessor and the move from there. The initial state has number 0. */
+class Predecessors {
   private from = new Uint32Array(1024)
   private move = new Uint16Array(1024)
   private count = 1

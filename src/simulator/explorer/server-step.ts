@@ -1,7 +1,7 @@
 /**
- * One step of a server of the small world: the machine of its role gets an event, and what it wants is carried out as the peer
- * would. Time does not pass: what a timer would bring about is an input of its own. What the server promises for itself alone
- * (`own-promises.ts`) is checked on the way.
+ * One step of a server in the small world: the machine of its role gets an event, and its effects
+ * are carried out as the peer would do. Time does not pass, so a timeout is an input like any
+ * other. Each step checks the invariants of `local-invariants.ts`.
  */
 import {
   AssertionError,
@@ -28,14 +28,14 @@ import {
   stepLearner,
 } from '../../zab/index.ts'
 import type { EventOrEffect } from '../museum/patch.ts'
-import type { OpenMachine, RoleBug, RoleBugs } from '../museum/role-bug.ts'
+import type { MachineInternals, RoleBug, RoleBugs } from '../museum/role-bug.ts'
 import {
-  hasWhatItPromises,
-  hearsNothingWrong,
-  logsInOrder,
-  looksWithItsDisk,
-  raisesItsEpochs,
-  servesItsEpoch,
+  checkAckIsDurable,
+  checkEpochIsDurable,
+  checkEpochsIncrease,
+  checkLogOrder,
+  checkNoProtocolError,
+  checkVoteMatchesDisk,
   Violation,
 } from './local-invariants.ts'
 import {
@@ -49,12 +49,12 @@ import {
 } from './small-server.ts'
 import { copyState } from './state-key.ts'
 
-/** What is written: transactions are told apart by these very arrays. */
+/** The payloads of the writes. Transactions are compared by the identity of these arrays. */
 const WRITES = Array.from({ length: 16 }, (_, write) => utf8(`w${write}`))
 const NOW: Now = { elapsed: 0, wall: 0 }
 const LIMITS = { tickTime: 100, initLimit: 10, syncLimit: 5 }
 
-/** What becomes of a server by this input; `before` is not touched. `bugs` are of the museum. */
+/** Applies an input to a copy of `before`. `bugs` come from the museum. */
 export function stepServer(
   before: SmallServer,
   input: Input,
@@ -86,7 +86,7 @@ class ServerStep {
   readonly marks: string[] = []
   private readonly configuration: EnsembleConfiguration
   private readonly bugs: RoleBugs
-  /** What a bug has the machine told when it has come to rest. */
+  /** Events that a planted bug delivers after the current step. */
   private afterwards: EventOrEffect[] = []
 
   constructor(server: SmallServer, configuration: EnsembleConfiguration, bugs: RoleBugs) {
@@ -148,7 +148,7 @@ class ServerStep {
     for (const txn of history.slice(inSnapshot)) server.committedLog.add(txn)
   }
 
-  /** The power is gone: so is everything but what the disk has done. */
+  /** A power cut loses everything except the finished disk operations. */
   private crash(): void {
     const { sid, disk } = this.server
     Object.assign(this.server, { ...newServer(sid), disk })
@@ -197,7 +197,7 @@ class ServerStep {
     } as EventOrEffect)
   }
 
-  /** Its time is up: no quorum has come in time, or none is left. */
+  /** The role times out: it did not get a quorum, or has lost it. */
   private giveUp(): void {
     if (this.server.leading?.zabState !== 'BROADCAST')
       return this.step({ kind: 'timeout', timer: 'initLimit' })
@@ -213,7 +213,7 @@ class ServerStep {
     }
   }
 
-  /** When a role is over and the disk is still, the server looks for a leader: with what is on its disk, neither more nor less. */
+  /** When a role has ended and the disk is idle, the server looks for a leader again. */
   private rest(): void {
     const { server } = this
     const { left } = server
@@ -222,7 +222,7 @@ class ServerStep {
     server.role = 'LOOKING'
     if (left.reload) this.reload()
     else for (const txn of left.logged) this.apply(txn)
-    looksWithItsDisk(server)
+    checkVoteMatchesDisk(server)
   }
 
   private endRole({ logged = [], reload = false, reason = '' }: EventOrEffect): void {
@@ -239,7 +239,7 @@ class ServerStep {
     if (following !== null) this.outputs.push({ kind: 'close', connection: TO_LEADER })
     for (const connection of leading?.learners.keys() ?? [])
       this.outputs.push({ kind: 'close', connection })
-    hearsNothingWrong(server, 'ends its role', reason)
+    checkNoProtocolError(server, 'ends its role', reason)
   }
 
   // The disk.
@@ -248,7 +248,7 @@ class ServerStep {
     const [txn, ...rest] = this.server.unflushed
     if (txn === undefined) return
     const { disk } = this.server
-    logsInOrder(this.server, txn.zxid)
+    checkLogOrder(this.server, txn.zxid)
     this.server.unflushed = rest
     disk.history = [...disk.history, txn]
     disk.position = txn.zxid
@@ -290,7 +290,7 @@ class ServerStep {
   }
 
   private writeEpoch(file: EpochFile, epoch: Epoch): void {
-    raisesItsEpochs(this.server, file, epoch)
+    checkEpochsIncrease(this.server, file, epoch)
     this.server.disk[file] = epoch
     if (file === 'currentEpoch' && this.server.leading !== null)
       this.outputs.push({ kind: 'established', epoch })
@@ -349,7 +349,7 @@ class ServerStep {
     const { server, bugs } = this
     const bug: RoleBug | undefined = server.leading === null ? bugs.learner : bugs.leader
     const machine = (server.leading ?? server.following) as
-      | (LeaderState & LearnerState & OpenMachine)
+      | (LeaderState & LearnerState & MachineInternals)
       | null
     if (machine === null) return
     for (const told of bug?.events?.(machine, event) ?? [event]) {
@@ -371,7 +371,7 @@ class ServerStep {
     switch (effect.kind) {
       case 'send': {
         const connection = 'connection' in effect ? effect.connection : TO_LEADER
-        if (connection === TO_LEADER) hasWhatItPromises(server, effect.packet)
+        if (connection === TO_LEADER) checkAckIsDurable(server, effect.packet)
         this.outputs.push({ kind: 'send', connection, item: effect.packet })
         return
       }
@@ -388,7 +388,7 @@ class ServerStep {
         return this.step({ kind: 'snapshotSent', connection: effect.connection })
       case 'closeLearner':
         this.outputs.push({ kind: 'close', connection: effect.connection })
-        return hearsNothingWrong(server, "closes a learner's connection", effect.reason)
+        return checkNoProtocolError(server, "closes a learner's connection", effect.reason)
       case 'writeEpoch':
         server.tasks = [...server.tasks, { kind: effect.file, epoch: effect.epoch }]
         return
@@ -431,8 +431,8 @@ class ServerStep {
     server.serving = true
     if (server.leading !== null) {
       server.position = makeZxid(epoch, 0n)
-      servesItsEpoch(server, epoch)
-      this.outputs.push({ kind: 'reigns', epoch, history: server.memory })
+      checkEpochIsDurable(server, epoch)
+      this.outputs.push({ kind: 'leads', epoch, history: server.memory })
     } else {
       for (const [place, txn] of server.memory.entries())
         this.outputs.push({ kind: 'delivered', txn, place })

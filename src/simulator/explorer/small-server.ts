@@ -1,6 +1,7 @@
 /**
- * One server of the small world: its role's machine, and the little around it that the peer would be. The disk is a list of
- * transactions with two epochs; what is asked of it is done one by one, when the explorer chooses.
+ * One server of the small world: the machine of its role, and a minimal stand-in for the peer. The
+ * disk holds a list of transactions and two epochs. It finishes one operation at a time, whenever
+ * the explorer chooses.
  */
 import type { Epoch, Sid, Zxid } from '../../kernel/index.ts'
 import type { QuorumPacket } from '../../wire/index.ts'
@@ -13,7 +14,7 @@ import {
 } from '../../zab/index.ts'
 import type { Breach } from './search.ts'
 
-/** What a disk was asked to do and has not done yet. */
+/** A pending disk operation. */
 type DiskTask =
   | { readonly kind: EpochFile; readonly epoch: Epoch }
   | {
@@ -31,30 +32,30 @@ type DiskTask =
 
 export interface SmallServer {
   readonly sid: Sid
-  /** `ENDING`: a role is over, and what was asked of the disk is still being done. */
+  /** In `ENDING`, the role is over but its disk operations are still pending. */
   role: 'DOWN' | 'LOOKING' | 'LEADING' | 'FOLLOWING' | 'ENDING'
   disk: {
     acceptedEpoch: Epoch
     currentEpoch: Epoch
     history: readonly EncodedTxn[]
     position: Zxid
-    /** So many of the history are in a snapshot, and no longer in the log. */
+    /** This many transactions of the history are in a snapshot, and no longer in the log. */
     inSnapshot: number
   }
   unflushed: readonly EncodedTxn[]
   tasks: readonly DiskTask[]
-  /** The database: what has been applied, in order; and where it stands. */
+  /** The database: the applied transactions in order, and the zxid that it has reached. */
   memory: readonly EncodedTxn[]
   position: Zxid
   readonly committedLog: CommittedLog
   leading: LeaderState | null
   following: LearnerState | null
-  /** What the role that has ended left to do. */
+  /** The cleanup that the ended role has left. */
   left: { readonly logged: readonly EncodedTxn[]; readonly reload: boolean } | null
   serving: boolean
 }
 
-/** What is on its way on a connection: a packet, or the database after SNAP. */
+/** An item in flight on a connection: a packet, or the database after SNAP. */
 export type Item =
   | QuorumPacket
   | { readonly kind: 'database'; readonly history: readonly EncodedTxn[] }
@@ -78,7 +79,7 @@ export type Input =
   /** `connection`: of a leader to its learner; -1: of a learner to its leader. */
   | { readonly kind: 'item'; readonly connection: number; readonly item: Item }
 
-/** What a step says to the rest of the world, and what others may have an opinion on. */
+/** The outputs of a step: what it sends, and the facts that the global invariants check. */
 export type Output =
   | { readonly kind: 'send'; readonly connection: number; readonly item: Item }
   | { readonly kind: 'close'; readonly connection: number }
@@ -89,7 +90,7 @@ export type Output =
   /** A leader has written its currentEpoch. */
   | { readonly kind: 'established'; readonly epoch: Epoch }
   /** A leader begins to serve with this history. */
-  | { readonly kind: 'reigns'; readonly epoch: Epoch; readonly history: readonly EncodedTxn[] }
+  | { readonly kind: 'leads'; readonly epoch: Epoch; readonly history: readonly EncodedTxn[] }
   /** A transaction is no longer on the disk. */
   | { readonly kind: 'cut'; readonly txn: EncodedTxn }
 
@@ -100,7 +101,7 @@ export interface Stepped {
   readonly breach: Breach | null
 }
 
-/** committedLog holds so few transactions that learners fall behind it. */
+/** committedLog is this short so that learners fall behind it. */
 const COMMIT_LOG_COUNT = 1
 
 /** A learner's connection to its leader. */
@@ -127,7 +128,7 @@ export function newServer(sid: Sid): SmallServer {
   return { sid, role: 'DOWN', disk, committedLog: new CommittedLog(COMMIT_LOG_COUNT), ...nothing }
 }
 
-/** Whether two histories agree as far as the second goes. */
+/** Whether `prefix` is a prefix of `history`. */
 export function startsWith(history: readonly EncodedTxn[], prefix: readonly EncodedTxn[]): boolean {
   return (
     prefix.length <= history.length &&

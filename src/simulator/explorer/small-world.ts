@@ -1,4 +1,6 @@
-/** The small world: three servers of `small-server.ts`, the connections between them, and a budget of what may go wrong. */
+/**
+ * The small world: three servers (`small-server.ts`), their connections, and a budget of faults.
+ */
 import type { Sid } from '../../kernel/index.ts'
 import { configurationOf, type EnsembleConfiguration } from '../../quorum/index.ts'
 import type { EncodedTxn } from '../../zab/index.ts'
@@ -11,14 +13,14 @@ import {
   type SmallWorldMove,
   type SmallWorldState,
 } from './draft.ts'
-import { tellMove } from './format.ts'
+import { formatMove } from './format.ts'
 import { judge, NOTHING_YET } from './global-invariants.ts'
 import type { Breach, Model, Taken } from './search.ts'
 import { stepServer } from './server-step.ts'
 import { type Input, newServer, type Output, type SmallServer, TO_LEADER } from './small-server.ts'
 import { Catalogue } from './symmetry.ts'
 
-/** A step that was taken once, in numbers. */
+/** The cached result of a server's step, as interned numbers. */
 interface Remembered {
   readonly next: number
   readonly outputs: readonly Output[]
@@ -43,7 +45,7 @@ export class SmallWorld implements Model<SmallWorldState, SmallWorldMove> {
     this.initial = { servers, links: [], record: NOTHING_YET, left: bounds }
   }
 
-  /** Lets this world begin with an established epoch, led by s3, in which so many writes are committed everywhere. */
+  /** Starts from an established epoch, led by s3, with `writes` writes committed everywhere. */
   establish(writes: number): this {
     const { left } = this.initial
     let state: SmallWorldState = {
@@ -120,14 +122,14 @@ export class SmallWorld implements Model<SmallWorldState, SmallWorldMove> {
   }
 
   tell(state: SmallWorldState, move: SmallWorldMove): string {
-    return tellMove(
+    return formatMove(
       move,
       (server) => this.server(state, server),
       (item) => this.catalogue.item(item),
     )
   }
 
-  /** How many states of one server there were. */
+  /** The number of distinct states of a single server. */
   get serverStates(): number {
     return this.catalogue.size
   }
@@ -198,13 +200,13 @@ export class SmallWorld implements Model<SmallWorldState, SmallWorldMove> {
     const isOnQuorum = (txn: EncodedTxn) =>
       2 * draft.servers.filter((number) => has(this.catalogue.server(number), txn)).length >
       SIDS.length
-    if (output.kind === 'reigns') draft.marks.push(...this.inheritance(draft, output.history))
+    if (output.kind === 'leads') draft.marks.push(...this.inheritance(draft, output.history))
     const judged = judge(draft.record, { output, sid: SIDS[server] as Sid, isOnQuorum })
     if ('promise' in judged) draft.breach = judged
     else if (judged !== draft.record) draft.record = this.catalogue.record(judged)
   }
 
-  /** What becomes of proposals whose leader is gone. */
+  /** Coverage marks for the fate of a replaced leader's proposals. */
   private inheritance({ record, servers }: Draft, history: readonly EncodedTxn[]): string[] {
     const marks: string[] = []
     if (history.length > record.committed.length)
@@ -256,7 +258,7 @@ export class SmallWorld implements Model<SmallWorldState, SmallWorldMove> {
   }
 }
 
-/** Neither chance nor bad luck. */
+/** Whether a move is part of a run without faults. */
 function isCalm(move: SmallWorldMove): boolean {
   return (
     move.kind === 'deliver' ||

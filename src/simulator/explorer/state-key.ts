@@ -1,14 +1,16 @@
-/** What an explorer does to the state of a machine: copy it, and write it down so that equal states have equal texts. */
+/** Copies the state of a machine, and serializes it so that equal states have equal keys. */
 import { hexOf, type Sid } from '../../kernel/index.ts'
 
-/** How servers and connections are called in a text. A text that swaps two servers everywhere tells of a symmetric state. */
+/**
+ * The names of servers and connections in a key. Swapping two names gives a symmetric state's key.
+ */
 export interface Naming {
   sid(sid: Sid): string
   /** The name of a connection at the leader. */
   connection(connection: number): string
 }
 
-/** Never changed once it is made, so copies may share it. */
+/** Immutable fields, which copies may share. */
 const SHARED: ReadonlySet<string> = new Set([
   'configuration',
   'configurationData',
@@ -17,8 +19,8 @@ const SHARED: ReadonlySet<string> = new Set([
 ])
 
 /**
- * What does not decide what a machine does next, here where no time passes: settings are the same for all, and the clocks of
- * a leader count silence.
+ * Fields that cannot affect the next step in a world without time: the settings, which are the same
+ * everywhere, and the leader's clocks.
  */
 const LEFT_OUT: ReadonlySet<string> = new Set([
   'settings',
@@ -27,7 +29,7 @@ const LEFT_OUT: ReadonlySet<string> = new Set([
   'syncLimitCheck',
 ])
 
-/** A copy that shares nothing which may change: class instances keep their class, and what was one object twice is one object again. */
+/** A deep copy of everything mutable. It preserves classes and shared references. */
 export function copyState<T>(value: T, copies = new Map<object, unknown>()): T {
   if (typeof value !== 'object' || value === null) return value
   const known = copies.get(value)
@@ -44,7 +46,7 @@ export function copyState<T>(value: T, copies = new Map<object, unknown>()): T {
   return copy as T
 }
 
-/** The state as text: the same for states that differ only in the order of a set, or in where a queue keeps its head. */
+/** Serializes a state, ignoring the order of sets and the internal offset of queues. */
 export function textOf(value: unknown, naming: Naming, key = ''): string {
   if (typeof value === 'bigint')
     return key === 'leader' || key === 'sid' || key === 'acks'
@@ -57,8 +59,10 @@ export function textOf(value: unknown, naming: Naming, key = ''): string {
   if (typeof value !== 'object' || value === null)
     return typeof value === 'function' ? '' : String(value)
   if (value instanceof Uint8Array) return hexOf(value)
-  if (value instanceof Map)
-    return `{${[...value].map(([name, item]) => `${naming.connection(name)}${textOf(item, naming)}`).sort(byText)}}`
+  if (value instanceof Map) {
+    const entries = [...value].map(([name, item]) => naming.connection(name) + textOf(item, naming))
+    return `{${entries.sort(byText)}}`
+  }
   if (value instanceof Set)
     return `{${[...value].map((item) => textOf(item, naming, key)).sort(byText)}}`
   if (Array.isArray(value)) return `[${value.map((item) => textOf(item, naming, key))}]`

@@ -1,7 +1,7 @@
 /**
- * Everything of the small world by number, and the keys of its states. Three servers that differ only in their names are the same
- * three servers, so a key is the least of those that the six ways to name them give. This is sound, since nothing in the world
- * looks at a name: any server may be elected, and quorums are counted.
+ * Interns the parts of the small world, and computes the keys of its states. The key of a state is
+ * the smallest of the six keys that permuting the servers' names gives. This symmetry reduction is
+ * sound because nothing depends on a name: any server may be elected, and quorums are counted.
  */
 
 import { connectionParts, type Link, type SmallWorldState } from './draft.ts'
@@ -10,7 +10,7 @@ import { Interned } from './interned.ts'
 import type { Item, SmallServer } from './small-server.ts'
 import { type Naming, textOf } from './state-key.ts'
 
-/** Every way to call three servers by each other's names. */
+/** All permutations of three servers. */
 const PERMUTATIONS: readonly (readonly number[])[] = [
   [0, 1, 2],
   [0, 2, 1],
@@ -26,15 +26,15 @@ export class Catalogue {
   private readonly servers = new Interned<SmallServer>()
   private readonly items = new Interned<Item>()
   private readonly records = new Interned<PublicRecord>()
-  /** Texts under a naming: what keys are made of. */
+  /** The serialized parts of which keys are made. */
   private readonly texts = new Interned<null>()
-  /** The texts of each server under each naming, and so on. */
+  /** Caches of the serialized parts, for each permutation. */
   private readonly serverTexts: number[] = []
   private readonly itemTexts: number[] = []
   private readonly recordTexts = new Map<PublicRecord, readonly number[]>()
   private readonly itemNumbers = new Map<Item, number>()
 
-  /** How many states of single servers there are. */
+  /** The number of distinct states of a single server. */
   get size(): number {
     return this.servers.size
   }
@@ -60,7 +60,7 @@ export class Catalogue {
     return number
   }
 
-  /** The one object among equal records. */
+  /** Returns the canonical instance of this record. */
   record(record: PublicRecord): PublicRecord {
     return this.records.at(this.records.numberOf(textOf(record, PLAIN), record))
   }
@@ -129,7 +129,7 @@ export class Catalogue {
     const place = number * NAMINGS.length + naming
     let text = this.serverTexts[place]
     if (text === undefined) {
-      // Whose state it is, its place in the key says.
+      // The position in the key already says which server this is.
       const { sid: _, ...server } = this.servers.at(number)
       text = this.numberOfText(server, naming)
       this.serverTexts[place] = text
@@ -146,7 +146,7 @@ export class Catalogue {
     return texts[naming] as number
   }
 
-  /** FOLLOWERINFO names its sender, which its connection does as well. */
+  /** The sender in FOLLOWERINFO is left out, because the connection already identifies it. */
   private itemText(number: number): number {
     let text = this.itemTexts[number]
     if (text === undefined) {
@@ -172,7 +172,7 @@ function namingOf(names: readonly number[]): Naming {
   }
 }
 
-/** Where a connection stands in a key. */
+/** The position of a connection in a key. */
 function placeOf({ learner, leader, rank }: Link, names: readonly number[]): number {
   return (names[learner] as number) * 64 + (names[leader] as number) * 16 + rank
 }

@@ -1,4 +1,7 @@
-/** Faults that come from the other end of a connection: a client that asks for much and reads nothing, and a proposal that no server knows. */
+/**
+ * Faults that arrive over a connection: a client that sends many requests and reads no reply, and a
+ * proposal of an unknown type.
+ */
 import { bytesWritten, encode } from '../../jute/index.ts'
 import {
   ConnectRequest,
@@ -17,7 +20,10 @@ import type { HostEffect, HostEvent } from '../world/boundary.ts'
 /** No version of ZooKeeper has a transaction of this type. */
 const UNKNOWN_TYPE = 77
 
-/** Starts a client that asks a server `reads` times for the first planted znode, and reads no answer. Returns how to end the client. */
+/**
+ * Starts a client that sends `reads` reads of the first preloaded znode, and reads no reply.
+ * Returns a function that stops the client.
+ */
 export function flood({ world }: Ensemble, { address }: Member, reads: number): () => void {
   const name = `flood-${world.now}`
   const connection = -1
@@ -37,7 +43,10 @@ export function flood({ world }: Ensemble, { address }: Member, reads: number): 
   return () => world.crash(name, 'kill')
 }
 
-/** The leader's followers get a proposal of an unknown type, as if it came from a later version of ZooKeeper. */
+/**
+ * The leader's followers get a proposal of an unknown type, as if it came from a later version of
+ * ZooKeeper.
+ */
 export function proposeUnknown(ensemble: Ensemble): void {
   const leader = ensemble.leader()
   if (leader === null) return

@@ -1,14 +1,15 @@
 /**
- * Faults that concern one server and must disturb nobody else: a follower is gone for a while and comes back, a disk is busy with
- * something that is not the log. In a run with no others the leader stays and requests go on (checker `steadiness`).
+ * Benign faults affect one server and must not disturb the others: a follower is down for a while,
+ * or a disk is busy with something other than the log. In a run with only such faults, the leader
+ * stays and requests are answered promptly (checker `steadiness`).
  */
 import type { Millis, Prng } from '../../kernel/index.ts'
 import type { Fault } from './fault.ts'
 
-/** The victim that is any server but the leader; only when all servers serve, so that a quorum is left. */
+/** Picks any server except the leader, and only while all servers serve, so a quorum remains. */
 export const FOLLOWER = 'follower'
 
-/** Followers come and go and need everything, in an ensemble where everything takes its time. */
+/** Followers restart and need a full snapshot, in an ensemble in which work takes time. */
 export const JOINING = {
   faults: { kinds: [], interval: 4000, gentle: true },
   effort: { perEffect: 0.02, perKilobyte: 1 },
@@ -23,28 +24,27 @@ export const EXPIRING = {
   planted: { znodes: 0, size: 0, sessions: 4000, ephemerals: 1, sessionTimeout: 6000 },
 } as const
 
-/** Snapshots are due all the time, and the disks take long over them. */
+/** Snapshots are taken all the time, and the disks write them slowly. */
 export const SNAPSHOTTING = {
   faults: { kinds: [], interval: 1500, gentle: true },
   settings: { commitLogCount: 2, snapshotSizeFactor: 0, snapCount: 8 },
 } as const
 
-/** Clients ask for a large znode hundreds of times and read nothing, and each answer takes its time. */
+/** Clients request a large znode hundreds of times, and read no reply. */
 export const FLOODED = {
   faults: { kinds: ['flood'], interval: 6000 },
   effort: { perEffect: 0.02, perKilobyte: 0.08 },
   planted: { znodes: 1, size: 100_000, sessions: 0, ephemerals: 0, sessionTimeout: 6000 },
 } as const
 
-/** Whether a fault must disturb nobody but its victim. */
 export function isBenign(fault: Fault): boolean {
   if (fault.kind === 'flood') return true
   if (fault.kind === 'hang') return fault.work === 'snapshot' || fault.work === 'reading'
   return (fault.kind === 'crash' || fault.kind === 'stop') && fault.server === FOLLOWER
 }
 
-/** Draws gentle faults for a run of this length. */
-export function drawGentle(
+/** Draws benign faults for a run of this length. */
+export function drawBenign(
   duration: Millis,
   interval: Millis,
   names: readonly string[],

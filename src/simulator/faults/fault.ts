@@ -1,26 +1,28 @@
 /**
- * What may go wrong, as plain data: a schedule of faults is drawn before the run, can be printed, and made smaller by leaving
- * out entries. Every fault begins, lasts, and ends by itself.
+ * Faults as plain data. A schedule of faults is drawn before the run, so it can be printed, and
+ * shrunk by leaving out entries. Every fault has a start and a duration.
  */
 import type { Millis } from '../../kernel/index.ts'
 import type { Lane } from '../../storage/index.ts'
 import type { MemberRole } from '../workload/reconfig-client.ts'
 import type { Outage, TrailingGarbage } from '../world/disk.ts'
 
-/** A server by its name, or `leader`: whoever leads when the fault begins; or `follower`: any other one that serves. */
+/**
+ * A server's name; or `leader`, the leader when the fault begins; or `follower`, any other serving
+ * server.
+ */
 export type Victim = string
 
 interface Span {
-  /** When it begins, and how long it lasts; what is over at once has no use for the second. */
+  /** The start and the duration. Instantaneous faults ignore the duration. */
   readonly at: Millis
   readonly lasts: Millis
 }
 
-/** One thing that goes wrong, from when to when. */
 export type Fault = Span &
   (
     | { readonly kind: 'crash'; readonly server: Victim; readonly outage: Outage }
-    /** Crash in the middle of working on the disk: after so many more operations. */
+    /** A crash after this many more disk operations. */
     | {
         readonly kind: 'crashAtDisk'
         readonly server: Victim
@@ -29,7 +31,10 @@ export type Fault = Span &
       }
     /** All servers at once. */
     | { readonly kind: 'blackout'; readonly outage: Outage }
-    /** These servers are cut off from the other servers; `clients`: from the clients too. `breaks`: connections break, instead of stalling. */
+    /**
+     * These servers are cut off from the other servers; `clients`: from the clients too. `breaks`:
+     * connections break, instead of stalling.
+     */
     | {
         readonly kind: 'partition'
         readonly servers: readonly Victim[]
@@ -46,19 +51,23 @@ export type Fault = Span &
         readonly factor: number
       }
     | { readonly kind: 'slowDisk'; readonly server: Victim; readonly factor: number }
-    /** One operation fails, or all that need room do. */
+    /** One operation fails (`diskError`), or every operation that needs space fails. */
     | { readonly kind: 'diskError'; readonly server: Victim }
     | { readonly kind: 'diskFull'; readonly server: Victim }
-    /** A power cut leaves more behind than was written: it stands after the last record of the last log file. */
+    /** A power cut leaves garbage after the last record of the newest log file. */
     | { readonly kind: 'corruptTail'; readonly server: Victim; readonly remains: TrailingGarbage }
     | { readonly kind: 'pause'; readonly server: Victim }
-    /** One kind of work of a disk hangs, and the others go on. */
+    /** One lane of a disk hangs, and the others continue. */
     | { readonly kind: 'hang'; readonly server: Victim; readonly work: Lane }
-    /** SIGTERM, to a process that does not get to it for `held` ms: what comes meanwhile is one turn. */
+    /**
+     * SIGTERM reaches a process that is paused for `held` ms. The process then handles all pending
+     * events in one turn.
+     */
     | { readonly kind: 'stop'; readonly server: Victim; readonly held: Millis }
     /**
-     * An administrator gives this server, and `others` with it, another part in the ensemble, or takes them out. As soon as it has asked
-     * for that, `cutOff` are cut off from the other servers for as long as the fault lasts.
+     * An administrator changes the role of this server and of `others`, or removes them. From the
+     * moment of that request, the servers in `cutOff` are partitioned from the rest until the fault
+     * ends.
      */
     | {
         readonly kind: 'reconfig'
@@ -67,15 +76,14 @@ export type Fault = Span &
         readonly cutOff?: readonly Victim[]
         readonly part: MemberRole
       }
-    /** A client sends this many reads at once, and takes no answer. */
+    /** A client sends this many reads at once, and reads no reply. */
     | { readonly kind: 'flood'; readonly server: Victim; readonly reads: number }
     /** The followers get a proposal of a type that they do not know. */
     | { readonly kind: 'unknownProposal' }
-    /** Somebody sets a server's time of day. */
+    /** A server's wall clock is set forward or back. */
     | { readonly kind: 'stepWall'; readonly server: Victim; readonly by: Millis }
   )
 
-/** The name of a kind of fault. */
 export type FaultKind = Fault['kind']
 
 /** The kinds of fault that every world may have. */
@@ -95,13 +103,13 @@ export const FAULT_KINDS: readonly FaultKind[] = [
   'stepWall',
 ]
 
-/** Those of the worse worlds. */
+/** The additional kinds of the worse worlds (`--worse`). */
 export const WORSE_FAULT_KINDS: readonly FaultKind[] = ['hang', 'stop']
 
-/** Those of an ensemble whose members change: no fault, but a good moment for one. */
+/** A reconfiguration is not a fault, but it is scheduled like one. */
 export const ADMINISTRATION_KINDS: readonly FaultKind[] = ['reconfig']
 
-/** All the kinds that an ordinary world has only if they are asked for by name. */
+/** The kinds that an ordinary world has only if they are requested by name. */
 export const EXTRA_FAULT_KINDS: readonly FaultKind[] = [
   ...WORSE_FAULT_KINDS,
   ...ADMINISTRATION_KINDS,
@@ -111,16 +119,16 @@ export const EXTRA_FAULT_KINDS: readonly FaultKind[] = [
 
 /** How often faults happen, and which. */
 export interface FaultOptions {
-  /** What may happen; none: nothing does. */
+  /** The kinds to draw from. If it is empty, there are no faults. */
   readonly kinds: readonly FaultKind[]
   /** Milliseconds between two faults, on average. */
   readonly interval: Millis
-  /** Only such as must disturb nobody but their victim; `kinds` then means nothing. */
+  /** Draws only benign faults, and ignores `kinds`. */
   readonly gentle?: boolean
 }
 
-/** One line on a fault. */
-export function tellFault(fault: Fault): string {
+/** Describes a fault in one line. */
+export function formatFault(fault: Fault): string {
   const { kind, at, lasts, ...rest } = fault
   const details = Object.entries(rest)
     .map(

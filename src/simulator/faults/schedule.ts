@@ -1,19 +1,22 @@
-/** Draws what goes wrong from the seed, and lets it go wrong. */
+/** Draws a schedule of faults from the seed, and injects them. */
 import type { Millis, Prng } from '../../kernel/index.ts'
 import type { Ensemble, Member } from '../ensemble.ts'
 import type { Outage } from '../world/disk.ts'
 import { flood, proposeUnknown } from './bad-input.ts'
-import { drawGentle, FOLLOWER } from './benign.ts'
+import { drawBenign, FOLLOWER } from './benign.ts'
 import type { Fault, FaultKind, Victim } from './fault.ts'
 
 const LEADER = 'leader'
 
-/** Draws the faults of a run, in the order of time. The first comes after the first election has had time to end. */
+/**
+ * Draws the faults of a run, in the order of time. The first comes after the first election has had
+ * time to end.
+ */
 export function drawFaults({ options, members, faultRandom: random }: Ensemble): Fault[] {
   const { kinds, interval, gentle = false } = options.faults
   const faults: Fault[] = []
   const names = members.map(({ name }) => name)
-  if (gentle) return drawGentle(options.duration, interval, names, random)
+  if (gentle) return drawBenign(options.duration, interval, names, random)
   if (kinds.length === 0) return faults
   const others = [...names, ...Array.from({ length: options.clients }, (_, i) => `c${i + 1}`)]
   for (
@@ -22,13 +25,19 @@ export function drawFaults({ options, members, faultRandom: random }: Ensemble):
     at += 1 + Math.floor(2 * interval * random.float())
   ) {
     const fault = draw(random.pick(kinds), at, names, others, random)
-    faults.push(fault, ...(fault.kind === 'hang' ? company(fault, random) : []))
+    faults.push(fault, ...(fault.kind === 'hang' ? correlatedFaults(fault, random) : []))
   }
   return faults
 }
 
-/** Misfortunes come together: a machine whose disk hangs is often cut off as well, and comes back before it is well. */
-function company({ at, lasts, server }: Extract<Fault, { kind: 'hang' }>, random: Prng): Fault[] {
+/**
+ * Real faults are correlated: a machine whose disk hangs is often partitioned too, and rejoins
+ * before the disk has recovered.
+ */
+function correlatedFaults(
+  { at, lasts, server }: Extract<Fault, { kind: 'hang' }>,
+  random: Prng,
+): Fault[] {
   if (random.below(2) === 0) return []
   const span = { at: at + random.below(Math.ceil(lasts / 3)), lasts: 2500 + random.below(3000) }
   return [
@@ -44,8 +53,9 @@ function company({ at, lasts, server }: Extract<Fault, { kind: 'hang' }>, random
 }
 
 /**
- * A majority before a change of one server always meets one after it, so some changes are larger: only these need the rule of two
- * quorums. And some servers do not hear of the change for long enough to elect a leader of their own.
+ * If one server changes, an old and a new majority always overlap. So some changes are larger: only
+ * those need the rule of two quorums. Some servers are also partitioned for long enough to elect
+ * their own leader under the old configuration.
  */
 function drawChange(at: Millis, names: readonly string[], server: Victim, random: Prng): Fault {
   const others = Array.from({ length: random.below(3) }, () => random.pick(names))
@@ -59,7 +69,7 @@ function drawChange(at: Millis, names: readonly string[], server: Victim, random
   }
 }
 
-/** Plans that the faults begin and end in the ensemble's world. */
+/** Schedules the start and the end of each fault. */
 export function planFaults(ensemble: Ensemble, faults: readonly Fault[]): void {
   const { world } = ensemble
   for (const fault of faults) {
@@ -73,11 +83,12 @@ export function planFaults(ensemble: Ensemble, faults: readonly Fault[]): void {
 /** How long an administrator takes to see that a server has gone. */
 const NOTICED_AFTER: Millis = 1000
 
-/** Ends everything that is wrong: ways free, disks well, processes running. And the members stay as they are. */
+/** Ends all faults: heals the links and disks, restarts the processes, and stops reconfiguring. */
 export function heal(ensemble: Ensemble): void {
   const { world, members } = ensemble
   ensemble.dismissAdministrator()
-  // A process of before may have the failure still in its inbox, or be on its slow way to the damage. Those of afterwards may not end.
+  // A process that is running now may still exit because of an earlier fault, which it has not
+  // noticed yet. A process that starts from now on must not exit.
   const ofBefore = new Set(members.map(({ name }) => name).filter((name) => world.isUp(name)))
   world.onEnding = ({ host }) => {
     if (ofBefore.delete(host))
@@ -92,7 +103,7 @@ export function heal(ensemble: Ensemble): void {
   }
 }
 
-/** A server that refuses what it finds on its disk waits for its administrator, who cuts off what nobody has written. */
+/** If a server refuses to start on a corrupt log, its administrator truncates the garbage. */
 function startRepaired({ world }: Ensemble, server: string): void {
   if (!world.isUp(server)) world.diskOf(server).repairTail()
   world.start(server)
@@ -170,7 +181,7 @@ function draw(
   }
 }
 
-/** Lets a fault begin. Returns how to end it, null when there is nothing to end. */
+/** Injects a fault. Returns a function that ends it, or null if there is nothing to end. */
 function begin(ensemble: Ensemble, fault: Fault): (() => void) | null {
   const { world } = ensemble
   const server = 'server' in fault ? resolve(ensemble, fault.server) : ''
@@ -295,7 +306,10 @@ function partition(
   }
 }
 
-/** The victim's name; without a leader the first server has to do. Null: no follower can be spared now. */
+/**
+ * Resolves a victim to a name; without a leader, `leader` is the first server. Returns null if no
+ * follower can be spared now.
+ */
 function resolve(ensemble: Ensemble, victim: Victim): string | null {
   if (victim === FOLLOWER)
     return ensemble.isWhole()

@@ -37,7 +37,7 @@ export const broadcastExhibits: readonly Exhibit[] = [
     checkers: [...DIVERGED, 'client-order'],
     bugs: {
       learner: {
-        // What was served already is not committed again when its COMMIT comes.
+        // A transaction that was applied early is not applied again when its COMMIT arrives.
         events(machine, event) {
           if (machine['stage'] !== 'SERVING' || event.packet?.kind !== 'COMMIT') return [event]
           const next = (machine['pendingTxns'] as { peek(): EncodedTxn | undefined }).peek()
@@ -82,8 +82,7 @@ export const broadcastExhibits: readonly Exhibit[] = [
   },
   {
     name: 'learner-ahead-accepted',
-    story:
-      'The leader does not check whether a follower has the longer history; and in the election it did not ask either.',
+    story: 'Neither the election nor discovery checks whether a follower has a longer history.',
     ticket: null,
     checkers: [...DIVERGED, 'epochs'],
     bugs: {
@@ -98,15 +97,14 @@ export const broadcastExhibits: readonly Exhibit[] = [
   },
   {
     name: 'vote-by-sid-alone',
-    story:
-      'Votes carry no history: the highest id wins, and a quorum that knows more turns away for ever.',
+    story: 'Votes ignore the zxid, so the highest id keeps winning and its followers reject it.',
     ticket: null,
     checkers: [...DIVERGED],
     patch: voteBySidAlone,
   },
   {
     name: 'settled-server-is-silent',
-    story: 'A server that has found its leader does not answer those who are still looking.',
+    story: 'A server that has found its leader does not answer servers that are still looking.',
     ticket: null,
     checkers: ['liveness'],
     patch(peer) {
@@ -123,7 +121,7 @@ export const broadcastExhibits: readonly Exhibit[] = [
   },
   {
     name: 'vote-not-sent-again',
-    story: 'A server that adopts a better vote tells nobody.',
+    story: 'A server that adopts a better vote does not send it to the others.',
     ticket: null,
     checkers: ['liveness'],
     patch(peer) {
@@ -142,7 +140,7 @@ export const broadcastExhibits: readonly Exhibit[] = [
   },
   {
     name: 'leader-without-followers',
-    story: 'The leader does not count who still follows it, and leads on alone for ever.',
+    story: 'The leader does not count its followers, and never steps down.',
     ticket: null,
     checkers: ['liveness', 'synced-reads'],
     bugs: {
@@ -164,8 +162,7 @@ export const broadcastExhibits: readonly Exhibit[] = [
   },
   {
     name: 'leader-forgets-its-promise',
-    story:
-      'The leader chooses an epoch as if it had never promised any, and the promises of others do not count either.',
+    story: 'The leader chooses its epoch without regard to the epochs that were accepted before.',
     ticket: null,
     checkers: [...DIVERGED, 'epochs'],
     bugs: {
@@ -182,7 +179,7 @@ export const broadcastExhibits: readonly Exhibit[] = [
   },
   {
     name: 'ack-counted-twice-as-far',
-    story: 'The leader takes the acknowledgement of a transaction for one of the next as well.',
+    story: 'The leader counts each ACK for the next transaction too.',
     ticket: null,
     faults: LEADERS_LOST,
     checkers: DIVERGED,
@@ -200,8 +197,7 @@ export const broadcastExhibits: readonly Exhibit[] = [
   },
   {
     name: 'outstanding-changes-ignored',
-    story:
-      'A request is checked against the tree alone, not against what is proposed and not applied yet.',
+    story: 'A request is checked against the tree alone, without the outstanding proposals.',
     ticket: null,
     checkers: ['sequence', 'client-order', 'durability', 'no-crash'],
     patch: (peer) =>
@@ -218,13 +214,13 @@ function lower(epoch: Epoch): Epoch {
   return epoch > 0n ? epoch - 1n : epoch
 }
 
-interface OpenElectionPort {
+interface ElectionPortInternals {
   readonly election: { readonly role: string }
 }
 
 /** The election port of a server; null for one that stands alone. */
-function electionOf(peer: Peer): OpenElectionPort | null {
-  return (peer as unknown as { readonly electionPort: OpenElectionPort | null }).electionPort
+function electionOf(peer: Peer): ElectionPortInternals | null {
+  return (peer as unknown as { readonly electionPort: ElectionPortInternals | null }).electionPort
 }
 
 function voteBySidAlone(peer: Peer): void {

@@ -1,4 +1,6 @@
-/** Exhibits that keep Zab's promises and break those to clients: order, reads, sessions, names. */
+/**
+ * Exhibits that keep Zab's guarantees but break those to clients: order, reads, sessions, names.
+ */
 import type { Millis, Now, SessionId } from '../../kernel/index.ts'
 import { type Exhibit, LAGGING, LEADERS_LOST } from './exhibit.ts'
 import { EndOfTurn, onServing, replaceMethod } from './patch.ts'
@@ -56,10 +58,11 @@ export const clientExhibits: readonly Exhibit[] = [
   },
   {
     name: 'client-ahead-is-welcome',
-    story: 'A server takes clients that have seen more than it has.',
+    story: 'A server accepts a client that has seen a later zxid than its own.',
     ticket: null,
-    // A follower has caught up when it lets a session in: the leader's answer comes behind all COMMITs. What is left is a leader
-    // that was paused, and lets in who comes to it before it knows that there is another one.
+    // A follower has caught up before it accepts a session, because the leader's reply follows all
+    // COMMITs. So the bug only shows on a paused leader, which accepts clients before it learns
+    // that it was replaced.
     world: {
       servers: 3,
       observers: 0,
@@ -94,7 +97,7 @@ export const clientExhibits: readonly Exhibit[] = [
   },
   {
     name: 'session-never-expires',
-    story: 'Nobody ends the sessions of clients that are gone.',
+    story: 'The sessions of dead clients never expire.',
     ticket: null,
     checkers: ['ephemerals'],
     patch: (peer) =>
@@ -161,7 +164,7 @@ export const clientExhibits: readonly Exhibit[] = [
   },
   {
     name: 'session-ids-again',
-    story: 'Every life of a server begins to number its sessions at the same id.',
+    story: 'After each restart, a server numbers its sessions from the same id.',
     ticket: null,
     checkers: ['client-order', 'liveness', 'ephemerals'],
     patch: (peer) =>

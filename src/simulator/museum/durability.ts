@@ -1,4 +1,4 @@
-/** Exhibits that believe something to be on the disk before it is, or forget what is there. */
+/** Exhibits that treat data as durable too early, or lose data that is on the disk. */
 import { type Epoch, makeZxid, type Now, type Zxid } from '../../kernel/index.ts'
 import type { Peer } from '../../peer/index.ts'
 import type { DiskEffect, DiskResult } from '../../storage/index.ts'
@@ -26,8 +26,7 @@ export const durabilityExhibits: readonly Exhibit[] = [
   },
   {
     name: 'follower-acks-at-once',
-    story:
-      'A follower acknowledges a proposal when it has given it to its log, not when the log is durable.',
+    story: 'A follower acknowledges a proposal before its log is durable.',
     ticket: null,
     faults: POWER_CUTS,
     checkers: LOST,
@@ -47,8 +46,7 @@ export const durabilityExhibits: readonly Exhibit[] = [
   },
   {
     name: 'newleader-acked-before-flush',
-    story:
-      'A follower acks NEWLEADER while the history it was sent is still on its way to the disk.',
+    story: 'A follower acks NEWLEADER before the history that it received is durable.',
     ticket: 'ZOOKEEPER-4646',
     world: COMING_AND_GOING,
     checkers: LOST,
@@ -60,8 +58,7 @@ export const durabilityExhibits: readonly Exhibit[] = [
   },
   {
     name: 'epoch-before-history',
-    story:
-      'At NEWLEADER a follower writes currentEpoch first and the history that the epoch stands for second.',
+    story: 'At NEWLEADER, a follower writes currentEpoch before the history of that epoch.',
     ticket: 'ZOOKEEPER-4643',
     world: COMING_AND_GOING,
     checkers: LOST,
@@ -78,8 +75,7 @@ export const durabilityExhibits: readonly Exhibit[] = [
   },
   {
     name: 'no-epoch-persisted',
-    story:
-      'Neither acceptedEpoch nor currentEpoch is written: a restarted server promises what it has promised before.',
+    story: 'The epoch files are not written, so a restarted server promises an epoch twice.',
     ticket: null,
     checkers: ['epochs', 'liveness', ...LOST],
     patch(peer) {
@@ -144,8 +140,7 @@ export const durabilityExhibits: readonly Exhibit[] = [
   },
   {
     name: 'recovery-does-not-sync',
-    story:
-      'Recovery reports what it has read from the last log file without making it durable: a power cut may still take it back.',
+    story: 'Recovery does not sync the last log file, so a power cut can still lose what it read.',
     ticket: null,
     faults: POWER_CUTS,
     checkers: [...LOST, 'no-crash', 'liveness'],
@@ -165,7 +160,7 @@ export const durabilityExhibits: readonly Exhibit[] = [
   },
   {
     name: 'disk-error-ignored',
-    story: 'A write or sync that has failed is taken for done.',
+    story: 'A failed write or sync is treated as a success.',
     ticket: 'ZOOKEEPER-4882',
     checkers: [...LOST, 'liveness', 'no-crash'],
     patch: (peer) =>
@@ -174,7 +169,8 @@ export const durabilityExhibits: readonly Exhibit[] = [
   {
     name: 'uncommitted-log-forgotten',
     story:
-      'A role ends, and what was logged but not committed is forgotten in memory: the next vote tells less than the disk holds.',
+      'When a role ends, the server forgets its uncommitted proposals, ' +
+      'so its next vote has a lower zxid than its disk.',
     ticket: 'ZOOKEEPER-2845',
     faults: LEADERS_LOST,
     checkers: [...LOST, 'no-crash', 'liveness'],
@@ -185,8 +181,7 @@ export const durabilityExhibits: readonly Exhibit[] = [
   },
   {
     name: 'memory-ahead-of-disk',
-    story:
-      'An aborted SNAP or TRUNC leaves a database that no disk holds, and the server goes on with it.',
+    story: 'After an aborted SNAP or TRUNC, the server keeps a database that is not on its disk.',
     ticket: 'ZOOKEEPER-3642, ZOOKEEPER-5094',
     faults: LEADERS_LOST,
     checkers: [...LOST, 'no-crash', 'liveness'],
@@ -198,7 +193,7 @@ export const durabilityExhibits: readonly Exhibit[] = [
           ),
       },
     },
-    // In a whole server, the snapshot that was begun must be given up as well, as when the disk is read again.
+    // A full server must also abandon the snapshot in progress, as it does when it reloads.
     patch: (peer) =>
       onRole(peer, 'learner', (role) =>
         replaceMethod<[], void>(role, 'end', (original) => () => {
@@ -210,7 +205,8 @@ export const durabilityExhibits: readonly Exhibit[] = [
   {
     name: 'position-before-quorum',
     story:
-      'A prospective leader takes its new epoch for its position before anybody supports it, and votes with it.',
+      'A prospective leader moves its zxid to the new epoch before a quorum supports it, ' +
+      'and later votes with that zxid.',
     ticket: 'ZOOKEEPER-790',
     faults: LEADERS_LOST,
     checkers: [...LOST, 'no-crash', 'liveness'],
@@ -228,8 +224,7 @@ export const durabilityExhibits: readonly Exhibit[] = [
   },
   {
     name: 'position-from-diff',
-    story:
-      'A learner takes the zxid of the DIFF packet for its position before it has the transactions.',
+    story: 'A learner adopts the zxid of the DIFF packet before it has the transactions.',
     ticket: 'ZOOKEEPER-2355',
     faults: LEADERS_LOST,
     checkers: [...LOST, 'no-crash', 'liveness'],

@@ -1,4 +1,4 @@
-/** What hangs in the museum: servers with one rule broken each. */
+/** The definition of an exhibit: a server with one rule broken. */
 import { Prng } from '../../kernel/index.ts'
 import { createPeer, type Peer, type PeerSettings } from '../../peer/index.ts'
 import type { CreateServer, EnsembleOptions } from '../ensemble.ts'
@@ -13,19 +13,19 @@ export interface Exhibit {
   readonly name: string
   /** What the server does wrong, in one line. */
   readonly story: string
-  /** Where it happened to ZooKeeper; null: nowhere known, or by a slip that everybody makes once. */
+  /** ZooKeeper's ticket for this bug, or null if none is known. */
   readonly ticket: string | null
-  /** Who may catch it: the names of checkers. */
+  /** The names of the checkers that may catch the bug. */
   readonly checkers: readonly string[]
-  /** The kinds of faults that it may take; all, when nothing is said. */
+  /** The kinds of fault that the search draws from; by default, all. */
   readonly faults?: readonly FaultKind[]
-  /** What does not vary with the seed in the worlds in which it is hunted. */
+  /** Options that are the same in every world of the search. */
   readonly world?: Partial<Omit<EnsembleOptions, 'seed'>>
-  /** Breaks the rule by the settings of the server, … */
+  /** Breaks the rule by a setting. */
   readonly settings?: Partial<PeerSettings>
-  /** … where Zab's machines meet their surroundings, … */
+  /** Breaks the rule by rewriting the events or effects of Zab's machines. */
   readonly bugs?: RoleBugs
-  /** … or by an operation on the finished server. */
+  /** Breaks the rule by patching the server's objects. */
   readonly patch?: (peer: Peer) => void
 }
 
@@ -39,7 +39,7 @@ export const POWER_CUTS: readonly FaultKind[] = [
   'slowDisk',
   'slowDisk',
 ]
-/** Faults that end a leadership, or a synchronisation in its middle. */
+/** Faults that remove a leader, or interrupt a synchronization. */
 export const LEADERS_LOST: readonly FaultKind[] = [
   'crash',
   'crashAtDisk',
@@ -47,7 +47,10 @@ export const LEADERS_LOST: readonly FaultKind[] = [
   'break',
   'pause',
 ]
-/** A minute in which servers come and go and every sync takes long: an epoch often begins with a server that lags behind, and gets a DIFF. */
+/**
+ * A minute of restarts and slow syncs, so that an epoch often begins with a lagging server that
+ * gets a DIFF.
+ */
 export const COMING_AND_GOING = {
   servers: 3,
   observers: 0,
@@ -60,7 +63,7 @@ export const COMING_AND_GOING = {
 /** Faults that make one server lag behind the others, and clients move. */
 export const LAGGING: readonly FaultKind[] = ['clog', 'slowLink', 'partition', 'slowDisk', 'break']
 
-/** A maker of servers with this bug. */
+/** Returns a function that creates servers with this bug. */
 export function withBug({ settings, bugs, patch }: Exhibit): CreateServer {
   return (usual) => {
     const peer = createPeer({ ...usual, ...settings })
@@ -71,10 +74,10 @@ export function withBug({ settings, bugs, patch }: Exhibit): CreateServer {
 }
 
 /**
- * The world in which an exhibit is hunted: 20 seconds of load in which a few kinds of faults, drawn by the seed, come thick and
- * fast. Few kinds per seed find more than all at once, since one kind can hide what another would have shown (swarm testing,
- * ISSTA 2012). In some of these worlds a sync takes long, or a session is over soon: what is short elsewhere, such as the time in
- * which something is acknowledged and not durable, is long enough there to be hit.
+ * The world in which a seed tries to expose an exhibit: 20 seconds of load, with frequent faults of
+ * a few kinds that the seed draws. A few kinds per seed find more than all at once, because one
+ * kind can hide the effect of another (swarm testing, ISSTA 2012). Some of these worlds have slow
+ * syncs or short sessions, which widens the windows in which a bug can show.
  */
 export function searchOptions(
   { faults = FAULT_KINDS, world: stated }: Exhibit,

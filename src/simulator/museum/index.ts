@@ -1,4 +1,7 @@
-/** The museum: every exhibit is the real server with one rule broken. See the page of theory in `../index.ts`. */
+/**
+ * The museum: every exhibit is the real server with one rule broken. See the page of theory in
+ * `../index.ts`.
+ */
 import { broadcastExhibits } from './broadcast.ts'
 import { clientExhibits } from './clients.ts'
 import { durabilityExhibits } from './durability.ts'

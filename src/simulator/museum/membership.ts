@@ -1,13 +1,16 @@
-/** Exhibits in which the members change while the ensemble works, and a server counts by the wrong configuration. */
+/** Exhibits in which a server uses the wrong configuration during a reconfiguration. */
 import type { Now, Sid } from '../../kernel/index.ts'
 import type { Peer } from '../../peer/index.ts'
 import type { EnsembleConfiguration, QuorumVerifier } from '../../quorum/index.ts'
 import type { Exhibit } from './exhibit.ts'
 import { EndOfTurn, replaceMethod } from './patch.ts'
-import type { OpenMachine } from './role-bug.ts'
+import type { MachineInternals } from './role-bug.ts'
 
 const DIVERGED = ['committed-order', 'durability']
-/** An administrator is at work. Two of five servers can be taken out at once: then a quorum of the rest need not meet one of the five. */
+/**
+ * Worlds with reconfigurations. If two of five servers are removed at once, a new quorum need not
+ * overlap an old one.
+ */
 const CHANGING = {
   faults: ['reconfig'],
   world: {
@@ -21,8 +24,7 @@ const CHANGING = {
 export const membershipExhibits: readonly Exhibit[] = [
   {
     name: 'new-members-decide-alone',
-    story:
-      'Once the leader has proposed new members, it asks only for a quorum of the new members, and not also for one of the old members.',
+    story: 'During a reconfiguration, the leader waits for a quorum of the new members only.',
     ticket: null,
     ...CHANGING,
     checkers: DIVERGED,
@@ -57,14 +59,13 @@ export const membershipExhibits: readonly Exhibit[] = [
   },
   {
     name: 'configuration-forgotten',
-    story:
-      'A server does not store a change of the members: after a restart, it knows only the members that it was first started with.',
+    story: 'A server does not persist a reconfiguration, so it restarts with its first members.',
     ticket: null,
     ...CHANGING,
     checkers: ['membership'],
     patch(peer) {
       const afterwards = new EndOfTurn(peer)
-      // Nor does it look for the change in its log.
+      // The server does not look for the new configuration in its log either.
       Object.defineProperty(peer.life, 'recorded', { value: null })
       onConfiguration(peer, (original) => (configuration, next, now) => {
         original(configuration, next, now)
@@ -76,7 +77,8 @@ export const membershipExhibits: readonly Exhibit[] = [
   {
     name: 'proposed-configuration-in-force',
     story:
-      'A server acts on a new configuration as soon as it is proposed, without waiting for the commit.',
+      'A server acts on a new configuration as soon as it is proposed, ' +
+      'without waiting for the commit.',
     ticket: 'ZOOKEEPER-2212',
     ...CHANGING,
     checkers: [...DIVERGED, 'membership'],
@@ -88,9 +90,9 @@ export const membershipExhibits: readonly Exhibit[] = [
   },
 ]
 
-/** Whenever a leader decides which quorums its proposals need, `choose` decides instead. */
+/** Lets `choose` decide which quorums a leader's proposals need. */
 function onQuorums(
-  machine: OpenMachine,
+  machine: MachineInternals,
   choose: (verifiers: readonly QuorumVerifier[]) => readonly QuorumVerifier[],
 ): void {
   let quorums: readonly QuorumVerifier[] | null = null
@@ -108,7 +110,7 @@ type SetConfiguration = (
   now: Now,
 ) => void
 
-/** Whatever a server learns of its ensemble goes through here. */
+/** Intercepts every configuration that a server learns. */
 function onConfiguration(
   { membership }: Peer,
   make: (original: SetConfiguration) => SetConfiguration,

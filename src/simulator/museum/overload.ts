@@ -1,6 +1,7 @@
 /**
- * Exhibits in which each machine keeps its rules, and the layer that puts them together does too much in one step, or two things at once
- * that exclude each other. Quiet worlds hide such bugs: they need disks that hang by themselves, holes, and work that takes time.
+ * Exhibits in which each machine is correct, but the peer does too much in one step, or starts two
+ * operations that exclude each other. Such bugs only show with hanging disks, holes in files, and
+ * work that takes time.
  */
 import { concatBytes, type Now, type Zxid } from '../../kernel/index.ts'
 import type { Peer } from '../../peer/index.ts'
@@ -13,7 +14,7 @@ import {
 } from '../../storage/index.ts'
 import { EXPIRING, FLOODED, JOINING, SNAPSHOTTING } from '../faults/benign.ts'
 import { type Exhibit, LEADERS_LOST, POWER_CUTS } from './exhibit.ts'
-import { type OpenRole, onRole, onServing, replaceMethod } from './patch.ts'
+import { onRole, onServing, type RoleInternals, replaceMethod } from './patch.ts'
 
 const THREE = { servers: 3, observers: 0, duration: 30_000 }
 
@@ -29,8 +30,7 @@ export const hastyExhibits: readonly Exhibit[] = [
   },
   {
     name: 'log-waits-for-a-snapshot',
-    story:
-      'Log and snapshots share one way to the disk: while a snapshot is synced, no write is acknowledged.',
+    story: 'The log and snapshots share one disk queue, so writes wait while a snapshot is synced.',
     ticket: null,
     world: { ...THREE, ...SNAPSHOTTING },
     checkers: ['steadiness'],
@@ -38,8 +38,7 @@ export const hastyExhibits: readonly Exhibit[] = [
   },
   {
     name: 'database-in-one-piece',
-    story:
-      'A leader makes the whole snapshot for a learner in one step, and says nothing to the others meanwhile.',
+    story: 'A leader serializes a whole snapshot in one step, and sends no pings meanwhile.',
     ticket: null,
     world: { ...THREE, ...JOINING },
     checkers: ['steadiness'],
@@ -75,8 +74,7 @@ export const hastyExhibits: readonly Exhibit[] = [
   },
   {
     name: 'all-answers-at-once',
-    story:
-      'A server makes all the answers that a client has asked for in one step, although the client reads none of them.',
+    story: 'A server builds all replies for a client in one step, although the client reads none.',
     ticket: null,
     world: { ...THREE, ...FLOODED },
     checkers: ['steadiness'],
@@ -84,8 +82,7 @@ export const hastyExhibits: readonly Exhibit[] = [
   },
   {
     name: 'a-hole-is-damage',
-    story:
-      'A record that a power cut has torn in its middle counts as damaged, and the server does not start again.',
+    story: 'A record that a power cut has torn counts as corrupt, so the server does not start.',
     ticket: null,
     faults: POWER_CUTS,
     world: {
@@ -114,14 +111,14 @@ export const hastyExhibits: readonly Exhibit[] = [
   },
 ]
 
-/** The leader's `SnapshotStreams` laid open. */
-function openSnapshots(role: OpenRole): { readonly serializers: ReadonlyMap<number, object> } {
+/** Exposes the leader's private `SnapshotStreams`. */
+function openSnapshots(role: RoleInternals): { readonly serializers: ReadonlyMap<number, object> } {
   return (
     role as unknown as { readonly snapshots: { readonly serializers: ReadonlyMap<number, object> } }
   ).snapshots
 }
 
-/** Once the cut is done and before the disk is read again, the snapshot of what memory held is there. */
+/** Lets a snapshot of the old memory finish after the truncation, and before the reload. */
 function snapshotBesideCut(peer: Peer): void {
   const { store, database } = peer
   let begun: DiskEffect | null = null
@@ -145,7 +142,7 @@ function snapshotBesideCut(peer: Peer): void {
   })
 }
 
-/** What the log asks for is held back until the disk is done with the snapshot. */
+/** Holds the log's operations back until the disk has finished the snapshot. */
 function oneWayToTheDisk({ store }: Peer): void {
   let busy = 0
   let waiting: (() => void)[] = []
@@ -158,7 +155,7 @@ function oneWayToTheDisk({ store }: Peer): void {
     store,
     'onDisk',
     (original) => (token, result, now) => {
-      // The last digit says whose question it was: see `disk-tokens.ts`.
+      // The token's last digit identifies the requester: see `disk-tokens.ts`.
       if (token % 10 === 3) busy--
       original(token, result, now)
       if (busy > 0) return

@@ -1,8 +1,8 @@
 /**
- * How a rule of a server is broken from outside, without a word of it in the server. A server is objects that call each other's
- * methods and hand over effects and events, so three cuts suffice: replace a method of one instance, rewrite the effects that a
- * role's machine wants carried out, rewrite the events that it is given. Methods are named as they are in the source, private
- * ones too; one that is not there any more stops the museum, loudly.
+ * Breaks a rule of a server from outside, so that the server needs no switch for it. Three kinds of
+ * patch are enough: replace a method of one instance, rewrite the effects of a role's machine, or
+ * rewrite its events. Patches name methods as the source does, including private ones. If a method
+ * no longer exists, the patch throws.
  */
 import { assert, type Epoch, type Now, type Zxid } from '../../kernel/index.ts'
 import type { Peer } from '../../peer/index.ts'
@@ -33,31 +33,31 @@ export interface EventOrEffect {
   readonly event?: EventOrEffect
 }
 
-/** A role laid open: `Leading` or `Following`. */
-export interface OpenRole {
+/** The private members of a role (`Leading` or `Following`). */
+export interface RoleInternals {
   readonly mode: string
   readonly machine: Record<string, unknown>
   readonly over: boolean
-  readonly pipeline: { readonly pipeline: OpenPipeline } | null
-  readonly sessions: OpenSessionWatch | null
+  readonly pipeline: { readonly pipeline: PipelineInternals } | null
+  readonly sessions: SessionExpirerInternals | null
   step(event: EventOrEffect, now: Now): void
   carryOut(effect: EventOrEffect, now: Now): void
 }
 
-/** The leader's `SessionWatch` laid open. */
-export interface OpenSessionWatch {
+/** The private members of the leader's `SessionExpirer`. */
+export interface SessionExpirerInternals {
   readonly tracker: object
   readonly expired: readonly bigint[]
   lastEnding: bigint
 }
 
-/** A pipeline laid open; only servers that prepare transactions have `prep`. */
-export interface OpenPipeline {
+/** The private members of a pipeline. Only servers that prepare transactions have `prep`. */
+export interface PipelineInternals {
   readonly committer: { readonly next: object }
   readonly prep?: { readonly changes: object }
 }
 
-/** Puts another method in the place of one of `target`; `make` gets the original, bound. */
+/** Replaces a method of `target`. `make` receives the original method, bound to `target`. */
 export function replaceMethod<Args extends readonly unknown[], Result>(
   target: object,
   name: string,
@@ -69,11 +69,11 @@ export function replaceMethod<Args extends readonly unknown[], Result>(
   methods[name] = make(original.bind(target))
 }
 
-/** Shows every new role of a server to `patch`, before it begins; several may look, one after the other. */
+/** Calls `patch` with each new role of a server, before the role begins. Patches can be stacked. */
 export function onRole(
   peer: Peer,
   mode: 'leader' | 'learner',
-  patch: (role: OpenRole) => void,
+  patch: (role: RoleInternals) => void,
 ): void {
   let role = peer.role
   const earlier = Object.getOwnPropertyDescriptor(peer, 'role')?.set
@@ -83,28 +83,28 @@ export function onRole(
       earlier?.(next)
       role = next
       if (next === null || next.mode === 'standalone') return
-      if ((next.mode === 'leader') === (mode === 'leader')) patch(next as unknown as OpenRole)
+      if ((next.mode === 'leader') === (mode === 'leader')) patch(next as unknown as RoleInternals)
     },
   })
 }
 
-/** Shows a role to `patch` once its pipeline is there. */
+/** Calls `patch` with each role as soon as the role has a pipeline. */
 export function onServing(
   peer: Peer,
   mode: 'leader' | 'learner',
-  patch: (role: OpenRole & { readonly pipeline: object }) => void,
+  patch: (role: RoleInternals & { readonly pipeline: object }) => void,
 ): void {
   onRole(peer, mode, (role) => {
     replaceMethod<[Epoch, Now], void>(role, 'serve', (original) => (epoch, now) => {
       original(epoch, now)
-      if (role.pipeline !== null) patch(role as OpenRole & { readonly pipeline: object })
+      if (role.pipeline !== null) patch(role as RoleInternals & { readonly pipeline: object })
     })
   })
 }
 
-/** Whatever the machine of a role is told, `rewrite` tells it instead. */
+/** Replaces each event of the role's machine with the events that `rewrite` returns. */
 export function rewriteEvents(
-  role: OpenRole,
+  role: RoleInternals,
   rewrite: (event: EventOrEffect, now: Now) => readonly EventOrEffect[],
 ): void {
   replaceMethod<[EventOrEffect, Now], void>(role, 'step', (original) => (event, now) => {
@@ -112,13 +112,13 @@ export function rewriteEvents(
   })
 }
 
-/** Whatever the machine of a role wants done in one step, what `rewrite` makes of it is done instead. */
+/** Replaces the effects of each step of the role's machine with those that `rewrite` returns. */
 export function rewriteEffects(
-  role: OpenRole,
+  role: RoleInternals,
   rewrite: (effects: readonly EventOrEffect[], now: Now) => readonly EventOrEffect[],
 ): void {
   let collected: EventOrEffect[] | null = null
-  let carryOut: OpenRole['carryOut'] = () => {}
+  let carryOut: RoleInternals['carryOut'] = () => {}
   replaceMethod<[EventOrEffect, Now], void>(role, 'carryOut', (original) => {
     carryOut = original
     return (effect, now) => {
@@ -138,7 +138,7 @@ export function rewriteEffects(
   })
 }
 
-/** Does something at the end of the present turn, when the machine that is at work now has come to rest. */
+/** Defers an action to the end of the current turn. */
 export class EndOfTurn {
   private readonly actions: ((now: Now) => void)[] = []
 

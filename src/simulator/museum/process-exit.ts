@@ -1,4 +1,4 @@
-/** Exhibits in which a process ends although it should go on, or goes on although it should end. */
+/** Exhibits in which a process exits when it should continue, or continues when it should exit. */
 import { assert, counterOf, formatId, type Now, type Zxid } from '../../kernel/index.ts'
 import type { Peer } from '../../peer/index.ts'
 import { quorumPacket } from '../../wire/index.ts'
@@ -6,7 +6,10 @@ import type { LeaderState } from '../../zab/index.ts'
 import type { Exhibit } from './exhibit.ts'
 import { onRole, replaceMethod, rewriteEffects } from './patch.ts'
 
-/** One client that seldom writes, and leaders that do not last: many epochs pass without a transaction. */
+/**
+ * One client that seldom writes, and leaders that do not last: many epochs pass without a
+ * transaction.
+ */
 const QUIET_EPOCHS = {
   servers: 3,
   observers: 0,
@@ -22,7 +25,8 @@ export const survivalExhibits: readonly Exhibit[] = [
   {
     name: 'cut-to-the-start-of-an-epoch',
     story:
-      'The leader orders a cut to the start of an epoch. No log has such a record, and the follower ends.',
+      'The leader sends TRUNC to the start of an epoch. No log has such a record, ' +
+      'so the follower exits.',
     ticket: null,
     world: QUIET_EPOCHS,
     checkers: ['no-crash'],
@@ -30,8 +34,7 @@ export const survivalExhibits: readonly Exhibit[] = [
   },
   {
     name: 'unknown-transaction-is-fatal',
-    story:
-      'A follower ends when its leader proposes a transaction of an unknown type, instead of closing the connection.',
+    story: 'A follower exits on a proposal of an unknown type, instead of closing the connection.',
     ticket: null,
     faults: ['unknownProposal', 'crash'],
     checkers: ['no-crash'],
@@ -57,7 +60,10 @@ export const survivalExhibits: readonly Exhibit[] = [
   },
 ]
 
-/** Row 3 of `sync-decision.ts` no longer asks whether the leader's position is a transaction, and the follower insists that it is one. */
+/**
+ * The leader sends TRUNC to a zxid that is the start of an epoch, not a transaction (row 3 of
+ * `sync-decision.ts`), and the follower insists on finding that transaction.
+ */
 function cutToEpochStart(peer: Peer): void {
   onRole(peer, 'leader', (role) =>
     rewriteEffects(role, (effects) =>

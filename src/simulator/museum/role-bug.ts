@@ -1,33 +1,32 @@
 /**
- * A rule of Zab, broken where a role's machine meets its surroundings: between the events that it is told and the effects that it
- * wants. Such a bug needs nothing but the machine, so it can be planted in a whole server and in the explorer's small one alike.
- * It remembers nothing outside of the machine.
+ * A bug that is planted by rewriting the events and effects of one of Zab's machines. It keeps no
+ * state outside the machine, so it works both in a full server and in the explorer.
  */
 import type { Peer } from '../../peer/index.ts'
 import { EndOfTurn, type EventOrEffect, onRole, rewriteEffects, rewriteEvents } from './patch.ts'
 
-/** A machine laid open: a `LeaderState` or a `LearnerState`. */
-export type OpenMachine = Record<string, unknown>
+/** The fields of a `LeaderState` or a `LearnerState`. */
+export type MachineInternals = Record<string, unknown>
 
 export interface RoleBug {
   /** Changes a machine that has just been made. */
-  readonly begin?: (machine: OpenMachine) => void
-  /** What the machine is told instead of this event. */
-  readonly events?: (machine: OpenMachine, event: EventOrEffect) => readonly EventOrEffect[]
-  /** What is done instead of what the machine wants to be done after one step. */
+  readonly begin?: (machine: MachineInternals) => void
+  /** The events that the machine receives instead of this one. */
+  readonly events?: (machine: MachineInternals, event: EventOrEffect) => readonly EventOrEffect[]
+  /** The effects that are carried out instead of those of one step. */
   readonly effects?: (
-    machine: OpenMachine,
+    machine: MachineInternals,
     effects: readonly EventOrEffect[],
   ) => readonly EventOrEffect[]
 }
 
-/** What is wrong with leaders, and with learners. */
+/** The bugs of the leader's machine and of the learner's. */
 export interface RoleBugs {
   readonly leader?: RoleBug
   readonly learner?: RoleBug
 }
 
-/** An effect that only bugs have: the machine is told this when it has come to rest. */
+/** An effect that only bugs use: it delivers `event` to the machine after the current step. */
 export function tell(event: EventOrEffect): EventOrEffect {
   return { kind: 'tell', event }
 }

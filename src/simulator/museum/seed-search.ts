@@ -1,10 +1,10 @@
-/** Hunts an exhibit through the seeds, makes what was found small, and runs it again. */
+/** Searches for a seed that exposes an exhibit, shrinks the run, and replays it. */
 import type { CreateServer } from '../ensemble.ts'
 import { type RunResult, runEnsemble, violations } from '../run.ts'
 import { eventsOf, runSmall, type SmallRun, shrinkRun } from '../shrink.ts'
 import { type Exhibit, searchOptions, withBug } from './exhibit.ts'
 
-/** Where an exhibit was found. Plain data, for JSON. */
+/** A seed that exposes an exhibit, and its shrunk run. Plain data, for JSON. */
 export interface Finding {
   readonly seed: string
   /** The checker that caught it. */
@@ -12,16 +12,16 @@ export interface Finding {
   readonly small: SmallRun
 }
 
-/** Who caught an exhibit in a run, if anybody did, and how much happened in it. */
+/** The checker that caught the exhibit in a run, if any, and the size of the run. */
 export interface Catch {
   readonly checker: string | null
   readonly events: number
 }
 
-/** How many runs it may take to make one small. */
+/** The maximum number of runs that shrinking may take. */
 const SHRINKING = 48
 
-/** The first seed from `from` on, of at most `seeds`, that shows the exhibit; null: none does. */
+/** Tries at most `seeds` seeds from `from` on. Returns the first that exposes the bug, or null. */
 export function findSeed(exhibit: Exhibit, from: bigint, seeds: bigint): Finding | null {
   const createServer = withBug(exhibit)
   for (let seed = from; seed < from + seeds; seed++) {
@@ -39,7 +39,7 @@ export function findSeed(exhibit: Exhibit, from: bigint, seeds: bigint): Finding
   return null
 }
 
-/** Runs what was found again, as the seed has it or made small. */
+/** Replays a finding: the seed's whole run, or the shrunk one. */
 export function replay(
   exhibit: Exhibit,
   { seed, small }: Finding,

@@ -1,4 +1,4 @@
-/** Exhibits that bring a learner to something else than its leader's history. */
+/** Exhibits in which synchronization leaves a learner with a history that is not its leader's. */
 import type { Zxid } from '../../kernel/index.ts'
 import { quorumPacket } from '../../wire/index.ts'
 import { COMING_AND_GOING, type Exhibit, LEADERS_LOST } from './exhibit.ts'
@@ -10,7 +10,7 @@ const DIVERGED = ['committed-order', 'durability', 'no-crash', 'liveness']
 export const synchronizationExhibits: readonly Exhibit[] = [
   {
     name: 'trunc-forgotten',
-    story: 'A learner that is told to cut its log says that it has, and keeps the stale end.',
+    story: 'A learner acknowledges TRUNC, but keeps the stale end of its log.',
     ticket: null,
     checkers: DIVERGED,
     bugs: {
@@ -24,14 +24,14 @@ export const synchronizationExhibits: readonly Exhibit[] = [
   },
   {
     name: 'trunc-one-too-few',
-    story: 'The cut is made one transaction too late.',
+    story: 'TRUNC keeps one transaction too many.',
     ticket: 'ZOOKEEPER-1156',
     checkers: DIVERGED,
     bugs: { learner: { effects: (_, effects) => moveCut(effects, 1n) } },
   },
   {
     name: 'trunc-one-too-many',
-    story: 'The cut is made one transaction too early.',
+    story: 'TRUNC removes one transaction too many.',
     ticket: 'ZOOKEEPER-1156',
     checkers: DIVERGED,
     bugs: { learner: { effects: (_, effects) => moveCut(effects, -1n) } },
@@ -55,8 +55,7 @@ export const synchronizationExhibits: readonly Exhibit[] = [
   },
   {
     name: 'diff-of-one-is-empty',
-    story:
-      'A learner that lacks one transaction alone is not sent it: the end of the DIFF is off by one.',
+    story: 'A learner that lacks exactly one transaction does not get it: the DIFF is off by one.',
     ticket: 'ZOOKEEPER-508',
     checkers: DIVERGED,
     bugs: {
@@ -77,8 +76,7 @@ export const synchronizationExhibits: readonly Exhibit[] = [
   },
   {
     name: 'newleader-before-history',
-    story:
-      'The leader sends NEWLEADER before the transactions of the DIFF: it is acked by a server that lacks them.',
+    story: 'The leader sends NEWLEADER before the DIFF, so a learner acks a history that it lacks.',
     ticket: 'ZOOKEEPER-1136',
     world: COMING_AND_GOING,
     checkers: ['committed-order', 'durability'],
@@ -109,10 +107,9 @@ export const synchronizationExhibits: readonly Exhibit[] = [
   },
   {
     name: 'serves-before-uptodate',
-    story:
-      'A learner serves as soon as it has acked NEWLEADER: nobody has said yet that the history is committed.',
+    story: 'A learner serves as soon as it has acked NEWLEADER, before the history is committed.',
     ticket: null,
-    // An observer is no part of the quorum that keeps what it shows.
+    // An observer is not part of the quorum, so nothing preserves what it has shown to clients.
     world: { ...COMING_AND_GOING, observers: 1 },
     checkers: ['committed-order', 'durability'],
     bugs: {
@@ -131,8 +128,7 @@ export const synchronizationExhibits: readonly Exhibit[] = [
   },
   {
     name: 'session-of-the-history-not-tracked',
-    story:
-      'Sessions created in the transactions that a learner is synchronised with are not entered into its table.',
+    story: 'A learner ignores the sessions that are created by the transactions of its DIFF.',
     ticket: 'ZOOKEEPER-1367',
     faults: LEADERS_LOST,
     checkers: ['expiry', 'ephemerals', 'liveness', 'durability'],

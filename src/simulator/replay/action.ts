@@ -1,26 +1,29 @@
 /**
- * What somebody does to a running ensemble, as plain data: faults and clients' requests alike. A run is its options, its seed and
- * a list of these, so it can be written down, sent to others, changed at one point, and run again.
+ * Actions on a running ensemble, as plain data: faults and clients' requests. A run is determined
+ * by its options, its seed and its actions, so it can be saved, shared, edited and replayed.
  *
- * As text an action is a line such as `7000.5 kill leader`: the time in milliseconds, a verb, and its words.
+ * As text, an action is a line such as `7000.5 kill leader`: the time in milliseconds, a verb, and
+ * its arguments.
  */
 import type { Millis } from '../../kernel/index.ts'
 import type { Victim } from '../faults/fault.ts'
 
-/** One thing that is done, and when. */
 export type Action = { readonly at: Millis } & (
   | {
       /** `kill` ends the process, `power` the machine; `pause` holds the process until `resume`. */
       readonly do: 'kill' | 'power' | 'start' | 'pause' | 'resume'
       readonly server: Victim
     }
-  /** What one host sends to another one waits, from `cut` to `mend`. The other direction stays as it is. */
+  /**
+   * From `cut` to `mend`, bytes from one host to the other are held back. The other direction is
+   * not affected.
+   */
   | { readonly do: 'cut' | 'mend'; readonly from: string; readonly to: string }
-  /** Messages in this direction take so many times as long; 1 is normal. */
+  /** Messages in this direction take this many times as long; 1 is normal. */
   | { readonly do: 'delay'; readonly from: string; readonly to: string; readonly times: number }
-  /** The disk takes so many times as long; 1 is normal. */
+  /** The disk takes this many times as long; 1 is normal. */
   | { readonly do: 'disk'; readonly server: Victim; readonly times: number }
-  /** A client that is not there yet comes with its first request. */
+  /** A client's first request creates the client. */
   | {
       readonly do: 'create' | 'ephemeral' | 'sequential' | 'set'
       readonly client: string
@@ -32,15 +35,14 @@ export type Action = { readonly at: Millis } & (
       readonly client: string
       readonly path: string
     }
-  /** Stands in line for a lock, and gives it back. */
+  /** Acquires or releases a lock. */
   | { readonly do: 'lock' | 'unlock'; readonly client: string; readonly path: string }
   | { readonly do: 'leave'; readonly client: string }
 )
 
-/** The name of what is done. */
 export type Verb = Action['do']
 
-/** The words behind each verb. The last one may hold blanks. */
+/** The arguments of each verb. The last one may contain spaces. */
 const WORDS: Readonly<Record<Verb, readonly string[]>> = {
   ...{
     kill: ['server'],
@@ -75,7 +77,7 @@ const WORDS: Readonly<Record<Verb, readonly string[]>> = {
   },
 }
 
-/** What no host, path or client of an action may look like. */
+/** The valid names of hosts and clients. */
 const NAME = /^[\w-]{1,20}$/
 
 /** A line that is not an action; the message says why. */
@@ -83,7 +85,6 @@ export class ActionError extends Error {
   override name = 'ActionError'
 }
 
-/** An action as a line of text. */
 export function formatAction(action: Action): string {
   const words = WORDS[action.do].map((name) =>
     String((action as unknown as Record<string, string | number>)[name]),

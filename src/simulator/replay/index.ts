@@ -1,4 +1,7 @@
-/** What the lab needs of the simulator: actions as data, a player of them, and films. See the page of theory in `../index.ts`. */
+/**
+ * What the lab needs from the simulator: actions as data, a player for them, and recordings. The
+ * theory is in `../index.ts`.
+ */
 export * from './action.ts'
 export * from './manual-client.ts'
 export * from './packets.ts'

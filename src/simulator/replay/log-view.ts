@@ -1,4 +1,4 @@
-/** What stands in the log of each server, from what the servers let be observed. */
+/** Reconstructs the log of each server from its observations. */
 import type { Zxid } from '../../kernel/index.ts'
 import { decodeTransaction } from '../../wire/index.ts'
 import type { Observed } from '../ensemble.ts'
@@ -7,11 +7,11 @@ import type { Observed } from '../ensemble.ts'
 export interface Log {
   /** What was written, in order. */
   readonly zxids: readonly Zxid[]
-  /** Everything up to here outlives a power cut. */
+  /** Everything up to this zxid survives a power cut. */
   readonly durable: Zxid
-  /** What was taken out of it. */
+  /** The zxids that were truncated. */
   readonly cut: readonly Zxid[]
-  /** Whom the server has elected last. */
+  /** The leader that the server elected last. */
   readonly leader: string
 }
 
@@ -22,7 +22,6 @@ export class LogBook {
   readonly texts = new Map<Zxid, string>()
   private readonly logs = new Map<string, Log>()
 
-  /** The log of this server. */
   of(host: string): Log {
     return this.logs.get(host) ?? EMPTY
   }
@@ -40,7 +39,7 @@ export class LogBook {
       case 'truncated':
         return this.set(host, upTo(log, fact.zxid))
       case 'restored':
-        // The leader's snapshot stands for its history up to there.
+        // The leader's snapshot represents the leader's history up to that zxid.
         return this.set(
           host,
           fact.from === 'leader'
@@ -67,7 +66,7 @@ function upTo(log: Log, last: Zxid): Log {
   }
 }
 
-/** The history of the leader in the place of its own. */
+/** Replaces a learner's history with the leader's. */
 function replaced(log: Log, { zxids }: Log, last: Zxid): Log {
   const theirs = upTo({ ...log, zxids }, last).zxids
   return {

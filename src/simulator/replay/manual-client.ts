@@ -1,6 +1,6 @@
 /**
- * A client that somebody guides by hand. It does one thing after the other, says what comes of each, and knows how to take a lock:
- * the steps are those of `src/recipes`, and so is the rule that decides whom to wait for.
+ * A client that the user of the lab controls. It sends one request at a time and reports each
+ * result. It acquires a lock with the same steps and the same rule as `src/recipes`.
  */
 import { fromUtf8, utf8 } from '../../kernel/index.ts'
 import { exclusive, lineOf } from '../../recipes/index.ts'
@@ -8,17 +8,17 @@ import { CreateMode, KeeperErrorCode } from '../../wire/index.ts'
 import type { ClientRequest, History, Operation } from '../workload/history.ts'
 import type { Workload } from '../workload/scripted-client.ts'
 
-/** What has to be done, and who wants to know how it ended. */
+/** A queued request, and the callback for its result. */
 interface PendingRequest {
   readonly request: ClientRequest
   readonly onEnd: (operation: Operation) => void
 }
 
-/** A place in the line before a lock. */
-interface Wish {
-  /** The znode of its own; null: it has none yet. */
+/** An attempt to acquire a lock. */
+interface LockAttempt {
+  /** The client's own znode; null until it is created. */
   mine: string | null
-  /** The read that watches the one before it; null: it waits for nobody. */
+  /** The read that watches the predecessor; null if the client is not waiting. */
   watching: Operation | null
   holds: boolean
 }
@@ -27,11 +27,11 @@ export class ManualClient implements Workload {
   private readonly name: string
   private readonly history: History
   private readonly say: (text: string) => void
-  private readonly errands: PendingRequest[] = []
+  private readonly pending: PendingRequest[] = []
   private readonly waiting = new Map<ClientRequest, PendingRequest['onEnd']>()
-  private readonly locks = new Map<string, Wish>()
+  private readonly locks = new Map<string, LockAttempt>()
 
-  /** @param say hears what the client has learned, sentence by sentence */
+  /** @param say receives a sentence for each result */
   constructor(name: string, history: History, say: (text: string) => void) {
     this.name = name
     this.history = history
@@ -40,35 +40,35 @@ export class ManualClient implements Workload {
 
   /** Adds a request to what the client has to do. */
   tell(request: ClientRequest): void {
-    this.errands.push({ request, onEnd: (operation) => this.say(tellEnd(operation)) })
+    this.pending.push({ request, onEnd: (operation) => this.say(tellEnd(operation)) })
   }
 
-  /** Stands in line for the lock of this path, which is made when it is missing. */
+  /** Queues for the lock at this path, and creates the path if it is missing. */
   lock(path: string): void {
     if (this.locks.has(path)) return this.say(`already stands in line at ${path}`)
-    const wish: Wish = { mine: null, watching: null, holds: false }
-    this.locks.set(path, wish)
-    this.come(path, wish)
+    const attempt: LockAttempt = { mine: null, watching: null, holds: false }
+    this.locks.set(path, attempt)
+    this.come(path, attempt)
   }
 
-  /** Gives the lock back, or leaves the line. */
+  /** Releases the lock, or stops waiting for it. */
   unlock(path: string): void {
-    const wish = this.locks.get(path)
+    const attempt = this.locks.get(path)
     this.locks.delete(path)
-    if (wish === undefined || wish.mine === null)
+    if (attempt === undefined || attempt.mine === null)
       return this.say(`does not stand in line at ${path}`)
-    const { mine, holds } = wish
+    const { mine, holds } = attempt
     this.ask({ kind: 'delete', path: mine, version: -1 }, () =>
       this.say(holds ? `has given back the lock ${path}` : `has left the line at ${path}`),
     )
   }
 
   next(): { request: ClientRequest; after: number } | null {
-    for (const [path, wish] of this.locks) if (this.isTold(wish)) this.look(path, wish)
-    const errand = this.errands.shift()
-    if (errand === undefined) return null
-    this.waiting.set(errand.request, errand.onEnd)
-    return { request: errand.request, after: 0 }
+    for (const [path, attempt] of this.locks) if (this.hasFired(attempt)) this.look(path, attempt)
+    const next = this.pending.shift()
+    if (next === undefined) return null
+    this.waiting.set(next.request, next.onEnd)
+    return { request: next.request, after: 0 }
   }
 
   ended(operation: Operation): void {
@@ -78,59 +78,61 @@ export class ManualClient implements Workload {
   }
 
   private ask(request: ClientRequest, onEnd: PendingRequest['onEnd']): void {
-    this.errands.push({ request, onEnd })
+    this.pending.push({ request, onEnd })
   }
 
-  /** Whether the one that this client waits for has gone. */
-  private isTold(wish: Wish): boolean {
-    const { watching } = wish
+  /** Whether the watch on the predecessor has fired. */
+  private hasFired(attempt: LockAttempt): boolean {
+    const { watching } = attempt
     if (
       watching === null ||
       !this.history.watches.some(({ read, event }) => read === watching && event !== null)
     )
       return false
-    wish.watching = null
+    attempt.watching = null
     return true
   }
 
-  private come(path: string, wish: Wish): void {
+  private come(path: string, attempt: LockAttempt): void {
     this.ask({ kind: 'create', path, data: utf8(''), mode: CreateMode.PERSISTENT }, () =>
-      this.stand(path, wish),
+      this.createLockNode(path, attempt),
     )
   }
 
-  /** The znode has the client's name, so that the client finds it again when the answer was lost. */
-  private stand(path: string, wish: Wish): void {
+  /**
+   * The znode has the client's name, so that the client finds it again when the answer was lost.
+   */
+  private createLockNode(path: string, attempt: LockAttempt): void {
     const request = {
       kind: 'create',
       path: `${path}/${this.name}-lock-`,
       data: utf8(''),
       mode: CreateMode.EPHEMERAL_SEQUENTIAL,
     } as const
-    this.ask(request, () => this.look(path, wish))
+    this.ask(request, () => this.look(path, attempt))
   }
 
-  private look(path: string, wish: Wish): void {
-    if (this.locks.get(path) !== wish) return
+  private look(path: string, attempt: LockAttempt): void {
+    if (this.locks.get(path) !== attempt) return
     this.ask({ kind: 'getChildren2', path }, ({ outcome, answer }) => {
-      if (outcome === 'unknown') return this.look(path, wish)
-      if (outcome === 'failed') return this.come(path, wish)
+      if (outcome === 'unknown') return this.look(path, attempt)
+      if (outcome === 'failed') return this.come(path, attempt)
       const line = lineOf(answer.children ?? [])
       const place = line.findIndex(({ name }) => name.startsWith(`${this.name}-lock-`))
       const me = line[place]
-      if (me === undefined) return this.stand(path, wish)
-      wish.mine = `${path}/${me.name}`
+      if (me === undefined) return this.createLockNode(path, attempt)
+      attempt.mine = `${path}/${me.name}`
       const before = exclusive(line.slice(0, place), me)
-      if (before !== undefined) return this.wait(path, wish, before.name)
-      wish.holds = true
+      if (before !== undefined) return this.wait(path, attempt, before.name)
+      attempt.holds = true
       this.say(`has the lock ${path}: no number is lower than that of ${me.name}`)
     })
   }
 
-  private wait(path: string, wish: Wish, before: string): void {
+  private wait(path: string, attempt: LockAttempt, before: string): void {
     this.ask({ kind: 'exists', path: `${path}/${before}`, watch: true }, (operation) => {
-      if (operation.outcome !== 'ok') return this.look(path, wish)
-      wish.watching = operation
+      if (operation.outcome !== 'ok') return this.look(path, attempt)
+      attempt.watching = operation
       this.say(`waits for the lock ${path}, and watches ${before}, which is just before it in line`)
     })
   }
@@ -148,9 +150,16 @@ function tellEnd({ request, outcome, answer, error }: Operation): string {
     request.kind === 'getChildren2' ||
     request.kind === 'sync'
   if (outcome === 'unknown')
-    return `lost its connection before the answer came${isRead ? '' : `: ${path} may be written or not`}`
+    return (
+      'lost its connection before the answer ' +
+      `came${isRead ? '' : `: ${path} may be written or not`}`
+    )
   if (outcome !== 'ok')
-    return `is refused: ${Object.entries(KeeperErrorCode).find(([, code]) => code === error)?.[0] ?? error} for ${path}`
+    return (
+      'is refused: ' +
+      `${Object.entries(KeeperErrorCode).find(([, code]) => code === error)?.[0] ?? error} for ` +
+      `${path}`
+    )
   switch (request.kind) {
     case 'create':
       return `is told that ${path} is created`

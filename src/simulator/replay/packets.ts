@@ -1,19 +1,19 @@
 /**
- * Every packet of a run with its connection, the moment in which it leaves and the one in which its receiver gets it. All of it is
- * in the steps of the trace: a turn takes no virtual time, so a packet departs when it is sent, and it has arrived when its
- * receiver has got as many bytes as had been sent up to its end.
+ * Every packet of a run, with its connection and its times of departure and arrival. All of this
+ * follows from the trace. A turn takes no virtual time, so a packet departs when it is sent. It has
+ * arrived when the receiver has read all bytes up to the packet's end.
  */
 import type { Millis, TraceRecord } from '../../kernel/index.ts'
 import { hostAt } from '../ensemble.ts'
 import { Conversation, type Message } from '../trace/messages.ts'
 
-/** One packet on its way, or at its goal. */
+/** A packet, in flight or delivered. */
 export interface Packet extends Message {
   readonly id: number
-  /** Its connection, by the sending end: the host and its number for it. */
+  /** The connection, named by the sending host and that host's connection id. */
   readonly connection: string
   readonly sent: Millis
-  /** Null: not yet, or never. */
+  /** Null if the packet has not arrived. */
   arrived: Millis | null
   /** When its connection ended before it arrived; null otherwise. */
   lost: Millis | null
@@ -33,20 +33,19 @@ type Accepted = {
   readonly remotePort: number
 }
 
-/** What the network adds to the number of a connection to make the port that it comes from. */
+/** A connection's source port is this number plus the connection id. */
 const FIRST_PORT = 40_000
 
-/** Follows the packets of a run. It is given every step, in order. */
+/** Tracks the packets of a run. It must be given every step, in order. */
 export class Packets {
   /** All of them, in the order in which they were sent. */
   readonly all: Packet[] = []
   private readonly conversation = new Conversation()
   /** By the sending end. */
   private readonly pipes = new Map<string, Pipe>()
-  /** Of each end the other one. */
+  /** Maps each end of a connection to the other end. */
   private readonly others = new Map<string, string>()
 
-  /** Takes in the next step of the trace. */
   hear(step: TraceRecord): void {
     const { host, at } = step
     const event = step.event as Bytes
@@ -111,7 +110,7 @@ export class Packets {
     this.pipes.delete(connection)
   }
 
-  /** The one who was called finds its caller by the port that it comes from. */
+  /** The accepting side identifies the connecting side by its source port. */
   private join(host: string, { connection, remoteAddress, remotePort }: Accepted): void {
     const mine = `${host} ${connection}`
     const theirs = `${hostAt(remoteAddress)} ${FIRST_PORT - remotePort}`

@@ -6,28 +6,27 @@ import type { ClientRequest } from '../workload/history.ts'
 import { type Action, ActionError } from './action.ts'
 import { ManualClient } from './manual-client.ts'
 
-/** What lets the time of a world pass: the world itself, or the `Programs` that live in it. */
+/** Advances the time of a world: either the world itself, or its `Programs`. */
 export interface Driver {
   /** Lets everything happen up to and including this time. */
   runUntil(at: Millis): void | Promise<void>
 }
 
-/** What a player may be given besides its script. */
 export interface PlayerOptions {
-  /** What lets time pass; without it the ensemble's world does. */
+  /** By default, the ensemble's world. */
   readonly driver?: Driver
-  /** The servers that clients know; without them all. */
+  /** The servers that clients may connect to; by default, all. */
   readonly known?: readonly string[]
-  /** Hears what the clients have learned, sentence by sentence. */
+  /** Receives a sentence for each result that a client gets. */
   readonly onSaid?: (client: string, text: string) => void
 }
 
-/** How many requests a client may have on its way. */
+/** The maximum number of requests that a client has in flight. */
 const DEPTH = 16
 
 /**
- * Acts between events, never within one: what happens at the time of an action has happened before it. So a run that is stopped
- * and gone on with is the same as one that is played in one go.
+ * Performs each action between two events, after all events that are due at the action's time. So a
+ * run that is stopped and continued is the same as an uninterrupted one.
  */
 export class Player {
   private readonly ensemble: Ensemble
@@ -44,7 +43,7 @@ export class Player {
     this.actions = actions.toSorted((a, b) => a.at - b.at)
   }
 
-  /** Lets everything happen up to and including this time, actions among it. */
+  /** Runs all events and actions up to and including this time. */
   async runUntil(at: Millis): Promise<void> {
     for (let next = this.actions[0]; next !== undefined && next.at <= at; next = this.actions[0]) {
       await this.driver.runUntil(next.at)
@@ -54,7 +53,7 @@ export class Player {
     await this.driver.runUntil(at)
   }
 
-  /** Lets one thing happen: the next event of the world, or the next action when it comes first. False: nothing is left. */
+  /** Runs the next event or action, whichever comes first. Returns false if there is none. */
   next(): boolean {
     const { world } = this.ensemble
     const [action] = this.actions
@@ -95,7 +94,7 @@ export class Player {
 
   private have(name: string, does: (client: ManualClient) => void): void {
     does(this.clients.get(name) ?? this.newClient(name))
-    // It would look into its list by itself, but only a few times a second.
+    // Wakes the client, which would otherwise check its queue only a few times a second.
     this.ensemble.world.tell(name, { kind: 'timeout', timer: 'think' })
   }
 
@@ -113,7 +112,7 @@ export class Player {
     return client
   }
 
-  /** Without a leader the first server has to do. */
+  /** Resolves a victim to a name; without a leader, `leader` is the first server. */
   private server(victim: string): string {
     const { members } = this.ensemble
     const member =

@@ -1,7 +1,7 @@
 /**
- * A run as a view needs it: the packets, what each server looked like and since when, what the machines said of themselves, and
- * the promises that were broken. A film is recorded once and can then be looked at forwards and backwards; nothing in it is
- * decided by the one who shows it.
+ * A recording holds everything that a view needs: the packets, the state of each server over time,
+ * the machines' notes, and the violations. A run is recorded once, and can then be viewed forwards
+ * and backwards.
  */
 import type { Millis, Sid, TraceRecord, Zxid } from '../../kernel/index.ts'
 import { Peer } from '../../peer/index.ts'
@@ -10,31 +10,34 @@ import type { Ensemble, Member, Observed } from '../ensemble.ts'
 import { LogBook } from './log-view.ts'
 import { type Packet, Packets } from './packets.ts'
 
-/** One server from this moment on, until its next picture. */
+/** The state of one server from this moment until its next `ServerSnapshot`. */
 export interface ServerSnapshot {
   readonly at: Millis
   readonly host: string
   readonly role: 'down' | 'starting' | 'looking' | 'leading' | 'following' | 'observing' | 'alone'
-  /** The phase of the protocol, such as `synchronization`; before and between roles, that of the server's life, such as `recovering`. */
+  /**
+   * The phase of Zab, such as `synchronization`. Outside a role, the phase of the lifecycle, such
+   * as `recovering`.
+   */
   readonly phase: string
   /** Whether clients are served. */
   readonly serving: boolean
   readonly epochs: { readonly accepted: number; readonly current: number }
-  /** The end of its log, and how many transactions stand before. */
+  /** The last zxids of the log, and the number of transactions before them. */
   readonly log: readonly Zxid[]
   readonly earlier: number
   readonly durable: Zxid
   readonly applied: Zxid
-  /** What was taken out of the log. */
+  /** The zxids that were truncated. */
   readonly cut: readonly Zxid[]
-  /** Of a leader: the last transaction that it has committed, and those that are proposed, with the servers that have each on disk. */
+  /** For a leader: the last committed zxid, and the outstanding proposals with their acks. */
   readonly committed: Zxid
   readonly proposals: readonly (readonly [Zxid, readonly Sid[]])[]
   readonly sessions: number
   readonly watches: number
 }
 
-/** A machine says what it does, and which rule it follows. */
+/** A note in which a machine explains what it does. */
 export interface NoteEvent {
   readonly at: Millis
   readonly host: string
@@ -43,7 +46,7 @@ export interface NoteEvent {
   readonly text: string
 }
 
-/** A promise that did not hold, in the moment in which it was seen. */
+/** A violated guarantee, at the time when a checker noticed it. */
 export interface Violation {
   readonly at: Millis
   readonly checker: string
@@ -51,7 +54,6 @@ export interface Violation {
   readonly evidence: readonly string[]
 }
 
-/** All that a view needs of a run. */
 export interface Recording {
   readonly packets: readonly Packet[]
   /** In the order of time, for all servers. */
@@ -65,7 +67,7 @@ export interface Recording {
 /** How much of a log is shown. */
 const LOG_SHOWN = 24
 
-/** Films an ensemble: it is told every step, and looks at the servers when something has happened to them. */
+/** Records an ensemble. It receives every step, and inspects the servers that the step affected. */
 export class TraceRecorder implements Recording {
   readonly pictures: ServerSnapshot[] = []
   readonly sayings: NoteEvent[] = []
@@ -76,13 +78,13 @@ export class TraceRecorder implements Recording {
   private checkers: readonly Checker[] = []
   private ensemble: Ensemble | null = null
   private openedAt: Millis = 0
-  /** Who may have changed since its last picture. */
+  /** The servers that may have changed since they were last inspected. */
   private readonly changed = new Set<string>()
   private readonly latest = new Map<string, string>()
   /** What was known of a server before it went down: its disk still has it. */
   private readonly known = new Map<string, Pick<ServerSnapshot, 'epochs' | 'applied'>>()
 
-  /** @param watchers makes those who watch over the promises of an ensemble while it runs */
+  /** @param watchers creates the checkers that observe the run */
   constructor(watchers: () => readonly Checker[] = () => []) {
     this.watchers = watchers
   }
@@ -96,7 +98,7 @@ export class TraceRecorder implements Recording {
     return this.logs.texts
   }
 
-  /** Films this ensemble from now on; its time 0 is `openedAt` in the film's. */
+  /** Records this ensemble from now on. Its time 0 is `openedAt` in the recording. */
   point(ensemble: Ensemble, openedAt: Millis = 0): void {
     this.ensemble = ensemble
     this.openedAt = openedAt
@@ -107,11 +109,11 @@ export class TraceRecorder implements Recording {
     this.checkers = this.watchers()
     ensemble.onlookers.push((observed) => this.observe(observed))
     for (const { name } of ensemble.members) this.look(name, openedAt)
-    // A server of the ensemble before this one would otherwise stay as it was.
+    // Marks the servers of the previous ensemble as gone.
     for (const name of gone) this.take(name, null, openedAt)
   }
 
-  /** Takes in a step of the trace, whose time is the film's. */
+  /** Records a step, whose time is already that of the recording. */
   hear(step: TraceRecord): void {
     const { at, host, notes } = step
     const { kind } = step.event as { readonly kind: string }

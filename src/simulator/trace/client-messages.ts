@@ -1,4 +1,4 @@
-/** What a client and a server say to each other on one connection, in words. */
+/** Describes the packets of one client connection in words. */
 import { type Codec, JuteReader } from '../../jute/index.ts'
 import { formatId, fromUtf8 } from '../../kernel/index.ts'
 import {
@@ -26,10 +26,10 @@ import {
 /** The fields of a packet as text, by their names. */
 export type Fields = Readonly<Record<string, string>>
 
-/** The name of a packet, what it says, and its fields. */
+/** A packet's name, its description, and its fields. */
 export type Said = readonly [name: string, text: string, fields?: Fields]
 
-/** The longest data that are told. */
+/** Longer data is abbreviated. */
 const DATA_MAX = 24
 
 const opNames = new Map<number, string>(Object.entries(OpCode).map(([name, code]) => [code, name]))
@@ -40,9 +40,9 @@ const modeNames = new Map<number, string>(
   Object.entries(CreateMode).map(([name, code]) => [code, name]),
 )
 
-/** Operations without a path, or with one that says nothing. */
+/** Operations whose path is missing or meaningless. */
 const PATHLESS = new Set<number>([OpCode.ping, OpCode.closeSession, OpCode.auth, OpCode.whoAmI])
-/** Operations of a transaction that have a version after what is told of them. */
+/** Operations of a multi in which a version follows the described fields. */
 const VERSIONED = new Set<number>([OpCode.delete, OpCode.check])
 const READS = new Set<number>([
   OpCode.exists,
@@ -52,12 +52,11 @@ const READS = new Set<number>([
 ])
 
 export class ClientTalk {
-  /** What was asked and not answered, by the number of the request. */
+  /** The opcodes of the unanswered requests, by xid. */
   private readonly asked = new Map<number, number>()
   private greeted = false
   private welcomed = false
 
-  /** What these frames of the client say. */
   requests(frames: readonly Uint8Array[]): Said[] {
     return frames.map((frame): Said => {
       const reader = new JuteReader(frame)
@@ -80,7 +79,6 @@ export class ClientTalk {
     })
   }
 
-  /** What these frames of the server say. */
   replies(frames: readonly Uint8Array[]): Said[] {
     return frames.map((frame): Said => {
       const reader = new JuteReader(frame)
@@ -124,7 +122,8 @@ function details(type: number, reader: JuteReader): string {
   if (type === OpCode.multi) return ` of ${operationsIn(reader).join(' and ')}`
   if (type === OpCode.create2 || type === OpCode.createContainer) {
     const { path, flags } = read(CreateRequest)
-    return ` ${path}${flags === CreateMode.PERSISTENT || flags === CreateMode.CONTAINER ? '' : `, ${modeNames.get(flags)?.toLowerCase().replaceAll('_', ' ')}`}`
+    if (flags === CreateMode.PERSISTENT || flags === CreateMode.CONTAINER) return ` ${path}`
+    return ` ${path}, ${modeNames.get(flags)?.toLowerCase().replaceAll('_', ' ')}`
   }
   if (type === OpCode.setData) {
     const { path, data, version } = read(SetDataRequest)
@@ -138,7 +137,7 @@ function details(type: number, reader: JuteReader): string {
   return ` ${reader.ustring() ?? ''}`
 }
 
-/** The operations of a transaction, up to the first that cannot be told. */
+/** Describes the operations of a multi, up to the first that cannot be decoded. */
 function operationsIn(reader: JuteReader): string[] {
   const told: string[] = []
   for (
@@ -153,7 +152,7 @@ function operationsIn(reader: JuteReader): string[] {
   return told
 }
 
-/** What an answer says besides that all is well. */
+/** Describes the body of a successful reply. */
 function answer(type: number | undefined, reader: JuteReader): string {
   if (type === OpCode.getData) return quoted(GetDataResponse.read(reader).data)
   if (type === OpCode.getChildren2)

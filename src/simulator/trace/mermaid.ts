@@ -2,19 +2,18 @@
 import type { TraceRecord } from '../../kernel/index.ts'
 import { Conversation, type Listener, type Message } from './messages.ts'
 
-/** What is drawn of a trace. */
 export interface DiagramOptions {
-  /** Who takes part, from left to right. */
+  /** The participants, from left to right. */
   readonly hosts: readonly string[]
   /** Which messages are drawn. */
   readonly tells: (message: Message) => boolean
   /** Names of the notes that are drawn; null: all. */
   readonly notes: ReadonlySet<string> | null
-  /** A host without a line of its own, whose notes are drawn across all others: whoever directs the story. */
+  /** A host without a lifeline, such as the narrator of a demo. Its notes span all participants. */
   readonly stage?: string
-  /** Which messages never arrive: their arrows end in a cross. None, unless given. */
+  /** The messages that never arrive; their arrows end in a cross. By default, none. */
   readonly lost?: (message: Message) => boolean
-  /** Who finds the messages in the steps; unless given, one that knows the ports of an ensemble. */
+  /** Decodes the messages in the steps. The default knows the ports of an ensemble. */
   readonly listener?: Listener
 }
 

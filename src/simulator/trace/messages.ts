@@ -1,4 +1,4 @@
-/** Finds out from the steps of a run who said what to whom: the trace holds bytes on connections, a story needs words. */
+/** Decodes the bytes in a trace into messages with a sender, a receiver and a description. */
 import { JuteReader } from '../../jute/index.ts'
 import { epochOf, formatId, fromHex, fromUtf8, type TraceRecord } from '../../kernel/index.ts'
 import { parseConfiguration } from '../../quorum/index.ts'
@@ -12,23 +12,22 @@ import {
 import { hostAt } from '../ensemble.ts'
 import { ClientTalk, type Fields, type Said } from './client-messages.ts'
 
-/** One thing said. */
 export interface Message {
   readonly from: string
   readonly to: string
-  /** The port of an ensemble's server that it goes to or comes from; none among hosts that have no such ports. */
+  /** The server port that the message goes to or comes from, if it has one. */
   readonly port?: 'client' | 'quorum' | 'election'
   /** The packet's name, such as `PROPOSAL`. */
   readonly name: string
-  /** What it says, in a few words. */
+  /** A description in a few words. */
   readonly text: string
-  /** What stands in it, by the names that ZooKeeper gives its fields. */
+  /** The packet's fields, under ZooKeeper's names. */
   readonly fields?: Fields
 }
 
-/** Finds what was said in the steps of a run. It is given every step, in order. */
+/** Decodes the messages of a run. It must be given every step, in order. */
 export interface Listener {
-  /** What was said in this step of the trace. */
+  /** The messages that were sent in this step. */
   hear(step: TraceRecord): readonly Message[]
 }
 
@@ -36,9 +35,9 @@ interface Line {
   readonly to: string
   readonly port: Port
   readonly opener: boolean
-  /** Nothing has been said in this direction yet. */
+  /** True until the first bytes are sent in this direction. */
   fresh: boolean
-  /** What was said in both directions. */
+  /** The decoder for both directions of a client connection. */
   readonly talk: ClientTalk
 }
 
@@ -54,16 +53,15 @@ const PORTS: ReadonlyMap<number, Port> = new Map([
 /** Follows the connections of an ensemble's run. */
 export class Conversation implements Listener {
   private readonly lines = new Map<string, Line>()
-  /** By opener and server: the latest connection between them. */
+  /** The latest connection between each client and server. */
   private readonly talks = new Map<string, ClientTalk>()
   private readonly hosts: ReadonlySet<string> | null
 
-  /** @param hosts only what these say to one another is to be understood; all hosts, unless given */
+  /** @param hosts decodes only the messages between these hosts; by default, between all */
   constructor(hosts: readonly string[] | null = null) {
     this.hosts = hosts && new Set(hosts)
   }
 
-  /** What was said in this step. */
   hear(step: TraceRecord): Message[] {
     const event = step.event as Effect
     if (event.kind === 'start') this.forget(step.host)
@@ -117,7 +115,7 @@ export class Conversation implements Listener {
   }
 }
 
-/** What these bytes say. What cannot be understood, such as the middle of a snapshot, says nothing. */
+/** Decodes these bytes. It skips what it cannot decode, such as the middle of a snapshot. */
 function said(line: Line, bytes: Uint8Array): Said[] {
   try {
     if (line.port === 'quorum') return packets(bytes)
@@ -184,7 +182,10 @@ function tellTransaction(bytes: Uint8Array): string {
   const { txn } = decodeTransaction(bytes)
   if (txn.kind === 'error') return `error ${keeperErrorName(txn.err) ?? txn.err}`
   if (txn.kind === 'reconfig')
-    return `reconfig to ${[...parseConfiguration(fromUtf8(txn.data ?? new Uint8Array(0))).servers.keys()].join(' ')}`
+    return (
+      'reconfig to ' +
+      `${[...parseConfiguration(fromUtf8(txn.data ?? new Uint8Array(0))).servers.keys()].join(' ')}`
+    )
   if (txn.kind === 'setData') return `setData ${txn.path}, version ${txn.version}`
   if (txn.kind === 'closeSession' && txn.paths2Delete?.length)
     return `closeSession, deletes ${txn.paths2Delete.join(' ')}`

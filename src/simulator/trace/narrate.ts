@@ -1,8 +1,9 @@
-/** The story of a run in plain text: one lane per host, what is said drawn between the lanes, notes beside them. */
+/**
+ * Draws a run as text: one lane per host, messages as arrows between the lanes, notes beside them.
+ */
 import type { TraceRecord } from '../../kernel/index.ts'
 import { Conversation, type Listener, type Message } from './messages.ts'
 
-/** How a trace is told in a terminal. */
 export interface NarratorOptions {
   /** Hosts that get a lane, from left to right. */
   readonly hosts: readonly string[]
@@ -12,15 +13,15 @@ export interface NarratorOptions {
   readonly colours: boolean
   /** Whether lines begin with the time; they do, unless this is false. */
   readonly timed?: boolean
-  /** Which messages are told; notes always are. */
+  /** Which messages are shown. Notes are always shown. */
   readonly tells: (message: Message) => boolean
-  /** Which messages never arrive: their arrows end in a cross. None, unless given. */
+  /** The messages that never arrive; their arrows end in a cross. By default, none. */
   readonly lost?: (message: Message) => boolean
-  /** Who finds the messages in the steps; unless given, one that knows the ports of an ensemble. */
+  /** Decodes the messages in the steps. The default knows the ports of an ensemble. */
   readonly listener?: Listener
 }
 
-/** Leaves out what only keeps things alive. */
+/** Leaves out pings. */
 export function isTelling({ name, port }: Message): boolean {
   return name !== 'PING' && name !== 'ping' && name !== 'INITIAL' && port !== 'client'
 }
@@ -49,10 +50,11 @@ export class Narrator {
 
   /** The column titles. */
   head(): string {
-    return `${''.padStart(this.margin)}${this.options.hosts.map((host) => this.paint(host, host.padEnd(this.lane))).join('')}`
+    const titles = this.options.hosts.map((host) => this.paint(host, host.padEnd(this.lane)))
+    return ' '.repeat(this.margin) + titles.join('')
   }
 
-  /** What is worth telling of one step: none, one or more lines. */
+  /** Formats one step as zero or more lines. */
   tell(step: TraceRecord): string[] {
     const lines: string[] = []
     const { hosts, tells } = this.options
@@ -71,7 +73,7 @@ export class Narrator {
     return lines
   }
 
-  /** A line of its own, for what no machine says: a crash, a partition. */
+  /** Formats an event that does not come from a machine, such as a crash or a partition. */
   announce(at: number, host: string, text: string): string[] {
     return this.line(at, host, null, text)
   }
@@ -86,7 +88,8 @@ export class Narrator {
         i === 0
           ? this.picture(from, to, lost)
           : `│${' '.repeat(this.lane - 1)}`.repeat(hosts.length)
-      return `${(i === 0 ? time : '').padStart(this.margin)}${picture}${this.paint(from, part)}`.trimEnd()
+      const margin = (i === 0 ? time : '').padStart(this.margin)
+      return `${margin}${picture}${this.paint(from, part)}`.trimEnd()
     })
   }
 

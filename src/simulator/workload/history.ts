@@ -1,8 +1,7 @@
-/** What clients asked and what they were told: the outside view of an ensemble, from which most checkers judge. */
+/** The clients' requests and replies: the outside view of an ensemble, which most checkers use. */
 import type { Millis, SessionId, Zxid } from '../../kernel/index.ts'
 import type { EventTypeName, Stat } from '../../wire/index.ts'
 
-/** What clients of a world ask for. */
 export type ClientRequest =
   | {
       readonly kind: 'create'
@@ -25,7 +24,7 @@ export type ClientRequest =
   | { readonly kind: 'sync'; readonly path: string }
   | { readonly kind: 'closeSession' }
 
-/** What an answer carries, as far as its operation has it. */
+/** The body of a reply. Which fields are set depends on the operation. */
 export interface Answer {
   readonly path?: string
   readonly data?: Uint8Array | null
@@ -41,15 +40,25 @@ export interface Operation {
   readonly sessionId: SessionId
   readonly request: ClientRequest
   readonly invokedAt: Millis
-  /** The server that it was sent to, on the how-manieth connection of the session, counted from 0. */
+  /**
+   * The server that the request was sent to, and the number of the session's connection, from 0.
+   */
   readonly server: string
   readonly connection: number
-  /** `ok` and `failed` were answered; `unknown` means that the connection broke first: it may have happened, or may still. */
+  /**
+   * `unknown` means that the connection broke before the reply: the request may have taken effect,
+   * or may still.
+   */
   outcome: 'pending' | 'ok' | 'failed' | 'unknown'
   endedAt: Millis
-  /** Its place among all that clients were told, answers and watch events alike; -1 before. */
+  /**
+   * The reply's position among all replies and watch events of the run; -1 until the reply arrives.
+   */
   place: number
-  /** Of the reply's header; for a write its own transaction, for a read how far the server had come. -1 before. */
+  /**
+   * The zxid in the reply's header: a write's own zxid, or the server's last zxid for a read. It is
+   * -1 until the reply arrives.
+   */
   zxid: Zxid
   /** The `KeeperErrorCode` of a failure, else 0. */
   error: number
@@ -69,38 +78,41 @@ export function isWrite({ request }: Operation): boolean {
   return WRITES.has(request.kind)
 }
 
-/** A one-shot watch, from the answer that set it on. */
+/** A one-shot watch that was set. */
 export interface WatchRecord {
   /** The read that asked for it, and its answer. */
   readonly read: Operation
-  /** What its client was told; null: nothing, so far. */
+  /** The event that the client received; null until then. */
   event: {
     readonly type: EventTypeName
     readonly path: string
     readonly at: Millis
     readonly place: number
   } | null
-  /** The place at which its client forgot it with its session; infinity before. */
+  /** The position at which the client lost the watch with its session; infinity until then. */
   forgottenAt: number
 }
 
-/** What became of one session, as its client knows. */
+/** A session as its client sees it. */
 export interface SessionRecord {
   readonly client: string
   readonly sessionId: SessionId
   readonly openedAt: Millis
-  /** What the server granted. */
+  /** The negotiated timeout. */
   readonly timeout: Millis
-  /** When the client heard of a server in this session. */
+  /** The times at which the client received a reply in this session. */
   readonly heard: Millis[]
-  /** `expired`: a server said so. `given up`: no server was reached for too long. `closed`: the client has closed it and was told that it is. */
+  /**
+   * `expired`: a server said so. `given up`: the client reached no server for too long. `closed`: a
+   * server confirmed the client's closeSession.
+   */
   state: 'open' | 'expired' | 'given up' | 'closed'
   endedAt: Millis
   /** How often it moved to another connection. */
   moves: number
 }
 
-/** All that clients asked, were answered and were told: the evidence that most checkers judge by. */
+/** All requests, replies and watch events of a run. */
 export class History {
   readonly operations: Operation[] = []
   readonly sessions = new Map<SessionId, SessionRecord>()
@@ -108,18 +120,18 @@ export class History {
   /** Watch events that came although their client had no such watch. */
   readonly strayEvents: { readonly at: Millis; readonly client: string; readonly what: string }[] =
     []
-  /** Answers that break the protocol: wrong xid, rubbish. */
+  /** Replies that violate the protocol, such as a wrong xid. */
   readonly protocolErrors: {
     readonly at: Millis
     readonly client: string
     readonly what: string
   }[] = []
 
-  /** How many watch events clients were told, stray ones included. */
+  /** The number of watch events that clients received, including stray ones. */
   events = 0
   private told = 0
 
-  /** The place of the next thing that a client is told. */
+  /** The position of the next reply or watch event. */
   nextPlace(): number {
     return this.told++
   }
@@ -158,8 +170,8 @@ export class History {
   }
 }
 
-/** One line on an operation, for verdicts. */
-export function tellOperation(operation: Operation): string {
+/** Describes an operation in one line, for verdicts. */
+export function formatOperation(operation: Operation): string {
   const { request, client, outcome, zxid, invokedAt, endedAt, server } = operation
   const what =
     request.kind === 'closeSession'
@@ -168,5 +180,8 @@ export function tellOperation(operation: Operation): string {
   const when = Number.isFinite(endedAt)
     ? `${invokedAt.toFixed(1)}–${endedAt.toFixed(1)} ms`
     : `from ${invokedAt.toFixed(1)} ms`
-  return `${client} at ${server}: ${what} → ${outcome}${zxid >= 0n ? ` 0x${zxid.toString(16)}` : ''} (${when})`
+  return (
+    `${client} at ${server}: ${what} → ` +
+    `${outcome}${zxid >= 0n ? ` 0x${zxid.toString(16)}` : ''} (${when})`
+  )
 }

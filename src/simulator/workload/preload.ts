@@ -1,7 +1,7 @@
 /**
- * What stands on every disk before the first server starts: a tree, and sessions whose clients never come back. A seed could not
- * afford to write so much, and what takes a server long is exactly that there is much. All of it lies below `/zookeeper`, which
- * clients of a world neither write nor list.
+ * Data that is on every disk before the first start: a tree, and sessions whose clients never
+ * return. Some bugs need a large tree, and writing one would make each seed too slow. The data lies
+ * below `/zookeeper`, which simulated clients neither write nor list.
  */
 import { concatBytes, type Millis, utf8, type Zxid } from '../../kernel/index.ts'
 import { SnapshotSerializer } from '../../storage/index.ts'
@@ -9,7 +9,7 @@ import { ZKDatabase } from '../../tree/index.ts'
 import { OPEN_ACL_UNSAFE, OpCode, type Txn } from '../../wire/index.ts'
 import type { SimulatedDisk } from '../world/disk.ts'
 
-/** How much is there. */
+/** The size of the preloaded data. */
 export interface Planted {
   readonly znodes: number
   /** Bytes of data in each of them. */
@@ -20,14 +20,14 @@ export interface Planted {
   readonly sessionTimeout: Millis
 }
 
-/** The epoch of the planted snapshot. */
+/** The epoch of the preloaded snapshot. */
 const EPOCH: Zxid = 0x100000000n
 const FOLDER = '/zookeeper/planted'
 
-/** Snapshots take longer to make than to copy, and the servers of a block of seeds have the same ones. */
+/** A cache: many seeds use the same snapshot, and building one is slow. */
 const made = new Map<string, Uint8Array>()
 
-/** The path of a planted znode. They are numbered from 0. */
+/** The path of a preloaded znode. They are numbered from 0. */
 export function plantedPath(number: number): string {
   return `${FOLDER}/${number}`
 }

@@ -1,4 +1,7 @@
-/** A person who changes the members of an ensemble while it works: one request after the other, each until it is answered or hopeless. */
+/**
+ * A client that reconfigures the ensemble. It sends one request at a time, and retries until it
+ * gets a final reply or times out.
+ */
 import { type Codec, decode, JuteWriter } from '../../jute/index.ts'
 import { type Millis, type Now, type Prng, ReceiveBuffer } from '../../kernel/index.ts'
 import { formatServerLine, type QuorumServer } from '../../quorum/index.ts'
@@ -13,24 +16,26 @@ import {
 import type { HostEffect, HostEvent, HostedMachine } from '../world/boundary.ts'
 import type { ServerAddress } from './scripted-client.ts'
 
-/** What a server shall be from now on; `gone`: no member. */
+/** A server's new role. `gone` removes the server. */
 export type MemberRole = QuorumServer['type'] | 'gone'
 
-/** One change that is wanted: all these servers get the same part at once. */
+/** One reconfiguration: all these servers get the same role at once. */
 export interface MembershipChange {
   readonly servers: readonly QuorumServer[]
   readonly part: MemberRole
-  /** Called when the change is asked for, once. */
+  /** Called once, when the request is first sent. */
   readonly onAsked: () => void
 }
 
-/** How long one server may take to answer, and how long a change is tried at all. */
-const PATIENCE: Millis = 3000
+/** The timeouts for one server's reply and for a whole change. */
+const REPLY_TIMEOUT: Millis = 3000
 const HOPELESS: Millis = 15_000
 /** Between two tries. */
 const PAUSE: Millis = 300
 
-/** Refusals that may be over soon: another change is under way, or the servers that it needs are not there. */
+/**
+ * Errors that are worth a retry: another change is in progress, or the new quorum is not connected.
+ */
 const TRY_AGAIN: ReadonlySet<number> = new Set([
   KeeperErrorCode.RECONFIGINPROGRESS,
   KeeperErrorCode.NEWCONFIGNOQUORUM,
@@ -52,7 +57,7 @@ export class Administrator implements HostedMachine {
     this.random = random
   }
 
-  /** Adds a change to what is to be done. It begins at the next look at the list. */
+  /** Queues a change. */
   order(order: MembershipChange): void {
     this.orders.push(order)
   }
@@ -82,10 +87,10 @@ export class Administrator implements HostedMachine {
     }
   }
 
-  /** Calls any server: each passes the request on to the leader. */
+  /** Connects to any server, since each forwards the request to the leader. */
   private tryAgain({ elapsed }: Now): readonly HostEffect[] {
     const effects: HostEffect[] = [
-      { kind: 'setTimer', timer: 'look', delay: this.orders.length > 0 ? PATIENCE : PAUSE },
+      { kind: 'setTimer', timer: 'look', delay: this.orders.length > 0 ? REPLY_TIMEOUT : PAUSE },
     ]
     if (this.connection !== 0)
       effects.push({ kind: 'close', connection: this.connection, reason: 'no answer' })
@@ -99,7 +104,7 @@ export class Administrator implements HostedMachine {
     const { host, port } = this.random.pick(this.servers)
     return [
       ...effects,
-      { kind: 'connect', connection: this.connection, host, port, timeout: PATIENCE },
+      { kind: 'connect', connection: this.connection, host, port, timeout: REPLY_TIMEOUT },
     ]
   }
 

@@ -1,6 +1,7 @@
 /**
- * A client of the world: the machine of `src/client`, as it stands, with a workload that tells it what to ask and a history that
- * writes down what it was told. When its session is over it begins another one, as a program would.
+ * A simulated client: the unchanged machine of `src/client`, a workload that chooses its requests,
+ * and a history that records the replies. When its session ends, it opens a new one, as a program
+ * would.
  */
 import {
   type ClientEffect,
@@ -28,7 +29,7 @@ import type {
 
 /** Decides what a client does next. */
 export interface Workload {
-  /** The next request and how many ms to wait before it; null: nothing more, for now. */
+  /** The next request and the delay before it, in ms; null if there is none for now. */
   next(): { readonly request: ClientRequest; readonly after: Millis } | null
   /** An operation has ended, in whatever way. */
   ended(operation: Operation): void
@@ -41,12 +42,11 @@ export interface ServerAddress {
   readonly port: number
 }
 
-/** Who the client is, where it may connect, and what it shall do. */
 export interface ScriptedClientOptions {
   readonly name: string
   readonly servers: readonly ServerAddress[]
   readonly sessionTimeout: Millis
-  /** How many requests may be on their way at once. */
+  /** The maximum number of requests in flight. */
   readonly depth: number
   readonly random: Prng
   readonly workload: Workload
@@ -56,25 +56,25 @@ export interface ScriptedClientOptions {
 }
 
 const NO_PASSWORD = new Uint8Array(16)
-/** Longer than any client waits for a connection: it has a timer of its own. */
+/** Effectively infinite, because the client has its own connect timer. */
 const CONNECT_TIMEOUT: Millis = 60_000
-/** How long a client that has nothing to ask waits before it asks its workload again. */
+/** How long an idle client waits before it polls its workload again. */
 const IDLE_PAUSE: Millis = 100
 
 export class ScriptedClient implements HostedMachine {
   private readonly options: ScriptedClientOptions
   private cnxn: Cnxn
-  /** How many connections the machines before this one have had: the world's numbers go on. */
+  /** The number of connections of earlier sessions. The world's connection ids keep counting. */
   private earlierLinks = 0
   private effects: HostEffect[] = []
   private session: SessionRecord | null = null
   private lastToken: Token = 0
   private readonly pending = new Map<Token, Operation>()
   private readonly watches = new Map<Token, WatchRecord>()
-  /** Asked for by the workload, not sent yet. */
+  /** The workload's next request, which has not been sent yet. */
   private upcoming: ClientRequest | null = null
   private upcomingReady = false
-  /** Between two sessions: a connection that is still to be made belongs to the former one. */
+  /** True between two sessions. A connection attempt in progress belongs to the old session. */
   private isResting = false
   private done = false
 
@@ -113,7 +113,7 @@ export class ScriptedClient implements HostedMachine {
       case 'closed':
       case 'data': {
         const connection = -event.connection - this.earlierLinks
-        // What was on its way when a session ended concerns nobody any more.
+        // Ignores events of an earlier session's connections.
         if (connection <= 0) return
         return event.kind === 'data'
           ? this.onData(connection, event.bytes, now)
@@ -132,7 +132,10 @@ export class ScriptedClient implements HostedMachine {
     }
   }
 
-  /** Answers show that a server has heard of this client; watch events, and pieces of which nobody can tell, do not. */
+  /**
+   * Only a complete reply proves that the server has seen this client. A watch event or a partial
+   * frame does not.
+   */
   private onData(connection: number, bytes: Uint8Array, now: Now): void {
     const { history, trueTime } = this.options
     const { session } = this
@@ -193,7 +196,7 @@ export class ScriptedClient implements HostedMachine {
     return -(this.earlierLinks + link)
   }
 
-  // What the machine tells.
+  // Results from the client's machine.
 
   private settle(token: Token, outcome: Outcome): void {
     const operation = this.pending.get(token)
@@ -282,7 +285,7 @@ export class ScriptedClient implements HostedMachine {
 
   // Sessions.
 
-  /** If no server has said that the session is closed, the client takes it up again, to close it again. */
+  /** If no server has confirmed the close, the client resumes the session and closes it again. */
   private onCloseSettled(answered: boolean): void {
     if (answered) {
       this.endSession('closed')
@@ -296,7 +299,7 @@ export class ScriptedClient implements HostedMachine {
     this.session = null
   }
 
-  /** A machine for the next session, or for more of this one, after a moment. Watches go with the machine. */
+  /** Creates the machine for a new or resumed session, after a pause. The old watches are lost. */
   private begin(sessionId: SessionId, passwd: Uint8Array): void {
     const forgottenAt = this.options.history.nextPlace()
     for (const record of this.watches.values()) record.forgottenAt = forgottenAt
@@ -319,13 +322,13 @@ export class ScriptedClient implements HostedMachine {
       seed: BigInt(random.next()),
       ...limits,
     })
-    // In the order given, which a story may go on writing; begun anywhere.
+    // Keeps the caller's list, which a demo may still change, and starts at a random server.
     return Object.assign(cnxn, { servers, nextServer: random.below(servers.length) })
   }
 
-  // What the workload wants.
+  // Requests from the workload.
 
-  /** Sends as much of the workload as may be on its way. */
+  /** Sends requests until the limit of requests in flight is reached. */
   private ask(now: Now): void {
     while (this.isConnected && this.pending.size < this.options.depth) {
       if (this.upcoming === null) {
@@ -379,7 +382,7 @@ function forMachine(request: Exclude<ClientRequest, { kind: 'closeSession' }>): 
   }
 }
 
-/** Whether the answer to this read has set the watch that it asked for: a missing znode is watched by `exists` alone. */
+/** Whether this read has set its watch. Only `exists` sets a watch on a missing znode. */
 function watchIsSet({ request, outcome, error }: Operation): boolean {
   if (!('watch' in request) || request.watch !== true) return false
   return outcome === 'ok' || (request.kind === 'exists' && error === KeeperErrorCode.NONODE)

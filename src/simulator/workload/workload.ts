@@ -1,4 +1,4 @@
-/** What the clients of an ensemble do all day. */
+/** The requests that simulated clients send. */
 import { type Millis, type Prng, utf8 } from '../../kernel/index.ts'
 import { CreateMode } from '../../wire/index.ts'
 import { type ClientRequest, type Operation, WRITES } from './history.ts'
@@ -9,7 +9,7 @@ export const SHARED = '/shared'
 /** The prefix of the sequential znodes of all clients. */
 export const SEQUENTIAL = '/queue-'
 
-/** The longest burst, in requests, when nothing is said. */
+/** The default for the longest burst, in requests. */
 const BURST_MAX = 20
 
 /** How a client spends its time: bursts of requests with rests between them. Times in ms. */
@@ -23,10 +23,11 @@ export interface Pace {
 }
 
 /**
- * Creates znodes of its own, persistent and ephemeral, deletes some, takes sequence numbers, writes and reads one znode that
- * all clients share, and watches that one, the root, and what other clients may create. It does so in bursts: many requests at once fill the queues, and the rests cost no computing time,
- * so that a seed is spent on states and faults rather than on repetition. When told to {@link finish} it asks no more; some
- * then close their session.
+ * Creates and deletes persistent, ephemeral and sequential znodes. Reads, writes and watches one
+ * znode that all clients share, and also watches the root and other clients' znodes. The requests
+ * come in bursts, which fill the queues. The rests between bursts cost no computing time, so a seed
+ * is spent on states and faults, not on repetition. After {@link finish}, the workload sends no
+ * more requests.
  */
 export class MixedWorkload implements Workload {
   /** How many writes were acknowledged. */
@@ -42,7 +43,7 @@ export class MixedWorkload implements Workload {
   private burst = 0
   private ending: 'no' | 'idle' | 'close' | 'closing' = 'no'
 
-  /** @param dataMax some data is filled up with blanks to as many bytes as this; 0: none is */
+  /** @param dataMax some data is padded with spaces up to this many bytes; 0 turns that off */
   constructor(name: string, random: Prng, pace: Pace, dataMax = 0) {
     this.name = name
     this.random = random
@@ -50,12 +51,12 @@ export class MixedWorkload implements Workload {
     this.dataMax = dataMax
   }
 
-  /** From now on long rests: while an ensemble is waited for, load shows nothing new. */
+  /** Switches to long rests, because load shows nothing new while the run waits for recovery. */
   calm(): void {
     this.pace = { ...this.pace, restMax: 10_000 }
   }
 
-  /** No more load. `close`: and close the session. */
+  /** Stops the load. With `close`, also closes the session. */
   finish(close: boolean): void {
     this.ending = close ? 'close' : 'idle'
   }
@@ -120,7 +121,7 @@ export class MixedWorkload implements Workload {
     return { kind: 'getData', path: SHARED, watch: dice < 92 }
   }
 
-  /** How long the next data is at least: one in four is long. */
+  /** The minimum length of the next data. One in four is long. */
   private length(): number {
     return this.dataMax > 0 && this.random.below(4) === 0 ? this.random.below(this.dataMax) : 0
   }
@@ -136,9 +137,9 @@ export class MixedWorkload implements Workload {
   }
 }
 
-/** Asks a fixed list of questions, one after the other. */
+/** Sends a fixed list of requests, one after the other. */
 export class ListedWorkload implements Workload {
-  /** Whether every question has been answered. */
+  /** Whether every request has been answered. */
   finished = false
   private readonly requests: ClientRequest[]
   private readonly asked: ClientRequest[] = []
@@ -155,7 +156,7 @@ export class ListedWorkload implements Workload {
     return { request, after: 0 }
   }
 
-  /** What a broken connection left without an answer is asked again. */
+  /** Retries a request whose reply was lost. */
   ended({ request, outcome }: Operation): void {
     this.asked.splice(this.asked.indexOf(request), 1)
     if (outcome === 'unknown') this.requests.push(request)

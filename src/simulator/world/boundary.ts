@@ -1,23 +1,23 @@
 /**
- * The boundary of a server with the names of its timers left open, so that anything with a port, a disk or a clock can live
- * in the world: servers, clients, and the small machines of tests and chapters.
+ * A server's boundary, but with arbitrary timer names, so that any machine can run in the world:
+ * servers, clients, and the small machines of tests and chapters.
  */
 import type { Now } from '../../kernel/index.ts'
 import type { PeerEffect, PeerEvent } from '../../peer/index.ts'
 
-/** What a world tells a machine. */
+/** An event that the world delivers to a machine. */
 export type HostEvent =
   | Exclude<PeerEvent, { kind: 'timeout' }>
   | { readonly kind: 'timeout'; readonly timer: string }
 
-/** What a machine asks of the world. */
+/** An effect that the world carries out for a machine. */
 export type HostEffect =
   | Exclude<PeerEffect, { kind: 'setTimer' } | { kind: 'cancelTimer' }>
   | { readonly kind: 'setTimer'; readonly timer: string; readonly delay: number }
   | { readonly kind: 'cancelTimer'; readonly timer: string }
 
-/** A machine that a world can drive. A `Peer` is one as it stands. */
+/** A machine that a world can drive. `Peer` implements this interface. */
 export interface HostedMachine {
-  /** Takes in one event. Returns what the world must do, in this order. */
+  /** Handles one event. Returns the effects that the world must carry out, in order. */
   step(event: HostEvent, now: Now): readonly HostEffect[]
 }

@@ -1,5 +1,6 @@
 /**
- * The client's host in the world: programs made of promises, such as recipes, run on hosts of the world as processes do.
+ * The client's host in the simulator. Async programs, such as recipes, run on simulated hosts as if
+ * they were processes.
  *
  *     const programs = new Programs(ensemble)
  *     programs.add('app', async (host) => {
@@ -8,13 +9,13 @@
  *     })
  *     await programs.runUntil(10_000)
  *
- * The world itself is synchronous. It stops whenever a program has got an event; {@link Programs} hands the events over one by
- * one, as an event loop does, and lets all promises run that they settle, before anything else happens. Virtual time stands
- * still meanwhile. A run with programs repeats itself as exactly as one without, provided that they await nothing but their
- * client's calls and its `sleep`. A world without programs never waits for a promise.
+ * The world itself is synchronous, and stops whenever a program has an event. {@link Programs}
+ * delivers the events one by one, as an event loop does, and lets the resulting promises settle
+ * before anything else happens. Virtual time stands still meanwhile. Such a run is deterministic,
+ * provided that the programs await only their client's calls and its `sleep`.
  *
- * Such a process can be crashed, started again and cut off like any other, and {@link World.pause} holds it as SIGSTOP does: its
- * timers, too, are noticed only when it goes on.
+ * Such a process can be crashed, restarted and partitioned like any other. {@link World.pause}
+ * stops it as SIGSTOP does, and its timers fire only after it resumes.
  */
 import type { ClientConnection, ClientHost, ConnectionHandlers } from '../../client/index.ts'
 import type { Millis, Note, Now, Prng } from '../../kernel/index.ts'
@@ -23,41 +24,42 @@ import type { HostEffect, HostEvent, HostedMachine } from './boundary.ts'
 import type { World } from './world.ts'
 
 /**
- * What runs in a process: it makes its clients on `host`, and awaits only their calls and their `sleep`. When it rejects, the
- * process ends (`World.endings` has the reason); when it resolves, what it has left running goes on. `life` counts from 1.
+ * The code of a process. It creates its clients on `host`, and awaits only their calls and their
+ * `sleep`. If it rejects, the process ends (`World.endings` has the reason). If it resolves, its
+ * background work continues. `life` counts the starts of the process, from 1.
  */
 export type Program = (host: ClientHost, life: number) => Promise<void>
 
 /**
- * After so many turns of the queue of promises in which no program has asked anything of its host, all of them wait. Longer
- * chains of promises go on with the next event, like a process that got no processor in between.
+ * After this many rounds of microtasks without a call to a host, all programs count as idle. A
+ * longer chain of promises continues with the next event, like a process that was not scheduled.
  */
 const QUIET_TURNS = 64
 
-/** Longer than any client waits for a connection: it has a timer of its own. */
+/** Effectively infinite, because the client has its own connect timer. */
 const CONNECT_TIMEOUT: Millis = 60_000
 
-/** All programs of an ensemble's world. Whoever has programs drives the world through this. */
+/** The programs of a world. A world with programs must be driven through this class. */
 export class Programs {
   private readonly world: World
   private readonly random: Prng
-  private readonly desk: Desk = { arrived: [], asking: new Set(), asked: 0 }
+  private readonly queues: Queues = { arrived: [], asking: new Set(), asked: 0 }
 
   constructor({ world, random }: Ensemble) {
     this.world = world
     this.random = random.split()
   }
 
-  /** Puts a program on a host of this name and starts it; every later `World.start` begins it anew, as another life. */
+  /** Starts a program on a new host. Each later `World.start` runs it again from the beginning. */
   add(name: string, program: Program): void {
-    const { world, desk } = this
+    const { world, queues } = this
     const random = this.random.split()
     world.add({
       name,
       address: clientAddress(name),
       machine: 'client',
       boot: (life) =>
-        new Process(program, life, desk, random, () => world.clockOf(name).now(world.now), name),
+        new Process(program, life, queues, random, () => world.clockOf(name).now(world.now), name),
     })
     world.start(name)
   }
@@ -67,56 +69,62 @@ export class Programs {
     await this.runWhile(() => true, at - this.world.now)
   }
 
-  /** Runs until the condition no longer holds, which is looked at after each happening. False: it still holds after `limit` ms. */
+  /**
+   * Runs while the condition holds, checking it after each event. Returns false if it still holds
+   * after `limit` ms.
+   */
   async runWhile(condition: () => boolean, limit: Millis): Promise<boolean> {
-    const { world, desk } = this
+    const { world, queues } = this
     const end = world.now + limit
     await this.settle()
     while (condition()) {
-      const inTime = world.runWhile(() => condition() && desk.arrived.length === 0, end - world.now)
+      const inTime = world.runWhile(
+        () => condition() && queues.arrived.length === 0,
+        end - world.now,
+      )
       if (!inTime) return !condition()
       await this.settle()
     }
     return true
   }
 
-  /** Hands over what has arrived, one event at a time, each with all that follows from it. */
+  /** Delivers the pending events one at a time, and lets the promises settle after each. */
   private async settle(): Promise<void> {
-    const { world, desk } = this
+    const { world, queues } = this
     do {
-      desk.arrived.shift()?.()
+      queues.arrived.shift()?.()
       await this.untilQuiet()
-      // What was asked for outside of a step is collected in the next one.
-      for (const name of desk.asking) world.tell(name, { kind: 'turn' })
-      desk.asking.clear()
-    } while (desk.arrived.length > 0)
+      // Effects that were requested outside a step are collected by the next step.
+      for (const name of queues.asking) world.tell(name, { kind: 'turn' })
+      queues.asking.clear()
+    } while (queues.arrived.length > 0)
   }
 
   private async untilQuiet(): Promise<void> {
-    const { desk } = this
-    for (let quiet = 0, { asked } = desk; quiet < QUIET_TURNS; quiet++) {
+    const { queues } = this
+    for (let quiet = 0, { asked } = queues; quiet < QUIET_TURNS; quiet++) {
       await null
-      if (desk.asked !== asked) quiet = 0
-      asked = desk.asked
+      if (queues.asked !== asked) quiet = 0
+      asked = queues.asked
     }
   }
 }
 
-/** What passes between the processes and whoever drives them. */
-interface Desk {
-  /** Events that processes have got, in order: to be called one by one. */
+/** The queues between the processes and their driver. */
+interface Queues {
+  /** The pending events, in order. */
   readonly arrived: (() => void)[]
-  /** Processes with effects that nobody has collected yet. */
+  /** The processes that have uncollected effects. */
   readonly asking: Set<string>
-  /** How much was ever asked for. */
+  /** The total number of effects that were requested. */
   asked: number
 }
 
-/** One life of a program. */
+/** One run of a program, from its start to its exit. */
 class Process implements HostedMachine, ClientHost {
   private readonly program: Program
   private readonly life: number
-  private readonly desk: Desk
+  private readonly queues: Queues
   private readonly prng: Prng
   private readonly clock: () => Now
   private readonly name: string
@@ -128,26 +136,26 @@ class Process implements HostedMachine, ClientHost {
   constructor(
     program: Program,
     life: number,
-    desk: Desk,
+    queues: Queues,
     random: Prng,
     clock: () => Now,
     name: string,
   ) {
     this.program = program
     this.life = life
-    this.desk = desk
+    this.queues = queues
     this.prng = random
     this.clock = clock
     this.name = name
   }
 
-  /** Takes the event to the desk, and what has been asked for since the last step back to the world. */
+  /** Queues the event, and returns the effects that were requested since the last step. */
   step(event: HostEvent): readonly HostEffect[] {
     const { effects } = this
     this.effects = []
     if (event.kind !== 'turn') {
       const kept = event.kind === 'data' ? { ...event, bytes: event.bytes.slice() } : event
-      this.desk.arrived.push(() => this.handle(kept))
+      this.queues.arrived.push(() => this.handle(kept))
     }
     return effects
   }
@@ -214,8 +222,8 @@ class Process implements HostedMachine, ClientHost {
 
   private ask(effect: HostEffect): void {
     this.effects.push(effect)
-    this.desk.asking.add(this.name)
-    this.desk.asked++
+    this.queues.asking.add(this.name)
+    this.queues.asked++
   }
 }
 

@@ -1,9 +1,9 @@
-/** Virtual time: it stands still while anything happens, and jumps to the next thing that will. */
+/** Virtual time stands still during an event, and then jumps to the next event. */
 import type { Now } from '../../kernel/index.ts'
 
-/** How far the clocks of a world may be from the truth and from each other. */
+/** How far the clocks of a world may deviate from true time. */
 export interface ClockOptions {
-  /** A clock gains or loses up to this part of a second per second: 0.01 is one in a hundred. */
+  /** The maximum drift: 0.01 means that a clock gains or loses up to 1 %. */
   readonly driftMax: number
   /** The times of day of two servers differ by up to this many milliseconds. */
   readonly skewMax: number
@@ -17,7 +17,9 @@ export function toMicros(time: number): number {
   return Math.round(time * 1000) / 1000
 }
 
-/** The two clocks of one machine. They run on while its process is down, as hardware does. */
+/**
+ * The monotonic clock and the wall clock of a host. They keep running while its process is down.
+ */
 export class HostClock {
   private readonly rate: number
   private readonly bootedAt: number
@@ -48,7 +50,7 @@ export class HostClock {
       : toMicros(due + 0.001)
   }
 
-  /** Somebody sets the time of day; `elapsed` does not notice. */
+  /** Sets the wall clock forward or back. `elapsed` is not affected. */
   stepWall(by: number): void {
     this.wallOffset += by
   }

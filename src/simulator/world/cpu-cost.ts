@@ -1,24 +1,25 @@
 /**
- * What work costs. In a world without this model a step takes no time, however much it does, and a leader that serialises a million
- * znodes in one go seems as quick as one that does it piece by piece. Here a step keeps its process busy in proportion to what it
- * did. The price is set by the world, not measured, so the same seed stays the same run; a high price stands for a large tree.
+ * A model of processor time. Without it, every step is instantaneous, so a leader that serializes a
+ * million znodes in one step looks as responsive as one that works in chunks. With it, a step keeps
+ * its process busy in proportion to its work. The costs are options, not measurements, so runs stay
+ * deterministic. A high cost stands for a large tree.
  */
 import type { Millis } from '../../kernel/index.ts'
 import type { HostEffect, HostEvent } from './boundary.ts'
 
-/** Prices, in ms of virtual time. */
-export interface EffortOptions {
+/** Costs, in ms of virtual time. */
+export interface CpuCostOptions {
   /** For each effect of a step. */
   readonly perEffect: Millis
   /** For each 1000 bytes that come in or go out: requests, packets, contents of files. */
   readonly perKilobyte: Millis
 }
 
-/** What a step has cost. */
-export function effortOf(
+/** The processor time of one step. */
+export function cpuCostOf(
   event: HostEvent,
   effects: readonly HostEffect[],
-  { perEffect, perKilobyte }: EffortOptions,
+  { perEffect, perKilobyte }: CpuCostOptions,
 ): Millis {
   let bytes =
     event.kind === 'data'

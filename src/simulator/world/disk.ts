@@ -1,11 +1,12 @@
 /**
- * A disk that forgets. What was written is seen by every later read, but it survives a power cut only from the `sync` on; of
- * what came after the last sync, a power cut keeps the first few operations, the last of them torn, or any pages of all of them
- * with holes in between. A killed process loses nothing that was written, because the operating system still has it.
+ * A disk with a page cache. Every read sees all earlier writes, but only synced data is sure to
+ * survive a power cut. Of the unsynced operations, a power cut keeps either the first few, with the
+ * last one torn, or arbitrary pages with holes in between. A killed process loses no written data,
+ * because the kernel still has it.
  *
- * Each lane can hang by itself ({@link SimulatedDisk.hang}): a snapshot that takes long must not hold up the log.
- *
- * The rules of `DiskOperation` are kept to the letter: each lane in its order, and none waits for another.
+ * Each lane can hang on its own ({@link SimulatedDisk.hang}), to check that a slow snapshot does
+ * not hold up the log. As `DiskOperation` specifies, each lane keeps its order, and no lane waits
+ * for another.
  */
 import { assert, type Prng } from '../../kernel/index.ts'
 import {
@@ -23,29 +24,35 @@ export interface DiskOptions {
   /** The shortest and longest time that a read or write takes. */
   readonly accessMin: number
   readonly accessMax: number
-  /** The shortest and longest time that making something durable takes. */
+  /** The shortest and longest time that a sync takes. */
   readonly syncMin: number
   readonly syncMax: number
   /** Bytes per millisecond. */
   readonly throughput: number
-  /** `sync` answers at once and comes true only this many milliseconds later: a disk, or a server, that acknowledges too early. 0: honest. */
+  /**
+   * `sync` returns at once, but the data becomes durable only this many ms later. With 0, the disk
+   * is honest.
+   */
   readonly lieFor: number
-  /** In this share of the power cuts, pages that were not synced reach the disk in any order, and leave holes: 0 to 1. */
+  /**
+   * In this share of the power cuts, pages that were not synced reach the disk in any order, and
+   * leave holes: 0 to 1.
+   */
   readonly holes: number
 }
 
-/** What becomes of the data when a machine goes down. */
+/** How a host goes down. */
 export type Outage =
-  /** `kill -9`: the process is gone, the operating system lives. */
+  /** `kill -9`: the process is gone, but the kernel keeps its page cache. */
   | 'kill'
-  /** The machine goes dark. */
+  /** A power cut: the page cache is lost too. */
   | 'power'
 
-/** What stands after the last record of a log, although no server has written it so. */
+/** Bytes after the last record of a log that no server has written. */
 export type TrailingGarbage =
-  /** A record that begins and does not end: a server reads up to it, and goes on. */
+  /** An incomplete record. A server reads up to it, and starts. */
   | 'torn'
-  /** Any bytes: a server cannot tell them from a record that has decayed, and as a rule refuses to start. */
+  /** Random bytes. They look like a corrupt record, so a server usually refuses to start. */
   | 'garbage'
 
 interface Pending {
@@ -54,7 +61,7 @@ interface Pending {
   readonly doneAt: number
 }
 
-/** The operations of one lane that are not finished, oldest first, and the times before which it begins no new one. */
+/** The pending operations of one lane, oldest first, and the earliest times for the next one. */
 interface Backlog {
   pending: Pending[]
   busyUntil: number
@@ -63,13 +70,16 @@ interface Backlog {
 
 const LANES: readonly Lane[] = ['log', 'snapshot', 'epoch', 'reading']
 
-/** The files of one server. The caller asks with {@link submit}, and at the time that it is told calls {@link finish}. */
+/**
+ * The files of one server. {@link submit} returns the time at which the caller must call
+ * {@link finish}.
+ */
 export class SimulatedDisk {
   /** Everything takes this many times as long as it should. */
   slowness = 1
   /** The next writing operation fails, once. */
   failNext = false
-  /** Every operation that needs room fails. */
+  /** Every operation that needs space fails. */
   full = false
   /** How many operations were finished, ever. */
   finished = 0
@@ -89,12 +99,12 @@ export class SimulatedDisk {
     this.options = options
   }
 
-  /** Operations of this lane that are asked for from now on are not begun before this time; 0 ends it. */
+  /** Delays new operations of this lane until this time; 0 ends the delay. */
   hang(lane: Lane, until: number): void {
     this.backlogOf(lane).hangsUntil = until
   }
 
-  /** Nothing is wrong any more: neither slow nor full, and nothing hangs or fails. */
+  /** Ends all faults of this disk. */
   heal(): void {
     Object.assign(this, { slowness: 1, full: false, failNext: false })
     for (const lane of LANES) this.hang(lane, 0)
@@ -125,7 +135,7 @@ export class SimulatedDisk {
     return this.carryOut(operation, at)
   }
 
-  /** The machine goes down at this moment. What was asked and not finished happens not at all, or in part. */
+  /** The host goes down now. Pending operations take effect partly, or not at all. */
   crash(outage: Outage, at: number): void {
     this.settleLies(at)
     for (const backlog of this.backlogs) {
@@ -148,7 +158,7 @@ export class SimulatedDisk {
       .sort((a, b) => (a.name < b.name ? -1 : 1))
   }
 
-  /** A file's bytes, null when there is none: for tests and for damage done on purpose. */
+  /** A file's bytes, or null if it is missing. For tests and deliberate damage. */
   peek(name: string): Uint8Array | null {
     return this.files.get(name)?.read(0, Number.POSITIVE_INFINITY) ?? null
   }
@@ -160,14 +170,14 @@ export class SimulatedDisk {
     if (last === undefined) return
     const file = this.open(last.name)
     const noise = Uint8Array.from({ length: 13 + random.below(500) }, () => random.below(256))
-    // The length of a torn record is a likely one, and the rest of it is missing.
+    // A torn record has a plausible length, but its end is missing.
     if (remains === 'torn') new DataView(noise.buffer).setInt32(8, noise.length + random.below(500))
     if (this.damage?.file !== file) this.damage = { file, from: file.end() }
     file.write(file.end(), noise)
     file.sync(file.mark())
   }
 
-  /** Cuts off what {@link corruptTail} has put there. */
+  /** Removes what {@link corruptTail} has appended. */
   repairTail(): void {
     if (this.damage === null) return
     const { file, from } = this.damage
@@ -231,11 +241,11 @@ export class SimulatedDisk {
     return { kind: 'done' }
   }
 
-  /** An operation that was under way when the machine went down: done, not done, or half done. */
+  /** An operation that was in flight during a crash is done, not done, or half done. */
   private interrupt(operation: DiskOperation): void {
     const fate = this.random.below(3)
     if (fate === 0) return
-    // Half a sync is some pages of a file, which is what holes are.
+    // A partial sync leaves holes, which the power cut already models.
     if (operation.kind === 'sync' && this.options.holes > 0) return
     if (operation.kind === 'write') {
       const length =

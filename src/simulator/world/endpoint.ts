@@ -1,19 +1,19 @@
-/** One end of a simulated connection, and what is on its way to it. */
+/** One end of a simulated connection, with the segments in flight to it. */
 import type { ConnectionId } from '../../peer/index.ts'
 
-/** What is on its way to an end; `at` is when it arrives, known once it has been put on its way. */
+/** A segment in flight. `at` is its time of arrival, which is set when it is dispatched. */
 export type Segment =
   | { readonly kind: 'connected'; at: number }
   | { readonly kind: 'bytes'; at: number; readonly bytes: Uint8Array }
-  /** Behind bytes: whoever sent them wants to know when they have been taken. */
+  /** Follows data. When it is consumed, the sender gets `drained`. */
   | { readonly kind: 'mark'; at: number }
   | { readonly kind: 'end'; at: number; readonly reason: string }
 
-/** One end: the host that holds it, and how it stands there. Delays and times are in ms of true time. */
+/** One end of a connection. Delays and times are in ms of true time. */
 export interface End {
   readonly host: string
   readonly id: ConnectionId
-  /** How long its segments are on their way. */
+  /** The latency of this end's segments. */
   readonly delay: number
   state: 'opening' | 'open' | 'closed'
   /** The other end; null until the attempt is accepted. */
@@ -22,16 +22,16 @@ export interface End {
   paused: boolean
   /** Nothing is handed over before this time. */
   cloggedUntil: number
-  /** Written by the machine, on its way at the end of the turn. */
+  /** Bytes that the machine has written. They are sent at the end of the turn. */
   outgoing: Uint8Array[]
-  /** The machine wants to know when all this has been taken. */
+  /** The machine waits for `drained`. */
   drainedAsked: boolean
-  /** On its way to this end, in order. */
+  /** The segments in flight to this end, in order. */
   incoming: Segment[]
   lastArrival: number
 }
 
-/** An end that knows of no other yet, with nothing on its way. */
+/** Creates an end that is not connected yet. */
 export function newEnd(host: string, id: ConnectionId, state: End['state'], delay: number): End {
   return {
     host,

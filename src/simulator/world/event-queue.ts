@@ -4,24 +4,26 @@ interface Entry<T> {
   readonly item: T
 }
 
-/** What is going to happen, ordered by time; what happens at the same time happens in the order in which it was planned. */
+/** A priority queue of future events. Events with the same time keep the order of insertion. */
 export class EventQueue<T> {
   private readonly heap: Entry<T>[] = []
-  /** An entry that is due before all in the heap. Most things are planned for the next moment, and so they never enter the heap. */
+  /**
+   * An entry that is due before all entries in the heap. Most events are due at once, so they never
+   * enter the heap.
+   */
   private front: Entry<T> | undefined
   private planned = 0
 
-  /** How many things are going to happen. */
   get size(): number {
     return this.heap.length + (this.front === undefined ? 0 : 1)
   }
 
-  /** When the next thing happens; `undefined` when nothing will. */
+  /** The time of the next event; `undefined` if the queue is empty. */
   get nextAt(): number | undefined {
     return (this.front ?? this.heap[0])?.at
   }
 
-  /** Plans one for this time, in milliseconds. */
+  /** Schedules an item for this time, in milliseconds. */
   add(at: number, item: T): void {
     const entry = { at, seq: this.planned++, item }
     const next = this.front ?? this.heap[0]
@@ -30,7 +32,7 @@ export class EventQueue<T> {
     this.front = entry
   }
 
-  /** Takes the next thing out. */
+  /** Removes and returns the next item. */
   take(): T | undefined {
     const next = this.front ?? this.pop()
     this.front = undefined

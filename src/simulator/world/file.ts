@@ -1,4 +1,4 @@
-/** One file of a simulated disk: its contents as everybody sees them, and how to take back what is not durable yet. */
+/** One file of a simulated disk: its current contents, and an undo log of the unsynced changes. */
 import { copyBytes, newBytes, type Prng } from '../../kernel/index.ts'
 
 /** A disk writes blocks of this many bytes as a whole, so a write is torn at a multiple of it. */
@@ -8,7 +8,7 @@ const PAGE = 4096
 
 interface Undo {
   readonly position: number
-  /** What the bytes were, as far as the file reached. */
+  /** The bytes that the change overwrote. */
   readonly before: Uint8Array
   readonly sizeBefore: number
   /** How many bytes were written; 0 for a change of size. */
@@ -17,7 +17,9 @@ interface Undo {
 
 export class SimulatedFile {
   size = 0
-  /** The bytes up to `written`, and zeros as room for more; the file is zeros from there to `size`. */
+  /**
+   * The bytes up to `written`, then spare capacity. From `written` to `size`, the file is zeros.
+   */
   private data: Uint8Array = new Uint8Array(0)
   private written = 0
   /** Whether the file's name survives a power cut. */
@@ -83,8 +85,9 @@ export class SimulatedFile {
   }
 
   /**
-   * Keeps of what is not durable the first few changes, drawn at random, and a part of the next one; in the share `holes` of all
-   * cases, any pages instead. False: the file is gone, because its name was not durable either.
+   * Simulates a power cut. It keeps a random prefix of the unsynced changes, with the last one
+   * torn. With probability `holes`, it keeps arbitrary pages instead. Returns false if the file is
+   * gone because its name was not durable.
    */
   losePower(random: Prng, holes = 0): boolean {
     if (!this.named && random.below(2) === 0) return false
@@ -102,7 +105,7 @@ export class SimulatedFile {
     return true
   }
 
-  /** Of the pages that are not durable some are as they were written last, and the others as they were at the last sync. */
+  /** Each unsynced page randomly keeps its new contents, or reverts to those of the last sync. */
   private scatter(random: Prng): void {
     const changes = this.undo.filter(({ length }) => length > 0)
     const latest = this.read(0, Number.POSITIVE_INFINITY)

@@ -1,4 +1,4 @@
-/** A host of the world: who lives on it, its clock and disk, and the life that the process there leads at the moment. */
+/** A simulated host: its clock, its disk, and the process that currently runs on it. */
 import type { Prng } from '../../kernel/index.ts'
 import type { HostEffect, HostEvent, HostedMachine } from './boundary.ts'
 import { HostClock } from './clock.ts'
@@ -6,10 +6,10 @@ import { type Outage, SimulatedDisk } from './disk.ts'
 import { Timers } from './timers.ts'
 import type { WorldOptions } from './world-options.ts'
 
-/** What a server has written down of its ensemble; see `configure` in `peer/boundary.ts`. */
+/** The configuration that a server has persisted; see `configure` in `peer/boundary.ts`. */
 export type WrittenConfiguration = Extract<HostEffect, { kind: 'configure' }>
 
-/** What can be put on a host. */
+/** Describes what runs on a host. */
 export interface HostSpec {
   /** Unique in the world; it is what the trace calls this host. */
   readonly name: string
@@ -17,15 +17,17 @@ export interface HostSpec {
   readonly address: string
   /** What kind of machine it is, for the trace. */
   readonly machine: string
-  /** Makes the machine for a new life of the process; `life` counts from 1. */
+  /** Creates the machine each time the process starts. `life` counts the starts, from 1. */
   boot(life: number): HostedMachine
-  /** Keeps the configuration that its server has written down, for the next life. */
+  /** Stores the persisted configuration for the next start. */
   configure?(written: WrittenConfiguration): void
 }
 
-/** A place in the world that outlives the processes on it. `machine` and all below it are of the process that runs now. */
+/**
+ * A host outlives its processes. `machine` and the fields below it belong to the current process.
+ */
 export interface Host {
-  readonly inhabitant: HostSpec
+  readonly spec: HostSpec
   readonly clock: HostClock
   readonly disk: SimulatedDisk
   readonly timers: Timers
@@ -34,10 +36,10 @@ export interface Host {
   /** Null: no process runs. */
   machine: HostedMachine | null
   paused: boolean
-  /** Crash after this many more disk operations; null: do not. */
+  /** A crash that is scheduled after this many more disk operations, or null. */
   crashAfter: { operations: number; readonly outage: Outage; readonly then: () => void } | null
   inbox: HostEvent[]
-  /** What its last steps have cost and it has not spent yet, and whether it is at work at the moment: nothing else gets its turn. */
+  /** Processor time that is still to be spent, and whether the process is busy spending it. */
   owed: number
   busy: boolean
   /** Work that a pause has stopped in the middle. */
@@ -47,9 +49,12 @@ export interface Host {
 
 const IDLE = { turnPlanned: false, owed: 0, busy: false, interrupted: null }
 
-/** A host on which nothing runs yet, with a clock that is as wrong as the options allow. `wake` plans a look at a timer, in true time. */
+/**
+ * Creates an idle host with a random clock error. `wake` schedules a check of a timer, in true
+ * time.
+ */
 export function newHost(
-  inhabitant: HostSpec,
+  spec: HostSpec,
   random: Prng,
   options: WorldOptions,
   wake: (at: number, timer: string) => void,
@@ -64,7 +69,7 @@ export function newHost(
   const disk = new SimulatedDisk(random, options.disk)
   const timers = new Timers(clock, wake)
   return {
-    inhabitant,
+    spec,
     clock,
     disk,
     timers,
@@ -77,8 +82,8 @@ export function newHost(
   }
 }
 
-/** The process is gone, and with it all that was meant for it. */
-export function endLife(host: Host): void {
+/** Discards the process and all its pending events. */
+export function endProcess(host: Host): void {
   Object.assign(host, { machine: null, paused: false, crashAfter: null, ...IDLE, inbox: [] })
   host.timers.clear()
 }

@@ -1,7 +1,8 @@
 /**
- * A network of ordered byte streams. A connection never loses, doubles or reorders a byte while it lives: loss means a broken
- * connection, and reordering happens only between connections, because each has a delay of its own. What a network may do:
- * delay, stall one direction (bytes wait and arrive later), refuse a connection, let an attempt run into its timeout, and break.
+ * A network of ordered byte streams. An open connection never loses, duplicates or reorders a byte.
+ * Reordering happens only between connections, because each has its own latency. The network can
+ * delay bytes, stall one direction, refuse a connection, let an attempt time out, and break a
+ * connection.
  */
 import { concatBytes, copyBytes, type Prng } from '../../kernel/index.ts'
 import type { ConnectionId, Port } from '../../peer/index.ts'
@@ -15,15 +16,15 @@ export interface NetworkOptions {
   /** The shortest and longest delay that a connection draws for itself. */
   readonly delayMin: number
   readonly delayMax: number
-  /** What every segment may take longer than its connection's delay. */
+  /** The maximum extra delay of a single segment. */
   readonly jitterMax: number
-  /** How long it may take until an end hears that its connection has broken. */
+  /** How long an end may take to notice that its connection has broken. */
   readonly breakMax: number
-  /** Of this share of the segments the receiver gets two halves at different times: 0 to 1. */
+  /** The share of segments, from 0 to 1, that arrive in two halves at different times. */
   readonly splitShare: number
 }
 
-/** What the network wants to be woken for. */
+/** The events that the network schedules for itself. */
 export type NetworkWakeup =
   | {
       readonly kind: 'syn'
@@ -49,14 +50,16 @@ export interface NetworkEnv {
 
 interface Station {
   readonly name: string
-  /** `dark`: without power, it does not even refuse. */
+  /** A `dark` host has no power, so it does not even refuse connections. */
   state: 'up' | 'down' | 'dark'
   nextAccepted: number
   /** Something was written in this turn. */
   hasWritten: boolean
   readonly listeners: Map<number, Port>
   readonly ends: Map<ConnectionId, End>
-  /** Far ends of connections that died with the power; they find out when this station is back. */
+  /**
+   * The far ends of connections that a power cut has ended. They are reset when this host is back.
+   */
   orphans: End[]
 }
 
@@ -67,7 +70,7 @@ export class SimulatedNetwork {
   private readonly stations = new Map<string, Station>()
   private readonly names = new Map<string, string>()
   private readonly addresses = new Map<string, string>()
-  private readonly ways = new Links()
+  private readonly links = new Links()
   private readonly random: Prng
   private readonly options: NetworkOptions
   private readonly world: NetworkEnv
@@ -93,9 +96,9 @@ export class SimulatedNetwork {
     })
   }
 
-  // What machines ask for.
+  // Effects of machines.
 
-  /** Opens a port; the host hears `listening` or `listenFailed`. */
+  /** Opens a port. The host then gets `listening` or `listenFailed`. */
   listen(host: string, port: Port, number: number): void {
     const { listeners } = this.station(host)
     if (listeners.has(number))
@@ -114,7 +117,7 @@ export class SimulatedNetwork {
     for (const [number, listening] of listeners) if (listening === port) listeners.delete(number)
   }
 
-  /** Opens a connection within `timeout` ms; the host hears `connected` or `closed`. */
+  /** Opens a connection within `timeout` ms. The host then gets `connected` or `closed`. */
   connect(host: string, id: ConnectionId, address: string, port: number, timeout: number): void {
     const end = newEnd(host, id, 'opening', this.drawDelay())
     this.station(host).ends.set(id, end)
@@ -129,14 +132,16 @@ export class SimulatedNetwork {
     })
   }
 
-  /** Bytes to the far end; they go on their way at the end of the turn. */
+  /** Queues bytes for the far end. They are sent at the end of the turn. */
   send(host: string, id: ConnectionId, bytes: Uint8Array): void {
     const station = this.station(host)
     station.ends.get(id)?.outgoing.push(bytes)
     station.hasWritten = true
   }
 
-  /** Says `drained` when the far end has taken all that was sent: a machine that does not read keeps its sender waiting. */
+  /**
+   * Delivers `drained` when the far end has consumed all that was sent, which models backpressure.
+   */
   askDrained(host: string, id: ConnectionId): void {
     const station = this.station(host)
     const end = station.ends.get(id)
@@ -167,7 +172,7 @@ export class SimulatedNetwork {
     if (!paused) this.world.wake(this.world.now(), { kind: 'arrive', end })
   }
 
-  /** The turn has ended: what was written goes on its way. */
+  /** Sends what was written during the turn. */
   flush(host: string): void {
     const station = this.station(host)
     if (!station.hasWritten) return
@@ -178,7 +183,7 @@ export class SimulatedNetwork {
 
   // What happens to hosts.
 
-  /** A process starts: whoever had a connection to an earlier life that ended in a power cut hears of it now. */
+  /** A process starts. The far ends of connections that a power cut ended are reset now. */
   boot(host: string): void {
     const station = this.station(host)
     station.state = 'up'
@@ -187,7 +192,10 @@ export class SimulatedNetwork {
     station.orphans = []
   }
 
-  /** A process dies. With the power on, the operating system closes its connections; otherwise nobody is told. */
+  /**
+   * A process dies. If the power is on, the kernel closes its connections; otherwise the far ends
+   * notice nothing.
+   */
   kill(host: string, state: 'down' | 'dark'): void {
     const station = this.station(host)
     station.state = state
@@ -207,23 +215,23 @@ export class SimulatedNetwork {
 
   // Faults.
 
-  /** Nothing passes from one host to the other; bytes wait. Counted: as many `unblock`s undo it. */
+  /** Holds back all bytes from one host to the other. Each `block` needs its own `unblock`. */
   block(from: string, to: string): void {
-    this.ways.block(from, to)
+    this.links.block(from, to)
   }
 
-  /** Takes back one {@link block}; after the last one, what has waited goes on its way. */
+  /** Undoes one {@link block}. After the last one, the held bytes are delivered. */
   unblock(from: string, to: string): void {
-    this.ways.unblock(from, to)
-    if (!this.ways.isBlocked(from, to)) this.release(from, to)
+    this.links.unblock(from, to)
+    if (!this.links.isBlocked(from, to)) this.release(from, to)
   }
 
   /** Segments from one host to the other take this many times as long; 1 is normal. */
   slow(from: string, to: string, factor: number): void {
-    this.ways.slow(from, to, factor)
+    this.links.slow(from, to, factor)
   }
 
-  /** Breaks every connection between two hosts. A part of what was under way still arrives. */
+  /** Breaks every connection between two hosts. Some of the bytes in flight still arrive. */
   breakConnections(a: string, b: string): void {
     for (const end of this.station(a).ends.values()) {
       if (end.other === null || end.other.host !== b) continue
@@ -248,10 +256,10 @@ export class SimulatedNetwork {
 
   /** Ends all blocks and slowness. */
   heal(): void {
-    for (const [from, to] of this.ways.heal()) this.release(from, to)
+    for (const [from, to] of this.links.heal()) this.release(from, to)
   }
 
-  /** Carries out what the network had itself woken for. */
+  /** Handles an event that the network has scheduled. */
   wake(wakeup: NetworkWakeup): void {
     const { end } = wakeup
     switch (wakeup.kind) {
@@ -293,8 +301,8 @@ export class SimulatedNetwork {
       })
     if (
       station.state === 'dark' ||
-      this.ways.isBlocked(end.host, station.name) ||
-      this.ways.isBlocked(station.name, end.host)
+      this.links.isBlocked(end.host, station.name) ||
+      this.links.isBlocked(station.name, end.host)
     ) {
       if (now + SYN_RETRY < syn.deadline) this.world.wake(now + SYN_RETRY, syn)
       return
@@ -343,10 +351,10 @@ export class SimulatedNetwork {
     }
   }
 
-  /** Puts a segment on its way to an end, behind what is on its way already. */
+  /** Sends a segment to an end, behind the segments that are already in flight. */
   private dispatch(to: End, segment: Segment, delay: number): void {
     if (to.state === 'closed') return
-    const factor = to.other === null ? 1 : this.ways.slowness(to.other.host, to.host)
+    const factor = to.other === null ? 1 : this.links.slowness(to.other.host, to.host)
     const at = Math.max(
       to.lastArrival,
       toMicros(this.world.now() + delay * factor + this.random.float() * this.options.jitterMax),
@@ -357,10 +365,12 @@ export class SimulatedNetwork {
     this.world.wake(at, { kind: 'arrive', end: to })
   }
 
-  /** Hands over what has arrived, unless the way is blocked or the receiver does not read. */
+  /**
+   * Delivers the segments that have arrived, unless the link is blocked or the receiver is paused.
+   */
   private handOver(end: End): void {
     const now = this.world.now()
-    if (end.other !== null && this.ways.isBlocked(end.other.host, end.host)) return
+    if (end.other !== null && this.links.isBlocked(end.other.host, end.host)) return
     while (end.state !== 'closed' && !end.paused && end.cloggedUntil <= now) {
       const segment = end.incoming[0]
       if (segment === undefined || segment.at > now) return
@@ -398,7 +408,7 @@ export class SimulatedNetwork {
     if (ends.get(end.id) === end) ends.delete(end.id)
   }
 
-  /** A way is free again: after a moment, what waited goes through. */
+  /** Delivers the held segments shortly after a link is unblocked. */
   private release(from: string, to: string): void {
     for (const end of this.station(to).ends.values())
       if (end.other?.host === from) this.world.wake(this.soon(), { kind: 'arrive', end })

@@ -5,26 +5,26 @@ import type { HostClock } from './clock.ts'
 interface Timer {
   /** When it is due; null when it is not set. */
   due: number | null
-  /** When the world looks at it next; null when it has no reason to. */
+  /** When the world checks the timer next; null if no check is scheduled. */
   queued: number | null
 }
 
 /**
- * Timers are set far more often than they run out, since most of them only watch over a silence. So a timer that is put off
- * stays where it is in the world's queue, and is looked at once for all the times that it was set.
+ * Most timers are timeouts that are reset far more often than they fire. So a postponed timer keeps
+ * its entry in the world's queue, and is rescheduled only when that entry is due.
  */
 export class Timers {
   private readonly timers = new Map<string, Timer>()
   private readonly clock: HostClock
   private readonly lookAt: (at: number, name: string) => void
 
-  /** @param lookAt asks the world for a call of {@link look} at a time to come */
+  /** @param lookAt schedules a call of {@link look} */
   constructor(clock: HostClock, lookAt: (at: number, name: string) => void) {
     this.clock = clock
     this.lookAt = lookAt
   }
 
-  /** Sets a timer, or sets it anew, at true time `at`. */
+  /** Sets or resets a timer, at true time `at`. */
   set(name: string, at: number, delay: Millis): void {
     let timer = this.timers.get(name)
     if (timer === undefined) {
@@ -40,12 +40,12 @@ export class Timers {
     if (timer !== undefined) timer.due = null
   }
 
-  /** The process has ended: none is set any more. */
+  /** Cancels all timers. */
   clear(): void {
     this.timers.clear()
   }
 
-  /** Whether it has run out, at true time `at`: it does so once. */
+  /** Returns true, once, if the timer has expired by true time `at`. */
   look(name: string, at: number): boolean {
     const timer = this.timers.get(name) as Timer
     if (timer.queued !== null && timer.queued <= at) timer.queued = null

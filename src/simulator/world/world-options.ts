@@ -1,20 +1,25 @@
-/** Everything about a world that is not its inhabitants. */
+/** The options of the simulated network, disks, clocks and scheduler. */
 import type { ClockOptions } from './clock.ts'
-import type { EffortOptions } from './cpu-cost.ts'
+import type { CpuCostOptions } from './cpu-cost.ts'
 import type { DiskOptions } from './disk.ts'
 import type { NetworkOptions } from './network.ts'
 
-/** The knobs of a world. */
 export interface WorldOptions {
   readonly seed: bigint
   readonly network: NetworkOptions
   readonly disk: DiskOptions
   readonly clock: ClockOptions
-  /** How long an event may wait before the process gets to it, in milliseconds. What becomes ready meanwhile is one turn. */
+  /**
+   * How long an event may wait before the process gets to it, in milliseconds. What becomes ready
+   * meanwhile is one turn.
+   */
   readonly schedulingMax: number
-  /** What it costs a process to do its work; null: no time at all. */
-  readonly effort: EffortOptions | null
-  /** Whether received bytes are overwritten after the step, as by a host that reads into one buffer again and again. */
+  /** The model of processor time; with null, work takes no time. */
+  readonly effort: CpuCostOptions | null
+  /**
+   * Whether received bytes are overwritten after the step, as by a host that reads into one buffer
+   * again and again.
+   */
   readonly reusesBuffers: boolean
 }
 

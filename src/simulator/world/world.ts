@@ -1,19 +1,23 @@
 /**
- * The world: hosts with their machines, one network, virtual time. It keeps the contract of `peer/boundary.ts`: one event at a
- * time, then `turn` when nothing more is ready; effects carried out in their order.
+ * The world: hosts with their machines, one network, virtual time. It keeps the contract of
+ * `peer/boundary.ts`: one event at a time, then `turn` when nothing more is ready; effects carried
+ * out in their order.
  */
 import { type Note, Prng } from '../../kernel/index.ts'
 import type { DiskResult } from '../../storage/index.ts'
 import type { HostEffect, HostEvent } from './boundary.ts'
 import { type HostClock, toMicros } from './clock.ts'
-import { effortOf } from './cpu-cost.ts'
+import { cpuCostOf } from './cpu-cost.ts'
 import type { Outage, SimulatedDisk } from './disk.ts'
 import { EventQueue } from './event-queue.ts'
-import { endLife, type Host, type HostSpec, newHost, type WrittenConfiguration } from './host.ts'
+import { endProcess, type Host, type HostSpec, newHost, type WrittenConfiguration } from './host.ts'
 import { type NetworkWakeup, SimulatedNetwork } from './network.ts'
 import type { WorldOptions } from './world-options.ts'
 
-/** One step of one machine, as the trace records it. The event's bytes are valid during the call only. */
+/**
+ * One step of one machine, as the trace records it. The event's bytes are valid during the call
+ * only.
+ */
 export interface WorldStep {
   readonly seq: number
   readonly at: number
@@ -24,13 +28,13 @@ export interface WorldStep {
   readonly notes: readonly Note[]
 }
 
-/** The end of a process that nobody had ordered: an `exit` of its own, or an error thrown by its machine. */
+/** An unplanned end of a process: its machine has exited, or has thrown an error. */
 export interface ProcessExit {
   readonly at: number
   readonly host: string
   readonly code: number
   readonly message: string
-  /** The machine threw: a broken assumption of our own. */
+  /** True if the machine threw, which means that an assertion failed. */
   readonly thrown: boolean
 }
 
@@ -53,19 +57,22 @@ type Wakeup =
     }
   | { readonly kind: 'plan'; readonly action: () => void }
 
-/** How long it takes to write down a configuration, on a disk that is not slow. */
+/** How long it takes to persist a configuration on a healthy disk. */
 const CONFIGURE = 3
 
-/** Less work than this, in ms, is put on the bill of the next step: most steps are short. */
+/** A cost below this many ms is carried over to the next step, since most steps are short. */
 const MOMENT = 1
 
-/** Hosts with machines, a network, disks and clocks, and one order of events for all of them: the same seed, the same run. */
+/**
+ * Hosts with machines, a network, disks and clocks, and one order of events for all of them: the
+ * same seed, the same run.
+ */
 export class World {
   readonly network: SimulatedNetwork
   /** How often each note was made: the coverage marks of the run. */
   readonly marks = new Map<string, number>()
   readonly endings: ProcessExit[] = []
-  /** Called after each step; null: nobody listens, and it costs nothing. */
+  /** Called after each step, if it is set. */
   onStep: ((step: WorldStep) => void) | null = null
   /** Called when a process has started or ended, in whatever way. */
   onLife: ((host: string, change: 'started' | 'ended') => void) | null = null
@@ -102,16 +109,15 @@ export class World {
     return this.queue.nextAt
   }
 
-  /** Settles an inhabitant; it does not run before {@link start}. */
-  add(inhabitant: HostSpec): void {
-    const host = newHost(inhabitant, this.hostRandom.split(), this.options, (at, timer) => {
+  /** Adds a host. Its process does not run before {@link start}. */
+  add(spec: HostSpec): void {
+    const host = newHost(spec, this.hostRandom.split(), this.options, (at, timer) => {
       this.queue.add(at, { kind: 'timer', host, life: host.life, timer })
     })
-    this.hosts.set(inhabitant.name, host)
-    this.network.attach(inhabitant.name, inhabitant.address)
+    this.hosts.set(spec.name, host)
+    this.network.attach(spec.name, spec.address)
   }
 
-  /** Whether there is a host of this name. */
   has(name: string): boolean {
     return this.hosts.has(name)
   }
@@ -121,7 +127,7 @@ export class World {
     const host = this.host(name)
     if (host.machine !== null) return
     host.life++
-    host.machine = host.inhabitant.boot(host.life)
+    host.machine = host.spec.boot(host.life)
     this.network.boot(name)
     this.onLife?.(name, 'started')
     this.deliver(host, { kind: 'start' })
@@ -131,13 +137,16 @@ export class World {
   crash(name: string, outage: Outage): void {
     const host = this.host(name)
     if (host.machine === null) return
-    endLife(host)
+    endProcess(host)
     host.disk.crash(outage, this.at)
     this.network.kill(name, outage === 'power' ? 'dark' : 'down')
     this.onLife?.(name, 'ended')
   }
 
-  /** Crashes a host when it has finished `operations` more disk operations, before it learns that the last one is done. */
+  /**
+   * Crashes a host when it has finished `operations` more disk operations, before it learns that
+   * the last one is done.
+   */
   crashAtDisk(name: string, operations: number, outage: Outage, then: () => void): void {
     this.host(name).crashAfter = { operations, outage, then }
   }
@@ -147,12 +156,14 @@ export class World {
     this.host(name).crashAfter = null
   }
 
-  /** Holds a process (SIGSTOP, a long garbage collection): nothing reaches it until {@link resume}. */
+  /**
+   * Holds a process (SIGSTOP, a long garbage collection): nothing reaches it until {@link resume}.
+   */
   pause(name: string): void {
     this.host(name).paused = true
   }
 
-  /** Lets a paused process go on with all that has come meanwhile. */
+  /** Resumes a paused process, which then receives all pending events. */
   resume(name: string): void {
     const host = this.host(name)
     if (!host.paused) return
@@ -163,7 +174,7 @@ export class World {
     this.planTurn(host)
   }
 
-  /** Gives a machine an event that comes from outside its boundary's traffic, such as `stop`. */
+  /** Delivers an event from outside the world, such as `stop`. */
   tell(name: string, event: HostEvent): void {
     this.deliver(this.host(name), event)
   }
@@ -173,7 +184,6 @@ export class World {
     return this.host(name).machine !== null
   }
 
-  /** The disk of a host. */
   diskOf(name: string): SimulatedDisk {
     return this.host(name).disk
   }
@@ -183,12 +193,12 @@ export class World {
     return this.host(name).clock
   }
 
-  /** Does something at a time to come. */
+  /** Schedules an action. */
   plan(at: number, action: () => void): void {
     this.queue.add(Math.max(at, this.at), { kind: 'plan', action })
   }
 
-  /** Jumps to the next thing that happens and lets it happen. False: nothing will ever happen again. */
+  /** Runs the next event. Returns false if there is none. */
   next(): boolean {
     const { nextAt } = this.queue
     const wakeup = this.queue.take()
@@ -198,13 +208,16 @@ export class World {
     return true
   }
 
-  /** Lets everything happen up to and including this time. */
+  /** Runs all events up to and including this time. */
   runUntil(at: number): void {
     while ((this.queue.nextAt ?? Number.POSITIVE_INFINITY) <= at) this.next()
     this.at = Math.max(this.at, at)
   }
 
-  /** Runs until the condition holds, which is looked at after each happening. False: it did not hold within `limit` ms. */
+  /**
+   * Runs while the condition holds, checking it after each event. Returns false if it still holds
+   * after `limit` ms.
+   */
   runWhile(condition: () => boolean, limit: number): boolean {
     const end = this.at + limit
     while (condition()) {
@@ -224,22 +237,22 @@ export class World {
       case 'plan':
         return wakeup.action()
       case 'worked':
-        if (!isOfThisLife(wakeup)) return
+        if (!isForCurrentProcess(wakeup)) return
         if (wakeup.host.paused) wakeup.host.interrupted = wakeup.goOn
         else wakeup.goOn()
         return
       case 'configured':
-        if (!isOfThisLife(wakeup)) return
-        wakeup.host.inhabitant.configure?.(wakeup.written)
+        if (!isForCurrentProcess(wakeup)) return
+        wakeup.host.spec.configure?.(wakeup.written)
         return this.deliver(wakeup.host, { kind: 'configured' })
       case 'turn':
-        if (isOfThisLife(wakeup)) this.turn(wakeup.host)
+        if (isForCurrentProcess(wakeup)) this.turn(wakeup.host)
         return
       case 'timer':
-        if (isOfThisLife(wakeup)) this.onTimer(wakeup.host, wakeup.timer)
+        if (isForCurrentProcess(wakeup)) this.onTimer(wakeup.host, wakeup.timer)
         return
       case 'disk':
-        if (isOfThisLife(wakeup)) this.onDisk(wakeup.host, wakeup.token)
+        if (isForCurrentProcess(wakeup)) this.onDisk(wakeup.host, wakeup.token)
         return
     }
   }
@@ -264,20 +277,21 @@ export class World {
     this.queue.add(toMicros(this.at + wait), { kind: 'turn', host, life: host.life })
   }
 
-  /** Everything that is ready, and then the turn. */
+  /** Delivers all ready events, and then `turn`. */
   private turn(host: Host): void {
     host.turnPlanned = false
     if (host.paused || host.busy) return
     const ready = host.inbox
     host.inbox = []
-    // After much work a process finds packets and timers that have run out: what has come goes before the conclusion that nothing has.
+    // After long work, a process finds both packets and expired timers. The packets come first, so
+    // that a timeout never ignores unread data.
     if (this.options.effort !== null)
       ready.sort((a, b) => Number(a.kind === 'timeout') - Number(b.kind === 'timeout'))
     ready.push({ kind: 'turn' })
     this.work(host, ready, 0)
   }
 
-  /** The steps of one turn, from this one on. One that is much work ends later, and the others wait for it. */
+  /** Runs the steps of one turn from index `from`. An expensive step delays the steps after it. */
   private work(host: Host, ready: readonly HostEvent[], from: number): void {
     for (let i = from; i < ready.length; i++) {
       const event = ready[i] as HostEvent
@@ -292,15 +306,18 @@ export class World {
         )
       if (!this.finish(host, event, effects)) return
     }
-    this.network.flush(host.inhabitant.name)
+    this.network.flush(host.spec.name)
     this.planTurn(host)
   }
 
-  /** Puts a step on the bill of its process. Returns how long that is at work now, in ms; 0: not worth a pause. */
+  /**
+   * Charges a step to its process. Returns how long the process is now busy, in ms; 0 if the cost
+   * is carried over.
+   */
   private spend(host: Host, event: HostEvent, effects: readonly HostEffect[]): number {
     const { effort } = this.options
     if (effort === null) return 0
-    const owed = host.owed + effortOf(event, effects, effort)
+    const owed = host.owed + cpuCostOf(event, effects, effort)
     host.owed = owed < MOMENT ? owed : 0
     return owed < MOMENT ? 0 : owed
   }
@@ -314,7 +331,7 @@ export class World {
     this.queue.add(toMicros(this.at + took), { kind: 'worked', host, life: host.life, goOn })
   }
 
-  /** One step of a machine: what it wants done. Null: the process has ended. */
+  /** Runs one step and returns its effects, or null if the process has ended. */
   private step(host: Host, event: HostEvent): readonly HostEffect[] | null {
     if (host.machine === null) return null
     let effects: readonly HostEffect[]
@@ -334,20 +351,21 @@ export class World {
     return effects
   }
 
-  /** Does what a step wants done. False: the process has ended. */
+  /** Carries out the effects of a step. Returns false if the process has ended. */
   private finish(host: Host, event: HostEvent, effects: readonly HostEffect[]): boolean {
     const { life } = host
     for (const effect of effects) {
       this.carryOut(host, effect)
       if (host.machine === null || host.life !== life) return false
     }
-    // The bytes were the machine's only during the step: if it kept them, it finds rubbish.
+    // The bytes belong to the machine only during the step. Overwriting them exposes a machine that
+    // keeps them.
     if (event.kind === 'data' && this.options.reusesBuffers) event.bytes.fill(0xdd)
     return true
   }
 
   private carryOut(host: Host, effect: HostEffect): void {
-    const { name } = host.inhabitant
+    const { name } = host.spec
     switch (effect.kind) {
       case 'listen':
         return this.network.listen(name, effect.port, effect.number)
@@ -404,7 +422,7 @@ export class World {
     const result: DiskResult = host.disk.finish(token, this.at)
     const { crashAfter } = host
     if (crashAfter !== null && --crashAfter.operations <= 0) {
-      this.crash(host.inhabitant.name, crashAfter.outage)
+      this.crash(host.spec.name, crashAfter.outage)
       return crashAfter.then()
     }
     if (token !== 0 || result.kind === 'failed') this.deliver(host, { kind: 'disk', token, result })
@@ -412,7 +430,7 @@ export class World {
 
   /** A process has ended by itself. */
   private end(host: Host, code: number, message: string, thrown: boolean): void {
-    const { name } = host.inhabitant
+    const { name } = host.spec
     this.network.flush(name)
     this.crash(name, 'kill')
     const ending = { at: this.at, host: name, code, message, thrown }
@@ -423,7 +441,7 @@ export class World {
   private record(host: Host, event: HostEvent, all: readonly HostEffect[]): void {
     const effects = all.filter(({ kind }) => kind !== 'note')
     const notes = all.filter((effect) => effect.kind === 'note')
-    const { name, machine } = host.inhabitant
+    const { name, machine } = host.spec
     this.onStep?.({ seq: this.steps, at: this.at, host: name, machine, event, effects, notes })
   }
 
@@ -432,7 +450,13 @@ export class World {
   }
 }
 
-/** What was planned for a process does not concern the next one. */
-function isOfThisLife({ host, life }: { readonly host: Host; readonly life: number }): boolean {
+/** Events that were scheduled for one process must not reach the next one. */
+function isForCurrentProcess({
+  host,
+  life,
+}: {
+  readonly host: Host
+  readonly life: number
+}): boolean {
   return host.machine !== null && host.life === life
 }

@@ -37,7 +37,7 @@ function opened(seed: bigint) {
 }
 
 describe('actions', () => {
-  it('are the same after a way through text', () => {
+  it('survive formatting and parsing', () => {
     for (const line of LINES) expect(formatAction(parseAction(line))).toBe(line)
   })
 
@@ -74,7 +74,7 @@ describe('a player', () => {
     }
   })
 
-  it('says so when there is no such server', async () => {
+  it('reports an unknown server', async () => {
     const action: Action = { at: 5, do: 'kill', server: 's9' }
     await expect(new Player(opened(1n).ensemble, [action]).runUntil(10)).rejects.toThrow(
       'there is no server s9: there are s1, s2, s3',
@@ -101,8 +101,8 @@ describe('packets', () => {
   })
 })
 
-describe('a film', () => {
-  it('shows a proposal with the servers that have it on disk, and logs that end alike', async () => {
+describe('a recording', () => {
+  it('shows which servers have acked a proposal, and equal logs at the end', async () => {
     const { ensemble } = opened(1n)
     const camera = new TraceRecorder(allCheckers)
     camera.point(ensemble)
@@ -124,7 +124,7 @@ describe('a film', () => {
   })
 })
 
-describe('a camera that turns to another ensemble', () => {
+describe('a recorder that switches to another ensemble', () => {
   it('no longer shows the servers that only the first one had', () => {
     const camera = new TraceRecorder()
     const last = (host: string) => camera.pictures.findLast((picture) => picture.host === host)

@@ -5,8 +5,8 @@ import { newCnxn } from '../../src/client/state.ts'
 import { ReceiveBuffer } from '../../src/kernel/index.ts'
 import { LoneServer } from '../support/lone-server.ts'
 
-describe('bytes that have arrived', () => {
-  it('come out as they went in, however they are cut, and what was given away never changes', () => {
+describe('ReceiveBuffer', () => {
+  it('returns the pushed bytes for any chunking, and never changes a returned view', () => {
     const chunk = fc.uint8Array({ maxLength: 40 })
     fc.assert(
       fc.property(fc.array(fc.tuple(chunk, fc.nat(60)), { maxLength: 40 }), (moves) => {
@@ -31,7 +31,9 @@ describe('a frame that comes in 500 chunks', () => {
   const first = new Uint8Array(4)
   new DataView(first.buffer).setInt32(0, 500 * chunk.length)
 
-  /** How many pieces of memory the frame has lived in: each time, all that had arrived was copied. */
+  /**
+   * How many pieces of memory the frame has lived in: each time, all that had arrived was copied.
+   */
   function homes(
     push: (bytes: Uint8Array) => void,
     memory: () => ArrayBufferLike | undefined,

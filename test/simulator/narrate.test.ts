@@ -83,7 +83,7 @@ describe('a run', () => {
   it.each([
     ['as it happens', STEPS],
     ['from its trace', throughTheTrace()],
-  ])('is told in lanes, %s', (_, steps) => {
+  ])('is drawn as text lanes, %s', (_, steps) => {
     const narrator = new Narrator({ ...OPTIONS, width: 60, colours: false })
     expect(
       [narrator.head(), ...steps.flatMap((one) => narrator.tell(one))]
@@ -109,14 +109,15 @@ describe('a run', () => {
         '  participant s1',
         '  participant s2',
         '  s2->>s1: FOLLOWERINFO acceptedEpoch 3',
-        '  Note over s1: Server 1 has something to say that does not fit into one line of so narrow a terminal.',
+        '  Note over s1: Server 1 has something to say that does not fit into one line of so ' +
+          'narrow a terminal.',
         '  s1->>s2: COMMIT 0x400000001',
         '',
       ].join('\n'),
     )
   })
 
-  it('can be told with everything, in colours', () => {
+  it('can be drawn with all messages, in colour', () => {
     const told: Message[] = []
     const narrator = new Narrator({
       hosts: ['s1', 's2'],
