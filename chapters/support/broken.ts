@@ -10,7 +10,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { root } from '../../exercises/support/catalogue.ts'
-import { variantOf } from '../../exercises/support/cut.ts'
+import { occurrencesOf, type Range, variantOf } from '../../exercises/support/cut.ts'
 import { fromWorkspace, Scratch } from '../../exercises/support/scratch.ts'
 import { type Swap, swapEnvironment } from '../../src/cli/swap.ts'
 import { scenesOf } from './quotations.ts'
@@ -101,12 +101,12 @@ function changesOf({ source, edits }: Broken): string[] {
 
 /** The lines in which an edit lies, as they are and as they will be. */
 function wholeLines(text: string, from: string, to: string): [before: string[], after: string[]] {
-  const at = text.indexOf(from)
-  const start = text.lastIndexOf('\n', at) + 1
-  const end = text.indexOf('\n', at + from.length)
+  const found = occurrencesOf(from, text)[0] as Range
+  const start = text.lastIndexOf('\n', found.start) + 1
+  const end = text.indexOf('\n', found.end)
   const before = text.slice(start, end)
   const lines = (piece: string) => piece.split('\n').filter((line) => line.trim() !== '')
-  return [lines(before), lines(before.replace(from, () => to))]
+  return [lines(before), lines(text.slice(start, found.start) + to + text.slice(found.end, end))]
 }
 
 function textOf(source: string): string {

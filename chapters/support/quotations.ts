@@ -1,21 +1,24 @@
 /**
- * What a chapter quotes is never typed by hand. Above each quotation stands a comment that says where it comes from, and
- * `npm run chapter renew` puts below it what belongs there:
+ * What a chapter quotes is never typed by hand. A comment above each quotation names its source,
+ * and `npm run chapter renew` fills the quotation in:
  *
- *     <!-- code: src/zab/sync-decision.ts decideSync -->              a piece of a file, see excerpt.ts; without a name, all of it
- *     <!-- code: src/zab/leader.ts Leader.step; lines /switch/ - /}/ --> of that, the lines from one that matches to one that matches
- *     <!-- output: npx tsx chapters/04-zab.ts --late; scenes 0-3 -->  of what a command prints, the scenes with these numbers;
- *                                                                     scene 0 is what comes before the first heading
- *     <!-- output: npx tsx chapters/04-zab.ts --ask -->               all of it; `; lines /a/ - /b/` a part, `; exit 1` if it fails;
- *                                                                     scenes and lines: first these, then those
- *     <!-- output: npx tsx chapters/04-zab.ts; of 8; line /a/; lines /b/ - /c/ -->   the lines that decide, picked from scene 8 (or
- *                                                                     `of 8-9`) in their order; the names of the columns come with them
- *     <!-- live: npx tsx chapters/10-ensemble.ts -->                  the output of real processes: compared without what differs
- *                                                                     from run to run, see live.ts
- *     <!-- diagram: diagrams/04-zab.mmd -->                           the picture, and the command that it was drawn from
- *     <!-- exercises: 04 -->                                          the exercises of a chapter
+ *     <!-- code: src/zab/sync-decision.ts decideSync -->   a declaration (see excerpt.ts)
+ *     <!-- output: npx tsx chapters/04-zab.ts --late -->   what a command prints
+ *     <!-- live: npx tsx chapters/10-ensemble.ts -->       output of real processes (see live.ts)
+ *     <!-- diagram: diagrams/04-zab.mmd -->                a picture, and the command that draws it
+ *     <!-- exercises: 04 -->                               the exercises of a chapter
  *
- * Code, output and live blocks are fenced; a diagram and a list of exercises end at the next blank line.
+ * Selectors follow the source, each after "; ". They must not contain clock times, which change
+ * whenever a timeout does.
+ *
+ *     scenes 0-3         these scenes of the output; scene 0 comes before the first heading
+ *     lines /a/ - /b/    from the first line that matches a to the next one that matches b
+ *     line /a/           the first line that matches, with its continuation lines
+ *     table /a/          from the first line that matches up to the next empty line
+ *     of 8-9             picks the selected lines from these scenes, under their column titles
+ *     exit 1             the command is expected to end with this status
+ *
+ * Code, output and live blocks are fenced. A diagram or a list of exercises ends at an empty line.
  */
 import { excerpt } from './excerpt.ts'
 import { normalised } from './live.ts'
@@ -41,8 +44,8 @@ export interface Exercise {
 
 export type QuotationKind = 'code' | 'output' | 'live' | 'diagram' | 'exercises'
 
-/** From a line that matches to the next one that matches the other pattern; null: the first line alone, with what it is continued in. */
-type Range = readonly [first: RegExp, last: RegExp | null]
+/** The first line, and the last: a pattern, the end of the table, or null for a single line. */
+type Range = readonly [first: RegExp, last: RegExp | 'table' | null]
 
 export interface Quotation {
   readonly kind: QuotationKind
@@ -124,7 +127,8 @@ function parsed(match: readonly (string | undefined)[]): Quotation {
   const part = (pattern: RegExp) =>
     parts.map((text) => pattern.exec(text)).find((found) => found !== null)
   const unknown = parts.find(
-    (text) => !/^((scenes|of) \d+(-\d+)?|lines \/.+\/ - \/.+\/|line \/.+\/|exit \d+)$/.test(text),
+    (text) =>
+      !/^((scenes|of) \d+(-\d+)?|lines \/.+\/ - \/.+\/|(line|table) \/.+\/|exit \d+)$/.test(text),
   )
   if (unknown !== undefined)
     throw new Error(
@@ -133,6 +137,8 @@ function parsed(match: readonly (string | undefined)[]): Quotation {
   const scenes = part(/^scenes (\d+)(?:-(\d+))?$/)
   const of = part(/^of (\d+)(?:-(\d+))?$/)
   const ranges = parts.flatMap((text): Range[] => {
+    const [, title] = /^table \/(.+)\/$/.exec(text) ?? []
+    if (title !== undefined) return [[new RegExp(title), 'table']]
     const [, first, last] = /^lines? \/(.+?)\/(?: - \/(.+)\/)?$/.exec(text) ?? []
     return first === undefined
       ? []
@@ -224,13 +230,14 @@ function isDrawn(line: string | undefined): boolean {
 /** From the first line that matches to the next one that matches the second pattern, which may be the same line. */
 function slice(lines: readonly string[], [from, to]: Range, source: string) {
   const first = lines.findIndex((line) => from.test(line))
-  const continued = lines.findIndex((line, i) => i > first && !isContinuation(line)) - 1
+  const endOfRun = (continues: (line: string) => boolean) => {
+    const next = lines.findIndex((line, i) => i > first && !continues(line))
+    return (next < 0 ? lines.length : next) - 1
+  }
   const last =
-    to === null
-      ? continued < 0
-        ? lines.length - 1
-        : continued
-      : lines.findIndex((line, i) => i >= first && to.test(line))
+    to instanceof RegExp
+      ? lines.findIndex((line, i) => i >= first && to.test(line))
+      : endOfRun(to === 'table' ? (line) => line.trim() !== '' : isContinuation)
   if (first < 0 || last < 0) throw new Error(`${source} has no lines ${from} - ${to}`)
   return {
     lines: lines.slice(first, last + 1),

@@ -2,7 +2,7 @@ import type { RightSolution, WrongSolution } from '../support/exercise.ts'
 
 const EXCLUSIVE = 'export const exclusive: Rule = (before) => before.at(-1)'
 const READERS =
-  "(me.kind === 'write' ? before.at(-1) : before.findLast(({ kind }) => kind === 'write'))"
+  "me.kind === 'write' ? before.at(-1) : before.findLast(({ kind }) => kind === 'write')"
 const ORDER = 'return (a.sequence - b.sequence) | 0'
 const SORT = 'children.flatMap(waiterOf).sort(inOrder)'
 const PATTERN = String.raw`/^(.*?)-(-?\d{9,10})$/`

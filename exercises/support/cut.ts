@@ -135,10 +135,14 @@ function replaceBody(text: string, tree: ts.SourceFile, name: string, statements
 }
 
 /** The function that a path of names, such as `ExpiryQueue.poll`, leads to. */
-export function functionNamed(tree: ts.SourceFile, path: string): ts.SignatureDeclaration & { readonly body: ts.Node } {
+export function functionNamed(
+  tree: ts.SourceFile,
+  path: string,
+): ts.SignatureDeclaration & { readonly body: ts.Node } {
   let node: ts.Node = tree
   for (const name of path.split('.')) node = nodeNamed(node, name, path)
-  const value = ts.isVariableDeclaration(node) || ts.isPropertyAssignment(node) ? node.initializer : node
+  const value =
+    ts.isVariableDeclaration(node) || ts.isPropertyAssignment(node) ? node.initializer : node
   if (value === undefined || !ts.isFunctionLike(value) || !('body' in value) || !value.body)
     throw new Error(`${path} is not a function with a body`)
   return value as ts.SignatureDeclaration & { readonly body: ts.Node }

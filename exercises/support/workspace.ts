@@ -1,5 +1,12 @@
 /** The reader's folder `my/`: one folder per exercise, a `tsconfig.json` for the editor, the progress. */
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  writeFileSync,
+} from 'node:fs'
 import { basename, dirname, join, posix } from 'node:path'
 import ts from 'typescript'
 import { versionLine } from '../../src/cli/source-version.ts'

@@ -25,7 +25,8 @@ function fileAt(release: string, path: string): string {
 
 describe.each(['8e5b152', '16fdb9a'])('a solution that was saved at %s', (release) => {
   it.each(entries.map((entry) => [entry.id, entry] as const))('passes %s', async (id, entry) => {
-    const [, source = ''] = /source: '(.+)'/.exec(fileAt(release, `${entry.folder}/exercise.ts`)) ?? []
+    const [, source = ''] =
+      /source: '(.+)'/.exec(fileAt(release, `${entry.folder}/exercise.ts`)) ?? []
     const saved = variantOf(fileAt(release, source), source, { name: id }, fromWorkspace)
     const updated = upToDate(saved, entry)
     expect(updated).not.toBe(saved)

@@ -39,6 +39,15 @@ export function findSeed(exhibit: Exhibit, from: bigint, seeds: bigint): Finding
   return null
 }
 
+/** Returns the first of `seeds` whose run exposes the bug, without shrinking that run. */
+export function firstExposing(exhibit: Exhibit, seeds: readonly bigint[]): bigint | undefined {
+  const createServer = withBug(exhibit)
+  return seeds.find((seed) => {
+    const result = runEnsemble(searchOptions(exhibit, seed), createServer)
+    return caught(exhibit, result).checker !== null
+  })
+}
+
 /** Replays a finding: the seed's whole run, or the shrunk one. */
 export function replay(
   exhibit: Exhibit,

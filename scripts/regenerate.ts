@@ -1,0 +1,43 @@
+/** `npm run regenerate`: renews every file that is recorded from a run, or derived from the code. */
+import { spawnSync } from 'node:child_process'
+import { join } from 'node:path'
+import { Command } from 'commander'
+
+const script = (name: string, ...args: string[]) => [
+  '--import',
+  'tsx',
+  `scripts/${name}.ts`,
+  ...args,
+]
+
+/** Node's arguments for each part. The chapters come last, because they quote the other parts. */
+const PARTS: Readonly<Record<string, readonly string[]>> = {
+  settings: script('settings'),
+  scenarios: ['node_modules/vitest/vitest.mjs', 'run', '--project', 'unit', 'test/scenarios'],
+  museum: script('museum', '--record'),
+  exercises: script('exercises', '--record'),
+  diagrams: script('diagrams'),
+  chapters: script('chapter', 'renew'),
+}
+
+const all = Object.keys(PARTS)
+const command = new Command('npm run regenerate --')
+  .description('renews the recorded files; read their diff before you commit them')
+  .argument('[parts...]', `only these of: ${all.join(', ')}`)
+  .parse()
+const unknown = command.args.find((name) => !all.includes(name))
+if (unknown !== undefined)
+  command.error(`error: there is no part ‘${unknown}’. The parts are: ${all.join(', ')}`)
+
+const failed: string[] = []
+for (const [name, args] of Object.entries(PARTS)) {
+  if (command.args.length > 0 && !command.args.includes(name)) continue
+  console.log(`\n== ${name}`)
+  const { status } = spawnSync(process.execPath, args, {
+    cwd: join(import.meta.dirname, '..'),
+    env: { ...process.env, UPDATE_GOLDEN: '1' },
+    stdio: 'inherit',
+  })
+  if (status !== 0) failed.push(name)
+}
+if (failed.length > 0) command.error(`\nerror: could not renew ${failed.join(', ')}; see above`)
