@@ -1,8 +1,10 @@
 /** Starts servers in the background, and finds them again by their pid files. */
-import { execFileSync, spawn } from 'node:child_process'
+import { spawn } from 'node:child_process'
 import fs from 'node:fs'
 import path from 'node:path'
-import { dataDirOf, withJavaEnv } from '../node/index.ts'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { withJavaEnv } from '../node/index.ts'
+import { isAlive } from './processes.ts'
 import { serverArguments } from './server-command.ts'
 
 /** A server counts as started once it has survived this long after its first output, in ms. */
@@ -56,90 +58,11 @@ function writePid(file: string, pid: number | undefined): void {
   }
 }
 
-export function isAlive(pid: number): boolean {
-  try {
-    process.kill(pid, 0)
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'EPERM') return false
-  }
-  return !isZombie(pid)
-}
-
-/**
- * True if the process has exited but its parent has not reaped it, which is common in containers.
- * While it has other threads, it still holds its ports and locks, and does not count as a zombie.
- */
-function isZombie(pid: number): boolean {
-  try {
-    return /^State:\tZ[\s\S]*^Threads:\t1$/m.test(fs.readFileSync(`/proc/${pid}/status`, 'utf8'))
-  } catch {
-    return false
-  }
-}
-
-/**
- * Whether the process runs and its command names `program`. After a crash the number in a pid file
- * may be that of any other process. Where the system does not tell what a process is, it counts as
- * this program.
- */
-export function isProgram(pid: number, program: string): boolean {
-  const command = commandOf(pid)
-  return isAlive(pid) && (command === null || command.includes(program))
-}
-
-/**
- * Whether the process runs and is the server of a data folder. After a reboot the number of each
- * server on a machine may be that of its neighbour; where the system does not tell which folder a
- * server uses, it counts as this one's.
- */
-export function isServerOf(pid: number, dataDir: string): boolean {
-  if (!isProgram(pid, 'zk-server')) return false
-  try {
-    const words = (commandOf(pid) ?? '').split('\0')
-    const folder = fs.readlinkSync(`/proc/${pid}/cwd`)
-    const file = path.resolve(folder, words[words.indexOf('start-foreground') + 1] as string)
-    return fs.realpathSync(path.resolve(folder, dataDirOf(file))) === fs.realpathSync(dataDir)
-  } catch {
-    return true
-  }
-}
-
-/** Sends SIGTERM; false when this user may not. */
-export function askToEnd(pid: number): boolean {
-  try {
-    process.kill(pid, 'SIGTERM')
-    return true
-  } catch (error) {
-    // It may have ended in the meantime.
-    return (error as NodeJS.ErrnoException).code !== 'EPERM'
-  }
-}
-
-/**
- * Whether the process runs and is a server of Apache ZooKeeper, which has its pid in the same file.
- */
-export function isJavaServer(pid: number): boolean {
-  return isAlive(pid) && /org\.apache\.zookeeper\.server\./.test(commandOf(pid) ?? '')
-}
-
-/**
- * With what a process was started: nothing for one of the system's own, and null where the system
- * does not tell.
- */
-function commandOf(pid: number): string | null {
-  try {
-    if (process.platform === 'linux') return fs.readFileSync(`/proc/${pid}/cmdline`, 'utf8')
-    return execFileSync('ps', ['-o', 'args=', '-p', String(pid)], { encoding: 'utf8' })
-  } catch {
-    return null
-  }
-}
-
 /** Returns true if the process exits within `timeout` ms. */
 export async function waitForEnd(pid: number, timeout: number): Promise<boolean> {
   for (const end = Date.now() + timeout; isAlive(pid); ) {
     if (Date.now() > end) return false
-    await glance()
+    await sleep(POLL_INTERVAL)
   }
   return true
 }
@@ -159,6 +82,7 @@ export async function startInBackground(
   const log = fs.openSync(output, 'a')
   const child = spawn(process.execPath, serverArguments(file), {
     detached: true,
+    windowsHide: true,
     stdio: ['ignore', log, log],
   })
   fs.closeSync(log)
@@ -173,18 +97,15 @@ export async function startInBackground(
   }
   const sizeOf = () => fs.statSync(output).size
   const begun = Date.now()
-  for (let words: number | null = null; words === null || Date.now() < words + MIN_UPTIME; ) {
-    await glance()
-    if (words === null && (sizeOf() > before || Date.now() > begun + FIRST_OUTPUT_TIMEOUT))
-      words = Date.now()
+  let deadline = Number.POSITIVE_INFINITY
+  while (Date.now() < deadline) {
+    await sleep(POLL_INTERVAL)
+    if (sizeOf() > before || Date.now() > begun + FIRST_OUTPUT_TIMEOUT)
+      deadline = Math.min(deadline, Date.now() + MIN_UPTIME)
     if (!exited) continue
     fs.rmSync(pidFile, { force: true })
     return fs.readFileSync(output).subarray(before).toString('utf8').trimEnd()
   }
   child.unref()
   return null
-}
-
-function glance(): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL))
 }

@@ -1,6 +1,6 @@
 /** The output of `npm start`: a table that is redrawn in a terminal, or plain lines in a pipe. */
-import fs from 'node:fs'
-import type { LocalCluster } from './ensemble.ts'
+
+import type { LocalCluster, Member } from './ensemble.ts'
 import { isServing } from './observe.ts'
 import { type Paint, picture, type Row, runningAddresses, taken } from './table.ts'
 
@@ -47,7 +47,6 @@ export class Screen implements Display {
   }
 
   show(rows: readonly Row[]): void {
-    for (const failure of newFailures(this.ensemble, this.rows, rows)) this.message = failure
     this.rows = rows
     this.draw()
   }
@@ -73,13 +72,15 @@ export class Screen implements Display {
   }
 
   private draw(): void {
-    const { folder, connectString, takenPorts } = this.ensemble
+    const { folder, connectString, takenPorts, members } = this.ensemble
+    const failed = members.find(({ condition }) => condition === 'failed')
     const lines = picture(
       this.rows,
       {
         folder,
         connectString,
         takenPorts,
+        failure: failed === undefined ? [] : formatFailure(failed),
         page: this.page,
         typed: this.typed,
         message: this.message,
@@ -113,7 +114,10 @@ export class Lines implements Display {
   }
 
   show(rows: readonly Row[]): void {
-    for (const failure of newFailures(this.ensemble, this.rows, rows)) console.log(failure)
+    this.ensemble.members.forEach((member, i) => {
+      if (rows[i]?.role === 'failed' && this.rows[i]?.role !== 'failed')
+        console.log(formatFailure(member).join('\n'))
+    })
     rows.forEach((row, i) => {
       const text = formatRow(row)
       const before = this.rows[i]
@@ -151,20 +155,10 @@ function formatRow({ sid, isJava, address, pid, role, epoch }: Row): string {
   ].join(' ')
 }
 
-/**
- * The servers that have ended by themselves since the last look, each with the last line of its
- * log, or with the place of the log.
- */
-function newFailures(
-  ensemble: LocalCluster,
-  before: readonly Row[],
-  now: readonly Row[],
-): string[] {
-  return ensemble.members.flatMap((member, i) => {
-    if (now[i]?.role !== 'failed' || before[i]?.role === 'failed') return []
-    // Java's last line only says that it ends; the reason stands above many lines of a stack.
-    if (member.isJava) return [`server ${member.sid} has ended by itself: see ${member.log}`]
-    const lastLine = fs.readFileSync(member.log, 'utf8').trimEnd().split('\n').at(-1)
-    return [`server ${member.sid} has ended by itself: ${lastLine}`]
-  })
+/** Says that a server has exited by itself, why, and where its log is. */
+function formatFailure({ sid, log, failure }: Member): string[] {
+  return [
+    `server ${sid} has ended by itself; its log is ${log}`,
+    ...failure.map((line) => `  ${line}`),
+  ]
 }

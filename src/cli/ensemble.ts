@@ -3,7 +3,8 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import fs from 'node:fs'
 import type net from 'node:net'
 import path from 'node:path'
-import { isProgram, readPid } from './background.ts'
+import { FolderInUse, lockFolder, propertyPath } from '../node/index.ts'
+import { exitReason } from './exit-reason.ts'
 import { freePorts, holdPort } from './free-ports.ts'
 import { javaChild } from './java-server.ts'
 import { serverArguments } from './server-command.ts'
@@ -47,11 +48,8 @@ export interface Member {
   readonly log: string
   condition: Condition
   process: ChildProcess | null
-}
-
-/** Another `npm start` is using the folder. */
-export class FolderInUse extends Error {
-  override name = 'FolderInUse'
+  /** Why it last exited without being asked to, in a few lines. */
+  failure: readonly string[]
 }
 
 export class LocalCluster {
@@ -60,7 +58,7 @@ export class LocalCluster {
   /** Client ports that were skipped because another program listens on them. */
   readonly takenPorts: readonly number[]
   private readonly claims: readonly net.Server[]
-  private readonly lock: string
+  private readonly unlock: () => void
   private readonly swaps: readonly Swap[]
 
   private constructor(
@@ -68,14 +66,14 @@ export class LocalCluster {
     claims: readonly net.Server[],
     takenPorts: readonly number[],
     folder: string,
-    lock: string,
+    unlock: () => void,
     swaps: readonly Swap[],
   ) {
     this.members = members
     this.claims = claims
     this.takenPorts = takenPorts
     this.folder = folder
-    this.lock = lock
+    this.unlock = unlock
     this.swaps = swaps
   }
 
@@ -92,7 +90,13 @@ export class LocalCluster {
     java = new Set(),
   }: EnsembleOptions): Promise<LocalCluster> {
     fs.mkdirSync(folder, { recursive: true })
-    const lock = lockFolder(folder)
+    // Each server locks its own folder too, but by then we would have overwritten its zoo.cfg.
+    const unlock = await lockFolder(folder).catch((error: unknown) => {
+      if (!(error instanceof FolderInUse)) throw error
+      throw new FolderInUse(
+        `${folder} is in use by another npm start: quit that one, or choose a folder with --data`,
+      )
+    })
     const size = participants + observers
     const used = new Set<number>()
     const { clientPorts, claims } = await claimClientPorts(port, size, used)
@@ -123,13 +127,14 @@ export class LocalCluster {
         log: path.join(home, 'server.log'),
         condition: 'stopped',
         process: null,
+        failure: [],
       }
     })
     for (const member of members) {
       if (fresh) fs.rmSync(member.folder, { recursive: true, force: true })
       writeFiles(member, members)
     }
-    return new LocalCluster(members, claims, takenPorts, folder, lock, swaps)
+    return new LocalCluster(members, claims, takenPorts, folder, unlock, swaps)
   }
 
   get connectString(): string {
@@ -147,22 +152,29 @@ export class LocalCluster {
   start(member: Member): void {
     if (member.process !== null) return
     const log = fs.openSync(member.log, 'a')
+    const logStart = fs.fstatSync(log).size
     const env = { ...process.env, ...swapEnvironment(this.swaps, member.sid) }
     const [program, ...args] = member.isJava
       ? javaChild(member.configuration)
       : [process.execPath, ...serverArguments(member.configuration)]
     const child = spawn(program, args, {
       detached: true,
+      windowsHide: true,
       stdio: ['ignore', log, log, ...(member.isJava ? [] : ['ipc' as const])],
       env,
     })
     fs.closeSync(log)
     member.process = child
     member.condition = 'running'
-    child.once('exit', () => {
+    child.once('exit', (code, signal) => {
       member.process = null
-      if (member.condition === 'running' || member.condition === 'paused')
-        member.condition = 'failed'
+      if (member.condition !== 'running' && member.condition !== 'paused') return
+      member.condition = 'failed'
+      const reason = exitReason(tailOf(member.log, logStart))
+      member.failure =
+        signal === null && reason.length > 0
+          ? reason
+          : [...reason, `exit status: ${signal ?? code}`]
     })
   }
 
@@ -200,7 +212,9 @@ export class LocalCluster {
     const ended = new Promise((resolve) => child.once('exit', resolve))
     if (member.condition === 'paused') child.kill('SIGCONT')
     member.condition = 'stopped'
-    child.kill('SIGTERM')
+    // Closing the channel asks our servers to stop on every system. On Windows, SIGTERM would kill.
+    if (child.connected) child.disconnect()
+    else child.kill('SIGTERM')
     const killing = setTimeout(() => child.kill('SIGKILL'), STOP_TIMEOUT)
     await ended
     clearTimeout(killing)
@@ -209,7 +223,7 @@ export class LocalCluster {
   async stopAll(): Promise<void> {
     await Promise.all(this.members.map((member) => this.stop(member)))
     for (const claim of this.claims) claim.close()
-    fs.rmSync(this.lock, { force: true })
+    this.unlock()
   }
 }
 
@@ -232,30 +246,23 @@ async function claimClientPorts(
   return { clientPorts, claims }
 }
 
-/**
- * Two ensembles would corrupt a shared folder. The lock is a pid file, which is valid as long as
- * that process is an `npm start`.
- */
-function lockFolder(folder: string): string {
-  const lock = path.join(folder, 'start.pid')
-  const owner = readPid(lock)
-  // A restarted container reuses pids: the old one may now be ours, or that of npm's shell.
-  const isOurs = owner === process.pid || owner === process.ppid
-  if (owner !== null && !isOurs && isProgram(owner, 'cli/start.ts')) {
-    throw new FolderInUse(
-      `${folder} is in use by process ${owner}: end that one, or choose another folder with --data`,
-    )
-  }
-  fs.writeFileSync(lock, String(process.pid))
-  return lock
-}
-
 /** The numbers from `first` up that `ascending` skips. */
 function gaps(first: number, ascending: readonly number[]): number[] {
   const last = ascending.at(-1) ?? first
   return Array.from({ length: last - first }, (_, i) => first + i).filter(
     (number) => !ascending.includes(number),
   )
+}
+
+/** The end of a log, but nothing before the offset `start`; '' if the log has been deleted. */
+function tailOf(log: string, start: number): string {
+  if (!fs.existsSync(log)) return ''
+  const handle = fs.openSync(log, 'r')
+  const bytes = Buffer.alloc(64 * 1024)
+  const position = Math.max(start, fs.fstatSync(handle).size - bytes.length)
+  const length = fs.readSync(handle, bytes, 0, bytes.length, position)
+  fs.closeSync(handle)
+  return bytes.toString('utf8', 0, length)
 }
 
 function writeFiles(member: Member, members: readonly Member[]): void {
@@ -266,7 +273,7 @@ function writeFiles(member: Member, members: readonly Member[]): void {
     'tickTime=2000',
     'initLimit=10',
     'syncLimit=5',
-    `dataDir=${data.replaceAll('\\', '\\\\')}`,
+    `dataDir=${propertyPath(data)}`,
     `clientPort=${member.clientPort}`,
     `clientPortAddress=${HOST}`,
     '4lw.commands.whitelist=*',

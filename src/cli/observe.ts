@@ -42,8 +42,12 @@ export async function observe(member: Member): Promise<Row> {
 
 /** Read from the file, because the last zxid keeps the old epoch until the first write. */
 function currentEpoch({ folder }: Member): number | null {
-  const file = path.join(folder, 'data', 'version-2', 'currentEpoch')
-  return fs.existsSync(file) ? Number(fs.readFileSync(file, 'utf8')) : null
+  try {
+    return Number(fs.readFileSync(path.join(folder, 'data', 'version-2', 'currentEpoch'), 'utf8'))
+  } catch {
+    // A standalone server has no such file, and Windows denies access while it is being replaced.
+    return null
+  }
 }
 
 /** True if there is a leader and every running server has joined it. */

@@ -85,7 +85,13 @@ async function put(entry, file) {
     sourcesContent: false,
     logLevel: 'silent',
   }).finally(() => --building === 0 && stop())
-  fs.renameSync(draft, file)
+  try {
+    fs.renameSync(draft, file)
+  } catch (error) {
+    // Windows refuses if another process has written the same bundle and is reading it.
+    fs.rmSync(draft)
+    if (!fs.existsSync(file)) throw error
+  }
 }
 
 /** @param {string} root */

@@ -1,41 +1,54 @@
 /**
- * Module resolution with one file in the place of another: whoever imports the first gets the second. It knows two ways.
+ * Module hooks that resolve one file to another. A swap is written `URL>URL`, and several are
+ * separated by spaces. There are two ways to use them:
  *
- * For a whole process: `node --import …/swap-hooks.js`, with the swaps in the environment variable `ZK_SWAP`, as
- * `URL>URL`, several of them separated by blanks.
- *
- * For one import of many in a process: a module that was imported as `…?swap=URL>URL&run=7` passes its query on to all of this
- * project that it imports, so each run gets modules of its own, and the swapped one among them.
+ * - For a whole process: `node --import …/swap-hooks.js`, with the swaps in the variable `ZK_SWAP`.
+ * - For one import: a module imported as `…?swap=URL>URL&run=7` passes that query on to the modules
+ *   of this project that it imports. So each run gets its own copies, with the swap applied.
  *
  * This file is JavaScript because Node loads it before anything that understands TypeScript.
  */
-import { register } from 'node:module'
+import module from 'node:module'
 import { isMainThread } from 'node:worker_threads'
 
-let ofProcess = ''
+/** The swaps for imports without a query. */
+let defaultSwaps = ''
+
+/** Installs the hooks in this thread. */
+export function registerSwaps(swaps = '') {
+  // Node 26 deprecates `register`. Before that, tsx may use it, and the two kinds do not mix well.
+  if (Number.parseInt(process.versions.node, 10) < 26)
+    return module.register(import.meta.url, { data: swaps })
+  initialize(swaps)
+  module.registerHooks({
+    resolve: (specifier, context, next) => swapped(next(specifier, context), context),
+  })
+}
 
 export function initialize(swaps) {
-  ofProcess = swaps
+  defaultSwaps = swaps
 }
 
 export async function resolve(specifier, context, next) {
-  const found = await next(specifier, context)
+  return swapped(await next(specifier, context), context)
+}
+
+function swapped(found, { parentURL }) {
   if (!found.url.startsWith('file:') || found.url.includes('/node_modules/')) return found
-  const query = new URL(context.parentURL ?? found.url).searchParams
-  const swaps = query.get('swap') ?? ofProcess
-  const url = new URL(placeOf(found.url, swaps))
+  const query = new URL(parentURL ?? found.url).searchParams
+  const url = new URL(replacementOf(found.url, query.get('swap') ?? defaultSwaps))
   for (const key of ['swap', 'run']) if (query.has(key)) url.searchParams.set(key, query.get(key))
   return { ...found, url: url.href }
 }
 
-function placeOf(found, swaps) {
-  const [place] = found.split('?')
+function replacementOf(url, swaps) {
+  const [file] = url.split('?')
   for (const swap of swaps.split(' ')) {
     const [from, to] = swap.split('>')
-    if (place === from) return to
+    if (file === from) return to
   }
-  return found
+  return url
 }
 
 if (process.env['ZK_SWAP'] && isMainThread && import.meta.url.endsWith('swap-hooks.js'))
-  register(import.meta.url, { data: process.env['ZK_SWAP'] })
+  registerSwaps(process.env['ZK_SWAP'])

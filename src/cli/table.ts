@@ -21,6 +21,8 @@ export interface ScreenInfo {
   readonly connectString: string
   /** Default ports that other programs are using. */
   readonly takenPorts: readonly number[]
+  /** Why a server has failed; empty if none has. It is shown in place of the suggestions. */
+  readonly failure: readonly string[]
   /** The address of the web page; null until it is ready. */
   readonly page: string | null
   /** A command that is not complete yet. */
@@ -34,6 +36,8 @@ export type Style = 'title' | 'faint' | 'good' | 'busy' | 'bad'
 export type Paint = (style: Style, text: string) => string
 
 const WIDTH = 78
+/** As many as fit into 24 lines, together with five servers. */
+const MAX_FAILURE_LINES = 10
 const HEADER = ' server  address               pid  role         epoch  last zxid      sessions'
 /** Roles in which a server is down until the user restarts or continues it. */
 const SILENT: ReadonlySet<string> = new Set(['paused', 'killed', 'stopped', 'failed'])
@@ -58,7 +62,7 @@ export function picture(
   paint: Paint,
   height = Infinity,
 ): string[] {
-  const { folder, connectString, takenPorts, page, typed, message } = info
+  const { folder, connectString, takenPorts, failure, page, typed, message } = info
   const addresses = connectString.split(',')
   const running = runningAddresses(connectString, rows)
   const [first = addresses[0], second = first] = running
@@ -79,10 +83,17 @@ export function picture(
       ? ['   no server is running: r 1 starts server 1']
       : wrap(running, WIDTH - 3).map((part) => `   ${paint('title', part)}`)),
     '',
-    ` ${paint('faint', 'try, in another terminal')}`,
-    `   npx zk -server ${first} create /hello world`,
-    `   npx zk -server ${second} get /hello`,
-    '   then kill the leader with k and its number: is /hello still there?',
+    ...(failure.length > 0
+      ? failure
+          .flatMap(fold)
+          .slice(0, MAX_FAILURE_LINES)
+          .map((text) => ` ${paint('bad', text)}`)
+      : [
+          ` ${paint('faint', 'try, in another terminal')}`,
+          `   npx zk -server ${first} create /hello world`,
+          `   npx zk -server ${second} get /hello`,
+          '   then kill the leader with k and its number: is /hello still there?',
+        ]),
     ...(page === null
       ? []
       : ['', ` ${paint('faint', 'see and change it in a browser')}`, `   ${page}`]),
@@ -117,6 +128,11 @@ function line(
     String(sessions ?? '-').padStart(9),
   ]
   return cells.join('')
+}
+
+/** Breaks a text into lines that fit the screen. */
+function fold(text: string): string[] {
+  return text.match(new RegExp(`.{1,${WIDTH - 1}}(?: |$)|.{${WIDTH}}`, 'g')) ?? []
 }
 
 function styleOf(role: string): Style {

@@ -23,16 +23,8 @@ import {
   versionLine,
 } from '../node/index.ts'
 import { createPeer } from '../peer/index.ts'
-import {
-  askToEnd,
-  filesOf,
-  isJavaServer,
-  isServerOf,
-  readPid,
-  startInBackground,
-  UnusablePidFile,
-  waitForEnd,
-} from './background.ts'
+import { filesOf, readPid, startInBackground, UnusablePidFile, waitForEnd } from './background.ts'
+import { announceServer, identify, terminate } from './processes.ts'
 import { serverArguments } from './server-command.ts'
 import { printStatus } from './server-status.ts'
 
@@ -100,6 +92,7 @@ async function startForeground(file: string): Promise<number> {
       (line) => process.stdout.write(line),
     )
     const server = await runServer(configuration, createPeer, log)
+    announceServer(configuration.dataDir)
     collectSmallHeapRarely()
     keepNewObjectsYoung()
     // `disconnect` means that a parent with an IPC channel, such as `npm start`, has exited.
@@ -145,7 +138,7 @@ async function start(file: string): Promise<number> {
     const { dataDir } = loadConfiguration(file)
     const { pidFile, outputFolder } = filesOf(file, dataDir)
     const running = readPid(pidFile)
-    if (running !== null && (isServerOf(running, dataDir) || isJavaServer(running))) {
+    if (running !== null && (await identify(running, dataDir)) !== 'other') {
       console.log(`already running as process ${running}.`)
       return 1
     }
@@ -174,16 +167,24 @@ async function stop(file: string): Promise<number> {
       console.log(`no zookeeper to stop (could not find file ${pidFile})`)
       return 0
     }
-    if (isJavaServer(pid)) {
+    const identity = await identify(pid, dataDir)
+    if (identity === 'unknown') {
+      console.log(
+        `cannot find out whether process ${pid} is the server: ` +
+          `if it is, stop it yourself; if not, delete ${pidFile}`,
+      )
+      return 1
+    }
+    if (identity === 'java') {
       console.log(`process ${pid} is a server of Apache ZooKeeper: stop it with zkServer.sh stop`)
       return 1
     }
-    if (!isServerOf(pid, dataDir)) {
+    if (identity === 'other') {
       fs.rmSync(pidFile)
       console.log(`no zookeeper to stop (${pidFile} is out of date: no server is process ${pid})`)
       return 0
     }
-    if (!askToEnd(pid)) {
+    if (!terminate(pid)) {
       console.log(`process ${pid} belongs to another user: stop it as that user, or as root`)
       return 1
     }

@@ -26,6 +26,7 @@ function run(
           lines: (stdout + stderr)
             .replaceAll(golden, '$')
             .replaceAll(folder, '~')
+            .replaceAll(path.sep, '/')
             .trimEnd()
             .split('\n'),
         })

@@ -1,13 +1,14 @@
-import { execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import fs from 'node:fs'
 import net from 'node:net'
 import os from 'node:os'
 import path from 'node:path'
 import { afterAll, expect, it } from 'vitest'
-import { isAlive } from '../../src/cli/background.ts'
-import { LocalCluster } from '../../src/cli/ensemble.ts'
-import { root } from '../support/source.ts'
+
+import { LocalCluster, type Member } from '../../src/cli/ensemble.ts'
+import { exitReason } from '../../src/cli/exit-reason.ts'
+
+import { until } from '../support/servers.ts'
 
 const data = fs.mkdtempSync(path.join(os.tmpdir(), 'zk-ensembles-'))
 afterAll(() => fs.rmSync(data, { recursive: true, force: true }))
@@ -50,40 +51,28 @@ it('ensembles that are started at the same moment choose different ports', async
   await Promise.all(ensembles.map((ensemble) => ensemble.stopAll()))
 })
 
-it('a stale lock is ignored when another program has its pid', async () => {
-  const other = spawn(process.execPath, ['-e', 'setInterval(() => {}, 1000)'])
-  try {
-    fs.mkdirSync(path.join(data, 'left'))
-    fs.writeFileSync(path.join(data, 'left', 'start.pid'), String(other.pid))
-    const ensemble = await prepare('left')
-    expect(isAlive(other.pid as number)).toBe(true)
-    await ensemble.stopAll()
-  } finally {
-    other.kill()
-  }
+it('shows why a server has exited, and nothing from its earlier runs', async () => {
+  const ensemble = await prepare('failing')
+  const [member] = ensemble.members as [Member]
+  fs.writeFileSync(member.log, 'an error of yesterday\n')
+  fs.appendFileSync(member.configuration, 'initLimit=ten\n')
+  ensemble.start(member)
+  await until('the failure', () => member.condition === 'failed')
+  expect(member.failure).toEqual([
+    expect.stringContaining('initLimit=ten'),
+    'Invalid config, exiting abnormally',
+  ])
+  await ensemble.stopAll()
 })
 
-it('a stale lock is ignored when the shell that runs us has its pid', () => {
-  const folder = path.join(data, 'shell')
-  fs.mkdirSync(folder)
-  const options = JSON.stringify({
-    participants: 1,
-    observers: 0,
-    folder,
-    port: 24_700,
-    fresh: false,
-  })
-  const program = [
-    "import { LocalCluster } from './src/cli/ensemble.ts'",
-    `await (await LocalCluster.prepare(${options})).stopAll()`,
-    "console.log('prepared')",
-  ].join('\n')
-  const command =
-    'echo $$ > "$0/start.pid"; "$1" --import tsx --input-type=module --eval "$2"; exit $? # src/cli/start.ts'
-  expect(
-    execFileSync('sh', ['-c', command, folder, process.execPath, program], {
-      cwd: root,
-      encoding: 'utf8',
-    }),
-  ).toBe('prepared\n')
+it('finds the reason for an exit among routine lines and stack frames', () => {
+  const output = [
+    '2026-01-02 03:04:05,678 [myid:1] - INFO  - Serving as leader',
+    '2026-01-02 03:04:05,679 [myid:1] - ERROR - The disk is full',
+    'TypeError: oops',
+    '    at step (file:///peer.ts:1:1)',
+    '',
+    'Node.js v20.19.0',
+  ]
+  expect(exitReason(output.join('\r\n'))).toEqual(['ERROR - The disk is full', 'TypeError: oops'])
 })

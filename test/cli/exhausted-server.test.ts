@@ -7,7 +7,7 @@ import os from 'node:os'
 import path from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { askWord } from '../../src/cli/four-letter-word.ts'
-import { freePorts } from '../../src/cli/free-ports.ts'
+import { freePorts, until } from '../support/servers.ts'
 import { root } from '../support/source.ts'
 
 /** On SIGUSR2, a server that runs as root switches to a user id without a name. */
@@ -18,9 +18,10 @@ const BECOME_NOBODY = `process.on('SIGUSR2', () => {
 
 it('a server without a user name or free file descriptors still answers monitoring', {
   timeout: 120_000,
-}, async () => {
+}, async ({ skip }) => {
+  skip(process.platform !== 'linux', 'needs ulimit, setuid and the descriptor counts in /proc')
   const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'zk-poor-'))
-  const [port = 0, admin = 0] = await freePorts('127.0.0.1', 24_700, 2, new Set())
+  const [port = 0, admin = 0] = await freePorts(2)
   const cfg = path.join(folder, 'zoo.cfg')
   const lines = [
     `dataDir=${folder}/data`,
@@ -71,8 +72,8 @@ it('a server without a user name or free file descriptors still answers monitori
     return socket
   }
 
-  while (!(await askWord('127.0.0.1', port, 'srvr', 1_000))?.includes('Mode: '))
-    await new Promise((resolve) => setTimeout(resolve, 20))
+  const srvr = () => askWord('127.0.0.1', port, 'srvr', 1_000)
+  await until('the server serves', async () => (await srvr())?.includes('Mode: '))
   const words = ['ruok', 'srvr', 'stat', 'mntr', 'conf', 'cons', 'envi', 'dirs', 'isro']
   // Connect these before the descriptors run out. Later connections are closed.
   const asking = await Promise.all(words.map(() => connect(port)))

@@ -5,8 +5,8 @@ import net from 'node:net'
 import os from 'node:os'
 import path from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
-import { isAlive } from '../../src/cli/background.ts'
 import { freePorts } from '../../src/cli/free-ports.ts'
+import { isAlive } from '../../src/cli/processes.ts'
 import { until } from '../support/servers.ts'
 import { StartCommand } from '../support/start-command.ts'
 
@@ -52,11 +52,13 @@ describe('npm start', () => {
       () => second.code === 1,
       () => second.output,
     )
-    expect(second.output).toContain(`in use by process ${run.child.pid}`)
-    run.child.kill('SIGINT')
+    expect(second.output).toContain('in use by another npm start')
+    // A program cannot send Ctrl-C to another on Windows.
+    if (process.platform === 'win32') run.type('q')
+    else run.child.kill('SIGINT')
     await until('the end', () => run.code !== null)
     expect(run.code).toBe(0)
-    expect(run.output).toContain(`stopped; the data stays in ${data}/3-servers`)
+    expect(run.output).toContain(`stopped; the data stays in ${path.join(data, '3-servers')}`)
     expect(pids.filter(isAlive)).toEqual([])
   })
 

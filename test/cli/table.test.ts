@@ -24,6 +24,7 @@ const info = {
   folder: 'data/5-servers',
   connectString: rows.map(({ address }) => address).join(','),
   takenPorts: [],
+  failure: [],
   page: 'http://127.0.0.1:39715/e7a8a61f1065d4d3e7a8a61f1065d4d3/',
   typed: 'k',
   message: 'server 3: killed',
@@ -92,6 +93,13 @@ describe('the screen of npm start', () => {
     expect(lines.filter((line) => line.length > 80)).toEqual([])
     expect(lines.join('').replace(/\s/g, '')).toContain(connectString)
     expect(lines.length).toBeLessThanOrEqual(24)
+  })
+
+  it('shows the whole reason for a failure, within 80 columns', () => {
+    const failure = ['server 3 has ended by itself', `  ${'a long reason '.repeat(12)}the end`]
+    const lines = picture(rows, { ...info, failure }, plain, 24)
+    expect(lines.join('').replace(/\s/g, '')).toContain(failure.join('').replace(/\s/g, ''))
+    expect(lines.filter((line) => line.length > 80)).toEqual([])
   })
 
   it('says why the default ports are not used', () => {

@@ -3,14 +3,14 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import fs from 'node:fs'
 import net from 'node:net'
-import os from 'node:os'
 import path from 'node:path'
 import { afterAll, describe, expect, it, vi } from 'vitest'
-import { isAlive, readPid } from '../../src/cli/background.ts'
+import { readPid } from '../../src/cli/background.ts'
 import { askWord } from '../../src/cli/four-letter-word.ts'
-import { freePorts } from '../../src/cli/free-ports.ts'
-import { until } from '../support/servers.ts'
+import { isAlive } from '../../src/cli/processes.ts'
+import { freePort, until } from '../support/servers.ts'
 import { root } from '../support/source.ts'
+import { tempFolder } from '../support/temp-folder.ts'
 
 const folders: string[] = []
 const pids: number[] = []
@@ -19,7 +19,7 @@ afterAll(() => {
   for (const folder of folders) fs.rmSync(folder, { recursive: true, force: true })
 })
 
-const ports = new Set<number>()
+const isWindows = process.platform === 'win32'
 
 /** Writes a zoo.cfg for a standalone server into a new folder, and appends `more` to it. */
 async function setUp(more = ''): Promise<{
@@ -28,9 +28,9 @@ async function setUp(more = ''): Promise<{
   readonly port: number
   readonly pidFile: string
 }> {
-  const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'zk-server-'))
+  const folder = tempFolder('zk-server-')
   folders.push(folder)
-  const [port = 0] = await freePorts('127.0.0.1', 24_500, 1, ports)
+  const port = await freePort()
   const cfg = path.join(folder, 'zoo.cfg')
   fs.writeFileSync(
     cfg,
@@ -77,8 +77,8 @@ const zkServer = (...args: string[]) => launch(...args).result
 
 /** Waits until the server on this port serves. */
 async function serving(port: number): Promise<void> {
-  while (!(await askWord('127.0.0.1', port, 'srvr', 1_000))?.includes('Mode: '))
-    await new Promise((resolve) => setTimeout(resolve, 20))
+  const srvr = () => askWord('127.0.0.1', port, 'srvr', 1_000)
+  await until('the server serves', async () => (await srvr())?.includes('Mode: '))
 }
 
 describe('zk-server', { timeout: 300_000 }, () => {
@@ -118,7 +118,10 @@ describe('zk-server', { timeout: 300_000 }, () => {
     })
   })
 
-  it('runs in the foreground, logs to standard output and ends cleanly with SIGTERM', async () => {
+  it('logs to standard output in the foreground, and ends cleanly with SIGTERM', async ({
+    skip,
+  }) => {
+    skip(isWindows, 'Windows has no SIGTERM')
     const { cfg, port } = await setUp()
     const { child, result } = launch('start-foreground', cfg)
     pids.push(child.pid as number)
@@ -182,7 +185,9 @@ describe('zk-server', { timeout: 300_000 }, () => {
     const { cfg, folder } = await setUp('datadir.autocreate=false\n')
     const { code, stderr } = await zkServer('start-foreground', cfg)
     expect(code).toBe(3)
-    expect(stderr).toContain(`${folder}/data/version-2 is not there, and datadir.autocreate=false`)
+    expect(stderr).toContain(
+      `${path.join(folder, 'data/version-2')} is not there, and datadir.autocreate=false`,
+    )
     expect(fs.existsSync(path.join(folder, 'data'))).toBe(false)
   })
 
@@ -197,7 +202,9 @@ describe('zk-server', { timeout: 300_000 }, () => {
     )
     const { code, stderr } = await zkServer('start-foreground', second.cfg)
     expect(code).toBe(3)
-    expect(stderr).toContain(`${first.folder}/data/version-2 is in use by another server`)
+    expect(stderr).toContain(
+      `${path.join(first.folder, 'data/version-2')} is in use by another server`,
+    )
     // The folder is free as soon as its server is gone, even after a crash.
     child.kill('SIGKILL')
     await once(child, 'exit')
@@ -311,7 +318,8 @@ describe('zk-server', { timeout: 300_000 }, () => {
     })
   })
 
-  it('leaves no server behind if its pid file cannot be written', async () => {
+  it('leaves no server behind if its pid file cannot be written', async ({ skip }) => {
+    skip(isWindows, 'symbolic links need special rights on Windows')
     const { cfg, folder, pidFile } = await setUp()
     const link = path.join(folder, 'link')
     fs.symlinkSync(path.join(folder, 'missing', 'pid'), link)
@@ -330,7 +338,8 @@ describe('zk-server', { timeout: 300_000 }, () => {
     pids.push(readPid(pidFile) as number)
   })
 
-  it('neither stops nor duplicates a Java server on the same folder', async () => {
+  it('neither stops nor duplicates a Java server on the same folder', async ({ skip }) => {
+    skip(isWindows, 'zkServer.cmd writes no pid file')
     const { cfg, pidFile } = await setUp()
     const java = spawn(process.execPath, [
       '-e',

@@ -1,7 +1,7 @@
 /** Certificates for tests. They are made in JavaScript, because many laptops have no `openssl`. */
 import { generateKeyPairSync, type KeyObject, randomBytes, sign } from 'node:crypto'
 import { readFileSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+
 import forge from 'node-forge'
 
 const { asn1, pki } = forge
@@ -17,7 +17,7 @@ export class Authority {
   /** @param name must differ between the authorities of one folder */
   constructor(folder: string, name = 'authority') {
     this.folder = folder
-    this.file = join(folder, `${name}.pem`)
+    this.file = `${folder}/${name}.pem`
     this.signer = { subject: `/CN=${name}`, key: newKey() }
     const extension = { name: 'basicConstraints', cA: true, critical: true }
     writeFileSync(this.file, certify(this.signer, this.signer, extension))
@@ -37,8 +37,8 @@ export class Authority {
         host.startsWith('IP:') ? { type: 7, ip: host.slice(3) } : { type: 2, value: host.slice(4) },
       )
     const certificate = certify({ subject, key }, this.signer, { name: 'subjectAltName', altNames })
-    const file = join(this.folder, `${name}.pem`)
-    writeFileSync(join(this.folder, `${name}.crt`), certificate)
+    const file = `${this.folder}/${name}.pem`
+    writeFileSync(`${this.folder}/${name}.crt`, certificate)
     writeFileSync(file, pemOf(key) + certificate)
     return file
   }

@@ -1,11 +1,11 @@
 /** Runs servers inside the test's process, each from its own zoo.cfg, as `zk-server` would. */
 import fs from 'node:fs'
-import os from 'node:os'
 import path from 'node:path'
 import { askWord } from '../../src/cli/four-letter-word.ts'
 import { loadConfiguration, type RunningServer, runServer } from '../../src/node/index.ts'
 import { createPeer } from '../../src/peer/index.ts'
 import { until } from './servers.ts'
+import { tempFolder } from './temp-folder.ts'
 
 export interface ServerHere {
   readonly sid: number
@@ -22,7 +22,7 @@ export async function startHere(
   lines: readonly string[],
   flags = '',
 ): Promise<ServerHere> {
-  const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'zk-here-'))
+  const folder = tempFolder('zk-here-')
   const file = path.join(folder, 'zoo.cfg')
   fs.writeFileSync(path.join(folder, 'myid'), `${sid}\n`)
   const own = [

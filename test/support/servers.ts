@@ -8,18 +8,17 @@ import {
   appendFileSync,
   closeSync,
   mkdirSync,
-  mkdtempSync,
   openSync,
   readFileSync,
   rmSync,
   writeFileSync,
 } from 'node:fs'
 import { connect } from 'node:net'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { isFree } from '../../src/cli/free-ports.ts'
 import { javaArguments } from '../../src/cli/java-server.ts'
 import { root } from './source.ts'
+import { tempFolder } from './temp-folder.ts'
 
 export type Kind = 'java' | 'ours'
 /** The mode that `srvr` reports; `none` while the server is not serving. */
@@ -78,7 +77,7 @@ export class Server {
   }
 
   get dataDir(): string {
-    return join(this.folder, 'data')
+    return `${this.folder}/data`
   }
 
   /** Adds lines to zoo.cfg; later ones win. */
@@ -200,7 +199,7 @@ export class Ensemble implements AsyncDisposable {
       ...(heap === undefined ? [] : [`-Xmx${heap}m`]),
       ...Object.entries(properties).map(([name, value]) => `-D${name}=${value}`),
     ]
-    const folder = mkdtempSync(join(tmpdir(), 'zk-interop-'))
+    const folder = tempFolder('zk-interop-')
     folders.add(folder)
     const ports = await freePorts(kinds.length * 3)
     const port = (index: number, which: number) => ports[index * 3 + which] as number
@@ -209,7 +208,7 @@ export class Ensemble implements AsyncDisposable {
         ? kinds.map((_, i) => [`server.${i + 1}`, `127.0.0.1:${port(i, 1)}:${port(i, 2)}`])
         : []
     const servers = kinds.map(
-      (kind, i) => new Server(i + 1, kind, join(folder, `${i + 1}`), port(i, 0), flags, checkout),
+      (kind, i) => new Server(i + 1, kind, `${folder}/${i + 1}`, port(i, 0), flags, checkout),
     )
     for (const server of servers) {
       mkdirSync(server.dataDir, { recursive: true })
