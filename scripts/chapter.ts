@@ -1,7 +1,8 @@
 /**
- * Runs a chapter's demo by its number: `npm run chapter 4`, options after `--`. Without a number: lists the chapters.
- * `npm run chapter renew [NN …]` puts today's code and today's output into the chapters that quote them.
- * `npm run chapter check [NN …]` runs everything that the chapters quote, live runs too, and says how much of it is still true.
+ * Runs a chapter's demo by its number: `npm run chapter 4`, options after `--`. Without a number:
+ * lists the chapters. `npm run chapter renew [NN …]` puts today's code and today's output into the
+ * chapters that quote them. `npm run chapter check [NN …]` runs everything that the chapters quote,
+ * live runs too, and reports what is stale.
  */
 import { spawnSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
@@ -10,8 +11,12 @@ import { check, renew } from './book/book.ts'
 import { chapters, root } from './book/library.ts'
 
 const USAGE =
-  'npm run chapter NUMBER [-- options]; npm run chapter renew [NUMBER …]; npm run chapter check [NUMBER …]. The chapters:'
-/** Options of the demos. Without the extra `--`, npm takes them for its own and hides them from this script. */
+  'npm run chapter NUMBER [-- options]; npm run chapter renew [NUMBER …]; ' +
+  'npm run chapter check [NUMBER …]. The chapters:'
+/**
+ * Options of the demos. Without the extra `--`, npm takes them for its own and hides them from this
+ * script.
+ */
 const OPTIONS = ['seed', 'servers', 'step', 'diagram', 'json', 'ask', 'answer', 'broken']
 
 const [first, ...rest] = process.argv.slice(2)
@@ -35,7 +40,8 @@ if (unknown.length > 0) {
   process.exitCode = faults.length > 0 ? 1 : 0
 } else if (demo && taken.length > 0) {
   console.error(
-    `npm took ${taken.map((option) => `--${option}`).join(' ')} for itself. Put two dashes before the options: npm run chapter ${first} -- --${taken[0]} …`,
+    `npm took ${taken.map((option) => `--${option}`).join(' ')} for itself. ` +
+      `Put two dashes before the options: npm run chapter ${first} -- --${taken[0]} …`,
   )
   process.exitCode = 2
 } else if (demo) {

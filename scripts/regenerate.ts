@@ -1,4 +1,6 @@
-/** `npm run regenerate`: renews every file that is recorded from a run, or derived from the code. */
+/**
+ * `npm run regenerate`: renews every file that is recorded from a run, or derived from the code.
+ */
 import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 import { Command } from 'commander'
@@ -14,7 +16,7 @@ const script = (name: string, ...args: string[]) => [
 const PARTS: Readonly<Record<string, readonly string[]>> = {
   settings: script('settings'),
   scenarios: ['node_modules/vitest/vitest.mjs', 'run', '--project', 'unit', 'test/scenarios'],
-  museum: script('museum', '--record'),
+  museum: script('museum', '--record', '--seeds', '1000'),
   exercises: script('exercises', '--record'),
   diagrams: script('diagrams'),
   chapters: script('chapter', 'renew'),

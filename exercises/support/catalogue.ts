@@ -1,4 +1,4 @@
-/** All exercises, found by their folders, and where their files lie. */
+/** Finds the exercises and their files. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
@@ -7,7 +7,7 @@ import type { Exercise, Variants } from './exercise.ts'
 /** The checkout. */
 export const root = fileURLToPath(new URL('../..', import.meta.url))
 
-/** An exercise with what its folder says. */
+/** An exercise with the details from its README. */
 export interface Entry extends Exercise {
   /** Chapter and letter, such as `03b`; stable. */
   readonly id: string
@@ -62,17 +62,19 @@ export async function variantsOf({ folder }: Entry): Promise<Variants> {
   return (await import(pathToFileURL(join(root, folder, 'variants.ts')).href)) as Variants
 }
 
-/** The reference: what the reader's file takes the place of. */
+/** The reference solution: the source file that the learner's file replaces. */
 export function referenceOf({ source }: Entry): string {
   return readFileSync(join(root, source), 'utf8')
 }
 
-/** Whether servers run on it: what belongs to Paxos, to clients or to the reader's own tests, they never load. */
+/**
+ * Whether servers load this exercise's source. They do not load Paxos, the client or the recipes.
+ */
 export function isOfServers({ source }: Entry): boolean {
   return /^src\/(?!paxos|client|recipes)/.test(source)
 }
 
-/** The address of a file of the checkout, as modules have it. */
+/** The file URL of a path in the checkout. */
 export function urlOf(path: string): string {
   return pathToFileURL(join(root, path)).href
 }

@@ -1,4 +1,7 @@
-/** For checks of what a leader makes of requests: clients that ask by name, and the outcomes in words. */
+/**
+ * Helpers for checks of request preparation: named clients send requests, and the resulting
+ * transactions are described in words.
+ */
 import { MultiRequest } from '../../src/client/multi.ts'
 import { encode } from '../../src/jute/index.ts'
 import { utf8 } from '../../src/kernel/index.ts'
@@ -34,16 +37,19 @@ type Operation =
   | { readonly set: string; readonly data?: string; readonly version?: number }
   | { readonly check: string; readonly version?: number }
 
-/** What a client asks for. `close` ends its session; with `apply` everything that was asked before is applied to the tree. */
+/**
+ * A request. `close` ends the client's session; `apply` applies all earlier transactions to the
+ * tree.
+ */
 export type Ask = Operation | { readonly multi: readonly Operation[] } | 'close' | 'apply'
 
-/** One who asks, and what. Whoever is not named is `ada`. */
+/** A request and its client. The default client is `ada`. */
 export type Asked = Ask | readonly [client: string, ask: Ask]
 
 const CLIENTS = ['ada', 'ben', 'cleo']
 const NOW = { elapsed: 0, wall: 0 }
 
-/** A leader that prepares what its clients ask for, in their order, over a tree in which only what is applied stands. */
+/** A leader that prepares requests in order. Its tree contains only the applied transactions. */
 export class PreparingLeader {
   readonly database = new ZKDatabase()
   readonly sessions = new SessionTracker(
@@ -96,7 +102,9 @@ export class PreparingLeader {
   }
 }
 
-/** Demands these outcomes of what is asked, one after the other, on an empty tree; what is applied has no outcome. */
+/**
+ * Sends the requests in order to an empty tree, and checks the outcomes. `apply` has no outcome.
+ */
 export function outcomes(
   asked: readonly Asked[],
   expected: readonly string[],
@@ -110,7 +118,6 @@ export function outcomes(
   same(seen, expected, { given, because }, (list) => (list.length === 0 ? 'nothing' : list))
 }
 
-/** The session of a client. */
 export function sessionOf(client: string): bigint {
   return BigInt(CLIENTS.indexOf(client) + 1)
 }
@@ -123,7 +130,10 @@ export function tellTxn(txn: Txn): string {
     case 'multi':
       return `multi: ${txn.txns.map(tellTxn).join('; ') || 'nothing'}`
     case 'closeSession':
-      return `the session ends, deleting ${[...(txn.paths2Delete ?? [])].sort((a, b) => (a < b ? -1 : 1)).join(' ') || 'nothing'}`
+      return (
+        'the session ends, deleting ' +
+        `${[...(txn.paths2Delete ?? [])].sort((a, b) => (a < b ? -1 : 1)).join(' ') || 'nothing'}`
+      )
     case 'setData':
       return `set ${txn.path} to version ${txn.version}`
     case 'check':

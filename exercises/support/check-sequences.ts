@@ -1,4 +1,4 @@
-/** Checks by long random sequences of operations, and the shortest one that still goes wrong. */
+/** Checks with long random sequences of operations, which are shrunk when they fail. */
 import { Prng } from '../../src/kernel/index.ts'
 import { WrongAnswer } from './check.ts'
 
@@ -16,15 +16,15 @@ export interface Sequences<Op> {
   readonly length: number
   /** Draws one operation. */
   readonly draw: (random: Prng) => Op
-  /** Plays a sequence from the beginning; null when all is well. */
+  /** Plays a sequence from the beginning. Returns null if it passes. */
   readonly play: (ops: readonly Op[]) => Deviation | null
   /** An operation as one line. */
   readonly tell: (op: Op) => string
-  /** What holds before the first one. */
+  /** Describes the initial state. */
   readonly given?: string
 }
 
-/** Demands that no sequence goes wrong. The one that is shown is the shortest that was found by leaving operations out. */
+/** Throws if a sequence fails, and shows the shortest failing sequence that shrinking finds. */
 export function noSequenceFails<Op>({
   seeds,
   length,
@@ -50,7 +50,10 @@ export function noSequenceFails<Op>({
   }
 }
 
-/** The shortest list that still fails, found by leaving out halves, quarters, … and at last single entries. */
+/**
+ * The shortest list that still fails, found by leaving out halves, quarters, … and at last single
+ * entries.
+ */
 export function shortest<T>(
   list: readonly T[],
   fails: (list: readonly T[]) => boolean,

@@ -1,4 +1,4 @@
-/** How a check says that something is wrong: not with a stack trace but with a picture of the case. */
+/** How a check reports a wrong answer: it describes the failing case, and shows no stack trace. */
 
 /** One case, in the words of the domain. */
 export interface Picture {
@@ -26,7 +26,7 @@ export class WrongAnswer extends Error {
   }
 }
 
-/** Demands that two answers are equal. Lists and plain objects are equal when their parts are. `tell` says an answer in words. */
+/** Throws unless two answers are deeply equal. `tell` formats an answer. */
 export function same<T>(
   seen: T,
   expected: T,
@@ -75,7 +75,10 @@ export function areEqual(a: unknown, b: unknown): boolean {
   )
 }
 
-/** Every subset of a list, the smaller ones first. For exhaustive checks: of `n` members there are `2 ** n`. */
+/**
+ * Every subset of a list, the smaller ones first. For exhaustive checks: of `n` members there are
+ * `2 ** n`.
+ */
 export function subsets<T>(members: readonly T[]): T[][] {
   const all = Array.from({ length: 2 ** members.length }, (_, bits) =>
     members.filter((_member, i) => (bits >> i) & 1),
@@ -83,7 +86,7 @@ export function subsets<T>(members: readonly T[]): T[][] {
   return all.sort((a, b) => a.length - b.length)
 }
 
-/** Every order of a list. */
+/** All permutations of a list. */
 export function permutations<T>(items: readonly T[]): T[][] {
   if (items.length <= 1) return [[...items]]
   return items.flatMap((item, i) =>
@@ -91,7 +94,7 @@ export function permutations<T>(items: readonly T[]): T[][] {
   )
 }
 
-/** Every way to take one of each list, the first list varying slowest. */
+/** The Cartesian product of the lists. The first list varies slowest. */
 export function* combinations<T extends readonly unknown[]>(
   ...choices: { readonly [K in keyof T]: readonly T[K][] }
 ): IterableIterator<T> {

@@ -1,4 +1,7 @@
-/** Cuts exercises out of the reference code: the starter, and the variants, are the source file with some bodies replaced. */
+/**
+ * Cuts exercises out of the source: a starter or a variant is the source file with some bodies
+ * replaced.
+ */
 import { posix } from 'node:path'
 import ts from 'typescript'
 import { versionLine } from '../../src/cli/source-version.ts'
@@ -7,13 +10,13 @@ import type { Exercise, Variant } from './exercise.ts'
 /** What a body that the reader has to write throws. */
 export const NOT_SOLVED = 'not solved yet'
 
-/** A piece of a text, by its ends. */
+/** A range of offsets in a text. */
 export interface Range {
   readonly start: number
   readonly end: number
 }
 
-/** A replacement of a piece of a text. */
+/** Replaces a range of a text. */
 export interface Edit extends Range {
   readonly text: string
   /** The order of insertions at the same position. */
@@ -21,12 +24,12 @@ export interface Edit extends Range {
 }
 
 /**
- * The reader's file as it is at the beginning: the source with the bodies cut out, its helpers left out, its imports as they are
- * from the reader's folder, and three lines on top that say what to do.
+ * The learner's initial file: the source without the cut bodies and hidden helpers, with imports
+ * that work from `my/`, and with a header that says what to do.
  *
  * @param text the source
  * @param id the exercise's id
- * @param importsFrom makes an import of the source's folder one of the reader's folder
+ * @param importsFrom turns a path from the repository's root into an import specifier
  */
 export function starterOf(
   text: string,
@@ -50,7 +53,9 @@ export function starterOf(
   return `${head.join('\n')}\n${apply(text, [...bodies, ...hidden, ...relocate(text, tree, source, importsFrom)])}`
 }
 
-/** A variant of the source as a file of another folder. Throws when it does not fit the source. */
+/**
+ * Applies a variant, and adjusts the imports for another folder. Throws if an edit does not match.
+ */
 export function variantOf(
   text: string,
   source: string,
@@ -61,7 +66,7 @@ export function variantOf(
   return apply(changed, relocate(changed, parse(changed), source, importsFrom))
 }
 
-/** A variant of the source, in its place. Throws when it does not fit the source. */
+/** Applies a variant to the source. Throws if an edit does not match. */
 export function changedSource(text: string, { name, edits = [], bodies = {} }: Variant): string {
   let changed = text
   for (const [from, to] of edits) {
@@ -179,7 +184,7 @@ function isNamed(node: ts.Node, name: string): boolean {
   return declares && node.name !== undefined && node.name.getText() === name
 }
 
-/** Makes the relative imports of the source what they are from another folder. */
+/** Rewrites the relative imports so that they work from another folder. */
 function relocate(
   text: string,
   tree: ts.SourceFile,

@@ -1,4 +1,4 @@
-/** Looks after everything that learning needs, and says what to do about what is missing. */
+/** Checks the installation and the learner's files, and says how to repair what is wrong. */
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type Entry, root } from './catalogue.ts'

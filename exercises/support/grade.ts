@@ -1,4 +1,7 @@
-/** Judges folders of solutions, as an instructor gets them. The checks are those of this checkout, whatever was handed in. */
+/**
+ * Grades folders of solutions for an instructor. The checks are those of this checkout, whatever
+ * was handed in.
+ */
 import { readFileSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -11,15 +14,15 @@ import { typeErrors } from './types.ts'
 import { isPassed } from './verdict.ts'
 import { savedFileIn, upToDate } from './workspace.ts'
 
-/** How one solution was found. */
+/** The grade of one solution. */
 export interface Grade {
   readonly id: string
   readonly title: string
   readonly status: 'passed' | 'failed' | 'missing'
-  /** Promises kept, of all. */
+  /** The number of checks that passed, and the number of all checks. */
   readonly kept: number
   readonly promises: number
-  /** What is wrong: names of promises, or sentences. */
+  /** What is wrong: names of failed checks, or messages. */
   readonly faults: readonly string[]
 }
 
@@ -33,7 +36,7 @@ export interface GradeReport {
   }[]
 }
 
-/** Judges each folder, which holds what a reader's `my/` holds, and tells where it is. */
+/** Grades each folder, which is a copy of a learner's `my/`, and reports the progress. */
 export async function grade(
   folders: readonly string[],
   tell: (progress: string) => void = () => undefined,
@@ -60,7 +63,7 @@ export async function grade(
 }
 
 /** A report in lines: a row for each folder, a column for each exercise. */
-export function tellGrades({ folders }: GradeReport): string[] {
+export function formatGrades({ folders }: GradeReport): string[] {
   const width = Math.max(...folders.map(({ folder }) => folder.length))
   const marks = { passed: '✔', failed: '✗', missing: '·' } as const
   const head = `${''.padEnd(width)}  ${folders[0]?.exercises.map(({ id }) => id).join(' ') ?? ''}`

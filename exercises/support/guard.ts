@@ -1,4 +1,4 @@
-/** What a reader's file may not do, so that what its checks say means something. */
+/** Rejects constructs with which a learner's file could bypass its checks. */
 import { posix } from 'node:path'
 import ts from 'typescript'
 import type { Entry } from './catalogue.ts'
@@ -11,7 +11,7 @@ export interface Objection {
   readonly message: string
 }
 
-/** Names through which a file could see or change what judges it. */
+/** Globals through which a file could inspect or change its checks. */
 const OUTSIDE = new Set(['process', 'globalThis', 'eval', 'Function', 'require', 'Date', 'Reflect'])
 
 /** Everything in a reader's file that does not belong there. */
@@ -50,7 +50,7 @@ export function objectionsTo(
     if (/@ts-(ignore|nocheck|expect-error)/.test(line))
       objections.push({
         line: i + 1,
-        message: 'do not switch the compiler off: mend what it complains about',
+        message: 'do not switch the compiler off: fix the error that it reports',
       })
   })
   return objections

@@ -1,28 +1,33 @@
-/** Measures an exercise: do its checks fail where they must, only there, and do they notice mutants? */
+/**
+ * Measures an exercise: do its checks fail where they must, only there, and do they notice mutants?
+ */
 import { type Entry, referenceOf, urlOf, variantsOf } from './catalogue.ts'
 import { starterOf, variantOf } from './cut.ts'
 import type { Variant } from './exercise.ts'
 import { objectionsTo } from './guard.ts'
 import { mutantsOf } from './mutate.ts'
 import { checksDigest, inputsDigest, loadRecord, type Measured, scoreOf } from './record.ts'
-import { PATIENCE, Runner, type Verdict } from './runner.ts'
+import { CHECK_TIMEOUT, Runner, type Verdict } from './runner.ts'
 import { fromWorkspace, Scratch } from './scratch.ts'
 import { isPassed } from './verdict.ts'
 
 /** The least share of mutants that the checks of an exercise have to notice. */
 export const LEAST_SCORE = 0.85
 /** How long a check may take on a mutant before it counts as noticed, in ms. */
-const MUTANT_PATIENCE = 1500
+const MUTANT_TIMEOUT = 1500
 
-/** What was measured, and everything that is not as it should be. */
+/** The measurements, and the problems that they revealed. */
 export interface Measurement {
   readonly measured: Measured
   readonly faults: readonly string[]
-  /** Mutants that live. */
+  /** The mutants that no check noticed. */
   readonly alive: readonly string[]
 }
 
-/** Measures an exercise. What the record says of mutants is believed when nothing has changed since, unless `full`. */
+/**
+ * Measures an exercise. Unless `full` is set, the recorded mutant score is reused if nothing has
+ * changed.
+ */
 export async function measure(
   entry: Entry,
   { full = false }: { full?: boolean } = {},
@@ -65,7 +70,8 @@ class Measuring {
     const score = scoreOf(measured)
     if (score < LEAST_SCORE)
       faults.push(
-        `the checks notice ${(100 * score).toFixed(0)} % of the mutants, not ${100 * LEAST_SCORE} %`,
+        `the checks notice ${(100 * score).toFixed(0)} % of the mutants, ` +
+          `not ${100 * LEAST_SCORE} %`,
       )
     return { measured, faults, alive }
   }
@@ -111,7 +117,8 @@ class Measuring {
         faults.push(`wrong/${variant.name}: there is no check ‘${variant.caughtBy}’`)
       else if (!failures.includes(variant.caughtBy))
         faults.push(
-          `wrong/${variant.name} is not caught by ‘${variant.caughtBy}’ but by: ${failures.join(', ') || 'none'}`,
+          `wrong/${variant.name} is not caught by ‘${variant.caughtBy}’ but by: ` +
+            `${failures.join(', ') || 'none'}`,
         )
       caught[variant.name] = failures.map((name) => names.indexOf(name) + 1)
     }
@@ -126,7 +133,8 @@ class Measuring {
       const verdict = await this.runVariant(variant)
       if (!isPassed(verdict))
         faults.push(
-          `right/${variant.name} is refused by: ${failuresOf(verdict).join(', ')}${verdict.broken?.message ?? ''}`,
+          `right/${variant.name} is refused by: ` +
+            `${failuresOf(verdict).join(', ')}${verdict.broken?.message ?? ''}`,
         )
       for (const { message } of objectionsTo(this.textOf(variant), entry))
         faults.push(`right/${variant.name} is objected to: ${message}`)
@@ -146,7 +154,7 @@ class Measuring {
     const alive: string[] = []
     for (const { name, text } of mutants) {
       const copy = variantOf(text, entry.source, { name }, fromWorkspace)
-      const verdict = await this.run(copy, { untilFailure: true, patience: MUTANT_PATIENCE })
+      const verdict = await this.run(copy, { untilFailure: true, timeout: MUTANT_TIMEOUT })
       if (isPassed(verdict)) alive.push(name)
       else if (equivalent[name] !== undefined)
         faults.push(`equivalent: the mutant ‘${name}’ is noticed`)
@@ -170,10 +178,10 @@ class Measuring {
 
   private run(
     text: string,
-    options: { untilFailure?: boolean; patience?: number } = {},
+    options: { untilFailure?: boolean; timeout?: number } = {},
   ): Promise<Verdict> {
     return this.runner.run(this.entry, this.scratch.write(`${this.files++}.ts`, text), {
-      patience: PATIENCE,
+      timeout: CHECK_TIMEOUT,
       ...options,
     })
   }

@@ -1,6 +1,6 @@
 /**
- * Mutants of a solution: copies with one small fault each, as fingers make them. A check that notices none of them checks nothing.
- * Left alone is what nobody can see from outside: notes, assertions, and the texts in them.
+ * Mutants of a solution: copies with one small mistake each, which the checks should notice. Notes
+ * and assertions are not mutated, because checks cannot observe them.
  */
 import ts from 'typescript'
 import { bodiesOf, parse } from './cut.ts'
@@ -42,7 +42,7 @@ const METHODS: Readonly<Record<string, string>> = {
   every: 'some',
 }
 
-/** What is told or asserted, not done. */
+/** Calls that only report or assert. */
 const TALK = /^(note|assert|unreachable)$/
 
 /** All mutants of the bodies of the functions with these names. */

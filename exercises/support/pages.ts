@@ -1,4 +1,4 @@
-/** What the reader is shown besides verdicts: the list, a task, hints. Lines of text. */
+/** Formats the list of exercises, a task, and hints. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type Entry, root } from './catalogue.ts'
@@ -18,8 +18,8 @@ const CHAPTERS: Readonly<Record<string, string>> = {
 
 const MARKS = { passed: '✔', started: '▸', 'gave-up': '○' } as const
 
-/** All exercises by chapter, with what is known of each. */
-export function tellList(entries: readonly Entry[], { standings }: Progress): string[] {
+/** All exercises by chapter, with the learner's progress. */
+export function formatList(entries: readonly Entry[], { standings }: Progress): string[] {
   const lines: string[] = []
   let chapter = ''
   for (const { id, title, minutes } of entries) {
@@ -38,7 +38,8 @@ export function tellList(entries: readonly Entry[], { standings }: Progress): st
             : ''
     const hints = standing === undefined || standing.hints === 0 ? '' : `  hints: ${standing.hints}`
     lines.push(
-      `  ${standing === undefined ? ' ' : MARKS[standing.state]} ${id}  ${title.padEnd(44)} ${String(minutes).padStart(4)} min${told}${hints}`,
+      `  ${standing === undefined ? ' ' : MARKS[standing.state]} ${id}  ${title.padEnd(44)} ` +
+        `${String(minutes).padStart(4)} min${told}${hints}`,
     )
   }
   const passed = entries.filter(({ id }) => standings.get(id)?.state === 'passed').length
@@ -51,7 +52,7 @@ export function tellList(entries: readonly Entry[], { standings }: Progress): st
 }
 
 /** What is to be done, in a few lines. */
-export function tellTask({ id, title, minutes, task, folder, mine }: Entry): string[] {
+export function formatTask({ id, title, minutes, task, folder, mine }: Entry): string[] {
   return [
     `${id} · ${title} (about ${minutes} minutes)`,
     '',
@@ -63,7 +64,7 @@ export function tellTask({ id, title, minutes, task, folder, mine }: Entry): str
 }
 
 /** The next hint after the first `read` ones; the last one again when there are no more. */
-export function tellHint(
+export function formatHint(
   { id, folder }: Entry,
   read: number,
 ): { readonly lines: string[]; readonly number: number } {
@@ -83,7 +84,7 @@ export function tellHint(
   }
 }
 
-/** Indented, each paragraph of prose as one line: how long lines are is the terminal's business. */
+/** Indents a text and joins each paragraph into one line, which is wrapped when it is printed. */
 function indent(text: string): string[] {
   const paragraphs = text
     .split(/\n\n+/)

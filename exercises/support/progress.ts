@@ -1,15 +1,15 @@
 /**
- * What the reader has done, in a text file that people can read and mend: one exercise a line,
+ * The learner's progress, in a text file that people can edit, with one exercise per line:
  *
  *     01a passed 2026-11-25 hints 1
  *
- * Ids are stable, words that are not known are kept, and so an update of the course loses nothing.
+ * Ids are stable and unknown lines are kept, so an update of the course loses nothing.
  */
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { root } from './catalogue.ts'
 
-/** How far somebody is with one exercise. */
+/** The progress of one exercise. */
 export interface Standing {
   readonly state: 'started' | 'passed' | 'gave-up'
   /** The day of the last change of the state, as in 2026-11-25. */
@@ -18,7 +18,7 @@ export interface Standing {
   readonly hints: number
 }
 
-/** The parts of the file that say something of an exercise, and all its other lines. */
+/** The parsed lines of the file, and the lines that were not understood. */
 export interface Progress {
   readonly standings: ReadonlyMap<string, Standing>
   readonly others: readonly string[]
@@ -57,7 +57,7 @@ export function loadProgress(): Progress {
     : { standings: new Map(), others: [] }
 }
 
-/** Changes what is known of one exercise. What was passed stays passed. */
+/** Updates the progress of one exercise. A passed exercise stays passed. */
 export function recordProgress(
   id: string,
   change: Partial<Pick<Standing, 'state' | 'hints'>>,

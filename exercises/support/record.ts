@@ -1,17 +1,18 @@
 /**
- * What was measured of each exercise, kept in `exercises/record.json`: which checks each wrong solution fails, and how many mutants of
- * the solution its checks notice. It says of which texts it was measured, so that only what has changed is measured again.
+ * The measurements in `exercises/record.json`: which checks each wrong solution fails, and how many
+ * mutants the checks notice. Each record has a digest of its inputs, so that only changed exercises
+ * are measured again.
  */
 import { createHash } from 'node:crypto'
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type Entry, root } from './catalogue.ts'
 
-/** What was measured of one exercise. */
+/** The measurements of one exercise. */
 export interface Measured {
-  /** Of `checks.ts`, so that a reader's copy can be compared. */
+  /** A digest of `checks.ts`, to detect that a learner has edited it. */
   readonly checks: string
-  /** Of everything that the measurement depends on. */
+  /** A digest of everything that the measurement depends on. */
   readonly inputs: string
   /** For each wrong solution the checks that fail on it, as numbers in the order of the checks. */
   readonly caught: Readonly<Record<string, readonly number[]>>
@@ -29,7 +30,7 @@ export function loadRecord(): Readonly<Record<string, Measured>> {
     : {}
 }
 
-/** What the share of noticed mutants is, of those that can be noticed; 1 when there is none. */
+/** The share of non-equivalent mutants that the checks notice; 1 if there are none. */
 export function scoreOf({ mutants, killed, equivalent }: Measured): number {
   return mutants === equivalent ? 1 : killed / (mutants - equivalent)
 }
@@ -39,7 +40,7 @@ export function checksDigest({ folder }: Entry): string {
   return digestOf([`${folder}/checks.ts`])
 }
 
-/** A digest of all that a measurement depends on: the exercise, its source, and what judges. */
+/** A digest of all that a measurement depends on: the exercise, its source, and the runner. */
 export function inputsDigest({ folder, source }: Entry): string {
   const support = readdirSync(join(root, 'exercises/support')).map(
     (name) => `exercises/support/${name}`,
@@ -56,7 +57,7 @@ export function inputsDigest({ folder, source }: Entry): string {
   ])
 }
 
-/** Why a pass would mean nothing: the checks are not those that were published. Null when they are, or when there is no record of them. */
+/** Returns a message if the checks differ from the published ones, and null otherwise. */
 export function changedChecks(entry: Entry): string | null {
   const recorded = loadRecord()[entry.id]
   if (recorded === undefined || recorded.checks === checksDigest(entry)) return null

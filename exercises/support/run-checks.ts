@@ -1,12 +1,14 @@
-/** Inside the worker: runs the checks of an exercise on a file, each time with modules of their own. */
+/**
+ * Inside the worker: runs the checks of an exercise on a file, each time with modules of their own.
+ */
 import { parentPort } from 'node:worker_threads'
 import type { Checks } from './exercise.ts'
 
-/** What the worker is told to do. */
+/** A job for the worker. */
 export interface Job {
-  /** Address of the `checks.ts`. */
+  /** The URL of `checks.ts`. */
   readonly checks: string
-  /** What takes the place of what: addresses of files. */
+  /** The URLs of the replaced file and of its replacement. */
   readonly from: string
   readonly to: string
   /** Distinguishes this run's modules from all others'. */
@@ -23,11 +25,11 @@ export type Outcome =
   /** The answer is wrong; the picture shows the case. */
   | { readonly kind: 'wrong'; readonly picture: string }
   | { readonly kind: 'unsolved' }
-  /** The solution threw; where, in the reader's file, if it is there. */
+  /** The solution threw. `line` is in the learner's file, if the stack reaches it. */
   | { readonly kind: 'threw'; readonly message: string; readonly line: number | null }
   | { readonly kind: 'endless'; readonly told: string }
 
-/** What the worker tells. */
+/** A message from the worker. */
 export type Report =
   | { readonly kind: 'ready' }
   | { readonly kind: 'begun'; readonly name: string }
@@ -81,14 +83,17 @@ function outcomeOf(check: () => void, file: string): Outcome {
 }
 
 function messageOf(error: unknown): string {
-  if (!(error instanceof Error)) return `it threw ${String(error)}, which is no Error`
+  if (!(error instanceof Error)) return `it threw ${String(error)}, which is not an Error`
   const [, name] = /does not provide an export named '(\w+)'/.exec(error.message) ?? []
   if (name !== undefined) return `it no longer exports ${name}`
   const [, syntax] = /ERROR: (.*)/.exec(error.message) ?? []
   return syntax ?? error.message.replace(/\n[\s\S]*/, '').replaceAll(/\?swap=\S*/g, '')
 }
 
-/** The line of the file at which an error happened: the innermost of its stack that lies in the file. */
+/**
+ * The line of the file at which an error happened: the innermost of its stack that lies in the
+ * file.
+ */
 function lineIn(file: string, error: unknown): number | null {
   const { stack = '', message = '' } = error instanceof Error ? error : {}
   const path = decodeURI(file).replace('file://', '')

@@ -1,4 +1,7 @@
-/** Runs the checks of an exercise on a file, in a worker that is ended when a check does not end by itself. */
+/**
+ * Runs the checks of an exercise on a file, in a worker that is ended when a check does not end by
+ * itself.
+ */
 import { once } from 'node:events'
 import { Worker } from 'node:worker_threads'
 import { type Entry, urlOf } from './catalogue.ts'
@@ -10,12 +13,12 @@ export interface Result {
   readonly outcome: Outcome
 }
 
-/** What came of a run. */
+/** The result of running the checks. */
 export interface Verdict {
   readonly results: readonly Result[]
   /** Why nothing ran. */
   readonly broken: { readonly message: string; readonly line: number | null } | null
-  /** From the order to the last word, in ms. */
+  /** In ms. */
   readonly duration: number
 }
 
@@ -24,15 +27,17 @@ export interface RunOptions {
   readonly only?: string
   readonly untilFailure?: boolean
   /** How long one check may take, in ms. */
-  readonly patience?: number
+  readonly timeout?: number
 }
 
-/** How long a check may take, in ms. On a quick machine each takes less than a tenth of a second. */
-export const PATIENCE = 5000
+/**
+ * How long a check may take, in ms. On a quick machine each takes less than a tenth of a second.
+ */
+export const CHECK_TIMEOUT = 5000
 /** Runs per worker: modules of runs that are over stay in memory. */
 const RUNS_PER_WORKER = 200
 
-/** One worker at a time, started before it is needed. Runs one thing after the other. */
+/** One worker at a time, started before it is needed. Runs one job at a time. */
 export class Runner {
   private worker: Worker | null = null
   private runs = 0
@@ -42,11 +47,11 @@ export class Runner {
     await this.run(entry, urlOf(entry.source), { only: '\0' })
   }
 
-  /** Runs the checks with `file` (an address) in the place of the reference. */
+  /** Runs the checks with `file` (a URL) in the place of the reference. */
   async run(
     entry: Entry,
     file: string,
-    { only = '', untilFailure = false, patience = PATIENCE }: RunOptions = {},
+    { only = '', untilFailure = false, timeout = CHECK_TIMEOUT }: RunOptions = {},
   ): Promise<Verdict> {
     const begun = performance.now()
     const worker = await this.ready()
@@ -58,7 +63,7 @@ export class Runner {
       only,
       untilFailure,
     }
-    const verdict = await follow(worker, job, patience)
+    const verdict = await follow(worker, job, timeout)
     if (verdict.results.at(-1)?.outcome.kind === 'endless' || this.runs >= RUNS_PER_WORKER)
       await this.close()
     return { ...verdict, duration: performance.now() - begun }
@@ -84,7 +89,7 @@ export class Runner {
 }
 
 /** Gives a worker a job and listens until it is done, or too slow, or dead. */
-function follow(worker: Worker, job: Job, patience: number): Promise<Omit<Verdict, 'duration'>> {
+function follow(worker: Worker, job: Job, timeout: number): Promise<Omit<Verdict, 'duration'>> {
   const results: Result[] = []
   let broken: Verdict['broken'] = null
   let running = ''
@@ -99,13 +104,14 @@ function follow(worker: Worker, job: Job, patience: number): Promise<Omit<Verdic
       else results.push({ name: running, outcome: { kind: 'endless', told: why } })
       end()
     }
-    // Loading is not the reader's doing, most of the time; and a busy machine is not either, so what counts is the time that was worked.
+    // Loading modules gets a longer timeout. Only processor time counts, so that a busy machine
+    // does not fail a correct solution.
     const wait = (since = worked(), checks = 0): NodeJS.Timeout =>
       setTimeout(() => {
-        const allowance = running === '' ? 6 * patience : patience
+        const allowance = running === '' ? 6 * timeout : timeout
         if (worked() - since < allowance && checks < 20) timer = wait(since, checks + 1)
-        else stop(`stopped after ${patience / 1000} s`)
-      }, patience)
+        else stop(`stopped after ${timeout / 1000} s`)
+      }, timeout)
     const die = (error: Error) => stop(`stopped: ${error.message}`)
     const hear = (report: Report): void => {
       clearTimeout(timer)
@@ -121,7 +127,7 @@ function follow(worker: Worker, job: Job, patience: number): Promise<Omit<Verdic
   })
 }
 
-/** How long this process has been at work, in ms: nearly all of it is the worker's. */
+/** The processor time of this process, in ms. Nearly all of it is the worker's. */
 function worked(): number {
   const { user, system } = process.cpuUsage()
   return (user + system) / 1000

@@ -1,8 +1,7 @@
-/** Prints what is told to the reader: in a terminal, lines are broken at blanks and go on below where they began. */
+/** Prints messages for the learner. In a terminal, long lines are wrapped with a hanging indent. */
 /** A mark, or a title and the blanks after it. */
 const HEAD = /^ *(?:[✔✗·▸○] |[\w ]+? {2,})?/
 
-/** Prints lines. */
 export function say(lines: readonly string[]): void {
   const { columns } = process.stdout
   console.log(
@@ -10,7 +9,7 @@ export function say(lines: readonly string[]): void {
   )
 }
 
-/** A line as lines of at most so many columns. Commands stay whole: they are to be copied. */
+/** Wraps a line at `columns`. Commands are not wrapped, so that they can be copied. */
 export function fitted(line: string, columns: number): string[] {
   if (line.length <= columns || line.includes('npm run ')) return [line]
   const head = HEAD.exec(line)?.[0] ?? ''

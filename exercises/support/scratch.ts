@@ -1,10 +1,10 @@
-/** A folder for a while, as deep in the checkout as the reader's own, so that imports are the same there. */
+/** A temporary folder at the same depth as a learner's, so that the same relative imports work. */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { root } from './catalogue.ts'
 
-/** Files that are gone when it is closed. */
+/** Holds files until it is closed. */
 export class Scratch {
   readonly folder: string
 
@@ -13,7 +13,7 @@ export class Scratch {
     this.folder = mkdtempSync(join(root, 'my/.scratch-'))
   }
 
-  /** Writes a file. Returns its address. */
+  /** Writes a file. Returns its URL. */
   write(name: string, text: string): string {
     const file = join(this.folder, basename(name))
     writeFileSync(file, text)
@@ -25,7 +25,7 @@ export class Scratch {
   }
 }
 
-/** An import, as a file of such a folder or of the reader's has it. */
+/** The specifier by which a file in a scratch folder, or in a learner's folder, imports `path`. */
 export function fromWorkspace(path: string): string {
   return `../../${path}`
 }

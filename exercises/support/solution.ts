@@ -4,7 +4,7 @@ import { bodiesOf } from './cut.ts'
 import { hasBegun, mineOf } from './workspace.ts'
 
 /** What the reader wrote, what stands in `src/`, and in which other ways it can be done. */
-export async function tellSolution(entry: Entry): Promise<string[]> {
+export async function formatSolution(entry: Entry): Promise<string[]> {
   const { right } = await variantsOf(entry)
   const lines: string[] = []
   if (hasBegun(entry))

@@ -1,4 +1,4 @@
-/** What the compiler says of a reader's file, by the rules of the house. */
+/** Type-checks a learner's file with the repository's compiler options. */
 import { join } from 'node:path'
 import ts from 'typescript'
 import { root } from './catalogue.ts'

@@ -1,4 +1,4 @@
-/** What a reader sees of a run: which promises are kept, and a picture of the first one that is not. */
+/** Formats a verdict: which checks pass, and the failing case of the first one that does not. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type Entry, root } from './catalogue.ts'
@@ -16,7 +16,7 @@ export function isPassed({ broken, results }: Verdict): boolean {
 }
 
 /** The verdict in lines of text. */
-export function tellVerdict(entry: Entry, verdict: Verdict): string[] {
+export function formatVerdict(entry: Entry, verdict: Verdict): string[] {
   const { broken, results, duration } = verdict
   const lines = [`${entry.id} · ${entry.title}`, '']
   if (broken !== null)
@@ -43,8 +43,8 @@ export function tellVerdict(entry: Entry, verdict: Verdict): string[] {
   ]
 }
 
-/** What does not belong into the reader's file. */
-export function tellObjections(entry: Entry, objections: readonly Objection[]): string[] {
+/** Formats the objections to the learner's file. */
+export function formatObjections(entry: Entry, objections: readonly Objection[]): string[] {
   return objections.flatMap(({ line, message }) => [`  ✗ ${message}`, ...quote(entry, line)])
 }
 
@@ -69,7 +69,7 @@ function tellOutcome(entry: Entry, outcome: Outcome): string[] {
   }
 }
 
-/** A line of the reader's file, with its place. */
+/** Quotes a line of the learner's file, with its path and number. */
 function quote({ mine }: Entry, line: number | null): string[] {
   if (line === null) return []
   const text = readFileSync(join(root, mine), 'utf8').split('\n')[line - 1] ?? ''

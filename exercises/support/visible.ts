@@ -1,4 +1,7 @@
-/** Whether whole ensembles show what is wrong with a solution: the worlds of `npm run learn -- swap <id> simulate`. */
+/**
+ * Finds out whether simulated ensembles expose a wrong solution, as `npm run learn -- swap <id>
+ * simulate` would.
+ */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
@@ -10,7 +13,7 @@ import { variantOf } from './cut.ts'
 import type { Variant } from './exercise.ts'
 import { fromWorkspace, Scratch } from './scratch.ts'
 
-/** The first seed, from 1 up to `seeds`, in whose world servers that run this variant break a promise; null when there is none. */
+/** The first seed up to `seeds` in which servers with this variant violate a guarantee, or null. */
 export async function firstSeedThatShows(
   entry: Entry,
   variant: Variant,
@@ -46,7 +49,7 @@ export async function firstSeedThatShows(
     })
     const [code] = (await once(child, 'close')) as [number | null]
     if (code === 0) return null
-    // That a world does not come to an end is shown as well.
+    // A run that never ends also exposes the mistake.
     const [, endless] = /the world of seed (\d+) does not/.exec(told) ?? []
     return Number(
       endless ??

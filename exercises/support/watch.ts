@@ -4,19 +4,19 @@ import { basename, dirname, join } from 'node:path'
 import { Progress } from '../../scripts/progress.ts'
 import { type Entry, isOfServers, root } from './catalogue.ts'
 import { judge, judgeTypes } from './judge.ts'
-import { tellTask } from './pages.ts'
+import { formatTask } from './pages.ts'
 import { recordProgress } from './progress.ts'
 import { Runner } from './runner.ts'
 import { say } from './say.ts'
 
-/** Editors write a file in several strokes; this many ms after the last one it is read. */
-const STROKES = 40
+/** Editors save a file in several writes, so it is read this many ms after the last one. */
+const SAVE_DELAY = 40
 
 const KEYS = '  h a hint · t the task · enter check again · q quit'
 
 /**
- * Judges the file now and at every save until the reader leaves, which ends the process: a check that is still running keeps nobody waiting.
- * `hint` gives the lines of the next hint.
+ * Judges the file now and at every save until the learner quits. It then exits at once, even if a
+ * check is still running. `hint` gives the lines of the next hint.
  */
 export async function watchExercise(entry: Entry, hint: () => readonly string[]): Promise<never> {
   const session = new Session(entry)
@@ -24,16 +24,16 @@ export async function watchExercise(entry: Entry, hint: () => readonly string[])
   let timer: NodeJS.Timeout | undefined
   const soon = () => {
     clearTimeout(timer)
-    timer = setTimeout(() => session.judge(), STROKES)
+    timer = setTimeout(() => session.judge(), SAVE_DELAY)
   }
   watch(dirname(file), (_event, name) => {
     if (name === null || name === basename(file)) soon()
   })
   clear()
-  say(tellTask(entry))
+  say(formatTask(entry))
   const left = readKeys((key) => {
     if (key === 'h') say(hint())
-    if (key === 't') say(['', ...tellTask(entry)])
+    if (key === 't') say(['', ...formatTask(entry)])
     if (key === '\r' || key === '\n') soon()
   })
   void session.warm().then(() => session.judge())
@@ -56,7 +56,7 @@ class Session {
     await this.runner.warm(this.entry)
   }
 
-  /** Judges; a save meanwhile makes it judge once more. */
+  /** Runs the checks, and runs them again if the file was saved meanwhile. */
   async judge(): Promise<void> {
     if (this.busy) {
       this.again = true
@@ -77,9 +77,9 @@ class Session {
     if (this.judged) clear()
     say(this.judged ? lines : ['', ...lines])
     this.judged = true
-    if (passed) tellPass(entry)
+    if (passed) confirmPass(entry)
     say(['', KEYS])
-    // What a run has left behind must not help or hurt the next one.
+    // Each run gets a fresh worker, so that no state carries over.
     void this.runner.close()
     this.runner = new Runner()
     await this.runner.warm(entry)
@@ -87,7 +87,7 @@ class Session {
 }
 
 /** Says what comes after a pass, if the compiler agrees, and records it. */
-export function tellPass(entry: Entry): boolean {
+export function confirmPass(entry: Entry): boolean {
   const progress = new Progress(process.stdout)
   progress.tell('  All checks pass. Now the compiler checks your types …')
   const errors = judgeTypes(entry)
@@ -114,7 +114,9 @@ function clear(): void {
   if (process.stdout.isTTY) process.stdout.write('\u001b[2J\u001b[3J\u001b[H')
 }
 
-/** Gives keys to `take` until the reader leaves: with q, Ctrl-C, the end of the input, or a signal. */
+/**
+ * Gives keys to `take` until the reader leaves: with q, Ctrl-C, the end of the input, or a signal.
+ */
 function readKeys(take: (key: string) => void): Promise<void> {
   const { stdin } = process
   if (stdin.isTTY) stdin.setRawMode(true)

@@ -1,4 +1,5 @@
-// Where solutions run: a thread of their own, so that one that never ends can be ended. JavaScript, because it brings TypeScript in.
+// Solutions run in a worker, so that an endless loop can be terminated. This file is JavaScript
+// because it registers the TypeScript loader.
 import { register } from 'node:module'
 import { register as registerTsx } from 'tsx/esm/api'
 

@@ -1,4 +1,7 @@
-/** The reader's folder `my/`: one folder per exercise, a `tsconfig.json` for the editor, the progress. */
+/**
+ * The reader's folder `my/`: one folder per exercise, a `tsconfig.json` for the editor, the
+ * progress.
+ */
 import {
   existsSync,
   mkdirSync,
@@ -26,7 +29,10 @@ export function starterFor(entry: Entry): string {
   return starterOf(referenceOf(entry), entry.id, entry, fromWorkspace)
 }
 
-/** Puts the starter where the reader works, unless there is something already. Returns whether it was put there. */
+/**
+ * Puts the starter where the reader works, unless there is something already. Returns whether it
+ * was put there.
+ */
 export function begin(entry: Entry): boolean {
   const config = join(root, 'my/tsconfig.json')
   mkdirSync(dirname(join(root, entry.mine)), { recursive: true })
@@ -36,7 +42,7 @@ export function begin(entry: Entry): boolean {
   return true
 }
 
-/** Puts the starter back. What was there is kept beside it; returns where, null when nothing was lost. */
+/** Restores the starter. Returns the path of the backup, or null if the file was unchanged. */
 export function reset(entry: Entry): string | null {
   const file = join(root, entry.mine)
   const written = hasBegun(entry) ? readFileSync(file, 'utf8') : null
@@ -107,7 +113,7 @@ export function mineOf(entry: Entry): string {
   return readFileSync(join(root, entry.mine), 'utf8')
 }
 
-/** The address of the reader's file. */
+/** The URL of the learner's file. */
 export function mineUrl(entry: Entry): string {
   return urlOf(entry.mine)
 }

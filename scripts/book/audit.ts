@@ -1,10 +1,12 @@
-/** What is wrong with a text without running anything: blocks that come from nowhere, links, paths and commands that lead nowhere. */
+/**
+ * Static checks of a page: blocks without a source, and links, paths or commands that do not exist.
+ */
 import { posix } from 'node:path'
 import { type Quotation, quotationsOf } from '../../chapters/support/quotations.ts'
 import { anchorOf } from './anchors.ts'
 
-/** What there is. Paths are relative to the checkout. */
-export interface House {
+/** The contents of the repository. Paths are relative to its root. */
+export interface Repository {
   readonly exists: (path: string) => boolean
   /** The text of a Markdown file. */
   readonly fileAt: (path: string) => string
@@ -14,18 +16,18 @@ export interface House {
   readonly members: ReadonlyMap<string, ReadonlySet<string>>
 }
 
-/** Programs of a system that a reader may be told to type. */
+/** System programs that a page may ask the reader to run. */
 const PROGRAMS = new Set(
   `cat cd chmod cp curl diff docker echo env export git grep head java kill ls mkdir mv nc node openssl printf python3 rm sed sleep tail time touch tr
    uptime watch wc xxd zkCli.sh zkServer.sh`.split(/\s+/),
 )
 
-/** What readers type, by the language of its fence: commands, and files of settings. It is no output. */
+/** Fence languages for text that readers type (commands and settings), as opposed to output. */
 const TYPED = new Set(['console', 'sh', 'ini'])
 
 const FENCE = /^(<!-- .+ -->\n)?```(\w*)\n((?:(?!```).*\n)*)```$/gm
 
-/** A block of code of a text: fenced, or set in by four columns. */
+/** A block of code of a text: fenced, or indented by four columns. */
 interface Block {
   readonly language: string
   readonly text: string
@@ -33,7 +35,10 @@ interface Block {
   readonly traced: boolean
 }
 
-/** How many blocks of a text say where they come from, by what they are, and those that do not say it. */
+/**
+ * How many blocks of a text say where they come from, by what they are, and those that do not say
+ * it.
+ */
 export function tally(text: string): {
   readonly quotations: readonly Quotation[]
   readonly stray: readonly string[]
@@ -45,7 +50,7 @@ export function tally(text: string): {
   }
 }
 
-/** How many lines of output a reader has before their eyes: those that are not folded away. */
+/** Counts the lines of output that are not folded away. */
 export function linesInSight(text: string): number {
   const open = text.replace(/^<details>[\s\S]*?^<\/details>$/gm, '')
   return blocksOf(open)
@@ -54,7 +59,7 @@ export function linesInSight(text: string): number {
 }
 
 /** The commands in a text that a reader cannot type: the program, script or file does not exist. */
-export function faultyCommands(text: string, house: House): string[] {
+export function faultyCommands(text: string, repository: Repository): string[] {
   return blocksOf(text)
     .filter(({ traced, language }) => !traced && language === 'sh')
     .flatMap((block) => block.text.replace(/\\\n/g, ' ').split('\n'))
@@ -65,11 +70,11 @@ export function faultyCommands(text: string, house: House): string[] {
         .split(/&&|\|\||[|;&]/),
     )
     .map((command) => command.trim())
-    .filter((command) => command !== '' && !isCommand(command, house))
+    .filter((command) => command !== '' && !isCommand(command, repository))
 }
 
 /** The links of a Markdown file to files and headings that do not exist. */
-export function brokenLinks(path: string, text: string, house: House): string[] {
+export function brokenLinks(path: string, text: string, repository: Repository): string[] {
   const links = [...withoutCode(text).matchAll(/\]\(([^)\s]+)(?: "[^"]*")?\)/g)].map(
     ([, target]) => target as string,
   )
@@ -77,21 +82,23 @@ export function brokenLinks(path: string, text: string, house: House): string[] 
     if (/^[a-z]+:/.test(link)) return false
     const [file = '', anchor] = link.split('#')
     const target = file === '' ? path : posix.join(posix.dirname(path), file)
-    if (!house.exists(target)) return true
+    if (!repository.exists(target)) return true
     return (
-      anchor !== undefined && target.endsWith('.md') && !anchorsOf(house.fileAt(target)).has(anchor)
+      anchor !== undefined &&
+      target.endsWith('.md') &&
+      !anchorsOf(repository.fileAt(target)).has(anchor)
     )
   })
 }
 
-/** What is set in backticks and looks like a path or a member of ours, and is none. */
-export function unknownSymbols(text: string, house: House): string[] {
+/** Names in backticks that look like one of our paths or members, but do not exist. */
+export function unknownSymbols(text: string, repository: Repository): string[] {
   const quoted = [...withoutBlocks(text).matchAll(/(Java's |Java: )?`([^`\n]+)`/g)]
   return quoted.flatMap(([, java, symbol = '']) => {
     if (/^(src|test|chapters|scripts|diagrams|exercises|bin)\/[\w./-]*$/.test(symbol))
-      return house.exists(symbol) ? [] : [symbol]
+      return repository.exists(symbol) ? [] : [symbol]
     const [, owner = '', member = ''] = /^([A-Z]\w+)\.([a-z]\w+)(?:\(\))?$/.exec(symbol) ?? []
-    const members = java ? undefined : house.members.get(owner)
+    const members = java ? undefined : repository.members.get(owner)
     return members === undefined || members.has(member) ? [] : [symbol]
   })
 }
@@ -120,7 +127,7 @@ function blocksOf(text: string): Block[] {
   return [...fenced, ...indented]
 }
 
-function isCommand(command: string, { exists, scripts }: House): boolean {
+function isCommand(command: string, { exists, scripts }: Repository): boolean {
   const words = command.split(/\s+/).filter((word) => !/^\w+=/.test(word))
   const [program = '', first = '', second = ''] = words
   if (program === 'npm')

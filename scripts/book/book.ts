@@ -1,4 +1,4 @@
-/** The chapters as a whole: renewed, and checked against what they quote. */
+/** Renews the quotations of the chapters, and checks that they are up to date. */
 import {
   type Quotation,
   quotationsOf,
@@ -24,7 +24,10 @@ export async function renew(numbers: readonly string[] = []): Promise<Page[]> {
   )
 }
 
-/** Runs all that these chapters quote, or all chapters. Returns the figures, and what is not as it is printed. */
+/**
+ * Runs all that these chapters quote, or all chapters. Returns the counts, and the stale
+ * quotations.
+ */
 export async function check(
   numbers: readonly string[] = [],
 ): Promise<{ report: string; faults: string[] }> {
@@ -35,7 +38,7 @@ export async function check(
   })
 }
 
-/** What of the chapters is not as it should be, but for live runs, which take their time. */
+/** The stale quotations of all chapters, except the slow live runs. */
 export async function faultsWithoutLive(): Promise<string[]> {
   const pages = pagesOf()
   const isFast = ({ kind }: Quotation) => kind !== 'live'
@@ -68,18 +71,21 @@ function faultsOf(
           ]
     }),
     ...stray.map(
-      (line): Fault => ({ kind: 'stray', text: `${path}: this block comes from nowhere: ${line}` }),
+      (line): Fault => ({ kind: 'stray', text: `${path}: this block names no source: ${line}` }),
     ),
   ]
 }
 
-/** What is wrong with a quotation; null: nothing. */
+/** Returns how a quotation differs from its source, or null. */
 function differenceOf(quotation: Quotation, sources: Sources): string | null {
   try {
     const [is, printed] = [quoted(quotation, sources).split('\n'), quotation.body.split('\n')]
     const at = is.findIndex((line, i) => line !== printed[i])
     if (at < 0 && is.length === printed.length) return null
-    return `npm run chapter renew\n  printed: ${printed[Math.max(at, 0)] ?? '(nothing)'}\n  it is:   ${is[Math.max(at, 0)] ?? '(nothing)'}`
+    return (
+      `npm run chapter renew\n  printed: ${printed[Math.max(at, 0)] ?? '(nothing)'}\n  it is: ` +
+      `  ${is[Math.max(at, 0)] ?? '(nothing)'}`
+    )
   } catch (error) {
     return (error as Error).message
   }
@@ -99,7 +105,8 @@ function reportOf(pages: readonly Page[], faults: readonly Fault[]): string {
     row('snippets traced / printed', 'code'),
     row('diagrams with provenance / shown', 'diagram'),
     row('live blocks as normalised / printed', 'live'),
-    `${'lines of output in sight'.padEnd(34)} ${String(pages.reduce((lines, { text }) => lines + linesInSight(text), 0)).padStart(4)}`,
+    `${'lines of output in sight'.padEnd(34)} ` +
+      `${String(pages.reduce((lines, { text }) => lines + linesInSight(text), 0)).padStart(4)}`,
   ].join('\n')
 }
 
@@ -123,7 +130,10 @@ function isRun({ kind }: Quotation): boolean {
   return kind === 'output' || kind === 'live'
 }
 
-/** Runs the commands of the quotations that are wanted; live ones come last and alone, since they have the machine's real time. */
+/**
+ * Runs the commands of the quotations that are wanted; live ones run last and one at a time,
+ * because they depend on real time.
+ */
 async function withSources<T>(
   pages: readonly Page[],
   isWanted: (quotation: Quotation) => boolean,

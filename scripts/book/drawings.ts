@@ -11,13 +11,16 @@ export interface Drawing {
   /** What its text is made from: a command, or a file. */
   readonly from: string
   readonly text: string
-  /** The text is the picture itself, as SVG. Without this, Mermaid draws the picture from the text. */
+  /**
+   * The text is the picture itself, as SVG. Without this, Mermaid draws the picture from the text.
+   */
   readonly isPicture?: true
 }
 
 /**
- * What each demo draws of itself, the states that are seen in runs, the folders of the source, and the pictures of ideas.
- * @param tell hears what is being done: all of it takes a minute
+ * What each demo draws of itself, the states that are seen in runs, the folders of the source, and
+ * the pictures of ideas.
+ * @param tell receives progress messages
  */
 export async function drawings(
   outputs: Outputs,
@@ -45,7 +48,10 @@ export async function drawings(
   ]
 }
 
-/** The files of a drawing in `diagrams/`: first the one with its text, then the picture, unless that is the text. */
+/**
+ * The files of a drawing in `diagrams/`: first the one with its text, then the picture, unless that
+ * is the text.
+ */
 export function filesOf({ name, isPicture }: Drawing): string[] {
   return isPicture ? [`${name}.svg`] : [`${name}.mmd`, `${name}.svg`]
 }

@@ -23,7 +23,9 @@ export function fileAt(path: string): string {
   return readFileSync(join(root, path), 'utf8')
 }
 
-/** The exercises of a chapter, by the first line, the time and the first paragraph of their pages. */
+/**
+ * The exercises of a chapter, by the first line, the time and the first paragraph of their pages.
+ */
 export function exercisesOf(chapter: string): Exercise[] {
   return readdirSync(join(root, 'exercises'), { withFileTypes: true })
     .filter(
@@ -42,7 +44,8 @@ function exerciseOf(id: string, text: string): Exercise {
   const [, minutes] = /^Time: about (\d+) minutes/.exec(time) ?? []
   if (named === undefined || minutes === undefined || task === '') {
     throw new Error(
-      `exercises/${id}/README.md: wanted are "# ${id} · Title", "Time: about N minutes" and a paragraph with the task`,
+      `exercises/${id}/README.md: wanted are "# ${id} · Title", "Time: ` +
+        'about N minutes" and a paragraph with the task',
     )
   }
   return { id, title: named, minutes: Number(minutes), task: task.replace(/\s*\n\s*/g, ' ') }

@@ -1,4 +1,4 @@
-/** What commands print: each is run once, several at the same time. */
+/** Runs commands in parallel, each only once, and collects their output. */
 import { type ChildProcess, fork, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { availableParallelism } from 'node:os'
@@ -17,7 +17,10 @@ export class Outputs {
   private readonly players = new Set<ChildProcess>()
   private readonly idle: ChildProcess[] = []
 
-  /** Runs a command, unless it has been run before. Demos are played in processes that live on; others are handed to a shell. */
+  /**
+   * Runs a command, unless it has been run before. Demos run in a pool of worker processes; other
+   * commands run in a shell.
+   */
   run(command: string): Promise<Played> {
     const known = this.known.get(command)
     if (known) return known
@@ -30,7 +33,7 @@ export class Outputs {
     return played
   }
 
-  /** Runs commands and returns who knows what they printed. */
+  /** Runs commands, and returns a function that looks up their output. */
   async of(commands: Iterable<string>): Promise<(command: string, exit: number) => string> {
     const played = new Map(
       await Promise.all(
@@ -45,7 +48,7 @@ export class Outputs {
     }
   }
 
-  /** Ends the processes that live on. */
+  /** Ends the worker processes. */
   close(): void {
     for (const player of this.players) player.disconnect()
     this.players.clear()
@@ -55,12 +58,12 @@ export class Outputs {
   private play(request: Request): Promise<Played> {
     return new Promise((done) => {
       this.waiting.push({ request, done })
-      this.next(this.idle.pop() ?? this.hire())
+      this.next(this.idle.pop() ?? this.startWorker())
     })
   }
 
-  /** Another player, as long as there are processors for them. */
-  private hire(): ChildProcess | null {
+  /** Starts another worker, up to one per processor. */
+  private startWorker(): ChildProcess | null {
     if (this.players.size >= availableParallelism()) return null
     const player = fork(fileURLToPath(new URL('player.ts', import.meta.url)), {
       cwd: root,
@@ -89,7 +92,10 @@ export class Outputs {
   }
 }
 
-/** Runs any command as a shell does. Our own programs are run without npx, which would take its time to find them. */
+/**
+ * Runs any command as a shell does. Our own programs are run without npx, which would take its time
+ * to find them.
+ */
 async function shell(command: string): Promise<Played> {
   const direct = command
     .replace(/\bnpx tsx\b/g, 'node --import tsx')

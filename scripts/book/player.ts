@@ -1,6 +1,6 @@
 /**
- * Plays demos one after the other in one process, as often as it is told to: most of the time of a short command is spent on
- * loading the code. A child process of `outputs.ts`.
+ * A worker process of `outputs.ts`. It plays many demos in a row, because a short demo spends most
+ * of its time loading the code.
  */
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'

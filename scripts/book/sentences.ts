@@ -1,4 +1,7 @@
-/** The sentences that a reader of this course meets: in its Markdown, in the answers to questions, in what an exercise says of a mistake. */
+/**
+ * The sentences that a reader of this course meets: in its Markdown, in the answers to questions,
+ * in what an exercise says of a mistake.
+ */
 import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
@@ -13,7 +16,7 @@ export interface Sentence {
   readonly text: string
 }
 
-/** So many questions of each chapter are asked for their answers. */
+/** The number of questions that are sampled from each chapter. */
 const QUESTIONS = 40
 
 /** The Markdown files that are written for readers of the course. */
@@ -30,7 +33,7 @@ export function coursePages(): string[] {
   ].sort((a, b) => (a < b ? -1 : 1))
 }
 
-/** The folders' doors, which open with a page of theory. */
+/** The folders' `index.ts` files, which open with a page of theory. */
 export function theoryPages(): string[] {
   return ['src'].flatMap((folder) =>
     readdirSync(join(root, folder), { withFileTypes: true })
@@ -51,7 +54,10 @@ export function messagePages(): string[] {
     .map(({ name }) => `exercises/${name}/checks.ts`)
 }
 
-/** The texts of at least four words in a file of code, without its comments. What a template fills in stays as it is written. */
+/**
+ * The texts of at least four words in a file of code, without its comments. What a template fills
+ * in stays as it is written.
+ */
 export function messagesIn(code: string): string[] {
   const tree = ts.createSourceFile('code.ts', code, ts.ScriptTarget.Latest, true)
   const texts: string[] = []
@@ -70,7 +76,10 @@ export function messagesIn(code: string): string[] {
   )
 }
 
-/** The paragraphs of a Markdown text without its code, comments and tables' rules; each item of a list and each cell is one. */
+/**
+ * The paragraphs of a Markdown text without its code, comments and tables' rules; each item of a
+ * list and each cell is one.
+ */
 export function paragraphsOf(markdown: string): string[] {
   return markdown
     .replace(/^ *```\w*\n[\s\S]*?^ *```$/gm, '\n\n')
@@ -91,7 +100,7 @@ export function paragraphsOf(markdown: string): string[] {
     .filter((text) => /[a-z]{2}/.test(text) && !/^:?-+:?$/.test(text))
 }
 
-/** The sentences of a paragraph. A full stop within a name or a number ends none. */
+/** The sentences of a paragraph. A full stop within a name or a number does not end a sentence. */
 export function sentencesIn(paragraph: string): string[] {
   return paragraph
     .split(/(?<=[a-z0-9)`"”*’'][.!?]["*)]*) (?=["(*`]*[A-Z0-9`/])/)
@@ -99,13 +108,16 @@ export function sentencesIn(paragraph: string): string[] {
     .filter((text) => text.split(' ').length > 2)
 }
 
-/** The comment with which a folder's door opens, as Markdown. */
+/** The comment with which a folder's `index.ts` opens, as Markdown. */
 export function theoryOf(path: string): string {
   const [comment = ''] = /^\/\*\*[\s\S]*?\*\//.exec(fileAt(path)) ?? []
   return comment.replace(/^\/\*\*|\*\/$/g, '').replace(/^ \* ?/gm, '')
 }
 
-/** Everything that a reader of chapters, exercises and questions may come across. Sentences that differ only in their numbers count once. */
+/**
+ * Everything that a reader of chapters, exercises and questions may come across. Sentences that
+ * differ only in their numbers count once.
+ */
 export async function allSentences(): Promise<Sentence[]> {
   const written = coursePages().flatMap((place) => inPlace(place, paragraphsOf(fileAt(place))))
   const claims = CLAIMS.flatMap(({ number, truth }) => inPlace(`claim ${number}`, [truth]))

@@ -5,8 +5,8 @@ import { describe, expect, it } from 'vitest'
 import {
   brokenLinks,
   faultyCommands,
-  type House,
   linesInSight,
+  type Repository,
   tally,
   unknownSymbols,
 } from '../../scripts/book/audit.ts'
@@ -15,7 +15,7 @@ import { nodesOf, root, sources } from '../support/source.ts'
 
 const fileAt = (path: string) => readFileSync(join(root, path), 'utf8')
 
-const house: House = {
+const repository: Repository = {
   exists: (path) => existsSync(join(root, path)),
   fileAt,
   scripts: new Set(
@@ -34,11 +34,11 @@ const documents = ['.', 'src', 'test', 'chapters', 'diagrams', 'exercises']
 
 describe('the Markdown of this repository', () => {
   it.each<[string, (text: string, path: string) => string[]]>([
-    ['links to files and headings that exist', (text, path) => brokenLinks(path, text, house)],
-    ['names files and members that exist', (text) => unknownSymbols(text, house)],
+    ['links to files and headings that exist', (text, path) => brokenLinks(path, text, repository)],
+    ['names files and members that exist', (text) => unknownSymbols(text, repository)],
     [
       'tells the reader to type commands that exist',
-      (text, path) => (path.startsWith('chapters') ? faultyCommands(text, house) : []),
+      (text, path) => (path.startsWith('chapters') ? faultyCommands(text, repository) : []),
     ],
   ])('%s', (_, faultsOf) => {
     expect(documents.length).toBeGreaterThan(5)
@@ -84,7 +84,7 @@ it('a demo imports nothing from a later chapter', () => {
 })
 
 describe('the audit', () => {
-  const small: House = {
+  const small: Repository = {
     exists: (path) => ['a.md', 'src/a.ts', 'chapters/b.ts'].includes(path),
     fileAt: () => '# One, two: *three*\n\n```text\n# no heading\n```\n## `Four`\n## Four\n',
     scripts: new Set(['chapter', 'test']),

@@ -21,7 +21,7 @@ import { formatProgress, parseProgress } from '../../exercises/support/progress.
 import { Runner } from '../../exercises/support/runner.ts'
 import { fitted } from '../../exercises/support/say.ts'
 import { Scratch } from '../../exercises/support/scratch.ts'
-import { tellVerdict } from '../../exercises/support/verdict.ts'
+import { formatVerdict } from '../../exercises/support/verdict.ts'
 import { begin, isUnsolved, reset, starterFor } from '../../exercises/support/workspace.ts'
 
 const majority = (await findExercise('01a')) as Entry
@@ -33,9 +33,9 @@ afterAll(async () => {
 })
 
 /** The verdict on a body of `containsQuorum`. */
-async function verdictOn(body: string, patience = 5000) {
+async function verdictOn(body: string, timeout = 5000) {
   const text = starterFor(majority).replace("throw new Error('not solved yet')", body)
-  return runner.run(majority, scratch.write('majority.ts', text), { patience })
+  return runner.run(majority, scratch.write('majority.ts', text), { timeout })
 }
 
 describe('the judge of exercises', () => {
@@ -49,16 +49,18 @@ describe('the judge of exercises', () => {
   })
 
   it('shows a wrong answer as a picture, without a stack', async () => {
-    const told = tellVerdict(majority, await verdictOn('return sids.size > half')).join('\n')
+    const told = formatVerdict(majority, await verdictOn('return sids.size > half')).join('\n')
     expect(told).toContain(
-      '✗ servers without a vote do not count\n\n      given     servers with a vote: 1; servers that agree: 7\n      expected  no quorum\n      seen      a quorum\n',
+      '✗ servers without a vote do not count\n\n      given     servers with a vote: 1; ' +
+        'servers that agree: 7\n      expected  no quorum\n      seen      a quorum\n',
     )
     expect(told).not.toMatch(/^ *at /m)
   })
 
   it('tells an exception by its line in the reader’s file', async () => {
     const { results } = await verdictOn(
-      'let nobody: Set<bigint> | undefined\n      return (nobody as unknown as Set<bigint>).size > 0',
+      'let nobody: Set<bigint> | undefined\n      return (nobody as unknown as ' +
+        'Set<bigint>).size > 0',
     )
     const line =
       starterFor(majority)
