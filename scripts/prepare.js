@@ -7,6 +7,7 @@ import { spawnSync } from 'node:child_process'
 import fs from 'node:fs'
 import path from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { runNpm } from './npm.js'
 
 process.chdir(fileURLToPath(new URL('..', import.meta.url)))
 const built = fs.statSync('dist', { throwIfNoEntry: false })?.mtimeMs
@@ -16,18 +17,12 @@ if (isOutdated) process.exitCode = isWritable() ? build() : useAsItIs()
 function build() {
   if (!fs.existsSync('node_modules/rollup-plugin-dts')) {
     // Override the flags, such as `--omit=dev` or `--global`, of the installation that runs us.
-    const installed = run(
-      'npm',
-      'ci',
-      '--include=dev',
-      '--no-global',
-      '--ignore-scripts',
-      '--no-audit',
-      '--no-fund',
-    )
+    const flags = ['--include=dev', '--no-global', '--ignore-scripts', '--no-audit', '--no-fund']
+    const installed = runNpm(['ci', ...flags])
     if (installed !== 0) return installed
   }
-  return run(process.execPath, '--import', 'tsx', 'scripts/build.ts')
+  const args = ['--import', 'tsx', 'scripts/build.ts']
+  return spawnSync(process.execPath, args, { stdio: 'inherit' }).status ?? 1
 }
 
 /** For a folder that belongs to another user, or is mounted read-only. */
@@ -39,12 +34,6 @@ function useAsItIs() {
     )
   else console.error(`${wrong}: the build that it holds is used, though its source is newer`)
   return built === undefined ? 1 : 0
-}
-
-function run(program, ...args) {
-  // On Windows npm is a script, which needs a shell; nothing here needs quoting.
-  const shell = process.platform === 'win32' && program === 'npm'
-  return spawnSync(program, args, { stdio: 'inherit', shell }).status ?? 1
 }
 
 function isWritable() {

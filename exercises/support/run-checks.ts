@@ -1,6 +1,7 @@
 /**
  * Inside the worker: runs the checks of an exercise on a file, each time with modules of their own.
  */
+import { fileURLToPath } from 'node:url'
 import { parentPort } from 'node:worker_threads'
 import type { Checks } from './exercise.ts'
 
@@ -96,10 +97,11 @@ function messageOf(error: unknown): string {
  */
 function lineIn(file: string, error: unknown): number | null {
   const { stack = '', message = '' } = error instanceof Error ? error : {}
-  const path = decodeURI(file).replace('file://', '')
   for (const line of `${stack}\n${message}`.split('\n')) {
-    const at = line.indexOf(path)
-    const [, number] = at < 0 ? [] : (/^[^:]*?:(\d+)/.exec(line.slice(at + path.length)) ?? [])
+    // A stack names a file by its URL, or by its path if it has a source map.
+    const name = [file, fileURLToPath(file)].find((each) => line.includes(each))
+    if (name === undefined) continue
+    const [, number] = /^[^:]*?:(\d+)/.exec(line.slice(line.indexOf(name) + name.length)) ?? []
     if (number !== undefined) return Number(number)
   }
   return null

@@ -1,9 +1,9 @@
 // Solutions run in a worker, so that an endless loop can be terminated. This file is JavaScript
 // because it registers the TypeScript loader.
-import { register } from 'node:module'
 import { register as registerTsx } from 'tsx/esm/api'
+import { registerSwaps } from '../../src/cli/swap-hooks.js'
 
 registerTsx()
-register(new URL('../../src/cli/swap-hooks.js', import.meta.url), { data: '' })
+registerSwaps()
 process.setSourceMapsEnabled(true)
 await import('./run-checks.ts')

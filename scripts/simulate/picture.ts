@@ -1,5 +1,5 @@
 /** Draws a violation: the guarantee, what was seen, the faults, and the events that led to it. */
-import { relative } from 'node:path'
+
 import { diagram, story, WIDTH, wrapped } from '../../chapters/support/render.ts'
 import { createPeer } from '../../src/peer/index.ts'
 import {
@@ -49,9 +49,8 @@ function row(title: string, texts: readonly string[]): string[] {
 /** Reduces a stack trace to its message and the position in the learner's own file. */
 function withoutStack(evidence: string): string[] {
   const [first = '', ...rest] = evidence.split('\n')
-  const [, file = '', line] =
-    rest
-      .map((frame) => /(?:file:\/\/|\()(\/.*\/my\/[^:?]*)[^:]*:(\d+)/.exec(frame))
-      .find((found) => found !== null) ?? []
-  return line === undefined ? [first] : [first, `${relative(process.cwd(), file)}:${line}`]
+  // A frame holds a URL or a path, which may have backslashes.
+  const frames = rest.join('\n').replaceAll('\\', '/')
+  const [, file, line] = /.*\/(my\/[^:?\n]*)[^:\n]*:(\d+)/.exec(frames) ?? []
+  return line === undefined ? [first] : [first, `${file}:${line}`]
 }

@@ -14,7 +14,7 @@ let folder: string
 let options: EnsembleOptions
 
 describeWith(
-  [java, 'the package libnetty-java', 'the program openssl'],
+  [java, 'the package libnetty-java'],
   'SASL between servers with ZooKeeper 3.8.0',
   () => {
     beforeAll(() => {

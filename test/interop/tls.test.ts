@@ -45,7 +45,7 @@ function clientOf(address: string): ZooKeeper {
 }
 
 describeWith(
-  [java, 'the package libnetty-java', 'the package python3-kazoo', 'the program openssl'],
+  [java, 'the package libnetty-java', 'the package python3-kazoo'],
   'TLS with ZooKeeper 3.8.0',
   () => {
     beforeAll(() => {

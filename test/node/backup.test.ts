@@ -13,9 +13,10 @@ import { ZKDatabase } from '../../src/storage/index.ts'
 import { decodeTransaction } from '../../src/wire/index.ts'
 import { create, encoded, wholeSnapshot } from '../storage/support.ts'
 import { freePorts, until } from '../support/servers.ts'
+import { tempFolder } from '../support/temp-folder.ts'
 
 async function start(lines = '') {
-  const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'zk-backup-'))
+  const folder = tempFolder('zk-backup-')
   const [port = 0, admin = 0] = await freePorts(2)
   const settings = [
     `dataDir=${folder}`,
@@ -147,7 +148,7 @@ async function backUpTo(folder: string, next: () => Uint8Array | null) {
 }
 
 it('leaves nothing on the disk when it cannot be finished', async () => {
-  const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'zk-backup-'))
+  const folder = tempFolder('zk-backup-')
   onTestFinished(() => fs.rmSync(folder, { recursive: true }))
   let pieces = 0
   const { answer } = await backUpTo(folder, () => {

@@ -1,16 +1,16 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
 import { clientSettings } from '../../src/node/config/client-settings.ts'
 import { ConfigErrors, InvalidConfiguration } from '../../src/node/config/errors.ts'
 import { readSettings } from '../../src/node/config/read-settings.ts'
 import { DEFAULT_CLIENT_SETTINGS } from '../../src/peer/index.ts'
+import { tempFolder } from '../support/temp-folder.ts'
 
 const PROVIDER = {
   'zookeeper.authProvider.1': 'org.apache.zookeeper.server.auth.SASLAuthenticationProvider',
 }
-const folder = mkdtempSync(join(tmpdir(), 'zk-jaas-'))
+const folder = tempFolder('zk-jaas-')
 afterAll(() => rmSync(folder, { recursive: true }))
 
 function jaas(text: string): Record<string, string> {

@@ -7,6 +7,7 @@ import { type AddressInfo, createServer } from 'node:net'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { afterAll, beforeAll, expect, it } from 'vitest'
+import { isFree } from '../../src/cli/free-ports.ts'
 import { createClient as createClientOn } from '../../src/client/index.ts'
 import { CREATOR_ALL_ACL, createClient, digestId, Perms } from '../../src/index.ts'
 import { nodeClientHost } from '../../src/node/client.ts'
@@ -61,7 +62,12 @@ it('names the line of the caller in an error', async () => {
   expect(error?.stack).toContain('client.test.ts')
 })
 
-it('tries all addresses of a name, also if the first accepts connections but does not serve', async () => {
+const NO_SECOND_ADDRESS = 'this system has no loopback address 127.0.0.2, as on macOS'
+
+it('tries all addresses of a name, also if the first accepts connections but does not serve', async ({
+  skip,
+}) => {
+  skip(!(await isFree('127.0.0.2', 0)), NO_SECOND_ADDRESS)
   const deaf = createServer((socket) => socket.destroy())
   await new Promise<void>((resolve) => deaf.listen(port, '127.0.0.2', resolve))
   const addresses = ['127.0.0.2', '127.0.0.1'].map((address) => ({ address, family: 4 }))
@@ -91,7 +97,8 @@ it('says in the message why no server could be reached', async () => {
   })
 })
 
-it('names every address of a name that could not be reached', async () => {
+it('names every address of a name that could not be reached', async ({ skip }) => {
+  skip(!(await isFree('127.0.0.2', 0)), NO_SECOND_ADDRESS)
   const servers = ['127.0.0.1', '127.0.0.2'].map((address) => ({ address, server: createServer() }))
   let free = 0
   for (const { address, server } of servers) {

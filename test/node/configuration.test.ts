@@ -1,5 +1,4 @@
 import fs from 'node:fs'
-import os from 'node:os'
 import path from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
 import {
@@ -9,8 +8,9 @@ import {
 } from '../../src/node/index.ts'
 import { requestRules } from '../../src/peer/clients/client-settings.ts'
 import { formatConfiguration } from '../../src/quorum/index.ts'
+import { tempFolder } from '../support/temp-folder.ts'
 
-const root = fs.mkdtempSync(path.join(os.tmpdir(), 'zk-cfg-'))
+const root = tempFolder('zk-cfg-')
 afterAll(() => fs.rmSync(root, { recursive: true }))
 const file = path.join(root, 'zoo.cfg')
 const dynamic = path.join(root, 'zoo.cfg.dynamic.100000000')

@@ -1,11 +1,11 @@
 /** The dynamic configuration files, which have Java's format. */
 import fs from 'node:fs'
-import os from 'node:os'
 import path from 'node:path'
 import { afterEach, describe, expect, it } from 'vitest'
 import { DynamicFiles } from '../../src/node/config/dynamic-config.ts'
 import { loadConfiguration } from '../../src/node/index.ts'
 import { compareTexts } from '../../src/quorum/index.ts'
+import { tempFolder } from '../support/temp-folder.ts'
 
 const folders: string[] = []
 afterEach(() => {
@@ -19,7 +19,7 @@ function folderWith(lines: readonly string[]): {
   readonly read: (end: string) => string
   readonly names: () => string[]
 } {
-  const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'zk-dynamic-'))
+  const folder = tempFolder('zk-dynamic-')
   folders.push(folder)
   const file = path.join(folder, 'zoo.cfg')
   fs.writeFileSync(path.join(folder, 'myid'), '2\n')

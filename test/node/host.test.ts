@@ -12,7 +12,7 @@ import { afterEach, describe, expect, it, vi } from 'vitest'
 import { fromUtf8, utf8 } from '../../src/kernel/index.ts'
 import { NodeDisk, NodeHost, type ServerMachine } from '../../src/node/index.ts'
 import type { PeerEffect, PeerEvent } from '../../src/peer/index.ts'
-import { until } from '../support/servers.ts'
+import { freePort, until } from '../support/servers.ts'
 
 const cleanups: (() => void)[] = []
 afterEach(() => {
@@ -62,14 +62,6 @@ async function hostOf(react: React): Promise<{
     fs.rmSync(folder, { recursive: true })
   })
   return { events, logs, ends, port, host }
-}
-
-async function freePort(): Promise<number> {
-  const server = net.createServer()
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
-  const { port } = server.address() as net.AddressInfo
-  await new Promise((resolve) => server.close(resolve))
-  return port
 }
 
 /**

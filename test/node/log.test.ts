@@ -1,12 +1,12 @@
 /** A server goes on when its log cannot be written. */
 import { type ChildProcess, spawn } from 'node:child_process'
 import fs from 'node:fs'
-import os from 'node:os'
 import path from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { askWord, valueOf } from '../../src/cli/four-letter-word.ts'
 import { freePorts, until } from '../support/servers.ts'
 import { root } from '../support/source.ts'
+import { tempFolder } from '../support/temp-folder.ts'
 
 const FULL = '/dev/full'
 
@@ -17,7 +17,7 @@ const FULL = '/dev/full'
 async function start(
   output: number | 'pipe',
 ): Promise<{ readonly child: ChildProcess; readonly mode: () => Promise<string> }> {
-  const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'zk-log-'))
+  const folder = tempFolder('zk-log-')
   const [port = 0] = await freePorts(1)
   const cfg = path.join(folder, 'zoo.cfg')
   fs.writeFileSync(

@@ -1,9 +1,8 @@
 /** Servers that log in to each other by SASL, with right, wrong and missing passwords. */
 import fs from 'node:fs'
 import net from 'node:net'
-import os from 'node:os'
 import path from 'node:path'
-import { afterAll, afterEach, beforeAll, expect, it } from 'vitest'
+import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
 import { askWord } from '../../src/cli/four-letter-word.ts'
 import {
   InvalidConfiguration,
@@ -11,10 +10,11 @@ import {
   type RunningServer,
   runServer,
 } from '../../src/node/index.ts'
+import { propertyPath } from '../../src/node/platform.ts'
 import { createPeer } from '../../src/peer/index.ts'
 import { Authority } from '../support/certificates.ts'
-import { describeWith } from '../support/describe-with.ts'
 import { freePorts, until } from '../support/servers.ts'
+import { tempFolder } from '../support/temp-folder.ts'
 
 const MODULE = 'org.apache.zookeeper.server.auth.DigestLoginModule required'
 const REQUIRED =
@@ -23,7 +23,7 @@ let folder: string
 let running: RunningServer[] = []
 
 beforeAll(() => {
-  folder = fs.mkdtempSync(path.join(os.tmpdir(), 'zk-quorum-auth-'))
+  folder = tempFolder('zk-quorum-auth-')
 })
 afterEach(async () => {
   for (const server of running) server.stop()
@@ -60,7 +60,7 @@ async function ensemble() {
     logs: (sid: number) => logs[sid] as string[],
     electionPort: (sid: number) => at(sid, 2),
     async start(sid: number, lines: string, password = 'right'): Promise<void> {
-      const data = fs.mkdtempSync(path.join(folder, 'data-'))
+      const data = propertyPath(fs.mkdtempSync(`${folder}/data-`))
       fs.writeFileSync(path.join(data, 'myid'), `${sid}`)
       const file = path.join(data, 'zoo.cfg')
       const own = `dataDir=${data}\nclientPort=${at(sid, 0)}\nclientPortAddress=127.0.0.1\nadmin.enableServer=false\n`
@@ -116,7 +116,7 @@ it('lets servers with the right password join, and keeps out one with a wrong pa
   expect(await mode(3)).toBeUndefined()
 })
 
-describeWith(['the program openssl'], 'SASL between servers behind TLS', () => {
+describe('SASL between servers behind TLS', () => {
   it('lets servers join, keeps out one with a wrong password, and takes it in when it has the right one', async () => {
     const authority = new Authority(folder)
     const lines = `${REQUIRED}sslQuorum=true

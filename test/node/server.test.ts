@@ -2,7 +2,6 @@
 import fs from 'node:fs'
 import http from 'node:http'
 import net from 'node:net'
-import os from 'node:os'
 import path from 'node:path'
 import { gzipSync } from 'node:zlib'
 import { afterEach, describe, expect, it } from 'vitest'
@@ -17,8 +16,9 @@ import {
   runServer,
 } from '../../src/node/index.ts'
 import { createPeer } from '../../src/peer/index.ts'
-import { freePorts, until } from '../support/servers.ts'
+import { freePort, freePorts, until } from '../support/servers.ts'
 import { endHere, serveHere, startHere } from '../support/servers-here.ts'
+import { tempFolder } from '../support/temp-folder.ts'
 
 const cleanups: (() => unknown)[] = []
 afterEach(async () => {
@@ -29,7 +29,7 @@ const provider =
   'metricsProvider.className=org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider\nmetricsProvider.httpHost=127.0.0.1'
 
 function temporaryFolder(): string {
-  const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'zk-http-'))
+  const folder = tempFolder('zk-http-')
   cleanups.push(() => fs.rmSync(folder, { recursive: true, force: true }))
   return folder
 }
@@ -65,14 +65,6 @@ async function serverWith(
     (await askWord('127.0.0.1', clientPort, 'srvr', 1000))?.includes('Mode: ')
   await until('the server serves', serves, () => logs.join('\n'))
   return { folder, clientPort, logs }
-}
-
-async function freePort(): Promise<number> {
-  const probe = net.createServer()
-  await new Promise<void>((resolve) => probe.listen(0, '127.0.0.1', resolve))
-  const { port } = probe.address() as net.AddressInfo
-  await new Promise((resolve) => probe.close(resolve))
-  return port
 }
 
 /** A port that somebody listens on. */

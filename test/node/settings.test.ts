@@ -1,6 +1,5 @@
 /** Every setting of the admin guide works, causes a warning or is refused. */
 import fs from 'node:fs'
-import os from 'node:os'
 import path from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
 import { settingsPage } from '../../scripts/settings/page.ts'
@@ -10,8 +9,9 @@ import type { Setting } from '../../src/node/config/setting.ts'
 import { InvalidConfiguration, loadConfiguration } from '../../src/node/index.ts'
 import { DEFAULT_SOCKETS } from '../../src/node/net/port-listener.ts'
 import { DEFAULT_TIMINGS } from '../../src/peer/index.ts'
+import { tempFolder } from '../support/temp-folder.ts'
 
-const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'zk-guide-'))
+const folder = tempFolder('zk-guide-')
 afterAll(() => fs.rmSync(folder, { recursive: true }))
 const file = path.join(folder, 'zoo.cfg')
 

@@ -3,10 +3,9 @@
 import { execFile } from 'node:child_process'
 import fs from 'node:fs'
 import net from 'node:net'
-import os from 'node:os'
 import path from 'node:path'
 import tls from 'node:tls'
-import { afterAll, afterEach, beforeAll, expect, it } from 'vitest'
+import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
 import { askWord } from '../../src/cli/four-letter-word.ts'
 import { createClient, type TlsOptions, type ZooKeeper } from '../../src/index.ts'
 import {
@@ -15,11 +14,12 @@ import {
   type RunningServer,
   runServer,
 } from '../../src/node/index.ts'
+import { propertyPath } from '../../src/node/platform.ts'
 import { createPeer } from '../../src/peer/index.ts'
 import { Authority, toPkcs12 } from '../support/certificates.ts'
-import { describeWith } from '../support/describe-with.ts'
 import { freePorts, until } from '../support/servers.ts'
 import { root } from '../support/source.ts'
+import { tempFolder } from '../support/temp-folder.ts'
 
 const BOB = 'CN=bob,OU=tests,O=Example'
 let folder: string
@@ -48,7 +48,7 @@ interface Place {
 
 /** Starts a standalone server with these lines in its zoo.cfg; `@` stands for the secure client port. */
 async function serve(lines: string): Promise<Place> {
-  const data = fs.mkdtempSync(path.join(folder, 'data-'))
+  const data = propertyPath(fs.mkdtempSync(`${folder}/data-`))
   const [port, securePort] = (await freePorts(2)) as [number, number]
   const config = `dataDir=${data}\nclientPort=${port}\nclientPortAddress=127.0.0.1\nadmin.enableServer=false\n${lines.replace('@', `${securePort}`)}\n`
   const logs: string[] = []
@@ -105,9 +105,9 @@ function run(words: readonly string[]): Promise<string> {
   )
 }
 
-describeWith(['the program openssl'], 'TLS', () => {
+describe('TLS', () => {
   beforeAll(() => {
-    folder = fs.mkdtempSync(path.join(os.tmpdir(), 'zk-tls-'))
+    folder = tempFolder('zk-tls-')
     authority = new Authority(folder)
     server = authority.issue('server', '/O=Example/CN=server')
     bob = authority.issue('bob', '/O=Example/OU=tests/CN=bob')
@@ -116,7 +116,7 @@ describeWith(['the program openssl'], 'TLS', () => {
   afterAll(() => fs.rmSync(folder, { recursive: true, force: true }))
 
   it('tells its status where it has a port for TLS alone', async () => {
-    const data = fs.mkdtempSync(path.join(folder, 'data-'))
+    const data = propertyPath(fs.mkdtempSync(`${folder}/data-`))
     const [port = 0] = await freePorts(1)
     const running = await start(
       `dataDir=${data}\nadmin.enableServer=false\n${secure.replace('@', `${port}`)}\n${stores()}\n`,
@@ -378,9 +378,9 @@ describeWith(['the program openssl'], 'TLS', () => {
   })
 })
 
-describeWith(['the program openssl'], 'TLS between servers', () => {
+describe('TLS between servers', () => {
   beforeAll(() => {
-    folder = fs.mkdtempSync(path.join(os.tmpdir(), 'zk-tls-'))
+    folder = tempFolder('zk-tls-')
     authority = new Authority(folder)
     server = authority.issue('server', '/O=Example/CN=server')
     stranger = new Authority(folder, 'other').issue('stranger', '/CN=stranger')

@@ -1,7 +1,6 @@
 /** What a real server logs when it has trouble with other servers. */
 import fs from 'node:fs'
 import net from 'node:net'
-import os from 'node:os'
 import path from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { loadConfiguration, runServer } from '../../src/node/index.ts'
@@ -9,6 +8,7 @@ import { explainFailure } from '../../src/node/net/connect-failure.ts'
 import { createPeer } from '../../src/peer/index.ts'
 import { encodeInitialMessage } from '../../src/wire/index.ts'
 import { freePorts, until } from '../support/servers.ts'
+import { tempFolder } from '../support/temp-folder.ts'
 
 /**
  * Starts server 1 of three; nobody answers for the others. Returns its log and its election port.
@@ -18,7 +18,7 @@ async function startAlone(): Promise<{
   readonly electionPort: number
   readonly nobody: number
 }> {
-  const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'zk-why-'))
+  const folder = tempFolder('zk-why-')
   const [clients = 0, quorum = 0, electionPort = 0, nobody = 0] = await freePorts(4)
   const members = [
     `server.1=127.0.0.1:${quorum}:${electionPort}`,

@@ -28,6 +28,7 @@ import {
   watchedNode,
 } from '../../src/recipes/index.ts'
 import { startEnsemble, type TestEnsemble } from '../../src/testing.ts'
+import { until } from '../support/servers.ts'
 
 let ensemble: TestEnsemble
 let zk: ZooKeeper
@@ -42,9 +43,6 @@ afterAll(async () => {
 
 const connect = () => createClient({ servers: ensemble.connectString })
 const textOf = (found: Content | undefined) => (found?.data ? String(found.data) : null)
-async function until(condition: () => boolean): Promise<void> {
-  while (!condition()) await new Promise((resolve) => setImmediate(resolve))
-}
 
 describe('a cache', () => {
   it('goes on with a node that may not be read', async () => {
@@ -54,11 +52,11 @@ describe('a cache', () => {
     })
     await ada.create('/secret', { data: 'hidden', acl: CREATOR_ALL_ACL })
     await using cache = new NodeCache(zk, '/secret')
-    await until(() => cache.content !== undefined)
+    await until('the cache is up to date', () => cache.content !== undefined)
     expect(cache.content).toBeNull()
     await ada.setACL('/secret', OPEN_ACL_UNSAFE)
     await ada.setData('/secret', 'shown')
-    await until(() => textOf(cache.content) === 'shown')
+    await until('the cache is up to date', () => textOf(cache.content) === 'shown')
   })
 
   it('holds that a node is longer than the client takes, and costs nobody the connection', async () => {
@@ -70,10 +68,10 @@ describe('a cache', () => {
     })
     await zk.create('/long', { data: 'x'.repeat(2000) })
     await using cache = new NodeCache(small, '/long')
-    await until(() => cache.content !== undefined)
+    await until('the cache is up to date', () => cache.content !== undefined)
     expect(cache.content).toMatchObject({ data: null, error: { code: 'MARSHALLINGERROR' } })
     await zk.setData('/long', 'short')
-    await until(() => textOf(cache.content) === 'short')
+    await until('the cache is up to date', () => textOf(cache.content) === 'short')
     expect(heard).not.toContain('connection-lost')
   })
 
@@ -252,9 +250,9 @@ describe('the end of a session', () => {
       },
       { signal: stop.signal },
     )
-    await until(() => changes.length === 3)
+    await until('the next change', () => changes.length === 3)
     await ensemble.expireSession(sessions[0]?.zk.state().sessionId ?? 0n)
-    await until(() => changes.length === 4)
+    await until('the next change', () => changes.length === 4)
     expect(sessions.map(({ lost }) => lost.aborted)).toEqual([true, false])
     // Only what is new is told: the registration is another node.
     expect(changes).toEqual([
@@ -353,7 +351,7 @@ describe('a latch', () => {
     await using latch = new LeaderLatch(other, '/broken-latch')
     const place = await latch.leadership()
     await own.server(1).stop()
-    await until(() => !latch.hasLeadership)
+    await until('the loss of leadership', () => !latch.hasLeadership)
     let isBack = false
     const again = latch.leadership().finally(() => expect(isBack).toBe(true))
     await new Promise((resolve) => setImmediate(resolve))
@@ -401,8 +399,8 @@ describe('a lock', () => {
     const [work, all] = [first?.whileHeld, held.whileHeld]
     expect([work?.aborted, all.aborted, first?.whileHeld === work]).toEqual([false, false, true])
     await own.server(1).stop()
-    await until(() => other.state().session === 'SUSPENDED')
-    await until(() => all.aborted)
+    await until('the suspension', () => other.state().session === 'SUSPENDED')
+    await until('the abort', () => all.aborted)
     expect([work?.aborted, first?.whileHeld.aborted, first?.lost.aborted]).toEqual([
       true,
       true,

@@ -11,7 +11,6 @@ const tools = {
   'the package libnetty-java': () => hasJars('netty-codec'),
   'the package zookeeper (zkCli.sh)': () => existsSync(zkCli),
   'the package zookeeper-bin (cli_mt)': () => cliMt() !== '',
-  'the program openssl': () => spawnSync('openssl', ['version']).status === 0,
   'maven and a Java compiler': () =>
     spawnSync('mvn', ['-v']).status === 0 && spawnSync('javac', ['-version']).status === 0,
   'the package python3-pip': () => spawnSync(python, ['-m', 'pip', '--version']).status === 0,

@@ -6,11 +6,13 @@
 import fs from 'node:fs'
 import path from 'node:path'
 import { setImmediate as nextTurn, setTimeout } from 'node:timers/promises'
+import { promisify } from 'node:util'
 import { toHex, type Zxid } from '../../kernel/index.ts'
 import { failedCommand, finishedCommand } from '../../operations/index.ts'
 import type { AdminAction, AdminVerdict, Backup, ServerView } from '../../peer/index.ts'
 import { SnapshotReader, SnapshotSerializer, ZKDatabase } from '../../storage/index.ts'
 import type { Log } from '../log.ts'
+import { renameFile } from '../platform.ts'
 import type { HttpRequest, HttpResponse } from './http.ts'
 
 /** `admin.snapshot.enabled`, `admin.restore.enabled`, `admin.rateLimiterIntervalInMS` */
@@ -137,7 +139,7 @@ export class BackupCommands {
     }
     const { size } = await fs.promises.stat(unfinished)
     const file = path.join(this.folder, `snapshot.${toHex(backup.zxid)}`)
-    await fs.promises.rename(unfinished, file)
+    await promisify(renameFile)(unfinished, file)
     this.log('info', `Backup taken: ${file}, ${size} bytes`)
     const headers = {
       last_zxid: `0x${toHex(backup.zxid).padStart(16, '0')}`,

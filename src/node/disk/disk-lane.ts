@@ -12,6 +12,7 @@ import {
   type DiskResult,
   isLogFile,
 } from '../../storage/index.ts'
+import { deleteFile, renameFile, syncFolder } from '../platform.ts'
 import type { NodeCallback, OpenFile } from './open-file.ts'
 
 /** Receives an operation's result, possibly before the call that started the operation returns. */
@@ -111,12 +112,12 @@ export class Lane {
         return this.rename(file, this.pathOf(operation.to), operation.former, settle)
       case 'setAside':
         this.forget(file)
-        return fs.rename(file, this.pathOf(operation.to), (error) =>
+        return renameFile(file, this.pathOf(operation.to), (error) =>
           isMissing(error) ? settle(null) : thenSyncFolder(file, settle)(error),
         )
       case 'delete':
         this.forget(file)
-        return fs.unlink(file, (error) =>
+        return deleteFile(file, (error) =>
           isMissing(error) ? settle(null) : thenSyncFolder(file, settle)(error),
         )
       default:
@@ -129,14 +130,14 @@ export class Lane {
     // `flush` makes writeFile fsync before it closes.
     fs.writeFile(`${file}.tmp`, bytes, { flush: true }, (error) => {
       if (error !== null) settle(error)
-      else fs.rename(`${file}.tmp`, file, thenSyncFolder(file, settle))
+      else renameFile(`${file}.tmp`, file, thenSyncFolder(file, settle))
     })
   }
 
   private rename(file: string, to: string, former: string | undefined, settle: NodeCallback): void {
     this.forget(file)
     this.forget(to)
-    const rename = () => fs.rename(file, to, thenSyncFolder(file, settle))
+    const rename = () => renameFile(file, to, thenSyncFolder(file, settle))
     // Errors of link() are ignored: either there is no file to keep, or the file system has no hard
     // links and the file is overwritten, as in Java.
     if (former === undefined) rename()
@@ -178,10 +179,7 @@ export class Lane {
 function thenSyncFolder(file: string, settle: NodeCallback): NodeCallback {
   return (error) => {
     if (error !== null) return settle(error)
-    fs.open(path.dirname(file), 'r', (failure, fd) => {
-      if (failure !== null) return settle(failure)
-      fs.fsync(fd, (trouble) => fs.close(fd, () => settle(trouble)))
-    })
+    syncFolder(path.dirname(file), settle)
   }
 }
 

@@ -1,0 +1,48 @@
+/** What the server does on Windows, with the errors that Windows gives. */
+import fs from 'node:fs'
+import { promisify } from 'node:util'
+import { afterEach, expect, it, onTestFinished, vi } from 'vitest'
+import { propertyPath, renameFile, syncFolder } from '../../src/node/platform.ts'
+import { parseProperties } from '../../src/quorum/index.ts'
+
+afterEach(() => vi.restoreAllMocks())
+
+function pretendToBe(platform: NodeJS.Platform): void {
+  const real = process.platform
+  Object.defineProperty(process, 'platform', { value: platform })
+  onTestFinished(() => void Object.defineProperty(process, 'platform', { value: real }))
+}
+
+/** Makes `fs.rename` fail with these codes in turn, and then succeed. */
+function failRename(...codes: string[]) {
+  return vi.spyOn(fs, 'rename').mockImplementation((_from, _to, done) => {
+    const code = codes.shift()
+    done(code === undefined ? null : Object.assign(new Error(code), { code }))
+  })
+}
+
+it('on Windows, a rename waits until another program has closed the file', async () => {
+  pretendToBe('win32')
+  const rename = failRename('EPERM', 'EBUSY')
+  await promisify(renameFile)('a', 'b')
+  expect(rename).toHaveBeenCalledTimes(3)
+})
+
+it.each([
+  ['win32', 'ENOENT'],
+  ['linux', 'EPERM'],
+] as const)('on %s, a rename fails at once with %s', async (platform, code) => {
+  pretendToBe(platform)
+  failRename(code)
+  await expect(promisify(renameFile)('a', 'b')).rejects.toThrow(code)
+})
+
+it('on Windows, a folder is not opened to be synced', async () => {
+  pretendToBe('win32')
+  await expect(promisify(syncFolder)('no such folder')).resolves.toBeUndefined()
+})
+
+it('a path with backslashes survives a zoo.cfg', () => {
+  const [property] = parseProperties(`dataDir=${propertyPath('C:\\new\\table')}`)
+  expect(property?.value).toMatch(/^C:[\\/]new[\\/]table$/)
+})
