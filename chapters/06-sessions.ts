@@ -25,6 +25,7 @@ const SHOWN = new Set([
   'EXPIRED',
   'create2',
   'exists',
+  'getData',
   'closeSession',
   'reply',
   'REQUEST',
@@ -49,7 +50,7 @@ function telling(): RenderOptions {
 function drawing(): RenderOptions {
   return {
     ...telling(),
-    omits: new Set(['opening', 'first', 'second', 'alive', 'forged', 'ids', 'local']),
+    omits: new Set(['opening', 'first', 'second', 'alive', 'gives-up', 'isolated', 'forged', 'ids', 'local']),
   }
 }
 
@@ -74,6 +75,8 @@ class Evening {
     await this.moves(app)
     await this.alive(app)
     await this.silence(app)
+    await this.givesUp()
+    await this.isolatedServer()
     await this.forged()
     this.ids()
     await this.local()
@@ -151,11 +154,7 @@ class Evening {
     demo.say('heading', 'silence', 'SILENCE: the session expires')
     await demo.outcome(app.exists(HOLD))
     const lastWord = demo.now
-    const all = demo.ensemble.members.flatMap(({ name }) => [
-      ['app', name] as const,
-      [name, 'app'] as const,
-    ])
-    demo.cut(all, 'fault', 'The phone is in a tunnel. No message gets in or out.')
+    this.enterTunnel()
     const gone = await this.whenGone()
     const expiredAt = Math.min(...gone.map(({ at }) => at))
     demo.show(
@@ -172,7 +171,7 @@ class Evening {
     const bob = await demo.client('bob', [demo.leader], { timeout: TIMEOUT })
     await demo.outcome(bob.create(HOLD, { mode: 'EPHEMERAL', data: 'bob' }))
     demo.heal('mend', 'The phone comes out of the tunnel.')
-    demo.say('heading', 'late', 'TOO LATE: the client finds out when it comes back')
+    demo.say('heading', 'late', 'TOO LATE: the client comes back after its session has expired')
     await demo.until('the app knows', () => app.state().session === 'LOST')
     this.aside(
       `Only now does the app learn that its session ${formatId(sessionId)} is ` +
@@ -181,6 +180,61 @@ class Evening {
     demo.say('heading', 'closed', 'A PROPER GOODBYE: no waiting for a timeout')
     await demo.outcome(bob.close())
     this.aside(`At once, ${this.whoHolds()}.`)
+  }
+
+  /** The client cannot reach any server, and declares its session lost by its own clock. */
+  private async givesUp(): Promise<void> {
+    const { demo } = this
+    await demo.open()
+    const app = await this.hold()
+    await demo.outcome(app.exists(HOLD))
+    demo.say('heading', 'gives-up', 'NO WAY BACK: the client gives up by itself')
+    const lastReply = demo.now
+    this.enterTunnel()
+    const rows: string[][] = []
+    for (const state of ['SUSPENDED', 'LOST']) {
+      await demo.until(`the app is ${state}`, () => app.state().session === state)
+      rows.push([`${seconds(demo.now - lastReply)} s`, state, this.whoHolds()])
+    }
+    demo.show(columns([['after the last reply', 'the app says', 'on the leader'], ...rows]))
+    demo.heal('mend', 'The phone comes out of the tunnel.')
+  }
+
+  /** The app's server loses the leader, but keeps answering until `syncLimit` ticks have passed. */
+  private async isolatedServer(): Promise<void> {
+    const { demo } = this
+    await demo.open({ settings: { tickTime: 2000, syncLimit: 5 } })
+    const app = await this.hold()
+    const [home, leader] = [demo.serverOf(app), demo.leader]
+    const bob = await demo.client('bob', [leader], { timeout: TIMEOUT })
+    demo.say('heading', 'isolated', 'A CONNECTED CLIENT loses its session')
+    const links = [[home, leader] as const, [leader, home] as const]
+    demo.cut(links, 'fault', `The app's server, ${home}, loses contact with the leader, ${leader}.`)
+    const cutAt = demo.now
+    await demo.until('the session has expired', () => !this.hasHold(leader))
+    await demo.answer(bob.create(HOLD, { mode: 'EPHEMERAL', data: 'bob' }))
+    const rows: string[][] = []
+    for (const [name, zk] of Object.entries({ app, bob })) {
+      const { data, stat } = await demo.answer(zk.getData(HOLD))
+      const holder = new TextDecoder().decode(data ?? undefined)
+      rows.push([name, demo.serverOf(zk), zk.state().session, holder, formatId(stat.czxid)])
+    }
+    this.aside(`${seconds(demo.now - cutAt)} s after the cut, both clients read ${HOLD}:`)
+    demo.show(columns([['client', 'server', 'session', 'held for', 'czxid'], ...rows]))
+    await demo.until('the app knows', () => app.state().session !== 'CONNECTED')
+    this.aside(
+      `Only ${seconds(demo.now - cutAt)} s after the cut does ${home} give up on the leader ` +
+        'and disconnect the app.',
+    )
+    demo.heal('mend', 'The servers can reach each other again.')
+  }
+
+  private enterTunnel(): void {
+    const links = this.demo.ensemble.members.flatMap(({ name }) => [
+      ['app', name] as const,
+      [name, 'app'] as const,
+    ])
+    this.demo.cut(links, 'fault', 'The phone is in a tunnel. No message gets in or out.')
   }
 
   private async forged(): Promise<void> {

@@ -39,6 +39,16 @@ describe('chapter 06', () => {
     },
   )
 
+  it.each([1, 2])('shows a connected client whose hold has gone to another: seed %i', (seed) => {
+    const [givesUp, isolated = ''] = scenes(seed).slice(9)
+    expect(givesUp).toMatch(/2\.7 s +SUSPENDED +seat 7 is held for app\n +5\.\d s +LOST /)
+    expect(givesUp).not.toContain('returns with session')
+    const [, older = ''] = /^ {2}app +s\d +CONNECTED +app +(0x\w+)$/m.exec(isolated) ?? []
+    const [, newer = ''] = /^ {2}bob +s\d +CONNECTED +bob +(0x\w+)$/m.exec(isolated) ?? []
+    expect(BigInt(older)).toBeGreaterThan(0n)
+    expect(BigInt(newer)).toBeGreaterThan(BigInt(older))
+  })
+
   it('asks for deadlines that are never early and are multiples of the tick', () => {
     for (let seed = 0n; seed < 40n; seed++) {
       const { situation, choices, answer } = ask(seed)

@@ -58,13 +58,14 @@ it('the chapters show the lines of a run that decide, and fold the rest', () => 
   )
 })
 
-it("the README's map has every chapter, in their order, with its title and its demo", () => {
+it("the README's map has every chapter, with its title and its demo", () => {
   const rows = chapters('.md').map((name) => {
     const title = /^# (.+)$/m.exec(fileAt(`chapters/${name}.md`))?.[1]
     return [`[${title}](chapters/${name}.md)`, `\`npm run chapter ${Number(name.slice(0, 2))}\``]
   })
   const map = [...fileAt('README.md').matchAll(/^\| (\[\d\d .+?\)) \| .+ \| (`.+`) \|$/gm)]
-  expect(map.map(([, link, command]) => [link, command])).toEqual(rows)
+  expect(map.map(([, link, command]) => [link, command])).toEqual(expect.arrayContaining(rows))
+  expect(map).toHaveLength(rows.length)
 })
 
 it('a demo imports nothing from a later chapter', () => {

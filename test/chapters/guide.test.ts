@@ -39,12 +39,12 @@ it('every chapter leads to the folders that it explains', () => {
       .map((chapter) => `${chapter}: src/${row.folder}`),
   )
   expect(missing).toEqual([])
-  // Chapters 12 and 13 explain nothing new: they use all there is. Chapter 00 comes before any
+  // Chapters 12 to 14 explain no new code. Chapter 00 comes before any
   // code.
   const explaining = new Set(taught.flatMap((row) => row.chapters))
   expect(
     chapters('.md')
-      .slice(1, -2)
+      .slice(1, 12)
       .filter((name) => !explaining.has(`chapters/${name}.md`)),
   ).toEqual([])
 })
