@@ -50,7 +50,17 @@ function telling(): RenderOptions {
 function drawing(): RenderOptions {
   return {
     ...telling(),
-    omits: new Set(['opening', 'first', 'second', 'alive', 'gives-up', 'isolated', 'forged', 'ids', 'local']),
+    omits: new Set([
+      'opening',
+      'first',
+      'second',
+      'alive',
+      'gives-up',
+      'isolated',
+      'forged',
+      'ids',
+      'local',
+    ]),
   }
 }
 

@@ -138,7 +138,8 @@ class Scenes {
       new RecordedClient(name, await demo.client(name, [server], CLIENT_OPTIONS), demo, history)
     const app = await connect('app', demo.leader)
     const board = await connect('board', demo.followers[0] as string)
-    for (const path of ['/seat-1', '/seat-2']) await demo.answer(app.zk.create(path, { data: FREE }))
+    for (const path of ['/seat-1', '/seat-2'])
+      await demo.answer(app.zk.create(path, { data: FREE }))
     await demo.wait(100)
     return { app, board }
   }

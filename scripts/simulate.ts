@@ -20,6 +20,7 @@ import { checkedOptions, withFiles } from './command-line.ts'
 import { runSeeds } from './simulate/jobs.ts'
 import { explain, type Run, readRun, reportRun, runOnce } from './simulate/one-run.ts'
 import { allowanceOf, commandOf, hasSwaps, Options, worldOf } from './simulate/options.ts'
+import { runScenario } from './simulate/scenario.ts'
 import { Watchdog } from './simulate/watchdog.ts'
 
 const PROGRESS_INTERVAL = 5000
@@ -45,6 +46,7 @@ async function main(): Promise<void> {
     .option('--state <file>', 'save the progress in this file, and resume from it')
     .option('--seed <n>', 'run only this seed')
     .option('--replay <file>', 'repeat the run that a violation has saved in this file')
+    .option('--scenario <file>', 'play the events in this file (docs/scenarios.md)')
     .option('--servers <n>', 'voting members (3)')
     .option('--observers <n>', 'members without a vote (0)')
     .option('--clients <n>', 'clients that write and read (3)')
@@ -74,7 +76,15 @@ async function main(): Promise<void> {
   const watchdog = new Watchdog(allowanceOf(options))
   if (options.seeds !== undefined && options.for !== undefined)
     return command.error('error: say --seeds or --for, not both')
-  if (options.replay !== undefined) process.exitCode = one(runOf(options.replay), options, watchdog)
+  if (options.scenario !== undefined) {
+    const other = Object.keys(command.opts()).find(
+      (name) => command.getOptionValueSource(name) === 'cli' && !/^(scenario|verbose)$/.test(name),
+    )
+    if (other !== undefined)
+      return command.error('error: --scenario goes only with --verbose; the file sets the rest')
+    process.exitCode = runScenario(options.scenario, options.verbose, watchdog)
+  } else if (options.replay !== undefined)
+    process.exitCode = one(runOf(options.replay), options, watchdog)
   else if (options.seed !== undefined)
     process.exitCode = one(
       { options: worldOf(options, options.seed), faults: null },

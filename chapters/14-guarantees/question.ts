@@ -23,7 +23,11 @@ export function ask(seed: bigint): Question {
     if (orders.findIndex((order) => order !== null) !== wanted) continue
     const numbers = (orders[wanted] ?? []).map((call) => calls.indexOf(call) + 1).join(', ')
     return {
-      situation: ['Both seats are free at first. Time runs to the right:', '', ...timeline(calls)].join('\n'),
+      situation: [
+        'Both seats are free at first. Time runs to the right:',
+        '',
+        ...timeline(calls),
+      ].join('\n'),
       question: 'Which is the strongest model that allows this history?',
       choices: CHOICES,
       answer: CHOICES[wanted] as string,
@@ -42,7 +46,9 @@ function randomHistory(random: Prng): Call[] {
     return { client, kind, seat, value, sent, replied: sent + 1 + 2 * random.below(3) }
   }
   for (;;) {
-    const writes = ['Ada', 'Ben'].map((name) => draw('write', random.pick(['seat-1', 'seat-2']), name))
+    const writes = ['Ada', 'Ben'].map((name) =>
+      draw('write', random.pick(['seat-1', 'seat-2']), name),
+    )
     const reads = writes.map(({ seat, value }) => draw('read', seat, random.pick([FREE, value])))
     const calls = [...writes, ...reads].sort((a, b) => a.sent - b.sent)
     // A client waits for each reply, so that the picture shows its order unambiguously.

@@ -28,6 +28,7 @@ export const Options = z.object({
   from: z.coerce.bigint().optional(),
   seed: z.coerce.bigint().optional(),
   replay: z.string().optional(),
+  scenario: z.string().optional(),
   servers: atLeastOne.default(3),
   observers: count.default(0),
   clients: count.default(3),

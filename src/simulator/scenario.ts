@@ -1,51 +1,18 @@
 /**
- * Scenarios: a schedule of events in a small language, with one verb per line. `#` begins a
- * comment.
- *
- *     servers 3                     how many vote; before the first `start`
- *     seed 7                        the seed for everything random
- *     setting commitLogCount 3      a numeric setting of all servers
- *     variant NAME by CHECKER …     an exhibit of the museum, and the checkers that catch it
- *     start NAME … | all            starts servers
- *     await whole | leader          waits until all running servers serve, or until one leads
- *     name A = leader               `leader` or `follower`: from now on this server is called A
- *     client c at A                 a client that knows only this server
- *     write c /path text            creates or sets a znode and waits for the answer
- *     send c /path text             the same without waiting
- *     read c /path                  syncs, reads, and prints what it read
- *     ask c /path                   the same without waiting, and without printing
- *     crash A power | kill          ends a server; add `at disk 3` to wait 3 disk operations
- *     block A > B … | unblock A > B what A sends to B waits
- *     part A | join A               partitions A from the other servers, or heals that
- *     slow A 100                    A's disk takes 100 times as long; 1 is normal again
- *     fail A                        the next operation of A's disk fails
- *     full A | room A               A's disk has no room for more; has room again
- *     run 500                       lets this many milliseconds pass
- *
- * At the end, all faults are healed, all servers restart from their disks, and the checkers judge
- * the run. The transcript shows the result of each line.
+ * Plays a scenario on a simulated ensemble. At the end, all faults are healed, all servers restart
+ * from their disks, and the checkers judge the run. The transcript shows the result of each line.
  */
-import { fromUtf8, utf8 } from '../kernel/index.ts'
+import { fromUtf8, type TraceRecord, utf8 } from '../kernel/index.ts'
 import { CreateMode, KeeperErrorCode } from '../wire/index.ts'
 import { allCheckers } from './checkers/index.ts'
 import { type CreateServer, Ensemble, ensembleOptions } from './ensemble.ts'
 import { conclude, violations, watch } from './run.ts'
+import { type Scenario, ScenarioError } from './scenario-file.ts'
 import type { ClientRequest, Operation } from './workload/history.ts'
 import type { ScriptedClient, Workload } from './workload/scripted-client.ts'
 
 /** How long a line may wait for its condition, in ms. */
 const LINE_TIMEOUT = 60_000
-
-/** A parsed scenario. */
-export interface Scenario {
-  readonly servers: number
-  readonly seed: bigint
-  /** Settings of all servers. */
-  readonly settings: Readonly<Record<string, number>>
-  /** The exhibit that it is about, and the checkers that must catch it. */
-  readonly variant: { readonly name: string; readonly checkers: readonly string[] } | null
-  readonly lines: readonly (readonly string[])[]
-}
 
 /** The result of playing a scenario. */
 export interface Played {
@@ -54,32 +21,32 @@ export interface Played {
   readonly broken: readonly string[]
 }
 
-/** A scenario that cannot be read or played; the message names the line. */
-export class ScenarioError extends Error {
-  override name = 'ScenarioError'
-}
-
-export function parseScenario(text: string): Scenario {
-  let scenario: Scenario = { servers: 3, seed: 1n, settings: {}, variant: null, lines: [] }
-  for (const line of text.split('\n')) {
-    const words = line.replace(/#.*/, '').split(/\s+/).filter(Boolean)
-    const [verb, first = '', by, ...checkers] = words
-    if (verb === undefined) continue
-    if (verb === 'servers') scenario = { ...scenario, servers: Number(first) }
-    else if (verb === 'seed') scenario = { ...scenario, seed: BigInt(first) }
-    else if (verb === 'setting')
-      scenario = { ...scenario, settings: { ...scenario.settings, [first]: Number(by) } }
-    else if (verb === 'variant' && by === 'by')
-      scenario = { ...scenario, variant: { name: first, checkers } }
-    else scenario = { ...scenario, lines: [...scenario.lines, words] }
-  }
-  return scenario
+/** Callbacks that follow a scenario while it is played. They do not see the final restart. */
+export interface ScenarioObserver {
+  /** Called after each line, with its entry in the transcript. */
+  readonly onLine?: (entry: string) => void
+  readonly onStep?: (step: TraceRecord) => void
 }
 
 /** Plays a scenario on the servers that `createServer` creates. */
-export function playScenario(scenario: Scenario, createServer: CreateServer): Played {
+export function playScenario(
+  scenario: Scenario,
+  createServer: CreateServer,
+  { onLine, onStep }: ScenarioObserver = {},
+): Played {
   const player = new Player(scenario, createServer)
-  for (const line of scenario.lines) player.play(line)
+  const { world } = player.ensemble
+  world.onStep = onStep ?? null
+  for (const { number, words } of scenario.lines) {
+    try {
+      const entry = player.play(words)
+      onLine?.(entry)
+    } catch (error) {
+      if (!(error instanceof ScenarioError)) throw error
+      throw new ScenarioError(`line ${number}: ${error.message}`)
+    }
+  }
+  world.onStep = null
   return player.end()
 }
 
@@ -99,17 +66,17 @@ export class QueuedWorkload implements Workload {
   ended(): void {}
 }
 
-interface ToldClient {
+interface NamedClient {
   readonly workload: QueuedWorkload
   readonly client: () => ScriptedClient | null
 }
 
 class Player {
-  private readonly ensemble: Ensemble
+  readonly ensemble: Ensemble
   /** Without `steadiness`, because scenarios disturb the ensemble on purpose. */
   private readonly checkers = allCheckers().filter(({ name }) => name !== 'steadiness')
   private readonly names = new Map<string, string>()
-  private readonly clients = new Map<string, ToldClient>()
+  private readonly clients = new Map<string, NamedClient>()
   private readonly transcript: string[] = []
 
   constructor({ servers, seed, settings }: Scenario, createServer: CreateServer) {
@@ -120,10 +87,12 @@ class Player {
     watch(this.ensemble, this.checkers)
   }
 
-  play(words: readonly string[]): void {
+  play(words: readonly string[]): string {
     const [verb = '', ...rest] = words
     const result = this.carryOut(verb, rest)
-    this.transcript.push(words.join(' ') + (result === '' ? '' : `  → ${result}`))
+    const entry = words.join(' ') + (result === '' ? '' : `  → ${result}`)
+    this.transcript.push(entry)
+    return entry
   }
 
   end(): Played {
@@ -152,17 +121,20 @@ class Player {
       case 'client':
         return this.addClient(first, words.slice(2))
       case 'write':
-        return this.tell(first, second, more.join(' '), true)
+        return this.write(first, second, more.join(' '), true)
       case 'send':
-        return this.tell(first, second, more.join(' '), false)
+        return this.write(first, second, more.join(' '), false)
+      case 'get':
+        return this.get(first, second)
       case 'read':
-        return this.read(first, second)
+        this.ask(first, { kind: 'sync', path: second }, true)
+        return this.get(first, second)
       case 'ask':
         for (const kind of ['sync', 'getData'] as const)
           this.ask(first, { kind, path: second }, false)
         return ''
       case 'crash':
-        return this.crash(this.server(first), second, more)
+        return this.crash(this.server(first), second as 'power' | 'kill', more)
       case 'block':
       case 'unblock':
         for (const to of more) world.network[verb](this.server(first), this.server(to))
@@ -196,7 +168,7 @@ class Player {
     const isWhole = () =>
       epoch() !== undefined && up().every(({ serving }) => serving?.epoch === epoch())
     const done = what === 'whole' ? isWhole : () => ensemble.leader() !== null
-    if (!world.runWhile(() => !done(), LINE_TIMEOUT)) return `in vain`
+    if (!world.runWhile(() => !done(), LINE_TIMEOUT)) return `not within ${LINE_TIMEOUT / 1000} s`
     return `${ensemble.leader()?.name} leads epoch ${epoch()}`
   }
 
@@ -213,6 +185,8 @@ class Player {
   }
 
   private addClient(name: string, servers: readonly string[]): string {
+    if (this.clients.has(name) || this.serverNames().includes(name))
+      throw new ScenarioError(`the name ${name} is taken`)
     const addresses = servers
       .map((server) => this.ensemble.member(this.server(server))?.address)
       .filter((address) => address !== undefined)
@@ -225,7 +199,7 @@ class Player {
   }
 
   /** The first write of a path creates the znode. */
-  private tell(name: string, path: string, text: string, waits: boolean): string {
+  private write(name: string, path: string, text: string, waits: boolean): string {
     const { history } = this.ensemble
     const data = utf8(text)
     const exists = history.operations.some(
@@ -236,30 +210,28 @@ class Player {
       ? ({ kind: 'setData', path, data, version: -1 } as const)
       : ({ kind: 'create', path, data, mode: CreateMode.PERSISTENT } as const)
     const operation = this.ask(name, request, waits)
-    return waits ? tellOutcome(operation) : ''
+    return waits ? formatOutcome(operation) : ''
   }
 
-  private read(name: string, path: string): string {
-    this.ask(name, { kind: 'sync', path }, true)
+  private get(name: string, path: string): string {
     const operation = this.ask(name, { kind: 'getData', path }, true)
     const { data } = operation?.answer ?? {}
-    return data ? `‘${fromUtf8(data)}’` : tellOutcome(operation)
+    return data ? `‘${fromUtf8(data)}’` : formatOutcome(operation)
   }
 
   private ask(name: string, request: ClientRequest, waits: boolean): Operation | undefined {
     const { world, history } = this.ensemble
     const client = this.clients.get(name)
-    if (client === undefined) throw new ScenarioError(`there is no client ${name}`)
+    if (client === undefined)
+      throw new ScenarioError(`there is no client ${name}; create it with ‘client ${name} at s1’`)
     client.workload.tell(request)
     const find = () => history.operations.findLast((operation) => operation.request === request)
     if (waits) world.runWhile(() => (find()?.outcome ?? 'pending') === 'pending', LINE_TIMEOUT)
     return find()
   }
 
-  private crash(server: string, outage: string, at: readonly string[]): string {
+  private crash(server: string, outage: 'power' | 'kill', at: readonly string[]): string {
     const { world } = this.ensemble
-    if (outage !== 'power' && outage !== 'kill')
-      throw new ScenarioError(`a crash is by power or kill, not by ‘${outage}’`)
     if (at.length === 0) world.crash(server, outage)
     else world.crashAtDisk(server, Number(at.at(-1)), outage, () => {})
     return ''
@@ -282,13 +254,14 @@ class Player {
 
   private server(word: string): string {
     const name = this.names.get(word) ?? word
+    const known = [...this.serverNames(), ...this.names.keys()]
     if (this.ensemble.member(name) === undefined)
-      throw new ScenarioError(`there is no server ${word}`)
+      throw new ScenarioError(`there is no server ${word}; the servers are ${known.join(', ')}`)
     return name
   }
 }
 
-function tellOutcome(operation: Operation | undefined): string {
+function formatOutcome(operation: Operation | undefined): string {
   const { outcome = 'pending', error = 0, zxid = -1n } = operation ?? {}
   if (outcome === 'failed')
     return (

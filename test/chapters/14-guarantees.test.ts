@@ -9,14 +9,19 @@ import { DEMO_TIMEOUT, demoOf } from './demo.ts'
 describe('the demo of chapter 14', { timeout: DEMO_TIMEOUT }, () => {
   const { printed } = demoOf('14-guarantees')
 
-  it.each([1, 2, 3])('records stale reads that only linearizability forbids: seed %i', async (seed) => {
-    const [, stale, , , fifo, synced, deposed, barrier] = scenesOf(await printed(`--seed ${seed}`))
-    expect(stale).toMatch(/^ {2}no +yes: 2 1 +yes: 2 1$/m)
-    expect(fifo).toMatch(/→ free[\s\S]*= Ada[\s\S]*→ Ada[\s\S]*^ {2}yes: 1 2 3 /m)
-    expect(synced).toMatch(/→ Ada[\s\S]*^ {2}yes: 1 2 /m)
-    expect(deposed).toMatch(/sync \/seat-1[\s\S]*^ {2}no +yes: 2 1 +yes: 2 1$/m)
-    expect(barrier).toContain('CONNECTIONLOSS')
-  })
+  it.each([1, 2, 3])(
+    'records stale reads that only linearizability forbids: seed %i',
+    async (seed) => {
+      const [, stale, , , fifo, synced, deposed, barrier] = scenesOf(
+        await printed(`--seed ${seed}`),
+      )
+      expect(stale).toMatch(/^ {2}no +yes: 2 1 +yes: 2 1$/m)
+      expect(fifo).toMatch(/→ free[\s\S]*= Ada[\s\S]*→ Ada[\s\S]*^ {2}yes: 1 2 3 /m)
+      expect(synced).toMatch(/→ Ada[\s\S]*^ {2}yes: 1 2 /m)
+      expect(deposed).toMatch(/sync \/seat-1[\s\S]*^ {2}no +yes: 2 1 +yes: 2 1$/m)
+      expect(barrier).toContain('CONNECTIONLOSS')
+    },
+  )
 })
 
 describe('the consistency models', () => {
@@ -51,7 +56,9 @@ describe('the consistency models', () => {
           const mustPrecede = (a: Call, b: Call) =>
             model(a, b) || (a.client === b.client && calls.indexOf(a) < calls.indexOf(b))
           const fits = (one: Call, i: number, order: readonly Call[]) => {
-            const writes = order.slice(0, i).filter((w) => w.kind === 'write' && w.seat === one.seat)
+            const writes = order
+              .slice(0, i)
+              .filter((w) => w.kind === 'write' && w.seat === one.seat)
             if (order.slice(i + 1).some((later) => mustPrecede(later, one))) return false
             return one.kind === 'write' || one.value === (writes.at(-1)?.value ?? FREE)
           }

@@ -40,18 +40,23 @@ describe('scenarios', () => {
     expect(transcript).toBe(readFileSync(golden, 'utf8'))
   })
 
-  it('name what is wrong with a line that cannot be played', () => {
-    const play = (text: string) => () => playScenario(parseScenario(text), createPeer)
-    expect(play('dance s1')).toThrow(new ScenarioError('there is no verb ‘dance’'))
-    expect(play('start s9')).toThrow(new ScenarioError('there is no server s9'))
-    expect(play('write c /a 1')).toThrow(new ScenarioError('there is no client c'))
-    expect(play('crash s1 gently')).toThrow(
-      new ScenarioError('a crash is by power or kill, not by ‘gently’'),
-    )
-    expect(play('name A = leader')).toThrow(
-      new ScenarioError(
-        'no serving leader is left for the name A: perhaps ‘await whole’ must come first',
-      ),
-    )
+  it.each([
+    ['dance s1', 'there is no verb ‘dance’; the verbs are servers, seed'],
+    ['constructor', 'there is no verb ‘constructor’'],
+    ['start s9', 'there is no server s9; the servers are s1, s2, s3'],
+    ['write c /a 1', 'there is no client c'],
+    ['write c a 1', 'expected write CLIENT /path TEXT'],
+    ['client s1 at s2', 'the name s1 is taken'],
+    ['client c s1', 'expected client NAME at SERVER'],
+    ['crash s1 gently', 'expected crash SERVER power, or crash SERVER kill'],
+    ['name A = leader', 'no serving leader is left for the name A'],
+    ['run soon', 'expected run MILLISECONDS'],
+    ['seed x', 'expected seed N'],
+    ['servers 0', 'expected servers N'],
+    ['setting tickTime 0', 'expected setting NAME N'],
+  ])('name the line and the mistake in: %s', (line, message) => {
+    const play = () => playScenario(parseScenario(`# a comment\n${line}`), createPeer)
+    expect(play).toThrow(ScenarioError)
+    expect(play).toThrow(`line 2: ${message}`)
   })
 })
