@@ -92,7 +92,8 @@ describe('npm start', () => {
     [['--java', '1,4'], '--java: there is no server 4. Choose from 1 to 3.'],
     [
       ['--java', '1', '--with', mine],
-      '--with: server 1 runs in Java and cannot run your file. Write @2,3 after the name of your file',
+      '--with: server 1 runs in Java and cannot run your file. ' +
+        'Write @2,3 after the name of your file',
     ],
     [['--java', '2', '--java', '1', '--with', `${mine}@1,3`], '--with: server 1 runs in Java'],
   ])('refuses %j', async (args, message) => {

@@ -14,7 +14,8 @@ const root = path.resolve(import.meta.dirname, '../..')
 const mine = path.join(folder, 'mine.mts')
 fs.writeFileSync(
   mine,
-  "// It takes the place of: src/quorum/majority.ts\nexport const majority = () => ({ describe: () => 'mine' })\n",
+  '// It takes the place of: src/quorum/majority.ts\nexport const majority = () => ({ ' +
+    "describe: () => 'mine' })\n",
 )
 fs.mkdirSync(path.join(folder, 'one'))
 fs.copyFileSync(mine, path.join(folder, 'one/a.ts'))
@@ -65,7 +66,8 @@ describe('a swapped file', () => {
     const program = path.join(folder, 'program.mts')
     fs.writeFileSync(
       program,
-      `import { majority } from '${pathToFileURL(path.join(root, 'src/quorum/index.ts')).href}'\nconsole.log(majority([1n]).describe())\n`,
+      'import { majority } from ' +
+        `'${pathToFileURL(path.join(root, 'src/quorum/index.ts')).href}'\nconsole.log(majority([1n]).describe())\n`,
     )
     const run = (env: Record<string, string>) =>
       execFileSync(process.execPath, ['--import', 'tsx', program], {

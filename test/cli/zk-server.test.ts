@@ -87,7 +87,9 @@ describe('zk-server', { timeout: 300_000 }, () => {
     const using = `Using config: ${cfg}\n`
     expect(await zkServer('status', cfg)).toEqual({
       code: 1,
-      stdout: `Client port found: ${port}. Client address: 127.0.0.1. Client SSL: false.\nError contacting service. It is probably not running.\n`,
+      stdout:
+        `Client port found: ${port}. Client address: 127.0.0.1. Client SSL: ` +
+        'false.\nError contacting service. It is probably not running.\n',
       stderr: using,
     })
     expect(await zkServer('start', cfg)).toEqual({
@@ -169,7 +171,9 @@ describe('zk-server', { timeout: 300_000 }, () => {
     expect(await zkServer('start-foreground', cfg)).toEqual({
       code: 2,
       stdout: '',
-      stderr: `Using config: ${cfg}\n${cfg}:5: initLimit=ten: not a whole number\nInvalid config, exiting abnormally\n`,
+      stderr:
+        `Using config: ${cfg}\n${cfg}:5: initLimit=ten: not a whole number\nInvalid config, ` +
+        'exiting abnormally\n',
     })
   })
 

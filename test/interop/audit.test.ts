@@ -1,4 +1,4 @@
-/** The audit log is the one that ZooKeeper writes: field by field, for the same requests. */
+/** For the same requests, our audit log has the same fields as ZooKeeper's. */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect } from 'vitest'
@@ -12,7 +12,7 @@ log4j.appender.out=org.apache.log4j.ConsoleAppender
 log4j.appender.out.layout=org.apache.log4j.PatternLayout
 log4j.appender.out.layout.ConversionPattern=%m%n
 `
-/** Without a binding of its logging library Java's server says nothing. */
+/** Without a logging backend, Java's server writes no log. */
 const LOGGING = ['slf4j-api', 'slf4j-log4j12', 'log4j-1.2']
   .map((name) => `/usr/share/java/${name}.jar`)
   .join(':')
@@ -73,7 +73,7 @@ async function auditLogOf(kind: Kind): Promise<readonly string[]> {
       () => lines().some((line) => line.includes('OnSessionCloseOrExpire')),
       () => server.log(),
     )
-    // Java keeps the identities of a client in the order of a hash table.
+    // Java lists a client's identities in hash table order.
     const ordered = (line: string) => line.replace('user=bob,127.0.0.1', 'user=127.0.0.1,bob')
     return lines().map((line) =>
       ordered(line)

@@ -1,4 +1,4 @@
-/** A backup of a running ensemble, brought into an empty one of ours and one of Apache's: the same tree in all. */
+/** Backs up a running ensemble, and restores it into empty ensembles of both kinds. */
 import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
@@ -29,7 +29,9 @@ async function withAdminServers(): Promise<{
   return { ensemble, urls: ports.map((port) => `http://127.0.0.1:${port}/commands`) }
 }
 
-/** Everything that a client sees of each znode. What each server writes for itself is left out. */
+/**
+ * Everything that a client sees of each znode, except the znodes that each server writes itself.
+ */
 async function treeAt({ address }: Server): Promise<ReadonlyMap<string, unknown>> {
   await using zk = createClient({ servers: address, timeout: 10_000 })
   await zk.sync('/')
@@ -57,7 +59,7 @@ async function fill(zk: ZooKeeper): Promise<void> {
 }
 
 describeWith([java], 'a backup over HTTP', () => {
-  it('is one moment of a busy ensemble, and the same tree wherever it is brought', async () => {
+  it('is a consistent state of a busy ensemble, and restores to the same tree everywhere', async () => {
     const source = await withAdminServers()
     await using _source = source.ensemble
     await using zk = createClient({ servers: source.ensemble.connectString, timeout: 10_000 })
@@ -86,7 +88,7 @@ describeWith([java], 'a backup over HTTP', () => {
       string,
       { readonly stat: { readonly cversion: number; readonly numChildren: number } }
     >
-    // One moment: the parent has counted exactly the children that are there, and none is missing.
+    // Consistent: the parent's count matches its children, and no child is missing.
     const busy = [...tree.keys()].filter((path) => path.startsWith('/busy/'))
     expect(busy).toEqual(busy.map((_, i) => `/busy/${String(i).padStart(6, '0')}`))
     expect(tree.get('/busy')?.stat).toMatchObject({

@@ -1,4 +1,6 @@
-/** The client's requirements against real servers: the same suite for Apache ZooKeeper and for ours. */
+/**
+ * The client's requirements against real servers: the same suite for Apache ZooKeeper and for ours.
+ */
 import { subscribe, unsubscribe } from 'node:diagnostics_channel'
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest'
 import {
@@ -14,7 +16,7 @@ import {
 } from '../../src/index.ts'
 import { Ensemble, type Kind, until } from '../support/servers.ts'
 
-/** Declares the suite; each test works below a path of its own. One that shows a requirement of the client is named after it. */
+/** Declares the suite. Each test works below its own path. */
 export function clientSuite(kind: Kind): void {
   let ensemble: Ensemble
   let zk: ZooKeeper
@@ -36,7 +38,7 @@ export function clientSuite(kind: Kind): void {
     zk = open()
     await zk.connected()
   })
-  // Java 3.8.0 now and then leaves a request without an answer; what one test lost must not be missing in the next.
+  // Java 3.8.0 sometimes leaves a request unanswered. That must not affect the next test.
   beforeEach(async () => {
     if (zk.state().session === 'LOST') zk = open()
     await zk.connected()
@@ -75,7 +77,7 @@ export function clientSuite(kind: Kind): void {
     })
   })
 
-  it('tells null from empty data', async () => {
+  it('distinguishes null from empty data', async () => {
     const path = await fresh()
     await zk.setData(path, null)
     expect((await zk.getData(path)).data).toBeNull()
@@ -142,7 +144,7 @@ export function clientSuite(kind: Kind): void {
     expect(await zk.multi([])).toEqual({ results: [] })
   })
 
-  it('reads several things of one state', async () => {
+  it('reads several znodes from one consistent state', async () => {
     const path = await fresh()
     const reads = (['getData', 'getChildren'] as const).map((op) => ({ op, path }))
     const { results } = await zk.multiRead([...reads, { op: 'getData', path: '/none' }])
@@ -183,7 +185,7 @@ export function clientSuite(kind: Kind): void {
     )
   })
 
-  it('removed watches hear so', async () => {
+  it('a removed watch reports its removal', async () => {
     const path = await fresh()
     const { watch } = await zk.getData(path, { watch: true })
     const loop = await zk.addWatch(path, { mode: 'PERSISTENT' })
@@ -208,7 +210,7 @@ export function clientSuite(kind: Kind): void {
     expect(utf8((await stranger.getData(path)).data)).toBe('hello')
   })
 
-  it('requirement 2: requests on a connection that breaks are told whether they may have been applied', async () => {
+  it('requirement 2: after a connection loss, errors say if a write may have applied', async () => {
     const path = await fresh()
     const client = open({ timeout: 10_000 })
     await client.connected()
@@ -238,7 +240,7 @@ export function clientSuite(kind: Kind): void {
     expect(created).toMatch(/\/_c_mark-s-\d{10}$/)
   })
 
-  it('requirement 5: a signal takes back what was not sent, and only the answer of what was', async () => {
+  it('requirement 5: aborting drops an unsent request, but only the reply of a sent one', async () => {
     const path = await fresh()
     const client = open()
     const unsent = client.create(`${path}/unsent`, { signal: AbortSignal.abort() })
@@ -252,7 +254,7 @@ export function clientSuite(kind: Kind): void {
     expect((await client.getChildren(path)).children).toEqual(['sent'])
   })
 
-  it('requirement 5: a request has a time limit, if it is given one; the session goes on', async () => {
+  it('requirement 5: a request can time out without ending the session', async () => {
     const path = await fresh()
     const client = open({ timeout: 10_000 })
     const { sessionId } = await client.connected()
@@ -262,13 +264,13 @@ export function clientSuite(kind: Kind): void {
         client.setData(path, 'late', { signal: AbortSignal.timeout(100) }),
       ).rejects.toMatchObject({ name: 'TimeoutError' })
     } finally {
-      ensemble.server(1).goOn()
+      ensemble.server(1).resume()
     }
     expect(utf8((await client.getData(path)).data)).toBe('late')
     expect(client.state()).toMatchObject({ session: 'CONNECTED', sessionId })
   })
 
-  it('whoever watches hears last that the client is closed', async () => {
+  it('the last event of every watch is that the client is closed', async () => {
     const path = await fresh()
     const client = open()
     const { watch } = await client.getData(path, { watch: true })
@@ -304,7 +306,7 @@ export function clientSuite(kind: Kind): void {
     expect((await client.getEphemerals()).ephemerals).toHaveLength(1)
   })
 
-  it('requirement 8: an ephemeral tells its session, and its czxid grows from owner to owner', async () => {
+  it('requirement 8: an ephemeral names its session, and each owner has a higher czxid', async () => {
     const path = await fresh()
     const owner = open()
     const first = await owner.create(`${path}/leader`, { mode: 'EPHEMERAL' })
@@ -315,7 +317,7 @@ export function clientSuite(kind: Kind): void {
     expect(second.stat.czxid).toBeGreaterThan(first.stat.czxid)
   })
 
-  it('requirement 10: the end of its scope closes a client, and its story is on a diagnostics channel', async () => {
+  it('requirement 10: a client closes with its scope, and logs to a diagnostics channel', async () => {
     const path = await fresh()
     const story: string[] = []
     const listen = (message: unknown) => story.push((message as { name: string }).name)
@@ -331,7 +333,7 @@ export function clientSuite(kind: Kind): void {
     )
   })
 
-  it('requirement 11: a listener that never comes back holds up nobody', async () => {
+  it('requirement 11: a listener that never returns blocks nothing else', async () => {
     const path = await fresh()
     const loop = await zk.addWatch(path)
     const stuck = (async () => {
@@ -345,7 +347,7 @@ export function clientSuite(kind: Kind): void {
     await stuck
   })
 
-  it('a request longer than jute.maxbuffer is refused with a reason, and the connection stays', async () => {
+  it('a request above jute.maxbuffer is refused with a reason, and the connection stays', async () => {
     const path = await fresh()
     const before = zk.state()
     const tooLong = zk.setData(path, new Uint8Array(0xfffff))
@@ -386,7 +388,7 @@ export function clientSuite(kind: Kind): void {
     await expect(client.getData('/')).rejects.toMatchObject({ code: 'AUTHFAILED' })
   })
 
-  it('a chroot is never seen', async () => {
+  it('a chroot never appears in results', async () => {
     const path = await fresh()
     const client = open({ servers: `${ensemble.connectString}${path}` })
     expect((await client.create('/x')).path).toBe('/x')
@@ -414,7 +416,7 @@ export function clientSuite(kind: Kind): void {
     await expect(thief.connected()).rejects.toMatchObject({ code: 'SESSIONEXPIRED' })
   })
 
-  it('answers come in the order of the calls, thousands at once', async () => {
+  it('replies come in the order of the calls, with thousands in flight', async () => {
     const path = await fresh()
     const versions = await Promise.all(
       Array.from({ length: 2000 }, async (_, i) => (await zk.setData(path, `${i}`)).stat.version),
@@ -440,7 +442,7 @@ export function clientSuite(kind: Kind): void {
     },
   )
 
-  it('a read of the children keeps its watch beside a recursive one, whatever else is read at the same time', async () => {
+  it('a child watch survives next to a recursive watch and concurrent reads', async () => {
     const path = await fresh()
     await zk.addWatch(path)
     const reads = [

@@ -7,13 +7,16 @@ import { Shell } from '../support/shell.ts'
 import { greeted } from '../support/zk-cli.ts'
 
 /**
- * ZooKeeper's own clients in a scripted session through every server of an ensemble. What the user sees is recorded from Java
- * 3.8.0 in `transcripts/`; a server of ours must show the same, line by line. Only what no two runs share is masked: zxids,
- * session ids, times.
+ * Runs a scripted session with each of ZooKeeper's own clients, through every server of an
+ * ensemble. The output must match the transcripts of Java 3.8.0 in `transcripts/`, except for
+ * zxids, session ids and times.
  */
 type Session = (address: string, path: string) => Promise<string>
 
-/** A line for the shell, and the watch event that it has to cause, if any. `@` is the session's own part of the tree. */
+/**
+ * A line for the shell, and the watch event that it has to cause, if any. `@` is the session's own
+ * part of the tree.
+ */
 type Step = string | { readonly line: string; readonly event: string }
 
 const zkCliSteps: readonly Step[] = [
@@ -59,14 +62,15 @@ async function zkCliSession(address: string, path: string): Promise<string> {
       shell.say(line.replaceAll('@', path))
       shell.say(`get /end-${i}`)
       let output = await shell.heard(new RegExp(`Node does not exist: /end-${i}\n`))
-      // The event is printed by a thread of its own, line by line: before the answer, after it, or around it.
+      // Another thread prints the event, so its lines may come before, after or around the
+      // response.
       if (event && !output.includes('WatchedEvent'))
         output += await shell.heard(/WatchedEvent .*\n/)
       const events = [...output.matchAll(/WatchedEvent .*\n/g)].join('')
       transcript += `> ${line}\n${output.replace(/^(WATCHER::|WatchedEvent .*|Node does not exist: \/end.*|)\n/gm, '')}${events}`
     }
     shell.say('quit')
-    // The last event is printed by a thread of its own, which the end of the program may cut short.
+    // The thread that prints the last event may be cut short when the program exits.
     await shell.end()
     return transcript
   }
@@ -127,7 +131,7 @@ async function cliMtSession(address: string, path: string): Promise<string> {
   )
 }
 
-/** Java lists children in the order of its hash table, which nobody may rely on. */
+/** Java lists children in hash table order, which is not guaranteed. */
 function childrenSorted(output: string): string {
   return output.replace(
     /(?<=rc = 0\n)(\t[^\t= ]+\n)+/g,
@@ -139,7 +143,7 @@ function childrenSorted(output: string): string {
   )
 }
 
-/** Hides what no two runs share. */
+/** Masks what differs between any two runs. */
 function masked(path: string, transcript: string): string {
   return transcript
     .replaceAll(path, '@')
@@ -162,7 +166,7 @@ describeWith(
       ['cli_mt', cliMtSession],
       ['kazoo', async (address, path) => kazooSession(address, path)],
     ]
-    // Java first: it says what is right.
+    // Java first, because it is the reference.
     const kinds: readonly Kind[] = ['java', 'ours']
     const ensembles = new Map<Kind, Ensemble>()
 

@@ -18,7 +18,7 @@ describeWith([java, 'the package python3-kazoo'], 'clients keep working while se
       const killed = monotonic()
       await leader.kill()
       times.push((await load.acknowledgedAfter(killed)) - killed)
-      await load.tell(`fire ${k}`, new RegExp(`^(fired|SILENT watch) ${k}\n`, 'm'))
+      await load.command(`fire ${k}`, new RegExp(`^(fired|SILENT watch) ${k}\n`, 'm'))
       leader.start()
       await ensemble.serving()
     }
@@ -26,7 +26,8 @@ describeWith([java, 'the package python3-kazoo'], 'clients keep working while se
     const sorted = times.toSorted((a, b) => a - b)
     const seconds = times.map((time) => time.toFixed(2)).join(' ')
     console.log(
-      `${kind}: service back after ${seconds} s; median ${median(sorted).toFixed(2)} s, longest ${sorted.at(-1)?.toFixed(2)} s; ${load.reads} reads`,
+      `${kind}: service back after ${seconds} s; median ${median(sorted).toFixed(2)} s, ` +
+        `longest ${sorted.at(-1)?.toFixed(2)} s; ${load.reads} reads`,
     )
     expect(load.complaints).toEqual([])
     expect(answers).toEqual(

@@ -1,6 +1,7 @@
 /**
- * Four-letter words and the AdminServer's commands: the same lines from ours as from ZooKeeper 3.8.0, alone, as leader and as
- * follower, after the same few operations. Numbers, dates, addresses and folders are taken out first.
+ * After the same operations, our four-letter words and AdminServer commands print the same lines as
+ * ZooKeeper 3.8.0: standalone, as leader and as follower. Numbers, dates, addresses and folders are
+ * masked.
  */
 import http from 'node:http'
 import { expect, it } from 'vitest'
@@ -12,16 +13,20 @@ import { Ensemble, freePorts, type Kind, type Server, until } from '../support/s
 const WORDS =
   'ruok isro gtmk conf srvr stat cons dump envi wchs wchc wchp hash mntr dirs crst srst'.split(' ')
 const COMMANDS = (
-  'configuration connections connection_stat_reset dirs dump environment get_trace_mask hash initial_configuration is_read_only ' +
-  'last_snapshot leader monitor observer_connection_stat_reset observers ruok server_stats stats stat_reset system_properties ' +
-  'set_trace_mask set_trace_mask?traceMask=306 set_trace_mask?traceMask=x voting_view watches watches_by_path watch_summary zabstate ' +
-  'conf config cons crst env envi gtmk icfg isro lsnp lead mntr orst obsr srvr stat srst sysp stmk wchc wchp wchs bogus'
+  'configuration connections connection_stat_reset dirs dump environment get_trace_mask hash ' +
+  'initial_configuration is_read_only ' +
+  'last_snapshot leader monitor observer_connection_stat_reset observers ruok server_stats ' +
+  'stats stat_reset system_properties ' +
+  'set_trace_mask set_trace_mask?traceMask=306 set_trace_mask?traceMask=x voting_view ' +
+  'watches watches_by_path watch_summary zabstate ' +
+  'conf config cons crst env envi gtmk icfg isro lsnp lead mntr orst obsr srvr stat srst ' +
+  'sysp stmk wchc wchp wchs bogus'
 ).split(' ')
 
-/** What each server says, by its role: word or command to answer. */
+/** The response to each word or command, by the server's role. */
 type Answers = ReadonlyMap<string, ReadonlyMap<string, string>>
 
-/** Starts servers of one kind, does the same with each, and asks all there is to ask. */
+/** Starts servers of one kind, runs the same operations on each, and collects all responses. */
 async function answersOf(kind: Kind, size: number): Promise<Answers> {
   const adminPorts = await freePorts(size)
   const kinds = Array.from({ length: size }, () => kind)
@@ -78,7 +83,7 @@ function get(port: number, path: string): Promise<string> {
   })
 }
 
-/** Takes out what two servers, or two moments, never have in common. */
+/** Masks what differs between any two servers or runs. */
 function normalise(name: string, answer: string): string {
   const text = answer
     .replaceAll(/\/tmp\/[^\s"\\]*/g, '<folder>')
@@ -87,7 +92,7 @@ function normalise(name: string, answer: string): string {
     .replaceAll(/0x[0-9a-f]+/g, '0x#')
     .replaceAll(/-?\d+(\.\d+)?/g, '#')
     .replaceAll(/"zxid" : "[0-9a-f#]+"/g, '"zxid" : "#"')
-    // A client that is idle for long pings.
+    // A client that has been idle for long sends pings.
     .replaceAll(/"last_operation" : "\w+"/g, '"last_operation" : "#"')
   if (name === 'dump' || name === '/commands/dump') return withoutBuckets(text)
   if (
@@ -98,7 +103,7 @@ function normalise(name: string, answer: string): string {
     /wch[cp]$/.test(name)
   )
     return sorted(text)
-  // Each server knows its own clients' address only, and which one leads is chance.
+  // Each server knows only its own client address, and the leader differs from run to run.
   if (name.endsWith('voting_view'))
     return text.replaceAll(/"client_address" : "[^"]*"/g, '"client_address" : "#"')
   // Java's order of the fields of `server_stats` and of addresses differs from run to run.
@@ -109,7 +114,7 @@ function normalise(name: string, answer: string): string {
   return text
 }
 
-/** Java keeps empty buckets, and where the silent fall depends on the moment. */
+/** Java keeps empty buckets, and the bucket of an idle session depends on the time. */
 function withoutBuckets(text: string): string {
   return text
     .replaceAll(/^# expire at <date>:\n/gm, '')
@@ -124,7 +129,7 @@ function sorted(text: string): string {
     .join('\n')
 }
 
-/** Lists of keys, of which ours has a part: what a JVM alone has, is not here. */
+/** Lists of keys of which we have a subset, because some keys exist only on a JVM. */
 const PARTIAL = [
   'mntr',
   'envi',
@@ -182,7 +187,7 @@ describeWith([java, jetty], 'four-letter words and AdminServer beside Java', () 
     }
   })
 
-  it('stmk waits for nothing and takes a mask that comes with it', async () => {
+  it('stmk takes a mask that is sent with it, and does not wait for one', async () => {
     await using ensemble = await Ensemble.start(['ours'])
     const server = ensemble.server(1)
     expect(await server.fourLetterWord('stmk\0\0\0\0\0\0\0\x07')).toBe('7')
@@ -191,7 +196,10 @@ describeWith([java, jetty], 'four-letter words and AdminServer beside Java', () 
   })
 })
 
-/** Metrics of queues between Java's threads, and of what this server does not have: see docs/differences.md. */
+/**
+ * Metrics of queues between Java's threads, and of what this server does not have: see
+ * docs/differences.md.
+ */
 const ABSENT = new RegExp(
   `^zk_((avg|min|max|cnt|sum|p50|p95|p99|p999)_)?(${[
     'outstanding_changes_(queued|removed)',

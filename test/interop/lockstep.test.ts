@@ -1,9 +1,11 @@
 /**
- * Ours and Java's 3.8.0 in lock step: random sessions of raw requests go to both, step by step, and everything that their clients
- * see has to be the same: replies, error codes, Stat fields, events and their order, closed connections. What is meant to differ
- * (docs/differences.md) and what damages 3.8.0 is not sent. A difference is shrunk and printed as a transcript.
+ * Sends the same random raw requests to our server and to Java 3.8.0, step by step. The clients
+ * must see the same replies, error codes, Stats, events and closed connections. Requests with
+ * intended differences (docs/differences.md), and those that damage 3.8.0, are not sent. A
+ * difference is shrunk and printed as a transcript.
  *
- * `ZK_LOCKSTEP_OPERATIONS` says how many operations to send in all, `ZK_LOCKSTEP_SEED` where to begin.
+ * `ZK_LOCKSTEP_OPERATIONS` says how many operations to send in all, `ZK_LOCKSTEP_SEED` where to
+ * begin.
  */
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { describeWith } from '../support/describe-with.ts'
@@ -18,7 +20,7 @@ const seed = Number(process.env['ZK_LOCKSTEP_SEED'] ?? 1)
 
 /** The password is `test`. */
 const superDigest = 'super:D/InIHSb7yEEbrWz8b9l71RjZJU='
-/** Nodes must not be swept while one side is looked at and the other is not yet. */
+/** Znodes must not be reaped between looking at one side and looking at the other. */
 const noSweeping = { 'znode.container.checkIntervalMs': '86400000' }
 
 const shares: readonly {

@@ -1,6 +1,7 @@
 /**
- * What 5,000 idle sessions and 100,000 watches cost a server in memory, beside Java on the same work. The sessions are raw
- * connections, and each watches 20 nodes of its own which do not exist, so that nothing is shared.
+ * What 5,000 idle sessions and 100,000 watches cost a server in memory, beside Java on the same
+ * work. The sessions are raw connections, and each watches 20 nodes of its own which do not exist,
+ * so that nothing is shared.
  */
 import { afterAll, expect, it } from 'vitest'
 import { encode } from '../../src/jute/index.ts'
@@ -13,7 +14,7 @@ import { Connection } from './lockstep/connection.ts'
 
 const sessions = 5000
 const watchesEach = 20
-/** What ours may hold in all, in MiB. */
+/** The memory limit for our server, in MiB. */
 const limit = 280
 
 const hello = frame(
@@ -27,7 +28,7 @@ const hello = frame(
   }),
 )
 
-/** Answers of so many frames each, or an error. */
+/** Waits for this many frames of replies, or an error. */
 async function answered(connections: readonly Connection[], count: number): Promise<void> {
   for (const connection of connections) {
     if (!(await connection.until((frames) => frames.length >= count)))
@@ -76,17 +77,18 @@ describeWith([java], `${sessions} idle sessions and ${sessions * watchesEach} wa
   const lines: string[] = []
   afterAll(() => console.log(lines.join('\n')))
 
-  const told = (
+  const format = (
     kind: Kind,
     [alone, withSessions, withWatches]: readonly [number, number, number],
   ) =>
-    `${kind}: ${Math.round(alone)} MiB alone, ${Math.round(withSessions)} with the sessions, ${Math.round(withWatches)} with the watches too`
+    `${kind}: ${Math.round(alone)} MiB alone, ${Math.round(withSessions)} with the sessions, ` +
+    `${Math.round(withWatches)} with the watches too`
 
   it(`take less than ${limit} MiB`, async () => {
     const theirs = await measure('java')
-    lines.push(told('java', theirs))
+    lines.push(format('java', theirs))
     const ours = await measure('ours')
-    lines.push(told('ours', ours))
+    lines.push(format('ours', ours))
     expect(ours[2]).toBeLessThan(limit)
   })
 })

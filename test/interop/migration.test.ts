@@ -5,8 +5,8 @@ import { java } from '../support/oracle.ts'
 import { Ensemble, type Kind } from '../support/servers.ts'
 
 /**
- * The way out, and the way back: an ensemble that serves becomes one of the other kind, one server after the other, on its own folders.
- * The chapter on operations has the commands.
+ * Migrates a serving ensemble to the other kind of server and back, one server at a time, on the
+ * same folders. The chapter on operations has the commands.
  */
 describeWith(
   [java, 'the package python3-kazoo'],
@@ -24,7 +24,7 @@ describeWith(
           server.start(next)
           await ensemble.serving()
         }
-        await load.tell(`fire ${next}`, new RegExp(`^(fired|SILENT watch) ${next}\n`, 'm'))
+        await load.command(`fire ${next}`, new RegExp(`^(fired|SILENT watch) ${next}\n`, 'm'))
       }
       const answers = await load.verify()
       expect(load.complaints).toEqual([])

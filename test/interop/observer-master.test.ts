@@ -1,4 +1,4 @@
-/** A Java observer that is told to join by way of a follower, which is one of ours. */
+/** A Java observer that is configured to join through one of our followers. */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import { createClient } from '../../src/index.ts'
@@ -7,7 +7,7 @@ import { java } from '../support/oracle.ts'
 import { Ensemble, freePorts, until } from '../support/servers.ts'
 
 describeWith([java], 'observerMasterPort', () => {
-  it('brings an observer to the leader', async () => {
+  it('relays between an observer and the leader', async () => {
     const [observerMasterPort = 0] = await freePorts(1)
     await using ensemble = await Ensemble.prepare(['ours', 'ours', 'java'], {
       extra: { observerMasterPort },

@@ -22,7 +22,8 @@ describeWith(
       const file = join(folder, 'jaas.conf')
       writeFileSync(
         file,
-        `QuorumServer { ${MODULE} user_zk="s e c r e t"; };\nQuorumLearner { ${MODULE} username="zk" password="s e c r e t"; };\n`,
+        `QuorumServer { ${MODULE} user_zk="s e c r e t"; ` +
+          `};\nQuorumLearner { ${MODULE} username="zk" password="s e c r e t"; };\n`,
       )
       const required = ['enableSasl', 'learnerRequireSasl', 'serverRequireSasl'].map((name) => [
         `quorum.auth.${name}`,
@@ -45,7 +46,7 @@ describeWith(
           await using zk = createClient({ servers: one.address })
           await zk.create(`/${round}-by-${one.sid}`)
         }
-        // Of the two others the larger one takes over.
+        // Of the other two, the one with the higher id takes over.
         await leader.kill()
         await ensemble.serving()
         leader.start()
@@ -81,7 +82,8 @@ describeWith(
       }
     })
 
-    // A larger server calls a smaller one back. Java's voters do not log in when they call an observer, so that there server 1 could not join.
+    // The server with the higher id connects back. Java's voters do not log in when they connect to
+    // an observer, so a Java server 1 could not join as one.
     it.each<[string, number, readonly Kind[]]>([
       ['of Java joins servers of both kinds', 3, ['ours', 'java', 'java']],
       ['of ours joins servers of both kinds', 3, ['ours', 'java', 'ours']],

@@ -1,4 +1,7 @@
-/** The recipes on real servers: the same programs on Apache ZooKeeper and on ours, with a session for each participant. */
+/**
+ * The recipes on real servers: the same programs on Apache ZooKeeper and on ours, with a session
+ * for each participant.
+ */
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import { OTHERS } from '../../chapters/09-recipes/others.ts'
 import { createClient, retryOnConnectionLoss, type ZooKeeper } from '../../src/index.ts'
@@ -8,7 +11,7 @@ import { describeWith } from '../support/describe-with.ts'
 import { java } from '../support/oracle.ts'
 import { Ensemble, type Kind, until } from '../support/servers.ts'
 
-/** What comes of the little jobs of chapter 09; the demo says the same of the simulated servers. */
+/** The expected results of chapter 09's small jobs, which its demo gets from simulated servers. */
 const ANSWERS: Record<string, RegExp> = {
   'read-write lock': /^two reads, unlock, one write$/,
   semaphore: /^the third waits, then gets one$/,
@@ -57,7 +60,7 @@ function recipesOn(kind: Kind): void {
     expect(await run(participant())).toMatch(ANSWERS[name] as RegExp)
   })
 
-  it('lock: in the order of the line, with growing tokens, also past one whose session ends', async () => {
+  it('lock: granted in order with growing tokens, also past a waiter whose session ends', async () => {
     const turns: { name: string; token: bigint }[] = []
     const first = await new Lock(participant(), '/lock').acquire()
     const print = async (name: string, zk: ZooKeeper) => {
@@ -83,7 +86,7 @@ function recipesOn(kind: Kind): void {
     expect(tokens.every((token, i) => i === 0 || token > (tokens[i - 1] as bigint))).toBe(true)
   })
 
-  it('leader election: everybody sees who leads, and the next one leads when its session ends', async () => {
+  it('leader election: all see the leader, and the next takes over when its session ends', async () => {
     const [ada, ben] = [participant(), participant()]
     const leading = await new Election(ada, '/lead').lead({ data: 'ada' })
     const next = new Election(ben, '/lead').lead({ data: 'ben' })
@@ -97,7 +100,7 @@ function recipesOn(kind: Kind): void {
     ).toBe('ben')
   })
 
-  it('queue: four take forty items, each once, also those of one that closes before it is done', async () => {
+  it('queue: four workers take forty items once each, even if one closes early', async () => {
     const store = new Queue(participant(), '/queue')
     const items = Array.from({ length: 40 }, (_, i) => `seat ${i}`)
     for (const item of items) await store.put(item)
@@ -119,7 +122,7 @@ function recipesOn(kind: Kind): void {
     expect([...done].sort((a, b) => items.indexOf(a) - items.indexOf(b))).toEqual(items)
   })
 
-  it('double barrier: nobody begins before all are there, nobody is gone before all are done', async () => {
+  it('double barrier: none enters before all have come, none leaves before all are done', async () => {
     const names = ['ada', 'ben', 'cleo']
     const log: string[] = []
     await Promise.all(

@@ -1,6 +1,6 @@
 /**
- * The same path means the same lock: kazoo and Curator take turns with ours. `ZK_ROUNDS=1000` takes as many turns as the README says.
- * Whoever is inside has a node that says so: of two who are there at the same time, the later one sees the other.
+ * Our recipes exclude kazoo's and Curator's at the same path. `ZK_ROUNDS` sets the number of turns.
+ * Each holder creates a marker znode, so of two simultaneous holders the later one sees the other.
  */
 import { execFile, execFileSync } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
@@ -25,7 +25,7 @@ import { root } from '../support/source.ts'
 const rounds = Number(process.env['ZK_ROUNDS'] ?? 60)
 const run = promisify(execFile)
 
-/** How ours takes its turns of each kind; a turn says as what it is inside. */
+/** How our side takes a turn, for each kind of recipe. */
 const turns: Record<
   string,
   (zk: ZooKeeper, path: string, i: number) => Promise<readonly [Lease, string]>
@@ -39,7 +39,7 @@ const turns: Record<
   election: async (zk, path) => [await new Election(zk, path).lead({ data: 'ours' }), 'leader'],
 }
 
-/** Takes turns with another library, until that one is done. Returns whom anybody has met, and how many turns were ours. */
+/** Takes turns with another library until it is done. Returns the overlaps, and our turns. */
 async function takeTurns(
   kind: string,
   path: string,
@@ -99,7 +99,7 @@ describeWith(['the package python3-kazoo', pip], 'kazoo and ours at the same pat
     expect(ours).toBeGreaterThanOrEqual(rounds)
   })
 
-  // A reader of Debian's 2.8 waits for writers that came after it, who wait for it: two of kazoo's own are enough to stand still.
+  // In Debian's kazoo 2.8, a reader waits for later writers, which wait for it: a deadlock.
   it('read-write, with the first version in which kazoo can do it', async () => {
     execFileSync(python, [
       '-m',

@@ -1,4 +1,4 @@
-/** SASL by DIGEST-MD5: zkCli.sh logs in at Java's servers and at ours, with the same words on its screen. */
+/** SASL with DIGEST-MD5: zkCli.sh prints the same when it logs in to Java's servers and to ours. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -41,7 +41,7 @@ async function session(
   let transcript = ''
   for (const line of lines) {
     shell.say(line)
-    // An answer of its own that only a shell that is done with the line before can give.
+    // This response can only come after the shell has finished the previous line.
     shell.say('printwatches')
     const answer = await shell.heard(/printwatches is on\n/)
     // Java keeps identities in a hash table.
@@ -91,7 +91,7 @@ describeWith([java, 'the package zookeeper (zkCli.sh)'], 'SASL with ZooKeeper 3.
     return [bob, eve, root, wrong].join('--\n')
   }
 
-  it('zkCli.sh has the same session with a server of ours as with Java: right and wrong passwords, ACLs, super user', async () => {
+  it('zkCli.sh sees the same as with Java: right and wrong passwords, ACLs, super user', async () => {
     expect(await transcripts('ours')).toBe(await transcripts('java'))
   })
 })

@@ -1,12 +1,15 @@
 /**
- * A session of every command of ZooKeeper's shell, good and bad, and what a shell answers. Masked is what no two runs share
- * (zxids, times, the session's path); left out is what differs on purpose, listed in `src/cli/zk.ts`.
+ * A session with every shell command, valid and invalid. Zxids, times and the session's path are
+ * masked. The intended differences, which `docs/command-line.md` lists, are left out.
  */
 import { expect } from 'vitest'
 import { Shell } from '../support/shell.ts'
 import { answered, eventsLast, greeted } from '../support/zk-cli.ts'
 
-/** `@` is the path that a run has to itself. A line that causes a watch event names it, so that the run waits for it. */
+/**
+ * `@` is the path that a run has to itself. A line that causes a watch event names it, so that the
+ * run waits for it.
+ */
 export const lines: readonly (string | readonly [line: string, event: string])[] = [
   'create @ "hello world"',
   'create @',
@@ -191,7 +194,10 @@ export async function transcript(
   return steps
 }
 
-/** Compares two transcripts line by line, so that the summary of a failed run shows the answers that differ. */
+/**
+ * Compares two transcripts line by line, so that the summary of a failed run shows the answers that
+ * differ.
+ */
 export function expectSameAnswers(actual: readonly string[], expected: readonly string[]): void {
   expect(actual).toHaveLength(expected.length)
   for (const [i, step] of actual.entries())
@@ -200,7 +206,7 @@ export function expectSameAnswers(actual: readonly string[], expected: readonly 
       .toBe(expected[i])
 }
 
-/** Where our shell says more than that of 3.8.0, and where that says more of its build than of ZooKeeper. */
+/** Lines that our shell adds to those of 3.8.0, or that only describe a build. */
 function withoutDifferences(text: string): string {
   return text
     .replace(/^org\.apache\.commons\.cli\.\w+: /gm, '')

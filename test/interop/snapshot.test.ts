@@ -1,4 +1,7 @@
-/** A server with an empty disk gets the whole tree from a leader of the other kind, while clients go on changing it. */
+/**
+ * A server with an empty disk gets the whole tree from a leader of the other kind, while clients go
+ * on changing it.
+ */
 import { expect, it } from 'vitest'
 import { fill } from '../../bench/strain/fill.ts'
 import { createClient } from '../../src/index.ts'
@@ -6,7 +9,7 @@ import { describeWith } from '../support/describe-with.ts'
 import { java } from '../support/oracle.ts'
 import { Ensemble, type Kind, type Server, until } from '../support/servers.ts'
 
-/** Znodes in families of a thousand: 30 MB, which take their time. */
+/** Znodes in groups of a thousand: 30 MB, so that the transfer takes a while. */
 const CONTENT = { znodes: 100_000, size: 300, sessions: 0, ephemerals: 0 }
 const FAMILIES = 100
 

@@ -11,7 +11,7 @@ import { until } from '../support/servers.ts'
 import { StartCommand } from '../support/start-command.ts'
 
 describeWith([java], 'npm start with a server in Java', () => {
-  it('pauses, continues, kills and restarts it, and ends it when npm start itself is killed', async () => {
+  it('pauses, continues, kills and restarts it, and ends it when npm start is killed', async () => {
     const data = mkdtempSync(join(tmpdir(), 'zk-start-java-'))
     const run = new StartCommand(['--java', '1', '--data', data, '--port', '24650'])
     try {

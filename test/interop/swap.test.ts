@@ -22,9 +22,9 @@ import { kazooSession } from '../support/kazoo.ts'
 import { until } from '../support/servers.ts'
 
 /**
- * The solutions of the exercises in the servers of a live ensemble, as `npm start -- --with` takes them. A real client has a
- * session, the leader is killed, the client has another session with what is left, and one more with the server that comes back. What
- * it sees is what it sees of Java's servers.
+ * Runs solutions of the exercises in a live ensemble, as `npm start -- --with` does. A real client
+ * has one session before the leader is killed, one afterwards, and one with the restarted server.
+ * It must see what it sees with Java's servers.
  */
 const expected = readFileSync(new URL('./transcripts/kazoo.txt', import.meta.url), 'utf8')
 const scratch = new Scratch()
@@ -54,7 +54,7 @@ describeWith(['the package python3-kazoo'], 'a live ensemble made of solutions',
   })
 })
 
-/** A solution as a reader's file. It says when a server loads it. */
+/** Writes a solution as a learner's file that logs when a server loads it. */
 function swapped(entry: Entry, variant: Variant): { readonly file: string; readonly sign: string } {
   const { id, source } = entry
   const sign = `${source} is the reader's`
@@ -130,7 +130,7 @@ function byChapter(all: readonly Entry[]): Entry[][] {
   return Array.from(chapters, (chapter) => all.filter(({ id }) => id.startsWith(chapter)))
 }
 
-/** In as few groups as there can be, none of which takes the place of one file twice. */
+/** Splits the solutions into the fewest groups in which no source file is replaced twice. */
 function apart(all: readonly Entry[]): Entry[][] {
   const groups: Entry[][] = []
   for (const entry of all) {

@@ -15,7 +15,7 @@ let authority: Authority
 let server: string
 let bob: string
 
-/** Creates a node that is its own, tells what identity the ACL has, and reads the node. */
+/** Creates a znode that only this client may use, prints the identity in its ACL, and reads it. */
 const KAZOO = `
 import sys
 from kazoo.client import KazooClient
@@ -101,7 +101,7 @@ describeWith(
           await using zk = createClient({ servers: one.address })
           await zk.create(`/by-${one.sid}`)
         }
-        // Whoever leads goes, comes back and follows.
+        // The leader is killed, restarts, and follows.
         for (let round = 0; round < 2; round++) {
           const leader = await ensemble.leader()
           await leader.kill()

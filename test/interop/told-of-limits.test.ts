@@ -1,4 +1,4 @@
-/** What the course says about the limits of ZooKeeper 3.8.0, asked of its own server and of ours. */
+/** Checks what the course says about ZooKeeper's limits, against 3.8.0 and against our server. */
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect } from 'vitest'
@@ -58,7 +58,8 @@ describeWith([java], 'chapters 05, 06 and 13 are right about', () => {
     await using zk = createClient({ servers: ensemble.connectString })
     await zk.create('/before')
     const { czxid } = (await zk.exists('/before')).stat as Stat
-    // The znode that the first part creates is gone; the one that is left has the same path and the same czxid.
+    // The znode that the first part creates is gone; the one that is left has the same path and the
+    // same czxid.
     await zk.transaction().create('/a').delete('/a').create('/a').create('/b').commit()
     for (const path of ['/a', '/b']) expect((await zk.exists(path)).stat?.czxid).toBe(czxid + 1n)
   })

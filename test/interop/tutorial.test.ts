@@ -8,8 +8,8 @@ import { Ensemble, type Kind, type Server, until } from '../support/servers.ts'
 import { root } from '../support/source.ts'
 
 /**
- * The five servers of the classic tutorial, each from a plain zoo.cfg and a myid file, started and asked by the script of
- * their kind: `zkServer.sh` for Java, `zk-server` for ours.
+ * The five servers of the classic tutorial, each with a plain zoo.cfg and a myid file.
+ * `zkServer.sh` starts and queries the Java servers, and `zk-server` ours.
  */
 const scripts: Record<Kind, readonly string[]> = {
   java: ['/usr/share/zookeeper/bin/zkServer.sh'],
@@ -135,14 +135,15 @@ function children(server: Server): string[] {
 
 function kazoo(connect: string, action: string): string {
   const imports =
-    'from kazoo.client import KazooClient\nfrom kazoo.retry import KazooRetry\nagain = KazooRetry(max_tries=-1, delay=0.05, backoff=1)'
+    'from kazoo.client import KazooClient\nfrom kazoo.retry import KazooRetry\nagain = ' +
+    'KazooRetry(max_tries=-1, delay=0.05, backoff=1)'
   const program = `${imports}\n${connect}\nclient.start(timeout=60)\n${action}\nclient.stop()`
   const { status, stdout, stderr } = spawnSync(python, ['-c', program], { encoding: 'utf8' })
   if (status !== 0) throw new Error(`kazoo: ${stderr}`)
   return stdout.trim()
 }
 
-/** Ends what a script has started, by the process id that it wrote down. */
+/** Stops a server that a script has started, by its pid file. */
 function kill(server: Server): void {
   const pidFile = join(server.dataDir, 'zookeeper_server.pid')
   if (!existsSync(pidFile)) return

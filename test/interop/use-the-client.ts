@@ -1,4 +1,5 @@
-// The README's example of the client, which imports from 'zookeeper-from-scratch' there. The address comes from the command line.
+// The README's example of the client, which imports from 'zookeeper-from-scratch' there. The
+// address comes from the command line.
 import { createClient } from '../../src/index.ts'
 
 await using zk = createClient({ servers: process.argv[2] ?? 'localhost:2181' })

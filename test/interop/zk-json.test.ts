@@ -1,4 +1,4 @@
-/** `zk --json`: one line of JSON for each command on standard output, and nothing else there; binary data both ways. */
+/** `zk --json` prints one line of JSON for each command, and nothing else, on stdout. */
 import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
@@ -63,13 +63,13 @@ describe('zk --json', () => {
     ])
   })
 
-  it('without --json, binary data are read and written as base64 and shown as a hex dump', () => {
+  it('without --json, binary data is read and written as base64, and shown as a hex dump', () => {
     const { stdout } = zk('create /b x\nset -b /b AP8=\nget -b /b\nget -x /b\nset -b /b =\n')
     expect(stdout).toMatch(/^AP8=$/m)
     expect(stdout).toMatch(/^\|00000000\| 00 ff {43}\|\.\. {14}\|$/m)
   })
 
-  it('-waitforconnection ends with 1 when there is no server', () => {
+  it('-waitforconnection exits with 1 if there is no server', () => {
     const { status, stderr } = spawnSync(
       process.execPath,
       [

@@ -1,4 +1,4 @@
-/** Our shell beside zkCli.sh, on one Java server: the same lines, the same text; one command, the same text and the same code. */
+/** Our shell and zkCli.sh must print the same and exit with the same code, on one Java server. */
 import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 import { afterAll, beforeAll, it } from 'vitest'
@@ -82,7 +82,7 @@ const commands = [
   'quit',
 ]
 
-/** Words of the session and of the logging library stand where chance puts them; the list of commands is compared elsewhere. */
+/** Drops session events and log lines, whose position varies, and the list of commands. */
 function masked(text: string): string {
   return withoutEvents(text)
     .replace(/^SLF4J: .*\n/gm, '')

@@ -12,7 +12,9 @@ const ENTER = '\r'
 const UP = '\x1b[A'
 const END_OF_INPUT = '\x04'
 
-/** Runs a program in a pseudo terminal whose other end is this program's standard input and output. */
+/**
+ * Runs a program in a pseudo terminal whose other end is this program's standard input and output.
+ */
 const inTerminal = 'import pty, sys; sys.exit(pty.spawn(sys.argv[1:]) >> 8)'
 const absent = spawnSync(python, ['-c', 'import pty']).status !== 0
 
@@ -41,7 +43,7 @@ describe.skipIf(absent)(`zk in a terminal${absent ? ' (not installed: python3)' 
     return shell
   }
 
-  it('shows the prompt, counts the lines, completes commands and paths, and brings back earlier lines', async () => {
+  it('shows a numbered prompt, completes commands and paths, and recalls earlier lines', async () => {
     await using shell = await start()
     shell.type(`create /apple green${ENTER}`)
     await shell.heard(/Created \/apple\r\n[\s\S]*\(CONNECTED\) 1\] /)
@@ -67,7 +69,7 @@ describe.skipIf(absent)(`zk in a terminal${absent ? ' (not installed: python3)' 
     await shell.end()
   })
 
-  it('the prompt tells that the session is closed, and the end of the input ends the shell', async () => {
+  it('the prompt shows that the session is closed, and end of input ends the shell', async () => {
     await using shell = await start()
     shell.type(`close${ENTER}`)
     await shell.heard(/\(CLOSED\) 1\] /)

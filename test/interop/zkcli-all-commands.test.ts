@@ -1,4 +1,4 @@
-/** zkCli.sh itself, every command of it: against the server of this repository the same text as against Apache ZooKeeper. */
+/** Every command of zkCli.sh prints the same against our server as against Apache ZooKeeper. */
 import { it } from 'vitest'
 import { describeWith } from '../support/describe-with.ts'
 import { java, zkCli } from '../support/oracle.ts'

@@ -20,7 +20,7 @@ export class Running {
     })
   }
 
-  /** Resolves when it has printed this. Rejects when it ends before. */
+  /** Resolves once the program has printed this. Rejects if it exits first. */
   prints(text: string): Promise<void> {
     return new Promise((resolve, reject) => {
       const look = () => {
@@ -28,7 +28,8 @@ export class Running {
         else if (this.child.exitCode !== null)
           reject(
             new Error(
-              `it has ended with ${this.child.exitCode} without printing ‘${text}’:\n${this.printed}`,
+              `it has ended with ${this.child.exitCode} without printing ` +
+                `‘${text}’:\n${this.printed}`,
             ),
           )
       }

@@ -1,6 +1,6 @@
 /**
- * The package as other projects get it: built in a fresh clone, installed into empty folders outside of it in three ways, and used by
- * the tools that a Node project has. All lies below a path with a space.
+ * Tests the package as other projects get it: built in a fresh clone, installed in three ways, and
+ * used by the usual tools. All paths contain a space.
  */
 import { type ExecFileOptions, execFile } from 'node:child_process'
 import fs from 'node:fs'
@@ -15,7 +15,7 @@ import { Running } from './examples.ts'
 
 const ROOT = path.resolve(import.meta.dirname, '../..')
 const CONSUMER = path.join(import.meta.dirname, 'consumer')
-/** What a project may have besides; the versions are those that this was tried with. */
+/** The tools that a project may have, in the versions that were tried. */
 const TOOLS = [
   'typescript@6.0.3',
   'vitest@4.1.12',
@@ -32,14 +32,17 @@ let packed = ''
 let fromGit = ''
 let tarball = ''
 
-/** The environment without what `npm run` adds for its own scripts: other projects are installed here. */
+/**
+ * The environment without what `npm run` adds for its own scripts: other projects are installed
+ * here.
+ */
 const env = Object.fromEntries(
   Object.entries(process.env).filter(
     ([name]) => !/^(npm_(?!config_(registry|cache))|INIT_CWD|NODE_OPTIONS|VITEST)/i.test(name),
   ),
 )
 
-/** What a program prints on both streams. A failure is thrown with all of it. */
+/** Runs a program and returns its stdout and stderr. Throws them if it fails. */
 async function run(
   cwd: string,
   program: string,
@@ -58,7 +61,8 @@ async function run(
   } catch (error) {
     const { stdout = '', stderr = '' } = error as { stdout?: string; stderr?: string }
     throw new Error(
-      `${program} ${args.join(' ')} in ${cwd} failed:\n${stdout}${stderr}${stdout || stderr ? '' : error}`,
+      `${program} ${args.join(' ')} in ${cwd} ` +
+        `failed:\n${stdout}${stderr}${stdout || stderr ? '' : error}`,
     )
   }
 }
@@ -74,7 +78,7 @@ async function project(name: string, ...packages: readonly string[]): Promise<st
   return folder
 }
 
-/** A Node of this major version; the npm package `node` brings those that do not run already. */
+/** A Node of this major version, from the npm package `node` unless it is the running one. */
 async function nodeOf(major: number): Promise<string> {
   if (process.version.startsWith(`v${major}.`)) return process.execPath
   return (await run(area, 'npx', ['--yes', `node@${major}`, '--print', 'process.execPath'])).trim()
@@ -84,7 +88,7 @@ beforeAll(async () => {
   area = fs.mkdtempSync(path.join(os.tmpdir(), 'zookeeper package '))
   const clone = path.join(area, 'zookeeper-from-scratch')
   await run(area, 'git', ['clone', '--quiet', ROOT, clone])
-  // Nothing is installed in the clone yet: npm has it built when it is asked for.
+  // Nothing is installed in the clone yet: npm builds it on demand.
   linked = await project('linked', '../zookeeper-from-scratch', 'tsx')
   const [{ filename }] = JSON.parse(
     (await run(clone, 'npm', ['pack', '--json', '--silent', '--pack-destination', area])).replace(
@@ -111,12 +115,12 @@ describe('the package', () => {
     expect(await run(packed, node, ['--no-warnings', 'program.cjs'])).toBe('2n\n')
   })
 
-  it('runs what was written for its first release, with tsx as the README said then', async () => {
+  it('runs a program for its first release, with tsx as the README said then', async () => {
     expect(await run(linked, 'npx', ['tsx', 'released-example.mts'])).toBe('world 0\n')
     expect(await run(linked, 'npx', ['tsx', 'released-names.mts'])).toBe('')
   })
 
-  it('is installed from a folder, and used from one, in which nothing may be written', async () => {
+  it('can be installed from, and used in, a read-only folder', async () => {
     const clone = path.join(area, 'zookeeper-from-scratch')
     const [folder, home] = ['of a stranger', 'home of a stranger'].map((name) =>
       path.join(area, name),
@@ -124,7 +128,7 @@ describe('the package', () => {
     for (const each of [folder, home]) fs.mkdirSync(each)
     fs.writeFileSync(path.join(folder, 'package.json'), '{ "private": true }')
     fs.copyFileSync(path.join(CONSUMER, 'program.mjs'), path.join(folder, 'program.mjs'))
-    // Root may write everywhere, and is somebody else for a moment.
+    // Root can write anywhere, so switch to another user.
     const stranger = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : {}
     for (const each of [folder, home, path.join(folder, 'package.json')])
       if (stranger.uid !== undefined) fs.chownSync(each, stranger.uid, stranger.gid)
@@ -132,7 +136,8 @@ describe('the package', () => {
     const as = { ...stranger, env: { HOME: home, npm_config_cache: path.join(home, 'cache') } }
     await run(area, 'chmod', ['-R', 'a-w', clone, packed])
     try {
-      // Without this switch npm links to the folder and makes its programs executable, which only their owner may.
+      // Without this switch npm links to the folder and makes its programs executable, which only
+      // their owner may.
       await run(
         folder,
         'npm',
@@ -147,12 +152,12 @@ describe('the package', () => {
     }
   })
 
-  it('is its build, its examples and its papers, and brings no other package', () => {
+  it('contains only its build, examples and documents, and has no dependencies', () => {
     const folder = path.join(packed, 'node_modules/zookeeper-from-scratch')
     expect(new Set(fs.readdirSync(folder))).toEqual(
       new Set(['LICENSE', 'NOTICE', 'README.md', 'dist', 'examples', 'package.json']),
     )
-    // Who has only the package finds the table of recipes in its declarations.
+    // A user of the package alone finds the table of recipes in its declarations.
     expect(fs.readFileSync(path.join(folder, 'dist/recipes.d.ts'), 'utf8')).toContain(
       '| You want | Use |',
     )
@@ -161,7 +166,7 @@ describe('the package', () => {
     ).toEqual(['zookeeper-from-scratch'])
   })
 
-  it.each(['vitest', 'jest'])('is tested with by %s', async (runner) => {
+  it.each(['vitest', 'jest'])('works in tests run by %s', async (runner) => {
     const program = fs.readFileSync(path.join(packed, 'program.mjs'), 'utf8')
     const [imports, body] = program.split('\n\n')
     const from = runner === 'jest' ? '@jest/globals' : runner
@@ -182,7 +187,8 @@ describe('the package', () => {
     'passes a strict compiler that reads all declarations, with module resolution %s',
     async (resolution) => {
       const flags =
-        '--strict --exactOptionalPropertyTypes --noUncheckedIndexedAccess --declaration --target es2022 --skipLibCheck false'
+        '--strict --exactOptionalPropertyTypes --noUncheckedIndexedAccess --declaration ' +
+        '--target es2022 --skipLibCheck false'
       const module = resolution === 'bundler' ? 'preserve' : resolution
       const words = `${flags} --module ${module} --moduleResolution ${resolution} --outDir out-${resolution} strict.mts released-names.mts`
       expect(
@@ -194,7 +200,7 @@ describe('the package', () => {
     },
   )
 
-  it('leaves publint and attw nothing to say', async () => {
+  it('passes publint and attw', async () => {
     expect(await run(packed, 'npx', ['publint', '--strict', tarball])).toContain('All good!')
     // It ends with 1 when it has found a problem.
     expect(await run(packed, 'npx', ['attw', '--profile', 'esm-only', tarball])).toContain(
@@ -223,7 +229,7 @@ describe('the package', () => {
   })
 })
 
-/** The program in the README, or that with which the API reference tells of an entry of the package. */
+/** Extracts the program from the README, or from the API reference of an entry point. */
 function firstProgramIn(file: string): string {
   const text = fs.readFileSync(path.join(ROOT, file), 'utf8')
   if (file.endsWith('.md')) return /```js\n([\s\S]*?)```/.exec(text)?.[1] ?? ''
@@ -271,7 +277,8 @@ describe('the examples', () => {
     await example.prints('version 0: {"requests":5}\n')
     await zk.setData('/limits', '{"requests":10}')
     await example.prints('version 1: {"requests":10}\n')
-    // Another ensemble at the same address does not know the session, so it is over. A client stays away from servers with fewer writes than it has seen.
+    // Another ensemble at the same address does not know the session, so the session expires. A
+    // client avoids servers that have fewer writes than it has seen.
     await ensemble.close()
     await using next = await startEnsemble({
       servers: 1,

@@ -49,7 +49,8 @@ test('an unknown command ends with 127', () => {
 test('lines are read to the end of the input; the exit code is that of the last command', () => {
   const { status, out, err } = zk(NOWHERE, 'printwatches\n\nls a\nget\nhistory\n')
   expect(out).toBe(
-    'Connecting to 127.0.0.1:1\nWelcome to ZooKeeper!\nprintwatches is on\n0 - printwatches\n1 - ls a\n2 - get\n3 - history\n',
+    'Connecting to 127.0.0.1:1\nWelcome to ZooKeeper!\nprintwatches is on\n0 - ' +
+      'printwatches\n1 - ls a\n2 - get\n3 - history\n',
   )
   expect(err).toBe('Path must start with / character\nget [-s] [-w] [-b] [-x] path\n')
   expect(status).toBe(0)

@@ -24,7 +24,7 @@ export class Load implements AsyncDisposable {
   }
 
   /** Sends a command and waits for its response. */
-  async tell(command: string, answer: RegExp): Promise<void> {
+  async command(command: string, answer: RegExp): Promise<void> {
     this.shell.say(command)
     await this.hear(answer)
   }

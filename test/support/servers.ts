@@ -140,7 +140,7 @@ export class Server {
     this.process?.kill('SIGSTOP')
   }
 
-  goOn(): void {
+  resume(): void {
     this.process?.kill('SIGCONT')
   }
 

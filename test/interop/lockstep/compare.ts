@@ -16,11 +16,11 @@ export interface Comparison {
 export interface Outcome {
   /** Requests that were sent to each side. */
   readonly operations: number
-  /** Whether it ended early because 3.8.0 stopped reading from a connection, which it does now and then: what follows would differ. */
+  /** True if the comparison ended early because 3.8.0 stopped reading from a connection. */
   readonly stalled: boolean
-  /** The seed to go on with. */
+  /** The next seed. */
   readonly nextSeed: number
-  /** The shortest session found whose sides differ, as a transcript; null when none was found. */
+  /** The transcript of the shortest session whose sides differ; null if there is none. */
   readonly difference: string | null
 }
 
@@ -59,7 +59,7 @@ export async function compareAtRandom(comparison: Comparison): Promise<Outcome> 
   return { operations, stalled, nextSeed: seed, difference: null }
 }
 
-/** The transcript of a session up to the first step in which the sides differ; null when they do not; `stalled` when Java has. */
+/** The transcript up to the first difference; null if there is none; `stalled` if Java stalls. */
 async function differenceOf(
   { ours, java }: Comparison,
   session: Session,
@@ -91,7 +91,7 @@ async function differenceOf(
     }
     return null
   } finally {
-    // A server that has stalled may not even let go.
+    // A stalled server may not even close its connections.
     await Promise.allSettled([theirs.end(), mine.end()])
   }
 }

@@ -1,11 +1,11 @@
-/** One connection of the lock-step comparison: raw frames, nothing of a client library. */
+/** A connection that sends and receives raw frames, without a client library. */
 import { connect, type Socket } from 'node:net'
 
 /** How long an answer may take, in ms. */
-const patience = 10_000
+const REPLY_TIMEOUT = 10_000
 
 export class Connection {
-  /** Frames that have arrived and are not taken yet, without their lengths. */
+  /** Received frames that have not been consumed, without their length prefixes. */
   readonly frames: Uint8Array[] = []
   closed = false
   readonly #socket: Socket
@@ -27,9 +27,9 @@ export class Connection {
     this.#socket.write(bytes)
   }
 
-  /** Waits until `enough` of the frames have come or the connection has closed; false when neither happens. */
+  /** Waits until there are `enough` frames or the connection closes. Returns false on a timeout. */
   async until(enough: (frames: readonly Uint8Array[]) => boolean): Promise<boolean> {
-    const end = performance.now() + patience
+    const end = performance.now() + REPLY_TIMEOUT
     while (!this.closed && !enough(this.frames)) {
       const left = end - performance.now()
       if (left <= 0) return false

@@ -1,4 +1,4 @@
-/** Requests as bytes, and what comes back as text that two servers share when they answered alike. */
+/** Encodes requests, and formats replies as text that is equal when two servers behave alike. */
 import { type Codec, JuteError, JuteReader, JuteWriter } from '../../../src/jute/index.ts'
 import {
   Create2Response,
@@ -25,7 +25,7 @@ import {
 } from '../../../src/wire/index.ts'
 import type { AclEntry, Operation, SubOperation } from './steps.ts'
 
-/** What differs between two servers that did the same, and is taken out of a comparison. */
+/** What differs between two servers that behave alike, and has to be masked. */
 export interface Normal {
   /** The run's top-level node. */
   readonly root: string
@@ -146,7 +146,10 @@ export function header(xid: number, type: number): Uint8Array {
   return bytes
 }
 
-/** A reply or an event as one line. @param type the opcode of the request that it answers; undefined for an event */
+/**
+ * Formats a reply or an event as one line.
+ * @param type the opcode of the request; undefined for an event
+ */
 export function describeFrame(frame: Uint8Array, type: number | undefined, normal: Normal): string {
   const reader = new JuteReader(frame)
   try {
@@ -156,13 +159,20 @@ export function describeFrame(frame: Uint8Array, type: number | undefined, norma
       const name =
         Object.entries(EventType).find(([, code]) => code === event.type)?.[0] ?? event.type
       // Its zxid is -1 in 3.8.0, that of the write in later releases and here.
-      return `event ${name} ${shortened(event.path, normal)} state ${event.state} err ${err}${rest(reader)}`
+      return (
+        `event ${name} ${shortened(event.path, normal)} state ${event.state} err ` +
+        `${err}${rest(reader)}`
+      )
     }
-    // Whether an empty list follows the refusal of a multiRead depends on where in it the first write stood.
+    // Whether an empty list follows the refusal of a multiRead depends on where in it the first
+    // write stood.
     if (type === OpCode.multiRead && err !== 0)
       return `xid ${xid} zxid ${describeZxid(zxid, normal)} ${keeperErrorName(err) ?? err}`
     const body = reader.remaining > 0 ? ` ${describeBody(reader, type, normal)}` : ''
-    return `xid ${xid} zxid ${describeZxid(zxid, normal)} ${err === 0 ? 'OK' : (keeperErrorName(err) ?? err)}${body}${rest(reader)}`
+    return (
+      `xid ${xid} zxid ${describeZxid(zxid, normal)} ` +
+      `${err === 0 ? 'OK' : (keeperErrorName(err) ?? err)}${body}${rest(reader)}`
+    )
   } catch (error) {
     if (!(error instanceof JuteError)) throw error
     return `no reply to ${type}: ${Buffer.from(frame).toString('hex')}`
@@ -214,7 +224,7 @@ function describeBody(reader: JuteReader, type: number, normal: Normal): string 
   return results.join(' ')
 }
 
-/** The order of children, ephemerals and identities is nobody's promise. */
+/** The order of children, ephemerals and identities is not guaranteed. */
 function describeRecord(record: Record<string, unknown>, normal: Normal): string {
   return Object.entries(record)
     .map(([key, value]) => {
@@ -246,13 +256,13 @@ function describeStat(stat: Stat, normal: Normal): string {
   return `(${[...zxids, ...times, ...numbers].join(' ')} ephemeralOwner ${owner})`
 }
 
-/** Zxids count from the run's begin; what is older is just old. */
+/** Zxids are counted from the start of the run, and all older ones look the same. */
 function describeZxid(zxid: bigint, { base }: Normal): string {
   if (zxid <= 0n) return String(zxid)
   return zxid > base ? `+${zxid - base}` : 'old'
 }
 
-/** Two servers do not act in the same millisecond: that it is about now must do. */
+/** Two servers do not act in the same millisecond, so only check that the time is recent. */
 function describeTime(time: bigint): string {
   if (time === 0n) return '0'
   return Math.abs(Date.now() - Number(time)) < 3_600_000 ? 'recent' : String(time)

@@ -25,10 +25,10 @@ interface Client {
 /** What happened to each client in one step: a line per frame, in order of arrival. */
 export type Observation = readonly (readonly string[])[]
 
-/** A session that was left may not expire on one side while the other is looked at: its end is a transaction. In ms. */
+/** In ms. Long enough that an abandoned session never expires, which would be a transaction. */
 export const SESSION_TIMEOUT = 3_600_000
 
-/** A server has taken a request and says nothing, neither yes nor no. */
+/** A server has received a request and never replies. */
 export class Silence extends Error {}
 
 export class Side {
@@ -55,7 +55,10 @@ export class Side {
     return side
   }
 
-  /** Carries out a step and says what the clients saw; null when a request is not answered. A client without connection gets one first. */
+  /**
+   * Runs a step and returns what the clients saw; null if a request got no reply. A disconnected
+   * client reconnects first.
+   */
   async perform(step: Step): Promise<Observation | null> {
     try {
       const index = step.client % this.#clients.length
@@ -67,7 +70,7 @@ export class Side {
         .map((lines) => ordered(step, lines))
     } catch (error) {
       if (!(error instanceof Silence)) throw error
-      // Whoever is silent now is not asked again.
+      // Do not send more requests to a stalled server.
       for (const { connection } of this.#clients) connection.destroy()
       return null
     }
@@ -85,7 +88,7 @@ export class Side {
         })
       client.connection.destroy()
     }
-    // Sessions without a connection, and nodes that only their makers may touch, go with a super user.
+    // A super user cleans up sessions without a connection, and znodes with restrictive ACLs.
     await this.#newSession(0, 0)
     await this.#request(0, 1, { op: 'auth', scheme: 'digest', text: 'super:test' })
     await this.#deleteAll('/')
@@ -135,7 +138,7 @@ export class Side {
     return this.#send(index, [operation], xid)
   }
 
-  /** Sends operations at once and, behind them, a ping: its answer says that no more is to come. */
+  /** Sends all operations at once, followed by a ping, whose reply marks the end. */
   async #send(index: number, operations: readonly Operation[], xid: number): Promise<string[]> {
     const client = this.#client(index)
     const types = operations.map(opcodeOf)
@@ -174,13 +177,16 @@ export class Side {
     return frames
   }
 
-  /** Waits until every client has been told of what has happened so far. */
+  /** Waits until every client has received all events so far. */
   async #settle(): Promise<string[][]> {
     const reached = latest(this.#clients.map(({ seen }) => seen))
     return Promise.all(this.#clients.map((client) => this.#settleOne(client, reached)))
   }
 
-  /** A leader answers its followers' clients before it has applied a write itself, so one ping may be too early. */
+  /**
+   * A leader answers its followers' clients before it has applied a write itself, so one ping may
+   * be too early.
+   */
   async #settleOne(client: Client, reached: bigint): Promise<string[]> {
     const { connection } = client
     const lines: string[] = []
@@ -220,7 +226,7 @@ export class Side {
     const former = client.connection
     // 3.8.0 disconnects a session's owner for a wrong password, too.
     if (how !== 'again' && how !== 'old') former.destroy()
-    // Another server does not learn of it before the client writes.
+    // Another server does not notice until the client writes.
     const held = !former.closed && client.server === server % this.#ports.length
     const session = client.session
     const wrong = how === 'wrong password'
@@ -268,7 +274,7 @@ export class Side {
       throw new Silence('no answer to a ConnectRequest')
     const [frame] = connection.takeFrames()
     if (frame === undefined) {
-      // A server that is behind the client sends it away, and nobody says how soon it has caught up.
+      // A server that is behind the client refuses it, and may take any time to catch up.
       if (this.#ports.length === 1 || hello.lastZxidSeen > client.seen || attempts === 0)
         return ['closed instead of a session']
       await new Promise((resolve) => setTimeout(resolve, 20))
@@ -280,7 +286,7 @@ export class Side {
     client.session = timeOut > 0 ? sessionId : 0n
     if (timeOut > 0) client.password = passwd ?? new Uint8Array(16)
     if (timeOut <= 0) await connection.until(() => false)
-    // A new session has a zxid that its answer does not tell.
+    // Creating a session uses a zxid that the response does not include.
     await this.#settleOne(client, 0n)
     const name = this.#normal.sessions.get(sessionId) ?? sessionId
     const password =
@@ -288,7 +294,8 @@ export class Side {
         ? 'no password'
         : `${passwd.length} bytes of password${passwd.every((byte) => byte === 0) ? ', all 0' : ''}`
     return [
-      `version ${protocolVersion} timeout ${timeOut} ${name} ${password} readOnly ${readOnly}${connection.closed ? ', closed' : ''}`,
+      `version ${protocolVersion} timeout ${timeOut} ${name} ${password} readOnly ` +
+        `${readOnly}${connection.closed ? ', closed' : ''}`,
     ]
   }
 
@@ -303,7 +310,7 @@ export class Side {
   }
 }
 
-/** A request that changes nothing: its answer tells that everything before it has arrived. */
+/** A request without effect. Its reply proves that everything before it has arrived. */
 const marker = framed(header(XID_PING, OpCode.ping))
 
 function isMarker(frame: Uint8Array): boolean {

@@ -1,4 +1,7 @@
-/** What a session of the lock-step comparison consists of, and how such sessions are drawn at random. */
+/**
+ * What a session of the lock-step comparison consists of, and how such sessions are drawn at
+ * random.
+ */
 import fc from 'fast-check'
 import { OpCode } from '../../../src/wire/index.ts'
 
@@ -31,7 +34,7 @@ export type SubOperation =
 
 type Acl = readonly AclEntry[] | null
 
-/** One request, in symbols: what it needs of the server it goes to (zxids) is filled in when it is sent. */
+/** A symbolic request. Zxids are filled in for each server when it is sent. */
 export type Operation =
   | SubOperation
   | {
@@ -78,13 +81,15 @@ export interface Session {
 
 export interface Profile {
   /**
-   * Whether all nodes stay readable. Only then are exists and watches sent: 3.8.0 answers and tells of nodes that a client may not
-   * read, which later releases mended, and ours with them.
+   * True if all znodes stay readable. Only then are exists and watches sent: 3.8.0 leaks znodes
+   * that a client may not read, and later releases and ours do not.
    */
   readonly readable: boolean
-  /** Through several servers: a malformed write that a 3.8.0 follower forwards is never answered. */
+  /**
+   * Through several servers: a malformed write that a 3.8.0 follower forwards is never answered.
+   */
   readonly ensemble: boolean
-  /** 3.8.0 says yes to checkWatches when anybody watches. */
+  /** 3.8.0 answers checkWatches with yes if any client has the watch. */
   readonly alone: boolean
 }
 
@@ -149,10 +154,10 @@ const badFrame = fc
   )
   .map(hex)
 
-/** Requests that may be sent several at once: answered in order, and ending nothing. */
+/** Requests that can be pipelined: their replies come in order, and they close nothing. */
 function inOrder(profile: Profile): fc.Arbitrary<Operation> {
-  // While a setACL is under way 3.8.0 goes on checking the list before it, and a container that was asked for with the flags of
-  // an ephemeral may have no children.
+  // While a setACL is under way 3.8.0 goes on checking the list before it, and a container that was
+  // asked for with the flags of an ephemeral may have no children.
   const isOddContainer = (one: Operation) =>
     one.op === 'create' &&
     one.opcode === OpCode.createContainer &&
@@ -196,8 +201,9 @@ const oddPaths = [
   null,
 ]
 /**
- * The paths on which watches of addWatch are set, each with its mode. 3.8.0 keeps one mode for a connection and a path, so no
- * read watches one of these, and all watches on them are removed together.
+ * The paths on which watches of addWatch are set, each with its mode. 3.8.0 keeps one mode for a
+ * connection and a path, so no read watches one of these, and all watches on them are removed
+ * together.
  */
 const watchedForGood: ReadonlyMap<Path, number> = new Map([
   ...['@/a/b', '@/e', '@/s-', '/zookeeper'].map((path) => [path, 0] as const),
@@ -216,7 +222,7 @@ function reading(
 }
 
 function path(profile: Profile): fc.Arbitrary<Path> {
-  // What stands in the configuration node differs between any two ensembles.
+  // The content of the configuration znode differs between any two ensembles.
   const fixed = profile.ensemble ? fixedPaths : [...fixedPaths, '/zookeeper/config']
   const odd = profile.ensemble ? oddPaths.filter((one) => one !== null) : oddPaths
   return fc.oneof(
@@ -354,7 +360,8 @@ function read(profile: Profile): fc.Arbitrary<Operation> {
     path: path(profile),
   })
   const differs = (opcode: number, text: Path) =>
-    // What is above U+FFFF comes back from 3.8.0 as two halves; below the empty path it counts the root as well.
+    // What is above U+FFFF comes back from 3.8.0 as two halves; below the empty path it counts the
+    // root as well.
     (opcode === OpCode.sync && text?.includes('\u{1f600}')) ||
     (opcode === OpCode.getAllChildrenNumber && text === '')
   return fc.oneof(
@@ -365,7 +372,7 @@ function read(profile: Profile): fc.Arbitrary<Operation> {
 
 function multi(profile: Profile): fc.Arbitrary<Operation> {
   const op = fc.constant('multi' as const)
-  // Of a create2 in a multi 3.8.0 forgets the Stat.
+  // In a multi, 3.8.0 omits the Stat of a create2.
   const operation = fc
     .oneof(create({ ...profile, ensemble: true }), change({ ...profile, ensemble: true }))
     .filter((one) => one.op !== 'create' || one.opcode !== OpCode.create2)
@@ -439,7 +446,7 @@ function watching(profile: Profile): fc.Arbitrary<Operation> {
       type: fc.constantFrom(2, -1),
     }),
     typed(OpCode.removeWatches, path(profile)),
-    // Of a path without a slash it depends in 3.8.0 on whether anybody watches recursively.
+    // For a path without a slash, the result of 3.8.0 depends on whether a recursive watch exists.
     ...(profile.alone ? [typed(OpCode.checkWatches, fc.constantFrom<Path>(...goodPaths))] : []),
     fc.record({
       op: fc.constant('setWatches' as const),
@@ -550,7 +557,10 @@ export function describeStep(step: Step): string {
     case 'request':
       return `c${step.client} xid ${step.xid} → ${describeOperation(step.operation)}`
     case 'burst':
-      return `c${step.client} at once →${step.operations.map((operation) => `\n        ${describeOperation(operation)}`).join('')}`
+      return (
+        `c${step.client} at once ` +
+        `→${step.operations.map((operation) => `\n        ${describeOperation(operation)}`).join('')}`
+      )
     case 'resume':
       return `c${step.client} resumes at server ${step.server + 1} (${step.how})`
     case 'frame':

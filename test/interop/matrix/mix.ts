@@ -1,6 +1,6 @@
 /**
- * Servers of Java's and ours in one ensemble, and everything that an operator does to it. Real clients write and read all the time; in
- * the end every server has what was acknowledged, and all have the same tree.
+ * Puts a mixed ensemble through everything that an operator does, while real clients read and
+ * write. In the end, all servers must have the same tree, with every acknowledged write.
  */
 import { readdirSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
@@ -35,35 +35,40 @@ export const MIXES: readonly Mix[] = [
 )
 
 /** What is done to the ensemble, in this order. */
-const DEEDS: readonly { readonly name: string; readonly does: (mixed: Mixed) => Promise<void> }[] =
-  [
-    { name: 'writes', does: (mixed) => mixed.writeEverywhere() },
-    { name: 'kill -9 of the leader', does: (mixed) => mixed.killLeader() },
-    { name: 'rolling restart', does: (mixed) => mixed.restartAll() },
-    { name: 'back by DIFF', does: (mixed) => mixed.comeBack(async () => {}) },
-    {
-      name: 'back by SNAP',
-      does: (mixed) =>
-        mixed.comeBack(async (server) =>
-          rmSync(join(server.dataDir, 'version-2'), { recursive: true }),
-        ),
-    },
-    { name: 'back by TRUNC', does: (mixed) => mixed.loseWrites() },
-    { name: 'reconfig', does: (mixed) => mixed.reconfigure() },
-  ]
+const OPERATIONS: readonly {
+  readonly name: string
+  readonly does: (mixed: Mixed) => Promise<void>
+}[] = [
+  { name: 'writes', does: (mixed) => mixed.writeEverywhere() },
+  { name: 'kill -9 of the leader', does: (mixed) => mixed.killLeader() },
+  { name: 'rolling restart', does: (mixed) => mixed.restartAll() },
+  { name: 'back by DIFF', does: (mixed) => mixed.comeBack(async () => {}) },
+  {
+    name: 'back by SNAP',
+    does: (mixed) =>
+      mixed.comeBack(async (server) =>
+        rmSync(join(server.dataDir, 'version-2'), { recursive: true }),
+      ),
+  },
+  { name: 'back by TRUNC', does: (mixed) => mixed.loseWrites() },
+  { name: 'reconfig', does: (mixed) => mixed.reconfigure() },
+]
 
-export const deedNames: readonly string[] = DEEDS.map(({ name }) => name)
+export const operationNames: readonly string[] = OPERATIONS.map(({ name }) => name)
 
 /** A short name of a line. */
 export function nameOf({ ours, java, leader, reconfigEnabled }: Mix): string {
-  return `${ours} ours + ${java} Java, ${leader === 'ours' ? 'ours leads' : 'Java leads'}, reconfig ${reconfigEnabled ? 'on' : 'off'}`
+  return (
+    `${ours} ours + ${java} Java, ${leader === 'ours' ? 'ours leads' : 'Java leads'}, ` +
+    `reconfig ${reconfigEnabled ? 'on' : 'off'}`
+  )
 }
 
-/** Does everything to an ensemble of this mix. `told` hears of each deed that is done. Rejects with what went wrong. */
-export async function play(mix: Mix, told: (deed: string) => void): Promise<void> {
+/** Runs all operations on an ensemble of this mix, and calls `onDone` after each. */
+export async function play(mix: Mix, onDone: (operation: string) => void): Promise<void> {
   const { ours, java, leader, reconfigEnabled } = mix
   const kinds: Kind[] = [...Array<Kind>(ours).fill('ours'), ...Array<Kind>(java).fill('java')]
-  // Of servers that know equally much the last one is elected.
+  // Among servers with equal histories, the highest id is elected.
   if (leader === 'ours') kinds.reverse()
   const extra = { reconfigEnabled, standaloneEnabled: true }
   await using ensemble = await Ensemble.start(kinds, {
@@ -74,12 +79,12 @@ export async function play(mix: Mix, told: (deed: string) => void): Promise<void
   await using load = new Load(ensemble.connectString)
   await load.acknowledgedAfter(0)
   const mixed = new Mixed(ensemble, load, mix)
-  for (const { name, does } of DEEDS) {
+  for (const { name, does } of OPERATIONS) {
     await mixed.haveLeader()
     await does(mixed)
     await ensemble.serving()
     await load.acknowledgedAfter(monotonic())
-    told(name)
+    onDone(name)
   }
   const answers = await load.verify()
   const wrong = [...load.complaints, ...answers.filter((answer) => !answer.startsWith('verified'))]
@@ -99,7 +104,7 @@ class Mixed {
     this.mix = mix
   }
 
-  /** Sees to it that a server of the wanted kind leads: others are restarted until one does. */
+  /** Restarts leaders until a server of the given kind leads. */
   async haveLeader(): Promise<void> {
     for (
       let leader = await this.ensemble.leader();
@@ -142,7 +147,9 @@ class Mixed {
     server.start()
   }
 
-  /** The leader logs writes that nobody else has, and dies: they have to go when it comes back. */
+  /**
+   * The leader logs writes that no other server has, and dies. It must truncate them on its return.
+   */
   async loseWrites(): Promise<void> {
     const leader = await this.ensemble.leader()
     const others = this.ensemble.servers.filter((server) => server !== leader)
@@ -155,7 +162,7 @@ class Mixed {
       logOf(leader).includes(lost),
     )
     await leader.kill()
-    for (const server of others) server.goOn()
+    for (const server of others) server.resume()
     void client.close().catch(() => {})
     await this.load.acknowledgedAfter(monotonic())
     leader.start()
@@ -201,7 +208,10 @@ class Mixed {
   }
 }
 
-/** What the newest file of its log holds. Each is 64 MiB long from its first write on: reading them all would take longer than a quorum may be silent. */
+/**
+ * The contents of its newest log file. Each file is preallocated to 64 MiB, so reading them all
+ * would outlast the quorum's timeout.
+ */
 function logOf(server: Server): Buffer {
   const folder = join(server.dataDir, 'version-2')
   const starts = readdirSync(folder).flatMap((name) => /^log\.([0-9a-f]+)$/.exec(name)?.[1] ?? [])

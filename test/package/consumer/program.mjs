@@ -1,4 +1,5 @@
-// What a program gets from the package, on plain Node: a client, the recipes, and an ensemble to try them on.
+// What a program gets from the package, on plain Node: a client, the recipes, and an ensemble to
+// try them on.
 import { createClient } from 'zookeeper-from-scratch'
 import { Lock } from 'zookeeper-from-scratch/recipes'
 import { startEnsemble } from 'zookeeper-from-scratch/testing'
