@@ -50,7 +50,8 @@ export function starterOf(
     versionLine(text),
     '',
   ]
-  return `${head.join('\n')}\n${apply(text, [...bodies, ...hidden, ...relocate(text, tree, source, importsFrom)])}`
+  const edits = [...bodies, ...hidden, ...relocate(text, tree, source, importsFrom)]
+  return `${head.join('\n')}\n${apply(text, edits)}`
 }
 
 /**

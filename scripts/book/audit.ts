@@ -18,8 +18,9 @@ export interface Repository {
 
 /** System programs that a page may ask the reader to run. */
 const PROGRAMS = new Set(
-  `cat cd chmod cp curl diff docker echo env export git grep head java kill ls mkdir mv nc node openssl printf python3 rm sed sleep tail time touch tr
-   uptime watch wc xxd zkCli.sh zkServer.sh`.split(/\s+/),
+  `cat cd chmod cp curl diff docker echo env export git grep head java kill ls mkdir mv nc node
+   openssl printf python3 rm sed sleep tail time touch tr uptime watch wc xxd zkCli.sh
+   zkServer.sh`.split(/\s+/),
 )
 
 /** Fence languages for text that readers type (commands and settings), as opposed to output. */

@@ -19,7 +19,7 @@ export interface Sentence {
 /** The number of questions that are sampled from each chapter. */
 const QUESTIONS = 40
 
-/** The Markdown files that are written for readers of the course. */
+/** The Markdown files that are written for readers: the course and the manual. */
 export function coursePages(): string[] {
   const inExercises = readdirSync(join(root, 'exercises'), {
     recursive: true,
@@ -28,6 +28,7 @@ export function coursePages(): string[] {
   const inChapters = readdirSync(join(root, 'chapters')).filter((name) => name.endsWith('.md'))
   return [
     'README.md',
+    ...readdirSync(join(root, 'docs')).map((name) => `docs/${name}`),
     ...inChapters.map((name) => `chapters/${name}`),
     ...inExercises.map((name) => `exercises/${name}`),
   ].sort((a, b) => (a < b ? -1 : 1))
@@ -35,13 +36,9 @@ export function coursePages(): string[] {
 
 /** The folders' `index.ts` files, which open with a page of theory. */
 export function theoryPages(): string[] {
-  return ['src'].flatMap((folder) =>
-    readdirSync(join(root, folder), { withFileTypes: true })
-      .filter(
-        (entry) => entry.isDirectory() && existsSync(join(root, folder, entry.name, 'index.ts')),
-      )
-      .map(({ name }) => `${folder}/${name}/index.ts`),
-  )
+  return readdirSync(join(root, 'src'))
+    .map((name) => `src/${name}/index.ts`)
+    .filter((path) => existsSync(join(root, path)))
 }
 
 /** The files in which exercises say what is wrong with a reader's code, and why. */
@@ -59,7 +56,11 @@ export function messagePages(): string[] {
  * in stays as it is written.
  */
 export function messagesIn(code: string): string[] {
-  const tree = ts.createSourceFile('code.ts', code, ts.ScriptTarget.Latest, true)
+  return messagesOf(ts.createSourceFile('code.ts', code, ts.ScriptTarget.Latest, true))
+}
+
+/** Like {@link messagesIn}, for a file that is already parsed. */
+export function messagesOf(tree: ts.SourceFile): string[] {
   const texts: string[] = []
   const visit = (node: ts.Node): void => {
     if (ts.isStringLiteralLike(node)) texts.push(node.text)

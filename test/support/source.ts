@@ -47,7 +47,15 @@ function childrenOf(node: ts.Node): ts.Node[] {
 
 function filesBelow(folder: string): string[] {
   return readdirSync(join(root, folder), { recursive: true, withFileTypes: true })
-    .filter((entry) => entry.isFile() && entry.name.endsWith('.ts'))
+    .filter((entry) => entry.isFile() && /\.tsx?$/.test(entry.name))
     .map((entry) => relative(root, join(entry.parentPath, entry.name)).split(sep).join('/'))
     .sort((a, b) => (a < b ? -1 : 1))
+}
+
+let all: Source[] | undefined
+
+/** All TypeScript files of the repository, parsed once for all tests that need them. */
+export function allSources(): Source[] {
+  all ??= sources('src', 'test', 'chapters', 'exercises', 'scripts', 'bench', 'lab', 'examples')
+  return all
 }

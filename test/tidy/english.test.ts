@@ -2,12 +2,12 @@ import { describe, expect, it } from 'vitest'
 import { fileAt } from '../../scripts/book/library.ts'
 import {
   coursePages,
-  messagePages,
-  messagesIn,
+  messagesOf,
   paragraphsOf,
   theoryOf,
   theoryPages,
 } from '../../scripts/book/sentences.ts'
+import { allSources } from '../support/source.ts'
 
 /**
  * What makes a sentence sound translated, as far as a search can find it. CONTRIBUTING.md has the
@@ -52,8 +52,14 @@ function faultsOf(text: string): string[] {
   )
 }
 
-describe('the English of the course', () => {
-  it('has none of the phrases that make a reader stumble', () => {
+/** The comments that have lines of their own, without their markers. */
+function commentsIn(code: string): string[] {
+  const comments = code.match(/^ *\/\*\*[\s\S]*?\*\/|(?:^ *\/\/.*\r?\n)+/gm) ?? []
+  return comments.map((comment) => comment.replaceAll(/^ *(?:\/\*\*|\*\/|\*|\/\/) ?|\*\/$/gm, ''))
+}
+
+describe('the English of the repository', () => {
+  it('has none of the listed phrases in any page', () => {
     const pages = [
       ...coursePages().map((path) => [path, fileAt(path)] as const),
       ...theoryPages().map((path) => [path, theoryOf(path)] as const),
@@ -64,14 +70,14 @@ describe('the English of the course', () => {
     ).toEqual([])
   })
 
-  it('is as plain where an exercise says what is wrong', () => {
-    const messages = messagePages().flatMap((path) =>
-      messagesIn(fileAt(path)).map((text) => [path, text] as const),
+  it('is as plain in the comments, messages and test titles of all code', () => {
+    const files = allSources().filter(({ path }) => path !== 'test/tidy/english.test.ts')
+    const errors = files.flatMap(({ path, text, tree }) =>
+      faultsOf([...commentsIn(text), ...messagesOf(tree)].join('\n\n')).map(
+        (error) => `${path}: ${error}`,
+      ),
     )
-    expect(messages.length).toBeGreaterThan(800)
-    expect(
-      messages.flatMap(([path, text]) => faultsOf(text).map((fault) => `${path}: ${fault}`)),
-    ).toEqual([])
+    expect(errors).toEqual([])
   })
 
   it.each([
@@ -81,7 +87,7 @@ describe('the English of the course', () => {
     'What one can build from znodes.',
     'Go forth and back.',
     'The scenes that come out otherwise.',
-  ])('is checked: %s', (sentence) => {
+  ])('rejects: %s', (sentence) => {
     expect(faultsOf(sentence)).toHaveLength(1)
   })
 
@@ -89,7 +95,7 @@ describe('the English of the course', () => {
     'Who leads? The server with the longest log.',
     'There is no longer a leader.',
     '`Whoever` is a name in code.'.replace('Whoever', 'leader'),
-  ])('is left alone: %s', (sentence) => {
+  ])('accepts: %s', (sentence) => {
     expect(faultsOf(sentence)).toEqual([])
   })
 })

@@ -1,11 +1,9 @@
 /**
- * Who may import whom in `src/`: the rules of the files as a table, and the checker that applies
- * them to parsed files.
+ * The table of allowed imports between the folders of `src/`, and the check that applies it.
  *
- * A folder is imported through its `index.ts` alone, and only by those whom the table names. Cycles
- * between files are refused, those of types included. Below the hosts nothing but our own source is
- * imported, and nothing that could tell one run from another is touched: no clock, no timer, no
- * randomness, no process, no promise.
+ * Another folder is imported only through its `index.ts`, and only if the table allows it. Import
+ * cycles are forbidden, even of types. The protocol layers import no package except for hashes, and
+ * use nothing that differs between runs: no clock, timer, randomness, process or promise.
  */
 import { posix } from 'node:path'
 import ts from 'typescript'
@@ -64,8 +62,14 @@ export function violationsOf(files: readonly Source[]): string[] {
       (edges.get(file.path) ?? []).flatMap((edge) => violationOf(file, edge)),
     ),
     ...files.flatMap((file) => forbiddenNames(file)),
-    ...cyclesOf(edges).map((cycle) => `${cycle[0]}: cycle ${cycle.join(' → ')}`),
+    ...cyclesAmong(files),
   ]
+}
+
+/** Every cycle of imports among these files, including imports of types. */
+export function cyclesAmong(files: readonly Source[]): string[] {
+  const edges = new Map(files.map((file) => [file.path, importsOf(file)]))
+  return cyclesOf(edges).map((cycle) => `${cycle[0]}: cycle ${cycle.join(' → ')}`)
 }
 
 /**

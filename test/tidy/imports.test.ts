@@ -125,7 +125,7 @@ describe('the checker of imports', () => {
       judge({
         'src/zab/a.ts': `import { note, type Zxid } from '../kernel/index.ts'\nimport { OpCode, type Txn } from '../wire/index.ts'\nimport { b } from './b.ts'`,
         'src/zab/b.ts': `export function b(process: (x: number) => void) { process(1); return { Date: 1, x: a.fetch, crypto() {} } }\nexport const day = (time: number): Date => new Date(time)`,
-        'src/node/a.ts': `import net from 'node:net'\nimport { createPeer } from '../../peer/index.ts'\nsetTimeout(async () => Date.now(), 1)`,
+        'src/node/a.ts': `import net from 'node:net'\nimport { createPeer } from '../peer/index.ts'\nsetTimeout(async () => Date.now(), 1)`,
         'src/recipes/a.ts': `import { createClient } from '../client/index.ts'\nexport async function lock() { await 1 }`,
         'src/cli/a.ts': `import { z } from 'zod'\nimport { anything } from '../paxos/index.ts'`,
         'src/wire/quorum/a.ts': `import { b } from '../data.ts'`,

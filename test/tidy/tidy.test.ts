@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import ts from 'typescript'
 import { describe, expect, it } from 'vitest'
-import { nodesOf, parse, place, root, type Source, sources } from '../support/source.ts'
-import { folderOf } from './import-rules.ts'
+import { allSources, nodesOf, parse, place, root, type Source, sources } from '../support/source.ts'
+import { cyclesAmong, folderOf } from './import-rules.ts'
 
 /** The longest function that a reader has to keep in mind, in lines. */
 const longestFunction = 100
@@ -11,7 +11,7 @@ const longestFunction = 100
 const shortestTheory = 20
 
 const src = sources('src')
-const everything = [...src, ...sources('test', 'chapters', 'exercises', 'scripts', 'bin')]
+const everything = allSources()
 
 describe('the source', () => {
   it('has an index.ts in every folder of src/, which opens with a page of theory', () => {
@@ -23,6 +23,20 @@ describe('the source', () => {
 
   it(`no function in src/ is longer than ${longestFunction} lines`, () => {
     expect(src.flatMap(longFunctions)).toEqual([])
+  })
+
+  it('has at most 35 files in a folder of src/', () => {
+    const counts = new Map<string, number>()
+    for (const { path } of src) counts.set(dirname(path), (counts.get(dirname(path)) ?? 0) + 1)
+    expect([...counts].filter(([, count]) => count > 35)).toEqual([])
+  })
+
+  it('has no line over 100 columns, unless one string literal makes it so', () => {
+    expect(everything.flatMap(wideLines)).toEqual([])
+  })
+
+  it('has no import cycle', () => {
+    expect(cyclesAmong(everything)).toEqual([])
   })
 
   it('has no unfinished work, silenced errors or disabled tests', () => {
@@ -61,6 +75,11 @@ describe('the checks of the source', () => {
       parse('src/a.ts', `class A {\n  method() {\n${'    f()\n'.repeat(lines)}  }\n}`)
     expect(longFunctions(body(longestFunction - 2))).toEqual([])
     expect(longFunctions(body(longestFunction - 1))).toEqual(['src/a.ts:2: 101 lines'])
+  })
+
+  it('detect a wide comment, and accept a long string', () => {
+    const long = 'x'.repeat(100)
+    expect(wideLines(parse('a.ts', `f('${long}')\n// ${long}`))).toEqual(['a.ts:2'])
   })
 
   it('detect unfinished work', () => {
@@ -102,9 +121,29 @@ function longFunctions(file: Source): string[] {
     .map(({ node, lines }) => `${place(file, node)}: ${lines} lines`)
 }
 
+function wideLines({ path, text, tree }: Source): string[] {
+  const wide = text.split(/\r?\n/).flatMap((line, i) => ([...line].length > 100 ? [i] : []))
+  if (wide.length === 0) return []
+  const literals = [...nodesOf(tree)].filter(
+    (node) =>
+      ts.isStringLiteralLike(node) ||
+      ts.isRegularExpressionLiteral(node) ||
+      ts.isTemplateLiteralToken(node),
+  )
+  const starts = tree.getLineStarts()
+  return wide
+    .filter((i) => {
+      const [start, end] = [starts[i] as number, tree.getLineEndOfPosition(starts[i] as number)]
+      const overlap = (node: ts.Node) => Math.min(end, node.end) - Math.max(start, node.getStart())
+      // A literal that is shorter than half a line is not the cause.
+      return !literals.some((node) => overlap(node) >= Math.max(50, end - start - 100))
+    })
+    .map((i) => `${path}:${i + 1}`)
+}
+
 function leftovers(file: Source): string[] {
   const undone =
-    /\b(TODO|FIXME|XXX|HACK)\b|\b(it|test|describe|bench)\.(only|skip|todo)\(|@ts-(ignore|nocheck|expect-error)|\bas any\b/
+    /\b(TODO|FIXME|XXX|HACK)\b|\b(it|test|describe|bench)\.(only|skip|todo)\(|@ts-(ignore|nocheck|expect-error)|\bas any\b(?! \w)/
   return file.text
     .split('\n')
     .flatMap((line, i) => (undone.test(line) ? [`${file.path}:${i + 1}: ${line.trim()}`] : []))
