@@ -59,6 +59,8 @@
  * - A newer configuration in a vote is adopted only with `reconfigEnabled`.
  * - A silent connection does not delay the others, and a connection that claims to come from this
  *   server itself is closed.
+ * - The server sends its vote again after at most 3 s, not 60 s, and replaces connections that stay
+ *   silent (`peer/election-port.ts`). So it finds its leader soon after a long partition.
  * - Java's oracle for two servers is missing, and so is an option (off by default) that lets voters
  *   leave the count early.
  *

@@ -35,6 +35,9 @@ import { UnreachableWarnings } from './report/unreachable-warnings.ts'
 import type { PeerSettings } from './settings.ts'
 import { DEFAULT_TIMINGS, type EnsembleTimings } from './timings.ts'
 
+/** After this many ms without a vote, a server with several addresses is tried at the others. */
+const FAILOVER_TIMEOUT = 1000
+
 /** What the election port needs of the server behind it. */
 export interface ElectionService {
   /** Opens a connection whose events are routed to the election port. */
@@ -126,13 +129,13 @@ export class ElectionPort {
     if (this.election.role === 'LOOKING') {
       this.log(
         'warn',
-        this.noLeader.tell(
+        this.noLeader.warning(
           this.otherVoters(),
           (sid) => this.unreachable.isReachable(sid),
           now.elapsed,
         ),
       )
-      this.leaveSilentConnections(now)
+      this.closeSilentConnections(now)
     }
     this.elect({ kind: 'timeout', timer, delivered: haveDelivered(this.cnx) }, now)
   }
@@ -147,7 +150,7 @@ export class ElectionPort {
     if (sid === undefined) return
     this.opening.delete(connection)
     this.log('info', this.unreachable.reached(sid, now.elapsed))
-    this.noLeader.call(sid)
+    this.noLeader.connected(sid, now.elapsed)
     this.connections.set(connection, { incoming: new FrameDecoder(), introduced: true })
     this.connect({ kind: 'connected', sid, connection }, now)
   }
@@ -243,7 +246,7 @@ export class ElectionPort {
         this.out.push(effect)
         return
       case 'deliver':
-        this.noLeader.hear(effect.from)
+        this.noLeader.voted(effect.from, now.elapsed)
         this.log('info', this.unreachable.reached(effect.from, now.elapsed))
         return this.elect(
           { kind: 'notification', from: effect.from, notification: effect.notification },
@@ -271,15 +274,20 @@ export class ElectionPort {
   }
 
   /**
-   * A connection does not notice that its network has been cut. So if a silent server has several
-   * addresses, its connection is given up, and the next notification calls it at all of them. Java
-   * asks by an ICMP echo: `SendWorker.asyncValidateIfSocketIsStillReachable`.
+   * Closes the connections that have carried no vote for a while, so that the next notification
+   * opens new ones. TCP does not notice a partition: it doubles the time between retransmissions,
+   * up to two minutes, and an old connection stays stalled that long after the network is back.
+   * Java checks only servers with several addresses, with an ICMP echo
+   * (`SendWorker.asyncValidateIfSocketIsStillReachable`).
    */
-  private leaveSilentConnections(now: Now): void {
-    for (const sid of this.noLeader.silent(this.otherVoters(), now.elapsed)) {
+  private closeSilentConnections(now: Now): void {
+    for (const sid of this.otherVoters()) {
       const connection = this.cnx.links.get(sid)?.connection ?? null
-      if (connection === null || this.configuredAddresses(sid).length < 2) continue
-      const reason = `server ${sid} is silent: another of its addresses may lead to it`
+      const silence = this.noLeader.silenceOf(sid, now.elapsed)
+      const hasAlternative = this.configuredAddresses(sid).length > 1
+      const timeout = hasAlternative ? FAILOVER_TIMEOUT : this.timings.cnxTimeout
+      if (connection === null || silence < timeout) continue
+      const reason = `server ${sid} has been silent for ${silence} ms`
       this.out.push({ kind: 'close', connection, reason })
       this.closed(connection, reason, now)
     }

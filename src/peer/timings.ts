@@ -3,7 +3,7 @@ import type { Millis } from '../kernel/index.ts'
 
 /** The timeouts, by their names in ZooKeeper's admin guide. */
 export interface EnsembleTimings {
-  /** `cnxTimeout`: how long connecting to another server's election port may take. */
+  /** `cnxTimeout`: how long another server's election port may take to connect, or to reply. */
   readonly cnxTimeout: Millis
   /**
    * `quorumCnxnTimeoutMs`: how long to wait for the initial message on the election port. Null
@@ -39,12 +39,13 @@ export interface EnsembleTimings {
   readonly observerElectionDelay: Millis
 }
 
-/** ZooKeeper's own defaults. */
+/** ZooKeeper's defaults, with one exception. */
 export const DEFAULT_TIMINGS: EnsembleTimings = {
   cnxTimeout: 5000,
   quorumCnxnTimeout: null,
   minNotificationInterval: 200,
-  maxNotificationInterval: 60_000,
+  // Java waits up to a minute, and so stays down that long after a partition has healed.
+  maxNotificationInterval: 3000,
   maxTimeToWaitForEpoch: null,
   connectToLearnerMasterLimit: null,
   leaderConnectRetryDelay: null,

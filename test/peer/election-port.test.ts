@@ -4,6 +4,7 @@ import { ElectionPort } from '../../src/peer/election-port.ts'
 import type { PeerEffect } from '../../src/peer/index.ts'
 import { parseConfiguration } from '../../src/quorum/index.ts'
 import { readInitialMessage } from '../../src/wire/index.ts'
+import { wholeEnsemble } from '../support/hand-client.ts'
 import { settings } from '../support/lone-server.ts'
 
 const now = { elapsed: 0, wall: 0 }
@@ -40,41 +41,61 @@ describe('the first message of an election connection', () => {
   })
 })
 
-describe('a server that hears nothing from another one while it looks for a leader', () => {
+describe('a server that receives nothing from another one during an election', () => {
   /**
-   * What server 2 does about its connection to server 1, which has this line, after 1.4 s of
-   * silence.
+   * Runs the election of server 2 for `duration` ms. Server 1 has this line, accepts every
+   * connection at once, and sends nothing. Returns when server 2 connected.
    */
-  function afterSilence(line: string): readonly string[] {
+  function connectTimes(line: string, duration: number): readonly number[] {
     const out: PeerEffect[] = []
-    const deeds: string[] = []
-    const openElectionConnection = () => {
-      deeds.push('calls')
-      return -deeds.length
+    const times: number[] = []
+    let elapsed = 0
+    const service = {
+      openElectionConnection: () => -times.push(elapsed),
+      elected: () => {},
+      learned: () => {},
     }
-    const service = { openElectionConnection, elected: () => {}, learned: () => {} }
     const ensemble = parseConfiguration(`server.1=${line}\nserver.2=b:2888:3888`)
     const port = new ElectionPort(service, { ...settings, myid: 2n }, ensemble, out)
     port.look(2n, 0n, 0n, now)
-    port.connected(-1, now)
-    for (const elapsed of [200, 600, 1400]) port.timeout('notification', { ...now, elapsed })
-    return [
-      ...deeds,
-      ...out.flatMap((effect) => (effect.kind === 'close' ? `closes ${effect.connection}` : [])),
-    ]
+    for (;;) {
+      port.connected(-times.length, { ...now, elapsed })
+      elapsed += out.findLast((effect) => effect.kind === 'setTimer')?.delay ?? duration
+      if (elapsed > duration) return times
+      port.timeout('notification', { ...now, elapsed })
+    }
   }
 
-  it('calls it again if it has several addresses: the network of the connection may be cut', () => {
-    expect(afterSilence('10.0.0.1:2888:3888|10.1.0.1:2888:3888')).toEqual([
-      'calls',
-      'calls',
-      'closes -1',
-    ])
+  it('reconnects after a second if that server has several addresses', () => {
+    expect(connectTimes('10.0.0.1:2888:3888|10.1.0.1:2888:3888', 1400)).toEqual([0, 1400])
   })
 
-  it('keeps the connection if there is no other way', () => {
-    expect(afterSilence('10.0.0.1:2888:3888')).toEqual(['calls'])
+  it('gives a single address cnxTimeout to reply', () => {
+    expect(connectTimes('10.0.0.1:2888:3888', 4999)).toEqual([0])
   })
+
+  it('reconnects every few seconds, however long the partition lasts', () => {
+    const times = [...connectTimes('10.0.0.1:2888:3888', 3_600_000), 3_600_000]
+    const gaps = times.slice(1).map((time, index) => time - (times[index] as number))
+    expect(Math.max(...gaps)).toBeLessThanOrEqual(6000)
+  })
+})
+
+it('an ensemble serves within seconds after a long partition has healed', () => {
+  const ensemble = wholeEnsemble(1n)
+  const { world, members } = ensemble
+  const healsAt = world.now + 150_000
+  for (const from of members)
+    for (const to of members) {
+      if (from === to) continue
+      world.network.block(from.name, to.name)
+      // TCP doubles the time between retransmissions, so old connections stay stalled for longer.
+      world.network.clog(from.name, to.name, healsAt + 75_000)
+    }
+  world.runWhile(() => world.now < healsAt, 150_000)
+  expect(ensemble.isWhole()).toBe(false)
+  world.network.heal()
+  expect(world.runWhile(() => !ensemble.isWhole(), 8000)).toBe(true)
 })
 
 it('a silent connection from before the election points to the network, and a new one to the other server', () => {

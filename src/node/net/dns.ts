@@ -1,28 +1,48 @@
-/** Finds the addresses of other servers, and of this one, by their names. */
+/** Resolves the host names of the servers. */
 import dns from 'node:dns'
 import type net from 'node:net'
 
-interface Answer {
+/** How long to wait for the name server if an earlier result is available, in ms. */
+const STALE_AFTER = 300
+
+interface Result {
+  readonly error: NodeJS.ErrnoException | null
   readonly address: string | dns.LookupAddress[]
   readonly family: number
 }
 
 /**
- * Looks up a name each time, because its addresses may change. If that fails, the last answer
- * counts: an ensemble can still change its leader when DNS is down.
+ * Looks a name up each time, because its addresses may change. If the look-up fails or is slow, the
+ * last successful result is used, so an ensemble can still elect a leader while DNS is down.
  */
 export class Resolver {
   /** By name and options. */
-  private readonly lastAnswers = new Map<string, Answer>()
+  private readonly lastResults = new Map<string, Result>()
+  /**
+   * The callers that wait for each look-up in flight. They share it, because a look-up blocks one
+   * of Node's few threads until the name server responds.
+   */
+  private readonly waiting = new Map<string, Set<(result: Result) => void>>()
 
-  /** Takes the place of `dns.lookup`. */
-  readonly lookup: net.LookupFunction = (host, options, tell) => {
-    const question = JSON.stringify([host, options])
+  /** Replaces `dns.lookup`. */
+  readonly lookup: net.LookupFunction = (host, options, callback) => {
+    const key = JSON.stringify([host, options])
+    const waiting = this.waiting.get(key) ?? new Set()
+    const finish = ({ error, address, family }: Result) => {
+      clearTimeout(timer)
+      waiting.delete(finish)
+      callback(error, address, family)
+    }
+    const last = this.lastResults.get(key)
+    const timer = last && setTimeout(finish, STALE_AFTER, last)
+    waiting.add(finish)
+    if (this.waiting.has(key)) return
+    this.waiting.set(key, waiting)
     dns.lookup(host, options, (error, address, family) => {
-      if (error === null) this.lastAnswers.set(question, { address, family })
-      const last = this.lastAnswers.get(question)
-      if (last === undefined) tell(error, address, family)
-      else tell(null, last.address, last.family)
+      const result = { error, address, family }
+      if (error === null) this.lastResults.set(key, result)
+      this.waiting.delete(key)
+      for (const caller of waiting) caller(this.lastResults.get(key) ?? result)
     })
   }
 }

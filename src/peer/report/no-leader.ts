@@ -1,53 +1,47 @@
 import type { Millis, Sid } from '../../kernel/index.ts'
 
-/**
- * An election takes less than a second. After this long something is wrong, and the operator should
- * know what.
- */
-const FIRST_LINE = 5000
-/** A server that runs and can be reached has sent its vote by then. */
-const VOTE_WITHIN = 1000
+/** An election takes less than a second. After this long, the log says what is wrong. */
+const FIRST_WARNING = 5000
 
-/** While a server finds no leader: whose votes are missing, and what the log says about it. */
+/** Tracks which servers have been silent during an election, and words the warning about them. */
 export class NoLeader {
   private since: Millis = 0
-  private nextLine: Millis = 0
-  private readonly heard = new Set<Sid>()
-  /** Those that a connection has been made to since then. */
-  private readonly called = new Set<Sid>()
+  private nextWarning: Millis = 0
+  /** When each server's last vote of this election arrived. */
+  private readonly votedAt = new Map<Sid, Millis>()
+  /** When this server last connected to each server during this election. */
+  private readonly connectedAt = new Map<Sid, Millis>()
 
-  /** The server begins to look for a leader. */
+  /** An election begins. */
   begin(now: Millis): void {
     this.since = now
-    this.nextLine = now + FIRST_LINE
-    this.heard.clear()
-    this.called.clear()
+    this.nextWarning = now + FIRST_WARNING
+    this.votedAt.clear()
+    this.connectedAt.clear()
   }
 
-  /** A connection has been made. */
-  call(sid: Sid): void {
-    this.called.add(sid)
+  connected(sid: Sid, now: Millis): void {
+    this.connectedAt.set(sid, now)
   }
 
-  /** A vote has come. */
-  hear(sid: Sid): void {
-    this.heard.add(sid)
+  voted(sid: Sid, now: Millis): void {
+    this.votedAt.set(sid, now)
   }
 
-  /** Those of the others whose votes should have come, and have not. */
-  silent(others: readonly Sid[], now: Millis): readonly Sid[] {
-    return now - this.since < VOTE_WITHIN ? [] : others.filter((sid) => !this.heard.has(sid))
+  /** For how long the current connection to a server has carried no vote. */
+  silenceOf(sid: Sid, now: Millis): Millis {
+    return now - Math.max(this.since, this.votedAt.get(sid) ?? 0, this.connectedAt.get(sid) ?? 0)
   }
 
   /**
-   * A line for the log when it is time for one, each after twice the time of the last; else null.
+   * Returns a warning each time the election has doubled in length, and null in between.
    * @param others the other voters
-   * @param canReach whether the last connection to a server could be made
+   * @param canReach whether the last attempt to connect to a server succeeded
    */
-  tell(others: readonly Sid[], canReach: (sid: Sid) => boolean, now: Millis): string | null {
-    if (now < this.nextLine) return null
-    this.nextLine = now + (now - this.since)
-    const missing = others.filter((sid) => !this.heard.has(sid))
+  warning(others: readonly Sid[], canReach: (sid: Sid) => boolean, now: Millis): string | null {
+    if (now < this.nextWarning) return null
+    this.nextWarning = now + (now - this.since)
+    const missing = others.filter((sid) => !this.votedAt.has(sid))
     const votes =
       missing.length === 0
         ? 'all servers have sent their votes'
@@ -56,15 +50,12 @@ export class NoLeader {
     return `No leader for ${Math.round((now - this.since) / 1000)} s: ${votes}${hint}`
   }
 
-  /**
-   * A connection does not notice that its network has been cut. One that is new shows that the
-   * network works.
-   */
+  /** An old connection does not notice a partition. A new one shows that the network works. */
   private hint(silent: readonly Sid[]): string {
-    const called = silent.filter((sid) => this.called.has(sid))
-    if (called.length > 0)
+    const connected = silent.filter((sid) => this.connectedAt.has(sid))
+    if (connected.length > 0)
       return (
-        `. Connections to ${named(called)} can be made: look for a refused login above, ` +
+        `. Connections to ${named(connected)} can be made: look for a refused login above, ` +
         'and for a second server with the myid of this one'
       )
     if (silent.length === 0) return ''
