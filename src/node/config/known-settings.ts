@@ -432,8 +432,9 @@ const ENSEMBLE = {
       'doubles with each attempt',
   ),
   'fastleader.maxNotificationInterval': option(
-    positive.default(60_000),
-    'the longest time that a server waits before it resends its vote, in ms',
+    positive.default(3000),
+    "the longest time that a server waits before it resends its vote, in ms. Java's default " +
+      'is 60000',
   ),
   'leader.maxTimeToWaitForEpoch': option(
     atLeast(0).optional('`initLimit`'),
