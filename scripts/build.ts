@@ -3,8 +3,9 @@
  * and program, with what they share in files of its own, and one declaration file for each entry. Nothing in it needs another package.
  */
 import fs from 'node:fs'
+import { isBuiltin } from 'node:module'
 import path from 'node:path'
-import { build } from 'esbuild'
+import { build, type Plugin } from 'esbuild'
 import { rollup } from 'rollup'
 import { dts } from 'rollup-plugin-dts'
 import ts from 'typescript'
@@ -42,12 +43,15 @@ async function writePrograms(): Promise<void> {
     outdir: draft,
     chunkNames: 'shared/[name]-[hash]',
     bundle: true,
+    // jks-js needs this package only on versions of Node before 12.
+    external: ['node-rsa'],
     splitting: true,
     platform: 'node',
     format: 'esm',
     target: 'node20',
     sourcemap: true,
     metafile: true,
+    plugins: [builtinsAsImports()],
     logLevel: 'warning',
   })
   for (const name of Object.keys(PROGRAMS))
@@ -56,6 +60,21 @@ async function writePrograms(): Promise<void> {
     path.join(draft, 'third-party-licenses.txt'),
     licenses(Object.keys(metafile.inputs)),
   )
+}
+
+/** CommonJS libraries call `require('crypto')`, but an ES module has no `require`. */
+function builtinsAsImports(): Plugin {
+  return {
+    name: 'builtins-as-imports',
+    setup({ onResolve, onLoad }) {
+      onResolve({ filter: /^[\w:]+$/ }, ({ path: name, kind }) =>
+        kind === 'require-call' && isBuiltin(name) ? { path: name, namespace: 'builtin' } : null,
+      )
+      onLoad({ filter: /./, namespace: 'builtin' }, ({ path: name }) => ({
+        contents: `export * from '${name}'`,
+      }))
+    },
+  }
 }
 
 function launcher(name: string): string {

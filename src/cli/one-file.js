@@ -83,6 +83,8 @@ async function put(entry, file) {
     target: 'node20',
     sourcemap: 'inline',
     sourcesContent: false,
+    // The CommonJS libraries in the bundle load Node's modules with `require`.
+    banner: { js: "const require = (await import('node:module')).createRequire(import.meta.url)" },
     logLevel: 'silent',
   }).finally(() => --building === 0 && stop())
   try {

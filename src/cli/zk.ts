@@ -26,7 +26,7 @@ interface Invocation {
 }
 
 /** Parses the command line. Throws an Error with a message for the user. */
-function parseInvocation(words: readonly string[]): Invocation {
+async function parseInvocation(words: readonly string[]): Promise<Invocation> {
   const invocation: Invocation = {
     server: 'localhost:2181',
     timeout: 30_000,
@@ -38,11 +38,11 @@ function parseInvocation(words: readonly string[]): Invocation {
     command: [],
   }
   const rest = [...words]
-  while (rest[0]?.startsWith('-')) takeOption(invocation, rest.shift() as string, rest)
+  while (rest[0]?.startsWith('-')) await takeOption(invocation, rest.shift() as string, rest)
   return { ...invocation, command: rest }
 }
 
-function takeOption(invocation: Invocation, option: string, rest: string[]): void {
+async function takeOption(invocation: Invocation, option: string, rest: string[]): Promise<void> {
   switch (option) {
     case '-r':
       invocation.readOnly = true
@@ -60,7 +60,7 @@ function takeOption(invocation: Invocation, option: string, rest: string[]): voi
       invocation.timeout = timeoutOf(valueOf(option, rest))
       return
     case '-client-configuration':
-      Object.assign(invocation, readClientConfiguration(valueOf(option, rest)))
+      Object.assign(invocation, await readClientConfiguration(valueOf(option, rest)))
       return
     default:
       throw new Error(`unknown option ${option}`)
@@ -88,7 +88,7 @@ async function main(words: readonly string[]): Promise<number> {
   let invocation: Invocation
   let shell: Shell
   try {
-    invocation = parseInvocation(words)
+    invocation = await parseInvocation(words)
     if (!invocation.json) console.log(`Connecting to ${invocation.server}`)
     shell = new Shell({
       ...invocation,

@@ -9,7 +9,6 @@ import { type ConnectionOptions, connect as connectTls, createSecureContext } fr
 import type { ClientConnection, ClientHost, ConnectionHandlers } from '../client/index.ts'
 import type { TlsOptions } from './security/tls-options.ts'
 
-export { clientTls } from './config/tls-settings.ts'
 export type { TlsOptions } from './security/tls-options.ts'
 
 /**

@@ -34,8 +34,6 @@
  * connection, and the bytes inside are the same. The peer learns only the name in the client's
  * certificate, and makes an id of scheme x509 from it. If a port accepts both TLS and plain bytes,
  * the first byte tells them apart, because on every port of ZooKeeper the caller speaks first.
- * Differences from Java: key stores are PEM or PKCS12, because only Java can read JKS. Trust stores
- * are PEM.
  *
  * **Configuration** is ZooKeeper's own zoo.cfg and myid ({@link loadConfiguration}). All mistakes
  * are reported at once, each with its line and what to do. Differences from Java: settings that ask

@@ -170,6 +170,17 @@ describe('a JAAS file', () => {
     ).toEqual(new Map())
   })
 
+  it.each(['plain.PlainLoginModule', 'scram.ScramLoginModule'])("may use Kafka's %s", (name) => {
+    const text = `Server { org.apache.kafka.common.security.${name} required user_app="pw"; };`
+    expect(read(jaas(text)).settings.saslUsers).toEqual(new Map([['app', 'pw']]))
+  })
+
+  it('may take a password from a system property, which then has to be set', () => {
+    const file = jaas(`Server { x.DigestLoginModule required user_app="a\${app.password}"; };`)
+    expect(read({ ...file, 'app.password': 'b' }).settings.saslUsers?.get('app')).toBe('ab')
+    expect(() => read(file)).toThrow('has no value: add -Dapp.password=')
+  })
+
   it('defines no users if it is empty, and warns if the section is missing', () => {
     expect(read(jaas(''))).toMatchObject({ settings: { saslUsers: null }, warnings: [] })
     expect(read(jaas('Client { x.DigestLoginModule required; };'))).toMatchObject({
@@ -187,9 +198,13 @@ describe('a JAAS file', () => {
     [
       'has a syntax error',
       jaas('Server { DigestLoginModule user_x="y"; };'),
-      /no login configuration/,
+      /not a login configuration/,
     ],
-    ['is cut off', jaas('Server { DigestLoginModule required user_x='), /no login configuration/],
+    [
+      'is cut off',
+      jaas('Server { DigestLoginModule required user_x='),
+      /not a login configuration/,
+    ],
     [
       'asks for Kerberos',
       jaas('Server { com.sun.security.auth.module.Krb5LoginModule required; };'),

@@ -1,5 +1,4 @@
 import fs from 'node:fs'
-import path from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
 import {
   InvalidConfiguration,
@@ -12,8 +11,8 @@ import { tempFolder } from '../support/temp-folder.ts'
 
 const root = tempFolder('zk-cfg-')
 afterAll(() => fs.rmSync(root, { recursive: true }))
-const file = path.join(root, 'zoo.cfg')
-const dynamic = path.join(root, 'zoo.cfg.dynamic.100000000')
+const file = `${root}/zoo.cfg`
+const dynamic = `${root}/zoo.cfg.dynamic.100000000`
 
 interface Files {
   /** A `$` in the text stands for the folder. */
@@ -28,8 +27,8 @@ function load(
 ): ServerConfiguration {
   const fill = (text: string) => text.replaceAll('$', root)
   fs.writeFileSync(file, fill(cfg))
-  fs.rmSync(path.join(root, 'myid'), { force: true })
-  if (myid !== undefined) fs.writeFileSync(path.join(root, 'myid'), myid)
+  fs.rmSync(`${root}/myid`, { force: true })
+  if (myid !== undefined) fs.writeFileSync(`${root}/myid`, myid)
   if (members !== undefined) fs.writeFileSync(dynamic, fill(members))
   return loadConfiguration(file, environment)
 }
@@ -93,7 +92,9 @@ describe('a standalone zoo.cfg', () => {
 
   it('has the syntax of Java properties', () => {
     const { peer, dataLogDir } = load({
-      cfg: '# comment\n! another\n  tickTime : 1000\nclientPort 2181\ndataDir=$\ndataLogDir=/a\\\n  /b\ntickTime=500  \n',
+      cfg:
+        '# comment\n! another\n  tickTime : ' +
+        '1000\nclientPort 2181\ndataDir=$\ndataLogDir=/a\\\n  /b\ntickTime=500  \n',
     })
     expect(peer).toMatchObject({
       tickTime: 500,
@@ -112,7 +113,9 @@ describe('a standalone zoo.cfg', () => {
     }
     const { peer, whitelist } = load(
       {
-        cfg: 'dataDir=$\nsnapCount=50\npreAllocSize=16\nforceSync=no\n4lw.commands.whitelist=ruok, stat\nextendedTypesEnabled=true\n',
+        cfg:
+          'dataDir=$\nsnapCount=50\npreAllocSize=16\nforceSync=no\n' +
+          '4lw.commands.whitelist=ruok, stat\nextendedTypesEnabled=true\n',
       },
       flags,
     )
@@ -130,7 +133,9 @@ describe('a standalone zoo.cfg', () => {
   it('accepts the largest Java int, and 0 to turn a port off', () => {
     const most = 2 ** 31 - 1
     const { peer } = load({
-      cfg: `dataDir=$\nclientPort=0\nsecureClientPort=0\nmaxSessionTimeout=${most}\nmaxClientCnxns=${most}\n`,
+      cfg:
+        `dataDir=$\nclientPort=0\nsecureClientPort=0\nmaxSessionTimeout=${most}\n` +
+        `maxClientCnxns=${most}\n`,
     })
     expect(peer).toMatchObject({
       clientPort: null,
@@ -157,7 +162,8 @@ describe('a standalone zoo.cfg', () => {
   it('applies throttles and audit settings, and warns about ignored ones', () => {
     const throttles = 'connection_throttle_tokens=100\nrequest_throttle_max_requests=5\n'
     const others =
-      'audit.enable=true\nenableEagerACLCheck=true\nleaderServes=no\nsnapSizeLimitInKb=1024\nsnapshot.compression.method=gz\n'
+      'audit.enable=true\nenableEagerACLCheck=true\nleaderServes=no\n' +
+      'snapSizeLimitInKb=1024\nsnapshot.compression.method=gz\n'
     const { peer, warnings } = load({ cfg: `dataDir=$\n${throttles}${others}` })
     expect(peer).toMatchObject({
       auditUser: expect.any(String),
@@ -205,7 +211,9 @@ describe('a standalone zoo.cfg', () => {
     expect(load({ cfg: 'dataDir=$\n' }).admin).toEqual(usual)
     expect(load({ cfg: 'dataDir=$\nadmin.enableServer=false\n' }).admin).toBeNull()
     const changed = load({
-      cfg: 'dataDir=$\nadmin.serverPort=1\nadmin.serverAddress=127.0.0.1\nadmin.commandURL=/do\nadmin.idleTimeout=5\n',
+      cfg:
+        'dataDir=$\nadmin.serverPort=1\nadmin.serverAddress=127.0.0.1\n' +
+        'admin.commandURL=/do\nadmin.idleTimeout=5\n',
     })
     expect(changed.admin).toEqual({
       address: '127.0.0.1',
@@ -226,7 +234,9 @@ describe('a standalone zoo.cfg', () => {
       port: 7000,
       exportJvmInfo: true,
     })
-    const changed = `${provider}metricsProvider.httpHost=::1\nmetricsProvider.httpPort=9\nmetricsProvider.exportJvmInfo=false\n`
+    const changed =
+      `${provider}metricsProvider.httpHost=::1\nmetricsProvider.httpPort=9\n` +
+      `metricsProvider.exportJvmInfo=false\n`
     expect(load({ cfg: `dataDir=$\n${changed}` }).prometheus).toEqual({
       host: '::1',
       port: 9,
@@ -275,7 +285,8 @@ describe('the zoo.cfg of an ensemble', () => {
     const { peer, warnings } = load({ cfg: THREE, myid: '2\n' })
     expect(peer).toMatchObject({ myid: 2n, initLimit: 10, syncLimit: 5, clientPort: 2181 })
     expect(peer.ensemble && formatConfiguration(peer.ensemble)).toBe(
-      'server.1=a:2888:3888:participant\nserver.2=b:2888:3888:participant\nserver.3=c:2888:3888:observer\nversion=0',
+      'server.1=a:2888:3888:participant\nserver.2=b:2888:3888:participant\n' +
+        'server.3=c:2888:3888:observer\nversion=0',
     )
     expect(warnings).toEqual([
       'no server failure will be tolerated: at least 3 servers are needed for that',
@@ -299,6 +310,11 @@ describe('the zoo.cfg of an ensemble', () => {
     })
     expect(peer.ensemble?.version).toBe(0x100000000n)
     expect(peer).toMatchObject({ clientPort: 2192, clientPortAddress: '0.0.0.0' })
+  })
+
+  it('warns if the dynamic file is empty', () => {
+    const { warnings } = load({ cfg: `dataDir=$\ndynamicConfigFile=${dynamic}`, dynamic: '' })
+    expect(warnings).toEqual([expect.stringContaining('names no servers, so this server runs')])
   })
 
   it('may be an ensemble of one', () => {
@@ -328,7 +344,9 @@ describe('the zoo.cfg of an ensemble', () => {
 
   it('warns about an even number of voters, a conflicting peerType and ignored keys', () => {
     const { warnings } = load({
-      cfg: `${THREE}server.4=d:1:2\nserver.5=e:1:2\npeerType=observer\nquorum.cnxn.threads.size=1\n`,
+      cfg:
+        `${THREE}server.4=d:1:2\nserver.5=e:1:2\npeerType=observer\n` +
+        `quorum.cnxn.threads.size=1\n`,
       myid: '1',
     })
     expect(warnings).toEqual([
@@ -339,7 +357,7 @@ describe('the zoo.cfg of an ensemble', () => {
   })
 })
 
-const NAME_A_STORE = "name a PEM or PKCS12 file with this server's key and certificate"
+const NAME_A_STORE = "name a PEM, PKCS12 or JKS file with this server's key and certificate"
 
 describe('an invalid configuration', () => {
   const at = (line: number) => `2 $/zoo.cfg:${line}:`
@@ -347,7 +365,8 @@ describe('an invalid configuration', () => {
     [
       'no dataDir',
       { cfg: 'clientPort=2181' },
-      '2 $/zoo.cfg: dataDir is not set: add a line dataDir=<folder> that says where the server keeps its data',
+      '2 $/zoo.cfg: dataDir is not set: add a line dataDir=<folder> that says where the ' +
+        'server keeps its data',
     ],
     [
       'an empty dataDir',
@@ -387,7 +406,8 @@ describe('an invalid configuration', () => {
     [
       'session timeouts the wrong way round',
       { cfg: 'dataDir=$\ntickTime=2000\nminSessionTimeout=50000' },
-      `${at(3)} minSessionTimeout=50000: minSessionTimeout must not be larger than maxSessionTimeout, but is 50000 and 40000 ms`,
+      `${at(3)} minSessionTimeout=50000: minSessionTimeout must not be larger than ` +
+        `maxSessionTimeout, but is 50000 and 40000 ms`,
     ],
     [
       'an address without a port',
@@ -422,12 +442,14 @@ describe('an invalid configuration', () => {
     [
       'several addresses',
       { cfg: 'dataDir=$\nserver.1=a:1:2|b:1:2' },
-      `${at(2)} server.1: several addresses, but multiAddress.enabled is not true: set it, or keep one address`,
+      `${at(2)} server.1: several addresses, but multiAddress.enabled is not true: set it, ` +
+        `or keep one address`,
     ],
     [
       'an observer of a standalone server',
       { cfg: 'dataDir=$\nserver.1=a:1:2\nserver.2=b:1:2:observer' },
-      '2 $/zoo.cfg: observers need an ensemble: name a second participant, or set standaloneEnabled=false',
+      '2 $/zoo.cfg: observers need an ensemble: name a second participant, ' +
+        'or set standaloneEnabled=false',
     ],
     [
       'observers alone',
@@ -437,7 +459,8 @@ describe('an invalid configuration', () => {
     [
       'an initLimit of 0',
       { cfg: 'dataDir=$\nserver.1=a:1:2\nserver.2=b:1:2\nsyncLimit=5\ninitLimit=0', myid: '1' },
-      `${at(5)} initLimit=0: initLimit is not set: an ensemble needs it; initLimit=10 and syncLimit=5 are usual`,
+      `${at(5)} initLimit=0: initLimit is not set: an ensemble needs it; ` +
+        `initLimit=10 and syncLimit=5 are usual`,
     ],
     [
       'no myid',
@@ -452,27 +475,32 @@ describe('an invalid configuration', () => {
     [
       'a myid without a server line',
       { cfg: THREE, myid: '9' },
-      '1 $/myid: my id 9 is not in the list of servers (1, 2, 3): correct it, or add a line server.9=…',
+      '1 $/myid: my id 9 is not in the list of servers (1, 2, 3): correct it, ' +
+        'or add a line server.9=…',
     ],
     [
       'two client ports',
       { cfg: `${THREE.replace('b:2888:3888', 'b:2888:3888;2182')}`, myid: '2' },
-      `${at(6)} clientPort=2181: the server line of this server says 0.0.0.0:2182: remove one of the two`,
+      `${at(6)} clientPort=2181: the server line of this server says 0.0.0.0:2182: ` +
+        `remove one of the two`,
     ],
     [
       'members in two places',
       { cfg: `dataDir=$\nserver.1=a:1:2\ndynamicConfigFile=${dynamic}`, dynamic: 'server.1=a:1:2' },
-      `${at(2)} parameter: server.1 must be in a separate dynamic config file: move it to $/zoo.cfg.dynamic.100000000`,
+      `${at(2)} parameter: server.1 must be in a separate dynamic config file: ` +
+        `move it to $/zoo.cfg.dynamic.100000000`,
     ],
     [
       'a static key in the dynamic file',
       { cfg: `dataDir=$\ndynamicConfigFile=${dynamic}`, dynamic: 'server.1=a:1:2\ntickTime=1' },
-      '2 $/zoo.cfg.dynamic.100000000:2: Unrecognised parameter: tickTime: only server, group and weight lines belong here',
+      '2 $/zoo.cfg.dynamic.100000000:2: Unrecognised parameter: tickTime: only server, ' +
+        'group and weight lines belong here',
     ],
     [
       'a version in the dynamic file',
       { cfg: `dataDir=$\ndynamicConfigFile=${dynamic}`, dynamic: 'version=1\nserver.1=a:1:2' },
-      "2 $/zoo.cfg.dynamic.100000000:1: dynamic file shouldn't have version inside: it is the end of the file's name; remove the line",
+      "2 $/zoo.cfg.dynamic.100000000:1: dynamic file shouldn't have version inside: " +
+        "it is the end of the file's name; remove the line",
     ],
   ]
   it.each(cases)('%s', (_, files, message) => {
@@ -484,7 +512,7 @@ describe('an invalid configuration', () => {
   })
 
   it('reports a missing file', () => {
-    expect(() => loadConfiguration(path.join(root, 'none.cfg'), {})).toThrow(
+    expect(() => loadConfiguration(`${root}/none.cfg`, {})).toThrow(
       'none.cfg file is missing: create it, or name another one',
     )
   })

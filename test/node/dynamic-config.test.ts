@@ -42,15 +42,16 @@ function folderWith(lines: readonly string[]): {
   }
 }
 
-describe('the files of a configuration that can change', () => {
-  it('hold the one in force and the one that is proposed, and the next start finds both', async () => {
+describe('the dynamic configuration files', () => {
+  it('persist the current and the proposed configuration', async () => {
     const { file, read, names } = folderWith(['clientPort=2181', ...MEMBERS.split('\n')])
     const before = read('')
     const logs: string[] = []
     const files = new DynamicFiles(file, 2n, '127.0.0.1:2002:3002:participant', (_, message) =>
       logs.push(message),
     )
-    const next = `${MEMBERS}\nserver.3=127.0.0.1:2003:3003:observer;127.0.0.1:2183\nversion=100000007`
+    const next =
+      `${MEMBERS}\nserver.3=127.0.0.1:2003:3003:observer;127.0.0.1:2183\n` + `version=100000007`
     await files.write(`${MEMBERS}\nversion=100000000`, next)
     expect(names()).toEqual([
       'myid',
@@ -79,7 +80,7 @@ describe('the files of a configuration that can change', () => {
     expect(logs).toEqual([])
   })
 
-  it('keep the addresses of a server that was taken out, so that it can start again and be taken in', async () => {
+  it('keep the addresses of a removed server, so that it can restart and rejoin', async () => {
     const { file, read } = folderWith(['clientPort=2182', ...MEMBERS.split('\n')])
     const files = new DynamicFiles(file, 2n, '127.0.0.1:2002:3002:participant', () => {})
     const others = [
@@ -101,9 +102,27 @@ describe('the files of a configuration that can change', () => {
     ]).toEqual([2n, 2199, 3002])
   })
 
-  it('come from a zoo.cfg in UTF-16, and leave the settings whose names only begin like that of a port', async () => {
+  it('show a removed server as removed, to readiness probes and in the log', async () => {
+    const { file, read } = folderWith(['clientPort=2182', ...MEMBERS.split('\n')])
+    const logged: string[] = []
+    const own = '127.0.0.1:2002:3002:participant'
+    const others = 'server.1=127.0.0.1:2001:3001\nserver.3=127.0.0.1:2003:3003'
+    const files = new DynamicFiles(file, 2n, own, (_, message) => logged.push(message))
+    await files.write(`${others}\nversion=200000002`, null)
+    expect(read('.dynamic.200000002')).not.toMatch(/server\.2|participant/)
+    const warning = expect.stringContaining('Server 2 is not a member of the ensemble')
+    expect(logged).toEqual([warning])
+    expect(loadConfiguration(file, {}).warnings).toContainEqual(warning)
+    // Version 0.1.0 wrote the comment differently.
+    fs.writeFileSync(`${file}.dynamic.200000002`, `#own server.2=${own}\n${others}`)
+    expect(loadConfiguration(file, {}).peer.reconfiguration?.own?.id).toBe(2n)
+  })
+
+  it('work with a zoo.cfg in UTF-16, and keep keys that begin with clientPort', async () => {
     const { file, read } = folderWith([])
-    const text = `${fs.readFileSync(file, 'utf8')}clientPort=2182\nclientPortAddress=127.0.0.1\nclientPortListenBacklog=9\n${MEMBERS}`
+    const text =
+      `${fs.readFileSync(file, 'utf8')}clientPort=2182\nclientPortAddress=127.0.0.1\n` +
+      `clientPortListenBacklog=9\n${MEMBERS}`
     const saved = Buffer.from(`\uFEFF${text}`, 'utf16le')
     fs.writeFileSync(file, saved)
     const files = new DynamicFiles(
@@ -121,7 +140,7 @@ describe('the files of a configuration that can change', () => {
     ])
   })
 
-  it('cannot be written everywhere: that is told, and the server goes on', async () => {
+  it('cause a logged error if they cannot be written', async () => {
     const logs: string[] = []
     const files = new DynamicFiles('/no/such/folder/zoo.cfg', 1n, 'a:1:2', (level, message) =>
       logs.push(`${level} ${message}`),

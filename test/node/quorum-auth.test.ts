@@ -18,7 +18,8 @@ import { tempFolder } from '../support/temp-folder.ts'
 
 const MODULE = 'org.apache.zookeeper.server.auth.DigestLoginModule required'
 const REQUIRED =
-  'quorum.auth.enableSasl=true\nquorum.auth.learnerRequireSasl=true\nquorum.auth.serverRequireSasl=true\n'
+  'quorum.auth.enableSasl=true\nquorum.auth.learnerRequireSasl=true\n' +
+  'quorum.auth.serverRequireSasl=true\n'
 let folder: string
 let running: RunningServer[] = []
 
@@ -38,12 +39,13 @@ async function stopLast(): Promise<void> {
   await last?.ended
 }
 
-/** A JAAS file of a server that logs in with this password, and lets those in that know the right one. */
+/** A JAAS file with which a server logs in with `password`, and accepts only the right one. */
 function jaas(password: string): string {
   const file = path.join(folder, `${password}.conf`)
   fs.writeFileSync(
     file,
-    `QuorumServer { ${MODULE} user_zk="right"; };\nQuorumLearner { ${MODULE} username="zk" password="${password}"; };\n`,
+    `QuorumServer { ${MODULE} user_zk="right"; ` +
+      `};\nQuorumLearner { ${MODULE} username="zk" password="${password}"; };\n`,
   )
   return file
 }
@@ -63,7 +65,9 @@ async function ensemble() {
       const data = propertyPath(fs.mkdtempSync(`${folder}/data-`))
       fs.writeFileSync(path.join(data, 'myid'), `${sid}`)
       const file = path.join(data, 'zoo.cfg')
-      const own = `dataDir=${data}\nclientPort=${at(sid, 0)}\nclientPortAddress=127.0.0.1\nadmin.enableServer=false\n`
+      const own =
+        `dataDir=${data}\nclientPort=${at(sid, 0)}\nclientPortAddress=127.0.0.1\n` +
+        `admin.enableServer=false\n`
       fs.writeFileSync(file, `${own}tickTime=200\ninitLimit=20\nsyncLimit=10\n${members}${lines}`)
       const configuration = loadConfiguration(file, {
         JVMFLAGS: `-Djava.security.auth.login.config=${jaas(password)}`,
@@ -79,7 +83,7 @@ async function ensemble() {
   }
 }
 
-it('lets servers with the right password join, and keeps out one with a wrong password and one with none, and the log says why', async () => {
+it('admits servers with the right password, and logs why it refuses the others', async () => {
   const { start, mode, logs } = await ensemble()
   await start(1, REQUIRED)
   await start(2, REQUIRED)
@@ -117,7 +121,7 @@ it('lets servers with the right password join, and keeps out one with a wrong pa
 })
 
 describe('SASL between servers behind TLS', () => {
-  it('lets servers join, keeps out one with a wrong password, and takes it in when it has the right one', async () => {
+  it('refuses a server until it has the right password', async () => {
     const authority = new Authority(folder)
     const lines = `${REQUIRED}sslQuorum=true
 ssl.quorum.keyStore.location=${authority.issue('server', '/CN=server')}
@@ -141,7 +145,7 @@ ssl.quorum.trustStore.location=${authority.file}
     await stopLast()
     await start(3, lines)
     await until('server 3 follows', async () => (await mode(3)) === 'follower')
-    // The leader goes, and the two that are left find each other.
+    // Stop the leader. The two other servers must elect a new one.
     const [leader] = running.splice(1, 1)
     leader?.stop()
     await leader?.ended
@@ -152,7 +156,7 @@ ssl.quorum.trustStore.location=${authority.file}
   })
 })
 
-it('is introduced server by server: first possible, then used, then demanded', async () => {
+it('can be turned on server by server, in three stages', async () => {
   const { start, mode } = await ensemble()
   await start(1, 'quorum.auth.enableSasl=true\n')
   await start(2, 'quorum.auth.enableSasl=true\nquorum.auth.learnerRequireSasl=true\n')
@@ -164,7 +168,7 @@ it('is introduced server by server: first possible, then used, then demanded', a
   await until('server 3 follows', async () => (await mode(3)) === 'follower')
 })
 
-it('lets a silent connection go, and says why once, until there is another reason', async () => {
+it('closes a silent connection, and logs each reason only once', async () => {
   const { start, logs, electionPort } = await ensemble()
   await start(1, `${REQUIRED}quorumCnxnTimeoutMs=50\n`)
   await until('the port is open', () => reach(electionPort(1)))
@@ -187,7 +191,7 @@ it('lets a silent connection go, and says why once, until there is another reaso
   expect(reasons()).toEqual([silent, noLogin, silent])
 })
 
-/** Connects and says only this; resolves to false when nobody listens, and else when the other side has ended the connection. */
+/** Sends these bytes. Resolves to true when the server closes, or to false if none listens. */
 function reach(port: number, words = Buffer.alloc(0)): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = net.connect(port, '127.0.0.1', () => socket.write(words)).resume()

@@ -13,7 +13,7 @@ import { tempFolder } from '../support/temp-folder.ts'
 
 const folder = tempFolder('zk-guide-')
 afterAll(() => fs.rmSync(folder, { recursive: true }))
-const file = path.join(folder, 'zoo.cfg')
+const file = `${folder}/zoo.cfg`
 
 /** The names of the settings in the administrator's guides of 3.8 and 3.9, as in zoo.cfg. */
 const NAMES = `
@@ -196,7 +196,8 @@ describe('zoo.cfg as editors save it', () => {
       Buffer.from([0xc7, 0xf3]),
     ])
     expect(load(cyrillic).warnings).toEqual([
-      'line 3: admin.commandURL=Çó: the file is not in UTF-8, so the server read it as Latin-1: save it as UTF-8',
+      'line 3: admin.commandURL=Çó: the file is not in UTF-8, ' +
+        'so the server read it as Latin-1: save it as UTF-8',
     ])
   })
 
@@ -208,7 +209,7 @@ describe('zoo.cfg as editors save it', () => {
     expect(errorsOf(two.replace('server.1=b', 'server.01=b'))).toContain(
       '5: server.01 is already set in line 4',
     )
-    const dynamic = path.join(folder, 'members')
+    const dynamic = `${folder}/members`
     fs.writeFileSync(dynamic, 'server.1=a:1:2;3\nserver.1=b:1:2;3\n')
     expect(
       errorsOf(`dataDir=${folder}\ninitLimit=1\nsyncLimit=1\ndynamicConfigFile=${dynamic}`),
@@ -216,9 +217,10 @@ describe('zoo.cfg as editors save it', () => {
   })
 
   it('causes a warning if two servers have the same address', () => {
-    fs.writeFileSync(path.join(folder, 'myid'), '1')
+    fs.writeFileSync(`${folder}/myid`, '1')
     const { warnings } = load(
-      `dataDir=${folder}\ninitLimit=1\nsyncLimit=1\nserver.1=a:1:2\nserver.2=a:1:2\nserver.3=c:1:2\n`,
+      `dataDir=${folder}\ninitLimit=1\nsyncLimit=1\nserver.1=a:1:2\nserver.2=a:1:2\n` +
+        `server.3=c:1:2\n`,
     )
     expect(warnings).toEqual([
       'server.2 has the address of server.1, a:1: only one of them can be reached',
@@ -246,7 +248,8 @@ describe('zoo.cfg as editors save it', () => {
 
   it('causes a warning for single backslashes in a Windows path', () => {
     const warning =
-      'line 2: dataLogDir: a single backslash does not count as one, as in Java: write / or two backslashes'
+      'line 2: dataLogDir: a single backslash does not count as one, as in Java: ' +
+      'write / or two backslashes'
     expect(load(`dataDir=${folder}\ndataLogDir=C:\\zookeeper\\log\n`).warnings).toEqual([warning])
     for (const line of [
       'dataLogDir=C:\\\\zk\\\\log',
@@ -260,14 +263,18 @@ describe('zoo.cfg as editors save it', () => {
 
   it('causes warnings for duplicate lines and misspelt names', () => {
     const { warnings } = load(
-      `dataDir=${folder}\nclientport=1\nmaxClientCnxn=5\nmyOwnKey=1\ntickTime=1\ntickTime=2\njute.maxbuffer=9\n`,
+      `dataDir=${folder}\nclientport=1\nmaxClientCnxn=5\nmyOwnKey=1\ntickTime=1\n` +
+        `tickTime=2\njute.maxbuffer=9\n`,
     )
     expect(warnings).toEqual([
-      'line 2: clientport is not a setting of ZooKeeper and has no effect: did you mean clientPort?',
-      'line 3: maxClientCnxn is not a setting of ZooKeeper and has no effect: did you mean maxClientCnxns?',
+      'line 2: clientport is not a setting of ZooKeeper and has no effect: ' +
+        'did you mean clientPort?',
+      'line 3: maxClientCnxn is not a setting of ZooKeeper and has no effect: ' +
+        'did you mean maxClientCnxns?',
       'line 4: myOwnKey is not a setting of ZooKeeper and has no effect',
       'tickTime is set twice: 2 in line 6 counts, 1 in line 5 does not',
-      'line 7: jute.maxbuffer has no effect in this file, as in Java: write JVMFLAGS="-Djute.maxbuffer=9" into java.env beside it',
+      'line 7: jute.maxbuffer has no effect in this file, as in Java: ' +
+        'write JVMFLAGS="-Djute.maxbuffer=9" into java.env beside it',
     ])
   })
 })
@@ -287,7 +294,8 @@ describe('a setting in the wrong place or under another name', () => {
     ])
     expect(
       warned(
-        '-Dzookeeper.snapCount=5 -Djute.maxbuffer=5000000 -Dfsync.warningthresholdms=9 -Dcom.example=1',
+        '-Dzookeeper.snapCount=5 -Djute.maxbuffer=5000000 ' +
+          '-Dfsync.warningthresholdms=9 -Dcom.example=1',
       ),
     ).toEqual([])
   })
@@ -295,19 +303,23 @@ describe('a setting in the wrong place or under another name', () => {
   it.each([
     [
       'requestThrottleLimit=5',
-      'requestThrottleLimit has no effect, as in Java: the name of this setting is request_throttle_max_requests',
+      'requestThrottleLimit has no effect, as in Java: ' +
+        'the name of this setting is request_throttle_max_requests',
     ],
     [
       'zookeeper.snapCount=5',
-      'zookeeper.snapCount is not a setting of ZooKeeper and has no effect: did you mean snapCount?',
+      'zookeeper.snapCount is not a setting of ZooKeeper and has no effect: ' +
+        'did you mean snapCount?',
     ],
     [
       'ssl.keystore.location=a',
-      'ssl.keystore.location is not a setting of ZooKeeper and has no effect: did you mean ssl.keyStore.location?',
+      'ssl.keystore.location is not a setting of ZooKeeper and has no effect: ' +
+        'did you mean ssl.keyStore.location?',
     ],
     [
       'ssl.quorum.keyStore.pasword=a',
-      'ssl.quorum.keyStore.pasword is not a setting of ZooKeeper and has no effect: did you mean ssl.quorum.keyStore.password?',
+      'ssl.quorum.keyStore.pasword is not a setting of ZooKeeper and has no effect: ' +
+        'did you mean ssl.quorum.keyStore.password?',
     ],
     [
       'sever.3=a:1:2',
@@ -342,44 +354,5 @@ describe('a password', () => {
       `dataDir=${folder}\nssl.keyStore.password=first\nssl.keyStore.password=second\n`,
     )
     expect(warnings).toEqual(['ssl.keyStore.password is set twice: line 3 counts, line 2 does not'])
-  })
-})
-
-describe('java.env beside zoo.cfg', () => {
-  const env = path.join(folder, 'java.env')
-  const withEnv = (text: string, environment: Record<string, string> = {}) => {
-    fs.writeFileSync(env, text)
-    try {
-      return load(`dataDir=${folder}\n`, environment)
-    } finally {
-      fs.rmSync(env)
-    }
-  }
-
-  it('sets flags as a shell would', () => {
-    const { peer } = withEnv(
-      '# mine\nexport JVMFLAGS="-Xmx1g -Djute.maxbuffer=5000000 $JVMFLAGS"\n',
-      { JVMFLAGS: '-Dzookeeper.snapCount=77' },
-    )
-    expect(peer).toMatchObject({ juteMaxBuffer: 5_000_000, snapCount: 77 })
-    expect(withEnv("SERVER_JVMFLAGS='-Djute.maxbuffer=7'\r\n").peer.juteMaxBuffer).toBe(7)
-  })
-
-  it('can use variables from zookeeper-env.sh', () => {
-    const script = path.join(folder, 'zookeeper-env.sh')
-    fs.writeFileSync(script, 'BUFFER=-Djute.maxbuffer=8\n')
-    try {
-      expect(withEnv('JVMFLAGS="$BUFFER"\n').peer.juteMaxBuffer).toBe(8)
-    } finally {
-      fs.rmSync(script)
-    }
-  })
-
-  it('is told what cannot be followed', () => {
-    const { warnings } = withEnv('if [ -f x ]; then . x; fi\nJVMFLAGS=$(cat flags)\n')
-    expect(warnings).toEqual([
-      `${env}: line 1 is not a plain NAME=value and is not followed: if [ -f x ]; then . x; fi`,
-      `${env}: line 2 is not a plain NAME=value and is not followed: JVMFLAGS=$(cat flags)`,
-    ])
   })
 })

@@ -1,4 +1,4 @@
-/** Servers and clients over TLS, with certificates made on the spot. */
+/** Servers and clients over TLS, with freshly made certificates. */
 
 import { execFile } from 'node:child_process'
 import fs from 'node:fs'
@@ -27,7 +27,7 @@ let authority: Authority
 let server: string
 let bob: string
 let stranger: string
-/** A client that shows its certificate. */
+/** A client that presents its certificate. */
 const as = (file: string): TlsOptions => ({
   ca: fs.readFileSync(authority.file),
   key: fs.readFileSync(file),
@@ -40,14 +40,14 @@ afterEach(async () => {
   for (const cleanup of cleanups.splice(0).reverse()) await cleanup()
 })
 
-interface Place {
+interface Served {
   readonly port: number
   readonly securePort: number
   readonly logs: string[]
 }
 
-/** Starts a standalone server with these lines in its zoo.cfg; `@` stands for the secure client port. */
-async function serve(lines: string): Promise<Place> {
+/** Starts a standalone server with these lines. `@` stands for the secure client port. */
+async function serve(lines: string): Promise<Served> {
   const data = propertyPath(fs.mkdtempSync(`${folder}/data-`))
   const [port, securePort] = (await freePorts(2)) as [number, number]
   const config = `dataDir=${data}\nclientPort=${port}\nclientPortAddress=127.0.0.1\nadmin.enableServer=false\n${lines.replace('@', `${securePort}`)}\n`
@@ -87,8 +87,8 @@ function client(port: number, options?: TlsOptions): ZooKeeper {
   return zk
 }
 
-/** Whether the server lets a client in and answers it, or ends the connection. */
-function knock(port: number, options: TlsOptions): Promise<'answered' | 'refused'> {
+/** Sends `srvr` over TLS, and reports whether the server answers or closes the connection. */
+function probe(port: number, options: TlsOptions): Promise<'answered' | 'refused'> {
   return new Promise((resolve) => {
     const socket = tls.connect({ ...options, host: '127.0.0.1', port }, () => socket.write('srvr'))
     socket.once('data', () => resolve('answered'))
@@ -98,7 +98,7 @@ function knock(port: number, options: TlsOptions): Promise<'answered' | 'refused
   })
 }
 
-/** What a program of Node prints. */
+/** Runs Node with these arguments, and returns its output. */
 function run(words: readonly string[]): Promise<string> {
   return new Promise((resolve) =>
     execFile(process.execPath, words, (_, out, err) => resolve(out + err)),
@@ -115,7 +115,7 @@ describe('TLS', () => {
   })
   afterAll(() => fs.rmSync(folder, { recursive: true, force: true }))
 
-  it('tells its status where it has a port for TLS alone', async () => {
+  it('reports its status if it has only a secure port', async () => {
     const data = propertyPath(fs.mkdtempSync(`${folder}/data-`))
     const [port = 0] = await freePorts(1)
     const running = await start(
@@ -134,11 +134,13 @@ describe('TLS', () => {
     const status = await new Promise((resolve) =>
       execFile(process.execPath, words, (error, said) => resolve({ code: error?.code ?? 0, said })),
     )
-    const said = `Client port found: ${port}. Client address: 127.0.0.1. Client SSL: true.\nMode: standalone\n`
+    const said =
+      `Client port found: ${port}. Client address: 127.0.0.1. Client SSL: true.\n` +
+      `Mode: standalone\n`
     expect(status).toEqual({ code: 0, said: expect.stringContaining(said) })
   })
 
-  it('secures the secure client port: a session like any other, with its watches; the client port stays plain', async () => {
+  it('serves sessions and watches on secureClientPort, and keeps clientPort plain', async () => {
     const { port, securePort } = await serve(`${secure}\n${stores()}`)
     const [plain, encrypted] = [client(port), client(securePort, as(bob))]
     await encrypted.create('/a', { data: 'x'.repeat(300_000), mode: 'EPHEMERAL' })
@@ -146,17 +148,17 @@ describe('TLS', () => {
     expect(data?.length).toBe(300_000)
     await encrypted.setData('/a', 'changed')
     expect(await watch).toMatchObject({ type: 'NodeDataChanged' })
-    expect(await knock(port, as(bob))).toBe('refused')
+    expect(await probe(port, as(bob))).toBe('refused')
   })
 
-  it('takes both kinds on one port with client.portUnification', async () => {
+  it('accepts TLS and plain connections on one port with client.portUnification', async () => {
     const { port } = await serve(`client.portUnification=true\n${stores()}`)
     await client(port).create('/plain')
     await client(port, as(bob)).create('/encrypted')
     expect(
       (await client(port).getChildren('/')).children.toSorted((a, b) => (a < b ? -1 : 1)),
     ).toEqual(['encrypted', 'plain', 'zookeeper'])
-    expect(await knock(port, as(bob))).toBe('answered')
+    expect(await probe(port, as(bob))).toBe('answered')
   })
 
   it.each<['need' | 'want' | 'none', string, string, string]>([
@@ -164,32 +166,32 @@ describe('TLS', () => {
     ['want', 'answered', 'answered', 'refused'],
     ['none', 'answered', 'answered', 'answered'],
   ])(
-    'with ssl.clientAuth=%s is %s to a known certificate, %s to none and %s to a false one',
+    'clientAuth=%s: a known certificate is %s, none is %s, an unknown one is %s',
     async (clientAuth, known, none, unknown) => {
       const { securePort } = await serve(`${secure}\n${stores()}\nssl.clientAuth=${clientAuth}`)
       expect([
-        await knock(securePort, as(bob)),
-        await knock(securePort, anonymous()),
-        await knock(securePort, as(stranger)),
+        await probe(securePort, as(bob)),
+        await probe(securePort, anonymous()),
+        await probe(securePort, as(stranger)),
       ]).toEqual([known, none, unknown])
     },
   )
 
-  it('needs a certificate of clients unless told otherwise, and says in the log whom it has refused', async () => {
+  it('requires a client certificate by default, and logs each refusal', async () => {
     const { securePort, logs } = await serve(`${secure}\n${stores()}`)
-    expect(await knock(securePort, anonymous())).toBe('refused')
+    expect(await probe(securePort, anonymous())).toBe('refused')
     await until('the log', () =>
       logs.some((line) => /^warn secureClient port: no TLS with 127\.0\.0\.1: /.test(line)),
     )
   })
 
-  it('speaks the versions of ssl.enabledProtocols only', async () => {
+  it('uses only the versions in ssl.enabledProtocols', async () => {
     const { securePort } = await serve(`${secure}\n${stores()}\nssl.enabledProtocols=TLSv1.3`)
-    expect(await knock(securePort, { ...as(bob), maxVersion: 'TLSv1.2' })).toBe('refused')
-    expect(await knock(securePort, as(bob))).toBe('answered')
+    expect(await probe(securePort, { ...as(bob), maxVersion: 'TLSv1.2' })).toBe('refused')
+    expect(await probe(securePort, as(bob))).toBe('answered')
   })
 
-  it('lets a silent connection go after ssl.handshakeDetectionTimeoutMillis', async () => {
+  it('closes a silent connection after ssl.handshakeDetectionTimeoutMillis', async () => {
     const { port, securePort } = await serve(
       `${secure}\nclient.portUnification=true\n${stores()}\nssl.handshakeDetectionTimeoutMillis=50`,
     )
@@ -199,27 +201,28 @@ describe('TLS', () => {
     }
   })
 
-  it('has so many handshakes under way at once, with netty.server.outstandingHandshake.limit', async () => {
+  it('limits concurrent handshakes with netty.server.outstandingHandshake.limit', async () => {
     const { securePort, logs } = await serve(
       `${secure}\nnetty.server.outstandingHandshake.limit=1\n${stores()}`,
     )
     const silent = net.connect(securePort, '127.0.0.1')
     cleanups.push(() => silent.destroy())
     await new Promise((resolve) => silent.once('connect', resolve))
-    expect(await knock(securePort, as(bob))).toBe('refused')
+    expect(await probe(securePort, as(bob))).toBe('refused')
     expect(logs.some((line) => line.includes('too many TLS handshakes at once'))).toBe(true)
     silent.destroy()
     await until(
       'there is room again',
-      async () => (await knock(securePort, as(bob))) === 'answered',
+      async () => (await probe(securePort, as(bob))) === 'answered',
     )
   })
 
-  it('takes renewed certificates while it runs, with client.certReload', async () => {
+  it('reloads renewed certificates with client.certReload', async () => {
     const file = path.join(folder, 'renewed.pem')
     fs.copyFileSync(server, file)
     const { securePort, logs } = await serve(
-      `${secure}\nclient.certReload=true\nssl.keyStore.location=${file}\nssl.trustStore.location=${authority.file}`,
+      `${secure}\nclient.certReload=true\nssl.keyStore.location=${file}\n` +
+        `ssl.trustStore.location=${authority.file}`,
     )
     const shown = () =>
       new Promise<string>((resolve, reject) => {
@@ -239,12 +242,12 @@ describe('TLS', () => {
     await until('the new certificate', async () => (await shown()) === 'next')
   })
 
-  it('takes a client whose options are undefined for one that names none', async () => {
+  it('treats an undefined client option as missing', async () => {
     const { securePort } = await serve(`${secure}\n${stores()}`)
     await client(securePort, { ...as(bob), checkServerIdentity: undefined }).create('/a')
   })
 
-  it('makes the name in the certificate an id of scheme x509, for ACLs', async () => {
+  it('uses the subject of the certificate as an x509 id in ACLs', async () => {
     const { port, securePort } = await serve(`${secure}\n${stores()}`)
     const [own, other] = [client(securePort, as(bob)), client(port)]
     expect((await own.whoAmI()).clientInfo).toContainEqual({ authScheme: 'x509', user: BOB })
@@ -286,13 +289,14 @@ describe('TLS', () => {
       `ssl.keyStore.passwordPath=${passwordFile}`,
     ]) {
       const { securePort } = await serve(
-        `${secure}\nssl.keyStore.location=${file}\n${password}\nssl.trustStore.location=${authority.file}`,
+        `${secure}\nssl.keyStore.location=${file}\n${password}\n` +
+          `ssl.trustStore.location=${authority.file}`,
       )
-      expect(await knock(securePort, as(bob))).toBe('answered')
+      expect(await probe(securePort, as(bob))).toBe('answered')
     }
   })
 
-  it('lets a client refuse a server whose certificate names another host or comes from another authority', async () => {
+  it('lets a client reject a certificate for another host or from another authority', async () => {
     const elsewhere = authority.issue('elsewhere', '/CN=elsewhere', 'DNS:elsewhere')
     const { securePort } = await serve(
       `${secure}\nssl.keyStore.location=${elsewhere}\nssl.trustStore.location=${authority.file}`,
@@ -311,7 +315,7 @@ describe('TLS', () => {
     await client(securePort, { ...as(bob), checkServerIdentity: () => undefined }).create('/a')
   })
 
-  it('is spoken by the shell with zookeeper.client.secure in its -client-configuration', async () => {
+  it('is used by the shell with zookeeper.client.secure in its -client-configuration', async () => {
     const { securePort } = await serve(`${secure}\n${stores()}`)
     const file = path.join(folder, 'client.properties')
     const shell = (lines: string) => {
@@ -325,21 +329,18 @@ describe('TLS', () => {
         'whoami',
       ])
     }
-    const own = `zookeeper.ssl.keyStore.location=${bob}\nzookeeper.ssl.trustStore.location=${authority.file}\n`
+    const own =
+      `zookeeper.ssl.keyStore.location=${bob}\n` +
+      `zookeeper.ssl.trustStore.location=${authority.file}\n`
     expect(await shell(own)).toContain(`x509: ${BOB}`)
     expect(await shell('zookeeper.ssl.keyStore.location=a.jks')).toContain('Error: ')
   })
 
   it.each([
     [
-      'JKS',
-      () => 'ssl.keyStore.location=a.jks',
-      /JKS can be read by Java only: convert it with keytool .* -deststoretype PKCS12/,
-    ],
-    [
       'a wrong password',
       () => `ssl.keyStore.location=${toPkcs12(server, 'a')}\nssl.keyStore.password=b`,
-      /ssl\.keyStore and trustStore cannot be used/,
+      /ssl\.keyStore\.location=.* cannot be read: the password is wrong/,
     ],
     [
       'a missing file',
@@ -348,13 +349,8 @@ describe('TLS', () => {
     ],
     [
       'an unknown type',
-      () => `ssl.keyStore.location=${folder}/zoo.cfg`,
-      /its type is not clear: set ssl\.keyStore\.type to PEM or PKCS12/,
-    ],
-    [
-      'a PKCS12 trust store',
-      () => `ssl.keyStore.location=${server}\nssl.trustStore.location=${toPkcs12(server, 'a')}`,
-      /has to be PEM here: openssl/,
+      () => `ssl.keyStore.location=${import.meta.filename.replaceAll('\\', '/')}`,
+      /it is not a PEM, PKCS12 or JKS file/,
     ],
     [
       'an old version',
@@ -362,14 +358,14 @@ describe('TLS', () => {
       /TLSv1 is not supported: choose from TLSv1\.2, TLSv1\.3/,
     ],
     [
-      'a setting that protects',
+      'an unsupported protection',
       () => `${stores()}\nssl.crl=true`,
       /ssl\.crl=true: this server does not have this protection/,
     ],
     [
-      'another clientAuth',
+      'an invalid clientAuth',
       () => `${stores()}\nssl.clientAuth=maybe`,
-      /ssl\.clientAuth=maybe: choose need, want or none/,
+      /ssl\.clientAuth=maybe: choose 'need', 'want' or 'none'/,
     ],
   ])('does not start with %s', async (_, lines, message) => {
     const failure = await serve(`${secure}\n${lines()}`).catch((error: unknown) => error)
@@ -391,39 +387,43 @@ describe('TLS between servers', () => {
     `ssl.quorum.keyStore.location=${file}\nssl.quorum.trustStore.location=${authority.file}\n`
 
   class Trio {
-    readonly #ports: readonly number[]
-    readonly #running: (RunningServer | undefined)[] = []
+    private readonly ports: readonly number[]
+    private readonly running: (RunningServer | undefined)[] = []
     readonly logs: string[] = []
 
     constructor(ports: readonly number[]) {
-      this.#ports = ports
-      cleanups.push(() => Promise.all(this.#running.map((running) => running && end(running))))
+      this.ports = ports
+      cleanups.push(() => Promise.all(this.running.map((running) => running && end(running))))
     }
 
     electionPort(sid: number): number {
-      return this.#ports[sid + 6 - 1] as number
+      return this.ports[sid + 6 - 1] as number
     }
 
     async start(sid: number, lines: string): Promise<void> {
-      const data = path.join(folder, `${this.#ports[0]}-${sid}`)
+      const data = path.join(folder, `${this.ports[0]}-${sid}`)
       fs.mkdirSync(data, { recursive: true })
       fs.writeFileSync(path.join(data, 'myid'), `${sid}`)
       const members = [1, 2, 3]
-        .map((id) => `server.${id}=127.0.0.1:${this.#ports[id + 2]}:${this.electionPort(id)}\n`)
+        .map((id) => `server.${id}=127.0.0.1:${this.ports[id + 2]}:${this.electionPort(id)}\n`)
         .join('')
-      const client = `clientPort=${this.#ports[sid - 1]}\nclientPortAddress=127.0.0.1\nadmin.enableServer=false\n`
-      const config = `dataDir=${data}\ntickTime=200\ninitLimit=20\nsyncLimit=10\n${client}${members}${lines}`
-      this.#running[sid] = await start(config, data, this.logs)
+      const client =
+        `clientPort=${this.ports[sid - 1]}\nclientPortAddress=127.0.0.1\n` +
+        `admin.enableServer=false\n`
+      const config =
+        `dataDir=${data}\ntickTime=200\ninitLimit=20\nsyncLimit=10\n` +
+        `${client}${members}${lines}`
+      this.running[sid] = await start(config, data, this.logs)
     }
 
     async stop(sid: number): Promise<void> {
-      const running = this.#running[sid]
-      this.#running[sid] = undefined
+      const running = this.running[sid]
+      this.running[sid] = undefined
       if (running !== undefined) await end(running)
     }
 
     async client(sid: number): Promise<ZooKeeper> {
-      const port = this.#ports[sid - 1] as number
+      const port = this.ports[sid - 1] as number
       await serves(port)
       return client(port)
     }
@@ -431,15 +431,15 @@ describe('TLS between servers', () => {
 
   const trio = async () => new Trio(await freePorts(9))
 
-  it('keeps an ensemble together with sslQuorum, and nobody joins without', async () => {
+  it('forms an ensemble with sslQuorum, and refuses servers without TLS', async () => {
     const ensemble = await trio()
     for (const sid of [1, 2, 3]) await ensemble.start(sid, `sslQuorum=true\n${quorumStores()}`)
     for (const sid of [1, 2, 3]) await (await ensemble.client(sid)).create(`/by-${sid}`)
     await (await ensemble.client(1)).sync('/')
     expect((await (await ensemble.client(1)).getChildren('/')).children).toHaveLength(4)
 
-    // Neither plain bytes nor a certificate of another authority get anywhere.
-    expect(await knock(ensemble.electionPort(1), as(stranger))).toBe('refused')
+    // Plain bytes and a certificate from another authority are both refused.
+    expect(await probe(ensemble.electionPort(1), as(stranger))).toBe('refused')
     const plain = net
       .connect(ensemble.electionPort(1), '127.0.0.1', () =>
         plain.write(Buffer.from('ffffffffffff0001', 'hex')),
@@ -451,12 +451,13 @@ describe('TLS between servers', () => {
     )
   })
 
-  it('keeps a server out whose certificate names another address, but not with ssl.quorum.hostnameVerification=false', async () => {
+  it('refuses a certificate for another address, unless hostnameVerification is off', async () => {
     const elsewhere = authority.issue('elsewhere', '/CN=elsewhere', 'IP:127.0.0.9')
     for (const loose of [false, true]) {
       const ensemble = await trio()
       const lines = (file?: string) =>
-        `sslQuorum=true\n${quorumStores(file)}${loose ? 'ssl.quorum.hostnameVerification=false' : ''}`
+        `sslQuorum=true\n` +
+        `${quorumStores(file)}${loose ? 'ssl.quorum.hostnameVerification=false' : ''}`
       for (const sid of [1, 2]) await ensemble.start(sid, lines())
       await ensemble.start(3, lines(elsewhere))
       await (await ensemble.client(1)).create('/a')
@@ -464,28 +465,28 @@ describe('TLS between servers', () => {
       else
         await until('the refusal', () =>
           ensemble.logs.some((line) =>
-            line.includes("Hostname/IP does not match certificate's altnames"),
+            line.includes('its certificate is for IP Address:127.0.0.9'),
           ),
         )
     }
   })
 
-  it('names each cause of a refusal once, however often a server comes back, and says when it is let in', async () => {
+  it('logs each cause of a refusal once, and logs when the server is accepted', async () => {
     const ensemble = await trio()
     for (const sid of [1, 2]) await ensemble.start(sid, `sslQuorum=true\n${quorumStores()}`)
     await (await ensemble.client(1)).create('/a')
     const port = ensemble.electionPort(1)
-    const told = () =>
+    const logged = () =>
       ensemble.logs.filter((line) => /^\w+ election port: (no TLS with )?127\.0\.0\.1/.test(line))
-    const before = told().length
+    const before = logged().length
     for (let time = 0; time < 3; time++) {
-      expect(await knock(port, as(stranger))).toBe('refused')
-      expect(await knock(port, anonymous())).toBe('refused')
+      expect(await probe(port, as(stranger))).toBe('refused')
+      expect(await probe(port, anonymous())).toBe('refused')
     }
     const socket = tls.connect({ ...as(server), host: '127.0.0.1', port })
     cleanups.push(() => socket.destroy())
-    await until('it is let in', () => told().some((line) => line.endsWith('connects again')))
-    expect(told().slice(before)).toEqual([
+    await until('it is let in', () => logged().some((line) => line.endsWith('connects again')))
+    expect(logged().slice(before)).toEqual([
       expect.stringMatching(/^warn .*: its certificate is not accepted \(/),
       'warn election port: no TLS with 127.0.0.1: it shows no certificate',
       'info election port: 127.0.0.1 connects again',
@@ -504,15 +505,17 @@ describe('TLS between servers', () => {
     for (const sid of [1, 2]) await ensemble.start(sid, `sslQuorum=true\n${quorumStores()}`)
     await ensemble.start(3, lines())
     const where = `127.0.0.1:${ensemble.electionPort(1)}`
-    const told = `warn The server at ${where} closes each connection without a reply: ${cause}. The log of that server says why`
+    const logged =
+      `warn The server at ${where} closes each connection without a reply: ` +
+      `${cause}. The log of that server says why`
     await until(
       'the warning',
-      () => ensemble.logs.includes(told),
+      () => ensemble.logs.includes(logged),
       () => ensemble.logs.join('\n'),
     )
-    expect(ensemble.logs.filter((line) => line === told)).toHaveLength(1)
+    expect(ensemble.logs.filter((line) => line === logged)).toHaveLength(1)
     if (lines() !== '') return
-    // The other servers tell the cause too, as soon as one side has called the other.
+    // The other servers log the cause too, once one side has connected to the other.
     const others = [
       'warn election port: no TLS with 127.0.0.1: it does not speak TLS',
       'warn election port: 127.0.0.1 speaks TLS, and this port does not: set sslQuorum',
@@ -522,7 +525,7 @@ describe('TLS between servers', () => {
     expect(ensemble.logs.filter((line) => line.startsWith(others[1] as string))).toHaveLength(1)
   })
 
-  it('is introduced server by server with portUnification', async () => {
+  it('can be turned on server by server with portUnification', async () => {
     const ensemble = await trio()
     const stages = [
       `portUnification=true\n${quorumStores()}`,

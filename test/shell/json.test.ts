@@ -67,16 +67,20 @@ test('config -c prints the version and the client addresses', () => {
   expect(clientConfiguration('')).toBe(' ')
 })
 
-test('the client configuration file: jute.maxbuffer', () => {
+test('the client configuration file: jute.maxbuffer', async () => {
   const file = (text: string) => {
     const path = join(folder, 'client.cfg')
     writeFileSync(path, text)
     return path
   }
-  expect(readClientConfiguration(file('# nothing\nzookeeper.request.timeout=5\n'))).toEqual({})
-  expect(readClientConfiguration(file('jute.maxbuffer = 4096'))).toEqual({ maxFrameLength: 4096 })
-  expect(() => readClientConfiguration(file('jute.maxbuffer=x'))).toThrow(
+  expect(await readClientConfiguration(file('# nothing\nzookeeper.request.timeout=5\n'))).toEqual(
+    {},
+  )
+  expect(await readClientConfiguration(file('jute.maxbuffer = 4096'))).toEqual({
+    maxFrameLength: 4096,
+  })
+  await expect(readClientConfiguration(file('jute.maxbuffer=x'))).rejects.toThrow(
     "client.cfg: jute.maxbuffer: 'x' is not a number of bytes",
   )
-  expect(() => readClientConfiguration(join(folder, 'none'))).toThrow('none: ENOENT')
+  await expect(readClientConfiguration(join(folder, 'none'))).rejects.toThrow('none: ENOENT')
 })

@@ -101,11 +101,11 @@ export function folderOf(path: string): string {
 }
 
 /**
- * The client's host must not bring the whole server along, nor an ensemble for tests what reads
- * zoo.cfg.
+ * Files that may be imported past `index.ts`, so that the client, the test ensemble and the shell
+ * do not load the whole server.
  */
 const extraEntries: Readonly<Record<string, readonly string[]>> = {
-  node: ['src/node/client.ts', 'src/node/test-ensemble.ts'],
+  node: ['src/node/client.ts', 'src/node/test-ensemble.ts', 'src/node/config/tls-settings.ts'],
 }
 
 function indexOf(folder: string): string {

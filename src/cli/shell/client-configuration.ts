@@ -3,7 +3,7 @@
  * `ZKClientConfig`.
  */
 import fs from 'node:fs'
-import { clientTls, type TlsOptions } from '../../node/client.ts'
+import type { TlsOptions } from '../../node/client.ts'
 import { parseProperties } from '../../quorum/index.ts'
 
 /** The settings that this shell uses. Like zkCli.sh, it ignores other keys. */
@@ -15,12 +15,12 @@ export interface ClientConfiguration {
 }
 
 /** Throws an Error whose message names the file and the problem. */
-export function readClientConfiguration(file: string): ClientConfiguration {
+export async function readClientConfiguration(file: string): Promise<ClientConfiguration> {
   const keys = new Map(parseProperties(readText(file)).map(({ key, value }) => [key, value]))
   const secure = keys.get('zookeeper.client.secure')?.toLowerCase() === 'true'
   return {
     ...frameLength(file, keys.get('jute.maxbuffer')),
-    ...(secure && { tls: readTls(file, keys) }),
+    ...(secure && { tls: await readTls(file, keys) }),
   }
 }
 
@@ -32,7 +32,9 @@ function frameLength(file: string, text: string | undefined): ClientConfiguratio
   return { maxFrameLength }
 }
 
-function readTls(file: string, keys: Map<string, string>): TlsOptions {
+async function readTls(file: string, keys: Map<string, string>): Promise<TlsOptions> {
+  // The libraries for key stores take time to load, and most users of the shell do not need them.
+  const { clientTls } = await import('../../node/config/tls-settings.ts')
   try {
     return clientTls(keys)
   } catch (error) {

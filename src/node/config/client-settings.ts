@@ -34,7 +34,7 @@ export function clientSettings(
   if (enforced.includes('sasl') && !saslEnabled)
     errors.add(
       'sessionRequireClientSASLAuth',
-      'clients have to use SASL, but the server does not offer it: ' +
+      `clients have to use SASL, but the server does not offer it: ` +
         `add authProvider.1=${PACKAGE}.SASLAuthenticationProvider`,
     )
   if (users === null && enforced.length === 1 && enforced[0] === 'sasl')

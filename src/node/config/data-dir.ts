@@ -13,7 +13,7 @@ export function dataDirOf(file: string): string {
     dataDir ||
     errors.fail(
       `${file}: dataDir is not set: ` +
-        'add a line dataDir=<folder> that says where the server keeps its data',
+        `add a line dataDir=<folder> that says where the server keeps its data`,
     )
   )
 }

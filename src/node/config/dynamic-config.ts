@@ -6,18 +6,33 @@
  */
 import fs from 'node:fs/promises'
 import path from 'node:path'
+import { promisify } from 'node:util'
 import type { Sid } from '../../kernel/index.ts'
 import { compareTexts, parseConfiguration } from '../../quorum/index.ts'
 import type { Log } from '../log.ts'
+import { propertyPath, renameFile, syncFolder } from '../platform.ts'
 import { decodeText } from './text-file.ts'
 
-/** A removed server keeps its own line in a comment, so that it can still open its ports. */
-const OWN_LINE = /^#own (server\.\d+)=(.*)$/m
+/**
+ * A removed server keeps its own line in a comment, so that it can still open its ports. Readiness
+ * probes search this file for `server.N=` and `participant`, so the comment contains neither.
+ */
+const REMOVED = /^#removed (\d+) (.*)$/m
+/** The same comment as version 0.1.0 wrote it. */
+const OLD_REMOVED = /^#own server\.(\d+)=(.*)$/m
 
 /** Returns the line that a removed server has kept in its dynamic file, if any. */
 export function ownLineIn(text: string): { readonly key: string; readonly value: string } | null {
-  const [, key, value] = OWN_LINE.exec(text) ?? []
-  return key === undefined || value === undefined ? null : { key, value }
+  const [, id, value] = REMOVED.exec(text) ?? OLD_REMOVED.exec(text) ?? []
+  return value === undefined ? null : { key: `server.${id}`, value }
+}
+
+/** The warning for a server that is not in its own configuration. */
+export function notAMember(myid: Sid): string {
+  return (
+    `Server ${myid} is not a member of the ensemble, and has no vote. If it was removed, ` +
+    `stop it. To make it a member, use reconfig -add`
+  )
 }
 
 /** The file that holds a proposed configuration. */
@@ -28,7 +43,7 @@ export function nextFileOf(file: string): string {
 /** Writes the files of one server. */
 export class DynamicFiles {
   private readonly file: string
-  private readonly key: string
+  private readonly myid: Sid
   private readonly log: Log
   /** This server's line in the last configuration that had one. */
   private ownLine: string
@@ -38,7 +53,7 @@ export class DynamicFiles {
   /** `file` is the server's zoo.cfg, and `ownLine` is the value of its `server.N` line. */
   constructor(file: string, myid: Sid, ownLine: string, log: Log) {
     this.file = path.resolve(file)
-    this.key = `server.${myid}`
+    this.myid = myid
     this.ownLine = ownLine
     this.log = log
   }
@@ -72,10 +87,12 @@ export class DynamicFiles {
 
   private async writeCurrent(version: bigint, lines: readonly string[]): Promise<void> {
     const file = `${this.file}.dynamic.${version.toString(16)}`
-    const own = lines.find((line) => line.startsWith(`${this.key}=`))
-    if (own !== undefined) this.ownLine = own.slice(this.key.length + 1)
-    const comment = own === undefined ? [`#own ${this.key}=${this.ownLine}`] : []
-    await replace(file, [...comment, ...lines].join('\n'))
+    const prefix = `server.${this.myid}=`
+    const own = lines.find((line) => line.startsWith(prefix))?.slice(prefix.length)
+    this.ownLine = own ?? this.ownLine
+    const comment = `#removed ${this.myid} ${this.ownLine.replace(':participant', '')}`
+    await replace(file, (own === undefined ? [comment, ...lines] : lines).join('\n'))
+    if (own === undefined) this.log('warn', notAMember(this.myid))
     const bytes = await fs.readFile(this.file)
     const text = decodeText(bytes)
     if (!/^\s*dynamicConfigFile\b/m.test(text)) await replace(`${this.file}.bak`, bytes)
@@ -100,10 +117,11 @@ function pointedAt(text: string, file: string, hasClientAddress: boolean): strin
     : /^\s*(server\.|group|weight|dynamicConfigFile|peerType)/
   const kept = text.split('\n').filter((line) => !moved.test(line))
   while (kept.at(-1)?.trim() === '') kept.pop()
-  return [...kept, `dynamicConfigFile=${file}`, ''].join('\n')
+  return [...kept, `dynamicConfigFile=${propertyPath(file)}`, ''].join('\n')
 }
 
 async function replace(file: string, text: string | Uint8Array): Promise<void> {
   await fs.writeFile(`${file}.tmp`, text, { flush: true })
-  await fs.rename(`${file}.tmp`, file)
+  await promisify(renameFile)(`${file}.tmp`, file)
+  await promisify(syncFolder)(path.dirname(file))
 }

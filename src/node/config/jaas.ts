@@ -1,18 +1,15 @@
-/**
- * JAAS login configurations, as far as servers read them: who may log in by SASL, and with which
- * password.
- */
+/** Reads JAAS files, which list the users and passwords for SASL. */
 import type { ConfigErrors, Warn } from './errors.ts'
 import type { Settings } from './known-settings.ts'
 import type { SystemProperties } from './system-properties.ts'
 
-/** A section: modules, each with its options. `Name { module flag option="value" …; … };` */
+/** The modules of a section: `Name { module flag option="value" …; … };` */
 type Modules = readonly { readonly name: string; readonly options: ReadonlyMap<string, string> }[]
 
 /**
- * Passwords by user from the options `user_<name>="<password>"` of the server's section in the file
- * that the property `java.security.auth.login.config` names; null when no file is named, or it has
- * no such section. Source: `ServerCnxnFactory.configureSaslLogin`, `SaslServerCallbackHandler`.
+ * Returns the users that clients may log in as, from the options `user_<name>="<password>"`. Null
+ * if there is no JAAS file, or if it has no section for the server. Source:
+ * `ServerCnxnFactory.configureSaslLogin`, `SaslServerCallbackHandler`.
  */
 export function saslUsers(
   settings: Settings,
@@ -30,15 +27,15 @@ export function saslUsers(
       warn(`${file} has no section ${name}: clients cannot use SASL`)
     return null
   }
-  const users = usersOf(digestOptions(file, modules, errors))
+  const users = usersOf(digestOptions(file, modules, properties, errors))
   const superPassword = settings['SASLAuthenticationProvider.superPassword']
   if (superPassword !== undefined && users.has('super')) users.set('super', superPassword)
   return users
 }
 
 /**
- * Whom this server lets in as another server, and as whom it logs in with the others.
- * @param contexts the names of the two sections
+ * Returns the users that other servers may log in as, and this server's own credentials. `contexts`
+ * has the names of the two sections.
  */
 export function quorumLogins(
   properties: SystemProperties,
@@ -52,20 +49,22 @@ export function quorumLogins(
   const file = properties.get(FILE)
   if (file === undefined)
     return errors.fail(
-      `quorum.auth.enableSasl=true needs a JAAS file with passwords: write JVMFLAGS="-D${FILE}=<file>" into java.env beside zoo.cfg`,
+      `quorum.auth.enableSasl=true needs a JAAS file with passwords: ` +
+        `write JVMFLAGS="-D${FILE}=<file>" into java.env beside zoo.cfg`,
     )
   const sections = readJaas(file, errors)
   const options = (name: string) => {
     const modules =
       sections.get(name) ??
       errors.fail(`${file} has no section ${name}, which quorum.auth.enableSasl=true needs: add it`)
-    return digestOptions(file, modules, errors)
+    return digestOptions(file, modules, properties, errors)
   }
   const [users, own] = [usersOf(options(contexts.server)), new Map(options(contexts.learner))]
   const [username, password] = [own.get('username'), own.get('password')]
   if (username === undefined || password === undefined)
     return errors.fail(
-      `${file}: section ${contexts.learner} needs username="<name>" and password="<password>", with which this server logs in`,
+      `${file}: section ${contexts.learner} needs username="<name>" and password="<password>", ` +
+        `with which this server logs in`,
     )
   return { users, username, password }
 }
@@ -78,19 +77,39 @@ function readJaas(file: string, errors: ConfigErrors): ReadonlyMap<string, Modul
   return (
     sections ??
     errors.fail(
-      `${file} is no login configuration: write Server { <module> required user_<name>="<password>"; };`,
+      `${file} is not a login configuration: ` +
+        `write Server { <module> required user_<name>="<password>"; };`,
     )
   )
 }
 
-/** The options of a section for DIGEST-MD5; other modules, such as Kerberos, are refused. */
-function digestOptions(file: string, modules: Modules, errors: ConfigErrors): Options {
-  const foreign = modules.find((module) => !module.name.endsWith('.DigestLoginModule'))
-  if (foreign !== undefined)
+/** Modules that only hold passwords. Kafka's guides use Kafka's two modules for ZooKeeper too. */
+const PASSWORD_MODULES = /\.(Digest|Plain|Scram)LoginModule$/
+
+/** Returns the options of a section. Other modules, such as Kerberos, are refused. */
+function digestOptions(
+  file: string,
+  modules: Modules,
+  properties: SystemProperties,
+  errors: ConfigErrors,
+): Options {
+  const unsupported = modules.find(({ name }) => !PASSWORD_MODULES.test(name))
+  if (unsupported !== undefined)
     errors.fail(
-      `${file}: ${foreign.name} is not known to this server: use org.apache.zookeeper.server.auth.DigestLoginModule`,
+      `${file}: ${unsupported.name} is not known to this server: ` +
+        `use org.apache.zookeeper.server.auth.DigestLoginModule`,
     )
-  return modules.flatMap((module) => [...module.options])
+  // As in Java, `${name}` stands for a system property, and `${{name}}` is left alone.
+  const expand = (value: string) =>
+    value.replace(
+      /\$\{(?!\{)([^}]*)\}/g,
+      (whole, name: string) =>
+        properties.get(name) ??
+        errors.fail(`${file}: ${whole} has no value: add -D${name}=<value> to JVMFLAGS`),
+    )
+  return modules.flatMap(({ options }) =>
+    [...options].map(([key, value]) => [key, expand(value)] as const),
+  )
 }
 
 function usersOf(options: Options): Map<string, string> {
@@ -104,8 +123,7 @@ function usersOf(options: Options): Map<string, string> {
 const TOKEN = /\s+|\/\/[^\n]*|\/\*.*?\*\/|"((?:[^"\\\n]|\\.)*)"|([^\s"{};=]+)|([{};=])/gsy
 
 /**
- * The sections of a login configuration; null when the text is none. Source:
- * `sun.security.provider.ConfigFile`.
+ * Returns the sections, or null after a syntax error. Source: `sun.security.provider.ConfigFile`.
  */
 function parseJaas(text: string): ReadonlyMap<string, Modules> | null {
   const tokens: string[] = []

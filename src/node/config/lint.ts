@@ -49,7 +49,7 @@ export function warnAboutBackslashes(text: string, warn: Warn): void {
     if (key !== undefined)
       warn(
         `line ${index + 1}: ${key}: a single backslash does not count as one, as in Java: ` +
-          'write / or two backslashes',
+          `write / or two backslashes`,
       )
   }
 }
@@ -60,7 +60,7 @@ export function warnAboutEncoding(lines: readonly Property[], warn: Warn): void 
     if (/[^\x20-\x7e]/.test(value) && !SECRET.test(key))
       warn(
         `line ${line}: ${key}=${value}: the file is not in UTF-8, ` +
-          'so the server read it as Latin-1: save it as UTF-8',
+          `so the server read it as Latin-1: save it as UTF-8`,
       )
 }
 
@@ -120,7 +120,7 @@ export function warnAboutWhitelist(whitelist: string, warn: Warn): void {
   if (invalid !== undefined)
     warn(
       `4lw.commands.whitelist: '${invalid}' is not a four-letter word: ` +
-        'separate the words by commas',
+        `separate the words by commas`,
     )
 }
 

@@ -12,6 +12,7 @@ import type { QuorumAuth } from '../security/quorum-auth.ts'
 import type { ServerTls } from '../security/tls.ts'
 import { type TlsRenewal, tlsRenewal } from '../security/tls-reload.ts'
 import { clientSettings } from './client-settings.ts'
+import { notAMember } from './dynamic-config.ts'
 import { ConfigErrors, type Warn } from './errors.ts'
 import { withJavaEnv } from './java-env.ts'
 import { PROMETHEUS_PROVIDER, type Settings } from './known-settings.ts'
@@ -110,6 +111,7 @@ export function loadConfiguration(
   const errors = new ConfigErrors(file)
   const text = errors.read(file, `${file} file is missing`)
   const amended = withJavaEnv(file, environment)
+  if (amended.errors.length > 0) errors.fail(amended.errors.join('\n'))
   const warnings = [...amended.warnings]
   const warn = (message: string) => void warnings.push(message)
   const aboutHeap = heapWarning(amended.environment, heap().limit)
@@ -124,7 +126,7 @@ export function loadConfiguration(
   warnAboutLines(lines, warn)
   const settings = readSettings(lines, properties, errors, warn)
   warnAboutWhitelist(settings['4lw.commands.whitelist'], warn)
-  const members = readEnsemble(lines, settings, errors)
+  const members = readEnsemble(lines, settings, errors, warn)
   errors.throwIfAny()
   return { ...interpret(settings, members, properties, errors, warn), file, text, warnings }
 }
@@ -143,8 +145,13 @@ function interpret(
     membership.reconfiguration?.own
   const [minSessionTimeout, maxSessionTimeout] = sessionTimeouts(settings)
   const secure = secureClientAddress(settings, line?.secureClientAddress ?? null)
-  const readTls = (found: ConfigErrors) =>
-    serverTls(settings, secure.secureClientPort !== null, properties, found)
+  const users = {
+    hasSecureClientPort: secure.secureClientPort !== null,
+    memberHosts: [...(members?.servers.values() ?? [])]
+      .flatMap(({ addresses }) => addresses)
+      .map(({ host }) => host),
+  }
+  const readTls = (found: ConfigErrors) => serverTls(settings, users, properties, found)
   const tls = readTls(errors)
   const peer: PeerSettings = {
     ...membership,
@@ -398,12 +405,13 @@ function warnAboutEnsemble(
   if (ensemble === null) return
   warnAboutSharedPorts(ensemble, warn)
   const voters = ensemble.verifier.votingMembers.size
+  if (!ensemble.servers.has(myid)) warn(notAMember(myid))
   if (voters <= 2)
     warn('no server failure will be tolerated: at least 3 servers are needed for that')
   else if (voters % 2 === 0)
     warn(
       `an ensemble of ${voters} servers survives no more failures than one of ${voters - 1}: ` +
-        'consider an odd number',
+        `consider an odd number`,
     )
   const type = ensemble.servers.get(myid)?.type
   if (peerType !== undefined && type !== peerType)

@@ -75,7 +75,7 @@ function checkCombinations(settings: Settings, errors: ConfigErrors): void {
   if (shortest > longest)
     errors.add(
       (settings.minSessionTimeout ?? -1) === -1 ? 'maxSessionTimeout' : 'minSessionTimeout',
-      'minSessionTimeout must not be larger than maxSessionTimeout, ' +
+      `minSessionTimeout must not be larger than maxSessionTimeout, ` +
         `but is ${shortest} and ${longest} ms`,
     )
   for (const [index, stage] of SASL_STAGES.entries()) {

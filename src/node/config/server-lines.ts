@@ -28,6 +28,7 @@ export function readEnsemble(
   lines: readonly Property[],
   settings: Settings,
   errors: ConfigErrors,
+  warn: Warn,
 ): EnsembleConfiguration | null {
   const here = lines.filter(({ key }) => isEnsembleLine(key))
   if (settings.dynamicConfigFile === undefined)
@@ -43,6 +44,11 @@ export function readEnsemble(
   const dynamic = parseProperties(
     errors.read(file, `${file}: the dynamic configuration file is missing`),
   )
+  if (dynamic.length === 0 && settings.standaloneEnabled)
+    warn(
+      `${file} names no servers, so this server runs standalone. If it belongs to an ensemble, ` +
+        `stop it now, and copy the file from another server`,
+    )
   for (const { key, line } of dynamic) {
     if (key === 'version')
       errors.addAt(
@@ -86,7 +92,7 @@ function readNext(file: string, errors: ConfigErrors): EnsembleConfiguration | n
       file,
       1,
       `the proposed configuration cannot be read: ${error.message}: ` +
-        'remove the file if the ensemble serves without this server',
+        `remove the file if the ensemble serves without this server`,
     )
     return null
   }
@@ -163,7 +169,7 @@ export function warnAboutSharedPorts({ servers }: EnsembleConfiguration, warn: W
         if (owner !== undefined)
           warn(
             `server.${id} has the address of server.${owner}, ${address}: ` +
-              'only one of them can be reached',
+              `only one of them can be reached`,
           )
         owners.set(address, id)
       }
@@ -175,7 +181,7 @@ function checkAddresses(server: QuorumServer, settings: Settings): QuorumServer 
   if (server.addresses.length > 1 && !settings['multiAddress.enabled']) {
     throw new ConfigurationError(
       `server.${server.id}: several addresses, but multiAddress.enabled is not true: ` +
-        'set it, or keep one address',
+        `set it, or keep one address`,
     )
   }
   return server

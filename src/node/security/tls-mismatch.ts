@@ -62,7 +62,7 @@ export class TlsMismatchDetector {
       silent.where,
       'warn',
       `The server at ${silent.where} closes each connection without a reply: ${guess}. ` +
-        'The log of that server says why',
+        `The log of that server says why`,
     )
   }
 

@@ -1,127 +1,117 @@
 /**
- * TLS around the bytes of ZooKeeper, which stay what they are. The peer hears of a connection when
- * the handshake is done, as if there had been none; what it learns besides is the name in the
- * client's certificate.
+ * Accepts TLS connections. The bytes inside are ZooKeeper's usual protocols. The peer learns of a
+ * connection only after the handshake, together with the subject of the client's certificate.
  */
 import type net from 'node:net'
 import tls from 'node:tls'
 import type { Port } from '../../peer/index.ts'
 import { subjectOf } from './distinguished-name.ts'
+import { verifyHostname } from './hostname-verification.ts'
 
-/** How one port takes connections. */
+/** The TLS settings of one port. */
 export interface PortTls {
   /** Key, certificates, versions, and whether clients are asked for a certificate. */
   readonly options: tls.TlsOptions
-  /** Whether a connection that begins without TLS is taken as it is (port unification). */
+  /** Whether the port also accepts connections without TLS (port unification). */
   readonly plainToo: boolean
-  /** Whether the other side's certificate must name the address that it calls from. */
+  /** Whether the other side's certificate must belong to its host. See {@link verifyHostname}. */
   readonly verifyAddress: boolean
+  /** The hosts in the `server` lines, on the ports for other servers. */
+  readonly memberHosts?: readonly string[]
   /** How long the handshake may take, in ms. */
   readonly handshakeTimeout: number
-  /** How many connections may be in the middle of a handshake; any number when left out. */
+  /** The maximum number of handshakes in progress; no limit if undefined. */
   readonly handshakeLimit?: number | undefined
 }
 
-/** What a server does with TLS. */
+/** The TLS settings of a server. */
 export interface ServerTls {
-  /** The ports that speak it. */
+  /** The ports that use TLS. */
   readonly ports: ReadonlyMap<Port, PortTls>
-  /** How it connects to other servers; null for plain TCP. */
+  /** The options for connections to other servers; null for plain TCP. */
   readonly dial: tls.ConnectionOptions | null
 }
 
 /** Every connection is plain TCP. */
 export const NO_TLS: ServerTls = { ports: new Map(), dial: null }
 
-/**
- * The first byte of TLS: a record of type handshake. No first byte of ZooKeeper's own is that on
- * any port.
- */
+/** The first byte of a TLS connection. None of ZooKeeper's protocols begins with this byte. */
 export const HANDSHAKE = 0x16
 
-/**
- * Lets connections to one port in: a handshake with each that begins one. Source:
- * `UnifiedServerSocket`, `NettyServerCnxnFactory`.
- */
+/** Runs the TLS handshakes of one port. Source: `UnifiedServerSocket`, `NettyServerCnxnFactory`. */
 export class TlsAcceptor {
-  readonly #settings: PortTls
-  readonly #handshakes: tls.Server
-  /** Connections that are not through yet, by the other end's address and port. */
-  readonly #waiting = new Map<string, net.Socket>()
-  /**
-   * Addresses of those in the middle of a handshake, by the same: a connection that is gone does
-   * not tell any more whose it was.
-   */
-  readonly #shaking = new Map<string, string>()
-  readonly #enter: (socket: net.Socket, subject: string | null) => void
-  readonly #refuse: (address: string, reason: string) => void
+  private readonly settings: PortTls
+  private readonly handshakes: tls.Server
+  /** Connections that are not accepted yet, by remote address and port. */
+  private readonly waiting = new Map<string, net.Socket>()
+  /** The addresses of those that have begun a handshake. A closed socket has no address. */
+  private readonly inHandshake = new Map<string, string>()
+  private readonly enter: (socket: net.Socket, subject: string | null) => void
+  private readonly refuse: (address: string, reason: string) => void
 
   /**
-   * @param enter called with a connection that may be used, and the subject of the certificate that
-   * came with it
-   * @param refuse called with the other end's address and a sentence when a connection has come to
-   * nothing
+   * @param enter receives each accepted connection, and the subject of its certificate
+   * @param refuse receives the address of each refused connection, and the reason
    */
   constructor(
     settings: PortTls,
     enter: (socket: net.Socket, subject: string | null) => void,
     refuse: (address: string, reason: string) => void,
   ) {
-    this.#settings = settings
-    this.#enter = enter
-    this.#refuse = refuse
-    // It listens on no port: connections are handed to it. Certificates are judged after the
-    // handshake, when there is somebody to name.
+    this.settings = settings
+    this.enter = enter
+    this.refuse = refuse
+    // This server does not listen: `admit` passes connections to it. We check certificates after
+    // the handshake, so that the log can name the address and the reason.
     const { options, handshakeTimeout } = settings
-    this.#handshakes = tls.createServer({ ...options, rejectUnauthorized: false, handshakeTimeout })
-    this.#handshakes.on('secureConnection', (socket) => this.#onSecure(socket))
-    this.#handshakes.on('tlsClientError', (error, socket) => {
-      this.#fail(endOf(socket), reasonOf(error))
+    this.handshakes = tls.createServer({ ...options, rejectUnauthorized: false, handshakeTimeout })
+    allowPartialTrustChain(this.handshakes, options)
+    this.handshakes.on('secureConnection', (socket) => void this.onSecure(socket))
+    this.handshakes.on('tlsClientError', (error, socket) => {
+      this.fail(endOf(socket), reasonOf(error))
       socket.destroy()
     })
   }
 
-  /** Takes a connection that has just been made. */
+  /** Takes over a new connection. */
   admit(socket: net.Socket): void {
-    if (this.#waiting.size >= (this.#settings.handshakeLimit ?? Number.POSITIVE_INFINITY)) {
-      this.#refuse(
+    if (this.waiting.size >= (this.settings.handshakeLimit ?? Number.POSITIVE_INFINITY)) {
+      this.refuse(
         plainAddress(socket.remoteAddress ?? 'a client'),
-        'there are too many TLS handshakes at once, so it has to come again',
+        'there are too many TLS handshakes at once, so it has to retry',
       )
       socket.destroy()
       return
     }
     const end = endOf(socket)
-    this.#waiting.set(end, socket)
-    socket.once('close', () => this.#forget(end, socket))
-    if (this.#settings.plainToo) this.#listenFirst(socket)
-    else this.#shakeHands(socket)
+    this.waiting.set(end, socket)
+    socket.once('close', () => this.forget(end, socket))
+    if (this.settings.plainToo) this.detectProtocol(socket)
+    else this.beginHandshake(socket)
   }
 
-  /** Certificates for the handshakes to come. */
+  /** Uses new certificates for all later handshakes. */
   renew({ options }: PortTls): void {
-    this.#handshakes.setSecureContext(options)
+    this.handshakes.setSecureContext(options)
+    allowPartialTrustChain(this.handshakes, options)
   }
 
-  /** Breaks off the handshakes that are under way. */
+  /** Aborts the handshakes that are in progress. */
   close(): void {
-    for (const socket of this.#waiting.values()) socket.destroy()
-    this.#waiting.clear()
-    this.#shaking.clear()
+    for (const socket of this.waiting.values()) socket.destroy()
+    this.waiting.clear()
+    this.inHandshake.clear()
   }
 
-  #shakeHands(socket: net.Socket): void {
-    this.#shaking.set(endOf(socket), plainAddress(socket.remoteAddress ?? ''))
-    this.#handshakes.emit('connection', socket)
+  private beginHandshake(socket: net.Socket): void {
+    this.inHandshake.set(endOf(socket), plainAddress(socket.remoteAddress ?? ''))
+    this.handshakes.emit('connection', socket)
   }
 
-  /**
-   * Whoever connects speaks first, on every port of ZooKeeper's: the first byte tells what it
-   * speaks.
-   */
-  #listenFirst(socket: net.Socket): void {
+  /** The side that connects sends first, so the first byte shows whether it uses TLS. */
+  private detectProtocol(socket: net.Socket): void {
     const giveUp = () => socket.destroy()
-    const timer = setTimeout(giveUp, this.#settings.handshakeTimeout)
+    const timer = setTimeout(giveUp, this.settings.handshakeTimeout)
     socket.once('error', giveUp).once('close', () => clearTimeout(timer))
     socket.once('readable', () => {
       const first: Buffer | null = socket.read()
@@ -132,65 +122,72 @@ export class TlsAcceptor {
       clearTimeout(timer)
       socket.off('error', giveUp)
       socket.unshift(first)
-      if (first[0] === HANDSHAKE) this.#shakeHands(socket)
-      else this.#pass(socket, null)
+      if (first[0] === HANDSHAKE) this.beginHandshake(socket)
+      else this.pass(socket, null)
     })
   }
 
-  #onSecure(socket: tls.TLSSocket): void {
-    const certificate = socket.getPeerX509Certificate()
-    const reason =
-      this.#certificateFault(socket, certificate !== undefined) ?? this.#addressFault(socket)
+  private async onSecure(socket: tls.TLSSocket): Promise<void> {
+    const { verifyAddress, memberHosts = [] } = this.settings
+    const end = endOf(socket)
+    const address = plainAddress(socket.remoteAddress ?? '')
+    // Without a certificate, this is an empty object.
+    const certificate = socket.getPeerCertificate()
+    const isShown = certificate?.raw !== undefined
+    let reason = this.certificateError(socket, isShown)
+    if (reason === null && isShown && verifyAddress) {
+      socket.on('error', () => socket.destroy())
+      reason = await verifyHostname(certificate, address, memberHosts)
+      if (socket.destroyed || !this.waiting.has(end)) return
+    }
     if (reason !== null) {
-      this.#fail(endOf(socket), reason)
+      this.fail(end, reason)
       socket.destroy()
       return
     }
-    this.#pass(socket, certificate === undefined ? null : subjectOf(certificate.raw))
+    this.pass(socket, isShown ? subjectOf(certificate.raw) : null)
   }
 
-  /** Who need not show a certificate must not show a false one. */
-  #certificateFault(
+  /** A certificate must be valid even if it is optional. */
+  private certificateError(
     { authorized, authorizationError }: tls.TLSSocket,
     isShown: boolean,
   ): string | null {
     if (isShown)
       return authorized ? null : `its certificate is not accepted (${authorizationError})`
-    return this.#settings.options.rejectUnauthorized ? 'it shows no certificate' : null
+    return this.settings.options.rejectUnauthorized ? 'it shows no certificate' : null
   }
 
-  /**
-   * A name that the address stands for in DNS does not count: whoever owns an address says what
-   * that is. Source: ZOOKEEPER-4986.
-   */
-  #addressFault(socket: tls.TLSSocket): string | null {
-    if (!this.#settings.verifyAddress) return null
-    return (
-      tls.checkServerIdentity(plainAddress(socket.remoteAddress ?? ''), socket.getPeerCertificate())
-        ?.message ?? null
-    )
+  private pass(socket: net.Socket, subject: string | null): void {
+    this.waiting.delete(endOf(socket))
+    this.inHandshake.delete(endOf(socket))
+    this.enter(socket, subject)
   }
 
-  #pass(socket: net.Socket, subject: string | null): void {
-    this.#waiting.delete(endOf(socket))
-    this.#shaking.delete(endOf(socket))
-    this.#enter(socket, subject)
-  }
-
-  #forget(end: string, socket: net.Socket): void {
-    if (this.#waiting.get(end) === socket) this.#waiting.delete(end)
-    this.#fail(
+  private forget(end: string, socket: net.Socket): void {
+    if (this.waiting.get(end) === socket) this.waiting.delete(end)
+    this.fail(
       end,
-      'it has ended the handshake, perhaps because it does not accept the certificate of this server',
+      'it has ended the handshake, perhaps because it does not accept the ' +
+        'certificate of this server',
     )
   }
 
-  /** A handshake has come to nothing. What is heard of it later is a consequence. */
-  #fail(end: string, reason: string): void {
-    const address = this.#shaking.get(end)
-    if (this.#shaking.delete(end))
-      this.#refuse(address as string, `no TLS with ${address}: ${reason}`)
+  /** Reports the first error of a handshake. Later errors are only consequences. */
+  private fail(end: string, reason: string): void {
+    const address = this.inHandshake.get(end)
+    if (this.inHandshake.delete(end))
+      this.refuse(address as string, `no TLS with ${address}: ${reason}`)
   }
+}
+
+/**
+ * `tls.Server` does not pass this option on to its context, although `tls.connect` does. If a later
+ * Node renames these internals, more certificates are refused, never fewer.
+ */
+function allowPartialTrustChain(server: tls.Server, options: tls.TlsOptions): void {
+  const { _sharedCreds } = server as { _sharedCreds?: tls.SecureContext }
+  if (options.allowPartialTrustChain) _sharedCreds?.context.setAllowPartialTrustChain?.()
 }
 
 /** OpenSSL's messages name its functions and source files, and end with a line break. */
@@ -204,7 +201,7 @@ function endOf({ remoteAddress, remotePort }: net.Socket): string {
   return `${remoteAddress} ${remotePort}`
 }
 
-/** An IPv4 address that came in over an IPv6 socket loses its `::ffff:`. */
+/** Removes the `::ffff:` from an IPv4 address that arrived on an IPv6 socket. */
 export function plainAddress(address: string): string {
   return address.startsWith('::ffff:') && address.includes('.')
     ? address.slice('::ffff:'.length)
