@@ -1,18 +1,18 @@
 /**
- * Tries the recipes in the simulated world, seed after seed, and prints what became of each: `npm run recipes -- --seeds 1000`.
- * `--impatient` plays only the trials in which every call is given up at a random moment, and sessions end under it. Ends with code 1
- * when a promise was broken.
+ * Runs the recipes in the simulator with many seeds, and prints the result for each: `npm run
+ * recipes -- --seeds 1000`. `--impatient` runs only the trials that abort every call at a random
+ * moment. Exits with code 1 if a guarantee was violated.
  */
 import { Command, InvalidArgumentError, Option } from 'commander'
-import { beImpatient, IMPATIENT } from '../test/recipes/impatience.ts'
-import { attempt, type Outcome } from '../test/recipes/stage.ts'
+import { IMPATIENT, runAborting } from '../test/recipes/aborting.ts'
+import { attempt, type Outcome } from '../test/recipes/harness.ts'
 import { TRIALS } from '../test/recipes/trials.ts'
 import { Progress } from './progress.ts'
 
-/** A trial that can be played with any seed. */
+/** A trial that can run with any seed. */
 interface Played {
   readonly name: string
-  readonly promise: string
+  readonly guarantee: string
   readonly play: (seed: bigint) => Promise<Outcome>
 }
 
@@ -22,8 +22,8 @@ const patient: readonly Played[] = TRIALS.map((trial) => ({
 }))
 const impatient: readonly Played[] = Object.entries(IMPATIENT).map(([name, calls]) => ({
   name: `impatient ${name}`,
-  promise: 'A client that gives up leaves nothing behind, and no other client waits for ever.',
-  play: (seed) => beImpatient(calls, seed),
+  guarantee: 'An aborted call leaves nothing behind, and blocks no other client.',
+  play: (seed) => runAborting(calls, seed),
 }))
 
 interface Options {
@@ -41,7 +41,7 @@ const command = new Command('npm run recipes --')
     '--only <names>',
     `some of: ${TRIALS.map(({ name }) => name).join(', ')}; each also as: impatient lock, …`,
   )
-  .option('--impatient', 'only the trials in which every call is given up at a random moment')
+  .option('--impatient', 'only the trials in which every call is aborted at a random moment')
   .parse()
 const options = command.opts<Options>()
 const wanted = options.only?.split(/, */)
@@ -56,7 +56,7 @@ let broken = 0
 for (const trial of all) if (wanted?.includes(trial.name) ?? true) broken += await tryOut(trial)
 process.exitCode = broken > 0 ? 1 : 0
 
-/** Returns with how many seeds the promise was broken. */
+/** Returns the number of seeds that violated the guarantee. */
 async function tryOut(trial: Played): Promise<number> {
   const counts = new Map<string, number>()
   let failed = 0
@@ -73,13 +73,13 @@ async function tryOut(trial: Played): Promise<number> {
   progress.clear()
   const tally = [...counts].map(([what, count]) => `${count} ${what}`).join(', ')
   console.log(
-    `${failed === 0 ? '✔' : '✘'} ${trial.name}: ${options.seeds - failed} of ${options.seeds} seeds. ${trial.promise} (${tally})`,
+    `${failed === 0 ? '✔' : '✘'} ${trial.name}: ${options.seeds - failed} of ${options.seeds} seeds. ${trial.guarantee} (${tally})`,
   )
   return failed
 }
 
 function wholeNumber(text: string): bigint {
   if (!/^\d+$/.test(text) || BigInt(text) === 0n)
-    throw new InvalidArgumentError('a whole number from 1 up is wanted.')
+    throw new InvalidArgumentError('expected a whole number from 1 up.')
   return BigInt(text)
 }

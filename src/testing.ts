@@ -18,9 +18,10 @@
  *     await zk.close()
  *     await ensemble.close()
  *
- * {@link startEnsemble} starts real servers in this process, on free ports of 127.0.0.1, with their data in a temporary folder. Three of them
- * serve after about half a second. Each {@link TestServer} can be stopped, killed, restarted and cut off from the others, and
- * {@link TestEnsemble.expireSession} ends the session of a client.
+ * {@link startEnsemble} starts real servers in this process, on free ports of 127.0.0.1, with their
+ * data in a temporary folder. Each {@link TestServer} can be stopped, killed, restarted and
+ * partitioned from the others. {@link TestEnsemble.expireSession} ends the session of a client, and
+ * {@link TestEnsemble.createProxy} lets you cut off one client.
  *
  * @module zookeeper-from-scratch/testing
  */
@@ -30,3 +31,4 @@ export {
   type TestEnsembleOptions,
   TestServer,
 } from './node/test-ensemble.ts'
+export { TestProxy } from './node/test-proxy.ts'

@@ -48,6 +48,8 @@ const MISTAKEN: ReadonlyMap<string, string> = new Map([
   ['sequence', "mode: 'PERSISTENT_SEQUENTIAL' or mode: 'EPHEMERAL_SEQUENTIAL'"],
   ['container', "mode: 'CONTAINER'"],
   ['acls', 'acl'],
+  ['defaultACL', 'defaultAcl'],
+  ['makepath', 'parents: true'],
   ['watcher', 'watch: true'],
   ['timeOut', 'timeout'],
   ['sessionTimeout', 'timeout'],
@@ -139,8 +141,8 @@ export function modeOf(mode: CreateModeName = 'PERSISTENT'): CreateModeName {
  * Checks an ACL. Other clients write an entry as `{ perms, scheme, id }`. Here the scheme and the
  * id are nested in `id`.
  */
-export function aclOf(acl: readonly ACL[]): ACL[] {
-  expectList('acl', acl)
+export function aclOf(acl: readonly ACL[], name = 'acl'): ACL[] {
+  expectList(name, acl)
   for (const entry of acl as readonly (ACL | null | undefined)[]) {
     const fits =
       Number.isInteger(entry?.perms) &&
@@ -148,7 +150,7 @@ export function aclOf(acl: readonly ACL[]): ACL[] {
       typeof entry.id.id === 'string'
     expectArgument(
       fits,
-      'acl',
+      name,
       "an array of entries such as { perms: Perms.READ, id: { scheme: 'world', id: 'anyone' } }",
       entry,
     )

@@ -1,6 +1,6 @@
 /** The client's API: one method for each operation. */
 import type { Millis } from '../kernel/index.ts'
-import { type ACL, OpCode, type PathWatchRequest } from '../wire/index.ts'
+import { type ACL, OPEN_ACL_UNSAFE, OpCode, type PathWatchRequest } from '../wire/index.ts'
 import {
   aclOf,
   bytesOf,
@@ -21,8 +21,9 @@ import { isKeeperError, KeeperError } from './errors.ts'
 import { EventQueue, withResolvers } from './event-queue.ts'
 import type { ClientHost } from './host.ts'
 import { parseConnectString, type ServerAddress } from './host-list.ts'
+import type { ReplyOf } from './operations.ts'
 import * as o from './options.ts'
-import { prependChroot, stripChroot, validatePath } from './paths.ts'
+import { parentOf, prependChroot, stripChroot, validatePath } from './paths.ts'
 import { onAbort } from './signals.ts'
 import type { Stat } from './stat.ts'
 import { type CnxnOptions, isOver } from './state.ts'
@@ -80,6 +81,7 @@ export class ZooKeeper implements AsyncDisposable {
   private readonly host: ClientHost
   private readonly driver: Driver
   private readonly chroot: string
+  private readonly defaultAcl: readonly ACL[]
   private readonly stateQueues = new Set<EventQueue<o.ClientState>>()
   private closed: Promise<void> | undefined
   private hasEndedSession = false
@@ -89,7 +91,8 @@ export class ZooKeeper implements AsyncDisposable {
     const { servers, chroot } = parseConnectString(options.servers)
     this.host = host
     this.chroot = chroot
-    const { auth = [], log } = options
+    const { auth = [], log, defaultAcl = OPEN_ACL_UNSAFE } = options
+    this.defaultAcl = aclOf(defaultAcl, 'defaultAcl')
     expectList('auth', auth)
     expectArgument(
       log === undefined || typeof log === 'function',
@@ -114,17 +117,45 @@ export class ZooKeeper implements AsyncDisposable {
   }
 
   /**
-   * Creates a node. Its parent must exist. The path in the answer ends with the number that a
-   * sequential mode adds.
+   * Creates a node. Its parent must exist, unless you pass `parents: true`. In a sequential mode,
+   * the returned path ends with the sequence number.
    */
   async create(
     path: string,
     options: o.CreateOptions = {},
   ): Promise<{ readonly path: string; readonly stat: Stat }> {
-    const { signal } = optionsOf(options, "an object such as { data: 'text' }")
-    const op = createOp(this.chroot, path, options)
-    const reply = await this.sendCreate(op, path, signal)
+    const { signal, parents } = optionsOf(options, "an object such as { data: 'text' }")
+    const op = createOp(this.chroot, path, options, this.defaultAcl)
+    // A missing chroot may be a typo in the connect string, so only `create('/')` creates it.
+    const root = path === '/' ? '/' : prependChroot(this.chroot, '/')
+    const reply = await (parents
+      ? this.createWithParents(op, root, signal)
+      : this.sendCreate(op, path, signal))
     return { path: stripChroot(this.chroot, reply.path), stat: reply.stat as Stat }
+  }
+
+  /**
+   * Creates the missing ancestors below `root`, from the node upwards. It never touches an ancestor
+   * that exists, so the client needs no permissions there.
+   */
+  private async createWithParents(
+    op: ReturnType<typeof createOp>,
+    root: string,
+    signal: AbortSignal | undefined,
+  ): Promise<ReplyOf<'create2'>> {
+    const parent = parentOf(op.record.path)
+    for (;;) {
+      try {
+        return await this.sendCreate(op, stripChroot(this.chroot, op.record.path), signal)
+      } catch (error) {
+        if (!isKeeperError(error, 'NONODE') || parent === root) throw error
+      }
+      try {
+        await this.createWithParents(createOp('', parent, {}, this.defaultAcl), root, signal)
+      } catch (error) {
+        if (!isKeeperError(error, 'NODEEXISTS')) throw error
+      }
+    }
   }
 
   private sendCreate(
@@ -259,7 +290,7 @@ export class ZooKeeper implements AsyncDisposable {
   ): Promise<{ readonly results: readonly TransactionResult[] }> {
     const { signal } = optionsOf(options, AN_OBJECT)
     expectList('ops', ops)
-    const record = ops.map((op) => multiOp(this.chroot, op))
+    const record = ops.map((op) => multiOp(this.chroot, op, this.defaultAcl))
     const results = await this.driver.call('multi', record, null, signal)
     return { results: transactionResults(this.chroot, ops, results) }
   }
@@ -435,7 +466,7 @@ export class ZooKeeper implements AsyncDisposable {
    */
   state(): o.ClientState {
     const { connection, session, sessionId, timeout, server, lastZxidSeen } = this.driver.cnxn
-    const advice = session === 'CONNECTED' && this.driver.isLate ? 'wait' : o.adviceFor[session]
+    const advice = this.driver.isUnconfirmed ? 'wait' : o.adviceFor[session]
     return { connection, session, advice, sessionId, timeout, server, lastZxidSeen }
   }
 

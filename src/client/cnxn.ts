@@ -22,7 +22,7 @@ function step(cnxn: Cnxn, event: ClientEvent, now: Now): readonly ClientEffect[]
       tryNextServer(cnxn, out)
       break
     case 'connected':
-      if (event.connection === cnxn.link) onConnected(cnxn, out)
+      if (event.connection === cnxn.link) onConnected(cnxn, out, now)
       else if (event.connection === cnxn.probe?.link) onProbeConnected(out, event.connection)
       break
     case 'resolved':

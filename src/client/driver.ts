@@ -13,7 +13,7 @@ import { clientCnxn } from './cnxn.ts'
 import { KeeperError } from './errors.ts'
 import { withResolvers } from './event-queue.ts'
 import type { ClientConnection, ClientHost, ConnectionHandlers } from './host.ts'
-import { silenceLimit } from './liveness.ts'
+import { confirmedFor } from './liveness.ts'
 import type { ClientRequest, OperationName, ReplyOf, RequestOf } from './operations.ts'
 import { stripChroot } from './paths.ts'
 import { onAbort } from './signals.ts'
@@ -38,48 +38,61 @@ export function isEnding(event: WatchedEvent): boolean {
   return event.type === 'None' && ENDINGS.has(event.state)
 }
 
+/** The timers of the machine, and the driver's own. */
+type Timer = ClientTimer | 'confirmation'
+
 export class Driver {
   readonly cnxn: Cnxn
   private readonly host: ClientHost
   private readonly chroot: string
-  private readonly onSessionEvent: (event: WatchedEvent) => void
+  private readonly onStateChange: () => void
   private readonly log: ((note: Note) => void) | undefined
   private readonly connections = new Map<number, ClientConnection>()
-  private readonly timers = new Map<ClientTimer, () => void>()
+  private readonly timers = new Map<Timer, () => void>()
   /** The callbacks of the calls that have not settled. */
   private readonly waiters = new Map<Token, (outcome: Outcome) => void>()
   private readonly listeners = new Map<Token, WatchListener>()
   private lastToken: Token = 0
   private readonly events: ClientEvent[] = []
   private driving = false
+  private wasUnconfirmed = false
 
   /** @param chroot removed from the paths of events, once for all listeners */
   constructor(
     host: ClientHost,
     chroot: string,
     options: CnxnOptions,
-    onSessionEvent: (event: WatchedEvent) => void,
+    onStateChange: () => void,
     log?: (note: Note) => void,
   ) {
     this.host = host
     this.log = log
     this.chroot = chroot
     this.cnxn = newCnxn(options)
-    this.onSessionEvent = onSessionEvent
+    this.onStateChange = onStateChange
     this.drive({ kind: 'start' })
   }
 
   /**
-   * Whether a server has been silent for so long that this client should have left it by now. That
-   * is so when the process was paused: the program asks before the timers and the sockets have had
-   * their turn, and the session may be over. While a machine sleeps, `elapsed` can stand still, and
-   * only the wall clock shows the pause. If somebody sets the wall clock forward, the client is
-   * late until the server answers its next ping.
+   * True if the client is connected, but no recent reply shows that its session is alive. This
+   * happens after a pause of the process, before its timers have run.
    */
-  get isLate(): boolean {
-    const { elapsed, wall } = this.host.now()
-    const { lastHeard, timeout } = this.cnxn
-    return Math.max(elapsed - lastHeard.elapsed, wall - lastHeard.wall) > silenceLimit(timeout)
+  get isUnconfirmed(): boolean {
+    return this.cnxn.session === 'CONNECTED' && confirmedFor(this.cnxn, this.host.now()) <= 0
+  }
+
+  /** Reports each change of {@link isUnconfirmed}, and sets a timer for the next one. */
+  private checkConfirmation(now: Now): void {
+    const isConnected = this.cnxn.session === 'CONNECTED'
+    const remaining = isConnected ? confirmedFor(this.cnxn, now) : 0
+    const wasUnconfirmed = this.wasUnconfirmed
+    this.wasUnconfirmed = isConnected && remaining <= 0
+    if (isConnected && wasUnconfirmed !== this.wasUnconfirmed) this.onStateChange()
+    if (remaining > 0 && !this.timers.has('confirmation'))
+      this.setTimer('confirmation', Math.ceil(remaining), () =>
+        this.checkConfirmation(this.host.now()),
+      )
+    if (!isConnected) this.cancelTimer('confirmation')
   }
 
   /**
@@ -103,6 +116,7 @@ export class Driver {
 
   private step(event: ClientEvent, now: Now): void {
     for (const effect of clientCnxn.step(this.cnxn, event, now)) this.carryOut(effect)
+    this.checkConfirmation(now)
   }
 
   /**
@@ -222,7 +236,9 @@ export class Driver {
         this.connections.delete(effect.connection)
         return
       case 'setTimer':
-        return this.setTimer(effect.timer, effect.delay)
+        return this.setTimer(effect.timer, effect.delay, () =>
+          this.drive({ kind: 'timeout', timer: effect.timer }),
+        )
       case 'cancelTimer':
         return this.cancelTimer(effect.timer)
       case 'settle': {
@@ -270,16 +286,16 @@ export class Driver {
     }
   }
 
-  private setTimer(timer: ClientTimer, delay: Millis): void {
+  private setTimer(timer: Timer, delay: Millis, fire: () => void): void {
     this.cancelTimer(timer)
     const cancel = this.host.setTimer(delay, () => {
       this.timers.delete(timer)
-      this.drive({ kind: 'timeout', timer })
+      fire()
     })
     this.timers.set(timer, cancel)
   }
 
-  private cancelTimer(timer: ClientTimer): void {
+  private cancelTimer(timer: Timer): void {
     this.timers.get(timer)?.()
     this.timers.delete(timer)
   }
@@ -313,7 +329,7 @@ export class Driver {
       if (over) this.listeners.delete(token)
       listener.deliver(event)
     }
-    this.onSessionEvent(event)
+    this.onStateChange()
   }
 }
 

@@ -18,7 +18,9 @@ import { endSession, sessionEvent } from './teardown.ts'
 import { encodeRequest, transmit } from './transmit.ts'
 
 /** Sends the ConnectRequest, with the session to resume and the last zxid that the client saw. */
-export function onConnected(cnxn: Cnxn, out: Out): void {
+export function onConnected(cnxn: Cnxn, out: Out, now: Now): void {
+  // This counts only once the handshake has succeeded: until then the session is SUSPENDED.
+  cnxn.confirmedAt = now
   const resumes = cnxn.seenReadWriteServer
   const request: ConnectRequest = {
     protocolVersion: 0,

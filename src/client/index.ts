@@ -110,7 +110,7 @@ export type {
 export { createClient, type ReadResult, type Watched, ZooKeeper } from './client.ts'
 export { clientCnxn } from './cnxn.ts'
 export { isKeeperError, KeeperError, MultiError, WatchOverflowError } from './errors.ts'
-export { EventQueue } from './event-queue.ts'
+export { EventQueue, withResolvers } from './event-queue.ts'
 export type { ClientConnection, ClientHost, ConnectionHandlers } from './host.ts'
 export { type ConnectString, parseConnectString, type ServerAddress } from './host-list.ts'
 export { digestId } from './identity.ts'
@@ -132,7 +132,14 @@ export {
   type SessionCredentials,
   type VersionOptions,
 } from './options.ts'
-export { InvalidPathError, pathError, prependChroot, stripChroot, validatePath } from './paths.ts'
+export {
+  InvalidPathError,
+  parentOf,
+  pathError,
+  prependChroot,
+  stripChroot,
+  validatePath,
+} from './paths.ts'
 export {
   createProtected,
   type RetryOptions,

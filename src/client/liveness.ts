@@ -25,7 +25,7 @@ import { endSession } from './teardown.ts'
 const LONGEST_PING_INTERVAL: Millis = 10_000
 
 /** How long a server may be silent before this client looks for another. */
-export function silenceLimit(timeout: Millis): Millis {
+function silenceLimit(timeout: Millis): Millis {
   return (timeout * 2) / 3
 }
 
@@ -40,6 +40,15 @@ export function expiryLimit(timeout: Millis): Millis {
 /** How long this client may be silent. */
 export function pingInterval(timeout: Millis): Millis {
   return Math.min(timeout / 3, LONGEST_PING_INTERVAL)
+}
+
+/**
+ * For how many more ms the program may assume that its session is alive. While a machine sleeps,
+ * `elapsed` can stand still, and only the wall clock shows the pause. So both clocks count. If the
+ * wall clock is set forward, the time is used up until the server answers the next ping.
+ */
+export function confirmedFor({ confirmedAt, timeout }: Cnxn, { elapsed, wall }: Now): Millis {
+  return silenceLimit(timeout) - Math.max(elapsed - confirmedAt.elapsed, wall - confirmedAt.wall)
 }
 
 /** Starts the three timers after a handshake. */
@@ -83,6 +92,7 @@ function onPing(cnxn: Cnxn, out: Out, now: Now): void {
   const idle = now.elapsed - cnxn.lastSent
   if (idle >= interval) {
     out.push({ kind: 'send', connection: cnxn.link, bytes: headerFrame(XID_PING, OpCode.ping) })
+    cnxn.pingsSent.push(now)
     cnxn.lastSent = now.elapsed
   }
   out.push({

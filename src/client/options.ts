@@ -26,6 +26,11 @@ export interface ClientOptions {
   /** Credentials to present from the first connection on. */
   readonly auth?: readonly AuthInfo[] | undefined
   /**
+   * The ACL of every node that this client creates without an `acl`, including the nodes of
+   * recipes. The default, `OPEN_ACL_UNSAFE`, gives all permissions to every client.
+   */
+  readonly defaultAcl?: readonly ACL[] | undefined
+  /**
    * A user to log in by SASL's DIGEST-MD5 on every connection. A refusal ends the client with
    * AUTHFAILED.
    */
@@ -87,13 +92,19 @@ export interface CreateFields {
   readonly data?: Data | undefined
   /** PERSISTENT when left out. */
   readonly mode?: CreateModeName | undefined
-  /** Everybody may do everything when left out. */
+  /** The client's `defaultAcl` when left out. */
   readonly acl?: readonly ACL[] | undefined
   /** For the TTL modes: the node is deleted after this many ms without changes or children. */
   readonly ttl?: Millis | undefined
 }
 
-export interface CreateOptions extends CreateFields, CallOptions {}
+export interface CreateOptions extends CreateFields, CallOptions {
+  /**
+   * Also creates missing ancestors, as empty persistent nodes with the client's `defaultAcl`. That
+   * takes several requests, so later calls may overtake this one.
+   */
+  readonly parents?: boolean | undefined
+}
 
 export interface AddWatchOptions extends CallOptions {
   /**

@@ -27,6 +27,11 @@ export function validatePath(path: string, sequential = false): void {
   if (error !== undefined) throw new InvalidPathError(path, error)
 }
 
+/** The parent of a valid path. The parent of `/` is `/`. */
+export function parentOf(path: string): string {
+  return path.slice(0, Math.max(path.lastIndexOf('/'), 1))
+}
+
 /** Converts a client's path to the server's path. Source: `ZooKeeper.prependChroot`. */
 export function prependChroot(chroot: string, path: string): string {
   if (chroot === '') return path

@@ -1,7 +1,8 @@
 /** Handles the frames of an established connection: replies in request order, and watch events. */
 import { JuteError, JuteReader } from '../jute/index.ts'
-import { type Now, note } from '../kernel/index.ts'
+import { type Now, note, type Zxid } from '../kernel/index.ts'
 import {
+  type EventTypeName,
   KeeperErrorCode,
   ReplyHeader,
   WatcherEvent,
@@ -12,11 +13,12 @@ import {
 import type { Outcome, Token } from './boundary.ts'
 import type { Frame } from './frames.ts'
 import { type ClientRequest, responseCodec } from './operations.ts'
+import { parentOf } from './paths.ts'
 import { loseConnection, rejectServer } from './reconnect.ts'
 import { dropAtServer, keepPersistent, onForgetWatches } from './requests.ts'
 import type { Cnxn, Out, Waiting } from './state.ts'
 import { endSession } from './teardown.ts'
-import { eventTypeName, type WatchKind } from './watch-registry.ts'
+import { eventTypeName, WatcherType, type WatchKind } from './watch-registry.ts'
 
 /** Throws a JuteError if the frame is not a reply. Source: `ClientCnxn.SendThread.readResponse`. */
 export function onReply(cnxn: Cnxn, out: Out, frame: Frame, now: Now): void {
@@ -24,7 +26,7 @@ export function onReply(cnxn: Cnxn, out: Out, frame: Frame, now: Now): void {
   const isTruncated = frame.length > frame.bytes.length
   const header = ReplyHeader.read(reader)
   cnxn.lastHeard = now
-  if (header.xid === XID_PING) cnxn.failures = 0
+  if (header.xid === XID_PING) confirmSession(cnxn, cnxn.pingsSent.shift())
   else if (isTruncated) onOversizedReply(cnxn, out, header, frame.length)
   else if (header.xid === XID_NOTIFICATION) onNotification(cnxn, out, header, reader)
   else if (header.xid === XID_AUTH) onAuthReply(cnxn, out, header)
@@ -38,8 +40,11 @@ function onNotification(cnxn: Cnxn, out: Out, header: ReplyHeader, reader: JuteR
   const event = WatcherEvent.read(reader)
   const type = eventTypeName(event.type)
   if (type === undefined) throw new JuteError(`watch event of unknown type ${event.type}`)
-  const watches = cnxn.watches.fire(type, event.path)
-  if (watches.length === 0) {
+  const isWatched = fireWatches(cnxn, out, type, event.path, header.zxid)
+  const parent = parentOf(event.path)
+  if (lacksChildEvent(cnxn, type, parent, header.zxid))
+    fireWatches(cnxn, out, 'NodeChildrenChanged', parent, header.zxid)
+  if (!isWatched) {
     out.push(
       note(
         'event-without-watch',
@@ -47,13 +52,27 @@ function onNotification(cnxn: Cnxn, out: Out, header: ReplyHeader, reader: JuteR
         'ZKWatchManager.materialize',
       ),
     )
-    return
   }
-  out.push({
-    kind: 'watchEvent',
-    watches,
-    event: { type, state: 'SyncConnected', path: event.path, zxid: header.zxid },
-  })
+}
+
+/** Returns false if no watch fired. */
+function fireWatches(cnxn: Cnxn, out: Out, type: EventTypeName, path: string, zxid: Zxid): boolean {
+  const watches = cnxn.watches.fire(type, path)
+  if (watches.length === 0) return false
+  out.push({ kind: 'watchEvent', watches, event: { type, state: 'SyncConnected', path, zxid } })
+  return true
+}
+
+/**
+ * True if the server will not send the NodeChildrenChanged that belongs to this event. Servers from
+ * 3.6 to 3.8 keep one kind of watch for each path (ZOOKEEPER-4466), and a recursive watch does not
+ * get that event. They are the servers that send no zxid with their events.
+ */
+function lacksChildEvent(cnxn: Cnxn, type: EventTypeName, parent: string, zxid: Zxid): boolean {
+  if (zxid !== -1n || (type !== 'NodeCreated' && type !== 'NodeDeleted')) return false
+  return (
+    cnxn.watches.has(parent, WatcherType.PersistentRecursive) || cnxn.staleRecursive.has(parent)
+  )
 }
 
 /** Refused credentials end the client: later requests would run under the wrong identity. */
@@ -94,8 +113,12 @@ function onRequestReply(
     return
   }
   // Even if the call was aborted: the server has removed the watches, so they would never fire.
-  if (waiting.request.op === 'removeWatches' && header.err === 0)
-    onForgetWatches(cnxn, out, waiting.request.record.path, waiting.request.record.type)
+  if (waiting.request.op === 'removeWatches' && header.err === 0) {
+    const { path, type } = waiting.request.record
+    onForgetWatches(cnxn, out, path, type)
+    if (type === WatcherType.Any || type === WatcherType.PersistentRecursive)
+      cnxn.staleRecursive.delete(path)
+  }
   if (waiting.token === 0) onUnawaited(cnxn, out, waiting, header.err, now)
   else
     out.push({
@@ -104,8 +127,7 @@ function onRequestReply(
       outcome: outcomeOf(header, reply),
       watch: registerWatch(cnxn, waiting, header.err),
     })
-  const { record } = waiting.request
-  if ('watch' in record && record.watch) keepPersistent(cnxn, out, record.path, now)
+  keepPersistent(cnxn, out, waiting.request, now)
 }
 
 /**
@@ -118,10 +140,16 @@ function onRequestReply(
  */
 function recordReply(cnxn: Cnxn, { zxid, err }: ReplyHeader): void {
   const answered = cnxn.sent.shift()
-  cnxn.failures = 0
+  if (err !== KeeperErrorCode.SESSIONEXPIRED) confirmSession(cnxn, answered?.sentAt)
   if (zxid > 0n) cnxn.lastZxidSeen = zxid
   const isRefused = err !== 0 && setsWatches(answered)
   if (!isRefused && !setsWatches(cnxn.sent[0])) cnxn.watchedUpTo = cnxn.lastZxidSeen
+}
+
+/** A reply proves that the session was alive when its request was sent, and nothing later. */
+function confirmSession(cnxn: Cnxn, sentAt: Now | null | undefined): void {
+  cnxn.failures = 0
+  if (sentAt && sentAt.elapsed >= cnxn.confirmedAt.elapsed) cnxn.confirmedAt = sentAt
 }
 
 function setsWatches(waiting: Waiting | undefined): boolean {
@@ -194,7 +222,12 @@ function onUnawaited(cnxn: Cnxn, out: Out, waiting: Waiting, err: number, now: N
     loseConnection(cnxn, out, `the server does not set the watches again: error ${err}`, false)
   if (request.op === 'addWatch' && err === 0) {
     const kind = request.record.mode === 0 ? 'persistent' : 'recursive'
-    if (!cnxn.watches.has(request.record.path, kind === 'persistent' ? 4 : 5))
+    if (
+      !cnxn.watches.has(
+        request.record.path,
+        kind === 'persistent' ? WatcherType.Persistent : WatcherType.PersistentRecursive,
+      )
+    )
       dropAtServer(cnxn, out, request.record.path, kind, now)
   }
 }

@@ -131,6 +131,7 @@ export function dropAtServer(
   kind: 'persistent' | 'recursive',
   now: Now,
 ): void {
+  if (kind === 'recursive' && isConnected(cnxn)) cnxn.staleRecursive.add(path)
   if (!isConnected(cnxn) || isWatchInFlight(cnxn, path) || cnxn.closing.length > 0) return
   const own = kind === 'persistent' ? WatcherType.Persistent : WatcherType.PersistentRecursive
   const type = cnxn.watches.has(path, WatcherType.Any) ? own : WatcherType.Any
@@ -139,25 +140,20 @@ export function dropAtServer(
 }
 
 /**
- * Sets the persistent watch at a path again after a read has set a watch there. Servers from 3.6 to
- * 3.8 keep only the latest kind for each path, so after one event the persistent watch would be
- * over too (ZOOKEEPER-4466). Its events also serve the watch of the read, with one exception: a
- * recursive watch does not hear NodeChildrenChanged. So it is not set again while another watch at
- * the path needs that event.
+ * Sets the persistent watch at a path again, after this request has set a weaker watch there.
+ * Servers from 3.6 to 3.8 keep only the latest kind of watch for each path (ZOOKEEPER-4466). So the
+ * client keeps the strongest kind on the server, and serves the other watches from its events.
  */
-export function keepPersistent(cnxn: Cnxn, out: Out, path: string, now: Now): void {
-  const { watches } = cnxn
-  const isPersistent = watches.has(path, WatcherType.Persistent)
-  const isRecursive = watches.has(path, WatcherType.PersistentRecursive)
-  if (isRecursive ? isPersistent || watches.has(path, WatcherType.Children) : !isPersistent) return
-  // The answer to the last of these requests leads here again.
+export function keepPersistent(cnxn: Cnxn, out: Out, request: ClientRequest, now: Now): void {
+  if (!setsWatch(request) || !('path' in request.record)) return
+  const { path } = request.record
+  const isRecursive = cnxn.watches.has(path, WatcherType.PersistentRecursive)
+  if (!isRecursive && !cnxn.watches.has(path, WatcherType.Persistent)) return
+  const mode = isRecursive ? 1 : 0
+  if (request.op === 'addWatch' && request.record.mode >= mode) return
+  // The reply to the last request in flight leads here again.
   if (!isConnected(cnxn) || isWatchInFlight(cnxn, path) || cnxn.closing.length > 0) return
-  transmit(
-    cnxn,
-    out,
-    encodeRequest(0, { op: 'addWatch', record: { path, mode: isRecursive ? 1 : 0 } }),
-    now,
-  )
+  transmit(cnxn, out, encodeRequest(0, { op: 'addWatch', record: { path, mode } }), now)
 }
 
 /** True if a request that sets a watch at this path is in flight. */

@@ -3,6 +3,7 @@ import type { Millis } from '../kernel/index.ts'
 import type { ZooKeeper } from './client.ts'
 import { isKeeperError } from './errors.ts'
 import type { CallOptions, CreateOptions } from './options.ts'
+import { parentOf } from './paths.ts'
 
 export interface RetryOptions extends CallOptions {
   /** The total number of attempts (default 5). */
@@ -81,7 +82,7 @@ export async function createProtected(
   options: CreateOptions,
 ): Promise<{ readonly path: string }> {
   const slash = path.lastIndexOf('/') + 1
-  const parent = path.slice(0, Math.max(slash - 1, 1))
+  const parent = parentOf(path)
   const prefix = `_c_${mark}-`
   const marked = path.slice(0, slash) + prefix + path.slice(slash)
   const find = async ({ signal }: CallOptions): Promise<string | undefined> => {

@@ -63,6 +63,8 @@ export interface Waiting {
   readonly frame: Uint8Array
   /** Whether the request may reuse an equivalent earlier watch. */
   readonly sharesWatch: boolean
+  /** When the request was sent. Null while it is queued. */
+  sentAt: Now | null
 }
 
 /** A second connection, which asks a server whether it has a quorum. */
@@ -110,6 +112,13 @@ export interface Cnxn {
   watchedUpTo: Zxid
   /** When the last frame was received, on both clocks. */
   lastHeard: Now
+  /**
+   * The latest time at which the session is known to have been alive: when the last answered
+   * request was *sent*. Its reply may have waited in the socket during a long pause.
+   */
+  confirmedAt: Now
+  /** When each unanswered ping was sent. */
+  pingsSent: Now[]
   /** When the last frame was sent, in elapsed ms. */
   lastSent: Millis
   lastXid: number
@@ -129,6 +138,8 @@ export interface Cnxn {
   probe: Probe | null
   probePause: Millis
   readonly watches: WatchRegistry
+  /** Paths whose recursive watch has no listener any more, but may still be set on the server. */
+  readonly staleRecursive: Set<string>
 }
 
 /** The list to which a handler appends its effects. */
@@ -157,6 +168,8 @@ export function newCnxn(options: CnxnOptions): Cnxn {
     lastZxidSeen: 0n,
     watchedUpTo: 0n,
     lastHeard: { elapsed: 0, wall: 0 },
+    confirmedAt: { elapsed: 0, wall: 0 },
+    pingsSent: [],
     lastSent: 0,
     lastXid: 0,
     queue: [],
@@ -169,6 +182,7 @@ export function newCnxn(options: CnxnOptions): Cnxn {
     probe: null,
     probePause: 0,
     watches: new WatchRegistry(),
+    staleRecursive: new Set(),
   }
 }
 

@@ -15,6 +15,8 @@ export function dropLink(cnxn: Cnxn, out: Out, gone: boolean): void {
   cnxn.server = null
   cnxn.inbox = new FrameReader(cnxn.options.maxFrameLength)
   cnxn.login = null
+  cnxn.pingsSent = []
+  cnxn.staleRecursive.clear()
   for (const timer of ['connect', 'ping', 'silence', 'probe'] as const)
     out.push({ kind: 'cancelTimer', timer })
 }

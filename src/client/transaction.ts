@@ -1,5 +1,5 @@
 /** Transactions: several operations that are applied together or not at all. */
-import { CreateMode, KeeperErrorCode, OPEN_ACL_UNSAFE, OpCode } from '../wire/index.ts'
+import { type ACL, CreateMode, KeeperErrorCode, OpCode } from '../wire/index.ts'
 import {
   aclOf,
   bytesOf,
@@ -88,6 +88,7 @@ export function createOp(
   chroot: string,
   path: string,
   fields: CreateFields,
+  defaultAcl: readonly ACL[],
 ): Extract<MultiOp, { record: { flags: number } }> {
   refuseMistakes(fields)
   const mode = modeOf(fields.mode)
@@ -98,7 +99,7 @@ export function createOp(
     // Java sends `/app`, and gets `/app0000000000`, which is outside the chroot.
     path: isSequential ? chroot + path : prependChroot(chroot, path),
     data: bytesOf(fields.data === undefined ? '' : fields.data),
-    acl: aclOf(fields.acl ?? OPEN_ACL_UNSAFE),
+    acl: aclOf(fields.acl ?? defaultAcl),
     flags: CreateMode[mode],
   }
   if (mode.endsWith('_WITH_TTL')) {
@@ -110,9 +111,11 @@ export function createOp(
 }
 
 /** Encodes an operation of a transaction. Throws a TypeError or an InvalidPathError. */
-export function multiOp(chroot: string, op: TransactionOp): MultiOp {
+export function multiOp(chroot: string, op: TransactionOp, defaultAcl: readonly ACL[]): MultiOp {
   oneOf('op', op?.op, ['create', 'delete', 'setData', 'check'])
-  if (op.op === 'create') return createOp(chroot, op.path, op)
+  if ('parents' in op && op.parents)
+    throw new TypeError('parents: a transaction cannot create missing parents; create them first')
+  if (op.op === 'create') return createOp(chroot, op.path, op, defaultAcl)
   validatePath(op.path)
   const path = prependChroot(chroot, op.path)
   if (op.op === 'delete')

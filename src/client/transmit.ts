@@ -17,6 +17,7 @@ export function encodeRequest(token: Token, request: ClientRequest, sharesWatch 
     request,
     frame: requestFrame(0, operations[op].type, requestCodec(op), record),
     sharesWatch,
+    sentAt: null,
   }
 }
 
@@ -25,6 +26,7 @@ export function transmit(cnxn: Cnxn, out: Out, waiting: Waiting, now: Now): void
   cnxn.lastXid = cnxn.lastXid === LAST_XID ? 1 : cnxn.lastXid + 1
   waiting.xid = cnxn.lastXid
   numberFrame(waiting.frame, waiting.xid)
+  waiting.sentAt = now
   cnxn.sent.push(waiting)
   cnxn.lastSent = now.elapsed
   out.push({ kind: 'send', connection: cnxn.link, bytes: waiting.frame })

@@ -6,6 +6,7 @@
 import { utf8, type Zxid } from '../kernel/index.ts'
 import { EventType, type EventTypeName, type SetWatches2 } from '../wire/index.ts'
 import type { Token } from './boundary.ts'
+import { parentOf } from './paths.ts'
 
 /** The first three kinds are one-shot watches, named after the read that sets them. */
 export type WatchKind = 'data' | 'exist' | 'child' | 'persistent' | 'recursive'
@@ -71,7 +72,7 @@ export class WatchRegistry {
 
   private *recursiveAbove(path: string): Iterable<Token> {
     if (this.tables.recursive.size === 0) return
-    for (let at = path; ; at = at.slice(0, Math.max(at.lastIndexOf('/'), 1))) {
+    for (let at = path; ; at = parentOf(at)) {
       yield* this.tables.recursive.get(at) ?? []
       if (at === '/' || at === '') return
     }

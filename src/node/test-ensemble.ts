@@ -1,6 +1,6 @@
 /**
- * Ensembles for the tests of those who write programs for ZooKeeper: whole servers in this process, on real ports and in
- * temporary folders, that can be stopped, killed and cut off while a program uses them.
+ * Ensembles for the tests of programs that use ZooKeeper. The servers run in this process, on real
+ * ports and in temporary folders. A test can stop, kill and partition them.
  */
 import fs from 'node:fs'
 import net from 'node:net'
@@ -8,47 +8,51 @@ import os from 'node:os'
 import path from 'node:path'
 import { expectArgument } from '../client/index.ts'
 import { answerWord } from '../operations/index.ts'
-import {
-  createPeer,
-  DEFAULT_CLIENT_SETTINGS,
-  type Peer,
-  type PeerSettings,
-  type ServerMode,
-} from '../peer/index.ts'
-import { configurationOf, type EnsembleConfiguration, parseServerLine } from '../quorum/index.ts'
+import { createPeer, type Peer, type ServerMode } from '../peer/index.ts'
 import { gatherFacts } from './admin/process-info.ts'
+import { loadConfiguration, type ServerConfiguration } from './config/load.ts'
 import { NodeDisk } from './disk/disk.ts'
 import { NodeHost, type ServerMachine } from './host.ts'
 import { lineLog } from './log.ts'
+import { TestProxy } from './test-proxy.ts'
 
-/** What kind of ensemble it shall be. */
+/** The options of {@link startEnsemble}. */
 export interface TestEnsembleOptions {
-  /** How many servers vote (3); 1 for a standalone server. */
+  /** The number of voting servers (default 3). 1 starts a standalone server. */
   readonly servers?: number
-  /** How many follow without a vote (0). */
+  /** The number of observers (default 0). */
   readonly observers?: number
-  /** Length of a tick in ms (200): a server that is cut off is given up after 5 ticks. A session's timeout may be from 2 ticks to 60 s. */
+  /**
+   * The length of a tick in ms (default 200). A partitioned server is dropped after 5 ticks. A
+   * session timeout may be between 2 ticks and 60 s.
+   */
   readonly tickTime?: number
-  /** The ports for clients, one for each server, when they must be known before; free ones when left out. */
+  /** The client ports, one for each server. The default is free ports. */
   readonly ports?: readonly number[]
-  /** Takes the lines of all servers' logs. */
+  /**
+   * Settings for every server, by their names in `zoo.cfg`: `{ maxClientCnxns: 10 }`. Java's system
+   * properties work too: `{ 'jute.maxbuffer': 4096 }`. Settings of the AdminServer, of metrics and of
+   * autopurge have no effect here.
+   */
+  readonly settings?: Settings
+  /** Receives the log lines of all servers. */
   readonly log?: (line: string) => void
 }
 
-const HOST = '127.0.0.1'
-/** There is no configuration file. */
-const UNTOLD = { clientPortListenBacklog: -1, text: '', properties: new Map<string, string>() }
+type Settings = Readonly<Record<string, string | number | boolean>>
 
-/** One life of a server, from its start to its end. */
-interface Life {
+const HOST = '127.0.0.1'
+
+/** One run of a server, from its start to its end. */
+interface Run {
   readonly peer: Peer
   readonly host: NodeHost
   readonly ended: Promise<void>
   /** Resolves `ended`. */
   readonly end: () => void
-  /** Whether the port for clients is open: before that, another program may answer there. */
+  /** Whether the client port is open. Before that, another program may answer there. */
   isOpen: boolean
-  /** Why the server has ended by itself; null if it has not. */
+  /** Why the server has stopped by itself, or null. */
   failure: string | null
   wasKilled: boolean
 }
@@ -58,59 +62,61 @@ export class TestServer {
   readonly id: number
   /** `host:port` for clients. */
   readonly address: string
-  readonly #settings: PeerSettings
-  readonly #folder: string
+  readonly #configuration: ServerConfiguration
   readonly #changed: () => void
   readonly #log: (line: string) => void
-  #life: Life | null = null
+  #run: Run | null = null
 
-  /** @param changed is called whenever something about the server may have changed */
+  /** @param changed is called whenever the server's state may have changed */
   constructor(
-    settings: PeerSettings,
-    folder: string,
+    configuration: ServerConfiguration,
     changed: () => void,
     log: (line: string) => void,
   ) {
-    this.id = Number(settings.myid)
-    this.address = `${HOST}:${settings.clientPort}`
-    this.#settings = settings
-    this.#folder = folder
+    this.id = Number(configuration.peer.myid)
+    this.address = `${HOST}:${configuration.peer.clientPort}`
+    this.#configuration = configuration
     this.#changed = changed
     this.#log = log
   }
 
-  /** Whether it runs. */
+  /** True from `start` until the server has stopped. */
   get isRunning(): boolean {
-    return this.#life !== null && this.#life.failure === null
+    return this.#run !== null && this.#run.failure === null
   }
 
-  /** Why the server has ended by itself, for example because another program has its port. Null if it has not. */
+  /**
+   * Why the server has stopped by itself, for example because its port is taken. Otherwise null.
+   */
   get failure(): string | null {
-    return this.#life?.failure ?? null
+    return this.#run?.failure ?? null
   }
 
-  /** Its part in the ensemble, such as `leader` or `follower`; null while it does not serve. */
+  /** The server's role, such as `leader` or `follower`. Null while it does not serve. */
   get mode(): ServerMode | null {
-    return this.isRunning && this.#life?.isOpen ? this.#life.peer.describe().mode : null
+    return this.isRunning && this.#run?.isOpen ? this.#run.peer.describe().mode : null
   }
 
   /** Whether the server knows this session; false while it does not run. */
   knowsSession(sessionId: bigint): boolean {
-    return this.#life?.peer.database.sessions.has(sessionId) ?? false
+    return this.#run?.peer.database.sessions.has(sessionId) ?? false
   }
 
   /** Ends a session. */
   terminateSession(sessionId: bigint): void {
-    this.#life?.host.administer({ kind: 'terminateSession', sessionId })
+    this.#run?.host.administer({ kind: 'terminateSession', sessionId })
   }
 
-  /** Starts the server again, on the data that it had. It has no effect on a server that runs. */
+  /** Starts the server again, with its previous data. Does nothing if it is running. */
   start(): void {
     if (this.isRunning) return
-    fs.mkdirSync(this.#folder, { recursive: true })
-    const peer = createPeer(this.#settings)
+    const configuration = this.#configuration
+    const { whitelist, tls, quorumAuth } = configuration
+    const folder = path.join(configuration.dataDir, 'version-2')
+    fs.mkdirSync(folder, { recursive: true })
+    const peer = createPeer(configuration.peer)
     peer.observer = this.#changed
-    const disk = new NodeDisk({ log: this.#folder, snap: this.#folder })
+    const disk = new NodeDisk({ log: folder, snap: folder })
     let end: () => void = () => undefined
     const ended = new Promise<void>((resolve) => {
       end = resolve
@@ -118,32 +124,37 @@ export class TestServer {
     const log = lineLog(String(this.id), this.#log)
     const onExit = (code: number, message: string) => {
       log(code === 0 ? 'info' : 'error', message)
-      if (code !== 0) life.failure = message
+      if (code !== 0) run.failure = message
       end()
       this.#changed()
     }
     const host = new NodeHost(this.#watched(peer), {
-      ...{ disk, log, onExit, clientPortListenBacklog: -1 },
+      disk,
+      log,
+      onExit,
+      tls,
+      quorumAuth,
+      clientPortListenBacklog: -1,
       adminCommand: (word, argument, now) =>
         answerWord(
           word,
           argument,
-          '*',
+          whitelist,
           peer.describe(),
-          gatherFacts(UNTOLD, this.#folder, this.#folder, now),
+          gatherFacts(configuration, folder, folder, now),
         ),
     })
-    const life: Life = { peer, host, ended, end, isOpen: false, failure: null, wasKilled: false }
-    this.#life = life
+    const run: Run = { peer, host, ended, end, isOpen: false, failure: null, wasKilled: false }
+    this.#run = run
     host.start()
   }
 
-  /** The machine, with an ear for the news that its port for clients is open. */
+  /** Wraps the machine to notice when its client port opens. */
   #watched(peer: Peer): ServerMachine {
     return {
       step: (event, now) => {
-        if (event.kind === 'listening' && event.port === 'client' && this.#life !== null) {
-          this.#life.isOpen = true
+        if (event.kind === 'listening' && event.port === 'client' && this.#run !== null) {
+          this.#run.isOpen = true
           this.#changed()
         }
         return peer.step(event, now)
@@ -151,72 +162,82 @@ export class TestServer {
     }
   }
 
-  /** Stops the server as an operator would. Resolves when the server has ended, also if it is killed meanwhile. */
+  /**
+   * Stops the server as an operator would. Resolves when the server has ended, also if it is killed
+   * meanwhile.
+   */
   async stop(): Promise<void> {
-    const life = this.#life
-    if (life === null) return
-    life.host.stop()
-    await life.ended
-    await life.host.release()
-    this.#over(life)
+    const run = this.#run
+    if (run === null) return
+    run.host.stop()
+    await run.ended
+    await run.host.release()
+    this.#forget(run)
   }
 
-  /** Ends the server without warning, like `kill -9`: its connections break, and what it had not written is lost. */
+  /**
+   * Ends the server without warning, like `kill -9`: its connections break, and what it had not
+   * written is lost.
+   */
   async kill(): Promise<void> {
-    const life = this.#life
-    if (life === null) return
-    life.wasKilled = true
-    await life.host.kill()
-    life.end()
-    this.#over(life)
+    const run = this.#run
+    if (run === null) return
+    run.wasKilled = true
+    await run.host.kill()
+    run.end()
+    this.#forget(run)
   }
 
-  /** Stops it in good order and starts it again from its folder, unless it is killed meanwhile. */
+  /** Stops the server cleanly and starts it again, unless it is killed meanwhile. */
   async restart(): Promise<void> {
-    const life = this.#life
+    const run = this.#run
     await this.stop()
-    if (!life?.wasKilled) this.start()
+    if (!run?.wasKilled) this.start()
   }
 
-  /** Cuts the server off from the other servers; clients still reach it. {@link heal} ends this. */
+  /** Cuts the server off from the other servers until {@link heal}. Clients still reach it. */
   partition(): void {
-    this.#life?.host.setPartitioned(true)
+    this.#run?.host.setPartitioned(true)
   }
 
   /** Ends a partition. */
   heal(): void {
-    this.#life?.host.setPartitioned(false)
+    this.#run?.host.setPartitioned(false)
   }
 
-  /** By now the server may have begun its next life. */
-  #over(life: Life): void {
-    if (this.#life === life) this.#life = null
+  /** The server may have been started again by now. */
+  #forget(run: Run): void {
+    if (this.#run === run) this.#run = null
     this.#changed()
   }
 }
 
-/** Servers that know each other. Made by {@link startEnsemble}. */
+/** The servers that {@link startEnsemble} has started. */
 export class TestEnsemble implements AsyncDisposable {
   readonly servers: readonly TestServer[]
   readonly #folder: string
+  readonly #proxies: TestProxy[] = []
   readonly #waiting = new Set<() => void>()
-  #lookAsked = false
+  #isCheckScheduled = false
 
   /** Prepares the servers, without starting them. */
-  constructor(settings: readonly PeerSettings[], log: (line: string) => void) {
-    this.#folder = fs.mkdtempSync(path.join(os.tmpdir(), 'zk-ensemble-'))
-    this.servers = settings.map(
-      (one) =>
-        new TestServer(one, path.join(this.#folder, String(one.myid)), () => this.#look(), log),
+  constructor(
+    folder: string,
+    configurations: readonly ServerConfiguration[],
+    log: (line: string) => void,
+  ) {
+    this.#folder = folder
+    this.servers = configurations.map(
+      (one) => new TestServer(one, () => this.#scheduleCheck(), log),
     )
   }
 
-  /** What a client is given to connect. */
+  /** The `servers` for `createClient`. */
   get connectString(): string {
     return this.servers.map(({ address }) => address).join(',')
   }
 
-  /** The server of this number, counted from 1. Throws a RangeError when there is none. */
+  /** The server with this id, counted from 1. Throws a RangeError for an unknown id. */
   server(id: number): TestServer {
     const server = this.servers.find((candidate) => candidate.id === id)
     if (server === undefined)
@@ -226,7 +247,10 @@ export class TestEnsemble implements AsyncDisposable {
     return server
   }
 
-  /** Waits until every server that runs can serve clients. Resolves with the leader. Rejects if a server has ended by itself, and says why. */
+  /**
+   * Waits until every running server serves clients, and returns the leader. Rejects if a server
+   * has stopped by itself.
+   */
   serving(): Promise<TestServer> {
     return this.#until(() => {
       for (const { id, failure } of this.servers)
@@ -239,12 +263,18 @@ export class TestEnsemble implements AsyncDisposable {
     })
   }
 
-  /** Resolves with the leader, as soon as there is one. After `await leader.kill()`, this waits for the new leader. */
+  /**
+   * Resolves with the leader, as soon as there is one. After `await leader.kill()`, this waits for
+   * the new leader.
+   */
   leader(): Promise<TestServer> {
     return this.#until(() => this.servers.find(leads))
   }
 
-  /** Ends a session as if its client had been silent for too long. Resolves when every server that serves knows it. */
+  /**
+   * Ends a session as if its client had been silent for too long. Resolves when every serving
+   * server has applied that.
+   */
   async expireSession(sessionId: bigint): Promise<void> {
     expectArgument(
       typeof sessionId === 'bigint',
@@ -261,9 +291,25 @@ export class TestEnsemble implements AsyncDisposable {
     )
   }
 
+  /**
+   * Opens a separate route to the servers, on which you can cut off one client.
+   *
+   *     const proxy = await ensemble.createProxy()
+   *     const zk = createClient({ servers: proxy.connectString })
+   *     proxy.partition()
+   */
+  async createProxy(): Promise<TestProxy> {
+    const proxy = await TestProxy.open(
+      this.servers.map(({ address }) => Number(address.split(':')[1])),
+    )
+    this.#proxies.push(proxy)
+    return proxy
+  }
+
   /** Ends all servers and removes their folders. */
   async close(): Promise<void> {
     await Promise.all(this.servers.map((server) => server.kill()))
+    await Promise.all(this.#proxies.map((proxy) => proxy.close()))
     fs.rmSync(this.#folder, { recursive: true, force: true })
   }
 
@@ -272,10 +318,10 @@ export class TestEnsemble implements AsyncDisposable {
     return this.close()
   }
 
-  /** Resolves with what `probe` finds, looked for again whenever something has changed. Rejects with what `probe` throws. */
+  /** Calls `probe` after every change, until it returns a value or throws. */
   #until<T>(probe: () => T | undefined): Promise<T> {
     return new Promise((resolve, reject) => {
-      const look = () => {
+      const check = () => {
         try {
           const found = probe()
           if (found === undefined) return
@@ -283,28 +329,29 @@ export class TestEnsemble implements AsyncDisposable {
         } catch (error) {
           reject(error)
         }
-        this.#waiting.delete(look)
+        this.#waiting.delete(check)
       }
-      this.#waiting.add(look)
-      look()
+      this.#waiting.add(check)
+      check()
     })
   }
 
-  /** What changes, changes within a step of a server: look when it is over. */
-  #look(): void {
-    if (this.#lookAsked || this.#waiting.size === 0) return
-    this.#lookAsked = true
+  /** Changes happen inside a server's step, so the probes run after the step. */
+  #scheduleCheck(): void {
+    if (this.#isCheckScheduled || this.#waiting.size === 0) return
+    this.#isCheckScheduled = true
     setImmediate(() => {
-      this.#lookAsked = false
-      for (const look of [...this.#waiting]) look()
+      this.#isCheckScheduled = false
+      for (const check of [...this.#waiting]) check()
     })
   }
 }
 
 /**
- * Starts an ensemble on free ports of this machine, with its data in a temporary folder, and resolves when all its servers serve.
- * {@link TestEnsemble.close} ends the servers and deletes the data. If a server cannot start, for example because another program has one of the
- * `ports`, this rejects with an Error that says so, and nothing is left running.
+ * Starts an ensemble on free ports of this machine, with its data in a temporary folder. Resolves
+ * when all servers serve. {@link TestEnsemble.close} stops them and deletes the data. If a server
+ * cannot start, for example because one of the `ports` is taken, the call rejects and leaves
+ * nothing running.
  *
  *     const ensemble = await startEnsemble({ servers: 3 })
  *     const zk = createClient({ servers: ensemble.connectString })
@@ -321,6 +368,7 @@ export async function startEnsemble(options: TestEnsembleOptions = {}): Promise<
     observers = 0,
     tickTime = 200,
     ports: chosen,
+    settings = {},
     log = () => undefined,
   } = options
   for (const [name, value] of Object.entries({ servers, observers }))
@@ -331,6 +379,8 @@ export async function startEnsemble(options: TestEnsembleOptions = {}): Promise<
     'a number of milliseconds',
     tickTime,
   )
+  const isObject = typeof settings === 'object' && settings !== null
+  expectArgument(isObject, 'settings', 'an object such as { maxClientCnxns: 10 }', settings)
   if (servers < 1 || servers + observers > 9)
     throw new RangeError('an ensemble has from 1 to 9 servers')
   if (servers === 1 && observers > 0)
@@ -341,17 +391,31 @@ export async function startEnsemble(options: TestEnsembleOptions = {}): Promise<
   const ports = await freePorts(size * 3)
   const port = (index: number, which: number) =>
     (which === 0 ? chosen?.[index] : undefined) ?? (ports[index * 3 + which] as number)
-  const line = (i: number) =>
-    parseServerLine(
-      `server.${i + 1}`,
-      `${HOST}:${port(i, 1)}:${port(i, 2)}:${i < servers ? 'participant' : 'observer'};${HOST}:${port(i, 0)}`,
-    )
-  const members =
-    size === 1 ? null : configurationOf(Array.from({ length: size }, (_, i) => line(i)))
-  const settings = Array.from({ length: size }, (_, i) =>
-    settingsOf(i + 1, port(i, 0), tickTime, members),
-  )
-  const ensemble = new TestEnsemble(settings, log)
+  const members = Array.from({ length: size === 1 ? 0 : size }, (_, i) => {
+    const role = i < servers ? 'participant' : 'observer'
+    return [`server.${i + 1}`, `${HOST}:${port(i, 1)}:${port(i, 2)}:${role};${HOST}:${port(i, 0)}`]
+  })
+  const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'zk-ensemble-'))
+  const configure = (i: number) => {
+    const own = {
+      clientPort: port(i, 0),
+      clientPortAddress: HOST,
+      peerType: i < servers ? 'participant' : 'observer',
+    }
+    const all = { ...DEFAULTS, tickTime, ...settings, ...own, ...Object.fromEntries(members) }
+    return writeConfiguration(path.join(folder, String(i + 1)), i + 1, all)
+  }
+  let configurations: ServerConfiguration[]
+  try {
+    configurations = Array.from({ length: size }, (_, i) => configure(i))
+  } catch (error) {
+    fs.rmSync(folder, { recursive: true, force: true })
+    throw error
+  }
+  // A misspelled setting is only a warning, and most tests read no log.
+  for (const warning of configurations[0]?.warnings ?? [])
+    if (Object.keys(settings).some((name) => warning.includes(name))) process.emitWarning(warning)
+  const ensemble = new TestEnsemble(folder, configurations, log)
   for (const server of ensemble.servers) server.start()
   try {
     await ensemble.serving()
@@ -362,39 +426,41 @@ export async function startEnsemble(options: TestEnsembleOptions = {}): Promise<
   return ensemble
 }
 
-/** Without fsync: what is killed here is not the machine, and tests want to be quick. */
-function settingsOf(
-  id: number,
-  clientPort: number,
-  tickTime: number,
-  ensemble: EnsembleConfiguration | null,
-): PeerSettings {
-  return {
-    ...DEFAULT_CLIENT_SETTINGS,
-    ...{ myid: BigInt(id), ensemble, tickTime, initLimit: 10, syncLimit: 5 },
-    ...{ minSessionTimeout: 2 * tickTime, maxSessionTimeout: 60_000 },
-    ...{ clientPort, clientPortAddress: HOST, maxClientCnxns: 0, quorumListenOnAllIPs: false },
-    ...{
-      snapCount: 100_000,
-      preAllocSize: 0,
-      commitLogCount: 500,
-      snapshotSizeFactor: 0.33,
-      forceSync: false,
-      fsyncWarningThreshold: 1000,
-    },
-    ...{
-      juteMaxBuffer: 0xfffff,
-      extendedTypesEnabled: true,
-      seed: BigInt(Date.now()) * 256n + BigInt(id),
-    },
+/** There is no fsync: a test kills servers, but not the machine. */
+const DEFAULTS: Settings = {
+  initLimit: 10,
+  syncLimit: 5,
+  maxSessionTimeout: 60_000,
+  maxClientCnxns: 0,
+  forceSync: 'no',
+  preAllocSize: 64,
+  extendedTypesEnabled: true,
+  '4lw.commands.whitelist': '*',
+}
+
+/** The settings that a server takes only as `-D` flags. */
+const SYSTEM_PROPERTY = /^(zookeeper|znode|jute|java|readonlymode)\./
+
+/** Writes a server's `zoo.cfg` and `myid`, and loads them as `zk-server` does. */
+function writeConfiguration(folder: string, id: number, settings: Settings): ServerConfiguration {
+  const lines: string[] = []
+  const flags: string[] = []
+  for (const [name, value] of Object.entries({ ...settings, dataDir: folder })) {
+    if (SYSTEM_PROPERTY.test(name)) flags.push(`-D${name}=${value}`)
+    else lines.push(`${name}=${String(value).replaceAll('\\', '\\\\')}\n`)
   }
+  fs.mkdirSync(folder)
+  fs.writeFileSync(path.join(folder, 'myid'), `${id}\n`)
+  fs.writeFileSync(path.join(folder, 'zoo.cfg'), lines.join(''))
+  // Not `process.env`: the developer's own JVMFLAGS must not change a test.
+  return loadConfiguration(path.join(folder, 'zoo.cfg'), { JVMFLAGS: flags.join(' ') })
 }
 
 function leads({ mode }: TestServer): boolean {
   return mode === 'leader' || mode === 'standalone'
 }
 
-/** Ports that the system gives out, all at the same time so that none comes twice. */
+/** Opens all ports at the same time, so that the kernel hands out none twice. */
 async function freePorts(count: number): Promise<number[]> {
   const probes = await Promise.all(
     Array.from({ length: count }, () => {

@@ -1,15 +1,16 @@
-/** A barrier: while the node is there, all wait. */
+/** A barrier: all clients wait while its znode exists. */
 import {
   type CallOptions,
   isKeeperError,
   retryOnConnectionLoss,
   type Stat,
-  validatePath,
   type ZooKeeper,
 } from '../client/index.ts'
-import { clientOf, inFolder, unless, untilFired } from './support.ts'
+import { clientOf, waitingOptions } from './arguments.ts'
+import { createPath, unless } from './paths.ts'
+import { untilFired, watchIfPresent } from './waiting.ts'
 
-/** The barrier of one path. */
+/** The barrier at one path. */
 export class Barrier {
   private readonly zk: ZooKeeper
   private readonly path: string
@@ -19,38 +20,26 @@ export class Barrier {
     this.path = path
   }
 
-  /**
-   * Closes it; it may be closed already. We create the node without looking first: a server that lags behind may still show the node of a
-   * barrier that has been opened since.
-   */
+  /** Sets the barrier, so that {@link wait} blocks. It may be set already. */
   async set(options: CallOptions = {}): Promise<void> {
-    validatePath(this.path)
-    const parent = this.path.slice(0, this.path.lastIndexOf('/')) || '/'
-    const create = () =>
-      retryOnConnectionLoss(
-        this.zk,
-        () => unless('NODEEXISTS', this.zk.create(this.path, options)),
-        options,
-      )
     try {
-      await inFolder(this.zk, parent, create, options)
+      // It does not look first: a lagging server may still show a barrier that has been removed.
+      await createPath(this.zk, this.path, waitingOptions(options))
     } catch (error) {
-      // The server refuses a client without the permission to create the node before it looks whether the node is there.
+      // The server checks the permission to create before it checks whether the znode exists.
       if (!isKeeperError(error, 'NOAUTH')) throw error
-      if ((await retryOnConnectionLoss(this.zk, () => this.look(options), options)) === null)
-        throw error
+      const stat = await retryOnConnectionLoss(this.zk, () => this.look(options), options)
+      if (stat === null) throw error
     }
   }
 
-  /**
-   * Opens it; it may be open already. When the answer is lost, another client may have closed the barrier again before we repeat the call, so
-   * we only repeat it for the same node.
-   */
+  /** Removes the barrier, so that all waiting clients continue. It may be removed already. */
   async remove(options: CallOptions = {}): Promise<void> {
     let unsure = false
     let czxid: bigint | undefined
     const attempt = async () => {
       const stat = await this.look(options)
+      // After a lost reply, another client may have set the barrier again. That one must stay.
       if (unsure && stat?.czxid !== czxid) return
       unsure = true
       czxid = stat?.czxid
@@ -59,17 +48,14 @@ export class Barrier {
     await retryOnConnectionLoss(this.zk, attempt, options)
   }
 
-  /** Waits until it is open. Who has been told by others that it is closed finds it closed: hence the `sync`. */
+  /** Waits until the barrier is not set. */
   async wait(options: CallOptions = {}): Promise<void> {
+    // This client's server may not know yet that another client has set the barrier.
     await retryOnConnectionLoss(this.zk, () => this.zk.sync(this.path, options), options)
     for (;;) {
-      const { stat, watch } = await retryOnConnectionLoss(
-        this.zk,
-        () => this.zk.exists(this.path, { ...options, watch: true }),
-        options,
-      )
-      if (stat === null) return
-      await untilFired([watch], options)
+      const found = await watchIfPresent(this.zk, this.path, options)
+      if (found === undefined) return
+      await untilFired([found.watch], options)
     }
   }
 
@@ -88,7 +74,7 @@ export class Barrier {
     return this.wait(options)
   }
 
-  /** The node as it is now. Without the `sync`, a server that lags behind would show an earlier one. */
+  /** The current stat. Without the `sync`, a lagging server would show an earlier one. */
   private async look(options: CallOptions): Promise<Stat | null> {
     await this.zk.sync(this.path, options)
     return (await this.zk.exists(this.path, options)).stat

@@ -1,25 +1,24 @@
 /**
- * Values that all read and some change: everybody has the latest a moment after it is written, and no change is lost. They are stored as
- * JSON; `T` is what one's own programs have written there: it is not checked.
+ * A JSON value that many clients read and some change. Readers get each new value a moment after it
+ * is written, and no concurrent change is lost. The type `T` is not checked at run time.
  */
-import {
-  type CallOptions,
-  expectArgument,
-  isKeeperError,
-  retryOnConnectionLoss,
-  type ZooKeeper,
-} from '../client/index.ts'
+import { type CallOptions, expectArgument, type ZooKeeper } from '../client/index.ts'
 import { fromUtf8, utf8 } from '../kernel/index.ts'
+import { clientOf, waitingOptions } from './arguments.ts'
+import { inTurn } from './local-queue.ts'
 import { watchedNode } from './node-cache.ts'
-import { once } from './once.ts'
+import { swapOnce } from './once.ts'
+import { ensurePath, withPath } from './paths.ts'
 import type { Content } from './reading.ts'
-import { clientOf, ensurePath } from './support.ts'
 
 /** A value, and the version of the node that it comes from. */
 export interface Revision<T> {
   readonly version: number
   readonly value: T
-  /** Set if what the node says now cannot be used: it is not JSON, or this client may not read it. `value` is then the last good one. */
+  /**
+   * Set if the node's current data is not JSON, or if this client may not read it. `value` is then
+   * the last good value.
+   */
   readonly error?: Error
 }
 
@@ -29,8 +28,9 @@ export interface Revision<T> {
  *     const config = new JsonNode(zk, '/app/config', { limit: 10 })
  *     for await (const { value, version } of config.revisions()) console.log(version, value.limit)
  *
- * A missing node is created empty, and an empty node stands for the initial value, here `{ limit: 10 }`. If the node holds text that is not JSON,
- * `read` and `update` reject with a SyntaxError that names the node. For settings that are not JSON, take {@link watchedNode}.
+ * A missing node is created empty, and an empty node stands for the initial value, here `{ limit:
+ * 10 }`. If the data is not JSON, `read` and `update` reject with a SyntaxError that names the
+ * node. For other formats, use {@link watchedNode}.
  */
 export class JsonNode<T> {
   private readonly zk: ZooKeeper
@@ -39,8 +39,9 @@ export class JsonNode<T> {
   private readonly marks: string
 
   /**
-   * @param initial the value while the node is empty. It is not stored in the node, so give every program the same one
-   * @param marks the node below which changes leave a mark for a moment, so that each happens once; the node itself when left out
+   * @param initial the value of an empty node. It is not stored, so pass the same one in every
+   * program.
+   * @param marks the parent of the marks of {@link once}. The default is the node itself.
    */
   constructor(zk: ZooKeeper, path: string, initial: T, marks = path) {
     this.zk = clientOf(new.target, zk, path)
@@ -49,24 +50,21 @@ export class JsonNode<T> {
     this.marks = marks
   }
 
-  /** The present value. A client that is connected to another server may know a newer one already. */
+  /** The current value. A client on another server may already know a newer one. */
   async read(options: CallOptions = {}): Promise<Revision<T>> {
-    await ensurePath(this.zk, this.path, options)
-    const { data, stat } = await retryOnConnectionLoss(
-      this.zk,
-      () => this.zk.getData(this.path, options),
-      options,
-    )
+    const { zk, path } = this
+    const { data, stat } = await withPath(zk, path, () => zk.getData(path, options), options)
     return { version: stat.version, value: this.parse(data) }
   }
 
   /**
-   * A loop over this gets the value now and after each change. Of several quick changes, it may see only the last. The loop ends with the session.
+   * Yields the value now and after each change. Of several quick changes, it may yield only the
+   * last. The loop ends with the session.
    *
-   * - If somebody writes a mistake while the loop runs, the loop gets the last good value again, with the `error`.
-   * - If the node says something else than JSON when the loop begins, there is no good value yet: the loop rejects with a SyntaxError that names the node.
-   * - If somebody deletes the node, the loop gets nothing, and your program goes on with the last value. It gets the next value when the node has been
-   *   created again, also by `read` or `update` in any program. The `version` then begins at 0 again.
+   * - If the data becomes invalid, the loop gets the last good value again, with an `error`.
+   * - If the data is invalid from the start, the loop rejects with a SyntaxError.
+   * - If the node is deleted, the loop waits until it is created again, for example by `read` or
+   *   `update` in any program. The `version` then starts at 0 again.
    */
   async *revisions(options: CallOptions = {}): AsyncGenerator<Revision<T>, void, void> {
     await ensurePath(this.zk, this.path, options)
@@ -78,28 +76,23 @@ export class JsonNode<T> {
     }
   }
 
-  /** Replaces the value by what `change` returns. `change` is called again, with the newer value, if another client was faster. */
+  /**
+   * Replaces the value with the result of `change`, exactly once. If another client was faster,
+   * `change` is called again with the newer value.
+   */
   async update(change: (value: T) => T, options: CallOptions = {}): Promise<void> {
-    await ensurePath(this.zk, this.marks, options)
-    for (;;) {
-      const { version, value } = await this.read(options)
-      // `change` may work on the value itself, and the initial one is everybody's.
-      const own =
-        value === this.initial && typeof value === 'object'
-          ? (JSON.parse(JSON.stringify(value)) as T)
-          : value
-      const written = utf8(jsonOf(change(own)))
-      try {
-        return await once(
-          this.zk,
-          this.marks,
-          [{ op: 'setData', path: this.path, data: written, version }],
-          options,
-        )
-      } catch (error) {
-        if (!isKeeperError(error, 'BADVERSION')) throw error
+    const { zk, path, marks } = this
+    const swap = async () => {
+      for (;;) {
+        const { version, value } = await this.read(options)
+        // `change` may modify its argument, and the initial value is shared.
+        const isShared = value === this.initial && typeof value === 'object'
+        const own = isShared ? (JSON.parse(JSON.stringify(value)) as T) : value
+        const data = utf8(jsonOf(change(own)))
+        if (await swapOnce(zk, marks, { path, data, version }, options)) return
       }
     }
+    await inTurn(zk, `swap ${path}`, swap, waitingOptions(options))
   }
 
   private revisionOf(
@@ -121,13 +114,15 @@ export class JsonNode<T> {
       return JSON.parse(fromUtf8(data)) as T
     } catch (error) {
       throw new SyntaxError(
-        `${this.path} has no JSON in it: ${error instanceof Error ? error.message : error}`,
+        `${this.path} does not contain JSON: ${error instanceof Error ? error.message : error}`,
       )
     }
   }
 }
 
-/** A function that changes the value in place and returns nothing, or is async, would empty the node. */
+/**
+ * Rejects the result of a `change` that returns nothing or is async: it would destroy the value.
+ */
 function jsonOf(value: unknown): string {
   const isPromise = typeof (value as { then?: unknown } | undefined | null)?.then === 'function'
   const json = isPromise ? undefined : JSON.stringify(value)
@@ -136,11 +131,11 @@ function jsonOf(value: unknown): string {
 }
 
 /**
- * A {@link JsonNode} that keeps its value in the child `current` of the path, and its marks in `marks`. It is for paths that hold such a value already. New
- * programs take a {@link JsonNode}, which reads the very node that it is given.
+ * A {@link JsonNode} that keeps its value in the child `current` of the path, and its marks in the
+ * child `marks`. Use it for paths that already have this layout. New programs use {@link JsonNode}.
  */
 export class Configuration<T> extends JsonNode<T> {
-  /** @param initial the value while the node is empty. It is not stored in the node, so give every program the same one */
+  /** @param initial the value of an empty node. Pass the same one in every program. */
   constructor(zk: ZooKeeper, path: string, initial: T) {
     super(zk, `${path}/current`, initial, `${path}/marks`)
   }

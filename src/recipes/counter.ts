@@ -1,21 +1,17 @@
 /**
- * A number that many change. Each change says which version it was made from, so none is lost (compare-and-swap), and each
- * happens once even if its answer is lost (`once.ts`).
+ * A number that many clients change. Each write names the version that it is based on, so no change
+ * is lost (compare-and-swap). Each write is applied once, even if its reply is lost (`once.ts`).
  */
-import {
-  type CallOptions,
-  expectArgument,
-  isKeeperError,
-  retryOnConnectionLoss,
-  type ZooKeeper,
-} from '../client/index.ts'
-import { once } from './once.ts'
+import { type CallOptions, expectArgument, type ZooKeeper } from '../client/index.ts'
+import { clientOf, waitingOptions } from './arguments.ts'
+import { inTurn } from './local-queue.ts'
+import { swapOnce } from './once.ts'
+import { withPath } from './paths.ts'
 import { dataFor, numberIn } from './rules/count.ts'
-import { clientOf, ensurePath } from './support.ts'
 
-/** The number at one path. */
+/** The counter at one path. It starts at 0. */
 export class Counter {
-  /** How often a change of this object had to begin again, because somebody else was faster. */
+  /** How often a change by this object had to start again because another client was faster. */
   retries = 0
   private readonly zk: ZooKeeper
   private readonly path: string
@@ -32,17 +28,13 @@ export class Counter {
     return (await this.read(options)).value
   }
 
-  /** Adds to the number, once. Returns the sum. */
+  /** Adds to the number, exactly once. Returns the sum. */
   async add(delta: bigint, options: CallOptions = {}): Promise<bigint> {
     expectBigint('delta', delta)
-    for (;;) {
-      const { value, version } = await this.read(options)
-      if (await this.write(value + delta, version, options)) return value + delta
-      this.retries++
-    }
+    return (await this.change((value) => value + delta, options)) as bigint
   }
 
-  /** Sets the number if it still is what was expected. Returns whether it was. */
+  /** Sets the number to `value` if it equals `expected`. Returns true if it did. */
   async compareAndSet(
     expected: bigint,
     value: bigint,
@@ -50,43 +42,34 @@ export class Counter {
   ): Promise<boolean> {
     expectBigint('expected', expected)
     expectBigint('value', value)
-    for (;;) {
-      const found = await this.read(options)
-      if (found.value !== expected) return false
-      if (await this.write(value, found.version, options)) return true
-      this.retries++
+    return (await this.change((found) => (found === expected ? value : null), options)) !== null
+  }
+
+  /** Writes and returns what `next` computes from the number. Null means: write nothing. */
+  private change(next: (value: bigint) => bigint | null, options: CallOptions) {
+    const { zk, path, marks } = this
+    const swap = async () => {
+      for (let lastVersion: number | undefined; ; ) {
+        const { value, version } = await this.read(options)
+        if (lastVersion !== undefined && version !== lastVersion) this.retries++
+        lastVersion = version
+        const result = next(value)
+        if (result === null) return null
+        if (await swapOnce(zk, marks, { path, data: dataFor(result), version }, options))
+          return result
+      }
     }
+    return inTurn(zk, `swap ${path}`, swap, waitingOptions(options))
   }
 
   private async read(options: CallOptions): Promise<{ value: bigint; version: number }> {
-    await ensurePath(this.zk, this.path, options)
-    await ensurePath(this.zk, this.marks, options)
-    const { data, stat } = await retryOnConnectionLoss(
-      this.zk,
-      () => this.zk.getData(this.path, options),
-      options,
-    )
+    const { zk, path } = this
+    const { data, stat } = await withPath(zk, path, () => zk.getData(path, options), options)
     return { value: numberIn(data), version: stat.version }
-  }
-
-  /** False: the node has another version by now. */
-  private async write(value: bigint, version: number, options: CallOptions): Promise<boolean> {
-    try {
-      await once(
-        this.zk,
-        this.marks,
-        [{ op: 'setData', path: this.path, data: dataFor(value), version }],
-        options,
-      )
-      return true
-    } catch (error) {
-      if (isKeeperError(error, 'BADVERSION')) return false
-      throw error
-    }
   }
 }
 
-/** A number such as 1 is never equal to what is read, and cannot be added to it. */
+/** The number 1 never equals the bigint 1n, and cannot be added to it. */
 function expectBigint(name: string, value: bigint): void {
   expectArgument(typeof value === 'bigint', name, 'a bigint such as 1n', value)
 }

@@ -1,8 +1,8 @@
 /**
- * A double barrier: all begin together and end together. One node, `ready`, says that all have been there: the barrier of
- * ZooKeeper's tutorial counts the members instead, and who counts after the first has left waits for ever. Members have names,
- * so that one who comes back with a new session is not counted twice while its old one has not expired. Good for one use: the
- * next round takes another path.
+ * A double barrier: all members start together and finish together. The znode `ready` records that
+ * all have arrived. The barrier of ZooKeeper's tutorial counts the members instead, so a member
+ * that counts after the first one has left waits forever. Members have names, so a member that
+ * returns with a new session is not counted twice.
  */
 import {
   type CallOptions,
@@ -10,22 +10,24 @@ import {
   retryOnConnectionLoss,
   type ZooKeeper,
 } from '../client/index.ts'
-import { type Lease, leaveOrGiveUp, ownPlace } from './lease.ts'
+import { childName, clientOf, waitingOptions } from './arguments.ts'
+import { type Lease, ownLease } from './lease.ts'
+import { createPath, unless, withPath } from './paths.ts'
 import { leaving, opens } from './rules/gate.ts'
-import { childName, clientOf, ensurePath, inBackground, unless, untilFired } from './support.ts'
+import { inBackground, untilDone, untilFired, watchIfMissing, watchIfPresent } from './waiting.ts'
 
-/** The double barrier of one path, for one use. */
+/** The double barrier at one path. It works once: use another path for the next round. */
 export class DoubleBarrier {
   private readonly zk: ZooKeeper
   private readonly members: string
   private readonly ready: string
   private readonly size: number
   private readonly name: string
-  private place: Lease | null = null
+  private lease: Lease | null = null
 
   /**
-   * @param size how many have to be there; the same for all who use the path
-   * @param name one's own, which no other member has
+   * @param size the number of members. All members must pass the same size.
+   * @param name this member's name, which no other member has
    */
   constructor(zk: ZooKeeper, path: string, size: number, name: string) {
     this.zk = clientOf(new.target, zk, path)
@@ -36,59 +38,53 @@ export class DoubleBarrier {
     this.name = childName('name', name)
   }
 
-  /** Waits until all have entered. Whoever gives up is not counted any more. */
+  /** Waits until all members have entered. A member that aborts the call is no longer counted. */
   async enter(options: CallOptions = {}): Promise<void> {
-    const { zk, ready } = this
-    await ensurePath(zk, this.members, options)
-    this.place ??= await ownPlace(zk, `${this.members}/${this.name}`, options)
+    const { zk } = this
+    const { signal } = waitingOptions(options)
+    const join = () => ownLease(zk, `${this.members}/${this.name}`, { signal })
     try {
       for (;;) {
-        const { stat, watch } = await retryOnConnectionLoss(
-          zk,
-          () => zk.exists(ready, { ...options, watch: true }),
-          options,
-        )
-        if (stat !== null) return
-        if (opens(await this.inside(options), this.size))
-          await retryOnConnectionLoss(
-            zk,
-            () => unless('NODEEXISTS', zk.create(ready, options)),
-            options,
-          )
-        else await untilFired([watch], options)
+        if (this.lease === null || this.lease.lost.aborted)
+          this.lease = await withPath(zk, this.members, join, { signal })
+        const missing = await watchIfMissing(zk, this.ready, { signal })
+        if (missing === undefined) return
+        if (opens(await this.list({ signal }), this.size))
+          await createPath(zk, this.ready, { signal })
+        else await untilFired([missing.watch, this.lease.ended()], { signal })
       }
     } catch (error) {
-      inBackground(this.place.leave())
-      this.place = null
+      if (this.lease !== null) inBackground(this.lease.release())
+      this.lease = null
       throw error
     }
   }
 
-  /** Waits until all have left. */
+  /** Waits until all members have left. A member that aborts the call has left too. */
   async leave(options: CallOptions = {}): Promise<void> {
-    const { zk, place } = this
-    if (place === null) throw new Error('leave() without enter()')
-    for (;;) {
-      const next = leaving(await this.inside(options), this.name)
-      if (next.kind === 'done') return
-      if (next.kind === 'deleteMine' || next.deleteMine) await leaveOrGiveUp(place, options)
-      if (next.kind === 'deleteMine') return
-      const other = `${this.members}/${next.other}`
-      const { stat, watch } = await retryOnConnectionLoss(
-        zk,
-        () => zk.exists(other, { ...options, watch: true }),
-        options,
-      )
-      if (stat !== null) await untilFired([watch], options)
+    const { lease } = this
+    if (lease === null) throw new Error('leave() without enter()')
+    waitingOptions(options)
+    try {
+      for (;;) {
+        const next = leaving(await this.list(options), this.name)
+        if (next.kind === 'done') return
+        if (next.kind === 'deleteMine' || next.deleteMine) await untilDone(lease.release(), options)
+        if (next.kind === 'deleteMine') return
+        const other = await watchIfPresent(this.zk, `${this.members}/${next.other}`, options)
+        if (other !== undefined) await untilFired([other.watch], options)
+      }
+    } catch (error) {
+      // The other members may be waiting for this znode (CURATOR-80).
+      inBackground(lease.release())
+      throw error
     }
   }
 
-  private async inside(options: CallOptions): Promise<string[]> {
-    const { children } = await retryOnConnectionLoss(
-      this.zk,
-      () => this.zk.getChildren(this.members, options),
-      options,
-    )
-    return [...children].sort((a, b) => (a < b ? -1 : 1))
+  /** The names of the members, in the same order for all of them. */
+  private async list(options: CallOptions): Promise<string[]> {
+    const list = () => unless('NONODE', this.zk.getChildren(this.members, options))
+    const found = await retryOnConnectionLoss(this.zk, list, options)
+    return (found?.children ?? []).toSorted((a, b) => (a < b ? -1 : 1))
   }
 }

@@ -1,211 +1,186 @@
 /**
- * Leader election: a lock whose holder is known to all. The token is the leader's epoch: what leaders write elsewhere must
- * carry it, because two may believe for a while that they lead (the old one cut off, the new one elected). kazoo's `Election` and
- * Curator's `LeaderLatch` at the same path are the same election.
+ * Leader election: a lock whose holder is known to all. The token is the leader's epoch. A leader
+ * must pass it on with what it writes elsewhere, because for a while two clients may both believe
+ * that they lead: the old leader that is cut off, and the new one.
  */
 import {
   bytesOf,
   type CallOptions,
-  isKeeperError,
   onAbort,
   retryOnConnectionLoss,
   validatePath,
   type WatchedEvent,
   type ZooKeeper,
 } from '../client/index.ts'
+import { clientOf, waitingOptions } from './arguments.ts'
 import { type Contender, contendersAt } from './contenders.ts'
-import { type Lease, type LeaseOptions, standInLine, tryOnce, waitingOptions } from './lease.ts'
-import { everybodyIn } from './rules/dialects.ts'
+import type { Lease, LeaseOptions } from './lease.ts'
+import { type Line, tryLine, waitInLine } from './line.ts'
+import { containerRootOf, type PathOptions, unless, withPath } from './paths.ts'
+import { everybodyIn, isContender } from './rules/dialects.ts'
 import { exclusive } from './rules/turn.ts'
-import { clientOf, inBackground, inContainer, unless } from './support.ts'
+import { inBackground } from './waiting.ts'
 
-/** Who leads, as it has introduced itself. */
+/** The leader of an election. */
 export interface Leader {
   readonly path: string
+  /** The `data` that the leader has passed to `lead`. */
   readonly data: Uint8Array | null
-  /** Its fencing token. */
+  /** The leader's fencing token. */
   readonly epoch: bigint
 }
 
 /**
- * The election at one path. The candidates stand in line, and the first one leads. Each has two nodes below the path, so that programs with Curator
- * or kazoo can take part: count the {@link candidates}, not the nodes.
+ * The election at one path. The candidates stand in line, and the first one leads. Each has two
+ * znodes, so count the {@link candidates} and not the children of the path.
  *
  *     const leadership = await new Election(zk, '/worker').lead({ data: 'anna' })
  *     while (!leadership.lost.aborted) {
- *       if (leadership.isHeld) await doOnePieceOfWork(leadership.whileHeld) // returns early if this signal is aborted
- *       await setTimeout(100) // from node:timers/promises: also while the connection is broken, the client needs its turn
+ *       if (leadership.isHeld) await doOneJob({ signal: leadership.whileHeld })
+ *       await zk.sleep(100)
  *     }
  *
- * A leader leads until it calls {@link Lease.leave}, closes its client, loses its session, or another program deletes its node. After a crash
- * the next candidate waits for the session's timeout, which is 30 s unless you set `timeout`. A worker that is to go on for ever stands
- * for election again, with a new client if the session has ended:
- *
- *     await inEverySession(() => createClient({ servers, timeout: 10_000 }), async (zk, options) => {
- *       for (;;) {
- *         const leadership = await new Election(zk, '/worker').lead({ data: 'anna', ...options })
- *         await work(leadership)
- *       }
- *     }, { signal })
+ * A leader leads until it calls {@link Lease.release}, its session ends, or another program deletes
+ * its znode. After a crash, the next candidate waits for the session timeout. To stand for election
+ * again after the session has ended, use {@link inEverySession}.
  */
 export class Election {
-  private readonly zk: ZooKeeper
-  private readonly path: string
+  private readonly line: Line
 
-  constructor(zk: ZooKeeper, path: string) {
-    this.zk = clientOf(new.target, zk, path)
-    this.path = path
+  constructor(zk: ZooKeeper, path: string, options: PathOptions = {}) {
+    clientOf(new.target, zk, path)
+    this.line = { zk, path, containerRoot: containerRootOf(path, options) }
   }
 
   /**
-   * Stands for election and waits until this client leads. `data` tells the others who it is. An aborted signal withdraws the candidate, and
-   * the call rejects with the signal's reason. It rejects with SESSIONEXPIRED when the session ends before, and with NONODE when another program deletes
-   * its node; a {@link LeaderLatch} stands for election again in this case.
+   * Stands for election and waits until this client leads. Other clients can read its `data`. An
+   * aborted signal withdraws the candidate. Rejects with SESSIONEXPIRED if the session ends first.
    */
   lead(options?: LeaseOptions): Promise<Lease> {
-    return standInLine(this.zk, this.path, 'latch', exclusive, options)
+    return waitInLine(this.line, 'latch', exclusive, options)
   }
 
   /** Leads if there is no other candidate. Returns null at once if there is one. */
   tryLead(options?: LeaseOptions): Promise<Lease | null> {
-    return tryOnce(this.zk, this.path, 'latch', exclusive, options)
+    return tryLine(this.line, 'latch', exclusive, options)
   }
 
-  /** All candidates: the leader first, then those that wait, in their order. */
+  /** The leader and then the waiting candidates, in order. */
   candidates(options?: CallOptions): Promise<readonly Contender[]> {
-    return contendersAt(this.zk, this.path, options)
+    return contendersAt(this.line.zk, this.line.path, options)
   }
 
-  /** The present leader, or null. `changed` resolves when this leader has gone; if there was none, when there is a candidate. */
+  /**
+   * The current leader, or null. `changed` resolves when this leader has gone or has changed its
+   * data. If there is no leader, it resolves when a candidate appears.
+   */
   async leader(
     options: CallOptions = {},
   ): Promise<{ readonly leader: Leader | null; readonly changed: Promise<WatchedEvent> }> {
-    const list = () =>
-      retryOnConnectionLoss(
-        this.zk,
-        () => this.zk.getChildren(this.path, { ...options, watch: true }),
-        options,
-      )
-    for (;;) {
-      const { children, watch } = await inContainer(this.zk, this.path, list, options)
-      const [first] = everybodyIn(children)
+    const { zk, path: parent, containerRoot } = this.line
+    const { signal } = waitingOptions(options)
+    const look = async () => {
+      const { children, watch } = await zk.getChildren(parent, { signal, watch: true })
+      const first = everybodyIn(children).find(isContender)
       if (first === undefined) return { leader: null, changed: watch }
-      const path = `${this.path}/${first.name}`
-      const found = await retryOnConnectionLoss(
-        this.zk,
-        () => unless('NONODE', this.zk.getData(path, { ...options, watch: true })),
-        options,
-      )
-      if (found !== undefined)
-        return { leader: { path, data: found.data, epoch: found.stat.czxid }, changed: found.watch }
+      const path = `${parent}/${first.name}`
+      const found = await unless('NONODE', zk.getData(path, { signal, watch: true }))
+      if (found === undefined) return undefined
+      return { leader: { path, data: found.data, epoch: found.stat.czxid }, changed: found.watch }
+    }
+    for (;;) {
+      const result = await withPath(zk, parent, look, { signal, containerRoot })
+      if (result !== undefined) return result
     }
   }
 }
 
 /**
- * Stands for election in the background, for programs that want to ask at any time whether they lead.
+ * Stands for election in the background, for programs that check now and then whether they lead.
  *
  *     const latch = new LeaderLatch(zk, '/worker', { data: 'anna' })
  *     setInterval(() => {
  *       if (latch.hasLeadership) removeOldFiles()
  *     }, 60_000)
  *
- * If another program deletes the node of the latch, the latch has lost its leadership, or its place in the line. It notices this, and stands for
- * election again, behind all others. It stops for good when you {@link close} it or abort its `signal`, when you leave the {@link Lease} that
- * {@link leadership} gives you, and when the session ends: {@link inEverySession} makes a new latch in the next one.
+ * If another program deletes the latch's znode, the latch joins the end of the line again. It stops
+ * for good when you {@link close} it, abort its `signal` or release the lease of
+ * {@link leadership}, and when the session ends. {@link inEverySession} can create a new latch in
+ * the next session.
  */
 export class LeaderLatch implements AsyncDisposable {
   private readonly zk: ZooKeeper
   private readonly path: string
   private readonly election: Election
   private readonly options: LeaseOptions
-  private readonly giveUp = new AbortController()
+  private readonly stop = new AbortController()
   private elected: Promise<Lease>
-  private place: Lease | undefined
+  private lease: Lease | undefined
 
-  constructor(zk: ZooKeeper, path: string, options: LeaseOptions = {}) {
+  constructor(zk: ZooKeeper, path: string, options: LeaseOptions & PathOptions = {}) {
     this.zk = clientOf(new.target, zk, path)
     this.path = path
-    this.election = new Election(zk, path)
-    const { data, signal } = waitingOptions(options)
-    // It stands for election in the background, where nobody would hear of these mistakes.
+    const { container, ...others } = options
+    const { data, signal } = waitingOptions(container === undefined ? options : others)
+    this.election = new Election(zk, path, { container })
+    // In the background, these errors would go unnoticed.
     validatePath(path)
     if (data !== undefined) bytesOf(data)
-    this.options = { data, signal: this.giveUp.signal }
-    if (signal?.aborted) this.giveUp.abort(signal.reason)
-    const forget = onAbort(signal, () => inBackground(this.end(signal?.reason)))
-    this.giveUp.signal.addEventListener('abort', forget, { once: true })
+    this.options = { data, signal: this.stop.signal }
+    if (signal?.aborted) this.stop.abort(signal.reason)
+    const unsubscribe = onAbort(signal, () => inBackground(this.end(signal?.reason)))
+    onAbort(this.stop.signal, unsubscribe)
     this.elected = this.stand()
   }
 
   private stand(): Promise<Lease> {
-    const elected = this.untilElected()
-    // Whoever waits is told of a failure; nobody has to wait.
-    inBackground(elected.then((place) => this.begin(place)))
+    const elected = this.election.lead(this.options)
+    // `leadership` reports a failure.
+    inBackground(elected.then((lease) => this.begin(lease)))
     return elected
   }
 
-  private async untilElected(): Promise<Lease> {
-    for (;;) {
-      try {
-        return await this.election.lead(this.options)
-      } catch (error) {
-        if (!isKeeperError(error, 'NONODE')) throw error
-        // Its own node was deleted while it waited in line, or the whole path: it stands again. If the root of the connect string is
-        // missing, that would fail for ever.
-        const { signal } = this.options
-        const { stat } = await retryOnConnectionLoss(
-          this.zk,
-          () => this.zk.exists('/', { signal }),
-          {
-            signal,
-          },
-        )
-        if (stat === null) throw error
-      }
-    }
-  }
-
-  private begin(place: Lease): void {
-    this.place = place
+  private begin(lease: Lease): void {
+    this.lease = lease
     const standAgain = () => {
-      if (place.wasGivenUp) this.giveUp.abort(new Error('the latch has resigned'))
+      if (lease.wasGivenUp) this.stop.abort(new Error('the latch has resigned'))
       this.elected = this.stand()
     }
-    if (place.lost.aborted) standAgain()
-    else place.lost.addEventListener('abort', standAgain, { once: true })
+    if (lease.lost.aborted) standAgain()
+    else lease.lost.addEventListener('abort', standAgain, { once: true })
   }
 
-  /** Whether it leads and may act on it: false while nobody knows (SUSPENDED), and for good when the session is over. */
+  /** True if this client leads and may act on it. See {@link Lease.isHeld}. */
   get hasLeadership(): boolean {
-    return !this.giveUp.signal.aborted && (this.place?.isHeld ?? false)
+    return !this.stop.signal.aborted && (this.lease?.isHeld ?? false)
   }
 
   /**
-   * Waits until it leads and may act on it. Call it again when {@link Lease.isHeld} has become false: if only the connection was broken, you get the
-   * same place again, and otherwise that of the next leadership. It rejects when the session has ended, and when the latch is closed.
+   * Waits until this client leads and may act on it. Call it again when {@link Lease.isHeld} has
+   * turned false. If only the connection was broken, you get the same lease again. Rejects when the
+   * session has ended or the latch is closed.
    */
   async leadership(): Promise<Lease> {
+    const { signal } = this.stop
     for (;;) {
-      this.giveUp.signal.throwIfAborted()
-      const place = await this.elected
-      if (place.isHeld) return place
-      // The answer of a server shows that the session lives, and comes after the news that the place is lost.
-      const { signal } = this.giveUp
+      signal.throwIfAborted()
+      const lease = await this.elected
+      if (lease.isHeld) return lease
+      // A reply shows that the session is alive, and comes after the event of a lost lease.
       await retryOnConnectionLoss(this.zk, () => this.zk.sync(this.path, { signal }), { signal })
     }
   }
 
-  /** Resigns, or stops standing for election. */
+  /** Resigns, or withdraws from the election. */
   close(): Promise<void> {
     return this.end(new Error('the latch is closed'))
   }
 
   private async end(reason: unknown): Promise<void> {
-    this.giveUp.abort(reason)
+    this.stop.abort(reason)
     // It may just have been elected.
-    const place = await this.elected.catch(() => null)
-    await place?.leave()
+    const lease = await this.elected.catch(() => null)
+    await lease?.release()
   }
 
   /** The same as `close`, for `await using`. */

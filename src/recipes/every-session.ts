@@ -1,22 +1,32 @@
-/** Work that outlives sessions: registrations, elections, caches and locks that are taken up again when the ensemble has ended one. */
-import { type CallOptions, optionsOf, type ZooKeeper } from '../client/index.ts'
+/** Restarts work in a new session after the ensemble has ended the previous one. */
+import {
+  type CallOptions,
+  isKeeperError,
+  optionsOf,
+  retryOnConnectionLoss,
+  type ZooKeeper,
+} from '../client/index.ts'
 
 /**
- * Calls `work` with a new client, and again with another one each time the session has ended. By then, everything that the old session
- * held is over, and the work has seen it: its loops have ended, `lost` is aborted, and what it waited for was rejected.
- *
- * If the session still lives when `work` ends, or if `work` has closed the client itself, it returns what `work` returns, or throws what `work` throws.
- * If the ensemble has ended the session, it starts again, whether `work` returned or threw.
- *
- * An aborted signal ends it, but does not interrupt `work`: `inEverySession` waits until `work` has ended. So pass the `options` that `work` gets to the
- * calls in it. They hear the signal and reject with its reason, and so does `inEverySession`.
+ * Calls `work` with a new client, and again with another client each time that the session has
+ * expired. Use it for registrations, elections, caches and locks of a long-running program.
  *
  *     await inEverySession(() => createClient({ servers }), async (zk, options) => {
- *       const place = await new ServiceRegistry(zk, '/services').register('web', 'w1', '10.0.0.5:80', options)
- *       await place.ended(options)
+ *       const registry = new ServiceRegistry(zk, '/services')
+ *       for (;;) {
+ *         const lease = await registry.register('web', 'w1', '10.0.0.5:80', options)
+ *         await lease.ended(options)
+ *       }
  *     }, { signal })
  *
- * @param connect creates a client. It is closed when `work` has ended.
+ * When `work` ends, `inEverySession` asks a server whether the session is still alive. If it is, or
+ * if `work` has closed the client, the result or the error of `work` is passed on. If the session
+ * has expired, `work` starts again, whether it returned or threw.
+ *
+ * An aborted signal does not interrupt `work`. So pass the `options` of `work` to its calls. They
+ * then reject with the signal's reason, and so does `inEverySession`.
+ *
+ * @param connect creates a client, which is closed when `work` has ended
  */
 export async function inEverySession<T>(
   connect: () => ZooKeeper,
@@ -29,15 +39,25 @@ export async function inEverySession<T>(
     await using zk = connect()
     try {
       const result = await work(zk, { signal })
-      if (!hasExpired(zk)) return result
+      if (!(await hasExpired(zk, { signal }))) return result
     } catch (error) {
-      if (!hasExpired(zk)) throw error
+      if (!(await hasExpired(zk, { signal }))) throw error
     }
   }
 }
 
-/** Refused credentials would be refused again. */
-function hasExpired(zk: ZooKeeper): boolean {
-  const { connection, session } = zk.state()
-  return session === 'LOST' && connection !== 'AUTH_FAILED' && !zk.wasClosed
+/**
+ * The client's own state is not enough: when a session expires, the server reports the deletion of
+ * its znodes first, and closes the connection afterwards.
+ */
+async function hasExpired(zk: ZooKeeper, options: CallOptions): Promise<boolean> {
+  // Without a first connection there is no session, and the request could wait forever.
+  if (zk.state().sessionId !== 0n) {
+    try {
+      await retryOnConnectionLoss(zk, () => zk.sync('/', options), options)
+    } catch (error) {
+      if (isKeeperError(error, 'SESSIONEXPIRED')) return !zk.wasClosed
+    }
+  }
+  return false
 }

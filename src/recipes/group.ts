@@ -1,14 +1,11 @@
-/** Who is there: each member is an ephemeral, and goes with its session. */
-import {
-  type CallOptions,
-  type Data,
-  retryOnConnectionLoss,
-  type ZooKeeper,
-} from '../client/index.ts'
-import { type Lease, ownPlace } from './lease.ts'
-import { childName, clientOf, inFolder, untilFired } from './support.ts'
+/** Group membership: each member is an ephemeral znode, which ends with its session. */
+import type { CallOptions, Data, ZooKeeper } from '../client/index.ts'
+import { childName, clientOf, waitingOptions } from './arguments.ts'
+import { type Lease, ownLease } from './lease.ts'
+import { withPath } from './paths.ts'
+import { untilFired } from './waiting.ts'
 
-/** The group at one path. The path stays when nobody is there, so any program can list and watch it. */
+/** The group at one path. */
 export class Group {
   private readonly zk: ZooKeeper
   private readonly path: string
@@ -19,35 +16,28 @@ export class Group {
   }
 
   /**
-   * Becomes a member under this name, for as long as the session lives. If the name is still taken, by an earlier run of your program for
-   * example, it waits until the ensemble has ended that session.
+   * Joins under this name, for as long as the session lives. If another session has the name, such
+   * as an earlier run of your program, the call waits until the name is free. If this session has
+   * the name already, the call replaces the member's data.
    */
   async join(name: string, data: Data = null, options: CallOptions = {}): Promise<Lease> {
     const path = `${this.path}/${childName('name', name)}`
-    return inFolder(
-      this.zk,
-      this.path,
-      () => ownPlace(this.zk, path, { ...options, data }),
-      options,
-    )
+    const { signal } = waitingOptions(options)
+    return withPath(this.zk, this.path, () => ownLease(this.zk, path, { data, signal }), { signal })
   }
 
   /**
-   * A loop over this gets the members' names now and after each change. Of several quick changes, it may see only the last. It rejects with
-   * SESSIONEXPIRED when the session ends.
+   * Yields the members' names, now and after each change. Of several quick changes, it may yield
+   * only the last. Rejects with SESSIONEXPIRED when the session ends.
    */
   async *members(options: CallOptions = {}): AsyncGenerator<readonly string[], never, void> {
-    const { zk } = this
-    const list = () =>
-      retryOnConnectionLoss(
-        zk,
-        () => zk.getChildren(this.path, { ...options, watch: true }),
-        options,
-      )
+    const { zk, path } = this
+    const { signal } = waitingOptions(options)
+    const list = () => zk.getChildren(path, { signal, watch: true })
     for (;;) {
-      const { children, watch } = await inFolder(zk, this.path, list, options)
-      yield [...children].sort((a, b) => (a < b ? -1 : 1))
-      await untilFired([watch], options)
+      const { children, watch } = await withPath(zk, path, list, { signal })
+      yield children.toSorted((a, b) => (a < b ? -1 : 1))
+      await untilFired([watch], { signal })
     }
   }
 }

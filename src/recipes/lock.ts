@@ -1,63 +1,70 @@
 /**
- * A lock: first come, first served, and only one is woken when it becomes free. Who holds it holds it until `leave`, or until
- * the *ensemble* ends its session, of which a paused or cut-off holder learns too late: what the lock protects must look at
- * the token (`fencing.ts`), or be a transaction with `guard()`. kazoo's `Lock` and Curator's `InterProcessMutex` at the same path are
- * the same lock.
+ * A lock: first come, first served, and a release wakes only the next client. A holder that is
+ * paused or cut off learns too late that the ensemble has ended its session. So the protected
+ * resource must check the token (`fencing.ts`), or be written by a transaction with `guard()`.
  */
-import type { CallOptions, ZooKeeper } from '../client/index.ts'
+import { type CallOptions, onAbort, type ZooKeeper } from '../client/index.ts'
+import { clientOf, waitingOptions } from './arguments.ts'
 import { type Contender, contendersAt } from './contenders.ts'
-import { type Lease, type LeaseOptions, standInLine, tryOnce } from './lease.ts'
+import type { Lease, LeaseOptions } from './lease.ts'
+import { type Line, tryLine, waitInLine } from './line.ts'
+import { inTurn } from './local-queue.ts'
+import { containerRootOf, type PathOptions } from './paths.ts'
 import { exclusive } from './rules/turn.ts'
-import { clientOf } from './support.ts'
 
 /**
- * The lock of one path.
+ * The lock at one path. It is not reentrant: a second `acquire` waits, even on the same client.
  *
- *     const held = await new Lock(zk, '/printer').acquire()
+ *     const lease = await new Lock(zk, '/printer').acquire()
  *     try {
- *       await print(ticket, { signal: held.whileHeld })
+ *       await print(ticket, { signal: lease.whileHeld })
  *     } finally {
- *       await held.leave()
+ *       await lease.release()
  *     }
  */
 export class Lock {
-  private readonly zk: ZooKeeper
-  private readonly path: string
+  private readonly line: Line
 
-  /** @param path the node below which those who want the lock stand in line; made when it is missing */
-  constructor(zk: ZooKeeper, path: string) {
-    this.zk = clientOf(new.target, zk, path)
-    this.path = path
+  /** @param path the parent of the contenders' znodes. It is created if it is missing. */
+  constructor(zk: ZooKeeper, path: string, options: PathOptions = {}) {
+    clientOf(new.target, zk, path)
+    this.line = { zk, path, containerRoot: containerRootOf(path, options) }
   }
 
   /**
-   * Waits for the lock. `{ signal: AbortSignal.timeout(5000) }` waits for at most five seconds: an aborted signal leaves the line, and the call
-   * rejects with the signal's reason. It rejects with SESSIONEXPIRED when the session ends before, and with NONODE when
-   * another program deletes its node. If the holder has crashed, its lock is free after the timeout of its session, which is 30 s unless its client
-   * was given a `timeout`.
+   * Waits for the lock. `{ signal: AbortSignal.timeout(5000) }` waits for at most five seconds, and
+   * then rejects with the signal's reason. The call rejects with SESSIONEXPIRED if the session ends
+   * first. If the holder has crashed, the lock is free after the holder's session timeout.
    */
   acquire(options?: LeaseOptions): Promise<Lease> {
-    return standInLine(this.zk, this.path, 'lock', exclusive, options)
+    return waitInLine(this.line, 'lock', exclusive, options)
   }
 
-  /** Takes the lock if it is free. Returns null at once if another client holds it or waits for it. */
+  /** Takes the lock if it is free. Returns null at once if another client holds it or waits. */
   tryAcquire(options?: LeaseOptions): Promise<Lease | null> {
-    return tryOnce(this.zk, this.path, 'lock', exclusive, options)
+    return tryLine(this.line, 'lock', exclusive, options)
   }
 
   /**
-   * Waits for the lock, does the task, and gives the lock back, also when the task fails. The task gets the {@link Lease}.
-   * Its signal `whileHeld` stops work that must not go on without the lock:
+   * Waits for the lock, runs the task, and releases the lock, even if the task fails. The task gets
+   * the {@link Lease}, whose signal `whileHeld` stops work that must not go on without the lock:
    *
    *     await new Lock(zk, '/printer').do(({ whileHeld }) => print(ticket, { signal: whileHeld }))
+   *
+   * Concurrent calls on one client wait in this process, and join the lock's line one at a time.
    */
-  async do<T>(task: (held: Lease) => Promise<T> | T, options?: LeaseOptions): Promise<T> {
-    await using held = await this.acquire(options)
-    return await task(held)
+  async do<T>(task: (lease: Lease) => Promise<T> | T, options: LeaseOptions = {}): Promise<T> {
+    const run = async (endTurn: () => void) => {
+      await using lease = await this.acquire(options)
+      // A task that hangs after its lease is lost must not block the other calls.
+      onAbort(lease.lost, endTurn)
+      return await task(lease)
+    }
+    return inTurn(this.line.zk, `lock ${this.line.path}`, run, waitingOptions(options))
   }
 
-  /** Who holds the lock and who waits for it, in their order. */
+  /** The holder of the lock and the waiting clients, in order. */
   contenders(options?: CallOptions): Promise<readonly Contender[]> {
-    return contendersAt(this.zk, this.path, options)
+    return contendersAt(this.line.zk, this.line.path, options)
   }
 }

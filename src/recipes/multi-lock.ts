@@ -2,33 +2,37 @@
 import type { ZooKeeper } from '../client/index.ts'
 import type { Lease, LeaseOptions } from './lease.ts'
 import { Lock } from './lock.ts'
-import { inBackground } from './support.ts'
+import type { PathOptions } from './paths.ts'
+import { inBackground } from './waiting.ts'
 
 /** Locks that are held together. */
 export class MultiLease implements AsyncDisposable {
-  /** The place in each line, in the order in which they were taken. */
+  /** The lease of each lock, in the order in which they were taken. */
+  readonly leases: readonly Lease[]
+  /** @deprecated The earlier name of {@link leases}. */
   readonly places: readonly Lease[]
-  /** Aborted when it is certain that the first of them is over. Give {@link whileHeld} to the work that you do meanwhile. */
+  /** Aborted when it is certain that one of the leases is over. See {@link Lease.lost}. */
   readonly lost: AbortSignal
 
-  constructor(places: readonly Lease[]) {
-    this.places = places
-    this.lost = AbortSignal.any(places.map(({ lost }) => lost))
+  constructor(leases: readonly Lease[]) {
+    this.leases = leases
+    this.places = leases
+    this.lost = AbortSignal.any(leases.map(({ lost }) => lost))
   }
 
-  /** The signal for your work: aborted as soon as you may no longer act on all of them. See {@link Lease.whileHeld}. */
+  /** Aborted as soon as you may not act on one of the leases. See {@link Lease.whileHeld}. */
   get whileHeld(): AbortSignal {
-    return AbortSignal.any(this.places.map(({ whileHeld }) => whileHeld))
+    return AbortSignal.any(this.leases.map(({ whileHeld }) => whileHeld))
   }
 
-  /** Whether one may act on all of them now. */
+  /** True if you may act on all of the leases now. */
   get isHeld(): boolean {
-    return this.places.every(({ isHeld }) => isHeld)
+    return this.leases.every(({ isHeld }) => isHeld)
   }
 
-  /** Gives all of them up. */
+  /** Releases all of the leases. */
   async release(): Promise<void> {
-    await Promise.all(this.places.map((place) => place.leave()))
+    await Promise.all(this.leases.map((lease) => lease.release()))
   }
 
   /** @deprecated The earlier name of {@link release}. */
@@ -38,36 +42,40 @@ export class MultiLease implements AsyncDisposable {
 
   /** The same as `release`, for `await using`. */
   [Symbol.asyncDispose](): Promise<void> {
-    return this.leave()
+    return this.release()
   }
 }
 
 /**
- * The locks of several paths. They are taken one after the other in the order of their names, whatever the order in which they are
- * given: two who need the same locks would otherwise wait for each other for ever.
+ * The locks at several paths. They are always taken in the order of their paths. Two clients that
+ * took the same locks in different orders could deadlock.
  */
 export class MultiLock {
-  private readonly zk: ZooKeeper
-  private readonly paths: readonly string[]
+  private readonly locks: readonly Lock[]
 
-  constructor(zk: ZooKeeper, paths: readonly string[]) {
+  constructor(zk: ZooKeeper, paths: readonly string[], options: PathOptions = {}) {
     if (typeof zk !== 'object' || zk === null || !Array.isArray(paths))
       throw new TypeError(
-        "MultiLock: a client and an array of paths are expected, as in new MultiLock(zk, ['/one', '/two'])",
+        'MultiLock: a client and an array of paths are expected, ' +
+          "as in new MultiLock(zk, ['/one', '/two'])",
       )
-    this.zk = zk
-    this.paths = [...new Set(paths)].sort((a, b) => (a < b ? -1 : 1))
+    const sorted = [...new Set(paths)].sort((a, b) => (a < b ? -1 : 1))
+    this.locks = sorted.map((path) => new Lock(zk, path, options))
   }
 
-  /** Waits for all of the locks. Whoever gives up gives back those that it has. */
+  /** Waits for all of the locks. If the call fails or is aborted, it releases those that it has. */
   async acquire(options?: LeaseOptions): Promise<MultiLease> {
-    const held: Lease[] = []
-    try {
-      for (const path of this.paths) held.push(await new Lock(this.zk, path).acquire(options))
-      return new MultiLease(held)
-    } catch (error) {
-      for (const place of held) inBackground(place.leave())
-      throw error
+    for (;;) {
+      const leases: Lease[] = []
+      let isComplete = false
+      try {
+        for (const lock of this.locks) leases.push(await lock.acquire(options))
+        // An earlier lock may have been deleted while the call waited for a later one.
+        isComplete = leases.every(({ lost }) => !lost.aborted)
+        if (isComplete) return new MultiLease(leases)
+      } finally {
+        if (!isComplete) for (const lease of leases) inBackground(lease.release())
+      }
     }
   }
 }

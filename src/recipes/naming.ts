@@ -1,19 +1,20 @@
-/** Names and numbers that nobody else gets. */
+/** Unique names and numbers. */
 import {
   type CallOptions,
   createProtected,
   expectArgument,
-  isKeeperError,
-  retryOnConnectionLoss,
   text,
   type ZooKeeper,
 } from '../client/index.ts'
+import { clientOf, waitingOptions } from './arguments.ts'
+import { newMark } from './ephemerals.ts'
+import { inTurn } from './local-queue.ts'
+import { unless, withPath } from './paths.ts'
 import { type Block, dataFor, numberIn, takeFrom } from './rules/count.ts'
-import { clientOf, ensurePath, newMark, untilFired } from './support.ts'
 
 /**
- * Creates a node whose name nobody else has, and returns its path. It is unique as long as the parent is not deleted and made
- * anew: the number is the parent's.
+ * Creates a persistent sequential znode exactly once, and returns its path. The number at its end
+ * is unique as long as the parent is not deleted, because the parent holds the counter.
  */
 export async function uniqueName(
   zk: ZooKeeper,
@@ -21,31 +22,26 @@ export async function uniqueName(
   kind: string,
   options: CallOptions = {},
 ): Promise<string> {
-  text('kind', kind)
-  await ensurePath(zk, parent, options)
-  const mark = await newMark(zk, options)
-  return (
-    await createProtected(zk, `${parent}/${kind}-`, mark, {
-      ...options,
-      mode: 'PERSISTENT_SEQUENTIAL',
-      data: null,
-    })
-  ).path
+  const prefix = `${parent}/${text('kind', kind)}-`
+  const { signal } = waitingOptions(options)
+  const mark = await newMark(zk, { signal })
+  const create = () =>
+    createProtected(zk, prefix, mark, { signal, mode: 'PERSISTENT_SEQUENTIAL', data: null })
+  return (await withPath(zk, parent, create, { signal })).path
 }
 
 /**
- * Gives out numbers, each once in the whole ensemble, a block at a time: one write serves many. A block whose answer is lost
- * is given up: numbers may be missing, none comes twice.
+ * Hands out numbers that are unique in the whole ensemble, as long as its znode is not deleted. One
+ * write reserves a block of numbers. If the reply is lost, the block is skipped, so there may be
+ * gaps.
  */
 export class IdGenerator {
   private readonly zk: ZooKeeper
   private readonly path: string
   private readonly size: bigint
   private block: Block = { next: 0n, end: 0n }
-  /** One block is fetched at a time. */
-  private turn: Promise<unknown> = Promise.resolve()
 
-  /** @param size how many numbers to take at once (100) */
+  /** @param size how many numbers to reserve at once (default 100) */
   constructor(zk: ZooKeeper, path: string, size = 100) {
     this.zk = clientOf(new.target, zk, path)
     this.path = path
@@ -53,16 +49,9 @@ export class IdGenerator {
     expectArgument(this.size > 0n, 'size', 'a number from 1 up', size)
   }
 
-  /** The next number. Concurrent calls are served one after the other. */
+  /** The next number. Concurrent calls are served in order. */
   async next(options: CallOptions = {}): Promise<bigint> {
-    const id = this.turn.then(() => {
-      options.signal?.throwIfAborted()
-      return this.take(options)
-    })
-    this.turn = id.catch(() => undefined)
-    // A caller who gives up does not wait for those before it.
-    await untilFired([this.turn], options)
-    return id
+    return inTurn(this.zk, `swap ${this.path}`, () => this.take(options), waitingOptions(options))
   }
 
   private async take(options: CallOptions): Promise<bigint> {
@@ -72,22 +61,16 @@ export class IdGenerator {
         this.block = taken.rest
         return taken.id
       }
-      await ensurePath(this.zk, this.path, options)
-      this.block = await retryOnConnectionLoss(this.zk, () => this.fetch(options), options)
+      this.block = await withPath(this.zk, this.path, () => this.reserve(options), options)
     }
   }
 
-  /** An empty block when somebody else was faster. */
-  private async fetch(options: CallOptions): Promise<Block> {
-    const { data, stat } = await this.zk.getData(this.path, options)
+  /** Returns an empty block if another client was faster. */
+  private async reserve({ signal }: CallOptions): Promise<Block> {
+    const { data, stat } = await this.zk.getData(this.path, { signal })
     const next = numberIn(data)
     const end = next + this.size
-    try {
-      await this.zk.setData(this.path, dataFor(end), { ...options, version: stat.version })
-      return { next, end }
-    } catch (error) {
-      if (isKeeperError(error, 'BADVERSION')) return { next, end: next }
-      throw error
-    }
+    const write = this.zk.setData(this.path, dataFor(end), { signal, version: stat.version })
+    return { next, end: (await unless('BADVERSION', write)) === undefined ? next : end }
   }
 }

@@ -1,4 +1,4 @@
-/** One node, as it is and as it changes. */
+/** Follows the data of one znode. */
 import {
   type AddWatchOptions,
   type CallOptions,
@@ -10,15 +10,18 @@ import {
   WatchOverflowError,
   type ZooKeeper,
 } from '../client/index.ts'
+import { clientOf } from './arguments.ts'
+import { Loading } from './loading.ts'
 import { type Content, isNews, read, readWatching } from './reading.ts'
-import { clientOf, inBackground, untilFired, whileSessionLives } from './support.ts'
+import { inBackground, untilFired, whileSessionLives } from './waiting.ts'
 
 const AN_OBJECT = 'an object such as { signal }'
 
 /**
- * Follows one node: a loop over it gets the node's {@link Content} now and after each change, and null while there is no such node. Of several
- * quick changes, the loop may see only the last. It rejects with SESSIONEXPIRED when the session ends. {@link watchedNode} does the same with
- * less traffic; this one works with every server, because it uses one-shot watches.
+ * Yields a node's {@link Content} now and after each change, or null while the node is missing. Of
+ * several quick changes, it may yield only the last. It rejects with SESSIONEXPIRED when the
+ * session ends. It uses one-shot watches, so unlike {@link watchedNode} it works with servers
+ * before 3.6.
  */
 export async function* nodeChanges(
   zk: ZooKeeper,
@@ -36,17 +39,17 @@ export async function* nodeChanges(
 }
 
 /**
- * Follows one node: a loop over it gets the node's {@link Content} now and after each change, and null while there is no such node.
+ * Yields a node's {@link Content} now and after each change, or null while the node is missing.
  *
  *     for await (const content of watchedNode(zk, '/app/limits')) {
  *       if (content === null) console.log('there is no such node yet')
  *       else console.log(content.stat.version, String(content.data))
  *     }
  *
- * Of several quick changes, the loop may see only the last. While the connection is lost, the loop waits, and then it goes on. The loop ends,
- * without an error, when the session ends or the client is closed; {@link inEverySession} starts it again with a new client. An aborted
- * signal makes it reject with the signal's reason. It needs servers from 3.6 on, because it uses one persistent watch.
- * If you leave the loop, for example with `break`, the watch is removed.
+ * Of several quick changes, it may yield only the last. While the connection is lost, the loop
+ * waits. It ends without an error when the session ends, and {@link inEverySession} can start it
+ * again. An aborted signal makes it reject with the signal's reason. Leaving the loop removes its
+ * persistent watch, which needs servers from 3.6 on.
  */
 export function watchedNode(
   zk: ZooKeeper,
@@ -71,8 +74,8 @@ async function* readOnEvents(
 }
 
 /**
- * The events of a persistent watch, for a reader that may be slow. Null stands for "look at everything": at the beginning, and when the
- * reader has fallen so far behind that events were thrown away; the watch is set anew then. Ends with the session.
+ * Yields the events of a persistent watch until the session ends. Null means "read everything". It
+ * comes first, and again whenever a slow reader has made the watch overflow.
  */
 export async function* lastingWatch(
   zk: ZooKeeper,
@@ -95,33 +98,44 @@ export async function* lastingWatch(
   }
 }
 
-/** The last known content of a node, for programs that ask for it now and then. It is kept up to date in the background until you close it or the session ends. */
+/** Keeps the content of a node in memory, until you close the cache or the session ends. */
 export class NodeCache implements AsyncDisposable {
-  /** Undefined before the first answer. */
+  /** Undefined until the cache has {@link loaded}. Null while the node is missing. */
   content: Content | undefined
   private readonly stop = new AbortController()
+  private readonly loading = new Loading()
   private readonly running: Promise<void>
 
   constructor(zk: ZooKeeper, path: string) {
     clientOf(new.target, zk, path)
     validatePath(path)
     this.running = this.follow(zk, path)
-    // Should it fail, `close` says so.
+    // `loaded` or `close` reports a failure.
     inBackground(this.running)
   }
 
   private async follow(zk: ZooKeeper, path: string): Promise<void> {
     try {
-      for await (const content of nodeChanges(zk, path, { signal: this.stop.signal }))
+      for await (const content of nodeChanges(zk, path, { signal: this.stop.signal })) {
         this.content = content
+        this.loading.finish()
+      }
     } catch (error) {
+      this.loading.fail(error)
       if (!this.stop.signal.aborted && zk.state().session !== 'LOST') throw error
     }
   }
 
-  /** Stops following. */
+  /**
+   * Waits until {@link content} is set. Rejects if the cache is closed or its session ends first.
+   */
+  loaded(options: CallOptions = {}): Promise<void> {
+    return this.loading.wait(options)
+  }
+
+  /** Stops updating the cache. */
   async close(): Promise<void> {
-    this.stop.abort()
+    this.stop.abort(new Error('the cache is closed'))
     await this.running
   }
 

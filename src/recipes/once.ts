@@ -1,19 +1,23 @@
 /**
- * A transaction that happens once although its answer may be lost. A mark is created in the same transaction: whether it is
- * there tells whether the transaction has happened. Without it, who asks again may do twice, and who does not may not do at all.
+ * Applies a transaction exactly once, although its reply may be lost. The transaction also creates
+ * a mark, a znode with a unique name. After a lost reply, the mark shows whether it was applied.
  */
 import {
   type CallOptions,
+  isKeeperError,
   retryOnConnectionLoss,
   type TransactionOp,
   type ZooKeeper,
 } from '../client/index.ts'
-import { deleteSurely, inBackground, newMark } from './support.ts'
+import { deleteSurely, newMark } from './ephemerals.ts'
+import { createPath } from './paths.ts'
+import { inBackground } from './waiting.ts'
 
 /**
- * Carries out these operations, all or none, once. Rejects with the MultiError of the operation that does not apply, and with
- * SESSIONEXPIRED when the session ends before it is known: then it may have happened, once.
- * @param marks the node below which marks stand for a moment
+ * Applies these operations atomically and exactly once. Rejects with a MultiError if an operation
+ * fails. After SESSIONEXPIRED or an aborted signal, the transaction may or may not have been
+ * applied.
+ * @param marks an existing znode, below which the mark is created for a moment
  */
 export async function once(
   zk: ZooKeeper,
@@ -23,20 +27,37 @@ export async function once(
 ): Promise<void> {
   const mark = `${marks}/${await newMark(zk, options)}`
   let unsure = false
+  const attempt = async () => {
+    if (unsure) {
+      await zk.sync(mark, options)
+      if ((await zk.exists(mark, options)).stat !== null) return
+    }
+    unsure = true
+    await zk.multi([...ops, { op: 'create', path: mark, mode: 'EPHEMERAL' }], options)
+  }
   try {
-    await retryOnConnectionLoss(
-      zk,
-      async () => {
-        if (unsure) {
-          await zk.sync(mark, options)
-          if ((await zk.exists(mark, options)).stat !== null) return
-        }
-        unsure = true
-        await zk.multi([...ops, { op: 'create', path: mark, mode: 'EPHEMERAL' }], options)
-      },
-      options,
-    )
+    await retryOnConnectionLoss(zk, attempt, options)
   } finally {
     inBackground(deleteSurely(zk, mark))
+  }
+}
+
+/**
+ * Writes data exactly once, if the znode still has this version. Returns false if the caller must
+ * read again: another client was faster, or a path was missing.
+ */
+export async function swapOnce(
+  zk: ZooKeeper,
+  marks: string,
+  write: { readonly path: string; readonly data: Uint8Array; readonly version: number },
+  options: CallOptions,
+): Promise<boolean> {
+  try {
+    await once(zk, marks, [{ op: 'setData', ...write }], options)
+    return true
+  } catch (error) {
+    if (isKeeperError(error, 'NONODE')) await createPath(zk, marks, options)
+    else if (!isKeeperError(error, 'BADVERSION')) throw error
+    return false
   }
 }

@@ -1,83 +1,79 @@
 /**
- * A queue, with priorities if one likes. No item is lost and none is done twice: who takes an item claims it with an ephemeral,
- * and only `done` deletes it, together with the claim. A consumer that dies gives its item back with its session. Consumers
- * stand in line, so that one new item wakes one of them. What is *taken* twice, by one who died in between, can still have
- * been *acted upon* twice elsewhere: no queue can know.
+ * A work queue with priorities. A consumer claims an item with an ephemeral znode, and only `ack`
+ * deletes the item. So if a consumer dies, its item returns to the queue when its session ends. The
+ * consumer may have acted on the item by then: delivery is at least once. Consumers stand in line,
+ * so a new item wakes only one of them.
  *
- * Every item is a child of one node, and the list of children must fit into one packet (`jute.maxbuffer`): a queue for
- * thousands of items, not for millions.
+ * All items are children of one znode, and their list must fit into one frame (`jute.maxbuffer`).
+ * The queue suits thousands of items, not millions.
  */
 import {
   bytesOf,
   type CallOptions,
   type Data,
   isKeeperError,
+  MultiError,
   optionsOf,
   retryOnConnectionLoss,
   type ZooKeeper,
 } from '../client/index.ts'
-import { whileFirst } from './lease.ts'
+import { clientOf, waitingOptions } from './arguments.ts'
+import { deleteSurely, newMark } from './ephemerals.ts'
+import { whileFirst } from './line.ts'
 import { once } from './once.ts'
+import { createPath, withPath } from './paths.ts'
 import { nextItem, PRIORITIES } from './rules/next-item.ts'
 import { lineOf } from './rules/turn.ts'
-import {
-  clientOf,
-  deleteSurely,
-  ensurePath,
-  markedWith,
-  newMark,
-  unless,
-  untilFired,
-  untilSucceeded,
-} from './support.ts'
+import { inBackground, untilDone, untilFired, untilSucceeded } from './waiting.ts'
 
-/** An item that one works on. Leaving it (`await using`) without {@link ack} gives it back. */
+/**
+ * An item that this consumer has claimed. At the end of `await using`, an item without {@link ack}
+ * returns to the queue.
+ *
+ * The claim has the item's name, so the next consumer's claim has the same path. A second znode
+ * with a unique name, the receipt, is created and deleted together with the claim. It keeps a late
+ * or repeated call from deleting the next consumer's claim.
+ */
 export class Item implements AsyncDisposable {
   readonly name: string
   readonly data: Uint8Array | null
   private readonly zk: ZooKeeper
   private readonly path: string
   private readonly claim: string
-  private readonly deleteClaim: () => Promise<void>
+  private readonly receipt: string
+  private readonly releaseOnce = untilSucceeded(() => this.deleteClaim())
+  private readonly ackOnce = untilSucceeded(() => this.deleteItem())
+  private isAcked = false
+  private isReleased = false
 
-  /** @param mark the data of the claim, which no other claim has */
+  /** {@link Queue.take} creates items. */
   constructor(
     zk: ZooKeeper,
     name: string,
     data: Uint8Array | null,
     path: string,
     claim: string,
-    mark: string,
+    receipt: string,
   ) {
     this.zk = zk
     this.name = name
     this.data = data
     this.path = path
     this.claim = claim
-    this.deleteClaim = untilSucceeded(() => deleteSurely(zk, claim, false, markedWith(mark)))
+    this.receipt = receipt
   }
 
-  /** Takes it out of the queue for good. Rejects when the session has ended: then the item is, or will be, somebody else's. */
-  async ack(): Promise<void> {
-    let unsure = false
-    await retryOnConnectionLoss(this.zk, async () => {
-      try {
-        await this.zk.multi([
-          { op: 'delete', path: this.claim },
-          { op: 'delete', path: this.path },
-        ])
-      } catch (error) {
-        // Nobody but this session deletes its claim: the attempt whose answer was lost has done it.
-        if (unsure && isKeeperError(error, 'NONODE')) return
-        unsure = true
-        throw error
-      }
-    })
+  /**
+   * Removes the item from the queue for good. Rejects with SESSIONEXPIRED or NONODE if this
+   * consumer has lost or released its claim. Another consumer may then get the item.
+   */
+  ack(): Promise<void> {
+    return this.ackOnce()
   }
 
-  /** Lets another consumer have it. A second call does nothing. */
-  release(): Promise<void> {
-    return this.deleteClaim()
+  /** Returns the item to the queue. It does nothing after {@link ack} or a first `release`. */
+  async release(): Promise<void> {
+    if (!this.isAcked) await this.releaseOnce()
   }
 
   /** @deprecated The earlier name of {@link ack}. */
@@ -90,14 +86,46 @@ export class Item implements AsyncDisposable {
     return this.release()
   }
 
-  /** The same as `release`, for `await using`: an item that was not done goes back. */
+  /** The same as `release`, for `await using`. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.release()
   }
+
+  private async deleteItem(): Promise<void> {
+    let unsure = false
+    await retryOnConnectionLoss(this.zk, async () => {
+      try {
+        await this.deleteAll(this.receipt, this.claim, this.path)
+      } catch (error) {
+        // If the receipt is gone after a lost reply, the earlier attempt has deleted it.
+        if (unsure && !this.isReleased && isKeeperError(error, 'NONODE')) return
+        unsure ||= isKeeperError(error, 'CONNECTIONLOSS') && error.maybeApplied
+        throw error
+      }
+    })
+    this.isAcked = true
+  }
+
+  private async deleteClaim(): Promise<void> {
+    this.isReleased = true
+    try {
+      await retryOnConnectionLoss(this.zk, () => this.deleteAll(this.receipt, this.claim))
+    } catch (error) {
+      if (!isKeeperError(error, 'NONODE', 'SESSIONEXPIRED', 'AUTHFAILED')) throw error
+      // Another program has deleted the claim alone.
+      if (error instanceof MultiError && error.index === 1)
+        await deleteSurely(this.zk, this.receipt)
+    }
+  }
+
+  private deleteAll(...paths: readonly string[]): Promise<unknown> {
+    return this.zk.multi(paths.map((path) => ({ op: 'delete', path })))
+  }
 }
 
+/** The options of {@link Queue.put}. */
 export interface PutOptions extends CallOptions {
-  /** From 0, which comes first, to 999 (500). */
+  /** From 0, which comes first, to 999 (default 500). */
   readonly priority?: number | undefined
 }
 
@@ -117,11 +145,9 @@ export class Queue {
     this.marks = `${path}/marks`
   }
 
-  /**
-   * Adds an item, once. Items of one priority come out in the order in which they came in. (A protected create would not do: when
-   * its answer is lost it looks for the node, and somebody may have taken it already.)
-   */
+  /** Adds an item, exactly once. Items of the same priority are taken in order. */
   async put(data: Data, options: PutOptions = {}): Promise<void> {
+    const { zk, items, marks } = this
     const { priority = PRIORITIES / 2, signal } = optionsOf(
       options,
       'an object such as { priority: 1 }',
@@ -130,66 +156,76 @@ export class Queue {
       throw new RangeError(
         `priority ${priority}: a whole number from 0 to ${PRIORITIES - 1} is expected`,
       )
-    const item = {
-      op: 'create',
-      path: `${this.items}/${priority}-`,
-      mode: 'PERSISTENT_SEQUENTIAL',
-      data: bytesOf(data),
-    } as const
-    await ensurePath(this.zk, this.items, { signal })
-    await ensurePath(this.zk, this.marks, { signal })
-    await once(this.zk, this.marks, [item], { signal })
-  }
-
-  /** Waits for an item and claims it. */
-  async take(options: CallOptions = {}): Promise<Item> {
-    await ensurePath(this.zk, this.items, options)
-    await ensurePath(this.zk, this.claims, options)
-    return whileFirst(this.zk, this.line, 'next', () => this.claimNext(options), options)
-  }
-
-  private async claimNext(options: CallOptions): Promise<Item> {
-    const { zk } = this
-    const mark = await newMark(zk, options)
-    const list = (path: string) =>
-      retryOnConnectionLoss(zk, () => zk.getChildren(path, { ...options, watch: true }), options)
+    const path = `${items}/${priority}-`
+    const item = { op: 'create', path, mode: 'PERSISTENT_SEQUENTIAL', data: bytesOf(data) } as const
     for (;;) {
-      const [items, claims] = await Promise.all([list(this.items), list(this.claims)])
-      const next = nextItem(lineOf(items.children), claims.children)
-      if (next === undefined) await untilFired([items.watch, claims.watch], options)
-      else if (await this.claim(next.name, mark)) {
-        const found = await retryOnConnectionLoss(zk, () =>
-          unless('NONODE', zk.getData(`${this.items}/${next.name}`)),
-        )
-        if (found !== undefined)
-          return new Item(
-            zk,
-            next.name,
-            found.data,
-            `${this.items}/${next.name}`,
-            `${this.claims}/${next.name}`,
-            mark,
-          )
+      try {
+        // Not a protected create: a consumer may delete the item before the producer looks for it.
+        return await once(zk, marks, [item], { signal })
+      } catch (error) {
+        if (!isKeeperError(error, 'NONODE')) throw error
+        for (const missing of [items, marks]) await createPath(zk, missing, { signal })
       }
     }
   }
 
-  /** Claims an item that is still there. Only the first in line claims, so a claim of this session that is found is this one. */
-  private async claim(name: string, mark: string): Promise<boolean> {
+  /** Waits for an item and claims it. */
+  async take(options: CallOptions = {}): Promise<Item> {
+    const { signal } = waitingOptions(options)
+    const line = { zk: this.zk, path: this.line }
+    return whileFirst(line, 'next', () => this.claimNext({ signal }), { signal })
+  }
+
+  private async claimNext(options: CallOptions): Promise<Item> {
     const { zk } = this
+    const list = (path: string) =>
+      withPath(zk, path, () => zk.getChildren(path, { ...options, watch: true }), options)
+    for (;;) {
+      const [items, claims] = await Promise.all([list(this.items), list(this.claims)])
+      const next = nextItem(lineOf(items.children), claims.children)
+      if (next === undefined) {
+        await untilFired([items.watch, claims.watch], options)
+        continue
+      }
+      const claiming = this.claim(next.name, await newMark(zk, options))
+      try {
+        const item = await untilDone(claiming, options)
+        if (item !== undefined) return item
+      } catch (error) {
+        inBackground(claiming.then((item) => item?.release()))
+        throw error
+      }
+    }
+  }
+
+  /** Returns undefined if the item is gone or another consumer has claimed it. */
+  private async claim(name: string, mark: string): Promise<Item | undefined> {
+    const { zk } = this
+    const path = `${this.items}/${name}`
     const claim = `${this.claims}/${name}`
-    return retryOnConnectionLoss(zk, async () => {
+    const receipt = `${this.claims}/_c_${mark}`
+    const create = async () => {
       try {
         await zk.multi([
-          { op: 'check', path: `${this.items}/${name}`, version: -1 },
+          { op: 'create', path: receipt, mode: 'EPHEMERAL' },
           { op: 'create', path: claim, mode: 'EPHEMERAL', data: mark },
+          { op: 'check', path, version: -1 },
         ])
         return true
       } catch (error) {
         if (!isKeeperError(error, 'NONODE', 'NODEEXISTS')) throw error
-        const { stat } = await zk.exists(claim)
-        return stat !== null && stat.ephemeralOwner === zk.state().sessionId
+        // If the receipt exists, an earlier attempt has succeeded and only its reply was lost.
+        return error.code === 'NODEEXISTS' && error.path === receipt
       }
-    })
+    }
+    if (!(await retryOnConnectionLoss(zk, create))) return undefined
+    const itemWith = (data: Uint8Array | null) => new Item(zk, name, data, path, claim, receipt)
+    try {
+      return itemWith((await retryOnConnectionLoss(zk, () => zk.getData(path))).data)
+    } catch (error) {
+      await itemWith(null).release()
+      if (isKeeperError(error, 'NONODE')) return undefined
+      throw error
+    }
   }
 }

@@ -1,6 +1,6 @@
 /**
- * A lock that many readers hold together and a writer alone, in the order in which they came: no writer waits for ever. kazoo's
- * `ReadLock` and `WriteLock` and Curator's `InterProcessReadWriteLock` at the same path are the same lock.
+ * A lock that many readers share, and that a writer holds alone. Clients are served in the order of
+ * their arrival, so readers cannot starve a writer.
  */
 import {
   type CallOptions,
@@ -8,75 +8,72 @@ import {
   retryOnConnectionLoss,
   type ZooKeeper,
 } from '../client/index.ts'
+import { clientOf, waitingOptions } from './arguments.ts'
 import { type Contender, contendersAt } from './contenders.ts'
-import {
-  Lease,
-  type LeaseOptions,
-  ownPlace,
-  standInLine,
-  tryOnce,
-  waitingOptions,
-} from './lease.ts'
+import { isOfThisSession, newMark } from './ephemerals.ts'
+import { Lease, type LeaseOptions, ownLease } from './lease.ts'
+import { type Line, tryLine, waitInLine } from './line.ts'
+import { containerRootOf, type PathOptions } from './paths.ts'
 import { namesOf } from './rules/dialects.ts'
 import { readersTogether } from './rules/turn.ts'
-import { clientOf, inBackground, isOfThisSession, newMark } from './support.ts'
+import { inBackground } from './waiting.ts'
 
+/** The options of {@link ReadWriteLock.read}. */
 export interface ReadOptions extends LeaseOptions {
   /**
-   * The write lock that the caller holds. The caller then reads at once, and goes on reading when it gives the write lock back: writers that wait
-   * for the write lock wait for this reader too.
+   * The write lock that the caller holds. The caller then gets the read lock at once, and keeps it
+   * after releasing the write lock. Waiting writers wait for this reader too.
    */
   readonly holding?: Lease | undefined
 }
 
-/** The lock of one path: `read` and `write` stand in the same line. */
+/** The read-write lock at one path. Readers and writers stand in the same line. */
 export class ReadWriteLock {
-  private readonly zk: ZooKeeper
-  private readonly path: string
+  private readonly line: Line
 
-  constructor(zk: ZooKeeper, path: string) {
-    this.zk = clientOf(new.target, zk, path)
-    this.path = path
+  constructor(zk: ZooKeeper, path: string, options: PathOptions = {}) {
+    clientOf(new.target, zk, path)
+    this.line = { zk, path, containerRoot: containerRootOf(path, options) }
   }
 
-  /** Waits until all writers that came before have left. */
+  /** Waits until all earlier writers have released the lock. */
   async read(options: ReadOptions = {}): Promise<Lease> {
     const { holding, ...others } = waitingOptions(options)
-    const beside = holding && (await readBeside(this.zk, this.path, holding, others))
-    return beside ?? standInLine(this.zk, this.path, 'read', readersTogether, others)
+    const beside = holding && (await readBeside(this.line, holding, others))
+    return beside ?? waitInLine(this.line, 'read', readersTogether, others)
   }
 
-  /** Reads if nobody writes or waits to write; null otherwise. */
+  /** Takes a read lock, or returns null if a writer holds the lock or waits for it. */
   async tryRead(options: ReadOptions = {}): Promise<Lease | null> {
     const { holding, ...others } = waitingOptions(options)
-    const beside = holding && (await readBeside(this.zk, this.path, holding, others))
-    return beside ?? tryOnce(this.zk, this.path, 'read', readersTogether, others)
+    const beside = holding && (await readBeside(this.line, holding, others))
+    return beside ?? tryLine(this.line, 'read', readersTogether, others)
   }
 
-  /** Waits until everybody who came before has left. */
+  /** Waits until all earlier readers and writers have released the lock. */
   write(options?: LeaseOptions): Promise<Lease> {
-    return standInLine(this.zk, this.path, 'write', readersTogether, options)
+    return waitInLine(this.line, 'write', readersTogether, options)
   }
 
-  /** Writes if nobody else is there; null otherwise. */
+  /** Takes the write lock, or returns null if any client holds the lock or waits for it. */
   tryWrite(options?: LeaseOptions): Promise<Lease | null> {
-    return tryOnce(this.zk, this.path, 'write', readersTogether, options)
+    return tryLine(this.line, 'write', readersTogether, options)
   }
 
-  /** Who holds the lock and who waits for it, in their order. */
+  /** The holders of the lock and the waiting clients, in order. */
   contenders(options?: CallOptions): Promise<readonly Contender[]> {
-    return contendersAt(this.zk, this.path, options)
+    return contendersAt(this.line.zk, this.line.path, options)
   }
 }
 
 /**
- * A reader that stands where the writer stands: its nodes have the writer's numbers. So every client that waits for the writer, also one with
- * Curator or kazoo, finds the reader ahead of it when the writer has left. The reader has the writer's token too, because its token has to be
- * smaller than those of the clients that wait. Returns null if the writer has lost this lock or given it back. Source: CURATOR-621.
+ * Creates a reader with the writer's sequence numbers. So every client that waits for the writer,
+ * including Curator and kazoo, finds the reader ahead of it when the writer has left. The reader
+ * also has the writer's token, which is smaller than the tokens of the waiting clients. Returns
+ * null if the writer no longer holds this lock. Source: CURATOR-621.
  */
 async function readBeside(
-  zk: ZooKeeper,
-  path: string,
+  { zk, path }: Line,
   writer: Lease,
   options: LeaseOptions,
 ): Promise<Lease | null> {
@@ -84,25 +81,21 @@ async function readBeside(
     (node) => /(?:__WRIT__|__lock__|-lock-)(-?\d{9,10})$/.exec(node)?.[1],
   )
   const names = namesOf('read')
-  if (
-    !writer.path.startsWith(`${path}/`) ||
-    numbers.length !== names.length ||
-    numbers.includes(undefined)
-  )
-    return null
+  const isWriter = numbers.length === names.length && !numbers.includes(undefined)
+  if (!isWriter || !writer.path.startsWith(`${path}/`)) return null
   const { signal } = options
   const mark = await newMark(zk, { signal })
   const nodes = names.map((name, i) => `${path}/_c_${mark}-${name}${numbers[i]}`)
-  const taken = nodes.map((node) => ownPlace(zk, node, options))
+  const taken = nodes.map((node) => ownLease(zk, node, options))
   try {
-    const lost = AbortSignal.any((await Promise.all(taken)).map((place) => place.lost))
+    const lost = AbortSignal.any((await Promise.all(taken)).map((lease) => lease.lost))
     const reader = new Lease(zk, nodes[0] as string, writer.token, lost, nodes, isOfThisSession)
-    // Only if the writer is still there is it certain that no other client has got the lock before the reader stood in line.
+    // If the writer is gone, another client may have got the lock before the reader was created.
     const checks = writer.nodes.map((node) => ({ op: 'check', path: node, version: -1 }) as const)
     await retryOnConnectionLoss(zk, () => zk.multi(checks, { signal }), { signal })
     return reader
   } catch (error) {
-    for (const place of taken) inBackground(place.then((one) => one.leave()))
+    for (const lease of taken) inBackground(lease.then((one) => one.release()))
     if (isKeeperError(error, 'NONODE')) return null
     throw error
   }

@@ -1,4 +1,4 @@
-/** Reading nodes that come and go, that may not be read, or that are longer than the client takes: what caches have to live with. */
+/** Reads znodes for caches. A znode may be missing, unreadable, or too long for the client. */
 import {
   type CallOptions,
   isKeeperError,
@@ -9,15 +9,18 @@ import {
   type ZooKeeper,
 } from '../client/index.ts'
 
-/** A node's data and stat. Null means that there is no such node, or that the server does not tell this client whether there is one. */
+/** A node's data and stat. Null if the node is missing, or if its ACL hides it from this client. */
 export type Content = {
   readonly data: Uint8Array | null
   readonly stat: Stat
-  /** Set if the data could not be read: NOAUTH without the permission to read it, MARSHALLINGERROR if it is longer than `maxFrameLength`. */
+  /**
+   * Why the data could not be read: NOAUTH, or MARSHALLINGERROR if it is longer than
+   * `maxFrameLength`.
+   */
   readonly error?: KeeperError
 } | null
 
-/** The content of a node, with what tells of its next change, or of its coming into being. */
+/** Reads a node, with a watch for its next change or for its creation. */
 export async function readWatching(
   zk: ZooKeeper,
   path: string,
@@ -37,11 +40,11 @@ export async function readWatching(
       const found = await unlessRefused(
         retryOnConnectionLoss(zk, () => zk.exists(path, watching), options),
       )
-      // Should the watch fail, the next look says why.
+      // If the watch fails, the next read reports why.
       if (found === undefined)
         return { content: null, watch: firstEvent(zk, path, options).catch(() => undefined) }
       if (found.stat === null) return { content: null, watch: found.watch }
-      // A node that has come into being in between is read again.
+      // After NONODE, the node has been created in the meantime: read it again.
       if (error.code !== 'NONODE')
         return { content: { data: null, stat: found.stat, error }, watch: found.watch }
     }
@@ -67,7 +70,7 @@ export async function read(
   }
 }
 
-/** Undefined: the server does not let this client look. Those before 3.9 let everybody ask whether a node exists. */
+/** Returns undefined after NOAUTH. Older servers answer `exists` without checking the ACL. */
 async function unlessRefused<T>(call: Promise<T>): Promise<T | undefined> {
   try {
     return await call
@@ -77,7 +80,10 @@ async function unlessRefused<T>(call: Promise<T>): Promise<T | undefined> {
   }
 }
 
-/** The first event of a persistent watch: it may be set on any node, and its events come as soon as the node may be read. */
+/**
+ * Waits for the first event of a persistent watch. Such a watch needs no permission, and gets
+ * events as soon as the node is readable.
+ */
 async function firstEvent(zk: ZooKeeper, path: string, { signal }: CallOptions): Promise<void> {
   await using events = await retryOnConnectionLoss(
     zk,
@@ -89,7 +95,7 @@ async function firstEvent(zk: ZooKeeper, path: string, { signal }: CallOptions):
   forget()
 }
 
-/** Whether the second look has shown something new. */
+/** True if the second read shows a change. */
 export function isNews(before: Content | undefined, after: Content): boolean {
   return (
     before === undefined ||

@@ -1,115 +1,104 @@
 /**
- * A lock that `limit` may hold at once. Those who wait stand in line, and only the first looks whether there is room. (If all
- * stood in one line and the first `limit` held, the one behind them would have to watch each of them.) Source: Curator,
- * `InterProcessSemaphoreV2`, which at the same path is the same semaphore. kazoo keeps its leases elsewhere: `layout` says so.
+ * A lock that up to `limit` clients hold at once. The waiting clients stand in a line of their own,
+ * and only the first one checks whether there is room. If holders and waiters shared one line, the
+ * first waiter would have to watch every holder. Source: Curator's `InterProcessSemaphoreV2`.
  */
 import {
   type CallOptions,
   expectArgument,
+  isKeeperError,
   oneOf,
-  retryOnConnectionLoss,
   type ZooKeeper,
 } from '../client/index.ts'
-import {
-  type Lease,
-  type LeaseOptions,
-  ownPlace,
-  takePlace,
-  tryOnce,
-  waitingOptions,
-  whileFirst,
-  whileHolding,
-} from './lease.ts'
+import { clientOf, waitingOptions } from './arguments.ts'
+import type { Lease, LeaseOptions } from './lease.ts'
+import { type Line, takeLease, tryLine, whileFirst } from './line.ts'
+import { inTurn } from './local-queue.ts'
+import { containerRootOf, type PathOptions, withPath } from './paths.ts'
 import { hasRoom } from './rules/room.ts'
 import { exclusive } from './rules/turn.ts'
-import {
-  clientOf,
-  ensureContainer,
-  ensurePath,
-  inContainer,
-  newMark,
-  untilFired,
-} from './support.ts'
+import { untilDone, untilFired } from './waiting.ts'
 
-/** How a semaphore is used, beyond its path. */
-export interface SemaphoreOptions {
-  /** Whose semaphore it is the same as at this path: `curator`, the default, or `kazoo`. All who use the path must agree. */
+/** The options of a {@link Semaphore}. */
+export interface SemaphoreOptions extends PathOptions {
+  /**
+   * The layout of the znodes: that of `curator` (the default) or of `kazoo`. All users of the path
+   * must use the same layout.
+   */
   readonly layout?: 'curator' | 'kazoo' | undefined
 }
 
-/** The semaphore of one path; all who use it must agree on `limit`. */
+/** The semaphore at one path. */
 export class Semaphore {
   private readonly zk: ZooKeeper
   private readonly limit: number
-  private readonly path: string
-  private readonly isKazoos: boolean
-  /** The node below which there is one child for each lease that is taken. */
+  /** This znode has one child for each lease. */
   private readonly leases: string
-  /** The lock whose holder may take a lease, or waits for one. */
-  private readonly line: string
+  /** The first client in this line may take a lease. */
+  private readonly line: Line
 
-  /** @param limit how many may hold it at once; the same for all who use the path */
+  /** @param limit the number of leases. All users of the path must pass the same limit. */
   constructor(zk: ZooKeeper, path: string, limit: number, options: SemaphoreOptions = {}) {
     this.zk = clientOf(new.target, zk, path)
-    expectArgument(
-      typeof options === 'object' && options !== null,
-      'options',
-      "an object such as { layout: 'kazoo' }",
-      options,
-    )
-    const { layout = 'curator' } = options
-    this.path = path
+    const isObject = typeof options === 'object' && options !== null
+    expectArgument(isObject, 'options', "an object such as { layout: 'kazoo' }", options)
     expectArgument(typeof limit === 'number' && limit >= 0, 'limit', 'a number', limit)
+    const isKazoo = oneOf('layout', options.layout ?? 'curator', ['curator', 'kazoo']) === 'kazoo'
     this.limit = limit
-    this.isKazoos = oneOf('layout', layout, ['curator', 'kazoo']) === 'kazoo'
-    this.leases = this.isKazoos ? path : `${path}/leases`
-    this.line = this.isKazoos ? `${path}-__lock__` : `${path}/locks`
+    this.leases = isKazoo ? path : `${path}/leases`
+    const linePath = isKazoo ? `${path}-__lock__` : `${path}/locks`
+    this.line = { zk, path: linePath, containerRoot: containerRootOf(path, options) }
   }
 
   /** Waits for one of the leases. */
   async acquire(options: LeaseOptions = {}): Promise<Lease> {
     const { signal } = waitingOptions(options)
-    await this.begin({ signal })
-    const task = async () => {
+    const takeWhenFree = async (first: Lease) => {
       for (;;) {
-        const { children, watch } = await this.taken({ signal })
-        if (hasRoom(children, this.limit)) return this.take(options)
+        const list = () => this.zk.getChildren(this.leases, { signal, watch: true })
+        const { children, watch } = await this.withLeases(list, { signal })
+        if (hasRoom(children, this.limit)) return this.take(first, options)
         await untilFired([watch], { signal })
       }
     }
-    return whileFirst(this.zk, this.line, 'lock', task, { signal })
+    return whileFirst(this.line, 'lock', takeWhenFree, { signal })
   }
 
-  /** Takes a lease if there is one; null when there is none, or when somebody else is just taking one. */
+  /**
+   * Takes a lease if one is free. Returns null if none is, or if another client is in the line at
+   * that moment. Concurrent tries on one client take turns, so they do not defeat each other.
+   */
   async tryAcquire(options: LeaseOptions = {}): Promise<Lease | null> {
     const { signal } = waitingOptions(options)
-    await this.begin({ signal })
-    const first = await tryOnce(this.zk, this.line, 'lock', exclusive, { signal })
-    if (first === null) return null
-    const task = async () =>
-      hasRoom((await this.taken({ signal })).children, this.limit) ? this.take(options) : null
-    return whileHolding(first, task, { signal })
+    const list = () => this.zk.getChildren(this.leases, { signal })
+    const attempt = async () => {
+      for (;;) {
+        const first = await tryLine(this.line, 'lock', exclusive, { signal })
+        if (first === null) return null
+        try {
+          const { children } = await this.withLeases(list, { signal })
+          return hasRoom(children, this.limit) ? await this.take(first, options) : null
+        } catch (error) {
+          if (!isKeeperError(error, 'NONODE')) throw error
+        } finally {
+          await untilDone(first.release(), { signal }).catch(() => undefined)
+        }
+      }
+    }
+    return inTurn(this.zk, `try ${this.leases}`, attempt, { signal })
   }
 
-  /** The path goes when both nodes below it have gone. */
-  private async begin(options: CallOptions): Promise<void> {
-    if (!this.isKazoos) await ensureContainer(this.zk, this.path, options)
+  private withLeases<T>(request: () => Promise<T>, { signal }: CallOptions): Promise<T> {
+    const { containerRoot } = this.line
+    return withPath(this.zk, this.leases, request, { signal, containerRoot })
   }
 
-  private async taken(options: CallOptions) {
-    const list = () =>
-      retryOnConnectionLoss(
-        this.zk,
-        () => this.zk.getChildren(this.leases, { ...options, watch: true }),
-        options,
-      )
-    if (!this.isKazoos) return inContainer(this.zk, this.leases, list, options)
-    await ensurePath(this.zk, this.leases, options)
-    return list()
-  }
-
-  private async take(options: LeaseOptions): Promise<Lease> {
-    if (!this.isKazoos) return takePlace(this.zk, this.leases, 'lease', options)
-    return ownPlace(this.zk, `${this.leases}/${await newMark(this.zk, options)}`, options)
+  /**
+   * Rejects with NONODE if this client is no longer first in line. Another client may then have
+   * counted the same free lease.
+   */
+  private take(first: Lease, { data, signal }: LeaseOptions): Promise<Lease> {
+    const guards = first.nodes.map((path) => ({ op: 'check', path, version: -1 }) as const)
+    return takeLease(this.zk, this.leases, 'lease', { data, signal, guards })
   }
 }

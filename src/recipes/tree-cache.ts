@@ -1,7 +1,7 @@
 /**
- * A node and everything below it, kept in memory with one persistent recursive watch (servers from 3.6 on). An event says which
- * path has changed, and that one is read; when events may be missing, after a reconnection or because the reader was slow, everything
- * is read and compared.
+ * Keeps a subtree in memory, with one persistent recursive watch (servers from 3.6 on). Each event
+ * names a path, which the cache reads again. After a reconnection or an overflow, events may be
+ * missing, so the cache reads the whole subtree and compares.
  */
 import {
   type CallOptions,
@@ -11,12 +11,14 @@ import {
   type Stat,
   type ZooKeeper,
 } from '../client/index.ts'
+import { clientOf } from './arguments.ts'
+import { Loading } from './loading.ts'
 import { lastingWatch } from './node-cache.ts'
 import { read } from './reading.ts'
 import { type Change, difference } from './rules/difference.ts'
-import { clientOf, whileSessionLives } from './support.ts'
+import { inBackground, whileSessionLives } from './waiting.ts'
 
-/** So many nodes are asked for at the same time when everything is read. */
+/** How many nodes are read concurrently when the whole subtree is read. */
 const AT_ONCE = 200
 
 /** A cached node. */
@@ -25,18 +27,24 @@ export interface CachedNode {
   readonly stat: Stat
   readonly czxid: bigint
   readonly mzxid: bigint
-  /** Why the data could not be read: NOAUTH, or MARSHALLINGERROR for what is longer than the client's `maxFrameLength`. */
+  /**
+   * Why the data could not be read: NOAUTH, or MARSHALLINGERROR if it is longer than
+   * `maxFrameLength`.
+   */
   readonly error?: KeeperError
 }
 
-/** The cache of one path. */
-export class TreeCache {
+/** The cache of the subtree at one path. */
+export class TreeCache implements AsyncDisposable {
   /** All nodes that are known, by path. */
   readonly nodes: Map<string, CachedNode>
   private readonly zk: ZooKeeper
   private readonly root: string
+  private readonly loading = new Loading()
+  private readonly stop = new AbortController()
+  private running: Promise<void> | undefined
 
-  /** @param nodes what a cache of an earlier session has known: only what has changed since is told */
+  /** @param nodes the nodes of an earlier cache. Only the differences to them are reported. */
   constructor(zk: ZooKeeper, root: string, nodes: ReadonlyMap<string, CachedNode> = new Map()) {
     this.zk = clientOf(new.target, zk, root)
     this.root = root
@@ -44,19 +52,64 @@ export class TreeCache {
   }
 
   /**
-   * Keeps {@link nodes} up to date for as long as one loops, and yields every change, when `nodes` has it already; first of all
-   * what is there. Ends with the session. Rejects with MARSHALLINGERROR when the list of a node's children is longer than the client's
-   * `maxFrameLength`: the cache cannot know then which nodes are there.
+   * Keeps {@link nodes} up to date while you loop, and yields each change after applying it. The
+   * existing nodes come first, as `added`. The loop ends with the session. It rejects with
+   * MARSHALLINGERROR if a list of children is longer than the client's `maxFrameLength`.
    */
   changes(options: CallOptions = {}): AsyncGenerator<Change, void, void> {
     return whileSessionLives(this.follow(options))
   }
 
+  /**
+   * Keeps {@link nodes} up to date in the background, until you {@link close} the cache or the
+   * session ends. Use it instead of {@link changes} if you only look up znodes. Resolves when the
+   * cache has {@link loaded}.
+   */
+  start(options: CallOptions = {}): Promise<void> {
+    const run = async () => {
+      const { signal } = this.stop
+      try {
+        for await (const _change of this.changes({ signal }));
+      } catch (error) {
+        if (!signal.aborted) throw error
+      }
+    }
+    this.running ??= run()
+    // `loaded` or `close` reports a failure.
+    inBackground(this.running)
+    return this.loaded(options)
+  }
+
+  /**
+   * Waits until {@link nodes} holds the whole subtree for the first time. Loading begins with
+   * {@link start} or with a loop over {@link changes}. Rejects if loading fails.
+   */
+  loaded(options: CallOptions = {}): Promise<void> {
+    return this.loading.wait(options)
+  }
+
+  /** Stops the updates that {@link start} has begun. */
+  async close(): Promise<void> {
+    this.stop.abort(new Error('the cache is closed'))
+    this.loading.fail(this.stop.signal.reason)
+    await this.running
+  }
+
+  /** The same as `close`, for `await using`. */
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close()
+  }
+
   private async *follow(options: CallOptions): AsyncGenerator<Change, void, void> {
-    for await (const event of lastingWatch(this.zk, this.root, options)) {
-      if (event !== null && event.path !== null) yield* this.refresh(event.path, options)
-      else if (event === null || event.state === 'SyncConnected')
-        yield* this.replace(await this.readAll(options))
+    try {
+      for await (const event of lastingWatch(this.zk, this.root, options)) {
+        if (event !== null && event.path !== null) yield* this.refresh(event.path, options)
+        else if (event === null || event.state === 'SyncConnected')
+          yield* this.replace(await this.readAll(options))
+      }
+    } catch (error) {
+      this.loading.fail(error)
+      throw error
     }
   }
 
@@ -74,6 +127,7 @@ export class TreeCache {
     const changes = difference(this.nodes, after)
     this.nodes.clear()
     for (const [path, node] of after) this.nodes.set(path, node)
+    this.loading.finish()
     yield* changes
   }
 
@@ -84,7 +138,7 @@ export class TreeCache {
       : { ...found, czxid: found.stat.czxid, mzxid: found.stat.mzxid }
   }
 
-  /** Everything there is, from the root down, many nodes at a time. Nodes that come or go meanwhile have an event on its way. */
+  /** Reads the subtree from the root down. Concurrent changes are reported by later events. */
   private async readAll(options: CallOptions): Promise<Map<string, CachedNode>> {
     const nodes = new Map<string, CachedNode>()
     const paths = [this.root]
@@ -103,7 +157,7 @@ export class TreeCache {
     return nodes
   }
 
-  /** The paths of a node's children; none when it has gone, or when its children may not be listed. */
+  /** The paths of a node's children. Empty if the node is missing or unreadable. */
   private async childrenOf(path: string, options: CallOptions): Promise<readonly string[]> {
     try {
       const { children } = await retryOnConnectionLoss(

@@ -1,7 +1,7 @@
 /**
- * Two-phase commit: all of the participants do it, or none. What makes it famous is its weakness, that everybody waits for ever
- * when the coordinator dies between the votes and the decision. Here the votes and the decision are znodes, created once:
- * whoever comes later finds the same votes, and the first decision that was created is the decision.
+ * Two-phase commit: all participants commit, or none does. The classic protocol blocks forever if
+ * the coordinator dies between the votes and the decision. Here the votes and the decision are
+ * znodes that are created once. So any client finds the same votes, and the first decision counts.
  */
 import {
   type CallOptions,
@@ -10,84 +10,90 @@ import {
   retryOnConnectionLoss,
   type ZooKeeper,
 } from '../client/index.ts'
-import { fromUtf8, utf8 } from '../kernel/index.ts'
+import { fromUtf8 } from '../kernel/index.ts'
+import { childName, clientOf, waitingOptions } from './arguments.ts'
+import { unless, withPath } from './paths.ts'
 import { type Decision, type Vote, verdict } from './rules/verdict.ts'
-import { childName, clientOf, ensurePath, unless, untilFired } from './support.ts'
+import { untilFired, watchIfMissing } from './waiting.ts'
 
-/** One decision, at one path. */
+/** One distributed transaction, at a path of its own. */
 export class TwoPhaseCommit {
   private readonly zk: ZooKeeper
-  private readonly path: string
+  private readonly votes: string
+  private readonly outcome: string
   private readonly participants: readonly string[]
 
-  /** @param path a path of its own for each transaction */
   constructor(zk: ZooKeeper, path: string, participants: readonly string[]) {
     this.zk = clientOf(new.target, zk, path)
-    this.path = path
+    this.votes = `${path}/votes`
+    this.outcome = `${path}/decision`
     expectList('participants', participants)
     this.participants = participants
   }
 
-  /** First phase: says, once and for all, whether a participant can do it. Returns what it has said, perhaps in an earlier life. */
+  /**
+   * The first phase: records a participant's vote. A vote cannot be changed. Returns the vote that
+   * counts, which may be from before a restart of the participant.
+   */
   async vote(participant: string, vote: Vote, options: CallOptions = {}): Promise<Vote> {
-    childName('participant', participant)
+    const path = `${this.votes}/${childName('participant', participant)}`
     oneOf('vote', vote, ['yes', 'no'])
-    await ensurePath(this.zk, `${this.path}/votes`, options)
-    return (await this.createOrRead(`${this.path}/votes/${participant}`, vote, options)) as Vote
+    return withPath(this.zk, this.votes, () => this.createOrRead(path, vote, options), options)
   }
 
   /**
-   * Second phase: decides, or learns what was decided. The coordinator calls it; anybody may, when it does not.
-   * @param impatient whether missing votes count as no; otherwise they are waited for
+   * The second phase: makes the decision, or returns the one that was made. The coordinator calls
+   * this. If the coordinator has died, any client may call it.
+   * @param impatient if true, a missing vote counts as no. If false, the call waits for all votes.
    */
   async decide(impatient: boolean, options: CallOptions = {}): Promise<Decision> {
-    await ensurePath(this.zk, `${this.path}/votes`, options)
-    for (;;) {
-      const { children, watch } = await retryOnConnectionLoss(
-        this.zk,
-        () => this.zk.getChildren(`${this.path}/votes`, { ...options, watch: true }),
-        options,
-      )
-      const votes = new Map<string, Vote>()
-      for (const name of children)
-        votes.set(name, (await this.read(`${this.path}/votes/${name}`, options)) as Vote)
-      const decision = verdict(this.participants, votes, impatient)
-      if (decision !== undefined)
-        return (await this.createOrRead(`${this.path}/decision`, decision, options)) as Decision
-      await untilFired([watch], options)
+    const { zk, votes } = this
+    const { signal } = waitingOptions(options)
+    const read = async (name: string) =>
+      [name, await this.read<Vote>(`${votes}/${name}`, { signal })] as const
+    const untilDecided = async () => {
+      for (;;) {
+        const { children } = await zk.getChildren(votes, { signal })
+        const cast = new Map(await Promise.all(children.map(read)))
+        const decision = verdict(this.participants, cast, impatient)
+        if (decision !== undefined) return this.createOrRead(this.outcome, decision, { signal })
+        // Only now a watch: after the last vote, it would stay until the session ends.
+        const again = await zk.getChildren(votes, { signal, watch: true })
+        if (again.children.every((name) => cast.has(name)))
+          await untilFired([again.watch], { signal })
+      }
     }
+    return withPath(zk, votes, untilDecided, { signal })
   }
 
   /** Waits for the decision. */
   async decision(options: CallOptions = {}): Promise<Decision> {
-    const path = `${this.path}/decision`
+    const { zk, outcome } = this
+    const read = () => unless('NONODE', this.read<Decision>(outcome, options))
     for (;;) {
-      const { stat, watch } = await retryOnConnectionLoss(
-        this.zk,
-        () => this.zk.exists(path, { ...options, watch: true }),
-        options,
-      )
-      if (stat !== null) return (await this.read(path, options)) as Decision
-      await untilFired([watch], options)
+      const decision = await retryOnConnectionLoss(zk, read, options)
+      if (decision !== undefined) return decision
+      const missing = await watchIfMissing(zk, outcome, options)
+      if (missing !== undefined) await untilFired([missing.watch], options)
     }
   }
 
-  /** What is written is written: the first one counts, and to create it twice is as good as once. */
-  private async createOrRead(path: string, text: string, options: CallOptions): Promise<string> {
-    const created = await retryOnConnectionLoss(
-      this.zk,
-      () => unless('NODEEXISTS', this.zk.create(path, { ...options, data: utf8(text) })),
-      options,
+  /** The first value that is written counts, so this is safe to repeat. */
+  private async createOrRead<T extends string>(
+    path: string,
+    data: T,
+    options: CallOptions,
+  ): Promise<T> {
+    waitingOptions(options)
+    const created = await unless(
+      'NODEEXISTS',
+      this.zk.create(path, { signal: options.signal, data }),
     )
-    return created === undefined ? this.read(path, options) : text
+    return created === undefined ? this.read(path, options) : data
   }
 
-  private async read(path: string, options: CallOptions): Promise<string> {
-    const { data } = await retryOnConnectionLoss(
-      this.zk,
-      () => this.zk.getData(path, options),
-      options,
-    )
-    return fromUtf8(data ?? new Uint8Array(0))
+  private async read<T extends string>(path: string, options: CallOptions): Promise<T> {
+    const { data } = await this.zk.getData(path, options)
+    return fromUtf8(data ?? new Uint8Array(0)) as T
   }
 }

@@ -87,6 +87,23 @@ test('advises waiting after the machine has slept, which only the wall clock sho
   expect(zk.state().advice).toBe('proceed')
 })
 
+test('a reply that has waited in the socket during a pause does not confirm the session', async () => {
+  const { world, server, zk } = setUp()
+  await world.run(100)
+  const advice: string[] = []
+  const states = zk.states()
+  const afterReply = zk.exists('/').then(() => advice.push(zk.state().advice))
+  await world.run(1)
+  // The reply is in flight. The process is paused, and meanwhile the network fails.
+  server.mute = true
+  world.elapsed += 5000
+  await world.run(0)
+  await afterReply
+  expect(advice).toEqual(['wait'])
+  await states.next()
+  expect((await states.next()).value).toMatchObject({ session: 'CONNECTED', advice: 'wait' })
+})
+
 test('a wall clock that is set back neither stops a program nor hides a pause', async () => {
   const { world, zk } = setUp()
   await world.run(100)

@@ -67,7 +67,7 @@ async function takeTurns(
     for (let i = number; !over || ours < rounds; i++) {
       const [place, role] = await (turns[kind] as (typeof turns)[string])(zk, path, i)
       await inside(zk, role)
-      await place.leave()
+      await place.release()
       ours++
     }
   }

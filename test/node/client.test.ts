@@ -9,7 +9,7 @@ import { promisify } from 'node:util'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { isFree } from '../../src/cli/free-ports.ts'
 import { createClient as createClientOn } from '../../src/client/index.ts'
-import { CREATOR_ALL_ACL, createClient, digestId, Perms } from '../../src/index.ts'
+import { CREATOR_ALL_ACL, createClient, digestId, Perms, READ_ACL_UNSAFE } from '../../src/index.ts'
 import { nodeClientHost } from '../../src/node/client.ts'
 import { startEnsemble, type TestEnsemble } from '../../src/testing.ts'
 import { freePorts, until } from '../support/servers.ts'
@@ -229,4 +229,27 @@ it('finds an ensemble on the ports that were chosen', async () => {
   await expect(startEnsemble({ servers: 3, ports: [port] })).rejects.toThrow(
     '3 servers need as many ports, not 1',
   )
+})
+
+it('creates missing parents with the default ACL, and the node with its own', async () => {
+  await using own = await startEnsemble({ servers: 1 })
+  const auth = [{ scheme: 'digest', auth: 'ada:secret' }]
+  await using ada = createClient({ servers: own.connectString, auth, defaultAcl: CREATOR_ALL_ACL })
+  const schemeOf = async (path: string) => (await ada.getACL(path)).acl[0]?.id.scheme
+  await expect(ada.create('/a/b/c')).rejects.toMatchObject({ code: 'NONODE' })
+  const options = { parents: true, mode: 'EPHEMERAL_SEQUENTIAL', acl: READ_ACL_UNSAFE } as const
+  const [{ path }] = await Promise.all([ada.create('/a/b/', options), ada.create('/a/b/', options)])
+  await ada.multi([{ op: 'create', path: '/d' }])
+  const schemes = await Promise.all(['/a', '/a/b', path, '/d'].map(schemeOf))
+  expect(schemes).toEqual(['digest', 'digest', 'world', 'digest'])
+  await expect(ada.create('/a/b', { parents: true })).rejects.toMatchObject({ code: 'NODEEXISTS' })
+})
+
+it('creates a missing chroot only when it is asked to create `/`', async () => {
+  await using own = await startEnsemble({ servers: 1 })
+  await using inside = createClient(`${own.connectString}/apps/shop`)
+  const create = () => inside.create('/a/b', { parents: true })
+  await expect(create()).rejects.toMatchObject({ code: 'NONODE' })
+  await inside.create('/', { parents: true })
+  expect((await create()).path).toBe('/a/b')
 })

@@ -1,14 +1,16 @@
 /** `zookeeper-from-scratch/testing` as a Node developer uses it: whole ensembles in the test's own process. */
+import { once } from 'node:events'
 import net from 'node:net'
 import { describe, expect, it } from 'vitest'
 import { createClient as packagedClient } from 'zookeeper-from-scratch'
 import { startEnsemble as packagedEnsemble } from 'zookeeper-from-scratch/testing'
 import { createClient, isKeeperError } from '../../src/index.ts'
+import { Lock } from '../../src/recipes/index.ts'
 import { startEnsemble } from '../../src/testing.ts'
 import { until } from '../support/servers.ts'
 
 describe('startEnsemble', () => {
-  it('gives servers that a client can use, and takes everything away again', async () => {
+  it('starts servers that a client can use, and stops them again', async () => {
     const ensemble = await startEnsemble({ servers: 3 })
     const { connectString } = ensemble
     const zk = createClient({ servers: connectString })
@@ -22,19 +24,19 @@ describe('startEnsemble', () => {
     expect(ensemble.servers.some(({ isRunning }) => isRunning)).toBe(false)
   })
 
-  it('is there for users of the package under its name', () => {
+  it('is exported under the name of the package', () => {
     expect(packagedEnsemble).toBe(startEnsemble)
     expect(packagedClient).toBe(createClient)
   })
 
-  it('stands alone with one server', async () => {
+  it('starts a standalone server', async () => {
     await using ensemble = await startEnsemble({ servers: 1 })
     expect((await ensemble.leader()).mode).toBe('standalone')
     await using zk = createClient({ servers: ensemble.connectString })
     await zk.create('/a')
   })
 
-  it('refuses sizes that make no ensemble', async () => {
+  it('rejects invalid sizes', async () => {
     await expect(startEnsemble({ servers: 0 })).rejects.toThrow('from 1 to 9 servers')
     await expect(startEnsemble({ servers: 1, observers: 1 })).rejects.toThrow('at least two voters')
   })
@@ -62,7 +64,7 @@ describe('startEnsemble', () => {
     },
   )
 
-  it('says so as well when a server cannot come back', async () => {
+  it('reports a server that cannot restart', async () => {
     await using ensemble = await startEnsemble({ servers: 1 })
     const only = ensemble.server(1)
     await only.stop()
@@ -107,7 +109,7 @@ describe('startEnsemble', () => {
     ])
   })
 
-  it('stops and restarts a server in good order', async () => {
+  it('stops and restarts a server cleanly', async () => {
     await using ensemble = await startEnsemble({ servers: 1 })
     const only = ensemble.server(1)
     await using zk = createClient({ servers: ensemble.connectString })
@@ -121,7 +123,7 @@ describe('startEnsemble', () => {
     expect(await zk.exists('/kept')).toMatchObject({ stat: {} })
   })
 
-  it('has stopped a server also when it is killed meanwhile, and does not start it again', async () => {
+  it('a kill during stop or restart leaves the server stopped', async () => {
     const ensemble = await startEnsemble({ servers: 1 })
     const only = ensemble.server(1)
     const stopping = only.stop()
@@ -158,7 +160,52 @@ describe('startEnsemble', () => {
     await ensemble.serving()
     expect(first.mode).toBe('follower')
   })
-  it('has servers that are behind, until somebody waits for sync', async () => {
+
+  it('cuts off one client, whose lock then passes to another client', async () => {
+    await using ensemble = await startEnsemble({ servers: 1, tickTime: 50 })
+    const proxy = await ensemble.createProxy()
+    await using holder = createClient({ servers: proxy.connectString, timeout: 1000 })
+    await using other = createClient(ensemble.connectString)
+    const lease = await new Lock(holder, '/lock').acquire()
+    const work = lease.whileHeld
+    proxy.partition()
+    await new Lock(other, '/lock').acquire()
+    expect([work.aborted, lease.isHeld]).toEqual([true, false])
+    proxy.heal()
+    await lease.ended()
+  })
+
+  it('delivers the requests of a short partition when it heals', async () => {
+    await using ensemble = await startEnsemble({ servers: 1 })
+    const proxy = await ensemble.createProxy()
+    await using zk = createClient(proxy.connectString)
+    await using other = createClient(ensemble.connectString)
+    await zk.connected()
+    proxy.partition()
+    const creating = zk.create('/late')
+    await other.sync()
+    expect((await other.exists('/late')).stat).toBeNull()
+    proxy.heal()
+    await creating
+  })
+
+  it('takes the settings of zoo.cfg', async () => {
+    const settings = { maxSessionTimeout: 5000, 'znode.container.checkIntervalMs': 20 }
+    await using ensemble = await startEnsemble({ servers: 1, settings })
+    await using zk = createClient(ensemble.connectString)
+    expect((await zk.connected()).timeout).toBe(5000)
+    await new Lock(zk, '/order', { container: true }).do(() => undefined)
+    await until('the container is gone', async () => (await zk.exists('/order')).stat === null)
+  })
+
+  it('rejects an invalid setting, and warns about a misspelled one', async () => {
+    await expect(startEnsemble({ settings: { syncLimit: 'soon' } })).rejects.toThrow('syncLimit')
+    const warned = once(process, 'warning')
+    await (await startEnsemble({ servers: 1, settings: { maxClientCnxn: 1 } })).close()
+    expect(String(await warned)).toContain('maxClientCnxns')
+  })
+
+  it('lets a partitioned server serve stale reads, except after a sync', async () => {
     await using ensemble = await startEnsemble()
     const leader = await ensemble.leader()
     const behind = ensemble.servers.find((server) => server !== leader) as typeof leader

@@ -1,4 +1,4 @@
-/** What JavaScript lets callers pass to recipes: a TypeError that says what is expected, instead of a wait without end or settings that are gone. */
+/** An invalid argument gives a TypeError, and not an endless wait or lost data. */
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import {
   createClient,
@@ -28,12 +28,12 @@ const r: Untyped = recipes
 
 it.each<[string, () => unknown, string]>([
   [
-    'a time in the place of options',
+    'a time in place of options',
     () => new r.Lock(zk, '/l').acquire(5000),
     'options: an object such as { signal: AbortSignal.timeout(5000) }',
   ],
   [
-    'a signal in the place of options',
+    'a signal in place of options',
     () => new r.Election(zk, '/l').lead(AbortSignal.timeout(5000)),
     'not an AbortSignal',
   ],
@@ -54,17 +54,17 @@ it.each<[string, () => unknown, string]>([
     'limit: a number is expected, not undefined',
   ],
   [
-    'a layout that is none',
+    'an unknown layout',
     () => new r.Semaphore(zk, '/l', 1, { layout: 'java' }),
     'layout: one of curator, kazoo',
   ],
   [
-    'a layout in the place of options',
+    'a layout in place of options',
     () => new r.Semaphore(zk, '/l', 1, 'kazoo'),
     "options: an object such as { layout: 'kazoo' } is expected",
   ],
   [
-    'a latch whose data is none',
+    'a latch with invalid data',
     () => new r.LeaderLatch(zk, '/l', { data: 5 }),
     'data: a string, a Uint8Array or null is expected, not 5',
   ],
@@ -84,7 +84,7 @@ it.each<[string, () => unknown, string]>([
     'size: a number from 1 up',
   ],
   [
-    'a number that is no bigint',
+    'a number that is not a bigint',
     () => new r.Counter(zk, '/c').add(1),
     'delta: a bigint such as 1n is expected, not 1',
   ],
@@ -99,7 +99,7 @@ it.each<[string, () => unknown, string]>([
     'data: a string, a Uint8Array or null is expected',
   ],
   [
-    'a vote that is none',
+    'an invalid vote',
     () => new r.TwoPhaseCommit(zk, '/t', ['a']).vote('a', true),
     'vote: one of yes, no',
   ],
@@ -108,29 +108,25 @@ it.each<[string, () => unknown, string]>([
     () => new r.JsonNode(zk, '/j', {}).update(() => undefined),
     'change: a function that returns the new value',
   ],
-  [
-    'a change that returns later',
-    () => new r.JsonNode(zk, '/j', {}).update(async () => ({})),
-    'not a Promise',
-  ],
+  ['an async change', () => new r.JsonNode(zk, '/j', {}).update(async () => ({})), 'not a Promise'],
 ])('%s', async (_, call, message) => {
   const error = await (async () => call())().catch((thrown: unknown) => thrown)
   expect(error).toBeInstanceOf(TypeError)
   expect(String(error)).toContain(message)
 })
 
-it('a latch refuses a path that is none at once, and not in the background', () => {
+it('a latch rejects an invalid path at once, and not in the background', () => {
   expect(() => new recipes.LeaderLatch(zk, 'l')).toThrow('Path must start with / character')
 })
 
-it('ensurePath makes no other path than the one that it is given', async () => {
+it('ensurePath rejects a relative path', async () => {
   await expect(recipes.ensurePath(zk, 'app/limits')).rejects.toThrow(
     'Path must start with / character',
   )
   expect((await zk.exists('/limits')).stat).toBeNull()
 })
 
-it('one signal does for many calls at once, without a warning', async () => {
+it('many concurrent calls can share one signal without a warning', async () => {
   const warnings: string[] = []
   const listen = ({ message }: Error) => warnings.push(message)
   process.on('warning', listen)
@@ -146,14 +142,14 @@ it('a latch resigns when its signal is aborted', async () => {
   const latch = new recipes.LeaderLatch(zk, '/latch', { signal: stop.signal })
   await latch.leadership()
   stop.abort(new Error('enough'))
-  await (await new recipes.Election(zk, '/latch').lead()).leave()
+  await (await new recipes.Election(zk, '/latch').lead()).release()
   expect(latch.hasLeadership).toBe(false)
   await expect(latch.leadership()).rejects.toThrow('enough')
   const late = new recipes.LeaderLatch(zk, '/latch', { signal: stop.signal })
   await expect(late.leadership()).rejects.toThrow('enough')
 })
 
-it('a protected create that is given up leaves no node behind', async () => {
+it('an aborted protected create leaves no node behind', async () => {
   await zk.create('/given-up')
   const stop = new AbortController()
   const creating = createProtected(zk, '/given-up/n-', 'mark', {
@@ -168,7 +164,7 @@ it('a protected create that is given up leaves no node behind', async () => {
 })
 
 it.each(['PERSISTENT_SEQUENTIAL_WITH_TTL', 'EPHEMERAL_SEQUENTIAL'] as const)(
-  'a protected create of %s happens once although its answer is lost',
+  'a protected create of %s happens once although its reply is lost',
   async (mode) => {
     const parent = `/${mode}`
     await zk.create(parent)

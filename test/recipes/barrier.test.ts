@@ -1,12 +1,12 @@
-/** A barrier whose opener does not hear that it has opened it, and one that a client is not allowed to close. */
+/** A barrier with a lost reply, and with a client that lacks a permission. */
 import { expect, it } from 'vitest'
 import { KeeperError, KeeperErrorCode } from '../../src/client/index.ts'
 import { createClient, READ_ACL_UNSAFE, type ZooKeeper } from '../../src/index.ts'
 import { Barrier } from '../../src/recipes/index.ts'
 import { startEnsemble } from '../../src/testing.ts'
 
-/** A client that loses the answer to its first delete. Something else happens before it can ask again. */
-function losingAnAnswer(zk: ZooKeeper, meanwhile: () => Promise<void>): ZooKeeper {
+/** A client that loses the reply to its first delete. `meanwhile` runs before it retries. */
+function losingReply(zk: ZooKeeper, meanwhile: () => Promise<void>): ZooKeeper {
   let isFirst = true
   const deleteNode = async (path: string, options?: object) => {
     await zk.delete(path, options)
@@ -18,26 +18,26 @@ function losingAnAnswer(zk: ZooKeeper, meanwhile: () => Promise<void>): ZooKeepe
   return Object.assign(Object.create(zk), { delete: deleteNode })
 }
 
-it('a barrier that another client has closed again stays closed when the opener repeats its call', async () => {
+it('a repeated remove leaves a barrier that was set again in between', async () => {
   await using ensemble = await startEnsemble({ servers: 1 })
   await using zk = createClient(ensemble.connectString)
   const barrier = new Barrier(zk, '/barrier')
-  await barrier.close()
+  await barrier.set()
   await new Barrier(
-    losingAnAnswer(zk, () => barrier.close()),
+    losingReply(zk, () => barrier.set()),
     '/barrier',
-  ).open()
+  ).remove()
   expect((await zk.exists('/barrier')).stat).not.toBeNull()
-  await barrier.open()
+  await barrier.remove()
   expect((await zk.exists('/barrier')).stat).toBeNull()
 })
 
-it('a client without the permission to close a barrier may find it closed', async () => {
+it('set succeeds without the permission to create if the barrier is set', async () => {
   await using ensemble = await startEnsemble({ servers: 1 })
   await using zk = createClient(ensemble.connectString)
   await zk.create('/gates')
-  await new Barrier(zk, '/gates/north').close()
+  await new Barrier(zk, '/gates/north').set()
   await zk.setACL('/gates', READ_ACL_UNSAFE)
-  await new Barrier(zk, '/gates/north').close()
-  await expect(new Barrier(zk, '/gates/south').close()).rejects.toMatchObject({ code: 'NOAUTH' })
+  await new Barrier(zk, '/gates/north').set()
+  await expect(new Barrier(zk, '/gates/south').set()).rejects.toMatchObject({ code: 'NOAUTH' })
 })

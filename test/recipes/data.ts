@@ -16,41 +16,41 @@ import {
   TreeCache,
   uniqueName,
 } from '../../src/recipes/index.ts'
-import type { Stage, Trial } from './stage.ts'
+import type { Harness, Trial } from './harness.ts'
 
 const text = (data: Uint8Array | null) => fromUtf8(data ?? new Uint8Array(0))
 
-/** What is known of a thing that was asked for: `unsure` when the session ended before the answer. */
+/** Records the operations that succeeded. One is `unsure` if the session ended before its reply. */
 class Ledger {
   readonly sure = new Set<string>()
   readonly unsure = new Set<string>()
-  private readonly stage: Stage
+  private readonly harness: Harness
 
-  constructor(stage: Stage) {
-    this.stage = stage
+  constructor(harness: Harness) {
+    this.harness = harness
   }
 
-  async record(what: string, deed: () => Promise<unknown>): Promise<void> {
+  async record(what: string, operation: () => Promise<unknown>): Promise<void> {
     this.unsure.add(what)
-    await deed()
-    if (this.sure.has(what)) this.stage.complain(`${what}: a second time`)
+    await operation()
+    if (this.sure.has(what)) this.harness.complain(`${what}: a second time`)
     this.unsure.delete(what)
     this.sure.add(what)
   }
 }
 
-function queueTrial(name: string, promise: string, priorities: number): Trial {
+function queueTrial(name: string, guarantee: string, priorities: number): Trial {
   return {
     name,
-    promise,
-    play(stage) {
-      const put = new Ledger(stage)
-      const done = new Ledger(stage)
+    guarantee,
+    play(harness) {
+      const put = new Ledger(harness)
+      const done = new Ledger(harness)
       let producing = 2
       let count = 0
       for (const producer of ['p1', 'p2']) {
-        stage.actor(producer, async (zk, { random }) => {
-          while (!stage.closing) {
+        harness.actor(producer, async (zk, { random }) => {
+          while (!harness.closing) {
             const item = `item ${++count}`
             await put.record(item, () =>
               new Queue(zk, '/queue').put(item, { priority: random.below(priorities) }),
@@ -61,23 +61,23 @@ function queueTrial(name: string, promise: string, priorities: number): Trial {
         })
       }
       for (const consumer of ['c1', 'c2', 'c3']) {
-        stage.actor(consumer, async (zk, { random }) => {
-          while (!stage.closing) {
+        harness.actor(consumer, async (zk, { random }) => {
+          while (!harness.closing) {
             const giveUp = new AbortController()
-            const patience = zk.sleep(500).then(() => giveUp.abort(new Error('enough')))
-            await takeAndWork(stage, done, zk, giveUp.signal, random)
-            await patience
+            const timeout = zk.sleep(500).then(() => giveUp.abort(new Error('enough')))
+            await takeAndWork(harness, done, zk, giveUp.signal, random)
+            await timeout
           }
         })
       }
-      return (zk) => drain(stage, zk, put, done, () => producing)
+      return (zk) => drain(harness, zk, put, done, () => producing)
     },
   }
 }
 
-/** Waits for an item until the signal says enough, and works on it; now and then it leaves without having done it. */
+/** Takes an item and works on it. Sometimes it releases the item without an ack. */
 async function takeAndWork(
-  stage: Stage,
+  harness: Harness,
   done: Ledger,
   zk: ZooKeeper,
   signal: AbortSignal,
@@ -86,19 +86,19 @@ async function takeAndWork(
   try {
     await using item = await new Queue(zk, '/queue').take({ signal })
     await zk.sleep(random.below(150))
-    if (random.below(5) === 0) return stage.count('given back')
+    if (random.below(5) === 0) return harness.count('given back')
     const name = text(item.data)
     await done.record(name, () => item.ack())
-    stage.count('done')
+    harness.count('done')
   } catch (error) {
     if (!signal.aborted || isKeeperError(error)) throw error
-    stage.count('times given up')
+    harness.count('times given up')
   }
 }
 
-/** Takes what is left, and counts. */
+/** Takes the remaining items, and checks that none is lost or duplicated. */
 async function drain(
-  stage: Stage,
+  harness: Harness,
   zk: ZooKeeper,
   put: Ledger,
   done: Ledger,
@@ -114,13 +114,14 @@ async function drain(
     left.push(text(item.data))
     await item.ack()
   }
-  stage.count('left', left.length)
-  if (producing() > 0) stage.complain('somebody still produces')
-  if (new Set(left).size < left.length) stage.complain('an item was there twice')
-  for (const item of left) if (done.sure.has(item)) stage.complain(`${item} was done, and is there`)
+  harness.count('left', left.length)
+  if (producing() > 0) harness.complain('a producer is still running')
+  if (new Set(left).size < left.length) harness.complain('an item was there twice')
+  for (const item of left)
+    if (done.sure.has(item)) harness.complain(`${item} was done, and is there`)
   for (const item of put.sure)
     if (!done.sure.has(item) && !done.unsure.has(item) && !left.includes(item))
-      stage.complain(`${item} is lost`)
+      harness.complain(`${item} is lost`)
 }
 
 export const queue = queueTrial('queue', 'No item is lost, and none is removed twice.', 1)
@@ -132,18 +133,18 @@ export const priorityQueue = queueTrial(
 
 export const naming: Trial = {
   name: 'naming',
-  promise: 'No name and no number is given out twice.',
-  play(stage) {
+  guarantee: 'No name and no number is given out twice.',
+  play(harness) {
     const given = new Set<string>()
     const give = (name: string) => {
-      if (given.has(name)) stage.complain(`${name} was given out twice`)
+      if (given.has(name)) harness.complain(`${name} was given out twice`)
       given.add(name)
-      stage.count('given out')
+      harness.count('given out')
     }
     for (const actor of ['a1', 'a2', 'a3']) {
-      stage.actor(actor, async (zk, { random }) => {
+      harness.actor(actor, async (zk, { random }) => {
         const ids = new IdGenerator(zk, '/ids', 3)
-        while (!stage.closing) {
+        while (!harness.closing) {
           for (const id of await Promise.all([ids.next(), ids.next()])) give(String(id))
           give((await uniqueName(zk, '/names', 'seat')).replace(/.*-/, 'seat '))
           await zk.sleep(random.below(200))
@@ -156,32 +157,32 @@ export const naming: Trial = {
 
 export const counter: Trial = {
   name: 'counter',
-  promise: 'Every addition counts once.',
-  play(stage) {
-    const added = new Ledger(stage)
+  guarantee: 'Every addition counts once.',
+  play(harness) {
+    const added = new Ledger(harness)
     const sums = new Set<bigint>()
     let count = 0
     for (const actor of ['a1', 'a2', 'a3']) {
-      stage.actor(actor, async (zk, { random }) => {
+      harness.actor(actor, async (zk, { random }) => {
         const total = new Counter(zk, '/counter')
-        while (!stage.closing) {
+        while (!harness.closing) {
           await added.record(`${++count}`, async () => {
             const sum = random.below(3) === 0 ? await swap(total) : await total.add(1n)
-            if (sums.has(sum)) stage.complain(`${sum} was reached twice`)
+            if (sums.has(sum)) harness.complain(`${sum} was reached twice`)
             sums.add(sum)
           })
           await zk.sleep(random.below(150))
         }
-        stage.count('retries', total.retries)
+        harness.count('retries', total.retries)
       })
     }
     return async (zk) => {
       const total = await new Counter(zk, '/counter').get()
       const [least, most] = [BigInt(added.sure.size), BigInt(added.sure.size + added.unsure.size)]
-      stage.count('additions', added.sure.size)
+      harness.count('additions', added.sure.size)
       if (total < least || total > most)
-        stage.complain(
-          `${total}, after ${least} additions and ${added.unsure.size} of which nobody knows`,
+        harness.complain(
+          `${total}, after ${least} additions and ${added.unsure.size} with an unknown outcome`,
         )
     }
   },
@@ -197,24 +198,24 @@ async function swap(total: Counter): Promise<bigint> {
 
 export const configuration: Trial = {
   name: 'configuration',
-  promise: 'No change is lost, and in the end all clients have the latest one.',
-  play(stage) {
-    const changed = new Ledger(stage)
+  guarantee: 'No change is lost, and in the end all clients have the latest one.',
+  play(harness) {
+    const changed = new Ledger(harness)
     const seen = new Map<string, string>()
     let count = 0
     for (const name of ['w1', 'w2']) {
-      stage.actor(name, async (zk, { random }) => {
+      harness.actor(name, async (zk, { random }) => {
         const settings = new Configuration<string[]>(zk, '/settings', [])
-        while (!stage.closing) {
+        while (!harness.closing) {
           const change = `${++count}`
           await changed.record(change, () => settings.update((value) => [...value, change]))
-          stage.count('changes')
+          harness.count('changes')
           await zk.sleep(random.below(400))
         }
       })
     }
     for (const name of ['r1', 'r2']) {
-      stage.actor(
+      harness.actor(
         name,
         async (zk) => {
           let last = -1
@@ -223,7 +224,7 @@ export const configuration: Trial = {
             '/settings',
             [],
           ).revisions()) {
-            if (version <= last) stage.complain(`version ${version} after ${last}`)
+            if (version <= last) harness.complain(`version ${version} after ${last}`)
             last = version
             seen.set(name, value.join())
           }
@@ -236,29 +237,30 @@ export const configuration: Trial = {
       const { data } = await retryOnConnectionLoss(zk, () => zk.getData('/settings/current'))
       const value = JSON.parse(text(data) || '[]') as string[]
       for (const change of changed.sure)
-        if (!value.includes(change)) stage.complain(`change ${change} is lost`)
-      if (new Set(value).size < value.length) stage.complain('a change was made twice')
+        if (!value.includes(change)) harness.complain(`change ${change} is lost`)
+      if (new Set(value).size < value.length) harness.complain('a change was made twice')
       for (const [name, last] of seen)
-        if (last !== value.join()) stage.complain(`${name} has seen ${last}, it is ${value.join()}`)
+        if (last !== value.join())
+          harness.complain(`${name} has seen ${last}, it is ${value.join()}`)
     }
   },
 }
 
 export const caches: Trial = {
   name: 'caches',
-  promise: 'In the end each cache contains exactly what is in the ensemble.',
-  play(stage) {
+  guarantee: 'In the end each cache contains exactly what is in the ensemble.',
+  play(harness) {
     let node: NodeCache | undefined
     let tree: TreeCache | undefined
     for (const name of ['w1', 'w2']) {
-      stage.actor(name, async (zk, { random }) => {
+      harness.actor(name, async (zk, { random }) => {
         await ensurePath(zk, '/tree')
-        while (!stage.closing) {
+        while (!harness.closing) {
           const path = `/tree/${random.below(4)}`
           await [
             () => zk.create(path, { data: name }),
             () => zk.delete(path),
-            () => zk.setData(path, `${stage.now}`),
+            () => zk.setData(path, `${harness.now}`),
             () => zk.create(`${path}/leaf`),
           ]
             [random.below(4)]?.()
@@ -266,18 +268,18 @@ export const caches: Trial = {
               if (!isKeeperError(error, 'NODEEXISTS', 'NONODE', 'NOTEMPTY', 'CONNECTIONLOSS'))
                 throw error
             })
-          stage.count('writes')
+          harness.count('writes')
           await zk.sleep(random.below(150))
         }
       })
     }
-    stage.actor(
+    harness.actor(
       'reader',
       async (zk) => {
         await ensurePath(zk, '/tree')
         node = new NodeCache(zk, '/tree/1')
         tree = new TreeCache(zk, '/tree')
-        for await (const { kind } of tree.changes()) stage.count(kind)
+        for await (const { kind } of tree.changes()) harness.count(kind)
       },
       false,
     )
@@ -288,16 +290,16 @@ export const caches: Trial = {
         const { stat } = await retryOnConnectionLoss(zk, () => zk.exists(path))
         const cached = tree?.nodes.get(path)
         if (cached?.mzxid !== stat?.mzxid)
-          stage.complain(
+          harness.complain(
             `the tree cache holds ${path} of ${cached?.mzxid}, it is of ${stat?.mzxid}`,
           )
         if (path === '/tree/1' && node?.content?.stat.mzxid !== stat?.mzxid)
-          stage.complain('the node cache holds another /tree/1')
+          harness.complain('the node cache holds another /tree/1')
       }
       if (tree?.nodes.size !== paths.length)
-        stage.complain(`the tree cache holds ${tree?.nodes.size} nodes of ${paths.length}`)
+        harness.complain(`the tree cache holds ${tree?.nodes.size} nodes of ${paths.length}`)
       if (!paths.includes('/tree/1') && node?.content !== null)
-        stage.complain('the node cache holds a /tree/1 that is gone')
+        harness.complain('the node cache holds a /tree/1 that is gone')
     }
   },
 }

@@ -1,4 +1,4 @@
-/** Trials of the recipes that let one in, or some: lock, read-write lock, semaphore, election. */
+/** Trials of lock, read-write lock, semaphore and election. */
 import { isKeeperError, retryOnConnectionLoss, type ZooKeeper } from '../../src/client/index.ts'
 import {
   Election,
@@ -14,53 +14,54 @@ import {
 import {
   type Actor,
   CONNECTIONS_BREAK,
+  type Harness,
   LEADER_CRASHES,
   PROGRAM_CRASHES,
   PROGRAM_CUT_OFF,
+  PROGRAM_PAUSED,
   SERVER_CUT_OFF,
-  type Stage,
   type Trial,
-} from './stage.ts'
+} from './harness.ts'
 
-/** Writes that say who has made them, in the order in which the ensemble has carried them out: nobody may come back after another. */
+/** Records writes with their tokens. In the ensemble's order, the tokens must never decrease. */
 class GuardedWrites {
   private readonly writes: { readonly version: number; readonly token: bigint }[] = []
-  private readonly stage: Stage
+  private readonly harness: Harness
 
-  constructor(stage: Stage) {
-    this.stage = stage
+  constructor(harness: Harness) {
+    this.harness = harness
   }
 
-  /** A write that happens only while the place exists: the server is the judge of that. */
-  async write(zk: ZooKeeper, place: Lease): Promise<void> {
+  /** A write that the server applies only while the lease exists. */
+  async write(zk: ZooKeeper, lease: Lease): Promise<void> {
     try {
       const { results } = await zk.multi([
-        place.guard(),
-        { op: 'setData', path: '/protected', data: `${place.token}` },
+        lease.guard(),
+        { op: 'setData', path: '/protected', data: `${lease.token}` },
       ])
       const [, written] = results
       if (written?.op === 'setData')
-        this.writes.push({ version: written.stat.version, token: place.token })
-      this.stage.count('guarded writes')
+        this.writes.push({ version: written.stat.version, token: lease.token })
+      this.harness.count('guarded writes')
     } catch (error) {
-      // The place is gone, or nobody knows.
+      // The lease is gone, or the outcome is unknown.
       if (!isKeeperError(error, 'NONODE', 'CONNECTIONLOSS')) throw error
     }
   }
 
-  judge(): void {
+  check(): void {
     const inOrder = this.writes.sort((a, b) => a.version - b.version)
     for (const [i, { token, version }] of inOrder.entries()) {
       const before = inOrder[i - 1]
       if (before !== undefined && before.token > token)
-        this.stage.complain(
+        this.harness.complain(
           `write ${version} by 0x${token.toString(16)}, after 0x${before.token.toString(16)}`,
         )
     }
   }
 }
 
-/** A printer has no znodes: it prints what it gets, and looks at the token or does not. */
+/** A resource outside ZooKeeper, which may or may not check tokens. */
 export class Printer {
   readonly printed: bigint[] = []
   private readonly fence: Fence | null
@@ -74,7 +75,7 @@ export class Printer {
     this.printed.push(token)
   }
 
-  /** How often somebody prints who had been replaced already. */
+  /** How often a former holder has printed after a later one. */
   get intrusions(): number {
     let greatest = 0n
     let count = 0
@@ -86,37 +87,37 @@ export class Printer {
   }
 }
 
-/** Actors that get in, write a few times with pauses in between, and leave. */
+/** Actors that take a lease, write a few times with pauses, and release it. */
 function crowd(
-  stage: Stage,
+  harness: Harness,
   size: number,
   getIn: (zk: ZooKeeper, actor: Actor) => Promise<Lease>,
-  inside: (zk: ZooKeeper, place: Lease, actor: Actor) => Promise<void>,
+  inside: (zk: ZooKeeper, lease: Lease, actor: Actor) => Promise<void>,
 ): void {
   for (let i = 1; i <= size; i++) {
-    stage.actor(`a${i}`, async (zk, actor) => {
+    harness.actor(`a${i}`, async (zk, actor) => {
       await ensurePath(zk, '/protected')
-      while (!stage.closing) {
-        const place = await getIn(zk, actor)
-        stage.count('times inside')
-        await inside(zk, place, actor)
-        await place.leave()
+      while (!harness.closing) {
+        const lease = await getIn(zk, actor)
+        harness.count('times inside')
+        await inside(zk, lease, actor)
+        await lease.release()
         await zk.sleep(actor.random.below(200))
       }
     })
   }
 }
 
-function printing(stage: Stage, printer: Printer) {
-  const writes = new GuardedWrites(stage)
-  const inside = async (zk: ZooKeeper, place: Lease, { random }: Actor) => {
+function printing(harness: Harness, printer: Printer) {
+  const writes = new GuardedWrites(harness)
+  const inside = async (zk: ZooKeeper, lease: Lease, { random }: Actor) => {
     for (let i = random.below(4); i >= 0; i--) {
-      await writes.write(zk, place)
+      await writes.write(zk, lease)
       try {
-        printer.print(place.token)
+        printer.print(lease.token)
       } catch (error) {
         if (!(error instanceof FencedOffError)) throw error
-        stage.count('fenced off')
+        harness.count('fenced off')
       }
       await zk.sleep(random.below(150))
     }
@@ -124,20 +125,18 @@ function printing(stage: Stage, printer: Printer) {
   return { writes, inside }
 }
 
-function lockTrial(name: string, promise: string, fence: () => Fence | null): Trial {
+function lockTrial(name: string, guarantee: string, fence: () => Fence | null): Trial {
   return {
     name,
-    promise,
-    play(stage) {
+    guarantee,
+    play(harness) {
       const printer = new Printer(fence())
-      const { writes, inside } = printing(stage, printer)
-      crowd(stage, 4, (zk) => new Lock(zk, '/lock').acquire(), inside)
+      const { writes, inside } = printing(harness, printer)
+      crowd(harness, 4, (zk) => new Lock(zk, '/lock').acquire(), inside)
       return () => {
-        writes.judge()
+        writes.check()
         if (printer.intrusions > 0)
-          stage.complain(
-            `the printer was used ${printer.intrusions} times by one who had been replaced`,
-          )
+          harness.complain(`the printer was used ${printer.intrusions} times by a former holder`)
       }
     },
   }
@@ -149,74 +148,80 @@ export const lock = lockTrial(
   () => new Fence(),
 )
 
-/** Not a promise that can be kept. */
-export const unfencedLock = lockTrial(
-  'unfenced lock',
-  'Only one client at a time prints, at a printer that does not check tokens.',
-  () => null,
-)
+/** This guarantee does not hold. */
+export const unfencedLock: Trial = {
+  ...lockTrial(
+    'unfenced lock',
+    'Only one client at a time prints, at a printer that does not check tokens.',
+    () => null,
+  ),
+  world: { faults: [PROGRAM_PAUSED], timeout: 1000, syncLimit: 2, faultDuration: 2500 },
+}
 
-/** The work looks at nothing but its signal, and goes on when its place is given back: the signal has to stop it. */
-const followed = (name: string, signalOf: (place: Lease) => AbortSignal): Trial => ({
+/** The work checks only its signal, so the signal must stop it in time. */
+const followed = (name: string, signalOf: (lease: Lease) => AbortSignal): Trial => ({
   name,
-  promise:
+  guarantee:
     'Work that follows the signal of its lock has stopped before the next client works, if no program stands still.',
-  // A server that is cut off lets its clients go before the others end their sessions: 1000 ms are less than 2500.
+  // A partitioned server drops its clients after 1000 ms, before their sessions expire at 2500 ms.
   world: {
     faults: [CONNECTIONS_BREAK, PROGRAM_CUT_OFF, PROGRAM_CRASHES, LEADER_CRASHES, SERVER_CUT_OFF],
     timeout: 2500,
     syncLimit: 2,
   },
-  play(stage) {
+  play(harness) {
     const printer = new Printer(null)
     const print = async (zk: ZooKeeper, token: bigint, signal: AbortSignal) => {
       while (!signal.aborted) {
         printer.print(token)
-        await zk.sleep(5, { signal }).catch(() => stage.count('times stopped'))
+        await zk.sleep(5, { signal }).catch(() => harness.count('times stopped'))
       }
     }
-    const inside = async (zk: ZooKeeper, place: Lease, { random }: Actor) => {
-      const printing = print(zk, place.token, signalOf(place))
+    const inside = async (zk: ZooKeeper, lease: Lease, { random }: Actor) => {
+      const printing = print(zk, lease.token, signalOf(lease))
       await zk.sleep(random.below(3000))
-      await place.leave()
+      await lease.release()
       await printing
     }
-    crowd(stage, 4, (zk) => new Lock(zk, '/lock').acquire(), inside)
+    crowd(harness, 4, (zk) => new Lock(zk, '/lock').acquire(), inside)
     return () => {
       if (printer.intrusions > 0)
-        stage.complain(`${printer.intrusions} times, the work of a former holder went on`)
+        harness.complain(`${printer.intrusions} times, the work of a former holder went on`)
     }
   },
 })
 
 export const signalledLock = followed('signalled lock', ({ whileHeld }) => whileHeld)
 
-/** Not a promise that can be kept: `lost` waits for certainty. */
-export const lateLock = followed('late lock', ({ lost }) => lost)
+/** This guarantee does not hold: `lost` waits for certainty. */
+export const lateLock: Trial = {
+  ...followed('late lock', ({ lost }) => lost),
+  world: { faults: [PROGRAM_CUT_OFF], timeout: 2500, syncLimit: 2, faultDuration: 5000 },
+}
 
 export const election: Trial = {
   name: 'election',
-  promise: 'There is one leader at a time, and its epoch is higher than all earlier ones.',
-  play(stage) {
+  guarantee: 'There is one leader at a time, and its epoch is higher than all earlier ones.',
+  play(harness) {
     const printer = new Printer(new Fence())
-    const { writes, inside } = printing(stage, printer)
+    const { writes, inside } = printing(harness, printer)
     const latched = async (zk: ZooKeeper) => {
       const latch = new LeaderLatch(zk, '/election')
-      const place = await latch.leadership()
-      if (!latch.hasLeadership && zk.state().session === 'CONNECTED' && !place.lost.aborted)
-        stage.complain('elected, and not the leader')
-      return place
+      const lease = await latch.leadership()
+      if (!latch.hasLeadership && zk.state().session === 'CONNECTED' && !lease.lost.aborted)
+        harness.complain('elected, and not the leader')
+      return lease
     }
     crowd(
-      stage,
+      harness,
       4,
       (zk, { name }) =>
         name < 'a3' ? new Election(zk, '/election').lead({ data: name }) : latched(zk),
       inside,
     )
     return async (zk) => {
-      writes.judge()
-      // A program that died leaves its place when the ensemble ends its session.
+      writes.check()
+      // The lease of a killed program ends when the ensemble expires its session.
       const polls = new Election(zk, '/election')
       for (let found = await polls.leader(); found.leader !== null; found = await polls.leader())
         await found.changed
@@ -226,39 +231,39 @@ export const election: Trial = {
 
 export const readWriteLock: Trial = {
   name: 'read-write lock',
-  promise: 'No client writes while another one reads or writes.',
-  play(stage) {
-    const writes = new GuardedWrites(stage)
+  guarantee: 'No client writes while another one reads or writes.',
+  play(harness) {
+    const writes = new GuardedWrites(harness)
     const versionSeen = async (zk: ZooKeeper) =>
       (await retryOnConnectionLoss(zk, () => zk.getData('/protected'))).stat.version
-    const read = async (zk: ZooKeeper, place: Lease, { random }: Actor) => {
+    const read = async (zk: ZooKeeper, lease: Lease, { random }: Actor) => {
       const before = await versionSeen(zk)
       await zk.sleep(random.below(150))
       const after = await versionSeen(zk)
-      // Read after the data: when the place is still there, it was there all the time.
-      const { stat } = await retryOnConnectionLoss(zk, () => zk.exists(place.path))
-      stage.count('reads')
+      // Checked after the reads: if the lease still exists, it existed all the time.
+      const { stat } = await retryOnConnectionLoss(zk, () => zk.exists(lease.path))
+      harness.count('reads')
       if (stat !== null && before !== after)
-        stage.complain(`somebody wrote while ${place.path} was reading`)
+        harness.complain(`a client wrote while ${lease.path} was reading`)
     }
     const kinds = new WeakMap<Lease, 'read' | 'write'>()
     const getIn = async (zk: ZooKeeper, { random }: Actor) => {
       const kind = random.below(3) === 0 ? 'write' : 'read'
-      const place = await new ReadWriteLock(zk, '/lock')[kind]()
-      kinds.set(place, kind)
-      return place
+      const lease = await new ReadWriteLock(zk, '/lock')[kind]()
+      kinds.set(lease, kind)
+      return lease
     }
-    const inside = async (zk: ZooKeeper, place: Lease, actor: Actor) => {
-      if (kinds.get(place) === 'read') return read(zk, place, actor)
-      await writes.write(zk, place)
+    const inside = async (zk: ZooKeeper, lease: Lease, actor: Actor) => {
+      if (kinds.get(lease) === 'read') return read(zk, lease, actor)
+      await writes.write(zk, lease)
       if (actor.random.below(2) === 0) return
-      const reading = await new ReadWriteLock(zk, '/lock').read({ holding: place })
-      await place.leave()
+      const reading = await new ReadWriteLock(zk, '/lock').read({ holding: lease })
+      await lease.release()
       await read(zk, reading, actor)
-      await reading.leave()
+      await reading.release()
     }
-    crowd(stage, 5, getIn, inside)
-    return () => writes.judge()
+    crowd(harness, 5, getIn, inside)
+    return () => writes.check()
   },
 }
 
@@ -266,17 +271,17 @@ const LIMIT = 2
 
 export const semaphore: Trial = {
   name: 'semaphore',
-  promise: `Never more than ${LIMIT} leases of ${LIMIT}.`,
-  play(stage) {
+  guarantee: `Never more than ${LIMIT} leases of ${LIMIT}.`,
+  play(harness) {
     const look = async (zk: ZooKeeper) => {
       const { children } = await retryOnConnectionLoss(zk, () =>
         zk.getChildren('/semaphore/leases'),
       )
-      stage.count(`seen ${children.length}`)
-      if (children.length > LIMIT) stage.complain(`${children.length} leases: ${children.join()}`)
+      harness.count(`seen ${children.length}`)
+      if (children.length > LIMIT) harness.complain(`${children.length} leases: ${children.join()}`)
     }
     crowd(
-      stage,
+      harness,
       5,
       (zk) => new Semaphore(zk, '/semaphore', LIMIT).acquire(),
       async (zk, _place, { random }) => {

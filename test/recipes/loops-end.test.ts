@@ -1,4 +1,4 @@
-/** How loops over the ensemble end when the program closes its client, and when no server answers any more. */
+/** How the recipes' loops end when the client is closed, and when no server answers. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { createClient, type ZooKeeper } from '../../src/index.ts'
 import { Configuration, nodeChanges, TreeCache, watchedNode } from '../../src/recipes/index.ts'
@@ -25,7 +25,7 @@ const quiet: readonly [string, Loop][] = [
   ],
 ]
 
-/** Begins the loop, lets something happen to its client, and follows it to its end. */
+/** Starts the loop, calls `happens` with its client, and runs the loop to its end. */
 async function follow(loop: Loop, happens: (zk: ZooKeeper) => Promise<void>): Promise<void> {
   await using zk = createClient({ servers: ensemble.connectString, timeout: 1000 })
   await zk.connected()
@@ -41,7 +41,7 @@ describe('when the program closes its client', () => {
     await follow(loop, (zk) => zk.close())
   })
 
-  it('that of nodeChanges rejects, as in the first release', async () => {
+  it('the loop of nodeChanges rejects, as in the first release', async () => {
     await expect(
       follow(
         (zk) => nodeChanges(zk, '/'),
@@ -51,7 +51,7 @@ describe('when the program closes its client', () => {
   })
 })
 
-it('when no server answers until the session must be over, all loops end', async () => {
+it('all loops end when the client expires its session locally', async () => {
   let begun = 0
   let allHaveBegun = () => {}
   const stopped = new Promise<void>((resolve) => {

@@ -1,19 +1,22 @@
-/** What becomes of the nodes that recipes make above their own, when everybody has left. The ensemble looks for empty containers once a minute. */
+/** What happens to the path of a recipe after its last client has left. */
 import { expect, it } from 'vitest'
-import { createClient, type ZooKeeper } from '../../src/client/index.ts'
+import { createClient, listSubTree, type ZooKeeper } from '../../src/client/index.ts'
 import { createPeer } from '../../src/peer/index.ts'
 import {
   Election,
   ensurePath,
   Group,
+  LeaderLatch,
   Lock,
+  MultiLock,
+  type PathOptions,
   ReadWriteLock,
   Semaphore,
   ServiceRegistry,
 } from '../../src/recipes/index.ts'
 import { Ensemble, ensembleOptions, Programs } from '../../src/simulator/index.ts'
 
-/** Runs a program in a simulated world, in which minutes cost nothing. */
+/** Runs a program in the simulator, where minutes cost nothing. */
 async function play<T>(program: (zk: ZooKeeper) => Promise<T>): Promise<T> {
   const ensemble = new Ensemble(ensembleOptions(1n, { servers: 1, clients: 0 }), createPeer)
   const programs = new Programs(ensemble)
@@ -28,30 +31,50 @@ async function play<T>(program: (zk: ZooKeeper) => Promise<T>): Promise<T> {
   return result.value
 }
 
-/** In ms: three looks. */
+/** In ms. The ensemble looks for empty containers once a minute, so this is three times. */
 const A_WHILE = 190_000
 
-it('a line that is empty goes, with the lock for each order; what stands above it stays', async () => {
-  const left = await play(async (zk) => {
-    const places = await Promise.all([
-      new Lock(zk, '/orders/1').acquire(),
-      new ReadWriteLock(zk, '/tables/1').write(),
-      new Semaphore(zk, '/printers/1', 2).acquire(),
-      new Election(zk, '/leaders/1').lead(),
+/** Uses and releases each recipe that has the option. Returns what is left three minutes later. */
+function pathsLeft(options?: PathOptions): Promise<string[]> {
+  return play(async (zk) => {
+    const leases = await Promise.all([
+      new Lock(zk, '/orders/1', options).acquire(),
+      new MultiLock(zk, ['/orders/2'], options).acquire(),
+      new ReadWriteLock(zk, '/tables/1', options).write(),
+      new Semaphore(zk, '/printers/1', 2, options).acquire(),
+      new Election(zk, '/leaders/1', options).lead(),
+      new LeaderLatch(zk, '/leaders/2', options).leadership(),
     ])
-    await Promise.all(places.map((place) => place.leave()))
+    await Promise.all(leases.map((lease) => lease.release()))
     await zk.sleep(A_WHILE)
     expect(await new Lock(zk, '/orders/1').contenders()).toEqual([])
-    const parents = ['/orders', '/tables', '/printers', '/leaders']
-    return Promise.all(parents.map(async (path) => (await zk.getChildren(path)).children))
+    const paths = await listSubTree(zk, '/')
+    return paths
+      .filter((path) => /^\/(?!zookeeper)\w+(\/\d)?$/.test(path))
+      .toSorted((a, b) => (a < b ? -1 : 1))
   })
-  expect(left).toEqual([[], [], [], []])
+}
+
+it('the path of a recipe is persistent', async () => {
+  const left = await pathsLeft()
+  expect(left.filter((path) => /\d/.test(path)).join(' ')).toBe(
+    '/leaders/1 /leaders/2 /orders/1 /orders/2 /printers/1 /tables/1',
+  )
 })
 
-it('a path that a program has made itself stays, so that it can list the line of its lock', async () => {
+it('with `container`, the path is deleted and its ancestors stay', async () => {
+  expect(await pathsLeft({ container: true })).toEqual([
+    '/leaders',
+    '/orders',
+    '/printers',
+    '/tables',
+  ])
+})
+
+it('an existing path does not become a container', async () => {
   const children = await play(async (zk) => {
     await ensurePath(zk, '/lock')
-    await (await new Lock(zk, '/lock').acquire()).leave()
+    await (await new Lock(zk, '/lock', { container: true }).acquire()).release()
     await zk.sleep(A_WHILE)
     return (await zk.getChildren('/lock')).children
   })
@@ -64,7 +87,7 @@ it('the path of a group or a service stays: other programs list and watch it', a
       await new Group(zk, '/workers').join('w1'),
       await new ServiceRegistry(zk, '/services').register('web', 'w1', 'there'),
     ]
-    await Promise.all(places.map((place) => place.leave()))
+    await Promise.all(places.map((lease) => lease.release()))
     await zk.sleep(A_WHILE)
     return Promise.all(
       ['/workers', '/services/web'].map(async (path) => (await zk.getChildren(path)).children),
@@ -75,8 +98,8 @@ it('the path of a group or a service stays: other programs list and watch it', a
 
 it('a lock is taken again after its path has gone', async () => {
   const isHeld = await play(async (zk) => {
-    const lock = new Lock(zk, '/lock')
-    await (await lock.acquire()).leave()
+    const lock = new Lock(zk, '/lock', { container: true })
+    await (await lock.acquire()).release()
     await zk.sleep(A_WHILE)
     expect((await zk.exists('/lock')).stat).toBeNull()
     return (await lock.acquire()).isHeld

@@ -1,13 +1,15 @@
-/** Each recipe under faults with one seed, and its package entry. `npm run recipes -- --seeds 1000` does many more. */
+/**
+ * Runs each recipe under faults with few seeds. `npm run recipes -- --seeds 1000` runs many more.
+ */
 import { describe, expect, it } from 'vitest'
 import * as recipes from 'zookeeper-from-scratch/recipes'
+import { IMPATIENT, runAborting } from './aborting.ts'
 import { lateLock, unfencedLock } from './exclusion.ts'
-import { beImpatient, IMPATIENT } from './impatience.ts'
-import { attempt, type Trial } from './stage.ts'
+import { attempt, type Trial } from './harness.ts'
 import { TRIALS } from './trials.ts'
 
 describe('recipes', () => {
-  it.each(TRIALS.map((trial): [string, Trial] => [`${trial.name}: ${trial.promise}`, trial]))(
+  it.each(TRIALS.map((trial): [string, Trial] => [`${trial.name}: ${trial.guarantee}`, trial]))(
     '%s',
     async (_, trial) => {
       const { complaints, counts } = await attempt(trial, 2n)
@@ -16,29 +18,34 @@ describe('recipes', () => {
     },
   )
 
-  it('are a door of the package', () => {
+  it('are an entry of the package', () => {
     expect(Object.keys(recipes)).toEqual(
       expect.arrayContaining(['Lock', 'Election', 'Queue', 'DoubleBarrier', 'TreeCache']),
     )
   })
 })
 
-describe('whoever gives up at any moment leaves nothing behind, and nobody else waits for ever', () => {
+describe('an aborted call leaves nothing behind and blocks no other client', () => {
   it.each(Object.entries(IMPATIENT))('%s', async (_, recipe) => {
-    for (const seed of [1n, 2n]) expect((await beImpatient(recipe, seed)).complaints).toEqual([])
+    for (const seed of [1n, 2n]) expect((await runAborting(recipe, seed)).complaints).toEqual([])
   })
 })
 
-describe('what cannot be promised', () => {
-  it('is seen: a printer that does not look at tokens is used by two', async () => {
-    expect((await attempt(unfencedLock, 229n)).complaints.join()).toContain(
-      'by one who had been replaced',
-    )
+/** The first violation within 200 seeds. */
+async function firstComplaint(trial: Trial): Promise<string | undefined> {
+  for (let seed = 1n; seed <= 200n; seed++) {
+    const [complaint] = (await attempt(trial, seed)).complaints
+    if (complaint !== undefined) return complaint
+  }
+  return undefined
+}
+
+describe('the trials find a guarantee that does not hold', () => {
+  it('a printer that ignores tokens is used by a former holder', async () => {
+    expect(await firstComplaint(unfencedLock)).toContain('by a former holder')
   })
 
-  it('is seen: work that waits until a lock is certainly lost goes on beside the work of the next holder', async () => {
-    expect((await attempt(lateLock, 45n)).complaints.join()).toContain(
-      'the work of a former holder went on',
-    )
+  it('work that waits for `lost` overlaps the work of the next holder', async () => {
+    expect(await firstComplaint(lateLock)).toContain('the work of a former holder went on')
   })
 })

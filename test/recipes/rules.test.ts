@@ -25,7 +25,7 @@ const names = (kinds: readonly string[]) =>
   kinds.map((kind, i) => `_c_a${i}-${kind}-${String(i).padStart(10, '0')}`)
 const kinds = fc.array(fc.constantFrom('read', 'write'), { minLength: 1, maxLength: 8 })
 
-/** Lets everybody in whose turn it is, in all orders of leaving, and looks who is in together. */
+/** Checks the set of holders for every order in which they can leave. */
 function isKept(
   rule: Rule,
   line: readonly Waiter[],
@@ -33,7 +33,7 @@ function isKept(
 ): boolean {
   if (line.length === 0) return true
   const inside = line.filter((waiter, i) => rule(line.slice(0, i), waiter) === undefined)
-  // Somebody is always in, so nobody waits for ever.
+  // There is always a holder, so no client waits forever.
   return (
     inside.length > 0 &&
     allowed(inside) &&
@@ -79,7 +79,7 @@ describe('whose turn it is', () => {
     ).toBeLessThan(0)
   })
 
-  it('lets one in at a time', () => {
+  it('admits one client at a time', () => {
     fc.assert(
       fc.property(fc.integer({ min: 1, max: 6 }), (size) =>
         isKept(exclusive, lineOf(names(Array(size).fill('lock'))), (inside) => inside.length === 1),
@@ -87,13 +87,13 @@ describe('whose turn it is', () => {
     )
   })
 
-  it('lets readers in together and writers alone', () => {
+  it('admits readers together and writers alone', () => {
     const allowed = (inside: readonly Waiter[]) =>
       inside.length === 1 || inside.every(({ kind }) => kind === 'read')
     fc.assert(fc.property(kinds, (line) => isKept(readersTogether, lineOf(names(line)), allowed)))
   })
 
-  it('makes each wait for one before it, who is not in yet or must leave first', () => {
+  it('makes each client wait for one earlier client', () => {
     const [r1, w2, r3, w4] = lineOf(names(['read', 'write', 'read', 'write'])) as [
       Waiter,
       Waiter,
@@ -108,7 +108,7 @@ describe('whose turn it is', () => {
 })
 
 describe('a fence', () => {
-  it('lets the same and later holders in, and no earlier', () => {
+  it('admits the same and later holders, and no earlier one', () => {
     expect([admits(5n, 4n), admits(5n, 5n), admits(5n, 6n)]).toEqual([false, true, true])
     const fence = new Fence()
     fence.admit(3n)
@@ -120,13 +120,13 @@ describe('a fence', () => {
 })
 
 describe('a semaphore and a double barrier', () => {
-  it('count', () => {
+  it('count their members', () => {
     expect([hasRoom([], 1), hasRoom(['a'], 1), hasRoom(['a'], 2)]).toEqual([true, false, true])
     const two = ['a', 'b']
     expect([opens(two, 3), opens(two, 2), opens(two, 1)]).toEqual([false, true, true])
   })
 
-  it('everybody leaves in the end, whoever looks next, and each waits only for one who is there', () => {
+  it('all members can leave, in whatever order they run', () => {
     fc.assert(
       fc.property(fc.integer({ min: 1, max: 6 }), fc.infiniteStream(fc.nat()), (size, draws) => {
         const all = Array.from({ length: size }, (_, i) => `m${i}`)
@@ -144,7 +144,7 @@ describe('a semaphore and a double barrier', () => {
           if (next.kind === 'waitFor') waiting.set(me, next.other)
           if (next.kind === 'deleteMine' || (next.kind === 'waitFor' && next.deleteMine))
             members = members.filter((name) => name !== me)
-          // Nobody is told that all have left before all have left.
+          // No member may finish before all have left.
           if (next.kind === 'done' && members.length > 0) return false
         }
         return true
@@ -154,7 +154,7 @@ describe('a semaphore and a double barrier', () => {
 })
 
 describe('the next item of a queue', () => {
-  it('is the first of the smallest priority on which nobody works', () => {
+  it('is the oldest unclaimed item of the smallest priority', () => {
     const items = fc.uniqueArray(
       fc.record({ priority: fc.integer({ min: 0, max: 20 }), claimed: fc.boolean() }),
       { selector: (item) => item },
@@ -192,8 +192,8 @@ describe('blocks of numbers', () => {
   })
 })
 
-describe('the difference of two looks', () => {
-  it('turns the one into the other', () => {
+describe('the difference between two reads', () => {
+  it('turns the first into the second', () => {
     const look = fc.dictionary(
       fc.constantFrom('/a', '/b', '/c', '/d'),
       fc.record({ czxid: fc.bigInt(1n, 3n), mzxid: fc.bigInt(1n, 3n) }),
@@ -216,7 +216,7 @@ describe('the difference of two looks', () => {
 })
 
 describe('a verdict', () => {
-  it('is commit with every yes, abort with a no or when nobody waits any longer', () => {
+  it('is commit if all vote yes, and abort after a no or an impatient wait', () => {
     const all = ['a', 'b']
     const votes = (text: string) =>
       new Map(

@@ -1,22 +1,33 @@
 /** All trials of recipes. */
+
+import {
+  barrier,
+  discovery,
+  doubleBarrier,
+  group,
+  sharedName,
+  twoPhaseCommit,
+} from './coordination.ts'
 import { caches, configuration, counter, naming, priorityQueue, queue } from './data.ts'
 import { election, lock, readWriteLock, semaphore, signalledLock } from './exclusion.ts'
-import { barrier, discovery, doubleBarrier, group, twoPhaseCommit } from './gathering.ts'
-import type { Trial } from './stage.ts'
+import type { Trial } from './harness.ts'
 
 export const TRIALS: readonly Trial[] = [
-  ...[lock, signalledLock, readWriteLock, semaphore, election],
-  ...[
-    barrier,
-    doubleBarrier,
-    queue,
-    priorityQueue,
-    group,
-    discovery,
-    naming,
-    counter,
-    configuration,
-    twoPhaseCommit,
-    caches,
-  ],
+  lock,
+  signalledLock,
+  readWriteLock,
+  semaphore,
+  election,
+  barrier,
+  doubleBarrier,
+  queue,
+  priorityQueue,
+  group,
+  sharedName,
+  discovery,
+  naming,
+  counter,
+  configuration,
+  twoPhaseCommit,
+  caches,
 ]

@@ -1,8 +1,8 @@
-/** Waiting with a time limit, again and again, for something that never changes. */
+/** Repeated waits with a time limit, for a watch that never fires. */
 import { expect, it, vi } from 'vitest'
-import { untilFired } from '../../src/recipes/support.ts'
+import { untilFired } from '../../src/recipes/waiting.ts'
 
-it('many waits for one watch leave a single reaction at its promise, which would keep them all in memory', async () => {
+it('many aborted waits for one watch attach a single callback to its promise', async () => {
   const idle = new Promise<void>(() => undefined)
   const then = vi.spyOn(idle, 'then')
   for (let i = 0; i < 3; i++) {
@@ -14,7 +14,7 @@ it('many waits for one watch leave a single reaction at its promise, which would
   expect(then).toHaveBeenCalledTimes(1)
 })
 
-it('all who wait for a watch hear of it, also those who come after it', async () => {
+it('a watch wakes all waiters, including those that come after it has fired', async () => {
   let fire = () => {}
   const watch = new Promise<void>((resolve) => {
     fire = resolve

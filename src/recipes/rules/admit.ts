@@ -1,7 +1,9 @@
 /**
- * Fencing: what a lock protects has the last word. It remembers the greatest token that it has seen and refuses smaller ones,
- * so a holder that has lost the lock without knowing can do no harm once its successor has been there. Source: Lampson's and
- * Chubby's sequencers; M. Kleppmann, "How to do distributed locking".
+ * Fencing: the protected resource remembers the greatest token that it has seen, and refuses
+ * smaller ones. So a client that has lost the lock without noticing can do no harm once the next
+ * holder has used the resource. Source: Chubby's sequencers; M. Kleppmann, "How to do distributed
+ * locking".
+ * @group Rules (for the course)
  */
 export function admits(greatestSeen: bigint, token: bigint): boolean {
   return token >= greatestSeen

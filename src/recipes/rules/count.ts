@@ -1,23 +1,28 @@
-/** How numbers stand in a znode, and blocks of them. */
+/** Numbers in znodes, and blocks of numbers. */
 import { fromUtf8, utf8 } from '../../kernel/index.ts'
 
-/** The number in a node's data; empty is 0. Throws a SyntaxError when it is none. */
+/** Parses decimal digits. Empty data is 0. Throws a SyntaxError for anything else. */
 export function numberIn(data: Uint8Array | null): bigint {
   return BigInt(data === null ? 0 : fromUtf8(data))
 }
 
-/** The data for a number. */
 export function dataFor(number: bigint): Uint8Array {
   return utf8(String(number))
 }
 
-/** Numbers that one may give out without asking: from `next` up to, but not including, `end`. */
+/**
+ * Reserved numbers: from `next` up to, but not including, `end`.
+ * @group Rules (for the course)
+ */
 export interface Block {
   readonly next: bigint
   readonly end: bigint
 }
 
-/** Takes a number out of a block; undefined: it is used up. */
+/**
+ * Takes the next number of a block. Returns undefined if the block is used up.
+ * @group Rules (for the course)
+ */
 export function takeFrom({
   next,
   end,

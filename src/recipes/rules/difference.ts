@@ -1,15 +1,22 @@
-/** What has changed between two looks at the same nodes: how a cache finds out what it has missed. */
+/** Compares two reads of the same nodes, so that a cache can find the changes that it missed. */
 
-/** What is compared of a node: `czxid` tells one life of a path from the next, `mzxid` one content from the next. */
+/**
+ * `czxid` changes when a node is created again, and `mzxid` when its data is written.
+ * @group Rules (for the course)
+ */
 export interface Version {
   readonly czxid: bigint
   readonly mzxid: bigint
 }
 
-/** What has become of one node. */
+/** A change to one node. */
 export type Change = { readonly kind: 'added' | 'changed' | 'removed'; readonly path: string }
 
-/** The changes, in the order of `after`, the removed ones last. A node that was deleted and made anew has changed. */
+/**
+ * The changes in the order of `after`, with the removed nodes last. A node that was deleted and
+ * created again counts as changed.
+ * @group Rules (for the course)
+ */
 export function difference(
   before: ReadonlyMap<string, Version>,
   after: ReadonlyMap<string, Version>,

@@ -1,7 +1,9 @@
 /** What to do at a double barrier. Source: "Double Barriers" in ZooKeeper's recipes. */
 /**
- * Whether the gate opens: it opens when all members have arrived. Once open, it stays open. Otherwise a client that looks late would
- * find that other members have already left, and would keep waiting.
+ * Whether the gate opens: it opens when all members have arrived. Once open, it stays open.
+ * Otherwise a client that looks late would find that other members have already left, and would
+ * keep waiting.
+ * @group Rules (for the course)
  */
 export function opens(members: readonly string[], size: number): boolean {
   return members.length >= size
@@ -11,16 +13,21 @@ export function opens(members: readonly string[], size: number): boolean {
 export type Leaving =
   /** All members have left. */
   | { readonly kind: 'done' }
-  /** Wait until the node `other` is gone. If `deleteMine` is true, first delete your own node, if it still exists. */
+  /**
+   * Wait until the node `other` is gone. If `deleteMine` is true, first delete your own node, if it
+   * still exists.
+   */
   | { readonly kind: 'waitFor'; readonly other: string; readonly deleteMine: boolean }
   /** Delete your own node: it is the last one left. */
   | { readonly kind: 'deleteMine' }
 
 /**
- * The first member waits for the last member, and all other members wait for the first. So each deletion wakes at most one client,
- * except the deletion of the first member's node, which wakes them all.
+ * The first member waits for the last member, and all other members wait for the first. So each
+ * deletion wakes at most one client, except the deletion of the first member's node, which wakes
+ * them all.
  * @param members the members' names, in an order that is the same for every client
  * @param mine this client's name; its node may already be gone
+ * @group Rules (for the course)
  */
 export function leaving(members: readonly string[], mine: string): Leaving {
   const [first] = members

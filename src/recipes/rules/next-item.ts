@@ -4,7 +4,10 @@ import { inOrder, type Waiter } from './turn.ts'
 /** How many priorities there are: 0 comes first, 999 last. */
 export const PRIORITIES = 1000
 
-/** Of the items that nobody works on the one with the smallest priority, among those the oldest; undefined: there is none. */
+/**
+ * The next unclaimed item: the smallest priority first, and then the oldest.
+ * @group Rules (for the course)
+ */
 export function nextItem(items: readonly Waiter[], claims: readonly string[]): Waiter | undefined {
   const claimed = new Set(claims)
   let next: Waiter | undefined

@@ -1,4 +1,7 @@
-/** Whether one more finds room where `limit` may be at once. */
+/**
+ * True if a semaphore with these holders has a free lease.
+ * @group Rules (for the course)
+ */
 export function hasRoom(inside: readonly unknown[], limit: number): boolean {
   return inside.length < limit
 }

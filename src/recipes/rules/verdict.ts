@@ -1,11 +1,13 @@
-/** What becomes of a transaction: commit needs every yes, one no is enough for abort. */
+/** A participant's vote. */
 export type Vote = 'yes' | 'no'
-/** How a transaction ends for all. */
+/** The outcome of a two-phase commit. */
 export type Decision = 'commit' | 'abort'
 
 /**
- * Undefined: nobody can say yet.
- * @param impatient nobody waits for missing votes any longer
+ * A commit needs every yes, and one no is enough for an abort. Returns undefined if votes are
+ * missing.
+ * @param impatient whether a missing vote counts as no
+ * @group Rules (for the course)
  */
 export function verdict(
   participants: readonly string[],

@@ -1,10 +1,10 @@
-/** A cache of a tree in which some nodes live for a moment only, such as the places in a busy lock. */
+/** A cache of a tree with short-lived nodes, such as those of a busy lock. */
 import { expect, it } from 'vitest'
 import { createClient, type ZooKeeper } from '../../src/index.ts'
 import { TreeCache } from '../../src/recipes/index.ts'
 import { startEnsemble } from '../../src/testing.ts'
 
-/** A client that is always too late: each listing of `/tree` names a child that is gone before anybody can ask for it. */
+/** A client on which each listing of `/tree` names a child that is gone before it can be read. */
 function tooLate(zk: ZooKeeper): ZooKeeper {
   let count = 0
   const getChildren = async (path: string, options?: object) => {
@@ -18,7 +18,7 @@ function tooLate(zk: ZooKeeper): ZooKeeper {
   return Object.assign(Object.create(zk), { getChildren })
 }
 
-it('a cache begins with the nodes that stay, although a listed one has always gone', async () => {
+it('a cache loads although a listed child is always gone before it is read', async () => {
   await using ensemble = await startEnsemble({ servers: 1 })
   await using zk = createClient({ servers: ensemble.connectString })
   await zk.create('/tree')
@@ -33,7 +33,7 @@ it('a cache begins with the nodes that stay, although a listed one has always go
   await changes.return()
 })
 
-it('a cache does not report nodes as removed when the list of them has become longer than the client takes', async () => {
+it('an oversized list of children is an error, and not a removal of the nodes', async () => {
   await using ensemble = await startEnsemble({ servers: 1 })
   await using writer = createClient(ensemble.connectString)
   await using reader = createClient({ servers: ensemble.connectString, maxFrameLength: 1000 })

@@ -1,4 +1,4 @@
-/** What a program has given up belongs to whoever comes next: nothing that it does afterwards may take it away from them. */
+/** What a program has released belongs to the next client. No later call may take it away. */
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import {
   createClient,
@@ -6,6 +6,7 @@ import {
   KeeperErrorCode,
   OPEN_ACL_UNSAFE,
   Perms,
+  type TransactionOp,
   type ZooKeeper,
 } from '../../src/index.ts'
 import {
@@ -32,24 +33,32 @@ afterAll(async () => {
   await ensemble?.close()
 })
 
-/** A client that loses the answer to its first delete below a path, and notices it only after `meanwhile`. */
+/**
+ * A client that loses the reply to its first deletion below a path, and notices after `meanwhile`.
+ */
 function losingAnswer(below: string, meanwhile: () => Promise<unknown>): ZooKeeper {
   let isLost = false
-  const remove = async (path: string) => {
-    await zk.delete(path)
+  const afterDeleting = async (path: string) => {
     if (isLost || !path.startsWith(below)) return
     isLost = true
     await meanwhile()
     throw new KeeperError(KeeperErrorCode.CONNECTIONLOSS, path, true)
   }
-  return Object.assign(Object.create(zk), { delete: remove })
+  return Object.assign(Object.create(zk), {
+    delete: (path: string) => zk.delete(path).then(() => afterDeleting(path)),
+    async multi(ops: readonly TransactionOp[]) {
+      const result = await zk.multi(ops)
+      if (ops[0]?.op === 'delete') await afterDeleting(ops[0].path)
+      return result
+    },
+  })
 }
 
 it('a member that leaves twice does not remove the next member of the same name', async () => {
   const first = await new Group(zk, '/twice').join('w1')
-  await first.leave()
+  await first.release()
   const second = await new Group(other, '/twice').join('w1')
-  await first.leave()
+  await first.release()
   expect((await other.exists('/twice/w1')).stat).not.toBeNull()
   expect(second.lost.aborted).toBe(false)
 })
@@ -59,11 +68,11 @@ it('a member whose node was deleted does not remove the next member of the same 
   await other.delete('/deleted/w1')
   await first.ended()
   await new Group(other, '/deleted').join('w1')
-  await first.leave()
+  await first.release()
   expect((await other.exists('/deleted/w1')).stat).not.toBeNull()
 })
 
-it('a member whose node was deleted before it looked waits until the next member of the same name has left', async () => {
+it('a member whose new node was replaced waits for the other member to leave', async () => {
   let next: Lease | undefined
   const owners: (bigint | undefined)[] = []
   const exists = async (path: string, options?: { watch: true }) => {
@@ -76,25 +85,25 @@ it('a member whose node was deleted before it looked waits until the next member
     return found
   }
   const joining = new Group(Object.assign(Object.create(zk), { exists }), '/raced').join('w1')
-  // The first look finds the other client's node. So must the later ones.
+  // The first read finds the other client's node. So must the later reads.
   await expect.poll(() => owners.length).toBeGreaterThan(1)
   expect(new Set(owners)).toEqual(new Set([other.state().sessionId]))
-  await next?.leave()
+  await next?.release()
   await joining
 })
 
 it('a member that could not leave can try again', async () => {
-  const place = await new Group(zk, '/kept').join('w1')
+  const lease = await new Group(zk, '/kept').join('w1')
   await zk.setACL('/kept', [
     { perms: Perms.ALL & ~Perms.DELETE, id: { scheme: 'world', id: 'anyone' } },
   ])
-  await expect(place.leave()).rejects.toThrow('NoAuth')
+  await expect(lease.release()).rejects.toThrow('NoAuth')
   await zk.setACL('/kept', OPEN_ACL_UNSAFE)
-  await place.leave()
+  await lease.release()
   expect((await zk.exists('/kept/w1')).stat).toBeNull()
 })
 
-it('an item that is given back twice stays with the next consumer', async () => {
+it('an item that is released twice stays with the next consumer', async () => {
   await new Queue(zk, '/items').put('one')
   const item = await new Queue(zk, '/items').take()
   await item.release()
@@ -104,7 +113,7 @@ it('an item that is given back twice stays with the next consumer', async () => 
   expect((await zk.getChildren('/items/items')).children).toEqual([])
 })
 
-it('an item that is given back stays with the next consumer of the same client when the answer is lost', async () => {
+it('a release with a lost reply does not affect the next consumer on that client', async () => {
   let next: Promise<Item> | undefined
   const queue = new Queue(
     losingAnswer('/shared/claims/', async () => next),
@@ -118,17 +127,17 @@ it('an item that is given back stays with the next consumer of the same client w
   expect((await zk.getChildren('/shared/items')).children).toEqual([])
 })
 
-it('a member stays that has joined with the same client while the answer to a leave was lost', async () => {
+it('a release with a lost reply does not affect the next member on that client', async () => {
   let next: Lease | undefined
   const join = async () => {
     next = await group.join('w1')
   }
   const group = new Group(losingAnswer('/regained/', join), '/regained')
-  await (await group.join('w1')).leave()
+  await (await group.join('w1')).release()
   expect((await zk.exists('/regained/w1')).stat?.czxid).toBe(next?.token)
 })
 
-it('the last member of a double barrier leaves although another client has entered under its name', async () => {
+it('the last member leaves a double barrier although its name is taken again', async () => {
   const next = new DoubleBarrier(other, '/gate', 1, 'ada')
   let entering: Promise<void> | undefined
   const remove = async (path: string) => {
@@ -150,17 +159,17 @@ it('the last member of a double barrier leaves although another client has enter
   await next.leave()
 })
 
-it('a lock leaves no watch on a predecessor that has gone before it was watched', async () => {
+it('a lock leaves no watch on a predecessor that has just gone', async () => {
   const held = await new Lock(other, '/busy').acquire()
   const watched: string[] = []
-  const exists = async (path: string, options?: { watch: true }) => {
+  const getData = async (path: string, options?: { watch: true }) => {
     if (held.nodes.includes(path)) {
       watched.push(path)
-      await held.leave()
+      await held.release()
     }
-    return zk.exists(path, options)
+    return zk.getData(path, options)
   }
-  await new Lock(Object.assign(Object.create(zk), { exists }), '/busy').acquire()
+  await new Lock(Object.assign(Object.create(zk), { getData }), '/busy').acquire()
   expect(watched).toHaveLength(1)
   await expect(zk.removeWatches(watched[0] as string)).rejects.toThrow('No such watcher')
 })

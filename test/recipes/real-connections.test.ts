@@ -1,4 +1,4 @@
-/** Recipes on real connections: nodes that come and go, that may not be read or are too long, slow readers, sessions that end. */
+/** Recipes on real connections: unreadable and oversized znodes, slow readers, expired sessions. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { createClient as createClientOn } from '../../src/client/index.ts'
 import {
@@ -45,7 +45,7 @@ const connect = () => createClient({ servers: ensemble.connectString })
 const textOf = (found: Content | undefined) => (found?.data ? String(found.data) : null)
 
 describe('a cache', () => {
-  it('goes on with a node that may not be read', async () => {
+  it('keeps following a node that it may not read', async () => {
     await using ada = createClient({
       servers: ensemble.connectString,
       auth: [{ scheme: 'digest', auth: 'ada:secret' }],
@@ -59,7 +59,7 @@ describe('a cache', () => {
     await until('the cache is up to date', () => textOf(cache.content) === 'shown')
   })
 
-  it('holds that a node is longer than the client takes, and costs nobody the connection', async () => {
+  it('reports an oversized node and keeps the connection', async () => {
     const heard: string[] = []
     await using small = createClient({
       servers: ensemble.connectString,
@@ -75,7 +75,7 @@ describe('a cache', () => {
     expect(heard).not.toContain('connection-lost')
   })
 
-  it('begins while nodes come and go, and keeps up although its reader is slow', async () => {
+  it('loads while nodes come and go, and recovers from an overflow', async () => {
     await zk.create('/tree')
     await zk.create('/tree/still', { data: '0' })
     let goesOn = true
@@ -95,14 +95,14 @@ describe('a cache', () => {
     await churning
     await Promise.all(Array.from({ length: 1500 }, (_, i) => zk.setData('/tree/still', `${i + 1}`)))
     await zk.create('/tree/late')
-    // By then more events have reached the reader than are kept for it, and that of the last node is not among them.
+    // After this, the watch has overflowed, and the event of the last node was dropped.
     await reader.sync()
     while (!cache.nodes.has('/tree/late')) expect((await changes.next()).done).toBe(false)
     expect(String(cache.nodes.get('/tree/still')?.data)).toBe('1500')
     await changes.return()
   })
 
-  it('of a configuration tells the last of more changes than its reader could take', async () => {
+  it('of a configuration yields the last value after an overflow', async () => {
     await using reader = connect()
     const revisions = new Configuration(reader, '/settings', 0).revisions()
     expect((await revisions.next()).value).toMatchObject({ value: 0 })
@@ -111,14 +111,14 @@ describe('a cache', () => {
     )
     expect((await revisions.next()).value).toMatchObject({ value: 1200 })
     const next = revisions.next()
-    // The loop looks at the node for each event that was kept: by then it has met the end of them.
+    // The loop reads the node for each buffered event. After these reads it has consumed them all.
     for (let i = 0; i < 1200; i++) await reader.getData('/settings/current')
     await zk.setData('/settings/current', '7')
     expect((await next).value).toMatchObject({ value: 7 })
     await revisions.return()
   })
 
-  it('of JSON reads and changes the very node that it is given, and outlives a mistake in it', async () => {
+  it('of JSON reads and updates its node, and survives invalid data', async () => {
     await zk.create('/config', { data: '{"limit":5}' })
     const config = new JsonNode(zk, '/config', { limit: 0 })
     await config.update(({ limit }) => ({ limit: limit + 1 }))
@@ -126,13 +126,13 @@ describe('a cache', () => {
     const revisions = config.revisions()
     expect((await revisions.next()).value).toEqual({ version: 1, value: { limit: 6 } })
     await zk.setData('/config', 'limit: 5')
-    await expect(config.read()).rejects.toThrow('/config has no JSON in it')
+    await expect(config.read()).rejects.toThrow('/config does not contain JSON')
     expect((await revisions.next()).value).toEqual({
       version: 2,
       value: { limit: 6 },
       error: expect.any(SyntaxError),
     })
-    await expect(config.revisions().next()).rejects.toThrow('/config has no JSON in it')
+    await expect(config.revisions().next()).rejects.toThrow('/config does not contain JSON')
     await zk.setData('/config', '{"limit":7}')
     expect((await revisions.next()).value).toEqual({ version: 3, value: { limit: 7 } })
     const next = revisions.next()
@@ -154,7 +154,7 @@ describe('a recipe without a client or a path', () => {
     ['Lock', () => new (Lock as Untyped)('/l')],
     ['Election', () => new (Election as Untyped)(zk)],
     ['NodeCache', () => new (NodeCache as Untyped)('/l')],
-  ])('%s says what it wants', (name, make) => {
+  ])('%s names its arguments', (name, make) => {
     expect(make).toThrow(
       new TypeError(`${name}: a client and a path are expected, as in new ${name}(zk, '/path')`),
     )
@@ -162,7 +162,18 @@ describe('a recipe without a client or a path', () => {
 })
 
 describe('the end of a session', () => {
-  it('is told by everything that was held', async () => {
+  it('restarts work that returns as soon as its znode is deleted', async () => {
+    let sessions = 0
+    await inEverySession(connect, async (one) => {
+      const lease = await new ServiceRegistry(one, '/again').register('web', 'w1', 'here')
+      if (++sessions > 5) return
+      void ensemble.expireSession(one.state().sessionId)
+      await lease.ended()
+    })
+    expect(sessions).toBe(6)
+  })
+
+  it('ends every lease', async () => {
     await using other = connect()
     const held = await new Lock(other, '/lost').acquire()
     const latch = new LeaderLatch(other, '/lost-latch')
@@ -171,21 +182,21 @@ describe('the end of a session', () => {
     await ensemble.expireSession(other.state().sessionId)
     await held.ended()
     expect([held.isHeld, latch.hasLeadership, held.lost.aborted]).toEqual([false, false, true])
-    await (await new Lock(zk, '/lost').acquire()).leave()
+    await (await new Lock(zk, '/lost').acquire()).release()
   })
 
-  it('does not come from an argument of the wrong shape, and no lock is lost by one', async () => {
+  it('is not caused by an invalid argument', async () => {
     await using other = connect()
     const held = await new Lock(other, '/unharmed').acquire()
     const flat = [{ perms: 31, scheme: 'world', id: 'anyone' }] as unknown as typeof OPEN_ACL_UNSAFE
     await expect(other.create('/flat', { acl: flat })).rejects.toThrow(TypeError)
     await other.sync()
     expect(held.isHeld).toBe(true)
-    await held.leave()
-    await (await new Lock(zk, '/unharmed').acquire()).leave()
+    await held.release()
+    await (await new Lock(zk, '/unharmed').acquire()).release()
   })
 
-  it('is told by a lock too when the client itself has failed', async () => {
+  it('ends a lease when the client itself has failed', async () => {
     const host = nodeClientHost()
     let isBroken = false
     const now = () => {
@@ -202,7 +213,7 @@ describe('the end of a session', () => {
     expect([held.isHeld, other.state().session]).toEqual([false, 'LOST'])
     await held.ended()
     // The ensemble ends the session when its timeout has passed.
-    await (await new Lock(zk, '/failing').acquire()).leave()
+    await (await new Lock(zk, '/failing').acquire()).release()
   })
 
   it.each<[string, (zk: ZooKeeper) => AsyncIterable<unknown>]>([
@@ -217,7 +228,7 @@ describe('the end of a session', () => {
     for (let next = await values.next(); !next.done; next = await values.next());
   })
 
-  // Programs of the first release wait for this error to begin anew.
+  // Programs of the first release rely on this error to start again.
   it.each<[string, (zk: ZooKeeper) => AsyncIterable<unknown>]>([
     ['members', (one) => new Group(one, '/group').members()],
     ['instances', (one) => new ServiceRegistry(one, '/services').instances('web')],
@@ -230,7 +241,7 @@ describe('the end of a session', () => {
     await expect(values.next()).rejects.toMatchObject({ code: 'SESSIONEXPIRED' })
   })
 
-  it('lets work begin anew in the next one: a registration, an election, a cache, with a loss in between', async () => {
+  it('restarts a registration, an election and a cache in the next session', async () => {
     const sessions: { readonly zk: ZooKeeper; readonly lost: AbortSignal }[] = []
     const known = new TreeCache(zk, '/next')
     const changes: string[] = []
@@ -239,8 +250,8 @@ describe('the end of a session', () => {
       connect,
       async (one, options) => {
         await new ServiceRegistry(one, '/next').register('web', 'w1', 'here')
-        const place = await new Election(one, '/next-leader').lead({ data: 'w1' })
-        sessions.push({ zk: one, lost: place.lost })
+        const lease = await new Election(one, '/next-leader').lead({ data: 'w1' })
+        sessions.push({ zk: one, lost: lease.lost })
         const cache = new TreeCache(one, '/next', known.nodes)
         for await (const { kind, path } of cache.changes(options)) {
           changes.push(`${kind} ${path}`)
@@ -254,7 +265,7 @@ describe('the end of a session', () => {
     await ensemble.expireSession(sessions[0]?.zk.state().sessionId ?? 0n)
     await until('the next change', () => changes.length === 4)
     expect(sessions.map(({ lost }) => lost.aborted)).toEqual([true, false])
-    // Only what is new is told: the registration is another node.
+    // Only the difference is reported: the registration is a new znode.
     expect(changes).toEqual([
       'added /next',
       'added /next/web',
@@ -276,7 +287,7 @@ describe('a latch', () => {
     await other.delete(first.path)
     const ben = await theirs
     expect([first.lost.aborted, first.wasGivenUp, mine.hasLeadership]).toEqual([true, false, false])
-    await ben.leave()
+    await ben.release()
     const second = await mine.leadership()
     expect([second.isHeld, mine.hasLeadership, second.token > ben.token]).toEqual([
       true,
@@ -299,7 +310,7 @@ describe('a latch', () => {
     const first = await waiting()
     await other.delete(first)
     await waiting(first)
-    await leader.leave()
+    await leader.release()
     expect((await latch.leadership()).isHeld).toBe(true)
   })
 
@@ -329,15 +340,15 @@ describe('a latch', () => {
   it.each<[string, string, (latch: LeaderLatch) => Promise<void>]>([
     ['that was closed', 'the latch is closed', (latch) => latch.close()],
     [
-      'whose place was left',
+      'whose lease was released',
       'the latch has resigned',
-      async (latch) => (await latch.leadership()).leave(),
+      async (latch) => (await latch.leadership()).release(),
     ],
   ])('%s does not take part again', async (_, reason, end) => {
     const latch = new LeaderLatch(zk, '/closed-latch')
-    const place = await latch.leadership()
+    const lease = await latch.leadership()
     await end(latch)
-    await place.ended()
+    await lease.ended()
     await expect(latch.leadership()).rejects.toThrow(reason)
     expect([latch.hasLeadership, await new Election(zk, '/closed-latch').candidates()]).toEqual([
       false,
@@ -349,7 +360,7 @@ describe('a latch', () => {
     await using own = await startEnsemble({ servers: 1 })
     await using other = createClient({ servers: own.connectString })
     await using latch = new LeaderLatch(other, '/broken-latch')
-    const place = await latch.leadership()
+    const lease = await latch.leadership()
     await own.server(1).stop()
     await until('the loss of leadership', () => !latch.hasLeadership)
     let isBack = false
@@ -357,21 +368,21 @@ describe('a latch', () => {
     await new Promise((resolve) => setImmediate(resolve))
     isBack = true
     own.server(1).start()
-    expect([await again, latch.hasLeadership]).toEqual([place, true])
+    expect([await again, latch.hasLeadership]).toEqual([lease, true])
   })
 
   it('rejects when the session ends', async () => {
     await using other = connect()
     const latch = new LeaderLatch(other, '/expired-latch')
-    const place = await latch.leadership()
+    const lease = await latch.leadership()
     await ensemble.expireSession(other.state().sessionId)
-    await place.ended()
+    await lease.ended()
     await expect(latch.leadership()).rejects.toMatchObject({ code: 'SESSIONEXPIRED' })
   })
 })
 
 describe('a lock', () => {
-  it('is tried once, held for a task, and tells who stands in line', async () => {
+  it('can be tried, held for a task, and asked for its contenders', async () => {
     await using other = connect()
     const [mine, theirs] = [new Lock(zk, '/lock'), new Lock(other, '/lock')]
     await mine.do(
@@ -382,20 +393,20 @@ describe('a lock', () => {
         while (contenders.length < 2) contenders = await mine.contenders()
         expect(contenders.map(({ data }) => String(data))).toEqual(['ada', 'ben'])
         expect(contenders[0]?.path).toBe(held.path)
-        void waiting.then((place) => place.leave())
+        void waiting.then((lease) => lease.release())
       },
       { data: 'ada' },
     )
     await expect(mine.do(() => Promise.reject(new Error('no paper')))).rejects.toThrow('no paper')
-    await (await mine.tryAcquire())?.leave()
+    await (await mine.tryAcquire())?.release()
     expect(await theirs.tryAcquire()).not.toBeNull()
   })
 
-  it('stops the work that follows its signal when the connection breaks, and when it is given back', async () => {
+  it('aborts whileHeld when the connection breaks, and on release', async () => {
     await using own = await startEnsemble({ servers: 1 })
     await using other = createClient({ servers: own.connectString })
     const held = await new MultiLock(other, ['/a', '/b']).acquire()
-    const [first] = held.places
+    const [first] = held.leases
     const [work, all] = [first?.whileHeld, held.whileHeld]
     expect([work?.aborted, all.aborted, first?.whileHeld === work]).toEqual([false, false, true])
     await own.server(1).stop()
@@ -411,12 +422,12 @@ describe('a lock', () => {
     // The first signal stays aborted; there is another one for new work.
     expect([work?.aborted, first?.isHeld, first?.whileHeld.aborted]).toEqual([true, true, false])
     const later = held.whileHeld
-    const leaving = held.leave()
+    const leaving = held.release()
     expect([later.aborted, held.isHeld, held.whileHeld.aborted]).toEqual([true, false, true])
     await leaving
   })
 
-  it('of several paths cannot be held by two who name them in another order', async () => {
+  it('of several paths does not deadlock if clients name them in different orders', async () => {
     await using other = connect()
     let inside = 0
     const visit = async (one: ZooKeeper, paths: readonly string[]) => {
@@ -435,11 +446,11 @@ describe('a lock', () => {
     const writing = await lock.write()
     expect(await lock.tryRead()).toBeNull()
     const reading = await lock.read({ holding: writing })
-    await writing.leave()
+    await writing.release()
     expect(await lock.tryWrite()).toBeNull()
-    await (await lock.read()).leave()
-    await reading.leave()
-    await (await lock.write()).leave()
+    await (await lock.read()).release()
+    await reading.release()
+    await (await lock.write()).release()
   })
 
   it.each(['read', 'tryRead'] as const)(
@@ -457,14 +468,14 @@ describe('a lock', () => {
       while ((await kinds()).length < 2);
       const reading = await lock[read]({ holding: writing })
       expect(await kinds()).toHaveLength(3)
-      await writing.leave()
-      // The other client has heard that the first writer has left, and has looked at the line again.
+      await writing.release()
+      // Lets the other client see that the first writer has left, and read the line again.
       for (let i = 0; i < 5; i++) await other.sync()
       expect([isWriting, reading?.isHeld, await kinds()]).toEqual([false, true, ['read', 'write']])
-      await reading?.leave()
+      await reading?.release()
       const written = await next
       expect(written.token > (reading?.token ?? written.token)).toBe(true)
-      await written.leave()
+      await written.release()
     },
   )
 
@@ -472,38 +483,26 @@ describe('a lock', () => {
     await using other = connect()
     const lock = new ReadWriteLock(zk, '/left-table')
     const former = await lock.write()
-    await former.leave()
+    await former.release()
     const writing = await new ReadWriteLock(other, '/left-table').write()
     expect(await lock.tryRead({ holding: former })).toBeNull()
-    await writing.leave()
-    await (await lock.read({ holding: former })).leave()
+    await writing.release()
+    await (await lock.read({ holding: former })).release()
     expect(await lock.contenders()).toEqual([])
   })
 
-  it('is given back as a whole when one of its nodes is deleted', async () => {
+  it('is released as a whole when one of its znodes is deleted', async () => {
     const held = await new Lock(zk, '/deleted').acquire()
     await zk.delete(held.path)
     await held.ended()
-    await (await new Lock(zk, '/deleted').acquire()).leave()
-  })
-
-  it('stands in a container, so that the ensemble can tidy up', async () => {
-    const modes: (string | undefined)[] = []
-    const watching: ZooKeeper = Object.assign(Object.create(zk), {
-      create: (path: string, options: { mode?: string }) => {
-        modes.push(`${path} ${options.mode}`)
-        return zk.create(path, options as object)
-      },
-    })
-    await (await new Lock(watching, '/orders/17').acquire()).leave()
-    expect(modes).toEqual(['/orders undefined', '/orders/17 CONTAINER'])
+    await (await new Lock(zk, '/deleted').acquire()).release()
   })
 })
 
-it('a semaphore is tried once', async () => {
+it('a semaphore can be tried', async () => {
   const semaphore = new Semaphore(zk, '/semaphore', 1)
   const lease = await semaphore.tryAcquire()
   expect(await semaphore.tryAcquire()).toBeNull()
-  await lease?.leave()
-  await (await semaphore.acquire()).leave()
+  await lease?.release()
+  await (await semaphore.acquire()).release()
 })

@@ -1,35 +1,42 @@
 /**
- * Every call of a recipe that takes a signal is given up at a random moment, while connections break and the ensemble ends sessions.
- * Two things must hold: whoever has given up has left nothing behind in its session, and nobody who is patient waits for ever.
+ * Aborts every call of a recipe at a random moment. Meanwhile connections break, sessions end,
+ * programs are paused, and the recipe's path is deleted. Four things must hold:
+ *
+ * - A call fails only because of its signal or the end of its session.
+ * - An aborted call leaves no ephemeral znode behind.
+ * - A client whose session has timed out is not advised to proceed.
+ * - Afterwards, a call without a signal completes.
  */
 import {
   createClient,
+  deleteSubTree,
   isKeeperError,
   retryOnConnectionLoss,
   type ZooKeeper,
 } from '../../src/client/index.ts'
 import { type Millis, Prng } from '../../src/kernel/index.ts'
-import { createPeer } from '../../src/peer/index.ts'
+import { createPeer, type Peer } from '../../src/peer/index.ts'
 import * as r from '../../src/recipes/index.ts'
+import { unless } from '../../src/recipes/paths.ts'
 import { Ensemble, ensembleOptions, Programs } from '../../src/simulator/index.ts'
-import type { Outcome } from './stage.ts'
+import type { Outcome } from './harness.ts'
 
-/** What is called with a signal. What it resolves with is given back after a while, if that can be done. */
+/** A call with a signal. If its result is disposable, it is released a moment later. */
 type Call = (
   zk: ZooKeeper,
   options: { readonly signal: AbortSignal },
   name: string,
 ) => Promise<unknown>
 
-interface Impatience {
+interface AbortTrial {
   readonly calls: readonly Call[]
-  /** What must come to an end although others have given up. */
+  /** A call without a signal, which must complete after the others have been aborted. */
   readonly patient: (zk: ZooKeeper) => Promise<unknown>
 }
 
-const leave = async (place: Promise<{ leave(): Promise<void> }>) => (await place).leave()
+const release = async (lease: Promise<{ release(): Promise<void> }>) => (await lease).release()
 
-/** Follows a loop until it is given up or the session ends. */
+/** Runs a loop until it is aborted or the session ends. */
 const follow =
   (
     loop: (zk: ZooKeeper, options: { readonly signal: AbortSignal }) => AsyncIterable<unknown>,
@@ -51,16 +58,17 @@ const counter = (zk: ZooKeeper) => new r.Counter(zk, '/r')
 const settings = (zk: ZooKeeper) => new r.Configuration(zk, '/r', 0)
 const commit = (zk: ZooKeeper) => new r.TwoPhaseCommit(zk, '/r', ['a', 'b'])
 
-export const IMPATIENT: Readonly<Record<string, Impatience>> = {
+export const IMPATIENT: Readonly<Record<string, AbortTrial>> = {
   lock: {
     calls: [
       (zk, o) => lock(zk).acquire(o),
       (zk, o) => lock(zk).tryAcquire(o),
-      (zk, o) => lock(zk).do(({ lost }) => zk.sleep(20, { signal: lost }), o),
+      (zk, o) => lock(zk).do(() => zk.sleep(20), o),
       (zk, o) => lock(zk).contenders(o),
+      (zk, o) => new r.Lock(zk, '/r', { container: true }).acquire(o),
       (zk, o) => new r.MultiLock(zk, ['/s', '/r']).acquire(o),
     ],
-    patient: (zk) => leave(new r.MultiLock(zk, ['/r', '/s']).acquire()),
+    patient: (zk) => release(new r.MultiLock(zk, ['/r', '/s']).acquire()),
   },
   'read-write lock': {
     calls: [
@@ -72,21 +80,21 @@ export const IMPATIENT: Readonly<Record<string, Impatience>> = {
         const holding = await readWrite(zk).write(o)
         return readWrite(zk)
           .read({ ...o, holding })
-          .finally(() => holding.leave())
+          .finally(() => holding.release())
       },
     ],
-    patient: (zk) => leave(readWrite(zk).write()),
+    patient: (zk) => release(readWrite(zk).write()),
   },
   semaphore: {
     calls: [(zk, o) => semaphore(zk).acquire(o), (zk, o) => semaphore(zk).tryAcquire(o)],
     patient: async (zk) => {
       const both = [await semaphore(zk).acquire(), await semaphore(zk).acquire()]
-      await Promise.all(both.map((lease) => lease.leave()))
+      await Promise.all(both.map((lease) => lease.release()))
     },
   },
   'semaphore of kazoo': {
     calls: [(zk, o) => kazoos(zk).acquire(o), (zk, o) => kazoos(zk).tryAcquire(o)],
-    patient: (zk) => leave(kazoos(zk).acquire()),
+    patient: (zk) => release(kazoos(zk).acquire()),
   },
   election: {
     calls: [
@@ -99,27 +107,35 @@ export const IMPATIENT: Readonly<Record<string, Impatience>> = {
         await zk.sleep(1000, o).catch(() => undefined)
         await latch.close()
       },
-      // Somebody tidies up, and deletes the leader's node.
+      // An operator deletes the leader's znode.
       async (zk, o) => {
         const { leader } = await election(zk).leader(o)
-        if (leader !== null) await retryOnConnectionLoss(zk, () => zk.delete(leader.path, o), o)
+        if (leader === null) return
+        await retryOnConnectionLoss(zk, () => unless('NONODE', zk.delete(leader.path, o)), o)
       },
     ],
-    patient: (zk) => leave(election(zk).lead()),
+    patient: (zk) => release(election(zk).lead()),
   },
   barrier: {
     calls: [
-      (zk, o) => barrier(zk).close(o),
-      (zk, o) => barrier(zk).open(o),
+      (zk, o) => barrier(zk).set(o),
+      (zk, o) => barrier(zk).remove(o),
       (zk, o) => barrier(zk).wait(o),
     ],
     patient: async (zk) => {
-      await barrier(zk).open()
+      await barrier(zk).remove()
       await barrier(zk).wait()
     },
   },
   'double barrier': {
-    calls: [(zk, o, name) => new r.DoubleBarrier(zk, '/r', 9, name).enter(o)],
+    calls: [
+      (zk, o, name) => new r.DoubleBarrier(zk, '/r', 9, name).enter(o),
+      async (zk, o, name) => {
+        const barrier = new r.DoubleBarrier(zk, '/ids', 2, name)
+        await barrier.enter(o)
+        await barrier.leave(o)
+      },
+    ],
     patient: async (zk) => {
       const both = ['x', 'y'].map((name) => new r.DoubleBarrier(zk, '/s', 2, name))
       await Promise.all(both.map((one) => one.enter()))
@@ -127,7 +143,15 @@ export const IMPATIENT: Readonly<Record<string, Impatience>> = {
     },
   },
   queue: {
-    calls: [(zk, o) => queue(zk).put('x', o), (zk, o) => queue(zk).take(o)],
+    calls: [
+      (zk, o) => queue(zk).put('x', o),
+      (zk, o) => queue(zk).take(o),
+      async (zk, o) => {
+        await using item = await queue(zk).take(o)
+        // The item may have been deleted with the whole queue.
+        await unless('NONODE', item.ack())
+      },
+    ],
     patient: async (zk) => {
       await queue(zk).put('last')
       await (await queue(zk).take()).ack()
@@ -138,14 +162,19 @@ export const IMPATIENT: Readonly<Record<string, Impatience>> = {
       (zk, o, name) => group(zk).join(name, null, o),
       follow((zk, o) => group(zk).members(o)),
     ],
-    patient: (zk) => leave(group(zk).join('p1')),
+    patient: (zk) => release(group(zk).join('p1')),
   },
   discovery: {
     calls: [
       (zk, o, name) => services(zk).register('web', name, 'there', o),
+      async (zk, o, name) => {
+        await using lease = await services(zk).register('web', name, 'there', o)
+        // The registration may have been deleted with the whole service.
+        await unless('NONODE', lease.setData('elsewhere', o))
+      },
       follow((zk, o) => services(zk).instances('web', o)),
     ],
-    patient: (zk) => leave(services(zk).register('web', 'p1', 'here')),
+    patient: (zk) => release(services(zk).register('web', 'p1', 'here')),
   },
   naming: {
     calls: [
@@ -190,53 +219,69 @@ export const IMPATIENT: Readonly<Record<string, Impatience>> = {
   },
 }
 
-const TROUBLE: Millis = 700
-const PATIENCE: Millis = 20_000
+const FAULT_PERIOD: Millis = 700
+const FINISH_TIMEOUT: Millis = 20_000
+/** The paths that are deleted. Most recipes use `/r`. */
+const PATHS = ['/r', '/r', '/r', '/r-__lock__', '/ids']
 const NAMES = ['p1', 'p2', 'p3']
 
-/** Lets three programs be impatient with one recipe. Returns what was wrong, and how often what has happened. */
-export async function beImpatient({ calls, patient }: Impatience, seed: bigint): Promise<Outcome> {
+/** Runs three programs that abort the calls of one recipe. */
+export async function runAborting({ calls, patient }: AbortTrial, seed: bigint): Promise<Outcome> {
   const random = new Prng(seed ^ 0xab047n)
-  const ensemble = new Ensemble(ensembleOptions(seed, { servers: 1, clients: 0 }), createPeer)
+  let peer: Peer | undefined
+  const ensemble = new Ensemble(ensembleOptions(seed, { servers: 1, clients: 0 }), (settings) => {
+    peer = createPeer(settings)
+    return peer
+  })
   const programs = new Programs(ensemble)
   const { world } = ensemble
-  const server = ensemble.members[0]?.name as string
   const complaints: string[] = []
   const counts = new Map<string, number>()
   const count = (what: string) => counts.set(what, (counts.get(what) ?? 0) + 1)
   const clients = new Map<string, ZooKeeper>()
+  const terminated = new Set<bigint>()
+  const isAlive = (session: bigint) => peer?.database.sessions.has(session)
   const busy = new Set(NAMES)
   let end = Number.POSITIVE_INFINITY
 
-  /** One call, given up after a moment. What it has got by then is kept for another moment. */
+  /** Makes one call and aborts it after a moment. A result is kept until then. */
   const attempt = async (zk: ZooKeeper, call: Call, name: string, own: Prng) => {
     const giveUp = new AbortController()
     const given = zk.sleep(own.float() * 60).then(() => giveUp.abort(new Error('time is up')))
     try {
       const got = await call(zk, { signal: giveUp.signal }, name)
-      count('calls that came to an end')
+      count('calls completed')
       await given
       if (got !== null && typeof got === 'object' && Symbol.asyncDispose in got)
         await (got as AsyncDisposable)[Symbol.asyncDispose]()
     } catch (error) {
-      if (giveUp.signal.aborted && error === giveUp.signal.reason) count('calls given up')
-      else if (zk.state().session !== 'LOST' && !isKeeperError(error, 'NONODE')) throw error
+      if (giveUp.signal.aborted && error === giveUp.signal.reason) count('calls aborted')
+      else if (zk.state().session !== 'LOST') throw error
       await given
     }
   }
 
+  /** A reply may have waited in the socket during a pause, while the session timed out. */
+  const checkAdvice = async (zk: ZooKeeper, name: string) => {
+    await zk.sync().catch(() => undefined)
+    const { advice, sessionId } = zk.state()
+    if (advice === 'proceed' && !terminated.has(sessionId) && !isAlive(sessionId))
+      complaints.push(`${name} is advised to proceed after its session has timed out`)
+  }
+
   const act = async (zk: ZooKeeper, name: string, own: Prng) => {
     while (world.now < end && zk.state().session !== 'LOST') {
-      // Two at a time: what one gives up must not take away what the other has.
+      // Two at a time: one call's clean-up must not delete the other call's znodes.
       await Promise.all([
         attempt(zk, own.pick(calls), `${name}a`, own),
         attempt(zk, own.pick(calls), `${name}b`, own),
+        checkAdvice(zk, name),
       ])
     }
     if (zk.state().session !== 'LOST') await nothingIsLeft(zk, name)
   }
 
-  /** The session lives: what it has left behind would stand there. */
+  /** The session is still alive, so any leaked ephemeral znode would be visible. */
   const nothingIsLeft = async (zk: ZooKeeper, name: string) => {
     for (let tries = 0; ; tries++) {
       const { ephemerals } = await retryOnConnectionLoss(zk, () => zk.getEphemerals())
@@ -263,23 +308,11 @@ export async function beImpatient({ calls, patient }: Impatience, seed: bigint):
     })
   }
   ensemble.start()
-  await programs.runWhile(() => !ensemble.isWhole(), PATIENCE)
-  end = world.now + TROUBLE
-  for (let at = world.now + random.below(150); at < end; at += random.below(300)) {
-    const name = random.pick(NAMES)
-    world.plan(at, () => {
-      const session = clients.get(name)?.state().sessionId ?? 0n
-      if (random.below(3) > 0) world.network.breakConnections(server, name)
-      else if (session !== 0n)
-        world.tell(server, {
-          kind: 'administer',
-          action: { kind: 'terminateSession', sessionId: session },
-        })
-      count(session === 0n ? 'connections broken' : 'faults')
-    })
-  }
-  // The clients of the impatient stay open: the patient one must not owe its turn to the end of their sessions.
-  if (!(await programs.runWhile(() => busy.size > 0, PATIENCE)))
+  await programs.runWhile(() => !ensemble.isWhole(), FINISH_TIMEOUT)
+  end = world.now + FAULT_PERIOD
+  planFaults({ ensemble, programs, random, clients, terminated, count }, end)
+  // The other clients stay open: the patient call must not depend on the end of their sessions.
+  if (!(await programs.runWhile(() => busy.size > 0, FINISH_TIMEOUT)))
     complaints.push(`${[...busy].join()} did not come to an end`)
   let isBlocked = true
   programs.add('patient', async (host) => {
@@ -287,9 +320,58 @@ export async function beImpatient({ calls, patient }: Impatience, seed: bigint):
     await patient(zk)
     isBlocked = false
   })
-  if (!(await programs.runWhile(() => isBlocked, PATIENCE)))
-    complaints.push('one who is patient waits for ever')
+  if (!(await programs.runWhile(() => isBlocked, FINISH_TIMEOUT)))
+    complaints.push('a patient call waits forever')
   for (const { host, thrown, code, message } of world.endings)
     if (thrown || code !== 0) complaints.push(`${host} ended: ${message}`)
   return { complaints, counts }
+}
+
+interface FaultTargets {
+  readonly ensemble: Ensemble
+  readonly programs: Programs
+  readonly random: Prng
+  readonly clients: ReadonlyMap<string, ZooKeeper>
+  /** Collects the sessions that are ended before their timeout. */
+  readonly terminated: Set<bigint>
+  readonly count: (what: string) => void
+}
+
+/** Until `end`, breaks connections, ends sessions, pauses programs and deletes the paths. */
+function planFaults(targets: FaultTargets, end: Millis): void {
+  const { ensemble, programs, random, clients, terminated, count } = targets
+  const { world } = ensemble
+  const server = ensemble.members[0]?.name as string
+  for (let at = world.now + random.below(150); at < end; at += random.below(300)) {
+    const name = random.pick(NAMES)
+    world.plan(at, () => {
+      const sessionId = clients.get(name)?.state().sessionId ?? 0n
+      const kind = random.below(4)
+      if (kind === 0 && sessionId !== 0n) {
+        count('sessions ended')
+        terminated.add(sessionId)
+        world.tell(server, { kind: 'administer', action: { kind: 'terminateSession', sessionId } })
+      } else if (kind === 1) {
+        count('programs paused')
+        world.pause(name)
+        world.plan(world.now + random.pick([100, 800, 2500]), () => world.resume(name))
+      } else {
+        count('connections broken')
+        world.network.breakConnections(server, name)
+      }
+    })
+  }
+  const own = random.split()
+  programs.add('operator', async (host) => {
+    await using zk = createClient(host, { servers: ensemble.connectString })
+    for (await zk.sleep(own.below(200)); world.now < end; await zk.sleep(own.below(200))) {
+      try {
+        // In one transaction, or one znode at a time as a script would.
+        await deleteSubTree(zk, own.pick(PATHS), { batch: own.pick([1, 1000]) })
+        count('paths deleted')
+      } catch (error) {
+        if (!isKeeperError(error, 'NONODE', 'NOTEMPTY')) throw error
+      }
+    }
+  })
 }

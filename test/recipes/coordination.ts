@@ -1,4 +1,4 @@
-/** Trials of the recipes in which many wait for one another: barriers, groups, services, two-phase commit. */
+/** Trials of barriers, groups, service discovery and two-phase commit. */
 
 import { KeeperError, KeeperErrorCode } from '../../src/client/index.ts'
 import { fromUtf8 } from '../../src/kernel/index.ts'
@@ -10,48 +10,49 @@ import {
   ServiceRegistry,
   TwoPhaseCommit,
 } from '../../src/recipes/index.ts'
-import type { Stage, Trial } from './stage.ts'
+import { CONNECTIONS_BREAK, type Harness, type Trial } from './harness.ts'
 
 const CROWD = ['a1', 'a2', 'a3', 'a4']
 
-/** How often the barrier is closed and opened. */
+/** How often the barrier is set and removed. */
 const OPENINGS = 12
 
 export const barrier: Trial = {
   name: 'barrier',
-  promise: 'No client passes before the barrier is open, and then all do.',
-  play(stage) {
-    // The last round for which the barrier is closed, is about to open, and is open. The actors tell one another sooner than a follower hears of it.
+  guarantee: 'No client passes before the barrier is open, and then all do.',
+  play(harness) {
+    // The last round in which the barrier was set, was about to be removed, and was removed. The
+    // actors share these numbers, so they know them sooner than a lagging follower does.
     let closed = -1
     let opening = -1
     let opened = -1
     const rounds = new Map<string, number>()
     for (const name of CROWD) {
-      stage.actor(name, async (zk) => {
+      harness.actor(name, async (zk) => {
         for (let round = rounds.get(name) ?? 0; round < OPENINGS; round++) {
           rounds.set(name, round)
           while (closed < round) await zk.sleep(20)
           await new Barrier(zk, '/barrier').wait()
-          if (opening < round) stage.complain(`${name} has passed a closed barrier`)
-          stage.count('passed')
+          if (opening < round) harness.complain(`${name} has passed a closed barrier`)
+          harness.count('passed')
         }
       })
     }
-    stage.actor('closer', async (zk, { random }) => {
+    harness.actor('closer', async (zk, { random }) => {
       while (closed < OPENINGS - 1) {
         while (opened < closed) await zk.sleep(1)
-        holdBack(stage, random.pick(stage.ensemble.members).name)
-        await new Barrier(zk, '/barrier').close()
+        holdBack(harness, random.pick(harness.ensemble.members).name)
+        await new Barrier(zk, '/barrier').set()
         closed++
       }
     })
-    stage.actor('opener', async (zk, { random }) => {
+    harness.actor('opener', async (zk, { random }) => {
       while (opened < OPENINGS - 1) {
         while (closed === opened) await zk.sleep(20)
         await zk.sleep(random.below(500))
         opening = closed
-        holdBack(stage, random.pick(stage.ensemble.members).name)
-        await new Barrier(zk, '/barrier').open()
+        holdBack(harness, random.pick(harness.ensemble.members).name)
+        await new Barrier(zk, '/barrier').remove()
         opened = opening
       }
     })
@@ -59,8 +60,8 @@ export const barrier: Trial = {
   },
 }
 
-/** For a moment, this server hears nothing from the leader, and still answers reads. */
-function holdBack({ ensemble, now }: Stage, server: string): void {
+/** For a moment, this server receives nothing from the leader, and still answers reads. */
+function holdBack({ ensemble, now }: Harness, server: string): void {
   const leader = ensemble.leader()?.name
   if (leader !== undefined && leader !== server)
     ensemble.world.network.clog(leader, server, now + 100)
@@ -71,14 +72,14 @@ const ROUNDS = 4
 
 export const doubleBarrier: Trial = {
   name: 'double barrier',
-  promise: 'No member begins before all are there, and all can leave in the end.',
-  play(stage) {
+  guarantee: 'No member begins before all are there, and all can leave in the end.',
+  play(harness) {
     const began = Array.from({ length: ROUNDS }, () => new Set<string>())
     const left = Array.from({ length: ROUNDS }, () => new Set<string>())
     const disturbed = new Set<number>()
     const rounds = new Map<string, number>()
     for (const name of CROWD) {
-      stage.actor(name, async (zk, { session, random }) => {
+      harness.actor(name, async (zk, { session, random }) => {
         if (session > 1) disturbed.add(rounds.get(name) ?? 0)
         for (let round = rounds.get(name) ?? 0; round < ROUNDS; round++) {
           rounds.set(name, round)
@@ -87,18 +88,18 @@ export const doubleBarrier: Trial = {
           began[round]?.add(name)
           await gate.enter()
           if (began[round]?.size !== CROWD.length)
-            stage.complain(`${name} has begun round ${round} before all were there`)
+            harness.complain(`${name} has begun round ${round} before all were there`)
           await zk.sleep(random.below(500))
           left[round]?.add(name)
           await gate.leave()
-          // A member whose session has ended has left, whatever it meant to do.
+          // A member whose session has ended counts as having left.
           if (!disturbed.has(round) && left[round]?.size !== CROWD.length)
             checkLater(
-              stage,
+              harness,
               () => disturbed.has(round),
               `${name} has ended round ${round} too early`,
             )
-          stage.count('rounds')
+          harness.count('rounds')
         }
       })
     }
@@ -106,53 +107,79 @@ export const doubleBarrier: Trial = {
   },
 }
 
-/** A session that has ended is noticed by its owner last. */
-function checkLater(stage: Stage, excused: () => boolean, complaint: string): void {
-  stage.actor(`${complaint} at ${stage.now}`, async (zk) => {
-    while (!stage.closing) await zk.sleep(200)
+/** Waits before it complains: a client is the last to learn that its session has ended. */
+function checkLater(harness: Harness, excused: () => boolean, complaint: string): void {
+  harness.actor(`${complaint} at ${harness.now}`, async (zk) => {
+    while (!harness.closing) await zk.sleep(200)
     await zk.sleep(10_000)
-    if (!excused()) stage.complain(complaint)
+    if (!excused()) harness.complain(complaint)
   })
 }
 
 export const group: Trial = {
   name: 'group',
-  promise:
+  guarantee:
     'In the end all clients see exactly the present members, even if a member has restarted.',
-  play(stage) {
+  play(harness) {
     let seen: readonly string[] = []
     for (const name of CROWD) {
-      stage.actor(name, async (zk, { random }) => {
+      harness.actor(name, async (zk, { random }) => {
         const members = new Group(zk, '/group')
-        while (!stage.closing) {
+        while (!harness.closing) {
           const membership = await members.join(name)
-          stage.count('joined')
+          harness.count('joined')
           await zk.sleep(random.below(2000))
-          if (!stage.closing && random.below(2) === 0) await membership.leave()
+          if (!harness.closing && random.below(2) === 0) await membership.release()
         }
         const { lost } = await members.join(name)
-        for (const left = untilAfter(stage, 15_000); left(); await zk.sleep(200))
+        for (const left = untilAfter(harness, 15_000); left(); await zk.sleep(200))
           if (lost.aborted) throw sessionOver()
       })
     }
-    watcher(stage, async (zk) => {
+    watcher(harness, async (zk) => {
       for await (const names of new Group(zk, '/group').members()) seen = names
     })
-    stage.actor('looker', async (zk) => {
-      while (!stage.closing) await zk.sleep(200)
+    harness.actor('looker', async (zk) => {
+      while (!harness.closing) await zk.sleep(200)
       await zk.sleep(12_000)
-      if (seen.join() !== CROWD.join()) stage.complain(`seen: ${seen.join()}`)
+      if (seen.join() !== CROWD.join()) harness.complain(`seen: ${seen.join()}`)
     })
     return () => {}
   },
 }
 
-/** True until so long after the stage has begun to close. */
-function untilAfter(stage: Stage, time: number): () => boolean {
+export const sharedName: Trial = {
+  name: 'shared name',
+  guarantee: 'A member that leaves never deletes the znode of the next member with the same name.',
+  world: { faults: [CONNECTIONS_BREAK], timeout: 10_000, syncLimit: 5 },
+  play(harness) {
+    for (const name of CROWD) {
+      harness.actor(name, async (zk, { random }) => {
+        while (!harness.closing) {
+          const lease = await new Group(zk, '/group').join('owner')
+          harness.count('joined')
+          await zk.sleep(50 + random.below(100))
+          if (lease.lost.aborted)
+            harness.complain(`another client has deleted the znode of ${name}`)
+          const releasing = lease.release()
+          // The connection often breaks between the delete and its reply.
+          await zk.sleep(random.float() * 10)
+          for (const server of harness.ensemble.members)
+            harness.ensemble.world.network.breakConnections(server.name, name)
+          await releasing
+        }
+      })
+    }
+    return () => {}
+  },
+}
+
+/** Returns a function that is true until `time` ms after the faults have stopped. */
+function untilAfter(harness: Harness, time: number): () => boolean {
   let end = Number.POSITIVE_INFINITY
   return () => {
-    if (stage.closing) end = Math.min(end, stage.now + time)
-    return stage.now < end
+    if (harness.closing) end = Math.min(end, harness.now + time)
+    return harness.now < end
   }
 }
 
@@ -160,40 +187,40 @@ function sessionOver(): KeeperError {
   return new KeeperError(KeeperErrorCode.SESSIONEXPIRED, null)
 }
 
-/** Runs until the stage ends, with client after client. */
-function watcher(stage: Stage, act: Parameters<Stage['actor']>[1]): void {
-  stage.actor('watcher', act, false)
+/** Runs until the trial ends, with a new client after each session. */
+function watcher(harness: Harness, act: Parameters<Harness['actor']>[1]): void {
+  harness.actor('watcher', act, false)
 }
 
 export const discovery: Trial = {
   name: 'discovery',
-  promise: 'In the end all know the latest address of each instance.',
-  play(stage) {
+  guarantee: 'In the end all know the latest address of each instance.',
+  play(harness) {
     const latest = new Map<string, string>()
     let seen = ''
     for (const name of CROWD) {
-      stage.actor(name, async (zk, { session, random }) => {
+      harness.actor(name, async (zk, { session, random }) => {
         latest.set(name, `${name}:${session}`)
         const { lost } = await new ServiceRegistry(zk, '/services').register(
           'tickets',
           name,
           `${name}:${session}`,
         )
-        stage.count('registered')
-        for (const left = untilAfter(stage, 15_000); left(); await zk.sleep(random.below(500)))
+        harness.count('registered')
+        for (const left = untilAfter(harness, 15_000); left(); await zk.sleep(random.below(500)))
           if (lost.aborted) throw sessionOver()
       })
     }
-    watcher(stage, async (zk) => {
+    watcher(harness, async (zk) => {
       for await (const instances of new ServiceRegistry(zk, '/services').instances('tickets')) {
         seen = instances.map(({ data }) => fromUtf8(data ?? new Uint8Array(0))).join()
       }
     })
-    stage.actor('looker', async (zk) => {
-      while (!stage.closing) await zk.sleep(200)
+    harness.actor('looker', async (zk) => {
+      while (!harness.closing) await zk.sleep(200)
       await zk.sleep(12_000)
       const expected = CROWD.map((name) => latest.get(name)).join()
-      if (seen !== expected) stage.complain(`seen: ${seen}, there are ${expected}`)
+      if (seen !== expected) harness.complain(`seen: ${seen}, there are ${expected}`)
     })
     return () => {}
   },
@@ -203,16 +230,16 @@ const TRANSACTIONS = 6
 
 export const twoPhaseCommit: Trial = {
   name: 'two-phase commit',
-  promise: 'Either all participants commit or none does, and none commits if one has voted no.',
-  play(stage) {
+  guarantee: 'Either all participants commit or none does, and none commits if one has voted no.',
+  play(harness) {
     const told = new Map<number, Set<Decision>>()
     const votes = new Map<number, string[]>()
     const hear = (i: number, decision: Decision) => {
       told.set(i, (told.get(i) ?? new Set()).add(decision))
-      stage.count(decision)
+      harness.count(decision)
     }
     for (const name of CROWD.slice(0, 3)) {
-      stage.actor(name, async (zk, { random }) => {
+      harness.actor(name, async (zk, { random }) => {
         for (let i = 0; i < TRANSACTIONS; i++) {
           const txn = new TwoPhaseCommit(zk, `/txn-${i}`, CROWD.slice(0, 3))
           await zk.sleep(random.below(400))
@@ -222,9 +249,9 @@ export const twoPhaseCommit: Trial = {
         }
       })
     }
-    // Two coordinators, as after a fail-over that was no death: both decide.
+    // Two coordinators decide, as after a fail-over in which the first one did not die.
     for (const name of ['c1', 'c2']) {
-      stage.actor(name, async (zk, { random }) => {
+      harness.actor(name, async (zk, { random }) => {
         for (let i = 0; i < TRANSACTIONS; i++) {
           if (random.below(3) === 0) await zk.sleep(random.below(1500))
           hear(
@@ -239,12 +266,13 @@ export const twoPhaseCommit: Trial = {
     return () => {
       for (const [i, decisions] of told) {
         const no = votes.get(i)?.some((vote) => vote.endsWith('no')) ?? false
-        if (decisions.size > 1) stage.complain(`transaction ${i} is both: ${[...decisions].join()}`)
+        if (decisions.size > 1)
+          harness.complain(`transaction ${i} is both: ${[...decisions].join()}`)
         if (decisions.has('commit') && no)
-          stage.complain(`transaction ${i} is committed against ${votes.get(i)?.join()}`)
+          harness.complain(`transaction ${i} is committed against ${votes.get(i)?.join()}`)
         const yes = new Set(votes.get(i)?.filter((vote) => vote.endsWith('yes')))
         if (decisions.has('commit') && yes.size < 3)
-          stage.complain(`transaction ${i} is committed with ${yes.size} votes`)
+          harness.complain(`transaction ${i} is committed with ${yes.size} votes`)
       }
     }
   },

@@ -1,4 +1,4 @@
-/** The stage on which recipes are tried: an ensemble of the simulated world, programs with clients, and everything that goes wrong. */
+/** Runs a trial of a recipe: a simulated ensemble, programs with clients, and random faults. */
 import {
   createClient,
   isKeeperError,
@@ -9,62 +9,66 @@ import { type Millis, Prng } from '../../src/kernel/index.ts'
 import { createPeer } from '../../src/peer/index.ts'
 import { Ensemble, ensembleOptions, Programs } from '../../src/simulator/index.ts'
 
-/** How long things go wrong, and how long everybody may then take to finish. */
-const TROUBLE: Millis = 6000
-const PATIENCE: Millis = 90_000
+/** How long faults are injected, and how long the programs may then take to finish. */
+const FAULT_PERIOD: Millis = 6000
+const FINISH_TIMEOUT: Millis = 90_000
 
-/** Kinds of faults, for worlds that choose theirs. */
+/** The kinds of faults, for trials that choose their own. */
 export const CONNECTIONS_BREAK = 0
 export const PROGRAM_CUT_OFF = 4
+export const PROGRAM_PAUSED = 5
 export const PROGRAM_CRASHES = 6
 export const LEADER_CRASHES = 8
 export const SERVER_CUT_OFF = 10
 
-/** A world that differs from that of the other trials. */
+/** The settings of a trial that differs from the others. */
 export interface OwnWorld {
   /** What may go wrong. */
   readonly faults: readonly number[]
   /** The timeout of all sessions. */
   readonly timeout: Millis
-  /** After how many ticks of 500 ms without the leader a server lets its clients go. */
+  /** After this many ticks of 500 ms without the leader, a server drops its clients. */
   readonly syncLimit: number
+  /** How long each fault lasts. The default is random. */
+  readonly faultDuration?: Millis
 }
 
-/** What is tried, and what must hold. */
+/** A workload and its guarantee. */
 export interface Trial {
   readonly name: string
-  /** The promise, in one sentence. */
-  readonly promise: string
+  /** The guarantee, in one sentence. */
+  readonly guarantee: string
   readonly world?: OwnWorld
-  /** Puts the actors on the stage; what is returned looks at what they have done in the end, when nothing is wrong any more. */
-  readonly play: (stage: Stage) => (zk: ZooKeeper) => Promise<void> | void
+  /** Starts the actors. Returns the final check, which runs after the faults have stopped. */
+  readonly play: (harness: Harness) => (zk: ZooKeeper) => Promise<void> | void
 }
 
-/** What an actor does with one client; called again with another when its session has ended. Returns when it has nothing more to do. */
+/** What an actor does with one client. It is called again with a new client if the session ends. */
 export type Act = (zk: ZooKeeper, actor: Actor) => Promise<void>
 
 export interface Actor {
   readonly name: string
-  /** Counts the sessions of this actor, over all lives of its process. */
+  /** Counts the sessions of this actor, across restarts of its process. */
   readonly session: number
   readonly random: Prng
 }
 
 export interface Outcome {
   readonly complaints: readonly string[]
-  /** How often what has happened, for those who ask whether the trial has tried anything. */
+  /** How often each event happened. This shows that the trial has exercised something. */
   readonly counts: ReadonlyMap<string, number>
 }
 
-export class Stage {
+export class Harness {
   readonly random: Prng
   readonly ensemble: Ensemble
   readonly complaints: string[] = []
   readonly counts = new Map<string, number>()
-  /** No more new work: things have stopped going wrong. */
+  /** True once the faults have stopped. Actors then start no new work. */
   closing = false
   private readonly programs: Programs
   private readonly timeout: Millis
+  private readonly faultDuration: Millis | undefined
   private readonly faults: readonly number[]
   private readonly waitedFor = new Set<string>()
   private readonly names: string[] = []
@@ -73,6 +77,7 @@ export class Stage {
   constructor(seed: bigint, servers: number, own?: OwnWorld) {
     this.random = new Prng(seed ^ 0x57a6en)
     this.faults = own?.faults ?? [0, 1, 2, 3, 4, 5, 6, 7, 8, 9]
+    this.faultDuration = own?.faultDuration
     this.timeout = own?.timeout ?? 1000 + this.random.below(2000)
     const settings = own === undefined ? {} : { syncLimit: own.syncLimit }
     this.ensemble = new Ensemble(
@@ -94,7 +99,7 @@ export class Stage {
     this.counts.set(what, (this.counts.get(what) ?? 0) + by)
   }
 
-  /** Puts an actor on the stage. `waitedFor`: the trial ends only when it has nothing more to do; the others act as long as the stage stands. */
+  /** Starts an actor. The trial ends when all actors with `waitedFor` have returned. */
   actor(name: string, act: Act, waitedFor = true): void {
     const random = this.random.split()
     this.names.push(name)
@@ -117,7 +122,10 @@ export class Stage {
     })
   }
 
-  /** A recipe may fail only because its session is over. What it has lost before it is told so may look like a missing node. */
+  /**
+   * A recipe may fail only because its session is over. Just before the client learns that, the
+   * failure may be NONODE.
+   */
   private async hasFailed(zk: ZooKeeper, name: string, error: unknown): Promise<boolean> {
     this.count('sessions lost')
     if (isKeeperError(error, 'SESSIONEXPIRED')) return false
@@ -130,41 +138,42 @@ export class Stage {
     return alive
   }
 
-  /** Plays to the end and lets the trial judge. */
+  /** Runs the trial and its final check. */
   async run(trial: Trial, faults = true): Promise<Outcome> {
     const { ensemble, programs } = this
     const { world } = ensemble
     ensemble.start()
-    await programs.runWhile(() => !ensemble.isWhole(), PATIENCE)
-    const judge = trial.play(this)
+    await programs.runWhile(() => !ensemble.isWhole(), FINISH_TIMEOUT)
+    const check = trial.play(this)
     if (faults) this.planFaults()
-    await programs.runUntil(world.now + TROUBLE)
+    await programs.runUntil(world.now + FAULT_PERIOD)
     this.heal()
     this.closing = true
-    const finished = await programs.runWhile(() => this.waitedFor.size > 0, PATIENCE)
+    const finished = await programs.runWhile(() => this.waitedFor.size > 0, FINISH_TIMEOUT)
     if (!finished) this.complain(`${[...this.waitedFor].join()} did not come to an end`)
     for (const { host, thrown, code, message } of world.endings)
       if (thrown || code !== 0) this.complain(`${host} ended: ${message}`)
-    if (finished) await this.judge(judge)
+    if (finished) await this.check(check)
     return { complaints: this.complaints, counts: this.counts }
   }
 
-  private async judge(judge: (zk: ZooKeeper) => Promise<void> | void): Promise<void> {
-    this.actor('judge', async (zk) => {
+  private async check(check: (zk: ZooKeeper) => Promise<void> | void): Promise<void> {
+    this.actor('check', async (zk) => {
       await retryOnConnectionLoss(zk, () => zk.sync('/'))
-      await judge(zk)
+      await check(zk)
     })
-    if (!(await this.programs.runWhile(() => this.waitedFor.size > 0, PATIENCE)))
-      this.complain('the judge did not come to an end')
+    if (!(await this.programs.runWhile(() => this.waitedFor.size > 0, FINISH_TIMEOUT)))
+      this.complain('the check did not come to an end')
   }
 
-  /** Draws what goes wrong: connections break, servers crash, the leader is cut off, programs are cut off, pause, die. */
+  /** Plans random faults of connections, servers and programs. */
   private planFaults(): void {
     const { random } = this
     const { world } = this.ensemble
-    const end = world.now + TROUBLE
+    const end = world.now + FAULT_PERIOD
     for (let at = world.now + 100 + random.below(800); at < end; at += 50 + random.below(1500)) {
-      const lasts = 50 + random.below(random.below(3) === 0 ? 2.5 * this.timeout : 800)
+      const lasts =
+        this.faultDuration ?? 50 + random.below(random.below(3) === 0 ? 2.5 * this.timeout : 800)
       const kind = random.pick(this.faults)
       const [who, which] = [random.pick(this.names), random.pick(this.ensemble.members).name]
       world.plan(at, () => {
@@ -224,7 +233,7 @@ export class Stage {
   }
 }
 
-/** Plays one trial with one seed. Every fourth ensemble is of one server. */
+/** Runs one trial with one seed. Every fourth seed uses a standalone server. */
 export function attempt(trial: Trial, seed: bigint, faults = true): Promise<Outcome> {
-  return new Stage(seed, seed % 4n === 0n ? 1 : 3, trial.world).run(trial, faults)
+  return new Harness(seed, seed % 4n === 0n ? 1 : 3, trial.world).run(trial, faults)
 }

@@ -1,4 +1,4 @@
-/** Giving up, and ending: what a program has given up it does not wait for, and what it has closed does not begin again. */
+/** An aborted call ends at once, and work that has closed its client is not restarted. */
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { type CallOptions, createClient, type ZooKeeper } from '../../src/index.ts'
 import {
@@ -24,25 +24,22 @@ it.each<[string, (zk: ZooKeeper, options: CallOptions) => Promise<unknown>]>([
   ['several locks', (zk, options) => new MultiLock(zk, ['/free', '/held']).acquire(options)],
   ['an item of an empty queue', (zk, options) => new Queue(zk, '/queue').take(options)],
   ['a double barrier', (zk, options) => new DoubleBarrier(zk, '/barrier', 2, 'ada').enter(options)],
-])(
-  'a wait for %s ends at once when it is given up, also while the connection is lost',
-  async (_, wait) => {
-    await using own = await startEnsemble({ servers: 1 })
-    await using zk = createClient({ servers: own.connectString })
-    await new Lock(zk, '/held').acquire()
-    const stop = new AbortController()
-    const waiting = wait(zk, { signal: stop.signal })
-    // More answers than the call needs to come to the point where it waits.
-    for (let i = 0; i < 60; i++) await zk.sync()
-    await own.server(1).stop()
-    while (zk.state().session !== 'SUSPENDED') await new Promise((resolve) => setImmediate(resolve))
-    stop.abort(new Error('enough'))
-    await expect(waiting).rejects.toThrow('enough')
-    expect(zk.state().session).toBe('SUSPENDED')
-  },
-)
+])('a wait for %s ends at once when aborted, even without a connection', async (_, wait) => {
+  await using own = await startEnsemble({ servers: 1 })
+  await using zk = createClient({ servers: own.connectString })
+  await new Lock(zk, '/held').acquire()
+  const stop = new AbortController()
+  const waiting = wait(zk, { signal: stop.signal })
+  // This is more round trips than the call needs to reach its wait.
+  for (let i = 0; i < 60; i++) await zk.sync()
+  await own.server(1).stop()
+  while (zk.state().session !== 'SUSPENDED') await new Promise((resolve) => setImmediate(resolve))
+  stop.abort(new Error('enough'))
+  await expect(waiting).rejects.toThrow('enough')
+  expect(zk.state().session).toBe('SUSPENDED')
+})
 
-it('a number that is given up does not wait for the callers before it', async () => {
+it('an aborted call for a number does not wait for earlier callers', async () => {
   await using own = await startEnsemble({ servers: 1 })
   await using zk = createClient(own.connectString)
   const ids = new IdGenerator(zk, '/ids', 1)
@@ -57,7 +54,7 @@ it('a number that is given up does not wait for the callers before it', async ()
   expect([await patient, await ids.next()]).toEqual([1n, 2n])
 })
 
-it('work that closes its client is done, and does not begin again', async () => {
+it('work that closes its client is not restarted', async () => {
   let sessions = 0
   const work = async (zk: ZooKeeper) => {
     sessions++
@@ -69,7 +66,7 @@ it('work that closes its client is done, and does not begin again', async () => 
   expect(sessions).toBe(1)
 })
 
-it('a change to the initial value is a change of one node, not of all that begin with it', async () => {
+it('update does not modify an initial value that other nodes share', async () => {
   await using zk = createClient(ensemble.connectString)
   const initial = { limit: 1 }
   await new JsonNode(zk, '/one', initial).update((value) => {
@@ -79,13 +76,13 @@ it('a change to the initial value is a change of one node, not of all that begin
   expect((await new JsonNode(zk, '/two', initial).read()).value).toEqual({ limit: 1 })
 })
 
-it('the root of a client with a path of its own can be made by that client', async () => {
+it('a client can create its own chroot', async () => {
   await using zk = createClient(`${ensemble.connectString}/app`)
   await zk.create('/')
-  await (await new Lock(zk, '/lock').acquire()).leave()
+  await (await new Lock(zk, '/lock').acquire()).release()
 })
 
-it('the test ensemble refuses options that would go unnoticed', async () => {
+it('the test ensemble rejects invalid options', async () => {
   // biome-ignore lint/suspicious/noExplicitAny: as programs in JavaScript see it
   type Untyped = any
   const start: Untyped = startEnsemble

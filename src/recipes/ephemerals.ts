@@ -1,0 +1,162 @@
+/** Creates and deletes ephemeral znodes exactly once, although replies may be lost. */
+import {
+  bytesOf,
+  type CallOptions,
+  type Data,
+  isKeeperError,
+  retryOnConnectionLoss,
+  type TransactionOp,
+  type ZooKeeper,
+} from '../client/index.ts'
+import { equalBytes } from '../kernel/index.ts'
+import { unless } from './paths.ts'
+import { everybodyIn } from './rules/dialects.ts'
+import { inBackground, untilFired } from './waiting.ts'
+
+const marksByClient = new WeakMap<ZooKeeper, number>()
+
+/** Returns a unique name: the session's id and a counter. Waits for the session to begin. */
+export async function newMark(zk: ZooKeeper, { signal }: CallOptions = {}): Promise<string> {
+  const { sessionId } = await zk.connected({ signal })
+  const count = (marksByClient.get(zk) ?? 0) + 1
+  marksByClient.set(zk, count)
+  return `${BigInt.asUintN(64, sessionId).toString(16)}n${count}`
+}
+
+export interface NumberedOptions extends CallOptions {
+  readonly data?: Data | undefined
+  /** Checks that must pass in the same transaction. */
+  readonly guards?: readonly TransactionOp[] | undefined
+}
+
+/**
+ * Creates ephemeral sequential znodes in one transaction, exactly once, and returns their paths. An
+ * aborted call leaves none of them behind, even if the request is still in flight.
+ * @param names the part of each name between the mark and the sequence number
+ */
+export async function createNumbered(
+  zk: ZooKeeper,
+  parent: string,
+  names: readonly string[],
+  { data = null, guards = [], signal }: NumberedOptions,
+): Promise<string[]> {
+  const mark = `_c_${await newMark(zk, { signal })}-`
+  const creates = names.map((name): TransactionOp => {
+    return { op: 'create', path: `${parent}/${mark}${name}`, mode: 'EPHEMERAL_SEQUENTIAL', data }
+  })
+  let unsure = false
+  const attempt = async () => {
+    const found = unsure ? await findMarked(zk, parent, mark, { signal }) : []
+    if (found.length > 0) return found
+    unsure = true
+    const { results } = await zk.multi([...guards, ...creates], { signal })
+    return results.flatMap((result) => (result.op === 'create' ? [result.path] : []))
+  }
+  try {
+    return await retryOnConnectionLoss(zk, attempt, { signal })
+  } catch (error) {
+    // After NONODE it is certain that the znodes do not exist.
+    if (unsure && !isKeeperError(error, 'NONODE')) inBackground(removeMarked(zk, parent, mark))
+    throw error
+  }
+}
+
+/** The paths of the children with this mark, in the order of their creation. */
+async function findMarked(
+  zk: ZooKeeper,
+  parent: string,
+  mark: string,
+  options: CallOptions = {},
+): Promise<string[]> {
+  await zk.sync(parent, options)
+  const { children } = await zk.getChildren(parent, options)
+  const marked = children.filter((name) => name.startsWith(mark))
+  return everybodyIn(marked).map(({ name }) => `${parent}/${name}`)
+}
+
+async function removeMarked(zk: ZooKeeper, parent: string, mark: string): Promise<void> {
+  const left = await retryOnConnectionLoss(zk, () => unless('NONODE', findMarked(zk, parent, mark)))
+  await Promise.all((left ?? []).map((path) => deleteSurely(zk, path)))
+}
+
+/**
+ * Creates an ephemeral znode whose name other clients may want too, and returns when this session
+ * owns it. If another session has the znode, such as an earlier run of this program, the call waits
+ * until it is gone. If this session has it already, its data is replaced.
+ */
+export async function createOwned(
+  zk: ZooKeeper,
+  path: string,
+  data: Data,
+  options: CallOptions = {},
+): Promise<void> {
+  const { signal } = options
+  const create = () => unless('NODEEXISTS', zk.create(path, { signal, mode: 'EPHEMERAL', data }))
+  const look = () => zk.exists(path, { signal, watch: true })
+  let isInFlight = false
+  try {
+    for (;;) {
+      isInFlight = true
+      if ((await retryOnConnectionLoss(zk, create, options)) !== undefined) return
+      isInFlight = false
+      const { stat, watch } = await retryOnConnectionLoss(zk, look, options)
+      if (stat === null) continue
+      if (stat.ephemeralOwner !== zk.state().sessionId) await untilFired([watch], options)
+      else
+        return await retryOnConnectionLoss(zk, () => replaceData(zk, path, data, options), options)
+    }
+  } catch (error) {
+    if (isInFlight && !isKeeperError(error)) inBackground(deleteSurely(zk, path, true))
+    throw error
+  }
+}
+
+/** Writes only if the data differs: after a lost reply to the create, it is right already. */
+async function replaceData(zk: ZooKeeper, path: string, data: Data, options: CallOptions) {
+  const empty = new Uint8Array(0)
+  const { data: stored } = await zk.getData(path, options)
+  if (!equalBytes(stored ?? empty, bytesOf(data) ?? empty)) await zk.setData(path, data, options)
+}
+
+/**
+ * Deletes an ephemeral znode of this session. If the reply is lost, another client may create the
+ * znode again before the retry. So every retry first checks the owner. It succeeds if the session
+ * ends, because the znode is then gone too.
+ * @param perhapsNotOurs checks the owner before the first attempt as well
+ */
+export async function deleteSurely(
+  zk: ZooKeeper,
+  path: string,
+  perhapsNotOurs = false,
+  isOurs: OwnerCheck = isOfThisSession,
+): Promise<void> {
+  let unsure = perhapsNotOurs
+  try {
+    await retryOnConnectionLoss(zk, async () => {
+      if (unsure && !(await isOurs(zk, path))) return
+      unsure = true
+      await unless('NONODE', zk.delete(path))
+    })
+  } catch (error) {
+    if (!isKeeperError(error, 'SESSIONEXPIRED', 'AUTHFAILED')) throw error
+  }
+}
+
+/** Distinguishes a znode from a later znode at the same path. */
+export type OwnerCheck = (zk: ZooKeeper, path: string) => Promise<boolean>
+
+/** Checks the session. That is not enough if two users of one client want the same path. */
+export async function isOfThisSession(zk: ZooKeeper, path: string): Promise<boolean> {
+  await zk.sync(path)
+  const { stat } = await zk.exists(path)
+  return stat?.ephemeralOwner === zk.state().sessionId
+}
+
+/** Checks the zxid that created the znode. */
+export function createdBy(czxid: bigint): OwnerCheck {
+  return async (zk, path) => {
+    await zk.sync(path)
+    const { stat } = await zk.exists(path)
+    return stat?.czxid === czxid
+  }
+}

@@ -1,0 +1,129 @@
+/** Waits that a signal can abort, and that leave no watch or callback behind. */
+import {
+  type CallOptions,
+  isKeeperError,
+  onAbort,
+  retryOnConnectionLoss,
+  type WatchedEvent,
+  type ZooKeeper,
+} from '../client/index.ts'
+
+const callbacksByPromise = new WeakMap<Promise<unknown>, Set<() => void>>()
+
+/**
+ * Calls `callback` when the promise settles. Returns a function that unsubscribes. A promise keeps
+ * each `then` until it settles, and the watch of an idle znode may never settle. So each promise
+ * gets a single `then`, which calls all callbacks.
+ */
+export function onSettled(promise: Promise<unknown>, callback: () => void): () => void {
+  const callbacks = callbacksByPromise.get(promise) ?? new Set<() => void>()
+  callbacks.add(callback)
+  if (!callbacksByPromise.has(promise)) {
+    callbacksByPromise.set(promise, callbacks)
+    const callAll = () => {
+      callbacksByPromise.delete(promise)
+      for (const each of callbacks) each()
+    }
+    promise.then(callAll, callAll)
+  }
+  return () => void callbacks.delete(callback)
+}
+
+/**
+ * Waits for the first of these watches or other promises. Throws the reason of an aborted signal.
+ */
+export async function untilFired(
+  watches: readonly Promise<unknown>[],
+  { signal }: CallOptions = {},
+): Promise<void> {
+  signal?.throwIfAborted()
+  const subscriptions: (() => void)[] = []
+  try {
+    await new Promise<unknown>((resolve) => {
+      for (const watch of watches) subscriptions.push(onSettled(watch, () => resolve(watch)))
+      subscriptions.push(onAbort(signal, () => resolve(undefined)))
+    })
+    signal?.throwIfAborted()
+  } finally {
+    for (const unsubscribe of subscriptions) unsubscribe()
+  }
+}
+
+/** A read's watch. It is wrapped because an async function cannot return a bare promise. */
+interface Watching {
+  readonly watch: Promise<WatchedEvent>
+}
+
+/**
+ * Watches a znode, or returns undefined if it is missing. It uses `getData`, because `exists` would
+ * leave a watch on a missing znode until the session ends.
+ */
+export async function watchIfPresent(
+  zk: ZooKeeper,
+  path: string,
+  { signal }: CallOptions,
+): Promise<Watching | undefined> {
+  const watching = { watch: true, signal } as const
+  try {
+    return await retryOnConnectionLoss(zk, () => zk.getData(path, watching), { signal })
+  } catch (error) {
+    if (isKeeperError(error, 'NONODE')) return undefined
+    if (!isKeeperError(error, 'NOAUTH', 'MARSHALLINGERROR')) throw error
+    // The data is unreadable or too long, but the server may still answer `exists`.
+    const found = await retryOnConnectionLoss(zk, () => zk.exists(path, watching), { signal })
+    return found.stat === null ? undefined : found
+  }
+}
+
+/**
+ * Watches for the creation of a znode, or returns undefined if it exists. It looks without a watch
+ * first, because a watch on a znode that never changes would stay until the session ends.
+ */
+export function watchIfMissing(
+  zk: ZooKeeper,
+  path: string,
+  { signal }: CallOptions,
+): Promise<Watching | undefined> {
+  const look = async () => {
+    if ((await zk.exists(path, { signal })).stat !== null) return undefined
+    const found = await zk.exists(path, { watch: true, signal })
+    return found.stat === null ? found : undefined
+  }
+  return retryOnConnectionLoss(zk, look, { signal })
+}
+
+/** Ignores the result of a clean-up. If it fails, the end of the session cleans up instead. */
+export function inBackground(task: Promise<unknown>): void {
+  task.catch(() => undefined)
+}
+
+/** Runs a task until it has succeeded once. Concurrent and later callers share that run. */
+export function untilSucceeded<T>(task: () => Promise<T>): () => Promise<T> {
+  let run: Promise<T> | undefined
+  return () => {
+    if (run !== undefined) return run
+    run = task()
+    run.catch(() => {
+      run = undefined
+    })
+    return run
+  }
+}
+
+/** Yields the values until the session ends, and then returns without an error. */
+export async function* whileSessionLives<T>(
+  values: AsyncIterable<T>,
+): AsyncGenerator<T, void, void> {
+  try {
+    yield* values
+  } catch (error) {
+    if (!isKeeperError(error, 'SESSIONEXPIRED')) throw error
+  }
+}
+
+/** Awaits a task that takes no signal. An aborted signal ends the wait, but not the task. */
+export async function untilDone<T>(task: Promise<T>, options: CallOptions): Promise<T> {
+  if (options.signal?.aborted) inBackground(task)
+  await untilFired([task], options)
+  return task
+}

@@ -1,0 +1,327 @@
+/**
+ * Tests of the recipes that must pass on every server: on ours (`any-server.test.ts`) and on
+ * Apache's (`test/interop/recipes-on-apache.test.ts`). They run as a tenant that has no permission
+ * on the ancestors of its own path.
+ */
+import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { createClient, type ZooKeeper } from '../../src/client/index.ts'
+import { CREATOR_ALL_ACL, deleteSubTree, digestId, listSubTree, Perms } from '../../src/index.ts'
+import { nodeClientHost } from '../../src/node/client.ts'
+import * as r from '../../src/recipes/index.ts'
+
+let tenants = 0
+let root = ''
+let servers = ''
+const clients: ZooKeeper[] = []
+const requestCounts = new Map<ZooKeeper, number>()
+
+/** A client that counts its requests. */
+function connect(user = 'ada'): ZooKeeper {
+  const host = nodeClientHost()
+  const counting: typeof host.connect = (...args) => {
+    const connection = host.connect(...args)
+    const send = (bytes: Uint8Array) => {
+      // A ping has no body.
+      if (bytes.length > 12) requestCounts.set(zk, (requestCounts.get(zk) ?? 0) + 1)
+      connection.send(bytes)
+    }
+    return { ...connection, send }
+  }
+  const auth = [{ scheme: 'digest', auth: `${user}:secret` }]
+  const options = { servers, auth, defaultAcl: CREATOR_ALL_ACL }
+  const zk = createClient({ ...host, connect: counting }, options)
+  clients.push(zk)
+  return zk
+}
+
+async function requestsOf(zk: ZooKeeper, work: () => Promise<unknown>): Promise<number> {
+  await zk.sync()
+  const before = requestCounts.get(zk) ?? 0
+  await work()
+  return (requestCounts.get(zk) ?? 0) - before
+}
+
+async function first<T>(values: AsyncIterable<T>): Promise<T | undefined> {
+  for await (const value of values) return value
+  return undefined
+}
+
+/** Reads from a loop until a value fits. */
+async function nextWhere<T>(values: AsyncIterator<T>, fits: (value: T) => boolean): Promise<T> {
+  for (;;) {
+    const { done, value } = await values.next()
+    if (done) throw new Error('the loop has ended')
+    if (fits(value)) return value
+  }
+}
+
+const released = async (lease: Promise<AsyncDisposable | null>) => {
+  await using held = await lease
+  expect(held).not.toBeNull()
+}
+
+/** One complete use of each recipe, and the most requests that it may take once its path exists. */
+const USES: readonly [string, number, (zk: ZooKeeper, path: string) => Promise<unknown>][] = [
+  ['Lock', 6, (zk, path) => new r.Lock(zk, path).do(() => undefined)],
+  ['MultiLock', 6, (zk, path) => released(new r.MultiLock(zk, [path]).acquire())],
+  ['ReadWriteLock', 6, (zk, path) => released(new r.ReadWriteLock(zk, path).read())],
+  ['Semaphore', 10, (zk, path) => released(new r.Semaphore(zk, path, 50).acquire())],
+  ['Semaphore.tryAcquire', 10, (zk, path) => released(new r.Semaphore(zk, path, 50).tryAcquire())],
+  ['Election', 6, (zk, path) => released(new r.Election(zk, path).lead())],
+  ['Counter', 3, (zk, path) => new r.Counter(zk, path).add(1n)],
+  ['JsonNode', 3, (zk, path) => new r.JsonNode(zk, path, 0).update((value) => value + 1)],
+  ['Configuration', 3, (zk, path) => new r.Configuration(zk, path, 0).update((value) => value + 1)],
+  ['JsonNode.revisions', 5, (zk, path) => first(new r.JsonNode(zk, path, 0).revisions())],
+  ['IdGenerator', 2, (zk, path) => new r.IdGenerator(zk, path, 1).next()],
+  ['uniqueName', 1, (zk, path) => r.uniqueName(zk, path, 'row')],
+  ['Group', 3, (zk, path) => released(new r.Group(zk, path).join(`m${++tenants}`))],
+  ['ServiceRegistry', 1, (zk, path) => first(new r.ServiceRegistry(zk, path).instances('web'))],
+  ['ensurePath', 1, (zk, path) => r.ensurePath(zk, path)],
+  ['Barrier', 1, (zk, path) => new r.Barrier(zk, path).set()],
+  [
+    'Queue',
+    12,
+    async (zk, path) => {
+      await new r.Queue(zk, path).put('job')
+      await (await new r.Queue(zk, path).take()).ack()
+    },
+  ],
+  [
+    'DoubleBarrier',
+    8,
+    async (zk, path) => {
+      const barrier = new r.DoubleBarrier(zk, path, 1, `m${++tenants}`)
+      await barrier.enter()
+      await barrier.leave({ signal: AbortSignal.abort() }).catch(() => undefined)
+    },
+  ],
+  [
+    'TwoPhaseCommit',
+    7,
+    async (zk, path) => {
+      const transaction = new r.TwoPhaseCommit(zk, path, ['a'])
+      await transaction.vote('a', 'yes')
+      expect([await transaction.decide(false), await transaction.decision()]).toEqual([
+        'commit',
+        'commit',
+      ])
+    },
+  ],
+]
+
+/** Declares the tests. Call it inside a `describe`. */
+export function recipesOnAnyServer(connectString: () => string): void {
+  beforeEach(async () => {
+    servers = connectString()
+    root = `/tenants/t${++tenants}`
+    const acl = [{ perms: Perms.ALL, id: digestId('ada', 'secret') }]
+    await connect('admin').create(root, { parents: true, acl })
+  })
+  afterEach(async () => {
+    await Promise.all(clients.splice(0).map((zk) => zk.close()))
+  })
+  describe('every recipe', everyRecipe)
+  describe('a lock or a semaphore', locks)
+  describe('a queue or a barrier', queuesAndBarriers)
+  describe('a follower of changes', followers)
+}
+
+function everyRecipe(): void {
+  it.each(USES)(
+    '%s works below an unreadable ancestor, with the default ACL',
+    async (_, __, use) => {
+      const zk = connect()
+      await expect(zk.getChildren('/tenants')).rejects.toMatchObject({ code: 'NOAUTH' })
+      await use(zk, `${root}/app/recipe`)
+      await zk.sync()
+      for (const path of await listSubTree(zk, root))
+        expect(
+          (await zk.getACL(path)).acl.map(({ id }) => id.scheme),
+          path,
+        ).toEqual(['digest'])
+    },
+  )
+
+  it.each(USES)('%s takes at most %i requests, also in concurrent calls', async (_, most, use) => {
+    const zk = connect()
+    const path = `${root}/a/b/c/d/recipe`
+    await use(zk, path)
+    expect(await requestsOf(zk, () => use(zk, path))).toBeLessThanOrEqual(most)
+    const atOnce = () => Promise.all(Array.from({ length: 20 }, () => use(zk, path)))
+    expect(await requestsOf(zk, atOnce)).toBeLessThanOrEqual(20 * (most + 3))
+  })
+
+  it.each(USES)('%s works again after its path was deleted', async (_, __, use) => {
+    const zk = connect()
+    await use(zk, `${root}/app/recipe`)
+    await zk.sync()
+    await deleteSubTree(zk, `${root}/app`)
+    await use(zk, `${root}/app/recipe`)
+    expect((await zk.exists(`${root}/app/recipe`)).stat).not.toBeNull()
+  })
+}
+
+function locks(): void {
+  it('excludes another client, which waits again after the path was deleted', async () => {
+    const [ada, ben] = [connect(), connect()]
+    const path = `${root}/lock`
+    const held = await new r.Lock(ada, path).acquire()
+    expect((await ada.getACL(held.path)).acl[0]?.id.scheme).toBe('digest')
+    expect(await new r.Lock(ben, path).tryAcquire()).toBeNull()
+    const waiting = new r.Lock(ben, path).acquire()
+    while ((await new r.Lock(ben, path).contenders()).length < 2);
+    await deleteSubTree(ada, path)
+    await held.ended()
+    expect((await waiting).token).toBeGreaterThan(held.token)
+  })
+
+  it.each(['job-0000000000', 'user-4000000001'])('ignores the child %s', async (child) => {
+    const zk = connect()
+    await zk.create(`${root}/${child}`)
+    await released(new r.Lock(zk, root).tryAcquire())
+    await released(new r.ReadWriteLock(zk, root).tryWrite())
+    const election = new r.Election(zk, root)
+    expect([(await election.leader()).leader, await election.candidates()]).toEqual([null, []])
+  })
+
+  it('is listed once by lineOf, as in the first release', async () => {
+    const zk = connect()
+    const lock = new r.ReadWriteLock(zk, root)
+    await lock.read({ holding: await lock.write() })
+    const kinds = r.lineOf((await zk.getChildren(root)).children).map(({ kind }) => kind)
+    expect([kinds.length, new Set(kinds)]).toEqual([2, new Set(['read', 'write'])])
+  })
+
+  it('lets the next task run when a task hangs after losing its lease', async () => {
+    const zk = connect()
+    const lock = new r.Lock(zk, root)
+    void lock.do((lease) => zk.delete(lease.path).then(() => new Promise(() => undefined)))
+    expect(await lock.do(() => 'ran')).toBe('ran')
+  })
+
+  it('keeps its limit when the first waiter has lost its position in the line', async () => {
+    const [ada, ben] = [connect(), connect()]
+    const semaphore = (zk: ZooKeeper) => new r.Semaphore(zk, root, 1)
+    let other: r.Lease | undefined
+    // Between counting the leases and taking one, the line is deleted and another client gets in.
+    const getChildren = async (path: string, options?: object) => {
+      const listed = await ada.getChildren(path, options)
+      if (path === `${root}/leases` && other === undefined) {
+        await deleteSubTree(ben, `${root}/locks`)
+        other = await semaphore(ben).acquire()
+      }
+      return listed
+    }
+    const slow = semaphore(Object.assign(Object.create(ada), { getChildren }))
+    expect(await slow.tryAcquire()).toBeNull()
+  })
+}
+
+function queuesAndBarriers(): void {
+  it('refuses an ack after a release, and leaves the item to its next consumer', async () => {
+    const [ada, ben] = [new r.Queue(connect(), root), new r.Queue(connect(), root)]
+    await ada.put('one')
+    const late = await ada.take()
+    await late.release()
+    const current = await ben.take()
+    await expect(late.ack()).rejects.toMatchObject({ code: 'NONODE' })
+    await current.ack()
+  })
+
+  it('does not confuse an item with its namesake in a queue that was created again', async () => {
+    const zk = connect()
+    const queue = new r.Queue(zk, `${root}/queue`)
+    await queue.put('old')
+    const old = await queue.take()
+    await deleteSubTree(zk, `${root}/queue`)
+    await queue.put('new')
+    const current = await queue.take()
+    expect(current.name).toBe(old.name)
+    await expect(old.ack()).rejects.toMatchObject({ code: 'NONODE' })
+    await old.release()
+    await current.ack()
+  })
+
+  it('lets the other members out when one aborts its leave', async () => {
+    const member = (name: string) => new r.DoubleBarrier(connect(), root, 2, name)
+    const [a, b] = [member('a'), member('b')]
+    await Promise.all([a.enter(), b.enter()])
+    const signal = AbortSignal.abort(new Error('enough'))
+    await expect(a.leave({ signal })).rejects.toThrow('enough')
+    await b.leave()
+  })
+
+  it('leaves no watch behind after a call that did not have to wait', async () => {
+    const zk = connect()
+    await new r.Barrier(zk, `${root}/gate`).wait()
+    const transaction = new r.TwoPhaseCommit(zk, `${root}/sale`, [])
+    await Promise.all([transaction.decide(false), transaction.decide(false)])
+    await transaction.decision()
+    await new r.Semaphore(zk, `${root}/pool`, 0).tryAcquire()
+    for (const name of ['gate', 'sale/votes', 'sale/decision', 'pool/leases'])
+      await expect(zk.removeWatches(`${root}/${name}`), name).rejects.toThrow('No such watcher')
+  })
+}
+
+function followers(): void {
+  it('sees each new address of a service', async () => {
+    const registry = new r.ServiceRegistry(connect(), root)
+    const instances = new r.ServiceRegistry(connect(), root).instances('web')
+    const sees = (text: string) =>
+      nextWhere(instances, (all) => all.map(({ data }) => data).join() === text)
+    const lease = await registry.register('web', 'w1', 'port 1')
+    await sees('port 1')
+    await registry.register('web', 'w1', 'port 2')
+    await sees('port 2')
+    await lease.setData('port 3')
+    await sees('port 3')
+    await lease.release()
+    await sees('')
+    await registry.register('web', 'w1', 'port 4')
+    await expect(lease.setData('stale')).rejects.toMatchObject({ code: 'NONODE' })
+    await sees('port 4')
+  })
+
+  it('signals when a cache has loaded, or why it cannot', async () => {
+    const zk = connect()
+    await zk.create(`${root}/a/b`, { parents: true, data: 'leaf' })
+    await using node = new r.NodeCache(zk, `${root}/a/b`)
+    await using tree = new r.TreeCache(zk, root)
+    await Promise.all([node.loaded(), tree.loaded(), tree.start()])
+    expect([String(node.content?.data), tree.nodes.size]).toEqual(['leaf', 3])
+    await zk.delete(`${root}/a/b`)
+    await expect.poll(() => tree.nodes.size, { timeout: 60_000 }).toBe(2)
+    await zk.close()
+    await expect(new r.NodeCache(zk, root).loaded()).rejects.toThrow('Session expired')
+    await expect(new r.TreeCache(zk, root).start()).rejects.toThrow('Session expired')
+  })
+
+  // Apache's servers from 3.6 to 3.8 keep one kind of watch for each path (ZOOKEEPER-4466).
+  it.each(['before', 'after'])(
+    'shares its path with a TreeCache that starts %s it',
+    async (when) => {
+      const [zk, writer] = [connect(), connect()]
+      const changes = new r.TreeCache(zk, root).changes()
+      if (when === 'before') await changes.next()
+      const contents = r.watchedNode(zk, root)
+      const members = new r.Group(zk, root).members()
+      await contents.next()
+      await members.next()
+      const events = await zk.addWatch(root, { mode: 'PERSISTENT' })
+      if (when === 'after') await changes.next()
+      await zk.sync()
+      for (const name of ['one', 'two']) {
+        await writer.create(`${root}/${name}`)
+        await writer.setData(root, name)
+        await nextWhere(changes, (change) => change?.path === `${root}/${name}`)
+        await nextWhere(members, (names) => names.includes(name))
+        await nextWhere(contents, (content) => String(content?.data) === name)
+        await nextWhere(events, (event) => event?.type === 'NodeChildrenChanged')
+        await zk.sync()
+      }
+      await changes.return()
+      await writer.create(`${root}/last`)
+      await nextWhere(members, (names) => names.includes('last'))
+    },
+  )
+}
