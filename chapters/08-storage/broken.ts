@@ -20,8 +20,9 @@ export const broken: BrokenRules = {
     source: 'src/storage/replay-logs.ts',
     edits: [
       [
-        "  state.phase = 'syncing'\n  return [...cut, ask(state, { kind: 'sync', file: (state.file as NamedFile).name })]",
-        '  return [...cut, ...readNextLog(state)]',
+        "  state.phase = 'syncing'\n  return [ask(state, { kind: 'sync', file: " +
+          '(state.file as NamedFile).name })]',
+        '  return readNextLog(state)',
       ],
     ],
     script: 'simulate --faults blackout,diskError --seed 39',

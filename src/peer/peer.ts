@@ -310,12 +310,8 @@ export class Peer implements LifecycleHost, ClientService, ElectionService, Stor
     if (!this.role?.snapshotTaken(now)) this.life.installed()
   }
 
-  logRead(
-    connection: ConnectionId,
-    txns: readonly EncodedTxn[],
-    now: Now,
-  ): 'now' | 'later' | 'never' {
-    return this.role?.logRead(connection, txns, now) ?? 'never'
+  logRead(connection: ConnectionId, txns: readonly EncodedTxn[], now: Now): boolean {
+    return this.role?.logRead(connection, txns, now) ?? false
   }
 
   logReadOver(connection: ConnectionId, reason: string | null, now: Now): void {
@@ -329,6 +325,10 @@ export class Peer implements LifecycleHost, ClientService, ElectionService, Stor
   diskFailed(message: string): void {
     this.metrics.unrecoverableErrors.add()
     this.life.exit(1, `The disk has failed: ${message}`)
+  }
+
+  recoveryRefused(message: string): void {
+    this.life.exit(1, `The data cannot be recovered: ${message}`)
   }
 
   // ElectionService

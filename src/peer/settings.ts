@@ -73,6 +73,11 @@ export interface PeerSettings extends ClientSettings {
    * KiB when left out.
    */
   readonly snapshotPiece?: number
+  /**
+   * The most bytes of commits that a leader queues for a learner that is catching up; 128 MiB by
+   * default.
+   */
+  readonly backlogLimit?: number
   /** `forceSync=no` leaves out the fsync: fast and unsafe. */
   readonly forceSync: boolean
   /** `fsync.warningthresholdms`: a sync of the log that takes longer is worth a warning. */

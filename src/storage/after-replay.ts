@@ -1,22 +1,114 @@
-/** The last steps of recovery: check the tree's digest, and remove orphaned ephemeral znodes. */
-import { formatId, type Note, note } from '../kernel/index.ts'
+/** The last steps of recovery: check what was loaded, clean up, and report the result. */
+import { counterOf, formatId, type Note, note, type Zxid } from '../kernel/index.ts'
 import type { ZKDatabase } from '../tree/index.ts'
 import { OpCode } from '../wire/index.ts'
-import type { SnapshotDigest } from './snapshot-reader.ts'
+import { discardedFile, emptyLogs, logFiles, type NamedFile } from './file-names.ts'
+import {
+  fail,
+  inBackground,
+  type Recovered,
+  type RecoveryEffect,
+  type RecoveryState,
+  type Warning,
+  warning,
+} from './recovery-state.ts'
+
+/** Runs when all files have been read. */
+export function finish(state: RecoveryState): RecoveryEffect[] {
+  const { database, epochs } = state
+  const lastZxid = database.lastProcessedZxid
+  // A snapshot's name proves that its transaction was committed, even if the file is unreadable.
+  const ahead = state.skipped.find(({ file }) => file.zxid > lastZxid && counterOf(file.zxid) > 0n)
+  if (ahead !== undefined) {
+    const missing = `the transactions after ${formatId(lastZxid)} are in no other file`
+    return fail(state, `${ahead.file.name} cannot be loaded (${ahead.reason}), and ${missing}`)
+  }
+  state.phase = 'over'
+  const recovered: Recovered = {
+    kind: 'recovered',
+    database,
+    lastZxid,
+    logFrom: logFrom(state),
+    recent: state.recent.toArray(),
+    replayed: state.replayed,
+    currentEpoch: epochs.get('currentEpoch') ?? null,
+    acceptedEpoch: epochs.get('acceptedEpoch') ?? null,
+    currentEpochTmp: epochs.get('currentEpoch.tmp') ?? null,
+  }
+  const text = `The history on disk ends with ${formatId(lastZxid)}.`
+  return [
+    ...emptyLogs(state.files).flatMap(deleteEmptyLog),
+    ...discardSkippedSnapshots(state),
+    ...signsOfMissingLogs(state),
+    ...closeOrphans(database),
+    note('recovered', text, 'FileTxnSnapLog.restore'),
+    recovered,
+  ]
+}
 
 /**
- * A note when the tree is not what the snapshot says it must be. A fuzzy snapshot's tree matches
- * only after the transactions that ran beside it have been replayed, up to the very one that the
- * digest names. Source: `DataTree.compareSnapshotDigests`.
+ * Compares the tree with the snapshot's digest. A fuzzy snapshot matches its digest only once the
+ * replay has reached the digest's zxid. Source: `DataTree.compareSnapshotDigests`.
  */
-export function digestMismatch(database: ZKDatabase, stated: SnapshotDigest): Note[] {
+export function compareDigest(state: RecoveryState): Warning[] {
+  const { digest: stated, database } = state
+  if (stated === null || database.lastProcessedZxid < stated.zxid) return []
+  state.digest = null
   const found = database.tree.digest
   if (found === null || found === stated.digest || database.lastProcessedZxid !== stated.zxid)
     return []
   const text =
     `After ${formatId(stated.zxid)} the tree's digest is ${formatId(found)}, ` +
-    `the snapshot says ${formatId(stated.digest)}.`
-  return [note('digest-mismatch', text, 'DataTree.compareSnapshotDigests')]
+    `but the snapshot says ${formatId(stated.digest)}. This server's tree may be wrong.`
+  return [warning('digest-mismatch', text, 'DataTree.compareSnapshotDigests')]
+}
+
+export function deleteEmptyLog({ name: file }: NamedFile): RecoveryEffect[] {
+  const text = `${file} is deleted, because it holds no data. A crash can leave such a file.`
+  return [
+    warning('unwritten-log-deleted', text, 'ZOOKEEPER-2332'),
+    inBackground({ kind: 'delete', file }),
+  ]
+}
+
+function discardSkippedSnapshots({ skipped, startedAt }: RecoveryState): RecoveryEffect[] {
+  return skipped.flatMap(({ file, reason }) => {
+    const to = discardedFile(file.name, startedAt)
+    const text =
+      `${file.name} cannot be loaded (${reason}). ` +
+      `The server has recovered without it, and keeps it as ${to}.`
+    return [
+      warning('snapshot-skipped', text, 'FileSnap.deserialize'),
+      inBackground({ kind: 'setAside', file: file.name, to }),
+    ]
+  })
+}
+
+/** Lost newest logs look like a shorter history, but other files may hint at them. */
+function signsOfMissingLogs({ files, epochs, database, digest }: RecoveryState): Warning[] {
+  const lastZxid = database.lastProcessedZxid
+  const hasServed = lastZxid > 0n || (epochs.get('currentEpoch') ?? 0n) > 0n
+  if (hasServed && logFiles(files).length === 0) {
+    const text =
+      `There is no transaction log, so the history ends with ${formatId(lastZxid)}. ` +
+      'If clients have written since then, stop the server and check dataLogDir.'
+    return [warning('no-log', text, 'FileTxnSnapLog.restore')]
+  }
+  if (digest !== null && counterOf(digest.zxid) > 0n) {
+    const text =
+      `The snapshot has changes up to ${formatId(digest.zxid)}, but the log ends with ` +
+      `${formatId(lastZxid)}. Either the newest log is missing, or this server crashed while ` +
+      'its log was behind the quorum. In the second case, the leader sends the rest.'
+    return [warning('log-behind-snapshot', text, 'FileTxnSnapLog.restore')]
+  }
+  return []
+}
+
+/** The log may end before the snapshot, if a crash interrupted the installation of a SNAP. */
+function logFrom({ unbrokenFrom, lastRecord, database }: RecoveryState): Zxid {
+  return unbrokenFrom !== null && lastRecord === database.lastProcessedZxid
+    ? unbrokenFrom
+    : database.lastProcessedZxid
 }
 
 /**
@@ -24,7 +116,7 @@ export function digestMismatch(database: ZKDatabase, stated: SnapshotDigest): No
  * note per session.
  * Source: `ZooKeeperServer.loadData`, `killSession`.
  */
-export function closeOrphans(database: ZKDatabase): Note[] {
+function closeOrphans(database: ZKDatabase): Note[] {
   const notes: Note[] = []
   for (const session of [...database.tree.ephemerals.keys()]) {
     if (database.sessions.has(session)) continue

@@ -52,6 +52,11 @@ export function replacedFile(file: string, by: Zxid, at: number): string {
   return `${folder}/replaced-${timestamp(at)}-by-${toHex(by)}.${name}`
 }
 
+/** The name under which recovery keeps a file, or the end of a file, that it cannot use. */
+export function discardedFile(file: string, at: number): string {
+  return file.replace('/', `/discarded-${timestamp(at)}.`)
+}
+
 function timestamp(at: number): string {
   return new Date(at).toISOString().replace(/[:.]/g, '-')
 }

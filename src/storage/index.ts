@@ -12,18 +12,18 @@
  * 1. *First the disk, then the answer.* {@link txnLog} reports `flushed` only after a sync, and
  *    before that no client or server hears of the transaction. One sync serves all transactions
  *    that arrived during the sync before it (group commit), so this costs little.
- * 2. *A torn end is harmless, a damaged record is not.* An incomplete record was still being
- *    written when the server died, so the server had not acknowledged it. A record that is complete
- *    except for a wrong checksum may have been acknowledged. If the server dropped it silently, it
- *    could undo a confirmed write. So it refuses to start ({@link LogReader}). A record with a hole
- *    in its middle is torn too, and `torn-tail.ts` says how a hole differs from damage.
+ * 2. *A torn end is harmless, a damaged record is not.* An incomplete record at the end of the log
+ *    was still being written when the server died, so the server had not acknowledged it. Any other
+ *    bad record may have been acknowledged, and dropping it could undo a confirmed write. So the
+ *    server refuses to start ({@link LogReader}). `torn-tail.ts` tells the two cases apart.
  * 3. *Fuzzy snapshots.* The server writes a snapshot while it goes on applying transactions, and
  *    names it after the last one applied before the snapshot began. It may contain results of later
  *    ones. Applying these again does no harm, because a transaction says what the new values are,
  *    and not how to change the old ones ({@link SnapshotSerializer}).
- * 4. *Recovery*: load the newest complete snapshot, and then apply every later record of the log,
- *    committed or not ({@link recovery}). If there are logs but no snapshot, the beginning of the
- *    history is lost, and the server refuses to start (ZOOKEEPER-2325).
+ * 4. *Recovery has everything, or refuses, or warns.* It loads the newest valid snapshot, and then
+ *    applies every later record of the log, committed or not ({@link recovery}). It refuses a gap
+ *    in the zxids, and logs without a snapshot (ZOOKEEPER-2325). It warns of whatever it truncates
+ *    or skips, and keeps those bytes under another name.
  * 5. *After every crash, a beginning of the history is left*, and never one with a hole. So
  *    {@link truncate} and {@link snapshotWriter} do one thing at a time, and delete the newest
  *    files first.
@@ -39,8 +39,11 @@
  * between servers uses them too. {@link purgeable} and {@link replacedLongAgo} decide what may be
  * deleted.
  *
- * ## Differences from Java (the bytes are always the same)
+ * ## Differences from Java (each reads the other's files)
  *
+ * - A log that begins a new epoch names the zxid before it in its header, in a field that Java
+ *   ignores. Without it, a missing log at the end of an epoch would leave no visible gap.
+ * - Recovery refuses a gap. Java replays across it.
  * - All snapshots are written under another name, synced and renamed. In Java this is so only after
  *   SNAP (ZOOKEEPER-2872).
  * - The name of a new log file is made durable with its first sync.

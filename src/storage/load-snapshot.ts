@@ -1,33 +1,23 @@
 /**
- * The first half of recovery: the newest snapshot that is whole becomes the database. Source:
- * `FileSnap.deserialize`.
+ * The first half of recovery: loads the newest valid snapshot. Source: `FileSnap.deserialize`.
  */
 import { concatBytes, note } from '../kernel/index.ts'
 import type { ZKDatabase } from '../tree/index.ts'
+import { compareDigest, finish } from './after-replay.ts'
 import { logFiles, type NamedFile, snapshotFile } from './file-names.ts'
 import { isCompressed, looksValid, READ_LENGTH, SNAPSHOT_TAIL_LENGTH } from './reading.ts'
-import {
-  ask,
-  compareDigest,
-  fail,
-  type RecoveryEffect,
-  type RecoveryState,
-  readChunk,
-} from './recovery-state.ts'
-import { finish, replayLogs } from './replay-logs.ts'
+import { ask, fail, type RecoveryEffect, type RecoveryState, readChunk } from './recovery-state.ts'
+import { replayLogs } from './replay-logs.ts'
 import { SnapshotReader } from './snapshot-reader.ts'
 import { SnapshotSerializer } from './snapshot-serializer.ts'
 
-/** Looks at the end of the next candidate, newest first. */
+/** Reads the last bytes of the next candidate, newest first. */
 export function tryNextSnapshot(state: RecoveryState): RecoveryEffect[] {
   const candidate = state.candidates.pop()
   if (candidate === undefined) return onNoSnapshot(state)
   if (isCompressed(candidate)) {
-    return fail(
-      state,
-      `${candidate.name} is compressed, which is not supported: ` +
-        'let ZooKeeper write an uncompressed snapshot first',
-    )
+    const remedy = 'Let Apache ZooKeeper write an uncompressed snapshot first'
+    return fail(state, `${candidate.name} is compressed, and could not be decompressed`, remedy)
   }
   state.file = candidate
   state.phase = 'snapshotTail'
@@ -35,22 +25,15 @@ export function tryNextSnapshot(state: RecoveryState): RecoveryEffect[] {
   return [ask(state, { kind: 'read', file: candidate.name, offset, length: SNAPSHOT_TAIL_LENGTH })]
 }
 
-/** The end of the candidate has been read. */
 export function onSnapshotTail(state: RecoveryState, tail: Uint8Array | null): RecoveryEffect[] {
   const file = state.file as NamedFile
-  if (!looksValid(file, tail)) {
-    return [
-      note('snapshot-skipped', `${file.name} is not complete.`, 'SnapStream.isValidSnapshot'),
-      ...tryNextSnapshot(state),
-    ]
-  }
+  if (!looksValid(file, tail)) return skip(state, 'the file is incomplete')
   state.phase = 'snapshot'
   state.offset = 0
   state.snapshotReader = new SnapshotReader(state.database, 'file', state.maxLength)
   return [readChunk(state)]
 }
 
-/** A chunk of the candidate has been read. */
 export function onSnapshotChunk(state: RecoveryState, chunk: Uint8Array): RecoveryEffect[] {
   const reader = state.snapshotReader as SnapshotReader
   const file = state.file as NamedFile
@@ -59,13 +42,7 @@ export function onSnapshotChunk(state: RecoveryState, chunk: Uint8Array): Recove
   if (taken.kind === 'more' && chunk.length === READ_LENGTH) return [readChunk(state)]
   const verdict = taken.kind === 'more' ? reader.finish() : taken
   state.snapshotReader = null
-  if (verdict.kind === 'failed') {
-    state.lastFailure = `${file.name}: ${verdict.message}`
-    return [
-      note('snapshot-skipped', `${state.lastFailure}.`, 'FileSnap.deserialize'),
-      ...tryNextSnapshot(state),
-    ]
-  }
+  if (verdict.kind === 'failed') return skip(state, verdict.message)
   state.database.lastProcessedZxid = file.zxid
   if (reader.digest !== null && reader.digest.zxid >= file.zxid) state.digest = reader.digest
   const loaded = note(
@@ -76,17 +53,24 @@ export function onSnapshotChunk(state: RecoveryState, chunk: Uint8Array): Recove
   return [loaded, ...compareDigest(state), ...replayLogs(state)]
 }
 
+function skip(state: RecoveryState, reason: string): RecoveryEffect[] {
+  state.skipped.push({ file: state.file as NamedFile, reason })
+  return tryNextSnapshot(state)
+}
+
 /**
- * No snapshot at all is a new server, unless there is a log: then the beginning of the history is
- * lost (ZOOKEEPER-2325). Where a new server has to be declared as one, an empty disk means that the
- * data is lost, and zxid -1 says so. Source: `FileTxnSnapLog.restore`.
+ * A server without snapshots is new, unless it has a log: then the beginning of its history is lost
+ * (ZOOKEEPER-2325). If new servers must be declared as such, an empty disk means that the data is
+ * lost, and zxid -1 says so. Source: `FileTxnSnapLog.restore`.
  */
 function onNoSnapshot(state: RecoveryState): RecoveryEffect[] {
-  if (state.lastFailure !== null)
-    return fail(
-      state,
-      `Not able to find valid snapshots. The last one tried is ${state.lastFailure}`,
-    )
+  // Java may leave an incomplete snapshot.0 if it dies during its first start.
+  const [newest] = state.skipped
+  if (newest !== undefined && (newest.file.zxid > 0n || logFiles(state.files).length > 0)) {
+    const { file, reason } = newest
+    return fail(state, `Not able to find valid snapshots. The newest is ${file.name}: ${reason}`)
+  }
+  state.skipped.length = 0
   if (logFiles(state.files).length > 0)
     return fail(state, 'No snapshot found, but there are log entries. Something is broken!')
   state.database.clear()

@@ -25,3 +25,13 @@ export function looksValid(snapshot: NamedFile, tail: Uint8Array | null): boolea
 export function isCompressed(snapshot: NamedFile): boolean {
   return /\.(gz|snappy)$/i.test(snapshot.name)
 }
+
+/** The length of `bytes` without its trailing zeros. */
+export function dataLength(bytes: Uint8Array): number {
+  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
+  let end = bytes.length
+  // A preallocated log ends with up to 64 MiB of zeros, so skip them eight at a time.
+  while (end >= 8 && (view.getInt32(end - 8) | view.getInt32(end - 4)) === 0) end -= 8
+  while (end > 0 && bytes[end - 1] === 0) end--
+  return end
+}

@@ -1,13 +1,13 @@
-/** What recovery knows and has found so far. */
+/** The state, events and effects of recovery. */
 import { DEFAULT_MAX_LENGTH } from '../jute/index.ts'
-import type { Epoch, Note, Zxid } from '../kernel/index.ts'
+import { type Epoch, type Millis, type Note, note, Queue, type Zxid } from '../kernel/index.ts'
 import type { ZKDatabase } from '../tree/index.ts'
-import { digestMismatch } from './after-replay.ts'
+
 import type { DiskEffect, DiskFile, DiskOperation, DiskResult } from './disk.ts'
 import type { NamedFile } from './file-names.ts'
 import { READ_LENGTH } from './reading.ts'
 import type { SnapshotDigest, SnapshotReader } from './snapshot-reader.ts'
-import type { TornTail } from './torn-tail.ts'
+
 import type { LogReader } from './txn-log.ts'
 
 /** The epoch files, in the order in which they are read. */
@@ -56,51 +56,70 @@ export interface RecoveryState {
     | 'snapshotTail'
     | 'snapshot'
     | 'log'
+    | 'tail'
+    | 'keeping'
     | 'syncing'
     | 'firstSnapshot'
     | 'over'
+  /** The wall-clock time of the start, for the names of discarded files. */
+  startedAt: Millis
   files: readonly DiskFile[]
   epochs: Map<EpochFileName, Epoch>
   /** Snapshots that have not been tried, oldest first. */
   candidates: NamedFile[]
-  /** The snapshot that was tried last, and why it was not good; null while none was. */
-  lastFailure: string | null
-  /** The file that is being read, how far, and with what. */
+  /** Snapshots that could not be loaded, newest first. */
+  readonly skipped: { readonly file: NamedFile; readonly reason: string }[]
+  /** The file that is being read, the offset of the next chunk, and the reader. */
   file: NamedFile | null
   offset: number
   snapshotReader: SnapshotReader | null
   logReader: LogReader | null
-  /** What a power cut has left of the last records; null while nothing is torn. */
-  torn: TornTail | null
+  /** The offset after the last valid record of the log that is being read. */
+  recordsEnd: number
+  tail: LogTail | null
+  /** The snapshot's digest, until the replay has reached its zxid. */
   digest: SnapshotDigest | null
   /** Log files that have not been read, the next one last. */
   logs: NamedFile[]
-  /** The records read last that follow one another: the first, null before any, and the last. */
+  /** The first and the last zxid of the latest run of records without a gap. */
   unbrokenFrom: Zxid | null
   lastRecord: Zxid
-  recent: { zxid: Zxid; bytes: Uint8Array }[]
+  readonly recent: Queue<{ zxid: Zxid; bytes: Uint8Array }>
+  recentBytes: number
   readonly replayed: { count: number; size: number }
   token: number
 }
 
-/** What goes into a recovery. */
+/** What follows the last valid record of a log, as far as it has been read. */
+export interface LogTail {
+  /** The log reader's message, if it has found a record with a wrong checksum or length. */
+  readonly damage: string | null
+  /** The parts that are not zeros, with their offsets in the tail. */
+  readonly parts: { readonly at: number; readonly bytes: Uint8Array }[]
+}
+
+/** A note that also goes into the server's log, because an operator must see it. */
+export interface Warning extends Note {
+  readonly level: 'info' | 'warn'
+}
+
 export type RecoveryEvent =
   | { readonly kind: 'start' }
   | { readonly kind: 'disk'; readonly token: number; readonly result: DiskResult }
 
-/** What comes out of it. */
 export type RecoveryEffect =
   | DiskEffect
   | Recovered
-  /** There is no state that a server may start from; `message` says why. */
-  | { readonly kind: 'failed'; readonly message: string }
+  /** The server must not start. `remedy` says what to do, unless a disk operation has failed. */
+  | { readonly kind: 'failed'; readonly message: string; readonly remedy?: string }
+  | Warning
   | Note
 
 /**
  * Recovery into `database`, whose content it replaces.
  *
  * @param commitLogCount how many transactions `recent` holds at most
- * @param maxLength the longest transaction, path or data to believe in, in bytes
+ * @param maxLength the longest transaction, path or data to accept, in bytes
  * @param mayBeginEmpty whether a server without any file is a new one, or has lost its data
  */
 export function newRecovery(
@@ -115,20 +134,23 @@ export function newRecovery(
     maxLength,
     mayBeginEmpty,
     phase: 'listing',
+    startedAt: 0,
     files: [],
     epochs: new Map(),
     candidates: [],
-    lastFailure: null,
+    skipped: [],
     file: null,
     offset: 0,
     snapshotReader: null,
     logReader: null,
-    torn: null,
+    recordsEnd: 0,
+    tail: null,
     digest: null,
     logs: [],
     unbrokenFrom: null,
     lastRecord: 0n,
-    recent: [],
+    recent: new Queue(),
+    recentBytes: 0,
     replayed: { count: 0, size: 0 },
     token: 0,
   }
@@ -144,21 +166,31 @@ export function readChunk(state: RecoveryState): DiskEffect {
   })
 }
 
-/** Ends recovery without a state that a server may start from. */
-export function fail(state: RecoveryState, message: string): RecoveryEffect[] {
+/** What an operator can do about most damage. */
+export const RESTORE_OR_REJOIN =
+  'Restore the files from a backup. If the rest of the ensemble is serving, you can instead ' +
+  "move this server's version-2 folders away and start it empty (see docs/recovery.md)"
+
+/** Refuses to start. */
+export function fail(
+  state: RecoveryState,
+  message: string,
+  remedy = RESTORE_OR_REJOIN,
+): RecoveryEffect[] {
   state.phase = 'over'
-  return [{ kind: 'failed', message }]
+  return [{ kind: 'failed', message, remedy }]
 }
 
-/** Asks the disk; only the answer to the last question counts. */
+export function warning(name: string, text: string, source: string): Warning {
+  return { ...note(name, text, source), level: 'warn' }
+}
+
+/** Requests a disk operation. Only the result of the latest request is used. */
 export function ask(state: RecoveryState, operation: DiskOperation): DiskEffect {
   return { kind: 'disk', token: ++state.token, operation }
 }
 
-/** Whether the database is what the digest in the snapshot says, as soon as it can be told. */
-export function compareDigest(state: RecoveryState): Note[] {
-  const { digest, database } = state
-  if (digest === null || database.lastProcessedZxid < digest.zxid) return []
-  state.digest = null
-  return digestMismatch(database, digest)
+/** Requests a disk operation without waiting for it. A failure still stops the server. */
+export function inBackground(operation: DiskOperation): DiskEffect {
+  return { kind: 'disk', token: 0, operation }
 }

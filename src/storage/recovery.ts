@@ -1,10 +1,10 @@
 /**
- * Start-up: from the files on disk to a database. The newest snapshot that is whole, then every log
- * record after it. Source: `FileTxnSnapLog.restore`, `FileSnap.deserialize`,
- * `ZooKeeperServer.loadData`, `QuorumPeer.loadDataBase`.
+ * Loads a database from the files on disk: the newest valid snapshot, then every later log record.
+ * Source: `FileTxnSnapLog.restore`, `ZooKeeperServer.loadData`, `QuorumPeer.loadDataBase`.
  */
-import { assert, fromUtf8, type Machine, unreachable } from '../kernel/index.ts'
-import type { DiskEffect, DiskFile, DiskResult } from './disk.ts'
+import { assert, fromUtf8, type Machine, note, unreachable } from '../kernel/index.ts'
+import { finish } from './after-replay.ts'
+import type { DiskFile, DiskResult } from './disk.ts'
 import { isUnfinishedSnapshot, snapshotFiles } from './file-names.ts'
 import { onSnapshotChunk, onSnapshotTail, tryNextSnapshot } from './load-snapshot.ts'
 import {
@@ -12,17 +12,25 @@ import {
   EPOCH_FILES,
   type EpochFileName,
   fail,
+  inBackground,
   type RecoveryEffect,
   type RecoveryEvent,
   type RecoveryState,
 } from './recovery-state.ts'
-import { finish, onLogChunk, readNextLog } from './replay-logs.ts'
+import { onLogChunk, onTailChunk, onTailKept, readNextLog } from './replay-logs.ts'
 
-/** The machine: reads one chunk of one file at a time. */
+/** What an operator can do about a damaged or contradictory epoch file. */
+export const REPAIR_EPOCHS =
+  'If you have copied a backup into this folder, delete acceptedEpoch and currentEpoch. ' +
+  'Otherwise, while the rest of the ensemble is serving, ' +
+  "move this server's version-2 folders away and start it empty (see docs/recovery.md)"
+
+/** The machine reads one chunk of one file at a time. */
 export const recovery: Machine<RecoveryState, RecoveryEvent, RecoveryEffect> = {
-  step(state, event) {
+  step(state, event, now) {
     switch (event.kind) {
       case 'start':
+        state.startedAt = now.wall
         return [ask(state, { kind: 'list', behind: 'snapshot' })]
       case 'disk':
         return onDisk(state, event.token, event.result)
@@ -33,14 +41,18 @@ export const recovery: Machine<RecoveryState, RecoveryEvent, RecoveryEffect> = {
 }
 
 function onDisk(state: RecoveryState, token: number, result: DiskResult): RecoveryEffect[] {
-  if (result.kind === 'failed') return fail(state, result.message)
+  if (result.kind === 'failed') {
+    state.phase = 'over'
+    return [{ kind: 'failed', message: result.message }]
+  }
   if (token !== state.token) return []
   switch (state.phase) {
     case 'listing':
       assert(result.kind === 'listing', 'a list is answered by a listing')
       return onListing(state, result.files)
+    case 'keeping':
+      return onTailKept(state)
     case 'syncing':
-      state.phase = 'log'
       return readNextLog(state)
     case 'firstSnapshot':
       return finish(state)
@@ -60,6 +72,8 @@ function onContent(state: RecoveryState, bytes: Uint8Array | null): RecoveryEffe
       return onSnapshotTail(state, bytes)
     case 'snapshot':
       return onSnapshotChunk(state, bytes ?? new Uint8Array(0))
+    case 'tail':
+      return onTailChunk(state, bytes ?? new Uint8Array(0))
     default:
       return onLogChunk(state, bytes ?? new Uint8Array(0))
   }
@@ -67,28 +81,22 @@ function onContent(state: RecoveryState, bytes: Uint8Array | null): RecoveryEffe
 
 function onListing(state: RecoveryState, files: readonly DiskFile[]): RecoveryEffect[] {
   state.files = files
-  if (files.some(({ name }) => name.startsWith('log/snapshot.'))) {
-    return fail(
-      state,
-      'Log directory has snapshot files. Check if dataLogDir and dataDir configuration is correct.',
-    )
-  }
-  if (files.some(({ name }) => name.startsWith('snap/log.'))) {
-    return fail(
-      state,
-      'Snapshot directory has log files. Check if dataLogDir and dataDir configuration is correct.',
-    )
-  }
-  const leftovers = files.filter(({ name }) => isUnfinishedSnapshot(name))
-  const deletions = leftovers.map(
-    ({ name }): DiskEffect => ({
-      kind: 'disk',
-      token: 0,
-      operation: { kind: 'delete', file: name },
-    }),
-  )
+  const checkFolders = 'Check if dataLogDir and dataDir configuration is correct.'
+  if (files.some(({ name }) => name.startsWith('log/snapshot.')))
+    return fail(state, 'Log directory has snapshot files', checkFolders)
+  if (files.some(({ name }) => name.startsWith('snap/log.')))
+    return fail(state, 'Snapshot directory has log files', checkFolders)
+  const deletions = files.filter(({ name }) => isUnfinishedSnapshot(name)).flatMap(deleteUnfinished)
   state.candidates = snapshotFiles(files).slice(-100)
   return [...deletions, ...readNextEpoch(state, 0)]
+}
+
+function deleteUnfinished({ name: file }: DiskFile): RecoveryEffect[] {
+  const text = `${file} is deleted: the server stopped while writing this snapshot.`
+  return [
+    { ...note('unfinished-snapshot-deleted', text, 'ZOOKEEPER-2872'), level: 'info' },
+    inBackground({ kind: 'delete', file }),
+  ]
 }
 
 function readNextEpoch(state: RecoveryState, index: number): RecoveryEffect[] {
@@ -105,10 +113,9 @@ function onEpochFile(state: RecoveryState, bytes: Uint8Array | null): RecoveryEf
   if (bytes !== null) {
     const line = fromUtf8(bytes).split(/\r?\n/)[0] as string
     if (/^-?\d{1,19}$/.test(line)) state.epochs.set(name, BigInt(line))
-    // A temporary file that is no number was torn while it was written, and nobody has relied on
-    // it.
+    // A crash may tear the temporary file before anything depends on it.
     else if (name !== 'currentEpoch.tmp')
-      return fail(state, `the file ${name} holds "${line}", which is no number`)
+      return fail(state, `the file ${name} does not hold a number`, REPAIR_EPOCHS)
   }
   return readNextEpoch(state, state.offset + 1)
 }

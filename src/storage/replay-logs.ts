@@ -1,47 +1,51 @@
 /**
- * The second half of recovery: every log record after the snapshot is applied. Source:
- * `FileTxnSnapLog.fastForwardFromEdits`.
+ * The second half of recovery: applies every log record after the snapshot, and checks what follows
+ * the last record of each file. Source: `FileTxnSnapLog.fastForwardFromEdits`.
  */
 import { JuteError } from '../jute/index.ts'
-import { follows, formatId, note, type Zxid } from '../kernel/index.ts'
+import { follows, formatId, type Zxid } from '../kernel/index.ts'
 import { decodeTransaction } from '../wire/index.ts'
-import { closeOrphans } from './after-replay.ts'
-import { emptyLogs, logFilesFrom, type NamedFile } from './file-names.ts'
-import { READ_LENGTH } from './reading.ts'
+import { compareDigest, deleteEmptyLog, finish } from './after-replay.ts'
+import { discardedFile, emptyLogs, logFilesFrom, type NamedFile } from './file-names.ts'
+import { dataLength, READ_LENGTH } from './reading.ts'
 import {
   ask,
-  compareDigest,
   fail,
-  type Recovered,
+  inBackground,
+  type LogTail,
   type RecoveryEffect,
   type RecoveryState,
   readChunk,
+  warning,
 } from './recovery-state.ts'
-import type { TornTail } from './torn-tail.ts'
-import { LogReader } from './txn-log.ts'
+import { damageIn } from './torn-tail.ts'
+import { LOG_HEADER_LENGTH, LogReader } from './txn-log.ts'
 
-/** The snapshot is loaded: begins to read the logs. */
+/** The most bytes in `Recovered.recent`. A `CommittedLog` would not keep more. */
+const MAX_RECENT_BYTES = 32 << 20
+/** A longer tail is damage: a single batch is not that long. */
+const MAX_TAIL_LENGTH = 256 << 20
+
+/** Starts the replay once the snapshot is loaded. */
 export function replayLogs(state: RecoveryState): RecoveryEffect[] {
-  state.phase = 'log'
   state.logs = logFilesFrom(state.files, state.database.lastProcessedZxid + 1n).reverse()
   return readNextLog(state)
 }
 
-/** A log has been read to its end: goes on with the next one. */
 export function readNextLog(state: RecoveryState): RecoveryEffect[] {
   const log = state.logs.pop()
-  if (log === undefined)
-    return [...emptyLogs(state.files).flatMap(deleteUnwritten), ...finish(state)]
+  if (log === undefined) return finish(state)
+  state.phase = 'log'
   state.file = log
   state.offset = 0
+  state.recordsEnd = LOG_HEADER_LENGTH
   state.logReader = new LogReader(log.name, state.logs.length === 0, state.maxLength)
   return [readChunk(state)]
 }
 
-/** A chunk of a log has been read. */
 export function onLogChunk(state: RecoveryState, chunk: Uint8Array): RecoveryEffect[] {
   const reader = state.logReader as LogReader
-  const notes: RecoveryEffect[] = []
+  const out: RecoveryEffect[] = []
   state.offset += chunk.length
   reader.push(chunk)
   if (chunk.length < READ_LENGTH) reader.finish()
@@ -49,147 +53,136 @@ export function onLogChunk(state: RecoveryState, chunk: Uint8Array): RecoveryEff
     const item = reader.next()
     switch (item.kind) {
       case 'more':
-        return [...notes, readChunk(state)]
+        return [...out, readChunk(state)]
       case 'end':
-        if (state.torn?.isOneBatch === false) return fail(state, state.torn.damage)
-        if (state.torn?.offset === 0)
-          return [...notes, ...deleteUnwritten(state.file as NamedFile), ...readNextLog(state)]
-        return [...notes, ...makeDurable(state)]
+        return [...out, ...readTail(state, null)]
       case 'unwritten':
-        state.torn = reader.passTornBeginning()
-        if (state.torn === null)
-          return [...notes, ...deleteUnwritten(state.file as NamedFile), ...readNextLog(state)]
-        continue
-      case 'damaged': {
-        const torn = state.logs.length === 0 ? reader.passTorn(item.message) : null
-        if (torn === null) return fail(state, item.message)
-        state.torn ??= torn
-        continue
-      }
+        state.recordsEnd = 0
+        return readTail(state, null)
+      case 'damaged':
+        // The server made every older log durable before it began the next one.
+        if (state.logs.length > 0) return fail(state, item.message)
+        return [...out, ...readTail(state, item.message)]
       case 'record': {
-        if (state.torn !== null) {
-          state.torn.add(item.bytes)
-          continue
-        }
-        if (state.unbrokenFrom === null || !follows(state.lastRecord, item.zxid))
-          state.unbrokenFrom = item.zxid
-        state.lastRecord = item.zxid
-        // In the snapshot, or read already: a Java learner may log a part of its history once more.
-        if (item.zxid <= state.database.lastProcessedZxid) continue
-        const gap = gapBefore(state, item.zxid)
-        if (gap !== null) return fail(state, gap)
-        const trouble = replay(state, item.zxid, item.bytes)
-        if (trouble !== null) return fail(state, `${(state.file as NamedFile).name}: ${trouble}`)
-        notes.push(...compareDigest(state))
+        const trouble = onRecord(state, item.zxid, item.bytes)
+        if (trouble !== null) return fail(state, trouble)
+        state.recordsEnd = item.end
+        if (state.digest !== null) out.push(...compareDigest(state))
       }
     }
   }
 }
 
 /**
- * What was read need not be durable: after the death of the process alone, or a sync that failed,
- * it may be in the operating system's memory only. From here on this server votes with it and never
- * writes it again, so it is made durable first. Java leaves this out, and can lose what it has
- * promised to the power cut after the next.
+ * Applies a record, committed or not. If the ensemble did not commit it, the next leader truncates
+ * it. Returns null, or why recovery must stop.
  */
-function makeDurable(state: RecoveryState): RecoveryEffect[] {
-  const cut = state.torn === null ? [] : cutTorn(state, state.torn)
-  state.phase = 'syncing'
-  return [...cut, ask(state, { kind: 'sync', file: (state.file as NamedFile).name })]
-}
-
-/**
- * The file will not be the newest for long, and then a torn record in it would count as damage, for
- * Java too.
- */
-function cutTorn(state: RecoveryState, { offset }: TornTail): RecoveryEffect[] {
-  const file = (state.file as NamedFile).name
-  const text = `${file} is cut at offset ${offset}: what follows was being written when the power failed.`
-  return [
-    note('torn-tail-cut', text, 'Util.readTxnBytes'),
-    { kind: 'disk', token: 0, operation: { kind: 'resize', file, size: offset } },
-  ]
-}
-
-/** Source: ZOOKEEPER-2332. */
-function deleteUnwritten({ name: file }: NamedFile): RecoveryEffect[] {
-  return [
-    note(
-      'unwritten-log-deleted',
-      `${file} is empty: the server died while creating it.`,
-      'ZOOKEEPER-2332',
-    ),
-    { kind: 'disk', token: 0, operation: { kind: 'delete', file } },
-  ]
-}
-
-/**
- * An empty log does no harm where the history goes on as if the file had never been there. Where it
- * does not, the file has lost transactions that may have been acknowledged.
- */
-function gapBefore({ files, database }: RecoveryState, zxid: Zxid): string | null {
-  const position = database.lastProcessedZxid
-  if (follows(position, zxid)) return null
-  const empty = emptyLogs(files).find((log) => log.zxid > position && log.zxid <= zxid)
-  if (empty === undefined) return null
-  const what =
-    `${empty.name} is empty, and the transactions between ${formatId(position)} and ` +
-    `${formatId(zxid)} are missing`
-  return (
-    `${what}: put the file back from a backup, ` +
-    'or let this server join the others with an empty data folder'
-  )
-}
-
-/**
- * All logged transactions are applied, committed or not: those that the ensemble did not keep are
- * cut off when it is met again.
- */
-function replay(state: RecoveryState, zxid: Zxid, bytes: Uint8Array): string | null {
+function onRecord(state: RecoveryState, zxid: Zxid, bytes: Uint8Array): string | null {
+  if (state.unbrokenFrom === null || !follows(state.lastRecord, zxid)) state.unbrokenFrom = zxid
+  state.lastRecord = zxid
+  // The snapshot has it, or an earlier file: a Java learner may log part of its history twice.
+  if (zxid <= state.database.lastProcessedZxid) return null
+  const gap = gapBefore(state, zxid)
+  if (gap !== null) return gap
   try {
     state.database.apply(decodeTransaction(bytes), false)
   } catch (error) {
-    if (error instanceof JuteError)
-      return `transaction ${formatId(zxid)} cannot be understood: ${error.message}`
-    throw error
+    if (!(error instanceof JuteError)) throw error
+    const { name } = state.file as NamedFile
+    return `${name}: transaction ${formatId(zxid)} cannot be understood: ${error.message}`
   }
   state.replayed.count++
   state.replayed.size += bytes.length
-  state.recent.push({ zxid, bytes })
-  if (state.recent.length >= 2 * state.commitLogCount) state.recent = newest(state)
+  keepRecent(state, zxid, bytes)
   return null
 }
 
-/**
- * The log may break off before the snapshot begins, when that came from a leader and a crash spared
- * what it replaces.
- */
-function logFrom({ unbrokenFrom, lastRecord, database }: RecoveryState): Zxid {
-  return unbrokenFrom !== null && lastRecord === database.lastProcessedZxid
-    ? unbrokenFrom
-    : database.lastProcessedZxid
+/** Describes the transactions that are missing before `zxid`; null if there are none. */
+function gapBefore(state: RecoveryState, zxid: Zxid): string | null {
+  const position = state.database.lastProcessedZxid
+  const { previousZxid } = state.logReader as LogReader
+  if (follows(position, zxid) && previousZxid <= position) return null
+  const gap = `the transactions between ${formatId(position)} and ${formatId(zxid)} are missing`
+  const empty = emptyLogs(state.files).find((log) => log.zxid > position && log.zxid <= zxid)
+  if (empty !== undefined) return `${empty.name} is empty, and ${gap}`
+  return `${(state.file as NamedFile).name} does not continue the history: ${gap}`
 }
 
-function newest(state: RecoveryState): RecoveryState['recent'] {
-  return state.recent.slice(Math.max(0, state.recent.length - state.commitLogCount))
+function keepRecent(state: RecoveryState, zxid: Zxid, bytes: Uint8Array): void {
+  const { recent, commitLogCount } = state
+  recent.push({ zxid, bytes })
+  state.recentBytes += bytes.length
+  while (recent.size > commitLogCount || (state.recentBytes > MAX_RECENT_BYTES && recent.size > 1))
+    state.recentBytes -= recent.shift()?.bytes.length ?? 0
 }
 
-/** Nothing is left to be read: what has been recovered. */
-export function finish(state: RecoveryState): RecoveryEffect[] {
-  const { database, epochs } = state
-  state.phase = 'over'
-  const notes = closeOrphans(database)
-  const recovered: Recovered = {
-    kind: 'recovered',
-    database,
-    lastZxid: database.lastProcessedZxid,
-    logFrom: logFrom(state),
-    recent: newest(state),
-    replayed: state.replayed,
-    currentEpoch: epochs.get('currentEpoch') ?? null,
-    acceptedEpoch: epochs.get('acceptedEpoch') ?? null,
-    currentEpochTmp: epochs.get('currentEpoch.tmp') ?? null,
+/** A damaged length looks like the end of the log, so the rest of the file must be read too. */
+function readTail(state: RecoveryState, damage: string | null): RecoveryEffect[] {
+  state.phase = 'tail'
+  state.tail = { damage, parts: [] }
+  state.offset = state.recordsEnd
+  return [readChunk(state)]
+}
+
+export function onTailChunk(state: RecoveryState, chunk: Uint8Array): RecoveryEffect[] {
+  const { damage, parts } = state.tail as LogTail
+  const file = state.file as NamedFile
+  const position = state.recordsEnd
+  const refuse = (what: string) =>
+    fail(state, damage ?? `${file.name}: ${what} at offset ${position}`)
+
+  const bytes = chunk.subarray(0, dataLength(chunk))
+  const at = state.offset - position
+  if (bytes.length > 0 && at > MAX_TAIL_LENGTH) return refuse('an incomplete record')
+  if (bytes.length > 0) parts.push({ at, bytes })
+  state.offset += chunk.length
+  if (chunk.length === READ_LENGTH) return [readChunk(state)]
+
+  const last = parts.at(-1)
+  if (last === undefined) {
+    if (damage !== null) return fail(state, damage)
+    return position === 0 ? [...deleteEmptyLog(file), ...readNextLog(state)] : makeDurable(state)
   }
-  const text = `The history on disk ends with ${formatId(recovered.lastZxid)}.`
-  return [...notes, note('recovered', text, 'FileTxnSnapLog.restore'), recovered]
+  const tail = new Uint8Array(last.at + last.bytes.length)
+  for (const part of parts) tail.set(part.bytes, part.at)
+  const found = damageIn(tail, position, damage !== null)
+  return found === null ? onTornTail(state, tail) : refuse(found)
+}
+
+function onTornTail(state: RecoveryState, tail: Uint8Array): RecoveryEffect[] {
+  const file = (state.file as NamedFile).name
+  const position = state.recordsEnd
+  const torn = `${file} has an incomplete record at offset ${position}`
+  if (state.logs.length > 0) {
+    // Java leaves a torn tail in place. If transactions are missing, the next log will show it.
+    const text = `${torn}. The last ${tail.length} bytes are ignored, and the next log is read.`
+    return [warning('torn-tail-skipped', text, 'Util.readTxnBytes'), ...makeDurable(state)]
+  }
+  const copy = `${discardedFile(file, state.startedAt)}.from-${position}`
+  const text =
+    `${torn}, so the history ends with ${formatId(state.database.lastProcessedZxid)}. ` +
+    `The last ${tail.length} bytes are moved to ${copy}. After a crash this is normal, and ` +
+    'those writes were never acknowledged. Otherwise the disk has lost data.'
+  state.phase = 'keeping'
+  return [
+    warning('torn-tail-cut', text, 'Util.readTxnBytes'),
+    ask(state, { kind: 'replace', file: copy, bytes: tail }),
+  ]
+}
+
+/** The copy is durable. The tail must go, or it would count as damage once a newer log exists. */
+export function onTailKept(state: RecoveryState): RecoveryEffect[] {
+  const file = (state.file as NamedFile).name
+  if (state.recordsEnd === 0) return [inBackground({ kind: 'delete', file }), ...readNextLog(state)]
+  return [inBackground({ kind: 'resize', file, size: state.recordsEnd }), ...makeDurable(state)]
+}
+
+/**
+ * What recovery has read need not be durable. If only the process died, it may be in the page
+ * cache. The server will vote with these transactions and never write them again, so it syncs them
+ * first. Java does not, and can lose them in a later power cut.
+ */
+function makeDurable(state: RecoveryState): RecoveryEffect[] {
+  state.phase = 'syncing'
+  return [ask(state, { kind: 'sync', file: (state.file as NamedFile).name })]
 }

@@ -1,7 +1,4 @@
-/**
- * Writes a snapshot file beside running transactions, so that it is there wholly and durably or not
- * at all.
- */
+/** Writes a snapshot file while transactions continue. It gets its name only once it is durable. */
 import {
   assert,
   formatId,
@@ -25,31 +22,26 @@ import {
 import { SnapshotSerializer } from './snapshot-serializer.ts'
 
 /**
- * How much is written between two syncs, in bytes. A file system takes what it has to write in the
- * order in which it has come: after a sync of hundreds of megabytes the log and the epoch files
- * would wait a second, if they are on the same device.
+ * The bytes between two syncs. If the snapshot were synced only at its end, the log and the epoch
+ * files on the same device could wait a second behind that sync.
  */
 const SYNC_LENGTH = 1 << 20
 
-/**
- * Beside a server that serves, a chunk has this many bytes, and this many more for each transaction
- * since the last chunk.
- */
-const SHORTEST_PIECE = 16 << 10
-const PER_TRANSACTION = 256
+/** Requests wait while a chunk is made, so a serving server makes short chunks if it can. */
+const SHORTEST_CHUNK = 16 << 10
 
 /** Plain data: the snapshot, and how much of it is on disk. */
 export interface SnapshotWriterState {
   readonly zxid: Zxid
   readonly database: ZKDatabase
   readonly serializer: SnapshotSerializer
-  /** The transaction that was applied last when the last chunk was made. */
-  lastPieceAt: Zxid
+  /** A running total of the bytes that the server has logged. The server keeps it up to date. */
+  loggedBytes: number
   /** See {@link newSnapshotWriter}. */
   readonly replacesHistory: boolean
   phase: 'writing' | 'syncing' | 'renaming' | 'listing' | 'settingAside' | 'over'
   position: number
-  /** How much of it the device need not have yet, in bytes. */
+  /** Bytes written since the last sync. */
   unsynced: number
   /** The time of day at which the snapshot has replaced the former history, in ms. */
   replacedAt: Millis
@@ -57,21 +49,19 @@ export interface SnapshotWriterState {
   former: string[]
   /** Whether the former history was more than the empty database of a new server. */
   keepsFormer: boolean
-  /** The token of the one operation that is waited for. */
+  /** The token of the operation in flight. */
   token: number
 }
 
-/** What goes into the writing of a snapshot. */
 export type SnapshotWriterEvent =
   | { readonly kind: 'start' }
   | { readonly kind: 'disk'; readonly token: number; readonly result: DiskResult }
 
-/** What comes out of it. */
 export type SnapshotWriterEffect =
   | DiskEffect
   /**
-   * The snapshot is on disk under its name; `size` in bytes. `former` is how the names of the files
-   * begin that it has replaced.
+   * The snapshot is durable. `size` is in bytes. `former` is the name prefix of the files that it
+   * has replaced.
    */
   | {
       readonly kind: 'snapshotWritten'
@@ -83,15 +73,12 @@ export type SnapshotWriterEffect =
   | Note
 
 /**
- * A snapshot of `database`, named after the transaction applied last. From `start` on the database
- * may change; it must stay the same database until the end: a role that replaces it drops this
- * machine and its answers.
- *
- * `replacesHistory` says that the database did not grow out of what is on this disk but came from a
- * leader by SNAP: once it is durable, the log and all other snapshots tell another history and are
- * set aside. They may be the last copy of what the other servers have lost, so an operator can go
- * back to them until they are purged. For this the log must be idle, and it must be `reset`
- * afterwards. `chunkLength` as for {@link SnapshotSerializer}.
+ * Creates the writer of a snapshot, which is named after the last applied transaction. After
+ * `start`, transactions may change the database, but nothing may replace it. `replacesHistory`
+ * means that the database came from a leader by SNAP. Once the snapshot is durable, the log and all
+ * other snapshots are renamed. They may be the last copy of data that the other servers have lost,
+ * so an operator can return to them until they are purged. In this case the log must be idle, and
+ * must be `reset` afterwards.
  */
 export function newSnapshotWriter(
   database: ZKDatabase,
@@ -102,7 +89,7 @@ export function newSnapshotWriter(
     zxid: database.lastProcessedZxid,
     database,
     serializer: new SnapshotSerializer(database, 'file', chunkLength),
-    lastPieceAt: database.lastProcessedZxid,
+    loggedBytes: 0,
     replacesHistory,
     phase: 'writing',
     position: 0,
@@ -115,8 +102,8 @@ export function newSnapshotWriter(
 }
 
 /**
- * Whether a snapshot that came from a leader is taking the place of the former history. This ends
- * soon, and whoever reads the disk waits for it: it would find files that are gone a moment later.
+ * Whether a leader's snapshot is replacing the former files. Recovery must wait for this, or it
+ * would list files that are about to be renamed.
  */
 export function isReplacing({ replacesHistory, phase }: SnapshotWriterState): boolean {
   return (
@@ -124,10 +111,7 @@ export function isReplacing({ replacesHistory, phase }: SnapshotWriterState): bo
   )
 }
 
-/**
- * The machine: it asks for one thing at a time, so a slow disk holds up the snapshot and nothing
- * else.
- */
+/** The machine requests one operation at a time, so a slow disk delays only the snapshot. */
 export const snapshotWriter: Machine<
   SnapshotWriterState,
   SnapshotWriterEvent,
@@ -191,7 +175,10 @@ function writeNext(state: SnapshotWriterState): SnapshotWriterEffect[] {
     state.unsynced = 0
     return [ask(state, { kind: 'sync', file })]
   }
-  const bytes = state.replacesHistory ? state.serializer.next() : nextBesideRequests(state)
+  const { serializer, loggedBytes, replacesHistory } = state
+  const bytes = replacesHistory
+    ? serializer.next()
+    : serializer.nextBesideLog(loggedBytes, SHORTEST_CHUNK)
   if (bytes === null) {
     state.phase = 'syncing'
     return [ask(state, { kind: 'sync', file })]
@@ -202,21 +189,7 @@ function writeNext(state: SnapshotWriterState): SnapshotWriterEffect[] {
   return [ask(state, { kind: 'write', file, position, bytes })]
 }
 
-/**
- * Requests wait while a chunk is made, so the chunks are short. But the longer a snapshot takes,
- * the more of the log a restart has to replay. So when many writes come between two chunks, the
- * chunks grow to their full length.
- */
-function nextBesideRequests(state: SnapshotWriterState): Uint8Array | null {
-  const transactions = Number(state.database.lastProcessedZxid - state.lastPieceAt)
-  state.lastPieceAt = state.database.lastProcessedZxid
-  const { serializer } = state
-  return serializer.next(
-    Math.min(SHORTEST_PIECE + PER_TRANSACTION * Math.max(0, transactions), serializer.chunkLength),
-  )
-}
-
-/** The former history may have a snapshot of the same zxid, and be worth nothing without it. */
+/** The former history may have a snapshot with the same name, and may be useless without it. */
 function rename(state: SnapshotWriterState, now: Now): SnapshotWriterEffect[] {
   state.phase = 'renaming'
   state.replacedAt = now.wall
@@ -234,10 +207,8 @@ function list(state: SnapshotWriterState): SnapshotWriterEffect[] {
 }
 
 /**
- * The log first and newest first: a crash on the way leaves the beginning of the old history under
- * the newer snapshot, or this snapshot, with as little as possible of what does not belong to it.
- * Older snapshots go too: with their log gone, falling back to one would leave a hole in the
- * history.
+ * Renames the logs first, newest first. A crash in between then leaves a prefix of the old history.
+ * Older snapshots go too: without their logs, falling back to one would leave a gap.
  */
 function replaceFormer(
   state: SnapshotWriterState,

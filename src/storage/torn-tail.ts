@@ -1,94 +1,124 @@
 /**
- * What a power cut leaves of the end of a log, and how it differs from decay.
+ * Tells a torn write from damage. The *tail* of a log is whatever follows its last valid record.
+ * Normally it consists of zeros.
  *
- * The log is synced batch by batch, and a batch is written only when the one before it is durable.
- * So a power cut tears the last batch of the newest log and nothing else, and nobody has been told
- * of a transaction in it. The operating system writes the pages of a batch in any order: some reach
- * the disk, and others stay the zeros with which the file was grown. Then a record can have its
- * beginning and its end mark, a wrong checksum, and sound records behind it.
+ * The log is synced batch by batch, so a crash can tear only the last batch, and no transaction in
+ * that batch was acknowledged. The kernel writes the pages of a batch in any order. Some reach the
+ * disk, and others remain the zeros with which the file was preallocated. So a torn batch either
+ * stops in the middle of a record, or has *holes* with valid records after them.
  *
- * A record that was whole and has decayed may have been acknowledged, and no server may go on
- * without it. It looks much the same, so a record counts as torn only if all of this is true:
+ * A record that was complete and has been damaged since may have been acknowledged, and the server
+ * must not continue without it. So a tail counts as torn only if all of this is true:
  *
- * 1. *It is in the newest log.* The server made every older one durable before it began the next.
- * 2. *A sector of it holds only zeros*, or the part of it in its first sector does, which is its
- *    checksum. Data may consist of zeros as well. But such data begins and ends anywhere in a
- *    sector, and a hole begins and ends where a sector does. Zeros that do so at neither end are
- *    data.
- * 3. *It and what follows it can be one batch.* A batch contains what arrived during one sync. If
- *    the times of its transactions are more than {@link LONGEST_SYNC} apart, there was a sync
- *    between them, and this record was acknowledged.
+ * 1. *Its first record is not complete.* If the checksum fits the bytes, the whole record was
+ *    written, and its length or end mark is damaged.
+ * 2. *If anything complete comes later, a hole lies before it*: an end mark, or a valid record. A
+ *    hole is a sector of zeros. Data may be zeros too, but data begins and ends anywhere in a
+ *    sector, and a hole begins and ends where a sector does.
+ * 3. *The tail can be one batch.* If the times of its transactions are more than
+ *    {@link LONGEST_SYNC} apart, there was a sync between them.
  *
- * In doubt the server refuses to start: that costs an operator some time, and a lost write cannot
- * be brought back. So a server may refuse that was catching up with hours of history when the power
- * failed. And one case stays that no sign tells apart: a sector that was synced in the last minute
- * of the log and has turned into zeros since.
+ * In doubt the server refuses to start. That costs an operator some time, but a lost write cannot
+ * be brought back. One case looks exactly like a torn write: a sector from the last minute of the
+ * log that has turned into zeros. That is why recovery warns of every torn tail, and keeps a copy.
  */
+import { adler32 } from '../kernel/index.ts'
+import { END_MARK, RECORD_OVERHEAD, TXN_HEADER_LENGTH, TXN_OFFSET } from './txn-log.ts'
 
-/** Disks write this many bytes as a whole. */
+/** A disk writes this many bytes atomically. */
 const SECTOR = 512
 
-/**
- * The longest time that the transactions of one batch are apart, in ms: no disk that a server can
- * live with syncs for so long.
- */
+/** The most that the transactions of one batch are apart, in ms. No usable disk syncs so long. */
 export const LONGEST_SYNC = 60_000
 
-/** A record begins with its checksum, as a long of which the first half is always 0. */
+/** Offsets in a record. The checksum is a long whose first half is always 0. */
 const CHECKSUM_OFFSET = 4
-
-/** Where the time of day is in an encoded transaction. Source: `TxnHeader`. */
-const TIME_OFFSET = 20
+const LENGTH_OFFSET = 8
+const TIME_OFFSET = TXN_OFFSET + 20
 
 /**
- * The offset in the record at which its first hole begins, -1 when it has none.
+ * Returns null if the tail is a torn write, and otherwise a description of the damage.
  *
- * @param position the offset of the record in its file
+ * @param tail the tail without its trailing zeros
+ * @param position the offset of the tail in its file
+ * @param hasEndMark whether the log reader has reported damage, usually a wrong checksum before an
+ * end mark
  */
-export function holeIn(record: Uint8Array, position: number): number {
-  const first = (SECTOR - (position % SECTOR)) % SECTOR
-  if (first > CHECKSUM_OFFSET && isBlank(record.subarray(0, first))) return 0
-  for (let from = first; from + SECTOR <= record.length; from += SECTOR) {
-    if (!isBlank(record.subarray(from, from + SECTOR))) continue
-    let end = from + SECTOR
-    while (end + SECTOR <= record.length && isBlank(record.subarray(end, end + SECTOR)))
-      end += SECTOR
-    if (record[from - 1] !== 0 || record[end] !== 0) return from
-    from = end
+export function damageIn(tail: Uint8Array, position: number, hasEndMark: boolean): string | null {
+  const view = new DataView(tail.buffer, tail.byteOffset, tail.length)
+  if (hasEndMark && !endsWithMark(tail, view, 0)) return 'a record of unreasonable length'
+  const later = validRecords(tail, view)
+  const first = tail.subarray(0, hasEndMark ? endOfRecord(view, 0) : later[0])
+  if (fitsChecksum(first)) return 'a record whose length or end mark is damaged'
+  if (!hasEndMark && later.length === 0) return null
+
+  const hole = hasEndMark ? holeIn(first, position) : blankSectorIn(tail, position, first.length)
+  if (hole === -1) return 'an incomplete record before valid ones'
+
+  const dated = hole >= TXN_OFFSET + TXN_HEADER_LENGTH ? [0, ...later] : later
+  const times = dated.map((at) => Number(view.getBigInt64(at + TIME_OFFSET))).sort((a, b) => a - b)
+  const span = (times.at(-1) ?? 0) - (times[0] ?? 0)
+  return span > LONGEST_SYNC ? 'a hole before records that were synced' : null
+}
+
+/** The offsets of all valid records. After a bad record, the next one may begin at any byte. */
+function validRecords(tail: Uint8Array, view: DataView): number[] {
+  const found: number[] = []
+  for (let at = 1; at + RECORD_OVERHEAD < tail.length; ) {
+    const end = endOfRecord(view, at)
+    const isValid = endsWithMark(tail, view, at) && fitsChecksum(tail.subarray(at, end))
+    if (isValid) found.push(at)
+    at = isValid ? end : at + 1
   }
+  return found
+}
+
+function endsWithMark(tail: Uint8Array, view: DataView, at: number): boolean {
+  if (at + RECORD_OVERHEAD >= tail.length) return false
+  const end = endOfRecord(view, at)
+  return end > at + RECORD_OVERHEAD && tail[end - 1] === END_MARK
+}
+
+function endOfRecord(view: DataView, at: number): number {
+  return at + RECORD_OVERHEAD + view.getInt32(at + LENGTH_OFFSET)
+}
+
+/** Whether these bytes are one record with the right checksum, whatever its length field says. */
+function fitsChecksum(record: Uint8Array): boolean {
+  if (record.length < RECORD_OVERHEAD + TXN_HEADER_LENGTH) return false
+  const view = new DataView(record.buffer, record.byteOffset)
+  if (view.getUint32(0) !== 0) return false
+  return view.getUint32(CHECKSUM_OFFSET) === adler32(record.subarray(TXN_OFFSET, -1))
+}
+
+/** The offset of the first hole in a record with an end mark; -1 if there is none. */
+function holeIn(record: Uint8Array, position: number): number {
+  for (let from = 0; from < record.length; ) {
+    const start = blankSectorIn(record.subarray(from), position + from, record.length - from)
+    if (start === -1) return -1
+    const hole = from + start
+    if (hole === 0) return 0
+    from = hole + SECTOR
+    while (from + SECTOR <= record.length && isBlank(record.subarray(from, from + SECTOR)))
+      from += SECTOR
+    // Zeros that continue on both sides of their sectors are data.
+    if (record[hole - 1] !== 0 || record[from] !== 0) return hole
+  }
+  return -1
+}
+
+/**
+ * The offset of the first sector of zeros that begins before `limit`; -1 if there is none. The
+ * bytes may start in the middle of a sector, and then the rest of that sector counts as one.
+ */
+function blankSectorIn(bytes: Uint8Array, position: number, limit: number): number {
+  const first = (SECTOR - (position % SECTOR)) % SECTOR
+  if (first > CHECKSUM_OFFSET && isBlank(bytes.subarray(0, first))) return 0
+  for (let from = first; from < limit; from += SECTOR)
+    if (isBlank(bytes.subarray(from, from + SECTOR))) return from
   return -1
 }
 
 function isBlank(bytes: Uint8Array): boolean {
   return bytes.every((byte) => byte === 0)
-}
-
-/** A log from its first torn record on. */
-export class TornTail {
-  /**
-   * Where the log ends: the offset of the torn record in its file; 0 if not even the file's header
-   * was written.
-   */
-  readonly offset: number
-  /** What is to be said if the record is not torn after all. */
-  readonly damage: string
-  private earliest = Number.POSITIVE_INFINITY
-  private latest = Number.NEGATIVE_INFINITY
-
-  constructor(offset: number, damage: string) {
-    this.offset = offset
-    this.damage = damage
-  }
-
-  /** A transaction in it whose time can be read. */
-  add(txn: Uint8Array): void {
-    const time = Number(new DataView(txn.buffer, txn.byteOffset).getBigInt64(TIME_OFFSET))
-    this.earliest = Math.min(this.earliest, time)
-    this.latest = Math.max(this.latest, time)
-  }
-
-  /** Whether nothing speaks against it that all of it was written together, and never synced. */
-  get isOneBatch(): boolean {
-    return this.latest - this.earliest <= LONGEST_SYNC
-  }
 }

@@ -6,7 +6,6 @@
 
 import { DEFAULT_MAX_LENGTH } from '../jute/index.ts'
 import { adler32, concatBytes, copyBytes, formatId, type Zxid } from '../kernel/index.ts'
-import { holeIn, TornTail } from './torn-tail.ts'
 
 /** Length of the file header in bytes. */
 export const LOG_HEADER_LENGTH = 16
@@ -17,20 +16,21 @@ export const RECORD_OVERHEAD = 13
  * The offset of the transaction in its record, and the length of the header that starts every
  * transaction. Source: `TxnHeader`.
  */
-const TXN_OFFSET = 12
-const TXN_HEADER_LENGTH = 32
+export const TXN_OFFSET = 12
+export const TXN_HEADER_LENGTH = 32
 
 const LOG_MAGIC = 0x5a4b4c47
-const END_MARK = 0x42
+export const END_MARK = 0x42
 
 /**
- * Puts the file header at the start of `into`: magic `ZKLG`, version 2, dbid 0. Source:
- * `FileHeader`.
+ * Puts the file header at the start of `into`: magic `ZKLG`, version 2, and a long. Java calls the
+ * long `dbid`, always writes 0, and ignores it. Here it can hold {@link LogReader.previousZxid}.
+ * Source: `FileHeader`.
  */
-export function putLogHeader(into: DataView): void {
+export function putLogHeader(into: DataView, previousZxid: Zxid = 0n): void {
   into.setInt32(0, LOG_MAGIC)
   into.setInt32(4, 2)
-  into.setBigInt64(8, 0n)
+  into.setBigInt64(8, previousZxid)
 }
 
 const HEADER = new Uint8Array(LOG_HEADER_LENGTH)
@@ -96,6 +96,12 @@ const UNWRITTEN: LogItem = { kind: 'unwritten' }
  * `next` until it asks for more, and repeat. Call `finish` when you have pushed the whole file.
  */
 export class LogReader {
+  /**
+   * From the header: the zxid before the file's first record, or 0 if it is not stated. It is
+   * stated if the file begins a new epoch, because then the zxids alone cannot show that a log is
+   * missing.
+   */
+  previousZxid: Zxid = 0n
   private readonly file: string
   private readonly newest: boolean
   private readonly maxLength: number
@@ -167,50 +173,6 @@ export class LogReader {
     return { kind: 'record', zxid, bytes, end: this.base + end }
   }
 
-  /**
-   * Call this after `next` has reported damage. If parts of the record never reached the disk, the
-   * reader continues after the record, and everything it finds there belongs to the torn tail.
-   * Returns null if the record was once complete. `torn-tail.ts` explains how to tell the two cases
-   * apart.
-   */
-  passTorn(damage: string): TornTail | null {
-    const length = this.has(12) ? RECORD_OVERHEAD + this.view.getInt32(this.at + 8) : 0
-    if (length <= RECORD_OVERHEAD || !this.has(length)) return null
-    const record = this.bytes.subarray(this.at, this.at + length)
-    const offset = this.base + this.at
-    const hole = holeIn(record, offset)
-    if (hole === -1) return null
-    this.at += length
-    this.over = false
-    const torn = new TornTail(offset, damage)
-    if (hole >= TXN_OFFSET + TXN_HEADER_LENGTH) torn.add(record.subarray(TXN_OFFSET))
-    return torn
-  }
-
-  /**
-   * Call this after `next` has returned `unwritten`. It may be that only the beginning of the file
-   * never reached the disk. Then the reader continues at the first valid record after that hole,
-   * and everything it finds belongs to the torn tail. Returns null if there is no such record.
-   */
-  passTornBeginning(): TornTail | null {
-    for (let at = LOG_HEADER_LENGTH; at + RECORD_OVERHEAD < this.bytes.length; at++) {
-      if (!this.isRecord(at)) continue
-      this.at = at
-      return new TornTail(
-        0,
-        `${this.file}: the beginning of the file is missing, and what follows it had been synced`,
-      )
-    }
-    return null
-  }
-
-  private isRecord(at: number): boolean {
-    const end = at + RECORD_OVERHEAD + this.view.getInt32(at + 8)
-    if (end <= at + RECORD_OVERHEAD || end > this.bytes.length || this.bytes[end - 1] !== END_MARK)
-      return false
-    return this.view.getBigInt64(at) === BigInt(adler32(this.bytes.subarray(at + 12, end - 1)))
-  }
-
   private header(): LogItem {
     if (!this.has(LOG_HEADER_LENGTH) && !this.whole) return MORE
     if (this.newest && this.headerWasNeverWritten()) return UNWRITTEN
@@ -222,6 +184,7 @@ export class LogReader {
     const magic = this.view.getInt32(0)
     if (magic !== LOG_MAGIC)
       return this.damage(0, `invalid magic number ${hex32(magic)}, expected ${hex32(LOG_MAGIC)}`)
+    this.previousZxid = this.view.getBigInt64(8)
     this.at = LOG_HEADER_LENGTH
     return this.next()
   }
@@ -236,7 +199,8 @@ export class LogReader {
     const start = this.bytes.subarray(0, LOG_HEADER_LENGTH + 12)
     return (
       start.every((byte) => byte === 0) ||
-      (start.length < LOG_HEADER_LENGTH && start.every((byte, i) => byte === HEADER[i]))
+      (start.length < LOG_HEADER_LENGTH &&
+        start.subarray(0, 8).every((byte, i) => byte === HEADER[i]))
     )
   }
 

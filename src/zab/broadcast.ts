@@ -201,6 +201,10 @@ function commit(state: LeaderState, out: LeaderEffect[], proposal: Proposal): vo
   state.outstandingProposals.shift()
   state.toBeApplied.push(txn)
   state.lastCommitted = zxid
+  for (const { backlog } of state.learners.values()) {
+    backlog?.add(txn)
+    backlog?.enforceLimit()
+  }
   out.push(
     note(
       'committed',

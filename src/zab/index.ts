@@ -76,8 +76,8 @@
  * time. Only silence makes it time out.
  *
  * Read on in this order: `sync-decision.ts`, then the leader (`leader.ts`, `discovery.ts`,
- * `synchronization.ts`, `broadcast.ts`, `reconfiguration.ts`), then the learner (`learner.ts`,
- * `learner-sync.ts`, `learner-broadcast.ts`).
+ * `synchronization.ts`, `catch-up.ts`, `broadcast.ts`, `reconfiguration.ts`), then the learner
+ * (`learner.ts`, `learner-sync.ts`, `learner-broadcast.ts`).
  *
  * Chapter: `chapters/04-zab.md`. Source: Junqueira, Reed, Serafini, *Zab: High-performance
  * broadcast for primary-backup systems* (DSN 2011); Medeiros, *ZooKeeper's atomic broadcast

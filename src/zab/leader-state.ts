@@ -42,6 +42,8 @@ export interface LeaderSettings {
    * applies.
    */
   readonly committedLog: CommittedLog
+  /** The most bytes in a learner's `Backlog`, if not the default. */
+  readonly backlogLimit?: number | undefined
 }
 
 /** The phases that a server reports. Source: `QuorumPeer.ZabState`. */

@@ -5,6 +5,7 @@
  */
 import { type Millis, type Now, note, unreachable } from '../kernel/index.ts'
 import { onApplied, onFlushed, onPropose, onSync } from './broadcast.ts'
+import { onDrained } from './catch-up.ts'
 import { onLeaderEpochWritten, reportAcceptedEpoch, restartInitLimit } from './discovery.ts'
 import type { LeaderEffect, LeaderEvent, LearnerConnection } from './events.ts'
 import {
@@ -19,7 +20,7 @@ import { onLearnerPacket } from './learner-packets.ts'
 import { onLogEnd, onLogRead, onLogUnusable } from './log-sync.ts'
 import { quorumPacket, revalidateReply } from './packets.ts'
 import { syncedServers } from './reconfiguration.ts'
-import { onDrained, onSnapshotSent, serveQueue } from './synchronization.ts'
+import { onSnapshotSent, serveQueue } from './synchronization.ts'
 
 const HANDED_OVER = 'the new configuration has another leader'
 

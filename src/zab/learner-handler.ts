@@ -1,5 +1,6 @@
 import type { Millis, Sid, Zxid } from '../kernel/index.ts'
 import type { LearnerType } from '../quorum/index.ts'
+import type { Backlog } from './backlog.ts'
 import type { LearnerConnection } from './events.ts'
 
 /**
@@ -25,15 +26,14 @@ export type LearnerPhase =
   | 'SYNCHRONIZED'
   | 'SERVING'
 
-/** What a learner is getting chunk by chunk. */
+/** Which part of its history a learner is getting. */
 export type Transfer =
-  /** Transactions from the log files: from where, and whether the leader's history has that. */
-  | { readonly kind: 'log'; readonly from: Zxid; isFromKnown: boolean }
-  /** Transactions from committedLog, more than one chunk of them. */
-  | { readonly kind: 'memory' }
-  | { readonly kind: 'snapshot' }
-  /** Nothing yet: enough others are getting a snapshot. */
+  /** Nothing yet, because too many other learners are getting a snapshot. */
   | { readonly kind: 'queue' }
+  | { readonly kind: 'snapshot' }
+  /** `isFromKnown` is true once the position `from` is known to be in the leader's history. */
+  | { readonly kind: 'log'; readonly from: Zxid; isFromKnown: boolean }
+  | { readonly kind: 'backlog' }
 
 /** The leader's record of one learner. Source: `LearnerHandler`. */
 export interface LearnerHandler {
@@ -46,14 +46,12 @@ export interface LearnerHandler {
   lastZxid: Zxid
   /** How the learner is synchronized. Null until that packet has been sent. */
   method: 'DIFF' | 'TRUNC' | 'SNAP' | null
-  /** Null while nothing is sent to it in chunks. */
+  /** Both are null except while the learner is catching up. */
   transfer: Transfer | null
-  /**
-   * Whether it has to take a chunk before anything more is sent, and how many bytes of its history
-   * it has not taken yet.
-   */
+  backlog: Backlog | null
+  /** True while the leader waits for the last chunk to drain. */
   awaitingDrain: boolean
-  bytesInFlight: number
+
   /** When its synchronization began (`Now.elapsed`), and how long it took to send the history. */
   syncBegan: Millis
   transferTime: Millis
@@ -90,7 +88,7 @@ export function createLearnerHandler(
     method: null,
     transfer: null,
     awaitingDrain: false,
-    bytesInFlight: 0,
+    backlog: null,
     syncBegan: now,
     transferTime: 0,
     position: 0n,

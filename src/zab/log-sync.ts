@@ -1,22 +1,20 @@
 /**
- * A learner that lacks more than the leader's memory holds gets it from the leader's log files, in
- * chunks, while everything else goes on. The next chunk is read when the learner has taken the last
- * ones. What the memory holds may move on meanwhile, so at the end of the chunks the rule of
- * synchronization decides again from where the learner has come to. Only what is committed is read:
- * the range ends where committedLog begins.
- *
- * Source: `ZKDatabase.getProposalsFromTxnLog`, `LearnerHandler.queueCommittedProposals`; Java holds
- * a lock during all of it.
+ * Sends a learner the committed transactions that are only in the leader's log files. The files are
+ * read in chunks, while the leader keeps serving. Source: `ZKDatabase.getProposalsFromTxnLog`,
+ * `LearnerHandler.queueCommittedProposals`. Java holds a lock the whole time.
  */
 import { follows, formatId, note } from '../kernel/index.ts'
+import { catchUp, sendCommitted, waitForDrain } from './catch-up.ts'
 import type { EncodedTxn, LeaderEffect, LearnerConnection } from './events.ts'
 import { closeLearner, type LeaderState } from './leader-state.ts'
+import type { LearnerHandler } from './learner-handler.ts'
 import { quorumPacket } from './packets.ts'
-import { mustWaitForDrain, sendHistory, synchronize } from './synchronization.ts'
+import { synchronize } from './synchronization.ts'
 
 /**
- * The next chunk. The first transaction of all has to be the learner's last one, unless that is an
- * epoch's start.
+ * Sends the next chunk. DIFF is right only if the learner's position is part of the leader's
+ * history, so the very first transaction must be the learner's last one, unless that is known
+ * already.
  */
 export function onLogRead(
   state: LeaderState,
@@ -24,30 +22,27 @@ export function onLogRead(
   connection: LearnerConnection,
   txns: readonly EncodedTxn[],
 ): void {
-  for (const txn of txns) {
-    const learner = state.learners.get(connection)
-    if (learner?.transfer?.kind !== 'log') return
-    if (txn.zxid === learner.transfer.from) {
-      learner.transfer.isFromKnown = true
-    } else if (learner.transfer.isFromKnown && follows(learner.position, txn.zxid)) {
-      if (learner.method === null)
-        out.push({ kind: 'send', connection, packet: quorumPacket('DIFF', txn.zxid) })
-      learner.method ??= 'DIFF'
-      sendHistory(out, learner, txn)
-    } else {
-      onLogUnusable(
-        state,
-        out,
-        connection,
-        `${formatId(txn.zxid)} does not follow ${formatId(learner.position)}`,
-      )
-    }
-  }
   const learner = state.learners.get(connection)
-  if (learner?.transfer?.kind === 'log') mustWaitForDrain(state, out, learner)
+  if (learner?.transfer?.kind !== 'log') return
+  const { transfer } = learner
+  for (const txn of txns) {
+    if (txn.zxid === transfer.from) {
+      transfer.isFromKnown = true
+      continue
+    }
+    if (!transfer.isFromKnown || !follows(learner.position, txn.zxid)) {
+      const reason = `${formatId(txn.zxid)} does not follow ${formatId(learner.position)}`
+      return onLogUnusable(state, out, connection, reason)
+    }
+    if (learner.method === null)
+      out.push({ kind: 'send', connection, packet: quorumPacket('DIFF', txn.zxid) })
+    learner.method ??= 'DIFF'
+    sendCommitted(out, learner, txn)
+  }
+  waitForDrain(state, out, learner)
 }
 
-/** The range has been read. What is missing now is in memory, or has left it in the meantime. */
+/** The range has been read. It may end early, if the leader's own disk lags behind the quorum. */
 export function onLogEnd(
   state: LeaderState,
   out: LeaderEffect[],
@@ -55,15 +50,10 @@ export function onLogEnd(
 ): void {
   const learner = state.learners.get(connection)
   if (learner?.transfer?.kind !== 'log') return
-  if (learner.position === learner.transfer.from)
-    return onLogUnusable(state, out, connection, `it ends with ${formatId(learner.position)}`)
-  synchronize(state, out, learner)
+  if (learner.position > learner.transfer.from) catchUp(state, out, learner)
+  else giveUpLog(state, out, learner, `it ends with ${formatId(learner.position)}`)
 }
 
-/**
- * A learner that has got nothing yet gets a snapshot; one that has got a part of the history has to
- * come again.
- */
 export function onLogUnusable(
   state: LeaderState,
   out: LeaderEffect[],
@@ -72,13 +62,20 @@ export function onLogUnusable(
 ): void {
   const learner = state.learners.get(connection)
   if (learner?.transfer?.kind !== 'log') return
-  out.push(
-    note(
-      'log-unusable',
-      `The log files are of no use to server ${learner.sid}: ${reason}.`,
-      'LearnerHandler.syncFollower',
-    ),
-  )
+  // The learner will reconnect, and must not run into the same damage again.
+  if (learner.method === 'DIFF') state.logFrom = null
+  giveUpLog(state, out, learner, reason)
+}
+
+/** A learner that has received nothing yet gets a snapshot instead. Any other must reconnect. */
+function giveUpLog(
+  state: LeaderState,
+  out: LeaderEffect[],
+  learner: LearnerHandler,
+  reason: string,
+): void {
+  const text = `The log files cannot be used for server ${learner.sid}: ${reason}.`
+  out.push(note('log-unusable', text, 'LearnerHandler.syncFollower'))
   if (learner.method === null) synchronize(state, out, learner, null)
   else closeLearner(state, out, learner, `its history cannot be read: ${reason}`)
 }

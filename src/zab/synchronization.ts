@@ -1,37 +1,30 @@
 /**
- * Phase 2: every learner is brought to the leader's history and joins the stream of the broadcast
- * in the same step, so that nothing is sent twice or not at all. NEWLEADER marks the end of the
- * history; when a quorum has acked it, the history is committed and the leader serves.
+ * Phase 2: the leader makes each learner's history equal to its own. `sync-decision.ts` decides
+ * how, and `catch-up.ts` sends the transactions. NEWLEADER marks the end of the history. When a
+ * quorum has acked NEWLEADER, the history is committed, and the leader serves.
  */
-import { assert, counterOf, follows, formatId, note, type Sid, type Zxid } from '../kernel/index.ts'
+import { counterOf, formatId, note, type Sid, type Zxid } from '../kernel/index.ts'
+import { Backlog } from './backlog.ts'
 import { bringUpToDate, forgetApplied, onAckUpTo } from './broadcast.ts'
-import type { EncodedTxn, LeaderEffect, LearnerConnection } from './events.ts'
-import { closeLearner, epochStart, type LeaderState, voterSid } from './leader-state.ts'
+import { catchUp } from './catch-up.ts'
+import type { LeaderEffect, LearnerConnection } from './events.ts'
+import { epochStart, type LeaderState, voterSid } from './leader-state.ts'
 import type { LearnerHandler } from './learner-handler.ts'
 import { quorumPacket } from './packets.ts'
-import { configurationFor, finishChange } from './reconfiguration.ts'
+import { finishChange } from './reconfiguration.ts'
 import { decideSync, type HistoryAtHand } from './sync-decision.ts'
 
 /**
- * With so many bytes of the history on their way to a learner, the leader waits until they have
- * been taken.
- */
-const MAX_BYTES_IN_FLIGHT = 1 << 20
-/**
- * An observer waits for its snapshot while so many others get theirs. Source:
- * `zookeeper.leader.maxConcurrentSnapSyncs`.
+ * An observer waits for its snapshot while this many learners get theirs.
+ * Source: `zookeeper.leader.maxConcurrentSnapSyncs`.
  */
 export const MAX_SNAPSHOTS = 10
 
 /**
- * Sends a learner the history, the rest of the stream and NEWLEADER. What is long is sent in
- * chunks, while the leader goes on serving: the learner comes back here when it has taken one, a
- * little further on, and the rule decides again from there. So it costs the leader the same memory
- * however much a learner lacks, and the learner joins the broadcast with the last chunk. Source:
- * `LearnerHandler.syncFollower` and `run`.
+ * Decides how to synchronize a learner, and starts the transfer. Source:
+ * `LearnerHandler.syncFollower`.
  *
- * @param logFrom from where the log files may be read for a learner that has got nothing yet; null:
- * not at all
+ * @param logFrom from where the log files may be read; null if they must not be
  */
 export function synchronize(
   state: LeaderState,
@@ -42,53 +35,33 @@ export function synchronize(
   forgetApplied(state)
   const { committedLog } = state.settings
   const { lastProcessed, lastProposed } = state
-  const isBegun = learner.method !== null
-  if (!isBegun) learner.syncBegan = state.elapsed
-  learner.transfer = null
-  learner.position = normalizedZxid(state, learner)
-  const decision = decideSync({
-    ...{ peerLastZxid: learner.position, lastProcessed, lastProposed, committedLog },
-    // What this leader has sent is in its log, and all that came after it.
-    logFrom: isBegun ? 0n : logFrom,
-  })
-  if (decision.kind === 'LOG') return readLog(state, out, learner, decision.upTo)
-  if (isBegun && decision.kind !== 'DIFF')
-    return closeLearner(
-      state,
-      out,
-      learner,
-      `what follows ${formatId(learner.position)} is not in memory any more`,
-    )
-  if (decision.kind === 'SNAP' && hasToQueue(state, learner)) {
+  const peerLastZxid = normalizedZxid(state, learner.position)
+  const decision = decideSync({ peerLastZxid, lastProcessed, lastProposed, committedLog, logFrom })
+  learner.position = peerLastZxid
+  learner.syncBegan = state.elapsed
+
+  if (decision.kind === 'LOG') {
+    learner.backlog = newBacklog(state, decision.upTo, committedLog.indexFrom(decision.upTo + 1n))
+    return catchUp(state, out, learner)
+  }
+  if (decision.kind === 'SNAP' && mustQueue(state, learner)) {
     learner.transfer = { kind: 'queue' }
+    learner.backlog = null
     return
   }
-  tellDecision(state, out, learner, decision)
-  if (decision.kind === 'SNAP') return sendSnapshot(state, out, learner, decision.zxid)
-  if (sendFromMemory(state, out, learner, decision.from))
-    join(state, out, learner, decision.continueAfter)
-}
-
-/** A learner has taken what was sent to it: it gets the next chunk of its history. */
-export function onDrained(
-  state: LeaderState,
-  out: LeaderEffect[],
-  connection: LearnerConnection,
-): void {
-  const learner = state.learners.get(connection)
-  if (!learner?.awaitingDrain) return
+  sendMethod(state, out, learner, decision)
+  if (decision.from === committedLog.size) learner.position = decision.continueAfter
+  learner.backlog = newBacklog(state, learner.position, decision.from)
+  if (decision.kind !== 'SNAP') return catchUp(state, out, learner)
+  learner.transfer = { kind: 'snapshot' }
+  learner.awaitingDrain = true
   learner.lastHeard = state.elapsed
-  if (learner.transfer?.kind === 'snapshot') return
-  learner.awaitingDrain = false
-  learner.bytesInFlight = 0
-  if (learner.transfer?.kind === 'log') out.push({ kind: 'resumeLogRead', connection })
-  else if (learner.transfer?.kind === 'memory') synchronize(state, out, learner)
+  out.push({ kind: 'sendSnapshot', connection: learner.connection })
 }
 
 /**
- * The last chunk of a snapshot is on its way. What was committed meanwhile is in the snapshot in
- * part, and follows as a whole: the learner applies it once more. Then it is the turn of another
- * one that waits for a snapshot.
+ * The snapshot is fuzzy: it has some effects of the transactions in the backlog. The learner gets
+ * all of them, and applies them again.
  */
 export function onSnapshotSent(
   state: LeaderState,
@@ -97,188 +70,78 @@ export function onSnapshotSent(
 ): void {
   const learner = state.learners.get(connection)
   if (learner?.transfer?.kind !== 'snapshot') return
-  learner.awaitingDrain = false
-  synchronize(state, out, learner)
+  if (state.lastCommitted > learner.position && counterOf(state.lastCommitted) > 0n) {
+    const text =
+      `While server ${learner.sid} got the snapshot, ` +
+      `the leader committed up to ${formatId(state.lastCommitted)}. ` +
+      'These transactions come next.'
+    out.push(note('snapshot-overtaken', text, 'LearnerHandler.syncFollower'))
+  }
+  catchUp(state, out, learner)
   serveQueue(state, out)
 }
 
-/** Gives their snapshots to those whose turn it is. */
+/** Starts the snapshots of waiting observers, as far as MAX_SNAPSHOTS allows. */
 export function serveQueue(state: LeaderState, out: LeaderEffect[]): void {
   for (const learner of [...state.learners.values()])
     if (learner.transfer?.kind === 'queue') synchronize(state, out, learner)
 }
 
+/** A follower never waits for observers, because the quorum may depend on it. */
+function mustQueue({ learners }: LeaderState, { learnerType }: LearnerHandler): boolean {
+  if (learnerType === 'participant') return false
+  const sending = [...learners.values()].filter(({ transfer }) => transfer?.kind === 'snapshot')
+  return sending.length >= MAX_SNAPSHOTS
+}
+
 /**
- * The end of the history with which the leader was elected is the same place as the start of its
- * epoch, and only that is followed by the transactions of the epoch. It matters where committedLog
- * has nothing older: after a restart from a snapshot alone. An empty server gets a snapshot
- * nevertheless, as from Java.
+ * The last zxid with which the leader was elected and the start of its epoch are the same position.
+ * That matters if committedLog has nothing older, as after a restart from a snapshot alone. An
+ * empty server still gets a snapshot, as it does from Java.
  */
-function normalizedZxid(state: LeaderState, { position, method }: LearnerHandler): Zxid {
+function normalizedZxid(state: LeaderState, position: Zxid): Zxid {
   const { min } = state.settings.committedLog
-  const isHistoryEnd = position === state.lastZxid && (position !== 0n || method !== null)
-  return state.zabState === 'BROADCAST' && isHistoryEnd && (min === null || position < min)
+  const isHistoryEnd = position === state.lastZxid && position !== 0n
+  const isForgotten = min === null || position < min
+  return state.zabState === 'BROADCAST' && isHistoryEnd && isForgotten
     ? epochStart(state)
     : position
 }
 
-/** A quorum may depend on a follower: it never waits for observers. */
-function hasToQueue({ learners }: LeaderState, { learnerType }: LearnerHandler): boolean {
-  if (learnerType === 'participant') return false
-  let count = 0
-  for (const { transfer } of learners.values()) if (transfer?.kind === 'snapshot') count++
-  return count >= MAX_SNAPSHOTS
+/**
+ * A backlog with all committed transactions after `after`. In committedLog, they begin at `index`.
+ */
+function newBacklog({ settings, toBeApplied }: LeaderState, after: Zxid, index: number): Backlog {
+  const { committedLog, backlogLimit } = settings
+  const backlog = new Backlog(after, backlogLimit)
+  for (let i = index; i < committedLog.size; i++) backlog.add(committedLog.at(i))
+  for (const txn of toBeApplied.toArray()) if (txn.zxid > after) backlog.add(txn)
+  return backlog
 }
 
-function tellDecision(
+function sendMethod(
   { settings }: LeaderState,
   out: LeaderEffect[],
   learner: LearnerHandler,
   { kind, zxid, from }: HistoryAtHand,
 ): void {
-  const { connection, sid, position, method } = learner
+  const { connection, sid, position } = learner
   const count = settings.committedLog.size - from
   const transactions = count === 1 ? 'one transaction' : `${count} transactions`
-  if (method === 'SNAP') {
-    const text =
-      `While server ${sid} got the snapshot, the leader went on: ` +
-      `${transactions} more are sent to it.`
-    if (count > 0) out.push(note('snapshot-overtaken', text, 'LearnerHandler.syncFollower'))
-    return
-  }
   const text =
     `The log of server ${sid} ends at ${formatId(position)}: ` +
     `the leader sends ${kind}(${formatId(zxid)})${count > 0 ? ` and ${transactions}` : ''}.`
   out.push(note('sync-decided', text, 'LearnerHandler.syncFollower'))
-  if (method !== null) return
-  learner.method = kind
   out.push({ kind: 'send', connection, packet: quorumPacket(kind, zxid) })
-}
-
-function readLog(
-  state: LeaderState,
-  out: LeaderEffect[],
-  learner: LearnerHandler,
-  upTo: Zxid,
-): void {
-  const { connection, sid, position, method } = learner
-  const isFromKnown = method !== null || counterOf(position) === 0n
-  learner.transfer = { kind: 'log', from: position, isFromKnown }
-  const text =
-    `The log of server ${sid} ends at ${formatId(position)}, ` +
-    'which the leader no longer has in memory: ' +
-    `it reads its log files up to ${formatId(upTo)}.`
-  out.push(note('log-read', text, 'ZKDatabase.getProposalsFromTxnLog'))
-  // The log may begin with this epoch, behind a snapshot.
-  const from = isFromKnown && position >= epochStart(state) ? position + 1n : position
-  out.push({ kind: 'readLog', connection, from, upTo, anyLength: method !== null })
-}
-
-function sendSnapshot(
-  state: LeaderState,
-  out: LeaderEffect[],
-  learner: LearnerHandler,
-  zxid: Zxid,
-): void {
-  learner.position = zxid
-  learner.transfer = { kind: 'snapshot' }
-  learner.awaitingDrain = true
-  learner.lastHeard = state.elapsed
-  out.push({ kind: 'sendSnapshot', connection: learner.connection })
+  learner.method = kind
 }
 
 /**
- * What committedLog holds from a place on. Returns false when the learner has to take a chunk
- * first.
- */
-function sendFromMemory(
-  state: LeaderState,
-  out: LeaderEffect[],
-  learner: LearnerHandler,
-  from: number,
-): boolean {
-  const { committedLog } = state.settings
-  for (let index = from; index < committedLog.size; index++) {
-    if (mustWaitForDrain(state, out, learner)) {
-      learner.transfer = { kind: 'memory' }
-      return false
-    }
-    sendHistory(out, learner, committedLog.at(index))
-  }
-  return true
-}
-
-/** Whether enough is on its way to a learner; then `drained` will tell when to go on. */
-export function mustWaitForDrain(
-  state: LeaderState,
-  out: LeaderEffect[],
-  learner: LearnerHandler,
-): boolean {
-  if (learner.awaitingDrain) return true
-  if (learner.bytesInFlight < MAX_BYTES_IN_FLIGHT) return false
-  learner.awaitingDrain = true
-  learner.lastHeard = state.elapsed
-  out.push({ kind: 'askDrained', connection: learner.connection })
-  return true
-}
-
-/** The learner has the history up to here, and gets the rest of the stream with all others. */
-function join(
-  state: LeaderState,
-  out: LeaderEffect[],
-  learner: LearnerHandler,
-  position: Zxid,
-): void {
-  startForwarding(state, out, learner, position)
-  out.push({
-    kind: 'send',
-    connection: learner.connection,
-    packet: quorumPacket('NEWLEADER', epochStart(state), configurationFor(state, learner)),
-  })
-  learner.phase = 'SYNCHRONIZING'
-  learner.lastHeard = state.elapsed
-  learner.transferTime = state.elapsed - learner.syncBegan
-}
-
-/**
- * Joins a learner to the broadcast after a position: what is committed but not in committedLog yet,
- * then, for followers, what is outstanding, then everything to come. Source:
- * `Leader.startForwarding`.
- */
-function startForwarding(
-  state: LeaderState,
-  out: LeaderEffect[],
-  learner: LearnerHandler,
-  position: Zxid,
-): void {
-  const { connection } = learner
-  learner.position = position
-  learner.durable = position
-  if (position > state.furthestPosition) state.furthestPosition = position
-  let last = position
-  for (const txn of state.toBeApplied.toArray()) {
-    if (txn.zxid <= position) continue
-    last = assertFollows(last, txn.zxid)
-    sendCommitted(out, connection, txn)
-  }
-  if (learner.learnerType === 'observer') {
-    state.observingLearners = [...state.observingLearners, connection]
-    return
-  }
-  for (const { txn } of state.outstandingProposals.toArray()) {
-    if (txn.zxid <= position) continue
-    last = assertFollows(last, txn.zxid)
-    out.push({ kind: 'send', connection, packet: quorumPacket('PROPOSAL', txn.zxid, txn.bytes) })
-  }
-  state.forwardingFollowers = [...state.forwardingFollowers, connection]
-}
-
-/**
- * An ACK before UPTODATE. With the epoch's start it says: the history is on my disk, and
- * currentEpoch after it. With another zxid it comes from an old server whose log thread has
- * overtaken it (ZOOKEEPER-4785): its promise for that proposal is kept until the server has acked
- * the epoch, since before that a crash could bring it back with the old epoch and lose an election
- * against a shorter log. Source: `Leader.waitForNewLeaderAck`.
+ * Handles an ACK before UPTODATE. With the epoch's start as its zxid, it says that the history and
+ * then currentEpoch are on disk. Any other zxid comes from an older Java server whose log thread
+ * has acked a proposal early (ZOOKEEPER-4785). That ack counts only once the server has acked the
+ * epoch. Until then, a crash could bring the server back with its old epoch, and it could lose an
+ * election against a shorter log. Source: `Leader.waitForNewLeaderAck`.
  */
 export function onNewLeaderAck(
   state: LeaderState,
@@ -302,8 +165,8 @@ export function onNewLeaderAck(
 }
 
 /**
- * Counts who has the history of this epoch; with a quorum the broadcast begins. The leader itself
- * must be among them.
+ * Counts a server that has this epoch's history. The broadcast begins with a quorum that includes
+ * the leader.
  */
 export function countNewLeaderAck(state: LeaderState, out: LeaderEffect[], sid: Sid): void {
   const { newLeaderAcks, settings } = state
@@ -325,8 +188,8 @@ export function countNewLeaderAck(state: LeaderState, out: LeaderEffect[], sid: 
 }
 
 /**
- * Only now is the epoch's start a position: before, no quorum stood behind it (ZOOKEEPER-790).
- * Source: `Leader.startZkServer`.
+ * Only now does the epoch's start become this server's position, because a quorum has the history
+ * (ZOOKEEPER-790). Source: `Leader.startZkServer`.
  */
 function startServing(state: LeaderState, out: LeaderEffect[]): void {
   const { epoch, newLeaderAcks } = state
@@ -345,29 +208,4 @@ function startServing(state: LeaderState, out: LeaderEffect[]): void {
   finishChange(state, out)
   out.push({ kind: 'cancelTimer', timer: 'initLimit' }, { kind: 'serve', epoch })
   bringUpToDate(state, out)
-}
-
-/** A transaction that the learner lacked, as a part of the chunks that it gets. */
-export function sendHistory(out: LeaderEffect[], learner: LearnerHandler, txn: EncodedTxn): void {
-  learner.position = txn.zxid
-  learner.bytesInFlight += txn.bytes.length
-  sendCommitted(out, learner.connection, txn)
-}
-
-/** Source: `LearnerHandler.queueOpPacket`. */
-function sendCommitted(
-  out: LeaderEffect[],
-  connection: LearnerConnection,
-  { zxid, bytes }: EncodedTxn,
-): void {
-  out.push({ kind: 'send', connection, packet: quorumPacket('PROPOSAL', zxid, bytes) })
-  out.push({ kind: 'send', connection, packet: quorumPacket('COMMIT', zxid) })
-}
-
-function assertFollows(last: Zxid, zxid: Zxid): Zxid {
-  assert(
-    follows(last, zxid),
-    `broadcast would go on with ${formatId(zxid)} after ${formatId(last)}`,
-  )
-  return zxid
 }

@@ -1,4 +1,7 @@
-/** An operator restores a backup on one server after the other, and the first one already brings its data to the others. */
+/**
+ * An operator restores a backup on one server after the other, and the first one already brings its
+ * data to the others.
+ */
 import { expect, test } from 'vitest'
 import { createPeer, type Peer } from '../../src/peer/index.ts'
 import { Ensemble, ensembleOptions, type Member } from '../../src/simulator/index.ts'
@@ -7,7 +10,7 @@ import { databaseAt } from '../storage/support.ts'
 
 /** What the store of a server is doing. */
 const activityOf = ({ server }: Member) =>
-  (server as unknown as { store: { doing: { kind: string } } } | null)?.store.doing.kind
+  (server as unknown as { store: { activity: { kind: string } } } | null)?.store.activity.kind
 
 test.each(['receiving', 'installing'])(
   'a server that is %s the data of a leader lives on when it is told to restore a backup',

@@ -44,7 +44,8 @@ class SlowStore {
       epochWritten: ignore,
       snapshotTaken: ignore,
       logReadOver: ignore,
-      logRead: () => 'never',
+      recoveryRefused: ignore,
+      logRead: () => false,
       recovered: (result) => {
         this.recovered = result
       },

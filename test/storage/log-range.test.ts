@@ -4,6 +4,7 @@ import {
   type LogRangeState,
   logRange,
   newLogRange,
+  READ_LENGTH,
 } from '../../src/storage/index.ts'
 import { MemoryDisk, runOnDisk } from '../support/memory-disk.ts'
 import { databaseAt, logUp, numbered, wholeSnapshot } from './support.ts'
@@ -57,6 +58,19 @@ describe('reading a range of the log', () => {
     expect(zxids(read(disk, 7n, 10n))).toEqual([7n, 8n, 9n, 10n])
   })
 
+  it('does not count preallocated zeros towards the size limit', () => {
+    expect(zxids(read(diskWith(), 3n, 11n, 4))).toHaveLength(9)
+  })
+
+  it('reads faster than the log grows', () => {
+    const state = newLogRange(3n, 11n, 0)
+    runOnDisk(diskWith(), logRange, state, { kind: 'start', loggedBytes: 1000 })
+    const event = { kind: 'continue', loggedBytes: 5_001_000 } as const
+    expect(logRange.step(state, event, { elapsed: 0, wall: 0 })).toMatchObject([
+      { operation: { length: READ_LENGTH + 10_000_000 } },
+    ])
+  })
+
   it('is unusable if the log begins later, is too long, or is damaged', () => {
     expect(read(diskWith(), 2n, 5n)).toEqual([
       { kind: 'unusable', reason: 'the log begins with 0x3 only' },
@@ -66,7 +80,7 @@ describe('reading a range of the log', () => {
     ])
     expect(read(diskWith(), 3n, 5n, 0.33).at(-1)).toMatchObject({
       kind: 'unusable',
-      reason: expect.stringMatching(/^the log to read has 24624 bytes, more than/),
+      reason: expect.stringMatching(/^the log to read has more than \d+ bytes/),
     })
     const disk = diskWith()
     const bytes = disk.get('log/log.6') as Uint8Array

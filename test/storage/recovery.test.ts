@@ -107,6 +107,19 @@ describe('recovery', () => {
     }
   })
 
+  it('keeps at most 32 MiB of them', () => {
+    const disk = diskWith(0n, 0n)
+    const data = new Uint8Array(1_000_000)
+    for (let zxid = 1n; zxid <= 40n; zxid++) {
+      const log = newTxnLog(zxid - 1n, { preAllocSize: 0, forceSync: false })
+      const bytes = encoded(zxid, { kind: 'setData', path: '/', data, version: Number(zxid) })
+      runOnDisk(disk, txnLog, log, { kind: 'append', zxid, bytes })
+      runOnDisk(disk, txnLog, log, { kind: 'turn' })
+    }
+    const outcome = recover(disk)
+    expect(outcome.kind === 'recovered' && outcome.recent.length).toBe(33)
+  })
+
   it('falls back to an older snapshot if the newest is incomplete or damaged', () => {
     const expected = databaseAt(9n).hash()
     const bytes = wholeSnapshot(databaseAt(6n))
@@ -158,14 +171,10 @@ describe('recovery', () => {
   it('refuses files in the wrong folder', () => {
     const swapped = diskWith(5n, 2n)
     swapped.put('snap/log.9', new Uint8Array(16))
-    expect(failure(swapped)).toBe(
-      'Snapshot directory has log files. Check if dataLogDir and dataDir configuration is correct.',
-    )
+    expect(failure(swapped)).toBe('Snapshot directory has log files')
     const other = diskWith(5n, 2n)
     other.put('log/snapshot.9', new Uint8Array(16))
-    expect(failure(other)).toBe(
-      'Log directory has snapshot files. Check if dataLogDir and dataDir configuration is correct.',
-    )
+    expect(failure(other)).toBe('Log directory has snapshot files')
   })
 
   it('names the file and offset of a damaged record, and reads only the files it needs', () => {
@@ -227,7 +236,7 @@ describe('recovery', () => {
     logUp(disk, 10n, 11n)
     for (const start of [1, 2]) {
       expect(failure(disk), `start ${start}`).toMatch(
-        /^log\/log\.7 is empty, and the transactions between 0x6 and 0xa are missing: put the file back/,
+        /^log\/log\.7 is empty, and the transactions between 0x6 and 0xa are missing$/,
       )
     }
   })
@@ -245,7 +254,7 @@ describe('recovery', () => {
     disk.put('snap/currentEpoch.tmp', utf8(''))
     expect(recover(disk)).toMatchObject({ currentEpoch: 3n, currentEpochTmp: null })
     disk.put('snap/acceptedEpoch', utf8('four'))
-    expect(failure(disk)).toBe('the file acceptedEpoch holds "four", which is no number')
+    expect(failure(disk)).toBe('the file acceptedEpoch does not hold a number')
   })
 
   it('removes the remains of an unfinished snapshot', () => {

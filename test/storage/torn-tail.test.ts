@@ -157,9 +157,7 @@ describe('a record that was whole and is damaged', () => {
       )
       change(disk, (log) => log.fill(0, 0, SECTOR))
       expect(failure(disk), `${later} ms later`).toBe(
-        refused
-          ? 'log/log.1: the beginning of the file is missing, and what follows it had been synced'
-          : null,
+        refused ? 'log/log.1: a hole before records that were synced at offset 0' : null,
       )
       expect(disk.names().includes('log/log.1')).toBe(refused)
     }

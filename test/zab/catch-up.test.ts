@@ -23,14 +23,6 @@ function slowLeader(voters = 3, observers = 0): LeaderBench {
   return leader
 }
 
-/** Another transaction, which the follower on connection 2 has too. */
-function write(leader: LeaderBench, zxid: Zxid): void {
-  leader.propose(zxid)
-  leader.on({ kind: 'flushed', upTo: zxid })
-  leader.from(2, packet('ACK', zxid))
-  leader.apply(zxid)
-}
-
 /**
  * Lets time pass, half tick by half tick; the follower on connection 2 lives. Returns what happened
  * to others than that one.
@@ -49,9 +41,9 @@ function pass(leader: LeaderBench, ticks: number, meanwhile = () => {}): string[
 describe('a snapshot that takes long', () => {
   test('is followed by the commits made meanwhile, and then by the broadcast', () => {
     const leader = slowLeader()
-    write(leader, E1 + 1n)
+    leader.write(txn(E1 + 1n))
     expect(leader.join(3, 3n, 0n)).toEqual(['3: SNAP 0x100000001', 'sendSnapshot'])
-    write(leader, E1 + 2n)
+    leader.write(txn(E1 + 2n))
     expect(leader.propose(E1 + 3n)).toEqual(['2: PROPOSAL 0x100000003', 'append 0x100000003'])
     expect(leader.on(sent)).toEqual([
       ...committed(3, E1 + 2n),
@@ -61,24 +53,35 @@ describe('a snapshot that takes long', () => {
     expect(leader.propose(E1 + 4n)).toEqual(['2+3: PROPOSAL 0x100000004', 'append 0x100000004'])
   })
 
-  test('is followed by the log files when memory has moved on, whatever the settings say of them', () => {
+  test('needs no log files, however far committedLog moves on meanwhile', () => {
     const leader = slowLeader()
     leader.join(3, 3n, 0n)
-    for (let i = 1n; i <= 4n; i++) write(leader, E1 + i)
-    leader.committedLog.clear()
-    leader.committedLog.add(txn(E1 + 4n))
+    const zxids = Array.from({ length: 600 }, (_, i) => E1 + BigInt(i + 1))
+    for (const zxid of zxids) leader.write(txn(zxid))
+    expect(leader.on(sent)).toEqual([...committed(3, ...zxids), '3: NEWLEADER 0x100000000'])
+  })
+
+  test('is followed by the log files if the backlog overflows, whatever the settings', () => {
+    const leader = slowLeader()
+    leader.limitBacklogs(700)
+    leader.join(3, 3n, 0n)
+    for (let i = 1n; i <= 5n; i++) leader.write(txn(E1 + i))
     expect(leader.state.logFrom).toBeNull()
     expect(leader.on(sent)).toEqual(['readLog'])
     expect(
       leader.on({ kind: 'logRead', connection: 3, txns: [1n, 2n, 3n, 4n].map((i) => txn(E1 + i)) }),
-    ).toEqual(committed(3, E1 + 1n, E1 + 2n, E1 + 3n, E1 + 4n))
-    expect(leader.on({ kind: 'logEnd', connection: 3 })).toEqual(['3: NEWLEADER 0x100000000'])
+    ).toEqual([...committed(3, E1 + 1n, E1 + 2n, E1 + 3n, E1 + 4n), 'askDrained'])
+    expect(leader.on({ kind: 'logEnd', connection: 3 })).toEqual([
+      ...committed(3, E1 + 5n),
+      '3: NEWLEADER 0x100000000',
+    ])
   })
 
   test('may begin before the epoch does, on a leader that has nothing in memory', () => {
     const leader = new LeaderBench(3, [E1 + 7n], { accepted: 1n, current: 1n })
     leader.isQuick = false
     leader.committedLog.clear()
+    leader.limitBacklogs(0)
     leader.on(leader.lead)
     for (const [connection, sid] of [[2, 2n] as const, [3, 3n] as const])
       leader.connect(connection, sid, 1n)
@@ -87,11 +90,12 @@ describe('a snapshot that takes long', () => {
     expect(leader.from(3, ackEpoch(0n, 0))).toEqual(['3: SNAP 0x100000007', 'sendSnapshot'])
     leader.written('currentEpoch')
     leader.from(2, packet('ACK', 0x200000000n))
-    write(leader, 0x200000001n)
+    leader.write(txn(0x200000001n))
     expect(leader.on(sent)).toEqual(['readLog'])
-    expect(leader.on({ kind: 'logRead', connection: 3, txns: [txn(0x200000001n)] })).toEqual(
-      committed(3, 0x200000001n),
-    )
+    expect(leader.on({ kind: 'logRead', connection: 3, txns: [txn(0x200000001n)] })).toEqual([
+      ...committed(3, 0x200000001n),
+      'askDrained',
+    ])
     expect(leader.on({ kind: 'logEnd', connection: 3 })).toEqual(['3: NEWLEADER 0x200000000'])
   })
 
@@ -200,7 +204,7 @@ describe('a snapshot that takes long', () => {
 describe('transactions that are many or large', () => {
   const large = (zxid: Zxid) => ({ zxid, bytes: new Uint8Array(600_000) })
 
-  test('from memory: the next ones when the learner has taken the last', () => {
+  test('from memory: the next chunk follows when the last one has drained', () => {
     const leader = new LeaderBench(3, [E1 + 1n], { accepted: 1n, current: 1n })
     for (let i = 2n; i <= 5n; i++) leader.committedLog.add(large(E1 + i))
     Object.assign(leader.lead, { lastZxid: E1 + 5n })
@@ -216,7 +220,27 @@ describe('transactions that are many or large', () => {
     ])
   })
 
-  test('from the log files: the next chunk is read when the learner has taken the last', () => {
+  test('from memory: the backlog shrinks even if more than a chunk is committed per chunk', () => {
+    const leader = slowLeader()
+    leader.join(3, 3n, 0n)
+    let zxid = E1
+    const writeFive = () => {
+      for (let i = 0; i < 5; i++) leader.write(large(++zxid))
+    }
+    writeFive()
+    const chunks = [leader.on(sent)]
+    for (let i = 0; i < 2; i++) {
+      writeFive()
+      chunks.push(leader.on(drained))
+    }
+    expect(chunks.map((chunk) => chunk.slice(-2))).toEqual([
+      ['3: COMMIT 0x100000002', 'askDrained'],
+      ['3: COMMIT 0x100000009', 'askDrained'],
+      ['3: COMMIT 0x10000000f', '3: NEWLEADER 0x100000000'],
+    ])
+  })
+
+  test('from the log files: the next chunk is read when the last one has drained', () => {
     const leader = new LeaderBench(3, [E1 + 9n], { accepted: 1n, current: 1n }, 0, E1 + 1n).serve()
     expect(leader.join(3, 3n, E1 + 1n)).toEqual(['readLog'])
     const txns = [txn(E1 + 1n), large(E1 + 2n), large(E1 + 3n)]

@@ -58,3 +58,12 @@ test('a clone is independent, and equal logs have equal hashes', () => {
   copy.clear()
   expect([copy.min, copy.max, copy.size]).toEqual([null, null, 0])
 })
+
+test('keeps at most 32 MiB, but always the newest transaction', () => {
+  const log = new CommittedLog()
+  const bytes = new Uint8Array(40 << 20)
+  for (let zxid = 1n; zxid <= 600n; zxid++) log.add({ zxid, bytes: bytes.subarray(0, 1 << 20) })
+  expect([log.min, log.max]).toEqual([569n, 600n])
+  log.add({ zxid: 601n, bytes })
+  expect([log.min, log.max]).toEqual([601n, 601n])
+})

@@ -27,20 +27,34 @@ describe('a learner older than committedLog', () => {
   test('gets what it lacks from the log, then from memory, in one stream', () => {
     const leader = leaderWithLog()
     expect(leader.join(3, 3n, at(3))).toEqual(['readLog'])
-    expect(leader.on(read(3, 4, 5))).toEqual(['3: DIFF 0x100000004', ...committed(3, at(4), at(5))])
-    expect(leader.on(read(6, 7))).toEqual(committed(3, at(6), at(7)))
+    expect(leader.on(read(3, 4, 5))).toEqual([
+      '3: DIFF 0x100000004',
+      ...committed(3, at(4), at(5)),
+      'askDrained',
+    ])
+    expect(leader.on(read(6, 7))).toEqual([...committed(3, at(6), at(7)), 'askDrained'])
     expect(leader.on(end)).toEqual([...committed(3, at(8), at(9)), '3: NEWLEADER 0x200000000'])
   })
 
-  test('is read for once more when memory has moved on in the meantime', () => {
+  test('needs only one pass over the log, although committedLog moves on meanwhile', () => {
     const leader = leaderWithLog()
     leader.join(3, 3n, at(3))
     leader.on(read(3, 4, 5, 6, 7))
-    leader.committedLog.clear()
-    leader.committedLog.add(txn(at(9)))
+    const later = Array.from({ length: 600 }, (_, i) => 0x200000001n + BigInt(i))
+    for (const zxid of later) leader.write(txn(zxid))
+    expect(leader.on(end)).toEqual([
+      ...committed(3, at(8), at(9), ...later),
+      '3: NEWLEADER 0x200000000',
+    ])
+  })
+
+  test('is read for once more if the log ends early', () => {
+    const leader = leaderWithLog()
+    leader.join(3, 3n, at(3))
+    leader.on(read(3, 4, 5))
     expect(leader.on(end)).toEqual(['readLog'])
-    expect(leader.on(read(7, 8, 9))).toEqual(committed(3, at(8), at(9)))
-    expect(leader.on(end)).toEqual(['3: NEWLEADER 0x200000000'])
+    leader.on(read(5, 6, 7))
+    expect(leader.on(end)).toEqual([...committed(3, at(8), at(9)), '3: NEWLEADER 0x200000000'])
   })
 
   test('gets a snapshot if the log lacks its last transaction or is unusable', () => {
@@ -71,6 +85,7 @@ describe('a learner older than committedLog', () => {
       'close 3: its history cannot be read: CRC check failed',
     ])
     expect(leader.on(end)).toEqual([])
+    expect(leader.join(4, 3n, at(3))).toContain('4: SNAP 0x200000000')
   })
 
   test('may disconnect while the log is read', () => {

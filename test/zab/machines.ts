@@ -171,6 +171,19 @@ export class LeaderBench {
     return this.on({ kind: 'propose', txn: txn(zxid) })
   }
 
+  /** Proposes, commits and applies a transaction, with the ack of the follower on connection 2. */
+  write(transaction: EncodedTxn): void {
+    this.on({ kind: 'propose', txn: transaction })
+    this.on({ kind: 'flushed', upTo: transaction.zxid })
+    this.from(2, packet('ACK', transaction.zxid))
+    this.committedLog.add(transaction)
+    this.on({ kind: 'applied', zxid: transaction.zxid })
+  }
+
+  limitBacklogs(backlogLimit: number): void {
+    this.state.settings = { ...this.state.settings, backlogLimit }
+  }
+
   /** Does what the pipeline does with a committed transaction. */
   apply(zxid: Zxid): string[] {
     this.committedLog.add(txn(zxid))

@@ -11,7 +11,7 @@ import { SnapshotThrottle } from './snapshot-throttle.ts'
  */
 export class NodeDisk {
   private readonly lanes: Readonly<Record<LaneName, Lane>>
-  private readonly pace = new SnapshotThrottle()
+  private readonly throttle = new SnapshotThrottle()
 
   /**
    * @param forceSync true if a `sync` follows every write to the log. The disk may then do both in
@@ -30,8 +30,7 @@ export class NodeDisk {
   /** Runs an operation after all earlier ones of its lane, and reports the result. Never throws. */
   perform(operation: DiskOperation, done: DiskCallback): void {
     const lane = laneOf(operation)
-    if (lane === 'log' && operation.kind === 'write') this.pace.countLogged(operation.bytes.length)
-    if (lane === 'snapshot' && operation.kind === 'write') this.giveWayToLog(operation.bytes.length)
+    if (lane === 'snapshot' && operation.kind === 'write') this.yieldToLog()
     this.lanes[lane].add(operation, done)
   }
 
@@ -40,8 +39,8 @@ export class NodeDisk {
     return this.lanes.log.isBusy
   }
 
-  private giveWayToLog(length: number): void {
-    const pause = this.pace.pauseBefore(length, this.isLogBusy, performance.now())
+  private yieldToLog(): void {
+    const pause = this.throttle.pauseBefore(this.isLogBusy, performance.now())
     if (pause > 0) this.lanes.snapshot.rest(pause)
   }
 

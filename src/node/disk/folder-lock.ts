@@ -1,59 +1,71 @@
-/** One server per data folder. */
+/** Allows only one server per data folder. */
 import fs from 'node:fs'
 import net from 'node:net'
 import os from 'node:os'
 import path from 'node:path'
 
-/** Another server works in the folder. */
+/** The length of a Unix socket's address on Linux. */
+const SOCKET_NAME_LENGTH = 108
+
+/** Another server is using the folder. */
 export class FolderInUse extends Error {
   override name = 'FolderInUse'
   readonly exitCode = 3
 }
 
 /**
- * Takes a folder for this process; returns what gives it back. Rejects with {@link FolderInUse}
- * when a server has it already: two of them would write one log, and each would cut off what the
- * other has acknowledged.
+ * Locks a folder for this process, and returns the function that unlocks it. Rejects with
+ * {@link FolderInUse} if another server has the lock. Two servers would write the same log, and
+ * each would overwrite what the other has acknowledged.
  *
- * The lock is a name that one socket on a machine can have. It ends with its process, however that
- * dies, and leaves nothing in the folder. Servers in containers with networks of their own do not
- * see each other's.
+ * The lock is a socket name, which only one socket on a machine can have. It ends with its process,
+ * however that dies, and leaves nothing in the folder. Containers with separate networks do not see
+ * each other's locks.
  */
 export async function lockFolder(folder: string): Promise<() => void> {
-  const { dev, ino } = fs.statSync(folder)
-  const name = `zookeeper-from-scratch-${dev}-${ino}`
-  const place =
-    process.platform === 'linux'
-      ? `\0${name}`
-      : path.join(process.platform === 'win32' ? '\\\\.\\pipe' : os.tmpdir(), name)
-  let lock = await listenAs(place)
-  if (lock === null && !(await isAnswered(place))) {
-    // Elsewhere than on Linux and Windows the name is a file, which a process that was killed
-    // leaves behind.
-    fs.rmSync(place, { force: true })
-    lock = await listenAs(place)
+  const { dev, ino } = fs.statSync(folder, { bigint: true })
+  const address = socketAddress(`zookeeper-from-scratch-${dev}-${ino}`)
+  let lock = await listenAt(address)
+  if (lock === null && !address.startsWith('\0') && !(await isListening(address))) {
+    // On macOS, the name is a file, which a killed process leaves behind.
+    fs.rmSync(address, { force: true })
+    lock = await listenAt(address)
   }
   if (lock === null)
     throw new FolderInUse(
       `${folder} is in use by another server: stop that one, or give this one a dataDir of its own`,
     )
-  return () => lock.close()
+  // If the folder is deleted, a new folder could get its inode number and seem locked. An open
+  // descriptor keeps the number taken. Windows does not reuse the numbers.
+  let fd = process.platform === 'win32' ? null : fs.openSync(folder, 'r')
+  return () => {
+    lock.close()
+    if (fd !== null) fs.closeSync(fd)
+    fd = null
+  }
 }
 
-/** Null when the name is taken. */
-function listenAs(place: string): Promise<net.Server | null> {
+function socketAddress(name: string): string {
+  // Node 20 pads an abstract name with zeros and later versions do not, so leave no room for
+  // padding.
+  if (process.platform === 'linux') return `\0${name}`.padEnd(SOCKET_NAME_LENGTH, '-')
+  return path.join(process.platform === 'win32' ? '\\\\.\\pipe' : os.tmpdir(), name)
+}
+
+/** Returns null if the address is taken. */
+function listenAt(address: string): Promise<net.Server | null> {
   return new Promise((resolve, reject) => {
-    const server = net.createServer((socket) => socket.end())
+    const server = net.createServer((socket) => socket.destroy())
     server.once('error', (error: NodeJS.ErrnoException) =>
       error.code === 'EADDRINUSE' ? resolve(null) : reject(error),
     )
-    server.listen(place, () => resolve(server.unref()))
+    server.listen(address, () => resolve(server.unref()))
   })
 }
 
-function isAnswered(place: string): Promise<boolean> {
+function isListening(address: string): Promise<boolean> {
   return new Promise((resolve) => {
-    const socket = net.connect(place, () => resolve(true)).on('error', () => resolve(false))
+    const socket = net.connect(address, () => resolve(true)).on('error', () => resolve(false))
     socket.on('close', () => socket.destroy())
   })
 }

@@ -1,5 +1,5 @@
 import { type Epoch, epochOf, formatId } from '../../kernel/index.ts'
-import type { Recovered } from '../../storage/index.ts'
+import { REPAIR_EPOCHS, type Recovered } from '../../storage/index.ts'
 
 /**
  * Derives a server's epochs from its epoch files and its history, or explains why they contradict
@@ -21,19 +21,22 @@ export function epochsOf({
   const accepted = acceptedEpoch ?? last
   if (last > current) {
     const raised = currentEpochTmp === last || accepted >= last
-    if (!raised)
-      return {
-        failure:
-          `The current epoch, ${formatId(current)}, is older than the last zxid, ` +
-          `${formatId(lastZxid)}`,
-      }
+    if (!raised) {
+      const zxid = formatId(lastZxid)
+      return refusal(
+        `The current epoch, ${formatId(current)}, is older than the last zxid, ${zxid}`,
+      )
+    }
     current = last
   }
   if (accepted < current)
-    return {
-      failure:
-        `The accepted epoch, ${formatId(accepted)} is less than the current epoch, ` +
+    return refusal(
+      `The accepted epoch, ${formatId(accepted)} is less than the current epoch, ` +
         `${formatId(current)}`,
-    }
+    )
   return { accepted, current }
+}
+
+function refusal(reason: string): { failure: string } {
+  return { failure: `${reason}. ${REPAIR_EPOCHS}` }
 }

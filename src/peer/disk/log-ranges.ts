@@ -11,13 +11,9 @@ import type { EncodedTxn, LearnerConnection } from '../../zab/index.ts'
 /** Receives the transactions that are read from the log. */
 export interface LogReader {
   /**
-   * Delivers a chunk. Returns when to read the next one: now, after `LogRanges.resume`, or never.
+   * Delivers a chunk. Returns whether the learner wants more. If so, `LogRanges.resume` follows.
    */
-  logRead(
-    connection: LearnerConnection,
-    txns: readonly EncodedTxn[],
-    now: Now,
-  ): 'now' | 'later' | 'never'
+  logRead(connection: LearnerConnection, txns: readonly EncodedTxn[], now: Now): boolean
   /** The range has ended. `reason` is null on success. */
   logReadOver(connection: LearnerConnection, reason: string | null, now: Now): void
 }
@@ -26,6 +22,8 @@ export interface RangeDisk {
   /** A different machine uses the disk from now on. */
   begin(): void
   ask(effect: DiskEffect): void
+  /** A running total of the bytes that the server has logged. */
+  loggedBytes(): number
 }
 
 interface Reading {
@@ -54,7 +52,7 @@ export class LogRanges {
     this.enqueue({ connection, range, isBegun: false }, now)
   }
 
-  /** Continues a range whose reader returned `later`. */
+  /** Continues a range whose last chunk has drained. */
   resume(connection: LearnerConnection, now: Now): void {
     const reading = this.paused.get(connection)
     if (reading === undefined) return
@@ -88,9 +86,10 @@ export class LogRanges {
     const [head] = this.queue
     if (head === undefined) return
     const kind = head.isBegun ? 'continue' : 'start'
+    const loggedBytes = this.disk.loggedBytes()
     head.isBegun = true
     this.disk.begin()
-    this.carryOut(logRange.step(head.range, { kind }, now), now)
+    this.carryOut(logRange.step(head.range, { kind, loggedBytes }, now), now)
   }
 
   private carryOut(effects: readonly LogRangeEffect[], now: Now): void {
@@ -106,13 +105,12 @@ export class LogRanges {
   }
 
   private deliver(head: Reading, txns: readonly EncodedTxn[], now: Now): void {
-    const wants = this.reader.logRead(head.connection, txns, now)
+    const wantsMore = this.reader.logRead(head.connection, txns, now)
     if (this.queue[0] !== head) return
-    if (wants === 'never') return this.end(null, now)
+    if (!wantsMore) return this.end(null, now)
     // The effect that ends the range comes next.
     if (head.range.phase === 'over') return
-    if (wants === 'now')
-      return this.carryOut(logRange.step(head.range, { kind: 'continue' }, now), now)
+
     this.queue.shift()
     this.paused.set(head.connection, head)
     this.start(now)

@@ -4,6 +4,7 @@ import {
   type Epoch,
   type Millis,
   type Now,
+  note,
   type Prng,
   utf8,
   type Zxid,
@@ -23,7 +24,7 @@ import {
   type RecoveryState,
   recovery,
   SnapshotReader,
-  type SnapshotWriterEffect,
+  type SnapshotWriterEvent,
   type SnapshotWriterState,
   snapshotWriter,
   type TruncateEffect,
@@ -58,6 +59,8 @@ export interface StoreListener extends LogReader {
   truncateFailed(message: string, now: Now): void
   /** The disk cannot be trusted any more. */
   diskFailed(message: string): void
+  /** The files are damaged or incomplete. The message says what to do. */
+  recoveryRefused(message: string): void
 }
 
 /** `snapSizeLimitInKb` unless it is set. */
@@ -116,6 +119,8 @@ export class Store {
   private pendingFlushZxid: Zxid | null = null
   /** Syncs that took longer than `fsync.warningthresholdms`. */
   slowSyncs = 0
+  /** A running total. Snapshots and transfers use it to keep up with the log. */
+  loggedBytes = 0
 
   constructor(
     settings: PeerSettings,
@@ -134,6 +139,7 @@ export class Store {
     this.ranges = new LogRanges(listener, {
       begin: () => this.tokens.renumber('range'),
       ask: (effect) => this.disk('range', effect),
+      loggedBytes: () => this.loggedBytes,
     })
     this.schedule = new SnapshotSchedule(
       settings.snapCount,
@@ -178,6 +184,7 @@ export class Store {
     txnLog.step(this.log, { kind: 'append', zxid, bytes }, now)
     this.schedule.countLogged(bytes.length)
     this.unsynced++
+    this.loggedBytes += bytes.length
   }
 
   /** At the end of a turn: writes the log, and begins a snapshot if one is due and allowed. */
@@ -232,7 +239,7 @@ export class Store {
       since: now.elapsed,
     })
     this.schedule.begun()
-    this.onSnapshot(snapshotWriter.step(machine, { kind: 'start' }, now), now)
+    this.stepSnapshot(machine, { kind: 'start' }, now)
   }
 
   /**
@@ -348,7 +355,7 @@ export class Store {
       task === 'snapshot' &&
       (activity.kind === 'installing' || activity.kind === 'snapshotting')
     )
-      this.onSnapshot(snapshotWriter.step(activity.machine, event, now), now)
+      this.stepSnapshot(activity.machine, event, now)
   }
 
   /** Every activity begins here, so that the transition table is always checked. */
@@ -414,9 +421,13 @@ export class Store {
   private onRecovery(effects: readonly RecoveryEffect[], now: Now): void {
     for (const effect of effects) {
       if (effect.kind === 'disk') this.disk('recovery', effect)
-      else if (effect.kind === 'note') this.out.push(effect)
-      else if (effect.kind === 'failed') this.listener.diskFailed(effect.message)
-      else this.onRecovered(effect, now)
+      else if (effect.kind === 'recovered') this.onRecovered(effect, now)
+      else if (effect.kind === 'note') {
+        this.out.push(note(effect.name, effect.text, effect.source))
+        if ('level' in effect)
+          this.out.push({ kind: 'log', level: effect.level, message: effect.text })
+      } else if (effect.remedy === undefined) this.listener.diskFailed(effect.message)
+      else this.listener.recoveryRefused(`${effect.message}. ${effect.remedy}`)
     }
   }
 
@@ -432,8 +443,9 @@ export class Store {
     this.listener.recovered(result, now)
   }
 
-  private onSnapshot(effects: readonly SnapshotWriterEffect[], now: Now): void {
-    for (const effect of effects) {
+  private stepSnapshot(machine: SnapshotWriterState, event: SnapshotWriterEvent, now: Now): void {
+    machine.loggedBytes = this.loggedBytes
+    for (const effect of snapshotWriter.step(machine, event, now)) {
       if (effect.kind === 'disk') this.disk('snapshot', effect)
       else if (effect.kind === 'note') this.out.push(effect)
       else if (effect.kind === 'failed') this.listener.diskFailed(effect.message)

@@ -10,6 +10,7 @@ import {
   type Zxid,
 } from '../../kernel/index.ts'
 import { LearnerPipeline, type Request } from '../../pipeline/index.ts'
+import { formatPlace } from '../../quorum/index.ts'
 import { LearnerSessionTracker } from '../../sessions/index.ts'
 import {
   decodeTransaction,
@@ -53,6 +54,7 @@ export class Following extends Role implements PipelineRouter {
   private readonly clients: ClientPort
   private readonly ensemble: QuorumPorts
   private connection: ConnectionId | null = null
+  private hasConnected = false
   private incoming = new FrameDecoder()
   /** Whether the raw stream after a SNAP packet is being read. */
   private readingSnapshot = false
@@ -191,6 +193,7 @@ export class Following extends Role implements PipelineRouter {
 
   override connected(connection: ConnectionId, now: Now): boolean {
     const isWanted = this.connection === connection
+    this.hasConnected ||= isWanted
     if (isWanted) this.step({ kind: 'connected' }, now)
     return isWanted
   }
@@ -301,7 +304,7 @@ export class Following extends Role implements PipelineRouter {
         this.pipeline?.syncAnswered(now)
         return
       case 'abandon':
-        return this.server.leaveRole(effect.reason, effect.logged, effect.reload)
+        return this.server.leaveRole(this.withAddress(effect.reason), effect.logged, effect.reload)
       default:
         out.push(effect)
     }
@@ -319,6 +322,20 @@ export class Following extends Role implements PipelineRouter {
         { kind: 'disconnected', reason: `server ${leader} is not in the configuration` },
         now,
       )
+  }
+
+  /**
+   * If no connection to the leader was ever made, an operator needs to know which port to check.
+   */
+  private withAddress(reason: string): string {
+    const { configuration, next } = this.ensemble
+    const server = configuration.servers.get(this.leader) ?? next?.servers.get(this.leader)
+    if (this.hasConnected || server === undefined) return reason
+    const addresses = server.addresses.map(({ host, quorumPort }) => formatPlace(host, quorumPort))
+    return (
+      `${reason} (no connection to the quorum port of server ${this.leader}, ` +
+      `${addresses.join(' or ')}: check the firewall)`
+    )
   }
 
   private disconnect(reason: string): void {

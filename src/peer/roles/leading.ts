@@ -75,7 +75,7 @@ export class Leading extends Role implements PipelineRouter {
     this.since = now.elapsed
     this.messages = new MessageTracker(server.settings.trackedMessages ?? 0)
     this.backlogs = new ObserverBacklogs(server.out)
-    this.snapshots = new SnapshotStreams(server.database, server.settings.snapshotPiece, server.out)
+    this.snapshots = new SnapshotStreams(server)
     const { next } = ensemble
     const reconfigEnabled = server.settings.reconfiguration !== undefined
     const limits = {
@@ -90,6 +90,7 @@ export class Leading extends Role implements PipelineRouter {
       reconfigEnabled,
       ...limits,
       committedLog: server.committedLog,
+      backlogLimit: server.settings.backlogLimit,
       // Getters, because another server may report a higher version even if reconfiguration is
       // disabled.
       get configuration() {
@@ -179,15 +180,9 @@ export class Leading extends Role implements PipelineRouter {
     return true
   }
 
-  override logRead(
-    connection: ConnectionId,
-    txns: readonly EncodedTxn[],
-    now: Now,
-  ): 'now' | 'later' | 'never' {
+  override logRead(connection: ConnectionId, txns: readonly EncodedTxn[], now: Now): boolean {
     this.step({ kind: 'logRead', connection, txns }, now)
-    const learner = this.machine.learners.get(connection)
-    if (learner?.transfer?.kind !== 'log') return 'never'
-    return learner.awaitingDrain ? 'later' : 'now'
+    return this.machine.learners.get(connection)?.transfer?.kind === 'log'
   }
 
   override logReadOver(connection: ConnectionId, reason: string | null, now: Now): void {

@@ -116,13 +116,9 @@ export abstract class Role {
   /** The log is durable up to here. */
   flushed(_upTo: Zxid, _now: Now): void {}
 
-  /** Delivers a chunk of the log for a learner. Returns when to read the next one. */
-  logRead(
-    _connection: ConnectionId,
-    _txns: readonly EncodedTxn[],
-    _now: Now,
-  ): 'now' | 'later' | 'never' {
-    return 'never'
+  /** Delivers a chunk of the log for a learner. Returns whether the learner wants more. */
+  logRead(_connection: ConnectionId, _txns: readonly EncodedTxn[], _now: Now): boolean {
+    return false
   }
 
   /** The log has been read for a learner. `reason` is null on success. */

@@ -46,7 +46,7 @@ export const hastyExhibits: readonly Exhibit[] = [
       onRole(peer, 'leader', (role) =>
         replaceMethod<[number], boolean>(
           openSnapshots(role),
-          'sendPiece',
+          'sendChunk',
           (original) => (connection) => {
             while (openSnapshots(role).serializers.has(connection))
               if (original(connection)) return true
