@@ -1,9 +1,4 @@
-import {
-  type DiskFile,
-  logFilesFrom,
-  replacedFile,
-  snapshotFiles,
-} from '../../src/storage/index.ts'
+import { type DiskFile, logFilesFrom, snapshotFiles } from '../../src/storage/index.ts'
 import { purgeable } from '../../src/storage/purge.ts'
 import { combinations, same, subsets } from '../support/check.ts'
 import type { Checks } from '../support/exercise.ts'
@@ -99,53 +94,6 @@ export const checks: Checks = {
       'snapshot 5 is incomplete, and no server will ever read it',
       [5],
     )
-  },
-
-  'after a snapshot replaces a file, the file is kept until there are `retain` newer snapshots'() {
-    const replaced = [1, 5].map((by) => ({
-      name: replacedFile(`log/log.${by}f`, BigInt(by), 0),
-      size: 1,
-    }))
-    const [former = '', later = ''] = replaced.map(({ name }) => name)
-    for (const [snapshots, retain, expected, because] of [
-      [
-        [1, 5, 8],
-        2,
-        ['snap/snapshot.1', 'log/log.1', former],
-        `${former} can be deleted: snapshot 1 replaced it, ` +
-          'and two newer snapshots (5 and 8) are kept',
-      ],
-      [
-        [1, 5, 8],
-        1,
-        ['snap/snapshot.1', 'snap/snapshot.5', 'log/log.1', 'log/log.4', former, later],
-        `${former} and ${later} can be deleted: snapshots 1 and 5 replaced them, ` +
-          'and a newer snapshot (8) is kept',
-      ],
-      [
-        [1, 5, 8],
-        3,
-        [],
-        'both replaced files are kept: `retain` is 3, ' +
-          'but only two snapshots are newer than snapshot 1',
-      ],
-      [
-        [5, 8],
-        3,
-        ['log/log.1'],
-        'there are only two snapshots, and `retain` is 3, ' +
-          'so no snapshot or replaced file may be deleted',
-      ],
-    ] as const) {
-      const files = [...listing(snapshots, [1, 4, 6]), ...replaced]
-      const seen = purgeable(files, () => true, retain)
-      same(
-        seen,
-        [...expected],
-        { given: draw(files, retain, []), because },
-        (names) => names.join(' ') || 'nothing',
-      )
-    }
   },
 
   'files with other names are never deleted'() {

@@ -1,11 +1,6 @@
 import type { RightSolution, WrongSolution } from '../support/exercise.ts'
 
 const KEPT = 'snapshots.filter(({ name }) => looksValid(name)).slice(-retain)'
-/** The replaced files that can go, as every right solution needs them. */
-const REPLACED = `files.filter(({ name }) => {
-          const by = replacedBy(name)
-          return by !== null && by < limit && complete >= retain
-        })`
 const OLD = 'file.zxid < oldest.zxid && file !== bridge'
 const FOUND = 'const bridge = logs.findLast(({ zxid }) => zxid <= oldest.zxid)'
 
@@ -41,7 +36,10 @@ export const wrong: readonly WrongSolution[] = [
     edits: [
       [
         FOUND,
-        'const newest = snapshots.at(-1) ?? oldest\n  const bridge = logs.findLast(({ zxid }) => zxid <= newest.zxid)\n  if (bridge) return [...snapshots.filter((file) => file.zxid < oldest.zxid), ...logs.filter((file) => file.zxid < newest.zxid && file !== bridge)].map(({ name }) => name)',
+        'const newest = snapshots.at(-1) ?? oldest\n  const bridge = logs.findLast(({ zxid ' +
+          '}) => zxid <= newest.zxid)\n  if (bridge) return [...snapshots.filter((file) => ' +
+          'file.zxid < oldest.zxid), ...logs.filter((file) => file.zxid < newest.zxid && file ' +
+          '!== bridge)].map(({ name }) => name)',
       ],
     ],
   },
@@ -74,7 +72,8 @@ export const wrong: readonly WrongSolution[] = [
     edits: [
       [
         OLD,
-        'file.zxid < oldest.zxid && file !== bridge && file !== logs[logs.findIndex((log) => log === bridge) - 1]',
+        'file.zxid < oldest.zxid && file !== bridge && file !== logs[logs.findIndex((log) => ' +
+          'log === bridge) - 1]',
       ],
     ],
   },
@@ -86,15 +85,6 @@ export const wrong: readonly WrongSolution[] = [
     caughtBy:
       'if a log has the same zxid as the oldest remaining snapshot, all earlier logs are deleted',
     edits: [[FOUND, FOUND.replace('<=', '<')]],
-  },
-  {
-    name: 'replaced-files-stay',
-    tempts:
-      'Files with other names are never deleted, and that seems to include replaced files. ' +
-      'But then these files eventually fill the disk.',
-    caughtBy:
-      'after a snapshot replaces a file, the file is kept until there are `retain` newer snapshots',
-    edits: [[' && kept.length >= retain', ' && kept.length > retain']],
   },
   {
     name: 'nothing-to-keep',
@@ -128,12 +118,12 @@ export const right: readonly RightSolution[] = [
         const needed = logs.filter(
           (log, i) => (logs[i + 1]?.zxid ?? oldest.zxid + 1n) > oldest.zxid,
         )
-        const [limit, complete] = [oldest.zxid, kept.length]
+        const limit = oldest.zxid
         const old = [
           ...snapshots.filter(({ zxid }) => zxid < limit),
           ...logs.filter((log) => !needed.includes(log)),
         ]
-        return [...old, ...${REPLACED}].map(({ name }) => name)`,
+        return old.map(({ name }) => name)`,
     },
   },
   {
@@ -152,8 +142,7 @@ export const right: readonly RightSolution[] = [
         const logs = logFiles(files).filter(
           (_, i, all) => (all[i + 1]?.zxid ?? limit + 1n) <= limit,
         )
-        const complete = whole.length
-        return [...snapshots, ...logs, ...${REPLACED}].map(({ name }) => name)`,
+        return [...snapshots, ...logs].map(({ name }) => name)`,
     },
   },
 ]

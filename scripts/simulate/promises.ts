@@ -17,7 +17,9 @@ const GUARANTEES: Readonly<Record<string, string>> = {
   expiry: 'a session expires only when nobody has heard of its client for its timeout',
   liveness:
     'once everything is healed, the ensemble serves again and every client can finish its work',
-  steadiness: 'what concerns one server alone costs nobody a leader, and no request waits long',
+  steadiness:
+    'work on one server delays no request and ends no leadership, ' +
+    'and a follower joins under load',
   obedience: 'a server that is told to stop ends, at whatever moment it is told so',
 }
 

@@ -74,7 +74,8 @@ export function prepare(campaign: Campaign, count: number, first: Slot): PaxosEf
   const { stage, ballot, written } = campaign
   if (stage !== 'NUMBERING' || ballot === null || count < written) return []
   campaign.stage = 'PREPARING'
-  const text = `Server ${campaign.options.myid} asks for promises of ballot ${formatBallot(ballot)}.`
+  const { myid } = campaign.options
+  const text = `Server ${myid} asks for promises of ballot ${formatBallot(ballot)}.`
   return [
     note('preparing', text, 'PMS 2.2, phase 1a'),
     ...toAcceptors(campaign, { kind: 'prepare', ballot, from: first }),

@@ -1,7 +1,7 @@
 /** Draws the options of a run from its seed. Varied worlds find more bugs than identical ones. */
 import { Prng } from '../kernel/index.ts'
 import { type EnsembleOptions, ensembleOptions } from './ensemble.ts'
-import { EXPIRING, JOINING, SNAPSHOTTING } from './faults/benign.ts'
+import { CATCHING_UP, EXPIRING, JOINING, SNAPSHOTTING } from './faults/benign.ts'
 import { WORSE_FAULT_KINDS } from './faults/fault.ts'
 
 /**
@@ -53,7 +53,7 @@ export function worseOptions(
   const { disk, faults, settings } = options
   if (faults.kinds.length === 0) return options
   if (random.below(4) === 0) {
-    const gentle = random.pick([JOINING, EXPIRING, SNAPSHOTTING, SNAPSHOTTING])
+    const gentle = random.pick([JOINING, EXPIRING, SNAPSHOTTING, CATCHING_UP])
     return {
       ...options,
       ...gentle,
@@ -69,5 +69,6 @@ export function worseOptions(
     faults: { ...faults, kinds },
     disk: { ...disk, holes },
     dataMax: random.pick([0, 0, 12_000]),
+    settings: { ...random.pick([{}, { backlogLimit: 1000 }]), ...settings },
   }
 }

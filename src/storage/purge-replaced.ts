@@ -1,15 +1,12 @@
-/**
- * Decides which replaced files to delete on a server that often gets a snapshot from its leader.
- */
+/** Decides when to delete the files that a leader's snapshot has replaced. */
 import type { Zxid } from '../kernel/index.ts'
 import type { DiskFile } from './disk.ts'
 import { replacedBy, snapshotFiles } from './file-names.ts'
 
 /**
- * The replaced files whose replacement has been followed by `retain` newer snapshots. Each snapshot
- * from a leader sets all others aside, so `purgeable` may never see that many. Here a leader's
- * snapshot still counts after it has been set aside, as it does in Java, where it keeps its name.
- * Source: `PurgeTxnLog.purge`.
+ * Returns the replaced files whose replacement has been followed by `retain` newer snapshots. A
+ * leader's snapshot still counts after it was replaced itself, as it does in Java, where it keeps
+ * its name. Source: `PurgeTxnLog.purge`.
  *
  * @param files a listing
  * @param looksValid whether the snapshot of this name looks whole: without such a snapshot, all

@@ -1,13 +1,10 @@
 /** Decides which snapshots and log files are no longer needed. */
-import type { Zxid } from '../kernel/index.ts'
 import type { DiskFile } from './disk.ts'
-import { logFiles, replacedBy, snapshotFiles } from './file-names.ts'
+import { logFiles, snapshotFiles } from './file-names.ts'
 
 /**
  * Returns the files to delete. The newest `retain` snapshots stay, and so does every log file that
- * can hold a record after the oldest of them. Files that were set aside when a leader's database
- * replaced this server's own are deleted together with the snapshot of that database. Source:
- * `PurgeTxnLog.purge`.
+ * can hold a record after the oldest of them. Source: `PurgeTxnLog.purge`.
  *
  * @param files a listing of the files on the disk
  * @param looksValid whether the snapshot with this name looks complete; a snapshot that does not
@@ -28,8 +25,5 @@ export function purgeable(
   // come after that snapshot.
   const bridge = logs.findLast(({ zxid }) => zxid <= oldest.zxid)
   const old = [...snapshots, ...logs].filter((file) => file.zxid < oldest.zxid && file !== bridge)
-  const isOutlived = (by: Zxid | null) => by !== null && by < oldest.zxid && kept.length >= retain
-  return [...old, ...files.filter(({ name }) => isOutlived(replacedBy(name)))].map(
-    ({ name }) => name,
-  )
+  return old.map(({ name }) => name)
 }

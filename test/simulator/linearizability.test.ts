@@ -158,7 +158,7 @@ function isPossible(order: readonly Operation[]): boolean {
 
 it('write-order agrees with a brute-force search on 4,000 small histories', () => {
   const random = new Prng(2026n)
-  const count = { holds: 0, violated: 0, unknown: 0 }
+  const count = { holds: 0, violated: 0, unknown: 0, skipped: 0 }
   for (let i = 0; i < 4000; i++) {
     const history = drawHistory(random)
     const { outcome } = new WriteOrder().judge(run(history))

@@ -53,7 +53,15 @@ describe('the stability checker', () => {
     const faults = [
       { kind: 'crash', at: 3000, lasts: 100, server: 'leader', outage: 'kill' },
     ] as const
-    expect(checker.judge({ ...RUN, faults }).outcome).toBe('holds')
+    expect(checker.judge({ ...RUN, faults }).outcome).toBe('skipped')
+  })
+
+  it('requires a restarted server to join before the load ends', () => {
+    const checker = served()
+    checker.observe({ at: 2000, host: 's1', fact: { kind: 'ended' } })
+    checker.observe({ at: 3000, host: 's1', fact: { kind: 'started' } })
+    expect(checker.judge({ ...RUN, healedAt: 30_000 }).outcome).toBe('holds')
+    expect(checker.judge({ ...RUN, healedAt: 40_000 }).sentence).toMatch(/^s1 did not join/)
   })
 
   it('requires a prompt reply to every request', () => {

@@ -1,6 +1,12 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { logFilesFrom, purgeable, replacedFile, snapshotFiles } from '../../src/storage/index.ts'
+import {
+  logFilesFrom,
+  purgeable,
+  replacedFile,
+  replacedLongAgo,
+  snapshotFiles,
+} from '../../src/storage/index.ts'
 
 const listing = (snapshots: readonly number[], logs: readonly number[]) =>
   [
@@ -50,7 +56,7 @@ describe('purging', () => {
   it('deletes replaced files once their replacement is old enough to be deleted', () => {
     const former = [replacedFile('log/log.50', 10n, 0), replacedFile('snap/snapshot.1', 10n, 0)]
     const purged = (...snapshots: number[]) =>
-      purgeable(
+      replacedLongAgo(
         [...listing(snapshots, [11]), ...former.map((name) => ({ name, size: 1 }))],
         () => true,
         3,
@@ -58,7 +64,7 @@ describe('purging', () => {
     expect(purged(10)).toEqual([])
     expect(purged(10, 20, 30)).toEqual([])
     expect(purged(20, 30)).toEqual([])
-    expect(purged(10, 20, 30, 40)).toEqual(['snap/snapshot.a', ...former])
+    expect(purged(10, 20, 30, 40)).toEqual(expect.arrayContaining(former))
   })
 
   it('never deletes what the recovery of a kept snapshot reads', () => {

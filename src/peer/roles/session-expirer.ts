@@ -86,7 +86,8 @@ export class SessionExpirer {
   tick(now: Now): void {
     // The tracker refuses further requests of these sessions, even while they wait to be closed.
     for (const sessionId of this.tracker.expired(now.elapsed)) {
-      const silence = `nothing was heard from its client for ${this.tracker.timeoutOf(sessionId)} ms`
+      const timeout = this.tracker.timeoutOf(sessionId)
+      const silence = `nothing was heard from its client for ${timeout} ms`
       this.out.push({
         kind: 'log',
         level: 'info',

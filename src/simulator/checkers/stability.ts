@@ -1,16 +1,28 @@
 /**
  * Heavy work on one server does not disturb the others: a follower that needs a full snapshot,
- * sessions that expire together, or a slow snapshot. The leader keeps leading, and no request waits
- * long. The checker judges only runs that have no worse faults.
+ * sessions that expire together, or a slow snapshot. The leader keeps leading, no request waits
+ * long, and a restarted server joins while clients keep writing. The checker judges only runs that
+ * have no worse faults.
  */
 import { formatId, type Millis } from '../../kernel/index.ts'
 import type { Observed } from '../ensemble.ts'
 import { isBenign } from '../faults/benign.ts'
 import { formatOperation } from '../workload/history.ts'
-import { type Checker, type FinishedRun, holds, type Verdict, violated } from './verdict.ts'
+import {
+  type Checker,
+  type FinishedRun,
+  holds,
+  skipped,
+  type Verdict,
+  violated,
+} from './verdict.ts'
 
 /** No request may wait longer. */
 const MAX_LATENCY: Millis = 2000
+/**
+ * A server must serve this soon after its start, although a disk may hang for a part of that time.
+ */
+const JOIN_TIMEOUT: Millis = 30_000
 
 export class Stability implements Checker {
   readonly name = 'steadiness'
@@ -21,7 +33,15 @@ export class Stability implements Checker {
     readonly what: string
   }[] = []
 
+  /** Each start of a server, and when it served or ended. */
+  private readonly starts: { readonly host: string; readonly at: Millis; until: Millis }[] = []
+
   observe({ at, host, fact }: Observed): void {
+    if (fact.kind === 'started') this.starts.push({ host, at, until: Number.POSITIVE_INFINITY })
+    if (fact.kind === 'serving' || fact.kind === 'ended') {
+      const start = this.starts.findLast((one) => one.host === host)
+      if (start !== undefined) start.until = Math.min(start.until, at)
+    }
     if (fact.kind === 'serving')
       this.changes.push({
         at,
@@ -35,7 +55,7 @@ export class Stability implements Checker {
 
   judge({ history, servers, faults, healedAt }: FinishedRun): Verdict {
     if (!faults.every(isBenign))
-      return holds(this.name, 'This run has faults that may disturb the whole ensemble.')
+      return skipped(this.name, 'This run has faults that may disturb the whole ensemble.')
     const serving = new Set<string>()
     let leader: string | null = null
     let wholeAt = Number.POSITIVE_INFINITY
@@ -52,6 +72,13 @@ export class Stability implements Checker {
       if (leads) leader = host
       if (serving.size === servers.length) wholeAt = Math.min(wholeAt, at)
     }
+    const slow = this.starts.find(({ at, until }) => Math.min(until, healedAt) - at > JOIN_TIMEOUT)
+    if (slow !== undefined)
+      return violated(
+        this.name,
+        `${slow.host} did not join within ${JOIN_TIMEOUT} ms while clients kept writing.`,
+        [`${slow.host} at ${slow.at.toFixed(1)} ms: started`],
+      )
     const answered = history.operations.filter(
       ({ invokedAt, endedAt }) => invokedAt > wholeAt && endedAt < healedAt,
     )

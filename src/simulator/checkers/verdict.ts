@@ -5,8 +5,11 @@ import type { Fault } from '../faults/fault.ts'
 import type { History, Operation } from '../workload/history.ts'
 import type { ProcessExit } from '../world/world.ts'
 
-/** `unknown` means that the evidence is not enough, for example because the run ended early. */
-export type Outcome = 'holds' | 'violated' | 'unknown'
+/**
+ * `unknown` means that the evidence is not enough, for example because the run ended early.
+ * `skipped` means that the invariant does not apply to this run.
+ */
+export type Outcome = 'holds' | 'violated' | 'unknown' | 'skipped'
 
 export interface Verdict {
   readonly checker: string
@@ -71,4 +74,8 @@ export function unknown(checker: string, sentence: string): Verdict {
 /** The guarantee was violated. Only the first few lines of evidence are kept. */
 export function violated(checker: string, sentence: string, evidence: readonly string[]): Verdict {
   return { checker, outcome: 'violated', sentence, evidence: evidence.slice(0, 8) }
+}
+
+export function skipped(checker: string, sentence: string): Verdict {
+  return { checker, outcome: 'skipped', sentence, evidence: [] }
 }

@@ -4,6 +4,7 @@
  * stays and requests are answered promptly (checker `steadiness`).
  */
 import type { Millis, Prng } from '../../kernel/index.ts'
+import { QUIET } from '../world/world-options.ts'
 import type { Fault } from './fault.ts'
 
 /** Picks any server except the leader, and only while all servers serve, so a quorum remains. */
@@ -28,6 +29,14 @@ export const EXPIRING = {
 export const SNAPSHOTTING = {
   faults: { kinds: [], interval: 1500, gentle: true },
   settings: { commitLogCount: 2, snapshotSizeFactor: 0, snapCount: 8 },
+} as const
+
+/** Clients never rest, and restarted followers need log files that take a while to read. */
+export const CATCHING_UP = {
+  faults: { kinds: [], interval: 3000, gentle: true },
+  pace: { thinkMax: 50, restMax: 50 },
+  disk: { ...QUIET.disk, throughput: 500 },
+  settings: { commitLogCount: 2, snapshotSizeFactor: 0, snapCount: 100_000, preAllocSize: 65_536 },
 } as const
 
 /** Clients request a large znode hundreds of times, and read no reply. */

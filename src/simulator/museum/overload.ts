@@ -12,7 +12,7 @@ import {
   SnapshotSerializer,
   snapshotFile,
 } from '../../storage/index.ts'
-import { EXPIRING, FLOODED, JOINING, SNAPSHOTTING } from '../faults/benign.ts'
+import { CATCHING_UP, EXPIRING, FLOODED, JOINING, SNAPSHOTTING } from '../faults/benign.ts'
 import { type Exhibit, LEADERS_LOST, POWER_CUTS } from './exhibit.ts'
 import { onRole, onServing, type RoleInternals, replaceMethod } from './patch.ts'
 
@@ -54,6 +54,16 @@ export const hastyExhibits: readonly Exhibit[] = [
           },
         ),
       ),
+  },
+  {
+    name: 'follower-chases-the-log',
+    story:
+      'A leader keeps no commits for a follower that is catching up, ' +
+      'so it has to read its log again and again. The follower joins only when clients pause.',
+    ticket: null,
+    world: { ...THREE, ...CATCHING_UP, duration: 45_000 },
+    checkers: ['steadiness'],
+    patch: (peer) => onRole(peer, 'leader', (role) => keepNoBacklog(peer, role)),
   },
   {
     name: 'all-sessions-end-at-once',
@@ -164,4 +174,15 @@ function oneWayToTheDisk({ store }: Peer): void {
       for (const ask of next) ask()
     },
   )
+}
+
+/** A learner's backlog loses each transaction as soon as committedLog does. */
+function keepNoBacklog({ committedLog }: Peer, role: RoleInternals): void {
+  type Learner = { readonly backlog: { readonly after: Zxid; shift(): void } | null }
+  const learners = role.machine['learners'] as ReadonlyMap<number, Learner>
+  replaceMethod<[Zxid, Now], void>(role, 'applied', (original) => (zxid, now) => {
+    original(zxid, now)
+    for (const { backlog } of learners.values())
+      while (backlog !== null && backlog.after < (committedLog.min ?? 0n)) backlog.shift()
+  })
 }

@@ -291,6 +291,10 @@ export class SimulatedDisk {
     switch (operation.kind) {
       case 'write':
         return access + operation.bytes.length / throughput
+      case 'read': {
+        const rest = (this.files.get(operation.file)?.size ?? 0) - (operation.offset ?? 0)
+        return access + Math.max(0, Math.min(rest, operation.length ?? rest)) / throughput
+      }
       case 'replace':
         return durably + operation.bytes.length / throughput
       case 'sync':
