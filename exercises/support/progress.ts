@@ -25,7 +25,7 @@ export interface Progress {
 }
 
 const FILE = join(root, 'my/progress.txt')
-const LINE = /^(\d\d[a-z]) (started|passed|gave-up) (\d{4}-\d\d-\d\d)(?: hints (\d+))?\s*$/
+const LINE = /^(\d\d[a-z]|build-\d) (started|passed|gave-up) (\d{4}-\d\d-\d\d)(?: hints (\d+))?\s*$/
 
 /** Reads the text of a progress file. */
 export function parseProgress(text: string): Progress {

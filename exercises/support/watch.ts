@@ -110,14 +110,14 @@ export function confirmPass(entry: Entry): boolean {
   return true
 }
 
-function clear(): void {
+export function clear(): void {
   if (process.stdout.isTTY) process.stdout.write('\u001b[2J\u001b[3J\u001b[H')
 }
 
 /**
  * Gives keys to `take` until the reader leaves: with q, Ctrl-C, the end of the input, or a signal.
  */
-function readKeys(take: (key: string) => void): Promise<void> {
+export function readKeys(take: (key: string) => void): Promise<void> {
   const { stdin } = process
   if (stdin.isTTY) stdin.setRawMode(true)
   return new Promise((resolve) => {

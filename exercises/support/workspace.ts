@@ -29,14 +29,19 @@ export function starterFor(entry: Entry): string {
   return starterOf(referenceOf(entry), entry.id, entry, fromWorkspace)
 }
 
+/** Creates a folder below `my/`, and the `tsconfig.json` that an editor needs there. */
+export function createFolder(folder: string): void {
+  const config = join(root, 'my/tsconfig.json')
+  mkdirSync(join(root, folder), { recursive: true })
+  if (!existsSync(config)) writeFileSync(config, `${JSON.stringify(TSCONFIG, null, 2)}\n`)
+}
+
 /**
  * Puts the starter where the reader works, unless there is something already. Returns whether it
  * was put there.
  */
 export function begin(entry: Entry): boolean {
-  const config = join(root, 'my/tsconfig.json')
-  mkdirSync(dirname(join(root, entry.mine)), { recursive: true })
-  if (!existsSync(config)) writeFileSync(config, `${JSON.stringify(TSCONFIG, null, 2)}\n`)
+  createFolder(dirname(entry.mine))
   if (existsSync(join(root, entry.mine))) return false
   writeFileSync(join(root, entry.mine), starterFor(entry))
   return true

@@ -29,6 +29,8 @@ export interface EnsembleOptions {
   readonly swaps?: readonly Swap[]
   /** The servers that are Apache ZooKeeper in Java. */
   readonly java?: ReadonlySet<number>
+  /** The servers that run another program: Node's arguments, to which the zoo.cfg is added. */
+  readonly programs?: ReadonlyMap<number, readonly string[]>
 }
 
 /** The state of a server's process. `failed` means that it exited without being asked to. */
@@ -39,6 +41,8 @@ export interface Member {
   readonly observer: boolean
   /** Apache ZooKeeper in Java, not a server of this project. */
   readonly isJava: boolean
+  /** Node's arguments, if it runs another program than `zk-server`. */
+  readonly program?: readonly string[] | undefined
   readonly clientPort: number
   readonly quorumPort: number
   readonly electionPort: number
@@ -88,6 +92,7 @@ export class LocalCluster {
     fresh,
     swaps = [],
     java = new Set(),
+    programs,
   }: EnsembleOptions): Promise<LocalCluster> {
     fs.mkdirSync(folder, { recursive: true })
     // Each server locks its own folder too, but by then we would have overwritten its zoo.cfg.
@@ -118,6 +123,7 @@ export class LocalCluster {
         sid: i + 1,
         observer: i >= participants,
         isJava: java.has(i + 1),
+        program: programs?.get(i + 1),
         clientPort: clientPorts[i] as number,
         quorumPort: quorumPorts[i] as number,
         electionPort: electionPorts[i] as number,
@@ -154,9 +160,10 @@ export class LocalCluster {
     const log = fs.openSync(member.log, 'a')
     const logStart = fs.fstatSync(log).size
     const env = { ...process.env, ...swapEnvironment(this.swaps, member.sid) }
+    const nodeArguments = member.program?.concat(member.configuration)
     const [program, ...args] = member.isJava
       ? javaChild(member.configuration)
-      : [process.execPath, ...serverArguments(member.configuration)]
+      : [process.execPath, ...(nodeArguments ?? serverArguments(member.configuration))]
     const child = spawn(program, args, {
       detached: true,
       windowsHide: true,

@@ -1,0 +1,163 @@
+/** `npm run learn -- build`. The grader and the servers are imported only where they are needed. */
+import { join } from 'node:path'
+import { type Command, InvalidArgumentError } from 'commander'
+import { root } from '../../support/catalogue.ts'
+import { loadProgress, recordProgress } from '../../support/progress.ts'
+import { say } from '../../support/say.ts'
+import type { CheckOptions } from './check.ts'
+import { allStages, MY_FOLDER, type Stage } from './stages.ts'
+import { hasBegun, install } from './workspace.ts'
+
+interface StartOptions {
+  readonly reference?: boolean
+  readonly fresh: boolean
+  readonly port: number
+  readonly data: string
+}
+
+export function addBuildCommand(learn: Command): void {
+  const build = learn
+    .command('build')
+    .description('build a whole ZooKeeper of your own, stage by stage, in my/build/')
+    .usage('[stage | command]')
+    .argument('[stage]', 'begin this stage, and grade it at every save', parseStage)
+    .action((stage?: Stage) => (stage === undefined ? list() : work(stage)))
+  const demandProgram = ({ reference, folder }: CheckOptions) => {
+    if (reference || folder !== undefined || hasBegun()) return
+    build.error(`error: ${MY_FOLDER}/main.ts does not exist. Begin with: npm run learn -- build 1`)
+  }
+  build
+    .command('check')
+    .description('grade once; the exit code is 0 if the stage is passed')
+    .argument('<stage>', 'its number', parseStage)
+    .option('--only <text>', 'only the checks whose names contain this')
+    .option('--seed <n>', 'only this seed', wholeNumber(1, 1_000_000))
+    .option('--seeds <n>', 'this many seeds for each check', wholeNumber(1, 1_000_000))
+    .option('--reference', 'grade the reference solution of the stage')
+    .option('--folder <folder>', 'grade the program in this folder, such as one handed in')
+    .action(async (stage: Stage, options: CheckOptions) => {
+      demandProgram(options)
+      const { checkStage } = await import('./check.ts')
+      if (!(await checkStage(stage, options))) process.exitCode = 1
+    })
+  build
+    .command('start')
+    .description('run your program as real processes: one until stage 4, and then three')
+    .argument('[stage]', 'the last stage that you have passed, unless given', parseStage)
+    .option('--reference', 'run the reference solution of the stage')
+    .option('--fresh', 'forget the data of earlier runs', false)
+    .option('--data <folder>', 'where the data is kept between runs', 'data')
+    .option('--port <n>', 'the first client port to try', wholeNumber(1024, 50_000), 2181)
+    .action(async (stage: Stage | undefined, options: StartOptions) => {
+      demandProgram(options)
+      const usual = options.reference ? parseStage('7') : lastPassed()
+      await start(stage ?? usual, options, (message) => build.error(`error: ${message}`))
+    })
+  build
+    .command('hint')
+    .description('a question; asked again, a pointer; then a sketch')
+    .argument('<stage>', 'its number', parseStage)
+    .action(hint)
+  build
+    .command('take')
+    .description('continue from the reference solution of a stage; your files are kept beside it')
+    .argument('<stage>', 'its number', parseStage)
+    .action(take)
+}
+
+function list(): void {
+  const { standings } = loadProgress()
+  const marks = { passed: '✔', started: '▸', 'gave-up': '○' } as const
+  const rows = allStages().map(({ id, number, title, hours, page }) => {
+    const state = standings.get(id)?.state
+    const mark = state === undefined ? ' ' : marks[state]
+    return `  ${mark} ${number}  ${title.padEnd(26)} ${hours} h   ${page}`
+  })
+  say([
+    '  Build your own ZooKeeper. Read exercises/build/README.md first.',
+    '',
+    ...rows,
+    '',
+    '  begin: npm run learn -- build 1   more: npm run learn -- build --help',
+  ])
+}
+
+/** In a terminal it grades at every save. Without one it grades once. */
+async function work(stage: Stage): Promise<void> {
+  const isNew = !hasBegun()
+  if (isNew) await install('exercises/build/starter')
+  recordProgress(stage.id, { state: 'started' })
+  const skip = `  to start here    npm run learn -- build take ${stage.number - 1}`
+  const task = [
+    `Stage ${stage.number} · ${stage.title} (about ${stage.hours} h)`,
+    '',
+    stage.task,
+    '',
+    `  the whole task   ${stage.page}`,
+    `  you write in     ${MY_FOLDER}/`,
+    ...(isNew && stage.number > 1 ? [skip] : []),
+  ]
+  const { checkStage, watchStage } = await import('./check.ts')
+  if (process.stdin.isTTY) return watchStage(stage, task, () => hint(stage))
+  say([...task, ''])
+  if (!(await checkStage(stage))) process.exitCode = 1
+}
+
+function hint({ id, number, hints }: Stage): void {
+  const count = Math.min(hints.length, (loadProgress().standings.get(id)?.hints ?? 0) + 1)
+  recordProgress(id, { hints: count })
+  const lines = (hints[count - 1] ?? '').split('\n').map((line) => `  ${line}`)
+  say(['', `  hint ${count} of ${hints.length} for stage ${number}`, '', ...lines])
+}
+
+async function take(stage: Stage): Promise<void> {
+  const kept = await install(stage.reference)
+  recordProgress(stage.id, { state: 'gave-up' })
+  say([
+    `${MY_FOLDER}/ now holds the reference solution of stage ${stage.number}.`,
+    ...(kept === null ? [] : [`What you had written is in ${kept}/.`]),
+  ])
+}
+
+async function start(
+  stage: Stage,
+  { reference = false, data, fresh, port }: StartOptions,
+  fail: (message: string) => never,
+): Promise<void> {
+  const { dataFolder, prepareCluster } = await import('./start.ts')
+  const { LoadError, loadProgram } = await import('../runtime/load.ts')
+  const { runInteractively } = await import('../../../src/cli/interactive.ts')
+  const { FolderInUse } = await import('../../../src/node/index.ts')
+  const source = reference ? stage.reference : MY_FOLDER
+  const program = join(root, source)
+  try {
+    await loadProgram(program)
+    const folder = dataFolder(data, stage.number, reference)
+    const cluster = await prepareCluster({ stage: stage.number, program, folder, fresh, port })
+    const notes = [`stage ${stage.number} of ${source}`]
+    await runInteractively(cluster, { notes, hasPage: false })
+  } catch (error) {
+    if (error instanceof LoadError || error instanceof FolderInUse) fail(error.message)
+    throw error
+  }
+}
+
+function lastPassed(): Stage {
+  const { standings } = loadProgress()
+  const isDone = ({ id }: Stage) => ['passed', 'gave-up'].includes(standings.get(id)?.state ?? '')
+  return allStages().findLast(isDone) ?? parseStage('1')
+}
+
+function parseStage(text: string): Stage {
+  const stages = allStages()
+  const stage = stages.find(({ number }) => String(number) === text)
+  if (stage !== undefined) return stage
+  throw new InvalidArgumentError(`Choose a stage from 1 to ${stages.length}.`)
+}
+
+function wholeNumber(least: number, most: number): (text: string) => number {
+  return (text) => {
+    if (/^\d+$/.test(text) && Number(text) >= least && Number(text) <= most) return Number(text)
+    throw new InvalidArgumentError(`Choose a number from ${least} to ${most}.`)
+  }
+}

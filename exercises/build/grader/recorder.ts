@@ -1,0 +1,132 @@
+/** Records one run: who said what to whom, what went wrong on purpose, and what the disks held. */
+import { formatId, type Millis, type TraceRecord } from '../../../src/kernel/index.ts'
+import { Conversation, type Ensemble, type Observed } from '../../../src/simulator/index.ts'
+import type { Message, Txn } from '../kit.ts'
+import { type Contents, JOURNAL_FILE, readJournal } from '../runtime/journal.ts'
+import type { Tracer } from '../runtime/machine.ts'
+
+export interface Line {
+  readonly at: Millis
+  /** Null for what the grader does. */
+  readonly from: string | null
+  /** Null for something that happens inside a host. */
+  readonly to: string | null
+  readonly text: string
+  /** A fault or a change of role. An excerpt prefers these lines. */
+  readonly isTurningPoint: boolean
+}
+
+export class Recorder {
+  readonly lines: Line[] = []
+  /** The journal of each of the student's servers, when the recording ended. */
+  readonly disks = new Map<string, Contents>()
+  servers: readonly string[] = []
+  private ensemble: Ensemble | null = null
+  private readonly conversation = new Conversation()
+  /** The servers that run the student's program. */
+  private readonly traced = new Set<string>()
+  /** The last message in each direction. A message that only repeats it is left out. */
+  private readonly lastSaid = new Map<string, string>()
+
+  attach(ensemble: Ensemble): void {
+    this.ensemble = ensemble
+    this.servers = ensemble.members.map(({ name }) => name)
+    ensemble.onlookers.push((observed) => this.observe(observed))
+    ensemble.world.onStep = (step) => this.onStep(step)
+  }
+
+  tracerOf(server: string): Tracer {
+    this.traced.add(server)
+    return {
+      message: (to, message) => this.said(server, `s${to}`, formatMessage(message)),
+      note: (text) => this.add(server, null, text, false),
+    }
+  }
+
+  /** Something that the grader does to the servers. */
+  narrate(text: string): void {
+    this.add(null, null, text, true)
+  }
+
+  /** Ends the recording, and reads the disks. Only the first call counts. */
+  stop(): void {
+    if (this.ensemble === null) return
+    const { world } = this.ensemble
+    for (const server of this.servers.filter((name) => this.traced.has(name))) {
+      this.disks.set(server, readJournal(world.diskOf(server).peek(JOURNAL_FILE)))
+    }
+    this.ensemble = null
+  }
+
+  private onStep(step: TraceRecord): void {
+    for (const { from, to, port, name, text } of this.conversation.hear(step)) {
+      if (port !== 'client') {
+        if (!this.traced.has(from) && name !== 'INITIAL') this.said(from, to, text)
+      } else if (name !== 'ping') this.add(from, to, text, false)
+    }
+  }
+
+  private said(from: string, to: string, text: string): void {
+    if (/^(ping|pong|heartbeat)\b/i.test(text)) return
+    const isRepeated = this.lastSaid.get(`${from} ${to}`) === text
+    this.lastSaid.set(`${from} ${to}`, text)
+    if (!isRepeated) this.add(from, to, text, false)
+  }
+
+  private observe({ host, fact }: Observed): void {
+    if (fact.kind === 'started') this.add(host, null, 'starts', true)
+    else if (fact.kind === 'ended') this.add(host, null, 'is down', true)
+    else if (fact.kind === 'stoppedServing') this.add(host, null, 'stops serving', true)
+    else if (fact.kind === 'serving' && fact.role !== 'standalone') {
+      const epoch = fact.epoch === 0n ? '' : ` in epoch ${fact.epoch}`
+      this.add(host, null, `serves as ${fact.role}${epoch}`, true)
+    }
+  }
+
+  private add(from: string | null, to: string | null, text: string, isTurningPoint: boolean): void {
+    if (this.ensemble === null) return
+    this.lines.push({ at: this.ensemble.world.now, from, to, text, isTurningPoint })
+  }
+}
+
+export function formatTxn(txn: Txn): string {
+  const detail = 'path' in txn ? ` ${txn.path}` : txn.kind === 'error' ? ` ${txn.error}` : ''
+  return `${formatId(txn.zxid)} ${txn.kind}${detail}`
+}
+
+function formatMessage({ kind, ...fields }: Message): string {
+  return `${kind} ${formatFields(fields)}`.trimEnd()
+}
+
+/** Transactions and requests speak for themselves, so they go without the name of their field. */
+function formatFields(fields: object): string {
+  const parts = Object.entries(fields).map(([name, value]) =>
+    isTxn(value) || isRequest(value) ? formatValue(value) : `${name} ${formatValue(value)}`,
+  )
+  return parts.join(', ')
+}
+
+function formatValue(value: unknown): string {
+  if (typeof value === 'bigint') return formatId(value)
+  if (typeof value !== 'object' || value === null) return String(value)
+  if (value instanceof Uint8Array) return `(${value.length} bytes)`
+  if (isTxn(value)) return formatTxn(value)
+  if (isRequest(value)) return value.path === undefined ? value.op : `${value.op} ${value.path}`
+  if (!(Symbol.iterator in value)) return `{${formatFields(value)}}`
+  const items = Array.from(value as Iterable<unknown>, (item) =>
+    isTxn(item) ? formatId(item.zxid) : formatValue(item),
+  )
+  return `[${(items.length > 3 ? [items[0], '…', items.at(-1)] : items).join(' ')}]`
+}
+
+function isTxn(value: unknown): value is Txn {
+  return hasFields(value, 'kind', 'zxid', 'session') && typeof value.zxid === 'bigint'
+}
+
+function isRequest(value: unknown): value is { op: string; path?: string } {
+  return hasFields(value, 'op', 'xid')
+}
+
+function hasFields<K extends string>(value: unknown, ...names: K[]): value is Record<K, unknown> {
+  return typeof value === 'object' && value !== null && names.every((name) => name in value)
+}

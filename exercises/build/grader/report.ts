@@ -1,0 +1,124 @@
+/** A failure as text: the rule, what was seen, a diagram of the messages, and the disks. */
+import { formatId } from '../../../src/kernel/index.ts'
+import { fitted } from '../../support/say.ts'
+import type { Txn } from '../kit.ts'
+import type { Contents } from '../runtime/journal.ts'
+import type { Explanation } from './check.ts'
+import { formatTxn, type Line, type Recorder } from './recorder.ts'
+
+const WIDTH = 100
+/** How many lines of the diagram a terminal shows, and how many of them are the very last ones. */
+const EXCERPT_LINES = 44
+const LAST_LINES = 14
+/** How many transactions of each disk are shown. */
+const LOG_LINES = 4
+const ENTRY_WIDTH = 28
+const LANE = 4
+
+export function formatFailure({ rule, seen, needs, recorder }: Explanation): string[] {
+  return [
+    ...row('rule', [rule]),
+    ...row('seen', seen),
+    ...row('it takes', needs),
+    '',
+    ...formatDiagram(recorder, excerpt(recorder.lines, seen.join('\n')), WIDTH),
+    '',
+    ...formatDisks(recorder.disks),
+  ]
+}
+
+/** Every line of the run, none of them cut. */
+export function formatWholeRun(recorder: Recorder): string[] {
+  return formatDiagram(recorder, recorder.lines, Number.POSITIVE_INFINITY)
+}
+
+export function row(title: string, texts: readonly string[]): string[] {
+  return texts.flatMap((text, i) =>
+    fitted(`    ${(i === 0 ? title : '').padEnd(10)}${text}`, WIDTH),
+  )
+}
+
+/** The end of the run, the lines about what the verdict names, and the faults and roles before. */
+function excerpt(all: readonly Line[], verdict: string): Line[] {
+  const times = Array.from(verdict.matchAll(/(\d+\.\d) ms/g), ([, time]) => Number(time))
+  const end = times.length === 0 ? Number.POSITIVE_INFINITY : Math.max(...times) + 0.1
+  const lines = all.filter(({ at }) => at <= end)
+  const names = verdict.match(/0x[0-9a-f]+|(?<![\w.])\/[\w/-]+/g) ?? []
+  const named = new RegExp(`(?:${names.join('|')})(?![\\w-])`)
+  const chosen = new Set(lines.slice(-LAST_LINES))
+  const choose = (candidates: readonly Line[], limit: number) => {
+    for (const line of candidates.toReversed()) if (chosen.size < limit) chosen.add(line)
+  }
+  choose(
+    lines.filter(({ isTurningPoint }) => isTurningPoint),
+    LAST_LINES + 16,
+  )
+  const words = new Set(verdict.match(/\w+/g)?.filter((word) => !/^s\d$/.test(word)))
+  const isNamed = ({ from, to, text }: Line) =>
+    (names.length > 0 && named.test(text)) || words.has(to ?? '') || words.has(from ?? '')
+  choose(lines.filter(isNamed), EXCERPT_LINES)
+  choose(lines, EXCERPT_LINES)
+  return lines.filter((line) => chosen.has(line))
+}
+
+/** One column for each server, and one that all clients share. `⋮` marks omitted lines. */
+function formatDiagram(recorder: Recorder, shown: readonly Line[], width: number): string[] {
+  if (shown.length === 0) return []
+  const { servers } = recorder
+  const columnOf = (host: string) => LANE * (servers.indexOf(host) + 1)
+  const idle = ['│', ...servers.map(() => '│')].join(' '.repeat(LANE - 1))
+  const output = [
+    `${'seconds'.padStart(11)}  ${['cl', ...servers].map((name) => name.padEnd(LANE)).join('')}`,
+  ]
+  const positions = new Map(recorder.lines.map((line, i) => [line, i]))
+  let next = 0
+  for (const line of shown) {
+    const position = positions.get(line) ?? 0
+    if (position > next) output.push(`${'⋮'.padStart(11)}  ${idle}`)
+    next = position + 1
+    const { at, from, to, text } = line
+    const cells = [...idle]
+    if (from === null) cells.fill('═')
+    else {
+      const [start, end] = [columnOf(from), columnOf(to ?? from)]
+      cells.fill('─', Math.min(start, end) + 1, Math.max(start, end))
+      if (start !== end) cells[end + (start < end ? -1 : 1)] = start < end ? '▶' : '◀'
+      cells[start] = '●'
+    }
+    const client = [from, to].find((host) => host !== null && !servers.includes(host))
+    const speaker = to === null && from !== null ? `${from} ` : ''
+    const label =
+      client === undefined ? speaker : client === from ? `${client}: ` : `to ${client}: `
+    const whole = `${(at / 1000).toFixed(4).padStart(11)}  ${cells.join('')}  ${label}${text}`
+    output.push(whole.length > width && from !== null ? `${whole.slice(0, width - 1)}…` : whole)
+  }
+  return output.map((line) => line.trimEnd())
+}
+
+/** Shows each log around the first place where two logs disagree, or else its end. */
+function formatDisks(disks: ReadonlyMap<string, Contents>): string[] {
+  const logs = [...disks.values()].map(({ log }) => log)
+  const longest = logs.reduce((a, b) => (b.length > a.length ? b : a), [])
+  if (longest.length === 0) return []
+  const identity = (txn: Txn) => `${formatTxn(txn)} ${txn.session} ${txn.xid}`
+  const areComparable = [...disks.values()].every(({ snapshot }) => snapshot.zxid === 0n)
+  const fork = longest.findIndex(
+    (txn, i) => areComparable && logs.some((log) => log[i] && identity(log[i]) !== identity(txn)),
+  )
+  const lines = [...disks].flatMap(([server, { log, snapshot, acceptedEpoch, currentEpoch }]) => {
+    const from = Math.max(0, fork === -1 ? log.length - LOG_LINES : Math.min(fork, log.length) - 1)
+    const txns = log.slice(from, from + LOG_LINES).map(formatTxn)
+    const facts = [
+      `${log.length} transactions`,
+      ...(snapshot.zxid === 0n ? [] : [`after a snapshot at ${formatId(snapshot.zxid)}`]),
+      ...(acceptedEpoch === 0 ? [] : [`acceptedEpoch ${acceptedEpoch}`]),
+      ...(acceptedEpoch + currentEpoch === 0 ? [] : [`currentEpoch ${currentEpoch}`]),
+    ]
+    const [before, after] = [from > 0 ? ['…'] : [], from + LOG_LINES < log.length ? ['…'] : []]
+    const entries = [...before, ...txns, ...after].map((entry) => entry.padEnd(ENTRY_WIDTH))
+    const rows = [entries.slice(0, 3), entries.slice(3)]
+    const texts = rows.map((cells) => cells.join(' ').trimEnd()).filter((text) => text !== '')
+    return row(`disk ${server}`, [facts.join(', '), ...texts])
+  })
+  return [...lines, '']
+}

@@ -1,0 +1,67 @@
+/**
+ * Finds a server that is likely to succeed as the leader: the one with the most recent log in a
+ * quorum. The election may be wrong, and may even name two servers. Discovery makes that harmless.
+ */
+import type { Kit, Vote } from '../kit.ts'
+import { isAhead, isQuorum } from './protocol.ts'
+
+/** A round without a result ends after this many ms: the best candidate may have crashed. */
+const ROUND_TIMEOUT = 1000
+
+export class Election {
+  private vote: Vote
+  private roundStart = 0
+  /** The candidate of each other server, in this round. */
+  private readonly votes = new Map<number, number>()
+  private readonly kit: Kit<Vote>
+  private readonly onElected: (leader: number) => void
+
+  constructor(kit: Kit<Vote>, onElected: (leader: number) => void) {
+    this.kit = kit
+    this.onElected = onElected
+    this.vote = this.beginRound(1)
+  }
+
+  /** Starts to look for a leader again. */
+  restart(): void {
+    this.vote = this.beginRound(this.vote.round + 1)
+  }
+
+  onTick(): void {
+    const { kit } = this
+    if (this.vote.state !== 'LOOKING') return
+    const supporters = [...this.votes.values()].filter((leader) => leader === kit.id)
+    if (this.vote.leader === kit.id && isQuorum(kit, supporters.length + 1)) {
+      this.vote = { ...this.vote, state: 'LEADING' }
+      this.onElected(kit.id)
+    } else if (kit.now - this.roundStart > ROUND_TIMEOUT) this.restart()
+    // Votes can be lost, so a server repeats its vote until it has a leader.
+    for (const server of kit.servers) if (server !== kit.id) kit.send(server, this.vote)
+  }
+
+  onVote(from: number, other: Vote): void {
+    if (this.vote.state !== 'LOOKING') {
+      if (other.state === 'LOOKING') this.kit.send(from, this.vote)
+    } else if (other.state === 'LEADING') {
+      this.vote = { ...other, state: 'FOLLOWING' }
+      this.onElected(from)
+    } else if (other.state === 'LOOKING' && other.round >= this.vote.round) {
+      if (other.round > this.vote.round) this.vote = this.beginRound(other.round)
+      if (isBetter(other, this.vote)) this.vote = other
+      this.votes.set(from, other.leader)
+    }
+  }
+
+  /** Forgets all votes, and returns a vote for this server. */
+  private beginRound(round: number): Vote {
+    const { id, disk, now } = this.kit
+    this.votes.clear()
+    this.roundStart = now
+    const position = { epoch: disk.currentEpoch, zxid: disk.lastZxid }
+    return { kind: 'VOTE', state: 'LOOKING', round, leader: id, ...position }
+  }
+}
+
+function isBetter(a: Vote, b: Vote): boolean {
+  return isAhead(a, b) || (!isAhead(b, a) && a.leader > b.leader)
+}

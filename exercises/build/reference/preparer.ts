@@ -1,0 +1,70 @@
+/** The leader's decisions: it turns requests into transactions, and it expires sessions. */
+import type { Change, Kit, Txn, WriteRequest } from '../kit.ts'
+import type { Tree } from './tree.ts'
+
+/** No client uses this xid, so the end of an expired session is not taken for a reply. */
+const EXPIRY_XID = 0
+
+export class Preparer {
+  /**
+   * The tree as it will be when all proposals are committed. Requests are checked against this
+   * tree. Otherwise two creates of one path that are in flight together would both succeed.
+   */
+  readonly future: Tree
+  private readonly lastHeard = new Map<bigint, number>()
+  /** The server to which each session has connected last. */
+  private readonly owners = new Map<bigint, number>()
+  private readonly kit: Kit
+  private readonly propose: (txn: Txn) => void
+
+  /** The first transaction gets the zxid after `future.zxid`. */
+  constructor(kit: Kit, future: Tree, propose: (txn: Txn) => void) {
+    this.kit = kit
+    this.future = future
+    this.propose = propose
+  }
+
+  submit(server: number, session: bigint, request: WriteRequest): void {
+    if (request.op === 'createSession' || request.op === 'resumeSession') {
+      this.moveSession(session, server)
+    }
+    // A delayed request from a client's old connection must not overtake its newer requests.
+    const change: Change =
+      this.owners.get(session) === server
+        ? this.future.prepare(session, request)
+        : { kind: 'error', error: 'SESSIONMOVED' }
+    this.order(session, request.xid, change)
+  }
+
+  moveSession(session: bigint, server: number): void {
+    this.owners.set(session, server)
+    this.touch(session)
+  }
+
+  touch(session: bigint): void {
+    this.lastHeard.set(session, this.kit.now)
+  }
+
+  expireSessions(): void {
+    for (const [session, timeout] of this.future.sessions) {
+      const heard = this.lastHeard.get(session)
+      // A new leader does not know when a client was last heard, so it grants a full timeout.
+      if (heard === undefined) this.touch(session)
+      else if (this.kit.now - heard > timeout) {
+        const change = this.future.prepare(session, { op: 'closeSession', xid: EXPIRY_XID })
+        this.order(session, EXPIRY_XID, change)
+      }
+    }
+  }
+
+  /** Gives a change the next place in the history. */
+  order(session: bigint, xid: number, change: Change): void {
+    const txn = { ...change, zxid: this.future.zxid + 1n, time: this.kit.timeOfDay, session, xid }
+    this.future.apply(txn)
+    if (!this.future.sessions.has(session)) {
+      this.lastHeard.delete(session)
+      this.owners.delete(session)
+    }
+    this.propose(txn)
+  }
+}
