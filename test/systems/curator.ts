@@ -1,12 +1,12 @@
 /**
- * Curator is the library with which most Java programs use ZooKeeper: locks, elections, queues, caches. It is judged by its own tests, which start a
- * server for each test, stop it in the middle, or run an ensemble and kill its members. `ZooKeeperServerEmbeddedAdapter` makes them servers of this project.
+ * Curator is the library through which most Java programs use ZooKeeper: locks, elections, queues,
+ * caches. We run its own tests, which start servers, stop them midway and kill members of an
+ * ensemble. `ZooKeeperServerEmbeddedAdapter` makes them use this project's servers.
  */
-import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { asOneFile } from '../../src/cli/one-file.js'
-import type { Stage, System } from './stage.ts'
+import type { System, Testbed } from './testbed.ts'
 
 /** A selection: all tests of the recipes take half an hour. */
 const TESTS = {
@@ -35,29 +35,22 @@ export const curator: System = {
   disk: 60,
   memory: 1000,
   startsServers: true,
-  play,
+  run,
 }
 
-async function play(stage: Stage): Promise<void> {
-  // A server has to start for each test, and as one file it starts sooner.
+async function run(testbed: Testbed): Promise<void> {
+  // Each test starts a server, and a bundled server starts faster.
   const server = fileURLToPath(
     await asOneFile(new URL('../../src/cli/zk-server-main.ts', import.meta.url)),
   )
-  const classes = join(stage.folder, 'classes')
-  const adapter = join(import.meta.dirname, 'curator/ZooKeeperServerEmbeddedAdapter.java')
-  const { status, stderr } = spawnSync(
-    'javac',
-    ['-d', classes, '-cp', join(stage.libraries, '*'), adapter],
-    { encoding: 'utf8' },
-  )
-  if (status !== 0) throw new Error(stderr)
+  const classes = testbed.compile('curator/ZooKeeperServerEmbeddedAdapter.java')
   for (const [recipes, names] of Object.entries(TESTS)) {
-    await stage.step(recipes, async () => {
+    await testbed.step(recipes, async () => {
       const options = [
-        `-Djava.io.tmpdir=${stage.folder}`,
+        `-Djava.io.tmpdir=${testbed.folder}`,
         `-Dnode=${process.execPath}`,
         `-Dserver=${server}`,
-        `-Dlog=${join(stage.logs, 'servers.log')}`,
+        `-Dlog=${join(testbed.logs, 'servers.log')}`,
       ]
       const selected = names.map(
         (name) => `--select-class=org.apache.curator.framework.recipes.${name}`,
@@ -67,12 +60,12 @@ async function play(stage: Stage): Promise<void> {
         '--disable-banner',
         '--disable-ansi-colors',
         '--details=summary',
-        `--reports-dir=${stage.logs}`,
+        `--reports-dir=${testbed.logs}`,
         ...selected,
       ]
-      const printed = await stage.tool('tests', [...options, ...launcher], {
+      const printed = await testbed.tool('tests', [...options, ...launcher], {
         classPath: [classes],
-        patience: 300_000,
+        timeout: 300_000,
       })
       const passed = Number(/\[\s*(\d+) tests successful/.exec(printed)?.[1] ?? 0)
       if (passed === 0) throw new Error(`no test ran:\n${printed}`)

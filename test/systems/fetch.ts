@@ -1,16 +1,17 @@
-/** Has Maven bring a system's libraries from Maven Central, once: they stay in `data/systems`, which git ignores. */
+/** Downloads a system's libraries with Maven. They are cached in `data/systems`. */
 import { spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, readFileSync, rmSync, statfsSync, writeFileSync } from 'node:fs'
 import { freemem } from 'node:os'
 import { join } from 'node:path'
-import type { System } from './stage.ts'
+import type { System } from './testbed.ts'
 
 const MB = 1024 * 1024
 
-/** What this machine lacks to run the system; [] if it can be run. */
-export function lacks({ disk, memory }: System, folder: string): string[] {
+/** Lists what this machine lacks to run the system. */
+export function missingRequirements({ disk, memory }: System, folder: string): string[] {
   const missing: string[] = []
-  // `java` alone is not enough: some systems need a few lines of Java, which are compiled when they start.
+  // `java` alone is not enough: some systems need a few lines of Java, which are compiled when they
+  // start.
   const tools = [
     ['javac', 'a JDK, version 17 or later (Debian: default-jdk-headless)', '-version'],
     ['mvn', 'Apache Maven (Debian: maven)', '--version'],
@@ -29,7 +30,7 @@ export function lacks({ disk, memory }: System, folder: string): string[] {
 
 const isFetched = (folder: string) => existsSync(join(folder, 'fetched.xml'))
 
-/** Brings the libraries into `folder/lib`, unless they are there, and gives back that folder. */
+/** Downloads the libraries into `folder/lib` unless they are cached, and returns that folder. */
 export function fetchLibraries(
   { title, version, artifacts, disk }: System,
   folder: string,
@@ -57,10 +58,12 @@ export function fetchLibraries(
 function pomOf(artifacts: readonly string[]): string {
   const dependencies = artifacts.map((artifact) => {
     const [group, name, version, type = 'jar'] = artifact.split(':')
-    return `<dependency><groupId>${group}</groupId><artifactId>${name}</artifactId><version>${version}</version><type>${type}</type></dependency>\n`
+    const id = `<groupId>${group}</groupId><artifactId>${name}</artifactId>`
+    return `<dependency>${id}<version>${version}</version><type>${type}</type></dependency>\n`
   })
   return `<project xmlns="http://maven.apache.org/POM/4.0.0"><modelVersion>4.0.0</modelVersion>
-<groupId>systems</groupId><artifactId>system</artifactId><version>1</version><packaging>pom</packaging>
+<groupId>systems</groupId><artifactId>system</artifactId><version>1</version>
+<packaging>pom</packaging>
 <dependencies>
 ${dependencies.join('')}</dependencies></project>
 `

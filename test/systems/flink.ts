@@ -1,15 +1,16 @@
 /**
- * Flink with two JobManagers, one of which waits. They elect the leader with sequential znodes in `/flink/CLUSTER/leader/latch`, and the leader writes
- * its address beside them, where the TaskManager finds it. `/flink/CLUSTER/jobs/ID/checkpoints` says where the newest checkpoint is: the next leader
- * lets the job go on from there.
+ * Flink with two JobManagers, one of which stands by. They elect the leader with sequential znodes
+ * in `/flink/CLUSTER/leader/latch`, and the leader writes its address beside them, where the
+ * TaskManager finds it. `/flink/CLUSTER/jobs/ID/checkpoints` says where the newest checkpoint is:
+ * the next leader resumes the job from there.
  */
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { freePorts } from '../support/servers.ts'
-import type { Program, Stage, System } from './stage.ts'
+import type { Program, System, Testbed } from './testbed.ts'
 
-/** Of a JobManager's session, in ms. */
-const SESSION = 6000
+/** In ms. */
+const SESSION_TIMEOUT = 6000
 
 export const flink: System = {
   title: 'Apache Flink',
@@ -21,7 +22,7 @@ export const flink: System = {
   ],
   disk: 180,
   memory: 2000,
-  play,
+  run,
 }
 
 interface Checkpoints {
@@ -32,7 +33,7 @@ interface Checkpoints {
   }
 }
 
-async function play(stage: Stage): Promise<void> {
+async function run(testbed: Testbed): Promise<void> {
   const ports = await freePorts(12)
   const managers = new Map<number, Program>()
   const ask = async (port: number, path: string) => {
@@ -44,7 +45,7 @@ async function play(stage: Stage): Promise<void> {
   }
   const leader = async () => {
     const address = /http:\/\/127\.0\.0\.1:(\d+)/.exec(
-      (await stage.read('/flink/cinema/leader/rest_server/connection_info')) ?? '',
+      (await testbed.read('/flink/cinema/leader/rest_server/connection_info')) ?? '',
     )?.[1]
     return address === undefined ? undefined : Number(address)
   }
@@ -52,94 +53,111 @@ async function play(stage: Stage): Promise<void> {
     (await ask(port, `jobs/${job}/checkpoints`)) as Checkpoints
   let job = ''
 
-  await stage.step('start two JobManagers and a TaskManager', async () => {
+  await testbed.step('start two JobManagers and a TaskManager', async () => {
     for (const i of [0, 1]) {
       const own = ports.slice(i * 4, i * 4 + 4)
       managers.set(
         own[0] as number,
-        start(stage, `jobmanager-${own[0]}`, 'entrypoint.StandaloneSessionClusterEntrypoint', own),
+        start(
+          testbed,
+          `jobmanager-${own[0]}`,
+          'entrypoint.StandaloneSessionClusterEntrypoint',
+          own,
+        ),
       )
     }
-    start(stage, 'taskmanager', 'taskexecutor.TaskManagerRunner', ports.slice(8))
-    const port = await stage.until('a JobManager leads', leader)
-    await stage.until(
+    start(testbed, 'taskmanager', 'taskexecutor.TaskManagerRunner', ports.slice(8))
+    const port = await testbed.until('a JobManager leads', leader)
+    await testbed.until(
       'the TaskManager has found it',
       async () => ((await ask(port, 'overview')) as { taskmanagers: number }).taskmanagers === 1,
     )
-    return `the JobManager at port ${port} leads, and the TaskManager found its address in ZooKeeper`
+    return (
+      `the JobManager at port ${port} leads, ` +
+      'and the TaskManager found its address in ZooKeeper'
+    )
   })
 
-  await stage.step('run a job', async () => {
-    const port = await stage.until('a JobManager leads', leader)
-    writeFileSync(join(stage.folder, 'Job.java'), JOB)
-    const printed = await stage.tool('job', [
+  await testbed.step('run a job', async () => {
+    const port = await testbed.until('a JobManager leads', leader)
+    writeFileSync(join(testbed.folder, 'Job.java'), JOB)
+    const printed = await testbed.tool('job', [
       ...OPENINGS,
-      join(stage.folder, 'Job.java'),
+      join(testbed.folder, 'Job.java'),
       `${port}`,
     ])
     job = /^[0-9a-f]{32}$/m.exec(printed)?.[0] ?? ''
-    await stage.until(
+    await testbed.until(
       'it has a checkpoint',
       async () => (await checkpoints(port, job)).counts.completed > 0,
     )
     return `job ${job.slice(0, 8)} makes a checkpoint every second`
   })
 
-  await stage.step('kill the leader of ZooKeeper', async () => {
-    const { killed, leads } = await stage.killLeader()
+  await testbed.step('kill the leader of ZooKeeper', async () => {
+    const { killed, leads } = await testbed.killLeader()
     const before = await newestCheckpoint()
-    const after = await stage.until('there is a newer checkpoint', async () => {
+    const after = await testbed.until('there is a newer checkpoint', async () => {
       const newest = await newestCheckpoint()
       return newest > before + 1 && newest
     })
     killed.start()
-    await stage.ensemble.serving()
-    return `server ${leads.sid} follows server ${killed.sid}, and the job went on from checkpoint ${before} to ${after} with two of three servers`
+    await testbed.ensemble.serving()
+    return (
+      `server ${leads.sid} took over from server ${killed.sid}, ` +
+      `and the job went on from checkpoint ${before} to ${after} with two of three servers`
+    )
   })
 
   async function newestCheckpoint(): Promise<number> {
-    return stage.until(
+    return testbed.until(
       'the job has a checkpoint',
       async () => (await checkpoints((await leader()) as number, job)).latest.completed?.id,
     )
   }
 
-  await stage.step('kill the JobManager that leads', async () => {
-    const old = await stage.until('a JobManager leads', leader)
+  await testbed.step('kill the JobManager that leads', async () => {
+    const old = await testbed.until('a JobManager leads', leader)
     const last = await newestCheckpoint()
     const begun = performance.now()
     await managers.get(old)?.kill()
-    const next = await stage.until('the other JobManager leads', async () => {
+    const next = await testbed.until('the other JobManager leads', async () => {
       const now = await leader()
       return now !== old && now
     })
     const moved = ((performance.now() - begun) / 1000).toFixed(1)
-    const from = await stage.until(
+    const from = await testbed.until(
       'it has restored the job',
       async () => (await checkpoints(next, job)).latest.restored?.id,
     )
     if (from < last)
       throw new Error(`checkpoint ${last} was complete, and the job went on from ${from}`)
-    await stage.until('there is a newer checkpoint', async () => (await newestCheckpoint()) > from)
-    return `the other one took over after ${moved} s (the session lasts ${SESSION / 1000} s); the job goes on from checkpoint ${from}`
+    await testbed.until(
+      'there is a newer checkpoint',
+      async () => (await newestCheckpoint()) > from,
+    )
+    return (
+      `the other one took over after ${moved} s (the session lasts ${SESSION_TIMEOUT / 1000} ` +
+      `s); the job goes on from checkpoint ${from}`
+    )
   })
 }
 
 /** Starts one of Flink's processes; each gets four ports. */
 function start(
-  stage: Stage,
+  testbed: Testbed,
   name: string,
   main: string,
   [rest, rpc, blob, data]: readonly (number | undefined)[],
 ): Program {
-  const folder = join(stage.folder, name)
+  const folder = join(testbed.folder, name)
   mkdirSync(folder)
   const settings = {
     'high-availability.type': 'zookeeper',
-    'high-availability.storageDir': `file://${stage.folder}/high-availability`,
+    'high-availability.storageDir': `file://${testbed.folder}/high-availability`,
     'high-availability.cluster-id': '/cinema',
-    'high-availability.zookeeper.quorum': stage.ensemble.connectString,
-    'high-availability.zookeeper.client.session-timeout': `${SESSION} ms`,
+    'high-availability.zookeeper.quorum': testbed.ensemble.connectString,
+    'high-availability.zookeeper.client.session-timeout': `${SESSION_TIMEOUT} ms`,
     'high-availability.jobmanager.port': rpc,
     'jobmanager.rpc.address': '127.0.0.1',
     'jobmanager.bind-host': '127.0.0.1',
@@ -166,14 +184,14 @@ function start(
     'taskmanager.memory.jvm-overhead.min': '64mb',
     'taskmanager.memory.jvm-overhead.max': '64mb',
     'io.tmp.dirs': folder,
-    'execution.checkpointing.dir': `file://${stage.folder}/checkpoints`,
+    'execution.checkpointing.dir': `file://${testbed.folder}/checkpoints`,
     'restart-strategy.type': 'fixed-delay',
     'restart-strategy.fixed-delay.attempts': 1000,
     'restart-strategy.fixed-delay.delay': '1 s',
   }
   const lines = Object.entries(settings).map(([key, value]) => `${key}: ${value}\n`)
   writeFileSync(join(folder, 'config.yaml'), lines.join(''))
-  return stage.java(name, 400, [
+  return testbed.java(name, 400, [
     ...OPENINGS,
     `org.apache.flink.runtime.${main}`,
     '--configDir',
@@ -181,7 +199,7 @@ function start(
   ])
 }
 
-/** Flink looks into classes that Java keeps closed. */
+/** Flink uses internal classes of the JDK. */
 const OPENINGS = [
   '--add-opens=java.base/java.util=ALL-UNNAMED',
   '--add-opens=java.base/java.lang=ALL-UNNAMED',
@@ -192,7 +210,8 @@ const JOB = `import org.apache.flink.streaming.api.environment.*;
 import org.apache.flink.streaming.api.functions.sink.v2.DiscardingSink;
 public class Job {
   public static void main(String[] args) throws Exception {
-    StreamExecutionEnvironment flink = StreamExecutionEnvironment.createRemoteEnvironment("127.0.0.1", Integer.parseInt(args[0]));
+    StreamExecutionEnvironment flink =
+        StreamExecutionEnvironment.createRemoteEnvironment("127.0.0.1", Integer.parseInt(args[0]));
     flink.setParallelism(1);
     flink.enableCheckpointing(1000);
     flink.fromSequence(0, Long.MAX_VALUE).sinkTo(new DiscardingSink<>());

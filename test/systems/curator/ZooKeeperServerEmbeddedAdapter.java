@@ -10,8 +10,8 @@ import java.util.Properties;
 import java.util.stream.Collectors;
 
 /**
- * Takes the place of the class with this name in Curator's tests, which runs Apache's server inside of Java. This one starts a server of this
- * project with the same configuration, as a process.
+ * Replaces the class of this name in Curator's tests, which runs Apache's server inside the JVM.
+ * This class starts a server of this project as a process, with the same configuration.
  */
 public class ZooKeeperServerEmbeddedAdapter implements ZooKeeperMainFace {
   private Process server;
@@ -30,11 +30,11 @@ public class ZooKeeperServerEmbeddedAdapter implements ZooKeeperMainFace {
       Files.write(file, settings.stringPropertyNames().stream().map(key -> key + "=" + settings.getProperty(key)).collect(Collectors.toList()));
       ProcessBuilder process = new ProcessBuilder(System.getProperty("node"), System.getProperty("server"), "start-foreground", file.toString());
       process.redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.appendTo(new File(System.getProperty("log"))));
-      // A test sets this for the server that would run beside it.
+      // A test sets this property for the server that it expects in its own JVM.
       String interval = System.getProperty("znode.container.checkIntervalMs");
       if (interval != null) process.environment().put("JVMFLAGS", "-Dznode.container.checkIntervalMs=" + interval);
       server = process.start();
-      // A member of an ensemble serves when the others are there, and they are started after it.
+      // A member of an ensemble cannot serve yet, because the others are started after it.
       boolean isAlone = settings.stringPropertyNames().stream().noneMatch(key -> key.startsWith("server."));
       while (isAlone && !listens()) Thread.sleep(20);
     } catch (Exception failure) {

@@ -1,8 +1,9 @@
 /**
- * The stage on which a real system plays: an ensemble of three servers of this project, a client that looks at what the system writes there, and
- * the system's Java programs. A system's module says what to start, what to break and what must then be true.
+ * Runs a real system against three servers of this project. It provides the ensemble, a client that
+ * inspects the system's znodes, and a way to run the system's Java programs. Each system's module
+ * says what to start, what to kill, and what must be true afterwards.
  */
-import { type ChildProcess, spawn } from 'node:child_process'
+import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
 import {
   appendFileSync,
   closeSync,
@@ -22,28 +23,28 @@ import { Ensemble, type Server } from '../support/servers.ts'
 export interface System {
   readonly title: string
   readonly version: string
-  /** What it keeps in ZooKeeper, in a few words, for the list. */
+  /** What it uses ZooKeeper for, in a few words. */
   readonly uses: string
-  /** What Maven Central has of it: `group:artifact:version`, and `:test-jar` for its tests. */
+  /** Maven coordinates: `group:artifact:version`, with `:test-jar` for tests. */
   readonly artifacts: readonly string[]
-  /** About how much it takes, in MB: of the disk for its libraries, and of memory while it runs. */
+  /** Approximate needs in MB: disk for the libraries, and memory while it runs. */
   readonly disk: number
   readonly memory: number
-  /** Whether it starts the servers itself: then the stage has none. */
+  /** True if the system starts its own servers, so the testbed starts none. */
   readonly startsServers?: boolean
-  play(stage: Stage): Promise<void>
+  run(testbed: Testbed): Promise<void>
 }
 
-/** How long a condition may take, in ms: a busy machine takes a minute to start two Java programs. */
-const PATIENCE = 120_000
+/** In ms. A busy machine takes a minute to start two Java programs. */
+const TIMEOUT = 120_000
 
-/** A Java program that runs. What it writes to its error output, is in its log, and so is its other output unless the caller wants that. */
+/** A running Java program. Its stderr goes to its log, and so does stdout unless it is kept. */
 export class Program {
   readonly name: string
   readonly logFile: string
-  readonly #child: ChildProcess
-  readonly #ended: Promise<number>
-  #output = ''
+  private readonly child: ChildProcess
+  private readonly ended: Promise<number>
+  private output = ''
 
   constructor(
     name: string,
@@ -55,62 +56,62 @@ export class Program {
     this.name = name
     this.logFile = logFile
     const log = openSync(logFile, 'a')
-    // In a group of its own: what it starts itself ends with it.
-    this.#child = spawn('java', args, {
+    // It gets its own process group, so that its children can be killed with it.
+    this.child = spawn('java', args, {
       cwd,
       detached: true,
       stdio: ['pipe', keepsOutput ? 'pipe' : log, log],
     })
     closeSync(log)
-    running.add(this.#child)
-    this.#child.stdout?.setEncoding('utf8').on('data', (text) => {
-      this.#output += text
+    running.add(this.child)
+    this.child.stdout?.setEncoding('utf8').on('data', (text) => {
+      this.output += text
     })
-    // A program that was killed reads no more.
-    this.#child.stdin?.on('error', () => {})
-    this.#ended = new Promise((resolve) => {
-      this.#child.once('close', (code) => {
-        running.delete(this.#child)
+    // Writing to a killed program fails, which is expected.
+    this.child.stdin?.on('error', () => {})
+    this.ended = new Promise((resolve) => {
+      this.child.once('close', (code) => {
+        running.delete(this.child)
         resolve(code ?? -1)
       })
     })
   }
 
   get input(): Writable {
-    return this.#child.stdin as Writable
+    return this.child.stdin as Writable
   }
 
   get isRunning(): boolean {
-    return this.#child.exitCode === null && this.#child.signalCode === null
+    return this.child.exitCode === null && this.child.signalCode === null
   }
 
-  /** Whether it ended by itself, and badly. */
+  /** True if it exited with an error, rather than being killed. */
   get hasFailed(): boolean {
-    return (this.#child.exitCode ?? 0) !== 0
+    return (this.child.exitCode ?? 0) !== 0
   }
 
   /** kill -9, and waits until the process is gone. */
   async kill(): Promise<void> {
-    killGroup(this.#child)
-    await this.#ended
+    killGroup(this.child)
+    await this.ended
   }
 
-  /** What it printed, once it has ended well. Throws if it ends badly or runs too long. */
-  async result(patience = PATIENCE): Promise<string> {
-    const late = setTimeout(() => killGroup(this.#child), patience)
-    const code = await this.#ended
+  /** Waits for the program, and returns its output. Throws if it fails or times out. */
+  async result(timeout = TIMEOUT): Promise<string> {
+    const late = setTimeout(() => killGroup(this.child), timeout)
+    const code = await this.ended
     clearTimeout(late)
-    appendFileSync(this.logFile, this.#output)
-    if (code !== 0) throw new Error(`${this.name} ended with code ${code}\n${this.lastWords()}`)
-    return this.#output
+    appendFileSync(this.logFile, this.output)
+    if (code !== 0) throw new Error(`${this.name} ended with code ${code}\n${this.logTail()}`)
+    return this.output
   }
 
-  lastWords(): string {
+  logTail(): string {
     return readFileSync(this.logFile, 'utf8').split('\n').slice(-12).join('\n')
   }
 }
 
-/** What has to go with this process, however it ends. */
+/** Programs to kill when this process exits. */
 const running = new Set<ChildProcess>()
 process.once('exit', () => {
   for (const child of running) killGroup(child)
@@ -121,20 +122,20 @@ function killGroup({ pid }: ChildProcess): void {
   try {
     if (pid !== undefined) process.kill(-pid, 'SIGKILL')
   } catch {
-    // It has just ended.
+    // It has already exited.
   }
 }
 
-export class Stage implements AsyncDisposable {
+export class Testbed implements AsyncDisposable {
   readonly ensemble: Ensemble
-  /** For the system's data; it goes with the stage. */
+  /** For the system's data; deleted at the end. */
   readonly folder: string
   /** The folder with the system's jars. */
   readonly libraries: string
-  /** The folder for what its programs say. */
+  /** The folder for the programs' logs. */
   readonly logs: string
-  readonly #programs: Program[] = []
-  #zk: ZooKeeper | undefined
+  private readonly programs: Program[] = []
+  private client: ZooKeeper | undefined
 
   private constructor(ensemble: Ensemble, libraries: string, logs: string) {
     this.ensemble = ensemble
@@ -147,8 +148,8 @@ export class Stage implements AsyncDisposable {
     writeFileSync(join(this.folder, 'log4j.properties'), LOG4J)
   }
 
-  static async start({ startsServers }: System, libraries: string, logs: string): Promise<Stage> {
-    return new Stage(
+  static async start({ startsServers }: System, libraries: string, logs: string): Promise<Testbed> {
+    return new Testbed(
       await (startsServers
         ? Ensemble.prepare([])
         : Ensemble.start(['ours', 'ours', 'ours'], { tickTime: 2000 })),
@@ -157,13 +158,13 @@ export class Stage implements AsyncDisposable {
     )
   }
 
-  /** A client that looks at what the system writes in ZooKeeper. */
+  /** A client for inspecting the system's znodes. */
   get zk(): ZooKeeper {
-    this.#zk ??= createClient({ servers: this.ensemble.connectString })
-    return this.#zk
+    this.client ??= createClient({ servers: this.ensemble.connectString })
+    return this.client
   }
 
-  /** One line of the verdict: what was done, how long it took, and what `work` says was seen. */
+  /** Runs one step, and prints its title, its duration and the result that `work` returns. */
   async step(done: string, work: () => Promise<string>): Promise<void> {
     const begun = performance.now()
     const seconds = () => `${((performance.now() - begun) / 1000).toFixed(1)} s`.padStart(8)
@@ -176,7 +177,10 @@ export class Stage implements AsyncDisposable {
     }
   }
 
-  /** Starts a Java program with the system's libraries and `heap` MB. `args` begins with options for Java, if there are any, and the main class. */
+  /**
+   * Starts a Java program with the system's libraries and `heap` MB. `args` has options for the
+   * JVM, the main class and its arguments.
+   */
   java(
     name: string,
     heap: number,
@@ -201,44 +205,54 @@ export class Stage implements AsyncDisposable {
       this.folder,
       keepsOutput,
     )
-    this.#programs.push(program)
+    this.programs.push(program)
     return program
   }
 
-  /** Runs one of the system's own tools to its end, and gives back what it printed. */
+  /** Compiles a Java file of this folder, and returns the folder with its classes. */
+  compile(source: string): string {
+    const args = ['-nowarn', '-proc:none', '-d', this.folder, '-cp', join(this.libraries, '*')]
+    execFileSync('javac', [...args, join(import.meta.dirname, source)], { stdio: 'pipe' })
+    return this.folder
+  }
+
+  /** Runs one of the system's tools, and returns its output. */
   async tool(
     name: string,
     args: readonly string[],
-    options: { readonly classPath?: readonly string[]; readonly patience?: number } = {},
+    options: { readonly classPath?: readonly string[]; readonly timeout?: number } = {},
   ): Promise<string> {
     const program = this.java(name, 256, args, { ...options, keepsOutput: true })
     program.input.end()
-    return program.result(options.patience)
+    return program.result(options.timeout)
   }
 
-  /** Waits until `probe` gives something other than undefined or false. It may throw: a system that has just lost its master refuses a few requests. */
+  /**
+   * Waits until `probe` returns something other than undefined or false. Errors are retried,
+   * because a system that has just lost its master refuses some requests.
+   */
   async until<T>(what: string, probe: () => Promise<T | undefined | false>): Promise<T> {
-    const end = performance.now() + PATIENCE
-    let refusal: unknown
+    const end = performance.now() + TIMEOUT
+    let lastError: unknown
     while (performance.now() < end) {
-      const failed = this.#programs.find(({ hasFailed }) => hasFailed)
-      if (failed) throw new Error(`${failed.name} ended by itself\n${failed.lastWords()}`)
+      const failed = this.programs.find(({ hasFailed }) => hasFailed)
+      if (failed) throw new Error(`${failed.name} has failed\n${failed.logTail()}`)
       try {
         const found = await probe()
         if (found !== undefined && found !== false) return found
       } catch (error) {
-        refusal = error
+        lastError = error
       }
       await new Promise((resolve) => setTimeout(resolve, 50))
     }
-    const words = this.#programs
+    const tails = this.programs
       .filter(({ isRunning }) => isRunning)
-      .map((program) => `--- ${program.name}\n${program.lastWords()}`)
+      .map((program) => `--- ${program.name}\n${program.logTail()}`)
     throw new Error(
       [
-        `waited in vain: ${what}`,
-        ...(refusal ? [`the last answer: ${refusal}`] : []),
-        ...words,
+        `timed out waiting for: ${what}`,
+        ...(lastError ? [`the last error: ${lastError}`] : []),
+        ...tails,
       ].join('\n'),
     )
   }
@@ -257,9 +271,9 @@ export class Stage implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await this.#zk?.close().catch(() => {})
+    await this.client?.close().catch(() => {})
     await Promise.all(
-      this.#programs.filter(({ isRunning }) => isRunning).map((program) => program.kill()),
+      this.programs.filter(({ isRunning }) => isRunning).map((program) => program.kill()),
     )
     await this.ensemble[Symbol.asyncDispose]()
   }
