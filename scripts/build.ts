@@ -1,6 +1,7 @@
 /**
- * Builds the package into `dist/`, which is all that is published besides `examples/`, README, LICENSE and NOTICE: one JavaScript file for each entry
- * and program, with what they share in files of its own, and one declaration file for each entry. Nothing in it needs another package.
+ * Builds the package into `dist/`: one JavaScript file for each entry and program, shared chunks,
+ * and one declaration file for each entry. Libraries are bundled, so the package has no
+ * dependencies.
  */
 import fs from 'node:fs'
 import { isBuiltin } from 'node:module'
@@ -22,10 +23,10 @@ const PROGRAMS = {
   'zk-snapshot': 'src/cli/zk-snapshot.ts',
 }
 
-/** The comment with which a file begins: for an entry, the page that introduces it. */
-const PAGE = /^\/\*\*[\s\S]*?\*\//
+/** The comment at the top of a file. In an entry, it introduces the API. */
+const INTRODUCTION = /^\/\*\*[\s\S]*?\*\//
 
-// Made beside the old build and put in its place when it is whole: a program may be running from that one.
+// A program may be running from the old build, so we replace it only when the new one is complete.
 const draft = `dist-${process.pid}`
 try {
   await writePrograms()
@@ -51,6 +52,7 @@ async function writePrograms(): Promise<void> {
     target: 'node20',
     sourcemap: true,
     metafile: true,
+    define: { BUILT_ON: JSON.stringify(new Date().toISOString()) },
     plugins: [builtinsAsImports()],
     logLevel: 'warning',
   })
@@ -81,26 +83,33 @@ function launcher(name: string): string {
   return `#!/usr/bin/env node
 import { existsSync } from 'node:fs'
 
-// In a clone with its tools the source runs, which may have been changed since it was built.
+// Some Linux distributions still ship Node 18.
+const [major, minor] = process.versions.node.split('.').map(Number)
+if (major < 20 || (major === 20 && minor < 19)) {
+  console.error('${name} needs Node 20.19 or later, but this is Node ' + process.versions.node)
+  process.exit(1)
+}
+
+// A clone runs its source, which may have changed since the build.
 const isClone = existsSync(new URL('../node_modules/tsx', import.meta.url))
 await import(isClone ? '../bin/${name}.js' : './programs/${name}.js')
 `
 }
 
-/** The licenses of the packages that are parts of the build, which they ask to be given along. */
+/** The licences of the bundled packages, which must be distributed with them. */
 function licenses(inputs: readonly string[]): string {
   const folders = new Set(
     inputs.flatMap((input) => /^node_modules\/(?:@[^/]+\/)?[^/]+/.exec(input)?.[0] ?? []),
   )
   return [...folders]
-    .map(
-      (folder) =>
-        `${path.posix.basename(folder)}\n\n${fs.readFileSync(path.join(folder, 'LICENSE'), 'utf8')}`,
-    )
+    .map((folder) => {
+      const text = fs.readFileSync(path.join(folder, 'LICENSE'), 'utf8')
+      return `${folder.slice('node_modules/'.length)}\n\n${text}`
+    })
     .join('\n')
 }
 
-/** The compiler writes a declaration file for each source file; of those, what the entries need is put together. */
+/** Emits a declaration file for each source file, and bundles those that the entries need. */
 async function writeDeclarations(): Promise<void> {
   const parts = path.join(draft, 'parts')
   const { config } = ts.readConfigFile('tsconfig.json', ts.sys.readFile)
@@ -125,13 +134,18 @@ async function writeDeclarations(): Promise<void> {
       path.join(parts, source.replace(/^src\/(.*)\.ts$/, '$1.d.ts')),
     ]),
   )
-  // It stands at the beginning of the bundle, see `opening`.
+  // `banner` puts the introduction at the top of the bundle instead.
   for (const file of Object.values(input))
-    fs.writeFileSync(file, fs.readFileSync(file, 'utf8').replace(PAGE, ''))
-  const bundle = await rollup({ input, plugins: [dts()], external: [/^node:/], onwarn: complain })
+    fs.writeFileSync(file, fs.readFileSync(file, 'utf8').replace(INTRODUCTION, ''))
+  const bundle = await rollup({
+    input,
+    plugins: [dts()],
+    external: [/^node:/],
+    onwarn: failOnWarning,
+  })
   await bundle.write({
     dir: draft,
-    banner: opening,
+    banner,
     entryFileNames: '[name].d.ts',
     chunkFileNames: 'shared/[name]-[hash].d.ts',
   })
@@ -139,17 +153,17 @@ async function writeDeclarations(): Promise<void> {
 }
 
 /**
- * How a declaration file begins: an entry with the page that introduces it, for readers who have only the package. Clients and ensembles can be
- * used with `await using`, which older settings of the compiler do not know.
+ * The top of a declaration file. An entry gets its introduction, for readers who have only the
+ * package. The `lib` is for `await using`, which older compiler settings lack.
  */
-function opening({ name, isEntry }: { readonly name: string; readonly isEntry: boolean }): string {
+function banner({ name, isEntry }: { readonly name: string; readonly isEntry: boolean }): string {
   const source = ENTRIES[name as keyof typeof ENTRIES]
-  const page = isEntry ? PAGE.exec(fs.readFileSync(source, 'utf8'))?.[0] : ''
-  return `/// <reference lib="esnext.disposable" />\n${page}`
+  const introduction = isEntry ? INTRODUCTION.exec(fs.readFileSync(source, 'utf8'))?.[0] : ''
+  return `/// <reference lib="esnext.disposable" />\n${introduction}`
 }
 
-/** Aliases of numbers such as Millis are not exported, and need not be. Whatever else is wrong with a declaration is wrong for every user. */
-function complain({ message }: { readonly message: string }): void {
+/** Fails the build on any warning, except about aliases such as Millis that are not exported. */
+function failOnWarning({ message }: { readonly message: string }): void {
   if (!message.includes('private shared type exports with no public re-export'))
     throw new Error(message)
 }

@@ -20,6 +20,7 @@ import {
   purgeFolders,
   runServer,
   UnusableFolder,
+  userName,
   versionLine,
 } from '../node/index.ts'
 import { createPeer } from '../peer/index.ts'
@@ -91,6 +92,8 @@ async function startForeground(file: string): Promise<number> {
       configuration.peer.ensemble === null ? '' : String(configuration.peer.myid),
       (line) => process.stdout.write(line),
     )
+    // Operators send SIGQUIT to get a thread dump from Java. By default it would end this process.
+    process.on('SIGQUIT', () => log('info', 'SIGQUIT is ignored: there are no threads to dump'))
     const server = await runServer(configuration, createPeer, log)
     announceServer(configuration.dataDir)
     collectSmallHeapRarely()
@@ -142,10 +145,7 @@ async function start(file: string): Promise<number> {
       console.log(`already running as process ${running}.`)
       return 1
     }
-    const output = path.join(
-      outputFolder,
-      `zookeeper-${os.userInfo().username}-server-${os.hostname()}.out`,
-    )
+    const output = path.join(outputFolder, `zookeeper-${userName()}-server-${os.hostname()}.out`)
     const failure = await startInBackground(file, pidFile, output)
     console.log(failure === null ? 'STARTED' : 'FAILED TO START')
     if (failure !== null) console.error(failure)
@@ -176,7 +176,7 @@ async function stop(file: string): Promise<number> {
       return 1
     }
     if (identity === 'java') {
-      console.log(`process ${pid} is a server of Apache ZooKeeper: stop it with zkServer.sh stop`)
+      console.log(`process ${pid} is a server of Apache ZooKeeper: stop it with Apache's script`)
       return 1
     }
     if (identity === 'other') {

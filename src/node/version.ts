@@ -2,6 +2,9 @@ import fs from 'node:fs'
 import path from 'node:path'
 import { packageRoot } from './package-root.ts'
 
+/** Defined by `scripts/build.ts`. File times are useless in an archive: npm sets them to 1985. */
+declare const BUILT_ON: string | undefined
+
 /** The release of ZooKeeper that this server behaves like. */
 const BEHAVES_AS = '3.8.0'
 
@@ -31,6 +34,7 @@ function readPackage(): { readonly version: string; readonly date: string } {
 function lookUp(): { readonly version: string; readonly date: string } {
   const file = path.join(packageRoot(), 'package.json')
   const { version } = JSON.parse(fs.readFileSync(file, 'utf8')) as { version: string }
-  const [day, time] = fs.statSync(file).mtime.toISOString().split('T') as [string, string]
+  const builtOn = typeof BUILT_ON === 'string' ? BUILT_ON : fs.statSync(file).mtime.toISOString()
+  const [day, time] = builtOn.split('T') as [string, string]
   return { version, date: `${day} ${time.slice(0, 5)} UTC` }
 }

@@ -120,13 +120,13 @@ describe('zk-server', { timeout: 300_000 }, () => {
     })
   })
 
-  it('logs to standard output in the foreground, and ends cleanly with SIGTERM', async ({
-    skip,
-  }) => {
+  it('logs to standard output, survives SIGQUIT and stops on SIGTERM', async ({ skip }) => {
     skip(isWindows, 'Windows has no SIGTERM')
     const { cfg, port } = await setUp()
     const { child, result } = launch('start-foreground', cfg)
     pids.push(child.pid as number)
+    await serving(port)
+    child.kill('SIGQUIT')
     await serving(port)
     child.kill('SIGTERM')
     const { code, stdout } = await result
@@ -359,7 +359,7 @@ describe('zk-server', { timeout: 300_000 }, () => {
     expect([code, stdout]).toEqual([
       1,
       expect.stringContaining(
-        `process ${java.pid} is a server of Apache ZooKeeper: stop it with zkServer.sh stop`,
+        `process ${java.pid} is a server of Apache ZooKeeper: stop it with Apache's script`,
       ),
     ])
     expect([isAlive(java.pid as number), readPid(pidFile)]).toEqual([true, java.pid])

@@ -155,7 +155,17 @@ describe('the package', () => {
   it('contains only its build, examples and documents, and has no dependencies', () => {
     const folder = path.join(packed, 'node_modules/zookeeper-from-scratch')
     expect(new Set(fs.readdirSync(folder))).toEqual(
-      new Set(['LICENSE', 'NOTICE', 'README.md', 'dist', 'examples', 'package.json']),
+      new Set([
+        'LICENSE',
+        'NOTICE',
+        'README.md',
+        'bin',
+        'conf',
+        'deploy',
+        'dist',
+        'examples',
+        'package.json',
+      ]),
     )
     // A user of the package alone finds the table of recipes in its declarations.
     expect(fs.readFileSync(path.join(folder, 'dist/recipes.d.ts'), 'utf8')).toContain(

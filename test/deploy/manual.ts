@@ -1,0 +1,17 @@
+/** What the checks take from the repository: the archive, and the code blocks of the manual. */
+import fs from 'node:fs'
+import path from 'node:path'
+
+export const ROOT = path.resolve(import.meta.dirname, '../..')
+/** Ignored by git. */
+export const CACHE = path.join(ROOT, 'data/deploy')
+export const ARCHIVE = path.join(CACHE, 'zookeeper-from-scratch-packed.tgz')
+
+/** Returns a code block of a section in `docs/<page>.md`. */
+export function codeBlock(page: string, heading: string, index = 0): string {
+  const sections = fs.readFileSync(path.join(ROOT, `docs/${page}.md`), 'utf8').split('\n## ')
+  const section = sections.find((text) => text.startsWith(`${heading}\n`)) ?? ''
+  const code = [...section.matchAll(/^```\w+\n(.*?)^```/gms)][index]?.[1]
+  if (code === undefined) throw new Error(`docs/${page}.md has no code under "${heading}"`)
+  return code
+}
