@@ -75,7 +75,7 @@ it('a chapter warns before each listing that is the answer to an exercise', asyn
 
 it('a chapter names only source files that exist', () => {
   const files = new Set(
-    ['src', 'test', 'chapters', 'exercises']
+    ['src', 'test', 'chapters', 'exercises', 'scripts']
       .flatMap((folder) => sources(folder))
       .map(({ path }) => posix.basename(path)),
   )
