@@ -59,8 +59,7 @@ function showFaults(folder: string): void {
   const file = path.join(folder, 'zoo.cfg')
   fs.writeFileSync(
     file,
-    `tickTime=two\ninitLimit=\ndataDir=${folder}/data\nclientPort=218l\n` +
-      'server.1=hall-1:2888:3888\n',
+    `tickTime=two\ninitLimit=\ndataDir=data\nclientPort=218l\n` + 'server.1=hall-1:2888:3888\n',
   )
   console.log('── A ZOO.CFG WITH THREE MISTAKES ───────────────────────────────────────────────\n')
   try {

@@ -8,6 +8,7 @@ import fs from 'node:fs'
 import os from 'node:os'
 import path from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { CAN_PAUSE } from '../../src/cli/processes.ts'
 import { createClient } from '../../src/index.ts'
 import { startEnsemble } from '../../src/testing.ts'
 
@@ -19,6 +20,8 @@ const AFTERWARDS = 1000
 
 /** Plays it twice, with and without the fence. */
 export async function playLive(): Promise<void> {
+  if (!CAN_PAUSE)
+    return console.log('Windows cannot pause a process: run this chapter without --live instead.')
   await using ensemble = await startEnsemble({ servers: 3 })
   for (const fences of [true, false]) {
     console.log(

@@ -1,5 +1,5 @@
 /** Claims that only real processes, files and sockets can decide. */
-import { spawnSync } from 'node:child_process'
+
 import fs from 'node:fs'
 import net from 'node:net'
 import os from 'node:os'
@@ -7,8 +7,9 @@ import path from 'node:path'
 import { LocalCluster } from '../../src/cli/ensemble.ts'
 import { askWord } from '../../src/cli/four-letter-word.ts'
 import { createClient, type TlsOptions } from '../../src/index.ts'
-import { loadConfiguration, runServer } from '../../src/node/index.ts'
+import { loadConfiguration, propertyPath, runServer } from '../../src/node/index.ts'
 import { createPeer } from '../../src/peer/index.ts'
+import { Authority } from '../../test/support/certificates.ts'
 import { HOST, modes, until } from '../11-operations/live.ts'
 import { columns } from '../support/columns.ts'
 import type { Claim } from './claim.ts'
@@ -50,12 +51,15 @@ export const readsFromMemory: Claim = {
             `the server has mapped ${mapped} files of its data folder into memory`,
           )
         }
-        fs.renameSync(path.join(folder, 'server.1', 'data'), path.join(folder, 'gone'))
+        // File by file, because Windows does not rename a folder in which a file is open.
+        const files = path.join(folder, 'server.1', 'data', 'version-2')
+        for (const name of fs.readdirSync(files))
+          fs.renameSync(path.join(files, name), path.join(folder, name))
         const { data } = await zk.getData('/seat-1')
-        run.fault('The data folder is renamed while the server is running.')
+        run.fault('The log and the snapshot are moved away while the server is running.')
         run.found(
           data === null,
-          'a read still works without the data folder: ' +
+          'a read still works without these files: ' +
             `seat 1 belongs to ${new TextDecoder().decode(data ?? undefined)}`,
         )
       } finally {
@@ -118,16 +122,17 @@ export const confidential: Claim = {
   evidence: (run) =>
     inFolder(async (folder) => {
       const [plain, secure] = [await freePort(), await freePort()]
-      const { store, certificate } = selfSigned(folder)
+      const authority = new Authority(propertyPath(folder))
+      const store = authority.issue('server', '/CN=theatre')
       const file = path.join(folder, 'zoo.cfg')
       const tls =
         `secureClientPort=${secure}\nsecureClientPortAddress=${HOST}\n` +
-        `ssl.keyStore.location=${store}\nssl.trustStore.location=${certificate}\n` +
+        `ssl.keyStore.location=${store}\nssl.trustStore.location=${authority.file}\n` +
         'ssl.clientAuth=none\n'
       fs.writeFileSync(
         file,
-        `dataDir=${path.join(folder, 'data')}\nclientPort=${plain}\nclientPortAddress=${HOST}\n` +
-          `admin.enableServer=false\n${tls}`,
+        `dataDir=${propertyPath(folder)}/data\nclientPort=${plain}\n` +
+          `clientPortAddress=${HOST}\nadmin.enableServer=false\n${tls}`,
       )
       fs.mkdirSync(path.join(folder, 'data'))
       const server = await runServer(loadConfiguration(file, {}), createPeer, () => {})
@@ -137,7 +142,7 @@ export const confidential: Claim = {
         )
         const overheard = [
           await listenIn(plain),
-          await listenIn(secure, { ca: fs.readFileSync(certificate) }),
+          await listenIn(secure, { ca: fs.readFileSync(authority.file) }),
         ]
         const [open, closed] = overheard.map((bytes) => bytes.includes('Ada')) as [boolean, boolean]
         run.found(!open, `a spy listening in on clientPort ${open ? 'can' : 'cannot'} read "Ada"`)
@@ -177,33 +182,6 @@ async function listenIn(port: number, tls?: TlsOptions): Promise<Buffer> {
   await zk.close()
   spy.close()
   return Buffer.concat(overheard)
-}
-
-/** A key with its certificate, made by the program openssl. */
-function selfSigned(folder: string): { readonly store: string; readonly certificate: string } {
-  const [key, certificate, store] = ['key', 'certificate', 'store'].map((name) =>
-    path.join(folder, `${name}.pem`),
-  ) as [string, string, string]
-  const subject = ['-subj', '/CN=theatre', '-addext', `subjectAltName=IP:${HOST}`]
-  const words = [
-    'req',
-    '-x509',
-    '-newkey',
-    'ec',
-    '-pkeyopt',
-    'ec_paramgen_curve:prime256v1',
-    '-noenc',
-    ...subject,
-    '-keyout',
-    key,
-    '-out',
-    certificate,
-  ]
-  const { status, error, stderr } = spawnSync('openssl', words, { encoding: 'utf8' })
-  if (status !== 0)
-    throw new Error(`this claim needs openssl to create a certificate: ${error?.message ?? stderr}`)
-  fs.writeFileSync(store, fs.readFileSync(key, 'utf8') + fs.readFileSync(certificate, 'utf8'))
-  return { store, certificate }
 }
 
 async function freePort(): Promise<number> {

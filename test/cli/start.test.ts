@@ -103,6 +103,12 @@ describe('npm start', () => {
     expect(run.output).toContain(message)
   })
 
+  it('refuses to run without an option that npm has kept for itself', async () => {
+    const run = startIn({ ...process.env, npm_config_fresh: 'true' }, '--data', data)
+    await until('the end', () => run.code !== null)
+    expect(run.output).toBe('error: npm took --fresh for itself. Type: npm start "--" --fresh\n')
+  })
+
   it('says what to install when there is no Java', async () => {
     const run = startIn({ ...process.env, PATH: data }, '--java', '1', '--data', data)
     await until('the end', () => run.code !== null)

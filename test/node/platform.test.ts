@@ -1,17 +1,12 @@
 /** What the server does on Windows, with the errors that Windows gives. */
 import fs from 'node:fs'
 import { promisify } from 'node:util'
-import { afterEach, expect, it, onTestFinished, vi } from 'vitest'
+import { afterEach, expect, it, vi } from 'vitest'
 import { propertyPath, renameFile, syncFolder } from '../../src/node/platform.ts'
 import { parseProperties } from '../../src/quorum/index.ts'
+import { pretendToBe } from '../support/platform.ts'
 
 afterEach(() => vi.restoreAllMocks())
-
-function pretendToBe(platform: NodeJS.Platform): void {
-  const real = process.platform
-  Object.defineProperty(process, 'platform', { value: platform })
-  onTestFinished(() => void Object.defineProperty(process, 'platform', { value: real }))
-}
 
 /** Makes `fs.rename` fail with these codes in turn, and then succeed. */
 function failRename(...codes: string[]) {

@@ -1,0 +1,39 @@
+# The README's commands, on the systems and Node versions that readers have.
+name: laptops
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+
+permissions:
+  contents: read
+
+jobs:
+  readme:
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [ubuntu-latest, macos-latest, windows-latest]
+        node: [20, 24, 26]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: ${{ matrix.node }}
+      - run: npm ci
+      - name: npm start
+        timeout-minutes: 5
+        shell: bash
+        # The left side writes and reads a znode, and then types q.
+        run: |
+          {
+            until grep -qs '^serving' start.log; do sleep 1; done
+            npx zk -server 127.0.0.1:2181 create /hello world >&2 || true
+            npx zk -server 127.0.0.1:2182 get /hello > get.log || true
+            echo q
+          } | npm start | tee start.log
+          grep -x world get.log
+      - run: npm test
