@@ -1,4 +1,4 @@
-/** The rules that `--broken` can remove in chapter 01. */
+/** Lines that chapter 01 takes away. */
 import type { BrokenRules } from '../support/broken.ts'
 
 const MAJORITY = 'src/quorum/majority.ts'

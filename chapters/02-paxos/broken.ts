@@ -1,4 +1,4 @@
-/** The rules that `--broken` can remove in chapter 02. */
+/** Lines that chapter 02 takes away. */
 import type { BrokenRules } from '../support/broken.ts'
 
 const ACCEPTOR = 'src/paxos/acceptor.ts'

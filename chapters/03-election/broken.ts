@@ -1,4 +1,4 @@
-/** The rules that `--broken` can remove in chapter 03. */
+/** Lines that chapter 03 takes away. */
 import type { BrokenRules } from '../support/broken.ts'
 
 const LOOKING = 'src/election/looking.ts'

@@ -1,4 +1,4 @@
-/** The rules that `--broken` can remove in chapter 04. */
+/** Lines that chapter 04 takes away. */
 import type { Broken, BrokenRules } from '../support/broken.ts'
 
 const SYNC_DECISION = 'src/zab/sync-decision.ts'

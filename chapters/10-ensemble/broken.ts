@@ -1,4 +1,4 @@
-/** The rules that `--broken` can remove in chapter 10. */
+/** Lines that chapter 10 takes away. */
 import type { BrokenRules } from '../support/broken.ts'
 
 const TELL =

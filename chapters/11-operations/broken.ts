@@ -1,4 +1,4 @@
-/** The rules that `--broken` can remove in chapter 11. */
+/** Lines that chapter 11 takes away. */
 import type { BrokenRules } from '../support/broken.ts'
 
 export const broken: BrokenRules = {

@@ -4,5 +4,4 @@ export const exercise: Exercise = {
   name: 'majority',
   source: 'src/quorum/majority.ts',
   cut: ['majority.containsQuorum'],
-  worlds: ['two-and-two.txt'],
 }

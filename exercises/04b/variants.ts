@@ -19,7 +19,7 @@ export const wrong: readonly WrongSolution[] = [
         "if (peerLastZxid > max && !isEpochStart && counterOf(max) !== 0n) return { kind: 'DIFF', zxid: max, from: nothing, continueAfter: peerLastZxid }",
       ],
     ],
-    visibleWithin: 0,
+    visibleWithin: 40,
   },
   {
     name: 'unknown-inside-the-window',
@@ -37,7 +37,6 @@ export const wrong: readonly WrongSolution[] = [
         ),
       ],
     ],
-    visibleWithin: 0,
   },
   {
     name: 'own-proposal-cut-off',
@@ -109,7 +108,7 @@ export const wrong: readonly WrongSolution[] = [
       ],
       ['if (isEpochStart) return', 'if (isEpochStart || peerLastZxid < min) return'],
     ],
-    visibleWithin: 0,
+    visibleWithin: 1,
   },
   {
     name: 'log-files-believed-to-be-whole',

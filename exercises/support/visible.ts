@@ -4,7 +4,7 @@
  */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { existsSync, readFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { swapEnvironment } from '../../src/cli/swap.ts'
@@ -13,10 +13,7 @@ import { variantOf } from './cut.ts'
 import type { Variant } from './exercise.ts'
 import { fromWorkspace, Scratch } from './scratch.ts'
 
-/**
- * The first seed up to `seeds` in which servers with this variant violate a guarantee, or null.
- * Returns 0 if they already fail in one of the exercise's own worlds.
- */
+/** The first seed up to `seeds` in which servers with this variant violate a guarantee, or null. */
 export async function firstSeedThatShows(
   entry: Entry,
   variant: Variant,
@@ -35,7 +32,7 @@ export async function firstSeedThatShows(
       'tsx',
       fileURLToPath(urlOf('scripts/simulate.ts')),
       '--seeds',
-      String(Math.max(1, seeds)),
+      String(seeds),
       '--no-picture',
       '--state',
       state,
@@ -54,11 +51,10 @@ export async function firstSeedThatShows(
     if (code === 0) return null
     // A run that never ends also exposes the mistake.
     const [, endless] = /the world of seed (\d+) does not/.exec(told) ?? []
-    if (endless !== undefined) return Number(endless)
-    if (code !== 1 || told.includes('Error')) throw new Error(`the simulator has failed:\n${told}`)
-    if (!existsSync(state)) return 0
-    const { violated } = JSON.parse(readFileSync(state, 'utf8')) as { violated: readonly string[] }
-    return Number(violated[0])
+    return Number(
+      endless ??
+        (JSON.parse(readFileSync(state, 'utf8')) as { violated: readonly string[] }).violated[0],
+    )
   } finally {
     scratch.close()
   }

@@ -1,7 +1,7 @@
 /** How a command starts `zk-server` as another process. */
 import fs from 'node:fs'
 import path from 'node:path'
-import { packageRoot } from '../node/index.ts'
+import { explicitHeapLimit, packageRoot, requestedHeap, withJavaEnv } from '../node/index.ts'
 
 /**
  * Node's arguments for running one server in the foreground. A clone runs its source, and an
@@ -10,5 +10,14 @@ import { packageRoot } from '../node/index.ts'
 export function serverArguments(file: string): readonly string[] {
   const root = packageRoot()
   const isClone = fs.existsSync(path.join(root, 'node_modules/tsx'))
-  return [path.join(root, isClone ? 'bin' : 'dist', 'zk-server.js'), 'start-foreground', file]
+  const program = path.join(root, isClone ? 'bin' : 'dist', 'zk-server.js')
+  return [...heapArguments(file), program, 'start-foreground', file]
+}
+
+/** Node's heap can be set only at its start. A size in `NODE_OPTIONS` wins over `-Xmx`. */
+function heapArguments(file: string): readonly string[] {
+  const megabytes = requestedHeap(withJavaEnv(file, process.env).environment)
+  return megabytes === null || explicitHeapLimit() !== null
+    ? []
+    : [`--max-old-space-size=${megabytes}`]
 }

@@ -38,6 +38,7 @@
 
 export * from './bytes.ts'
 export * from './checksums.ts'
+export * from './escape.ts'
 export * from './ids.ts'
 export * from './machine.ts'
 export * from './paths.ts'

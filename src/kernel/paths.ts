@@ -77,3 +77,9 @@ export function sequencePath(prefix: string, rawCversion: number): string {
     ? `${prefix}-${digits.padStart(9, '0')}`
     : prefix + digits.padStart(10, '0')
 }
+
+/**
+ * V8 hashes a string of more than about this many characters by its length alone. A `Map` with many
+ * such keys takes linear time for each look-up.
+ */
+export const LONG_STRING = 16_000

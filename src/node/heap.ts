@@ -1,10 +1,19 @@
 /** The memory that this process may use for its objects. */
 import v8 from 'node:v8'
 
-/** What is used, and the limit at which the process would end. Bytes. */
+/** The bytes in use, and the limit at which the process would crash. */
 export function heap(): { readonly used: number; readonly limit: number } {
-  const { used_heap_size: used, heap_size_limit: limit } = v8.getHeapStatistics()
-  return { used, limit }
+  const { used_heap_size: used, heap_size_limit: total } = v8.getHeapStatistics()
+  // V8's figure includes the young generation, which holds no lasting data and may be the larger
+  // part.
+  return { used, limit: Math.min(total, explicitHeapLimit() ?? total) }
+}
+
+/** `--max-old-space-size` in bytes, if this process was started with it. */
+export function explicitHeapLimit(): number | null {
+  const flags = `${process.env['NODE_OPTIONS'] ?? ''} ${process.execArgv.join(' ')}`
+  const megabytes = [...flags.matchAll(/--max[-_]old[-_]space[-_]size=(\d+)/g)].at(-1)?.[1]
+  return Number(megabytes) * 2 ** 20 || null
 }
 
 /** A heap below this size counts as small, in bytes. */

@@ -1,3 +1,5 @@
+import { escapeControls } from '../kernel/index.ts'
+
 /** The server's log, in ZooKeeper's line format. */
 
 export type LogLevel = 'info' | 'warn' | 'error'
@@ -59,8 +61,12 @@ export function lineLog(
   write: (line: string) => void,
   wall: () => number = Date.now,
 ): Log {
-  return (level, message) =>
-    write(`${formatTime(wall())} [myid:${myid}] - ${level.toUpperCase().padEnd(5)} - ${message}\n`)
+  return (level, message) => {
+    const prefix = `${formatTime(wall())} [myid:${myid}] - ${level.toUpperCase().padEnd(5)}`
+    // Only an error has several lines, for its stack. They are indented, unlike new entries.
+    const lines = level === 'error' ? message.split('\n') : [message]
+    write(`${prefix} - ${lines.map(escapeLine).join('\n\t')}\n`)
+  }
 }
 
 /**
@@ -71,6 +77,11 @@ export function lineLog(
 export function ignoreStdioErrors(): void {
   for (const stream of [process.stdout, process.stderr] as NodeJS.WriteStream[])
     stream.on('error', () => undefined)
+}
+
+/** A message may quote a client. Tabs stay, because they separate the fields of an audit line. */
+function escapeLine(line: string): string {
+  return line.split('\t').map(escapeControls).join('\t')
 }
 
 /** Local time with milliseconds behind a comma, the default of Java's logging libraries. */

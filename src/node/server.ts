@@ -21,7 +21,7 @@ import { purge } from './disk/autopurge.ts'
 import { NodeDisk } from './disk/disk.ts'
 import { lockFolder } from './disk/folder-lock.ts'
 import { makeReadable } from './disk/import-snapshots.ts'
-import { heap } from './heap.ts'
+
 import { NodeHost, type NodeHostOptions, type ServerMachine } from './host.ts'
 import type { Log } from './log.ts'
 import { serveObservers } from './net/observer-master.ts'
@@ -82,6 +82,7 @@ export async function runServer(
   const isNew = takeInitializeFile(configuration)
   const machine = createMachine({
     ...configuration.peer,
+    heapLimit: configuration.heapLimit,
     mayBeginEmpty: isNew || configuration.dbAutocreate || configuration.peer.ensemble === null,
   })
   const facts = (now: Now) => gatherFacts(configuration, snap, logs, now)
@@ -154,7 +155,7 @@ function everyHours(hours: number, act: () => void): () => void {
 }
 
 /** The first line of the log. */
-function startingLine({ peer, dataDir, dataLogDir }: ServerConfiguration): string {
+function startingLine({ peer, dataDir, dataLogDir, heapLimit }: ServerConfiguration): string {
   const { ensemble, clientPort, clientPortAddress } = peer
   const role =
     ensemble === null ? 'standalone' : `one of servers ${[...ensemble.servers.keys()].join(', ')}`
@@ -163,7 +164,7 @@ function startingLine({ peer, dataDir, dataLogDir }: ServerConfiguration): strin
   const logs = dataLogDir === dataDir ? '' : `, txn log in ${dataLogDir}`
   return (
     `Starting ${fullVersion()}, ${role}, ${clients}, data in ${dataDir}${logs}, ` +
-    `at most ${Math.floor(heap().limit / 2 ** 20)} MB of heap`
+    `at most ${Math.floor(heapLimit / 2 ** 20)} MB of heap`
   )
 }
 

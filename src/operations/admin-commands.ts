@@ -1,4 +1,5 @@
 /** The table of the AdminServer's commands, and how their results become responses. */
+
 import type { AdminAction, ServerView } from '../peer/index.ts'
 import {
   configuration,
@@ -19,6 +20,7 @@ import {
 } from './admin-answers.ts'
 import type { HostFacts } from './facts.ts'
 import { type Json, printJson } from './json.ts'
+import { maskConfiguration, maskProperty } from './secrets.ts'
 
 /** Fields of a response in their order; `error` among them when the command itself has failed. */
 type Fields = { readonly [key: string]: Json }
@@ -66,7 +68,7 @@ const COMMANDS: readonly Command[] = [
   {
     names: ['initial_configuration', 'icfg'],
     serving: true,
-    run: (_, facts) => ({ initial_configuration: facts.initialConfiguration }),
+    run: (_, facts) => ({ initial_configuration: maskConfiguration(facts.initialConfiguration) }),
   },
   {
     names: ['is_read_only', 'isro'],
@@ -98,7 +100,11 @@ const COMMANDS: readonly Command[] = [
     names: ['system_properties', 'sysp'],
     serving: false,
     run: (_, { properties }) =>
-      Object.fromEntries([...properties].sort(([a], [b]) => (a < b ? -1 : 1))),
+      Object.fromEntries(
+        [...properties]
+          .sort(([a], [b]) => (a < b ? -1 : 1))
+          .map(([name, value]) => [name, maskProperty(name, value)]),
+      ),
   },
   { names: ['voting_view'], serving: true, run: votingView },
   { names: ['watch_summary', 'wchs'], serving: true, run: watchSummary },

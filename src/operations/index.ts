@@ -31,6 +31,8 @@
  *   health check. Ask `srvr`, and check whether the fixed sentence is missing.
  * - **Bytes.** Scripts parse these texts, so they are the same as Java's to the byte: `srvr` ends
  *   its lines with a line feed, `ruok` has none, and doubles have a fraction (`0.0`).
+ * - **Secrets and client text.** Reports need no login, so they mask passwords (`secrets.ts`) and
+ *   escape the control characters in a client's text.
  *
  * Which word answers which question: `ruok` is the process alive · `srvr` mode, last zxid, latency
  * · `stat` the same with its clients · `cons` clients in detail · `mntr` everything as key and
@@ -39,10 +41,10 @@
  * expire · `wchs`, `wchc`, `wchp` watches: how many, by session, by path · `hash` digests of the
  * tree · `srst`, `crst` reset the counters · `gtmk`, `stmk` the trace mask.
  *
- * Differences from Java. Java measures the queues between its threads. There are no such queues
- * here, so these metrics are missing. All others have the same names and meanings. Sessions, paths
- * and metrics are listed in the order of their arrival, while Java lists them in the order of its
- * hash tables.
+ * Differences from Java. Java measures the queues between its threads, which do not exist here. A
+ * metric that is not measured is left out, not reported as 0. The others have the same names and
+ * meanings. Sessions, paths and metrics are listed in the order of their arrival, while Java lists
+ * them in the order of its hash tables.
  *
  * Chapter: `chapters/11-operations.md`. Source: `org.apache.zookeeper.server.command`,
  * `ServerStats`, `ServerCnxn.dumpConnectionInfo`, `ZooKeeperServerConf`.

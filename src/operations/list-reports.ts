@@ -2,7 +2,7 @@
  * The words with long replies: `dump` (sessions), `wchc` and `wchp` (watches), and `hash`
  * (digests); also `wchs`.
  */
-import { formatId, type Millis, type SessionId } from '../kernel/index.ts'
+import { escapeControls, formatId, type Millis, type SessionId } from '../kernel/index.ts'
 import type { ServerView } from '../peer/index.ts'
 import type { HostFacts } from './facts.ts'
 import { socketAddress } from './server-report.ts'
@@ -71,20 +71,23 @@ export function watchesSummary({ lists }: ServerView): string {
 
 /** `wchc`. Source: `DataTree.dumpWatches`. */
 export function watchesBySession({ lists }: ServerView): string {
-  return `${lists
+  const entries = lists
     .watches()
-    .bySession.map(
-      ([id, paths]) => `${formatId(id)}\n${paths.map((path) => `\t${path}\n`).join('')}`,
-    )
-    .join('')}\n`
+    .bySession.map(([id, paths]) => entry(formatId(id), paths.map(escapeControls)))
+  return `${entries.join('')}\n`
 }
 
 /** `wchp`. Source: `DataTree.dumpWatches`. */
 export function watchesByPath({ lists }: ServerView): string {
-  return `${lists
+  const entries = lists
     .watches()
-    .byPath.map(([path, ids]) => `${path}\n${ids.map((id) => `\t${formatId(id)}\n`).join('')}`)
-    .join('')}\n`
+    .byPath.map(([path, ids]) => entry(escapeControls(path), ids.map(formatId)))
+  return `${entries.join('')}\n`
+}
+
+/** A heading, and an indented line for each item. */
+function entry(heading: string, items: readonly string[]): string {
+  return `${[heading, ...items].join('\n\t')}\n`
 }
 
 /** `hash`. Source: `DigestCommand`. */

@@ -23,6 +23,7 @@ export function identityValues(
  */
 export function gaugeValues(view: ServerView, facts: HostFacts): [string, number | Double][] {
   const { traffic, tree } = view
+  const { databaseLimit } = view.memory
   const values: [string, number | Double][] = [
     ['ephemerals_count', tree.ephemerals],
     ['num_alive_connections', view.connections.length],
@@ -30,12 +31,12 @@ export function gaugeValues(view: ServerView, facts: HostFacts): [string, number
     ['outstanding_requests', traffic.outstanding],
     ['znode_count', tree.znodes],
     ['global_sessions', view.globalSessions],
-    ['non_mtls_remote_conn_count', 0],
+    ['non_mtls_remote_conn_count', traffic.nonMtlsRemote],
     ['last_client_response_size', traffic.responseSize.last],
     ['packets_sent', traffic.packetsSent],
     ['packets_received', traffic.packetsReceived],
     ['max_client_response_size', traffic.responseSize.max],
-    ['connection_drop_probability', { double: 0 }],
+    ['connection_drop_probability', { double: traffic.dropProbability }],
     ['watch_count', tree.watches],
     ['auth_failed_count', traffic.authFailed],
     ['min_latency', traffic.latency.min],
@@ -45,9 +46,12 @@ export function gaugeValues(view: ServerView, facts: HostFacts): [string, number
     ['local_sessions', view.localSessions],
     ['uptime', facts.elapsed - view.servingSince],
     ['max_latency', traffic.latency.max],
-    ['outstanding_tls_handshake', 0],
+
     ['min_client_response_size', traffic.responseSize.min],
-    ['non_mtls_local_conn_count', 0],
+    ['non_mtls_local_conn_count', traffic.nonMtlsLocal],
+    ['database_memory_bytes', view.memory.database],
+    ['database_memory_limit_bytes', Number.isFinite(databaseLimit) ? databaseLimit : -1],
+    ['watch_memory_bytes', view.memory.watches],
   ]
   if (view.leading !== null) values.push(...leaderValues(view.leading, facts))
   if (view.settings.ensemble !== null)
@@ -59,7 +63,7 @@ function leaderValues(leading: LeadingView, { elapsed }: HostFacts): [string, nu
   return [
     ['learners', leading.learners],
     ['synced_followers', leading.syncedFollowers],
-    ['synced_non_voting_followers', 0],
+    ['synced_non_voting_followers', leading.syncedNonVotingFollowers],
     ['synced_observers', leading.syncedObservers],
     ['pending_syncs', leading.pendingSyncs],
     ['leader_uptime', elapsed - leading.since],

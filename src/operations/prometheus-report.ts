@@ -13,7 +13,9 @@ export function prometheusReport(view: ServerView, facts: HostFacts): string {
   const { counters, summaries, distributions } = view.metrics
   const gauges = view.mode === null ? [] : gaugeValues(view, facts)
   return [
-    ...facts.processGauges.map(([name, value]) => family(name, 'gauge', [[name, value]])),
+    ...facts.processGauges.map(([name, value]) =>
+      family(name, name.endsWith('_total') ? 'counter' : 'gauge', [[name, value]]),
+    ),
     ...gauges.map(([name, value]) =>
       family(name, 'gauge', [[name, typeof value === 'object' ? value.double : value]]),
     ),
@@ -31,7 +33,9 @@ function quotaFamilies(view: ServerView): string[] {
   const byMetric = new Map<string, [string, number][]>()
   for (const [metric, namespace, value] of quotaValues(view)) {
     const label = namespace.replace(/[\\"]/g, '\\$&')
-    byMetric.set(metric, [...(byMetric.get(metric) ?? []), [`${metric}{key="${label}",}`, value]])
+    const samples = byMetric.get(metric) ?? []
+    samples.push([`${metric}{key="${label}",}`, value])
+    byMetric.set(metric, samples)
   }
   return Array.from(byMetric, ([metric, samples]) => family(metric, 'gauge', samples))
 }

@@ -1,77 +1,72 @@
-import { assert, type Zxid } from '../kernel/index.ts'
-import { SnapshotReader, SnapshotSerializer } from '../storage/index.ts'
-import { ZKDatabase } from '../tree/index.ts'
-import { decodeTransaction } from '../wire/index.ts'
+import { JuteWriter } from '../jute/index.ts'
+import { adler32, type Zxid } from '../kernel/index.ts'
+import { SnapshotSerializer } from '../storage/index.ts'
+import { DIGEST_VERSION, type FrozenDatabase, type ZKDatabase } from '../tree/index.ts'
 
 /**
- * A copy of the database as it is after one transaction, made in small steps while others are
- * applied. The snapshots that a server writes for itself are fuzzy: they need the log that was
- * written beside them. A backup has to stand on its own. So the tree is read into a second one,
- * which then takes in every transaction that came meanwhile, and only that copy, which nothing
- * changes any more, is written.
+ * A snapshot file of the database at one zxid, produced in chunks while the server keeps working.
+ *
+ * The snapshots that a server writes for itself are fuzzy, and need the log that was written beside
+ * them. A backup has no log, so it is made from a {@link FrozenDatabase}.
  */
 export class Backup {
-  private readonly source: ZKDatabase
-  private readonly copy = new ZKDatabase()
-  private readonly copying: SnapshotSerializer
-  private readonly reader: SnapshotReader
-  private readonly meanwhile: Uint8Array[] = []
-  private writing: SnapshotSerializer | null = null
-  /** Why there will be no backup; null while there may be one. */
-  private failure: string | null = null
-  private readonly copied: () => void
+  private readonly frozen: FrozenDatabase
+  private readonly serializer: SnapshotSerializer
+  private readonly maxPreservedBytes: number
+  private checksum = 1
+  private isComplete = false
 
-  /**
-   * @param copied called once, when the backup no longer has to hear of what is applied: the copy
-   * is whole, or will never be
-   */
-  constructor(source: ZKDatabase, maxLength: number, copied: () => void) {
-    this.source = source
-    this.copied = copied
-    this.copying = new SnapshotSerializer(source, 'stream')
-    this.reader = new SnapshotReader(this.copy, 'stream', maxLength)
+  /** @param maxPreservedBytes the memory that the old states of changed znodes may take */
+  constructor(database: ZKDatabase, maxPreservedBytes: number) {
+    this.frozen = database.freeze()
+    this.serializer = new SnapshotSerializer(this.frozen, 'file')
+    this.maxPreservedBytes = maxPreservedBytes
   }
 
-  /** The last transaction in the backup; to be asked when the first piece is there. */
+  /** The last transaction in the backup. */
   get zxid(): Zxid {
-    return this.copy.lastProcessedZxid
+    return this.frozen.lastProcessedZxid
   }
 
-  /** A transaction has been applied to the database. */
-  applied(bytes: Uint8Array): void {
-    this.meanwhile.push(bytes)
-  }
-
-  /**
-   * The database is about to be replaced by another one, or nobody wants the backup any more. Once
-   * the copy is whole, this changes nothing.
-   */
-  giveUp(reason: string): void {
-    if (this.writing !== null || this.failure !== null) return
-    this.failure = reason
-    this.copied()
-  }
-
-  /**
-   * Does a part of the work. Returns the next piece of a snapshot file, of no bytes while the copy
-   * grows, and null after the last one. Throws when there will be none.
-   */
+  /** The next chunk, or null after the last one. Throws if the backup cannot be completed. */
   next(): Uint8Array | null {
-    if (this.failure !== null) throw new Error(this.failure)
-    if (this.writing !== null) return this.writing.next()
-    const piece = this.copying.next()
-    if (piece !== null) {
-      const reading = this.reader.push(piece)
-      assert(
-        reading.kind !== 'failed',
-        () => `a copy of the database cannot be read: ${JSON.stringify(reading)}`,
+    if (this.isComplete) return null
+    if (this.frozen.preservedBytes > this.maxPreservedBytes)
+      this.frozen.release(
+        'too many znodes have changed during the backup: try again under less load, ' +
+          'or with a larger heap',
       )
-      return new Uint8Array(0)
+    if (this.frozen.releasedBecause !== null) throw new Error(this.frozen.releasedBecause)
+    const chunk = this.serializer.next()
+    if (chunk === null) {
+      this.isComplete = true
+      return this.trailer()
     }
-    for (const bytes of this.meanwhile.splice(0)) this.copy.apply(decodeTransaction(bytes), false)
-    this.copy.lastProcessedZxid = this.source.lastProcessedZxid
-    this.writing = new SnapshotSerializer(this.copy, 'file')
-    this.copied()
-    return new Uint8Array(0)
+    this.checksum = adler32(chunk, this.checksum)
+    return chunk
+  }
+
+  /** Must be called in the end, whether or not the backup was completed. */
+  close(): void {
+    this.frozen.release('the backup was closed')
+  }
+
+  /**
+   * An empty digest and the zxid, each followed by a checksum. The restore command of ZooKeeper 3.9
+   * takes the zxid from here. Source: `FileSnap.serialize` (3.9).
+   */
+  private trailer(): Uint8Array {
+    const writer = new JuteWriter()
+    const seal = () => {
+      writer.long(BigInt(adler32(writer.written(0), this.checksum)))
+      writer.ustring('/')
+    }
+    writer.long(0n)
+    writer.int(DIGEST_VERSION)
+    writer.long(0n)
+    seal()
+    writer.long(this.zxid)
+    seal()
+    return writer.finish()
   }
 }

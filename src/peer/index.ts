@@ -58,7 +58,7 @@ import type { PeerSettings } from './settings.ts'
 
 export type { Backup } from './backup.ts'
 export * from './boundary.ts'
-export type { AdminVerdict } from './clients/admin-access.ts'
+export type { AdminCaller, AdminVerdict } from './clients/admin-access.ts'
 export { serverLine } from './clients/audit.ts'
 export { type ClientSettings, DEFAULT_CLIENT_SETTINGS } from './clients/client-settings.ts'
 export { DigestMd5 } from './clients/digest-md5.ts'

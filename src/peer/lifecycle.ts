@@ -38,8 +38,6 @@ import { DEFAULT_TIMINGS } from './timings.ts'
 export interface LifecycleHost extends Server {
   role: Role | null
   readonly clients: ClientPort
-  /** Aborts the backups that are still copying. After a role ends, the database may be replaced. */
-  giveUpBackups(reason: string): void
 }
 
 /**
@@ -255,7 +253,7 @@ export class Lifecycle {
     const { role } = server
     if (role === null) return
     server.role = null
-    server.giveUpBackups(`the server has lost its role: ${reason}`)
+
     role.end()
     if (role.serving && role.mode !== 'read-only') server.observe({ kind: 'stoppedServing' })
     server.clients.closeAll(reason)

@@ -13,7 +13,13 @@ import {
   utf8,
   type Zxid,
 } from '../kernel/index.ts'
-import { newRequest, permitsEagerly, type Request, type RequestRules } from '../pipeline/index.ts'
+import {
+  memoryBudget,
+  newRequest,
+  permitsEagerly,
+  type Request,
+  type RequestRules,
+} from '../pipeline/index.ts'
 import type { EnsembleConfiguration } from '../quorum/index.ts'
 import { initialSessionId } from '../sessions/index.ts'
 import type { Recovered } from '../storage/index.ts'
@@ -22,6 +28,7 @@ import { decodeTransaction, OpCode, type ServerState } from '../wire/index.ts'
 import { CommittedLog, type EncodedTxn, type EpochFile } from '../zab/index.ts'
 import { Backup } from './backup.ts'
 import type { Address, AdminAction, ConnectionId, PeerEffect, PeerEvent, Port } from './boundary.ts'
+import type { AdminCaller } from './clients/admin-access.ts'
 import { type AdminVerdict, authorizeAdmin } from './clients/admin-access.ts'
 import { endedEphemerals } from './clients/audit.ts'
 import { ClientPort, type ClientService } from './clients/client-port.ts'
@@ -31,13 +38,13 @@ import { ElectionPort, type ElectionService } from './election-port.ts'
 import { Lifecycle, type LifecycleHost } from './lifecycle.ts'
 import { Membership } from './membership.ts'
 import { Ports } from './ports.ts'
+import { CapacityWarnings } from './report/capacity-warnings.ts'
 import { describePeer } from './report/describe.ts'
 import { DigestLog } from './report/digest-log.ts'
 import { CountedWatches, Metrics } from './report/metrics.ts'
 import type { Observer } from './report/observation.ts'
 import { QuotaWarnings } from './report/quota-warnings.ts'
 import type { ServerView } from './report/view.ts'
-import { ZnodeLimitWarnings } from './report/znode-limit-warnings.ts'
 import type { Role } from './roles/role.ts'
 import type { PeerSettings } from './settings.ts'
 import type { PeerTimer } from './timers.ts'
@@ -58,9 +65,7 @@ export class Peer implements LifecycleHost, ClientService, ElectionService, Stor
   readonly watches = new CountedWatches(this.metrics)
   readonly committedLog: CommittedLog
   readonly digestLog = new DigestLog()
-  /** The backups that are still copying the database. */
-  private readonly backups = new Set<Backup>()
-  private readonly znodeLimitWarnings = new ZnodeLimitWarnings()
+  private readonly capacityWarnings: CapacityWarnings
   private readonly quotaWarnings = new QuotaWarnings()
   readonly store: Store
   readonly clients: ClientPort
@@ -85,6 +90,7 @@ export class Peer implements LifecycleHost, ClientService, ElectionService, Stor
     const random = new Prng(settings.seed)
     this.settings = settings
     this.rules = requestRules(settings)
+    this.capacityWarnings = new CapacityWarnings(memoryBudget(settings.heapLimit).database)
     this.database = new ZKDatabase(new DataTree({ extendedTypes: settings.extendedTypesEnabled }))
     this.committedLog = new CommittedLog(settings.commitLogCount)
     this.store = new Store(settings, this.database, this, random, this.metrics, this.out)
@@ -198,9 +204,14 @@ export class Peer implements LifecycleHost, ClientService, ElectionService, Stor
     }
   }
 
-  /** Whether somebody may have the whole database, or replace it. */
-  authorize(authorization: string | undefined, remoteAddress: string): AdminVerdict {
-    return authorizeAdmin(authorization, remoteAddress, this.database, this.settings)
+  /** Whether the caller may download or replace the database, or disconnect clients. */
+  authorize(caller: AdminCaller): AdminVerdict {
+    return authorizeAdmin(caller, this.database, this.settings)
+  }
+
+  /** The longest path or data that this server can read from a snapshot, in bytes. */
+  get maxRecordLength(): number {
+    return longestTransaction(this.settings.juteMaxBuffer)
   }
 
   /** True while a backup is replacing the database. */
@@ -210,17 +221,7 @@ export class Peer implements LifecycleHost, ClientService, ElectionService, Stor
 
   /** Begins a backup of the database; see {@link Backup}. */
   backUp(): Backup {
-    const backup: Backup = new Backup(
-      this.database,
-      longestTransaction(this.settings.juteMaxBuffer),
-      () => this.backups.delete(backup),
-    )
-    this.backups.add(backup)
-    return backup
-  }
-
-  giveUpBackups(reason: string): void {
-    for (const backup of this.backups) backup.giveUp(reason)
+    return new Backup(this.database, memoryBudget(this.settings.heapLimit).backup)
   }
 
   private onListenFailed(port: Port, message: string): void {
@@ -251,7 +252,7 @@ export class Peer implements LifecycleHost, ClientService, ElectionService, Stor
     switch (timer) {
       case 'tick':
         this.life.setTick()
-        this.znodeLimitWarnings.tick(this.database.tree.nodeCount, this.out)
+        this.capacityWarnings.tick(this.database.tree, this.out)
         if (this.role?.mode === 'leader' || this.role?.mode === 'standalone')
           this.quotaWarnings.tick(this.database.tree, this.out)
         this.clients.tick(now)
@@ -361,6 +362,10 @@ export class Peer implements LifecycleHost, ClientService, ElectionService, Stor
     return this.role?.mode === 'read-only'
   }
 
+  get sessionCount(): number {
+    return this.database.sessions.size + (this.role?.localSessions ?? 0)
+  }
+
   newSessionId(): SessionId {
     return this.nextSessionId++
   }
@@ -395,7 +400,7 @@ export class Peer implements LifecycleHost, ClientService, ElectionService, Stor
 
   applied({ zxid, bytes }: EncodedTxn, isWhole = true): void {
     this.committedLog.add({ zxid, bytes })
-    for (const backup of this.backups) backup.applied(bytes)
+
     if (isWhole) this.digestLog.record(zxid, this.database.tree.digest)
     const { auditUser } = this.settings
     if (auditUser !== null)

@@ -1,21 +1,27 @@
-import { adler32, type Epoch, epochOf, makeZxid, type Now, type Zxid } from '../kernel/index.ts'
+import {
+  adler32,
+  assert,
+  type Epoch,
+  epochOf,
+  makeZxid,
+  type Now,
+  type Zxid,
+} from '../kernel/index.ts'
 import type { RestoredHistory } from './boundary.ts'
 import type { Store } from './disk/store.ts'
 
-/** Few enough that a counter of 32 bits has room behind them. */
+/** The restored zxid's counter is below this, which leaves room for later transactions. */
 const COUNTERS = 1 << 30
 
 /**
- * Puts a backup in the place of a server's history; what was there before is kept beside it, under
- * other names.
+ * Replaces a server's history with a backup. The old files are kept under other names.
  *
- * The backup becomes the end of an epoch that is newer than everything the server has seen. So
- * whoever leads next with this history brings it to all others as a whole: nobody takes it for an
- * earlier state of his own. The counter comes from the content, so two different backups are never
- * taken for the same one.
+ * The backup becomes the end of an epoch that is newer than any that the server has seen. So the
+ * next leader with this history sends it to the other servers as a whole snapshot: no server
+ * mistakes it for an earlier state of its own. The zxid's counter is a checksum of the content, so
+ * that two different backups get different zxids.
  *
- * The steps come one after the other, each durable before the next: the promise to follow no older
- * epoch, the history, the epoch.
+ * Each step is durable before the next begins: acceptedEpoch, the snapshot, currentEpoch.
  */
 export class Restoration {
   readonly epoch: Epoch
@@ -43,7 +49,7 @@ export class Restoration {
     this.epoch = epochs.reduce((highest, epoch) => (epoch > highest ? epoch : highest)) + 1n
     this.zxid = makeZxid(
       this.epoch,
-      BigInt(stream.reduce((sum, piece) => adler32(piece, sum), 1) % COUNTERS),
+      BigInt(stream.reduce((sum, chunk) => adler32(chunk, sum), 1) % COUNTERS),
     )
     this.store = store
     this.stream = stream
@@ -52,12 +58,19 @@ export class Restoration {
     if (hasEpochs) store.writeEpoch('acceptedEpoch', this.epoch)
   }
 
-  /** The last thing asked for is durable. Returns whether that was all. */
+  /** Called when the disk is idle. Returns true if the restore is complete. */
   turn(now: Now): boolean {
     if (this.step === 'promising') {
       this.step = 'installing'
       this.store.beginSnapshotStream(this.zxid)
-      for (const piece of this.stream) this.store.readSnapshotStream(piece)
+      let isWhole = false
+      for (const chunk of this.stream) {
+        const reading = this.store.readSnapshotStream(chunk)
+        isWhole = reading !== null && 'rest' in reading
+        if (reading !== null) break
+      }
+      // The host has checked the backup. Even so, a part of one must never replace the files.
+      assert(isWhole, 'a backup is read completely')
       this.adapt()
       this.store.installSnapshot(now)
     }

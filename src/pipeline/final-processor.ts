@@ -19,6 +19,7 @@ import {
 } from '../wire/index.ts'
 import { ChildListCache } from './child-list-cache.ts'
 import type { PipelineEffect } from './effects.ts'
+import { type MemoryBudget, memoryBudget, roomForWatches } from './memory-budget.ts'
 import type { OutstandingChanges } from './outstanding-changes.ts'
 import type { ReadService } from './read-service.ts'
 import { readAnswers } from './reads.ts'
@@ -37,6 +38,7 @@ export class FinalRequestProcessor implements ReadService {
   readonly watches: Watches
   readonly access: AccessControl
   readonly childLists: ChildListCache
+  private readonly memory: MemoryBudget
   private readonly identities: Identities
   private readonly out: PipelineEffect[]
   /** The changes that are prepared but not applied. Null on learners, which prepare nothing. */
@@ -54,6 +56,7 @@ export class FinalRequestProcessor implements ReadService {
     this.database = database
     this.watches = watches
     this.access = rules.access
+    this.memory = rules.memory ?? memoryBudget()
     this.childLists = new ChildListCache(rules.cachedChildLists)
     this.identities = identities
     this.changes = changes
@@ -91,6 +94,12 @@ export class FinalRequestProcessor implements ReadService {
       if (!(error instanceof JuteError)) throw error
       this.refuse(request, KeeperErrorCode.MARSHALLINGERROR)
     }
+  }
+
+  /** A connection may take as much as is still free, so that it cannot crowd out the others. */
+  mayWatch(connection: number): boolean {
+    const { memory, database, watches } = this
+    return watches.footprintOf(connection) < roomForWatches(memory, database.tree, watches)
   }
 
   /** Sends a watch event. `zxid` is the transaction that caused it, or -1 if that is unknown. */

@@ -34,6 +34,10 @@
  * along, and is answered in the right place without becoming a transaction. The beginning and the
  * end of a *local* session, which only one server knows, go the same way.
  *
+ * **Memory.** A server whose heap is full would crash, and so would every replica, at the same
+ * write. So Prep refuses writes that add data well before that, and a server refuses watches that
+ * it has no room for (`memory-budget.ts`). Java has no such limits.
+ *
  * **Differences from Java.** In Java, each processor is a thread, with queues in between. Here a
  * single step takes a request as far as it can go. A standalone Java server holds back all reads
  * while it waits for its disk. Here it holds back only the reads of the session that wrote, as an
@@ -48,6 +52,7 @@ export { DEFAULT_CACHED_CHILD_LISTS } from './child-list-cache.ts'
 export * from './eager-acl.ts'
 export * from './effects.ts'
 export { createsEphemeral } from './ephemeral-requests.ts'
+export * from './memory-budget.ts'
 export * from './outstanding-changes.ts'
 export * from './pipelines.ts'
 export * from './replies.ts'

@@ -10,6 +10,8 @@ export interface ReadService {
   readonly watches: Watches
   readonly access: AccessControl
   readonly childLists: ChildListCache
+  /** Whether there is room for one more watch of this connection. */
+  mayWatch(connection: number): boolean
   /** Sends a watch event. `zxid` is the transaction that caused it, or -1 if that is unknown. */
   notify(connection: number, type: EventTypeName, path: string, zxid: Zxid): void
 }

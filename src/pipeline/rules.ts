@@ -1,6 +1,7 @@
 import type { EnsembleConfiguration } from '../quorum/index.ts'
 import type { AccessControl } from '../tree/index.ts'
 import type { Id } from '../wire/index.ts'
+import type { MemoryBudget } from './memory-budget.ts'
 
 /** The settings that affect how requests are handled. */
 export interface RequestRules {
@@ -13,6 +14,8 @@ export interface RequestRules {
   /** For how many znodes the encoded list of children is kept; 400 when this is left out. */
   readonly cachedChildLists?: number
   readonly access: AccessControl
+  /** Unlimited if it is left out. */
+  readonly memory?: MemoryBudget
 }
 
 /** The ensemble whose members are to change, as its leader sees it. */

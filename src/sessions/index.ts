@@ -35,7 +35,7 @@
  * the database, however, changes only when transactions are applied (ZOOKEEPER-2926).
  *
  * **Owners.** A client that believes that its server is dead goes to another one, while requests
- * that it sent to the first may still be under way. These must not be carried out after its newer
+ * that it sent to the first may still be in flight. These must not be carried out after its newer
  * ones. So the leader remembers which server has each session, its *owner*. When the client
  * continues its session elsewhere, the owner changes, and requests that arrive from the old server
  * are refused with SESSIONMOVED. The client never gets this as an answer. The connection is closed,

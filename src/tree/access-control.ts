@@ -2,6 +2,9 @@ import type { ACL, Id } from '../wire/index.ts'
 import { checkAcl, fixupAcl } from './acl-check.ts'
 import { type AuthenticationProvider, providers, saslProvider } from './providers.ts'
 
+/** The verdicts for an ACL with more entries than this are cached. */
+const SHORT_ACL = 16
+
 /** The settings that affect access control. */
 export interface AccessSettings {
   /** `zookeeper.skipACL=yes`: permissions are not checked. New ACLs are still validated. */
@@ -26,6 +29,11 @@ export class AccessControl {
   /** The schemes whose ids may stand in an ACL besides `world`. */
   readonly schemes: ReadonlyMap<string, AuthenticationProvider>
   private readonly skipACL: boolean
+  /** The last check of each long ACL. One multi may repeat the same check thousands of times. */
+  private readonly lastChecks = new WeakMap<
+    readonly ACL[],
+    { readonly ids: readonly Id[]; readonly verdicts: Map<number, boolean> }
+  >()
 
   constructor({ skipACL, digestEnabled, x509Enabled, saslEnabled, anySaslUser }: AccessSettings) {
     this.skipACL = skipACL
@@ -38,7 +46,16 @@ export class AccessControl {
 
   /** Whether a client with these ids has one of the permissions; see {@link checkAcl}. */
   permits(acl: readonly ACL[], perm: number, ids: readonly Id[]): boolean {
-    return this.skipACL || checkAcl(acl, perm, ids, this.schemes)
+    if (this.skipACL) return true
+    if (acl.length <= SHORT_ACL) return checkAcl(acl, perm, ids, this.schemes)
+    let last = this.lastChecks.get(acl)
+    if (last?.ids !== ids) {
+      last = { ids, verdicts: new Map() }
+      this.lastChecks.set(acl, last)
+    }
+    const verdict = last.verdicts.get(perm) ?? checkAcl(acl, perm, ids, this.schemes)
+    last.verdicts.set(perm, verdict)
+    return verdict
   }
 
   /** The list to store, or null; see {@link fixupAcl}. */

@@ -22,16 +22,32 @@ export function checkAcl(
   if (acl.length === 0) return true
   for (const entry of acl)
     if ((entry.perms & perm) !== 0 && matches(entry.id, ids, schemes)) return true
-  return ids.some(({ scheme }) => scheme === 'super')
+  return byScheme(ids).has('super')
 }
 
 function matches({ scheme, id }: Id, ids: readonly Id[], schemes: Schemes): boolean {
   if (scheme === 'world') return id === 'anyone'
   const provider = scheme === null ? undefined : schemes.get(scheme)
   if (provider === undefined || id === null) return false
-  return ids.some(
-    (client) => client.scheme === scheme && client.id !== null && provider.matches(client.id, id),
-  )
+  const own = byScheme(ids).get(scheme)
+  if (own === undefined) return false
+  const { matches } = provider
+  return matches === undefined ? own.has(id) : [...own].some((clientId) => matches(clientId, id))
+}
+
+type IdsByScheme = Map<string | null, Set<string>>
+
+const indexes = new WeakMap<readonly Id[], IdsByScheme>()
+
+/** Without this index, a check would compare every entry of the ACL with every identity. */
+function byScheme(ids: readonly Id[]): IdsByScheme {
+  let index = indexes.get(ids)
+  if (index !== undefined) return index
+  index = new Map()
+  for (const { scheme, id } of ids)
+    if (id !== null) index.set(scheme, (index.get(scheme) ?? new Set<string>()).add(id))
+  indexes.set(ids, index)
+  return index
 }
 
 /**

@@ -1,3 +1,4 @@
+import { hexOf, LONG_STRING, sha256, utf8 } from '../kernel/index.ts'
 import { type ACL, OPEN_ACL_UNSAFE } from '../wire/index.ts'
 
 /**
@@ -25,10 +26,17 @@ export class AclTable {
   private readonly byId = new Map<bigint, Entry>()
   private readonly idByKey = new Map<string, bigint>()
   private highestId = 0n
+  /** An estimate of the memory that the table takes, in bytes. */
+  footprint = 0
 
   /** How many lists there are, the open one not counted. */
   get size(): number {
     return this.byId.size
+  }
+
+  /** True if a znode can get this ACL without making the table larger. */
+  has(acl: readonly ACL[]): boolean {
+    return isOpen(acl) || this.idByKey.has(aclKey(acl))
   }
 
   /** Adds a reference to the ACL, and returns its number. Source: `convertAcls`. */
@@ -38,8 +46,7 @@ export class AclTable {
     let id = this.idByKey.get(key)
     if (id === undefined) {
       id = ++this.highestId
-      this.byId.set(id, { acl, key, uses: 0 })
-      this.idByKey.set(key, id)
+      this.add(id, acl, key)
     }
     this.use(id)
     return id
@@ -69,6 +76,7 @@ export class AclTable {
     const entry = this.byId.get(id)
     if (entry === undefined || --entry.uses > 0) return
     this.byId.delete(id)
+    this.footprint -= aclBytes(entry.acl)
     if (this.idByKey.get(entry.key) === id) this.idByKey.delete(entry.key)
   }
 
@@ -79,9 +87,7 @@ export class AclTable {
 
   /** Puts an entry of a snapshot into the table, used by no node yet. Source: `deserialize`. */
   restore(id: bigint, acl: readonly ACL[]): void {
-    const key = aclKey(acl)
-    this.byId.set(id, { acl, key, uses: 0 })
-    this.idByKey.set(key, id)
+    this.add(id, acl, aclKey(acl))
     if (id > this.highestId) this.highestId = id
   }
 
@@ -96,8 +102,20 @@ export class AclTable {
     for (const [id, entry] of this.byId) copy.byId.set(id, { ...entry })
     for (const [key, id] of this.idByKey) copy.idByKey.set(key, id)
     copy.highestId = this.highestId
+    copy.footprint = this.footprint
     return copy
   }
+
+  private add(id: bigint, acl: readonly ACL[], key: string): void {
+    this.byId.set(id, { acl, key, uses: 0 })
+    this.idByKey.set(key, id)
+    this.footprint += aclBytes(acl)
+  }
+}
+
+/** Each id is stored twice, in the ACL and in its key, with up to two bytes per character. */
+function aclBytes(acl: readonly ACL[]): number {
+  return acl.reduce((sum, { id }) => sum + 200 + 4 * (id.id?.length ?? 0), 300)
 }
 
 /**
@@ -108,7 +126,7 @@ export function aclKey(acl: readonly ACL[]): string {
   let key = ''
   for (const { perms, id } of acl)
     key += `${perms},${lengthAndText(id.scheme)},${lengthAndText(id.id)};`
-  return key
+  return key.length > LONG_STRING ? hexOf(sha256(utf8(key))) : key
 }
 
 function lengthAndText(text: string | null): string {

@@ -3,6 +3,7 @@ import { KeeperErrorCode, type Transaction, type Txn, type TxnHeader } from '../
 import { copyStat } from './data-node.ts'
 import { type ChangeOutcome, DataTree } from './data-tree.ts'
 import { containerOwner, ttlOwner } from './ephemeral-type.ts'
+import { FrozenDatabase } from './frozen-database.ts'
 import { parentPath } from './paths.ts'
 import type { TreeChange, TxnResult } from './txn-result.ts'
 
@@ -23,6 +24,7 @@ export class ZKDatabase {
   readonly sessions = new Map<bigint, number>()
   /** The last transaction whose effects are all in the database. */
   lastProcessedZxid: Zxid = 0n
+  private frozen: readonly FrozenDatabase[] = []
 
   constructor(tree: DataTree = new DataTree()) {
     this.tree = tree
@@ -42,8 +44,16 @@ export class ZKDatabase {
     return result
   }
 
+  /** Returns the current state, which stays readable until it is released. */
+  freeze(): FrozenDatabase {
+    const frozen = new FrozenDatabase(this.tree, this.sessions, this.lastProcessedZxid)
+    this.frozen = [...this.frozen, frozen]
+    return frozen
+  }
+
   /** Back to the state of a new server. */
   clear(): void {
+    for (const frozen of this.frozen) frozen.release('the database was replaced')
     this.tree.clear()
     this.sessions.clear()
     this.lastProcessedZxid = 0n
@@ -69,7 +79,17 @@ export class ZKDatabase {
     return hexOf(sha1(utf8(`${this.tree.hash()}\n${sessions.join('\n')}`)))
   }
 
+  /** Called before a change to the znode at `path`, which may also change its parent. */
+  private preserve(path: string): void {
+    this.frozen = this.frozen.filter(({ releasedBecause }) => releasedBecause === null)
+    for (const frozen of this.frozen) {
+      frozen.preserve(this.tree.getNode(path))
+      frozen.preserve(this.tree.getNode(parentPath(path)))
+    }
+  }
+
   private applyTxn(header: TxnHeader, txn: Txn, wantStat: boolean): TxnResult {
+    if (this.frozen.length > 0 && 'path' in txn) this.preserve(txn.path)
     switch (txn.kind) {
       case 'create':
       case 'create2':
@@ -182,6 +202,7 @@ export class ZKDatabase {
   }
 
   private deleteNode(path: string, zxid: bigint, changes: TreeChange[]): ChangeOutcome {
+    if (this.frozen.length > 0) this.preserve(path)
     const node = this.tree.getNode(path)
     const acl = node === undefined ? [] : this.tree.getAcl(node)
     const err = this.tree.deleteNode(path, zxid)

@@ -1,9 +1,17 @@
+import { LONG_STRING } from '../kernel/index.ts'
 import type { DataNode } from './data-node.ts'
 import { nodeDigest, updateDigest } from './digest.ts'
-import { ephemeralType } from './ephemeral-type.ts'
+import { ephemeralType, isEphemeralOwner } from './ephemeral-type.ts'
 import { NodesByPath } from './nodes-by-path.ts'
 import { nameOf } from './paths.ts'
 import { cloneNodes } from './whole-tree.ts'
+
+/** The memory of one znode without its path and data, in bytes, rounded up from measurements. */
+export const ZNODE_BYTES = 550
+/** What the index of its session adds to an ephemeral znode. */
+const EPHEMERAL_BYTES = 150
+/** What a znode with children needs in addition: a `Set` of names and a `Map` of nodes. */
+const PARENT_BYTES = 450
 
 /**
  * All nodes by path, with indexes of the ephemeral, container and TTL nodes, the total size and the
@@ -19,6 +27,11 @@ export class NodeTable {
   readonly ttls = new Set<string>()
   /** Characters of all paths plus bytes of all data. */
   dataSize = 0
+  /** Characters of all paths. */
+  private pathLength = 0
+  /** The number of paths that are longer than `LONG_STRING`. */
+  longPaths = 0
+  ephemeralCount = 0
   /** Meaningless unless {@link digesting}. */
   digestSum = 0n
   readonly digesting: boolean
@@ -29,6 +42,14 @@ export class NodeTable {
     this.nodes = nodes
   }
 
+  /** An estimate of the memory that the nodes take, in bytes. A character may take two. */
+  get footprint(): number {
+    const { size, parentCount } = this.nodes
+    const overhead =
+      size * ZNODE_BYTES + parentCount * PARENT_BYTES + this.ephemeralCount * EPHEMERAL_BYTES
+    return overhead + this.dataSize + this.pathLength
+  }
+
   /** Adds a node to the table and its indexes. Only the root has no parent. */
   add(path: string, node: DataNode, parent: DataNode | null): void {
     if (parent !== null) {
@@ -36,7 +57,7 @@ export class NodeTable {
       parent.children.add(nameOf(path))
     }
     this.nodes.set(path, node)
-    this.dataSize += path.length + lengthOf(node.data)
+    this.count(path, node, 1)
     this.recomputeDigest(path, node)
     const owner = node.ephemeralOwner
     if (owner === 0n) return
@@ -53,7 +74,7 @@ export class NodeTable {
   /** Undoes {@link add}. The caller must update the parent and release the ACL. */
   remove(path: string, node: DataNode): void {
     this.nodes.delete(path)
-    this.dataSize -= path.length + lengthOf(node.data)
+    this.count(path, node, -1)
     if (this.digesting) this.digestSum = updateDigest(this.digestSum, node.digest, 0)
     const owner = node.ephemeralOwner
     if (owner === 0n) return
@@ -79,7 +100,17 @@ export class NodeTable {
     for (const path of this.ttls) copy.ttls.add(path)
     copy.dataSize = this.dataSize
     copy.digestSum = this.digestSum
+    copy.pathLength = this.pathLength
+    copy.longPaths = this.longPaths
+    copy.ephemeralCount = this.ephemeralCount
     return copy
+  }
+
+  private count(path: string, node: DataNode, sign: 1 | -1): void {
+    this.dataSize += sign * (path.length + lengthOf(node.data))
+    this.pathLength += sign * path.length
+    if (path.length > LONG_STRING) this.longPaths += sign
+    if (isEphemeralOwner(node.ephemeralOwner)) this.ephemeralCount += sign
   }
 }
 

@@ -27,6 +27,19 @@ export class NodesByPath {
   private lastFamily: Family | undefined = undefined
   private lastParent = ''
 
+  /** How many znodes have children. */
+  get parentCount(): number {
+    return this.families.size
+  }
+
+  /** All znodes, parents first: a family is always older than the families of its members. */
+  toArray(): DataNode[] {
+    const nodes: DataNode[] = []
+    for (const family of this.families.values())
+      for (const node of family.values()) nodes.push(node)
+    return nodes
+  }
+
   /** The znode at a path; undefined when there is none. */
   get(path: string): DataNode | undefined {
     if (path === this.lastNode?.path) return this.lastNode

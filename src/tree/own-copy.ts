@@ -2,7 +2,7 @@
 
 const NO_BYTES = new Uint8Array(0)
 
-/** Up to this many bytes, the engine keeps an array among its ordinary objects, which is cheap. */
+/** Up to this many bytes, V8 keeps an array inside its heap, which is cheap. */
 const TINY = 64
 /**
  * Up to this many bytes, a buffer of its own would cost more time and memory than the data. So a

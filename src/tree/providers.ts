@@ -9,8 +9,8 @@ export interface AuthenticationProvider {
   readonly isAuthenticated: boolean
   /** Whether the id may stand in an ACL. */
   isValid(id: string): boolean
-  /** Whether a client's id matches an id in an ACL. */
-  matches(clientId: string, aclId: string): boolean
+  /** Whether a client's id matches an id in an ACL. Without this function, they must be equal. */
+  readonly matches?: (clientId: string, aclId: string) => boolean
 }
 
 /**
@@ -31,14 +31,12 @@ const digest: AuthenticationProvider = {
   isAuthenticated: true,
   // Two parts. Java's `split` drops trailing empty parts: `a:` has one part, and `a:b:` has two.
   isValid: (id) => /^[^:]*:[^:]+:*$/.test(id),
-  matches: (clientId, aclId) => clientId === aclId,
 }
 
 /** The name in a certificate. Source: `X509AuthenticationProvider`. */
 const x509: AuthenticationProvider = {
   isAuthenticated: true,
   isValid: isDistinguishedName,
-  matches: (clientId, aclId) => clientId === aclId,
 }
 
 /**
@@ -54,10 +52,7 @@ export function saslProvider(anyUser: string | null): AuthenticationProvider {
   }
 }
 
-/**
- * The schemes that a server has unless it is told otherwise, besides `world`. Source:
- * `ProviderRegistry`.
- */
+/** The default schemes, besides `world`. Source: `ProviderRegistry`. */
 export const providers: ReadonlyMap<string, AuthenticationProvider> = new Map([
   ['ip', ip],
   ['digest', digest],

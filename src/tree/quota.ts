@@ -5,6 +5,12 @@ import { nameOf, parentPath } from './paths.ts'
 const QUOTA = '/zookeeper/quota'
 const LIMITS = 'zookeeper_limits'
 const STATS = 'zookeeper_stats'
+/** Every quota is checked twice per tick. */
+const MAX_QUOTAS = 10_000
+/**
+ * Every write below a quota parses its text, so only this many bytes count. A real text is shorter.
+ */
+const MAX_TEXT_LENGTH = 256
 
 /** The znode that holds the limits of a subtree. Source: `Quotas.limitPath`. */
 export function limitPath(path: string): string {
@@ -30,7 +36,8 @@ export class StatsTrack {
   private readonly values = new Map<string, bigint>()
 
   constructor(data: Uint8Array | null = null) {
-    for (const pair of data === null ? [] : fromUtf8(data).split(/[,;]+/)) {
+    const text = data === null ? '' : fromUtf8(data.subarray(0, MAX_TEXT_LENGTH))
+    for (const pair of text.split(/[,;]+/)) {
       const [key = '', value = ''] = pair.split('=')
       if (key !== '' && /^[+-]?\d{1,19}$/.test(value))
         this.values.set(key, BigInt.asIntN(64, BigInt(value.replace('+', ''))))
@@ -168,6 +175,11 @@ export class Quotas {
           yield { path, counted, value, name: names[isHard ? 1 : 0], limit }
       }
     }
+  }
+
+  /** False if a znode at this path would start one quota too many. */
+  hasRoomFor(path: string): boolean {
+    return this.paths.size < MAX_QUOTAS || !path.startsWith(`${QUOTA}/`) || nameOf(path) !== LIMITS
   }
 
   /** Counts a new znode. A limits znode starts a quota. */

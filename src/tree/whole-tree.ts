@@ -13,6 +13,12 @@ export interface TreeEntry {
   readonly stat: StatPersisted
 }
 
+/** The current state of a node. */
+export function entryOf(node: DataNode): TreeEntry {
+  const { path, data, aclId } = node
+  return { path: path === '/' ? '' : path, data, aclId, stat: persistedStat(node) }
+}
+
 /** The children of one node that are still to be visited. */
 interface Level {
   readonly children: readonly DataNode[]
@@ -56,12 +62,7 @@ export class TreeCursor {
       if (node === undefined || this.isTooNew(node)) continue
       if (node.children !== null)
         this.levels.push({ children: this.nodes.childrenOf(path), next: 0 })
-      return {
-        path: path === '/' ? '' : path,
-        data: node.data,
-        aclId: node.aclId,
-        stat: persistedStat(node),
-      }
+      return entryOf(node)
     }
     return undefined
   }

@@ -1,5 +1,5 @@
 /**
- * # watches: being told instead of asking
+ * # watches: notifications instead of polling
  *
  * Clients keep what they have read, and wait for things to happen. If they asked again and again,
  * they would overload the servers. If the server waited until every client has updated its copy, as

@@ -1,3 +1,5 @@
+import { LONG_STRING } from '../kernel/index.ts'
+
 /**
  * STANDARD watches fire once; PERSISTENT ones until removed; PERSISTENT_RECURSIVE ones also for all
  * nodes below. Source: `WatcherMode`.
@@ -7,7 +9,7 @@ export type WatcherMode = 'STANDARD' | 'PERSISTENT' | 'PERSISTENT_RECURSIVE'
 /** A client's connection: watches belong to it, not to the session. */
 export type Watcher = number
 
-/** What a server tells a watcher. */
+/** The types of a watch event. */
 export type WatchEventType =
   | 'NodeCreated'
   | 'NodeDeleted'
@@ -39,6 +41,18 @@ export class WatchManager {
    */
   private recursiveCount = 0
   private total = 0
+  private readonly bytesByWatcher = new Map<Watcher, number>()
+  private bytes = 0
+
+  /** An estimate of the memory that this table takes, in bytes. */
+  get footprint(): number {
+    return this.bytes
+  }
+
+  /** The part of {@link footprint} that belongs to one watcher. */
+  footprintOf(watcher: Watcher): number {
+    return this.bytesByWatcher.get(watcher) ?? 0
+  }
 
   /**
    * The number of entries. Each pair of a watcher and a path counts once, however many modes it
@@ -71,6 +85,7 @@ export class WatchManager {
     if (mode === 'PERSISTENT_RECURSIVE') this.recursiveCount++
     if (before !== 0) return
     this.total++
+    this.charge(watcher, watchBytes(path))
     const paths = this.pathsByWatcher.get(watcher)
     if (paths === undefined) this.pathsByWatcher.set(watcher, new Set([path]))
     else paths.add(path)
@@ -151,6 +166,7 @@ export class WatchManager {
       copy.pathsByWatcher.set(watcher, new Set(paths))
     copy.recursiveCount = this.recursiveCount
     copy.total = this.total
+    for (const [watcher, bytes] of this.bytesByWatcher) copy.charge(watcher, bytes)
     return copy
   }
 
@@ -187,12 +203,25 @@ export class WatchManager {
     return [...told]
   }
 
+  private charge(watcher: Watcher, bytes: number): void {
+    this.bytes += bytes
+    const own = this.footprintOf(watcher) + bytes
+    if (own === 0) this.bytesByWatcher.delete(watcher)
+    else this.bytesByWatcher.set(watcher, own)
+  }
+
   private forget(path: string, watcher: Watcher): void {
     this.total--
+    this.charge(watcher, -watchBytes(path))
     const paths = this.pathsByWatcher.get(watcher)
     paths?.delete(path)
     if (paths?.size === 0) this.pathsByWatcher.delete(watcher)
   }
+}
+
+/** A very long path counts as 16 MiB, so that there can never be many: see `LONG_STRING`. */
+function watchBytes(path: string): number {
+  return path.length > LONG_STRING ? 16 << 20 : 320 + 2 * path.length
 }
 
 /** The parent's path, or null for the root. */

@@ -170,6 +170,16 @@ export class Watches {
     return events
   }
 
+  /** An estimate of the memory that all watches take, in bytes. */
+  get footprint(): number {
+    return this.data.footprint + this.child.footprint
+  }
+
+  /** The part of {@link footprint} that belongs to one connection. */
+  footprintOf(watcher: Watcher): number {
+    return this.data.footprintOf(watcher) + this.child.footprintOf(watcher)
+  }
+
   /** All watches of both tables: `watch_count` of mntr. Source: `DataTree.getWatchCount`. */
   get watchCount(): number {
     return this.data.watchCount + this.child.watchCount
@@ -180,13 +190,17 @@ export class Watches {
    * `DataTree.dumpWatches`, `dumpWatchesSummary`.
    */
   describe(): WatchesDescription {
-    const { watchCount, pathCount, watcherCount } = this.data
+    const { data } = this
     return {
-      connections: watcherCount,
-      paths: pathCount,
-      watches: watchCount,
-      byPath: this.data.byPath(),
-      byWatcher: this.data.byWatcher(),
+      connections: data.watcherCount,
+      paths: data.pathCount,
+      watches: data.watchCount,
+      get byPath() {
+        return data.byPath()
+      },
+      get byWatcher() {
+        return data.byWatcher()
+      },
     }
   }
 
@@ -206,6 +220,7 @@ export interface WatchesDescription {
   readonly connections: number
   readonly paths: number
   readonly watches: number
+  /** The two maps are built when they are read. */
   readonly byPath: ReadonlyMap<string, readonly Watcher[]>
   readonly byWatcher: ReadonlyMap<Watcher, readonly string[]>
 }

@@ -24,8 +24,7 @@ it('the guide to the source leads from every folder to its chapters', () => {
 it('the page of theory of every folder names the same chapters', () => {
   for (const row of taught) {
     const [, named = ''] =
-      /Chapters?: (.+?`)\./.exec(fileAt(`src/${row.folder}/index.ts`).replaceAll('\n * ', ' ')) ??
-      []
+      /^ \* Chapters?: (.+)\.$/m.exec(fileAt(`src/${row.folder}/index.ts`)) ?? []
     expect([row.folder, named]).toEqual([
       row.folder,
       row.chapters.map((chapter) => `\`${chapter}\``).join(', '),

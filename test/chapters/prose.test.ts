@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { excerpt } from '../../chapters/support/excerpt.ts'
 import { normalised } from '../../chapters/support/live.ts'
-import { renewed, type Sources, wayIn } from '../../chapters/support/quotations.ts'
+import { quotedScenes, renewed, type Sources, wayIn } from '../../chapters/support/quotations.ts'
 
 const OUTPUT = 'intro\n\n── A ──\none\n\n── B ──\ntwo\n'
 const CODE = 'const a = 1\nfunction f() {\n  g()\n}\nf()\n'
@@ -11,7 +11,9 @@ const sources: Sources = {
   fileAt: (path) =>
     path.endsWith('.mmd') ? '%% from npx tsx a.ts --diagram\nsequenceDiagram\n' : CODE,
   exercisesOf: (chapter) =>
-    chapter === '04' ? [{ id: '04-acks', title: 'Count acks', minutes: 20 }] : [],
+    chapter === '04'
+      ? [{ id: '04-acks', title: 'Count acks', minutes: 20, task: 'Count them.' }]
+      : [],
 }
 const block = (source: string, content: string, language = 'ts') =>
   `<!-- ${source} -->\n\`\`\`${language}\n${content}\`\`\`\ntext\n`
@@ -55,10 +57,15 @@ describe('quotations', () => {
     [
       'the exercises',
       'exercises: 04',
-      `${wayIn('04-acks')}\n- [04-acks · Count acks](../exercises/04-acks/README.md) ` +
-        '(about 20 minutes)\n',
+      `${wayIn('04-acks')}\n- **[04-acks · Count acks](../exercises/04-acks/README.md)** ` +
+        '(about 20 minutes): Count them.\n',
     ],
-    ['that there are no exercises', 'exercises: 05', 'This chapter has no exercises of its own.\n'],
+    [
+      'that there are no exercises',
+      'exercises: 05',
+      'This chapter has no exercises. ' +
+        'The exercises in the earlier chapters already cover everything that this chapter uses.\n',
+    ],
     [
       'a picture',
       'diagram: diagrams/a.mmd',
@@ -76,6 +83,13 @@ describe('quotations', () => {
     expect(renewed('<!-- diagram: diagrams/a.mmd -->\n![A sale](x.svg)\n', sources)).toContain(
       '![A sale](../diagrams/a.svg)\n',
     )
+  })
+
+  it('know which scenes are quoted', () => {
+    const text =
+      ['0-1', '2'].map((scenes) => block(`output: npx tsx a.ts; scenes ${scenes}`, '')).join('') +
+      block('output: npx tsx b.ts; scenes 1', '')
+    expect(quotedScenes(text, 'npx tsx a.ts')).toEqual([0, 1, 2])
   })
 
   it.each([
@@ -127,7 +141,7 @@ describe('an excerpt', () => {
     expect(excerpt('a.ts', text, name)).toBe(piece)
   })
 
-  it('throws if the declaration does not exist', () => {
+  it('is there, or it is said that it is not', () => {
     expect(() => excerpt('a.ts', text, 'Peer.jump')).toThrow('a.ts has no Peer.jump')
     expect(() => excerpt('a.ts', 'x\n'.repeat(101), undefined)).toThrow(
       'a.ts has 101 lines: name the piece to quote',
@@ -150,7 +164,7 @@ describe('live output', () => {
     expect(normalised(one)).toBe(normalised(other))
   })
 
-  it('differs if anything else differs', () => {
+  it('is different when it says something else', () => {
     expect(normalised('s1 leads')).not.toBe(normalised('s2 leads'))
     expect(normalised('3 servers')).not.toBe(normalised('5 servers'))
   })

@@ -44,7 +44,7 @@ function torment(world: ElectionWorld, random: Prng, until: number): void {
   for (const sid of sids) if (!world.server(sid).alive) world.start(sid)
 }
 
-/** Long enough for a wait of 60 s between two questions to come round. */
+/** Longer than the longest wait between two notifications, which is 60 s. */
 const PATIENCE = 300_000
 
 describe('the invariants hold over many seeds, and all servers find one leader in the end', () => {
@@ -102,8 +102,8 @@ describe('the invariants hold over many seeds, and all servers find one leader i
   })
 })
 
-describe('who wins', () => {
-  test('with everybody up from the start and prompt, the best log: epoch, then zxid, then sid', () => {
+describe('the winner', () => {
+  test('has the best log if all servers start together: epoch, then zxid, then sid', () => {
     for (let seed = 1n; seed <= 100n; seed++) {
       const random = new Prng(seed)
       const world = checkedWorld({ seed, configuration: ensemble(5), delay: [1, 20] })
@@ -116,7 +116,7 @@ describe('who wins', () => {
     }
   })
 
-  test('takes little more than 200 ms with everybody up', () => {
+  test('is known after little more than 200 ms if all servers are up', () => {
     const world = checkedWorld({ seed: 1n, configuration: ensemble(3), delay: [1, 3] })
     for (const sid of world.servers.keys()) world.start(sid)
     expect(

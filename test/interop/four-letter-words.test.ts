@@ -139,8 +139,8 @@ const PARTIAL = [
   '/commands/env',
   '/commands/envi',
 ]
-/** Metrics of ZooKeeper 3.10. */
-const LATER = /^(zk_)?op_count_/
+/** Metrics of ZooKeeper 3.10, and those of the memory guard. */
+const LATER = /^(zk_)?(op_count_|(database|watch)_memory_)/
 /** Every property of the JVM. */
 const INCOMPARABLE = [
   '/commands/system_properties',
@@ -203,6 +203,8 @@ describeWith([java, jetty], 'four-letter words and AdminServer beside Java', () 
 const ABSENT = new RegExp(
   `^zk_((avg|min|max|cnt|sum|p50|p95|p99|p999)_)?(${[
     'outstanding_changes_(queued|removed)',
+    'digest_mismatches_count|quit_leading_due_to_disloyal_voter|insecure_admin_count',
+    'tls_handshake_exceeded|outstanding_tls_handshake',
     '(prep|sync)_processor_(request_queued|queue_(time_ms|size|flush_time_ms|and_flush_time_ms))|(prep|sync|proposal|commit)_process_time',
     'close_session_prep_time|learner_request_processor_queue_size|(\\d_)?learner_handler_qp_(size|time_ms)|om_(proposal|commit)_process_time_ms',
     '(read|write|commit)_commit_proc_(req_queued|issued)|(read|write)_(commitproc|final_proc)_time_ms|request_commit_queued',

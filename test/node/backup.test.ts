@@ -1,4 +1,4 @@
-/** Backups over HTTP: who may take one, and what comes back from it. */
+/** Backup and restore over HTTP, and their authorization. */
 import fs from 'node:fs'
 import os from 'node:os'
 import path from 'node:path'
@@ -8,14 +8,14 @@ import { createClient } from '../../src/index.ts'
 import { type BackedUpServer, BackupCommands } from '../../src/node/admin/backup.ts'
 import type { HttpRequest } from '../../src/node/admin/http.ts'
 import { loadConfiguration, runServer } from '../../src/node/index.ts'
-import { createPeer } from '../../src/peer/index.ts'
+import { createPeer, type PeerSettings } from '../../src/peer/index.ts'
 import { ZKDatabase } from '../../src/storage/index.ts'
-import { decodeTransaction } from '../../src/wire/index.ts'
+import { decodeTransaction, OPEN_ACL_UNSAFE } from '../../src/wire/index.ts'
 import { create, encoded, wholeSnapshot } from '../storage/support.ts'
 import { freePorts, until } from '../support/servers.ts'
 import { tempFolder } from '../support/temp-folder.ts'
 
-async function start(lines = '') {
+async function start(lines = '', changed: Partial<PeerSettings> = {}) {
   const folder = tempFolder('zk-backup-')
   const [port = 0, admin = 0] = await freePorts(2)
   const settings = [
@@ -28,7 +28,7 @@ async function start(lines = '') {
   fs.writeFileSync(path.join(folder, 'zoo.cfg'), [...settings, lines].join('\n'))
   const server = await runServer(
     loadConfiguration(path.join(folder, 'zoo.cfg'), {}),
-    createPeer,
+    (settings) => createPeer({ ...settings, ...changed }),
     () => undefined,
   )
   const connect = () => createClient({ servers: `127.0.0.1:${port}`, timeout: 10_000 })
@@ -50,7 +50,7 @@ async function start(lines = '') {
   return { zk, ask, folder, connect }
 }
 
-it('brings back the whole database, to a server that had another one and keeps that beside it', async () => {
+it('restores the whole database, and keeps the files of the replaced one', async () => {
   const [source, target] = [await start(), await start('admin.restore.enabled=true')]
   await source.zk.create('/a', { data: 'x' })
   await source.zk.create('/a/b', { data: 'y' })
@@ -79,7 +79,7 @@ it('brings back the whole database, to a server that had another one and keeps t
 it('is followed by later zxids, whatever the epoch of the ensemble that it comes from', async () => {
   const { ask, connect } = await start('admin.restore.enabled=true')
   const last = 0x3200000007n
-  // Like the database of a server, this one keeps no digest: only the znodes tell how far it has come.
+  // Like a server's database, this one has no digest. Only its znodes show its last zxid.
   const database = new ZKDatabase()
   database.apply(decodeTransaction(encoded(last, create('/old'))))
   const answer = await ask('restore', undefined, wholeSnapshot(database))
@@ -101,7 +101,7 @@ it('is made one at a time: two would write to the same file', async () => {
   expect((await ask('snapshot')).status).toBe(200)
 })
 
-it('is for those who have all rights on the root', async () => {
+it('needs all permissions on the root', async () => {
   const { zk, ask } = await start()
   expect((await ask('snapshot', '')).status).toBe(401)
   expect((await ask('snapshot', 'nonsense')).status).toBe(401)
@@ -121,13 +121,67 @@ it('is for those who have all rights on the root', async () => {
   ])
 })
 
-/** Asks for a backup whose pieces come from `next`. Returns the answer, and why the backup was given up. */
+it('is refused to a caller who may not read every znode, while the root is open', async () => {
+  const { zk, ask } = await start()
+  await zk.addAuth('digest', 'owner:password')
+  await zk.create('/private', { acl: [{ perms: 31, id: { scheme: 'auth', id: '' } }] })
+  const refused = await ask('snapshot', 'ip')
+  expect([refused.status, await refused.text()]).toEqual([
+    403,
+    expect.stringContaining('admin.snapshot.enabled=true'),
+  ])
+  await zk.setACL('/private', [
+    { perms: 31, id: { scheme: 'auth', id: '' } },
+    { perms: 1, id: { scheme: 'world', id: 'anyone' } },
+  ])
+  expect((await ask('snapshot', 'ip')).status, 'it would reveal the hash of a password').toBe(403)
+  expect((await ask('snapshot', 'digest owner:password')).status).toBe(200)
+})
+
+it.each([
+  ['has switched snapshots on', 'admin.snapshot.enabled=true', false],
+  ['has protected the root', '', true],
+])('includes private znodes if the operator %s', async (_, setting, protectsRoot) => {
+  const { zk, ask } = await start(setting)
+  await zk.create('/private', { acl: [{ perms: 31, id: { scheme: 'digest', id: 'owner:x' } }] })
+  await zk.addAuth('digest', 'root:secret')
+  if (protectsRoot) await zk.setACL('/', [{ perms: 31, id: { scheme: 'auth', id: '' } }])
+  expect((await ask('snapshot')).status).toBe(200)
+})
+
+it.each([
+  ['a znode is longer than jute.maxbuffer allows', {}, 400, 'jute.maxbuffer'],
+  ['it does not fit into the heap', { juteMaxBuffer: 5e6, heapLimit: 20 << 20 }, 507, 'heap'],
+])('is not restored at all if %s', async (_, changed, status, remedy) => {
+  const { zk, ask } = await start('admin.restore.enabled=true', changed)
+  await zk.create('/kept')
+  const database = new ZKDatabase()
+  for (const [path, length] of [
+    ['/before', 1],
+    ['/large', 3_000_000],
+    ['/after', 1],
+  ] as const)
+    database.tree.createNode(path, new Uint8Array(length), OPEN_ACL_UNSAFE, 0n, -1, 1n, 0n)
+  const answer = await ask('restore', undefined, wholeSnapshot(database))
+  expect([answer.status, await answer.text()]).toEqual([status, expect.stringContaining(remedy)])
+  expect((await zk.getChildren('/')).children.toSorted()).toEqual(['kept', 'zookeeper'])
+  const retry = await ask('restore', undefined, wholeSnapshot(new ZKDatabase()))
+  expect(retry.status, 'a refused restore does not count for the rate limit').toBe(200)
+})
+
+/**
+ * Requests a backup whose chunks come from `next`. Returns the response, and whether the backup was
+ * closed.
+ */
 async function backUpTo(folder: string, next: () => Uint8Array | null) {
-  const givenUp: string[] = []
+  let isClosed = false
+  const close = () => {
+    isClosed = true
+  }
   const server = {
     describe: () => ({ mode: 'leader' }),
     authorize: () => ({ status: 200, error: null }),
-    backUp: () => ({ zxid: 1n, next, giveUp: (reason: string) => givenUp.push(reason) }),
+    backUp: () => ({ zxid: 1n, next, close }),
     isRestoring: false,
   }
   const settings = { snapshotEnabled: true, restoreEnabled: false, interval: 0 }
@@ -138,13 +192,14 @@ async function backUpTo(folder: string, next: () => Uint8Array | null) {
     settings,
     () => undefined,
   )
-  const question = {
+  const request = {
     method: 'GET',
     url: new URL('http://a/'),
     remoteAddress: '',
     authorization: '',
   } as unknown as HttpRequest
-  return { answer: await backups.answer('snapshot', question), givenUp }
+  const answer = await backups.answer('snapshot', request)
+  return { answer, isClosed }
 }
 
 it('leaves nothing on the disk when it cannot be finished', async () => {
@@ -162,21 +217,21 @@ it('leaves nothing on the disk when it cannot be finished', async () => {
   expect(fs.readdirSync(folder)).toEqual([])
 })
 
-it('is given up when its file cannot be opened: the server keeps no more writes for it', async () => {
-  const { answer, givenUp } = await backUpTo(
+it('is closed when its file cannot be opened', async () => {
+  const { answer, isClosed } = await backUpTo(
     path.join(os.tmpdir(), 'zk-backup-nowhere', 'missing'),
     () => null,
   )
   expect(answer).toMatchObject({ status: 500, body: expect.stringContaining('ENOENT') as string })
-  expect(givenUp).toHaveLength(1)
+  expect(isClosed).toBe(true)
 })
 
-it('changes nothing when what is brought is no snapshot', async () => {
+it('is not restored from a file that is not a complete snapshot', async () => {
   const { zk, ask } = await start('admin.restore.enabled=true\nadmin.rateLimiterIntervalInMS=0')
   await zk.create('/kept')
   const whole = new Uint8Array(await (await ask('snapshot')).arrayBuffer())
   for (const [bytes, reason] of [
-    [new TextEncoder().encode('no snapshot at all, but a text'), 'This is no snapshot'],
+    [new TextEncoder().encode('a text, and not a snapshot'), 'This is not a snapshot'],
     [whole.subarray(0, whole.length / 2), 'This is not a whole snapshot'],
   ] as const) {
     const answer = await ask('restore', undefined, bytes)
@@ -188,7 +243,7 @@ it('changes nothing when what is brought is no snapshot', async () => {
   expect((await zk.exists('/kept')).stat).not.toBeNull()
 })
 
-it('sheds a share of the connections for those who have these rights: the clients come back, with their sessions', async () => {
+it('shed_connections disconnects a share of the clients, which keep their sessions', async () => {
   const { zk, ask, connect } = await start()
   const clients = [zk, connect(), connect(), connect()]
   for (const client of clients) await client.exists('/')

@@ -199,7 +199,7 @@ describe('a standalone zoo.cfg', () => {
   })
 
   it('has an AdminServer by default', () => {
-    const backups = { snapshotEnabled: true, restoreEnabled: false, interval: 300_000 }
+    const backups = { restoreEnabled: false, interval: 300_000 }
     const usual = {
       address: '0.0.0.0',
       port: 8080,

@@ -50,7 +50,7 @@ it('closes a connection whose client stops in the middle of its request', async 
 
 it('limits how long the headers may take, but not the upload after them', async () => {
   const servers: http.Server[] = []
-  // Node tells here which server has got a request. The limits themselves are too long for a test.
+  // Node reports here which server got a request. The timeouts themselves are too long for a test.
   const listen = (message: unknown) =>
     void servers.push((message as { readonly server: http.Server }).server)
   subscribe('http.server.request.start', listen)

@@ -67,7 +67,7 @@ async function serverWith(
   return { folder, clientPort, logs }
 }
 
-/** A port that somebody listens on. */
+/** A port that is in use. */
 async function takenPort(): Promise<number> {
   const server = net.createServer()
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))

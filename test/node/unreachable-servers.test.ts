@@ -10,9 +10,7 @@ import { encodeInitialMessage } from '../../src/wire/index.ts'
 import { freePorts, until } from '../support/servers.ts'
 import { tempFolder } from '../support/temp-folder.ts'
 
-/**
- * Starts server 1 of three; nobody answers for the others. Returns its log and its election port.
- */
+/** Starts server 1 of three, without the other two. Returns its log and its election port. */
 async function startAlone(): Promise<{
   readonly log: readonly string[]
   readonly electionPort: number

@@ -68,14 +68,15 @@ describe('mntr', () => {
   it('begins with the gauges, in the order of 3.8.0', () => {
     expect(
       linesOf()
-        .slice(0, 26)
+        .slice(0, 28)
         .map((line) => line.split('\t')[0]?.slice(3))
         .join(' '),
     ).toBe(
       'version server_state ephemerals_count num_alive_connections avg_latency outstanding_requests znode_count global_sessions ' +
         'non_mtls_remote_conn_count last_client_response_size packets_sent packets_received max_client_response_size ' +
         'connection_drop_probability watch_count auth_failed_count min_latency max_file_descriptor_count approximate_data_size ' +
-        'open_file_descriptor_count local_sessions uptime max_latency outstanding_tls_handshake min_client_response_size non_mtls_local_conn_count',
+        'open_file_descriptor_count local_sessions uptime max_latency min_client_response_size non_mtls_local_conn_count ' +
+        'database_memory_bytes database_memory_limit_bytes watch_memory_bytes',
     )
   })
 })
@@ -109,6 +110,14 @@ describe('the page for Prometheus', () => {
         /^(# (HELP|TYPE) [a-z_0-9]+ \S+|[a-z_0-9]+(\{quantile="[0-9.]+",\})? (-?[0-9.]+|NaN))$/,
       )
     }
+  })
+
+  it('reports the CPU time of the process as a counter', () => {
+    const page = prometheusReport(standalone, {
+      ...facts,
+      processGauges: [['process_cpu_seconds_total', 2]],
+    })
+    expect(page).toContain('# TYPE process_cpu_seconds_total counter\n')
   })
 
   it('has no gauges while the server does not serve', () => {

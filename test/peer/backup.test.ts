@@ -1,34 +1,67 @@
-/** What a server keeps for a backup, and what ends one. */
+/** A backup shows the database at one zxid, while the database keeps changing. */
+import fc from 'fast-check'
 import { expect, it } from 'vitest'
-import type { Backup, Peer } from '../../src/peer/index.ts'
-import type { Member } from '../../src/simulator/index.ts'
-import { wholeEnsemble } from '../support/hand-client.ts'
+import { JuteReader } from '../../src/jute/index.ts'
+import { adler32, concatBytes } from '../../src/kernel/index.ts'
+import { Backup } from '../../src/peer/backup.ts'
+import { SnapshotReader } from '../../src/storage/index.ts'
+import { ZKDatabase } from '../../src/tree/index.ts'
 import { LoneServer } from '../support/lone-server.ts'
+import { command, Leader } from '../tree/history.ts'
 
-/** The backups that the server still holds, with the copies of its database. */
-const heldBy = (peer: Peer) => [...(peer as unknown as { backups: Iterable<Backup> }).backups]
+function bytesOf(backup: Backup): Uint8Array {
+  const chunks: Uint8Array[] = []
+  for (let chunk = backup.next(); chunk !== null; chunk = backup.next()) chunks.push(chunk)
+  return concatBytes(chunks)
+}
 
-it('a server lets go of a backup when its copy is whole, or when it is given up', () => {
-  const { peer } = new LoneServer()
-  const [finished, abandoned] = [peer.backUp(), peer.backUp()]
-  expect(heldBy(peer)).toHaveLength(2)
-  for (let piece = finished.next(); piece !== null; ) piece = finished.next()
-  expect(heldBy(peer)).toHaveLength(1)
-  abandoned.giveUp('the disk is full')
-  expect(heldBy(peer)).toHaveLength(0)
-  expect(() => abandoned.next()).toThrow('the disk is full')
+it('ends with its zxid behind an empty digest, where ZooKeeper 3.9 looks for it', () => {
+  const server = new LoneServer()
+  server.create(server.connect().connection, 1, '/a')
+  const bytes = bytesOf(server.peer.backUp())
+  const tail = new JuteReader(bytes, bytes.length - 54)
+  const isSealed = () => {
+    const checksum = BigInt(adler32(bytes.subarray(0, tail.position)))
+    return tail.long() === checksum && tail.ustring() === '/'
+  }
+  expect([tail.long(), tail.int(), tail.long(), isSealed()]).toEqual([0n, 2, 0n, true])
+  expect([tail.long(), isSealed()]).toEqual([2n, true])
 })
 
-it('a backup that a read-only server began fails when there is a leader again, who may replace the database', () => {
-  const ensemble = wholeEnsemble(1n, { readOnlyModeEnabled: true })
-  const { world } = ensemble
-  const [left, ...others] = ensemble.members as [Member, ...Member[]]
-  const peer = left.server as Peer
-  for (const { name } of others) world.crash(name, 'power')
-  expect(world.runWhile(() => peer.describe().mode !== 'read-only', 30_000)).toBe(true)
+it('contains nothing that is written after it began', () => {
+  const history = fc.array(command, { minLength: 20, maxLength: 60, size: 'max' })
+  const property = fc.property(history, history, (before, during) => {
+    const leader = new Leader()
+    for (const request of before) leader.propose(request)
+    const expected = leader.database.clone()
+    const backup = new Backup(leader.database, Number.POSITIVE_INFINITY)
+    for (const request of during) leader.propose(request)
+    const restored = new ZKDatabase()
+    const reader = new SnapshotReader(restored, 'file')
+    reader.push(bytesOf(backup))
+    expect(reader.finish().kind).toBe('done')
+    expect([backup.zxid, restored.hash()]).toEqual([expected.lastProcessedZxid, expected.hash()])
+  })
+  fc.assert(property, { numRuns: 200 })
+})
+
+it('fails when the database is replaced, so that the old one can be freed', () => {
+  const { peer } = new LoneServer()
   const backup = peer.backUp()
-  backup.next()
-  for (const { name } of others) world.start(name)
-  expect(world.runWhile(() => !ensemble.isWhole(), 60_000)).toBe(true)
-  expect(() => backup.next()).toThrow('the server has lost its role: an election has ended')
+  peer.database.clear()
+  expect(() => backup.next()).toThrow('the database was replaced')
+})
+
+it('fails when the old versions that it keeps take too much memory', () => {
+  const server = new LoneServer()
+  const { connection } = server.connect()
+  server.create(connection, 1, '/a', 0, 'x'.repeat(20_000))
+  const [closed, backup] = [1, 2].map(() => new Backup(server.peer.database, 10_000)) as [
+    Backup,
+    Backup,
+  ]
+  closed.close()
+  server.create(connection, 2, '/a/b')
+  expect(() => backup.next()).toThrow('too many znodes have changed')
+  expect(() => closed.next()).toThrow('closed')
 })

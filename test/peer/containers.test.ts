@@ -64,7 +64,7 @@ describe('a container', () => {
     expect(has('/c')).toBe(false)
   })
 
-  it('has children at once, also when its flags are those of an ephemeral, which are not looked at', () => {
+  it('can have children at once, even if it was created with the flags of an ephemeral', () => {
     const { server, client, has } = start()
     server.diskIsPrompt = false
     server.send(
@@ -164,7 +164,7 @@ describe('a node with a time to live', () => {
     expect(has('/t')).toBe(false)
   })
 
-  it('stays while it has children, and their coming and going is no change of it', () => {
+  it('stays while it has children, whose changes do not renew it', () => {
     const { server, client, has } = start()
     ttl(server, client, '/t', 3000n)
     server.create(client, 2, '/t/child')
@@ -205,7 +205,7 @@ describe('a node with a time to live', () => {
     expect(has('/2')).toBe(false)
   })
 
-  it('stays when a change of its data is under way while it is found to have had its time', () => {
+  it('stays if a change of its data is in flight when it expires', () => {
     const { server, client, has } = start()
     ttl(server, client, '/t', 500n)
     server.diskIsPrompt = false

@@ -1,4 +1,6 @@
-/** Events reach those who may read the node: ZOOKEEPER-4799, CVE-2024-23944; as 3.8.4 does it. */
+/**
+ * Only clients that may read a znode get its events (ZOOKEEPER-4799, CVE-2024-23944), as in 3.8.4.
+ */
 import { describe, expect, it } from 'vitest'
 import { decode } from '../../src/jute/index.ts'
 import {

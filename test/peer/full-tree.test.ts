@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { decode, encode } from '../../src/jute/index.ts'
 import type { PeerEffect } from '../../src/peer/index.ts'
-import { ZnodeLimitWarnings } from '../../src/peer/report/znode-limit-warnings.ts'
+import { CapacityWarnings } from '../../src/peer/report/capacity-warnings.ts'
 import { newRequest, PreparingPipeline } from '../../src/pipeline/index.ts'
 import { SessionTracker } from '../../src/sessions/index.ts'
 import { AccessControl, DataTree, MAX_ZNODES, ZKDatabase } from '../../src/tree/index.ts'
@@ -50,12 +50,12 @@ it('a full tree refuses creates and nothing else, until a znode is deleted', () 
   expect(create('/c')).toBe(0)
 })
 
-it('an operator is told before the tree is full, and when it is, once each', () => {
-  const room = new ZnodeLimitWarnings()
-  const told = [0, 0.89, 0.9, 0.95, 1, 1.1, 0.95, 1, 0.5, 0.9].map((share) => {
+it('warns before the tree is full and when it is, and again only after it has shrunk', () => {
+  const warnings = new CapacityWarnings(Number.POSITIVE_INFINITY)
+  const counts = [0, 0.79, 0.8, 0.95, 1, 0.99, 1, 0.9, 1, 0.5, 0.8].map((share) => {
     const out: PeerEffect[] = []
-    room.tick(share * MAX_ZNODES, out)
+    warnings.tick({ nodeCount: share * MAX_ZNODES, footprint: 0 }, out)
     return out.length
   })
-  expect(told).toEqual([0, 0, 1, 0, 1, 0, 0, 1, 0, 1])
+  expect(counts).toEqual([0, 0, 1, 0, 1, 0, 0, 0, 1, 0, 1])
 })

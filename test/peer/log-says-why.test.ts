@@ -37,7 +37,7 @@ it('says nothing of a client that has ended its session, nor of a port scan', ()
   expect(logOf(server.effects)).toHaveLength(before)
 })
 
-it('says whose votes are missing while there is no leader, less and less often, and when a server is back', () => {
+it('names the missing votes at growing intervals, and logs when a server is back', () => {
   const ensemble = wholeEnsemble(5n)
   const { world } = ensemble
   const lines: string[] = []

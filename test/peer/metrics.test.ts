@@ -1,8 +1,10 @@
 /** What a server counts, and what an operator may reset. */
+
 import { describe, expect, it } from 'vitest'
 import { record } from '../../src/jute/index.ts'
 import { utf8 } from '../../src/kernel/index.ts'
 import {
+  AuthPacket,
   CreateRequest,
   OPEN_ACL_UNSAFE,
   OpCode,
@@ -124,6 +126,30 @@ describe('the metrics of a server', () => {
     expect(sessionlessConnectionsExpired.value).toBe(1)
     expect(staleSessionsExpired.value).toBe(1)
   })
+})
+
+it('counts ensemble names, connections without a certificate, and replies that come too late', () => {
+  const server = new LoneServer(undefined, { ensembleNames: ['ours'] })
+  for (const name of ['ours', '', 'theirs']) {
+    const packet = { type: 0, scheme: 'ensemble', auth: new TextEncoder().encode(name) }
+    server.request(server.connect().connection, -4, OpCode.auth, AuthPacket, packet)
+  }
+  server.accept('10.0.0.1')
+  server.diskIsPrompt = false
+  server.create(1, 1, '/a')
+  server.event({ kind: 'closed', connection: 1, reason: 'reset' })
+  server.diskIsPrompt = true
+  server.answerDisk()
+  const { metrics, traffic } = server.peer.describe()
+  const names = [
+    'ensemble_auth_success',
+    'ensemble_auth_skip',
+    'ensemble_auth_fail',
+    'stale_replies',
+  ]
+  expect(names.map((name) => metrics.counters.get(name)?.value)).toEqual([1, 1, 1, 1])
+  expect(traffic).toMatchObject({ nonMtlsLocal: 3, nonMtlsRemote: 1 })
+  expect(metrics.counters.has('insecure_admin_count')).toBe(false)
 })
 
 describe('an operator', () => {

@@ -146,6 +146,14 @@ describe('SASL with DIGEST-MD5', () => {
     expect(client.closed).toBe(true)
   })
 
+  it('escapes the name of an unknown user in the log', () => {
+    const client = new SaslClient()
+    client.login('x\nuser=bob\tresult=success\x1b[31m', '')
+    expect(client.server.effects.findLast((effect) => effect.kind === 'log')?.message).toContain(
+      'user x\\u000auser=bob\\u0009result=success\\u001b[31m is not known',
+    )
+  })
+
   it('gives each exchange a nonce of its own, and no exchange a second round', () => {
     const client = new SaslClient()
     const other = new SaslClient(undefined, client.server)
@@ -198,7 +206,7 @@ describe('SASL with DIGEST-MD5', () => {
     expect(nobody.read('/')).toBe(SESSIONCLOSEDREQUIRESASLAUTH)
     expect(nobody.closed).toBe(true)
     expect(nobody.server.effects).toContainEqual(
-      expect.objectContaining({ kind: 'log', message: expect.stringContaining('demanded: sasl') }),
+      expect.objectContaining({ kind: 'log', message: expect.stringContaining('required: sasl') }),
     )
     const client = new SaslClient(undefined, nobody.server)
     client.login('bob', 'se:cret')

@@ -1,4 +1,7 @@
-/** What a 3.9 client expects of a watch: its zxid, and each mode to be asked about and removed by itself. */
+/**
+ * What a 3.9 client expects of a watch: its zxid, and each mode to be asked about and removed by
+ * itself.
+ */
 import { expect, it } from 'vitest'
 import { decode } from '../../src/jute/index.ts'
 import {
@@ -58,7 +61,7 @@ it('an event carries the zxid of the write that has fired it', () => {
   ])
 })
 
-it('an event about what was missed carries none: it is not known which write it was', () => {
+it('an event about a missed change carries no zxid', () => {
   const { server, watcher, events } = theatre()
   const lists = { relativeZxid: 0n, dataWatches: ['/a'], existWatches: [], childWatches: [] }
   server.send(watcher, requestFrame(-8, OpCode.setWatches, SetWatches, lists))

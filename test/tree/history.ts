@@ -11,7 +11,7 @@ import {
 } from '../../src/wire/index.ts'
 
 /** One request. Its random numbers are mapped onto the znodes that exist. */
-export type Wish =
+export type Command =
   | {
       readonly kind: 'create'
       readonly path: string
@@ -23,13 +23,13 @@ export type Wish =
   | { readonly kind: 'setData'; readonly path: string; readonly data: number }
   | { readonly kind: 'setACL'; readonly path: string; readonly acl: number }
   | { readonly kind: 'closeSession'; readonly session: number }
-  | { readonly kind: 'multi'; readonly parts: readonly Wish[] }
+  | { readonly kind: 'multi'; readonly parts: readonly Command[] }
 
 /** Few names, so that nodes are deleted and made again all the time. */
 const path = fc.constantFrom('/a', '/a/a', '/a/b', '/a/a/a')
 const acl = fc.nat(3)
 const session = fc.nat(2)
-const simple: fc.Arbitrary<Wish>[] = [
+const simple: fc.Arbitrary<Command>[] = [
   fc.record({
     kind: fc.constant('create' as const),
     path,
@@ -43,7 +43,7 @@ const simple: fc.Arbitrary<Wish>[] = [
 ]
 
 /** One request, which may be a multi of up to three operations. */
-export const wish: fc.Arbitrary<Wish> = fc.oneof(
+export const command: fc.Arbitrary<Command> = fc.oneof(
   ...simple,
   ...simple.slice(0, 2),
   ...simple.slice(0, 2),
@@ -70,14 +70,14 @@ export class Leader {
    * Returns the transaction after applying it to {@link database}, or undefined if the request is
    * refused.
    */
-  propose(wanted: Wish): Transaction | undefined {
+  propose(wanted: Command): Transaction | undefined {
     const zxid = this.database.lastProcessedZxid + 1n
     if (wanted.kind === 'multi') return this.proposeMulti(wanted.parts, zxid)
     const prepared = prepare(this.database, wanted)
     return prepared && this.commit(zxid, prepared.clientId, prepared.txn)
   }
 
-  private proposeMulti(parts: readonly Wish[], zxid: Zxid): Transaction | undefined {
+  private proposeMulti(parts: readonly Command[], zxid: Zxid): Transaction | undefined {
     const ahead = this.database.clone()
     const txns: Txn[] = []
     for (const part of parts) {
@@ -106,7 +106,10 @@ export function transaction(zxid: Zxid, clientId: bigint, txn: Txn): Transaction
   }
 }
 
-function prepare(database: ZKDatabase, wanted: Wish): { clientId: bigint; txn: Txn } | undefined {
+function prepare(
+  database: ZKDatabase,
+  wanted: Command,
+): { clientId: bigint; txn: Txn } | undefined {
   const { tree } = database
   if (wanted.kind === 'multi') return undefined
   if (wanted.kind === 'closeSession') {
@@ -165,7 +168,7 @@ function prepare(database: ZKDatabase, wanted: Wish): { clientId: bigint; txn: T
 
 type Fields = { path: string; data: Uint8Array; acl: readonly ACL[]; parentCVersion: number }
 
-function createTxn(how: Extract<Wish, { kind: 'create' }>['how'], fields: Fields): Txn {
+function createTxn(how: Extract<Command, { kind: 'create' }>['how'], fields: Fields): Txn {
   switch (how) {
     case 'container':
       return { kind: 'createContainer', ...fields }

@@ -8,9 +8,9 @@ import {
   ZKDatabase,
 } from '../../src/tree/index.ts'
 import { KeeperErrorCode, OPEN_ACL_UNSAFE } from '../../src/wire/index.ts'
-import { Leader, transaction, type Wish, wish } from './history.ts'
+import { type Command, command, Leader, transaction } from './history.ts'
 
-const history = fc.array(wish, { minLength: 20, maxLength: 60, size: 'max' })
+const history = fc.array(command, { minLength: 20, maxLength: 60, size: 'max' })
 
 /**
  * A database that is put together from a walk during which `steps[i]` nodes were visited after the
@@ -18,7 +18,7 @@ const history = fc.array(wish, { minLength: 20, maxLength: 60, size: 'max' })
  */
 function fuzzyCopy(
   leader: Leader,
-  wishes: readonly Wish[],
+  wishes: readonly Command[],
   steps: readonly number[],
   newcomers?: number,
 ): ZKDatabase {

@@ -141,7 +141,7 @@ describe('what fires', () => {
 
   it('is as the table says over long histories of many watchers', () => {
     const registration = fc
-      .record({ ...{ watcher: fc.nat(3) }, which: fc.constantFrom(...registrations) })
+      .record({ watcher: fc.nat(3), which: fc.constantFrom(...registrations) })
       .map(({ watcher, which }) => ({ ...which, watcher }))
     const change = fc.record({
       type: fc.constantFrom(...TYPES),

@@ -1,7 +1,8 @@
 /** Reads and formats the records of transaction logs. */
+
 import fs from 'node:fs'
 import path from 'node:path'
-import { formatId, type Zxid } from '../../kernel/index.ts'
+import { escapeControls, formatId, type Zxid } from '../../kernel/index.ts'
 import {
   encodeLogRecord,
   LOG_HEADER_LENGTH,
@@ -107,7 +108,8 @@ export function* logFileOf(records: Iterable<LogEntry>): Generator<Uint8Array> {
 export function lineOf({ bytes }: LogEntry): string {
   const { header, txn } = decodeTransaction(bytes)
   const time = new Date(Number(header.time)).toISOString().replace('T', ' ').slice(0, -1)
-  return `${formatId(header.zxid)}  ${time}  session ${formatId(header.clientId)}  ${describe(txn)}`
+  const text = escapeControls(describe(txn))
+  return `${formatId(header.zxid)}  ${time}  session ${formatId(header.clientId)}  ${text}`
 }
 
 /** The whole transaction, for `--json`. */

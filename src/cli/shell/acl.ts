@@ -1,7 +1,7 @@
 /** ACLs and Stats as text. */
 
 import { type ACL, Perms, type Stat } from '../../index.ts'
-import { formatId } from '../../kernel/index.ts'
+import { escapeControls, formatId } from '../../kernel/index.ts'
 
 const letters: Readonly<Record<string, number>> = {
   c: Perms.CREATE,
@@ -41,7 +41,7 @@ export function formatAclEntry(entry: ACL): string {
   const perms = Object.keys(letters).filter(
     (letter) => (entry.perms & (letters[letter] as number)) !== 0,
   )
-  return `'${entry.id.scheme},'${entry.id.id}\n: ${perms.join('')}`
+  return `'${entry.id.scheme},'${escapeControls(String(entry.id.id))}\n: ${perms.join('')}`
 }
 
 /** The block that `-s` adds. Source: `StatPrinter`. */

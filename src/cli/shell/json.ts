@@ -1,19 +1,24 @@
 /** What `--json` prints: one line per command on standard output. */
-import { formatId } from '../../kernel/index.ts'
+import { escapeControls, formatId } from '../../kernel/index.ts'
 
 /**
  * 64-bit ids become text, as everywhere in ZooKeeper's output (`0x100000003`): a JSON number would
  * lose their last digits. Times become numbers, bytes base64.
  */
 export function toJson(fields: object): string {
-  return JSON.stringify(fields, function (this: Record<string, unknown>, key, prepared: unknown) {
-    // `prepared` has been through the `toJSON` of a Stat or Buffer; we need the original.
-    const value = this[key]
-    if (value instanceof Uint8Array) return base64Of(value)
-    if (typeof value === 'object' && value !== null && 'czxid' in value) return { ...value }
-    if (typeof value !== 'bigint') return prepared
-    return TIMES.has(key) ? Number(value) : formatId(value)
-  })
+  const json = JSON.stringify(
+    fields,
+    function (this: Record<string, unknown>, key, prepared: unknown) {
+      // `prepared` has been through the `toJSON` of a Stat or Buffer; we need the original.
+      const value = this[key]
+      if (value instanceof Uint8Array) return base64Of(value)
+      if (typeof value === 'object' && value !== null && 'czxid' in value) return { ...value }
+      if (typeof value !== 'bigint') return prepared
+      return TIMES.has(key) ? Number(value) : formatId(value)
+    },
+  )
+  // JSON allows the control characters above U+007E as they are, but terminals obey them.
+  return escapeControls(json)
 }
 
 const TIMES: ReadonlySet<string> = new Set(['ctime', 'mtime', 'time', 'ttl'])

@@ -1,15 +1,23 @@
 /**
- * The commands of the AdminServer for operators who have all rights on the root: backups, and
- * sending clients to other servers. Source: `Commands.SnapshotCommand`, `Commands.RestoreCommand`;
- * ZooKeeper 3.10 for `shed_connections`.
+ * The AdminServer's commands that need authorization: `snapshot`, `restore` and `shed_connections`.
+ * Source: `Commands.SnapshotCommand`, `Commands.RestoreCommand`; ZooKeeper 3.10 for
+ * `shed_connections`.
  */
+
 import fs from 'node:fs'
 import path from 'node:path'
 import { setImmediate as nextTurn, setTimeout } from 'node:timers/promises'
 import { promisify } from 'node:util'
 import { toHex, type Zxid } from '../../kernel/index.ts'
 import { failedCommand, finishedCommand } from '../../operations/index.ts'
-import type { AdminAction, AdminVerdict, Backup, ServerView } from '../../peer/index.ts'
+import type {
+  AdminAction,
+  AdminCaller,
+  AdminVerdict,
+  Backup,
+  RestoredHistory,
+  ServerView,
+} from '../../peer/index.ts'
 import { SnapshotReader, SnapshotSerializer, ZKDatabase } from '../../storage/index.ts'
 import type { Log } from '../log.ts'
 import { renameFile } from '../platform.ts'
@@ -17,33 +25,47 @@ import type { HttpRequest, HttpResponse } from './http.ts'
 
 /** `admin.snapshot.enabled`, `admin.restore.enabled`, `admin.rateLimiterIntervalInMS` */
 export interface BackupSettings {
-  readonly snapshotEnabled: boolean
+  /** If it is not set, a backup must not reveal more than its caller may read. */
+  readonly snapshotEnabled: boolean | undefined
   readonly restoreEnabled: boolean
-  /** Between two commands of a kind, in ms. */
+  /** The minimum time between two backups, and between two restores, in ms. */
   readonly interval: number
 }
 
 /** The server that is backed up. */
 export interface BackedUpServer {
-  /** How the server stands now. */
   describe(): ServerView
-  /** Whether somebody with these credentials may use the commands. */
-  authorize(authorization: string | undefined, remoteAddress: string): AdminVerdict
-  /** A snapshot of the whole database, as it is now. */
+  authorize(caller: AdminCaller): AdminVerdict
+  /** Starts a backup of the current database. */
   backUp(): Backup
-  /** Whether a backup is on its way to the disk. */
+  /** True while a backup is replacing the database. */
   readonly isRestoring: boolean
+  /** The longest path or data that the server can read from a snapshot, in bytes. */
+  readonly maxRecordLength: number
 }
 
 type Command = 'snapshot' | 'restore' | 'shed_connections'
 
 const NAMES: ReadonlyMap<string, Command> = new Map([
-  ...(['snapshot', 'snap'] as const).map((name) => [name, 'snapshot'] as const),
-  ...(['restore', 'rest'] as const).map((name) => [name, 'restore'] as const),
-  ...(['shed_connections', 'shed'] as const).map((name) => [name, 'shed_connections'] as const),
+  ['snapshot', 'snapshot'],
+  ['snap', 'snapshot'],
+  ['restore', 'restore'],
+  ['rest', 'restore'],
+  ['shed_connections', 'shed_connections'],
+  ['shed', 'shed_connections'],
 ])
 
-/** The commands that need rights. */
+/** A command that has changed nothing. It does not count for the rate limit. */
+class Refused extends Error {
+  readonly status: number
+
+  constructor(status: number, message: string) {
+    super(message)
+    this.status = status
+  }
+}
+
+/** Runs the three commands. */
 export class BackupCommands {
   private readonly server: BackedUpServer
   private readonly administer: (action: AdminAction) => void
@@ -68,22 +90,24 @@ export class BackupCommands {
     this.log = log
   }
 
-  /** The answer to one of them; null when another command is meant. */
-  async answer(name: string, question: HttpRequest): Promise<HttpResponse | null> {
+  /** Runs a command. Returns null if `name` is not one of the three. */
+  async answer(name: string, request: HttpRequest): Promise<HttpResponse | null> {
     const command = NAMES.get(name)
     if (command === undefined) return null
-    const refusal = this.refusalOf(command, question)
+    const refusal = this.refusalOf(command, request)
     if (refusal !== null) return json(refusal.status, failedCommand(command, refusal.error))
     this.running.add(command)
     try {
-      if (command === 'shed_connections') return await this.shed(question.body)
+      if (command === 'shed_connections') return await this.shed(request.body)
       return command === 'snapshot'
-        ? await this.snapshot(question.url)
-        : await this.restore(question.body)
+        ? await this.snapshot(request.url)
+        : await this.restore(request.body)
     } catch (error) {
       const { message } = error as Error
       this.log('warn', `The command ${command} has failed: ${message}`)
-      return json(500, failedCommand(command, message))
+      if (!(error instanceof Refused)) return json(500, failedCommand(command, message))
+      this.lastRun.delete(command)
+      return json(error.status, failedCommand(command, message))
     } finally {
       this.running.delete(command)
     }
@@ -103,11 +127,12 @@ export class BackupCommands {
         status: 409,
         error: 'An observer gets the backup from the leader: send it to the voting servers',
       }
-    const { status, error } = this.server.authorize(authorization, remoteAddress)
+    const { snapshotEnabled, restoreEnabled } = this.settings
+    const mustReadAll = command === 'snapshot' && snapshotEnabled === undefined
+    const { status, error } = this.server.authorize({ authorization, remoteAddress, mustReadAll })
     if (error !== null) return { status, error }
     if (command === 'shed_connections') return null
-    const isEnabled =
-      command === 'snapshot' ? this.settings.snapshotEnabled : this.settings.restoreEnabled
+    const isEnabled = command === 'snapshot' ? snapshotEnabled !== false : restoreEnabled
     if (!isEnabled)
       return { status: 503, error: `admin.${command}.enabled is not true: set it in zoo.cfg` }
     if (this.running.has(command))
@@ -124,18 +149,18 @@ export class BackupCommands {
     return null
   }
 
-  /** The file stays in the folder, where it is one snapshot more. */
+  /** The file stays in the data folder, as an ordinary snapshot. */
   private async snapshot(url: URL): Promise<HttpResponse> {
     const backup = this.server.backUp()
     const unfinished = path.join(this.folder, `unfinished.backup-${process.pid}`)
     try {
       await write(backup, unfinished)
     } catch (error) {
-      // Until it is told, the server keeps every write for this backup.
-      backup.giveUp('it could not be written')
       // A full disk is the usual reason, and half a backup must not keep it full.
       await fs.promises.rm(unfinished, { force: true })
       throw error
+    } finally {
+      backup.close()
     }
     const { size } = await fs.promises.stat(unfinished)
     const file = path.join(this.folder, `snapshot.${toHex(backup.zxid)}`)
@@ -151,13 +176,12 @@ export class BackupCommands {
   }
 
   /**
-   * Clients that are disconnected go to another server of their list. Those that have been here for
-   * the longest time go first.
+   * Disconnects a share of the clients, oldest first. They move to other servers.
    */
   private async shed(body: AsyncIterable<Uint8Array>): Promise<HttpResponse> {
     let text = ''
-    for await (const piece of body)
-      if (text.length < LONGEST_QUESTION) text += Buffer.from(piece).toString('latin1')
+    for await (const chunk of body)
+      if (text.length < MAX_BODY_LENGTH) text += Buffer.from(chunk).toString('latin1')
     const percentage = percentageIn(text)
     if (percentage === null)
       return json(
@@ -184,41 +208,59 @@ export class BackupCommands {
 
   /** The whole backup is read and checked before anything is replaced. */
   private async restore(body: AsyncIterable<Uint8Array>): Promise<HttpResponse> {
+    const history = await this.readBackup(body)
+    this.administer({ kind: 'restore', history })
+    // While the backup was being read, the server may have lost its leader.
+    if (!this.server.isRestoring) return json(200, failedCommand('restore', NOT_SERVING))
+    while (this.server.isRestoring) await setTimeout(POLL_INTERVAL)
+    return json(200, finishedCommand('restore', { last_zxid: history.zxid }))
+  }
+
+  /** Reads a backup with the limits that the server itself has. Rejects with {@link Refused}. */
+  private async readBackup(body: AsyncIterable<Uint8Array>): Promise<RestoredHistory> {
     const database = new ZKDatabase()
-    const reader = new SnapshotReader(database, 'file', LONGEST)
-    let isDone = false
-    for await (const piece of body) {
-      if (isDone) continue
-      const reading = reader.push(piece)
-      if (reading.kind === 'failed')
-        return json(400, failedCommand('restore', `This is no snapshot: ${reading.message}`))
-      isDone = reading.kind === 'done'
+    const reader = new SnapshotReader(database, 'file', this.server.maxRecordLength)
+    const { memory } = this.server.describe()
+    let refusal: Refused | null = null
+    // The upload is read to its end even after a refusal, or the caller would miss the response.
+    for await (const chunk of body) {
+      if (refusal !== null) continue
+      const reading = reader.push(chunk)
+      if (reading.kind === 'failed') refusal = new Refused(400, explainUnreadable(reading.message))
+      else if (memory.database + database.tree.footprint > memory.databaseLimit)
+        refusal = new Refused(507, TOO_LARGE)
     }
-    const end = isDone ? null : reader.finish()
-    if (end?.kind === 'failed')
-      return json(400, failedCommand('restore', `This is not a whole snapshot: ${end.message}`))
+    if (refusal !== null) throw refusal
+    const end = reader.finish()
+    if (end.kind === 'failed')
+      throw new Refused(400, `This is not a whole snapshot: ${end.message}`)
     const zxid = reader.digest?.zxid ?? (await lastZxidIn(database))
     const stream: Uint8Array[] = []
     const serializer = new SnapshotSerializer(database, 'stream')
-    for (let piece = serializer.next(); piece !== null; piece = serializer.next()) {
-      stream.push(piece)
+    for (let chunk = serializer.next(); chunk !== null; chunk = serializer.next()) {
+      stream.push(chunk)
       await nextTurn()
     }
-    this.administer({ kind: 'restore', history: { zxid, stream } })
-    // While the backup was being read, the server may have lost its leader.
-    if (!this.server.isRestoring) return json(200, failedCommand('restore', NOT_SERVING))
-    while (this.server.isRestoring) await setTimeout(GLANCE)
-    return json(200, finishedCommand('restore', { last_zxid: zxid }))
+    return { zxid, stream }
   }
 }
 
-/** Writes a backup to a file, piece by piece between the other work of the server. */
+const TOO_LARGE =
+  'The backup does not fit into the heap beside the current database. ' +
+  'Give the server a larger heap, or restore the backup while the servers are stopped'
+
+function explainUnreadable(message: string): string {
+  return message.startsWith('unreasonable length')
+    ? `The file is damaged, or has a znode that needs a larger jute.maxbuffer: ${message}`
+    : `This is not a snapshot: ${message}`
+}
+
+/** Writes a backup to a file. The server works on between the chunks. */
 async function write(backup: Backup, file: string): Promise<void> {
   const handle = await fs.promises.open(file, 'w')
   try {
-    for (let piece = backup.next(); piece !== null; piece = backup.next()) {
-      if (piece.length > 0) await handle.writeFile(piece)
-      await nextTurn()
+    for (let chunk = backup.next(); chunk !== null; chunk = backup.next()) {
+      await handle.writeFile(chunk)
     }
     await handle.sync()
   } finally {
@@ -227,8 +269,7 @@ async function write(backup: Backup, file: string): Promise<void> {
 }
 
 /**
- * The last transaction that has left a trace in the tree. A snapshot names its last one only beside
- * a digest, and most have none.
+ * The highest zxid in the tree, for a snapshot that has no digest to name its last transaction.
  */
 async function lastZxidIn({ tree }: ZKDatabase): Promise<Zxid> {
   const cursor = tree.cursor()
@@ -242,12 +283,12 @@ async function lastZxidIn({ tree }: ZKDatabase): Promise<Zxid> {
   return last
 }
 
-/** So many are looked at between the other work of the server. */
+/** The number of znodes that are scanned in one turn. */
 const ZNODES_AT_ONCE = 1000
 
 const NOT_SERVING = 'This ZooKeeper instance is not currently serving requests'
-/** The longest question for `shed_connections`, in bytes. */
-const LONGEST_QUESTION = 1000
+/** The longest body of `shed_connections`, in bytes. */
+const MAX_BODY_LENGTH = 1000
 
 /** The number in `{"percentage": 25}`; null for anything else. */
 function percentageIn(text: string): number | null {
@@ -263,10 +304,8 @@ function percentageIn(text: string): number | null {
   }
 }
 
-/** How often the server is looked at while it restores, in ms. */
-const GLANCE = 10
-/** The longest path or data to believe in, in bytes: more than any server is told to take. */
-const LONGEST = 1 << 30
+/** How often to check whether a restore has finished, in ms. */
+const POLL_INTERVAL = 10
 
 function json(status: number, body: string): HttpResponse {
   return { status, type: 'application/json', body }

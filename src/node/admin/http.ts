@@ -35,6 +35,8 @@ type Answer = (question: HttpRequest) => HttpResponse | Promise<HttpResponse>
 const HTML = 'text/html;charset=iso-8859-1'
 /** How long a client may take to send its headers, in ms. This is Node's default. */
 const HEADERS_TIMEOUT = 60_000
+/** Further connections are closed at once, so that they cannot use up the file descriptors. */
+const MAX_CONNECTIONS = 500
 
 /**
  * Opens a port and handles its requests with `answer`. Rejects if the port cannot be opened.
@@ -64,6 +66,7 @@ export function serveHttp(
       })
     },
   )
+  server.maxConnections = MAX_CONNECTIONS
   server.setTimeout(Math.max(0, idleTimeout))
   return new Promise((resolve, reject) => {
     server.once('error', reject)

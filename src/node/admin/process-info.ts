@@ -25,17 +25,33 @@ export function gatherFacts(
   return {
     version: fullVersion(),
     elapsed: now.elapsed,
-    dateOf: dateFormat(now),
     dataDir: snap,
-    dataDirSize: sizeOf(snap),
     dataLogDir: logs,
-    dataLogSize: sizeOf(logs),
     clientPortListenBacklog: configuration.clientPortListenBacklog,
-    environment: describeSystem(),
-    ...fileDescriptors(),
     initialConfiguration: configuration.text,
     properties: configuration.properties,
-    processGauges: processGauges(),
+    // These take time, so they are computed only for the reports that read them.
+    get dateOf() {
+      return dateFormat(now)
+    },
+    get dataDirSize() {
+      return sizeOf(snap)
+    },
+    get dataLogSize() {
+      return sizeOf(logs)
+    },
+    get environment() {
+      return describeSystem()
+    },
+    get openFileDescriptors() {
+      return orDefault(() => fs.readdirSync('/proc/self/fd').length, -1)
+    },
+    get maxFileDescriptors() {
+      return maxFileDescriptors()
+    },
+    get processGauges() {
+      return processGauges()
+    },
   }
 }
 
@@ -98,16 +114,10 @@ function megabytes(bytes: number): string {
   return `${Math.floor(bytes / 2 ** 20)}MB`
 }
 
-/** The number of open file descriptors and their limit. Each is -1 if it is not available. */
-function fileDescriptors(): Pick<HostFacts, 'openFileDescriptors' | 'maxFileDescriptors'> {
-  const [, limit = '-1'] =
-    /^Max open files\s+(\d+)/m.exec(
-      orDefault(() => fs.readFileSync('/proc/self/limits', 'utf8'), ''),
-    ) ?? []
-  return {
-    openFileDescriptors: orDefault(() => fs.readdirSync('/proc/self/fd').length, -1),
-    maxFileDescriptors: Number(limit),
-  }
+/** The limit on open files, or -1 if it is not available. */
+function maxFileDescriptors(): number {
+  const limits = orDefault(() => fs.readFileSync('/proc/self/limits', 'utf8'), '')
+  return Number(/^Max open files\s+(\d+)/m.exec(limits)?.[1] ?? -1)
 }
 
 /** The process metrics that Prometheus' client libraries export, and the heap limit. */

@@ -692,8 +692,10 @@ const MONITORING = {
     'the path at which the AdminServer offers its commands',
   ),
   'admin.snapshot.enabled': protection(
-    flag.default(true),
-    '`false`: the AdminServer does not make backups',
+    flag.optional(),
+    '`false`: the AdminServer makes no backups. `true`: a caller with all permissions on the ' +
+      'root znode gets one. If it is not set and the root is open to everybody, the caller must ' +
+      'also be allowed to read every znode',
   ),
   'admin.restore.enabled': option(
     flag.default(false),

@@ -1,4 +1,5 @@
 /** Turns zoo.cfg, myid and the environment into the configuration of a server. */
+
 import { randomBytes } from 'node:crypto'
 import fs from 'node:fs'
 import path from 'node:path'
@@ -32,6 +33,7 @@ import {
   type Environment,
   heapWarning,
   propertiesOfEnvironment,
+  requestedHeap,
   type SystemProperties,
 } from './system-properties.ts'
 import { serverTls } from './tls-settings.ts'
@@ -39,6 +41,8 @@ import { serverTls } from './tls-settings.ts'
 /** Everything that a server process needs to know. */
 export interface ServerConfiguration {
   readonly peer: PeerSettings
+  /** The heap that the server may use, in bytes: that of this process, or less with `-Xmx`. */
+  readonly heapLimit: number
   /** The value of each setting, by its name in zoo.cfg. */
   readonly settings: Settings
   /** The folders as configured; the files are in `version-2` below them. */
@@ -128,7 +132,10 @@ export function loadConfiguration(
   warnAboutWhitelist(settings['4lw.commands.whitelist'], warn)
   const members = readEnsemble(lines, settings, errors, warn)
   errors.throwIfAny()
-  return { ...interpret(settings, members, properties, errors, warn), file, text, warnings }
+  const requested = requestedHeap(amended.environment) ?? Number.POSITIVE_INFINITY
+  const heapLimit = Math.min(heap().limit, requested * 2 ** 20)
+  const interpreted = interpret(settings, members, properties, errors, warn)
+  return { ...interpreted, file, text, warnings, heapLimit }
 }
 
 function interpret(
@@ -137,7 +144,7 @@ function interpret(
   properties: SystemProperties,
   errors: ConfigErrors,
   warn: Warn,
-): Omit<ServerConfiguration, 'file' | 'text' | 'warnings'> {
+): Omit<ServerConfiguration, 'file' | 'text' | 'warnings' | 'heapLimit'> {
   const membership = readMembership(members, settings, errors, warn)
   const line =
     members?.servers.get(membership.myid) ??

@@ -19,15 +19,26 @@ export function propertiesOfEnvironment(environment: Environment): SystemPropert
   return properties
 }
 
-/** Returns a warning if `-Xmx` asks for more heap than `limit` bytes. */
+/** The heap that `-Xmx` or `ZK_SERVER_HEAP` asks for, in MiB. Null if neither is set. */
+export function requestedHeap(environment: Environment): number | null {
+  const [, size, unit = ''] =
+    [...flagsOf(environment).matchAll(/(?:^|\s)-Xmx(\d+)([kmgt]?)(?!\S)/gi)].at(-1) ?? []
+  return Math.floor((Number(size) * (UNITS[unit.toLowerCase()] ?? 1)) / 2 ** 20) || null
+}
+
+/** Returns a warning if the requested heap is malformed, or is more than `limit` bytes. */
 export function heapWarning(environment: Environment, limit: number): string | null {
-  const [flag, size = '', unit = ''] =
-    [...flagsOf(environment).matchAll(/(?:^|\s)-Xmx(\d+)([kmgt]?)/gi)].at(-1) ?? []
-  const megabytes = Math.floor((Number(size) * (UNITS[unit.toLowerCase()] ?? 1)) / 2 ** 20)
-  if (flag === undefined || megabytes * 2 ** 20 <= limit) return null
+  const flag = flagsOf(environment)
+    .match(/-Xmx\S*/g)
+    ?.at(-1)
+  if (flag === undefined) return null
+  const megabytes = requestedHeap(environment)
+  if (megabytes === null)
+    return `${flag} is ignored: write a size such as -Xmx2g, or ZK_SERVER_HEAP=2048 in megabytes`
+  if (megabytes * 2 ** 20 <= limit) return null
   const remedy = `set NODE_OPTIONS=--max-old-space-size=${megabytes} before you start the server`
   const actual = `the heap may grow to ${Math.floor(limit / 2 ** 20)} MB only`
-  return `${flag.trim()} has no effect, and ${actual}: for more, ${remedy}`
+  return `${flag} has no effect, and ${actual}: for more, ${remedy}`
 }
 
 const UNITS: Readonly<Record<string, number>> = { k: 2 ** 10, m: 2 ** 20, g: 2 ** 30, t: 2 ** 40 }

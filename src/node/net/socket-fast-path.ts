@@ -62,7 +62,7 @@ function socketOn(handle: unknown): net.Socket {
 }
 
 /**
- * Does what `socket.write` does. But the stream gets only those bytes that the system does not take
+ * Does what `socket.write` does. But the stream gets only those bytes that the kernel does not take
  * at once.
  */
 export function writeDirectly(socket: net.Socket, bytes: Uint8Array): void {
@@ -70,7 +70,7 @@ export function writeDirectly(socket: net.Socket, bytes: Uint8Array): void {
   if (taken < bytes.length) socket.write(bytes.subarray(taken))
 }
 
-/** Returns how many bytes the system has taken. The descriptor of a socket never blocks. */
+/** Returns how many bytes the kernel has taken. The descriptor of a socket never blocks. */
 function tryToWrite(descriptor: number | null, bytes: Uint8Array): number {
   if (descriptor === null) return 0
   try {

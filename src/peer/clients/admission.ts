@@ -1,6 +1,7 @@
 /** Checks on a new connection before it has a session: limits, and four-letter words. */
 
 import { formatId, type Now, type Zxid } from '../../kernel/index.ts'
+import { memoryBudget } from '../../pipeline/index.ts'
 import type { ConnectRequest } from '../../wire/index.ts'
 import type { PeerSettings } from '../settings.ts'
 import type { ConnectionThrottle } from './connection-throttle.ts'
@@ -11,10 +12,11 @@ export function refusalOf(
   service: {
     readonly serving: boolean
     readonly readOnly: boolean
+    readonly sessionCount: number
     readonly database: { readonly lastProcessedZxid: Zxid }
   },
   throttle: ConnectionThrottle,
-  { localSessionsEnabled }: PeerSettings,
+  { localSessionsEnabled, heapLimit }: PeerSettings,
   now: Now,
 ): string | null {
   if (!service.serving) return 'not serving'
@@ -26,6 +28,8 @@ export function refusalOf(
       `client has seen zxid ${formatId(lastZxidSeen)}, ` +
       `our last zxid is ${formatId(lastProcessedZxid)}`
     )
+  if (sessionId === 0n && service.sessionCount >= memoryBudget(heapLimit).sessions)
+    return `the heap has no room for more than ${service.sessionCount} sessions`
   const kind =
     sessionId !== 0n ? 'renewedSession' : localSessionsEnabled ? 'localSession' : 'globalSession'
   return throttle.admits(kind, now.elapsed) ? null : 'too many clients come at once'

@@ -2,8 +2,9 @@
  * The audit log: who has changed what, from where, and whether it succeeded. Source: `AuditHelper`,
  * `AuditEvent`.
  */
+
 import { JuteError, JuteReader, ustring } from '../../jute/index.ts'
-import { formatId } from '../../kernel/index.ts'
+import { escapeControls, formatId } from '../../kernel/index.ts'
 import type { Request } from '../../pipeline/index.ts'
 import {
   type ACL,
@@ -175,15 +176,6 @@ function textOf({ perms, id }: ACL): string {
 
 function joined(fields: Readonly<Record<string, string | null | undefined>>): string {
   return Object.entries(fields)
-    .flatMap(([name, value]) => (value == null ? [] : `${name}=${escaped(value)}`))
+    .flatMap(([name, value]) => (value == null ? [] : `${name}=${escapeControls(value)}`))
     .join('\t')
-}
-
-/** What a client has written may not look like a field or a line of its own. */
-function escaped(text: string): string {
-  return text.replace(
-    // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is looked for
-    /[\u0000-\u001f\u007f-\u009f\u2028\u2029]/g,
-    (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`,
-  )
 }

@@ -1,10 +1,17 @@
 import { decode, JuteError } from '../../jute/index.ts'
+import { escapeControls } from '../../kernel/index.ts'
 import { replyFrame } from '../../pipeline/index.ts'
 import { AuthPacket, KeeperErrorCode, SaslToken } from '../../wire/index.ts'
+import type { Metrics } from '../report/metrics.ts'
 import { prove, saslIds, withIdentities } from './authentication.ts'
 import type { ClientCnxn } from './client-cnxn.ts'
 import type { ClientSettings } from './client-settings.ts'
 import { DigestMd5 } from './digest-md5.ts'
+
+/** The most identities of one connection, including its address. */
+const MAX_IDENTITIES = 1024
+/** Their total length in characters. A follower sends them to the leader with every write. */
+const MAX_IDENTITY_LENGTH = 64 << 10
 
 /** The outcome of an authentication request. */
 export interface AuthAnswer {
@@ -24,16 +31,30 @@ export function onAuth(
   xid: number,
   payload: Uint8Array,
   settings: ClientSettings,
+  metrics: Metrics,
 ): AuthAnswer {
   const { scheme, auth } = decode(AuthPacket, payload)
   const proved = prove(scheme, auth, cnxn, settings)
-  if (proved === null)
-    return {
-      reply: replyFrame(xid, 0n, KeeperErrorCode.AUTHFAILED),
-      ends: `authentication failed for scheme ${scheme}`,
-      warning: null,
-    }
-  cnxn.authInfo = withIdentities(cnxn.authInfo, proved)
+  if (scheme === 'ensemble' && settings.ensembleNames !== null) {
+    const isSkipped = settings.ensembleNames.length === 0 || !auth?.length
+    if (isSkipped) metrics.ensembleAuthSkipped.add()
+    else if (proved === null) metrics.ensembleAuthFailed.add()
+    else metrics.ensembleAuthSucceeded.add()
+  }
+  const refuse = (ends: string, warning: string | null) => ({
+    reply: replyFrame(xid, 0n, KeeperErrorCode.AUTHFAILED),
+    ends,
+    warning,
+  })
+  if (proved === null) return refuse(`authentication failed for scheme ${scheme}`, null)
+  const ids = withIdentities(cnxn.authInfo, proved)
+  const length = ids.reduce((sum, { id }) => sum + (id?.length ?? 0), 0)
+  if (ids.length > MAX_IDENTITIES || length > MAX_IDENTITY_LENGTH) {
+    const limit = `${MAX_IDENTITIES} identities with ${MAX_IDENTITY_LENGTH} characters in all`
+    const client = `${cnxn.remoteAddress}:${cnxn.remotePort}`
+    return refuse('too many identities', `Closing client ${client}: the limit is ${limit}`)
+  }
+  cnxn.authInfo = ids
   return { reply: replyFrame(xid, 0n, 0), ends: null, warning: null }
 }
 
@@ -66,6 +87,7 @@ export function onSasl(
       warning: null,
     }
   }
+  const failure = escapeControls(outcome.failure)
   const isRequired = enforcedAuthSchemes.includes('sasl')
   const tolerated = allowSaslFailedClients && !isRequired
   const error = tolerated
@@ -75,10 +97,10 @@ export function onSasl(
       : KeeperErrorCode.AUTHFAILED
   return {
     reply: replyFrame(xid, 0n, error, SaslToken, { token: null }),
-    ends: tolerated ? null : `SASL authentication failed: ${outcome.failure}`,
+    ends: tolerated ? null : `SASL authentication failed: ${failure}`,
     warning:
       `Client ${cnxn.remoteAddress}:${cnxn.remotePort} failed to SASL authenticate: ` +
-      `${outcome.failure}`,
+      `${failure}`,
   }
 }
 

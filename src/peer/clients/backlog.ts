@@ -37,6 +37,14 @@ export function countUnsent(
   out.push({ kind: 'askDrained', connection: cnxn.id })
 }
 
+/**
+ * Makes the client's next request wait until the host has sent this turn's replies. The other
+ * clients are served in between.
+ */
+export function yieldTurn(cnxn: Unsent & { readonly id: ConnectionId }, out: PeerEffect[]): void {
+  countUnsent(cnxn, Math.max(0, MAX_UNSENT_BYTES - cnxn.unsentBytes), out)
+}
+
 /** True if the client must read its replies before the server handles more of its requests. */
 export function isFull({ unsentBytes }: Unsent): boolean {
   return unsentBytes >= MAX_UNSENT_BYTES

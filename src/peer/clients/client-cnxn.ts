@@ -48,7 +48,6 @@ export interface ClientCnxn extends ConnectionLoad, Unsent {
   } | null
 }
 
-/** @param who what the connection itself shows about its client */
 export function newClientCnxn(
   who: Pick<ClientCnxn, 'id' | 'remoteAddress' | 'remotePort' | 'subject' | 'authInfo'>,
   { elapsed, wall }: Now,
@@ -66,6 +65,7 @@ export function newClientCnxn(
     sent: 0,
     outstanding: 0,
     reads: 0,
+    requestBytes: 0,
     largeBytes: 0,
     unsentBytes: 0,
     isDraining: false,
@@ -117,10 +117,18 @@ export class Traffic {
   sent = 0
   /** The number of failed authentications. */
   authFailed = 0
+  /** Connections without a client certificate, from this machine and from others. */
+  nonMtlsLocal = 0
+  nonMtlsRemote = 0
   /** From a request's arrival to its answer, in ms. */
   readonly latency = new Summary()
   /** In bytes; -1 before the first reply. */
   responseSize = { last: -1, min: -1, max: -1 }
+
+  addNonMtls(address: string): void {
+    if (address.startsWith('127.') || address === '::1') this.nonMtlsLocal++
+    else this.nonMtlsRemote++
+  }
 
   addResponse(size: number): void {
     const { min, max } = this.responseSize

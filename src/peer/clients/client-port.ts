@@ -1,6 +1,13 @@
 import { decode, encode, JuteError, JuteReader } from '../../jute/index.ts'
 import { formatId, type Millis, type Now, type SessionId } from '../../kernel/index.ts'
-import { type Identities, newRequest, type Request } from '../../pipeline/index.ts'
+import {
+  type Identities,
+  type MemoryBudget,
+  memoryBudget,
+  newRequest,
+  type Request,
+  roomForWatches,
+} from '../../pipeline/index.ts'
 import { checkPassword, generatePassword, negotiateTimeout } from '../../sessions/index.ts'
 import type { ZKDatabase } from '../../tree/index.ts'
 import type { Watches } from '../../watches/index.ts'
@@ -28,9 +35,11 @@ import {
   MAX_BACKLOG_BYTES,
   MAX_UNREAD_BYTES,
   MAX_UNSENT_BYTES,
+  yieldTurn,
 } from './backlog.ts'
 import { type ClientCnxn, countAnswer, newClientCnxn, resetStats, Traffic } from './client-cnxn.ts'
 import { ConnectionThrottle } from './connection-throttle.ts'
+import { heaviestWatchers, slowestReaders } from './eviction.ts'
 import { Load } from './load.ts'
 import { RequestThrottle } from './request-throttle.ts'
 
@@ -43,6 +52,8 @@ export interface ClientService {
   readonly serving: boolean
   /** True while there is no leader and the server accepts only read-only clients. */
   readonly readOnly: boolean
+  /** Global and local sessions. */
+  readonly sessionCount: number
   newSessionId(): SessionId
   /** Returns an unpredictable string that is never repeated. */
   newNonce(): string
@@ -65,6 +76,9 @@ const NOT_FOR_CLIENTS: ReadonlySet<number> = new Set([
   OpCode.notification,
 ])
 
+/** Reads that may scan many znodes for a short reply. A connection gets one of them per turn. */
+const SCANS: ReadonlySet<number> = new Set([OpCode.getAllChildrenNumber, OpCode.getEphemerals])
+
 /**
  * Silent connections without a session are closed after this many ms. Source:
  * `nio.sessionlessCnxnTimeout`.
@@ -83,7 +97,8 @@ export class ClientPort implements Identities {
   private readonly bySession = new Map<SessionId, ClientCnxn>()
   private readonly addresses = new Addresses()
   private readonly load: Load
-  private readonly connectionThrottle: ConnectionThrottle
+  private readonly budget: MemoryBudget
+  readonly connectionThrottle: ConnectionThrottle
   private readonly throttle: RequestThrottle
   /** Paused connections that can resume at the end of the turn. */
   private readonly resumable = new Set<ClientCnxn>()
@@ -99,7 +114,8 @@ export class ClientPort implements Identities {
   constructor(service: ClientService, settings: PeerSettings, out: PeerEffect[]) {
     this.service = service
     this.settings = settings
-    this.load = new Load(settings, service.metrics.largeRequestsRejected)
+    this.budget = memoryBudget(settings.heapLimit)
+    this.load = new Load(settings, this.budget.requests, service.metrics.largeRequestsRejected)
     this.connectionThrottle = new ConnectionThrottle(settings.connectionThrottle, settings.seed)
     this.throttle = new RequestThrottle(
       settings.requestThrottle,
@@ -135,6 +151,7 @@ export class ClientPort implements Identities {
       newClientCnxn({ id, remoteAddress, remotePort, subject, authInfo }, now),
     )
     this.addresses.add(remoteAddress)
+    if (subject === null) this.traffic.addNonMtls(remoteAddress)
   }
 
   data(id: ConnectionId, bytes: Uint8Array, now: Now): void {
@@ -200,9 +217,13 @@ export class ClientPort implements Identities {
     if (request !== null && this.settings.auditUser !== null)
       for (const line of auditLines(request, bytes)) this.log(line)
     const cnxn = this.connections.get(id)
-    // A read that waited behind a write may have set watches for a client that has gone meanwhile.
-    if (cnxn === undefined) return this.service.watches.removeWatcher(id)
+    if (cnxn === undefined) {
+      if (request !== null) this.service.metrics.staleReplies.add()
+      // A read that waited behind a write may have set watches after its client disconnected.
+      return this.service.watches.removeWatcher(id)
+    }
     if (request !== null) {
+      if (SCANS.has(request.type)) yieldTurn(cnxn, this.out)
       countAnswer(cnxn, request, bytes.length, this.traffic, this.service, now)
       if (request.type !== OpCode.createSession)
         this.load.end(cnxn, request.type, request.payload.length)
@@ -210,10 +231,8 @@ export class ClientPort implements Identities {
     }
     if (request === null) {
       this.service.metrics.watchBytes.add(bytes.length)
-      if (cnxn.unsentBytes > MAX_BACKLOG_BYTES) {
-        this.warn(cnxn, `is disconnected: it leaves more than ${MAX_BACKLOG_BYTES} bytes unread`)
-        return this.close(id, 'too much is unread')
-      }
+      if (cnxn.unsentBytes > MAX_BACKLOG_BYTES)
+        return this.evict(cnxn, `it leaves more than ${MAX_BACKLOG_BYTES} bytes unread`)
     }
     this.send(id, bytes)
   }
@@ -273,6 +292,7 @@ export class ClientPort implements Identities {
 
   /** At the end of a turn, resumes the connections that no longer have to wait. */
   turn(now: Now): void {
+    this.evictWatchers()
     this.throttle.release(now)
     for (const cnxn of this.resumable) {
       this.resumable.delete(cnxn)
@@ -312,6 +332,25 @@ export class ClientPort implements Identities {
       else this.service.metrics.sessionlessConnectionsExpired.add()
       this.close(cnxn.id, 'silent for too long')
     }
+    for (const cnxn of slowestReaders(this.connections.values(), this.budget.replies))
+      this.evict(cnxn, `slow clients leave more than ${this.budget.replies} bytes unread`)
+  }
+
+  /**
+   * Refusing new watches is not always enough. The database may grow into their room, and
+   * setWatches cannot be refused, because clients ignore its result and would miss events.
+   */
+  private evictWatchers(): void {
+    const { database, watches } = this.service
+    const room = roomForWatches(this.budget, database.tree, watches)
+    if (room > -this.budget.watches / 2) return
+    for (const cnxn of heaviestWatchers(this.connections.values(), watches, -room))
+      this.evict(cnxn, `its watches take ${watches.footprintOf(cnxn.id)} bytes of a full heap`)
+  }
+
+  private evict(cnxn: ClientCnxn, reason: string): void {
+    this.warn(cnxn, `is disconnected: ${reason}`)
+    this.close(cnxn.id, reason)
   }
 
   private logClient({ remoteAddress, remotePort, sessionId }: ClientCnxn, message: string): void {
@@ -460,7 +499,11 @@ export class ClientPort implements Identities {
     this.service.touch(cnxn.sessionId, cnxn.sessionTimeout, now)
     const payload = frame.subarray(8)
     if (type === OpCode.auth)
-      return this.authenticated(cnxn, type, onAuth(cnxn, xid, payload, this.settings))
+      return this.authenticated(
+        cnxn,
+        type,
+        onAuth(cnxn, xid, payload, this.settings, this.service.metrics),
+      )
     if (type === OpCode.sasl)
       return this.authenticated(
         cnxn,
@@ -493,7 +536,7 @@ export class ClientPort implements Identities {
   ): void {
     if (warning !== null) this.out.push({ kind: 'log', level: 'warn', message: warning })
     this.send(cnxn.id, reply)
-    if (ends === null) return
+    if (ends === null) return isFull(cnxn) ? this.pause(cnxn) : undefined
     if (type === OpCode.auth) this.traffic.authFailed++
     this.close(cnxn.id, ends)
   }

@@ -1,6 +1,11 @@
 /** The settings that concern clients: limits, access, and kinds of session. */
+
 import type { Millis } from '../../kernel/index.ts'
-import { DEFAULT_CACHED_CHILD_LISTS, type RequestRules } from '../../pipeline/index.ts'
+import {
+  DEFAULT_CACHED_CHILD_LISTS,
+  memoryBudget,
+  type RequestRules,
+} from '../../pipeline/index.ts'
 import { AccessControl, type DigestAlgorithm } from '../../tree/index.ts'
 import {
   type ConnectionThrottleSettings,
@@ -115,6 +120,8 @@ export interface ClientSettings {
    * audit log off.
    */
   readonly auditUser: string | null
+  /** The size of the heap in bytes, from which the `MemoryBudget` follows. Unlimited by default. */
+  readonly heapLimit?: number
 }
 
 /** ZooKeeper's defaults. */
@@ -151,6 +158,7 @@ export const DEFAULT_CLIENT_SETTINGS: Required<ClientSettings> = {
   cachedChildLists: DEFAULT_CACHED_CHILD_LISTS,
   leaderServes: true,
   auditUser: null,
+  heapLimit: Number.POSITIVE_INFINITY,
 }
 
 /** The part of the settings that the pipeline needs. */
@@ -173,5 +181,6 @@ export function requestRules(
     reconfigEnabled,
     cachedChildLists,
     access: new AccessControl(settings),
+    memory: memoryBudget(settings.heapLimit),
   }
 }

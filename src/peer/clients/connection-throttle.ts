@@ -15,7 +15,8 @@ export class ConnectionThrottle {
   private readonly random: Prng
   private tokens: number
   private filledAt: Millis = 0
-  private dropProbability = 0
+  /** The probability with which a connection is dropped at random. */
+  dropProbability = 0
   private adjustedAt: Millis = 0
 
   constructor(settings: ConnectionThrottleSettings, seed: bigint) {

@@ -16,6 +16,8 @@ export interface ConnectionLoad {
   outstanding: number
   /** How many of them are reads. */
   reads: number
+  /** The bytes of all of them. */
+  requestBytes: number
   /** The bytes of the large ones. */
   largeBytes: number
 }
@@ -29,11 +31,14 @@ export interface ConnectionLoad {
 export class Load {
   private readonly settings: ClientSettings
   private readonly rejected: Counter
+  private readonly maxRequestBytes: number
   private requests = 0
+  private requestBytes = 0
   private largeBytes = 0
 
   /** @param rejected counts the requests that are refused for their size */
-  constructor(settings: ClientSettings, rejected: Counter) {
+  constructor(settings: ClientSettings, maxRequestBytes: number, rejected: Counter) {
+    this.maxRequestBytes = maxRequestBytes
     this.settings = settings
     this.rejected = rejected
   }
@@ -54,6 +59,8 @@ export class Load {
     }
     this.requests++
     connection.outstanding++
+    this.requestBytes += length
+    connection.requestBytes += length
     if (!isWrite(type)) connection.reads++
   }
 
@@ -61,6 +68,8 @@ export class Load {
   end(connection: ConnectionLoad, type: number, length: number): void {
     this.requests--
     connection.outstanding--
+    this.requestBytes -= length
+    connection.requestBytes -= length
     if (!isWrite(type)) connection.reads--
     if (!this.isLarge(length)) return
     this.largeBytes -= length
@@ -70,6 +79,7 @@ export class Load {
   /** Stops counting the requests of a closed connection. */
   forget(connection: ConnectionLoad): void {
     this.requests -= connection.outstanding
+    this.requestBytes -= connection.requestBytes
     this.largeBytes -= connection.largeBytes
   }
 
@@ -80,10 +90,10 @@ export class Load {
 
   /** True if the connection must be paused. */
   isTooMuch({ outstanding, reads }: ConnectionLoad): boolean {
-    return (
-      reads >= MAX_WAITING_READS ||
-      (outstanding > 0 && this.requests > this.settings.globalOutstandingLimit)
-    )
+    const isBusy =
+      this.requests > this.settings.globalOutstandingLimit ||
+      this.requestBytes > this.maxRequestBytes
+    return reads >= MAX_WAITING_READS || (outstanding > 0 && isBusy)
   }
 
   private isLarge(length: number): boolean {

@@ -99,7 +99,9 @@ export class RequestThrottle {
   private admit({ cnxn, request }: Waiting, now: Now): void {
     if (this.dropped.has(cnxn)) return
     const waited = now.elapsed - request.createTime
-    if (this.settings.dropStale && this.isStale(cnxn, request, waited)) {
+    const isStale = this.isStale(cnxn, request, waited)
+    if (isStale) this.metrics.staleRequests.add()
+    if (isStale && this.settings.dropStale) {
       this.metrics.staleRequestsDropped.add()
       this.dropped.add(cnxn)
       return this.port.close(cnxn.id, `a request has waited for ${waited} ms and is stale`)

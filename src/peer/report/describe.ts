@@ -1,4 +1,5 @@
 import type { Millis, SessionId } from '../../kernel/index.ts'
+import { memoryBudget } from '../../pipeline/index.ts'
 import { formatConfiguration } from '../../quorum/index.ts'
 import type { ZKDatabase } from '../../tree/index.ts'
 import type { Watches } from '../../watches/index.ts'
@@ -47,9 +48,16 @@ export function describePeer(peer: Describable): ServerView {
     tree: {
       znodes: tree.nodeCount,
       dataSize: tree.approximateDataSize,
-      ephemerals: countPaths(tree.ephemerals),
+      ephemerals: tree.ephemeralCount,
       watches: peer.watches.watchCount,
-      quotas: tree.quotas.byNamespace(),
+      get quotas() {
+        return tree.quotas.byNamespace()
+      },
+    },
+    memory: {
+      database: tree.footprint,
+      databaseLimit: memoryBudget(settings.heapLimit).database,
+      watches: peer.watches.footprint,
     },
     traffic: {
       packetsReceived: clients.traffic.received,
@@ -57,12 +65,15 @@ export function describePeer(peer: Describable): ServerView {
       outstanding: connections.reduce((sum, { outstanding }) => sum + outstanding, 0),
       latency: clients.traffic.latency,
       authFailed: clients.traffic.authFailed,
+      nonMtlsLocal: clients.traffic.nonMtlsLocal,
+      nonMtlsRemote: clients.traffic.nonMtlsRemote,
+      dropProbability: clients.connectionThrottle.dropProbability,
       responseSize: clients.traffic.responseSize,
     },
     globalSessions: database.sessions.size,
     localSessions: role?.localSessions ?? 0,
     connections: connections.map(describeConnection),
-    leading: role instanceof Leading ? describeLeading(role) : null,
+    leading: role instanceof Leading ? describeLeading(role, peer) : null,
     membership:
       settings.ensemble === null
         ? null
@@ -120,24 +131,19 @@ function connectionExpiry(clients: ClientPort, tickTime: Millis): [Millis, Conne
 }
 
 function describeWatches(watches: Watches, clients: ClientPort): WatchesView {
-  const { connections, paths, watches: count, byPath, byWatcher } = watches.describe()
+  const table = watches.describe()
   const sessionOf = (connection: number) => clients.connections.get(connection)?.sessionId ?? 0n
   return {
-    connections,
-    paths,
-    watches: count,
-    byPath: Array.from(byPath, ([path, watchers]) => [path, watchers.map(sessionOf)] as const),
-    bySession: Array.from(
-      byWatcher,
-      ([watcher, watched]) => [sessionOf(watcher), watched] as const,
-    ),
+    connections: table.connections,
+    paths: table.paths,
+    watches: table.watches,
+    get byPath() {
+      return Array.from(table.byPath, ([path, ids]) => [path, ids.map(sessionOf)] as const)
+    },
+    get bySession() {
+      return Array.from(table.byWatcher, ([id, paths]) => [sessionOf(id), paths] as const)
+    },
   }
-}
-
-function countPaths(ephemerals: ReadonlyMap<bigint, ReadonlySet<string>>): number {
-  let count = 0
-  for (const paths of ephemerals.values()) count += paths.size
-  return count
 }
 
 const DOING = {
@@ -162,7 +168,8 @@ function zabState({ role, settings }: Describable): string {
   return role?.zabState ?? 'election'
 }
 
-function describeLeading(role: Leading): LeadingView {
+function describeLeading(role: Leading, { membership }: Describable): LeadingView {
+  const voters = membership?.configuration.verifier.votingMembers
   const handlers = [...role.machine.learners.values()]
   const synced = handlers.filter(({ phase }) => phase === 'SERVING')
   return {
@@ -170,6 +177,9 @@ function describeLeading(role: Leading): LeadingView {
     lastCommitted: role.machine.lastCommitted,
     learners: handlers.length,
     syncedFollowers: synced.filter(({ learnerType }) => learnerType === 'participant').length,
+    syncedNonVotingFollowers: synced.filter(
+      ({ learnerType, sid }) => learnerType === 'participant' && sid !== null && !voters?.has(sid),
+    ).length,
     syncedObservers: synced.filter(({ learnerType }) => learnerType === 'observer').length,
     pendingSyncs: role.pendingSyncs,
     proposalSize: role.proposalSize,

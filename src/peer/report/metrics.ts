@@ -135,18 +135,12 @@ export class Metrics {
   readonly throttleWaits = this.counter('request_throttle_wait_count')
   readonly staleRequestsDropped = this.counter('stale_requests_dropped')
 
-  // What never happens here, told because alarms ask for it: no reply is stale, no ensemble is
-  // authenticated.
-  readonly zeros = [
-    ...['stale_requests', 'stale_replies'],
-    ...[
-      'digest_mismatches_count',
-      'quit_leading_due_to_disloyal_voter',
-      'insecure_admin_count',
-      'tls_handshake_exceeded',
-    ],
-    ...['ensemble_auth_success', 'ensemble_auth_fail', 'ensemble_auth_skip'],
-  ].map((name) => this.counter(name))
+  readonly staleRequests = this.counter('stale_requests')
+  /** Replies whose client had disconnected. */
+  readonly staleReplies = this.counter('stale_replies')
+  readonly ensembleAuthSucceeded = this.counter('ensemble_auth_success')
+  readonly ensembleAuthFailed = this.counter('ensemble_auth_fail')
+  readonly ensembleAuthSkipped = this.counter('ensemble_auth_skip')
   readonly throttleQueueTime = this.distribution('request_throttle_queue_time_ms')
 
   // The ensemble. Times in ms; latencies are measured from the time that the leader wrote into the

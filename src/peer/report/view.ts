@@ -34,6 +34,12 @@ export interface ServerView {
    */
   readonly epochs: { readonly accepted: Epoch; readonly current: Epoch }
   readonly tree: TreeView
+  /** Estimates in bytes: the database, its budget, and the watches. */
+  readonly memory: {
+    readonly database: number
+    readonly databaseLimit: number
+    readonly watches: number
+  }
   readonly traffic: TrafficView
   /** Sessions known to the whole ensemble. */
   readonly globalSessions: number
@@ -79,7 +85,7 @@ export interface ListsView {
    * none).
    */
   readonly connectionExpiry: () => readonly (readonly [Millis, readonly ConnectionView[]])[]
-  /** Who watches what, with whom. */
+  /** The data watches. */
   readonly watches: () => WatchesView
   /** The leader's uncommitted proposals, oldest first, each with the servers that have acked it. */
   readonly proposals: () => readonly (readonly [Zxid, readonly Sid[]])[]
@@ -95,6 +101,7 @@ export interface WatchesView {
   readonly connections: number
   readonly paths: number
   readonly watches: number
+  /** The two lists are built when they are read. */
   readonly byPath: readonly (readonly [string, readonly SessionId[]])[]
   readonly bySession: readonly (readonly [SessionId, readonly string[]])[]
 }
@@ -123,6 +130,11 @@ export interface TrafficView {
   readonly latency: LatencyView
   /** The number of failed authentications. */
   readonly authFailed: number
+  /** Connections without a client certificate, from this machine and from others. */
+  readonly nonMtlsLocal: number
+  readonly nonMtlsRemote: number
+  /** The probability with which the connection throttle drops a connection. */
+  readonly dropProbability: number
   /** Bytes of answers; -1 before the first. */
   readonly responseSize: SizesView
 }
@@ -185,6 +197,8 @@ export interface LeadingView {
   /** Connected learners of any kind, in sync or not. */
   readonly learners: number
   readonly syncedFollowers: number
+  /** Those of the followers that a reconfiguration has removed, or not added yet. */
+  readonly syncedNonVotingFollowers: number
   readonly syncedObservers: number
   /** Sync requests that wait for a proposal. */
   readonly pendingSyncs: number

@@ -1,23 +1,25 @@
 import { limitPath, StatsTrack, statPath } from '../../tree/index.ts'
 import type { PrepContext } from './context.ts'
 import { refuse } from './failure.ts'
+import { requireMemory } from './limits.ts'
 
 /**
- * A write must not take its subtree beyond a hard limit. It is compared with what the tree holds
- * now, as Java does it: writes that are in flight together may overshoot together, and so may the
- * operations of one multi. Source: `ZooKeeperServer.checkQuota`. Beyond the number of znodes that a
- * server can hold nothing is created, whether or not quotas are enforced.
+ * Refuses a write that would exceed a limit of the server, or a hard quota of its subtree. As in
+ * Java, a quota is compared with the applied tree, so writes in flight and the operations of one
+ * multi can exceed it together. Source: `ZooKeeperServer.checkQuota`.
  *
  * @param nodes how many nodes the write adds
  * @param bytes how many bytes of data it adds, negative when it takes some away
  */
 export function requireQuota(
-  { rules, database }: PrepContext,
+  context: PrepContext,
   path: string,
   nodes: number,
   bytes: number,
 ): void {
-  if (nodes > 0 && database.tree.isFull) refuse('QUOTAEXCEEDED')
+  const { rules, database } = context
+  if (nodes > 0 && !database.tree.hasRoomFor(path)) refuse('QUOTAEXCEEDED')
+  if (nodes > 0 || bytes > 0) requireMemory(context)
   if (!rules.enforceQuota) return
   const { tree } = database
   const limited = tree.quotas.prefixOf(path)
