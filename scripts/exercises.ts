@@ -82,7 +82,7 @@ async function look(entries: readonly Entry[], seeds: number): Promise<void> {
   for (const entry of entries) {
     for (const wrong of (await variantsOf(entry)).wrong) {
       const found = await firstSeedThatShows(entry, wrong, seeds)
-      const outcome = found === null ? `not within ${seeds}` : `seed ${found}`
+      const outcome = found === null ? `not within ${seeds}` : `within ${found} seeds`
       console.log(`${entry.id}  ${wrong.name.padEnd(40)} ${outcome}`)
     }
   }

@@ -17,6 +17,7 @@ import {
   WORSE_FAULT_KINDS,
 } from '../src/simulator/index.ts'
 import { checkedOptions, withFiles } from './command-line.ts'
+import { exerciseWorldsHold } from './simulate/exercise-worlds.ts'
 import { runSeeds } from './simulate/jobs.ts'
 import { explain, type Run, readRun, reportRun, runOnce } from './simulate/one-run.ts'
 import { allowanceOf, commandOf, hasSwaps, Options, worldOf } from './simulate/options.ts'
@@ -91,7 +92,9 @@ async function main(): Promise<void> {
       options,
       watchdog,
     )
-  else process.exitCode = await many(options, watchdog)
+  else if (await exerciseWorldsHold(options, watchdog))
+    process.exitCode = await many(options, watchdog)
+  else process.exitCode = 1
 }
 
 function one(run: Run, options: Options, watchdog: Watchdog): number {

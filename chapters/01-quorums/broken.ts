@@ -1,4 +1,4 @@
-/** Lines that chapter 01 takes away. */
+/** The rules that `--broken` can remove in chapter 01. */
 import type { BrokenRules } from '../support/broken.ts'
 
 const MAJORITY = 'src/quorum/majority.ts'

@@ -1,4 +1,4 @@
-/** Lines that chapter 02 takes away. */
+/** The rules that `--broken` can remove in chapter 02. */
 import type { BrokenRules } from '../support/broken.ts'
 
 const ACCEPTOR = 'src/paxos/acceptor.ts'

@@ -1,4 +1,4 @@
-/** Lines that chapter 03 takes away. */
+/** The rules that `--broken` can remove in chapter 03. */
 import type { BrokenRules } from '../support/broken.ts'
 
 const LOOKING = 'src/election/looking.ts'

@@ -1,4 +1,4 @@
-/** Lines that chapter 04 takes away. */
+/** The rules that `--broken` can remove in chapter 04. */
 import type { Broken, BrokenRules } from '../support/broken.ts'
 
 const SYNC_DECISION = 'src/zab/sync-decision.ts'

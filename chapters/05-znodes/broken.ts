@@ -1,4 +1,4 @@
-/** Lines that chapter 05 takes away. */
+/** The rules that `--broken` can remove in chapter 05. */
 import type { BrokenRules } from '../support/broken.ts'
 
 const DATA_TREE = 'src/tree/data-tree.ts'

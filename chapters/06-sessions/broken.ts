@@ -1,4 +1,4 @@
-/** Lines that chapter 06 takes away. */
+/** The rules that `--broken` can remove in chapter 06. */
 import type { BrokenRules } from '../support/broken.ts'
 
 const CLOSE_SESSION = 'src/pipeline/prep/sessions.ts'

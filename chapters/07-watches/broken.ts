@@ -1,4 +1,4 @@
-/** Lines that chapter 07 takes away. */
+/** The rules that `--broken` can remove in chapter 07. */
 import type { BrokenRules } from '../support/broken.ts'
 
 const WATCH_TABLES = 'src/watches/watch-tables.ts'

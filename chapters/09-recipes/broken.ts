@@ -1,4 +1,4 @@
-/** Lines that chapter 09 takes away. */
+/** The rules that `--broken` can remove in chapter 09. */
 import type { BrokenRules } from '../support/broken.ts'
 
 export const broken: BrokenRules = {

@@ -1,4 +1,4 @@
-/** Lines that chapter 10 takes away. */
+/** The rules that `--broken` can remove in chapter 10. */
 import type { BrokenRules } from '../support/broken.ts'
 
 const TELL =

@@ -1,4 +1,4 @@
-/** Lines that chapter 12 takes away. */
+/** The rules that `--broken` can remove in chapter 12. */
 import type { BrokenRules } from '../support/broken.ts'
 
 export const broken: BrokenRules = {

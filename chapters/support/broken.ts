@@ -1,8 +1,7 @@
 /**
- * You see what a line of code is for when you take it away. `--broken NAME` plays a demo with a file of `src/`
- * changed, and prints the change and the scenes that come out otherwise. What no demo shows, a unit test does, or a run of
- * the simulator. Nothing is changed on the disk: the changed copy takes the place of the file as a reader's solution of an
- * exercise would.
+ * `--broken NAME` runs a demo with one source file changed, and prints the change and the scenes
+ * that end differently. If no scene shows the effect, it runs a unit test or the simulator instead.
+ * The checkout is not modified: a changed copy is swapped in, like the solution of an exercise.
  */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
@@ -15,35 +14,35 @@ import { fromWorkspace, Scratch } from '../../exercises/support/scratch.ts'
 import { type Swap, swapEnvironment } from '../../src/cli/swap.ts'
 import { scenesOf } from './quotations.ts'
 
-/** A rule of the code, broken. */
+/** A change that breaks one rule of the code. */
 export interface Broken {
-  /** The file that is changed, of `src/` or of the chapter. */
+  /** The file to change, in `src/` or in the chapter's folder. */
   readonly source: string
   /** Each text must occur exactly once in it; it is replaced by the second one. */
   readonly edits: readonly (readonly [from: string, to: string])[]
   /** Another rule that is broken together with it. */
   readonly and?: Broken
-  /** A file of unit tests that notices what the demo does not. */
+  /** A file of unit tests to run instead of the demo. */
   readonly test?: string
-  /** What notices what neither does: a script of package.json with its options, such as `simulate --seed 3`. */
+  /** An npm script to run instead of the demo, such as `simulate --seed 3`. */
   readonly script?: string
 }
 
-/** Under the names by which `--broken` calls them. */
+/** Keyed by the names that `--broken` accepts. */
 export type BrokenRules = Readonly<Record<string, Broken>>
 
-/** What a command has printed, and the error with which it ended; null: it ended well. */
+/** A command's output, and its error message (null if it succeeded). */
 interface Run {
   readonly stdout: string
   readonly error: string | null
 }
 
-/** A broken demo that has not come to its end by now waits for something that never happens; in milliseconds. */
-const PATIENCE = 150_000
+/** The time after which a broken demo counts as stuck, in ms. */
+const DEMO_TIMEOUT = 150_000
 
 /**
- * Plays a demo with a rule broken, in a process of its own, and returns what there is to say about it.
- * @param usual what the demo prints as it is
+ * Runs a demo with a broken rule in a child process, and returns the report.
+ * @param usual the demo's normal output
  * @param file the demo, such as `chapters/01-quorums.ts`
  * @param args its other options
  */
@@ -85,7 +84,7 @@ function swapOf({ source, edits }: Broken, scratch: Scratch, number: number): Sw
   return { source, from: pathToFileURL(join(root, source)).href, to, sids: null }
 }
 
-/** The lines that are changed, before and after, without the margin that all of them have. */
+/** The changed lines as a diff, without their common indent. */
 function changesOf({ source, edits }: Broken): string[] {
   const lines = edits.flatMap(([from, to]) => {
     const [before, after] = wholeLines(textOf(source), from, to)
@@ -99,7 +98,7 @@ function changesOf({ source, edits }: Broken): string[] {
   return lines.map((line) => line.slice(0, 2) + line.slice(2 + margin))
 }
 
-/** The lines in which an edit lies, as they are and as they will be. */
+/** The whole lines that an edit touches, before and after it. */
 function wholeLines(text: string, from: string, to: string): [before: string[], after: string[]] {
   const found = occurrencesOf(from, text)[0] as Range
   const start = text.lastIndexOf('\n', found.start) + 1
@@ -151,7 +150,7 @@ async function failures(test: string, env: Record<string, string>): Promise<stri
   ]
 }
 
-/** What a script prints, which may end with an error. */
+/** The output of a script, whatever its exit code. */
 async function outputOf(script: string, env: Record<string, string>): Promise<string[]> {
   const [name = '', ...args] = script.split(' ')
   const { stdout } = await run(['--import', 'tsx', `scripts/${name}.ts`, ...args], env)
@@ -159,13 +158,13 @@ async function outputOf(script: string, env: Record<string, string>): Promise<st
 }
 
 async function run(args: readonly string[], env: Record<string, string>): Promise<Run> {
-  // Tests that fail here are meant to: they are none of those that a run of the suites counts.
+  // These tests are meant to fail, so keep them out of the results of an enclosing test run.
   const { ZK_RESULTS: _results, ZK_TOTALS: _totals, ...own } = process.env
   const child = spawn(process.execPath, args, {
     cwd: root,
     stdio: ['ignore', 'pipe', 'pipe'],
     env: { ...own, ...env },
-    timeout: PATIENCE,
+    timeout: DEMO_TIMEOUT,
   })
   const printed = { stdout: '', stderr: '' }
   for (const name of ['stdout', 'stderr'] as const) {

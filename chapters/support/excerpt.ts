@@ -1,13 +1,13 @@
-/** Named pieces of source files, as chapters quote them. */
+/** Extracts declarations from source files, for chapters to quote. */
 import ts from 'typescript'
 
 /** A file longer than this is not quoted whole. */
 const LONGEST_FILE = 100
 
 /**
- * The piece with this name as it stands in the file, without the comment above it: a function, class, interface, type or
- * constant; `Class.member` for a part of one, which is moved to the margin; `default` for the default export. Without a name,
- * the whole file. Throws when there is no such piece.
+ * The source text of a declaration, without its doc comment. `name` is a top-level name,
+ * `Class.member` or `default`. Without a name, returns the whole file. Throws if the declaration
+ * does not exist.
  */
 export function excerpt(path: string, text: string, name: string | undefined): string {
   const lines = text.trimEnd().split('\n')

@@ -25,7 +25,7 @@ import { normalised } from './live.ts'
 
 /** Where quotations come from. */
 export interface Sources {
-  /** What a command prints; it has to end with this status. */
+  /** The output of a command, which must exit with this status. */
   readonly outputOf: (command: string, exit: number) => string
   /** The text of a file, by its path in the checkout. */
   readonly fileAt: (path: string) => string
@@ -38,8 +38,6 @@ export interface Exercise {
   readonly id: string
   readonly title: string
   readonly minutes: number
-  /** What there is to do, in one paragraph. */
-  readonly task: string
 }
 
 export type QuotationKind = 'code' | 'output' | 'live' | 'diagram' | 'exercises'
@@ -49,11 +47,11 @@ type Range = readonly [first: RegExp, last: RegExp | 'table' | null]
 
 export interface Quotation {
   readonly kind: QuotationKind
-  /** What stands in its comment, without what says which part of it is quoted. */
+  /** The command or file in the comment, without the selectors. */
   readonly source: string
   readonly scenes: readonly [first: number, last: number] | null
   readonly lines: Range | null
-  /** The scenes from which single lines are picked, and these lines; null: nothing is picked. */
+  /** The scenes to pick lines from, and the lines to pick. Null without the selector `of`. */
   readonly picked: {
     readonly of: readonly [first: number, last: number]
     readonly ranges: readonly Range[]
@@ -62,7 +60,7 @@ export interface Quotation {
   readonly exit: number
   /** The fence's language; empty without a fence. */
   readonly language: string
-  /** What stands below the comment: within the fence, or up to the next blank line. */
+  /** The quoted text: inside the fence, or up to the next empty line. */
   readonly body: string
 }
 
@@ -74,7 +72,7 @@ export function quotationsOf(text: string): Quotation[] {
   return [...text.matchAll(QUOTATION)].map((match) => parsed(match))
 }
 
-/** The chapter's text with every quotation as it should be. Throws when there is nothing to quote. */
+/** Refreshes every quotation in a chapter. Throws if a source or a selected line is missing. */
 export function renewed(text: string, sources: Sources): string {
   return text.replace(QUOTATION, (...match: string[]) => {
     const quotation = parsed(match)
@@ -86,7 +84,7 @@ export function renewed(text: string, sources: Sources): string {
   })
 }
 
-/** What belongs into a quotation, up to and with the last line end. */
+/** The current text of a quotation, including its final line break. */
 export function quoted(quotation: Quotation, sources: Sources): string {
   switch (quotation.kind) {
     case 'code':
@@ -104,19 +102,12 @@ export function quoted(quotation: Quotation, sources: Sources): string {
   }
 }
 
-/** The numbers of the scenes of a command's output that a chapter quotes, in the order of the text. */
-export function quotedScenes(text: string, command: string): number[] {
-  return quotationsOf(text).flatMap(({ kind, source, scenes }) =>
-    kind === 'output' && source === command && scenes ? range(...scenes) : [],
-  )
-}
-
-/** The scenes of a demo's output: what comes before the first heading, then each heading with what follows. */
+/** Splits a demo's output at its headings. Scene 0 is the text before the first heading. */
 export function scenesOf(output: string): string[] {
   return output.split(/\n+(?=── )/).map((scene) => scene.trimEnd())
 }
 
-/** What a diagram was made from, as its file says: a command, or a file. */
+/** The command or file that a diagram names as its source. */
 export function provenanceOf(diagram: string): string | null {
   return /^(?:%% |<desc>)from (.+?)(?:<\/desc>)?$/m.exec(diagram)?.[1] ?? null
 }
@@ -199,7 +190,7 @@ function someScenes(
   )
 }
 
-/** The lines of these ranges, each looked for behind the one before, with … for what is left out between them. */
+/** The lines of these ranges, in order, with … for the lines between them. */
 function pick(lines: readonly string[], ranges: readonly Range[], source: string): string[] {
   const picked: string[] = []
   let [end, named] = [0, false]
@@ -218,7 +209,7 @@ function pick(lines: readonly string[], ranges: readonly Range[], source: string
   return picked
 }
 
-/** The names of the columns stand above the first line of a conversation. */
+/** True for the line of column titles above a block of messages. */
 function isNames(line: string, next: string | undefined): boolean {
   return line.trim() !== '' && !isDrawn(line) && isDrawn(next) && /^ /.test(line)
 }
@@ -227,7 +218,10 @@ function isDrawn(line: string | undefined): boolean {
   return line !== undefined && /[│●]/.test(line)
 }
 
-/** From the first line that matches to the next one that matches the second pattern, which may be the same line. */
+/**
+ * From the first line that matches `from` to the next one that matches `to` (perhaps the same
+ * line).
+ */
 function slice(lines: readonly string[], [from, to]: Range, source: string) {
   const first = lines.findIndex((line) => from.test(line))
   const endOfRun = (continues: (line: string) => boolean) => {
@@ -247,42 +241,42 @@ function slice(lines: readonly string[], [from, to]: Range, source: string) {
   }
 }
 
-/** A sentence of a server that goes on in the next line: nobody speaks there. */
+/** True for the continuation of a wrapped note, which has no sender's mark. */
 function isContinuation(line: string): boolean {
   return line.includes('│') && !/[●▶◀✗]/.test(line)
 }
 
-/** The picture of a diagram. Its description is the author's; without one, it is the title in the picture. */
+/** The image of a diagram. It keeps the author's alt text, or else uses the picture's title. */
 function picture({ source, body }: Quotation, { fileAt }: Sources): string {
   const text = fileAt(source)
   const from = provenanceOf(text)
   if (from === null) throw new Error(`${source} does not say from what it was made`)
   const description =
     /^!\[(.*?)\]/.exec(body)?.[1] ?? /<title>(.*)<\/title>/.exec(text)?.[1] ?? from
-  // States are drawn from a field: its name stands behind the file.
+  // The source of a state diagram is a file and the name of a field.
   const [, file, field] = /^(src\S+) (\w+)$/.exec(from) ?? []
   const origin =
     field === undefined
       ? `${from.startsWith('npx ') ? 'the output of ' : ''}\`${from}\``
       : `the field \`${field}\` in \`${file}\``
-  return `![${description}](../${source.replace(/\.mmd$/, '.svg')})\n*Drawn by \`npm run diagrams\` from ${origin}.*\n`
+  const image = `![${description}](../${source.replace(/\.mmd$/, '.svg')})`
+  return `${image}\n*Drawn by \`npm run diagrams\` from ${origin}.*\n`
 }
 
-/** How a reader begins the first exercise of a chapter. */
+/** The sentences that introduce a chapter's exercises. */
 export function wayIn(id: string): string {
-  return `Type \`npm run learn -- ${id}\` to begin the first exercise. You get a file in the folder \`my/\`, and each time you save it, you are told what is still wrong. This chapter shows much of the code, but try to write your solution without looking at the chapter.`
+  return (
+    `Type \`npm run learn -- ${id}\` to begin. You get a file in the folder \`my/\`, ` +
+    'which is checked each time you save it. Try to solve the exercises before you read ' +
+    'the listings that are marked as their answers, or the section "Break it".'
+  )
 }
 
 function listed(exercises: readonly Exercise[]): string {
   const items = exercises.map(
-    ({ id, title, minutes, task }) =>
-      `- **[${id} · ${title}](../exercises/${id}/README.md)** (about ${minutes} minutes): ${task}\n`,
+    ({ id, title, minutes }) =>
+      `- [${id} · ${title}](../exercises/${id}/README.md) (about ${minutes} minutes)\n`,
   )
-  if (items.length === 0)
-    return 'This chapter has no exercises. The exercises in the earlier chapters already cover everything that this chapter uses.\n'
+  if (items.length === 0) return 'This chapter has no exercises of its own.\n'
   return [`${wayIn(exercises[0]?.id ?? '')}\n`, ...items].join('')
-}
-
-function range(first: number, last: number): number[] {
-  return Array.from({ length: last - first + 1 }, (_, i) => first + i)
 }

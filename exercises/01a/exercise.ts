@@ -4,4 +4,5 @@ export const exercise: Exercise = {
   name: 'majority',
   source: 'src/quorum/majority.ts',
   cut: ['majority.containsQuorum'],
+  worlds: ['two-and-two.txt'],
 }

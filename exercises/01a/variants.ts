@@ -15,6 +15,7 @@ export const wrong: readonly WrongSolution[] = [
         for (const sid of sids) if (votingMembers.has(sid)) count++
         return 2 * count >= votingMembers.size`,
     },
+    visibleWithin: 0,
   },
   {
     name: 'half-rounded-down-is-enough',

@@ -5,4 +5,5 @@ export const exercise: Exercise = {
   source: 'src/zab/sync-decision.ts',
   cut: ['decideSync'],
   hide: ['isProposalOfThisEpoch'],
+  worlds: ['returns-early.txt', 'returns-late.txt', 'misses-sales.txt'],
 }

@@ -19,7 +19,7 @@ export const wrong: readonly WrongSolution[] = [
         "if (peerLastZxid > max && !isEpochStart && counterOf(max) !== 0n) return { kind: 'DIFF', zxid: max, from: nothing, continueAfter: peerLastZxid }",
       ],
     ],
-    visibleWithin: 40,
+    visibleWithin: 0,
   },
   {
     name: 'unknown-inside-the-window',
@@ -37,6 +37,7 @@ export const wrong: readonly WrongSolution[] = [
         ),
       ],
     ],
+    visibleWithin: 0,
   },
   {
     name: 'own-proposal-cut-off',
@@ -108,7 +109,7 @@ export const wrong: readonly WrongSolution[] = [
       ],
       ['if (isEpochStart) return', 'if (isEpochStart || peerLastZxid < min) return'],
     ],
-    visibleWithin: 1,
+    visibleWithin: 0,
   },
   {
     name: 'log-files-believed-to-be-whole',

@@ -4,4 +4,5 @@ export const exercise: Exercise = {
   name: 'commit-rule',
   source: 'src/zab/broadcast.ts',
   cut: ['onAck', 'onFlushed', 'countAcks', 'commitInOrder'],
+  worlds: ['slow-leader.txt', 'one-of-two.txt'],
 }

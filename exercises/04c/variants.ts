@@ -16,6 +16,7 @@ export const wrong: readonly WrongSolution[] = [
       'But it has it only in memory, and its disk may be the slowest.',
     caughtBy: 'the leader’s own disk counts like any other disk',
     edits: [[COUNT, `${COUNT}\n  countAcks(state, state.settings.myid, zxid - 1n, zxid)`]],
+    visibleWithin: 0,
   },
   {
     name: 'the-leader-must-have-it',
@@ -72,6 +73,7 @@ export const wrong: readonly WrongSolution[] = [
         'if (proposal === undefined) return',
       ],
     ],
+    visibleWithin: 0,
   },
   {
     name: 'counter-as-place',

@@ -18,6 +18,7 @@ export const wrong: readonly WrongSolution[] = [
         "out.push({ kind: 'append', txn }, { kind: 'send', packet: quorumPacket('ACK', txn.zxid) })",
       ],
     ],
+    visibleWithin: 0,
   },
   {
     name: 'one-ack-for-all',
@@ -47,6 +48,7 @@ export const wrong: readonly WrongSolution[] = [
       'But more may have been appended since the flush began.',
     caughtBy: 'once transactions are on disk, the follower acknowledges them one by one, in order',
     edits: [['zxid !== undefined && zxid <= upTo', 'zxid !== undefined']],
+    visibleWithin: 0,
   },
   {
     name: 'acks-again',

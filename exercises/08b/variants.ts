@@ -105,6 +105,7 @@ export const wrong: readonly WrongSolution[] = [
         'node.version = Math.max(version, node.version + 1)\n    node.mzxid',
       ],
     ],
+    visibleWithin: 0,
   },
   {
     name: 'size-counted-again',

@@ -1,8 +1,7 @@
 /**
- * What an exercise is: a file of the reference code, the functions in it whose bodies the reader
- * writes, and the wrong and right solutions that keep its checks honest. Each folder
- * `exercises/<id>/` holds one: `README.md` (title, time, task), `hints.md`, `exercise.ts` (this),
- * `checks.ts` and `variants.ts`.
+ * The definition of an exercise: a source file, the functions in it that the learner writes, and the
+ * wrong and right solutions that test its checks. Each folder `exercises/<id>/` has `README.md`,
+ * `hints.md`, `exercise.ts`, `checks.ts` and `variants.ts`.
  */
 
 /** One exercise. */
@@ -26,7 +25,23 @@ export interface Exercise {
    * red.
    */
   readonly greenAtStart?: readonly string[]
+  /**
+   * The worlds in which typical mistakes show, because the usual random ones are too kind.
+   * `npm run learn -- swap <id> simulate` runs them first.
+   */
+  readonly worlds?: readonly World[]
 }
+
+/** The file of a scenario in the exercise's folder, or options of `npm run simulate`. */
+export type World =
+  | string
+  | {
+      readonly seeds: number
+      readonly servers?: number
+      readonly faults?: string
+      readonly interval?: number
+      readonly minutes?: number
+    }
 
 /** Another solution, as a change of the reference. */
 export interface Variant {
@@ -47,8 +62,8 @@ export interface WrongSolution extends Variant {
   /** The check that must fail on it. */
   readonly caughtBy: string
   /**
-   * Set when a running ensemble shows the fault: the seeds of `npm run learn -- swap <id> simulate`
-   * within which it does.
+   * Set if `npm run learn -- swap <id> simulate --seeds N` exposes the mistake: the N that it takes.
+   * 0 means that one of the exercise's own {@link Exercise.worlds} exposes it.
    */
   readonly visibleWithin?: number
 }

@@ -4,7 +4,7 @@
  */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { readFileSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { swapEnvironment } from '../../src/cli/swap.ts'
@@ -13,7 +13,10 @@ import { variantOf } from './cut.ts'
 import type { Variant } from './exercise.ts'
 import { fromWorkspace, Scratch } from './scratch.ts'
 
-/** The first seed up to `seeds` in which servers with this variant violate a guarantee, or null. */
+/**
+ * The first seed up to `seeds` in which servers with this variant violate a guarantee, or null.
+ * Returns 0 if they already fail in one of the exercise's own worlds.
+ */
 export async function firstSeedThatShows(
   entry: Entry,
   variant: Variant,
@@ -32,7 +35,7 @@ export async function firstSeedThatShows(
       'tsx',
       fileURLToPath(urlOf('scripts/simulate.ts')),
       '--seeds',
-      String(seeds),
+      String(Math.max(1, seeds)),
       '--no-picture',
       '--state',
       state,
@@ -51,10 +54,11 @@ export async function firstSeedThatShows(
     if (code === 0) return null
     // A run that never ends also exposes the mistake.
     const [, endless] = /the world of seed (\d+) does not/.exec(told) ?? []
-    return Number(
-      endless ??
-        (JSON.parse(readFileSync(state, 'utf8')) as { violated: readonly string[] }).violated[0],
-    )
+    if (endless !== undefined) return Number(endless)
+    if (code !== 1 || told.includes('Error')) throw new Error(`the simulator has failed:\n${told}`)
+    if (!existsSync(state)) return 0
+    const { violated } = JSON.parse(readFileSync(state, 'utf8')) as { violated: readonly string[] }
+    return Number(violated[0])
   } finally {
     scratch.close()
   }

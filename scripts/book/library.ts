@@ -16,7 +16,10 @@ export function chapters(extension: '.md' | '.ts'): string[] {
 }
 
 /** Pages that belong to a chapter and quote runs as it does: by their path, its number. */
-export const appendices: ReadonlyMap<string, string> = new Map([['chapters/more-claims.md', '13']])
+export const appendices: ReadonlyMap<string, string> = new Map([
+  ['chapters/three-languages.md', '09'],
+  ['chapters/more-claims.md', '13'],
+])
 
 /** The text of a file, by its path in the checkout. */
 export function fileAt(path: string): string {
@@ -39,14 +42,13 @@ export function exercisesOf(chapter: string): Exercise[] {
 }
 
 function exerciseOf(id: string, text: string): Exercise {
-  const [title = '', time = '', task = ''] = text.trim().split(/\n\s*\n/, 3)
+  const [title = '', time = ''] = text.trim().split(/\n\s*\n/, 2)
   const [, named] = /^# \S+ · (.+)$/.exec(title) ?? []
   const [, minutes] = /^Time: about (\d+) minutes/.exec(time) ?? []
-  if (named === undefined || minutes === undefined || task === '') {
+  if (named === undefined || minutes === undefined) {
     throw new Error(
-      `exercises/${id}/README.md: wanted are "# ${id} · Title", "Time: ` +
-        'about N minutes" and a paragraph with the task',
+      `exercises/${id}/README.md must begin with "# ${id} · Title" and "Time: about N minutes"`,
     )
   }
-  return { id, title: named, minutes: Number(minutes), task: task.replace(/\s*\n\s*/g, ' ') }
+  return { id, title: named, minutes: Number(minutes) }
 }

@@ -42,6 +42,19 @@ export function runScenario(file: string, verbose: boolean, watchdog: Watchdog):
   }
 }
 
+/** Plays a valid scenario without printing anything. */
+export function scenarioHolds(file: string, watchdog: Watchdog): boolean {
+  const scenario = parseScenario(readText(file))
+  watchdog.begin(scenario.seed)
+  try {
+    return playScenario(scenario, createPeer).broken.length === 0
+  } catch (error) {
+    // With faulty servers, a line such as `name A = leader` may find no server.
+    if (error instanceof ScenarioError) return false
+    throw error
+  }
+}
+
 /** Windows PowerShell saves files as UTF-16, with a byte order mark. */
 function readText(file: string): string {
   try {

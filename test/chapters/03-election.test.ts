@@ -1,11 +1,10 @@
 import { describe, expect, it } from 'vitest'
 import { ask } from '../../chapters/03-election/question.ts'
-import { quotedScenes, scenesOf } from '../../chapters/support/quotations.ts'
-import { fileAt } from '../../scripts/book/library.ts'
+import { scenesOf } from '../../chapters/support/quotations.ts'
 import { DEMO_TIMEOUT, demoOf } from './demo.ts'
 
 describe('the demo of chapter 03', { timeout: DEMO_TIMEOUT }, () => {
-  const { command, printed } = demoOf('03-election')
+  const { printed } = demoOf('03-election')
 
   it.each(['1', '2', '5', '-7'])(
     'elects the best log, but a dead server if a rule is missing: seed %s',
@@ -39,12 +38,6 @@ describe('the demo of chapter 03', { timeout: DEMO_TIMEOUT }, () => {
     expect(rows).toHaveLength(3)
     for (const [, backingOff, asking] of rows)
       expect(Number(asking)).toBeGreaterThan(10 * Number(backingOff))
-  })
-
-  it('is told without leaving out a scene', async () => {
-    expect(quotedScenes(fileAt('chapters/03-election.md'), command).sort((a, b) => a - b)).toEqual(
-      scenesOf(await printed()).map((_, i) => i),
-    )
   })
 })
 

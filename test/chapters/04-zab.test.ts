@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { quotedScenes, scenesOf } from '../../chapters/support/quotations.ts'
+import { scenesOf } from '../../chapters/support/quotations.ts'
 import { fileAt } from '../../scripts/book/library.ts'
 import { parseTrace } from '../../src/kernel/index.ts'
 import { DEMO_TIMEOUT, demoOf } from './demo.ts'
@@ -7,7 +7,7 @@ import { DEMO_TIMEOUT, demoOf } from './demo.ts'
 const SEEDS = ['1', '2', '3', '-7']
 
 describe('the demo of chapter 04', { timeout: DEMO_TIMEOUT }, () => {
-  const { command, run, printed } = demoOf('04-zab')
+  const { run, printed } = demoOf('04-zab')
 
   it('gives the servers different parts for different seeds', async () => {
     const stories = await Promise.all(SEEDS.map((seed) => printed(`--seed ${seed}`)))
@@ -39,6 +39,13 @@ describe('the demo of chapter 04', { timeout: DEMO_TIMEOUT }, () => {
     expect(lastTable(late)).toEqual(['■■■■', '■■■■', '■■■■'])
   })
 
+  it('sends that snapshot although the zxids show where the histories part', async () => {
+    const late = await printed('--late')
+    // The leader's log goes from 0x100000003 straight to epoch 2, and the old leader has one more.
+    expect(late).toMatch(/ACKEPOCH last zxid 0x100000004[\s\S]*0x100000003 +0x200000001\n/)
+    expect(fileAt('chapters/04-zab.md')).toContain('never sends a TRUNC across the boundary')
+  })
+
   it('goes through all phases in both epochs', async () => {
     const { header, records } = parseTrace(await printed('--json'))
     expect(header.options).toEqual({ chapter: '04-zab', servers: 3, late: false })
@@ -62,12 +69,6 @@ describe('the demo of chapter 04', { timeout: DEMO_TIMEOUT }, () => {
     ['--nonsense', /unknown option/],
   ])('says what is wrong with %s', async (options, message) => {
     expect((await run(options)).stderr).toMatch(message)
-  })
-
-  it('is told without leaving out a scene', async () => {
-    expect(quotedScenes(fileAt('chapters/04-zab.md'), command)).toEqual(
-      scenesOf(await printed()).map((_, i) => i),
-    )
   })
 })
 

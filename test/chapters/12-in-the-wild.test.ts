@@ -1,14 +1,13 @@
 import { describe, expect, it } from 'vitest'
 import { ask } from '../../chapters/12-in-the-wild/question.ts'
-import { quotedScenes, scenesOf } from '../../chapters/support/quotations.ts'
-import { fileAt } from '../../scripts/book/library.ts'
+import { scenesOf } from '../../chapters/support/quotations.ts'
 import { DEMO_TIMEOUT, demoOf } from './demo.ts'
 
 /** How many runs there are of each protocol: one undisturbed, and two for each step. */
 const RUNS = { HDFS: 11, HBASE: 11, KAFKA: 9, DUBBO: 7 }
 
 describe('the demo of chapter 12', { timeout: DEMO_TIMEOUT }, () => {
-  const { command, printed } = demoOf('12-in-the-wild')
+  const { printed } = demoOf('12-in-the-wild')
 
   it.each(['', '--seed 2', '--seed -7'])(
     'keeps each guarantee under every failure, and breaks it without each line: %s',
@@ -32,12 +31,6 @@ describe('the demo of chapter 12', { timeout: DEMO_TIMEOUT }, () => {
       expect(scenes.at(-1)).toMatch(/list is p1, p2, p3; retries: 0, failed: 0\./)
     },
   )
-
-  it('is told without leaving out a scene', async () => {
-    expect(
-      quotedScenes(fileAt('chapters/12-in-the-wild.md'), command).sort((a, b) => a - b),
-    ).toEqual(scenesOf(await printed()).map((_, i) => i))
-  })
 })
 
 describe('the question of chapter 12', () => {

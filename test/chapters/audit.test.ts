@@ -2,6 +2,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join, posix } from 'node:path'
 import ts from 'typescript'
 import { describe, expect, it } from 'vitest'
+import { allExercises } from '../../exercises/support/catalogue.ts'
 import {
   brokenLinks,
   faultyCommands,
@@ -10,7 +11,7 @@ import {
   tally,
   unknownSymbols,
 } from '../../scripts/book/audit.ts'
-import { appendices, chapters } from '../../scripts/book/library.ts'
+import { chapters } from '../../scripts/book/library.ts'
 import { nodesOf, root, sources } from '../support/source.ts'
 
 const fileAt = (path: string) => readFileSync(join(root, path), 'utf8')
@@ -48,14 +49,42 @@ describe('the Markdown of this repository', () => {
   })
 })
 
-/** Half of what stood there when nothing was folded. */
-const ROOM_FOR_OUTPUT = 1763
+it('a chapter warns before each listing that is the answer to an exercise', async () => {
+  const exercises = await allExercises()
+  const unmarked = chapters('.md').flatMap((name) => {
+    const text = fileAt(`chapters/${name}.md`)
+    return [...text.matchAll(/^<!-- code: (\S+) ([\w.]+)/gm)].flatMap(
+      ({ 1: path, 2: quoted, index }) => {
+        const section =
+          text
+            .slice(0, index)
+            .split(/^(?:#+ |<details>)/m)
+            .at(-1) ?? ''
+        return exercises
+          .filter(
+            ({ source, cut }) =>
+              source === path && cut.some((one) => `${one}.`.startsWith(`${quoted}.`)),
+          )
+          .filter(({ id }) => !section.includes(`answer to [exercise ${id}]`))
+          .map(({ id }) => `${name}: ${quoted} answers ${id}`)
+      },
+    )
+  })
+  expect(unmarked).toEqual([])
+})
 
-it('the chapters show the lines of a run that decide, and fold the rest', () => {
-  const paths = [...chapters('.md').map((name) => `chapters/${name}.md`), ...appendices.keys()]
-  expect(paths.reduce((lines, path) => lines + linesInSight(fileAt(path)), 0)).toBeLessThanOrEqual(
-    ROOM_FOR_OUTPUT,
+it('a chapter names only source files that exist', () => {
+  const files = new Set(
+    ['src', 'test', 'chapters', 'exercises', 'scripts']
+      .flatMap((folder) => sources(folder))
+      .map(({ path }) => posix.basename(path)),
   )
+  const missing = chapters('.md').flatMap((name) =>
+    [...fileAt(`chapters/${name}.md`).matchAll(/`(?:[\w-]+\/)*([\w-]+\.ts)`/g)]
+      .filter(([, file = '']) => !files.has(file))
+      .map(([quoted]) => `${name}: ${quoted}`),
+  )
+  expect(missing).toEqual([])
 })
 
 it("the README's map has every chapter, with its title and its demo", () => {

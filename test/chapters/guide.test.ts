@@ -24,7 +24,8 @@ it('the guide to the source leads from every folder to its chapters', () => {
 it('the page of theory of every folder names the same chapters', () => {
   for (const row of taught) {
     const [, named = ''] =
-      /^ \* Chapters?: (.+)\.$/m.exec(fileAt(`src/${row.folder}/index.ts`)) ?? []
+      /Chapters?: (.+?`)\./.exec(fileAt(`src/${row.folder}/index.ts`).replaceAll('\n * ', ' ')) ??
+      []
     expect([row.folder, named]).toEqual([
       row.folder,
       row.chapters.map((chapter) => `\`${chapter}\``).join(', '),

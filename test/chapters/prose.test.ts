@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { excerpt } from '../../chapters/support/excerpt.ts'
 import { normalised } from '../../chapters/support/live.ts'
-import { quotedScenes, renewed, type Sources, wayIn } from '../../chapters/support/quotations.ts'
+import { renewed, type Sources, wayIn } from '../../chapters/support/quotations.ts'
 
 const OUTPUT = 'intro\n\n── A ──\none\n\n── B ──\ntwo\n'
 const CODE = 'const a = 1\nfunction f() {\n  g()\n}\nf()\n'
@@ -11,9 +11,7 @@ const sources: Sources = {
   fileAt: (path) =>
     path.endsWith('.mmd') ? '%% from npx tsx a.ts --diagram\nsequenceDiagram\n' : CODE,
   exercisesOf: (chapter) =>
-    chapter === '04'
-      ? [{ id: '04-acks', title: 'Count acks', minutes: 20, task: 'Count them.' }]
-      : [],
+    chapter === '04' ? [{ id: '04-acks', title: 'Count acks', minutes: 20 }] : [],
 }
 const block = (source: string, content: string, language = 'ts') =>
   `<!-- ${source} -->\n\`\`\`${language}\n${content}\`\`\`\ntext\n`
@@ -57,15 +55,10 @@ describe('quotations', () => {
     [
       'the exercises',
       'exercises: 04',
-      `${wayIn('04-acks')}\n- **[04-acks · Count acks](../exercises/04-acks/README.md)** ` +
-        '(about 20 minutes): Count them.\n',
+      `${wayIn('04-acks')}\n- [04-acks · Count acks](../exercises/04-acks/README.md) ` +
+        '(about 20 minutes)\n',
     ],
-    [
-      'that there are no exercises',
-      'exercises: 05',
-      'This chapter has no exercises. ' +
-        'The exercises in the earlier chapters already cover everything that this chapter uses.\n',
-    ],
+    ['that there are no exercises', 'exercises: 05', 'This chapter has no exercises of its own.\n'],
     [
       'a picture',
       'diagram: diagrams/a.mmd',
@@ -83,13 +76,6 @@ describe('quotations', () => {
     expect(renewed('<!-- diagram: diagrams/a.mmd -->\n![A sale](x.svg)\n', sources)).toContain(
       '![A sale](../diagrams/a.svg)\n',
     )
-  })
-
-  it('know which scenes are quoted', () => {
-    const text =
-      ['0-1', '2'].map((scenes) => block(`output: npx tsx a.ts; scenes ${scenes}`, '')).join('') +
-      block('output: npx tsx b.ts; scenes 1', '')
-    expect(quotedScenes(text, 'npx tsx a.ts')).toEqual([0, 1, 2])
   })
 
   it.each([
@@ -141,7 +127,7 @@ describe('an excerpt', () => {
     expect(excerpt('a.ts', text, name)).toBe(piece)
   })
 
-  it('is there, or it is said that it is not', () => {
+  it('throws if the declaration does not exist', () => {
     expect(() => excerpt('a.ts', text, 'Peer.jump')).toThrow('a.ts has no Peer.jump')
     expect(() => excerpt('a.ts', 'x\n'.repeat(101), undefined)).toThrow(
       'a.ts has 101 lines: name the piece to quote',
@@ -164,7 +150,7 @@ describe('live output', () => {
     expect(normalised(one)).toBe(normalised(other))
   })
 
-  it('is different when it says something else', () => {
+  it('differs if anything else differs', () => {
     expect(normalised('s1 leads')).not.toBe(normalised('s2 leads'))
     expect(normalised('3 servers')).not.toBe(normalised('5 servers'))
   })

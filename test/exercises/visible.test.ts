@@ -19,7 +19,7 @@ describe.concurrent('a wrong solution whose fault a running ensemble shows break
   it.each(declared.map((one) => [one.entry.id, one.wrong.name, one.seeds, one] as const))(
     '%s %s: %i',
     async (_id, _name, seeds, { entry, wrong }) => {
-      expect(await firstSeedThatShows(entry, wrong, seeds)).not.toBeNull()
+      expect((await firstSeedThatShows(entry, wrong, seeds)) ?? Infinity).toBeLessThanOrEqual(seeds)
     },
   )
 })

@@ -2,6 +2,7 @@
 import type { Drawing } from '../../book/drawings.ts'
 import { acceptors, sessionLine, snapshotAndLog, votes } from './machines.ts'
 import type { Picture } from './picture.ts'
+import { overlap, survival } from './proofs.ts'
 import { lockLine, positions, quorums, znodes } from './rules.ts'
 import { eventFirst, oneWrite, type Printed, threeLogs } from './stories.ts'
 
@@ -37,6 +38,7 @@ export function ideaPictures(printed: Printed): Drawing[] {
       session: sessionLine(),
       snapshot: snapshotAndLog(),
     }),
+    ...from('scripts/diagrams/ideas/proofs.ts', { overlap: overlap(), survival: survival() }),
     ...from(write, { write: oneWrite(printed) }),
     ...from(logs, { logs: threeLogs(printed) }),
     ...from(event, { event: eventFirst(printed) }),
