@@ -101,7 +101,8 @@ export function explain(result: RunResult, again: string, out: string, watchdog:
   let tries = 0
   const isSmaller = (candidate: RunResult) => {
     progress.tell(
-      `Seed ${options.seed} breaks a promise. Shrinking its run: try ${++tries} of at most ${budget} …`,
+      `Seed ${options.seed} breaks a promise. ` +
+        `Shrinking its run: try ${++tries} of at most ${budget} …`,
     )
     return brokenIn(candidate) !== undefined
   }

@@ -64,10 +64,10 @@ describe('a swapped file', () => {
 
   it('replaces the source file for a whole process', () => {
     const program = path.join(folder, 'program.mts')
+    const quorum = pathToFileURL(path.join(root, 'src/quorum/index.ts')).href
     fs.writeFileSync(
       program,
-      'import { majority } from ' +
-        `'${pathToFileURL(path.join(root, 'src/quorum/index.ts')).href}'\nconsole.log(majority([1n]).describe())\n`,
+      `import { majority } from '${quorum}'\nconsole.log(majority([1n]).describe())\n`,
     )
     const run = (env: Record<string, string>) =>
       execFileSync(process.execPath, ['--import', 'tsx', program], {

@@ -34,7 +34,8 @@ async function setUp(more = ''): Promise<{
   const cfg = path.join(folder, 'zoo.cfg')
   fs.writeFileSync(
     cfg,
-    `tickTime=2000\ndataDir=${folder}/data\nclientPort=${port}\nclientPortAddress=127.0.0.1\n${more}`,
+    `tickTime=2000\ndataDir=${folder}/data\nclientPort=${port}\n` +
+      `clientPortAddress=127.0.0.1\n${more}`,
   )
   return { folder, cfg, port, pidFile: path.join(folder, 'data', 'zookeeper_server.pid') }
 }

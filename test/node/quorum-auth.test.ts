@@ -41,7 +41,7 @@ async function stopLast(): Promise<void> {
 
 /** A JAAS file with which a server logs in with `password`, and accepts only the right one. */
 function jaas(password: string): string {
-  const file = path.join(folder, `${password}.conf`)
+  const file = `${folder}/${password}.conf`
   fs.writeFileSync(
     file,
     `QuorumServer { ${MODULE} user_zk="right"; ` +

@@ -218,7 +218,7 @@ describe('TLS', () => {
   })
 
   it('reloads renewed certificates with client.certReload', async () => {
-    const file = path.join(folder, 'renewed.pem')
+    const file = `${folder}/renewed.pem`
     fs.copyFileSync(server, file)
     const { securePort, logs } = await serve(
       `${secure}\nclient.certReload=true\nssl.keyStore.location=${file}\n` +
@@ -282,7 +282,7 @@ describe('TLS', () => {
 
   it('reads a PKCS12 key store with its password', async () => {
     const file = toPkcs12(server, 'secret')
-    const passwordFile = path.join(folder, 'password')
+    const passwordFile = `${folder}/password`
     fs.writeFileSync(passwordFile, 'secret\n')
     for (const password of [
       'ssl.keyStore.password=secret',
@@ -401,7 +401,7 @@ describe('TLS between servers', () => {
     }
 
     async start(sid: number, lines: string): Promise<void> {
-      const data = path.join(folder, `${this.ports[0]}-${sid}`)
+      const data = `${folder}/${this.ports[0]}-${sid}`
       fs.mkdirSync(data, { recursive: true })
       fs.writeFileSync(path.join(data, 'myid'), `${sid}`)
       const members = [1, 2, 3]

@@ -180,7 +180,9 @@ describe('the package', () => {
     const program = fs.readFileSync(path.join(packed, 'program.mjs'), 'utf8')
     const [imports, body] = program.split('\n\n')
     const from = runner === 'jest' ? '@jest/globals' : runner
-    const text = `import { expect, test } from '${from}'\n${imports}\ntest('works', async () => {\n${body}expect(held.isHeld).toBe(false)\n})\n`
+    const text =
+      `import { expect, test } from '${from}'\n${imports}\n` +
+      `test('works', async () => {\n${body}expect(held.isHeld).toBe(false)\n})\n`
     fs.writeFileSync(path.join(packed, `${runner}.test.mjs`), text)
     const file = {
       vitest: 'node_modules/vitest/vitest.mjs',
@@ -200,7 +202,9 @@ describe('the package', () => {
         '--strict --exactOptionalPropertyTypes --noUncheckedIndexedAccess --declaration ' +
         '--target es2022 --skipLibCheck false'
       const module = resolution === 'bundler' ? 'preserve' : resolution
-      const words = `${flags} --module ${module} --moduleResolution ${resolution} --outDir out-${resolution} strict.mts released-names.mts`
+      const words =
+        `${flags} --module ${module} --moduleResolution ${resolution} ` +
+        `--outDir out-${resolution} strict.mts released-names.mts`
       expect(
         await run(packed, process.execPath, [
           'node_modules/typescript/bin/tsc',

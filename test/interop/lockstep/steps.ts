@@ -557,9 +557,8 @@ export function describeStep(step: Step): string {
     case 'request':
       return `c${step.client} xid ${step.xid} → ${describeOperation(step.operation)}`
     case 'burst':
-      return (
-        `c${step.client} at once ` +
-        `→${step.operations.map((operation) => `\n        ${describeOperation(operation)}`).join('')}`
+      return [`c${step.client} at once →`, ...step.operations.map(describeOperation)].join(
+        '\n        ',
       )
     case 'resume':
       return `c${step.client} resumes at server ${step.server + 1} (${step.how})`
