@@ -57,7 +57,7 @@ export default defineConfig({
             'test/museum/**',
             'test/chapters/**',
             'test/package/**',
-            'test/exercises/{released,table,visible}.test.ts',
+            'test/exercises/{optional-helpers,released,table,visible}.test.ts',
             'test/lab/**',
             'test/simulator/other-node.test.ts',
           ],
@@ -96,7 +96,7 @@ export default defineConfig({
       {
         test: {
           name: 'exercises',
-          include: ['test/exercises/{released,table,visible}.test.ts'],
+          include: ['test/exercises/{optional-helpers,released,table,visible}.test.ts'],
           testTimeout: 300_000,
         },
       },

@@ -394,7 +394,7 @@ class Evening {
 
 async function takeOne(zk: ZooKeeper): Promise<string> {
   const item = await new Queue(zk, '/queue').take()
-  await item.done()
+  await item.ack()
   return fromUtf8(item.data ?? new Uint8Array(0))
 }
 

@@ -16,9 +16,9 @@ export const broken: BrokenRules = {
     edits: [['return token >= greatestSeen', 'return true']],
   },
   'any-owner': {
-    source: 'src/recipes/support.ts',
+    source: 'src/recipes/ephemerals.ts',
     edits: [['      if (unsure && !(await isOurs(zk, path))) return\n', '']],
-    script: 'recipes --only queue --first 251 --seeds 1',
+    script: 'recipes --only shared-name --seeds 1',
   },
   'no-sync': {
     source: 'src/recipes/barrier.ts',

@@ -30,7 +30,7 @@ export const OTHERS: readonly Job[] = [
   ['discovery', 'where does "tickets" run?', discover],
   ['names', 'two unique names', names],
   ['numbers', 'three IDs, in blocks of two', numbers],
-  ['counter', 'ten clients add 1 at once', count],
+  ['counter', 'ten callers add 1 at once', count],
   ['configuration', 'the price changes', price],
   ['two-phase commit', 'votes: seat yes, payment no', agree],
   ['node cache', 'track one znode', follow],
@@ -43,10 +43,10 @@ async function readersAndWriter(zk: ZooKeeper): Promise<string> {
   let order = 'two reads'
   const writing = lock.write().then((held) => {
     order += ', one write'
-    return held.leave()
+    return held.release()
   })
   order += ', unlock'
-  for (const reader of readers) await reader.leave()
+  for (const reader of readers) await reader.release()
   await writing
   return order
 }
@@ -58,19 +58,19 @@ async function desks(zk: ZooKeeper): Promise<string> {
   const waiting = two.acquire().then(() => (third = 'gets one'))
   await zk.sleep(100)
   const before = third
-  await first?.leave()
+  await first?.release()
   await waiting
   return `the third ${before}, then ${third}`
 }
 
 async function doors(zk: ZooKeeper): Promise<string> {
   const doorsShut = new Barrier(zk, '/doors')
-  await doorsShut.close()
+  await doorsShut.set()
   let passed = 0
-  const audience = [1, 2, 3].map(() => doorsShut.pass().then(() => passed++))
+  const audience = [1, 2, 3].map(() => doorsShut.wait().then(() => passed++))
   await zk.sleep(100)
   const before = passed
-  await doorsShut.open()
+  await doorsShut.remove()
   await Promise.all(audience)
   return `${before} inside, then ${passed}`
 }
@@ -82,7 +82,7 @@ async function priorities(zk: ZooKeeper): Promise<string> {
   for (let i = 0; i < 3; i++) {
     const item = await queue.take()
     taken.push(fromUtf8(item.data ?? new Uint8Array(0)))
-    await item.done()
+    await item.ack()
   }
   return `take ${taken.join(', ')}`
 }
@@ -95,7 +95,7 @@ async function duty(zk: ZooKeeper): Promise<string> {
   for await (const members of group.members()) {
     seen.push(members.join(' and '))
     if (seen.length === 2) break
-    await ben.leave()
+    await ben.release()
   }
   return seen.join(', then ')
 }

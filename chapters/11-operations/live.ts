@@ -22,7 +22,7 @@ export async function playLive(): Promise<void> {
     fresh: true,
   })
   try {
-    showFaults(folder)
+    showConfigErrors(folder)
     ensemble.startAll()
     await until(
       async () => (await modes(ensemble)).filter((mode) => mode === 'follower').length === 2,
@@ -31,10 +31,8 @@ export async function playLive(): Promise<void> {
       '\n── THREE SERVERS: ruok, srvr, mntr ─────────────────────────────────────────────\n',
     )
     const roles = await modes(ensemble)
-    console.log(
-      'ruok  ' +
-        `${(await Promise.all(ensemble.members.map((member) => word(member, 'ruok')))).join(' ')}`,
-    )
+    const replies = await Promise.all(ensemble.members.map((member) => word(member, 'ruok')))
+    console.log(`ruok  ${replies.join(' ')}`)
     console.log(`srvr  Mode: ${[...roles].sort((a, b) => (a < b ? 1 : -1)).join(', ')}`)
     const leader = ensemble.members[roles.indexOf('leader')] as Member
     const values = await word(leader, 'mntr')
@@ -55,11 +53,11 @@ export async function playLive(): Promise<void> {
 }
 
 /** Shows the server's messages for a configuration with mistakes. */
-function showFaults(folder: string): void {
+function showConfigErrors(folder: string): void {
   const file = path.join(folder, 'zoo.cfg')
   fs.writeFileSync(
     file,
-    `tickTime=two\ninitLimit=\ndataDir=data\nclientPort=218l\n` + 'server.1=hall-1:2888:3888\n',
+    'tickTime=two\ninitLimit=\ndataDir=data\nclientPort=218l\nserver.1=hall-1:2888:3888\n',
   )
   console.log('── A ZOO.CFG WITH THREE MISTAKES ───────────────────────────────────────────────\n')
   try {

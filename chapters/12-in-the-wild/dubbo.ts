@@ -3,7 +3,7 @@
  */
 import { isKeeperError, type ZooKeeper } from '../../src/client/index.ts'
 import { fromUtf8 } from '../../src/kernel/index.ts'
-import { ensurePath, type Place, ServiceRegistry } from '../../src/recipes/index.ts'
+import { ensurePath, type Lease, ServiceRegistry } from '../../src/recipes/index.ts'
 import type { Direct, Outcome, Role, Trial } from './trial.ts'
 
 export interface Rules {
@@ -85,17 +85,17 @@ class Service {
       this.listening.add(name)
       await step('listens')
       for (let zk = own; ; zk = connect()) {
-        const place = await this.register(zk, name)
+        const lease = await this.register(zk, name)
         await step('is registered')
         await own.sleep(500)
         await step('has served for a while')
-        if (place === null || !this.rules.again) return
-        while (!place.lost.aborted) await own.sleep(PACE)
+        if (lease === null || !this.rules.again) return
+        while (!lease.lost.aborted) await own.sleep(PACE)
       }
     }
   }
 
-  private async register(zk: ZooKeeper, name: string): Promise<Place | null> {
+  private async register(zk: ZooKeeper, name: string): Promise<Lease | null> {
     const { root } = this.trial
     if (this.rules.mode === 'EPHEMERAL')
       return new ServiceRegistry(zk, root).register(SERVICE, name, name)

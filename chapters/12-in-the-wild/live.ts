@@ -76,7 +76,7 @@ async function end(child: ChildProcess): Promise<void> {
 }
 
 async function until(condition: () => boolean): Promise<void> {
-  const patience = AbortSignal.timeout(WAIT_TIMEOUT)
-  for (; !condition(); patience.throwIfAborted())
+  const timeout = AbortSignal.timeout(WAIT_TIMEOUT)
+  for (; !condition(); timeout.throwIfAborted())
     await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL))
 }

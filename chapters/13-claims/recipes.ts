@@ -236,7 +236,7 @@ export const recipes: Topic = {
 
 async function takeOne(queue: Queue): Promise<string> {
   const item = await queue.take()
-  await item.done()
+  await item.ack()
   return fromUtf8(item.data ?? new Uint8Array(0))
 }
 

@@ -15,7 +15,7 @@ import ts from 'typescript'
 import { versionLine } from '../../src/cli/source-version.ts'
 import { carryOver } from './carry-over.ts'
 import { type Entry, referenceOf, root, urlOf } from './catalogue.ts'
-import { NOT_SOLVED, starterOf } from './cut.ts'
+import { starterOf } from './cut.ts'
 import { fromWorkspace } from './scratch.ts'
 
 const TSCONFIG = {
@@ -121,9 +121,4 @@ export function mineOf(entry: Entry): string {
 /** The URL of the learner's file. */
 export function mineUrl(entry: Entry): string {
   return urlOf(entry.mine)
-}
-
-/** Whether a body is left that the reader has not written. */
-export function isUnsolved(entry: Entry): boolean {
-  return mineOf(entry).includes(`throw new Error('${NOT_SOLVED}')`)
 }

@@ -39,7 +39,7 @@ export function parseSwap(text: string): Swap {
       `${file} does not say which file of src/ it takes the place of; ` +
         'npm run learn makes files that do',
     )
-  if (written.includes(NOT_SOLVED))
+  if (written.includes(NOT_SOLVED) && !passesItsChecks(file))
     throw new SwapError(`${path.relative('', file)} is not solved yet: nothing can run on it`)
   const replaced = path.join(packageRoot(), source)
   if (!fs.existsSync(replaced))
@@ -57,6 +57,14 @@ export function swapEnvironment(
   if (ours.length === 0) return {}
   const options = [process.env['NODE_OPTIONS'] ?? '', `--import=${HOOKS.href}`].join(' ').trim()
   return { ZK_SWAP: ours.map(({ from, to }) => `${from}>${to}`).join(' '), NODE_OPTIONS: options }
+}
+
+/** An exercise in `my/` can pass although it leaves helper functions unwritten and unused. */
+function passesItsChecks(file: string): boolean {
+  const [, id] = /^my[\\/](\d\d[a-z])-/.exec(path.relative(packageRoot(), file)) ?? []
+  if (id === undefined) return false
+  const check = ['--import', 'tsx', 'scripts/learn.ts', 'check', id]
+  return spawnSync(process.execPath, check, { cwd: packageRoot(), stdio: 'ignore' }).status === 0
 }
 
 /** Has `learn` carry an exercise over to today's source, if it was begun on an older version. */
