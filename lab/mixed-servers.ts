@@ -3,20 +3,22 @@
  * file in the others. The page therefore bundles the server twice: with the reader's changes, and
  * unchanged under module ids that end in `?course`. `createPeer` chooses between them.
  */
-import { dirname, join, sep } from 'node:path'
+import { posix } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import type { Plugin } from 'vite'
+import { normalizePath, type Plugin } from 'vite'
 
 const COURSE = '?course'
 const PEER = '\0either-peer'
-const SOURCE = fileURLToPath(new URL('../src/', import.meta.url))
-const SERVER = `${SOURCE}peer${sep}`
+/** Vite's module ids have forward slashes on every system. */
+const idOf = (path: string) => normalizePath(fileURLToPath(new URL(path, import.meta.url)))
+const SOURCE = idOf('../src')
+const SERVER = `${SOURCE}/peer/`
 const ENTRY = `${SERVER}index.ts`
-const CHOICE = fileURLToPath(new URL('./world/yours.ts', import.meta.url))
+const CHOICE = idOf('./world/yours.ts')
 /**
  * No exercise changes these folders, and both kinds of servers need the same errors and records.
  */
-const SHARED = ['kernel', 'jute', 'wire'].map((folder) => `${SOURCE}${folder}${sep}`)
+const SHARED = ['kernel', 'jute', 'wire'].map((folder) => `${SOURCE}/${folder}/`)
 
 /** Adds the second copy of the server, if a file is swapped. Must run before the swap plugin. */
 export function mixedServers(): Plugin {
@@ -28,8 +30,9 @@ export function mixedServers(): Plugin {
       if (!isSwapped || importer === undefined || source === PEER) return null
       if (importer === PEER) return source
       if (importer.endsWith(COURSE)) {
+        if (!source.startsWith('.')) return null
         // Skip the other plugins: they would swap the file.
-        const id = join(dirname(importer), source)
+        const id = posix.join(posix.dirname(importer), source)
         return SHARED.some((folder) => id.startsWith(folder)) ? id : `${id}${COURSE}`
       }
       if (!source.endsWith('/peer/index.ts') || importer.startsWith(SERVER)) return null
@@ -47,6 +50,9 @@ import { createPeer as createOurs, Peer as OurPeer } from ${JSON.stringify(`${EN
 import { runsYours } from ${JSON.stringify(CHOICE)}
 export * from ${JSON.stringify(ENTRY)}
 const isYours = Function.prototype[Symbol.hasInstance]
-Object.defineProperty(Peer, Symbol.hasInstance, { value: (server) => isYours.call(Peer, server) || server instanceof OurPeer })
-export const createPeer = (settings) => (runsYours(settings.myid) ? createYours : createOurs)(settings)
+Object.defineProperty(Peer, Symbol.hasInstance, {
+  value: (server) => isYours.call(Peer, server) || server instanceof OurPeer,
+})
+export const createPeer = (settings) =>
+  (runsYours(settings.myid) ? createYours : createOurs)(settings)
 `

@@ -1,56 +1,78 @@
-/**
- * Finds out, when the page is built, where each note of a machine is made and where the course
- * explains it.
- */
+/** A Vite plugin that links the lab to the source and the chapters when the page is built. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import type { Plugin } from 'vite'
+import { normalizePath, type Plugin } from 'vite'
 import { anchorOf } from '../scripts/book/anchors.ts'
+import type { ExhibitScene } from './scenes/exhibits.ts'
+import { EXHIBITS } from './scenes/index.ts'
+
+/** URLs relative to the lab's page. */
+export interface NoteLinks {
+  readonly code: string
+  readonly chapter: string | null
+}
+
+/** An exhibit's bug as changed lines. `wrong` is null for a deleted line. */
+export interface Change {
+  readonly file: string
+  readonly url: string
+  readonly lines: readonly { readonly right: string; readonly wrong: string | null }[]
+}
 
 const MODULE = 'virtual:source-links'
 
-export function places(root: string): Plugin {
+export function sourceLinks(root: string): Plugin {
   return {
-    name: 'places',
+    name: 'source-links',
     resolveId: (source) => (source === MODULE ? `\0${MODULE}` : null),
     load(id) {
       if (id !== `\0${MODULE}`) return null
-      const names = Object.keys(
-        JSON.parse(readFileSync(join(root, 'test/museum/found.json'), 'utf8')),
-      )
-      return `export const places = ${JSON.stringify(placesIn(root))}\nexport const MUSEUM_NAMES = ${JSON.stringify(names)}\nexport const SWAPPED = ${JSON.stringify(swappedFiles(root))}\nexport const COMMAND = ${JSON.stringify(process.env['ZK_CALLED'] ?? 'npm run lab --')}`
+      const exports = {
+        NOTE_LINKS: noteLinks(root),
+        CHANGES: Object.fromEntries(EXHIBITS.map((one) => [one.play, changeOf(root, one)])),
+        SWAPPED: swappedFiles(root),
+        COMMAND: process.env['ZK_CALLED'] ?? 'npm run lab --',
+      }
+      return Object.entries(exports)
+        .map(([name, value]) => `export const ${name} = ${JSON.stringify(value)}`)
+        .join('\n')
     },
   }
 }
 
-/** All notes of `src/` with the addresses of their pages, as seen from the page. */
-export function placesIn(root: string): Record<string, { code: string; chapter: string | null }> {
-  const found: Record<string, { code: string; chapter: string | null }> = {}
-  const files = readdirSync(join(root, 'src'), { recursive: true, encoding: 'utf8' }).filter(
-    (path) => path.endsWith('.ts'),
-  )
-  for (const file of files.toSorted((a, b) => (a < b ? -1 : 1))) {
-    const path = `src/${file}`
-    const lines = readFileSync(join(root, path), 'utf8').split('\n')
-    for (const [i, line] of lines.entries()) {
-      // The name may stand on the next line.
-      const [, name] =
-        /\bnote\(\s*'([\w-]+)'/.exec(
-          `${line} ${line.trimEnd().endsWith('note(') ? lines[i + 1]?.trim() : ''}`,
-        ) ?? []
-      if (name !== undefined)
-        found[name] ??= { code: `../code/${path}.html#L${i + 1}`, chapter: chapterOf(root, path) }
+/** Null if a reader has edited the file so that the change no longer fits. */
+export function changeOf(root: string, { change: { file, edits } }: ExhibitScene): Change | null {
+  const source = readFileSync(join(root, file), 'utf8').split('\n')
+  const indices = edits.map(([find]) => source.findIndex((line) => line.includes(find)))
+  if (indices.includes(-1)) return null
+  const lines = edits.map(([find, replacement], i) => {
+    const right = source[indices[i] as number]?.trim() ?? ''
+    return { right, wrong: replacement === null ? null : right.replace(find, replacement) }
+  })
+  return { file, url: `../code/${file}.html#L${Math.min(...indices) + 1}`, lines }
+}
+
+function noteLinks(root: string): Record<string, NoteLinks> {
+  const found: Record<string, NoteLinks> = {}
+  const files = readdirSync(join(root, 'src'), { recursive: true, encoding: 'utf8' })
+    .filter((path) => path.endsWith('.ts'))
+    .map((path) => `src/${normalizePath(path)}`)
+  for (const path of files.sort((a, b) => (a < b ? -1 : 1))) {
+    const text = readFileSync(join(root, path), 'utf8')
+    for (const { 1: name = '', index } of text.matchAll(/\bnote\(\s*'([\w-]+)'/g)) {
+      const line = text.slice(0, index).split('\n').length
+      found[name] ??= { code: `../code/${path}.html#L${line}`, chapter: chapterOf(root, path) }
     }
   }
   return found
 }
 
-/** The section of a chapter that speaks of this file; without one, the chapter of its folder. */
+/** The section of a chapter that mentions this file, or else the chapter of its folder. */
 function chapterOf(root: string, path: string): string | null {
   const index = join(root, 'src', path.split('/')[1] ?? '', 'index.ts')
-  const door = existsSync(index) ? readFileSync(index, 'utf8') : ''
-  const [, chapter] = /Chapter: `(chapters\/[\w-]+)\.md`/.exec(door) ?? []
+  const theory = existsSync(index) ? readFileSync(index, 'utf8') : ''
+  const [, chapter] = /Chapter: `(chapters\/[\w-]+)\.md`/.exec(theory) ?? []
   if (chapter === undefined) return null
   const taken = new Set<string>()
   let anchor = ''
@@ -62,8 +84,8 @@ function chapterOf(root: string, path: string): string | null {
   return `../${chapter}.html`
 }
 
-/** The files of `src/` in whose place a reader's own run. */
+/** The files of `src/` that the reader's own files replace. */
 function swappedFiles(root: string): string[] {
   const swaps = (process.env['ZK_SWAP'] ?? '').split(' ').filter(Boolean)
-  return swaps.map((swap) => relative(root, fileURLToPath(swap.split('>')[0] ?? '')))
+  return swaps.map((swap) => normalizePath(relative(root, fileURLToPath(swap.split('>')[0] ?? ''))))
 }

@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url'
 import { defineConfig, type Plugin } from 'vite'
 import { swapped } from '../test/support/swap-plugin.ts'
 import { mixedServers } from './mixed-servers.ts'
-import { places } from './source-links.ts'
+import { sourceLinks } from './source-links.ts'
 
 const at = (path: string) => fileURLToPath(new URL(path, import.meta.url))
 
@@ -28,7 +28,7 @@ function standIns(): Plugin {
 export default defineConfig({
   root: at('.'),
   base: './',
-  plugins: [mixedServers(), swapped(), standIns(), places(at('..'))],
+  plugins: [mixedServers(), swapped(), standIns(), sourceLinks(at('..'))],
   oxc: { jsx: { runtime: 'automatic', importSource: 'preact' } },
   worker: { format: 'es', plugins: () => [mixedServers(), swapped(), standIns()] },
   build: {

@@ -14,6 +14,7 @@ import { Command } from 'commander'
 import { type Drawing, drawings, filesOf, fileTextOf } from './book/drawings.ts'
 import { root } from './book/library.ts'
 import { Outputs } from './book/outputs.ts'
+import { withDarkTheme } from './diagrams/dark-theme.ts'
 import { Progress } from './progress.ts'
 
 const folder = join(root, 'diagrams')
@@ -46,10 +47,7 @@ function check(): void {
     )
   for (const file of forgotten) console.error(`diagrams/${file} has no source: remove it`)
   if (stale.length + forgotten.length > 0) process.exitCode = 1
-  else
-    console.log(
-      `${'diagrams as their sources say'.padEnd(34)} ${String(all.length).padStart(4)} / ${all.length}`,
-    )
+  else console.log(`${all.length} diagrams, all up to date`)
 }
 
 /** Writes texts and pictures. */
@@ -83,6 +81,7 @@ function draw(wanted: readonly Drawing[]): void {
         '-o',
         picture,
       ])
+      writeFileSync(picture, withDarkTheme(readFileSync(picture, 'utf8')))
       save(drawing)
     }
   } finally {

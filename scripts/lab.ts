@@ -7,7 +7,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Command, InvalidArgumentError, Option } from 'commander'
 import { buildLab } from './lab/build.ts'
-import { LabServer } from './lab/server.ts'
+import { labPages } from './lab/pages.ts'
+import { serve } from './lab/server.ts'
 
 const command = new Command('npm run lab --')
   .description(
@@ -16,10 +17,11 @@ const command = new Command('npm run lab --')
   .option('--port <n>', 'the first port to try', wholeNumber, 8080)
   .option(
     '--servers <numbers>',
-    'after `npm run learn -- swap 04b lab`: the servers that run your file, such as 1,3; the page can change it',
+    'after `npm run learn -- swap 04b lab`: the servers that run your file, such as 1,3; ' +
+      'the page can change it',
     serverNumbers,
   )
-  .action(serve)
+  .action(open)
 command
   .command('run <address>')
   .description('play a run of the page here: ADDRESS is the part of its URL after the ?')
@@ -63,7 +65,7 @@ command
 
 await command.parseAsync()
 
-async function serve({
+async function open({
   port,
   servers,
 }: {
@@ -73,11 +75,13 @@ async function serve({
   const swapped = (process.env['ZK_SWAP'] ?? '').split(' ').filter(Boolean)
   if (servers !== undefined && swapped.length === 0)
     command.error(
-      'error: --servers chooses the servers that run your own file: npm run learn -- swap 04b lab --servers 1,3',
+      'error: --servers chooses the servers that run your own file: ' +
+        'npm run learn -- swap 04b lab --servers 1,3',
     )
   const folder = mkdtempSync(join(tmpdir(), 'zookeeper-lab-'))
   await buildLab(folder)
-  const server = await LabServer.open(folder, port)
+  const server = await serve(labPages(folder), { port, home: 'lab/' })
+  const query = servers === undefined ? '' : `?yours=${servers}`
   const who =
     servers === undefined
       ? 'All servers run'
@@ -85,9 +89,7 @@ async function serve({
         ? `Servers ${servers} run`
         : `Server ${servers} runs`
   for (const swap of swapped) console.log(`${who} ${swap.split('>')[1]?.replace(/^file:\/\//, '')}`)
-  console.log(
-    `The lab is open: ${server.address}${servers === undefined ? '' : `?yours=${servers}`}\nCtrl-C closes it.`,
-  )
+  console.log(`The lab is open: ${server.address}${query}\nCtrl-C closes it.`)
   const close = () => {
     rmSync(folder, { recursive: true, force: true })
     process.exit(0)

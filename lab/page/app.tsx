@@ -1,24 +1,32 @@
 /**
- * The page: a stage, a time line, and what is told. It shows recorded runs and decides nothing.
- * After each action the run is played again.
+ * The page: the stage with its controls and panels, and the text beside it. The page only displays
+ * recorded runs. After each action of the reader, the worker records the run again.
  */
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks'
-import { FIRST_STEPS, SANDBOX } from '../world/catalogue.ts'
+import { directedScene } from '../scenes/index.ts'
+import { SANDBOX } from '../world/catalogue.ts'
 import { addressOf } from '../world/scene.ts'
-import { activeFaults, type Branch } from './branches.ts'
+import { activeFaults, type Branch, nameOf } from './branches.ts'
 import { Card } from './card.tsx'
 import { ClientForm } from './client-form.tsx'
 import type { Clock } from './clock.ts'
 import { Controls } from './controls.tsx'
-import { FirstDeed, Header, NextStep } from './header.tsx'
+import { Bug, useRightServer } from './exhibit.tsx'
+import { Guide } from './guide.tsx'
+import { Header } from './header.tsx'
 import { Invariants } from './invariants.tsx'
-import { Legend, MemoizedLogs } from './logs.tsx'
+import { statusOf } from './labels.ts'
+import type { Size } from './layout.ts'
+import { Legend } from './logs.tsx'
+import { IS_FRONT } from './mode.ts'
 import { Narration } from './narration.tsx'
+import { Panels } from './panels.tsx'
 import type { Playback } from './playback.ts'
 import { Quiz } from './quiz.tsx'
 import { Runs } from './runs.tsx'
+import type { Selection } from './selection.ts'
 import { Share } from './share.tsx'
-import { type Choice, Stage } from './stage.tsx'
+import { Stage } from './stage.tsx'
 import { Timeline } from './timeline.tsx'
 import { type Lab, useLab } from './use-lab.ts'
 import { ask } from './worker-client.ts'
@@ -27,128 +35,151 @@ export function App() {
   const lab = useLab()
   const branch = lab.branches[lab.number]
   if (branch === undefined) return <p class="waiting">{lab.error ?? 'The servers start …'}</p>
-  return <Play lab={lab} branch={branch} />
+  return <Page lab={lab} branch={branch} />
 }
 
-function Play({ lab, branch }: { readonly lab: Lab; readonly branch: Branch }) {
-  const { error, isBusy, act } = lab
-  const { scene, playback } = branch
-  const { live, about } = playback.run
-  const [isWaiting, setWaiting] = useState(false)
-  const [urged, setUrged] = useState(0)
-  // While a question is open, Play leads to it.
-  const play = (plays: boolean) =>
-    plays && isWaiting ? setUrged(urged + 1) : lab.clock.play(plays)
-  const clock = { ...lab.clock, play }
-  const onWait = (waits: boolean) => {
-    setWaiting(waits)
-    setUrged(0)
-  }
+function Page({ lab, branch }: { readonly lab: Lab; readonly branch: Branch }) {
+  const { error, isBusy, act, open } = lab
+  const { scene, playback, until } = branch
+  const { live, bug, hosts } = playback.run
+  const script = directedScene(scene.play)
+  const isFree = live && (script === undefined || scene.actions.length > 0)
+  // An exhibit is there to be watched, and a storm would ask too many questions.
+  const [asks, setAsks] = useState(bug === '' && scene.play !== 'storm' && !IS_FRONT)
+  const { clock, isWaiting, urged, onWait } = useWaitingClock(lab.clock)
   const { beat, seek, isPlaying } = clock
   const at = playback.timeAt(beat)
-  const [choice, choose] = useState<Choice | null>(null)
-  // A bug of the museum is there to be seen, not to be guessed, and a storm has too many questions.
-  const [isAsked, setAsked] = useState(about === '' && scene.play !== 'storm')
-  const isLesson = FIRST_STEPS.some(({ play }) => play === scene.play)
-  const [frame, width] = useWidth()
-  const trouble = activeFaults(branch, at)
-  useKeys(clock, playback, () => choose(null))
-  // Sixty times a second, only what moves is drawn again.
-  const head = useMemo(
-    () => <Header scene={scene} playback={playback} open={lab.open} />,
-    [scene, playback],
-  )
+  const [selection, select] = useState<Selection | null>(null)
+  const [isComparing, setComparing] = useState(false)
+  const [frame, size] = useSize()
+  const faults = activeFaults(branch, at)
+  useKeys(clock, playback, () => select(null))
+  // These parts do not change from frame to frame.
+  const header = useMemo(() => <Header {...{ scene, playback, open }} />, [scene, playback])
   const [since, count] = [playback.firstParagraphAt(at), playback.paragraphCountAt(at)]
-  const isPaused =
-    !isPlaying &&
-    !isWaiting &&
-    playback.run.pauses.slice(0, -1).some((one) => Math.abs(playback.beatAt(one) - beat) < 1e-6)
   const narration = useMemo(
-    () => (
-      <Narration
-        {...{ playback, since, count, isPaused }}
-        seek={(to) => seek(playback.beatAt(to))}
-      />
-    ),
-    [playback, since, count, isPaused],
+    () => <Narration {...{ playback, since, count }} seek={(to) => seek(playback.beatAt(to))} />,
+    [playback, since, count],
   )
+  const onSplit = (side: readonly string[]) => void act({ do: 'partition', servers: side.join() })
+  const inspect = (host: string) =>
+    ask<'inspect'>({ kind: 'inspect', address: addressOf(scene), until, at, host })
+  const isUntouched = scene.play === SANDBOX.play && scene.actions.length === 0 && !selection
   return (
     <>
-      {head}
-      <main class={isLesson ? 'lesson' : playback.run.hosts.length === 0 ? 'reading' : undefined}>
+      {header}
+      <main class={script ? 'directed' : hosts.length === 0 ? 'reading' : undefined}>
         <div class="left">
-          <div class="frame" ref={frame}>
-            {width > 0 && (
+          <div class="frame" ref={frame} data-servers={playback.servers.length}>
+            {size.width > 0 && (
               <Stage
-                {...{ playback, beat, width, choice, choose, ...trouble }}
+                {...{ playback, beat, size, faults, selection, select, onSplit }}
                 isStill={!isPlaying}
               />
             )}
-            {isBusy && <span class="busy">playing …</span>}
+            {isBusy && <span class="busy">simulating …</span>}
           </div>
-          <Controls {...{ playback, clock, at, act, isWaiting, isLesson }} />
-          <Timeline
-            playback={playback}
-            beat={beat}
-            actions={scene.actions}
-            hidesFuture={isAsked}
-            seek={seek}
-          />
-          {live && (
-            <section class="books" aria-label="The servers' logs">
-              <MemoizedLogs playback={playback} at={at} width={width} />
-              <Legend />
-            </section>
-          )}
-          {live && (!isLesson || scene.actions.length > 0) && (
-            <Runs lab={lab} at={at} width={width} />
-          )}
+          {IS_FRONT && <p class="status">{statusOf(playback, at)}</p>}
+          <Controls {...{ playback, clock, faults, act, isWaiting }} />
+          <Timeline {...{ playback, beat, seek }} actions={scene.actions} hidesFuture={asks} />
+          <Details {...{ lab, branch, at, isComparing }} width={size.width} />
         </div>
         <div class="right">
           {error !== null && <p class="error">{error}</p>}
-          {scene.play === SANDBOX.play &&
-            lab.branches.length === 1 &&
-            scene.actions.length === 0 &&
-            choice === null && <FirstDeed />}
-          <Invariants playback={playback} at={at} isBrief={isLesson} />
-          {isAsked && <Quiz playback={playback} clock={lab.clock} urged={urged} onWait={onWait} />}
-          {choice !== null && (
-            <Card
-              {...{ playback, at, choice, choose, act, ...trouble }}
-              inspect={(host) =>
-                ask<'inspect'>({
-                  kind: 'inspect',
-                  address: addressOf(scene),
-                  until: branch.until,
-                  at,
-                  host,
-                })
-              }
+          {script && <Guide {...{ script, branch, clock, open }} />}
+          {isUntouched && <Welcome />}
+          <Invariants {...{ playback, at }} isBrief={script !== undefined} />
+          {bug !== '' && scene.variant === '' && <Bug branch={branch} />}
+          {asks && isFree && (
+            <Quiz
+              {...{ playback, urged, onWait }}
+              clock={lab.clock}
+              since={script ? (scene.actions[0]?.at ?? 0) : 0}
             />
           )}
+          {selection && <Card {...{ playback, at, selection, select, act, inspect, ...faults }} />}
           {narration}
-          {beat >= playback.beatAt(playback.run.pauses.at(-1) ?? playback.run.until) && (
-            <NextStep scene={scene} open={lab.open} />
-          )}
-          {live && !isLesson && (
+          {live && <Runs {...{ lab, isComparing, setComparing }} />}
+          {isFree && (
             <label class="ask">
               <input
                 type="checkbox"
-                checked={isAsked}
-                onChange={(event) => setAsked(event.currentTarget.checked)}
+                checked={asks}
+                onChange={(event) => setAsks(event.currentTarget.checked)}
               />{' '}
-              Ask me what will happen, before it does
+              Ask me what will happen
             </label>
           )}
-          {live && !isLesson && <ClientForm act={act} />}
-          <Share scene={scene} at={at} until={branch.until} />
+          {isFree && <ClientForm act={act} />}
+          <Share {...{ scene, at, until }} />
         </div>
       </main>
     </>
   )
 }
 
-/** Space plays and pauses, the arrows go from event to event, Escape closes what was chosen. */
+function Welcome() {
+  return (
+    <p class="welcome">
+      These are the course’s real servers. A theatre sells a seat through them twice a second.{' '}
+      <b>Try this:</b> kill the leader, click a server, or drag a line across the stage to split the
+      network.
+    </p>
+  )
+}
+
+interface DetailsProps {
+  readonly lab: Lab
+  readonly branch: Branch
+  readonly at: number
+  readonly width: number
+  readonly isComparing: boolean
+}
+
+/** The panels of the run, beside those of the right server or of another branch. */
+function Details({ lab: { branches, number }, branch, at, width, isComparing }: DetailsProps) {
+  const { playback } = branch
+  const right = useRightServer(branch)
+  const other = isComparing && branches.length > 1 ? branches.at(number === 0 ? -1 : 0) : undefined
+  const columns: readonly (readonly [string, Playback])[] = other
+    ? [
+        ['This run', playback],
+        [`At the same moment: ${nameOf(other)}`, other.playback],
+      ]
+    : right
+      ? [
+          ['With the bug', playback],
+          ['The same run on the right server', right],
+        ]
+      : [['', playback]]
+  return (
+    <section class="details" aria-label="The state of the servers">
+      <div class={columns.length > 1 ? 'compared' : undefined}>
+        {columns.map(([title, one]) => (
+          <div key={title}>
+            {title !== '' && <h2>{title}</h2>}
+            <Panels playback={one} at={at} width={width / columns.length} />
+          </div>
+        ))}
+      </div>
+      <Legend playback={playback} />
+    </section>
+  )
+}
+
+/** While a question of the quiz is open, Play draws attention to it instead of playing. */
+function useWaitingClock(clock: Clock) {
+  const [isWaiting, setWaiting] = useState(false)
+  const [urged, setUrged] = useState(0)
+  const play = (plays: boolean) => (plays && isWaiting ? setUrged(urged + 1) : clock.play(plays))
+  const onWait = (waits: boolean) => {
+    setWaiting(waits)
+    setUrged(0)
+  }
+  return { clock: { ...clock, play }, isWaiting, urged, onWait }
+}
+
+/** Space plays and pauses, the arrows go from event to event, and Escape closes the card. */
 function useKeys(clock: Clock, playback: Playback, close: () => void): void {
   useEffect(() => {
     const onKey = (event: KeyboardEvent) => {
@@ -169,16 +200,17 @@ function useKeys(clock: Clock, playback: Playback, close: () => void): void {
   })
 }
 
-/** The width of an element, as it changes. */
-function useWidth() {
+function useSize() {
   const element = useRef<HTMLDivElement>(null)
-  const [width, setWidth] = useState(0)
+  const [size, setSize] = useState<Size>({ width: 0, height: 0 })
   useEffect(() => {
     const { current } = element
     if (current === null) return
-    const observer = new ResizeObserver(() => setWidth(current.clientWidth))
+    const observer = new ResizeObserver(() =>
+      setSize({ width: current.clientWidth, height: current.clientHeight }),
+    )
     observer.observe(current)
     return () => observer.disconnect()
   }, [])
-  return [element, width] as const
+  return [element, size] as const
 }

@@ -6,6 +6,13 @@ import { formatAction } from '../../src/simulator/replay/action.ts'
 import type { Scene } from '../world/scene.ts'
 import type { Playback } from './playback.ts'
 
+/** An action whose time defaults to the current position. */
+export type UntimedAction = Action extends infer One
+  ? One extends Action
+    ? Omit<One, 'at'> & { readonly at?: number }
+    : never
+  : never
+
 export interface Branch {
   readonly scene: Scene
   readonly playback: Playback
@@ -50,12 +57,19 @@ export interface ActiveFaults {
 /** The faults in effect at this time, injected by the reader or by the scene. */
 export function activeFaults({ scene, playback }: Branch, at: number): ActiveFaults {
   const [cuts, paused, slow] = [new Set<string>(), new Set<string>(), new Set<string>()]
-  for (const cut of playback.run.cuts)
-    if (cut.at <= at) cuts[cut.ends ? 'delete' : 'add'](`${cut.from}>${cut.to}`)
-  for (const action of scene.actions) {
-    if (action.at > at) break
+  const actions = [...playback.run.faults, ...scene.actions].filter((action) => action.at <= at)
+  for (const action of actions.sort((a, b) => a.at - b.at)) {
     if (action.do === 'cut') cuts.add(`${action.from}>${action.to}`)
     if (action.do === 'mend') cuts.delete(`${action.from}>${action.to}`)
+    if (action.do === 'partition') {
+      const side = action.servers.split(',')
+      for (const other of playback.servers.filter((host) => !side.includes(host)))
+        for (const host of side) cuts.add(`${host}>${other}`).add(`${other}>${host}`)
+    }
+    if (action.do === 'heal') {
+      cuts.clear()
+      for (const link of slow) if (link.includes('>')) slow.delete(link)
+    }
     if (action.do === 'delay')
       slow[action.times > 1 ? 'add' : 'delete'](`${action.from}>${action.to}`)
     if (action.do === 'disk') slow[action.times > 1 ? 'add' : 'delete'](action.server)

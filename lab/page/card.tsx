@@ -1,39 +1,32 @@
 /** Details and actions for the server, link or message that is selected on the stage. */
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
-import type { Action, Packet, ServerSnapshot } from '../../src/simulator/index.ts'
+import type { Packet, ServerSnapshot } from '../../src/simulator/index.ts'
 import type { Inspection } from '../world/inspect.ts'
-import type { ActiveFaults } from './branches.ts'
+import type { ActiveFaults, UntimedAction } from './branches.ts'
 import { numberOf, phaseOf, plainNumbers, roleOf } from './labels.ts'
 import type { Playback } from './playback.ts'
 import { reveal } from './reveal.ts'
-import type { Choice } from './stage.tsx'
+import type { Selection } from './selection.ts'
 import { meaningOf, Terms } from './terms.tsx'
 import type { Lab } from './use-lab.ts'
 
-/** An action whose time defaults to the current position. */
-export type UntimedAction = Action extends infer One
-  ? One extends Action
-    ? Omit<One, 'at'> & { readonly at?: number }
-    : never
-  : never
-
-export interface CardProps extends ActiveFaults {
+interface CardProps extends ActiveFaults {
   readonly playback: Playback
   readonly at: number
-  readonly choice: Choice
+  readonly selection: Selection
   readonly act: Lab['act']
-  readonly choose: (choice: Choice | null) => void
+  readonly select: (selection: Selection | null) => void
   /** Returns a server's tree, sessions and files at the current position. */
   readonly inspect: (host: string) => Promise<Inspection>
 }
 
 export function Card(props: CardProps) {
-  const { choice, choose } = props
+  const { selection, select } = props
   const card = useRef<HTMLElement>(null)
   // On a phone the card covers the bottom of the window.
   const isOver = () => card.current !== null && getComputedStyle(card.current).position === 'fixed'
   const act: Lab['act'] = (...untimed) => {
-    if (isOver()) choose(null)
+    if (isOver()) select(null)
     return props.act(...untimed)
   }
   // Closing the card returns the focus to where it was.
@@ -47,7 +40,7 @@ export function Card(props: CardProps) {
     // Scroll the stage into view above the card.
     if (current !== null && isOver())
       reveal(document.querySelector('.frame'), current.getBoundingClientRect().top)
-  }, [choice])
+  }, [selection])
   return (
     <section class="card" aria-label="Selection" tabIndex={-1} ref={card}>
       <button
@@ -55,19 +48,19 @@ export function Card(props: CardProps) {
         class="close"
         aria-label="Close"
         title="Close (Escape)"
-        onClick={() => choose(null)}
+        onClick={() => select(null)}
       >
         ×
       </button>
-      {choice.kind === 'host' && <ServerCard {...props} act={act} host={choice.host} />}
-      {choice.kind === 'link' && (
-        <LinkCard {...props} act={act} from={choice.from} to={choice.to} />
+      {selection.kind === 'host' && <ServerCard {...props} act={act} host={selection.host} />}
+      {selection.kind === 'link' && (
+        <LinkCard {...props} act={act} from={selection.from} to={selection.to} />
       )}
-      {choice.kind === 'packet' && (
+      {selection.kind === 'packet' && (
         <PacketCard
           {...props}
           act={act}
-          packet={props.playback.run.packets.find(({ id }) => id === choice.id)}
+          packet={props.playback.run.packets.find(({ id }) => id === selection.id)}
         />
       )}
     </section>
@@ -75,7 +68,7 @@ export function Card(props: CardProps) {
 }
 
 function ServerCard(props: CardProps & { readonly host: string }) {
-  const { playback, at, host, paused, choose, inspect } = props
+  const { playback, at, host, paused, select, inspect } = props
   const snapshot = playback.snapshotOf(host, at)
   const [inside, setInside] = useState<Inspection | null>(null)
   // An inspection is valid for one moment only.
@@ -99,7 +92,7 @@ function ServerCard(props: CardProps & { readonly host: string }) {
             <button
               type="button"
               key={other}
-              onClick={() => choose({ kind: 'link', from: host, to: other })}
+              onClick={() => select({ kind: 'link', from: host, to: other })}
             >
               {other}
             </button>
@@ -156,13 +149,14 @@ function Facts(snapshot: ServerSnapshot) {
       <dd>
         {epochs.accepted === 0
           ? 'none yet'
-          : `is in epoch ${epochs.current}, and has promised to follow no leader before epoch ${epochs.accepted}`}
+          : `current ${epochs.current}, accepted ${epochs.accepted}`}
       </dd>
       <dt>Log</dt>
       <dd>
         {earlier + log.length === 0
           ? 'empty'
-          : `${counted(earlier + log.length, 'transaction')}; on disk up to ${numberOf(durable)}, applied up to ${numberOf(applied)}`}
+          : `${counted(earlier + log.length, 'transaction')}; ` +
+            `on disk up to ${numberOf(durable)}, applied up to ${numberOf(applied)}`}
       </dd>
       {proposals.length > 0 && <dt>Proposals</dt>}
       {proposals.map(([zxid, acks]) => (
@@ -189,9 +183,9 @@ function Inside({ tree, sessions, watches, disk }: Inspection) {
     <div class="inside">
       <h3>Tree</h3>
       <ul>
-        {tree.map(({ path, data, ephemeral }) => (
+        {tree.map(({ path, data, owner }) => (
           <li key={path}>
-            <code>{path}</code> {data} {ephemeral && <small>ephemeral</small>}
+            <code>{path}</code> {data} {owner !== null && <small>ephemeral</small>}
           </li>
         ))}
         {tree.length === 0 && <li class="faint">nothing yet</li>}
@@ -306,8 +300,8 @@ function PacketCard({
             </dt>,
             <dd key={`${field}=`}>{field === 'zxid' ? plainNumbers(value) : value}</dd>,
           ])}
-        {playback.run.timed && <dt>in flight</dt>}
-        {playback.run.timed && (
+        {playback.run.live && <dt>in flight</dt>}
+        {playback.run.live && (
           <dd>{arrived === null ? 'it does not arrive' : `${(arrived - sent).toFixed(2)} ms`}</dd>
         )}
       </dl>
@@ -315,7 +309,7 @@ function PacketCard({
         <p class="buttons">
           <button
             type="button"
-            title="The messages behind it on the same connection wait too: messages do not overtake each other"
+            title="Later messages on this connection wait too, because TCP keeps their order"
             onClick={() =>
               void act(
                 { at: before, do: 'cut', from, to },

@@ -1,6 +1,6 @@
 /** The reader can act as a client, or as several. */
 import { useState } from 'preact/hooks'
-import type { UntimedAction } from './card.tsx'
+import type { UntimedAction } from './branches.ts'
 
 const REQUESTS = {
   create: 'create',
@@ -33,58 +33,59 @@ export function ClientForm({ act }: { readonly act: (action: UntimedAction) => P
       setPath(LOCKS.includes(next) ? '/lock' : '/mine')
   }
   return (
-    <form
-      class="client-form"
-      aria-label="Act as a client"
-      onSubmit={(event) => {
-        event.preventDefault()
-        void act({
-          do: kind,
-          client,
-          ...(kind !== 'leave' && { path }),
-          ...(hasData && { data }),
-        } as UntimedAction)
-      }}
-    >
-      <p class="title">Send a request yourself:</p>
-      <label>
-        <span>As client</span>
-        <select value={client} onChange={(event) => setClient(event.currentTarget.value)}>
-          {['Zoe', 'Max', 'Kim'].map((name) => (
-            <option key={name}>{name}</option>
+    <details class="client-form">
+      <summary>Send a request yourself</summary>
+      <form
+        aria-label="Act as a client"
+        onSubmit={(event) => {
+          event.preventDefault()
+          void act({
+            do: kind,
+            client,
+            ...(kind !== 'leave' && { path }),
+            ...(hasData && { data }),
+          } as UntimedAction)
+        }}
+      >
+        <label>
+          <span>As client</span>
+          <select value={client} onChange={(event) => setClient(event.currentTarget.value)}>
+            {['Zoe', 'Max', 'Kim'].map((name) => (
+              <option key={name}>{name}</option>
+            ))}
+          </select>
+        </label>
+        <select
+          aria-label="What to do"
+          value={kind}
+          onChange={(event) => choose(event.currentTarget.value as RequestKind)}
+        >
+          {Object.entries(REQUESTS).map(([name, meaning]) => (
+            <option key={name} value={name}>
+              {meaning}
+            </option>
           ))}
         </select>
-      </label>
-      <select
-        aria-label="What to do"
-        value={kind}
-        onChange={(event) => choose(event.currentTarget.value as RequestKind)}
-      >
-        {Object.entries(REQUESTS).map(([name, meaning]) => (
-          <option key={name} value={name}>
-            {meaning}
-          </option>
-        ))}
-      </select>
-      <div class="row">
-        {kind !== 'leave' && (
-          <input
-            aria-label="Path"
-            value={path}
-            required
-            pattern="/[^\s]*[^\s\/]"
-            onInput={(event) => setPath(event.currentTarget.value)}
-          />
-        )}
-        {hasData && (
-          <input
-            aria-label="Data"
-            value={data}
-            onInput={(event) => setData(event.currentTarget.value)}
-          />
-        )}
-        <button type="submit">Send</button>
-      </div>
-    </form>
+        <div class="row">
+          {kind !== 'leave' && (
+            <input
+              aria-label="Path"
+              value={path}
+              required
+              pattern="/[^\s]*[^\s\/]"
+              onInput={(event) => setPath(event.currentTarget.value)}
+            />
+          )}
+          {hasData && (
+            <input
+              aria-label="Data"
+              value={data}
+              onInput={(event) => setData(event.currentTarget.value)}
+            />
+          )}
+          <button type="submit">Send</button>
+        </div>
+      </form>
+    </details>
   )
 }

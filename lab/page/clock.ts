@@ -1,8 +1,7 @@
 /** The position on the timeline, which advances during playback. */
-import { useEffect, useRef, useState } from 'preact/hooks'
 
-/** How many beats pass in a second at normal speed. */
-const TEMPO = 1.6
+import { useEffect, useRef, useState } from 'preact/hooks'
+import { TEMPO } from './playback.ts'
 
 export interface Clock {
   readonly beat: number
@@ -18,10 +17,13 @@ export interface Clock {
 /**
  * @param onPass called for each played interval; returns the beat to stop at, or null to continue
  */
-export function useClock(onPass: (from: number, to: number) => number | null): Clock {
+export function useClock(
+  onPass: (from: number, to: number) => number | null,
+  firstSpeed: number,
+): Clock {
   const [beat, setBeat] = useState(0)
   const [isPlaying, play] = useState(false)
-  const [speed, setSpeed] = useState(1)
+  const [speed, setSpeed] = useState(firstSpeed)
   const state = useRef({ beat, speed, onPass })
   state.current = { beat, speed, onPass }
   useEffect(() => {

@@ -1,26 +1,27 @@
-/** Play, pause, and event by event. */
-import type { UntimedAction } from './card.tsx'
+/** Playback controls, and the faults that take one click. */
+import type { ActiveFaults } from './branches.ts'
 import type { Clock } from './clock.ts'
 import type { Playback } from './playback.ts'
 import { timeOf } from './timeline.tsx'
+import type { Lab } from './use-lab.ts'
 
 const SPEEDS = [0.5, 1, 2, 4, 16]
-/** A silence that is worth a word, in ms. */
+/** A longer silence is mentioned, in ms. */
 const SILENCE = 30
 
-interface Props {
+interface ControlsProps {
   readonly playback: Playback
   readonly clock: Clock
-  readonly at: number
-  readonly act: (action: UntimedAction) => Promise<void>
+  readonly faults: ActiveFaults
+  readonly act: Lab['act']
   /** Whether a question is open, so that Play has to wait. */
   readonly isWaiting: boolean
-  /** Whether the reader is taught, and has enough to do with that. */
-  readonly isLesson: boolean
 }
 
-export function Controls({ playback, clock, at, act, isWaiting, isLesson }: Props) {
+export function Controls({ playback, clock, faults, act, isWaiting }: ControlsProps) {
   const { beat, isPlaying, speed, seek, play, setSpeed } = clock
+  const { live, endless } = playback.run
+  const at = playback.timeAt(beat)
   const step = (direction: 1 | -1) => {
     play(false)
     seek(playback.stopFrom(beat, direction))
@@ -28,29 +29,32 @@ export function Controls({ playback, clock, at, act, isWaiting, isLesson }: Prop
   const silence =
     playback.timeAt(playback.stopFrom(beat, 1)) -
     playback.timeAt(playback.stopFrom(beat + 1e-5, -1))
-  const isOver = beat >= playback.end && !playback.run.endless
+  const isOver = beat >= playback.end && !endless
+  const toggle = () => {
+    if (isOver) seek(playback.start)
+    play(!isPlaying)
+  }
   return (
     <div class="controls">
       <button
         type="button"
+        class="stepper"
         aria-label="One event back"
         title="One event back (←)"
         onClick={() => step(-1)}
       >
         ‹
       </button>
-      <button
-        type="button"
-        class="play"
-        title="Play or pause (space)"
-        onClick={() => {
-          if (isOver) seek(playback.start)
-          play(!isPlaying)
-        }}
-      >
+      <button type="button" class="play" title="Play or pause (space)" onClick={toggle}>
         {isPlaying ? 'Pause' : isOver ? 'Again' : 'Play'}
       </button>
-      <button type="button" aria-label="Next event" title="Next event (→)" onClick={() => step(1)}>
+      <button
+        type="button"
+        class="stepper"
+        aria-label="Next event"
+        title="Next event (→)"
+        onClick={() => step(1)}
+      >
         ›
       </button>
       <select
@@ -64,26 +68,64 @@ export function Controls({ playback, clock, at, act, isWaiting, isLesson }: Prop
           </option>
         ))}
       </select>
-      {playback.run.live && !isLesson && (
-        <button
-          type="button"
-          class="kill"
-          onClick={() => void act({ do: 'kill', server: 'leader' })}
-        >
-          Kill the leader
-        </button>
-      )}
-      <output>
+      {live && <Faults {...{ playback, at, faults, act }} />}
+      <output aria-live="off">
         <span>{timeOf(playback, at)}</span>
-        {isWaiting && <small class="waits">a question waits for your answer</small>}
-        {!isWaiting && playback.run.timed && silence > SILENCE && (
-          <small>
-            nothing happens for{' '}
-            {silence >= 1000 ? `${(silence / 1000).toFixed(1)} s` : `${Math.round(silence)} ms`}:
-            skipped
-          </small>
-        )}
+        {isWaiting && <small class="waits">a question is open</small>}
+        {!isWaiting && live && isPlaying && silence > SILENCE && <small>fast-forward</small>}
       </output>
     </div>
+  )
+}
+
+function Faults({
+  playback,
+  at,
+  faults,
+  act,
+}: Pick<ControlsProps, 'playback' | 'faults' | 'act'> & { readonly at: number }) {
+  const { servers, run } = playback
+  const voters = servers.filter((host) => !run.observers.includes(host))
+  const leader = playback.leaderAt(at)
+  const down = voters.filter((host) => playback.snapshotOf(host, at)?.role === 'down')
+  // The largest minority that contains the leader.
+  const from = Math.max(0, voters.indexOf(leader ?? '') - 1)
+  const size = Math.max(1, Math.floor((voters.length - 1) / 2))
+  const others = [...voters.slice(from), ...voters.slice(0, from)].filter((one) => one !== leader)
+  const minority = [...(leader ? [leader] : []), ...others]
+    .slice(0, size)
+    .sort((a, b) => (a < b ? -1 : 1))
+  return (
+    <span class="faults">
+      <button
+        type="button"
+        class="kill"
+        disabled={leader === undefined}
+        onClick={() => void act({ do: 'kill', server: 'leader' })}
+      >
+        Kill the leader
+      </button>
+      {faults.cuts.size > 0 ? (
+        <button type="button" onClick={() => void act({ do: 'heal' })}>
+          Heal
+        </button>
+      ) : (
+        <button
+          type="button"
+          title="Cuts off the leader with a minority. You can also drag a line across the stage."
+          onClick={() => void act({ do: 'partition', servers: minority.join() })}
+        >
+          Partition
+        </button>
+      )}
+      {down.length > 0 && run.endless && (
+        <button
+          type="button"
+          onClick={() => void act(...down.map((server) => ({ do: 'start', server }) as const))}
+        >
+          Restart {down.length > 1 ? 'all' : down[0]}
+        </button>
+      )}
+    </span>
   )
 }

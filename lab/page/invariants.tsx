@@ -1,12 +1,9 @@
-/** The promises, and what has become of them up to this moment. */
+/** The invariants that hold, and the violations up to the current position. */
 import { INVARIANTS, inPlainWords } from './labels.ts'
 import type { Playback } from './playback.ts'
 import { Terms } from './terms.tsx'
 
-/**
- * Those that can be judged while the servers run, in words that answer none of the questions that
- * the reader is asked.
- */
+/** The invariants that are checked during the run, worded so that they answer no question. */
 const WATCHED = {
   'committed-order': 'All servers apply the same transactions in the same order.',
   epochs: 'An epoch has one leader, and no server goes back to an earlier one.',
@@ -15,26 +12,25 @@ const WATCHED = {
 export interface InvariantsProps {
   readonly playback: Playback
   readonly at: number
-  /** Whether only a broken promise is worth a word. */
+  /** Shows only violations. */
   readonly isBrief: boolean
 }
 
-/** What holds so far; of a promise that did not, what was promised and what happened. */
 export function Invariants({ playback, at, isBrief }: InvariantsProps) {
-  const broken = playback.run.broken.filter((one) => one.at <= at)
+  const broken = playback.run.violations.filter((one) => one.at <= at)
   const kept =
     playback.run.live && !isBrief
       ? Object.entries(WATCHED).filter(([name]) => !broken.some(({ checker }) => checker === name))
       : []
   return (
-    <div class="promises">
+    <div class="invariants">
       {broken.map(({ checker, sentence }) => (
-        <p key={checker} class="broken-promise" role="alert">
-          <span>Promised: {INVARIANTS[checker] ?? checker}</span>
+        <p key={checker} class="violation" role="alert">
+          <span>Invariant: {INVARIANTS[checker] ?? checker}</span>
           <strong>But {inPlainWords(sentence, '', playback.run.transactions)}</strong>
         </p>
       ))}
-      {kept.length > 0 && <p id="kept">Promises, checked after every event:</p>}
+      {kept.length > 0 && <p id="kept">Invariants, checked after every event:</p>}
       {kept.length > 0 && (
         <ul aria-labelledby="kept">
           {kept.map(([name, sentence]) => (

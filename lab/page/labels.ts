@@ -2,6 +2,7 @@
 
 import { counterOf, epochOf, type Zxid } from '../../src/kernel/index.ts'
 import type { Packet, ServerSnapshot } from '../../src/simulator/index.ts'
+import type { Playback } from './playback.ts'
 
 /** The kind of a message, which decides its colour. */
 export type Family = 'proposal' | 'ack' | 'commit' | 'vote' | 'client' | 'sync'
@@ -40,7 +41,7 @@ export function labelOf({ name, text, fields, port }: Packet): string {
       : name
   }
   if (name === 'reply') return text.replace(/, zxid.*$/, '')
-  const plain = text.replace(/^(\w+)2 /, '$1 ')
+  const plain = plainNumbers(text).replace(/^(\w+)2 /, '$1 ')
   return plain.length > LONGEST ? `${plain.slice(0, LONGEST - 1)}…` : plain
 }
 
@@ -91,6 +92,17 @@ export function roleOf({ role, serving, phase, epochs }: ServerSnapshot): string
   if (role === 'starting' && phase === 'draining') return 'finishes its log'
   if (serving || role === 'down' || role === 'looking' || role === 'starting') return ROLES[role]
   return STEPS[phase]?.[0] ?? phase
+}
+
+/** The state of the whole ensemble in a sentence. */
+export function statusOf(playback: Playback, at: number): string {
+  const { servers } = playback
+  const leader = playback.leaderAt(at)
+  const up = servers.filter((host) => playback.snapshotOf(host, at)?.role !== 'down').length
+  const count = `${up} of ${servers.length} servers are up`
+  if (2 * up <= servers.length) return `Only ${count}. Without a majority, no write can commit.`
+  if (leader === undefined) return `There is no leader. ${count}, and they are electing one.`
+  return `${leader} leads, and ${count}. A write commits when a majority has it on disk.`
 }
 
 /** A number as ZooKeeper prints it, such as `0x100000002`. */
@@ -147,12 +159,15 @@ export function inPlainWords(
 /** The invariant of each checker, in one sentence. */
 export const INVARIANTS: Readonly<Record<string, string>> = {
   'committed-order':
-    'All servers apply the same transactions in the same order, and a committed transaction is never lost.',
+    'All servers apply the same transactions in the same order, ' +
+    'and a committed transaction is never lost.',
   epochs: 'An epoch has one leader, and no server goes back to an earlier one.',
   durability:
-    'When a client was told that a write is done, the write is still there after all servers have restarted.',
+    'When a client was told that a write is done, ' +
+    'the write is still there after all servers have restarted.',
   membership:
-    'When the members of the ensemble have changed, every server still knows the new members after a restart.',
+    'When the members of the ensemble have changed, ' +
+    'every server still knows the new members after a restart.',
   'client-order': 'No client sees time go back.',
   'write-order': 'Writes take effect one after the other, each between its request and its answer.',
   'synced-reads': 'After a sync, a client does not read old data.',

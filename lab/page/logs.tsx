@@ -1,6 +1,6 @@
 /** The logs of all servers as a table: one row per server, one column per transaction. */
 import { useMemo } from 'preact/hooks'
-import { epochOf, type Zxid } from '../../src/kernel/index.ts'
+import type { Zxid } from '../../src/kernel/index.ts'
 import { numberOf } from './labels.ts'
 import type { Playback, View } from './playback.ts'
 import { Terms } from './terms.tsx'
@@ -55,27 +55,18 @@ function Logs({
     <table class="logs">
       <thead>
         <tr>
-          <th />
-          {epochsOf(shown).map(([epoch, count]) => (
-            <th key={epoch} colSpan={count} scope="colgroup">
-              <Terms text={`epoch ${epoch}`} />
-            </th>
-          ))}
-          {shown.length === 0 && <th>The logs are empty so far.</th>}
-        </tr>
-        <tr>
           <th class="corner">Logs</th>
           {shown.map((zxid) => (
             <th key={String(zxid)} scope="col" title={transactions.get(zxid)}>
               <b>{numberOf(zxid)}</b>
-              <Terms text={shortOf(transactions.get(zxid) ?? '')} />
+              {shortOf(transactions.get(zxid) ?? '')}
             </th>
           ))}
         </tr>
       </thead>
       <tbody>
         {rows.map((snapshot) => (
-          <tr key={snapshot.host} class={snapshot.role}>
+          <tr key={snapshot.host} class={snapshot.role} data-log={snapshot.host}>
             <th scope="row">{snapshot.host}</th>
             {shown.map((zxid) => {
               const state = stateOf(snapshot, zxid)
@@ -112,24 +103,33 @@ export function MemoizedLogs({
 }
 
 const LEGEND = {
-  written: 'not on disk yet',
-  durable: 'on disk, not committed yet',
+  written: 'being written',
+  durable: 'not committed',
   applied: 'committed',
   cut: 'truncated',
 } as const
 
-export function Legend() {
+export function Legend({ playback: { run } }: { readonly playback: Playback }) {
+  const hasZxids = useMemo(
+    () => run.live || run.packets.some(({ text }) => text.includes('0x')),
+    [run],
+  )
+  const states = run.panels.includes('logs')
+    ? (['written', 'durable', 'applied', 'cut'] as const)
+    : []
   return (
     <p class="legend">
-      <span>
-        <b>1.2</b> <Terms text="write 2 of epoch 1" />
-      </span>
-      {(['written', 'durable', 'applied', 'cut'] as const).map((state) => (
+      {states.map((state) => (
         <span key={state}>
           <i class={state}>{SIGNS[state]}</i> {LEGEND[state]}
         </span>
       ))}
-      <a href="../chapters/glossary.html">What the words mean</a>
+      {hasZxids && (
+        <span>
+          <b>1.2</b> <Terms text="is zxid 0x100000002: epoch 1, write 2" />
+        </span>
+      )}
+      <a href="../chapters/glossary.html">Glossary</a>
     </p>
   )
 }
@@ -141,13 +141,7 @@ function shortOf(text: string): string {
 
 function stateOf({ log, cut, durable, settled }: View, zxid: Zxid): State {
   if (!log.includes(zxid)) return cut.includes(zxid) ? 'cut' : 'none'
-  if (zxid <= settled) return 'applied'
-  return zxid <= durable ? 'durable' : 'written'
-}
-
-function epochsOf(zxids: readonly Zxid[]): [string, number][] {
-  const epochs = new Map<string, number>()
-  for (const zxid of zxids)
-    epochs.set(String(epochOf(zxid)), (epochs.get(String(epochOf(zxid))) ?? 0) + 1)
-  return [...epochs]
+  // A follower may apply a commit before its own disk has the transaction.
+  if (zxid > durable) return 'written'
+  return zxid <= settled ? 'applied' : 'durable'
 }

@@ -1,20 +1,27 @@
 import { render } from 'preact'
 import { App } from './app.tsx'
-import './lab.css'
+import { IS_EMBEDDED, IS_FRONT } from './mode.ts'
+import './styles/base.css'
+import './styles/stage.css'
+import './styles/panels.css'
+import './styles/side.css'
+import './styles/layout.css'
 
 const { dataset } = document.documentElement
-// Within a chapter there is only the play itself.
-const isEmbedded = new URLSearchParams(location.search).has('embed')
-if (isEmbedded) dataset['embed'] = ''
-// A link to a chapter or to a word leaves the play as it is. Within a chapter it leads the reader
-// on, not the frame.
-document.head.append(
-  Object.assign(document.createElement('base'), { target: isEmbedded ? '_top' : '_blank' }),
-)
-try {
-  // The choice that was made on the site's other pages.
-  dataset['theme'] = localStorage.getItem('theme') ?? ''
-} catch {
-  // A browser may keep nothing: then the theme is the system's.
+if (IS_EMBEDDED) dataset['embed'] = ''
+if (IS_FRONT) dataset['front'] = ''
+// Links must not replace the running scene, or open inside a frame.
+const target = IS_EMBEDDED || IS_FRONT ? '_top' : '_blank'
+document.head.append(Object.assign(document.createElement('base'), { target }))
+
+/** Follows the theme that the reader has chosen on the site's other pages. */
+function applyTheme(): void {
+  try {
+    dataset['theme'] = localStorage.getItem('vitepress-theme-appearance') ?? ''
+  } catch {
+    // Without storage, the system's theme applies.
+  }
 }
+applyTheme()
+addEventListener('storage', applyTheme)
 render(<App />, document.getElementById('lab') as HTMLElement)

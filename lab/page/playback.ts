@@ -7,7 +7,7 @@
 import type { Zxid } from '../../src/kernel/index.ts'
 import type { Packet, ServerSnapshot } from '../../src/simulator/index.ts'
 import type { Paragraph } from '../world/narration.ts'
-import type { RunData } from '../world/record.ts'
+import type { Caption, Contents, RunData } from '../world/run-data.ts'
 
 /**
  * Up to this gap between two events, in ms, a beat is a millisecond. Longer gaps grow
@@ -17,6 +17,12 @@ const REAL_TIME_GAP = 0.7
 
 /** How long a message to a dead server stays visible. */
 const UNDELIVERABLE_BEATS = 2
+
+/** How many beats pass in a second at normal speed. */
+export const TEMPO = 1.6
+
+/** An exhibit opens this many beats before its violation. */
+const RUN_UP = 24
 
 export interface Flight extends Packet {
   /** In beats. A message that never arrives stays in flight until the end. */
@@ -42,6 +48,7 @@ export class Playback {
   readonly run: RunData
   readonly servers: readonly string[]
   readonly clients: readonly string[]
+  readonly homes: RunData['homes']
   readonly flights: readonly Flight[]
   readonly leaderships: readonly Leadership[]
   /** The first beat. A directed scene hides how its servers started. */
@@ -58,35 +65,38 @@ export class Playback {
 
   constructor(run: RunData) {
     this.run = run
+    this.homes = run.homes
     this.servers = run.hosts.filter((host) => /^s\d+$/.test(host))
     this.clients = run.hosts.filter((host) => !/^s\d+$/.test(host))
-    const { packets, pictures, paragraphs, until } = run
+    const { packets, snapshots, paragraphs, steps, ticks, skipped, until } = run
+    const isShown = (at: number) => at <= until && !skipped.some(([a, b]) => at > a && at < b)
     const beginnings = [
       ...packets.map(({ sent }) => sent),
       ...paragraphs.map(({ at }) => at),
-      ...roleChangesOf(pictures),
+      ...steps.map(({ at }) => at),
+      ...roleChangesOf(snapshots).filter(isShown),
     ]
     const moments = [
       ...beginnings,
+      ...ticks,
+      ...skipped.flat(),
       ...packets.flatMap(({ arrived, lost }) => arrived ?? lost ?? []),
-      ...pictures.map(({ at }) => at),
+      ...snapshots.map(({ at }) => at),
     ]
-    this.times = [...new Set([0, ...moments.filter((at) => at <= until), until])].toSorted(
-      (a, b) => a - b,
-    )
+    this.times = [...new Set([0, ...moments.filter(isShown), until])].toSorted((a, b) => a - b)
     this.beats = beatsOf(this.times)
     this.end = this.beats.at(-1) ?? 0
-    this.start = this.beatAt(run.opening)
+    this.start = this.beatAt(steps[0]?.at ?? 0)
     this.stops = [...new Set(beginnings.map((at) => this.beatAt(at)))]
       .filter((stop) => stop >= this.start)
       .toSorted((a, b) => a - b)
-    for (const view of viewsOf(pictures)) {
+    for (const view of viewsOf(snapshots)) {
       const own = this.views.get(view.host)
       if (own === undefined) this.views.set(view.host, [view])
       else own.push(view)
     }
     this.flights = packets.map((packet) => this.flightOf(packet))
-    this.leaderships = this.leadershipsOf(pictures)
+    this.leaderships = this.leadershipsOf(snapshots)
     this.opening = this.openingOf()
   }
 
@@ -106,6 +116,42 @@ export class Playback {
     return own[lastUpTo(own, at, (snapshot) => snapshot.at)]
   }
 
+  /** A server's znodes and sessions; undefined if they are not recorded, or the server is down. */
+  contentsOf(host: string, at: number): Contents | undefined {
+    if (this.snapshotOf(host, at)?.role === 'down') return undefined
+    return this.run.contents.findLast((one) => one.host === host && one.at <= at)
+  }
+
+  captionOf(host: string, at: number): Caption | undefined {
+    return this.run.captions.findLast((one) => one.host === host && one.at <= at)
+  }
+
+  /** The server that this server votes for, while it looks for a leader. */
+  voteOf(host: string, at: number): string | undefined {
+    if (!this.run.live) return this.captionOf(host, at)?.vote
+    const own = this.views.get(host) ?? []
+    let i = lastUpTo(own, at, (view) => view.at)
+    if (own[i]?.role !== 'looking' || this.run.observers.includes(host)) return undefined
+    while (own[i - 1]?.role === 'looking') i--
+    const since = own[i]?.at ?? 0
+    const vote = this.run.votes.findLast((one) => one.host === host && one.at <= at)
+    // Every election starts with a vote for oneself, even if no connection is open to send it.
+    return vote !== undefined && vote.at >= since ? vote.leader : host
+  }
+
+  /** The serving leader; of two, the one with the later epoch. */
+  leaderAt(at: number): string | undefined {
+    return this.servers
+      .flatMap((host) => this.snapshotOf(host, at) ?? [])
+      .filter(({ role, serving }) => role === 'leading' && serving)
+      .sort((a, b) => b.epochs.current - a.epochs.current)[0]?.host
+  }
+
+  /** The index of the directed scene's current step; -1 if there is none. */
+  stepAt(beat: number): number {
+    return lastUpTo(this.run.steps, beat + 1e-6, ({ at }) => this.beatAt(at))
+  }
+
   /** The packets in flight. */
   flying(beat: number): Flight[] {
     const last = lastUpTo(this.flights, beat, (flight) => flight.departure)
@@ -122,9 +168,10 @@ export class Playback {
    * unless the reader rewinds to it.
    */
   firstParagraphAt(at: number): number {
-    const first = this.run.endless
-      ? this.flights.find(({ from }) => this.clients.includes(from))
-      : undefined
+    const first =
+      this.run.endless && this.run.steps.length === 0
+        ? this.flights.find(({ from }) => this.clients.includes(from))
+        : undefined
     return first !== undefined && at >= first.sent ? this.paragraphCountAt(first.sent) : 0
   }
 
@@ -133,8 +180,12 @@ export class Playback {
     return lastUpTo(this.run.paragraphs, at, (paragraphs: Paragraph) => paragraphs.at) + 1
   }
 
-  /** The server that exchanged the last message with this client. */
+  /**
+   * The server that a client is pinned to, or else the last one that it exchanged a message with.
+   */
   partnerOf(client: string, beat: number): string | undefined {
+    const home = this.homes.get(client)
+    if (home !== undefined) return home
     for (let i = lastUpTo(this.flights, beat, (flight) => flight.departure); i >= 0; i--) {
       const flight = this.flights[i] as Flight
       if (flight.from === client) return flight.to
@@ -162,7 +213,9 @@ export class Playback {
    */
   private openingOf(): number {
     const { run, flights } = this
-    if (run.opening > 0) return this.start
+    if (run.steps.length > 0) return this.start
+    const [violation] = run.bug === '' ? [] : run.violations
+    if (violation !== undefined) return Math.max(0, this.beatAt(violation.at) - RUN_UP)
     // A run without hosts is only a table: show all of it.
     if (run.hosts.length === 0) return this.end
     const sale = run.endless ? flights.find(({ name }) => name === 'create2') : undefined
@@ -183,10 +236,10 @@ export class Playback {
     }
   }
 
-  private leadershipsOf(pictures: readonly ServerSnapshot[]): Leadership[] {
+  private leadershipsOf(snapshots: readonly ServerSnapshot[]): Leadership[] {
     const leaderships: Leadership[] = []
     const open = new Map<string, Leadership>()
-    for (const { host, role, serving, epochs, at } of pictures) {
+    for (const { host, role, serving, epochs, at } of snapshots) {
       const beat = this.beatAt(at)
       const leadership = open.get(host)
       const leads = role === 'leading' && serving
@@ -208,10 +261,10 @@ export class Playback {
  * server knows. So a transaction counts as committed once any serving server has applied it, and on
  * the other servers as soon as it is on their disk.
  */
-function viewsOf(pictures: readonly ServerSnapshot[]): View[] {
+function viewsOf(snapshots: readonly ServerSnapshot[]): View[] {
   const committed = new Set<Zxid>()
   const lengths = new Map<string, number>()
-  return pictures.map((snapshot) => {
+  return snapshots.map((snapshot) => {
     const { host, log, durable, applied, serving } = snapshot
     lengths.set(host, log.length)
     // A chapter may continue with a new ensemble, whose logs are empty.
@@ -225,9 +278,9 @@ function viewsOf(pictures: readonly ServerSnapshot[]): View[] {
 }
 
 /** The times at which servers change their roles. */
-function roleChangesOf(pictures: readonly ServerSnapshot[]): number[] {
+function roleChangesOf(snapshots: readonly ServerSnapshot[]): number[] {
   const before = new Map<string, string>()
-  return pictures.flatMap(({ host, role, serving, at }) => {
+  return snapshots.flatMap(({ host, role, serving, at }) => {
     const is = `${role} ${serving}`
     const was = before.get(host)
     before.set(host, is)

@@ -20,6 +20,7 @@ type Untimed = Omit<Question, 'asked' | 'elected' | 'decided'>
 
 const SURVIVES = 'It survives'
 const VANISHES = 'It vanishes'
+const ELECTION_RULE = 'The newest log wins, and among equal logs the highest server id.'
 
 /**
  * All questions of a run: whenever a leader fails, which server leads next, and what happens to the
@@ -29,6 +30,9 @@ export function questionsOf(playback: Playback): Question[] {
   return playback.leaderships.flatMap((leadership, i) => {
     const next = playback.leaderships[i + 1]
     if (next === undefined || next.from <= leadership.to) return []
+    // A chapter that continues with a new ensemble has not lost a leader.
+    const restarts = playback.run.restarts.map((at) => playback.beatAt(at))
+    if (restarts.some((beat) => beat > leadership.from && beat <= next.from)) return []
     const times = {
       asked: leadership.to,
       elected: electedAfter(playback, leadership, next),
@@ -46,7 +50,7 @@ export function questionsOf(playback: Playback): Question[] {
 /** The beat at which the first server knows the outcome of the election after this leadership. */
 function electedAfter(playback: Playback, { to }: Leadership, next: Leadership): number {
   const roles = new Map<string, string>()
-  for (const { host, role, at } of playback.run.pictures) {
+  for (const { host, role, at } of playback.run.snapshots) {
     const isElected = roles.get(host) === 'looking' && role !== 'looking' && role !== 'down'
     roles.set(host, role)
     if (isElected && playback.beatAt(at) > to) return Math.min(playback.beatAt(at), next.from)
@@ -69,11 +73,11 @@ function aboutTheLeader(playback: Playback, { host, to }: Leadership, next: Lead
         : `the log of ${name} ended with ${numberOf(log.at(-1) ?? 0n)}`,
     )
   return {
-    text: `${host} is not the leader any more. Which server will lead next? The server whose log reaches furthest wins. If the logs are equal, the highest server number wins.`,
+    text: `${host} is not the leader any more. Which server will lead next?`,
     title: 'Which server will lead next?',
     choices,
     answer: next.host,
-    because: `When they voted, ${listed(ends)}.`,
+    because: `When they voted, ${listed(ends)}. ${ELECTION_RULE}`,
   }
 }
 
@@ -82,7 +86,7 @@ function aboutTheLeader(playback: Playback, { host, to }: Leadership, next: Lead
  * all logs look equal.
  */
 function votedFor(playback: Playback, { host, from }: Leadership): number {
-  const own = playback.run.pictures.filter(
+  const own = playback.run.snapshots.filter(
     (one) => one.host === host && playback.beatAt(one.at) <= from,
   )
   const won = own[own.findLastIndex(({ role }) => role !== 'leading') + 1]
@@ -112,13 +116,17 @@ function aboutProposals(playback: Playback, leadership: Leadership, next: Leader
     const survives = successor?.log.includes(zxid) === true
     const what = `${numberOf(zxid)} (${playback.run.transactions.get(zxid) ?? 'a transaction'})`
     return {
-      text: `The leader ${host} is gone. It had proposed ${what}, which ${isHeldByMost ? '' : 'only '}${listed(holders)} ${holders.length === 1 ? 'has' : 'have'} in the log. ${reason} What happens to it?`,
+      text:
+        `${host} is not the leader any more. It had proposed ${what}, which is in the log of ` +
+        `${listed(holders)}. ${reason} What happens to it?`,
       title: `What happens to ${what}?`,
       choices: [SURVIVES, VANISHES],
       answer: survives ? SURVIVES : VANISHES,
       because: survives
-        ? `${next.host} leads now and has the write in its log, and all servers copy the leader's log. The client was not told whether the write is done: it has to read, and see.`
-        : `${next.host} leads now and has never heard of the write. No client was told that the write is done, so no promise is broken. A committed write is safe: a majority has it in the log, and any two majorities share a server.`,
+        ? `${next.host} leads now and has the write in its log, and all servers copy that log. ` +
+          'The client got no reply, so it has to read to find out.'
+        : `${next.host} leads now and never received the write. No client was told that the ` +
+          'write succeeded, so no guarantee is violated.',
     }
   })
 }
@@ -140,7 +148,7 @@ function whyNotCommitted(
   if (acks.length === 0 || 2 * (holders.length - unheard.length) > voters)
     return 'But the leader was gone before it could commit the write.'
   const what = unheard.length === 1 ? 'acknowledgement' : 'acknowledgements'
-  return `But the ${what} of ${listed(unheard)} never reached the leader, so the write was not committed.`
+  return `But the ${what} of ${listed(unheard)} never reached the leader, so it could not commit.`
 }
 
 /** Asks about the last committed transaction, if a surviving server lacks it. */
@@ -156,13 +164,16 @@ function aboutCommitted(playback: Playback, { host, to }: Leadership, next: Lead
   const what = `${numberOf(zxid)} (${playback.run.transactions.get(zxid) ?? 'a transaction'})`
   return [
     {
-      text: `The leader ${host} is gone. It had committed ${what}, but ${listed(without)} ${without.length === 1 ? 'has' : 'have'} never heard of it. What happens to this write?`,
+      text:
+        `${host} is not the leader any more. It had committed ${what}, which never reached ` +
+        `${listed(without)}. What happens to this write?`,
       title: `What happens to ${what}?`,
       choices: [SURVIVES, VANISHES],
       answer: survives ? SURVIVES : VANISHES,
       because: survives
-        ? `A majority had the write on disk. A new leader needs the votes of a majority, and any two majorities share a server. So at least one voter had the write, and the voters chose the server whose log reaches furthest: ${next.host}.`
-        : 'A committed transaction is lost: that breaks the promise of the ensemble.',
+        ? 'A majority had the write on disk, and any two majorities share a server. So at least ' +
+          `one voter had the write, and the voters chose the newest log: that of ${next.host}.`
+        : 'A committed transaction is lost, which violates the guarantee of the ensemble.',
     },
   ]
 }

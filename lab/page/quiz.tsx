@@ -1,4 +1,4 @@
-/** Asks what will happen, and tells when it has. */
+/** Stops playback for a question whenever a leader fails, and shows the verdict later. */
 import { useEffect, useRef, useState } from 'preact/hooks'
 import type { Clock } from './clock.ts'
 import type { Playback } from './playback.ts'
@@ -8,22 +8,24 @@ import { reveal } from './reveal.ts'
 export interface QuizProps {
   readonly playback: Playback
   readonly clock: Clock
+  /** Earlier failures are not asked about, in ms. A directed scene has its own questions. */
+  readonly since: number
   /** How often the reader pressed Play although a question was open. */
   readonly urged: number
-  /** Told whether a question is open. */
+  /** Called when a question opens or closes. */
   readonly onWait: (waits: boolean) => void
 }
 
-export function Quiz({ playback, clock, urged, onWait }: QuizProps) {
+export function Quiz({ playback, clock, since, urged, onWait }: QuizProps) {
   const [questions, setQuestions] = useState<readonly Question[]>([])
-  // What was skipped has the answer null.
+  // A skipped question has the answer null.
   const [given, setGiven] = useState<ReadonlyMap<Question, string | null>>(new Map())
   const [closed, setClosed] = useState<readonly Question[]>([])
   const asking = useRef<HTMLFieldSetElement>(null)
   const judging = useRef<HTMLDivElement>(null)
   const revealed = useRef<number | null>(null)
   useEffect(() => {
-    setQuestions(questionsOf(playback))
+    setQuestions(questionsOf(playback).filter(({ asked }) => asked >= playback.beatAt(since)))
     setGiven(new Map())
     setClosed([])
     revealed.current = null
@@ -45,7 +47,7 @@ export function Quiz({ playback, clock, urged, onWait }: QuizProps) {
           !closed.includes(one),
       )
   const isDecided = decided.length > 0
-  // Nobody may see the answer before the question.
+  // Stop before the answer is visible.
   useEffect(() => {
     if (!isOpen || !isPlaying) return
     play(false)

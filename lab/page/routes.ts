@@ -23,13 +23,7 @@ interface Size {
 }
 
 /** The centre of a label after a part of its path, from 0 to 1. */
-type Path = (part: number) => Point
-
-export interface Route {
-  readonly way: Path
-  /** Whether it crosses a server, so that it has to be drawn behind the servers. */
-  readonly isBehind: boolean
-}
+export type Route = (part: number) => Point
 
 /** The distance between a link and the messages on it, in px. */
 const LANE = 14
@@ -51,22 +45,23 @@ export function routeOf(
     Body[],
   ]
   const [start, goal] = [own[0] as Body, others[0] as Body]
-  let [best, least]: [Path, number] = [arc(start, goal, 0, label, width), Number.POSITIVE_INFINITY]
+  let [best, least]: [Route, number] = [arc(start, goal, 0, label, width), Number.POSITIVE_INFINITY]
   for (const bend of ARCS) {
     const whole = arc(start, goal, bend, label, width)
     const [begin, end] = clearOf(whole, own, others, label)
-    const way: Path = (part) => whole(begin + part * (end - begin))
+    const route: Route = (part) => whole(begin + part * (end - begin))
     let covered = end - begin < 0.1 ? 20 : 0
-    for (let step = 0; step <= STEPS; step++) covered += coverage(way(step / STEPS), label, bodies)
+    for (let step = 0; step <= STEPS; step++)
+      covered += coverage(route(step / STEPS), label, bodies)
     const cost = covered + Math.abs(bend) / 1000
-    if (cost < least) [best, least] = [way, cost]
+    if (cost < least) [best, least] = [route, cost]
     if (covered === 0) break
   }
-  return { way: best, isBehind: least > 0.1 }
+  return best
 }
 
 /** Each direction has its own side of the line, and no label leaves the stage. */
-function arc(from: Point, to: Point, bend: number, label: Size, width: number): Path {
+function arc(from: Point, to: Point, bend: number, label: Size, width: number): Route {
   const [dx, dy] = [to.x - from.x, to.y - from.y]
   const length = Math.hypot(dx, dy) || 1
   const edge = Math.min(label.width, width) / 2
@@ -82,14 +77,14 @@ function arc(from: Point, to: Point, bend: number, label: Size, width: number): 
 
 /** The part of a path on which the label covers neither the sender nor the receiver. */
 function clearOf(
-  way: Path,
+  route: Route,
   from: readonly Body[],
   to: readonly Body[],
   label: Size,
 ): [number, number] {
   let [begin, end] = [0, 1]
-  while (begin < 0.5 && coverage(way(begin), label, from) > 0) begin += 0.02
-  while (end > 0.5 && coverage(way(end), label, to) > 0) end -= 0.02
+  while (begin < 0.5 && coverage(route(begin), label, from) > 0) begin += 0.02
+  while (end > 0.5 && coverage(route(end), label, to) > 0) end -= 0.02
   return [begin, end]
 }
 

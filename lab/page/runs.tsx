@@ -1,29 +1,28 @@
 /** The reader's actions and the branches that they started, with undo and comparison. */
-import { useMemo, useState } from 'preact/hooks'
 import { actionLabel, nameOf } from './branches.ts'
-import { MemoizedLogs } from './logs.tsx'
 import type { Lab } from './use-lab.ts'
 
-export function Runs({
-  lab,
-  at,
-  width,
-}: {
+interface RunsProps {
   readonly lab: Lab
-  readonly at: number
-  readonly width: number
-}) {
-  const { branches, number, compare, undo } = lab
-  const [isBeside, setBeside] = useState(false)
+  readonly isComparing: boolean
+  readonly setComparing: (isComparing: boolean) => void
+}
+
+export function Runs({
+  lab: { branches, number, compare, undo },
+  isComparing,
+  setComparing,
+}: RunsProps) {
   const actions = branches[number]?.scene.actions ?? []
-  const done = useMemo(
-    () => (
-      <p class="takes done" role="group" aria-label="What you did">
+  if (branches.length < 2 && actions.length === 0) return null
+  return (
+    <div class="runs">
+      <p class="done" role="group" aria-label="What you did">
         {actions.map((action, i) => (
           <button
             type="button"
             key={actionLabel(action)}
-            title="Undo it"
+            title="Undo"
             aria-label={`Undo: ${actionLabel(action)}`}
             onClick={() => void undo(i)}
           >
@@ -31,22 +30,9 @@ export function Runs({
           </button>
         ))}
       </p>
-    ),
-    [branches, number],
-  )
-  const other = branches[number === 0 ? branches.length - 1 : 0]
-  if (branches.length < 2 && actions.length === 0)
-    return (
-      <p class="takes faint">
-        If you change something, another run begins at this moment. You can undo the change, and
-        compare the two runs.
-      </p>
-    )
-  return (
-    <>
-      <p class="takes" role="group" aria-label="Runs that begin alike">
-        {branches.length > 1 &&
-          branches.map((one, i) => (
+      {branches.length > 1 && (
+        <p role="group" aria-label="Branches">
+          {branches.map((one, i) => (
             <button
               type="button"
               key={`${i} ${nameOf(one)}`}
@@ -56,26 +42,16 @@ export function Runs({
               {i + 1} · {nameOf(one)}
             </button>
           ))}
-        {branches.length > 1 && (
           <label>
             <input
               type="checkbox"
-              checked={isBeside}
-              onChange={(event) => setBeside(event.currentTarget.checked)}
+              checked={isComparing}
+              onChange={(event) => setComparing(event.currentTarget.checked)}
             />{' '}
-            compare the logs
+            compare side by side
           </label>
-        )}
-      </p>
-      {actions.length > 0 && done}
-      {isBeside && other !== undefined && branches.length > 1 && (
-        <div class="beside">
-          <p class="faint">
-            At the same moment of run {branches.indexOf(other) + 1}, {nameOf(other)}:
-          </p>
-          <MemoizedLogs playback={other.playback} at={at} width={width} />
-        </div>
+        </p>
       )}
-    </>
+    </div>
   )
 }

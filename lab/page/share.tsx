@@ -22,7 +22,7 @@ export function Share({
     setFingerprint(await ask<'fingerprint'>({ kind: 'fingerprint', address, until }))
   }
   const copy = async () => {
-    const here = `${location.origin}${location.pathname}?${address}&at=${Math.round(at)}`
+    const here = `${location.origin}${location.pathname}?${address}&at=${Number(at.toFixed(6))}`
     history.replaceState(null, '', here)
     await navigator.clipboard?.writeText(here).catch(() => undefined)
     setCopied(true)

@@ -51,6 +51,9 @@ export function Timeline({ playback, beat, actions, hidesFuture, seek }: Timelin
               title={paragraphs.text}
             />
           ))}
+        {run.steps.map((step) => (
+          <i key={step.at} style={place(step.at)} />
+        ))}
         {actions.map((action) => (
           <i
             key={formatAction(action)}
@@ -59,7 +62,7 @@ export function Timeline({ playback, beat, actions, hidesFuture, seek }: Timelin
             title={formatAction(action)}
           />
         ))}
-        {run.broken.map((broken) => (
+        {run.violations.map((broken) => (
           <i key={broken.checker} class="broken" style={place(broken.at)} title={broken.sentence} />
         ))}
       </>
@@ -102,5 +105,5 @@ export function Timeline({ playback, beat, actions, hidesFuture, seek }: Timelin
 }
 
 export function timeOf({ run }: Playback, at: number): string {
-  return run.timed ? `${(at / 1000).toFixed(4)} s` : `step ${Math.floor(at)}`
+  return run.live ? `${(at / 1000).toFixed(4)} s` : `step ${Math.floor(at)}`
 }

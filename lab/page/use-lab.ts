@@ -1,9 +1,9 @@
 /** The lab's state: the branches of a run, the current one, and the actions that create more. */
 import { useEffect, useState } from 'preact/hooks'
 import { addressOf, OPENING, type Scene, sceneAt } from '../world/scene.ts'
-import { type Branch, withActions } from './branches.ts'
-import type { UntimedAction } from './card.tsx'
+import { type Branch, type UntimedAction, withActions } from './branches.ts'
 import { type Clock, useClock } from './clock.ts'
+import { IS_FRONT, IS_STILL, MODE_PARAMETERS } from './mode.ts'
 import { Playback } from './playback.ts'
 import { prefersReducedMotion } from './reveal.ts'
 import { ask } from './worker-client.ts'
@@ -37,7 +37,10 @@ export function useLab(): Lab {
   const [isBusy, setBusy] = useState(true)
   const [error, setError] = useState<string | null>(null)
   const branch = branches[number]
-  const clock = useClock((from, to) => (branch === undefined ? from : stopWithin(branch, from, to)))
+  const clock = useClock(
+    (from, to) => (branch === undefined ? from : stopWithin(branch, from, to)),
+    IS_FRONT ? 2 : 1,
+  )
 
   /** Records a scene as the branch at this index. `moment` chooses the beat to show. */
   const load = async (
@@ -49,7 +52,9 @@ export function useLab(): Lab {
     setBusy(true)
     try {
       const run = await ask<'run'>({ kind: 'run', address: addressOf(scene), until })
-      const playback = new Playback(run)
+      // The front page has no use for the spare observer.
+      const hosts = run.hosts.filter((host) => !IS_FRONT || !run.observers.includes(host))
+      const playback = new Playback({ ...run, hosts })
       setBranches((before) => [
         ...before.slice(0, place),
         { scene, playback, until: run.until },
@@ -57,7 +62,7 @@ export function useLab(): Lab {
       ])
       setNumber(place)
       clock.seek(moment(playback))
-      history.replaceState(null, '', `?${addressOf(scene)}${keptParts()}`)
+      history.replaceState(null, '', `?${addressOf(scene)}${MODE_PARAMETERS}`)
       return playback
     } catch (reason) {
       setError(messageOf(reason))
@@ -76,7 +81,7 @@ export function useLab(): Lab {
       (await load(scene, from + CHUNK, 0, moment)) ??
       (scene === OPENING ? null : await load(OPENING, CHUNK, 0, openingOf))
     // A directed scene waits until the reader has read its first step.
-    if (playback?.run.pauses.length === 0 && !isStill()) clock.play(true)
+    if (playback?.run.steps.length === 0 && !isStill()) clock.play(true)
   }
 
   const act: Lab['act'] = async (...untimed) => {
@@ -154,15 +159,9 @@ function momentIn(address: string): (playback: Playback) => number {
   return openingOf
 }
 
-/** The parameters that configure the page rather than the run. */
-function keptParts(): string {
-  const parts = new URLSearchParams(location.search)
-  return ['embed', 'still'].map((name) => (parts.has(name) ? `&${name}=1` : '')).join('')
-}
-
 /** Whether nothing moves until the reader presses Play. */
 function isStill(): boolean {
-  return prefersReducedMotion() || new URLSearchParams(location.search).has('still')
+  return prefersReducedMotion() || IS_STILL
 }
 
 function openingOf({ opening }: Playback): number {
@@ -171,7 +170,7 @@ function openingOf({ opening }: Playback): number {
 
 /** Playback stops at a violated invariant, at each step of a directed scene, and at the end. */
 function stopWithin({ playback }: Branch, from: number, to: number): number | null {
-  const stops = [...playback.run.broken.map(({ at }) => at), ...playback.run.pauses].map((at) =>
+  const stops = [...playback.run.violations, ...playback.run.steps].map(({ at }) =>
     playback.beatAt(at),
   )
   const next = stops.filter((beat) => beat > from && beat <= to)

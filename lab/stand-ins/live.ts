@@ -14,19 +14,23 @@ export const readsFromMemory = inATerminal({
   claim: 'Reads are fast because files are mapped into memory',
   verdict: 'false',
   truth:
-    'Each server keeps all znodes in memory, as objects, so it does not need its files to answer a read.',
+    'Each server keeps all znodes in memory, as objects, ' +
+    'so it does not need its files to answer a read.',
 })
 export const fiveServers = inATerminal({
   number: 27,
   claim: 'An ensemble needs only server.N lines and myid files',
   verdict: 'true',
   truth:
-    'To set up an ensemble, you need only a server.N line for each server, and a myid file on each server.',
+    'To set up an ensemble, you need only a server.N line for each server, ' +
+    'and a myid file on each server.',
 })
 export const confidential = inATerminal({
   number: 24,
   claim: 'TCP keeps the data confidential',
   verdict: 'false',
   truth:
-    'TCP does not encrypt the data, so anyone along the way can read it. TLS encrypts the connection: use secureClientPort for clients, and sslQuorum for the connections between servers.',
+    'TCP does not encrypt the data, so anyone along the way can read it. ' +
+    'TLS encrypts the connection: use secureClientPort for clients, ' +
+    'and sslQuorum for the connections between servers.',
 })

@@ -1,14 +1,10 @@
-/**
- * Plays a scene from its seed and records it: a chapter's story, an exhibit of the museum, or the
- * stage of one's own.
- */
+/** Runs a scene from its seed and records it. */
 import { traceHook } from '../../chapters/support/trace-hook.ts'
 import {
   type Millis,
   type TraceRecord,
   traceHeaderToJson,
   traceRecordToJson,
-  type Zxid,
 } from '../../src/kernel/index.ts'
 import { createPeer } from '../../src/peer/index.ts'
 import {
@@ -27,87 +23,36 @@ import {
   type Packet,
   Player,
   runEnsemble,
-  type ServerSnapshot,
   searchOptions,
-  type Violation,
   variedOptions,
   withBug,
 } from '../../src/simulator/index.ts'
+import { directedScene } from '../scenes/index.ts'
 import type { ChapterOptions } from '../stand-ins/options.ts'
 import { performed } from '../stand-ins/run-demo.ts'
-import { LESSON_DOORS, LESSON_SERVERS, LESSONS, type Lesson } from './lessons.ts'
-import { describeAction, type Paragraph } from './narration.ts'
+import { type DirectedScene, Director, ScriptError } from './director.ts'
+import { describeAction } from './narration.ts'
 import { Recorder, TakenOver } from './recorder.ts'
+import type { RunData } from './run-data.ts'
 import { AddressError, type Scene } from './scene.ts'
 import { chooseServers } from './yours.ts'
-
-/** Everything that the page shows of a run. */
-export interface RunData {
-  readonly hosts: readonly string[]
-  readonly packets: readonly Packet[]
-  readonly pictures: readonly ServerSnapshot[]
-  readonly paragraphs: readonly Paragraph[]
-  readonly broken: readonly Violation[]
-  readonly transactions: ReadonlyMap<Zxid, string>
-  readonly cuts: Recorder['cuts']
-  readonly until: Millis
-  /** Whether `at` counts milliseconds; otherwise steps. */
-  readonly timed: boolean
-  /** Whether there are servers that one can do something to. */
-  readonly live: boolean
-  /** Whether it goes on for as long as somebody looks. */
-  readonly endless: boolean
-  /** Where a story begins to be worth watching. */
-  readonly opening: Millis
-  /** Where the show waits, for there is something to read. */
-  readonly pauses: readonly Millis[]
-  /** Servers that follow without a vote. */
-  readonly observers: readonly string[]
-  /** What there is to say about this run; empty: what the catalogue says. */
-  readonly about: string
-  /** Other endings that the scene offers. */
-  readonly endings: Readonly<Record<string, string>>
-  /** The numbers of servers that the scene offers, the usual one first. */
-  readonly counts: readonly number[]
-}
 
 export interface Recorded {
   readonly run: RunData
   readonly recorder: Recorder
 }
 
-type Offer = Pick<RunData, 'hosts' | 'endless' | 'endings' | 'counts' | 'about'> &
-  Partial<Pick<RunData, 'opening' | 'observers' | 'pauses'>>
+/** The part of a run's data that depends on the kind of scene. */
+type SceneData = Pick<RunData, 'hosts'> & Partial<RunData>
 
-/** Packets that only keep something alive. */
 const KEEP_ALIVES = new Set(['PING', 'ping', 'INITIAL'])
-/** What machines say of themselves on a stage without a director. */
-const NOTES = new Set([
-  ...[
-    'recovered',
-    'elected',
-    'discovery',
-    'epoch-proposed',
-    'epoch-accepted',
-    'epoch-known',
-    'learner-ahead',
-    'overtaken',
-    'histories-checked',
-  ],
-  ...[
-    'sync-decided',
-    'trunc-received',
-    'snap-received',
-    'log-truncated',
-    'history-durable',
-    'leader-serves',
-    'learner-serves',
-    'proposed',
-    'committed',
-  ],
-])
-/** Of these, what a lesson needs. */
-const LESSON_NOTES = new Set([
+/** The messages that a directed scene draws by default. */
+const MAIN_MESSAGES = new RegExp(
+  '^(create2|setData|delete|exists|getData|sync|closeSession|reply|notification|' +
+    'REQUEST|PROPOSAL|ACK|COMMIT|SYNC|VOTE|DIFF|TRUNC|SNAP)$',
+)
+/** The notes of the machines that a directed scene narrates. */
+const MAIN_NOTES = new Set([
   'elected',
   'leader-serves',
   'recovered',
@@ -118,9 +63,31 @@ const LESSON_NOTES = new Set([
   'proposed',
   'committed',
 ])
-/** How long one stays to see what comes of one's last action. */
+/** The notes that the sandbox and the simulator's runs narrate. */
+const NOTES = new Set([
+  'recovered',
+  'elected',
+  'discovery',
+  'epoch-proposed',
+  'epoch-accepted',
+  'epoch-known',
+  'learner-ahead',
+  'overtaken',
+  'histories-checked',
+  'sync-decided',
+  'trunc-received',
+  'snap-received',
+  'log-truncated',
+  'history-durable',
+  'leader-serves',
+  'learner-serves',
+  'proposed',
+  'committed',
+])
+const RIGHT_SERVER = { right: 'the right server' }
+/** How long a run continues after the reader's last action. */
 const AFTERMATH: Millis = 6000
-/** How often the theatre sells a seat, and the first time. */
+/** When the sandbox's theatre first sells a seat, and how often. */
 const SALES = { first: 1200, every: 500 }
 const BUYERS = ['Ada', 'Ben', 'Cleo', 'Dan', 'Eve', 'Finn', 'Gil', 'Hana']
 
@@ -139,29 +106,74 @@ const CHAPTERS: Readonly<Record<string, () => Promise<unknown>>> = {
   '11': () => import('../../chapters/11-operations.ts'),
   '12': () => import('../../chapters/12-in-the-wild.ts'),
   '13': () => import('../../chapters/13-claims.ts'),
+  '14': () => import('../../chapters/14-guarantees.ts'),
 }
 
 /**
- * Plays a scene. A stage of one's own goes on until `until`, the others to their end, or for as
- * long if the reader has interfered.
- * @param halt where everything stops, if not there
+ * Records a scene to its end. The sandbox, and any scene in which the reader has acted, has no end
+ * and runs until `until`.
+ * @param halt stops any scene at this time
  */
 export async function record(scene: Scene, until: Millis, halt?: Millis): Promise<Recorded> {
   chooseServers(scene.yours)
-  if (Object.hasOwn(CHAPTERS, scene.play)) return recordChapter(scene, until, halt)
+  const script = directedScene(scene.play)
   const exhibit = MUSEUM.find(({ name }) => name === scene.play)
+  if (script !== undefined) return recordDirected(script, exhibit, scene, until, halt)
   if (exhibit !== undefined) return recordExhibit(exhibit, scene, until, halt)
+  if (Object.hasOwn(CHAPTERS, scene.play)) return recordChapter(scene, until, halt)
   if (scene.play === 'storm') return recordStorm(scene, until, halt)
-  if (scene.play === 'ensemble') return recordEnsemble(scene, until, halt)
-  const lesson = LESSONS.find(({ play }) => play === scene.play)
-  if (lesson !== undefined) return recordLesson(lesson, scene, until, halt)
+  if (scene.play === 'ensemble') return recordSandbox(scene, until, halt)
   throw new AddressError(`play=${scene.play}: the lab does not know this scene`)
+}
+
+async function recordDirected(
+  script: DirectedScene,
+  exhibit: Exhibit | undefined,
+  scene: Scene,
+  until: Millis,
+  halt?: Millis,
+): Promise<Recorded> {
+  const { panels, messages = MAIN_MESSAGES } = script
+  const recorder = new Recorder({ notes: MAIN_NOTES }, scene.actions, allCheckers, halt)
+  recorder.recordsContents = true
+  const director = new Director(recorder, script.servers, scene.seed, serverOf(exhibit, scene))
+  await directed(recorder, endOf(scene, until), () => {
+    try {
+      script.direct(director)
+    } catch (error) {
+      if (!(error instanceof ScriptError)) throw error
+      director.say(error.message)
+    }
+  })
+  const { steps, highlights, ticks } = director
+  const skipped = [[0, steps[0]?.at ?? 0] as const, ...director.skipped]
+  const isShown = (at: Millis) => !skipped.some(([from, to]) => at >= from && at < to)
+  const takeover = scene.actions[0]?.at ?? Number.POSITIVE_INFINITY
+  const isDrawn = (packet: Packet) =>
+    isShown(packet.sent) &&
+    (packet.sent >= takeover ? isNotKeepAlive(packet) : messages.test(packet.name))
+  const run = runDataOf(recorder, isDrawn, {
+    hosts: [
+      ...new Set([...director.homes.keys(), ...clientsOf(scene.actions)]),
+      ...director.servers,
+    ],
+    paragraphs: recorder.paragraphs.filter(({ at }) => isShown(at)).sort((a, b) => a.at - b.at),
+    homes: director.homes,
+    steps,
+    highlights,
+    ticks,
+    skipped,
+    panels,
+    endless: scene.actions.length > 0 && recorder.open !== null,
+    ...(exhibit && { bug: bugOf(exhibit), endings: RIGHT_SERVER }),
+  })
+  return { recorder, run }
 }
 
 async function recordChapter(scene: Scene, until: Millis, halt?: Millis): Promise<Recorded> {
   await CHAPTERS[scene.play]?.()
   const found = performed.find(({ options }) => options.chapter.startsWith(scene.play))
-  if (found === undefined) throw new AddressError(`play=${scene.play}: this chapter plays nothing`)
+  if (found === undefined) throw new AddressError(`play=${scene.play}: this chapter has no run`)
   const { chapter, options } = found
   const { endings, counts } = options
   const chosen = {
@@ -175,24 +187,21 @@ async function recordChapter(scene: Scene, until: Millis, halt?: Millis): Promis
   traceHook.by = recorder
   try {
     const lines = await directed(recorder, until, () => chapter.play(chosen))
-    // The first line says how to repeat the run.
+    // The trace's header says how to repeat the run.
     recorder.lines.unshift(lines?.[0] ?? '')
   } finally {
     traceHook.by = null
   }
-  // A chapter that only counts names no hosts: then its ensemble is on the stage.
+  // If a chapter names no hosts, the stage shows its ensemble.
   const { members = [] } = recorder.open?.ensemble ?? {}
-  const [hosts, tells] =
+  const [hosts, isDrawn] =
     telling.hosts.length > 0
       ? [telling.hosts, telling.tells]
-      : [members.map(({ name }) => name), isShown]
-  return {
-    recorder,
-    run: runDataOf(recorder, tells, { hosts, endless: false, endings, counts, about: '' }),
-  }
+      : [members.map(({ name }) => name), isNotKeepAlive]
+  return { recorder, run: runDataOf(recorder, isDrawn, { hosts, endings, counts }) }
 }
 
-/** A number names something that the chapter has many of, a word another ending. */
+/** A numeric variant is the chapter's argument, such as a claim's number; a word is an ending. */
 function endingOf({ variant }: Scene): Pick<ChapterOptions, 'argument' | 'variants'> {
   const isNumber = /^\d+$/.test(variant)
   return {
@@ -201,7 +210,7 @@ function endingOf({ variant }: Scene): Pick<ChapterOptions, 'argument' | 'varian
   }
 }
 
-/** Lets a director work until the reader takes over. */
+/** Runs `direct` until the reader takes over, and then continues with the reader's actions. */
 async function directed<T>(
   recorder: Recorder,
   until: Millis,
@@ -216,6 +225,7 @@ async function directed<T>(
   }
 }
 
+/** An exhibit without a directed scene: the run in which the simulator found its bug. */
 async function recordExhibit(
   exhibit: Exhibit,
   scene: Scene,
@@ -230,41 +240,36 @@ async function recordExhibit(
     throw new AddressError(`play=${scene.play}: the museum does not know a run that shows this bug`)
   const { clients, pace, duration, faults } = finding.small
   const options = { ...searchOptions(exhibit, BigInt(finding.seed)), clients, pace, duration }
-  const createServer = scene.variant === 'right' ? createPeer : withBug(exhibit)
-  const ticket = exhibit.ticket === null ? '' : ` It happened to ZooKeeper: ${exhibit.ticket}.`
-  const about = `${exhibit.story}${ticket}`
-  return recordRun(
-    { options, createServer, faults, endings: { right: 'the right server' }, about },
-    scene,
-    until,
-    halt,
-  )
+  const simulation = { options, createServer: serverOf(exhibit, scene), faults }
+  const { run, recorder } = await recordSimulation(simulation, scene, until, halt)
+  return { recorder, run: { ...run, bug: bugOf(exhibit), endings: RIGHT_SERVER } }
 }
 
-/** A few seconds in which everything that can go wrong does; the seed draws the world too. */
+function serverOf(exhibit: Exhibit | undefined, { variant }: Scene): CreateServer {
+  return exhibit === undefined || variant === 'right' ? createPeer : withBug(exhibit)
+}
+
+function bugOf({ story, ticket }: Exhibit): string {
+  return ticket === null ? story : `${story} ZooKeeper had this bug: ${ticket}.`
+}
+
+/** Five seconds with all kinds of faults. The seed also decides the size of the ensemble. */
 function recordStorm(scene: Scene, until: Millis, halt?: Millis): Promise<Recorded> {
-  const options = variedOptions(scene.seed, {
-    duration: 5000,
-    faults: { kinds: FAULT_KINDS, interval: 1000 },
-  })
-  return recordRun(
-    { options, createServer: createPeer, endings: {}, about: '' },
-    scene,
-    until,
-    halt,
-  )
+  const faults = { kinds: FAULT_KINDS, interval: 1000 }
+  const options = variedOptions(scene.seed, { duration: 5000, faults })
+  return recordSimulation({ options, createServer: createPeer }, scene, until, halt)
 }
 
 /** A run of the simulator from its start to the verdicts. */
-interface Run extends Pick<RunData, 'endings' | 'about'> {
+interface Simulation {
   readonly options: EnsembleOptions
   readonly createServer: CreateServer
-  /** Those that the seed draws, unless given. */
+  /** By default, the seed decides the faults. */
   readonly faults?: readonly Fault[]
 }
 
-async function recordRun(
-  { options, createServer, faults, endings, about }: Run,
+async function recordSimulation(
+  { options, createServer, faults }: Simulation,
   scene: Scene,
   until: Millis,
   halt?: Millis,
@@ -281,96 +286,27 @@ async function recordRun(
       continue
     recorder.camera.broken.push({ at: recorder.now, checker, sentence, evidence })
   }
-  for (const fault of result?.faults ?? faults ?? [])
-    recorder.paragraphs.push({
-      at: fault.at,
-      kind: 'fault',
-      host: '',
-      name: '',
-      text: formatFault(fault),
-    })
-  recorder.paragraphs.sort((a, b) => a.at - b.at)
+  for (const fault of result?.faults ?? faults ?? []) recorder.fault(fault.at, formatFault(fault))
   recorder.lines.unshift(traceHeaderToJson(options.seed, { ...options }))
   const hosts = [
     ...namesOf('c', options.clients),
     ...namesOf('s', options.servers + options.observers),
   ]
-  return {
-    recorder,
-    run: runDataOf(recorder, isShown, { hosts, endless: false, endings, counts: [], about }),
-  }
+  return { recorder, run: runDataOf(recorder, isNotKeepAlive, { hosts }) }
 }
 
-/** A stage of one's own: the theatre sells, and the reader does what he or she likes. */
-function recordEnsemble(scene: Scene, until: Millis, halt?: Millis): Promise<Recorded> {
-  const last = scene.actions.at(-1)
-  const end = halt ?? Math.max(until, last === undefined ? 0 : last.at + AFTERMATH)
-  const stage = {
-    servers: scene.servers || 5,
-    observers: 1,
-    notes: NOTES,
-    endless: true,
-    counts: [5, 3, 7],
-  }
-  return recordStage(stage, salesUntil(end), scene, end)
-}
-
-/** A lesson goes as it is written, until the reader interferes. */
-async function recordLesson(
-  { script, remarks, until: ends }: Lesson,
-  scene: Scene,
-  until: Millis,
-  halt?: Millis,
-): Promise<Recorded> {
-  const [first] = scene.actions
-  const last = scene.actions.at(-1)
-  const end = halt ?? (last === undefined ? ends : Math.max(until, last.at + AFTERMATH))
-  const isLeft = ({ at }: { readonly at: Millis }) => first === undefined || at <= first.at
-  const stage = {
-    servers: LESSON_SERVERS,
-    observers: 0,
-    notes: LESSON_NOTES,
-    known: LESSON_DOORS,
-    endless: first !== undefined,
-    counts: [],
-    opening: remarks[0]?.[0] ?? 0,
-    pauses: remarks.map(([at]) => at),
-  }
-  const recorded = await recordStage(stage, script.filter(isLeft), scene, end)
-  const { paragraphs } = recorded.recorder
-  // How the servers came to be there is another story.
-  paragraphs.splice(0, paragraphs.filter(({ at }) => at < (remarks[0]?.[0] ?? 0)).length)
-  for (const [at, text] of remarks)
-    if (at <= end && isLeft({ at }))
-      paragraphs.push({ at, kind: 'aside', host: '', name: '', text })
-  paragraphs.sort((a, b) => a.at - b.at)
-  return recorded
-}
-
-interface Stage
-  extends Pick<RunData, 'endless' | 'counts'>,
-    Partial<Pick<RunData, 'opening' | 'pauses'>> {
-  readonly servers: number
-  readonly observers: number
-  readonly notes: ReadonlySet<string>
-  /** The servers that the clients know; without them all. */
-  readonly known?: readonly string[]
-}
-
-async function recordStage(
-  { servers, observers, notes, known, ...offer }: Stage,
-  script: readonly Action[],
-  scene: Scene,
-  end: Millis,
-): Promise<Recorded> {
+/** The sandbox: a theatre sells seats for ever, and the reader injects faults. */
+async function recordSandbox(scene: Scene, until: Millis, halt?: Millis): Promise<Recorded> {
+  const end = halt ?? endOf(scene, until)
+  const servers = scene.servers || 5
   const options = ensembleOptions(scene.seed, {
     servers,
-    observers,
+    observers: 1,
     clients: 0,
     sessionTimeout: 4000,
   })
   const ensemble = new Ensemble(options, createPeer)
-  const recorder = new Recorder({ notes }, [], allCheckers)
+  const recorder = new Recorder({ notes: NOTES }, [], allCheckers)
   recorder.lines.push(traceHeaderToJson(scene.seed, { ...options }))
   recorder.opened(recorder, ensemble, 0, (at) => ensemble.world.runUntil(at))
   ensemble.world.onStep = (step) => recorder.recorded(recorder, step, traceRecordToJson(step))
@@ -378,81 +314,87 @@ async function recordStage(
     (server, i): Action => ({ at: 10 * i, do: 'start', server }),
   )
   const onSaid = (client: string, text: string) => recorder.said(client, text)
-  const actions = [...starts, ...script, ...scene.actions]
-  await new Player(ensemble, actions, { ...(known && { known }), onSaid }).runUntil(end)
+  const actions = [...starts, ...salesUntil(end), ...scene.actions]
+  await new Player(ensemble, actions, { onSaid }).runUntil(end)
   recorder.now = end
-  for (const { at, ...action } of script)
-    if (action.do === 'cut' || action.do === 'mend')
-      recorder.cuts.push({ at, from: action.from, to: action.to, ends: action.do === 'mend' })
-  for (const action of scene.actions)
-    recorder.paragraphs.push({
-      at: action.at,
-      kind: 'fault',
-      host: '',
-      name: '',
-      text: describeAction(action),
-    })
-  recorder.paragraphs.sort((a, b) => a.at - b.at)
-  const clients = [
-    ...new Set(actions.flatMap((action) => ('client' in action ? [action.client] : []))),
-  ]
-  const hosts = [...clients, ...namesOf('s', servers + observers)]
-  return {
-    recorder,
-    run: runDataOf(recorder, isShown, {
-      hosts,
-      observers: hosts.slice(hosts.length - observers),
-      endings: {},
-      about: '',
-      ...offer,
-    }),
-  }
+  for (const action of scene.actions) recorder.fault(action.at, describeAction(action))
+  const run = runDataOf(recorder, isNotKeepAlive, {
+    hosts: [...clientsOf(actions), ...namesOf('s', servers + 1)],
+    observers: [`s${servers + 1}`],
+    endless: true,
+    counts: [5, 3, 7],
+  })
+  return { recorder, run }
 }
 
-/** What the application does all evening, as data. */
+function endOf({ actions }: Scene, until: Millis): Millis {
+  const last = actions.at(-1)
+  return Math.max(until, last === undefined ? 0 : last.at + AFTERMATH)
+}
+
 function salesUntil(end: Millis): Action[] {
   const count = Math.ceil((end - SALES.first) / SALES.every)
-  return Array.from({ length: Math.max(0, count) }, (_, i) => {
-    const data = BUYERS[i % BUYERS.length] as string
-    return {
-      at: SALES.first + i * SALES.every,
-      do: 'create',
-      client: 'theatre',
-      path: `/seat-${i + 1}`,
-      data,
-    }
-  })
+  return Array.from({ length: Math.max(0, count) }, (_, i) => ({
+    at: SALES.first + i * SALES.every,
+    do: 'create',
+    client: 'theatre',
+    path: `/seat-${i + 1}`,
+    data: BUYERS[i % BUYERS.length] as string,
+  }))
 }
 
-function isShown({ name }: Pick<Packet, 'name'>): boolean {
+function clientsOf(actions: readonly Action[]): string[] {
+  return [...new Set(actions.flatMap((action) => ('client' in action ? [action.client] : [])))]
+}
+
+function isNotKeepAlive({ name }: Pick<Packet, 'name'>): boolean {
   return !KEEP_ALIVES.has(name)
 }
 
-function runDataOf(recorder: Recorder, tells: (packet: Packet) => boolean, offer: Offer): RunData {
-  const { camera, messages, paragraphs, cuts, now, open } = recorder
-  const hosts = new Set(offer.hosts)
+function runDataOf(
+  recorder: Recorder,
+  isDrawn: (packet: Packet) => boolean,
+  scene: SceneData,
+): RunData {
+  const { camera, messages, paragraphs, faults, captions, contents, openings } = recorder
+  const hosts = new Set(scene.hosts)
   const packets = [...camera.packets, ...messages].filter(
     (packet) =>
       hosts.has(packet.from) &&
       hosts.has(packet.to) &&
-      tells(packet) &&
+      isDrawn(packet) &&
       !recorder.isOmitted(packet.sent),
   )
-  const { pictures, broken, transactions } = camera
-  const live = open !== null
-  const usual = { opening: 0, observers: [], pauses: [] }
+  const live = recorder.open !== null
   return {
-    ...usual,
-    ...offer,
     packets: packets.toSorted((a, b) => a.sent - b.sent),
-    pictures,
-    paragraphs,
-    broken,
-    transactions,
-    cuts,
-    until: now,
-    timed: live,
+    snapshots: camera.pictures,
+    paragraphs: paragraphs.toSorted((a, b) => a.at - b.at),
+    violations: camera.broken,
+    transactions: camera.transactions,
+    faults,
+    homes: new Map(),
+    steps: [],
+    highlights: [],
+    votes: camera.packets.flatMap(({ sent, from, fields }) =>
+      fields?.['state'] === 'LOOKING' && !fields['leader']?.startsWith('-')
+        ? [{ at: sent, host: from, leader: `s${fields['leader']}` }]
+        : [],
+    ),
+    captions: captions.all,
+    contents,
+    panels: live ? ['logs'] : [],
+    skipped: [],
+    ticks: [],
+    restarts: openings.slice(1),
+    until: recorder.now,
     live,
+    endless: false,
+    observers: [],
+    bug: '',
+    endings: {},
+    counts: [],
+    ...scene,
   }
 }
 

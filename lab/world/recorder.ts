@@ -11,7 +11,10 @@ import {
   Player,
   TraceRecorder,
 } from '../../src/simulator/index.ts'
+import { Captions } from './captions.ts'
+import { contentsOf } from './contents.ts'
 import { describeAction, type Notes, type Paragraph, paragraphsOf } from './narration.ts'
+import type { Contents } from './run-data.ts'
 
 /** Thrown to interrupt the director when the reader's first action is due. */
 export class TakenOver extends Error {
@@ -27,6 +30,12 @@ interface OpenEnsemble {
   readonly runUntil: (at: Millis) => void | Promise<void>
 }
 
+/** The effect with which an election ends. */
+interface Elected {
+  readonly kind: 'elected'
+  readonly state: string
+}
+
 /** The flight time of a message in a world without a clock, in steps. */
 const FLIGHT = 0.9
 
@@ -35,12 +44,14 @@ export class Recorder implements StageCamera {
   readonly lines: string[] = []
   /** Messages of the chapters' small worlds, which do not send bytes. */
   readonly messages: Packet[] = []
-  readonly cuts: {
-    readonly at: Millis
-    readonly from: string
-    readonly to: string
-    readonly ends: boolean
-  }[] = []
+  /** The faults that the director has injected. */
+  readonly faults: Action[] = []
+  readonly captions = new Captions()
+  /** The servers' znodes and sessions. Recorded only if `recordsContents` is set. */
+  readonly contents: Contents[] = []
+  recordsContents = false
+  /** The times at which ensembles were opened. */
+  readonly openings: Millis[] = []
   readonly camera: TraceRecorder
   open: OpenEnsemble | null = null
   /** The recording's time. */
@@ -49,6 +60,7 @@ export class Recorder implements StageCamera {
   private readonly actions: readonly Action[]
   private readonly halt: Millis
   private readonly cut = new Set<string>()
+  private readonly latestContents = new Map<string, string>()
   private stage: object | null = null
   private readonly omissions: (readonly [from: Millis, to: Millis])[] = []
   /** The start of the current omitted part, or null. */
@@ -77,6 +89,9 @@ export class Recorder implements StageCamera {
     if (!this.isRecorded(stage)) return
     const base = this.now
     this.open = { ensemble, base, openedAt, runUntil }
+    this.openings.push(base)
+    this.faults.push({ at: base, do: 'heal' })
+    this.captions.clear(base)
     this.camera.point(ensemble, base)
     const takeover = Math.min(this.halt, this.actions[0]?.at ?? Number.POSITIVE_INFINITY)
     if (!Number.isFinite(takeover)) return
@@ -93,10 +108,24 @@ export class Recorder implements StageCamera {
     if (step.host === STAGE && (step.event as StageEvent).kind === 'heading')
       this.beginScene(step.notes[0]?.name ?? '', at)
     if (this.omitted === null) this.paragraphs.push(...paragraphsOf(step, at, this.notes))
-    if (step.host === STAGE) return this.follow(step.event as StageEvent, at)
+    if (step.host === STAGE) return this.follow(step, at)
+    if (this.recordsContents) this.recordContents(step, at)
     if (this.open !== null && step.machine !== STAGE) return this.camera.hear({ ...step, at })
-    for (const effect of step.effects as readonly StageMessage[])
-      if (effect.kind === 'message') this.send(step.host, effect, at)
+    for (const effect of step.effects as readonly (StageMessage | Elected)[]) {
+      if (effect.kind === 'elected') this.captions.elected(at, step.host, effect.state)
+      if (effect.kind !== 'message') continue
+      this.message(step.host, effect.to, effect.name, effect.text, at, FLIGHT)
+      if (this.open === null) this.captions.sent(at, step.host, effect)
+    }
+  }
+
+  /** Records a message of a world that does not send bytes. */
+  message(from: string, to: string, name: string, text: string, sent: Millis, time: Millis): void {
+    const connection = `${from}>${to}`
+    const isLost = this.cut.has(connection)
+    const [arrived, lost] = isLost ? [null, sent + time] : [sent + time, null]
+    const id = -1 - this.messages.length
+    this.messages.push({ id, from, to, name, text, connection, sent, arrived, lost })
   }
 
   /** Whether this time lies in a part that the narration omits. */
@@ -117,16 +146,13 @@ export class Recorder implements StageCamera {
       driver: { runUntil },
       onSaid: (client, text) => this.said(client, text),
     }).runUntil(until - base)
-    for (const action of this.actions)
-      this.paragraphs.push({
-        at: action.at,
-        kind: 'fault',
-        host: '',
-        name: '',
-        text: describeAction(action),
-      })
-    this.paragraphs.sort((a, b) => a.at - b.at)
+    for (const action of this.actions) this.fault(action.at, describeAction(action))
     this.now = Math.max(this.now, until)
+  }
+
+  /** Narrates a fault. The paragraphs are sorted by time later. */
+  fault(at: Millis, text: string): void {
+    this.paragraphs.push({ at, kind: 'fault', host: '', name: '', text })
   }
 
   /** Narrates a result that a scripted client has received. */
@@ -159,32 +185,30 @@ export class Recorder implements StageCamera {
     this.omitted = this.notes.omits?.has(name) ? at : null
   }
 
-  private send(from: string, { to, name, text }: StageMessage, sent: Millis): void {
-    const isLost = this.cut.has(`${from}>${to}`)
-    const end = sent + FLIGHT
-    const id = -1 - this.messages.length
-    this.messages.push({
-      id,
-      from,
-      to,
-      name,
-      text,
-      connection: `${from}>${to}`,
-      sent,
-      arrived: isLost ? null : end,
-      lost: isLost ? end : null,
-    })
+  private recordContents({ host, event }: TraceRecord, at: Millis): void {
+    const { kind } = event as { readonly kind: string }
+    const ensemble = this.open?.ensemble
+    if (!ensemble?.member(host) || (kind !== 'turn' && kind !== 'start')) return
+    const contents = contentsOf(ensemble, host)
+    const text = JSON.stringify(contents)
+    if (this.latestContents.get(host) === text) return
+    this.latestContents.set(host, text)
+    this.contents.push({ at, ...contents })
   }
 
-  private follow(event: StageEvent, at: Millis): void {
-    const links =
-      event.kind === 'cut'
-        ? event.links
-        : event.kind === 'mend'
-          ? [...this.cut].map((link) => link.split('>') as [string, string])
-          : []
-    for (const [from, to] of links) this.cuts.push({ at, from, to, ends: event.kind === 'mend' })
-    if (event.kind === 'mend') this.cut.clear()
-    else for (const [from, to] of links) this.cut.add(`${from}>${to}`)
+  /** Follows what a chapter's director does. */
+  private follow(step: TraceRecord, at: Millis): void {
+    const event = step.event as StageEvent
+    if (event.kind === 'heading') this.captions.clear(at)
+    // A server that a fault names may have crashed, so its caption cannot be trusted any more.
+    if (event.kind === 'fault') this.captions.clear(at, step.notes[0]?.text.match(/\bs\d\b/g) ?? [])
+    if (event.kind === 'mend') {
+      this.cut.clear()
+      this.faults.push({ at, do: 'heal' })
+    }
+    for (const [from, to] of event.kind === 'cut' ? event.links : []) {
+      this.cut.add(`${from}>${to}`)
+      this.faults.push({ at, do: 'cut', from, to })
+    }
   }
 }

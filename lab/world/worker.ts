@@ -1,7 +1,8 @@
 /** The worker that runs the simulator. It keeps no state between requests. */
 import { sha256Hex } from './fingerprint.ts'
 import { type Inspection, inspect } from './inspect.ts'
-import { type RunData, record } from './record.ts'
+import { record } from './record.ts'
+import type { RunData } from './run-data.ts'
 import { type Scene, sceneAt } from './scene.ts'
 
 /** A request of the page. Scenes are passed as addresses. */
@@ -58,7 +59,7 @@ async function resultOf(question: Question): Promise<Results[keyof Results]> {
 async function findSeed(scene: Scene, seeds: number): Promise<bigint | null> {
   for (let seed = scene.seed; seed < scene.seed + BigInt(seeds); seed++) {
     const { run } = await record({ ...scene, seed }, 0)
-    if (run.broken.length > 0) return seed
+    if (run.violations.length > 0) return seed
   }
   return null
 }

@@ -2,7 +2,7 @@
 import { folderDiagrams } from '../diagrams/folders.ts'
 import { ideaPictures, TOLD } from '../diagrams/ideas/all.ts'
 import { stateDiagrams } from '../diagrams/states.ts'
-import { chapters } from './library.ts'
+import { chapters, fileAt } from './library.ts'
 import type { Outputs } from './outputs.ts'
 
 export interface Drawing {
@@ -26,7 +26,10 @@ export async function drawings(
   outputs: Outputs,
   tell: (what: string) => void = () => undefined,
 ): Promise<Drawing[]> {
-  const names = chapters('.ts')
+  // Only the diagrams that a chapter shows: a long run is better watched in the lab.
+  const names = chapters('.md').filter((name) =>
+    fileAt(`chapters/${name}.md`).includes(`diagrams/${name}.mmd`),
+  )
   let told = 0
   const count = () => tell(`${told} of ${names.length} chapters have told their stories …`)
   count()

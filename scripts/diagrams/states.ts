@@ -8,7 +8,6 @@ import ts from 'typescript'
 import { createClient, type ZooKeeper } from '../../src/client/index.ts'
 import { createPeer, type Peer, type PeerSettings } from '../../src/peer/index.ts'
 import { Following } from '../../src/peer/roles/following.ts'
-import { Leading } from '../../src/peer/roles/leading.ts'
 import type { Role } from '../../src/peer/roles/role.ts'
 import {
   drawFaults,
@@ -52,7 +51,6 @@ export async function stateDiagrams(): Promise<Drawing[]> {
   const clients = await watchClients()
   return [
     drawing('states-server', 'src/peer/lifecycle.ts', servers.life, 'phase'),
-    drawing('states-leader', 'src/zab/leader-state.ts', servers.leader, 'zabState'),
     drawing('states-learner', 'src/zab/learner-state.ts', servers.learner, 'stage'),
     drawing('states-connection', 'src/client/state.ts', clients.connection, 'connection'),
     drawing('states-session', 'src/client/state.ts', clients.session, 'session'),
@@ -63,7 +61,7 @@ export async function stateDiagrams(): Promise<Drawing[]> {
  * Watches ensembles under faults, through a restore and a clean shutdown, and a standalone server.
  */
 function watchServers() {
-  const seen = { life: new Transitions(), leader: new Transitions(), learner: new Transitions() }
+  const seen = { life: new Transitions(), learner: new Transitions() }
   for (const seed of SEEDS) {
     const { world, members } = begin(ensembleOptions(seed, FAULTY), (settings) =>
       watchServer({ ...settings, readOnlyModeEnabled: true }, seen),
@@ -85,14 +83,13 @@ function watchServers() {
 
 function watchServer(
   settings: PeerSettings,
-  { life, leader, learner }: ReturnType<typeof watchServers>,
+  { life, learner }: ReturnType<typeof watchServers>,
 ): Peer {
   const peer = createPeer(settings)
   let role: Role | null = null
   const state = () => {
     if (peer.role !== role) role = peer.role
     else return stateOf(peer)
-    if (role instanceof Leading) leader.watchField(role.machine, 'zabState')
     if (role instanceof Following) learner.watchField(role.machine, 'stage')
     return stateOf(peer)
   }

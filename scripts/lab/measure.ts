@@ -10,7 +10,10 @@ const WRITES = Array.from(
   { length: 200 },
   (_, i) => `${1500 + 5 * i} create ${CLIENTS[i % CLIENTS.length]} /load-${i} x`,
 )
-const LOAD = `play=ensemble&servers=5&at=1500&${WRITES.map((line) => `do=${encodeURIComponent(line)}`).join('&')}`
+const LOAD = [
+  'play=ensemble&servers=5&at=1500',
+  ...WRITES.map((line) => `do=${encodeURIComponent(line)}`),
+].join('&')
 const MINUTE = 'play=ensemble&servers=5&at=60000'
 
 /** A metric, its target, and its samples. */
@@ -35,7 +38,10 @@ export async function measure(times = 5): Promise<string[]> {
       const [least, median, most] = [sorted[0], sorted[sorted.length >> 1], sorted.at(-1)].map(
         (one) => Math.round(one ?? 0),
       )
-      return `${what.padEnd(58)} ${String(median).padStart(5)} ${unit} (${least} to ${most}; target: ${target})`
+      return (
+        `${what.padEnd(58)} ${String(median).padStart(5)} ${unit} (${least} to ${most}; ` +
+        `target: ${target})`
+      )
     })
   } finally {
     await lab.close()

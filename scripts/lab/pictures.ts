@@ -1,11 +1,8 @@
-/**
- * Pictures of the page, to look at after a change: `npm run lab -- pictures FOLDER` and `npm run
- * lab -- picture ADDRESS FILE`.
- */
+/** Screenshots of the lab, to look at after a change: `npm run lab -- pictures` and `picture`. */
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import type { BrowserContextOptions, Page } from 'playwright-core'
-import { CHAPTERS } from '../../lab/world/catalogue.ts'
+import { CHAPTER_SCENES } from '../../lab/scenes/index.ts'
 import { LabInBrowser } from './browser.ts'
 
 const LOOKS: Readonly<Record<string, BrowserContextOptions>> = {
@@ -14,7 +11,7 @@ const LOOKS: Readonly<Record<string, BrowserContextOptions>> = {
   narrow: { colorScheme: 'light', viewport: { width: 390, height: 844 } },
 }
 
-/** How the page looks in one picture, and what is done before it is taken. */
+/** The theme or size of a screenshot, and the clicks before it. */
 export interface View {
   /** `light`, `dark` or `narrow`. */
   readonly look: string
@@ -28,10 +25,10 @@ export async function takeChapters(folder: string): Promise<string[]> {
   const lab = await LabInBrowser.open()
   try {
     const files: string[] = []
-    for (const { play, variant = '' } of CHAPTERS) {
+    for (const { play } of CHAPTER_SCENES) {
       for (const look of Object.keys(LOOKS))
         files.push(
-          await take(lab, `play=${play}&variant=${variant}`, join(folder, `${play}-${look}.png`), {
+          await take(lab, `play=${play}`, join(folder, `${play}-${look}.png`), {
             look,
             clicks: [],
           }),
@@ -70,6 +67,6 @@ async function click(page: Page, name: string): Promise<void> {
   if (name === '+') return page.getByRole('button', { name: 'Next event' }).click()
   const button = page.getByRole('button', { name }).first()
   await button.click()
-  // After an action the run is played again: it is there when the page is at rest.
+  // After an action the run is played again: wait for the result.
   await page.locator('.busy').waitFor({ state: 'detached' })
 }

@@ -27,27 +27,35 @@ export async function runInTerminal(address: string, until: number): Promise<str
       ),
     )
     // A chapter is loaded when it is played, so the folder has to stay until then.
-    return await paragraphsOf(Object.assign({}, ...modules) as World, address, until)
+    return await linesOf(Object.assign({}, ...modules) as World, address, until)
   } finally {
     rmSync(folder, { recursive: true, force: true })
   }
 }
 
-async function paragraphsOf(
+async function linesOf(
   { record, sceneAt, sha256Hex }: World,
   address: string,
   until: number,
 ): Promise<string[]> {
   const { run, recorder } = await record(sceneAt(address), until)
-  const paragraphs = run.paragraphs.map(({ at, kind, host, text }) => {
-    const time = run.timed ? `${(at / 1000).toFixed(4).padStart(9)} ` : ''
-    return kind === 'heading'
-      ? `\n── ${text}`
-      : kind === 'table'
-        ? text
-        : `${time}${host === '' ? '' : `${host}  `}${text}`
-  })
-  const broken = run.broken.map(
+  const steps = run.steps.map(({ at, text, answer }) => ({
+    at,
+    kind: 'aside',
+    host: '',
+    text: answer === undefined ? text : `${answer}. ${text}`,
+  }))
+  const paragraphs = [...run.paragraphs, ...steps]
+    .sort((a, b) => a.at - b.at)
+    .map(({ at, kind, host, text }) => {
+      const time = run.live ? `${(at / 1000).toFixed(4).padStart(9)} ` : ''
+      return kind === 'heading'
+        ? `\n── ${text}`
+        : kind === 'table'
+          ? text
+          : `${time}${host === '' ? '' : `${host}  `}${text}`
+    })
+  const broken = run.violations.map(
     ({ checker, sentence }) => `An invariant is violated: ${checker}: ${sentence}`,
   )
   const fingerprint = await sha256Hex(`${recorder.lines.join('\n')}\n`)

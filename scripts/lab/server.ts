@@ -1,107 +1,106 @@
-/**
- * Serves the lab on this machine. The pages of the course that it refers to are made when somebody
- * asks for them.
- */
-import { existsSync, readFileSync } from 'node:fs'
-import { createServer, type Server, type ServerResponse } from 'node:http'
-import { extname, join, normalize } from 'node:path'
-import { fileAt, root } from '../book/library.ts'
-import { coloured } from '../site/colours.ts'
-import { escaped, page } from '../site/layout.ts'
-import { render } from '../site/markdown.ts'
+/** A small web server on the loopback interface, for the lab and for the built site. */
+import { readFileSync, statSync } from 'node:fs'
+import { createServer, type ServerResponse } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { extname, join, posix } from 'node:path'
+
+/** Returns the content at a URL path below the server's base, such as `lab/index.html`. */
+export type Pages = (path: string) => string | Buffer | null
+
+export interface PageServer {
+  /** The URL of the home page. */
+  readonly address: string
+  close(): void
+}
+
+interface ServeOptions {
+  /** The first port to try; 0 for any free port. */
+  readonly port: number
+  /** The URL path below which the pages are served, with a slash at both ends. */
+  readonly base?: string
+  /** The folder of the home page below the base, such as `lab/`. */
+  readonly home?: string
+}
 
 const HOST = '127.0.0.1'
 const TYPES: Readonly<Record<string, string>> = {
-  '.html': 'text/html',
-  '.js': 'text/javascript',
-  '.css': 'text/css',
+  '.html': 'text/html; charset=utf-8',
+  '.js': 'text/javascript; charset=utf-8',
+  '.css': 'text/css; charset=utf-8',
   '.svg': 'image/svg+xml',
+  '.png': 'image/png',
+  '.woff2': 'font/woff2',
 }
+const PLAIN = 'text/plain; charset=utf-8'
 
-export class LabServer {
-  readonly address: string
-  private readonly server: Server
-
-  private constructor(server: Server, port: number) {
-    this.server = server
-    this.address = `http://${HOST}:${port}/lab/`
-  }
-
-  /** Serves the lab from this folder, on the first port from `port` on that is free. */
-  static async open(folder: string, port: number): Promise<LabServer> {
-    for (let number = port; ; number++) {
-      const server = createServer(({ url = '/' }, response) =>
-        answer(folder, decodeURIComponent(url.replace(/[?#].*$/, '')), response),
+export async function serve(
+  pages: Pages,
+  { port, base = '/', home = '' }: ServeOptions,
+): Promise<PageServer> {
+  for (let number = port; ; number++) {
+    const server = createServer(({ url = '/' }, response) =>
+      respond(pages, base, home, url, response),
+    )
+    const isOpen = await new Promise<boolean>((resolve, reject) => {
+      server.once('error', ({ code, message }: NodeJS.ErrnoException) =>
+        code === 'EADDRINUSE' && number < 65_535 ? resolve(false) : reject(new Error(message)),
       )
-      const opened = await new Promise<boolean>((resolve, reject) => {
-        server.once('error', (error: NodeJS.ErrnoException) =>
-          error.code === 'EADDRINUSE' && number < 65_535 ? resolve(false) : reject(error),
-        )
-        server.listen(number, HOST, () => resolve(true))
-      })
-      if (!opened) continue
-      const address = server.address()
-      return new LabServer(
-        server,
-        address !== null && typeof address === 'object' ? address.port : number,
-      )
+      server.listen(number, HOST, () => resolve(true))
+    })
+    if (!isOpen) continue
+    return {
+      address: `http://${HOST}:${(server.address() as AddressInfo).port}${base}${home}`,
+      close() {
+        server.close()
+        server.closeAllConnections()
+      },
     }
   }
+}
 
-  close(): void {
-    this.server.close()
-    this.server.closeAllConnections()
+/** The files below a folder. */
+export function filesIn(folder: string): Pages {
+  return (path) => {
+    const file = join(folder, path)
+    try {
+      return statSync(file).isFile() ? readFileSync(file) : null
+    } catch {
+      return null
+    }
   }
 }
 
-function answer(folder: string, path: string, response: ServerResponse): void {
-  const plain = normalize(path)
-  if (plain === '/' || plain === '/lab' || plain === '/index.html') {
-    response.writeHead(302, { location: '/lab/' }).end()
+function respond(
+  pages: Pages,
+  base: string,
+  home: string,
+  url: string,
+  response: ServerResponse,
+): void {
+  const path = pathOf(url)
+  if (path === null) {
+    response.writeHead(400, { 'content-type': PLAIN }).end('This is not a valid address.\n')
     return
   }
-  const body = plain.startsWith('/lab/')
-    ? ofLab(folder, plain.slice('/lab/'.length) || 'index.html')
-    : ofCourse(plain.slice(1))
-  if (body === null)
-    response.writeHead(404, { 'content-type': 'text/plain' }).end(`There is no ${plain}.\n`)
-  else
-    response
-      .writeHead(200, { 'content-type': `${TYPES[extname(plain)] ?? 'text/html'}; charset=utf-8` })
-      .end(body)
+  const file = (path.endsWith('/') ? `${path}index.html` : path).slice(base.length)
+  const body = path.startsWith(base) ? pages(file) : null
+  if (body !== null)
+    response.writeHead(200, { 'content-type': TYPES[extname(file)] ?? PLAIN }).end(body)
+  else if (
+    ['/', '/index.html', `${base}${home}`.slice(0, -1)].includes(path) &&
+    base + home !== '/'
+  )
+    response.writeHead(302, { location: `${base}${home}` }).end()
+  else response.writeHead(404, { 'content-type': PLAIN }).end(`There is no page ${path}.\n`)
 }
 
-function ofLab(folder: string, name: string): Buffer | null {
-  const path = join(folder, name)
-  return existsSync(path) && extname(path) !== '' ? readFileSync(path) : null
-}
-
-/** A page of the site: a chapter or a file of source, or what makes it look like one. */
-function ofCourse(place: string): string | null {
-  const [, source] = /^code\/((?:src|chapters)\/[\w/.-]+\.ts)\.html$/.exec(place) ?? []
-  const [, chapter] = /^(chapters\/[\w-]+)\.html$/.exec(place) ?? []
-  if (/^site\.(css|js)$/.test(place)) return fileAt(`scripts/site/${place}`)
-  if (/^diagrams\/[\w-]+\.svg$/.test(place) && existsSync(join(root, place))) return fileAt(place)
-  if (place === 'search.js') return 'globalThis.searchIndex = []'
-  if (source !== undefined && existsSync(join(root, source))) {
-    const code = coloured(fileAt(source).trimEnd()).split('\n')
-    const lines = code.map((line, i) => `<span id="L${i + 1}">${line}</span>`).join('\n')
-    return page({
-      place,
-      title: source,
-      body: `<h1>${escaped(source)}</h1>\n<pre class="lines"><code>${lines}</code></pre>`,
-      contents: [],
-      menu: [],
-    })
+/** The decoded path of a URL without `..`; null if it is malformed. */
+function pathOf(url: string): string | null {
+  try {
+    const path = decodeURIComponent(url.replace(/[?#].*$/, ''))
+    // Windows would take a backslash for a separator.
+    return path.startsWith('/') && !path.includes('\\') ? posix.normalize(path) : null
+  } catch {
+    return null
   }
-  if (chapter === undefined || !existsSync(join(root, `${chapter}.md`))) return null
-  const { html, sections } = render(`${chapter}.md`, fileAt(`${chapter}.md`), locate)
-  const contents = sections.filter(({ level, title }) => level === 2 && title !== '')
-  return page({ place, title: chapter, body: html, contents, menu: [] })
-}
-
-function locate(path: string): string | null {
-  if (/^chapters\/[\w-]+\.md$/.test(path)) return path.replace(/\.md$/, '.html')
-  if (/^(src|chapters)\/.*\.ts$/.test(path)) return `code/${path}.html`
-  return /^diagrams\/[\w-]+\.svg$/.test(path) ? path : null
 }

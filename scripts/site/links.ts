@@ -1,42 +1,43 @@
-/** The links of a built site, followed. */
-import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
-import { join, posix } from 'node:path'
+/** Finds the dead links of a built site. */
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { join, sep } from 'node:path'
 
 export interface DeadLink {
   readonly from: string
   readonly link: string
 }
 
-/** All links of the pages below a folder to files or anchors that are not there. Links to other sites are not followed. */
-export function deadLinks(folder: string): DeadLink[] {
+/** Only used to resolve relative links. */
+const ORIGIN = 'http://site.invalid'
+
+/**
+ * The links to files, anchors or source lines that do not exist. Links to other sites are not
+ * followed.
+ * @param base the URL path at which the site is served
+ */
+export function deadLinks(folder: string, base: string): DeadLink[] {
   const pages = new Map(
     readdirSync(folder, { recursive: true, encoding: 'utf8' })
       .filter((path) => path.endsWith('.html'))
-      .map((path) => [path, readFileSync(join(folder, path), 'utf8')]),
+      .map((path) => [path.replaceAll(sep, '/'), readFileSync(join(folder, path), 'utf8')]),
   )
-  const anchors = new Map<string, Set<string>>()
-  const anchorsOf = (path: string) => {
-    const found =
-      anchors.get(path) ??
-      new Set([...(pages.get(path) ?? '').matchAll(/ id="([^"]+)"/g)].map(([, id]) => id as string))
-    anchors.set(path, found)
-    return found
-  }
   const isDead = (from: string, link: string) => {
-    // What our errors inherit stands in TypeScript's own files, which are not in the site.
-    if (/^[a-z]+:/.test(link) || link.includes('/node_modules/')) return false
-    const [file = '', anchor = ''] = decodeURI(link).split('#')
-    const target = file === '' ? from : posix.join(posix.dirname(from), file)
-    const path = join(folder, target)
-    if (!existsSync(path) || statSync(path).isDirectory()) return true
-    return anchor !== '' && pages.has(target) && !anchorsOf(target).has(anchor)
+    if (/^[a-z]+:/.test(link)) return false
+    const { pathname, hash } = new URL(link, `${ORIGIN}${base}${from}`)
+    if (!pathname.startsWith(base)) return true
+    const target = decodeURI(pathname.replace(/\/$/, '/index.html').slice(base.length))
+    const html = pages.get(target)
+    if (html === undefined) return !existsSync(join(folder, target))
+    const [, line] = /^#L(\d+)/.exec(hash) ?? []
+    const source = join(folder, target.replace(/\.html$/, '.txt'))
+    if (line !== undefined && existsSync(source))
+      return Number(line) > readFileSync(source, 'utf8').split('\n').length
+    return hash !== '' && !html.includes(` id="${decodeURIComponent(hash.slice(1))}"`)
   }
   return [...pages].flatMap(([from, html]) => {
-    const links = new Set(
-      [...html.matchAll(/ (?:href|src)="([^"]+)"/g)].map(([, link]) =>
-        (link as string).replaceAll('&amp;', '&'),
-      ),
+    const links = [...html.matchAll(/<\w+[^<>]* (?:href|src)="([^"]+)"/g)].map(([, link = '']) =>
+      link.replaceAll('&amp;', '&'),
     )
-    return [...links].filter((link) => isDead(from, link)).map((link) => ({ from, link }))
+    return [...new Set(links)].filter((link) => isDead(from, link)).map((link) => ({ from, link }))
   })
 }

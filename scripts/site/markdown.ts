@@ -1,137 +1,136 @@
-/** Markdown as pages of the site: links lead to pages instead of files, code is coloured and says where it stands. */
-import { posix } from 'node:path'
-import MarkdownIt from 'markdown-it'
-import { anchorOf } from '../book/anchors.ts'
-import { coloured } from './colours.ts'
-import { escaped } from './layout.ts'
-
-export interface Section {
-  /** The heading, as plain text; empty before the first. */
-  readonly title: string
-  readonly level: number
-  readonly anchor: string
-  readonly text: string
-}
-
-export interface Rendered {
-  readonly html: string
-  readonly sections: readonly Section[]
-}
-
-/** Where a file of the checkout is found in the site, both relative to their roots; null: it is not in the site. */
-export type Locate = (path: string) => string | null
-
 /**
- * The address in the lab of the run whose output is quoted below this comment, where the quoted part begins; null: it is not a
- * chapter's story, or one with a broken line of code.
+ * A markdown-it plugin for the repository's Markdown. Links and paths lead to the site's pages, an
+ * excerpt names its file, and a quoted run can be played where it stands.
  */
-export function sceneOf(comment: string): string | null {
-  const [, chapter, options = '', part] =
-    /^<!-- output: npx tsx chapters\/(\d\d)-[\w-]+\.ts((?: [\w-]+)*)(?:; (?:scenes|of) (\d+))?/.exec(
-      comment,
-    ) ?? []
-  if (chapter === undefined || /--(broken|ask|answer|diagram|json|help|live)\b/.test(options))
-    return null
-  const [, seed] = /--seed (\d+)/.exec(options) ?? []
-  const [, servers] = /--servers (\d+)/.exec(options) ?? []
-  const [, variant] = /--(?!seed|servers)([\w-]+)|^ (\d+)/.exec(options) ?? []
-  const number = /^ (\d+)/.exec(options)?.[1]
-  const parts = { play: chapter, seed, servers, variant: variant ?? number, part, embed: '1' }
-  return Object.entries(parts)
-    .flatMap(([name, value]) => (value === undefined ? [] : `${name}=${value}`))
-    .join('&amp;')
-}
+import { posix } from 'node:path'
+import type MarkdownIt from 'markdown-it'
+import { directedScene } from '../../lab/scenes/index.ts'
+import { CHAPTER_RUNS } from '../../lab/world/catalogue.ts'
 
-/** Renders the Markdown file at `path`. */
-export function render(path: string, text: string, locate: Locate): Rendered {
-  const markdown = new MarkdownIt({ html: true })
-  const up = posix.relative(posix.dirname(path), '') || '.'
-  const hrefTo = (target: string, anchor = '') => {
-    const place = locate(target)
-    return place === null ? null : `${up}/${place}${anchor}`
-  }
-  const { rules } = markdown.renderer
-  rules.fence = (tokens, index) => {
-    const { info = '', content = '' } = tokens[index] ?? {}
-    const before = tokens[index - 1]
-    const [, source = ''] =
-      before?.type === 'html_block' ? (/^<!-- code: (\S+)/.exec(before.content) ?? []) : []
-    const href = hrefTo(source)
-    const caption =
-      href === null ? '' : `<div class="from"><a href="${href}">${escaped(source)}</a></div>`
-    const scene = before?.type === 'html_block' ? sceneOf(before.content) : null
-    const watch =
-      scene === null
-        ? ''
-        : `<button class="watch" data-scene="${up}/lab/index.html?${scene}">▶ Watch this run</button>`
-    return `${caption}<pre class="${info}"><code>${info === 'ts' ? coloured(content) : escaped(content)}</code></pre>${watch}\n`
-  }
-  rules.code_inline = (tokens, index) => {
-    const content = tokens[index]?.content ?? ''
-    const href = /^[\w.-]+(\/[\w.-]+)+\/?$/.test(content)
-      ? hrefTo(content.replace(/\/$/, ''))
-      : null
-    const code = `<code>${escaped(content)}</code>`
-    return href === null || insideLink(tokens, index) ? code : `<a href="${href}">${code}</a>`
-  }
-  rules['link_open'] = (tokens, index, options, _env, self) => {
-    const token = tokens[index]
-    token?.attrSet('href', linked(path, token.attrGet('href') ?? '', hrefTo))
-    return self.renderToken(tokens, index, options)
-  }
-  rules.image = (tokens, index) => {
-    const token = tokens[index]
-    const source = `${token?.attrGet('src')}`
-    return `<a class="picture" href="${source}"><img src="${source}" alt="${escaped(token?.content ?? '')}" loading="lazy"></a>`
-  }
-  rules['table_open'] = () => '<div class="table"><table>\n'
-  rules['table_close'] = () => '</table></div>\n'
-  const tokens = markdown.parse(text, {})
-  const sections = sectionsOf(tokens)
-  return { html: markdown.renderer.render(tokens, markdown.options, {}), sections }
-}
+/** Maps a path in the checkout to its URL relative to the site's root; null if it has none. */
+export type Locate = (path: string) => string | null
 
 type Token = ReturnType<MarkdownIt['parse']>[number]
 
-/** The sections of a page; gives the headings their anchors. */
-function sectionsOf(tokens: readonly Token[]): Section[] {
-  const taken = new Set<string>()
-  const sections: { title: string; level: number; anchor: string; text: string }[] = [
-    { title: '', level: 1, anchor: '', text: '' },
-  ]
-  for (const [i, token] of tokens.entries()) {
-    if (token.type === 'heading_open') {
-      const title = plain(tokens[i + 1])
-      const anchor = anchorOf(tokens[i + 1]?.content ?? '', taken)
-      token.attrSet('id', anchor)
-      sections.push({ title, level: Number(token.tag.slice(1)), anchor, text: '' })
-    } else if (token.type === 'inline' && tokens[i - 1]?.type !== 'heading_open') {
-      const section = sections.at(-1)
-      if (section) section.text += `${plain(token)} `
+interface Page {
+  /** Relative links start here: the page's source in the checkout. */
+  readonly path: string
+  /** The relative URL of the site's root. */
+  readonly up: string
+  readonly locate: Locate
+  readonly html: (type: 'html_block' | 'html_inline', content: string) => Token
+}
+
+/** The comment above a quoted run: its chapter, its options, and its first part. */
+const OUTPUT =
+  /^<!-- output: npx tsx chapters\/(\d\d)-[\w-]+\.ts((?: [\w-]+)*)(?:; (?:scenes|of) (\d+))?/
+/** Any other tag in running text is a placeholder, such as `<host>`, and has to stay visible. */
+const INLINE_TAGS = /^<(!--|\/?(a|b|br|code|details|summary|em|i|kbd|sub|sup|span|strong)[\s/>])/
+
+/**
+ * Reads `relativePath` from the environment, which is the page's place in the site.
+ * @param sourceOf maps that place to the page's source in the checkout
+ */
+export function coursePlugin(
+  markdown: MarkdownIt,
+  locate: Locate,
+  sourceOf = (place: string) => place,
+): void {
+  markdown.core.ruler.after('inline', 'course', (state) => {
+    const place: string = state.env.relativePath ?? ''
+    const page: Page = {
+      path: sourceOf(place),
+      up: posix.relative(posix.dirname(`/${place}`), '/') || '.',
+      locate,
+      html: (type, content) => Object.assign(new state.Token(type, '', 0), { content }),
     }
-  }
-  return sections
+    state.tokens = state.tokens.flatMap((token, i, all) => {
+      // A heading keeps its plain text, from which its anchor is made.
+      const isHeading = all[i - 1]?.type === 'heading_open'
+      if (token.children) token.children = inline(token.children, page, isHeading)
+      if (token.type === 'fence') return fence(token, all[i - 1]?.content ?? '', page)
+      return token.type === 'heading_close' && token.tag === 'h1' ? [token, ...scene(page)] : token
+    })
+  })
 }
 
-function plain(token: Token | undefined): string {
-  return (token?.children ?? [])
-    .map(({ type, content }) => (type === 'softbreak' ? ' ' : content))
-    .join('')
+/**
+ * The lab's address for the run whose output is quoted below this comment; null if the lab cannot
+ * play it.
+ */
+function runOf(comment: string): string | null {
+  const [, chapter, options = '', part] = OUTPUT.exec(comment) ?? []
+  if (chapter === undefined || /--(broken|ask|answer|diagram|json|help|live)\b/.test(options))
+    return null
+  if (!CHAPTER_RUNS.some(({ play }) => play === chapter)) return null
+  const [, seed] = /--seed (\d+)/.exec(options) ?? []
+  const [, servers] = /--servers (\d+)/.exec(options) ?? []
+  const [, ending, argument] = /--(?!seed|servers)([\w-]+)|^ (\d+)/.exec(options) ?? []
+  return Object.entries({ play: chapter, seed, servers, variant: ending ?? argument, part })
+    .flatMap(([name, value]) => (value === undefined ? [] : `${name}=${value}`))
+    .join('&')
 }
 
-function insideLink(tokens: readonly Token[], index: number): boolean {
-  const before = tokens.slice(0, index)
-  const count = (type: string) => before.filter((token) => token.type === type).length
-  return count('link_open') > count('link_close')
+function inline(tokens: readonly Token[], page: Page, isHeading: boolean): Token[] {
+  let isInLink = false
+  return tokens.flatMap((token) => {
+    const linked = (url: string, attributes = '') => [
+      page.html('html_inline', `<a href="${url}"${attributes}>`),
+      token,
+      page.html('html_inline', '</a>'),
+    ]
+    if (token.type === 'link_open' || token.type === 'link_close') isInLink = token.nesting > 0
+    if (token.type === 'link_open') token.attrSet('href', resolved(token.attrGet('href'), page))
+    if (token.type === 'html_inline' && !INLINE_TAGS.test(token.content)) token.type = 'text'
+    if (token.type === 'image') {
+      const url = resolved(token.attrGet('src'), page)
+      token.attrSet('src', url)
+      return isInLink ? token : linked(url, ' class="picture" target="_self"')
+    }
+    const isPath = token.type === 'code_inline' && /^[\w.-]+(\/[\w.-]+)+\/?$/.test(token.content)
+    const url = isPath && !isInLink && !isHeading ? urlOf(token.content, page) : null
+    return url === null ? token : linked(url)
+  })
 }
 
-function linked(
-  from: string,
-  link: string,
-  hrefTo: (target: string, anchor: string) => string | null,
-): string {
-  const [file = '', anchor] = link.split('#')
-  if (file === '' || /^[a-z]+:/.test(link)) return link
-  const target = posix.join(posix.dirname(from), file)
-  return hrefTo(target, anchor === undefined ? '' : `#${anchor}`) ?? link
+function fence(token: Token, comment: string, page: Page): Token[] {
+  const [, source] = /^<!-- code: (\S+)/.exec(comment) ?? []
+  const url = source === undefined ? null : urlOf(source, page)
+  const run = runOf(comment)
+  return [
+    ...(url === null
+      ? []
+      : [page.html('html_block', `<p class="from"><a href="${url}">${source}</a></p>\n`)]),
+    token,
+    ...(run === null ? [] : [player('Watch this run', run, page)]),
+  ]
+}
+
+/** A chapter opens with its directed scene. */
+function scene(page: Page): Token[] {
+  const script = directedScene(`scene-${/^chapters\/(\d\d)-/.exec(page.path)?.[1]}`)
+  return script ? [player(`See the idea first: ${script.title}`, `play=${script.play}`, page)] : []
+}
+
+/** The frame is lazy, so its servers start only when the reader opens it. */
+function player(label: string, address: string, { up, html }: Page): Token {
+  const url = `${up}/lab/index.html?${address}&embed=1`.replaceAll('&', '&amp;')
+  const frame = `<iframe class="lab" loading="lazy" title="${label}" src="${url}"></iframe>`
+  return html(
+    'html_block',
+    `<details class="watch"><summary>${label}</summary>${frame}</details>\n`,
+  )
+}
+
+/** A link that leads to no page stays as it is, for the check of dead links to find. */
+function resolved(link: string | null, page: Page): string {
+  const [file = '', anchor] = (link ?? '').split('#')
+  if (file === '' || /^[a-z]+:/.test(file)) return link ?? ''
+  const url = urlOf(posix.join(posix.dirname(page.path), file), page) ?? file
+  return anchor === undefined ? url : `${url}#${anchor}`
+}
+
+function urlOf(path: string, { up, locate }: Page): string | null {
+  const url = locate(path.replace(/\/$/, ''))
+  return url === null ? null : `${up}/${url}`
 }

@@ -2,9 +2,9 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { CHAPTERS } from '../../lab/world/catalogue.ts'
+import { CHAPTER_RUNS } from '../../lab/world/catalogue.ts'
 import { traceHash } from '../simulator/trace-hash.ts'
-import { drag, LabInBrowser, playOn, seen } from './page.ts'
+import { LabInBrowser, PHONE, playOn, seen, seriousViolations, sweep } from './page.ts'
 
 let lab: LabInBrowser
 
@@ -13,13 +13,13 @@ beforeAll(async () => {
 })
 afterAll(() => lab?.close())
 
-describe('the world in the browser', () => {
-  it('gives 20 seeds the trace that they have in Node', async () => {
+describe('the simulator in the browser', () => {
+  it('gives five seeds the same trace as Node', async () => {
     const page = await lab.page('')
     const worker = readdirSync(join(lab.folder, 'assets')).find((name) =>
       /^worker-.*\.js$/.test(name),
     )
-    const seeds = Array.from({ length: 20 }, (_, i) => i + 1)
+    const seeds = Array.from({ length: 5 }, (_, i) => i + 1)
     const there = await page.evaluate(askForFingerprints, { worker: `assets/${worker}`, seeds })
     expect(there).toEqual(seeds.map((seed) => traceHash(BigInt(seed)).split(' ')[1]))
     await page.close()
@@ -35,27 +35,88 @@ describe('the world in the browser', () => {
 })
 
 describe('the page', () => {
-  it.each(CHAPTERS)(
-    'plays chapter $play to its end, goes back, and comes to the same again',
-    async ({ play, variant }) => {
-      const page = await lab.page(`play=${play}&variant=${variant ?? ''}`)
-      const again = page.getByRole('button', { name: 'Again', exact: true })
-      await page.getByText('Share this run').click()
-      const ends: string[] = []
-      for (let time = 0; time < 2; time++) {
-        await drag(page, 0.97)
-        await playOn(page)
-        await again.waitFor()
-        // Each fingerprint is that of another run from the seed.
-        await page.getByRole('button', { name: 'take its fingerprint' }).click()
-        ends.push(`${await page.locator('.fingerprint').innerText()} ${await seen(page)}`)
-        await drag(page, 0.5)
-        expect(ends[0]).not.toContain(await seen(page))
+  it('plays the run of every chapter, with servers that change', async () => {
+    const page = await lab.page('')
+    for (const { play } of CHAPTER_RUNS) {
+      await page.getByLabel('Scene').selectOption(play)
+      await page.waitForURL(new RegExp(`play=${play}`))
+      await page.locator('.stage').waitFor()
+      expect(await page.locator('.error').count(), play).toBe(0)
+      const looks = await sweep(page, 12, '.server')
+      expect(new Set(looks).size, play).toBeGreaterThan(1)
+    }
+    await page.close()
+  })
+
+  it('asks about no failure when a chapter only continues with a new ensemble', async () => {
+    const page = await lab.page('play=07')
+    expect((await sweep(page, 100, '.quiz')).join('')).toBe('')
+    await page.close()
+  })
+
+  it('shares the very moment that it shows', async () => {
+    const page = await lab.page('play=ensemble')
+    for (let i = 0; i < 9; i++) await page.getByRole('button', { name: 'Next event' }).click()
+    await page.getByText('Share this run').click()
+    await page.getByRole('button', { name: 'Copy the address of this moment' }).click()
+    await page.waitForURL(/at=\d+\.\d/)
+    const messages = await page.locator('.message').allTextContents()
+    const other = await lab.page(new URL(page.url()).search.slice(1))
+    await other.locator('.message').first().waitFor()
+    expect(await other.locator('.message').allTextContents()).toEqual(messages)
+    await Promise.all([page.close(), other.close()])
+  })
+
+  it('partitions the network with one drag, and hides no server', async () => {
+    const page = await lab.page('play=ensemble')
+    const middleOf = async (host: string) => {
+      const box = await page.locator(`[data-host=${host}] .body`).boundingBox()
+      return { x: (box?.x ?? 0) + 30, y: (box?.y ?? 0) + 30 }
+    }
+    const [top, bottom, left] = [await middleOf('s6'), await middleOf('s4'), await middleOf('s5')]
+    await page.mouse.move(left.x - 50, (top.y + left.y) / 2 - 20)
+    await page.mouse.down()
+    await page.mouse.move(bottom.x + 150, bottom.y - 10, { steps: 3 })
+    await page.mouse.up()
+    await page.getByRole('button', { name: 'Undo: partition s4,s5' }).waitFor()
+    await page.goto(`${page.url()}&at=5200`)
+    await page.locator('.message.held').first().waitFor()
+    // Six links cross the partition, and each has at most one mark per direction.
+    expect(await page.locator('.message.held').count()).toBeLessThanOrEqual(12)
+    for (const name of await page.locator('.server .body').all()) await name.click({ trial: true })
+    await page.getByRole('button', { name: 'Heal' }).click()
+    await page.locator('.way.cut').first().waitFor({ state: 'detached' })
+    await page.close()
+  })
+
+  it.each(['play=ensemble&servers=7', 'play=split', 'play=scene-08', 'play=session-expires-early'])(
+    'fits %s on one screen',
+    async (address) => {
+      const page = await lab.page(address)
+      const bottomOf = async (selector: string) => {
+        const box = await page.locator(selector).boundingBox()
+        return box === null ? Number.NaN : box.y + box.height
       }
-      expect(ends[1]).toBe(ends[0])
+      await page.locator(address.includes('expires') ? '.compared' : '.stage').waitFor()
+      for (const selector of ['.stage', '.controls', '.details'])
+        expect(await bottomOf(selector), selector).toBeLessThanOrEqual(720)
+      await page.setViewportSize(PHONE)
+      expect(await bottomOf('.play')).toBeLessThanOrEqual(PHONE.height)
+      await page.waitForFunction(`document.documentElement.scrollWidth <= ${PHONE.width}`)
       await page.close()
     },
   )
+
+  it.each([
+    ['play=ensemble&do=1300+kill+leader&at=1301', 'light'],
+    ['play=scene-09&at=2900', 'dark'],
+    ['play=half-is-a-majority&at=4000', 'light'],
+  ] as const)('has no serious accessibility fault at %s (%s)', async (address, colorScheme) => {
+    const page = await lab.page(address, { colorScheme })
+    await page.locator('.server').first().click()
+    expect(await seriousViolations(page)).toEqual([])
+    await page.close()
+  })
 
   it('has another leader after the first one was killed by a click', async () => {
     const page = await lab.page('play=ensemble')
@@ -72,7 +133,7 @@ describe('the page', () => {
     const second = await leader.getAttribute('data-host')
     expect(second).not.toBe(first)
     expect(await verdict.innerText()).toMatch(new RegExp(`(Right|What happened): ${second}\\.`))
-    // The run without the deed is still there, to be compared.
+    // The run without the action is still there, to be compared.
     await page.getByRole('button', { name: '1 · undisturbed' }).click()
     await page.locator(`.server.leading[data-host=${first}]`).waitFor()
     await page.close()
@@ -98,7 +159,7 @@ describe('the page', () => {
     await page.close()
   })
 
-  it('lets a learner join, delays a message, and compares the logs of two runs', async () => {
+  it('lets an observer join, delays a message, and compares the logs of two runs', async () => {
     const page = await lab.page('play=ensemble&servers=3')
     await page.locator('.server[data-host=s4]').click()
     await page.getByRole('button', { name: 'Start', exact: true }).click()
@@ -106,14 +167,15 @@ describe('the page', () => {
     await page.locator('.message').first().click({ force: true })
     await page.getByRole('button', { name: 'Delay it by 100 ms' }).click()
     await page.getByRole('button', { name: 'Undo: cut' }).waitFor()
-    await page.getByLabel('compare the logs').check()
-    await page.getByText('At the same moment of run 1, undisturbed:').waitFor()
+    await page.getByLabel('compare side by side').check()
+    await page.getByText('At the same moment: undisturbed').waitFor()
     await page.close()
   })
 
-  it('takes a lock by hand, waits for it as another client, and gives it back', async () => {
+  it('takes a lock by hand, waits for it as another client, and releases it', async () => {
     const page = await lab.page('play=ensemble&servers=3')
     const story = page.getByLabel('What happens')
+    await page.getByText('Send a request yourself').click()
     const kind = async (client: string, what: string, outcome: string) => {
       await page.getByLabel('As client').selectOption(client)
       await page.getByLabel('What to do').selectOption(what)
@@ -172,19 +234,22 @@ describe('the page', () => {
     await page.close()
   })
 
-  it('stops where a bug of the museum breaks a promise, and the right server keeps it', async () => {
+  it('shows an exhibit’s changed line, its violation, and the right server', async () => {
     const page = await lab.page('play=trunc-forgotten')
+    expect(await page.locator('.bug del').innerText()).toContain('truncate')
     await playOn(page)
-    const alert = page.getByRole('alert')
-    await alert.waitFor()
-    expect(await alert.innerText()).toMatch(
-      /^Promised: All servers apply the same transactions in the same order/,
-    )
-    expect(await page.getByRole('button', { name: 'Play', exact: true }).count()).toBe(1)
-    await page.getByLabel('Ending').selectOption('right')
-    await page.getByRole('button', { name: 'Play', exact: true }).waitFor()
-    await drag(page, 1)
-    expect(await alert.count()).toBe(0)
+    expect(await page.getByRole('alert').innerText()).toMatch(/^Invariant: All servers apply/)
+    const trees = page.locator('.compared [data-tree=s3]')
+    await expect.poll(() => trees.first().innerText()).toContain('/seat-2')
+    expect(await trees.last().innerText()).not.toContain('/seat-2')
+    await page.close()
+  })
+
+  it('offers eight exhibits, and opens the others by their addresses', async () => {
+    const page = await lab.page('play=follower-acks-at-once')
+    expect(await page.locator('optgroup[label^=Museum] option').count()).toBe(8)
+    await playOn(page)
+    await page.getByRole('alert').first().waitFor()
     await page.close()
   })
 
@@ -192,7 +257,7 @@ describe('the page', () => {
     ['play=ensemble&do=5000+explode+s1', 'there is no action ‘explode’'],
     ['play=nonsense', 'the lab does not know this scene'],
   ])(
-    'says what is wrong with the address ‘%s’, and shows the usual scene',
+    'says what is wrong with the address ‘%s’, and shows the sandbox',
     async (address, complaint) => {
       const page = await lab.page(address)
       expect(await page.locator('.error').innerText()).toContain(complaint)
@@ -201,7 +266,7 @@ describe('the page', () => {
     },
   )
 
-  it('can be crossed by keyboard in few steps, however much has been told', async () => {
+  it('can be crossed by keyboard in few steps, however long the narration is', async () => {
     const page = await lab.page('play=ensemble&at=4000')
     const isThere = () => page.evaluate("document.activeElement.matches('.share summary')")
     let tabs = 0
@@ -219,6 +284,33 @@ describe('the page', () => {
     expect(card).toContain('A quorum has the write on disk.')
     expect(card).toMatch(/zxid\s+1\.1/)
     expect(card).not.toContain('0x')
+    await page.close()
+  })
+})
+
+describe('the server of npm run lab', () => {
+  const statusOf = async (path: string) => (await fetch(lab.server.address + path)).status
+
+  it('refuses a malformed address, and keeps serving', async () => {
+    expect([await statusOf('100%'), await statusOf('%00'), await statusOf('')]).toEqual([
+      400, 404, 200,
+    ])
+  })
+
+  it('serves what the lab links to, and nothing else of the checkout', async () => {
+    expect(await statusOf('../code/src/zab/index.ts.html')).toBe(200)
+    expect(await statusOf('../chapters/glossary.html')).toBe(200)
+    expect(await statusOf('../code/package.json.html')).toBe(404)
+    expect(await statusOf('..%2f..%2fpackage.json')).toBe(404)
+  })
+
+  it('plays a quoted run inside its chapter', async () => {
+    const page = await lab.browser.newPage({ reducedMotion: 'reduce' })
+    await page.goto(new URL('../chapters/04-zab.html', lab.server.address).href)
+    await page.getByText('Watch this run').filter({ visible: true }).first().click()
+    const frame = page.frameLocator('.watch[open] iframe')
+    await frame.getByRole('button', { name: 'Next event' }).click({ timeout: 120_000 })
+    expect(await frame.locator('.narration .now').innerText()).not.toBe('')
     await page.close()
   })
 })

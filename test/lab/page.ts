@@ -1,4 +1,5 @@
-/** How the tests handle the page. */
+/** Helpers for the tests that drive a browser. */
+import axe from 'axe-core'
 import type { Page } from 'playwright-core'
 
 export { drag, LabInBrowser } from '../../scripts/lab/browser.ts'
@@ -9,7 +10,37 @@ export async function playOn(page: Page): Promise<void> {
   await page.getByRole('button', { name: 'Play', exact: true }).click()
 }
 
-/** What is to be seen: the stage and what is told. */
+/** The text of the stage, the controls and the panels. */
 export function seen(page: Page): Promise<string> {
   return page.locator('.left').innerText()
+}
+
+export const PHONE = { width: 390, height: 844 }
+
+/** Moves along the timeline in equal steps. Returns the markup of `selector` at each of them. */
+export function sweep(page: Page, steps: number, selector: string): Promise<string[]> {
+  return page.evaluate(`(async () => {
+    const slider = document.querySelector('.timeline input')
+    const seen = []
+    for (let i = 0; i <= ${steps}; i++) {
+      slider.value = slider.max * i / ${steps}
+      slider.dispatchEvent(new Event('input', { bubbles: true }))
+      await new Promise(requestAnimationFrame)
+      seen.push([...document.querySelectorAll('${selector}')].map((one) => one.outerHTML).join())
+    }
+    return seen
+  })()`)
+}
+
+/** What axe-core rates as serious or critical, outside of frames. */
+export async function seriousViolations(page: Page): Promise<string[]> {
+  await page.evaluate(axe.source)
+  const { violations } = await page.evaluate<axe.AxeResults>(
+    `axe.run({ iframes: false, resultTypes: ['violations'] })`,
+  )
+  return violations
+    .filter(({ impact }) => impact === 'serious' || impact === 'critical')
+    .flatMap(({ id, nodes }) =>
+      nodes.slice(0, 3).map(({ html, any }) => `${id}: ${html} ${any[0]?.message ?? ''}`),
+    )
 }

@@ -18,7 +18,7 @@ import { drag, openBrowser } from '../../scripts/lab/browser.ts'
 
 const entry = (await findExercise('04b')) as Entry
 const folder = dirname(join(root, entry.mine))
-/** Where the own solution of whoever runs this test waits meanwhile. */
+/** Keeps the developer's own solution while the test runs. */
 const aside = `${folder}.aside`
 let browser: Browser
 let child: ChildProcess
@@ -35,13 +35,13 @@ beforeAll(async () => {
 })
 afterAll(async () => {
   await browser?.close()
-  // npm has processes of its own below it: the group ends together.
+  // npm has child processes, so end the whole group.
   if (child?.pid !== undefined && child.exitCode === null) process.kill(-child.pid, 'SIGTERM')
   rmSync(folder, { recursive: true, force: true })
   if (existsSync(aside)) renameSync(aside, folder)
 })
 
-it('a reader’s wrong module runs in the servers that the reader chooses, and breaks a promise, at which the page stops', async () => {
+it('runs a reader’s wrong module in chosen servers, and stops at the violation', async () => {
   child = spawn(
     'npm',
     ['run', '--silent', 'learn', '--', 'swap', '04b', 'lab', '--port', '24900', '--servers', '1,3'],
@@ -62,7 +62,7 @@ it('a reader’s wrong module runs in the servers that the reader chooses, and b
     await choice.locator('[aria-pressed=true]', { hasText: host }).waitFor()
   }
   await page.getByText(`All servers run your ${entry.source}.`).waitFor()
-  await page.getByRole('button', { name: 'Find a run that breaks a promise' }).click()
+  await page.getByRole('button', { name: 'Find a run that violates an invariant' }).click()
   await page.waitForFunction("location.search.includes('play=storm')")
   await page.getByLabel('Speed').selectOption('16')
   const alert = page.getByRole('alert').first()
@@ -71,22 +71,22 @@ it('a reader’s wrong module runs in the servers that the reader chooses, and b
   await alert.waitFor()
   await play.waitFor()
   expect(await alert.innerText()).toMatch(
-    /^Promised: All servers apply the same transactions in the same order.*\s+But /,
+    /^Invariant: All servers apply the same transactions in the same order.*\s+But /,
   )
-  // In the same storm servers that run the course's module keep the promise.
+  // In the same storm the course's module keeps the invariant.
   await page.goto(`${page.url()}&yours=9&still=1`)
   await page.getByText(`No server here runs your ${entry.source}.`).waitFor()
   await drag(page, 1)
   expect(await alert.count()).toBe(0)
 })
 
-/** The address that the command tells when the page can be opened. */
+/** Waits for the address that the command prints. */
 async function addressIn({ stdout }: ChildProcess): Promise<string> {
-  let paragraphs = ''
+  let output = ''
   for await (const text of stdout ?? []) {
-    paragraphs += String(text)
-    const [, address] = /The lab is open: (\S+)/.exec(paragraphs) ?? []
+    output += String(text)
+    const [, address] = /The lab is open: (\S+)/.exec(output) ?? []
     if (address !== undefined) return address
   }
-  throw new Error(`the lab did not open: ${paragraphs}`)
+  throw new Error(`the lab did not open: ${output}`)
 }

@@ -20,7 +20,7 @@ describe('npm run lab -- run', () => {
     )
   })
 
-  it('plays a chapter that waits for something while it is loaded', () => {
+  it('plays a chapter with top-level await', () => {
     expect(printed('scripts/lab.ts', 'run', 'play=11')).toContain(
       'A NEW SERVER REPLACES THE LEADER',
     )

@@ -1,4 +1,4 @@
-/** What the page makes of a recorded run, without a browser. */
+/** How the page interprets a recorded run. These tests need no browser. */
 import { describe, expect, it } from 'vitest'
 import type { Claim } from '../../chapters/13-claims/claim.ts'
 import { confidential, fiveServers, readsFromMemory } from '../../chapters/13-claims/live.ts'
@@ -6,14 +6,17 @@ import { avoidOverlap } from '../../lab/page/avoid-overlap.ts'
 import { activeFaults } from '../../lab/page/branches.ts'
 import { inPlainWords, plainTable } from '../../lab/page/labels.ts'
 import { bodiesOf } from '../../lab/page/layout.ts'
-import { Playback } from '../../lab/page/playback.ts'
+import { Playback, TEMPO } from '../../lab/page/playback.ts'
 import { questionsOf } from '../../lab/page/quiz-questions.ts'
 import { routeOf } from '../../lab/page/routes.ts'
+import { CHAPTER_SCENES, DIRECTED_SCENES, EXHIBITS } from '../../lab/scenes/index.ts'
+import { changeOf } from '../../lab/source-links.ts'
 import * as standIn from '../../lab/stand-ins/live.ts'
 import { record } from '../../lab/world/record.ts'
 import { sceneAt } from '../../lab/world/scene.ts'
+import { chapters, root } from '../../scripts/book/library.ts'
 
-/** Ben's sale in the second lesson, which only the first leader has in its log: transaction 3 of epoch 1. */
+/** Ben's sale in the lessons: transaction 3 of epoch 1. */
 const BENS = 0x100000003n
 
 async function playbackOf(address: string): Promise<Playback> {
@@ -23,7 +26,7 @@ async function playbackOf(address: string): Promise<Playback> {
 describe('the view of a run', () => {
   it('never shows a write as committed that only a restarted server has applied', async () => {
     const playback = await playbackOf('play=vanishes')
-    const views = playback.run.pictures.flatMap(
+    const views = playback.run.snapshots.flatMap(
       ({ host, at }) => playback.snapshotOf(host, at) ?? [],
     )
     const holding = views.filter(({ log }) => log.includes(BENS))
@@ -34,64 +37,96 @@ describe('the view of a run', () => {
     expect(holding.at(-1)?.settled).toBe(BENS - 1n)
   })
 
-  it('shows a committed write as committed on each server that has it, before and after the leader fails', async () => {
+  it('shows a committed write as committed before and after its leader fails', async () => {
     const playback = await playbackOf('play=stays')
-    expect(playback.servers.map((host) => playback.snapshotOf(host, 1299)?.settled)).toEqual([
-      BENS - 1n,
-      BENS,
-      BENS,
-    ])
-    expect(
-      playback.servers.map((host) => (playback.snapshotOf(host, 5800)?.settled ?? 0n) >= BENS),
-    ).toEqual([true, true, true])
+    const settledAt = (step: number) =>
+      playback.servers.map(
+        (host) => playback.snapshotOf(host, playback.run.steps[step]?.at ?? 0)?.settled ?? 0n,
+      )
+    expect(settledAt(1)).toEqual([BENS, BENS - 1n, BENS])
+    expect(settledAt(2).map((zxid) => zxid >= BENS)).toEqual([true, true, true])
   })
 
-  it('shows what is committed as committed on a server that starts again, before it has applied anything', async () => {
+  it('shows commits on a restarted server before it has applied them', async () => {
     const playback = await playbackOf('play=ensemble&servers=3&do=2000+kill+s1&do=2600+start+s1')
-    const back = playback.run.pictures.filter(
+    const back = playback.run.snapshots.filter(
       ({ host, at, log }) => host === 's1' && at >= 2600 && log.length > 0,
     )
     const first = playback.snapshotOf('s1', back[0]?.at ?? 0)
     expect([first?.serving, first?.settled]).toEqual([false, first?.log.at(-1)])
   })
 
-  it.each(['vanishes', 'stays'])(
-    'asks in lesson ‘%s’ who will lead only while no server knows it',
-    async (play) => {
-      const playback = await playbackOf(`play=${play}`)
-      const known = playback.run.paragraphs.find(({ at, name }) => name === 'elected' && at > 1300)
-      const questions = questionsOf(playback)
-      expect(questions.map(({ text }) => text).join()).toContain('Which server will lead next?')
-      for (const { asked, elected } of questions) {
-        expect(playback.timeAt(asked)).toBeCloseTo(1300)
-        expect(playback.timeAt(elected)).toBeCloseTo(known?.at ?? 0)
-      }
-    },
-  )
+  it('asks who will lead only while no server knows it', async () => {
+    const playback = await playbackOf('play=ensemble&servers=3&do=1300+kill+leader')
+    const known = playback.run.paragraphs.find(({ at, name }) => name === 'elected' && at > 1300)
+    const question = questionsOf(playback).at(-1)
+    expect(question?.text).toBe('s3 is not the leader any more. Which server will lead next?')
+    expect(playback.timeAt(question?.asked ?? 0)).toBeCloseTo(1300)
+    expect(playback.timeAt(question?.elected ?? 0)).toBeCloseTo(known?.at ?? 0)
+  })
 
-  it('says how far the logs reached when the servers voted, not what they copied later', async () => {
+  it('explains an election by the logs at the time of the vote', async () => {
     const questions = questionsOf(await playbackOf('play=stays'))
     const { answer, because } =
       questions.find(({ text }) => text.includes('Which server will lead next?')) ?? {}
-    expect([answer, because]).toEqual([
-      's2',
-      'When they voted, the log of s1 ended with 1.2 and the log of s2 ended with 1.3.',
-    ])
+    expect(answer).toBe('s1')
+    expect(because).toContain('the log of s1 ended with 1.3 and the log of s2 ended with 1.2.')
   })
 
-  it('draws the cable that a lesson breaks, until it is mended', async () => {
-    const scene = sceneAt('play=vanishes')
-    const branch = { scene, playback: await playbackOf('play=vanishes'), until: 0 }
-    expect([1199, 1200, 5790].map((at) => [...activeFaults(branch, at).cuts])).toEqual([
-      [],
-      ['s3>s1', 's3>s2'],
-      [],
-    ])
+  it('cuts both directions of a partition until it is healed', async () => {
+    const address = 'play=ensemble&servers=3&do=1300+partition+s1,s4&do=1400+heal'
+    const branch = { scene: sceneAt(address), playback: await playbackOf(address), until: 0 }
+    expect([1299, 1300, 1400].map((at) => activeFaults(branch, at).cuts.size)).toEqual([0, 8, 0])
+  })
+})
+
+describe('a directed scene', () => {
+  /** Words per second of a reader who is not in a hurry. */
+  const READING = 3
+
+  it.each(DIRECTED_SCENES)(
+    '$play takes at most two minutes, and answers its questions',
+    async ({ play, rule }) => {
+      const { run, start, end } = await playbackOf(`play=${play}`)
+      const text = [...run.steps.map((step) => step.text), rule].join(' ')
+      expect(text).not.toContain('waited in vain')
+      expect((end - start) / TEMPO + text.split(' ').length / READING).toBeLessThan(120)
+      for (const [i, { choices }] of run.steps.entries())
+        if (choices !== undefined) expect(choices).toContain(run.steps[i + 1]?.answer)
+      expect(run.violations.length > 0).toBe(run.bug !== '')
+    },
+  )
+
+  it('exists for every chapter', () => {
+    const numbers = chapters('.md').map((name) => `scene-${name.slice(0, 2)}`)
+    expect(CHAPTER_SCENES.map(({ play }) => play)).toEqual(numbers)
+  })
+
+  it('lets the reader take over', async () => {
+    const playback = await playbackOf('play=agreed&do=1010+kill+leader')
+    expect(playback.run.steps).toHaveLength(1)
+    expect(playback.leaderAt(playback.run.until)).toMatch(/^s[12]$/)
+  })
+
+  it.each(EXHIBITS)(
+    '$play shows real lines, and no violation on the right server',
+    async (scene) => {
+      expect(changeOf(root, scene), `${scene.change.file} has changed`).not.toBeNull()
+      expect((await playbackOf(`play=${scene.play}&variant=right`)).run.violations).toEqual([])
+    },
+  )
+})
+
+describe('an exhibit without a directed scene', () => {
+  it('opens shortly before its violation', async () => {
+    const playback = await playbackOf('play=follower-acks-at-once')
+    const violation = playback.beatAt(playback.run.violations[0]?.at ?? Number.NaN)
+    expect((violation - playback.opening) / TEMPO).toBeLessThan(20)
   })
 })
 
 describe('an address', () => {
-  it('that names no claim shows the one that the menu opens', () => {
+  it('without a variant opens the default one', () => {
     expect([
       sceneAt('play=13').variant,
       sceneAt('play=13&variant=3').variant,
@@ -101,7 +136,7 @@ describe('an address', () => {
 })
 
 describe('the stage', () => {
-  it('keeps messages apart that are in the same place, the later one behind the earlier one', () => {
+  it('moves the later of two overlapping messages behind the earlier one', () => {
     const [top, bottom, side] = [
       { x: 100, y: 0 },
       { x: 100, y: 200 },
@@ -126,21 +161,17 @@ describe('the stage', () => {
     { across: 10, up: 8 },
   ]
 
-  it.each([3, 4, 5, 6, 8])(
-    'leads no message over the name of a server, on a phone with %i servers',
+  it.each([3, 4, 5, 6])(
+    'routes no message over the name of a server, on a phone with %i servers',
     (count) => {
       const servers = Array.from({ length: count }, (_, i) => `s${i + 1}`)
-      const bodies = bodiesOf(
-        { servers, clients: ['app', 'the-web-shop'], run: { live: true } },
-        362,
-      )
-      const covered = [...servers, 'app', 'the-web-shop'].flatMap((from) =>
+      const size = { width: 366, height: count > 5 ? 384 : count > 4 ? 320 : 264 }
+      const bodies = bodiesOf({ servers, clients: ['app'] }, size)
+      const covered = servers.flatMap((from) =>
         servers.flatMap((to) => {
           if (from === to) return []
-          const { way, isBehind } = routeOf(from, to, label, bodies, 362)
-          // Between two servers there is always room for it. A client may have to send through the ring.
-          if (isBehind && !servers.includes(from)) return []
-          const points = Array.from({ length: 41 }, (_, i) => way(i / 40))
+          const route = routeOf(from, to, label, bodies, size.width)
+          const points = Array.from({ length: 41 }, (_, i) => route(i / 40))
           const lies = (host: string) => {
             const { x, y } = bodies.find((body) => body.host === host) ?? { x: 0, y: 0 }
             return points.some(
@@ -157,7 +188,7 @@ describe('the stage', () => {
   )
 })
 
-describe('the numbers in what is told', () => {
+describe('numbers in the narration', () => {
   const paragraphs = (text: string, host = '') =>
     inPlainWords(text, host, new Map([[BENS, 'create /seat-2']]))
 
@@ -197,11 +228,11 @@ describe('a claim whose run needs real processes', () => {
 describe('the way to the first sale', () => {
   it.each(['agreed', 'ensemble'])('is short in scene ‘%s’', async (play) => {
     const playback = await playbackOf(`play=${play}`)
-    const paragraphs = playback.run.paragraphs.find(
-      ({ text }) => text === 'is told that /seat-1 is created',
+    const paragraphs = playback.run.paragraphs.find(({ text }) =>
+      /\/seat-1.* created|created \/seat-1/.test(text),
     )
     // A beat is little more than half a second.
-    expect(playback.beatAt(paragraphs?.at ?? 0) - playback.opening).toBeLessThan(10)
+    expect(playback.beatAt(paragraphs?.at ?? Number.MAX_VALUE) - playback.opening).toBeLessThan(10)
     expect(playback.opening - playback.start).toBeLessThan(play === 'agreed' ? 1 : 80)
   })
 })

@@ -2,7 +2,7 @@
 import { voters } from '../../../chapters/03-election/counting.ts'
 import { ElectionWorld } from '../../../chapters/support/election-world.ts'
 import { fuzzySnapshot, loaded } from '../../../chapters/support/fuzzy.ts'
-import type { Sid } from '../../../src/kernel/index.ts'
+import { fromUtf8, type Sid } from '../../../src/kernel/index.ts'
 import {
   type AcceptorState,
   type Ballot,
@@ -196,7 +196,8 @@ export function sessionLine(): Picture {
   return picture.text(
     (at(silenceStarts) + at(end)) / 2,
     282,
-    `${seconds(end - silenceStarts)} s of silence: the timeout of ${seconds(timeout)} s, rounded up to a tick`,
+    `${seconds(end - silenceStarts)} s of silence: the timeout of ${seconds(timeout)} s, ` +
+      'rounded up to a tick',
     { size: 'small' },
   )
 }
@@ -229,8 +230,7 @@ export function snapshotAndLog(): Picture {
   )
   const seats = () =>
     ['/seat-1', '/seat-2'].map(
-      (seat) =>
-        `${seat} = ${new TextDecoder().decode(restored.tree.getNode(seat)?.data ?? new Uint8Array(0))}`,
+      (seat) => `${seat} = ${fromUtf8(restored.tree.getNode(seat)?.data ?? new Uint8Array(0))}`,
     )
   const column = (x: number, title: string, rows: readonly string[], tone: Tone) => {
     picture.text(x + 90, 68, title)
@@ -247,7 +247,8 @@ export function snapshotAndLog(): Picture {
   return picture.text(
     380,
     196,
-    `Change ${written} came while the snapshot was being written, so it is in both. Applying it twice does no harm.`,
+    `Change ${written} came while the snapshot was being written, so it is in both. ` +
+      'Applying it twice does no harm.',
     {
       tone: 'faint',
       size: 'small',

@@ -7,21 +7,26 @@
 export type Tone = 'plain' | 'one' | 'two' | 'good' | 'bad' | 'faint' | 'gone'
 
 const STYLE = `
-  :root { --ink: #1f2328; --faint: #6e7781; --paper: #ffffff; --line: #8c959f; --one: #0969da; --two: #9a4a00; --good: #1a7f37; --bad: #cf222e }
+  :root { --ink: #1f2328; --faint: #6e7781; --paper: #ffffff; --line: #8c959f;
+    --one: #0969da; --two: #9a4a00; --good: #1a7f37; --bad: #cf222e }
   @media (prefers-color-scheme: dark) {
-    :root { --ink: #e6edf3; --faint: #9198a1; --paper: #0d1117; --line: #6e7681; --one: #58a6ff; --two: #f0a35e; --good: #56d364; --bad: #ff7b72 }
+    :root { --ink: #e6edf3; --faint: #9198a1; --paper: #0d1117; --line: #6e7681;
+      --one: #58a6ff; --two: #f0a35e; --good: #56d364; --bad: #ff7b72 }
   }
   .paper { fill: var(--paper) }
-  text { font: 14px system-ui, -apple-system, "Segoe UI", "DejaVu Sans", sans-serif; fill: var(--ink) }
+  text { font: 14px system-ui, -apple-system, "Segoe UI", "DejaVu Sans", sans-serif;
+    fill: var(--ink) }
   .title { font-weight: 600 }
   .small { font-size: 12px }
   .shape { fill: var(--tone); fill-opacity: .13; stroke: var(--tone); stroke-width: 1.5 }
   .wire { fill: none; stroke: var(--tone); stroke-width: 1.5 }
   .dashed { stroke-dasharray: 5 4 }
   .tip { fill: var(--tone) }
-  .plain { --tone: var(--line) } .one { --tone: var(--one) } .two { --tone: var(--two) } .good { --tone: var(--good) }
+  .plain { --tone: var(--line) } .one { --tone: var(--one) }
+  .two { --tone: var(--two) } .good { --tone: var(--good) }
   .bad, .gone { --tone: var(--bad) } .faint { --tone: var(--line) }
-  text.one, text.two, text.good, text.bad, text.gone { fill: var(--tone) } text.faint { fill: var(--faint) }
+  text.one, text.two, text.good, text.bad, text.gone { fill: var(--tone) }
+  text.faint { fill: var(--faint) }
   text.gone { text-decoration: line-through }`
 
 export interface TextStyle {
@@ -51,7 +56,8 @@ export class Picture {
     { tone = 'plain', anchor = 'middle', size }: TextStyle = {},
   ): this {
     return this.add(
-      `<text x="${x}" y="${y}" text-anchor="${anchor}" class="${tone}${size ? ` ${size}` : ''}">${escaped(text)}</text>`,
+      `<text x="${x}" y="${y}" text-anchor="${anchor}" ` +
+        `class="${tone}${size ? ` ${size}` : ''}">${escaped(text)}</text>`,
     )
   }
 
@@ -101,7 +107,8 @@ export class Picture {
     const corner = (turn: number) =>
       `${round(bx - 9 * Math.cos(angle + turn))} ${round(by - 9 * Math.sin(angle + turn))}`
     return this.add(
-      `<path d="M${round(bx)} ${round(by)} L${corner(0.4)} L${corner(-0.4)} Z" class="tip ${tone}"/>`,
+      `<path d="M${round(bx)} ${round(by)} L${corner(0.4)} L${corner(-0.4)} Z" ` +
+        `class="tip ${tone}"/>`,
     )
   }
 
@@ -109,7 +116,8 @@ export class Picture {
   svg(from: string): string {
     const { width, height, title, parts } = this
     return [
-      `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${width} ${height}" width="${width}" height="${height}" role="img">`,
+      `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${width} ${height}" ` +
+        `width="${width}" height="${height}" role="img">`,
       `<title>${escaped(title)}</title>`,
       `<desc>from ${escaped(from)}</desc>`,
       `<style>${STYLE}\n</style>`,

@@ -19,6 +19,10 @@ export type Action = { readonly at: Millis } & (
    * not affected.
    */
   | { readonly do: 'cut' | 'mend'; readonly from: string; readonly to: string }
+  /** Cuts all links between these servers, such as `s4,s5`, and the other servers. */
+  | { readonly do: 'partition'; readonly servers: string }
+  /** Ends all cuts, partitions and delays. */
+  | { readonly do: 'heal' }
   /** Messages in this direction take this many times as long; 1 is normal. */
   | { readonly do: 'delay'; readonly from: string; readonly to: string; readonly times: number }
   /** The disk takes this many times as long; 1 is normal. */
@@ -44,37 +48,29 @@ export type Verb = Action['do']
 
 /** The arguments of each verb. The last one may contain spaces. */
 const WORDS: Readonly<Record<Verb, readonly string[]>> = {
-  ...{
-    kill: ['server'],
-    power: ['server'],
-    start: ['server'],
-    pause: ['server'],
-    resume: ['server'],
-  },
-  ...{
-    cut: ['from', 'to'],
-    mend: ['from', 'to'],
-    delay: ['from', 'to', 'times'],
-    disk: ['server', 'times'],
-  },
-  ...{
-    create: ['client', 'path', 'data'],
-    ephemeral: ['client', 'path', 'data'],
-    sequential: ['client', 'path', 'data'],
-  },
-  ...{
-    set: ['client', 'path', 'data'],
-    delete: ['client', 'path'],
-    read: ['client', 'path'],
-    watch: ['client', 'path'],
-  },
-  ...{
-    list: ['client', 'path'],
-    sync: ['client', 'path'],
-    lock: ['client', 'path'],
-    unlock: ['client', 'path'],
-    leave: ['client'],
-  },
+  kill: ['server'],
+  power: ['server'],
+  start: ['server'],
+  pause: ['server'],
+  resume: ['server'],
+  cut: ['from', 'to'],
+  mend: ['from', 'to'],
+  partition: ['servers'],
+  heal: [],
+  delay: ['from', 'to', 'times'],
+  disk: ['server', 'times'],
+  create: ['client', 'path', 'data'],
+  ephemeral: ['client', 'path', 'data'],
+  sequential: ['client', 'path', 'data'],
+  set: ['client', 'path', 'data'],
+  delete: ['client', 'path'],
+  read: ['client', 'path'],
+  watch: ['client', 'path'],
+  list: ['client', 'path'],
+  sync: ['client', 'path'],
+  lock: ['client', 'path'],
+  unlock: ['client', 'path'],
+  leave: ['client'],
 }
 
 /** The valid names of hosts and clients. */
@@ -119,6 +115,10 @@ function valueOf(line: string, name: string, word: string): string | number {
     const times = Number(word)
     if (times > 0 && times <= 10_000) return times
     throw new ActionError(`‘${line}’: a number from 1 to 10000 is wanted, not ‘${word}’`)
+  }
+  if (name === 'servers') {
+    if (word.split(',').every((server) => NAME.test(server))) return word
+    throw new ActionError(`‘${line}’: expected servers such as s4,s5, not ‘${word}’`)
   }
   if (NAME.test(word)) return word
   throw new ActionError(

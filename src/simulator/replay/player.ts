@@ -65,7 +65,8 @@ export class Player {
     return true
   }
 
-  private act(action: Action): void {
+  /** Performs an action now, whatever its time. */
+  act(action: Action): void {
     const { world } = this.ensemble
     switch (action.do) {
       case 'kill':
@@ -79,6 +80,10 @@ export class Player {
         return world.network.block(this.host(action.from), this.host(action.to))
       case 'mend':
         return world.network.unblock(this.host(action.from), this.host(action.to))
+      case 'partition':
+        return this.partition(action.servers.split(',').map((name) => this.server(name)))
+      case 'heal':
+        return world.network.heal()
       case 'delay':
         return world.network.slow(this.host(action.from), this.host(action.to), action.times)
       case 'disk':
@@ -90,6 +95,15 @@ export class Player {
       default:
         this.have(action.client, (client) => client.tell(requestOf(action)))
     }
+  }
+
+  private partition(side: readonly string[]): void {
+    const { members, world } = this.ensemble
+    for (const { name } of members.filter((member) => !side.includes(member.name)))
+      for (const other of side) {
+        world.network.block(name, other)
+        world.network.block(other, name)
+      }
   }
 
   private have(name: string, does: (client: ManualClient) => void): void {

@@ -1,0 +1,108 @@
+/**
+ * The current step of a directed scene: its sentence, its question, and the way to the next one.
+ */
+import { useState } from 'preact/hooks'
+import { nextAfter } from '../world/catalogue.ts'
+import type { DirectedScene } from '../world/director.ts'
+import { OPENING } from '../world/scene.ts'
+import type { Branch } from './branches.ts'
+import type { Clock } from './clock.ts'
+import { prefersReducedMotion } from './reveal.ts'
+import { Terms } from './terms.tsx'
+import type { Lab } from './use-lab.ts'
+
+interface GuideProps {
+  readonly script: DirectedScene
+  readonly branch: Branch
+  readonly clock: Clock
+  readonly open: Lab['open']
+}
+
+export function Guide({ script, branch: { scene, playback }, clock, open }: GuideProps) {
+  const [guesses, setGuesses] = useState<Readonly<Record<number, string>>>({})
+  const { steps } = playback.run
+  const index = Math.max(0, playback.stepAt(clock.beat))
+  const step = steps[index]
+  const [takeover] = scene.actions
+  if (step === undefined || (takeover && clock.beat >= playback.beatAt(takeover.at)))
+    return (
+      <section class="guide" aria-label="Guide">
+        <p>You have taken over, so the script has stopped.</p>
+        <button type="button" onClick={() => void open({ ...scene, actions: [] })}>
+          Restart the scene
+        </button>
+      </section>
+    )
+  const isLast = index === steps.length - 1 && takeover === undefined
+  const next = nextAfter(script.play)
+  const proceed = () => {
+    // A second click, or a reader who wants no motion, jumps to the next step.
+    const jumps = clock.isPlaying || prefersReducedMotion()
+    if (jumps) clock.seek(playback.beatAt(steps[index + 1]?.at ?? takeover?.at ?? step.at))
+    clock.play(!jumps)
+  }
+  const guess = (choice: string) => {
+    setGuesses({ ...guesses, [index]: choice })
+    proceed()
+  }
+  const isAsking = step.choices !== undefined && !clock.isPlaying
+  return (
+    <section class="guide" aria-label="Guide">
+      <p class="progress">
+        <b>{script.title}</b> <span>{takeover ? '' : `${index + 1} of ${steps.length}`}</span>
+      </p>
+      <div aria-live="polite">
+        {step.answer !== undefined && <Verdict answer={step.answer} guess={guesses[index - 1]} />}
+        <p class="step">
+          <Terms text={step.text} />
+        </p>
+        {isLast && (
+          <p class="rule">
+            <b>The rule:</b> {script.rule}
+          </p>
+        )}
+      </div>
+      <p class="buttons">
+        {isAsking &&
+          step.choices?.map((choice) => (
+            <button type="button" class="choice" key={choice} onClick={() => guess(choice)}>
+              {choice}
+            </button>
+          ))}
+        {isLast ? (
+          <button
+            type="button"
+            class="primary next"
+            onClick={() => void open({ ...OPENING, yours: scene.yours, play: next.play })}
+          >
+            Next: {next.title}
+          </button>
+        ) : (
+          <button
+            type="button"
+            class={isAsking || clock.isPlaying ? 'quiet' : 'primary'}
+            onClick={proceed}
+          >
+            {clock.isPlaying ? 'Skip ahead' : isAsking ? 'Just show me' : 'Continue'}
+          </button>
+        )}
+      </p>
+    </section>
+  )
+}
+
+function Verdict({
+  answer,
+  guess,
+}: {
+  readonly answer: string
+  readonly guess: string | undefined
+}) {
+  if (guess === undefined) return <p class="verdict">Answer: {answer}.</p>
+  if (guess === answer) return <p class="verdict correct">Right: {answer}.</p>
+  return (
+    <p class="verdict wrong">
+      You said: {guess}. What happened: {answer}.
+    </p>
+  )
+}

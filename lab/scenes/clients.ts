@@ -1,0 +1,236 @@
+/** The scenes of the chapters on what clients see: znodes, sessions, watches, locks, and reads. */
+import { type DirectedScene, dataOf } from '../world/director.ts'
+
+/** Only the messages between clients and servers. */
+export const CLIENT_MESSAGES = /^(create2|setData|delete|exists|getData|sync|reply|notification)$/
+
+export const znodes: DirectedScene = {
+  play: 'scene-05',
+  title: 'The tree of znodes',
+  rule:
+    'The leader works out the result of a request, such as a name or a version. ' +
+    'All servers apply that result.',
+  servers: 3,
+  panels: ['tree'],
+  messages: CLIENT_MESSAGES,
+  direct(d) {
+    d.start({ app: 's3' })
+    d.say('The data is a tree of znodes. The app creates /queue, and then changes its data.')
+    d.request('create app /queue closed')
+    d.request('set app /queue open')
+    d.say(
+      'Each change raises the znode’s version. Now the app creates two sequential, ' +
+        'ephemeral children: ' +
+        'the leader appends a number to each name.',
+    )
+    d.request('sequential app /queue/n- Ada')
+    const { answer } = d.request('sequential app /queue/n- Ben')
+    d.ask(
+      'The children have the numbers 0 and 1. The app deletes number 1, and creates another ' +
+        'child. Which number will it get?',
+      '1',
+      '2',
+    )
+    d.request(`delete app ${answer.path}`)
+    const third = d.request('sequential app /queue/n- Cleo')
+    d.answer(
+      String(Number(third.answer.path?.slice(-10))),
+      'The number comes from a counter in the parent, which only grows. A name is never reused.',
+    )
+  },
+}
+
+export const sessions: DirectedScene = {
+  play: 'scene-06',
+  title: 'A session runs out',
+  rule:
+    'A session ends when the leader has had no sign of its client for a whole timeout. ' +
+    'Its ephemeral znodes go with it.',
+  servers: 3,
+  panels: ['sessions', 'tree'],
+  messages: /^(create2|reply|ping|PROPOSAL|COMMIT)$/,
+  direct(d) {
+    d.start({ Ada: 's3' }, 4000)
+    d.request('ephemeral Ada /hold seat-1')
+    d.say(
+      'Ada holds a seat with an ephemeral znode. The leader keeps a timer for her session. ' +
+        'Watch the timer: each ping resets it.',
+    )
+    d.slowly(() => d.wait(3000))
+    d.act('cut Ada s3', 'cut s3 Ada')
+    const cutAt = d.now
+    d.ask(
+      'Ada’s network has failed. When will /hold be deleted?',
+      'At once',
+      'When the timer runs out',
+      'Never',
+    )
+    d.slowly(() => d.until('/hold is deleted', () => d.znode('s3', '/hold') === undefined))
+    d.wait(15)
+    d.answer(
+      d.now - cutAt > 1000 ? 'When the timer runs out' : 'At once',
+      'The leader closed the session with a transaction, and every server deleted /hold. ' +
+        'No server could notify Ada.',
+    )
+  },
+}
+
+export const watches: DirectedScene = {
+  play: 'scene-07',
+  title: 'A watch fires once',
+  rule: 'A watch lives on one server and fires once. To learn more, read again with a new watch.',
+  servers: 3,
+  panels: ['tree'],
+  messages: CLIENT_MESSAGES,
+  direct(d) {
+    d.start({ board: 's1', app: 's3' })
+    d.request('create app /free 40')
+    d.say('A display board shows the number of free seats. It asks s1 to watch /free.')
+    d.request('watch board /free')
+    d.ask(
+      'Only s1 knows of the watch. Now the app sells two seats, so it changes /free twice. ' +
+        'How many events will the board get?',
+      '0',
+      '1',
+      '2',
+    )
+    d.request('set app /free 39')
+    d.request('set app /free 38')
+    d.answer(
+      String(d.events('board')),
+      'The first change fired the watch and removed it. The event names the znode, ' +
+        'but carries no data.',
+    )
+    d.request('watch board /free')
+    const read = d.request('read board /free')
+    d.say(`The board has set a new watch and read ${dataOf(read)}. It never saw 39.`)
+  },
+}
+
+export const lock: DirectedScene = {
+  play: 'scene-09',
+  title: 'The queue at a lock',
+  rule:
+    'The lowest number holds the lock. Each waiter watches only the znode before its own, ' +
+    'so a release wakes one client.',
+  servers: 3,
+  panels: ['lock', 'sessions'],
+  messages: /^(delete|notification)$/,
+  direct(d) {
+    d.start({ Ada: 's3', Ben: 's1', Cleo: 's2' }, 4000)
+    d.request('create Ada /lock')
+    d.say('Three clients want a lock. Each creates an ephemeral, sequential znode below /lock.')
+    for (const client of d.homes.keys()) {
+      d.act(`lock ${client} /lock`)
+      d.skip(() => d.wait(100))
+      d.slowly(() => d.wait(510))
+    }
+    d.ask(
+      'Ada has the lowest number, so she holds the lock. Who gets an event when she releases it?',
+      'Only Ben',
+      'Ben and Cleo',
+    )
+    d.act('unlock Ada /lock')
+    d.wait(200)
+    d.answer(
+      d.events('Ben') === 1 && d.events('Cleo') === 0 ? 'Only Ben' : 'Ben and Cleo',
+      'Ben watched Ada’s znode, and now holds the lock. Cleo watches Ben’s znode, and sleeps on.',
+    )
+    d.act('cut Ben s1', 'cut s1 Ben')
+    d.say('Ben’s network has failed while he holds the lock. Watch the timer of his session.')
+    d.slowly(() => d.until('Cleo gets an event', () => d.events('Cleo') > 0))
+    d.wait(200)
+    d.say('Ben’s session has expired, which deleted his znode. Cleo holds the lock.')
+  },
+}
+
+export const failover: DirectedScene = {
+  play: 'scene-12',
+  title: 'A standby takes over',
+  rule:
+    'ZooKeeper decides which process is active, but it cannot stop the old one. ' +
+    'That is why HDFS also fences the old NameNode.',
+  servers: 3,
+  panels: ['sessions', 'tree'],
+  messages: CLIENT_MESSAGES,
+  direct(d) {
+    d.start({ nn1: 's3', nn2: 's2' }, 4000)
+    d.say(
+      'HDFS has two NameNodes, of which one may be active. Both try to create the same ' +
+        'ephemeral znode.',
+    )
+    d.request('ephemeral nn1 /active nn1')
+    d.request('ephemeral nn2 /active nn2')
+    d.request('watch nn2 /active')
+    d.act('cut nn1 s3', 'cut s3 nn1')
+    d.ask(
+      'nn1 won, and nn2 watches the znode. Now nn1 is cut off from ZooKeeper, but keeps ' +
+        'running. Which NameNode will own /active?',
+      'nn1',
+      'nn2',
+    )
+    d.slowly(() => d.until('nn2 gets an event', () => d.events('nn2') > 0))
+    d.request('ephemeral nn2 /active nn2')
+    d.answer(
+      d.znode('s3', '/active')?.owner ?? '',
+      'The session of nn1 expired, the watch fired, and nn2 created the znode. ' +
+        'No message has reached nn1, which could still be writing.',
+    )
+  },
+}
+
+export const lostReply: DirectedScene = {
+  play: 'scene-13',
+  title: 'Does an error mean that a write failed?',
+  rule: 'After a lost connection, the outcome of a write is unknown. Read before you retry.',
+  servers: 3,
+  panels: ['tree'],
+  direct(d) {
+    d.start({ app: 's3', board: 's1' }, 6000)
+    d.act('cut s3 app')
+    d.ask(
+      'A claim to test: “If my write ends with an error, it did not happen.” Nothing from s3 ' +
+        'reaches the app any more, so its next create will fail. Will /seat-1 exist?',
+      'Yes',
+      'No',
+    )
+    d.request('create app /seat-1 Ada')
+    d.answer(
+      d.request('read board /seat-1').outcome === 'ok' ? 'Yes' : 'No',
+      'The app got CONNECTIONLOSS, but only the reply was lost. The write was committed, and ' +
+        'the board has just read it. The claim is false.',
+    )
+  },
+}
+
+export const staleRead: DirectedScene = {
+  play: 'scene-14',
+  title: 'Does a read return the latest write?',
+  rule:
+    'A server answers reads from its own memory, which may lag. ' +
+    'A sync makes it catch up first.',
+  servers: 3,
+  panels: ['tree'],
+  direct(d) {
+    d.start({ app: 's3', board: 's1' })
+    d.request('create app /free 40')
+    d.act('cut s3 s1')
+    d.say(
+      'The link from the leader to s1 is stuck, and no server has noticed yet. ' +
+        'The app sets /free from 40 to 39.',
+    )
+    d.request('set app /free 39')
+    d.ask('The app has its reply. Now the board reads /free from s1. What does it get?', '39', '40')
+    d.answer(
+      dataOf(d.request('read board /free')),
+      's1 replied without asking another server. Now the board sends a sync before it reads.',
+    )
+    d.act('sync board /free')
+    d.act('read board /free')
+    d.wait(200)
+    d.act('heal')
+    d.until('s1 has caught up', () => d.znode('s1', '/free')?.version === 1)
+    d.wait(15)
+    d.say('The sync waited until the link worked again, and the read behind it returned 39.')
+  },
+}

@@ -1,0 +1,255 @@
+/** The scenes of the chapters on replication: quorums, election, Zab, storage, and operations. */
+import type { DirectedScene } from '../world/director.ts'
+
+export const firstSteps: DirectedScene = {
+  play: 'scene-00',
+  title: 'A write outlives its leader',
+  rule: 'An ensemble of three servers keeps working, with all its data, when one server fails.',
+  servers: 3,
+  panels: ['tree'],
+  direct(d) {
+    d.start({ app: 's1' })
+    d.say(
+      'ZooKeeper keeps a small tree of data on several servers. The app is connected to s1, ' +
+        'and creates the znode /seat-1.',
+    )
+    d.request('create app /seat-1 Ada')
+    d.ask(
+      'Every server has a copy. Next, the leader s3 is killed. Can the app still sell seat 2?',
+      'Yes, after a short pause',
+      'Not until s3 is back',
+    )
+    d.act('kill s3')
+    const leader = d.untilSuccessorOf('s3')
+    d.skip(() => d.request('list app /'))
+    const { outcome } = d.request('create app /seat-2 Ben')
+    d.answer(
+      outcome === 'ok' ? 'Yes, after a short pause' : 'Not until s3 is back',
+      `The other two servers elected ${leader}. The app reconnected, and its write succeeded.`,
+    )
+    d.act('start s3')
+    d.untilServing('s3')
+    d.say('s3 has restarted as a follower, and has copied the write that it missed.')
+  },
+}
+
+export const quorums: DirectedScene = {
+  play: 'scene-01',
+  title: 'Two quorums always overlap',
+  rule: 'Any two majorities share a server, and that server remembers the earlier decision.',
+  servers: 5,
+  panels: ['logs'],
+  direct(d) {
+    d.start({ theatre: 's5' })
+    d.act('kill s1', 'kill s2')
+    d.say('Two of five servers are down. The theatre sells seat 1.')
+    d.request('create theatre /seat-1 Ada')
+    const first = { 'has the sale': d.holders('/seat-1') }
+    d.highlight(first)
+    d.say('Three servers have the sale on disk. Three of five are a quorum, so the seat is sold.')
+    d.act('power s4', 'power s5')
+    d.ask(
+      'Now s4 and s5 have lost power. s1 and s2, which missed the sale, are about to come back. ' +
+        'Will the new quorum know that seat 1 is sold?',
+      'Yes',
+      'No',
+    )
+    d.skip(() => d.until('s3 has noticed', () => d.where(({ serving }) => serving).length === 0))
+    d.act('start s1', 'start s2')
+    d.untilServing('s1', 's2', 's3')
+    d.highlight({ ...first, 'new quorum': d.where(({ serving }) => serving) })
+    d.answer(
+      d.znode('s1', '/seat-1') === undefined ? 'No' : 'Yes',
+      's3 is in both quorums, and has passed the sale on. Three of five servers cannot avoid ' +
+        'another three of the five.',
+    )
+  },
+}
+
+export const election: DirectedScene = {
+  play: 'scene-03',
+  title: 'Who votes for whom',
+  rule: 'The server with the newest history wins. Among equals, the highest server id wins.',
+  servers: 3,
+  panels: ['logs'],
+  messages: /^VOTE$/,
+  direct(d) {
+    d.start()
+    d.act('kill s3')
+    d.untilSuccessorOf('s3')
+    d.connect('app', 's2')
+    d.request('create app /seat-1 Ada')
+    d.request('leave app')
+    d.homes.delete('app')
+    d.act('power s1', 'power s2')
+    d.ask(
+      'All three servers are down. s3 failed first, so its log is empty. ' +
+        'Now they start together. Which server will lead?',
+      's1',
+      's2',
+      's3',
+    )
+    d.act('start s1', 'start s2', 'start s3')
+    d.until('a server is elected', () => d.where(({ role }) => role === 'leading').length > 0)
+    d.answer(
+      d.where(({ role }) => role === 'leading').join(),
+      'Each server first voted for itself, and switched when it received a better vote. ' +
+        's1 and s2 have newer logs than s3, and s2 has the higher id.',
+    )
+    d.untilServing('s1', 's2', 's3')
+    d.act('kill s3')
+    d.ask(
+      's3 has caught up, and is now being restarted. Its log is as good as any, and its id is ' +
+        'the highest. Which server will lead?',
+      's2',
+      's3',
+    )
+    d.act('start s3')
+    d.untilServing('s3')
+    d.answer(
+      d.leaders.join(),
+      'The others replied that they already have a leader, so s3 joined them without an election.',
+    )
+  },
+}
+
+export const zab: DirectedScene = {
+  play: 'scene-04',
+  title: 'A leader dies with two writes in flight',
+  rule:
+    'The new leader’s log becomes the history. Followers get what they lack (DIFF) ' +
+    'and drop what it lacks (TRUNC).',
+  servers: 3,
+  panels: ['logs'],
+  direct(d) {
+    d.start({ theatre: 's3' })
+    d.request('create theatre /seat-1 Ada')
+    d.act('cut s3 s1', 'cut s2 s3')
+    d.say('Seat 1 is committed. Now the leader’s links begin to fail while it sells seat 2.')
+    d.act('create theatre /seat-2 Ben')
+    d.until('s2 has logged seat 2', () => d.holders('/seat-2').length === 2)
+    d.act('cut s3 s2')
+    d.say('s2 has logged seat 2, but its ACK is stuck. The last link fails, and seat 3 is sold.')
+    d.act('create theatre /seat-3 Cleo')
+    d.until('s3 has logged seat 3', () => d.holders('/seat-3').length === 1)
+    d.act('power s3')
+    d.ask(
+      's3 has lost power before it could commit either sale. Which of them will survive?',
+      'Both',
+      'Only seat 2',
+      'Neither',
+    )
+    const leader = d.untilSuccessorOf('s3')
+    const kept = ['/seat-2', '/seat-3'].filter((path) => d.znode(leader, path) !== undefined)
+    d.answer(
+      ['Neither', 'Only seat 2', 'Both'][kept.length] ?? '',
+      `${leader} had the longest log and won. It cannot know whether seat 2 was committed, so it ` +
+        'commits its whole log, and sends s1 the missing part.',
+    )
+    d.act('heal', 'start s3')
+    d.untilServing('s3')
+    d.say('s3 is back. Seat 3 is not in the new leader’s history, so s3 has truncated its log.')
+  },
+}
+
+export const storage: DirectedScene = {
+  play: 'scene-08',
+  title: 'The power fails everywhere',
+  rule:
+    'The tree lives in memory and is rebuilt from the disk. ' +
+    'A server acknowledges a write only after its disk has it.',
+  servers: 3,
+  panels: ['logs', 'tree'],
+  direct(d) {
+    d.start({ theatre: 's3' })
+    d.say('Each server appends a write to its log on disk, and later applies it to its tree.')
+    d.request('create theatre /seat-1 Ada')
+    d.act(...d.servers.map((server) => `disk ${server} 10000`))
+    d.say('Seat 1 is on every disk. Now the disks become slow, and the theatre sells seat 2.')
+    d.act('create theatre /seat-2 Ben')
+    d.wait(8)
+    d.ask(
+      'No disk has finished writing seat 2, so the theatre has no reply. Now the power fails ' +
+        'on all servers. Which sales will they know after a restart?',
+      'Both',
+      'Only seat 1',
+      'Neither',
+    )
+    d.act(...d.servers.flatMap((server) => [`power ${server}`, `disk ${server} 1`]))
+    d.slowly(() => d.wait(1100))
+    d.act(...d.servers.map((server) => `start ${server}`))
+    d.untilServing(...d.servers)
+    const kept = ['/seat-1', '/seat-2'].filter((path) => d.znode('s3', path) !== undefined)
+    d.answer(
+      ['Neither', 'Only seat 1', 'Both'][kept.length] ?? '',
+      'The trees were lost with the memory, and each server rebuilt its tree by replaying its ' +
+        'log. Seat 2 had not reached a disk, but the theatre was never told that it had.',
+    )
+  },
+}
+
+export const oneWrite: DirectedScene = {
+  play: 'scene-10',
+  title: 'One write, from socket to socket',
+  rule:
+    'A write goes to the leader, to a quorum’s disks, ' +
+    'and back through the client’s own server.',
+  servers: 3,
+  panels: ['logs', 'tree'],
+  direct(d) {
+    d.start({ app: 's1' })
+    d.say('The app is connected to the follower s1, and sends it a write.')
+    const write = d.send('create app /seat-1 Ada')
+    d.untilArrival('REQUEST')
+    d.say('A follower cannot order writes, so s1 has forwarded the request to the leader.')
+    d.untilArrival('PROPOSAL')
+    d.say(
+      'The leader has turned the request into a transaction with a zxid, and proposed it. ' +
+        'Each server logs it. No tree has changed yet.',
+    )
+    d.untilArrival('ACK')
+    d.ask(
+      'The first ACK has arrived. When a quorum has the write on disk, the leader sends COMMIT. ' +
+        'Which server will reply to the app?',
+      's1',
+      's3',
+    )
+    d.until('the app has its reply', () => write()?.outcome === 'ok')
+    d.wait(15)
+    d.answer(
+      write()?.server ?? '',
+      's1 replied after it had applied the write to its own tree. ' +
+        'So the app’s next read on s1 sees the write.',
+    )
+  },
+}
+
+export const operations: DirectedScene = {
+  play: 'scene-11',
+  title: 'Why not four servers?',
+  rule: 'Four servers survive one failure, as three do. Use an odd number of voters.',
+  servers: 4,
+  panels: ['logs'],
+  direct(d) {
+    d.start({ app: 's4' })
+    d.request('create app /seat-1 Ada')
+    d.highlight({ 'data centre A': ['s1', 's2'], 'data centre B': ['s3', 's4'] })
+    d.ask(
+      'An operator has put two servers into each of two data centres. s4 leads. ' +
+        'The link between the data centres is about to fail. Which side will keep serving?',
+      'A',
+      'B',
+      'Neither',
+    )
+    d.act('partition s3,s4')
+    d.slowly(() => d.wait(3500))
+    const serving = d.where((snapshot) => snapshot.serving)
+    d.answer(
+      serving.length === 0 ? 'Neither' : serving.includes('s1') ? 'A' : 'B',
+      'A quorum of four servers is three. Each side has two votes, so the election cannot end.',
+    )
+    d.act('heal')
+    d.untilServing(...d.servers)
+    d.say('The link is back, and the four servers have elected a leader. No data was lost.')
+  },
+}

@@ -1,0 +1,42 @@
+/** Reads a server's znodes, watches and session deadlines, for the panels below the stage. */
+import { formatId, fromUtf8, type SessionId } from '../../src/kernel/index.ts'
+import { Peer } from '../../src/peer/index.ts'
+import type { Ensemble } from '../../src/simulator/index.ts'
+import type { Contents, Znode } from './run-data.ts'
+
+/** The most znodes that are listed. */
+const MAX_ZNODES = 200
+
+export function contentsOf(ensemble: Ensemble, host: string): Omit<Contents, 'at'> {
+  const { world, history } = ensemble
+  const server = ensemble.member(host)?.server
+  if (!(server instanceof Peer)) return { host, znodes: [], sessions: [] }
+  const { lists } = server.describe()
+  const clientOf = (id: SessionId) => history.sessions.get(id)?.client ?? formatId(id)
+  const watches = new Map(lists.watches().byPath)
+  const znodes: Znode[] = []
+  const cursor = server.database.tree.cursor()
+  for (let node = cursor.next(); node && znodes.length < MAX_ZNODES; node = cursor.next()) {
+    const { path, data, stat } = node
+    if (path === '' || path.startsWith('/zookeeper')) continue
+    znodes.push({
+      path,
+      data: fromUtf8(data ?? new Uint8Array(0)),
+      version: stat.version,
+      owner: stat.ephemeralOwner === 0n ? null : clientOf(stat.ephemeralOwner),
+      watchers: (watches.get(path) ?? []).map(clientOf),
+    })
+  }
+  znodes.sort((a, b) => (a.path < b.path ? -1 : 1))
+  // Deadlines are on the server's own clock.
+  const offset = world.now - world.clockOf(host).now(world.now).elapsed
+  const timeouts = new Map(lists.globalSessions())
+  const sessions = (lists.sessionExpiry() ?? []).flatMap(([deadline, ids]) =>
+    ids.map((id) => ({
+      client: clientOf(id),
+      timeout: timeouts.get(id) ?? 0,
+      deadline: Math.round((deadline + offset) / 50) * 50,
+    })),
+  )
+  return { host, znodes, sessions }
+}

@@ -1,0 +1,97 @@
+/** The site's menus. They list whatever is in the folders, so a new page needs no entry here. */
+import { fileAt } from '../book/library.ts'
+import { entriesOf, filesBelow, kindOf, locate } from './places.ts'
+
+export interface Item {
+  readonly text: string
+  readonly link?: string
+  readonly items?: Item[]
+  readonly collapsed?: boolean
+  readonly target?: string
+  readonly activeMatch?: string
+}
+
+const PUBLIC_ENTRIES = ['', '/recipes', '/testing'].map((entry) => `zookeeper-from-scratch${entry}`)
+
+/** The Markdown files that the menus list. */
+export function documents(): string[] {
+  const folders = ['chapters', 'exercises', 'docs', 'examples', 'deploy']
+  return ['README.md', 'CONTRIBUTING.md', 'src/README.md', ...folders.flatMap(pagesIn)]
+}
+
+export function nav(): Item[] {
+  return [
+    { text: 'Learn', link: itemsIn('chapters')[0]?.link ?? '/', activeMatch: '^/chapters/' },
+    // The lab is not a VitePress page, so the router must not handle this link.
+    { text: 'Lab', link: '/lab/index.html', target: '_self' },
+    { text: 'Build', link: '/exercises/', activeMatch: '^/exercises/' },
+    { text: 'Use', link: '/readme.html', activeMatch: '^/(readme|docs|examples|deploy)' },
+    { text: 'API', link: '/api/', activeMatch: '^/api/' },
+    { text: 'Source', link: '/src/', activeMatch: '^/(src|code)/' },
+  ]
+}
+
+/** The sidebar of each section, by the prefix of its URLs. */
+export function sidebars(): Record<string, Item[]> {
+  const modules = entriesOf('src').filter((folder) => kindOf(`${folder}/index.ts`) === 'file')
+  const nameOf = (folder: string) => folder.slice('src/'.length)
+  const apiItem = (name: string) => ({ text: name, link: `/api/${name.replace('/', '.')}.html` })
+  const isSmall = ({ link = '' }: Item) => /^\/exercises\/\d/.test(link)
+  const exercises = itemsIn('exercises')
+  const source = [
+    itemOf('src/README.md'),
+    { text: 'Folders', items: modules.map((path) => ({ text: nameOf(path), link: linkOf(path) })) },
+    itemOf('CONTRIBUTING.md'),
+  ]
+  return {
+    '/chapters/': [{ text: 'The course', items: itemsIn('chapters') }],
+    '/exercises/': groups({
+      Exercises: exercises.filter(({ link = '' }) => /^\/exercises\/[^/]+$/.test(link)),
+      'Build your own': exercises.filter(
+        (item) => !isSmall(item) && /^\/exercises\/.+\//.test(item.link ?? ''),
+      ),
+      'By chapter': exercises.filter(isSmall),
+    }),
+    '/api/': groups({
+      'The package': [{ text: 'Overview', link: '/api/' }, ...PUBLIC_ENTRIES.map(apiItem)],
+      'Inside the server': modules.filter((name) => name !== 'src/recipes').map(apiItem),
+    }),
+    '/src/': source,
+    '/code/': source,
+    '/': groups({
+      Start: [{ ...itemOf('README.md'), text: 'Overview' }],
+      Manual: [...itemsIn('docs'), ...itemsIn('deploy')],
+      Examples: itemsIn('examples'),
+    }),
+  }
+}
+
+function groups(byTitle: Readonly<Record<string, Item[]>>): Item[] {
+  return Object.entries(byTitle).flatMap(([text, items]) =>
+    items.length > 0 ? { text, items } : [],
+  )
+}
+
+function pagesIn(folder: string): string[] {
+  // AGENTS.md addresses coding assistants, not readers.
+  return filesBelow(folder).filter((path) => path.endsWith('.md') && !path.endsWith('/AGENTS.md'))
+}
+
+function itemsIn(folder: string): Item[] {
+  return pagesIn(folder).map(itemOf)
+}
+
+/** An item shows a page's title up to its colon. VitePress takes the text as HTML. */
+function itemOf(path: string): Item {
+  const title = /^# (.+)$/m.exec(fileAt(path))?.[1] ?? path
+  const text = title
+    .replace(/: .*/, '')
+    .replaceAll('`', '')
+    .replaceAll('&', '&amp;')
+    .replaceAll('<', '&lt;')
+  return { text, link: linkOf(path) }
+}
+
+function linkOf(path: string): string {
+  return `/${locate(path)}`
+}

@@ -1,0 +1,39 @@
+/** The VitePress configuration. `npm run site` writes `site/pages/` and then builds it. */
+import { defineConfig } from 'vitepress'
+import { anchorOf } from '../../scripts/book/anchors.ts'
+import { coursePlugin } from '../../scripts/site/markdown.ts'
+import { nav, sidebars } from '../../scripts/site/navigation.ts'
+import { locate, sourceOf } from '../../scripts/site/places.ts'
+import { search } from './search.ts'
+
+export default defineConfig({
+  title: 'ZooKeeper from scratch',
+  description: 'Apache ZooKeeper rebuilt in TypeScript: a course, a lab, and a real server.',
+  lang: 'en',
+  srcDir: 'pages',
+  outDir: 'dist',
+  head: [['link', { rel: 'icon', href: 'data:,' }]],
+  metaChunk: true,
+  // scripts/site/links.ts checks links, including anchors and the lab.
+  ignoreDeadLinks: true,
+  themeConfig: { nav: nav(), sidebar: sidebars(), outline: [2, 3], search },
+  markdown: {
+    theme: { light: 'github-light-high-contrast', dark: 'github-dark-default' },
+    // The pages are also read on GitHub, so they keep its syntax and its anchors.
+    attrs: { disable: true },
+    anchor: { slugify: (heading) => anchorOf(heading, new Set()) },
+    config(markdown) {
+      // VitePress bundles its own copy of markdown-it's types.
+      coursePlugin(markdown as never, locate, sourceOf)
+      // Vue would evaluate {{ }} in running text.
+      const { rules } = markdown.renderer
+      for (const name of ['text', 'code_inline']) {
+        const render = rules[name]
+        rules[name] = (...args) => render?.(...args).replaceAll('{{', '&#123;&#123;') ?? ''
+      }
+    },
+  },
+  // Pictures are public files, not imports.
+  vue: { template: { transformAssetUrls: { tags: {} } } },
+  vite: { build: { chunkSizeWarningLimit: 4000, reportCompressedSize: false } },
+})

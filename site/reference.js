@@ -1,0 +1,19 @@
+// Writes the API reference as Markdown into pages/api. `npm run site` runs this in site/.
+import process from 'node:process'
+import { Application } from 'typedoc'
+
+const app = await Application.bootstrapWithPlugins({ options: 'typedoc.json' })
+const project = await app.convert()
+if (project === undefined) process.exit(1)
+app.validate(project)
+// What our errors inherit is declared in TypeScript's own files, which the site does not have.
+for (const reflection of Object.values(project.reflections))
+  if (reflection.sources?.[0]?.fileName.includes('node_modules')) reflection.sources = undefined
+await app.generateOutputs(project)
+
+// Only the package's three entries must be fully documented.
+for (const module of [...project.children])
+  if (!module.name.startsWith(project.name)) project.removeReflection(module)
+app.options.setValue('validation', { notExported: false, invalidLink: false, notDocumented: true })
+app.validate(project)
+if (app.logger.hasErrors() || app.logger.hasWarnings()) process.exitCode = 1
