@@ -1,4 +1,6 @@
-/** The ratios as a picture: a point for each row, and a line from the lowest to the highest round. */
+/**
+ * The ratios as a picture: a point for each row, and a line from the lowest to the highest round.
+ */
 import { Picture } from '../scripts/diagrams/ideas/picture.ts'
 import { isTooNoisy, type Row, ratiosOf, type Spread } from './figures.ts'
 import { mainKind } from './table.ts'
@@ -11,7 +13,7 @@ export interface Part {
 
 const WIDTH = 780
 /** Where the scale begins and ends. */
-const [LEFT, RIGHT] = [250, 690]
+const [LEFT, RIGHT] = [320, 690]
 const LINE = 26
 const HEAD = 84
 

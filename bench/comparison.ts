@@ -1,10 +1,12 @@
 /**
- * Servers of different kinds, measured side by side. In each round all kinds start in empty folders, and then take turns at each load, so that
- * whatever else the machine does meets all of them alike. Every other round begins with the last kind.
+ * Measures several kinds of server side by side. In each round, all kinds start with empty folders
+ * and take turns at each load, so that noise affects them alike. Every other round reverses the
+ * order.
  */
 import { Ensemble, type Kind } from '../test/support/servers.ts'
 import type { Round, Row } from './figures.ts'
 import { type Measurement, memoryOf, type Period, start, underLoad } from './measure.ts'
+import type { Recovery, RecoveryPlan } from './recovery.ts'
 import { fill, type Workload } from './workloads.ts'
 
 export interface Contestant {
@@ -17,7 +19,9 @@ export interface Contestant {
 export interface Plan {
   readonly rounds: number
   readonly period: Period
-  /** How many znodes there are when memory is measured. To create them also warms the servers up. */
+  /**
+   * How many znodes there are when memory is measured. To create them also warms the servers up.
+   */
   readonly znodes: number
   readonly workloads: Readonly<Record<string, Workload>>
 }
@@ -26,21 +30,27 @@ export interface Plan {
 const JAVA_HEAP = 1000
 
 export class Comparison {
-  /** What went wrong: a wrong answer, or a server that did not start. Such a measurement is in no row. */
+  /**
+   * What went wrong: a wrong answer, or a server that did not start. Such a measurement is in no
+   * row.
+   */
   readonly failures: string[] = []
   private readonly contestants: readonly Contestant[]
   private readonly plan: Plan
-  private readonly tell: (what: string) => void
+  private readonly report: (what: string) => void
 
-  constructor(contestants: readonly Contestant[], plan: Plan, tell: (what: string) => void) {
+  constructor(contestants: readonly Contestant[], plan: Plan, report: (what: string) => void) {
     this.contestants = contestants
     this.plan = plan
-    this.tell = tell
+    this.report = report
   }
 
-  /** Starts each kind once: the first start of a checkout takes longer, because it puts the source into one file. */
+  /**
+   * Starts each kind once: the first start of a checkout takes longer, because it puts the source
+   * into one file.
+   */
   async rehearse(): Promise<void> {
-    this.tell('the first start …')
+    this.report('the first start …')
     for (const contestant of this.contestants) {
       await using ensemble = await prepare(contestant, 1)
       for (const server of ensemble.servers) server.start()
@@ -65,37 +75,60 @@ export class Comparison {
     return [...rows].map(([name, rounds]) => ({ name, rounds }))
   }
 
+  /** Measures one recovery. Only one kind of server runs at a time, because the trees are large. */
+  async recover({ title, servers, measure }: Recovery, plan: RecoveryPlan): Promise<Row> {
+    const rounds: Round[] = []
+    for (let round = 1; round <= plan.rounds; round++) {
+      const progress = `round ${round} of ${plan.rounds}`
+      const found = await this.inTurn(round, progress, title, async (contestant) => {
+        await using ensemble = await prepare(contestant, servers)
+        return await measure(ensemble, plan)
+      })
+      if (found !== null) rounds.push(found)
+    }
+    return { name: title, rounds }
+  }
+
+  /** Measures each contestant once. Returns null if a measurement has failed. */
+  private async inTurn(
+    round: number,
+    progress: string,
+    what: string,
+    measure: (contestant: Contestant, index: number) => Promise<Measurement>,
+  ): Promise<Round | null> {
+    const turns = [...this.contestants.entries()]
+    if (round % 2 === 0) turns.reverse()
+    const found: Measurement[] = []
+    for (const [i, contestant] of turns) {
+      this.report(`${progress}, ${contestant.name}: ${what} …`)
+      try {
+        found[i] = await measure(contestant, i)
+      } catch (error) {
+        this.failures.push(`${progress}, ${contestant.name}: ${what}: ${(error as Error).message}`)
+        return null
+      }
+    }
+    return {
+      figures: found.map(({ figures }) => figures),
+      load: Math.max(...found.map(({ load }) => load)),
+      others: Math.max(...found.map(({ others }) => others)),
+    }
+  }
+
   private async round(
     number: number,
     ensembles: readonly Ensemble[],
     add: (name: string, round: Round) => void,
   ): Promise<void> {
     const all = ensembles.flatMap(({ servers }) => servers)
-    const turns = [...ensembles.entries()]
-    if (number % 2 === 0) turns.reverse()
-    const inTurn = async (
-      what: string,
-      measure: (ensemble: Ensemble) => Promise<Measurement>,
-    ): Promise<boolean> => {
-      const found: Measurement[] = []
-      for (const [i, ensemble] of turns) {
-        const { name } = this.contestants[i] as Contestant
-        const where = `${all.length / ensembles.length} × ${name}: ${what}`
-        this.tell(`round ${number} of ${this.plan.rounds}, ${where} …`)
-        try {
-          found[i] = await measure(ensemble)
-        } catch (error) {
-          this.failures.push(`${where}: ${(error as Error).message}`)
-          return false
-        }
-      }
-      const most = (of: (one: Measurement) => number) => Math.max(...found.map(of))
-      add(what, {
-        figures: found.map(({ figures }) => figures),
-        load: most(({ load }) => load),
-        others: most(({ others }) => others),
-      })
-      return true
+    const size = all.length / ensembles.length
+    const progress = `round ${number} of ${this.plan.rounds}, ensemble of ${size}`
+    const inTurn = async (what: string, measure: (ensemble: Ensemble) => Promise<Measurement>) => {
+      const found = await this.inTurn(number, progress, what, (_, i) =>
+        measure(ensembles[i] as Ensemble),
+      )
+      if (found !== null) add(what, found)
+      return found !== null
     }
     if (!(await inTurn('start to first write', (ensemble) => start(ensemble, all)))) return
     await inTurn('memory when idle', async (ensemble) => {

@@ -1,4 +1,7 @@
-/** The znodes that one session alone reads and writes. So the session knows what each of them must hold, and notices every wrong answer. */
+/**
+ * The znodes that only one session reads and writes. So the session knows their contents, and
+ * notices every wrong reply.
+ */
 import {
   CreateRequest,
   CreateResponse,
@@ -57,7 +60,9 @@ export class Family {
     return this.read(this.nextInTurn(), true)
   }
 
-  /** Changes the child that {@link watch} has read last. Its event has to arrive before the reply. */
+  /**
+   * Changes the child that {@link watch} has read last. Its event has to arrive before the reply.
+   */
   fire(): Request {
     const events = ++this.fired
     return this.change(this.turn, (reply) =>

@@ -1,4 +1,7 @@
-/** What has been measured, and what can be said of it: middles, spreads, ratios, and whether the machine was quiet enough. */
+/**
+ * Measurements and their statistics: medians, ranges, ratios, and whether the machine was quiet
+ * enough.
+ */
 
 /** Each kind of figure with its unit, and whether more of it is better. */
 export const KINDS = {
@@ -20,9 +23,9 @@ export interface Row {
 }
 
 export interface Round {
-  /** Of each server that is compared, this project's first. They were measured one right after the other. */
+  /** One entry per contestant, this project's first. They were measured back to back. */
   readonly figures: readonly Figures[]
-  /** How many cores the load itself kept busy, and all processes that have nothing to do with the measurement: the most in this round. */
+  /** The most cores that the load, and unrelated processes, kept busy in this round. */
   readonly load: number
   readonly others: number
 }
@@ -34,9 +37,9 @@ export interface Spread {
   readonly high: number
 }
 
-/** More cores than this for other processes, and a figure says little. */
+/** If other processes use more cores than this, a figure is unreliable. */
 const NOISE = 0.25
-/** With so many cores busy, the load is as fast as it can be, and the servers may be faster. */
+/** If the load uses this many cores, the load is the bottleneck, and the servers may be faster. */
 const FULL_LOAD = 0.9
 
 /** The value below which this share of all values lies. NaN if there are none. */
@@ -53,12 +56,12 @@ export function spreadOf(values: readonly number[]): Spread | undefined {
   return { middle, low: sorted[0] as number, high: sorted.at(-1) as number }
 }
 
-/** What one of the servers has shown in all rounds. */
+/** One server's figures over all rounds. */
 export function figuresOf({ rounds }: Row, kind: Kind, server = 0): Spread | undefined {
   return spreadOf(rounds.flatMap(({ figures }) => figures[server]?.[kind] ?? []))
 }
 
-/** How many times as good as the second server the first one is, round by round: above 1 it is better. */
+/** The ratios of the two servers, round by round. Above 1, the first server is better. */
 export function ratiosOf({ rounds }: Row, kind: Kind): Spread | undefined {
   return spreadOf(
     rounds.flatMap(({ figures: [first, second] }) => {
@@ -77,12 +80,12 @@ export function meanRatio(rows: readonly Row[], kind: Kind): number | undefined 
     : Math.exp(ratios.reduce((sum, ratio) => sum + Math.log(ratio), 0) / ratios.length)
 }
 
-/** Whether other processes were busy during most measurements: then the rows tell nothing. */
+/** Whether other processes were busy during most measurements. */
 export function isTooNoisy(rows: readonly Row[]): boolean {
   return noisyOf(rows).length * 2 > rows.length
 }
 
-/** What a reader has to know before believing the rows. */
+/** Warnings about unreliable rows. */
 export function doubtsAbout(rows: readonly Row[]): string[] {
   const names = (some: readonly Row[]) => some.map(({ name }) => name).join(', ')
   const noisy = noisyOf(rows)
@@ -90,15 +93,18 @@ export function doubtsAbout(rows: readonly Row[]): string[] {
   const doubts: string[] = []
   if (isTooNoisy(rows))
     doubts.push(
-      'The machine was too noisy to tell: other processes were busy during most measurements. Measure again when it is quiet.',
+      'The machine was too noisy to tell: ' +
+        'other processes were busy during most measurements. Measure again when it is quiet.',
     )
   else if (noisy.length > 0)
     doubts.push(
-      `Other processes were busy during these measurements, so do not rely on them: ${names(noisy)}.`,
+      'Other processes were busy during these measurements, so do not rely on them: ' +
+        `${names(noisy)}.`,
     )
   if (limited.length > 0)
     doubts.push(
-      `The program that makes the load could not go faster, so the servers may be faster than shown: ${names(limited)}.`,
+      'The program that makes the load could not go faster, ' +
+        `so the servers may be faster than shown: ${names(limited)}.`,
     )
   return doubts
 }
@@ -107,7 +113,7 @@ function noisyOf(rows: readonly Row[]): Row[] {
   return mostly(rows, ({ others }) => others > NOISE)
 }
 
-/** The rows of which more than half of the rounds are like this. */
+/** The rows in which most rounds meet the condition. */
 function mostly(rows: readonly Row[], isLikeThis: (round: Round) => boolean): Row[] {
   return rows.filter(({ rounds }) => rounds.filter(isLikeThis).length * 2 > rounds.length)
 }

@@ -9,7 +9,7 @@ import { CreateRequest, OPEN_ACL_UNSAFE } from '../src/wire/index.ts'
 import type { Round, Row } from './figures.ts'
 import { usageOf } from './measure.ts'
 
-/** Does a piece of work that takes some milliseconds, and says how many steps it had. */
+/** Does a few milliseconds of work, and returns the number of operations. */
 type Piece = () => number
 
 const STEPS = 5000
@@ -52,17 +52,17 @@ const PIECES: Readonly<Record<string, Piece>> = {
 export async function measureInside(
   rounds: number,
   time: number,
-  tell: (what: string) => void,
+  report: (what: string) => void,
 ): Promise<Row[]> {
   const found = Object.entries(PIECES).map(([name, piece]) => ({
     name,
     piece,
     rounds: [] as Round[],
   }))
-  // The engine makes fast what it has seen often: the first round does not count.
+  // The first round only warms up V8's compiler.
   for (let round = 0; round <= rounds; round++) {
     for (const { name, piece, rounds: results } of found) {
-      tell(`round ${round} of ${rounds}, ${name} …`)
+      report(`round ${round} of ${rounds}, ${name} …`)
       const result = measure(piece, time)
       if (round > 0) results.push(result)
       await turn()

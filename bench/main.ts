@@ -1,6 +1,7 @@
 /**
- * How fast the servers are: `npm run bench` measures this checkout, `-- --vs java` compares it with Apache ZooKeeper, and `-- --vs <folder>` with
- * another checkout. `-- --inside` measures parts of the server without sockets and disks.
+ * How fast the servers are: `npm run bench` measures this checkout, `-- --vs java` compares it with
+ * Apache ZooKeeper, and `-- --vs <folder>` with another checkout. `-- --inside` measures parts of
+ * the server without sockets and disks.
  */
 import { appendFileSync, existsSync, writeFileSync } from 'node:fs'
 import { cpus } from 'node:os'
@@ -13,6 +14,7 @@ import { java, missing } from '../test/support/oracle.ts'
 import { chartOf, type Part } from './chart.ts'
 import { Comparison, type Contestant, type Plan } from './comparison.ts'
 import { doubtsAbout, type Row } from './figures.ts'
+import { RECOVERIES } from './recovery.ts'
 import { tableOfFigures, tableOfRatios } from './table.ts'
 import { WORKLOADS } from './workloads.ts'
 
@@ -20,6 +22,10 @@ import { WORKLOADS } from './workloads.ts'
 const SIZES = [1, 3]
 const FULL = { rounds: 5, period: { warming: 1500, counted: 2500 }, znodes: 50_000 }
 const QUICK = { rounds: 2, period: { warming: 50, counted: 200 }, znodes: 1000 }
+
+const FULL_RECOVERY = { rounds: 3, znodes: 300_000, loadTime: 20_000 }
+const QUICK_RECOVERY = { rounds: 1, znodes: 30_000, loadTime: 1000 }
+const NAMES = [...Object.keys(WORKLOADS), ...Object.keys(RECOVERIES)]
 
 const Options = z.object({
   vs: z.string().optional(),
@@ -52,16 +58,16 @@ async function main(): Promise<void> {
     .option('--quick', 'take less than a minute; the figures are rough')
     .option(
       '--only <loads>',
-      `measure only some of these loads, separated by commas: ${Object.keys(WORKLOADS).join(', ')}`,
+      `measure only some of these loads, separated by commas: ${NAMES.join(', ')}`,
     )
     .option('--json <file>', 'write all measurements to this file')
     .option('--chart <file>', 'draw the ratios, and write the picture to this SVG file')
     .parse()
   const options = checkedOptions(command, Options)
-  const fault = faultOf(options)
-  if (fault !== undefined) return command.error(`error: ${fault}`)
+  const error = errorIn(options)
+  if (error !== undefined) return command.error(`error: ${error}`)
   const files = [options.json, options.chart].filter((file) => file !== undefined)
-  // A file that cannot be written is better known before the long wait.
+  // Report an unwritable file now, not after the long run.
   await withFiles(() => {
     for (const file of files) appendFileSync(file, '')
   })
@@ -86,11 +92,11 @@ async function main(): Promise<void> {
   })
 }
 
-/** Why these options make no sense together, or cannot be had here. */
-function faultOf({ vs, inside, only, chart }: Options): string | undefined {
-  const unknown = only?.split(',').find((name) => !Object.hasOwn(WORKLOADS, name))
+/** Why these options cannot be used, if they cannot. */
+function errorIn({ vs, inside, only, chart }: Options): string | undefined {
+  const unknown = only?.split(',').find((name) => !NAMES.includes(name))
   if (unknown !== undefined)
-    return `there is no load called ${unknown}. Choose from ${Object.keys(WORKLOADS).join(', ')}`
+    return `there is no load called ${unknown}. Choose from ${NAMES.join(', ')}`
   if (inside && vs !== undefined)
     return '--inside measures only this checkout, so it cannot be combined with --vs'
   if (chart !== undefined && vs === undefined) return '--chart draws ratios, so it needs --vs'
@@ -109,12 +115,12 @@ async function inside({ quick }: Options): Promise<Result> {
   const rows = await measureInside(quick ? 3 : 10, quick ? 500 : 1000, (what) =>
     progress.tell(what),
   )
-  tell('inside the server', rows)
+  printTable('inside the server', rows)
   return { parts: [{ title: 'inside the server', rows }], failures: [] }
 }
 
 async function outside({ quick, only, vs }: Options): Promise<Result> {
-  const names = only?.split(',') ?? Object.keys(WORKLOADS)
+  const names = only?.split(',') ?? (quick ? Object.keys(WORKLOADS) : NAMES)
   const plan: Plan = {
     ...(quick ? QUICK : FULL),
     workloads: Object.fromEntries(
@@ -128,17 +134,28 @@ async function outside({ quick, only, vs }: Options): Promise<Result> {
   const comparison = new Comparison(contestants, plan, (what) => progress.tell(what))
   await comparison.rehearse()
   const parts: Part[] = []
-  for (const size of SIZES) {
+  for (const size of Object.keys(plan.workloads).length > 0 ? SIZES : []) {
     const part = {
       title: size === 1 ? '1 server' : `${size} servers`,
       rows: await comparison.measure(size),
     }
     parts.push(part)
-    tell(part.title, part.rows, contestants[1]?.name)
+    printTable(part.title, part.rows, contestants[1]?.name)
+  }
+  const recoveryPlan = quick ? QUICK_RECOVERY : FULL_RECOVERY
+  const rows: Row[] = []
+  for (const [name, recovery] of Object.entries(RECOVERIES))
+    if (names.includes(name)) rows.push(await comparison.recover(recovery, recoveryPlan))
+  if (rows.length > 0) {
+    const title = `recovery, ${recoveryPlan.znodes.toLocaleString('en')} znodes`
+    parts.push({ title, rows })
+    printTable(title, rows, contestants[1]?.name)
   }
   if (vs !== undefined)
     console.log(
-      'If a ratio is above 1, this server is better. The lowest and the highest ratio are in parentheses. If 1 lies between them, the difference may be chance.',
+      'If a ratio is above 1, this server is better. ' +
+        'The lowest and the highest ratio are in parentheses. If 1 lies between them, ' +
+        'the difference may be chance.',
     )
   return { parts, failures: comparison.failures }
 }
@@ -149,7 +166,7 @@ function otherOf(vs = ''): Contestant {
     : { name: basename(resolve(vs)), kind: 'ours', checkout: resolve(vs) }
 }
 
-function tell(title: string, rows: readonly Row[], other?: string): void {
+function printTable(title: string, rows: readonly Row[], other?: string): void {
   progress.clear()
   for (const line of other === undefined
     ? tableOfFigures(title, rows)

@@ -1,4 +1,7 @@
-/** Measures servers from outside: how fast they answer, the processor time and the memory that they take, and who else used the machine. */
+/**
+ * Measures servers from outside: throughput, latency, CPU time and memory, and how busy other
+ * processes were.
+ */
 import { readFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Ensemble, Server } from '../test/support/servers.ts'
@@ -8,17 +11,20 @@ import { once, Session } from './session.ts'
 import type { Workload } from './workloads.ts'
 
 /** How long servers may take to start, in ms. */
-const START_PATIENCE = 60_000
+const START_TIMEOUT = 60_000
 /** How often a client tries to write while they start, in ms. */
-const BETWEEN_TRIES = 20
+const RETRY_INTERVAL = 20
 
-/** In ms: how long a load runs before it counts, and how long it counts. */
+/** The durations of the warm-up and of the measurement, in ms. */
 export interface Period {
   readonly warming: number
   readonly counted: number
 }
 
-/** What was measured, and how many cores the load itself and all other processes kept busy meanwhile. */
+/**
+ * What was measured, and how many cores the load itself and all other processes kept busy
+ * meanwhile.
+ */
 export interface Measurement {
   readonly figures: Figures
   readonly load: number
@@ -26,8 +32,8 @@ export interface Measurement {
 }
 
 /**
- * Puts a load on servers.
- * @param all every server that runs: what the idle ones take is not the work of other processes
+ * Measures servers under a load.
+ * @param all every running server, so that the idle ones do not count as other processes
  */
 export async function underLoad(
   servers: readonly Server[],
@@ -75,7 +81,7 @@ export async function underLoad(
   }
 }
 
-/** Starts servers in their empty folders, and measures how long it takes until a client has written something. */
+/** Starts the servers, and measures how long it takes until a client has written something. */
 export async function start({ servers }: Ensemble, all: readonly Server[]): Promise<Measurement> {
   const usage = usageOf(all)
   const time = await startToFirstWrite(servers)
@@ -83,7 +89,7 @@ export async function start({ servers }: Ensemble, all: readonly Server[]): Prom
   return { figures: { time }, load, others }
 }
 
-/** What one server holds of the machine's memory, on average. */
+/** The average memory of the servers. */
 export function memoryOf(servers: readonly Server[]): Measurement {
   return {
     figures: { memory: servers.reduce((sum, { memory }) => sum + memory, 0) / servers.length },
@@ -97,11 +103,12 @@ function startToFirstWrite(servers: readonly Server[]): Promise<number> {
   for (const server of servers) server.start()
   return new Promise((resolve, reject) => {
     let tries = 0
-    // A server that is about to serve may leave a client without an answer. So the next client does not wait for the one before.
+    // A server that is about to serve may leave a client without an answer. So the next client does
+    // not wait for the one before.
     const trying = setInterval(() => {
       const server = servers[tries % servers.length] as Server
       const took = performance.now() - begun
-      if (!server.running || took > START_PATIENCE) {
+      if (!server.running || took > START_TIMEOUT) {
         clearInterval(trying)
         return reject(new Error(`a server does not start:\n${server.log()}`))
       }
@@ -109,7 +116,7 @@ function startToFirstWrite(servers: readonly Server[]): Promise<number> {
         clearInterval(trying)
         resolve(performance.now() - begun)
       }).catch(() => {})
-    }, BETWEEN_TRIES)
+    }, RETRY_INTERVAL)
   })
 }
 
@@ -119,7 +126,10 @@ async function write(server: Server, path: string, written: () => void): Promise
   await session.close()
 }
 
-/** Begins to look who uses the processors. The answer tells how long that was, in ms, and how many cores were busy with what. */
+/**
+ * Starts measuring CPU usage. The returned function gives the elapsed ms, and the cores used by the
+ * load and by other processes.
+ */
 export function usageOf(
   servers: readonly Server[],
 ): () => { readonly elapsed: number; readonly load: number; readonly others: number } {
@@ -147,8 +157,8 @@ function processorTimeOf(servers: readonly Server[]): number {
 }
 
 /**
- * What all processes have taken so far, in ms, and what went to other machines on the same hardware. Interrupts are left out: most of them are the
- * load's own traffic. Linux counts in ticks of 10 ms.
+ * The CPU time of all processes so far, including steal time, in ms. Interrupts are left out,
+ * because most are the load's own traffic. Linux counts in ticks of 10 ms.
  */
 function machineTime(): number {
   const counters = /^cpu +(.*)$/m.exec(readFileSync('/proc/stat', 'utf8'))?.[1] ?? ''

@@ -1,17 +1,17 @@
 /**
- * One session that makes load: many requests are on their way at once, and each reply is checked. It does as little as possible itself, because it
- * shares the machine with the servers that it measures.
+ * One session that generates load. It keeps many requests in flight and checks each reply. It does
+ * as little as possible, because it shares the machine with the servers.
  */
 import { connect, type Socket } from 'node:net'
 import { type Codec, decode, JuteReader, JuteWriter } from '../src/jute/index.ts'
 import { concatBytes } from '../src/kernel/index.ts'
 import { ConnectRequest, ConnectResponse, OpCode, XID_NOTIFICATION } from '../src/wire/index.ts'
 
-/** In ms: a server that was silent for this long does not answer any more. */
-const PATIENCE = 10_000
+/** How long a server may be silent before the measurement fails, in ms. */
+const REPLY_TIMEOUT = 10_000
 const SESSION_TIMEOUT = 30_000
 
-/** What the server has answered: the body, and how many watches of this session had fired by then. */
+/** A reply's body, and how many watches of this session had fired by then. */
 export interface Reply {
   readonly body: JuteReader
   readonly events: number
@@ -33,13 +33,13 @@ export function request<T>(
   return { type, write: (writer) => codec.write(writer, body), check }
 }
 
-/** For {@link Session.run}: this request and no more. */
+/** A source of exactly one request, for {@link Session.run}. */
 export function once(only: Request): () => Request | undefined {
   const requests = [only]
   return () => requests.pop()
 }
 
-/** Throws unless the server has said what it must say. */
+/** Throws unless the server's reply has the expected value. */
 export function expectSame(what: string, found: unknown, right: unknown): void {
   if (found !== right) throw new Error(`wrong answer: ${what} is ${found} instead of ${right}`)
 }
@@ -53,19 +53,19 @@ interface Waiting {
 export class Session {
   private readonly socket: Socket
   private readonly out = new JuteWriter(4096)
-  /** What has come of a frame that is not complete. */
+  /** The received part of an incomplete frame. */
   private rest: Uint8Array = new Uint8Array(0)
   private readonly waiting: Waiting[] = []
   private lastXid = 0
   private lastZxid = 0n
   private events = 0
-  private hear: (frame: Uint8Array) => void = () => {}
+  private onFrame: (frame: Uint8Array) => void = () => {}
   private fail: (error: Error) => void = () => {}
-  private fault: Error | undefined
+  private error: Error | undefined
 
   private constructor(port: number) {
     this.socket = connect({ port, host: '127.0.0.1', noDelay: true })
-    this.socket.setTimeout(PATIENCE, () => this.end(`no answer for ${PATIENCE / 1000} s`))
+    this.socket.setTimeout(REPLY_TIMEOUT, () => this.end(`no answer for ${REPLY_TIMEOUT / 1000} s`))
     this.socket.on('error', ({ message }) => this.end(message))
     this.socket.on('close', () => this.end('the server has closed the connection'))
     this.socket.on('data', (bytes) => this.receive(bytes))
@@ -83,7 +83,7 @@ export class Session {
       readOnly: false,
     }
     const answer = await new Promise<Uint8Array>((resolve, reject) => {
-      session.hear = resolve
+      session.onFrame = resolve
       session.fail = reject
       session.frame((out) => ConnectRequest.write(out, hello))
       session.flush()
@@ -93,13 +93,13 @@ export class Session {
       decode(ConnectResponse, answer).timeOut,
       SESSION_TIMEOUT,
     )
-    session.hear = (frame) => session.reply(frame)
+    session.onFrame = (frame) => session.reply(frame)
     return session
   }
 
   /**
-   * Keeps `depth` requests on their way until `next` has no more, and waits for the last reply.
-   * @param answered hears of each right reply, with the time it took, in ms
+   * Keeps `depth` requests in flight until `next` has no more, and waits for the last reply.
+   * @param answered called for each correct reply, with its latency in ms
    */
   run(
     depth: number,
@@ -107,9 +107,9 @@ export class Session {
     answered: (took: number) => void = () => {},
   ): Promise<void> {
     return new Promise((resolve, reject) => {
-      if (this.fault !== undefined) return reject(this.fault)
+      if (this.error !== undefined) return reject(this.error)
       this.fail = reject
-      this.hear = (frame) => {
+      this.onFrame = (frame) => {
         const since = this.reply(frame)
         if (since === undefined) return
         answered(performance.now() - since)
@@ -132,7 +132,7 @@ export class Session {
     this.abandon()
   }
 
-  /** Closes the connection without a word. */
+  /** Closes the connection without closing the session. */
   abandon(): void {
     this.fail = () => {}
     this.socket.destroy()
@@ -156,7 +156,7 @@ export class Session {
     out.patchInt(at, out.length - at - 4)
   }
 
-  /** Sends what was asked since the last time, in one piece. */
+  /** Sends all buffered requests with one write. */
   private flush(): void {
     if (this.out.length === 0) return
     this.socket.write(this.out.finish())
@@ -170,7 +170,7 @@ export class Session {
     try {
       while (bytes.length - at >= 4 && bytes.length - at - 4 >= view.getInt32(at)) {
         const end = at + 4 + view.getInt32(at)
-        this.hear(bytes.subarray(at + 4, end))
+        this.onFrame(bytes.subarray(at + 4, end))
         at = end
       }
     } catch (error) {
@@ -199,8 +199,8 @@ export class Session {
   }
 
   private end(reason: string): void {
-    this.fault ??= new Error(reason)
-    this.fail(this.fault)
+    this.error ??= new Error(reason)
+    this.fail(this.error)
     this.abandon()
   }
 }

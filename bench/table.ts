@@ -1,4 +1,4 @@
-/** What has been measured, as a table for a terminal. */
+/** Formats measurements as tables for a terminal. */
 import {
   figuresOf,
   KINDS,
@@ -9,7 +9,7 @@ import {
   type Spread,
 } from './figures.ts'
 
-/** Which figure of a row comes first: a row has one of them. */
+/** Each row has one of these figures, and it comes first. */
 const MAIN: readonly Kind[] = ['rate', 'time', 'memory']
 const OTHERS: readonly Kind[] = ['p50', 'p99', 'processor']
 
@@ -32,7 +32,7 @@ export function tableOfFigures(title: string, rows: readonly Row[]): string[] {
   ])
 }
 
-/** Two servers side by side, and how many times as good as the second one the first one is. */
+/** Two servers side by side, with ratios. Above 1, the first server is better. */
 export function tableOfRatios(
   title: string,
   names: readonly [string, string],
@@ -56,11 +56,13 @@ export function tableOfRatios(
       ratio(row, mainKind(row)),
       ...others.map((kind) => ratio(row, kind)),
     ]),
-    ['mean of the loads', '', '', mean('rate'), ...others.map(mean)],
+    ...(mean('rate') === undefined
+      ? []
+      : [['mean of the loads', '', '', mean('rate'), ...others.map(mean)]]),
   ])
 }
 
-/** Three digits are enough, and more would not be true. */
+/** Three significant digits. The measurements are not more precise than that. */
 export function readable(value: number): string {
   return value.toLocaleString('en', { maximumSignificantDigits: 3 })
 }

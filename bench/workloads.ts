@@ -1,20 +1,24 @@
 /** What clients do while a server is measured. */
+import { setTimeout as sleep } from 'node:timers/promises'
 import type { Server } from '../test/support/servers.ts'
 import { Family } from './family.ts'
 import { type Request, Session } from './session.ts'
 
-/** Sessions that make load, spread over all servers, and the requests that each has on its way. */
+/** The number of sessions, spread over all servers, and the requests that each keeps in flight. */
 const SESSIONS = 6
 const DEPTH = 16
 
 /** Where a server listens. */
 type Address = Pick<Server, 'clientPort'>
 
-/** Hears how long each request took, in ms. Once it returns false, the load ends. */
+/** Receives each request's latency in ms. Once it returns false, the load ends. */
 export type Meter = (took: number) => boolean
 export type Workload = (servers: readonly Address[], meter: Meter) => Promise<void>
 
-/** Each name with what it does. `mix-80-20` reads in 80 % of its requests; `watches` leaves a watch, and fires it with the next request. */
+/**
+ * Each name with what it does. `mix-80-20` reads in 80 % of its requests; `watches` leaves a watch,
+ * and fires it with the next request.
+ */
 export const WORKLOADS: Readonly<Record<string, Workload>> = {
   create: asking((family) => family.create()),
   set: asking((family) => family.set()),
@@ -60,11 +64,42 @@ function asking(next: (family: Family, i: number) => Request): Workload {
   }
 }
 
+/** One session that writes this many times a second, as long as the servers keep up. */
+export function steadyWrites(rate: number): Workload {
+  return async (servers, meter) => {
+    const session = await Session.open(portAt(servers, 0))
+    try {
+      const family = new Family(`/family-${++parents}`)
+      await inTurn(session, family.birth())
+      const begun = performance.now()
+      let [sent, isOn] = [0, true]
+      const isDue = () => isOn && sent < ((performance.now() - begun) / 1000) * rate
+      const next = () => {
+        if (!isDue()) return undefined
+        sent++
+        return family.set()
+      }
+      while (isOn) {
+        await session.run(500, next, (took) => {
+          isOn = meter(took)
+        })
+        await sleep(2)
+      }
+      await session.close()
+    } finally {
+      session.abandon()
+    }
+  }
+}
+
 function inTurn(session: Session, requests: Generator<Request, undefined>): Promise<void> {
   return session.run(DEPTH, () => requests.next().value)
 }
 
-/** Clients that begin a session and end it. What is measured is how long it takes until the session has begun. */
+/**
+ * Clients that begin a session and end it. What is measured is how long it takes until the session
+ * has begun.
+ */
 async function comingAndGoing(servers: readonly Address[], meter: Meter): Promise<void> {
   let isOn = true
   const client = async (_: unknown, i: number) => {

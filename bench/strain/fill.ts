@@ -9,7 +9,7 @@ import { ZKDatabase } from '../../src/tree/index.ts'
 import { OPEN_ACL_UNSAFE, OpCode, type Txn } from '../../src/wire/index.ts'
 import type { Server } from '../../test/support/servers.ts'
 
-/** How much there is. Sizes in bytes; the clients of the sessions never come back. */
+/** What the database contains. Sizes are in bytes. The sessions' clients never connect. */
 export interface Content {
   readonly znodes: number
   readonly size: number
@@ -19,14 +19,16 @@ export interface Content {
 
 /** Where the sessions have their znodes. */
 export const MEMBERS = '/members'
-/** How long a session may be silent, in ms: on a busy machine it takes a while until the load runs. */
+/**
+ * How long a session may be silent, in ms: on a busy machine it takes a while until the load runs.
+ */
 const SESSION_TIMEOUT = 30_000
-/** Children of one znode: a parent of millions is a trouble of its own. */
+/** Children per parent. A parent with millions of children would be a different problem. */
 const FAMILY = 1000
 
 /**
- * Writes a snapshot with this content, and its epoch, into the folder of each server. Nothing is left to do afterwards that the
- * measurement would feel: the files are on the disk, and this process has collected its garbage.
+ * Writes a snapshot and the epoch files into each server's folder. It syncs the snapshots and
+ * collects its garbage, so that neither disturbs the measurement.
  */
 export function fill(servers: readonly Server[], content: Content): void {
   write(servers, content)
@@ -45,8 +47,8 @@ function write(servers: readonly Server[], content: Content): void {
     openSync(join(folder, `snapshot.${lastZxid.toString(16)}`), 'w'),
   )
   const serializer = new SnapshotSerializer(database, 'file')
-  for (let piece = serializer.next(); piece !== null; piece = serializer.next())
-    for (const file of files) writeSync(file, piece)
+  for (let chunk = serializer.next(); chunk !== null; chunk = serializer.next())
+    for (const file of files) writeSync(file, chunk)
   for (const file of files) {
     fsyncSync(file)
     closeSync(file)

@@ -1,8 +1,11 @@
 /**
- * How long a write of the log takes beside a running snapshot, and how long without one: `npx tsx bench/strain/log-beside-snapshot.ts
- * [--megabytes 300] [--log <folder>] [--snapshots <folder>]`. The log is to take at most twice as long when both have devices of their
- * own. By default the snapshots are in memory (`/dev/shm`); give both options the same folder to see what one device does.
- * On a machine with few cores the threads of both also wait for a processor; `test/peer/log-beside-snapshot.test.ts` leaves that out.
+ * Measures the latency of log writes with and without a running snapshot: `npx tsx
+ * bench/strain/log-beside-snapshot.ts [--megabytes 300] [--log <folder>] [--snapshots <folder>]`.
+ *
+ * With separate devices, a snapshot should at most double the latency. By default the snapshots go
+ * to memory (`/dev/shm`). Give both options the same folder to measure a shared device. With few
+ * cores, the threads also wait for a processor, which `test/peer/log-beside-snapshot.test.ts` does
+ * not model.
  */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -23,7 +26,10 @@ import {
 import { ZKDatabase } from '../../src/tree/index.ts'
 import { OPEN_ACL_UNSAFE } from '../../src/wire/index.ts'
 
-/** Snapshots that are written, each followed by as long a time without one: what else the machine does meets both alike. */
+/**
+ * How many snapshots are written. An equally long pause follows each one, so that noise affects
+ * both cases alike.
+ */
 const ROUNDS = 5
 /** The length of a logged transaction, in bytes. */
 const TXN_LENGTH = 200
@@ -90,7 +96,8 @@ async function measure(disk: NodeDisk, database: ZKDatabase, megabytes: number):
     for (const end = performance.now() + took; performance.now() < end; ) alone.push(await write())
   }
   console.log(
-    `${ROUNDS} snapshots of ${megabytes} MB, each in ${quantile(lengths, 0.5).toFixed(0)} ms (median)`,
+    `${ROUNDS} snapshots of ${megabytes} MB, ` +
+      `each in ${quantile(lengths, 0.5).toFixed(0)} ms (median)`,
   )
   console.log('one write of the log     median        p99    longest   writes')
   const row = (name: string, times: number[]) => {
@@ -104,11 +111,12 @@ async function measure(disk: NodeDisk, database: ZKDatabase, megabytes: number):
   const ratios = [0.5, 0.99].map((share) => quantile(beside, share) / quantile(alone, share))
   const verdict = ratios.every((ratio) => ratio <= LIMIT) ? 'within' : 'ABOVE'
   console.log(
-    `${ratios.map((ratio) => ratio.toFixed(2)).join(' and ')} times as long: ${verdict} the limit of ${LIMIT}`,
+    `${ratios.map((ratio) => ratio.toFixed(2)).join(' and ')} times as long: ` +
+      `${verdict} the limit of ${LIMIT}`,
   )
 }
 
-/** Steps a machine and does what it asks of the disk, until it waits for nothing more. */
+/** Steps a machine and performs its disk operations, until it requests no more. */
 function run<State, Event, Effect extends { readonly kind: string }>(
   disk: NodeDisk,
   machine: Machine<State, Event | Answer, Effect | DiskEffect>,

@@ -1,6 +1,7 @@
 /**
- * Three real servers under strain: what concerns one client or one server must not be felt by the others. A light load of writes
- * goes on meanwhile; the table tells how long the longest of them waited, whether the leader stayed, and how much memory it took.
+ * Puts three real servers under strain. Trouble with one client or one server must not affect the
+ * others. A light load of writes runs meanwhile. The table shows its highest latency, whether the
+ * leader stayed, and the memory used.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Command } from 'commander'
@@ -12,7 +13,7 @@ import { Pulse } from './pulse.ts'
 import { type Trial, trials } from './trials.ts'
 
 /** No other request may wait longer, in ms. */
-const PATIENCE = 2000
+const MAX_LATENCY = 2000
 /** How long the load runs before the trouble and after it, in ms. */
 const CALM = 2000
 
@@ -52,7 +53,8 @@ async function main(): Promise<void> {
   const unknown = names.filter((name) => !all.some((trial) => trial.name === name))
   if (unknown.length > 0)
     return command.error(
-      `error: there is no trial ${unknown.join(', ')}; there are ${all.map(({ name }) => name).join(', ')}`,
+      `error: there is no trial ${unknown.join(', ')}; ` +
+        `there are ${all.map(({ name }) => name).join(', ')}`,
     )
   for (const trial of all) if (names.includes(trial.name)) tell(trial, await run(trial))
 }
@@ -96,13 +98,13 @@ async function run(trial: Trial): Promise<Result> {
   }
 }
 
-/** A large database takes long to read: longer than tests are patient. */
+/** Loading a large database takes longer than the tests' timeout. */
 async function untilServing(servers: readonly Server[]): Promise<void> {
   while ((await Promise.all(servers.map((server) => server.mode()))).includes('none'))
     await sleep(200)
 }
 
-/** The epoch in which a server is, by its last zxid; '' when it does not say. */
+/** A server's epoch, from its last zxid; '' if it does not reply. */
 async function epochOf(server: Server): Promise<string> {
   const zxid = /^Zxid: 0x([0-9a-f]+)/m.exec(await server.fourLetterWord('srvr'))?.[1] ?? ''
   return zxid.slice(0, -8)
@@ -113,14 +115,16 @@ function tell(
   { took, longest, writes, failures, leaderStayed, memory: [before, most] }: Result,
 ): void {
   const isBound = growth === undefined || most - before <= growth
-  const isGood = leaderStayed && failures === 0 && longest <= PATIENCE && isBound
+  const isGood = leaderStayed && failures === 0 && longest <= MAX_LATENCY && isBound
   if (!isGood) process.exitCode = 1
   console.log(`${isGood ? '✓' : '✗'} ${name.padEnd(8)}  ${story}: ${(took / 1000).toFixed(1)} s`)
   console.log(
-    `            the leader ${leaderStayed ? 'stayed' : 'CHANGED'}; ${writes} writes, ${failures} failed, the longest waited ${Math.round(longest)} ms`,
+    `            the leader ${leaderStayed ? 'stayed' : 'CHANGED'}; ${writes} writes, ` +
+      `${failures} failed, the longest waited ${Math.round(longest)} ms`,
   )
   const bound = growth === undefined ? '' : `, ${growth} allowed`
   console.log(
-    `            memory of the largest server ${Math.round(before)} MiB, at most ${Math.round(most)} meanwhile (+${Math.round(most - before)}${bound})`,
+    `            memory of the largest server ${Math.round(before)} MiB, ` +
+      `at most ${Math.round(most)} meanwhile (+${Math.round(most - before)}${bound})`,
   )
 }

@@ -1,4 +1,4 @@
-/** A light load of writes through one server, and how long the longest of them has waited. */
+/** A light load of writes through one server, and its highest latency. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { createClient, type ZooKeeper } from '../../src/index.ts'
 import type { Server } from '../../test/support/servers.ts'
@@ -7,7 +7,7 @@ import type { Server } from '../../test/support/servers.ts'
 const REST = 50
 
 export class Pulse {
-  /** The longest that a write has waited, in ms, a failed one and one that still waits included. */
+  /** The highest latency in ms, including failed and pending writes. */
   longest = 0
   writes = 0
   failures = 0
@@ -24,7 +24,7 @@ export class Pulse {
     this.beating = this.beat()
   }
 
-  /** Ends the load, after the write that is on its way. */
+  /** Ends the load after the write in flight. */
   async end(): Promise<void> {
     this.look()
     this.over = true
@@ -32,7 +32,7 @@ export class Pulse {
     await this.client.close()
   }
 
-  /** Takes the write that is on its way into account. */
+  /** Includes the write in flight. */
   look(): void {
     if (this.since !== null) this.longest = Math.max(this.longest, performance.now() - this.since)
   }

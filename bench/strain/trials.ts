@@ -1,4 +1,4 @@
-/** What is demanded of three servers, one trial each. All wait for a condition; `trouble` begins when the light load runs. */
+/** The trials for three servers. Each one's `trouble` begins once the light load is running. */
 import { readdirSync } from 'node:fs'
 import { connect, type Socket } from 'node:net'
 import { join } from 'node:path'
@@ -10,7 +10,7 @@ import { ConnectRequest, OpCode, PathWatchRequest, RequestHeader } from '../../s
 import type { Ensemble, Server } from '../../test/support/servers.ts'
 import { type Content, MEMBERS } from './fill.ts'
 
-/** How much of everything. */
+/** The sizes of the trials. */
 export interface Sizes {
   readonly znodes: number
   readonly sessions: number
@@ -26,7 +26,7 @@ export interface Trial {
   /** Whether the third server starts with an empty folder, and only with the trouble. */
   readonly joins?: boolean
   readonly settings?: Readonly<Record<string, number>>
-  /** The most that the busiest server may grow, in MiB; none is set where the data themselves need room. */
+  /** The most that a server's memory may grow, in MiB. Unset if the data itself needs room. */
   readonly growth?: number
   /** Makes trouble, and waits until it is over. */
   trouble(ensemble: Ensemble, leader: Server): Promise<void>
@@ -60,7 +60,8 @@ export function trials({ znodes, sessions, reads, megabytes }: Sizes): readonly 
         const members = async () => (await client.exists(MEMBERS)).stat?.numChildren
         if ((await members()) === 0)
           throw new Error(
-            'the sessions had expired before the load began: the machine is too busy for this trial',
+            'the sessions had expired before the load began: ' +
+              'the machine is too busy for this trial',
           )
         await untilTrue(async () => (await members()) === 0)
       },
@@ -93,7 +94,7 @@ export function trials({ znodes, sessions, reads, megabytes }: Sizes): readonly 
   ]
 }
 
-/** Looks ten times a second, for as long as it takes: how long it takes is what is measured. */
+/** Polls ten times a second. There is no timeout, because the duration is what is measured. */
 async function untilTrue(condition: () => Promise<boolean>): Promise<void> {
   while (!(await condition())) await sleep(100)
 }

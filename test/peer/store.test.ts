@@ -187,7 +187,7 @@ describe('the store', () => {
     const slow = new SlowStore(100)
     slow.store.recover(now)
     expect(() => slow.store.takeSnapshot(now)).toThrow('snapshot while recovering')
-    expect(() => slow.store.truncate(0n, now)).toThrow('cut while recovering')
+    expect(() => slow.store.truncate(0n, now)).toThrow('truncate while recovering')
     const busy: readonly Activity[] = ['recovering', 'truncating']
     const jobs: readonly Job[] = ['recover', 'truncate', 'receive', 'install', 'snapshot']
     for (const activity of busy)
