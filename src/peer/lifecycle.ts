@@ -119,10 +119,10 @@ export class Lifecycle {
     // A member of an ensemble persists acceptedEpoch before it logs anything. If that file is
     // missing, an operator has copied the data here.
     if (result.acceptedEpoch === null && this.recorded !== null) {
-      this.setConfigNode()
+      this.setConfigNode(now)
       server.store.takeSnapshot(now)
     }
-    this.writeConfigNode()
+    this.writeConfigNode(now)
     this.openPorts()
     this.look(now)
   }
@@ -229,7 +229,7 @@ export class Lifecycle {
     if (this.unavailableSince !== null)
       metrics.unavailableTime.add(now.elapsed - this.unavailableSince)
     this.unavailableSince = null
-    this.writeConfigNode()
+    this.writeConfigNode(now)
     const { mode } = role
     const { currentEpoch } = store
     const zxid = database.lastProcessedZxid
@@ -300,13 +300,13 @@ export class Lifecycle {
   /**
    * Ends the role and replaces the database with a backup. Refused while the server is not serving.
    */
-  restore(history: RestoredHistory): void {
+  restore(history: RestoredHistory, now: Now): void {
     const { role, store, database, settings } = this.server
     if (this.phase !== 'role' || !role?.serving)
       return this.log('warn', 'No backup is restored: the server is between two roles')
     this.endRole('a backup is restored')
     this.phase = 'restoring'
-    const adapt = () => settings.ensemble !== null && this.setConfigNode()
+    const adapt = () => settings.ensemble !== null && this.setConfigNode(now)
     this.restoration = new Restoration(
       store,
       database.lastProcessedZxid,
@@ -398,22 +398,22 @@ export class Lifecycle {
    * `/zookeeper/config` tells clients who is in the ensemble. Each server writes it for itself,
    * unless a transaction has.
    */
-  private writeConfigNode(): void {
+  private writeConfigNode(now: Now): void {
     if (this.server.settings.ensemble === null) return
     if (this.recorded !== null && this.recorded.version > this.ports.configuration.version) return
-    this.setConfigNode()
+    this.setConfigNode(now)
   }
 
   /**
    * Overwrites the znode. A server with another ensemble's database must not look for that
    * ensemble's members.
    */
-  private setConfigNode(): void {
+  private setConfigNode(now: Now): void {
     const { configuration } = this.ports
     this.server.database.tree.setConfigData(
       utf8(formatConfiguration(configuration)),
       configuration.version,
-      0n,
+      BigInt(Math.floor(now.wall)),
     )
   }
 

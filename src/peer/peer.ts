@@ -198,7 +198,7 @@ export class Peer implements LifecycleHost, ClientService, ElectionService, Stor
       case 'shedConnections':
         return this.clients.shed(action.count)
       case 'restore':
-        return this.life.restore(action.history)
+        return this.life.restore(action.history, now)
       default:
         unreachable(action)
     }

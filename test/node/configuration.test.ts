@@ -108,7 +108,7 @@ describe('a standalone zoo.cfg', () => {
   it('turns other keys into properties, which override -D flags', () => {
     const flags = {
       JVMFLAGS:
-        '-Xmx1g -Dzookeeper.snapCount=7 -Djute.maxbuffer=0x100 -Dzookeeper.commitLogCount=900',
+        '-Xmx1g -Dzookeeper.snapCount=7 -Djute.maxbuffer=0x100 -Dzookeeper.commitLogCount=90',
       SERVER_JVMFLAGS: '-Dzookeeper.commitLogCount=800',
     }
     const { peer, whitelist } = load(
@@ -122,7 +122,7 @@ describe('a standalone zoo.cfg', () => {
     expect(peer).toMatchObject({
       snapCount: 50,
       preAllocSize: 16_384,
-      commitLogCount: 900,
+      commitLogCount: 90,
       juteMaxBuffer: 256,
       forceSync: false,
       extendedTypesEnabled: true,

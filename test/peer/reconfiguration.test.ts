@@ -2,9 +2,11 @@
  * Reconfiguration of a running ensemble: the replies to the administrator, and the servers' new
  * roles.
  */
+
 import { describe, expect, it, test } from 'vitest'
 import { decode } from '../../src/jute/index.ts'
 import { fromUtf8, utf8 } from '../../src/kernel/index.ts'
+import type { Peer } from '../../src/peer/index.ts'
 import { createPeer, type PeerSettings } from '../../src/peer/index.ts'
 import { parseConfiguration } from '../../src/quorum/index.ts'
 import { Ensemble, ensembleOptions, type Member } from '../../src/simulator/index.ts'
@@ -132,6 +134,12 @@ function votersIn(text: string): string {
 }
 
 describe('an ensemble whose members may change', () => {
+  it('gives /zookeeper/config a modification time', () => {
+    const { server } = new Changing({ servers: 3 }).leader
+    const { tree } = (server as unknown as Peer).database
+    expect(tree.getNode('/zookeeper/config')?.mtime).toBeGreaterThan(0n)
+  })
+
   it('removes a server, which then follows without a vote, and adds it again', () => {
     const changing = new Changing({ servers: 4 })
     const other = changing.ensemble.members.find((member) => member !== changing.leader) as Member

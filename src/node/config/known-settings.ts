@@ -106,9 +106,9 @@ const FILES = {
       'upgrade from ZooKeeper 3.4',
   ),
   commitLogCount: option(
-    atLeast(500).default(500),
-    'how many committed transactions the server keeps in memory. It sends these to servers ' +
-      'that need to catch up',
+    atLeast(1).default(500),
+    'how many committed transactions the server keeps in memory, up to 32 MiB. It sends these ' +
+      'to servers that need to catch up',
   ),
   snapshotSizeFactor: option(
     decimal.default(0.33),

@@ -5,6 +5,7 @@
 import { formatId, fromUtf8, type Zxid } from '../../kernel/index.ts'
 import { KeeperErrorCode } from '../../wire/index.ts'
 import { formatOperation, type History, isWrite, type Operation } from '../workload/history.ts'
+import { MEMBERS } from './membership.ts'
 import {
   type Checker,
   type FinishedRun,
@@ -152,10 +153,12 @@ function tellAnswer({ request, error, answer }: Operation): string {
   const path = 'path' in request ? request.path : ''
   if (error !== 0) return `${path} error ${error}`
   const { stat, data } = answer
+  // Each server stamps /zookeeper/config with its own clock.
+  const mtime = path === MEMBERS ? 'local' : stat?.mtime
   const numbers =
     stat &&
     `czxid ${formatId(stat.czxid)} mzxid ${formatId(stat.mzxid)} version ${stat.version} ` +
-      `cversion ${stat.cversion} mtime ${stat.mtime}`
+      `cversion ${stat.cversion} mtime ${mtime}`
   return (
     `${path} ‘${data ? fromUtf8(data).trimEnd() : ''}’ ${numbers} owner ` +
     `${stat && formatId(stat.ephemeralOwner)} children ${stat?.numChildren}`
