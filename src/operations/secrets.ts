@@ -5,8 +5,15 @@ const MASK = '********'
 /** The name of a secret. `passwordPath` names a file, which is not secret. */
 const SECRET_NAME = /password(?!path)|secret|superdigest/i
 
-/** A line of a properties file, also as a comment: its key, its separator, and its value. */
-const PROPERTY = /^([ \t\f\ufeff#!]*([^\s=:]+)[ \t\f]*[=: \t\f][ \t\f]*)(?:\\\r?\n|\\.|.)+/gm
+/**
+ * A secret in a properties file, even in a comment. The group is its key with the separator. The
+ * value may continue on further lines.
+ */
+const SECRET_LINE = new RegExp(
+  String.raw`^([ \t\f\ufeff#!]*[^\s=:]*(?:${SECRET_NAME.source})[^\s=:]*` +
+    String.raw`[ \t\f]*[=: \t\f][ \t\f]*)(?:\\\r?\n|\\.|.)+`,
+  'gim',
+)
 
 /** The value of a property, or a mask if its name is that of a secret. */
 export function maskProperty(name: string, value: string): string {
@@ -15,7 +22,5 @@ export function maskProperty(name: string, value: string): string {
 
 /** The text of a zoo.cfg without its secrets. */
 export function maskConfiguration(text: string): string {
-  return text.replace(PROPERTY, (line, start: string, name: string) =>
-    SECRET_NAME.test(name) ? start + MASK : line,
-  )
+  return text.replace(SECRET_LINE, `$1${MASK}`)
 }

@@ -182,7 +182,8 @@ function firstElection(): ElectionWorld {
 
 describe('the captured first election', () => {
   const says = ({ from, to, notification: n }: ElectionWorld['sent'][number]) =>
-    `${from}→${to} ${n.state} leader ${n.leader} zxid ${n.zxid} round ${n.electionEpoch} pe ${n.peerEpoch}`
+    `${from}→${to} ${n.state} leader ${n.leader} ` +
+    `zxid ${n.zxid} round ${n.electionEpoch} pe ${n.peerEpoch}`
 
   test('servers 1 and 2: own votes cross, 1 adopts 2', () => {
     const early = firstElection().sent.filter(({ at }) => at < 200)

@@ -164,7 +164,7 @@ it.each([
     database.tree.createNode(path, new Uint8Array(length), OPEN_ACL_UNSAFE, 0n, -1, 1n, 0n)
   const answer = await ask('restore', undefined, wholeSnapshot(database))
   expect([answer.status, await answer.text()]).toEqual([status, expect.stringContaining(remedy)])
-  expect((await zk.getChildren('/')).children.toSorted()).toEqual(['kept', 'zookeeper'])
+  expect(new Set((await zk.getChildren('/')).children)).toEqual(new Set(['kept', 'zookeeper']))
   const retry = await ask('restore', undefined, wholeSnapshot(new ZKDatabase()))
   expect(retry.status, 'a refused restore does not count for the rate limit').toBe(200)
 })

@@ -4,12 +4,16 @@ import { expect, it } from 'vitest'
 
 const HEAP = new URL('../../src/node/heap.ts', import.meta.url)
 
-/** Keeps a burst of objects alive, then makes many short-lived ones on the same line. Prints by how many bytes the old space grew at most. */
+/**
+ * Keeps a burst of objects alive, then makes many short-lived ones on the same line. Prints by how
+ * many bytes the old space grew at most.
+ */
 const PROGRAM = `
   import v8 from 'node:v8'
   import { keepNewObjectsYoung } from '${HEAP}'
   keepNewObjectsYoung()
-  const oldBytes = () => v8.getHeapSpaceStatistics().find((space) => space.space_name === 'old_space').space_used_size
+  const oldBytes = () => v8.getHeapSpaceStatistics()
+    .find((space) => space.space_name === 'old_space').space_used_size
   const request = (xid) => ({ xid, type: 5, zxid: xid })
   const burst = Array.from({ length: 1_000_000 }, (_, xid) => request(xid))
   gc()

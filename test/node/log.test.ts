@@ -11,8 +11,9 @@ import { tempFolder } from '../support/temp-folder.ts'
 const FULL = '/dev/full'
 
 /**
- * Starts a server whose standard output and standard error both go to `output`, as those of `zk-server start` go to one file. Returns its
- * process, and a function that waits until the server serves, and tells as what.
+ * Starts a server whose standard output and standard error both go to `output`, as those of
+ * `zk-server start` go to one file. Returns its process, and a function that waits until the server
+ * serves, and tells as what.
  */
 async function start(
   output: number | 'pipe',

@@ -5,7 +5,10 @@ import { Outbox } from '../../src/node/net/outbox.ts'
 const numbers = (from: number, to: number) =>
   Array.from({ length: to - from }, (_, at) => from + at)
 
-/** An outbox in which this many clients wait. `turn` returns the names of the connections that were flushed. */
+/**
+ * An outbox in which this many clients wait. `turn` returns the names of the connections that were
+ * flushed.
+ */
 function outboxOf(clients: number) {
   const outbox = new Outbox()
   const flushed: unknown[] = []

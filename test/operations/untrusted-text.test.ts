@@ -12,6 +12,7 @@ const ESCAPED = 'x\\u000aforged\\u001b[31m\\u009b'
 
 it('icfg masks passwords in every form that a properties file allows', () => {
   const lines = [
+    ['# in C:\\keys\\', '# in C:\\keys\\'],
     ['ssl.keyStore.password=hunter2\r', 'ssl.keyStore.password=********\r'],
     [
       '  ssl.quorum.trustStore.password : hun\\\n  ter2',

@@ -149,7 +149,7 @@ describe('a container', () => {
 })
 
 describe('a node with a time to live', () => {
-  it('goes when its data were not changed for so long; a change gives it the whole time again', () => {
+  it('is deleted when its data has not changed for that long; a change renews it', () => {
     const { server, client, has } = start()
     ttl(server, client, '/t', 5000n)
     for (let i = 0; i < 4; i++) server.tick()
@@ -187,7 +187,7 @@ describe('a node with a time to live', () => {
     expect(has('/2')).toBe(true)
   })
 
-  it('stays when its data are changed while it waits to be deleted, and then has the whole time again', () => {
+  it('is renewed if its data changes while it waits to be deleted', () => {
     const { server, client, has } = start({ containerMaxPerMinute: 60 })
     ttl(server, client, '/1', 1500n)
     ttl(server, client, '/2', 1500n)

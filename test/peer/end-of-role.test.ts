@@ -78,13 +78,14 @@ describe('the last transactions of an epoch', () => {
     const { world } = ensemble
     const leader = ensemble.leader() as Member
     useUpCounter(ensemble, leader, 0xfffffffan)
+    // It crashes before it logs the jump of the counter, which recovery would take for a gap.
+    const { name } = follower(ensemble)
+    world.crash(name, 'kill')
     const client = new HandClient(ensemble)
     const first = client.connect(leader)
     // While the leader's disk writes one transaction, two more arrive and are committed together.
     // The first opens a session whose client has already sent a request. That request gets the
     // counter value that is never used.
-    const { name } = follower(ensemble)
-    world.crash(name, 'kill')
     world.diskOf(leader.name).slowness = 100
     const second = new HandClient(ensemble, 'second')
     const hello = {

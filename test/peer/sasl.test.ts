@@ -54,7 +54,10 @@ class SaslClient {
     const a1 = md5(Buffer.concat([secret, Buffer.from(`:${nonce}:mine`)])).digest('hex')
     const a2 = md5('AUTHENTICATE:zookeeper/zk-sasl-md5').digest('hex')
     const response = md5(`${a1}:${nonce}:00000001:mine:auth:${a2}`).digest('hex')
-    const answer = `charset=utf-8,username="${user}",realm="zk-sasl-md5",nonce="${nonce}",nc=00000001,cnonce="mine",digest-uri="zookeeper/zk-sasl-md5",maxbuf=65536,response=${response},qop=auth`
+    const answer =
+      `charset=utf-8,username="${user}",realm="zk-sasl-md5",nonce="${nonce}",` +
+      'nc=00000001,cnonce="mine",digest-uri="zookeeper/zk-sasl-md5",maxbuf=65536,' +
+      `response=${response},qop=auth`
     return this.send(change(answer))
   }
 
@@ -138,7 +141,7 @@ describe('SASL with DIGEST-MD5', () => {
       (answer) => answer.replace('qop=auth', 'qop=auth-conf'),
     ],
     ['no answer', 'se:cret', (answer) => answer.replace(/response=\w+,/, '')],
-    ['what is no list of directives', 'se:cret', () => 'AUTH {'],
+    ['a malformed response', 'se:cret', () => 'AUTH {'],
     ['too long an answer', 'se:cret', (answer) => `${answer},x=${'y'.repeat(4096)}`],
   ])('refuses %s and disconnects', (_what, password, change) => {
     const client = new SaslClient()

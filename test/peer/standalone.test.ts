@@ -135,12 +135,14 @@ describe('requests', () => {
     const { connection } = server.connect()
     server.create(connection, 1, '/m')
     const check = (path: string, version: number) =>
-      `0000000d 00 ffffffff 00000002 ${hexOf(new TextEncoder().encode(path))} ${version.toString(16).padStart(8, '0')}`
+      `0000000d 00 ffffffff 00000002 ${hexOf(new TextEncoder().encode(path))} ` +
+      version.toString(16).padStart(8, '0')
     server.send(
       connection,
       frame(
         fromHex(
-          `00000002 0000000e ${check('/m', 0)} ${check('/m', 7)} ${check('/m', 0)} ffffffff 01 ffffffff`,
+          `00000002 0000000e ${check('/m', 0)} ${check('/m', 7)} ` +
+            `${check('/m', 0)} ffffffff 01 ffffffff`,
         ),
       ),
     )

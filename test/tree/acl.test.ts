@@ -12,7 +12,7 @@ const here: Id = { scheme: 'ip', id: '10.1.2.3' }
 
 describe('checkAcl', () => {
   it.each<[string, ACL[], number, Id[], boolean]>([
-    ['no list is no restriction', [], Perms.ADMIN, [], true],
+    ['an empty ACL allows everything', [], Perms.ADMIN, [], true],
     ['world:anyone', [entry(1, 'world', 'anyone')], Perms.READ, [], true],
     [
       'world:anyone without the permission',
@@ -121,7 +121,7 @@ describe('fixupAcl', () => {
     ['address too short', 'ip', '1.2.3'],
     ['octet too big', 'ip', '1.2.3.256'],
     ['mask too long', 'ip', '1.2.3.4/33'],
-    ['mask that is no number', 'ip', '1.2.3.4/x'],
+    ['mask that is not a number', 'ip', '1.2.3.4/x'],
     ['IPv6', 'ip', '::1'],
   ])('refuses %s', (_, scheme, id) =>
     expect(fixupAcl([entry(31, 'world', 'anyone'), entry(31, scheme, id)], [])).toBeNull(),

@@ -62,7 +62,7 @@ export class DigestMd5 {
   /** Source: `DigestMD5Server.validateClientResponse`. */
   private verify(token: Uint8Array): SaslOutcome {
     const given = token.length > LONGEST_TOKEN ? null : directives(token)
-    if (given === null) return { failure: 'the answer is no list of directives' }
+    if (given === null) return { failure: 'the response is not a list of directives' }
     const [cnonce, uri, response] = ['cnonce', 'digest-uri', 'response'].map((name) =>
       given.get(name),
     )
