@@ -5,14 +5,14 @@
 import { execFileSync } from 'node:child_process'
 import fs from 'node:fs'
 import path from 'node:path'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, onTestFailed } from 'vitest'
 import { ARCHIVE, CACHE, codeBlock } from './manual.ts'
 import { eventually, type Host, type Job, leaderAmong, modeOf, Network } from './network.ts'
 
 const network = new Network()
 const { folder } = network
 const installation = `${folder}/package`
-const BUILDAH = `buildah --root ${folder}/images --runroot ${folder}/run --storage-driver vfs`
+const BUILDAH = `buildah --root ${folder}/images --runroot ${folder}/run`
 const sh = (script: string) =>
   execFileSync('bash', ['-ec', script], { cwd: folder, encoding: 'utf8', stdio: 'pipe' })
 afterAll(() => network.remove())
@@ -30,9 +30,9 @@ beforeAll(() => {
     cp -a '${debian}/.' $root; cp '${process.execPath}' $root/usr/local/bin/node
     chroot $root useradd --uid 1000 node
     ${BUILDAH} config --env PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin $base
-    ${BUILDAH} commit --rm --disable-compression $base node
+    ${BUILDAH} commit --rm --disable-compression $base localhost/base
     cd package
-    ${BUILDAH} build --isolation chroot --pull-never --build-arg BASE=localhost/node \\
+    ${BUILDAH} build --isolation chroot --pull-never --build-arg BASE=localhost/base \\
       -f deploy/Dockerfile -t zookeeper-from-scratch .`)
   image = JSON.parse(sh(`${BUILDAH} inspect zookeeper-from-scratch`)).OCIv1.config
 })
@@ -58,7 +58,9 @@ class Container {
   }
 
   start(): void {
-    this.main = this.exec(...(this.spec.command ?? [...image.Entrypoint, ...image.Cmd]))
+    const main = this.exec(...(this.spec.command ?? [...image.Entrypoint, ...image.Cmd]))
+    onTestFailed(() => console.log(`--- ${this.host.name}\n${main.output}`))
+    this.main = main
   }
 
   exec(...command: string[]): Job {
@@ -66,7 +68,7 @@ class Container {
     const variables = { ...environment, HOSTNAME: this.host.name }
     const mounts = { ...volumes, '/etc/hosts': network.hostsFile }
     return this.host.start(
-      ...`${BUILDAH} run --isolation chroot --user ${user}`.split(' '),
+      ...`${BUILDAH} run --isolation chroot --no-hosts --user ${user}`.split(' '),
       ...Object.entries(variables).map(([name, value]) => `--env=${name}=${value}`),
       ...Object.entries(mounts).map(([inside, outside]) => `--volume=${outside}:${inside}`),
       this.id,

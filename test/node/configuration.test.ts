@@ -226,8 +226,8 @@ describe('a standalone zoo.cfg', () => {
   })
 
   it('opens a port for Prometheus when its provider is named', () => {
-    const provider =
-      'metricsProvider.className=org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider\n'
+    const name = 'org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider'
+    const provider = `metricsProvider.className=${name}\n`
     expect(load({ cfg: 'dataDir=$\n' }).prometheus).toBeNull()
     expect(load({ cfg: `dataDir=$\n${provider}` }).prometheus).toEqual({
       host: '0.0.0.0',

@@ -50,8 +50,8 @@ describe('the dynamic configuration files', () => {
     const files = new DynamicFiles(file, 2n, '127.0.0.1:2002:3002:participant', (_, message) =>
       logs.push(message),
     )
-    const next =
-      `${MEMBERS}\nserver.3=127.0.0.1:2003:3003:observer;127.0.0.1:2183\n` + `version=100000007`
+    const observer = 'server.3=127.0.0.1:2003:3003:observer;127.0.0.1:2183'
+    const next = `${MEMBERS}\n${observer}\nversion=100000007`
     await files.write(`${MEMBERS}\nversion=100000000`, next)
     expect(names()).toEqual([
       'myid',

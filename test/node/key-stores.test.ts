@@ -84,6 +84,23 @@ describe('a trust store', () => {
     expect(await connect(p12, member)).toEqual(REFUSED)
   })
 
+  it('may contain the certificate of a server that this server connects to', async () => {
+    const pinned = loadWith(folder, {
+      sslQuorum: 'true',
+      'ssl.quorum.keyStore.location': server,
+      'ssl.quorum.trustStore.location': server.replace(/pem$/, 'crt'),
+    })
+    const dial = { ...pinned.tls.dial, servername: 'localhost' }
+    expect(await handshake(pinned, 'quorum', dial)).toBe('accepted')
+  })
+
+  it('causes a warning if it is missing', () => {
+    expect(load({}).warnings).toEqual([])
+    expect(load({ 'ssl.trustStore.location': '' }).warnings).toEqual([
+      expect.stringContaining('a certificate from any public authority is accepted'),
+    ])
+  })
+
   it('stops the start if it contains no certificate', () => {
     const keyOnly = write('trust.pem', text(server).split('-----BEGIN CERT')[0] as string)
     expect(() => load({ 'ssl.trustStore.location': keyOnly })).toThrow('contains no certificate')

@@ -50,7 +50,9 @@ interface Served {
 async function serve(lines: string): Promise<Served> {
   const data = propertyPath(fs.mkdtempSync(`${folder}/data-`))
   const [port, securePort] = (await freePorts(2)) as [number, number]
-  const config = `dataDir=${data}\nclientPort=${port}\nclientPortAddress=127.0.0.1\nadmin.enableServer=false\n${lines.replace('@', `${securePort}`)}\n`
+  const config =
+    `dataDir=${data}\nclientPort=${port}\nclientPortAddress=127.0.0.1\n` +
+    `admin.enableServer=false\n${lines.replace('@', `${securePort}`)}\n`
   const logs: string[] = []
   const running = await start(config, data, logs)
   cleanups.push(() => end(running))

@@ -36,7 +36,7 @@ import {
   requestedHeap,
   type SystemProperties,
 } from './system-properties.ts'
-import { serverTls } from './tls-settings.ts'
+import { serverTls, warnAboutTrust } from './tls-settings.ts'
 
 /** Everything that a server process needs to know. */
 export interface ServerConfiguration {
@@ -181,6 +181,7 @@ function interpret(
   }
   errors.throwIfAny()
   warnAboutEnsemble(peer, settings, warn)
+  warnAboutTrust(tls, warn)
   const renewal = tlsRenewal(settings, properties, tls, () => {
     const found = new ConfigErrors(errors.file)
     const renewed = readTls(found)

@@ -4,7 +4,7 @@ import tls from 'node:tls'
 import type { Port } from '../../peer/index.ts'
 import { readKeyStore, readTrustStore } from '../security/key-store.ts'
 import type { PortTls, ServerTls } from '../security/tls.ts'
-import type { ConfigErrors } from './errors.ts'
+import type { ConfigErrors, Warn } from './errors.ts'
 import { type Settings, SSL_SETTINGS } from './known-settings.ts'
 import { parseSettings, type ValuesOf } from './setting.ts'
 import type { SystemProperties } from './system-properties.ts'
@@ -19,7 +19,7 @@ type Prefix = 'ssl.' | 'ssl.quorum.'
 type SslSettings = ValuesOf<typeof SSL_SETTINGS> & { readonly prefix: Prefix }
 
 /** What the TLS settings depend on in the rest of the configuration. */
-export interface TlsUsers {
+interface TlsUsers {
   readonly hasSecureClientPort: boolean
   /** The hosts in the `server` lines. */
   readonly memberHosts: readonly string[]
@@ -55,6 +55,18 @@ export function serverTls(
     errors.add('ssl', error.message)
   }
   return { ports, dial }
+}
+
+/** Warns if a port checks certificates without a trust store. Java allows that too. */
+export function warnAboutTrust({ ports }: ServerTls, warn: Warn): void {
+  const prefixes = [...ports]
+    .filter(([, { options }]) => options.requestCert && options.ca === undefined)
+    .map(([port]): Prefix => (port === 'quorum' || port === 'election' ? 'ssl.quorum.' : 'ssl.'))
+  for (const prefix of new Set(prefixes))
+    warn(
+      `${prefix}trustStore.location is not set, so a certificate from any public authority ` +
+        'is accepted: name a file with the authorities that you trust',
+    )
 }
 
 /** The TLS options of a client with these `zookeeper.ssl.*` properties. Throws if invalid. */
