@@ -9,7 +9,7 @@ const setupFiles = ['./test/support/seed-properties.ts']
 
 /**
  * The suites: `unit` and `chapters`, which plays the book from its first page to its last, need nothing but Node; `museum` finds planted bugs
- * again; `lab` looks at the page in a browser; `package` installs and uses the package as other projects do; `versions` compares this version of Node with another one; `exercises` has wrong solutions caught; `interop` sets real ZooKeeper servers and clients beside ours.
+ * again; `lab` looks at the page in a browser; `package` installs and uses the package as other projects do; `versions` compares this version of Node with another one; `exercises` has wrong solutions caught; `build` grades the solutions of "Build your own ZooKeeper"; `interop` sets real ZooKeeper servers and clients beside ours.
  */
 export default defineConfig({
   test: {
@@ -56,6 +56,7 @@ export default defineConfig({
             'test/interop/**',
             'test/museum/**',
             'test/chapters/**',
+            'test/build/**',
             'test/package/**',
             'test/exercises/{optional-helpers,released,table,visible}.test.ts',
             'test/lab/**',
@@ -73,6 +74,14 @@ export default defineConfig({
           setupFiles,
           include: ['test/chapters/**/*.test.ts'],
           testTimeout: 180_000,
+        },
+      },
+      {
+        test: {
+          name: 'build',
+          include: ['test/build/**/*.test.ts'],
+          isolate: false,
+          testTimeout: 300_000,
         },
       },
       { test: { name: 'museum', include: ['test/museum/**/*.test.ts'], testTimeout: 300_000 } },

@@ -13,6 +13,8 @@ interface StartOptions {
   readonly fresh: boolean
   readonly port: number
   readonly data: string
+  readonly mine?: number
+  readonly java?: boolean
 }
 
 export function addBuildCommand(learn: Command): void {
@@ -45,6 +47,12 @@ export function addBuildCommand(learn: Command): void {
     .description('run your program as real processes: one until stage 4, and then three')
     .argument('[stage]', 'the last stage that you have passed, unless given', parseStage)
     .option('--reference', 'run the reference solution of the stage')
+    .option(
+      '--mine <n>',
+      'stage 8: the server that runs your program (default: 3)',
+      wholeNumber(1, 3),
+    )
+    .option('--java', 'stage 8: the other two servers are Apache ZooKeeper')
     .option('--fresh', 'forget the data of earlier runs', false)
     .option('--data <folder>', 'where the data is kept between runs', 'data')
     .option('--port <n>', 'the first client port to try', wholeNumber(1024, 50_000), 2181)
@@ -121,10 +129,18 @@ async function take(stage: Stage): Promise<void> {
 
 async function start(
   stage: Stage,
-  { reference = false, data, fresh, port }: StartOptions,
+  { reference = false, data, fresh, port, mine, java }: StartOptions,
   fail: (message: string) => never,
 ): Promise<void> {
-  const { dataFolder, prepareCluster } = await import('./start.ts')
+  if (stage.number < 8 && (mine !== undefined || java)) {
+    fail("--mine and --java need stage 8, in which your server speaks ZooKeeper's own protocol")
+  }
+  const { missingForJava } = await import('../../../src/cli/java-server.ts')
+  const missing = java ? missingForJava().join(' and ') : ''
+  if (missing !== '') {
+    fail(`--java: ${missing} cannot be found. On Debian or Ubuntu: sudo apt install zookeeper`)
+  }
+  const { prepareCluster } = await import('./start.ts')
   const { LoadError, loadProgram } = await import('../runtime/load.ts')
   const { runInteractively } = await import('../../../src/cli/interactive.ts')
   const { FolderInUse } = await import('../../../src/node/index.ts')
@@ -132,9 +148,13 @@ async function start(
   const program = join(root, source)
   try {
     await loadProgram(program)
-    const folder = dataFolder(data, stage.number, reference)
-    const cluster = await prepareCluster({ stage: stage.number, program, folder, fresh, port })
-    const notes = [`stage ${stage.number} of ${source}`]
+    const own = stage.number < 8 ? undefined : [mine ?? 3]
+    // Each kind of ensemble has its own data, because the servers' files differ.
+    const kind = [stage.number, ...(own ?? []), java && 'java', reference && 'reference']
+    const folder = join(data, `build-${kind.filter(Boolean).join('-')}`)
+    const options = { stage: stage.number, program, own, java, folder, fresh, port }
+    const cluster = await prepareCluster(options)
+    const notes = [`${own === undefined ? 'every server' : `server ${own}`} runs ${source}`]
     await runInteractively(cluster, { notes, hasPage: false })
   } catch (error) {
     if (error instanceof LoadError || error instanceof FolderInUse) fail(error.message)

@@ -20,8 +20,11 @@ export interface Check {
 /** What is being graded. */
 export interface Subject {
   readonly stage: number
-  /** Makes the servers of a run. With a recorder, they report their messages to it. */
-  servers(seed: number, recorder?: Recorder): CreateServer
+  /**
+   * Makes the servers of a run. With a recorder, they report their messages to it. In stage 8, only
+   * the servers `own` run the program, and the seed chooses them if they are not given.
+   */
+  servers(seed: number, recorder?: Recorder, own?: readonly number[]): CreateServer
 }
 
 /** A run that broke a guarantee. Explaining it takes more runs, so that is a separate step. */

@@ -1,5 +1,5 @@
-/** The scenes of stages 5 to 7. */
-import { epochOf } from '../../../src/kernel/index.ts'
+/** The scenes of stages 5 to 8. */
+import { epochOf, formatId } from '../../../src/kernel/index.ts'
 import type { Check } from './check.ts'
 import { type Scene, SESSION_TIMEOUT, scene } from './scene.ts'
 
@@ -59,6 +59,27 @@ const BROADCAST: readonly Check[] = [
         call.ok()
         s.pass(500)
       }
+    },
+  ),
+  scene(
+    {
+      stage: 5,
+      name: 'a server acknowledges only what was synced',
+      rule: 'A sync covers what was appended before the call. It does not cover what came later.',
+    },
+    (s) => {
+      const [ada, ben] = [s.client('ada', s.leader), s.client('ben', s.leader)]
+      const [slow, stalled] = s.followers as [string, string]
+      s.pass(100)
+      s.stallDisks([stalled], 1400)
+      s.stallDisks([slow], 300)
+      ada.create('/first')
+      s.pass(100)
+      s.stallDisks([slow], 1300)
+      const second = ben.create('/second')
+      const failure = `ben's create was acknowledged while only ${s.leader} had it on disk`
+      s.never(failure, () => second.hasSucceeded, 1200)
+      second.ok()
     },
   ),
   scene(
@@ -283,12 +304,14 @@ const ELECTION: readonly Check[] = [
       name: 'an election ends even if the favourite dies',
       rule: 'If the server that was winning crashes, the others start again and elect another.',
       servers: 5,
-      seeds: 4,
+      seeds: 2,
     },
     (s) => {
       const favourite = s.followers.at(-1) as string
       s.kill(s.leader)
-      s.pass(s.ensemble.random.below(250))
+      s.until(`${favourite} to notice`, () => !s.isServing(favourite))
+      // After one tick, the favourite has sent its vote, but has not counted the answers.
+      s.pass(100)
       s.cutPower(favourite)
       s.pass(3000)
       s.untilAllServe()
@@ -335,6 +358,22 @@ function strandProposals(s: Scene): string {
   s.pass(500)
   s.untilAllServe()
   return old
+}
+
+/** These scenes read the disks of all servers, so in stage 8 all of them run the program. */
+const ALL = [1, 2, 3]
+
+/** Kills the leader twice. Each time, `test` gets another survivor, and the old leader's epoch. */
+function withEachSurvivor(s: Scene, test: (survivor: string, epoch: number) => void): void {
+  for (const pick of [0, 1]) {
+    const [old, survivor] = [s.leader, s.followers[pick] as string]
+    s.pass(100)
+    s.kill(old)
+    test(survivor, s.disk(old).currentEpoch)
+    s.start(old)
+    s.pass(500)
+    s.untilAllServe()
+  }
 }
 
 const RECOVERY: readonly Check[] = [
@@ -405,20 +444,168 @@ const RECOVERY: readonly Check[] = [
   scene(
     {
       stage: 7,
-      name: 'a leader serves only when a quorum has its log and its epoch on disk',
+      name: 'a promise is on the disk before it counts',
       rule:
-        'A follower answers LEADERINFO and NEWLEADER only after disk.sync has called back. ' +
-        'The leader waits for a quorum of both before it serves.',
+        'A server syncs acceptedEpoch before it sends LEADERINFO or ACKEPOCH. ' +
+        'No server sets currentEpoch before a quorum has promised that epoch.',
+      own: ALL,
+    },
+    (s) =>
+      withEachSurvivor(s, (slow, epoch) => {
+        s.stallDisks([slow], 4000)
+        const hasEntered = () => s.servers.some((server) => s.disk(server).currentEpoch > epoch)
+        const failure = `a server has set currentEpoch, although ${slow} has not written its promise`
+        s.never(failure, hasEntered, 3900)
+      }),
+  ),
+  scene(
+    {
+      stage: 7,
+      name: 'a leader serves only when a quorum has its log on disk',
+      rule:
+        'A follower acknowledges NEWLEADER only after disk.sync has called back. ' +
+        'The leader waits for a quorum of these ACKs before it serves.',
+      own: ALL,
+    },
+    (s) =>
+      withEachSurvivor(s, (slow, epoch) => {
+        s.until(`${slow} to promise a new epoch`, () => s.disk(slow).acceptedEpoch > epoch)
+        s.stallDisks([slow], 3000)
+        const failure = `a leader serves, although ${slow} has not written currentEpoch`
+        const isEarly = () => s.ensemble.leader() !== null && s.disk(slow).currentEpoch === epoch
+        s.never(failure, isEarly, 2900)
+      }),
+  ),
+  scene(
+    {
+      stage: 7,
+      name: 'a crash during synchronization loses nothing',
+      rule:
+        'The power can fail after any change to the disk. So a follower never removes a ' +
+        "committed transaction, and sets currentEpoch only after it has the leader's log.",
+      own: ALL,
     },
     (s) => {
-      const survivors = s.followers
-      s.stallDisks(survivors.slice(0, 1), 4000)
+      const returning = s.followers[0] as string
+      const older = write(s, s.leader, '/older')
+      s.kill(returning)
+      const newer = write(s, s.leader, '/newer')
       s.kill(s.leader)
-      const failure = `a leader serves, although ${survivors[0]} has not written the new epoch`
-      s.never(failure, () => s.ensemble.leader() !== null, 3900)
+      s.pass(200)
+      s.start(...s.servers.filter((server) => server !== returning))
       s.untilAllServe()
+      const before = s.disk(returning)
+      s.start(returning)
+      s.untilAllServe()
+      s.pass(100)
+      s.disk(returning, ({ size, log, snapshot, currentEpoch }) => {
+        if (size <= before.size) return
+        const has = (zxid: bigint) => snapshot.zxid >= zxid || log.some((txn) => txn.zxid === zxid)
+        const cut = `a power cut could have left ${returning}`
+        if (!has(older)) s.fail(`${cut} without ${formatId(older)}, which it had acknowledged`)
+        if (currentEpoch === before.currentEpoch || has(newer)) return
+        s.fail(`${cut} with currentEpoch ${currentEpoch}, but without ${formatId(newer)}`)
+      })
     },
   ),
 ]
 
-export const ENSEMBLE_SCENES: readonly Check[] = [...BROADCAST, ...ELECTION, ...RECOVERY]
+/** Each server writes a znode, and all of them then show all of these znodes. */
+function writeEverywhere(s: Scene): void {
+  const paths = s.servers.map((server) => `/from-${server}-at-${Math.floor(s.world.now)}`)
+  for (const [i, server] of s.servers.entries()) write(s, server, paths[i] as string)
+  for (const server of s.servers) expectZnodes(s, server, ...paths)
+}
+
+/** Restarts other leaders until this server wins. With equal logs, the highest id does. */
+function makeLeader(s: Scene, server: string): void {
+  for (let attempt = 0; s.leader !== server; attempt++) {
+    if (attempt === 4) s.fail(`${server} has the highest id and the whole log, but does not lead`)
+    const old = s.leader
+    write(s, old, `/before-${Math.floor(s.world.now)}`)
+    s.kill(old)
+    s.until('a new leader', () => s.ensemble.leader() !== null)
+    s.start(old)
+    s.pass(500)
+    s.untilAllServe()
+  }
+}
+
+/** With these settings, a leader sends SNAP to a follower that has missed three transactions. */
+const FORGETFUL = { commitLogCount: 2, snapshotSizeFactor: -1 }
+
+const REAL_PROTOCOL: readonly Check[] = [
+  scene(
+    {
+      stage: 8,
+      name: 'your server follows a real leader',
+      rule: "Server 1 is yours. It joins two of this project's servers, and can rejoin them.",
+      own: [1],
+    },
+    (s) => {
+      writeEverywhere(s)
+      s.kill('s1')
+      write(s, s.leader, '/missed')
+      s.start('s1')
+      s.untilAllServe()
+      expectZnodes(s, 's1', '/missed')
+    },
+  ),
+  scene(
+    {
+      stage: 8,
+      name: 'your server leads real followers',
+      rule: "Server 3 is yours. Two of this project's servers follow it, and can rejoin it.",
+      own: [3],
+    },
+    (s) => {
+      makeLeader(s, 's3')
+      writeEverywhere(s)
+      s.kill('s1')
+      write(s, 's3', '/missed')
+      s.start('s1')
+      s.untilAllServe()
+      s.expect('the leader after s1 has returned', s.leader, 's3')
+      expectZnodes(s, 's1', '/missed')
+    },
+  ),
+  scene(
+    {
+      stage: 8,
+      name: 'your server takes a snapshot, and passes it on',
+      rule:
+        'Server 5 is yours. After SNAP, its tree begins with the snapshot. As the leader, ' +
+        'it sends SNAP to a follower whose log ends before that snapshot.',
+      servers: 5,
+      own: [5],
+      settings: FORGETFUL,
+    },
+    (s) => {
+      s.kill('s1', 's5')
+      s.pass(3000)
+      s.untilAllServe()
+      const ada = s.client('ada', s.leader)
+      for (const path of ['/a', '/a/b', '/a/c']) ada.create(path, 'data').ok()
+      ada.delete('/a/c').ok()
+      const { stat } = ada.exists('/a')
+      ada.close()
+      s.start('s5')
+      s.untilAllServe()
+      makeLeader(s, 's5')
+      s.start('s1')
+      s.untilAllServe()
+      for (const server of ['s5', 's1']) {
+        const reader = s.visitor(server)
+        reader.getChildren('/a').hasChildren('b').hasStat(stat)
+        reader.getData('/a/b').hasData('data')
+      }
+    },
+  ),
+]
+
+export const ENSEMBLE_SCENES: readonly Check[] = [
+  ...BROADCAST,
+  ...ELECTION,
+  ...RECOVERY,
+  ...REAL_PROTOCOL,
+]

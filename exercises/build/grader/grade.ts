@@ -1,7 +1,7 @@
 /** Grades a program for one stage: runs the checks in order, and stops at the first failure. */
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { runInNewContext } from 'node:vm'
-import type { CreateServer } from '../../../src/simulator/index.ts'
+import { createPeer } from '../../../src/peer/index.ts'
 import type { LoadedProgram } from '../runtime/load.ts'
 import { KitMachine } from '../runtime/machine.ts'
 import type { Check, Explanation, Finding, Subject } from './check.ts'
@@ -14,11 +14,16 @@ import { WORLDS } from './worlds.ts'
 const RUN_TIMEOUT = 20_000
 /** A server of the reference takes a few thousand steps in a run. */
 const MAX_STEPS = 200_000
+/** Stage 8: the servers that run the program, by seed. The highest id tends to lead first. */
+const MIXES = [[3, 5], [1], [1, 2], [2, 3, 4]]
 
 /** The checks of a stage. Its own scenes come first, and the slow random runs last. */
 export function checksOf(stage: number): Check[] {
   const applies = (check: Check) => check.stage <= stage && !check.except?.includes(stage)
-  const scenes = [...SERVER_SCENES, ...ENSEMBLE_SCENES].filter(applies)
+  const scenes = [...SERVER_SCENES, ...ENSEMBLE_SCENES]
+    .filter(applies)
+    // In stage 8, the program plays each earlier scene both as the leader and as a follower.
+    .map((check) => (stage === 8 && check.stage < 8 ? { ...check, seeds: 2 } : check))
   return [
     ...scenes.filter((check) => check.stage === stage),
     ...scenes.filter((check) => check.stage < stage),
@@ -27,10 +32,11 @@ export function checksOf(stage: number): Check[] {
 }
 
 export function subjectOf(program: LoadedProgram, stage: number): Subject {
-  const servers = (_seed: number, recorder?: Recorder): CreateServer => {
+  const servers: Subject['servers'] = (seed, recorder, own = MIXES[(seed - 1) % MIXES.length]) => {
     return (settings) => {
+      if (stage >= 8 && !own?.includes(Number(settings.myid))) return createPeer(settings)
       const tracer = recorder?.tracerOf(`s${settings.myid}`)
-      const machine = new KitMachine(settings, program, { tracer })
+      const machine = new KitMachine(settings, program, { stage, tracer })
       const step = machine.step.bind(machine)
       let steps = 0
       machine.step = (event, now) => {

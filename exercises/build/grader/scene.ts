@@ -3,6 +3,7 @@ import { formatId, fromUtf8, type Millis, utf8 } from '../../../src/kernel/index
 import {
   type ClientRequest,
   Ensemble,
+  type EnsembleOptions,
   ensembleOptions,
   type Member,
   type Operation,
@@ -11,6 +12,7 @@ import {
   type World,
 } from '../../../src/simulator/index.ts'
 import { CreateMode, keeperErrorName, type Stat } from '../../../src/wire/index.ts'
+import { type Contents, JOURNAL_FILE, readJournal } from '../runtime/journal.ts'
 import { type Check, defaultServerCount, type Subject } from './check.ts'
 import { Recorder } from './recorder.ts'
 
@@ -23,6 +25,9 @@ interface SceneOptions extends Pick<Check, 'name' | 'stage' | 'except'> {
   readonly rule: string
   readonly servers?: number
   readonly seeds?: number
+  /** Stage 8: the servers that run the program, and the settings of the other servers. */
+  readonly own?: readonly number[]
+  readonly settings?: EnsembleOptions['settings']
 }
 
 class SceneFailure extends Error {}
@@ -30,8 +35,7 @@ class SceneFailure extends Error {}
 export function scene(options: SceneOptions, script: (scene: Scene) => void): Check {
   const play = (subject: Subject, seed: number, recorder?: Recorder): string[] | null => {
     try {
-      const servers = options.servers ?? defaultServerCount(subject.stage)
-      const played = new Scene(subject, seed, servers, recorder)
+      const played = new Scene(subject, seed, options, recorder)
       played.untilAllServe()
       script(played)
       played.pass(0)
@@ -66,10 +70,16 @@ export class Scene {
   private visitors = 0
   private readonly recorder: Recorder | undefined
 
-  constructor(subject: Subject, seed: number, servers: number, recorder: Recorder | undefined) {
-    const changes = { servers, clients: 0, sessionTimeout: SESSION_TIMEOUT }
-    const options = ensembleOptions(BigInt(seed), changes)
-    this.ensemble = new Ensemble(options, subject.servers(seed, recorder))
+  constructor(
+    subject: Subject,
+    seed: number,
+    options: SceneOptions,
+    recorder: Recorder | undefined,
+  ) {
+    const { servers = defaultServerCount(subject.stage), settings = {}, own } = options
+    const changes = { servers, settings, clients: 0, sessionTimeout: SESSION_TIMEOUT }
+    const createServer = subject.servers(seed, recorder, own)
+    this.ensemble = new Ensemble(ensembleOptions(BigInt(seed), changes), createServer)
     this.world = this.ensemble.world
     this.servers = this.ensemble.members.map(({ name }) => name)
     this.recorder = recorder
@@ -163,7 +173,11 @@ export class Scene {
   /** Nothing that these servers write from now on reaches their disks for this long. */
   stallDisks(servers: readonly string[], duration: Millis): void {
     this.narrate(`the disk of ${servers.join(' and of ')} stalls for ${duration} ms`)
-    for (const server of servers) this.world.diskOf(server).hang('log', this.world.now + duration)
+    for (const server of servers) {
+      for (const lane of ['log', 'epoch'] as const) {
+        this.world.diskOf(server).hang(lane, this.world.now + duration)
+      }
+    }
   }
 
   /** Cuts these servers off from the other servers. Clients still reach them. */
@@ -180,6 +194,11 @@ export class Scene {
   heal(): void {
     this.narrate('the network heals')
     this.world.network.heal()
+  }
+
+  /** What a server of the student has written, including what is not synced yet. */
+  disk(server: string, onRecord?: (state: Contents) => void): Contents {
+    return readJournal(this.world.diskOf(server).peek(JOURNAL_FILE), onRecord)
   }
 
   member(server: string): Member {

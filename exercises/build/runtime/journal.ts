@@ -25,7 +25,11 @@ export interface Contents {
   size: number
 }
 
-export function readJournal(bytes: Uint8Array | null): Contents {
+/** `onRecord` sees the contents after each record: every state that a power cut could leave. */
+export function readJournal(
+  bytes: Uint8Array | null,
+  onRecord?: (state: Contents) => void,
+): Contents {
   const contents: Contents = {
     snapshot: EMPTY_SNAPSHOT,
     log: [],
@@ -41,6 +45,7 @@ export function readJournal(bytes: Uint8Array | null): Contents {
     if ((crc32(body) | 0) !== intAt(bytes, contents.size + 4)) break
     replay(contents, body)
     contents.size = end
+    onRecord?.(contents)
   }
   return contents
 }

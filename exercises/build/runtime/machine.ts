@@ -17,6 +17,7 @@ import type { LoadedProgram } from './load.ts'
 import { Socket } from './socket.ts'
 import { PlainTransport, type Transport, type TransportHost } from './transport.ts'
 import { encodeTxn } from './txn-codec.ts'
+import { ZooKeeperTransport } from './zookeeper-transport.ts'
 
 const TICK = 100
 const CONNECT_TIMEOUT = 1000
@@ -35,6 +36,8 @@ export interface Tracer {
 }
 
 export interface MachineOptions {
+  /** From stage 8 on, the servers speak ZooKeeper's own protocols. */
+  readonly stage: number
   readonly tracer?: Tracer | undefined
 }
 
@@ -60,7 +63,7 @@ export class KitMachine {
   private readonly loaded: LoadedProgram
   private readonly tracer: Tracer | undefined
 
-  constructor(settings: MachineSettings, loaded: LoadedProgram, options: MachineOptions = {}) {
+  constructor(settings: MachineSettings, loaded: LoadedProgram, options: MachineOptions) {
     this.settings = settings
     this.loaded = loaded
     this.tracer = options.tracer
@@ -70,10 +73,13 @@ export class KitMachine {
     this.lastSession = (settings.myid << 56n) | (BigInt(this.random.next()) << 24n)
     const host: TransportHost = {
       id: this.id,
+      now: () => this.now.elapsed,
       connect: (to, port) => this.connect(to, port),
       deliver: (from, message) => this.running?.program.onMessage?.(from, message),
     }
-    this.transport = new PlainTransport(host)
+    const { ensemble } = settings
+    const isReal = options.stage >= 8 && ensemble !== null
+    this.transport = isReal ? new ZooKeeperTransport(host, ensemble) : new PlainTransport(host)
   }
 
   step(event: HostEvent, now: Now): readonly HostEffect[] {
@@ -258,7 +264,11 @@ export class KitMachine {
       get timeOfDay() {
         return BigInt(Math.floor(clock().wall))
       },
-      connect: (to) => this.newLink(this.connect(to, 'quorumPort'), to),
+      connect: (to) => {
+        const link = this.newLink(this.connect(to, 'quorumPort'), to)
+        this.observer?.({ kind: 'elected', leader: BigInt(to) })
+        return link
+      },
       send: (to, message) => {
         this.tracer?.message(to, message)
         this.transport.send(to, message)

@@ -5,11 +5,13 @@ import { lineLog, loadConfiguration, NodeDisk, NodeHost } from '../../../src/nod
 import { loadProgram } from './load.ts'
 import { KitMachine } from './machine.ts'
 
-const [folder = '', , file = ''] = process.argv.slice(2)
+const [folder = '', stage, file = ''] = process.argv.slice(2)
 const { peer, dataDir } = loadConfiguration(file)
 const log = lineLog(String(peer.myid), (line) => process.stdout.write(line))
 const seed = BigInt(randomInt(2 ** 47))
-const machine = new KitMachine({ ...peer, seed }, await loadProgram(folder))
+const machine = new KitMachine({ ...peer, seed }, await loadProgram(folder), {
+  stage: Number(stage),
+})
 machine.observer = (fact) => {
   if (fact.kind === 'serving') log('info', `serves as ${fact.role}`)
 }

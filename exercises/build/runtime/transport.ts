@@ -22,6 +22,7 @@ export interface LinkCodec {
 
 export interface TransportHost {
   readonly id: number
+  now(): number
   connect(to: number, port: 'quorumPort' | 'electionPort'): Socket
   deliver(from: number, message: Message): void
 }

@@ -1,0 +1,7 @@
+/** The messages are now ZooKeeper's own. */
+import type { Packet, Vote } from '../../kit.ts'
+
+export type Message = Packet | Vote
+
+/** No PING is sent before UPTODATE, so joining has a longer timeout, in ms. */
+export const INIT_TIMEOUT = 5000

@@ -1,0 +1,38 @@
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import { describe, expect, it } from 'vitest'
+import { allStages, referenceOf } from '../../exercises/build/commands/stages.ts'
+import { flatten } from '../../exercises/build/commands/workspace.ts'
+import { loadProgram } from '../../exercises/build/runtime/load.ts'
+import { failureOf, loadFiles, loadReference, summaryOf } from './support.ts'
+
+describe.each(allStages())('stage $number', ({ number, title, hours, task, hints }) => {
+  it('has a page with a task and three hints', () => {
+    expect([title, task]).not.toContain('')
+    expect(hours).toBeGreaterThan(0)
+    expect(hints).toHaveLength(3)
+  })
+
+  it('is passed by its reference', async () => {
+    expect(summaryOf(await failureOf(await loadReference(number), number))).toBe('passed')
+  })
+
+  it('is failed by the previous stage, in its first scene', async () => {
+    const previous = number === 1 ? 'exercises/build/starter' : referenceOf(number - 1)
+    let passed = 0
+    const onPassed = () => void passed++
+    const failure = await failureOf(await loadFiles(flatten(previous)), number, { onPassed })
+    expect([failure?.check.stage, passed]).toEqual([number, 0])
+  })
+})
+
+it('the reference of stage 7 has at most 900 lines', () => {
+  const lines = [...flatten(referenceOf(7)).values()].join('').split('\n')
+  expect(lines.length).toBeLessThanOrEqual(900)
+})
+
+const second = join(import.meta.dirname, 'second-solution')
+
+it.runIf(existsSync(second))('a solution written from the pages alone passes stage 7', async () => {
+  expect(summaryOf(await failureOf(await loadProgram(second), 7))).toBe('passed')
+})
