@@ -84,7 +84,7 @@ describe('a database that fills its share of the heap', () => {
     }, 400)
     server.tick()
     expect(warnings()).toEqual([
-      expect.stringMatching(/^The database is 80 % full: .* ZK_SERVER_HEAP/),
+      expect.stringMatching(/^The database is nearly full: .* ZK_SERVER_HEAP/),
       expect.stringMatching(/^The database is full: .* QUOTAEXCEEDED/),
     ])
   })

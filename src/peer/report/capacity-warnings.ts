@@ -27,7 +27,7 @@ export class CapacityWarnings {
     if (usage < this.warnedAt - HYSTERESIS) this.warnedAt = threshold
     if (threshold <= this.warnedAt) return
     this.warnedAt = threshold
-    const state = threshold === 1 ? 'full' : `${100 * NEARLY_FULL} % full`
+    const state = threshold === 1 ? 'full' : 'nearly full'
     const size =
       ofZnodes > ofMemory
         ? `it has ${nodeCount} of at most ${MAX_ZNODES} znodes. Delete znodes`
