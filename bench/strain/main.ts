@@ -40,7 +40,7 @@ await main()
 
 async function main(): Promise<void> {
   const command = new Command('strain')
-    .description('has three servers do much at once, and measures whether anybody else notices')
+    .description('puts three servers under strain, and measures whether other clients notice')
     .option('--znodes <n>', 'in the tree that an empty server has to get (3000000)')
     .option('--sessions <n>', 'that expire together (15000)')
     .option('--reads <n>', 'of 1 MB each, which are asked for and not read (1500)')
@@ -56,7 +56,7 @@ async function main(): Promise<void> {
       `error: there is no trial ${unknown.join(', ')}; ` +
         `there are ${all.map(({ name }) => name).join(', ')}`,
     )
-  for (const trial of all) if (names.includes(trial.name)) tell(trial, await run(trial))
+  for (const trial of all) if (names.includes(trial.name)) printResult(trial, await run(trial))
 }
 
 async function run(trial: Trial): Promise<Result> {
@@ -110,7 +110,7 @@ async function epochOf(server: Server): Promise<string> {
   return zxid.slice(0, -8)
 }
 
-function tell(
+function printResult(
   { name, story, growth }: Trial,
   { took, longest, writes, failures, leaderStayed, memory: [before, most] }: Result,
 ): void {

@@ -27,7 +27,7 @@ export function changedConfiguration(
   if (newMembers !== null)
     return { ...parseConfiguration(newMembers.replaceAll(',', '\n')), version }
   if (current.groups !== null)
-    throw new ConfigurationError('with groups or weights all members must be named anew')
+    throw new ConfigurationError('with groups or weights all members must be listed again')
   const servers = new Map(current.servers)
   for (const sid of splitList(leavingServers)) servers.delete(idOf(`server.${sid}`))
   for (const line of splitList(joiningServers)) {

@@ -52,7 +52,7 @@
  *   harmless in any other place too, unless transactions are missing there.
  * - A record in which whole sectors never reached the disk is cut off at the start. Java refuses to
  *   start then.
- * - Truncation is durable, and deletes snapshots of what is cut off (ZOOKEEPER-4837). A zxid that
+ * - Truncation is durable, and deletes snapshots of what is truncated (ZOOKEEPER-4837). A zxid that
  *   the server never had is refused, where Java cuts near it. If the history begins with a snapshot
  *   of exactly this zxid, it can be cut to that.
  * - After a SNAP, the log and the snapshots of the old history are renamed, so that no recovery

@@ -1,6 +1,6 @@
 /**
  * Truncates the history on disk. The leader orders this with TRUNC if a learner has logged
- * transactions that the ensemble did not commit. The decisive rule is in {@link cutAfter}.
+ * transactions that the ensemble did not commit. The decisive rule is in {@link truncateAfter}.
  */
 import { DEFAULT_MAX_LENGTH } from '../jute/index.ts'
 import {
@@ -31,7 +31,7 @@ export interface TruncateState {
   reader: LogReader | null
   offset: number
   /** The end offset and the zxid of the last record to keep; -1 until there is one. */
-  cut: number
+  keptLength: number
   lastKept: Zxid
   /** Files to delete; the last one goes next. */
   doomed: string[]
@@ -68,7 +68,7 @@ export function newTruncate(zxid: Zxid, maxLength = DEFAULT_MAX_LENGTH): Truncat
     log: null,
     reader: null,
     offset: 0,
-    cut: -1,
+    keptLength: -1,
     lastKept: -1n,
     doomed: [],
     token: 0,
@@ -92,7 +92,8 @@ export const truncate: Machine<TruncateState, TruncateEvent, TruncateEffect> = {
 }
 
 function onDisk(state: TruncateState, token: number, result: DiskResult): TruncateEffect[] {
-  if (result.kind === 'failed') return fail(state, `the log cannot be cut: ${result.message}`, true)
+  if (result.kind === 'failed')
+    return fail(state, `the log cannot be truncated: ${result.message}`, true)
   if (token !== state.token) return []
   switch (state.phase) {
     case 'listing':
@@ -142,7 +143,7 @@ function onSnapshotTail(state: TruncateState, tail: Uint8Array | null): Truncate
   if (!looksValid(candidate, tail)) return checkNextSnapshot(state)
   state.snapshotZxid = candidate.zxid
   const [log, ...later] = logFilesFrom(state.files, state.zxid)
-  if (log === undefined || log.zxid > state.zxid) return cutAfter(state)
+  if (log === undefined || log.zxid > state.zxid) return truncateAfter(state)
   state.log = log
   state.reader = new LogReader(log.name, later.length === 0, state.maxLength)
   state.phase = 'searching'
@@ -172,10 +173,10 @@ function onLogChunk(state: TruncateState, chunk: Uint8Array): TruncateEffect[] {
         return fail(state, item.message)
       case 'end':
       case 'unwritten':
-        return cutAfter(state)
+        return truncateAfter(state)
       case 'record':
-        if (item.zxid > state.zxid) return cutAfter(state)
-        state.cut = item.end
+        if (item.zxid > state.zxid) return truncateAfter(state)
+        state.keptLength = item.end
         state.lastKept = item.zxid
     }
   }
@@ -186,7 +187,7 @@ function onLogChunk(state: TruncateState, chunk: Uint8Array): TruncateEffect[] {
  * This server has never had any other zxid, and truncating near it would lose or keep the wrong
  * transactions.
  */
-function cutAfter(state: TruncateState): TruncateEffect[] {
+function truncateAfter(state: TruncateState): TruncateEffect[] {
   const known = state.lastKept === state.zxid || state.snapshotZxid === state.zxid
   if (!known) return fail(state, `transaction ${formatId(state.zxid)} is not in the log`)
   const snapshots = snapshotFiles(state.files).filter(({ zxid }) => zxid > state.zxid)
@@ -202,10 +203,11 @@ function deleteNext(state: TruncateState): TruncateEffect[] {
   const file = state.doomed.pop()
   if (file !== undefined) return [ask(state, { kind: 'delete', file })]
   state.phase = 'truncating'
-  if (state.log === null || state.cut === -1) return onDisk(state, state.token, { kind: 'done' })
+  if (state.log === null || state.keptLength === -1)
+    return onDisk(state, state.token, { kind: 'done' })
   const { name } = state.log
   return [
-    { kind: 'disk', token: 0, operation: { kind: 'resize', file: name, size: state.cut } },
+    { kind: 'disk', token: 0, operation: { kind: 'resize', file: name, size: state.keptLength } },
     ask(state, { kind: 'sync', file: name }),
   ]
 }

@@ -18,11 +18,11 @@
  *
  * An epoch's start (counter 0) is not a transaction. It is the position of a server that has
  * installed a leader's snapshot before the first proposal of the epoch. So it cannot be looked up
- * in a log, and it cannot be cut off.
+ * in a log, and it cannot be truncated.
  *
  * Java does not have row 2. Suppose a follower has logged and acked a proposal that is still
- * outstanding, and then reconnects within the epoch. Java's leader tells the follower to cut that
- * proposal off, but still counts the earlier ack. A commit may then rely on a disk that no longer
+ * outstanding, and then reconnects within the epoch. Java's leader tells the follower to truncate
+ * that proposal, but still counts the earlier ack. A commit may then rely on a disk that no longer
  * has the transaction. Here the leader treats the proposal as known and continues after it.
  *
  * In row 4 Java has one more case: if P is unknown and the next transaction in the log is of the

@@ -53,7 +53,7 @@ describe('the next configuration', () => {
 
   it('cannot be incremental with groups, and needs a voter', () => {
     const grouped = parseConfiguration('server.1=a:1:2\nserver.2=b:1:2\ngroup.1=1:2')
-    expect(() => next({ leavingServers: '1' }, grouped)).toThrow('named anew')
+    expect(() => next({ leavingServers: '1' }, grouped)).toThrow('listed again')
     expect(() => next({ leavingServers: '1,2,3' })).toThrow('nobody to elect')
     expect(() => next({ leavingServers: 'x' })).toThrow('not a number')
   })

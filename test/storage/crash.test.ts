@@ -178,7 +178,7 @@ describe('a crash between any two operations', () => {
 
   for (const snapshots of [[3n, 7n, 11n], [3n], [1n], [7n]]) {
     for (const zxid of [1n, 2n, 4n, 6n]) {
-      it(`of a truncation to ${zxid} (snapshots 0, ${snapshots.join(', ')}) leaves a prefix`, () => {
+      it(`of a truncation to ${zxid} (snapshots 0,${snapshots}) leaves a prefix`, () => {
         const operations = atEveryOperation((count, crash) => {
           const disk = newDisk()
           for (const from of [1n, 5n, 9n]) logUp(disk, from, from + 3n, 2)

@@ -111,10 +111,9 @@ function bytesOf(line: string): string {
       .padStart(bits / 4, '0')
   const bare = data?.replace(/\s/g, '')
   const buffer = bare === undefined ? 'ffffffff' : number(BigInt(bare.length / 2), 32) + bare
-  return (
-    `${way} ` +
-    `${number(BigInt(PacketType[kind]), 32)}${number(zxid === '-1' ? -1n : BigInt(`0x${zxid}`), 64)}${buffer}ffffffff`
-  )
+  const type = number(BigInt(PacketType[kind]), 32)
+  const position = number(zxid === '-1' ? -1n : BigInt(`0x${zxid}`), 64)
+  return `${way} ${type}${position}${buffer}ffffffff`
 }
 
 test('first start', () => {

@@ -82,15 +82,11 @@ function wordsOf(effect: LeaderEffect | LearnerEffect): string {
     case 'closeLearner':
       return `close ${effect.connection}: ${effect.reason}`
     case 'abdicate':
-      return (
-        `abdicate [${effect.logged.map(({ zxid }) => formatId(zxid)).join(' ')}]: ` +
-        `${effect.reason}`
-      )
-    case 'abandon':
-      return (
-        'abandon ' +
-        `[${effect.logged.map(({ zxid }) => formatId(zxid)).join(' ')}]${effect.reload ? ' and reload' : ''}: ${effect.reason}`
-      )
+    case 'abandon': {
+      const logged = effect.logged.map(({ zxid }) => formatId(zxid)).join(' ')
+      const reload = effect.kind === 'abandon' && effect.reload ? ' and reload' : ''
+      return `${effect.kind} [${logged}]${reload}: ${effect.reason}`
+    }
     case 'setTimer':
       return `${effect.timer} in ${effect.delay}`
     case 'cancelTimer':

@@ -489,6 +489,11 @@ export class World {
     )
   }
 
+  /** Each server's role, and why it left its last one. */
+  private roles(): string {
+    return this.servers.map(({ id, role, reasons }) => `${id} ${role} (${reasons.at(-1)})`).join()
+  }
+
   stepLeader(server: Server, event: LeaderEvent): void {
     const state = server.leader
     if (state === null) return
@@ -833,11 +838,7 @@ export class World {
       const isReason = excluded.every(({ reasons }) =>
         /was accepted before/.test(reasons.at(-1) ?? ''),
       )
-      this.demand(
-        isReason,
-        'not all serve: ' +
-          `${this.servers.map(({ id, role, reasons }) => `${id} ${role} (${reasons.at(-1)})`).join(', ')}`,
-      )
+      this.demand(isReason, `not all serve: ${this.roles()}`)
       for (const server of this.servers) this.crash(server)
       for (const server of this.servers) this.start(server)
       this.recover()
@@ -858,11 +859,7 @@ export class World {
 
   private checkRecovered(): void {
     const writer = this.servers.find((server) => this.canWrite(server))
-    this.demand(
-      writer !== undefined,
-      'nobody serves: ' +
-        `${this.servers.map(({ id, role, reasons }) => `${id} ${role} (${reasons.at(-1)})`).join(', ')}`,
-    )
+    this.demand(writer !== undefined, `no server serves: ${this.roles()}`)
     if (writer === undefined) return
     const txn = this.write(writer)
     this.pass(TICK)
