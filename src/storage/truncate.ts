@@ -1,6 +1,6 @@
 /**
  * Truncates the history on disk. The leader orders this with TRUNC if a learner has logged
- * transactions that the ensemble did not commit. The decisive rule is in {@link truncateAfter}.
+ * transactions that the ensemble did not commit. The decisive rule is in {@link cutAfter}.
  */
 import { DEFAULT_MAX_LENGTH } from '../jute/index.ts'
 import {
@@ -143,7 +143,7 @@ function onSnapshotTail(state: TruncateState, tail: Uint8Array | null): Truncate
   if (!looksValid(candidate, tail)) return checkNextSnapshot(state)
   state.snapshotZxid = candidate.zxid
   const [log, ...later] = logFilesFrom(state.files, state.zxid)
-  if (log === undefined || log.zxid > state.zxid) return truncateAfter(state)
+  if (log === undefined || log.zxid > state.zxid) return cutAfter(state)
   state.log = log
   state.reader = new LogReader(log.name, later.length === 0, state.maxLength)
   state.phase = 'searching'
@@ -173,9 +173,9 @@ function onLogChunk(state: TruncateState, chunk: Uint8Array): TruncateEffect[] {
         return fail(state, item.message)
       case 'end':
       case 'unwritten':
-        return truncateAfter(state)
+        return cutAfter(state)
       case 'record':
-        if (item.zxid > state.zxid) return truncateAfter(state)
+        if (item.zxid > state.zxid) return cutAfter(state)
         state.keptLength = item.end
         state.lastKept = item.zxid
     }
@@ -187,7 +187,7 @@ function onLogChunk(state: TruncateState, chunk: Uint8Array): TruncateEffect[] {
  * This server has never had any other zxid, and truncating near it would lose or keep the wrong
  * transactions.
  */
-function truncateAfter(state: TruncateState): TruncateEffect[] {
+function cutAfter(state: TruncateState): TruncateEffect[] {
   const known = state.lastKept === state.zxid || state.snapshotZxid === state.zxid
   if (!known) return fail(state, `transaction ${formatId(state.zxid)} is not in the log`)
   const snapshots = snapshotFiles(state.files).filter(({ zxid }) => zxid > state.zxid)

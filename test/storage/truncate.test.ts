@@ -117,7 +117,7 @@ describe('truncation', () => {
       { elapsed: 0, wall: 0 },
     )
     expect(failed).toEqual([
-      { kind: 'failed', message: 'the log cannot be cut: EIO', damaged: true },
+      { kind: 'failed', message: 'the log cannot be truncated: EIO', damaged: true },
     ])
   })
 })
