@@ -8,11 +8,13 @@
  */
 import { createInterface, type Interface } from 'node:readline'
 import type { TlsOptions } from '../index.ts'
-import { LiveBackend } from './live/backend.ts'
-import { LivePage } from './live/server.ts'
 import { readClientConfiguration } from './shell/client-configuration.ts'
 import { usageText } from './shell/commands.ts'
 import { EXIT_FAILED, EXIT_OK, Shell } from './shell/shell.ts'
+
+const LAB_USAGE =
+  'zk lab [-server host:port] [-client-configuration properties-file]\n' +
+  '\tserves a web page on this machine that shows the servers and edits the znodes'
 
 interface Invocation {
   server: string
@@ -39,7 +41,12 @@ async function parseInvocation(words: readonly string[]): Promise<Invocation> {
   }
   const rest = [...words]
   while (rest[0]?.startsWith('-')) await takeOption(invocation, rest.shift() as string, rest)
-  return { ...invocation, command: rest }
+  if (rest[0] !== 'lab') return { ...invocation, command: rest }
+  // `lab` has no options of its own, so the shell's options may also follow it.
+  rest.shift()
+  while (rest[0]?.startsWith('-')) await takeOption(invocation, rest.shift() as string, rest)
+  if (rest.length > 0) throw new Error(`lab takes no arguments, but got '${rest[0]}'`)
+  return { ...invocation, command: ['lab'] }
 }
 
 async function takeOption(invocation: Invocation, option: string, rest: string[]): Promise<void> {
@@ -82,7 +89,7 @@ function timeoutOf(text: string): number {
 
 async function main(words: readonly string[]): Promise<number> {
   if (words[0] === '-h' || words[0] === '-help' || words[0] === '--help') {
-    console.log(usageText())
+    console.log(`${usageText()}\n\n${LAB_USAGE}`)
     return EXIT_OK
   }
   let invocation: Invocation
@@ -90,6 +97,7 @@ async function main(words: readonly string[]): Promise<number> {
   try {
     invocation = await parseInvocation(words)
     if (!invocation.json) console.log(`Connecting to ${invocation.server}`)
+    if (invocation.command[0] === 'lab') return await showPage(invocation)
     shell = new Shell({
       ...invocation,
       out: (line) => console.log(line),
@@ -103,8 +111,6 @@ async function main(words: readonly string[]): Promise<number> {
   if (!ready) {
     console.error(`Error: no session with ${invocation.server} within ${invocation.timeout} ms`)
     shell.exitCode = EXIT_FAILED
-  } else if (invocation.command[0] === 'lab') {
-    await showPage(invocation.server)
   } else if (invocation.command.length > 0) {
     await shell.execute(invocation.command)
   } else {
@@ -115,16 +121,28 @@ async function main(words: readonly string[]): Promise<number> {
 }
 
 /** Serves a page about these servers until the process is interrupted. */
-async function showPage(server: string): Promise<void> {
-  const subject = new LiveBackend(server)
-  const page = await LivePage.open(subject)
-  console.log(`Open this address in a browser on this machine; Ctrl-C ends it: ${page.address}`)
-  await new Promise<void>((resolve) => {
-    for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
-      process.once(signal, () => resolve())
-  })
-  page.close()
-  await subject.close()
+async function showPage(invocation: Invocation): Promise<number> {
+  const { server: servers, timeout, readOnly: canBeReadOnly, tls, maxFrameLength } = invocation
+  // Loaded here, so that the shell's other commands start faster.
+  const { LiveBackend } = await import('./live/backend.ts')
+  const { LivePage } = await import('./live/server.ts')
+  const backend = new LiveBackend({ servers, timeout, canBeReadOnly, tls, maxFrameLength })
+  try {
+    if (invocation.waitForConnection)
+      await backend.session.zk.connected({ signal: AbortSignal.timeout(timeout) }).catch(() => {
+        throw new Error(`no session with ${servers} within ${timeout} ms`)
+      })
+    const page = await LivePage.open(backend)
+    console.log(`Open this address in a browser on this machine; Ctrl-C ends it: ${page.address}`)
+    await new Promise<void>((resolve) => {
+      for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
+        process.once(signal, () => resolve())
+    })
+    page.close()
+    return EXIT_OK
+  } finally {
+    await backend.close()
+  }
 }
 
 /**

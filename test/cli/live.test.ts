@@ -2,7 +2,7 @@
 import http from 'node:http'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import type { LocalCluster } from '../../src/cli/ensemble.ts'
-import type { ServerState } from '../../src/cli/live/backend.ts'
+import type { ServerState } from '../../src/cli/live/protocol.ts'
 import type { LivePage } from '../../src/cli/live/server.ts'
 import { type LiveEnsemble, openLiveEnsemble } from '../support/live-page.ts'
 import { until } from '../support/servers.ts'
@@ -20,17 +20,17 @@ afterAll(() => live?.close())
 /** Asks the page as a browser would, with any headers. */
 function ask(
   name: string,
-  { headers = {}, wish }: { headers?: Record<string, string>; wish?: unknown } = {},
+  { headers = {}, action }: { headers?: Record<string, string>; action?: unknown } = {},
   at = page.address,
 ) {
   return new Promise<{ status: number; text: string; policy: string }>((resolve, reject) => {
     const request = http.request(
       new URL(name, at),
-      { method: wish === undefined ? 'GET' : 'POST', headers },
+      { method: action === undefined ? 'GET' : 'POST', headers },
       (response) => {
         let text = ''
-        response.setEncoding('utf8').on('data', (piece: string) => {
-          text += piece
+        response.setEncoding('utf8').on('data', (chunk: string) => {
+          text += chunk
         })
         response.on('end', () =>
           resolve({
@@ -41,7 +41,7 @@ function ask(
         )
       },
     )
-    request.on('error', reject).end(wish === undefined ? undefined : JSON.stringify(wish))
+    request.on('error', reject).end(action === undefined ? undefined : JSON.stringify(action))
   })
 }
 
@@ -57,30 +57,30 @@ describe('the live page', () => {
     expect(servers[0]).toMatchObject({ name: 'server 1', address: '127.0.0.1:24700', ours: true })
     const data = '<img src=x onerror=alert(1)>'
     expect(
-      await ask('wish', { headers: own(), wish: { do: 'create', path: '/seat-1', data } }),
+      await ask('action', { headers: own(), action: { do: 'create', path: '/seat-1', data } }),
     ).toMatchObject({ status: 200 })
     expect(JSON.parse((await ask('znode?path=/')).text)).toMatchObject({
       children: ['seat-1', 'zookeeper'],
     })
     expect(JSON.parse((await ask('znode?path=/seat-1')).text)).toMatchObject({ data, version: 0 })
     expect(
-      await ask('wish', {
+      await ask('action', {
         headers: own(),
-        wish: { do: 'set', path: '/seat-1', data: 'Ben', version: 5 },
+        action: { do: 'set', path: '/seat-1', data: 'Ben', version: 5 },
       }),
     ).toMatchObject({
       status: 400,
-      text: '{"error":"/seat-1 has been changed since you looked: open it again."}',
+      text: '{"error":"/seat-1 has changed since you looked at it, so nothing was written."}',
     })
-    expect(await ask('wish', { headers: own(), wish: { do: 'explode', path: '/' } })).toMatchObject(
-      { status: 400 },
-    )
+    expect(
+      await ask('action', { headers: own(), action: { do: 'explode', path: '/' } }),
+    ).toMatchObject({ status: 400 })
   })
 
   it('runs nothing that is not its own', async () => {
-    const { text, policy } = await ask('')
+    const { policy } = await ask('')
     expect(policy).toContain("default-src 'none'")
-    expect(text).not.toMatch(/innerHTML|insertAdjacentHTML|document\.write/)
+    expect(policy).toContain("script-src 'self';")
   })
 
   it.each([
@@ -93,17 +93,24 @@ describe('the live page', () => {
     expect((await ask(name, { headers })).status).toBe(403)
   })
 
-  it('refuses a wish that does not say where it comes from', async () => {
-    expect((await ask('wish', { wish: { do: 'kill', server: 1 } })).status).toBe(403)
+  it('refuses an action without an Origin header', async () => {
+    expect((await ask('action', { action: { do: 'kill', server: 1 } })).status).toBe(403)
     expect(ensemble.members[0]?.condition).toBe('running')
   })
 
+  it('still deletes through the route of earlier releases', async () => {
+    const action = { do: 'delete', path: '/seat-1' }
+    expect((await ask('wish', { headers: own(), action })).text).toContain('/seat-1 is deleted.')
+  })
+
   it('kills a server and starts it again', async () => {
-    expect(await ask('wish', { headers: own(), wish: { do: 'kill', server: 1 } })).toMatchObject({
+    expect(
+      await ask('action', { headers: own(), action: { do: 'kill', server: 1 } }),
+    ).toMatchObject({
       text: '{"said":"Server 1 is killed."}',
     })
     await until('it is gone', async () => (await ask('servers')).text.includes('"role":"killed"'))
-    await ask('wish', { headers: own(), wish: { do: 'restart', server: 1 } })
+    await ask('action', { headers: own(), action: { do: 'restart', server: 1 } })
     await until('it is back', async () =>
       (await ask('servers')).text.includes('"role":"standalone"'),
     )

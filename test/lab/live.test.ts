@@ -1,114 +1,156 @@
-/** The live page in a browser, with three real servers. Whom it refuses besides: `test/cli/live.test.ts`. */
+/**
+ * The live page in a browser: its servers, `zk lab`, and its guards. `live-znodes.test.ts` tests
+ * the tree, and `test/cli/live.test.ts` the requests that are refused.
+ */
+import { once } from 'node:events'
+import fs from 'node:fs'
 import { createServer } from 'node:http'
-import type { Browser, Page } from 'playwright-core'
+import { createRequire } from 'node:module'
+import type { AddressInfo } from 'node:net'
+import os from 'node:os'
+import path from 'node:path'
+import type { Browser } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { openBrowser } from '../../scripts/lab/browser.ts'
 import { createClient } from '../../src/index.ts'
+import { startEnsemble } from '../../src/testing.ts'
+import { Running } from '../package/examples.ts'
+import { Authority } from '../support/certificates.ts'
 import { type LiveEnsemble, openLiveEnsemble } from '../support/live-page.ts'
-import { until } from '../support/servers.ts'
+import { freePorts, until } from '../support/servers.ts'
+import { root } from '../support/source.ts'
+import { LiveInBrowser } from './live-page.ts'
 
-let live: LiveEnsemble
 let browser: Browser
-let page: Page
-
 beforeAll(async () => {
-  live = await openLiveEnsemble(3, 24_960)
   browser = await openBrowser()
-  page = await browser.newPage()
-  page.setDefaultTimeout(60_000)
-  await page.goto(live.page.address)
 })
-afterAll(async () => {
-  await browser?.close()
-  await live?.close()
-})
+afterAll(() => browser?.close())
 
-const card = (text: string) => page.locator('#servers li').filter({ hasText: text })
-
-describe('the live page', () => {
-  it('shows three servers, kills the leader by a click, and starts it again', async () => {
+describe('the live page of `npm start`', () => {
+  let cluster: LiveEnsemble
+  let live: LiveInBrowser
+  const card = (text: string) => live.page.locator('#servers li').filter({ hasText: text })
+  beforeAll(async () => {
+    cluster = await openLiveEnsemble(3, 24_960)
+    live = await LiveInBrowser.open(browser, cluster.page.address)
     await card('follower').nth(1).waitFor()
+  })
+  afterAll(async () => {
+    await live?.page.close()
+    await cluster?.close()
+  })
+
+  it('kills the leader on a slow click, shows one epoch, and starts the server again', async () => {
     const [name = ''] = (await card('leader').innerText()).split(' ·')
-    await card(name).getByRole('button', { name: 'Kill' }).click()
+    await card(name).getByRole('button', { name: 'Kill' }).hover()
+    await live.page.mouse.down()
+    for (let poll = 0; poll < 2; poll++) await live.page.waitForResponse(/servers$/)
+    await live.page.mouse.up()
     await card(`${name} · killed`).waitFor()
     await card('leader').waitFor()
-    expect(await card('leader').innerText()).not.toContain(name)
+    await card('follower').waitFor()
+    const epochs = (await live.page.locator('#servers').innerText()).match(/epoch \d+/g) ?? []
+    expect([epochs.length, new Set(epochs).size]).toEqual([2, 1])
     await card(name).getByRole('button', { name: 'Start' }).click()
     await card(`${name} · follower`).waitFor()
   })
 
-  it('creates, opens, changes and deletes a znode', async () => {
-    await page.getByLabel('Name of a new child').fill('seat-1')
-    await page.getByRole('button', { name: 'Create' }).click()
-    await page.getByRole('button', { name: 'seat-1' }).click()
-    await page.getByLabel('Data').fill('Ada')
-    await page.getByRole('button', { name: 'Save' }).click()
-    await page.getByText('version 1').waitFor()
-    expect((await live.subject.znode('/seat-1')).data).toBe('Ada')
-    await page.getByRole('button', { name: 'Delete' }).click()
-    await page.getByText('/seat-1 is deleted.').waitFor()
-    expect((await live.subject.znode('/')).children).toEqual(['zookeeper'])
-  })
-
-  it('shows names and data as text, whatever they contain', async () => {
-    const markup = '<img src=x onerror=document.title=1>'
-    const turned = 'turned \u202e round'
-    const zk = createClient({ servers: live.ensemble.connectString })
-    await zk.create('/strange')
-    await zk.create(`/strange/${markup}`, {
-      data: `${markup}</textarea><script>document.title=2</script>`,
-    })
-    await zk.create(`/strange/${turned}`, { data: turned })
-    await zk.create('/strange/long', { data: 'x'.repeat(1_000_000) })
-    await zk.create('/strange/binary', { data: new Uint8Array([0xff, 0xfe, 0, 1]) })
-    await zk.close()
-    await page.reload()
-    await page.getByRole('button', { name: 'strange' }).click()
-    const data = page.getByLabel('Data')
-    const open = async (name: string) => {
-      await page.getByRole('button', { name, exact: true }).click()
-      await page.getByRole('heading', { name: `/strange/${name}`, exact: true }).waitFor()
-      return data.inputValue()
-    }
-    expect(await open(markup)).toBe(`${markup}</textarea><script>document.title=2</script>`)
-    expect(await page.locator('img').count()).toBe(0)
-    expect(await page.title()).toBe('The ensemble, live')
-    expect((await open('long')).length).toBe(1_000_000)
-    expect(await open('binary')).toBe('4 bytes that are not text')
-    expect(await data.isDisabled()).toBe(true)
-    // A mark that turns the direction of writing is shown by its number, so that it turns nothing round.
-    await page.getByRole('button', { name: 'turned' }).click()
-    expect(await page.getByRole('heading', { name: 'turned' }).innerText()).toBe(
-      '/strange/turned ⟨U+202E⟩ round',
+  it('has no serious fault of accessibility, in light and dark, wide and narrow', async () => {
+    await using zk = createClient(cluster.ensemble.connectString)
+    await Promise.all(
+      Array.from({ length: 120 }, (_, i) => zk.create(`/seat-${i}`, { data: '{}' })),
     )
+    await live.select('/seat-1')
+    const { page } = live
+    await page.evaluate(fs.readFileSync(createRequire(import.meta.url).resolve('axe-core'), 'utf8'))
+    const violations = () =>
+      page.evaluate(`axe.run().then(({ violations }) => violations
+        .filter(({ impact }) => impact === 'serious' || impact === 'critical')
+        .map(({ id, nodes }) => id + ': ' + nodes[0].html))`)
+    for (const [colorScheme, width, height] of [
+      ['light', 1280, 720],
+      ['dark', 390, 844],
+    ] as const) {
+      await page.emulateMedia({ colorScheme })
+      await page.setViewportSize({ width, height })
+      expect(await violations()).toEqual([])
+      expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(width)
+      await live.button('Delete…').click()
+      expect(await violations()).toEqual([])
+      await live.button('Cancel').click()
+    }
   })
 
   it('answers neither another page nor an address without its secret', async () => {
-    const [origin, secret] = [
-      new URL(live.page.address).origin,
-      new URL(live.page.address).pathname,
-    ]
-    // A page of another origin that has come to know the secret.
-    const server = createServer((_, response) =>
-      response.writeHead(200, { 'content-type': 'text/html' }).end('<title>another page</title>'),
-    )
-    await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
+    const { origin, href } = new URL(cluster.page.address)
+    // A page of another origin that has learned the secret.
+    const server = createServer((_, response) => response.end('another page'))
+    await once(server.listen(0, '127.0.0.1'), 'listening')
     const other = await browser.newPage()
-    await other.goto(`http://127.0.0.1:${(server.address() as { port: number }).port}/`)
-    const kill = `fetch('${origin}${secret}wish', { method: 'POST', body: '{"do":"kill","server":1}', mode: 'no-cors' }).then(() => 'sent', () => 'failed')`
-    await other.evaluate(kill)
-    expect(
-      await other.evaluate(
-        `fetch('${origin}${secret}servers').then((response) => response.text(), () => 'refused')`,
-      ),
-    ).toBe('refused')
-    const refused = await other.goto(`${origin}/`)
-    expect([refused?.status(), await refused?.text()]).toEqual([
-      403,
-      '{"error":"The address is not complete: its secret is missing."}',
-    ])
-    await until('server 1 still runs', () => live.ensemble.members[0]?.condition === 'running')
+    await other.goto(`http://127.0.0.1:${(server.address() as AddressInfo).port}/`)
+    const create = { method: 'POST', body: '{"do":"create","path":"/other"}', mode: 'no-cors' }
+    await other.evaluate(`fetch('${href}action', ${JSON.stringify(create)}).then(() => null)`)
+    expect((await cluster.backend.session.zk.exists('/other')).stat).toBeNull()
+    const read = `fetch('${href}servers').then((response) => response.text(), () => 'refused')`
+    expect(await other.evaluate(read)).toBe('refused')
+    expect((await other.goto(`${origin}/`))?.status()).toBe(403)
     await other.close()
     server.close()
+  })
+})
+
+describe('zk lab', () => {
+  const zkLab = (...args: string[]) => new Running(root, 'bin/zk.js', 'lab', ...args)
+
+  it('takes its options after `lab`, connects over TLS, and logs in by SASL', async () => {
+    const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'zk-lab-')).replaceAll('\\', '/')
+    const authority = new Authority(folder)
+    const [port = 0] = await freePorts(1)
+    const login = 'org.apache.zookeeper.server.auth.DigestLoginModule required user_ada="secret";'
+    fs.writeFileSync(`${folder}/jaas.conf`, `Server { ${login} };`)
+    const trust = `zookeeper.ssl.trustStore.location=${authority.file}`
+    fs.writeFileSync(`${folder}/client.cfg`, `zookeeper.client.secure=true\n${trust}\n`)
+    const settings = {
+      secureClientPort: port,
+      secureClientPortAddress: '127.0.0.1',
+      'ssl.keyStore.location': authority.issue('server', '/CN=server'),
+      'ssl.trustStore.location': authority.file,
+      'ssl.clientAuth': 'none',
+      'authProvider.1': 'org.apache.zookeeper.server.auth.SASLAuthenticationProvider',
+      'java.security.auth.login.config': `${folder}/jaas.conf`,
+    }
+    await using ensemble = await startEnsemble({ servers: 1, settings })
+    await using zk = createClient(ensemble.connectString)
+    const acl = [{ perms: 31, id: { scheme: 'sasl', id: 'ada' } }]
+    await zk.create('/over-tls', { data: 'for ada', acl })
+    const lab = zkLab(
+      '-server',
+      `127.0.0.1:${port}`,
+      '-client-configuration',
+      `${folder}/client.cfg`,
+    )
+    try {
+      const address = await until('an address', () => /http:\S+\/\n/.exec(lab.output)?.[0])
+      const live = await LiveInBrowser.open(browser, address.trim())
+      await live.page.getByText(`127.0.0.1:${port} · standalone`).waitFor()
+      await live.link('over-tls').click()
+      await live.logIn('ada', 'wrong', 'sasl')
+      await live.dialog.getByText('The login has failed').waitFor()
+      await live.logIn('ada', 'secret', 'sasl')
+      await live.data.waitFor()
+      expect(await live.data.inputValue()).toBe('for ada')
+      expect(await lab.interrupt()).toBe(0)
+      await live.page.getByText('The program that serves this page has ended.').waitFor()
+      expect(await live.button('Delete…').isDisabled()).toBe(true)
+    } finally {
+      lab.child.kill()
+      fs.rmSync(folder, { recursive: true, force: true })
+    }
+  })
+
+  it('refuses an argument, and is named in the help', async () => {
+    await zkLab('/app').prints("lab takes no arguments, but got '/app'")
+    await new Running(root, 'bin/zk.js', '--help').prints('zk lab [-server host:port]')
   })
 })

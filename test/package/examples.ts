@@ -4,14 +4,14 @@ import { type ChildProcess, spawn } from 'node:child_process'
 /** A program that runs on Node until it is ended. */
 export class Running {
   readonly child: ChildProcess
-  private printed = ''
+  output = ''
   private readonly looks: (() => void)[] = []
 
   constructor(cwd: string, ...words: readonly string[]) {
     this.child = spawn(process.execPath, words, { cwd, stdio: ['ignore', 'pipe', 'pipe'] })
     for (const stream of [this.child.stdout, this.child.stderr]) {
       stream?.setEncoding('utf8').on('data', (text: string) => {
-        this.printed += text
+        this.output += text
         for (const look of this.looks) look()
       })
     }
@@ -24,12 +24,12 @@ export class Running {
   prints(text: string): Promise<void> {
     return new Promise((resolve, reject) => {
       const look = () => {
-        if (this.printed.includes(text)) resolve()
+        if (this.output.includes(text)) resolve()
         else if (this.child.exitCode !== null)
           reject(
             new Error(
               `it has ended with ${this.child.exitCode} without printing ` +
-                `‘${text}’:\n${this.printed}`,
+                `‘${text}’:\n${this.output}`,
             ),
           )
       }

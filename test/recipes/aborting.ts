@@ -209,6 +209,7 @@ export const IMPATIENT: Readonly<Record<string, AbortTrial>> = {
   },
   caches: {
     calls: [
+      (zk, o) => r.ensurePath(zk, '/r/child', o),
       follow((zk, o) => r.nodeChanges(zk, '/r', o)),
       follow((zk, o) => r.watchedNode(zk, '/r', o)),
       follow((zk, o) => new r.TreeCache(zk, '/', new Map()).changes(o)),
@@ -342,6 +343,7 @@ function planFaults(targets: FaultTargets, end: Millis): void {
   const { ensemble, programs, random, clients, terminated, count } = targets
   const { world } = ensemble
   const server = ensemble.members[0]?.name as string
+  const paused = new Set<string>()
   for (let at = world.now + random.below(150); at < end; at += random.below(300)) {
     const name = random.pick(NAMES)
     world.plan(at, () => {
@@ -353,8 +355,11 @@ function planFaults(targets: FaultTargets, end: Millis): void {
         world.tell(server, { kind: 'administer', action: { kind: 'terminateSession', sessionId } })
       } else if (kind === 1) {
         count('programs paused')
+        paused.add(name)
         world.pause(name)
-        world.plan(world.now + random.pick([100, 800, 2500]), () => world.resume(name))
+        world.plan(world.now + random.pick([100, 800, 2500]), () => {
+ paused.delete(name)
+ world.resume(name) })
       } else {
         count('connections broken')
         world.network.breakConnections(server, name)
@@ -365,6 +370,8 @@ function planFaults(targets: FaultTargets, end: Millis): void {
   programs.add('operator', async (host) => {
     await using zk = createClient(host, { servers: ensemble.connectString })
     for (await zk.sleep(own.below(200)); world.now < end; await zk.sleep(own.below(200))) {
+      // Busy programs change the subtree faster than it can be listed, so they mostly have to wait.
+      if (own.below(4) > 0) for (const name of NAMES) world.pause(name)
       try {
         // In one transaction, or one znode at a time as a script would.
         await deleteSubTree(zk, own.pick(PATHS), { batch: own.pick([1, 1000]) })
@@ -372,6 +379,7 @@ function planFaults(targets: FaultTargets, end: Millis): void {
       } catch (error) {
         if (!isKeeperError(error, 'NONODE', 'NOTEMPTY')) throw error
       }
+      for (const name of NAMES) if (!paused.has(name)) world.resume(name)
     }
   })
 }

@@ -149,7 +149,7 @@ export const group: Trial = {
 }
 
 export const sharedName: Trial = {
-  name: 'shared name',
+  name: 'shared-name',
   guarantee: 'A member that leaves never deletes the znode of the next member with the same name.',
   world: { faults: [CONNECTIONS_BREAK], timeout: 10_000, syncLimit: 5 },
   play(harness) {

@@ -8,7 +8,7 @@ import { LivePage } from '../../src/cli/live/server.ts'
 
 export interface LiveEnsemble {
   readonly ensemble: LocalCluster
-  readonly subject: LiveBackend
+  readonly backend: LiveBackend
   readonly page: LivePage
   /** Ends the page and the servers, and deletes what they wrote. */
   readonly close: () => Promise<void>
@@ -25,12 +25,12 @@ export async function openLiveEnsemble(participants: number, port: number): Prom
     fresh: true,
   })
   ensemble.startAll()
-  const subject = new LiveBackend(ensemble.connectString, ensemble)
-  const page = await LivePage.open(subject)
+  const backend = new LiveBackend(ensemble.connectString, ensemble)
+  const page = await LivePage.open(backend)
   const close = async () => {
     page.close()
-    await Promise.all([subject.close(), ensemble.stopAll()])
+    await Promise.all([backend.close(), ensemble.stopAll()])
     fs.rmSync(folder, { recursive: true, force: true })
   }
-  return { ensemble, subject, page, close }
+  return { ensemble, backend, page, close }
 }

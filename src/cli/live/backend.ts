@@ -1,156 +1,123 @@
-/** The ensemble that a page is about: what can be seen of it, and what can be done to it. */
-import { createClient, isKeeperError, type ZooKeeper } from '../../index.ts'
+/** The ensemble behind the live page: what the page can read from it, and what it can do to it. */
+import { isUtf8 } from 'node:buffer'
+import { parseConnectString, type ServerAddress } from '../../client/index.ts'
+import type { NodeClientOptions } from '../../index.ts'
 import type { LocalCluster } from '../ensemble.ts'
 import { askWord, valueOf } from '../four-letter-word.ts'
+import type { CheckedAction, ServerState, Update, View } from './protocol.ts'
+import { LiveSession } from './session.ts'
+import { updatesOf } from './updates.ts'
+import { write } from './writes.ts'
 
-/** How long a server may take to answer, in ms. */
-const PATIENCE = 1000
-
-/** A server as it speaks of itself. */
-export interface ServerState {
-  readonly name: string
-  readonly address: string
-  /** Such as `leader`; without an answer what is known of its process. */
-  readonly role: string
-  readonly zxid: string | null
-  readonly connections: number
-  /** Since it began to serve. */
-  readonly received: number
-  readonly outstanding: number
-  readonly znodes: number
-  /** Whether its process is ours to end and to start. */
-  readonly ours: boolean
-}
-
-export interface ZnodeState {
-  readonly path: string
-  readonly children: readonly string[]
-  /** As text; what is not UTF-8 is told as its length. */
-  readonly data: string
-  readonly isText: boolean
-  readonly version: number
-  readonly isEphemeral: boolean
-}
-
-/** What the page asks for. It comes from outside, so nothing is sure about it. */
-export interface PageRequest {
-  readonly do?: unknown
-  readonly server?: unknown
-  readonly path?: unknown
-  readonly data?: unknown
-  readonly version?: unknown
-}
+/** How long a server may take to answer `srvr`, in ms. */
+const SRVR_TIMEOUT = 2000
+const DEFAULT_JUTE_MAXBUFFER = 0xfffff
 
 export class LiveBackend {
-  private readonly addresses: readonly string[]
-  private readonly ensemble: LocalCluster | null
-  private readonly zk: ZooKeeper
+  readonly session: LiveSession
+  private readonly options: NodeClientOptions
+  private readonly addresses: readonly ServerAddress[]
+  private readonly cluster: LocalCluster | null
 
-  /** @param servers where clients are served, as a connect string @param ensemble whose processes are ours; null: nobody's */
-  constructor(servers: string, ensemble: LocalCluster | null = null) {
-    this.addresses = servers.replace(/\/.*$/, '').split(',')
-    this.ensemble = ensemble
-    this.zk = createClient({ servers })
+  /** @param cluster the servers that this program has started, which the page may kill */
+  constructor(options: NodeClientOptions | string, cluster: LocalCluster | null = null) {
+    this.options = typeof options === 'string' ? { servers: options } : options
+    this.addresses = parseConnectString(this.options.servers).servers
+    this.cluster = cluster
+    this.session = new LiveSession(this.options)
   }
 
-  servers(): Promise<ServerState[]> {
-    return Promise.all(this.addresses.map((address, i) => this.look(address, i)))
+  async servers(): Promise<ServerState[]> {
+    const servers = await Promise.all(this.addresses.map((address, i) => this.ask(address, i)))
+    // A follower's last zxid keeps the old epoch until the first write, but a leader's does not.
+    const epoch = Math.max(...servers.map((server) => server.epoch ?? -1))
+    return servers.map((server) =>
+      server.epoch === null && server.zxid !== null && epoch >= 0 ? { ...server, epoch } : server,
+    )
   }
 
-  async znode(path: string): Promise<ZnodeState> {
-    const [{ data, stat }, children] = await Promise.all([
-      this.zk.getData(path),
-      this.zk.getChildren(path),
+  updates(view: View, signal: AbortSignal): AsyncGenerator<Update> {
+    return updatesOf(this.session, view, signal)
+  }
+
+  /** One znode in a simple form, for scripts. */
+  async znode(path: string) {
+    const { zk } = this.session
+    const [{ data, stat }, { children }] = await Promise.all([
+      zk.getData(path),
+      zk.getChildren(path),
     ])
-    const text = textOf(data)
+    const bytes = Buffer.from(data ?? [])
+    const isText = isUtf8(bytes)
     return {
       path,
-      children: [...children.children].toSorted((a, b) => (a < b ? -1 : 1)),
-      data: text ?? `${data?.length} bytes that are not text`,
-      isText: text !== null,
+      children: children.toSorted((a, b) => (a < b ? -1 : 1)),
+      data: isText ? String(bytes) : `${bytes.length} bytes that are not text`,
+      isText,
       version: stat.version,
       isEphemeral: stat.ephemeralOwner !== 0n,
     }
   }
 
-  /** Does what is wanted. Returns what was done, in a sentence. */
-  async fulfil(wish: PageRequest): Promise<string> {
-    const { path, data = '', version } = wish
-    if (wish.do === 'kill' || wish.do === 'restart') return this.order(wish.do, Number(wish.server))
-    if (typeof path !== 'string' || typeof data !== 'string')
-      throw new TypeError('The page has to send a path and data, both as text.')
-    switch (wish.do) {
-      case 'create':
-        await this.zk.create(path, { data })
-        return `${path} is created.`
-      case 'set':
-        return this.set(path, data, Number(version))
-      case 'delete':
-        await this.zk.delete(path)
-        return `${path} is deleted.`
+  /** Carries out an action, and returns a sentence about it. */
+  async act(action: CheckedAction): Promise<string> {
+    switch (action.do) {
+      case 'kill':
+      case 'restart':
+        return this.control(action.do, action.server)
+      case 'login':
+        await this.session.logIn(action)
+        return `You are logged in as ${action.user}.`
+      case 'logout':
+        await this.session.logIn(null)
+        return 'You are logged out.'
       default:
-        throw new TypeError(`The page does not know how to do ‘${String(wish.do)}’.`)
+        return write(this.session.zk, action, this.options.maxFrameLength ?? DEFAULT_JUTE_MAXBUFFER)
     }
   }
 
-  async close(): Promise<void> {
-    await this.zk.close()
+  close(): Promise<void> {
+    return this.session.close()
   }
 
-  /** Only if no other client has changed it in the meantime. */
-  private async set(path: string, data: string, version: number): Promise<string> {
-    try {
-      await this.zk.setData(path, data, { version })
-      return `${path} is changed.`
-    } catch (error) {
-      if (!isKeeperError(error) || error.code !== 'BADVERSION') throw error
-      throw new RangeError(`${path} has been changed since you looked: open it again.`)
-    }
-  }
-
-  private order(what: 'kill' | 'restart', sid: number): string {
-    const member = this.ensemble?.members.find((one) => one.sid === sid)
-    if (this.ensemble === null || member === undefined)
+  private control(what: 'kill' | 'restart', sid: number): string {
+    const member = this.cluster?.members.find((one) => one.sid === sid)
+    if (this.cluster === null || member === undefined)
       throw new RangeError(
-        'This server was not started with this page, so the page cannot kill or start it.',
+        'This program has not started that server, so it cannot kill or start it.',
       )
     if (what === 'kill')
-      return this.ensemble.kill(member)
-        ? `Server ${sid} is killed.`
-        : `Server ${sid} is not running.`
-    void this.ensemble.restart(member)
+      return `Server ${sid} ${this.cluster.kill(member) ? 'is killed' : 'is not running'}.`
+    void this.cluster.restart(member)
     return `Server ${sid} is starting.`
   }
 
-  private async look(address: string, index: number): Promise<ServerState> {
-    const [, host = '', port] = /^\[?(.*?)\]?(?::(\d+))?$/.exec(address) ?? []
-    const member = this.ensemble?.members[index]
-    const answer = (await askWord(host, Number(port ?? 2181), 'srvr', PATIENCE)) ?? ''
-    const number = (key: string) => Number(valueOf(answer, key) ?? 0)
-    const silence =
-      member !== undefined && member.condition !== 'running'
-        ? member.condition
-        : answer === ''
-          ? 'no answer'
-          : 'looking'
+  private async ask({ host, port }: ServerAddress, index: number): Promise<ServerState> {
+    const member = this.cluster?.members[index]
+    const reply = (await askWord(host, port, 'srvr', SRVR_TIMEOUT, this.options.tls)) ?? ''
+    const number = (key: string) => Number(valueOf(reply, key) ?? 0)
+    const isDown = member !== undefined && member.condition !== 'running'
+    const role = valueOf(reply, 'Mode') ?? (isDown ? member.condition : roleWithoutMode(reply))
+    const zxid = valueOf(reply, 'Zxid')
+    const address = `${host.includes(':') ? `[${host}]` : host}:${port}`
     return {
-      name: `server ${member?.sid ?? index + 1}${member?.isJava ? ' (Java)' : ''}`,
+      name:
+        member === undefined ? address : `server ${member.sid}${member.isJava ? ' (Java)' : ''}`,
       address,
-      role: valueOf(answer, 'Mode') ?? silence,
-      zxid: valueOf(answer, 'Zxid'),
+      role,
+      zxid,
+      epoch: role === 'leader' ? Math.floor(Number(zxid) / 2 ** 32) : null,
       connections: number('Connections'),
       received: number('Received'),
       outstanding: number('Outstanding'),
       znodes: number('Node count'),
       ours: member !== undefined,
+      sid: member?.sid ?? null,
     }
   }
 }
 
-function textOf(data: Uint8Array | null): string | null {
-  try {
-    return new TextDecoder('utf-8', { fatal: true }).decode(data ?? new Uint8Array(0))
-  } catch {
-    return null
-  }
+function roleWithoutMode(reply: string): string {
+  if (reply.includes('not currently serving')) return 'looking'
+  return reply.includes('whitelist') ? 'srvr is not in its whitelist' : 'no answer'
 }

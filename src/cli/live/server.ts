@@ -1,23 +1,40 @@
 /**
- * A page about an ensemble that really runs, served on this machine. It can write and kill, so nobody else may use it:
+ * Serves the live page (`docs/live-page.md`). The page can write znodes and kill servers, so no
+ * other page or machine may use it:
  *
- * - it listens on 127.0.0.1 alone, and answers only when that is also the name by which it is asked (DNS rebinding);
- * - its address holds a secret of 128 bits, which no other page can know, and which is told to none;
- * - what changes something must come from the page itself, as its `Origin` says;
- * - the page may load and run nothing but what is in it, and shows what znodes hold as text.
+ * - It listens only on 127.0.0.1, and answers only under that name (against DNS rebinding).
+ * - Its address contains a secret of 128 bits, which is never sent as a referrer.
+ * - A POST must come from the page itself, as its `Origin` header shows.
+ * - The page may load only its own script, and shows names and data as text.
  */
 import { randomBytes, timingSafeEqual } from 'node:crypto'
+import { once } from 'node:events'
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
-import { isKeeperError } from '../../index.ts'
-import type { LiveBackend, PageRequest } from './backend.ts'
-import { pageOf } from './page.ts'
+import type { AddressInfo } from 'node:net'
+import { pipeline } from 'node:stream/promises'
+import { ZodError } from 'zod'
+import { InvalidPathError, KeeperError } from '../../index.ts'
+import { assetText, HTML } from './assets.ts'
+import type { LiveBackend } from './backend.ts'
+import { Action, View } from './protocol.ts'
 
 const HOST = '127.0.0.1'
-/** The longest wish, in characters: a znode's data and a little more. */
-const LONGEST = 1_500_000
+/** The longest body of a request, in characters. That is 12 MB of data in base64. */
+const MAX_BODY_LENGTH = 2 ** 24
 
-/** A request that is refused, with its status. */
-class Refusal extends Error {
+const HEADERS = {
+  'cache-control': 'no-store',
+  'referrer-policy': 'no-referrer',
+  'x-content-type-options': 'nosniff',
+  'content-security-policy':
+    "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src data:; " +
+    "base-uri 'none'; form-action 'none'; frame-ancestors 'none'",
+}
+
+/** The errors that a request can cause, as opposed to a failure of this program. */
+const BAD_REQUESTS = [KeeperError, InvalidPathError, SyntaxError, RangeError, TypeError]
+
+class HttpError extends Error {
   readonly status: number
 
   constructor(status: number, message: string) {
@@ -27,7 +44,7 @@ class Refusal extends Error {
 }
 
 export class LivePage {
-  /** Where the page is, secret and all. */
+  /** The page's URL, including its secret. */
   readonly address: string
   private readonly server: Server
 
@@ -36,17 +53,17 @@ export class LivePage {
     this.address = address
   }
 
-  /** Serves a page about this subject on a free port. */
-  static async open(subject: LiveBackend): Promise<LivePage> {
+  /** Serves the page on a free port. */
+  static async open(backend: LiveBackend): Promise<LivePage> {
     const secret = randomBytes(16).toString('hex')
-    const server = createServer(
-      (request, response) => void answer(request, response, secret, subject),
+    const server = createServer((request, response) => {
+      route(request, response, secret, backend).catch((error) => sendError(response, error))
+    })
+    await once(server.listen(0, HOST), 'listening')
+    return new LivePage(
+      server,
+      `http://${HOST}:${(server.address() as AddressInfo).port}/${secret}/`,
     )
-    await new Promise<void>((resolve, reject) =>
-      server.once('error', reject).listen(0, HOST, resolve),
-    )
-    const { port } = server.address() as { port: number }
-    return new LivePage(server, `http://${HOST}:${port}/${secret}/`)
   }
 
   close(): void {
@@ -55,73 +72,92 @@ export class LivePage {
   }
 }
 
-async function answer(
+async function route(
   request: IncomingMessage,
   response: ServerResponse,
   secret: string,
-  subject: LiveBackend,
+  backend: LiveBackend,
 ): Promise<void> {
-  const common = {
-    'cache-control': 'no-store',
-    'referrer-policy': 'no-referrer',
-    'x-content-type-options': 'nosniff',
-  }
-  const send = (status: number, body: unknown) =>
-    response
-      .writeHead(status, { ...common, 'content-type': 'application/json' })
-      .end(JSON.stringify(body))
-  try {
-    const url = checked(request, secret)
-    const name = url.pathname.split('/').slice(2).join('/')
-    if (request.method === 'GET' && name === '') {
-      const nonce = randomBytes(16).toString('base64')
-      const policy = `default-src 'none'; script-src 'nonce-${nonce}'; style-src 'nonce-${nonce}'; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'`
-      response
-        .writeHead(200, {
-          ...common,
-          'content-type': 'text/html; charset=utf-8',
-          'content-security-policy': policy,
-        })
-        .end(pageOf(nonce))
-    } else if (request.method === 'GET' && name === 'servers') send(200, await subject.servers())
-    else if (request.method === 'GET' && name === 'znode')
-      send(200, await subject.znode(url.searchParams.get('path') ?? '/'))
-    else if (request.method === 'POST' && name === 'wish')
-      send(200, { said: await subject.fulfil(JSON.parse(await bodyOf(request)) as PageRequest) })
-    else throw new Refusal(404, 'This page does not exist.')
-  } catch (error) {
-    if (error instanceof Refusal) return void send(error.status, { error: error.message })
-    if (
-      isKeeperError(error) ||
-      error instanceof SyntaxError ||
-      error instanceof RangeError ||
-      error instanceof TypeError
-    ) {
-      return void send(400, { error: error.message })
-    }
-    send(500, { error: String(error) })
+  const url = checkAccess(request, secret)
+  const name = url.pathname.slice(secret.length + 1)
+  switch (`${request.method} ${name}`) {
+    case 'GET ':
+      // Without the slash, the page's relative URLs would lack the secret.
+      return void response.writeHead(308, { ...HEADERS, location: `/${secret}/` }).end()
+    case 'GET /':
+      return send(response, 200, 'text/html', HTML)
+    case 'GET /page.js':
+      return send(response, 200, 'text/javascript', await assetText('page.js'))
+    case 'GET /page.css':
+      return send(response, 200, 'text/css', await assetText('page.css'))
+    case 'GET /servers':
+      return sendJson(response, 200, await backend.servers())
+    case 'GET /znode':
+      return sendJson(response, 200, await backend.znode(url.searchParams.get('path') ?? '/'))
+    case 'POST /updates':
+      return sendUpdates(response, backend, View.parse(await jsonOf(request)))
+    // `wish` is the name of this route in earlier releases.
+    case 'POST /wish':
+    case 'POST /action':
+      return sendJson(response, 200, {
+        said: await backend.act(Action.parse(await jsonOf(request))),
+      })
+    default:
+      throw new HttpError(404, 'This page does not exist.')
   }
 }
 
 /** Refuses a request that does not come from the page itself. */
-function checked({ url = '/', method, headers, socket }: IncomingMessage, secret: string): URL {
+function checkAccess({ url = '/', method, headers, socket }: IncomingMessage, secret: string): URL {
   const own = `${HOST}:${socket.localPort}`
-  if (headers.host !== own) throw new Refusal(403, `This page only answers at the address ${own}.`)
+  if (headers.host !== own)
+    throw new HttpError(403, `This page only answers at the address ${own}.`)
   const { origin } = headers
   if (origin === undefined ? method !== 'GET' : origin !== `http://${own}`)
-    throw new Refusal(403, 'Only the page itself may ask this, not another page.')
+    throw new HttpError(403, 'Only the page itself may ask this, not another page.')
   const found = new URL(url, `http://${own}`)
   const given = Buffer.from(found.pathname.split('/')[1] ?? '')
   if (given.length !== secret.length || !timingSafeEqual(given, Buffer.from(secret)))
-    throw new Refusal(403, 'The address is not complete: its secret is missing.')
+    throw new HttpError(403, 'The address is not complete: its secret is missing.')
   return found
 }
 
-async function bodyOf(request: IncomingMessage): Promise<string> {
-  let text = ''
-  for await (const piece of request.setEncoding('utf8')) {
-    text += piece
-    if (text.length > LONGEST) throw new Refusal(413, 'This is too long for a znode.')
+/** Streams one line of JSON for each update, until the page disconnects. */
+async function sendUpdates(response: ServerResponse, backend: LiveBackend, view: View) {
+  const closed = new AbortController()
+  response.once('close', () => closed.abort())
+  response.writeHead(200, { ...HEADERS, 'content-type': 'application/x-ndjson' })
+  async function* lines() {
+    for await (const update of backend.updates(view, closed.signal))
+      yield `${JSON.stringify(update)}\n`
   }
-  return text
+  await pipeline(lines, response)
+}
+
+async function jsonOf(request: IncomingMessage): Promise<unknown> {
+  let text = ''
+  for await (const chunk of request.setEncoding('utf8')) {
+    text += chunk
+    if (text.length > MAX_BODY_LENGTH) throw new HttpError(413, 'The page accepts at most 12 MB.')
+  }
+  return JSON.parse(text)
+}
+
+function sendError(response: ServerResponse, error: unknown): void {
+  if (response.headersSent) return void response.destroy()
+  if (error instanceof HttpError) return sendJson(response, error.status, { error: error.message })
+  if (error instanceof ZodError) {
+    const issues = error.issues.map(({ path, message }) => `${path.join('.')}: ${message}`)
+    return sendJson(response, 400, { error: issues.join('; ') })
+  }
+  const status = BAD_REQUESTS.some((type) => error instanceof type) ? 400 : 500
+  sendJson(response, status, { error: (error as Error).message })
+}
+
+function sendJson(response: ServerResponse, status: number, body: unknown): void {
+  send(response, status, 'application/json', JSON.stringify(body))
+}
+
+function send(response: ServerResponse, status: number, type: string, body?: string): void {
+  response.writeHead(status, { ...HEADERS, 'content-type': `${type}; charset=utf-8` }).end(body)
 }

@@ -1,0 +1,48 @@
+/** One card for each server. */
+import { type Act, type MeasuredServer, useServers } from './api.ts'
+import { count } from './paths.ts'
+
+export function Servers({ act }: { readonly act: Act }) {
+  return (
+    <ul id="servers" aria-label="Servers">
+      {useServers().map((server) => (
+        <Card key={server.address} server={server} act={act} />
+      ))}
+    </ul>
+  )
+}
+
+function Card({ server, act }: { readonly server: MeasuredServer; readonly act: Act }) {
+  const { name, address, role, zxid, epoch, sid, znodes, connections, outstanding, rate } = server
+  const isRunning = !['killed', 'stopped', 'failed'].includes(role)
+  const position = [
+    name !== address && address,
+    epoch !== null && `epoch ${epoch}`,
+    zxid && `zxid ${zxid}`,
+  ]
+  const load = [
+    count(znodes, 'znode'),
+    count(connections, 'connection'),
+    `${count(rate, 'packet')}/s`,
+    outstanding > 0 && `${count(outstanding, 'request')} waiting`,
+  ]
+  return (
+    <li class={role === 'leader' ? 'leader' : zxid === null ? 'off' : ''}>
+      <div>
+        <strong>
+          {name} · {role}
+        </strong>
+        <p>{position.filter(Boolean).join(', ')}</p>
+        {zxid !== null && <p class="load">{load.filter(Boolean).join(', ')}</p>}
+      </div>
+      {sid !== null && (
+        <button
+          type="button"
+          onClick={() => act({ do: isRunning ? 'kill' : 'restart', server: sid })}
+        >
+          {isRunning ? 'Kill' : 'Start'}
+        </button>
+      )}
+    </li>
+  )
+}
