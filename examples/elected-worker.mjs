@@ -1,49 +1,50 @@
 /**
- * A worker of which one works and the others wait. Start it twice, end the one that works, and watch the other take over.
+ * One worker is active, and the others wait. Start this program twice, stop the active worker, and
+ * watch the other one take over.
  *
  *     node examples/elected-worker.mjs 127.0.0.1:2181 anna
  *     node examples/elected-worker.mjs 127.0.0.1:2181 ben
  */
 import { setTimeout } from 'node:timers/promises'
-import { createClient, isKeeperError } from 'zookeeper-from-scratch'
-import { Election } from 'zookeeper-from-scratch/recipes'
+import { createClient } from 'zookeeper-from-scratch'
+import { Election, inEverySession } from 'zookeeper-from-scratch/recipes'
 
 const [servers = '127.0.0.1:2181', name = `worker-${process.pid}`] = process.argv.slice(2)
 const quitting = new AbortController()
 process.once('SIGINT', () => quitting.abort())
 
-// One turn for each session: when the servers have ended one, the worker stands for election again with the next.
-while (!quitting.signal.aborted) {
-  const zk = createClient({ servers, timeout: 10_000 })
-  try {
-    console.log(`${name} waits for its turn`)
-    const leadership = await new Election(zk, '/worker').lead({
-      data: name,
-      signal: quitting.signal,
-    })
-    console.log(`${name} works, in epoch ${leadership.token}`)
-    await work(leadership)
-  } catch (error) {
-    if (!quitting.signal.aborted && !isKeeperError(error, 'SESSIONEXPIRED')) throw error
-  } finally {
-    // Closing the client ends its session, and the next worker is elected at once.
-    await zk.close()
-  }
+const connect = () => createClient({ servers, timeout: 10_000 })
+try {
+  // At the end it closes the client, so the next worker is elected at once.
+  await inEverySession(connect, leadAndWork, { signal: quitting.signal })
+} catch (error) {
+  // Ctrl-C ends the work with an error too.
+  if (!quitting.signal.aborted) throw error
 }
 console.log(`${name} has stopped`)
 
-/** Does a piece of work a second, until another worker leads or this one shall stop. */
+async function leadAndWork(zk, { signal }) {
+  for (;;) {
+    console.log(`${name} waits for its turn`)
+    const leadership = await new Election(zk, '/worker').lead({ data: name, signal })
+    console.log(`${name} works, in epoch ${leadership.token}`)
+    await work(leadership)
+    signal.throwIfAborted()
+  }
+}
+
+/** Does one job a second, until the leadership is lost or the user quits. */
 async function work(leadership) {
   const over = AbortSignal.any([leadership.lost, quitting.signal])
   while (!over.aborted) {
     // False while the connection is broken as well: another worker may have been elected by now.
-    if (leadership.isHeld) await doPiece(AbortSignal.any([leadership.whileHeld, quitting.signal]))
+    if (leadership.isHeld) await doJob(AbortSignal.any([leadership.whileHeld, quitting.signal]))
     await pause(500, over)
   }
 }
 
-/** Your work comes here. Give it the signal: it is aborted as soon as another worker may lead. */
-async function doPiece(signal) {
+/** Your work goes here. Pass on the signal, which is aborted as soon as another worker may lead. */
+async function doJob(signal) {
   console.log(`${name} does a piece of work`)
   await pause(500, signal)
 }

@@ -1,5 +1,5 @@
 /**
- * What does a program of yours do when the leader dies? This test finds out, on three real servers that run inside of it.
+ * Tests what a program does when the leader dies, on three real servers inside the test.
  *
  *     node --test examples/kill-the-leader.test.mjs
  */
@@ -37,7 +37,7 @@ async function placeOrder(zk, number, what) {
   try {
     await retryOnConnectionLoss(zk, () => zk.create(`/orders/${number}`, { data: what }))
   } catch (error) {
-    // The node was there already: an earlier try has created it, and only its answer was lost.
+    // The node was there already: an earlier try has created it, and only its reply was lost.
     if (!isKeeperError(error, 'NODEEXISTS')) throw error
   }
 }

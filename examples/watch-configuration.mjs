@@ -1,6 +1,6 @@
 /**
- * Follows a piece of configuration: prints what it says now, and what it says after each change. `watchedNode` gives the data as it is. If yours is
- * JSON, `JsonNode` parses it, keeps the last good value when somebody makes a mistake, and can change it.
+ * Prints the data of a znode, now and after each change. `watchedNode` yields the raw data. For
+ * JSON, `JsonNode` parses it, keeps the last good value after a mistake, and can update it.
  *
  *     node examples/watch-configuration.mjs 127.0.0.1:2181 /app/limits
  *     npx zk -server 127.0.0.1:2181 set /app/limits '{"requests":10}'
@@ -12,8 +12,7 @@ const [servers = '127.0.0.1:2181', path = '/app/limits'] = process.argv.slice(2)
 const quitting = new AbortController()
 process.once('SIGINT', () => quitting.abort())
 
-// When the servers have not heard from this program for too long, they end its session, and with it the loop. Then the next session begins, and the
-// loop tells again what the node says now.
+// If the session expires, the loop ends. `inEverySession` then starts it with a new client.
 try {
   await inEverySession(() => createClient({ servers }), follow, { signal: quitting.signal })
 } catch (error) {

@@ -10,6 +10,7 @@ import { build, type Plugin } from 'esbuild'
 import { rollup } from 'rollup'
 import { dts } from 'rollup-plugin-dts'
 import ts from 'typescript'
+import { bundlePage } from '../src/cli/live/assets.ts'
 
 const ENTRIES = {
   index: 'src/index.ts',
@@ -30,6 +31,7 @@ const INTRODUCTION = /^\/\*\*[\s\S]*?\*\//
 const draft = `dist-${process.pid}`
 try {
   await writePrograms()
+  await writeLivePage()
   await writeDeclarations()
   fs.rmSync('dist', { recursive: true, force: true })
   fs.renameSync(draft, 'dist')
@@ -60,8 +62,15 @@ async function writePrograms(): Promise<void> {
     fs.writeFileSync(path.join(draft, `${name}.js`), launcher(name), { mode: 0o755 })
   fs.writeFileSync(
     path.join(draft, 'third-party-licenses.txt'),
-    licenses(Object.keys(metafile.inputs)),
+    // Preact is in the live page.
+    licenses([...Object.keys(metafile.inputs), 'node_modules/preact']),
   )
+}
+
+async function writeLivePage(): Promise<void> {
+  fs.mkdirSync(path.join(draft, 'live'))
+  for (const [name, text] of await bundlePage(process.cwd()))
+    fs.writeFileSync(path.join(draft, 'live', name), text)
 }
 
 /** CommonJS libraries call `require('crypto')`, but an ES module has no `require`. */
@@ -124,6 +133,7 @@ async function writeDeclarations(): Promise<void> {
     noEmit: false,
     declaration: true,
     emitDeclarationOnly: true,
+    stripInternal: true,
     rootDir: 'src',
     outDir: parts,
   }

@@ -13,6 +13,9 @@ process.chdir(fileURLToPath(new URL('..', import.meta.url)))
 const built = fs.statSync('dist', { throwIfNoEntry: false })?.mtimeMs
 const isOutdated = built === undefined || built < newest('src', 'scripts/build.ts', 'package.json')
 if (isOutdated) process.exitCode = isWritable() ? build() : useAsItIs()
+// For a git URL, npm packs a temporary clone without running `prepack`.
+if (/[\\/]_cacache[\\/]tmp[\\/]git-clone/.test(process.cwd()))
+  process.exitCode ||= run(process.execPath, 'scripts/package-links.js', 'cut')
 
 function build() {
   if (!fs.existsSync('node_modules/rollup-plugin-dts')) {

@@ -49,7 +49,8 @@ const all = options.impatient ? impatient : [...patient, ...impatient]
 const unknown = wanted?.filter((name) => !all.some((trial) => trial.name === name)) ?? []
 if (unknown.length > 0)
   command.error(
-    `--only: there is no recipe ${unknown.join(', ')}; there are ${all.map(({ name }) => name).join(', ')}`,
+    `--only: there is no recipe ${unknown.join(', ')}; ` +
+      `there are ${all.map(({ name }) => name).join(', ')}`,
   )
 const progress = new Progress()
 let broken = 0
@@ -73,7 +74,8 @@ async function tryOut(trial: Played): Promise<number> {
   progress.clear()
   const tally = [...counts].map(([what, count]) => `${count} ${what}`).join(', ')
   console.log(
-    `${failed === 0 ? '✔' : '✘'} ${trial.name}: ${options.seeds - failed} of ${options.seeds} seeds. ${trial.guarantee} (${tally})`,
+    `${failed === 0 ? '✔' : '✘'} ${trial.name}: ${options.seeds - failed} of ${options.seeds} seeds. ` +
+      `${trial.guarantee} (${tally})`,
   )
   return failed
 }

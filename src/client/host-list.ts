@@ -62,7 +62,7 @@ function parseAddress(text: string): ServerAddress {
   const [, host, digits] = match
   const port = digits === undefined ? DEFAULT_PORT : Number(digits)
   if (digits === '' || !Number.isInteger(port) || port < 1 || port > 65535)
-    throw new Error(`'${digits}' is no port in '${text}'`)
+    throw new Error(`'${digits}' is not a port in '${text}'`)
   return { host: host as string, port }
 }
 

@@ -67,7 +67,10 @@ export class TestServer {
   readonly #log: (line: string) => void
   #run: Run | null = null
 
-  /** @param changed is called whenever the server's state may have changed */
+  /**
+   * @param changed is called whenever the server's state may have changed
+   * @internal
+   */
   constructor(
     configuration: ServerConfiguration,
     changed: () => void,
@@ -220,7 +223,10 @@ export class TestEnsemble implements AsyncDisposable {
   readonly #waiting = new Set<() => void>()
   #isCheckScheduled = false
 
-  /** Prepares the servers, without starting them. */
+  /**
+   * Prepares the servers, without starting them.
+   * @internal
+   */
   constructor(
     folder: string,
     configurations: readonly ServerConfiguration[],

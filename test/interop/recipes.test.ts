@@ -66,7 +66,7 @@ function recipesOn(kind: Kind): void {
     const print = async (name: string, zk: ZooKeeper) => {
       const held = await new Lock(zk, '/lock').acquire()
       turns.push({ name, token: held.token })
-      await (name === 'p3' ? zk.close() : held.leave())
+      await (name === 'p3' ? zk.close() : held.release())
     }
     const printing: Promise<void>[] = []
     // Each has two znodes: one that Curator looks for, and one for kazoo.
@@ -79,7 +79,7 @@ function recipesOn(kind: Kind): void {
       )
     }
     expect(turns).toEqual([])
-    await first.leave()
+    await first.release()
     await Promise.all(printing)
     expect(turns.map(({ name }) => name)).toEqual(['p2', 'p3', 'p4'])
     const tokens = [first.token, ...turns.map(({ token }) => token)]

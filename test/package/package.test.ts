@@ -12,6 +12,7 @@ import { freePorts } from '../../src/cli/free-ports.ts'
 import { createClient } from '../../src/index.ts'
 import { startEnsemble } from '../../src/testing.ts'
 import { Running } from './examples.ts'
+import { deadLinksIn, describeManual } from './manual.ts'
 
 const ROOT = path.resolve(import.meta.dirname, '../..')
 const CONSUMER = path.join(import.meta.dirname, 'consumer')
@@ -163,6 +164,7 @@ describe('the package', () => {
         'conf',
         'deploy',
         'dist',
+        'docs',
         'examples',
         'package.json',
       ]),
@@ -174,6 +176,14 @@ describe('the package', () => {
     expect(
       fs.readdirSync(path.join(fromGit, 'node_modules')).filter((name) => !name.startsWith('.')),
     ).toEqual(['zookeeper-from-scratch'])
+  })
+
+  it('has no dead link, and packing it leaves the clone as it was', async () => {
+    for (const folder of [packed, fromGit])
+      expect(deadLinksIn(path.join(folder, 'node_modules/zookeeper-from-scratch'))).toEqual([])
+    expect(
+      await run(path.join(area, 'zookeeper-from-scratch'), 'git', ['diff', '--', '*.md']),
+    ).toBe('')
   })
 
   it.each(['vitest', 'jest'])('works in tests run by %s', async (runner) => {
@@ -271,6 +281,8 @@ describe('the first program of', () => {
     expect(await run(packed, process.execPath, ['first.mjs'])).toBe(printed)
   })
 })
+
+describeManual(() => packed)
 
 describe('the examples', () => {
   beforeAll(() =>

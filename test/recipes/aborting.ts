@@ -358,8 +358,9 @@ function planFaults(targets: FaultTargets, end: Millis): void {
         paused.add(name)
         world.pause(name)
         world.plan(world.now + random.pick([100, 800, 2500]), () => {
- paused.delete(name)
- world.resume(name) })
+          paused.delete(name)
+          world.resume(name)
+        })
       } else {
         count('connections broken')
         world.network.breakConnections(server, name)

@@ -1,4 +1,6 @@
-/** Trials of the recipes that keep data: queue, names and numbers, counter, configuration, caches. */
+/**
+ * Trials of the recipes that keep data: queue, names and numbers, counter, configuration, caches.
+ */
 import {
   isKeeperError,
   listSubTree,

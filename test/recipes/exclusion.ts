@@ -162,7 +162,7 @@ export const unfencedLock: Trial = {
 const followed = (name: string, signalOf: (lease: Lease) => AbortSignal): Trial => ({
   name,
   guarantee:
-    'Work that follows the signal of its lock has stopped before the next client works, if no program stands still.',
+    'Unless a program is paused, work that follows its signal stops before the next holder works.',
   // A partitioned server drops its clients after 1000 ms, before their sessions expire at 2500 ms.
   world: {
     faults: [CONNECTIONS_BREAK, PROGRAM_CUT_OFF, PROGRAM_CRASHES, LEADER_CRASHES, SERVER_CUT_OFF],

@@ -278,7 +278,7 @@ describe('the end of a session', () => {
 })
 
 describe('a latch', () => {
-  it('whose node is deleted loses the leadership to the next one, and takes part again', async () => {
+  it('whose node is deleted loses the leadership, and takes part again', async () => {
     await using other = connect()
     await using mine = new LeaderLatch(zk, '/latch', { data: 'ada' })
     const first = await mine.leadership()

@@ -25,7 +25,7 @@ test.each([
   ['-server', 'Error: no argument found for option -server\n'],
   ['-timeout 5s ls /', "Error: '5s' is not a timeout in milliseconds\n"],
   ['-bogus ls /', 'Error: unknown option -bogus\n'],
-  ['-server a:x ls /', "Error: 'x' is no port in 'a:x'\n"],
+  ['-server a:x ls /', "Error: 'x' is not a port in 'a:x'\n"],
 ])('zk %s', (words, err) => {
   expect(zk(words)).toMatchObject({ status: 1, err })
 })

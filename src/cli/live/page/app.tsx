@@ -75,7 +75,10 @@ export function App() {
 
 function expandTo(expanded: Expanded, path: string): Expanded {
   const closed = lineageOf(path).filter((each) => !expanded.has(each))
-  return new Map<string, FolderOptions>([...expanded, ...closed.map((each) => [each, { filter: '' }] as const)])
+  return new Map<string, FolderOptions>([
+    ...expanded,
+    ...closed.map((each) => [each, { filter: '' }] as const),
+  ])
 }
 
 /** A copy of the map with this entry, or without it if `value` is undefined. */

@@ -1,0 +1,75 @@
+/** The recipes' tests on Apache's servers: Debian's 3.8, and 3.9.5 from Maven Central. */
+import { type ChildProcess, execFile, spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { join } from 'node:path'
+import { promisify } from 'node:util'
+import { afterAll, beforeAll, expect, it } from 'vitest'
+import { createClient } from '../../src/index.ts'
+import { Lock } from '../../src/recipes/index.ts'
+import { recipesOnAnyServer } from '../recipes/any-server.ts'
+import { describeWith } from '../support/describe-with.ts'
+import { java, maven, python } from '../support/oracle.ts'
+import { Ensemble, until } from '../support/servers.ts'
+import { root } from '../support/source.ts'
+
+const OPTIONS = { tickTime: 2000, extra: { forceSync: 'no' } }
+
+describeWith([java, 'the package python3-kazoo'], 'recipes on Apache ZooKeeper 3.8', () => {
+  let ensemble: Ensemble
+  beforeAll(async () => {
+    const properties = { 'znode.container.checkIntervalMs': '100' }
+    ensemble = await Ensemble.start(['java'], { ...OPTIONS, properties })
+  })
+  afterAll(() => ensemble?.[Symbol.asyncDispose]())
+  recipesOnAnyServer(() => ensemble.connectString)
+
+  it("kazoo's lock keeps working on a path that our lock has created", async () => {
+    await using zk = createClient(ensemble.connectString)
+    const held = await new Lock(zk, '/printer').acquire()
+    const program = [
+      'import sys',
+      'from kazoo.client import KazooClient',
+      'zk = KazooClient(sys.argv[1]); zk.start(60); lock = zk.Lock("/printer")',
+      'with lock: print("held", flush=True)',
+      'sys.stdin.read()',
+      'with lock: pass',
+    ]
+    const kazoo = spawn(python, ['-c', program.join('\n'), ensemble.connectString])
+    const exited = once(kazoo, 'exit')
+    await until(
+      'kazoo waits',
+      async () => (await new Lock(zk, '/printer').contenders()).length === 2,
+    )
+    await held.release()
+    await until('kazoo is done', async () => !(await zk.exists('/printer')).stat?.numChildren)
+    // When a later container has been deleted, an earlier one would be gone too.
+    await new Lock(zk, '/container', { container: true }).do(() => undefined)
+    await until('containers are gone', async () => (await zk.exists('/container')).stat === null)
+    kazoo.stdin.end()
+    expect((await exited)[0]).toBe(0)
+  })
+})
+
+describeWith([maven], 'recipes on Apache ZooKeeper 3.9.5', () => {
+  let ensemble: Ensemble
+  let server: ChildProcess | undefined
+  beforeAll(async () => {
+    ensemble = await Ensemble.prepare(['java'], OPTIONS)
+    const { folder, configFile } = ensemble.server(1)
+    const pom = join(root, 'test/interop/apache-3.9/pom.xml')
+    const goal = ['dependency:copy-dependencies', `-DoutputDirectory=${folder}/lib`]
+    await promisify(execFile)('mvn', ['-q', '-B', '-f', pom, ...goal])
+    const main = 'org.apache.zookeeper.server.quorum.QuorumPeerMain'
+    server = spawn('java', ['-cp', `${folder}/lib/*`, main, configFile], { stdio: 'ignore' })
+    await until('3.9.5 serves', async () => {
+      return /version: 3\.9\.5.*Mode: standalone/s.test(
+        await ensemble.server(1).fourLetterWord('srvr'),
+      )
+    })
+  }, 300_000)
+  afterAll(async () => {
+    if (server?.kill('SIGKILL')) await once(server, 'exit')
+    await ensemble?.[Symbol.asyncDispose]()
+  })
+  recipesOnAnyServer(() => ensemble.connectString)
+})

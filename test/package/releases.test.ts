@@ -1,0 +1,198 @@
+/** Runs the clients and recipes of earlier releases, taken from git, side by side with today's. */
+import { execFileSync } from 'node:child_process'
+import fs from 'node:fs'
+import os from 'node:os'
+import path from 'node:path'
+import { pathToFileURL } from 'node:url'
+import { build } from 'esbuild'
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import * as client from '../../src/index.ts'
+import * as recipes from '../../src/recipes/index.ts'
+import * as testing from '../../src/testing.ts'
+import { until } from '../support/servers.ts'
+import { root } from '../support/source.ts'
+
+const today = { client, recipes, testing }
+/** Earlier releases have only a part of these types. The tests use the names that all have. */
+type Release = typeof today
+type Take = (r: Release['recipes'], zk: client.ZooKeeper, path: string) => Promise<recipes.Lease>
+
+const FIRST = '8e5b152'
+const SECOND = '16fdb9a'
+const releases = new Map<string, Release>([['today', today]])
+const clients: client.ZooKeeper[] = []
+let folder = ''
+let ensemble: testing.TestEnsemble
+let paths = 0
+
+async function load(commit: string): Promise<Release> {
+  const source = path.join(folder, commit)
+  fs.mkdirSync(source)
+  execFileSync('git', ['archive', '-o', `${source}.tar`, commit, 'src', 'package.json'], {
+    cwd: root,
+  })
+  execFileSync('tar', ['-xf', `../${commit}.tar`], { cwd: source })
+  const contents = `export * as client from './src/index.ts'
+    export * as recipes from './src/recipes/index.ts'
+    export * as testing from './src/testing.ts'`
+  const outfile = path.join(source, 'release.mjs')
+  await build({
+    stdin: { contents, resolveDir: source },
+    outfile,
+    bundle: true,
+    platform: 'node',
+    format: 'esm',
+    target: 'node20',
+    nodePaths: [path.join(root, 'node_modules')],
+  })
+  return import(pathToFileURL(outfile).href)
+}
+
+/** A new client of a release, with that release's recipes. */
+function programOf(name: string) {
+  const release = releases.get(name) as Release
+  const zk = release.client.createClient({ servers: ensemble.connectString })
+  clients.push(zk)
+  return { zk, r: release.recipes }
+}
+
+beforeAll(async () => {
+  folder = fs.mkdtempSync(path.join(os.tmpdir(), 'zk-releases-'))
+  for (const commit of [FIRST, SECOND]) releases.set(commit, await load(commit))
+  const settings = { 'znode.container.checkIntervalMs': 20 }
+  ensemble = await testing.startEnsemble({ servers: 1, settings })
+})
+afterAll(async () => {
+  await Promise.all(clients.map((zk) => zk.close()))
+  await ensemble?.close()
+  fs.rmSync(folder, { recursive: true, force: true })
+})
+
+const lock: Take = (r, zk, at) => new r.Lock(zk, at).acquire()
+const lead: Take = (r, zk, at) => new r.Election(zk, at).lead()
+const read: Take = (r, zk, at) => new r.ReadWriteLock(zk, at).read()
+const write: Take = (r, zk, at) => new r.ReadWriteLock(zk, at).write()
+const lease: Take = (r, zk, at) => new r.Semaphore(zk, at, 1).acquire()
+const kazooLease: Take = (r, zk, at) => new r.Semaphore(zk, at, 1, { layout: 'kazoo' }).acquire()
+const join: Take = (r, zk, at) => new r.Group(zk, at).join('name')
+
+const CONFLICTS: readonly (readonly [string, Take, Take])[] = [
+  ['a lock', lock, lock],
+  ['an election', lead, lead],
+  ['a name in a group', join, join],
+]
+/** The first release gives these recipes other znodes. `docs/upgrading.md` says so. */
+const LATER_CONFLICTS: typeof CONFLICTS = [
+  ['a writer behind a reader', read, write],
+  ['a reader behind a writer', write, read],
+  ['a semaphore', lease, lease],
+  ["a semaphore in kazoo's layout", kazooLease, kazooLease],
+]
+
+describe.each([
+  [FIRST, 'today'],
+  ['today', FIRST],
+  [SECOND, 'today'],
+  ['today', SECOND],
+])('a program of %s, and then one of %s', (one, two) => {
+  const conflicts = [one, two].includes(FIRST) ? CONFLICTS : [...CONFLICTS, ...LATER_CONFLICTS]
+  it.each(conflicts)('take turns at %s', async (_, hold, wait) => {
+    const [a, b, at] = [programOf(one), programOf(two), `/path-${++paths}`]
+    const held = await hold(a.r, a.zk, at)
+    let isTaken = false
+    const waiting = wait(b.r, b.zk, at).finally(() => {
+      isTaken = true
+    })
+    // More round trips than any recipe needs to take what is free.
+    for (let i = 0; i < 60; i++) await b.zk.sync()
+    expect(isTaken).toBe(false)
+    await held.leave()
+    expect((await waiting).token).toBeGreaterThan(held.token)
+  })
+
+  it('share a queue, a counter, settings and a double barrier', async () => {
+    const [programs, at] = [[programOf(one), programOf(two)] as const, `/path-${++paths}`]
+    const items: recipes.Item[] = []
+    for (const { r, zk } of programs) await new r.Queue(zk, `${at}/queue`).put(`${items.length}`)
+    for (const { r, zk } of programs) items.push(await new r.Queue(zk, `${at}/queue`).take())
+    expect(new Set(items.map(({ name }) => name)).size).toBe(2)
+    await Promise.all(
+      programs.map(async ({ r, zk }, i) => {
+        await items[i]?.done()
+        await new r.Counter(zk, `${at}/counter`).add(1n)
+        await new r.Configuration(zk, `${at}/settings`, 0).update((value) => value + 1)
+        const barrier = new r.DoubleBarrier(zk, `${at}/round`, 2, `member-${i}`)
+        await barrier.enter()
+        expect(await new r.Counter(zk, `${at}/counter`).get()).toBe(2n)
+        const revisions = new r.Configuration(zk, `${at}/settings`, 0).revisions()
+        expect((await revisions.next()).value).toMatchObject({ value: 2 })
+        await revisions.return()
+        await barrier.leave()
+      }),
+    )
+  })
+})
+
+it.each([FIRST, 'today'])('a program for the first release sees the same on %s', async (name) => {
+  const [{ r, zk }, at] = [programOf(name), `/path-${++paths}`]
+  const held = await new r.Lock(zk, `${at}/lock`).acquire()
+  await zk.setData(`${at}/lock`, 'job 41 is done')
+  await held.leave()
+  await new r.ReadWriteLock(zk, `${at}/table`).write()
+  expect(r.lineOf((await zk.getChildren(`${at}/table`)).children)).toMatchObject([
+    { kind: 'write' },
+  ])
+  // When a later container has been deleted, an earlier one would be gone too.
+  await zk.create(`${at}/container`, { mode: 'CONTAINER' })
+  await zk.delete((await zk.create(`${at}/container/child`)).path)
+  await until('containers are gone', async () => (await zk.exists(`${at}/container`)).stat === null)
+  expect(String(Buffer.from((await zk.getData(`${at}/lock`)).data ?? []))).toBe('job 41 is done')
+})
+
+it('the earlier names of methods do what they did', async () => {
+  const [{ r, zk }, at] = [programOf('today'), `/path-${++paths}`]
+  const barrier = new r.Barrier(zk, `${at}/gate`)
+  await barrier.close()
+  expect((await zk.exists(`${at}/gate`)).stat).not.toBeNull()
+  await Promise.all([barrier.pass(), barrier.open()])
+  const queue = new r.Queue(zk, `${at}/queue`)
+  await queue.put('one')
+  await (await queue.take()).giveBack()
+  await (await queue.take()).done()
+  const both = await new r.MultiLock(zk, [`${at}/a`, `${at}/b`]).acquire()
+  expect([both instanceof r.Places, both.places[0] instanceof r.Place]).toEqual([true, true])
+  await both.leave()
+  expect((await client.untilAnswered(zk, () => zk.getEphemerals(at))).ephemerals).toEqual([])
+})
+
+/** The names of methods that are declared `private`, and so were never part of the API. */
+function privateNamesOf(commit: string): Set<string> {
+  const args = ['grep', '-hoE', 'private (async )?\\*?[a-zA-Z]+\\(', commit, '--', 'src']
+  const found = execFileSync('git', args, { cwd: root, encoding: 'utf8' })
+  return new Set(found.match(/\w+(?=\()/g))
+}
+
+it.each([FIRST, SECOND])('every export of %s still exists, with its methods', (commit) => {
+  const privateNames = privateNamesOf(commit)
+  const namesOf = (release: Release) =>
+    Object.entries(release).flatMap(([entry, exports]) =>
+      Object.entries(exports).flatMap(([name, value]) => {
+        const methods: string[] = []
+        for (
+          let at = value?.prototype;
+          at && at !== Object.prototype;
+          at = Object.getPrototypeOf(at)
+        )
+          methods.push(...Object.getOwnPropertyNames(at).filter((key) => !privateNames.has(key)))
+        const isClass = /^[A-Z]/.test(name)
+        return [
+          `${entry} ${name}`,
+          ...(isClass ? methods : []).map((key) => `${entry} ${name}.${key}`),
+        ]
+      }),
+    )
+  const current = new Set(namesOf(today))
+  const earlier = namesOf(releases.get(commit) as Release)
+  expect(earlier.length).toBeGreaterThan(100)
+  expect(earlier.filter((name) => !current.has(name))).toEqual([])
+})
