@@ -52,7 +52,7 @@ describe('docs/install.md', () => {
     await leaderAmong(five())
     const statuses = await typeOnAll(codeBlock('install', 'Check the ensemble'))
     const modes = statuses.map((text) => /Mode: (\w+)/.exec(text)?.[1])
-    expect(modes.toSorted()).toEqual([...Array(4).fill('follower'), 'leader'])
+    expect(modes.filter((mode) => mode !== 'follower')).toEqual(['leader'])
     expect(await type(zk(3), codeBlock('install', 'Write and read'))).toMatch(/^world$/m)
     await typeOnAll('cp zookeeper/conf/zoo.cfg plain.cfg')
   })
