@@ -1,4 +1,4 @@
-/** `npm run test:site`. These tests stand apart from the others because they need the built site. */
+/** `npm run test:site`. These tests have their own config because they need the built site. */
 import { defineConfig } from 'vitest/config'
 
 export default defineConfig({

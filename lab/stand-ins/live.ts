@@ -5,7 +5,8 @@ export async function playLive(): Promise<void> {}
 
 /** A claim whose run can only be seen in a terminal. */
 function inATerminal(claim: Omit<Claim, 'evidence' | 'live'>): Claim {
-  const seen = `this run needs real processes. To see it, type in a terminal: npm run chapter 13 -- ${claim.number}`
+  const command = `npm run chapter 13 -- ${claim.number}`
+  const seen = `this run needs real processes. To see it, type in a terminal: ${command}`
   return { ...claim, live: true, evidence: (run) => run.found(claim.verdict === 'true', seen) }
 }
 

@@ -44,6 +44,12 @@ export function coursePlugin(
       locate,
       html: (type, content) => Object.assign(new state.Token(type, '', 0), { content }),
     }
+    // A page has one title, even if it includes a comment with a title of its own.
+    for (const token of state.tokens.filter(({ tag }) => tag === 'h1').slice(2)) token.tag = 'h2'
+    // Only fenced code gets colours. The indented code of the reference is TypeScript.
+    const info = place.startsWith('api/zookeeper') ? 'ts' : 'text'
+    for (const token of state.tokens)
+      if (token.type === 'code_block') Object.assign(token, { type: 'fence', markup: '```', info })
     state.tokens = state.tokens.flatMap((token, i, all) => {
       // A heading keeps its plain text, from which its anchor is made.
       const isHeading = all[i - 1]?.type === 'heading_open'
