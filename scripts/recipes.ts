@@ -74,8 +74,8 @@ async function tryOut(trial: Played): Promise<number> {
   progress.clear()
   const tally = [...counts].map(([what, count]) => `${count} ${what}`).join(', ')
   console.log(
-    `${failed === 0 ? '✔' : '✘'} ${trial.name}: ${options.seeds - failed} of ${options.seeds} seeds. ` +
-      `${trial.guarantee} (${tally})`,
+    `${failed === 0 ? '✔' : '✘'} ${trial.name}: ` +
+      `${options.seeds - failed} of ${options.seeds} seeds. ${trial.guarantee} (${tally})`,
   )
   return failed
 }

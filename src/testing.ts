@@ -29,6 +29,6 @@ export {
   startEnsemble,
   TestEnsemble,
   type TestEnsembleOptions,
+  TestProxy,
   TestServer,
 } from './node/test-ensemble.ts'
-export { TestProxy } from './node/test-proxy.ts'

@@ -16,6 +16,8 @@ import { NodeHost, type ServerMachine } from './host.ts'
 import { lineLog } from './log.ts'
 import { TestProxy } from './test-proxy.ts'
 
+export { TestProxy }
+
 /** The options of {@link startEnsemble}. */
 export interface TestEnsembleOptions {
   /** The number of voting servers (default 3). 1 starts a standalone server. */
@@ -31,8 +33,8 @@ export interface TestEnsembleOptions {
   readonly ports?: readonly number[]
   /**
    * Settings for every server, by their names in `zoo.cfg`: `{ maxClientCnxns: 10 }`. Java's system
-   * properties work too: `{ 'jute.maxbuffer': 4096 }`. Settings of the AdminServer, of metrics and of
-   * autopurge have no effect here.
+   * properties work too: `{ 'jute.maxbuffer': 4096 }`. Settings of the AdminServer, of metrics and
+   * of autopurge have no effect here.
    */
   readonly settings?: Settings
   /** Receives the log lines of all servers. */

@@ -36,11 +36,7 @@ test.each<[string, (zk: Untyped) => Promise<unknown>, string]>([
     (zk) => zk.create('/b', { acl: ACL_OF_OTHER_CLIENTS }),
     'acl: an array of entries such as',
   ],
-  [
-    'an ACL that is none',
-    (zk) => zk.setACL('/a', 'world'),
-    "acl: an array is expected, not 'world'",
-  ],
+  ['an invalid ACL', (zk) => zk.setACL('/a', 'world'), "acl: an array is expected, not 'world'"],
   [
     'data in the place of options',
     (zk) => zk.create('/b', 'data'),
@@ -57,7 +53,7 @@ test.each<[string, (zk: Untyped) => Promise<unknown>, string]>([
     "no option 'sequential': write mode: 'PER",
   ],
   [
-    'a mode that is none',
+    'an unknown mode',
     (zk) => zk.create('/b', { mode: 'ephemeral' }),
     'mode: one of PERSISTENT, EPHEMERAL',
   ],
@@ -73,7 +69,7 @@ test.each<[string, (zk: Untyped) => Promise<unknown>, string]>([
   ],
   ['a version as bigint', (zk) => zk.delete('/a', { version: 0n }), 'not 0n'],
   [
-    'an operation that is none',
+    'an unknown operation',
     (zk) => zk.multi([{ op: 'put', path: '/a', data: 'x' }]),
     'op: one of create, delete, setData, check',
   ],
@@ -89,12 +85,12 @@ test.each<[string, (zk: Untyped) => Promise<unknown>, string]>([
     'ops: an array is expected',
   ],
   [
-    'a path that is none',
+    'a path that is not a string',
     (zk) => zk.getData(undefined),
     'path: a string is expected, not undefined',
   ],
   [
-    'a signal that is none',
+    'an invalid signal',
     (zk) => zk.getData('/a', { signal: new AbortController() }),
     'signal: an AbortSignal is expected, not an AbortController',
   ],
@@ -109,7 +105,7 @@ test.each<[string, (zk: Untyped) => Promise<unknown>, string]>([
     'watch: true or false is expected, not a function',
   ],
   [
-    'a mode of a watch that is none',
+    'an unknown mode of a watch',
     (zk) => zk.addWatch('/a', { mode: 'RECURSIVE' }),
     'mode: one of PERSISTENT, PERSISTENT_RECURSIVE',
   ],

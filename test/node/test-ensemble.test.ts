@@ -1,4 +1,7 @@
-/** `zookeeper-from-scratch/testing` as a Node developer uses it: whole ensembles in the test's own process. */
+/**
+ * `zookeeper-from-scratch/testing` as a Node developer uses it: whole ensembles in the test's own
+ * process.
+ */
 import { once } from 'node:events'
 import net from 'node:net'
 import { describe, expect, it } from 'vitest'

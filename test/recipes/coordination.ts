@@ -230,7 +230,7 @@ const TRANSACTIONS = 6
 
 export const twoPhaseCommit: Trial = {
   name: 'two-phase commit',
-  guarantee: 'Either all participants commit or none does, and none commits if one has voted no.',
+  guarantee: 'Either all participants commit or none does, and none commits after a vote against.',
   play(harness) {
     const told = new Map<number, Set<Decision>>()
     const votes = new Map<number, string[]>()
