@@ -94,13 +94,10 @@ function cloneAndInstall(): void {
   run('git', ['clone', '--quiet', '--config', 'core.autocrlf=true', ROOT, clone])
   const flags = ['--os=win32', '--cpu=x64', '--ignore-scripts', '--no-audit', '--no-fund']
   run('npm', ['ci', '--prefer-offline', ...flags], { cwd: clone })
-  // Linux's npm has made symbolic links for the programs; Windows' npm makes batch files.
-  fs.rmSync(path.join(clone, 'node_modules/.bin'), { recursive: true })
-  run('wine', ['cmd', '/c', 'npm rebuild --ignore-scripts > NUL 2>&1 < NUL'], {
-    cwd: clone,
-    env,
-    stdio: 'ignore',
-  })
+  // Windows' npm would write a batch file for each program, in a syntax that Wine's cmd ignores.
+const vitest = '@node "%~dp0..\\vitest\\vitest.mjs" %*\r\n'
+fs.rmSync(path.join(clone, 'node_modules/.bin/vitest'))
+fs.writeFileSync(path.join(clone, 'node_modules/.bin/vitest.cmd'), vitest)
 }
 
 function recordLinuxOutput(): void {
