@@ -1,6 +1,7 @@
 /** One server as a process: a peer on this machine's sockets and files. */
 import fs from 'node:fs'
 import path from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import type { Now } from '../kernel/index.ts'
 import {
   answerWord,
@@ -27,6 +28,9 @@ import type { Log } from './log.ts'
 import { serveObservers } from './net/observer-master.ts'
 import { watchCertificates } from './security/tls-reload.ts'
 import { fullVersion } from './version.ts'
+
+/** How long an ending server waits for its files to be closed, in ms. */
+const RELEASE_TIMEOUT = 1_000
 
 /** A machine that can also describe itself, as `Peer` does. */
 export interface DescribedMachine extends ServerMachine, BackedUpServer {}
@@ -102,7 +106,10 @@ export async function runServer(
     ...configurationFiles(configuration, log),
     onExit(code, message) {
       close()
-      end({ code, message })
+      // Windows cannot delete a folder in which a file is open. But a disk that hangs must not
+      // keep the server from ending.
+      const timeout = sleep(RELEASE_TIMEOUT, undefined, { ref: false })
+      void Promise.race([host.release(), timeout]).then(() => end({ code, message }))
     },
   })
   const { admin, prometheus, autopurge, observerMasterPort } = configuration

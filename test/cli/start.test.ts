@@ -4,9 +4,11 @@ import fs from 'node:fs'
 import net from 'node:net'
 import os from 'node:os'
 import path from 'node:path'
-import { afterAll, describe, expect, it } from 'vitest'
+import { afterAll, describe, expect, it, onTestFinished } from 'vitest'
 import { freePorts } from '../../src/cli/free-ports.ts'
 import { isAlive } from '../../src/cli/processes.ts'
+import { lockFolder } from '../../src/node/index.ts'
+import { IS_WINE, WINE_HAS_NO_LOCK } from '../support/platform.ts'
 import { until } from '../support/servers.ts'
 import { StartCommand } from '../support/start-command.ts'
 
@@ -46,13 +48,7 @@ describe('npm start', () => {
     run.type(`r ${leader}\n`)
     await run.says(new RegExp(`server ${leader} \\S+ pid \\d+ follower epoch 2`))
     pids.push(...[...run.output.matchAll(/ pid (\d+)/g)].map(([, pid]) => Number(pid)))
-    const second = start('--data', data)
-    await until(
-      'the refusal',
-      () => second.code === 1,
-      () => second.output,
-    )
-    expect(second.output).toContain('in use by another npm start')
+
     // A program cannot send Ctrl-C to another on Windows.
     if (process.platform === 'win32') run.type('q')
     else run.child.kill('SIGINT')
@@ -60,6 +56,20 @@ describe('npm start', () => {
     expect(run.code).toBe(0)
     expect(run.output).toContain(`stopped; the data stays in ${path.join(data, '3-servers')}`)
     expect(pids.filter(isAlive)).toEqual([])
+  })
+
+  it('refuses a folder that another npm start is using', async ({ skip }) => {
+    skip(IS_WINE, WINE_HAS_NO_LOCK)
+    const folder = path.join(data, 'locked', '3-servers')
+    fs.mkdirSync(folder, { recursive: true })
+    onTestFinished(await lockFolder(folder))
+    const run = start('--data', path.dirname(folder))
+    await until(
+      'the refusal',
+      () => run.code === 1,
+      () => run.output,
+    )
+    expect(run.output).toContain('in use by another npm start')
   })
 
   it('leaves no server behind when it is killed itself', async () => {

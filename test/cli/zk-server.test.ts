@@ -8,6 +8,7 @@ import { afterAll, describe, expect, it, vi } from 'vitest'
 import { readPid } from '../../src/cli/background.ts'
 import { askWord } from '../../src/cli/four-letter-word.ts'
 import { isAlive } from '../../src/cli/processes.ts'
+import { IS_WINE, WINE_HAS_NO_LOCK } from '../support/platform.ts'
 import { freePort, until } from '../support/servers.ts'
 import { root } from '../support/source.ts'
 import { tempFolder } from '../support/temp-folder.ts'
@@ -196,7 +197,8 @@ describe('zk-server', { timeout: 300_000 }, () => {
     expect(fs.existsSync(path.join(folder, 'data'))).toBe(false)
   })
 
-  it('refuses a folder that another server is using', async () => {
+  it('refuses a folder that another server is using', async ({ skip }) => {
+    skip(IS_WINE, WINE_HAS_NO_LOCK)
     const [first, second] = [await setUp(), await setUp()]
     const { child } = launch('start-foreground', first.cfg)
     pids.push(child.pid as number)

@@ -1,4 +1,5 @@
 import fs from 'node:fs'
+import { sep } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
 import {
   InvalidConfiguration,
@@ -39,7 +40,7 @@ function errorOf(files: Files): string {
     load(files)
   } catch (error) {
     if (error instanceof InvalidConfiguration)
-      return `${error.exitCode} ${error.message.replaceAll(root, '$')}`
+      return `${error.exitCode} ${error.message.replaceAll(sep, '/').replaceAll(root, '$')}`
     throw error
   }
   return 'no error'

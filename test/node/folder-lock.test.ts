@@ -4,6 +4,7 @@ import os from 'node:os'
 import path from 'node:path'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { FolderInUse, lockFolder } from '../../src/node/disk/folder-lock.ts'
+import { IS_WINE, WINE_HAS_NO_LOCK } from '../support/platform.ts'
 
 function newFolder(): string {
   const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'zk-lock-'))
@@ -11,7 +12,8 @@ function newFolder(): string {
   return folder
 }
 
-it('refuses a locked folder until it is unlocked', async () => {
+it('refuses a locked folder until it is unlocked', async ({ skip }) => {
+  skip(IS_WINE, WINE_HAS_NO_LOCK)
   const folder = newFolder()
   const unlock = await lockFolder(folder)
   await expect(lockFolder(folder)).rejects.toThrow(FolderInUse)

@@ -14,9 +14,9 @@ import { NodeDisk, NodeHost, type ServerMachine } from '../../src/node/index.ts'
 import type { PeerEffect, PeerEvent } from '../../src/peer/index.ts'
 import { freePort, until } from '../support/servers.ts'
 
-const cleanups: (() => void)[] = []
-afterEach(() => {
-  for (const cleanup of cleanups.splice(0)) cleanup()
+const cleanups: (() => unknown)[] = []
+afterEach(async () => {
+  for (const cleanup of cleanups.splice(0)) await cleanup()
 })
 
 type React = (event: PeerEvent) => readonly PeerEffect[]
@@ -56,9 +56,10 @@ async function hostOf(react: React): Promise<{
   await until('the port', () =>
     events.some(({ kind }) => kind === 'listening' || kind === 'listenFailed'),
   )
-  cleanups.push(() => {
+  cleanups.push(async () => {
     react = () => [{ kind: 'exit', code: 0, message: '' }]
     host.stop()
+    await host.release()
     fs.rmSync(folder, { recursive: true })
   })
   return { events, logs, ends, port, host }

@@ -28,6 +28,7 @@ import {
   watchedNode,
 } from '../../src/recipes/index.ts'
 import { startEnsemble, type TestEnsemble } from '../../src/testing.ts'
+import { IS_WINE, WINE_LIMITS_WRITES } from '../support/platform.ts'
 import { until } from '../support/servers.ts'
 
 let ensemble: TestEnsemble
@@ -75,7 +76,8 @@ describe('a cache', () => {
     expect(heard).not.toContain('connection-lost')
   })
 
-  it('loads while nodes come and go, and recovers from an overflow', async () => {
+  it('loads while nodes come and go, and recovers from an overflow', async ({ skip }) => {
+    skip(IS_WINE, WINE_LIMITS_WRITES)
     await zk.create('/tree')
     await zk.create('/tree/still', { data: '0' })
     let goesOn = true
@@ -102,7 +104,8 @@ describe('a cache', () => {
     await changes.return()
   })
 
-  it('of a configuration yields the last value after an overflow', async () => {
+  it('of a configuration yields the last value after an overflow', async ({ skip }) => {
+    skip(IS_WINE, WINE_LIMITS_WRITES)
     await using reader = connect()
     const revisions = new Configuration(reader, '/settings', 0).revisions()
     expect((await revisions.next()).value).toMatchObject({ value: 0 })

@@ -46,6 +46,9 @@ const env = {
   WINEDLLOVERRIDES: 'mscoree,mshtml,winemenubuilder.exe=',
 }
 
+// Ctrl-C ends the program that is running. This process stays, to clean up.
+process.on('SIGINT', () => {})
+
 try {
   fs.mkdirSync(folder, { recursive: true })
   if (!fs.existsSync(path.join(drive, 'nodejs/node.exe'))) installWindows()
@@ -95,9 +98,9 @@ function cloneAndInstall(): void {
   const flags = ['--os=win32', '--cpu=x64', '--ignore-scripts', '--no-audit', '--no-fund']
   run('npm', ['ci', '--prefer-offline', ...flags], { cwd: clone })
   // Windows' npm would write a batch file for each program, in a syntax that Wine's cmd ignores.
-const vitest = '@node "%~dp0..\\vitest\\vitest.mjs" %*\r\n'
-fs.rmSync(path.join(clone, 'node_modules/.bin/vitest'))
-fs.writeFileSync(path.join(clone, 'node_modules/.bin/vitest.cmd'), vitest)
+  const vitest = '@node "%~dp0..\\vitest\\vitest.mjs" %*\r\n'
+  fs.rmSync(path.join(clone, 'node_modules/.bin/vitest'))
+  fs.writeFileSync(path.join(clone, 'node_modules/.bin/vitest.cmd'), vitest)
 }
 
 function recordLinuxOutput(): void {
