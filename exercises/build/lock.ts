@@ -27,4 +27,4 @@ console.log(`connecting to ${servers}`)
 await zk.connected()
 while (!(await retryOnConnectionLoss(zk, tryLock)));
 console.log('I hold the lock')
-for await (const state of zk.states()) console.log(`connection: ${state}`)
+for await (const { connection } of zk.states()) console.log(`connection: ${connection}`)

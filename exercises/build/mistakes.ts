@@ -296,10 +296,7 @@ export const MISTAKES: readonly Mistake[] = [
     caughtBy: 'a promise is on the disk',
     edits: {
       'follower.ts': [
-        [
-          "disk.sync(() => this.link.send({ kind: 'ACKEPOCH', isNewPromise, currentEpoch, lastZxid }))",
-          "this.link.send({ kind: 'ACKEPOCH', isNewPromise, currentEpoch, lastZxid })",
-        ],
+        ["disk.sync(() => this.link.send({ kind: 'ACKEPOCH'", "this.link.send(({ kind: 'ACKEPOCH'"],
       ],
     },
   },
@@ -348,6 +345,12 @@ export const MISTAKES: readonly Mistake[] = [
     name: 'the tree ignores the snapshot',
     caughtBy: 'takes a snapshot',
     edits: { 'fuzzy-tree.ts': [['of snapshot.znodes)', 'of [])']] },
+  },
+  {
+    stage: 8,
+    name: 'the tree expects a snapshot to be exact',
+    caughtBy: 'a fuzzy snapshot',
+    edits: { 'fuzzy-tree.ts': [['override apply(', 'unused(']] },
   },
   {
     stage: 8,

@@ -1,4 +1,3 @@
-import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { allStages, referenceOf } from '../../exercises/build/commands/stages.ts'
@@ -31,8 +30,7 @@ it('the reference of stage 7 has at most 900 lines', () => {
   expect(lines.length).toBeLessThanOrEqual(900)
 })
 
-const second = join(import.meta.dirname, 'second-solution')
-
-it.runIf(existsSync(second))('a solution written from the pages alone passes stage 7', async () => {
-  expect(summaryOf(await failureOf(await loadProgram(second), 7))).toBe('passed')
+it('a solution written from the pages alone passes stage 7', async () => {
+  const program = await loadProgram(join(import.meta.dirname, 'second-solution'))
+  expect(summaryOf(await failureOf(program, 7))).toBe('passed')
 })

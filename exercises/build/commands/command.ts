@@ -70,7 +70,7 @@ export function addBuildCommand(learn: Command): void {
     .command('take')
     .description('continue from the reference solution of a stage; your files are kept beside it')
     .argument('<stage>', 'its number', parseStage)
-    .action(take)
+    .action((stage: Stage) => take(stage, (message) => build.error(`error: ${message}`)))
 }
 
 function list(): void {
@@ -118,8 +118,11 @@ function hint({ id, number, hints }: Stage): void {
   say(['', `  hint ${count} of ${hints.length} for stage ${number}`, '', ...lines])
 }
 
-async function take(stage: Stage): Promise<void> {
-  const kept = await install(stage.reference)
+async function take(stage: Stage, fail: (message: string) => never): Promise<void> {
+  // Windows cannot rename a folder while a program has it open.
+  const kept = await install(stage.reference).catch(({ message }: Error) =>
+    fail(`${message}. Close the programs that use ${MY_FOLDER}/, and try again.`),
+  )
   recordProgress(stage.id, { state: 'gave-up' })
   say([
     `${MY_FOLDER}/ now holds the reference solution of stage ${stage.number}.`,

@@ -1,5 +1,6 @@
 /** The scenes of stages 5 to 8. */
 import { epochOf, formatId } from '../../../src/kernel/index.ts'
+import { JOURNAL_FILE } from '../runtime/journal.ts'
 import type { Check } from './check.ts'
 import { type Scene, SESSION_TIMEOUT, scene } from './scene.ts'
 
@@ -454,7 +455,7 @@ const RECOVERY: readonly Check[] = [
       withEachSurvivor(s, (slow, epoch) => {
         s.stallDisks([slow], 4000)
         const hasEntered = () => s.servers.some((server) => s.disk(server).currentEpoch > epoch)
-        const failure = `a server has set currentEpoch, although ${slow} has not written its promise`
+        const failure = `a server has set currentEpoch before ${slow} has written its promise`
         s.never(failure, hasEntered, 3900)
       }),
   ),
@@ -599,6 +600,39 @@ const REAL_PROTOCOL: readonly Check[] = [
         reader.getChildren('/a').hasChildren('b').hasStat(stat)
         reader.getData('/a/b').hasData('data')
       }
+    },
+  ),
+  scene(
+    {
+      stage: 8,
+      name: 'your server repairs a fuzzy snapshot',
+      rule:
+        'Server 1 is yours. Znodes change and go while the leader sends its snapshot. ' +
+        "After the transactions that follow it, your tree equals the leader's.",
+      own: [1],
+      settings: { commitLogCount: 500, snapshotSizeFactor: -1, snapshotPiece: 64 },
+    },
+    (s) => {
+      s.kill('s1')
+      s.narrate('s1 loses its disk')
+      s.world.diskOf('s1').plant(JOURNAL_FILE, new Uint8Array())
+      const ada = s.client('ada', s.leader)
+      const paths = Array.from({ length: 100 }, (_, i) => `/all/n-${i}`)
+      for (const path of ['/all', ...paths]) ada.create(path).ok()
+      s.start('s1')
+      // From both ends, so that some znodes go before the snapshot reaches them, in any order.
+      while (paths.length > 0 && !s.isServing('s1')) {
+        for (const path of [...paths.splice(0, 1), ...paths.splice(-1)]) {
+          ada.setData(path, 'changed')
+          ada.create(`${path}/child`)
+          ada.delete(`${path}/child`)
+          ada.delete(path).ok()
+        }
+      }
+      s.untilAllServe()
+      const ben = s.client('ben', 's1')
+      ben.sync()
+      ben.getChildren('/all').hasStat(ada.exists('/all').stat)
     },
   ),
 ]

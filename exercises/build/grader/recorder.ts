@@ -61,8 +61,8 @@ export class Recorder {
   private onStep(step: TraceRecord): void {
     for (const { from, to, port, name, text } of this.conversation.hear(step)) {
       if (port !== 'client') {
-        if (!this.traced.has(from) && name !== 'INITIAL') this.said(from, to, text)
-      } else if (name !== 'ping') this.add(from, to, text, false)
+        if (!this.traced.has(from) && name !== 'INITIAL') this.said(from, to, withKitNames(text))
+      } else if (name !== 'ping') this.add(from, to, withKitNames(text), false)
     }
   }
 
@@ -87,6 +87,11 @@ export class Recorder {
     if (this.ensemble === null) return
     this.lines.push({ at: this.ensemble.world.now, from, to, text, isTurningPoint })
   }
+}
+
+/** ZooKeeper has two versions of some operations, and the kit has one name for both. */
+export function withKitNames(text: string): string {
+  return text.replaceAll(/\b(create|getChildren|setWatches)2\b/g, '$1')
 }
 
 export function formatTxn(txn: Txn): string {

@@ -4,7 +4,7 @@ import { fitted } from '../../support/say.ts'
 import type { Txn } from '../kit.ts'
 import type { Contents } from '../runtime/journal.ts'
 import type { Explanation } from './check.ts'
-import { formatTxn, type Line, type Recorder } from './recorder.ts'
+import { formatTxn, type Line, type Recorder, withKitNames } from './recorder.ts'
 
 const WIDTH = 100
 /** How many lines of the diagram a terminal shows, and how many of them are the very last ones. */
@@ -18,7 +18,7 @@ const LANE = 4
 export function formatFailure({ rule, seen, needs, recorder }: Explanation): string[] {
   return [
     ...row('rule', [rule]),
-    ...row('seen', seen),
+    ...row('seen', seen.map(withKitNames)),
     ...row('it takes', needs),
     '',
     ...formatDiagram(recorder, excerpt(recorder.lines, seen.join('\n')), WIDTH),

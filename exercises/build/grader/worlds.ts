@@ -103,7 +103,7 @@ function explain(subject: Subject, seed: number, result: RunResult, name: string
     for (const fault of faults) {
       world.plan(fault.at, () => recorder.narrate(formatFault(fault).replace(/^\S+ s: /, '')))
     }
-    const ending = 'all faults end; later the clients finish, and all servers lose power once more'
+    const ending = 'the faults end; when the clients are done, all servers lose power'
     world.plan(duration, () => recorder.narrate(ending))
   }
   const options = { ...result.options, clients, pace, duration }
@@ -111,14 +111,12 @@ function explain(subject: Subject, seed: number, result: RunResult, name: string
   recorder.stop()
 
   const { sentence = '', evidence = [] } = verdictOf(run) ?? verdictOf(result) ?? {}
+  const load = clients === 1 ? 'one client' : `${clients} clients`
   const isThrown = name === 'no-crash'
   return {
     rule: isThrown ? 'A server never throws an exception.' : asSentence(promiseOf(name)),
     seen: isThrown ? (evidence[0] ?? '').split('\n') : [sentence, ...evidence.slice(0, 3)],
-    needs: [
-      `${clients === 1 ? 'one client' : `${clients} clients`} for ${(duration / 1000).toFixed(1)} s`,
-      ...faults.map(formatFault),
-    ],
+    needs: [`${load} for ${(duration / 1000).toFixed(1)} s`, ...faults.map(formatFault)],
     recorder,
   }
 }

@@ -37,7 +37,10 @@ const REPLACED: Readonly<Record<string, string>> = {
 const onlyOwnFiles: Plugin = {
   name: 'only-own-files',
   setup(plugin) {
-    plugin.onResolve({ filter: /(^|\/)kit(\.[tj]s)?$/ }, () => ({ path: 'kit', external: true }))
+    plugin.onResolve({ filter: /(\.\.|build)\/kit(\.[tj]s)?$/ }, () => ({
+      path: 'kit',
+      external: true,
+    }))
     plugin.onResolve({ filter: /^[^.]|(^|\/)\.\.\/src\// }, ({ path, kind }) => {
       if (kind === 'entry-point') return null
       return { errors: [{ text: `cannot import ${path}: import only your own files and kit.ts` }] }

@@ -1,4 +1,4 @@
-/** One server as a real process. The arguments are the program's folder, the stage and a zoo.cfg. */
+/** One server as a real process. Its arguments: the program's folder, the stage and a zoo.cfg. */
 import { randomInt } from 'node:crypto'
 import type { ServerMachine } from '../../../src/node/index.ts'
 import { lineLog, loadConfiguration, NodeDisk, NodeHost } from '../../../src/node/index.ts'

@@ -17,7 +17,7 @@ import { expectFields, PacketCodec } from './packet-codec.ts'
 import type { Socket } from './socket.ts'
 import type { LinkCodec, Transport, TransportHost } from './transport.ts'
 
-/** Each request to connect ends the other side's connection, so requests are this far apart, in ms. */
+/** Each attempt to connect ends the peer's connection, so attempts are this far apart, in ms. */
 const DIAL_INTERVAL = 500
 
 export class ZooKeeperTransport implements Transport {
