@@ -105,7 +105,7 @@ describe('a source page', () => {
 
 describe('the search', () => {
   it.each([
-    ['kill -9', /chapters\/(00|08|11)-/],
+    ['kill -9', /chapters\/1[0-2]-/],
     ['zk-server', /docs\/|readme|chapters\/11-/],
     ['startEnsemble', /api\/zookeeper-from-scratch\.testing/],
   ])('finds %s', async (query, place) => {
@@ -118,6 +118,10 @@ describe('the search', () => {
       (await results.all()).slice(0, 3).map((one) => one.getAttribute('href')),
     )
     expect(links.join(' ')).toMatch(place)
+    for (const link of links) {
+      const response = await fetch(new URL(link ?? '', server.address))
+      expect(await response.text(), link ?? '').toContain(query)
+    }
   })
 })
 

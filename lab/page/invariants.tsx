@@ -17,7 +17,8 @@ export interface InvariantsProps {
 }
 
 export function Invariants({ playback, at, isBrief }: InvariantsProps) {
-  const broken = playback.run.violations.filter((one) => one.at <= at)
+  // Playback stops at a violation, and converting that beat back may round down.
+  const broken = playback.run.violations.filter((one) => one.at <= at + 1e-6)
   const kept =
     playback.run.live && !isBrief
       ? Object.entries(WATCHED).filter(([name]) => !broken.some(({ checker }) => checker === name))

@@ -2,7 +2,7 @@
  * The messages in flight. Messages that are close together on one link share a mark with a count.
  */
 import { avoidOverlap } from './avoid-overlap.ts'
-import { familyOf, labelOf, plainNumbers } from './labels.ts'
+import { familyOf, labelOf } from './labels.ts'
 import { bodiesOf, type Positions, type Size } from './layout.ts'
 import type { Flight, Playback } from './playback.ts'
 import { prefersReducedMotion } from './reveal.ts'
@@ -59,8 +59,7 @@ export function Messages({ playback, beat, size, positions, isStill, select }: M
       {labels.map(({ mark: { flights, isHeld }, text, half }, i) => {
         const [first] = flights
         const { x, y } = points[i] as Point
-        const more = flights.length > 1 ? `, and ${flights.length - 1} more` : ''
-        const label = `${first.from} to ${first.to}: ${plainNumbers(first.text)}${more}`
+        const label = `${text}, from ${first.from} to ${first.to}`
         return (
           <g
             key={first.id}

@@ -26,7 +26,7 @@ export function Runs({
             aria-label={`Undo: ${actionLabel(action)}`}
             onClick={() => void undo(i)}
           >
-            {actionLabel(action)} <span aria-hidden="true">✕</span>
+            {actionLabel(action)}
           </button>
         ))}
       </p>

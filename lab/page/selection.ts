@@ -6,8 +6,8 @@ export type Selection =
 
 export type Select = (selection: Selection | null) => void
 
-/** The attributes that make an SVG element behave like a button. */
-export function asButton(label: string, isInTabOrder: boolean, onClick: () => void) {
+/** Makes an SVG element behave like a button. Without a label, its text is its name. */
+export function asButton(label: string | undefined, isInTabOrder: boolean, onClick: () => void) {
   return {
     role: 'button',
     tabindex: isInTabOrder ? 0 : -1,

@@ -36,13 +36,12 @@ export function Server({
     isPaused && 'paused',
     isSelected && 'chosen',
   ]
-  const label = [host, epoch, ...lines].filter(Boolean).join(' ')
   return (
     <g
       class={classes.filter(Boolean).join(' ')}
       transform={`translate(${position.x} ${position.y})`}
       data-host={host}
-      {...asButton(label, true, () => select({ kind: 'host', host }))}
+      {...asButton(undefined, true, () => select({ kind: 'host', host }))}
     >
       <circle class="halo" r={RADIUS + 5} />
       <circle class="body" r={RADIUS} />

@@ -1,5 +1,11 @@
 /** The scenes of the chapters on what clients see: znodes, sessions, watches, locks, and reads. */
-import { type DirectedScene, dataOf } from '../world/director.ts'
+import type { Operation } from '../../src/simulator/index.ts'
+import type { DirectedScene } from '../world/director.ts'
+
+/** The data that a read has returned, as text. */
+export function dataOf({ answer }: Operation): string {
+  return new TextDecoder().decode(answer.data ?? new Uint8Array(0))
+}
 
 /** Only the messages between clients and servers. */
 export const CLIENT_MESSAGES = /^(create2|setData|delete|exists|getData|sync|reply|notification)$/
@@ -42,7 +48,7 @@ export const znodes: DirectedScene = {
 
 export const sessions: DirectedScene = {
   play: 'scene-06',
-  title: 'A session runs out',
+  title: 'A client falls silent',
   rule:
     'A session ends when the leader has had no sign of its client for a whole timeout. ' +
     'Its ephemeral znodes go with it.',
@@ -77,7 +83,7 @@ export const sessions: DirectedScene = {
 
 export const watches: DirectedScene = {
   play: 'scene-07',
-  title: 'A watch fires once',
+  title: 'One watch, two changes',
   rule: 'A watch lives on one server and fires once. To learn more, read again with a new watch.',
   servers: 3,
   panels: ['tree'],
@@ -146,7 +152,7 @@ export const lock: DirectedScene = {
 
 export const failover: DirectedScene = {
   play: 'scene-12',
-  title: 'A standby takes over',
+  title: 'Two NameNodes, one znode',
   rule:
     'ZooKeeper decides which process is active, but it cannot stop the old one. ' +
     'That is why HDFS also fences the old NameNode.',

@@ -3,8 +3,8 @@
  * server and on the right one, and the page shows both at the same simulated time. So these scripts
  * wait for fixed times, not for conditions.
  */
-import { type DirectedScene, dataOf } from '../world/director.ts'
-import { CLIENT_MESSAGES } from './clients.ts'
+import type { DirectedScene } from '../world/director.ts'
+import { CLIENT_MESSAGES, dataOf } from './clients.ts'
 
 export interface ExhibitScene extends DirectedScene {
   /**

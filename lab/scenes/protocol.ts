@@ -3,7 +3,7 @@ import type { DirectedScene } from '../world/director.ts'
 
 export const firstSteps: DirectedScene = {
   play: 'scene-00',
-  title: 'A write outlives its leader',
+  title: 'Three servers and a crash',
   rule: 'An ensemble of three servers keeps working, with all its data, when one server fails.',
   servers: 3,
   panels: ['tree'],
@@ -35,7 +35,7 @@ export const firstSteps: DirectedScene = {
 
 export const quorums: DirectedScene = {
   play: 'scene-01',
-  title: 'Two quorums always overlap',
+  title: 'Two quorums of five servers',
   rule: 'Any two majorities share a server, and that server remembers the earlier decision.',
   servers: 5,
   panels: ['logs'],
@@ -226,16 +226,16 @@ export const oneWrite: DirectedScene = {
 
 export const operations: DirectedScene = {
   play: 'scene-11',
-  title: 'Why not four servers?',
+  title: 'Four servers in two data centres',
   rule: 'Four servers survive one failure, as three do. Use an odd number of voters.',
   servers: 4,
   panels: ['logs'],
   direct(d) {
     d.start({ app: 's4' })
     d.request('create app /seat-1 Ada')
-    d.highlight({ 'data centre A': ['s1', 's2'], 'data centre B': ['s3', 's4'] })
+    d.highlight({ A: ['s1', 's2'], B: ['s3', 's4'] })
     d.ask(
-      'An operator has put two servers into each of two data centres. s4 leads. ' +
+      'An operator has put two servers into each of the data centres A and B. s4 leads. ' +
         'The link between the data centres is about to fail. Which side will keep serving?',
       'A',
       'B',

@@ -242,8 +242,3 @@ export class Director {
     this.wait(INSTANT)
   }
 }
-
-/** The data that a read has returned, as text. */
-export function dataOf({ answer }: Operation): string {
-  return new TextDecoder().decode(answer.data ?? new Uint8Array(0))
-}

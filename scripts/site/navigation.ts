@@ -2,13 +2,10 @@
 import { fileAt } from '../book/library.ts'
 import { entriesOf, filesBelow, kindOf, locate } from './places.ts'
 
-export interface Item {
+interface Item {
   readonly text: string
   readonly link?: string
   readonly items?: Item[]
-  readonly collapsed?: boolean
-  readonly target?: string
-  readonly activeMatch?: string
 }
 
 const PUBLIC_ENTRIES = ['', '/recipes', '/testing'].map((entry) => `zookeeper-from-scratch${entry}`)
@@ -19,7 +16,7 @@ export function documents(): string[] {
   return ['README.md', 'CONTRIBUTING.md', 'src/README.md', ...folders.flatMap(pagesIn)]
 }
 
-export function nav(): Item[] {
+export function nav() {
   return [
     { text: 'Learn', link: itemsIn('chapters')[0]?.link ?? '/', activeMatch: '^/chapters/' },
     // The lab is not a VitePress page, so the router must not handle this link.

@@ -25,8 +25,10 @@ describe('the simulator in the browser', () => {
     await page.close()
   })
 
-  it('takes less than 300 kB of compressed scripts', () => {
-    const assets = readdirSync(join(lab.folder, 'assets')).filter((name) => name.endsWith('.js'))
+  it('loads less than 300 kB of compressed scripts for a scene', () => {
+    // A chapter's full run, such as 04-zab, is a chunk of its own that is loaded on demand.
+    const isLoaded = (name: string) => name.endsWith('.js') && !/^\d\d-/.test(name)
+    const assets = readdirSync(join(lab.folder, 'assets')).filter(isLoaded)
     const sizes = assets.map(
       (name) => gzipSync(readFileSync(join(lab.folder, 'assets', name))).length,
     )
@@ -246,7 +248,7 @@ describe('the page', () => {
   })
 
   it('offers eight exhibits, and opens the others by their addresses', async () => {
-    const page = await lab.page('play=follower-acks-at-once')
+    const page = await lab.page('play=recovery-overlooks-the-last-log')
     expect(await page.locator('optgroup[label^=Museum] option').count()).toBe(8)
     await playOn(page)
     await page.getByRole('alert').first().waitFor()

@@ -119,7 +119,7 @@ describe('a directed scene', () => {
 
 describe('an exhibit without a directed scene', () => {
   it('opens shortly before its violation', async () => {
-    const playback = await playbackOf('play=follower-acks-at-once')
+    const playback = await playbackOf('play=recovery-overlooks-the-last-log')
     const violation = playback.beatAt(playback.run.violations[0]?.at ?? Number.NaN)
     expect((violation - playback.opening) / TEMPO).toBeLessThan(20)
   })
