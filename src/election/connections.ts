@@ -26,7 +26,7 @@ export interface Link {
 
 /** Plain data; `stepConnections` changes it. */
 export interface ConnectionsState extends ConnectionsOptions {
-  /** They change when a reconfiguration moves this server. */
+  /** This server's election addresses. A reconfiguration may change them. */
   addresses: readonly string[]
   readonly links: Map<Sid, Link>
   /** The connections in use, each with the sid of its other end. */

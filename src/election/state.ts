@@ -199,7 +199,7 @@ function recipients({ configuration, next, reconfigEnabled }: ElectionState): It
     : configuration.verifier.votingMembers
 }
 
-/** Restarts the timer. Every notification does that. */
+/** Restarts the wait for the next notification. Each counted notification does this. */
 export function awaitNotification(state: ElectionState, effects: ElectionEffect[]): void {
   if (state.role !== 'LOOKING') return
   if (state.finalizing)

@@ -30,9 +30,9 @@ export interface NodeHostOptions {
   readonly clientPortListenBacklog: number
   /** ZooKeeper's defaults when left out. */
   readonly sockets?: SocketSettings
-  /** Which connections are over TLS; none when left out. */
+  /** Which connections use TLS. By default, none does. */
   readonly tls?: ServerTls
-  /** How this server and the others log in to each other; null or left out: they do not. */
+  /** How servers authenticate to each other. Null or omitted if they do not. */
   readonly quorumAuth?: QuorumAuth | null
   /**
    * Persists the configuration; see `configure` in `peer/boundary.ts`. Without it, nothing is

@@ -9,8 +9,8 @@ declare const BUILT_ON: string | undefined
 const BEHAVES_AS = '3.8.0'
 
 /**
- * Version and date, in the form of `Version.getFullVersion`, which programs take apart: `3.8.0-…,
- * built on …`.
+ * Version and date in the format of `Version.getFullVersion`, which programs parse: `3.8.0-…, built
+ * on …`.
  */
 export function fullVersion(): string {
   const { version, date } = readPackage()

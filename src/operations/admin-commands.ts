@@ -22,13 +22,13 @@ import type { HostFacts } from './facts.ts'
 import { type Json, printJson } from './json.ts'
 import { maskConfiguration, maskProperty } from './secrets.ts'
 
-/** Fields of a response in their order; `error` among them when the command itself has failed. */
+/** The fields of a response, in order. They include `error` if the command has failed. */
 type Fields = { readonly [key: string]: Json }
 
 interface Command {
   /** The primary name first. */
   readonly names: readonly string[]
-  /** Whether it needs a server that serves. */
+  /** True if the command works only while the server is serving clients. */
   readonly serving: boolean
   readonly run: (view: ServerView, facts: HostFacts, query: ReadonlyMap<string, string>) => Fields
   /** The change that the command makes to the server. */

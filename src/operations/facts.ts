@@ -2,7 +2,7 @@ import type { Millis } from '../kernel/index.ts'
 
 /** What the process knows about itself and the peer does not. */
 export interface HostFacts {
-  /** What stands behind `Zookeeper version: `. */
+  /** The text after `Zookeeper version: `. */
   readonly version: string
   /** `Now.elapsed` at the time of the request. */
   readonly elapsed: Millis

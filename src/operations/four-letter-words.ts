@@ -37,7 +37,7 @@ const ALWAYS: ReadonlyMap<string, Answer> = new Map<string, Answer>([
   ],
 ])
 
-/** Answered by a server that serves. */
+/** Answered only while the server is serving clients. */
 const SERVING: ReadonlyMap<string, Answer> = new Map<string, Answer>([
   ['srvr', (view, facts) => serverReport(view, facts, false)],
   ['stat', (view, facts) => serverReport(view, facts, true)],
@@ -55,8 +55,9 @@ const SERVING: ReadonlyMap<string, Answer> = new Map<string, Answer>([
 
 /**
  * Whether a word may be answered. `whitelist` is the value of `4lw.commands.whitelist`: words
- * separated by commas, `*` for all. `srvr` always is, since scripts need it, and `isro` where
- * servers may be read-only, since clients ask it. Source: `FourLetterCommands.isEnabled`.
+ * separated by commas, or `*` for all. `srvr` is always allowed, because scripts need it. `isro` is
+ * allowed if read-only mode is enabled, because clients send it.
+ * Source: `FourLetterCommands.isEnabled`.
  */
 export function isAllowed(word: string, whitelist: string, readOnlyMode: boolean): boolean {
   if (word === 'srvr' || (word === 'isro' && readOnlyMode)) return true

@@ -14,8 +14,8 @@ export type Json =
   | { readonly [key: string]: Json }
 
 /**
- * Two spaces for each depth of objects, ` : ` behind a key, arrays on one line. Source: Jackson's
- * `DefaultPrettyPrinter`.
+ * Indents objects by two spaces per level, puts ` : ` after a key, and prints arrays on one line.
+ * Source: Jackson's `DefaultPrettyPrinter`.
  */
 export function printJson(value: Json, indent = ''): string {
   if (

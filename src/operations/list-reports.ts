@@ -38,7 +38,7 @@ export function dumpReport({ lists }: ServerView, facts: HostFacts): string {
   return `${lines.join('\n')}\n`
 }
 
-/** A learner knows no deadlines: the leader keeps them. */
+/** A learner lists sessions without deadlines, because only the leader tracks them. */
 function globalSessions(sessions: readonly (readonly [SessionId, Millis])[]): string[] {
   return [
     `Global Sessions(${sessions.length}):`,

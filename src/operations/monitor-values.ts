@@ -85,13 +85,16 @@ export function quotaValues({ tree }: ServerView): [string, string, number][] {
   )
 }
 
-/** The same under one name each. Source: `DefaultMetricsProvider.dump`. */
+/**
+ * The quota metrics, with the namespace as part of each name. Source:
+ * `DefaultMetricsProvider.dump`.
+ */
 export function namedQuotaValues(view: ServerView): [string, number][] {
   return quotaValues(view).map(([metric, namespace, value]) => [`${namespace}_${metric}`, value])
 }
 
 /**
- * Counters as they are, summaries as several values each. Source: `DefaultMetricsProvider.dump`.
+ * One value for each counter, and several for each summary. Source: `DefaultMetricsProvider.dump`.
  */
 export function countedValues({
   counters,

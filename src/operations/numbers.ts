@@ -6,14 +6,14 @@ export interface Double {
   readonly double: number
 }
 
-/** A double as Java prints it: at least one digit behind the point (`0.0`, `6.8571`). */
+/** Formats a double as Java does, with at least one decimal place (`0.0`, `6.8571`). */
 export function double(value: number): string {
   return Number.isInteger(value) ? `${value}.0` : String(value)
 }
 
 /**
- * The mean, rounded to four digits behind the point; 0 before the first value. Source:
- * `AvgMinMaxCounter.getAvg`.
+ * The mean, rounded to four decimal places; 0 before the first value.
+ * Source: `AvgMinMaxCounter.getAvg`.
  */
 export function average({ total, count }: Pick<LatencyView, 'total' | 'count'>): number {
   return count === 0 ? 0 : Math.round((total / count) * 10_000) / 10_000

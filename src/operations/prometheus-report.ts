@@ -44,7 +44,7 @@ function counterFamily(name: string, { value }: Counter): string {
   return family(name, 'counter', [[name, value]])
 }
 
-/** Before the first value the quantiles are not a number. */
+/** The quantiles are NaN until the first value is recorded. */
 function summaryFamily(name: string, summary: Distribution, shares: readonly number[]): string {
   const percentiles = summary.percentiles(shares)
   const quantiles = shares.map((share, i): [string, number] => [

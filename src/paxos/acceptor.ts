@@ -27,7 +27,6 @@ export interface AcceptorMemory {
   readonly accepted: Map<Slot, Proposal>
 }
 
-/** What an acceptor needs to know. */
 export interface AcceptorOptions {
   readonly myid: Sid
   /** The servers that the acceptor notifies of each acceptance. */

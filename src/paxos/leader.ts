@@ -21,7 +21,6 @@ import { highestAccepted } from './highest-accepted.ts'
 /** Fills a slot for which no acceptor reports a value. It does nothing. Source: PMS 3. */
 export const NO_OP: Value = 'no-op'
 
-/** What a leader of Multi-Paxos needs to know. */
 export interface LeaderOptions extends CampaignOptions {
   /** How many decrees may be in flight at once, at least 1. Source: PMS 3, where it is called α. */
   readonly window: number
@@ -121,7 +120,7 @@ function proposeAgain(state: LeaderState, ballot: Ballot, slot: Slot): PaxosEffe
   ]
 }
 
-/** Proposes what waits, each value in a decree of its own, as long as the window has room. */
+/** Proposes the queued values, one per decree, as long as the window has room. */
 function proposeQueued(state: LeaderState): PaxosEffect[] {
   const { ballot, queue, options } = state
   const out: PaxosEffect[] = []
@@ -151,7 +150,7 @@ function rest(state: LeaderState): PaxosEffect[] {
   return isIdle(state) ? [{ kind: 'cancelTimer', timer: 'retry' }] : []
 }
 
-/** Whether all that this leader has proposed is chosen, and nothing waits. */
+/** True if all of this leader's proposals are chosen, and its queue is empty. */
 function isIdle(state: LeaderState): boolean {
   return state.queue.length === 0 && firstUnknown(state) >= state.next
 }

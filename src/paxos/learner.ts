@@ -7,7 +7,6 @@ import { type QuorumVerifier, SyncedLearnerTracker } from '../quorum/index.ts'
 import { formatBallot } from './ballot.ts'
 import type { PaxosEffect, PaxosEvent, PaxosMessage, Slot, Value } from './events.ts'
 
-/** What a learner needs to know. */
 export interface LearnerOptions {
   readonly myid: Sid
   /** The acceptors, and the rule for their quorums. */
@@ -30,7 +29,9 @@ export interface LearnerState {
 /** The machine of {@link stepLearner}. */
 export const learnerMachine: Machine<LearnerState, PaxosEvent, PaxosEffect> = { step: stepLearner }
 
-/** A learner that knows nothing. It needs no disk: what it forgets it can learn again. */
+/**
+ * Creates a learner that knows no decree. It needs no disk, because it can learn any decree again.
+ */
 export function createLearner(options: LearnerOptions): LearnerState {
   return { options, acceptances: new Map(), chosen: new Map(), delivered: 0 }
 }

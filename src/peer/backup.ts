@@ -46,7 +46,7 @@ export class Backup {
     return chunk
   }
 
-  /** Must be called in the end, whether or not the backup was completed. */
+  /** Always call this last, whether or not the backup was completed. */
   close(): void {
     this.frozen.release('the backup was closed')
   }

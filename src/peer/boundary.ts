@@ -100,7 +100,7 @@ export type PeerEffect =
    * and counts as open while one of them is.
    */
   | { readonly kind: 'listen'; readonly port: Port; readonly host: string; readonly number: number }
-  /** Stop listening; connections stay. */
+  /** Stops listening. Existing connections stay open. */
   | { readonly kind: 'unlisten'; readonly port: Port }
   /**
    * Opens a connection within `timeout` ms; `connected` or `closed` follows. `others` are further
@@ -115,7 +115,7 @@ export type PeerEffect =
       readonly timeout: number
     }
   | { readonly kind: 'send'; readonly connection: ConnectionId; readonly bytes: Uint8Array }
-  /** Send what is waiting, then close. No event follows. */
+  /** Sends the queued bytes, then closes the connection. No event follows. */
   | { readonly kind: 'close'; readonly connection: ConnectionId; readonly reason: string }
   /**
    * Asks for a `drained` event once everything sent on this connection has left the host's buffers.

@@ -65,7 +65,7 @@ export class Lifecycle {
   private lookingSince: Millis = 0
   /** When this server stopped serving. Null while it serves, and before it first does. */
   private unavailableSince: Millis | null = null
-  /** What has to be applied, or read again, once the log is durable. */
+  /** The transactions to apply once the log is durable, and whether to reload the database. */
   private afterDraining: { readonly logged: readonly EncodedTxn[]; readonly reload: boolean } = {
     logged: [],
     reload: false,

@@ -43,7 +43,7 @@ export class Ports implements QuorumPorts {
     this.out = out
   }
 
-  /** Opens all ports but the quorum port. False when they are open already. */
+  /** Opens all ports except the quorum port. Returns false if they are open already. */
   open(): boolean {
     if (this.isOpen) return false
     this.isOpen = true
@@ -182,7 +182,7 @@ export class Ports implements QuorumPorts {
     else role?.data(connection, bytes, now)
   }
 
-  /** What was sent on a connection has left this host. */
+  /** Everything sent on a connection has left this host. */
   drained(connection: ConnectionId, now: Now): void {
     const { role } = this.holder
     if (this.ports.get(connection) === 'client') this.clients.drained(connection, now)

@@ -24,7 +24,7 @@ export interface PeerSettings extends ClientSettings {
   readonly myid: Sid
   /** The members and the quorum rule; null for a standalone server. */
   readonly ensemble: EnsembleConfiguration | null
-  /** Left out where the members cannot change. */
+  /** Omitted if reconfiguration is disabled. */
   readonly reconfiguration?: ReconfigurationSettings
   /** Length of a tick in ms. */
   readonly tickTime: Millis
@@ -41,14 +41,18 @@ export interface PeerSettings extends ClientSettings {
   /** Connections allowed from one address; 0 for any number. */
   readonly maxClientCnxns: number
   /**
-   * Transactions between two snapshots; the real number is drawn between half of it and all of it.
+   * The most transactions between two snapshots. The actual number is random, and at least half of
+   * this.
    */
   readonly snapCount: number
-  /** Bytes of log between two snapshots, drawn likewise; 0 for any number, 4 GiB when left out. */
+  /**
+   * The most bytes of log between two snapshots, randomized like `snapCount`. 0 means no limit, and
+   * the default is 4 GiB.
+   */
   readonly snapSizeLimit?: number
   /**
-   * Whether the log that is replayed at the start counts towards these two limits. It does on every
-   * server with a zoo.cfg.
+   * Whether the log replayed at startup counts towards these two limits. True on every server that
+   * has a zoo.cfg.
    */
   readonly countsReplayed?: boolean
   /** By how many bytes a log file grows at a time. */
@@ -56,21 +60,20 @@ export interface PeerSettings extends ClientSettings {
   /** Committed transactions kept in memory to bring learners up to date. */
   readonly commitLogCount: number
   /**
-   * A learner that lacks more than these is sent the log files, if they are no longer than this
-   * share of the newest snapshot; 0 for any length, less than 0 for never
-   * (`zookeeper.snapshotSizeFactor`).
+   * `zookeeper.snapshotSizeFactor`. A learner that lacks more than `commitLogCount` transactions is
+   * sent the log files, if their size is at most this fraction of the newest snapshot. 0 allows any
+   * size, and a negative value never sends the log files.
    */
   readonly snapshotSizeFactor: number
   /**
-   * Whether an empty data folder is that of a new server; otherwise the server has lost its data,
-   * and does not vote before a leader has sent it. Yes, unless said otherwise.
+   * True (the default) if an empty data folder means a new server. If false, it means that the
+   * server has lost its data, and the server does not vote until a leader has sent the data again.
    */
   readonly mayBeginEmpty?: boolean
   /** The longest frame of a client, in bytes (`jute.maxbuffer`). */
   readonly juteMaxBuffer: number
   /**
-   * How much of a snapshot is made in one step at most, for the disk or for a learner, in bytes; 64
-   * KiB when left out.
+   * The length of a snapshot's chunks, for the disk or for a learner, in bytes; 64 KiB by default.
    */
   readonly snapshotPiece?: number
   /**
@@ -80,7 +83,7 @@ export interface PeerSettings extends ClientSettings {
   readonly backlogLimit?: number
   /** `forceSync=no` leaves out the fsync: fast and unsafe. */
   readonly forceSync: boolean
-  /** `fsync.warningthresholdms`: a sync of the log that takes longer is worth a warning. */
+  /** `fsync.warningthresholdms`: the server warns if a sync of the log takes longer than this. */
   readonly fsyncWarningThreshold: Millis
   /** Whether znodes with a time to live may be created (`zookeeper.extendedTypesEnabled`). */
   readonly extendedTypesEnabled: boolean
@@ -93,6 +96,6 @@ export interface PeerSettings extends ClientSettings {
    * when left out.
    */
   readonly trackedMessages?: number
-  /** Seed of everything that the server draws at random. */
+  /** The seed of the server's random number generator. */
   readonly seed: bigint
 }

@@ -1,8 +1,8 @@
 import type { Millis } from '../kernel/index.ts'
 
-/** Every timer of a server, at most one deadline each. */
+/** The timers of a server. Each has at most one deadline. */
 export type PeerTimer =
-  /** Half a tick, always: session expiry, silent clients. */
+  /** Every half tick, in every role: expires sessions and disconnects silent clients. */
   | 'tick'
   /** Leader, half a tick: pings and quorum check. */
   | 'halfTick'

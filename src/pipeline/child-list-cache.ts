@@ -3,7 +3,7 @@ import type { Zxid } from '../kernel/index.ts'
 import type { DataNode } from '../tree/index.ts'
 import { GetChildrenResponse } from '../wire/index.ts'
 
-/** How many lists are kept unless `maxGetChildrenResponseCacheSize` says otherwise. */
+/** The default of `maxGetChildrenResponseCacheSize`. */
 export const DEFAULT_CACHED_CHILD_LISTS = 400
 /**
  * All lists together have at most this many bytes. A longer list is encoded again for each answer.

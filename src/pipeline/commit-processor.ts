@@ -15,7 +15,7 @@ export class CommitProcessor {
   private readonly next: FinalRequestProcessor
   /** Whether sync waits for the leader (on learners), or passes like a read. */
   private readonly syncWaits: boolean
-  /** Per session, its requests from its oldest uncommitted write on. */
+  /** For each session: its oldest uncommitted write, and all its later requests. */
   private readonly waiting = new ShortLivedMap<SessionId, Request[]>()
   /** Syncs of this server's clients that the leader has not answered, oldest first. */
   private readonly pendingSyncs: Request[] = []
@@ -30,7 +30,7 @@ export class CommitProcessor {
     return this.waiting.size
   }
 
-  /** A request of a client of this server. */
+  /** Handles a request from a client of this server. */
   process(request: Request): void {
     const waits = this.needsCommit(request)
     if (waits && request.type === OpCode.sync) this.pendingSyncs.push(request)

@@ -10,7 +10,7 @@ export type PipelineEffect =
       readonly bytes: Uint8Array
       readonly request: Request | null
     }
-  /** The client's connection is to be closed, after what was sent before. */
+  /** Close the client's connection once the earlier frames have been sent. */
   | { readonly kind: 'closeClient'; readonly connection: number; readonly reason: string }
   /** The outcome of a createSession. The client of this connection gets a ConnectResponse. */
   | {

@@ -96,7 +96,10 @@ export class FinalRequestProcessor implements ReadService {
     }
   }
 
-  /** A connection may take as much as is still free, so that it cannot crowd out the others. */
+  /**
+   * A connection's watches may use only as much memory as is still free, so that one connection
+   * cannot crowd out the others.
+   */
   mayWatch(connection: number): boolean {
     const { memory, database, watches } = this
     return watches.footprintOf(connection) < roomForWatches(memory, database.tree, watches)

@@ -8,10 +8,10 @@
 import type { DataTree } from '../tree/index.ts'
 import type { Watches } from '../watches/index.ts'
 
-/** For the server's code and its fixed buffers. */
+/** The bytes reserved for the server's code and its fixed buffers. */
 const RESERVED = 16 << 20
 const MIN_USABLE = 4 << 20
-/** The session table, the tracker and its expiry queue. */
+/** The bytes per session in the session table, the tracker and its expiry queue. */
 const SESSION_BYTES = 400
 
 /** In bytes, except for `sessions`. */

@@ -17,11 +17,11 @@ export interface ChangeRecord {
   readonly aversion: number
   readonly ephemeralOwner: bigint
   readonly childCount: number
-  /** Bytes. */
+  /** In bytes. */
   readonly dataLength: number
 }
 
-/** The root's path as parent of `/a`; clients say `/`. */
+/** The root's path as the parent of `/a`. Clients write it as `/`. */
 const ROOT = ''
 
 interface Entry {
@@ -142,8 +142,8 @@ export class OutstandingChanges {
   }
 
   /**
-   * Takes back everything added since the mark: a multi has failed. Source:
-   * `PrepRequestProcessor.rollbackPendingChanges`.
+   * Undoes everything added since the mark, after a multi has failed.
+   * Source: `PrepRequestProcessor.rollbackPendingChanges`.
    */
   rollBack(mark: number): void {
     while (this.size > mark) {

@@ -4,7 +4,7 @@ import type { Watches } from '../watches/index.ts'
 import type { EventTypeName } from '../wire/index.ts'
 import type { ChildListCache } from './child-list-cache.ts'
 
-/** What reads are answered from. */
+/** The state that a server needs to answer reads. */
 export interface ReadService {
   readonly database: ZKDatabase
   readonly watches: Watches

@@ -30,7 +30,10 @@ export interface Request {
   readonly createTime: Millis
   /** The session's owner: {@link LOCAL_OWNER}, or a learner's connection. */
   readonly owner: number
-  /** An error found before the request was carried out; 0 for none. It is what the client gets. */
+  /**
+   * An error that was found before the request was carried out, or 0. The client gets it as the
+   * reply.
+   */
   error: number
   /**
    * True if the request opens or closes a local session, which needs no transaction. Source:

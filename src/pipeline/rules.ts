@@ -9,9 +9,9 @@ export interface RequestRules {
   readonly extendedTypes: boolean
   /** Whether a write beyond a hard quota is refused. */
   readonly enforceQuota: boolean
-  /** Whether clients may change the members of the ensemble; they may not when this is left out. */
+  /** Whether clients may change the members of the ensemble; false by default. */
   readonly reconfigEnabled?: boolean
-  /** For how many znodes the encoded list of children is kept; 400 when this is left out. */
+  /** How many encoded lists of children are cached; 400 by default. */
   readonly cachedChildLists?: number
   readonly access: AccessControl
   /** Unlimited if it is left out. */

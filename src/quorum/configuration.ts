@@ -40,7 +40,7 @@ export interface EnsembleConfiguration {
   readonly servers: ReadonlyMap<Sid, QuorumServer>
   /** The groups of hierarchical quorums, null for majorities. */
   readonly groups: ReadonlyMap<bigint, readonly Sid[]> | null
-  /** The weights that were stated; see {@link QuorumVerifier.weightOf} for the rest. */
+  /** Only the explicitly configured weights. {@link QuorumVerifier.weightOf} knows the defaults. */
   readonly weights: ReadonlyMap<Sid, number>
   /** The quorum rule for these servers, groups and weights. */
   readonly verifier: QuorumVerifier

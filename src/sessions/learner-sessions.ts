@@ -44,8 +44,8 @@ export class LearnerSessionTracker {
   }
 
   /**
-   * Everything touched since the last call, for the answer to the leader's PING. Source:
-   * `snapshot`.
+   * Returns and clears the touches since the last call, for the reply to the leader's PING.
+   * Source: `snapshot`.
    */
   takeTouches(): Iterable<[SessionId, Millis]> {
     const taken = this.touches

@@ -84,7 +84,7 @@ function discardSkippedSnapshots({ skipped, startedAt }: RecoveryState): Recover
   })
 }
 
-/** Lost newest logs look like a shorter history, but other files may hint at them. */
+/** If the newest logs are lost, the history just looks shorter. Other files may reveal the loss. */
 function signsOfMissingLogs({ files, epochs, database, digest }: RecoveryState): Warning[] {
   const lastZxid = database.lastProcessedZxid
   const hasServed = lastZxid > 0n || (epochs.get('currentEpoch') ?? 0n) > 0n

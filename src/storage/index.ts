@@ -68,7 +68,7 @@
  * @packageDocumentation
  */
 
-/** What a snapshot is read into and written from, for those who handle snapshots alone. */
+/** Re-exported for programs that only read or write snapshots. */
 export { ZKDatabase } from '../tree/index.ts'
 export * from './disk.ts'
 export * from './file-names.ts'

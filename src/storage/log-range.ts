@@ -17,7 +17,7 @@ const PROBE_LENGTH = 512
 
 type Txn = { readonly zxid: Zxid; readonly bytes: Uint8Array }
 
-/** Plain data: what is to be read, and how much has been read. */
+/** Plain data: the range to read, and the progress so far. */
 export interface LogRangeState {
   readonly from: Zxid
   readonly upTo: Zxid
@@ -191,7 +191,7 @@ function onChunk(state: LogRangeState, chunk: Uint8Array): LogRangeEffect[] {
   }
 }
 
-/** If the file has ended, its reader says so again after `continue`. */
+/** If the file has ended, its reader reports the end again after `continue`. */
 function pause(state: LogRangeState, txns: readonly Txn[]): LogRangeEffect[] {
   state.phase = 'paused'
   return [{ kind: 'txns', txns }]

@@ -24,8 +24,8 @@ export interface Recovered {
    */
   readonly lastZxid: Zxid
   /**
-   * From here on the log files hold one history without a hole, up to `lastZxid`, which it is when
-   * they do not.
+   * The log files have no gap from this zxid up to `lastZxid`. Equal to `lastZxid` if there is no
+   * such range.
    */
   readonly logFrom: Zxid
   /**
@@ -36,8 +36,8 @@ export interface Recovered {
   /** How many transactions the log holds after the snapshot, and their size in bytes. */
   readonly replayed: { readonly count: number; readonly size: number }
   /**
-   * The content of the epoch files; null where there is none. The last one is the remains of an
-   * interrupted write.
+   * The contents of the epoch files; null for a missing file. The temporary file is left over from
+   * an interrupted write.
    */
   readonly currentEpoch: Epoch | null
   readonly acceptedEpoch: Epoch | null
@@ -90,7 +90,7 @@ export interface RecoveryState {
   token: number
 }
 
-/** What follows the last valid record of a log, as far as it has been read. */
+/** The bytes after the last valid record of a log, as far as they have been read. */
 export interface LogTail {
   /** The log reader's message, if it has found a record with a wrong checksum or length. */
   readonly damage: string | null
@@ -166,7 +166,7 @@ export function readChunk(state: RecoveryState): DiskEffect {
   })
 }
 
-/** What an operator can do about most damage. */
+/** The advice to the operator for most kinds of damage. */
 export const RESTORE_OR_REJOIN =
   'Restore the files from a backup. If the rest of the ensemble is serving, you can instead ' +
   "move this server's version-2 folders away and start it empty (see docs/recovery.md)"

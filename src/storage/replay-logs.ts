@@ -178,9 +178,9 @@ export function onTailKept(state: RecoveryState): RecoveryEffect[] {
 }
 
 /**
- * What recovery has read need not be durable. If only the process died, it may be in the page
- * cache. The server will vote with these transactions and never write them again, so it syncs them
- * first. Java does not, and can lose them in a later power cut.
+ * The files that recovery has read may not be durable: if only the process died, they may still be
+ * in the page cache. The server will vote with these transactions and never write them again, so it
+ * syncs them first. Java does not, and can lose them in a later power cut.
  */
 function makeDurable(state: RecoveryState): RecoveryEffect[] {
   state.phase = 'syncing'

@@ -48,7 +48,7 @@ class BadSnapshot extends Error {}
  * `FileSnap.deserialize`, `SerializeUtils.deserializeSnapshot`.
  */
 export class SnapshotReader {
-  /** From the tail of a file; null when there is none. */
+  /** The digest at the end of a snapshot file, or null if there is none. */
   digest: SnapshotDigest | null = null
   private readonly database: ZKDatabase
   private readonly form: SnapshotForm

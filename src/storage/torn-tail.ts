@@ -28,7 +28,10 @@ import { END_MARK, RECORD_OVERHEAD, TXN_HEADER_LENGTH, TXN_OFFSET } from './txn-
 /** A disk writes this many bytes atomically. */
 const SECTOR = 512
 
-/** The most that the transactions of one batch are apart, in ms. No usable disk syncs so long. */
+/**
+ * The longest time between the transactions of one batch, in ms. No usable disk takes this long to
+ * sync.
+ */
 export const LONGEST_SYNC = 60_000
 
 /** Offsets in a record. The checksum is a long whose first half is always 0. */

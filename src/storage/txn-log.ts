@@ -9,7 +9,7 @@ import { adler32, concatBytes, copyBytes, formatId, type Zxid } from '../kernel/
 
 /** Length of the file header in bytes. */
 export const LOG_HEADER_LENGTH = 16
-/** What a record adds to its transaction: checksum, length, end mark. */
+/** The bytes that a record adds to its transaction: checksum, length and end mark. */
 export const RECORD_OVERHEAD = 13
 
 /**
@@ -63,7 +63,7 @@ export function encodeLogRecord(txn: Uint8Array): Uint8Array {
   return record
 }
 
-/** What {@link LogReader.next} finds. */
+/** The result of {@link LogReader.next}. */
 export type LogItem =
   /**
    * A valid record. `end` is the offset right after its end mark. `bytes` is a copy of the encoded

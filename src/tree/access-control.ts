@@ -9,13 +9,11 @@ const SHORT_ACL = 16
 export interface AccessSettings {
   /** `zookeeper.skipACL=yes`: permissions are not checked. New ACLs are still validated. */
   readonly skipACL: boolean
-  /**
-   * `zookeeper.DigestAuthenticationProvider.enabled`: whether there is the scheme `digest` at all.
-   */
+  /** `zookeeper.DigestAuthenticationProvider.enabled`: whether the scheme `digest` exists. */
   readonly digestEnabled: boolean
   /** Whether the scheme `x509` exists. It does if clients can connect over TLS. */
   readonly x509Enabled: boolean
-  /** Whether there is the scheme `sasl`. */
+  /** Whether the scheme `sasl` exists. */
   readonly saslEnabled: boolean
   /** The id in an ACL that means every SASL user; null for none. */
   readonly anySaslUser: string | null
@@ -26,7 +24,7 @@ export interface AccessSettings {
  * `ZooKeeperServer.checkACL`, `ProviderRegistry`.
  */
 export class AccessControl {
-  /** The schemes whose ids may stand in an ACL besides `world`. */
+  /** The schemes that an ACL may use besides `world`. */
   readonly schemes: ReadonlyMap<string, AuthenticationProvider>
   private readonly skipACL: boolean
   /** The last check of each long ACL. One multi may repeat the same check thousands of times. */

@@ -29,7 +29,7 @@ export class AclTable {
   /** An estimate of the memory that the table takes, in bytes. */
   footprint = 0
 
-  /** How many lists there are, the open one not counted. */
+  /** The number of ACLs, not counting the open ACL. */
   get size(): number {
     return this.byId.size
   }
@@ -85,7 +85,7 @@ export class AclTable {
     return Array.from(this.byId, ([id, { acl }]) => [id, acl])
   }
 
-  /** Puts an entry of a snapshot into the table, used by no node yet. Source: `deserialize`. */
+  /** Adds an ACL from a snapshot, with no references yet. Source: `deserialize`. */
   restore(id: bigint, acl: readonly ACL[]): void {
     this.add(id, acl, aclKey(acl))
     if (id > this.highestId) this.highestId = id

@@ -23,11 +23,11 @@ export class DataNode {
   aversion: number
   readonly ephemeralOwner: bigint
   pzxid: bigint
-  /** Names of the children; null while there are none, which is what most nodes are like. */
+  /** The names of the children. Null if there are none, as for most nodes. */
   children: Set<string> | null
   /** The node's part of the tree's digest; 0 when digests are off. */
   digest: number
-  /** Where it is in the tree; set when it is added. */
+  /** The node's path, set when the node is added to the tree. */
   path: string
   /**
    * How many nodes had been added to the tree before this one; null while it is not in the tree.
@@ -53,10 +53,7 @@ export class DataNode {
   }
 }
 
-/**
- * Each bigint that is read from a snapshot is an object of its own. If an equal one is kept anyway,
- * the node needs only that one.
- */
+/** Each bigint read from a snapshot is a separate object. Reusing an equal one saves memory. */
 function shared(value: bigint, kept: bigint): bigint {
   return value === kept ? kept : value
 }
@@ -77,9 +74,10 @@ export function newStat(zxid: bigint, time: bigint, ephemeralOwner: bigint): Sta
 }
 
 /**
- * What a client sees. Every deleted child was created before, so creations plus deletions are twice
- * the creations minus those that are still there. Containers and nodes with a time to live show no
- * owner. Source: `DataNode.copyStat`.
+ * The stat that a client sees. Its cversion counts child creations plus deletions. Every deleted
+ * child was created first, so that sum is twice the creations minus the remaining children.
+ * Containers and nodes with a time to live show no owner.
+ * Source: `DataNode.copyStat`.
  */
 export function copyStat(node: DataNode): Stat {
   const numChildren = node.children === null ? 0 : node.children.size
@@ -99,7 +97,7 @@ export function copyStat(node: DataNode): Stat {
   }
 }
 
-/** What a snapshot stores. */
+/** The stat that a snapshot stores. */
 export function persistedStat(node: DataNode): StatPersisted {
   return {
     czxid: node.czxid,

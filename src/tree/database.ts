@@ -51,7 +51,7 @@ export class ZKDatabase {
     return frozen
   }
 
-  /** Back to the state of a new server. */
+  /** Resets the database to the state of a new server. */
   clear(): void {
     for (const frozen of this.frozen) frozen.release('the database was replaced')
     this.tree.clear()
@@ -68,8 +68,8 @@ export class ZKDatabase {
   }
 
   /**
-   * A text that two databases share only if tree and sessions are the same; the zxid does not
-   * count.
+   * A text that is equal for two databases only if they have the same tree and sessions. The zxid
+   * is ignored.
    */
   hash(): string {
     const sessions = Array.from(

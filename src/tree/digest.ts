@@ -42,7 +42,8 @@ export function nodeDigest(
 }
 
 /**
- * The sum after one node has changed; a node that is not there counts 0. Signed, as jute writes it.
+ * Returns the sum after one node has changed. A missing node counts as 0. The sum is signed, as
+ * jute writes it.
  */
 export function updateDigest(sum: bigint, before: number, after: number): bigint {
   return BigInt.asIntN(64, sum + BigInt(after - before))

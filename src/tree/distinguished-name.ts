@@ -5,7 +5,7 @@ const KEYWORD = [
   'CN|C|L|ST|S|O|OU|T|IP|STREET|DC|DNQUALIFIER|DNQ|SURNAME|GIVENNAME|INITIALS|GENERATION',
   'EMAILADDRESS|EMAIL|UID|SERIALNUMBER|(?:OID\\.)?(?:[01]\\.[1-3]?\\d|2\\.\\d+)(?:\\.\\d+)*',
 ].join('|')
-/** In quotes, as encoded bytes, or plain with a backslash before what would end it. */
+/** A value: quoted, encoded as bytes, or plain text with its separators escaped by backslashes. */
 const VALUE =
   '(?:\\s*"(?:[^"\\\\]|\\\\.)*"\\s*|\\s*#(?:[0-9a-f]{2})+\\s*|(?!\\s*["#])(?:[^,;+"<>\\\\]|\\\\.)*)'
 const ATTRIBUTE = `\\s*(?:${KEYWORD})\\s*=${VALUE}`

@@ -56,8 +56,7 @@
  * Differences from Java: after a restart, every kind of create raises the counters of a parent that
  * is behind, and not only type 1. A repeated delete also removes the subtree, where Java leaves
  * znodes without a parent. If a fuzzy snapshot lacks an access list, its number is never given to
- * another list, and until the list arrives, no client has access. Znodes with a time to live are
- * always recognised, so server numbers end at 254.
+ * another list, and until the list arrives, no client has access.
  *
  * Chapter: `chapters/05-znodes.md`. Source: Hunt et al., *ZooKeeper: Wait-free coordination for
  * Internet-scale systems* (USENIX ATC 2010), sections 2.2 and 4.3;

@@ -8,9 +8,9 @@ import { cloneNodes } from './whole-tree.ts'
 
 /** The memory of one znode without its path and data, in bytes, rounded up from measurements. */
 export const ZNODE_BYTES = 550
-/** What the index of its session adds to an ephemeral znode. */
+/** The extra bytes of an ephemeral znode, for its entry in its session's index. */
 const EPHEMERAL_BYTES = 150
-/** What a znode with children needs in addition: a `Set` of names and a `Map` of nodes. */
+/** The extra bytes of a znode with children: a `Set` of names and a `Map` of nodes. */
 const PARENT_BYTES = 450
 
 /**
@@ -84,7 +84,7 @@ export class NodeTable {
     if (paths?.delete(path) && paths.size === 0) this.ephemerals.delete(owner)
   }
 
-  /** The node has changed: brings the digest up to date. */
+  /** Updates the digest after the node has changed. */
   recomputeDigest(path: string, node: DataNode): void {
     if (!this.digesting) return
     const digest = nodeDigest(path, node.data, node)
@@ -92,7 +92,7 @@ export class NodeTable {
     node.digest = digest
   }
 
-  /** An independent copy; data, which never change in place, are shared. */
+  /** An independent copy. The nodes' data is shared, because it never changes in place. */
   clone(): NodeTable {
     const copy = new NodeTable(this.digesting, cloneNodes(this.nodes))
     for (const [session, paths] of this.ephemerals) copy.ephemerals.set(session, new Set(paths))

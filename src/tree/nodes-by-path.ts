@@ -23,7 +23,7 @@ export class NodesByPath {
    * ask for the same parent.
    */
   private lastNode: DataNode | undefined = undefined
-  /** The family that was asked for last, and the path of its parent. */
+  /** The family that was looked up last, and the path of its parent. */
   private lastFamily: Family | undefined = undefined
   private lastParent = ''
 

@@ -1,5 +1,5 @@
 /**
- * The names of znodes are also the watches' and the client's, so the kernel has them. A reader's
- * solution of an exercise may import them from here.
+ * These path functions live in the kernel, because the watches and the client need them too. They
+ * are re-exported because solutions of the exercises may import them from here.
  */
 export { nameOf, parentPath, sequencePath, validatePath } from '../kernel/index.ts'

@@ -3,11 +3,10 @@ import { isDistinguishedName } from './distinguished-name.ts'
 /** What the server knows of one authentication scheme. Source: `AuthenticationProvider`. */
 export interface AuthenticationProvider {
   /**
-   * Whether having such an id means that the client has proved who it is; the scheme `auth` stands
-   * for these ids.
+   * True if an id of this scheme proves who the client is. The scheme `auth` stands for such ids.
    */
   readonly isAuthenticated: boolean
-  /** Whether the id may stand in an ACL. */
+  /** Whether the id is valid in an ACL. */
   isValid(id: string): boolean
   /** Whether a client's id matches an id in an ACL. Without this function, they must be equal. */
   readonly matches?: (clientId: string, aclId: string) => boolean
@@ -64,7 +63,7 @@ function parseAddressRange(text: string): { address: number; mask: number } | nu
   const address = parseAddress(slash === -1 ? text : text.slice(0, slash))
   const bits = slash === -1 ? 32 : parseDecimal(text.slice(slash + 1))
   if (address === null || bits === null || bits < 0 || bits > 32) return null
-  // A shift by 32 would be one by 0.
+  // JavaScript treats a shift by 32 as a shift by 0.
   return { address, mask: bits === 0 ? 0 : -1 << (32 - bits) }
 }
 

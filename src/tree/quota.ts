@@ -5,7 +5,7 @@ import { nameOf, parentPath } from './paths.ts'
 const QUOTA = '/zookeeper/quota'
 const LIMITS = 'zookeeper_limits'
 const STATS = 'zookeeper_stats'
-/** Every quota is checked twice per tick. */
+/** The number of quotas is limited, because every quota is checked twice per tick. */
 const MAX_QUOTAS = 10_000
 /**
  * Every write below a quota parses its text, so only this many bytes count. A real text is shorter.
@@ -17,7 +17,7 @@ export function limitPath(path: string): string {
   return `${QUOTA}${path}/${LIMITS}`
 }
 
-/** Where the server keeps count of a subtree. Source: `Quotas.statPath`. */
+/** The znode that holds the current usage of a subtree. Source: `Quotas.statPath`. */
 export function statPath(path: string): string {
   return `${QUOTA}${path}/${STATS}`
 }
@@ -44,12 +44,12 @@ export class StatsTrack {
     }
   }
 
-  /** The number of this name, -1 when it is missing. */
+  /** Returns the value for this key, or -1 if it is missing. */
   get(key: 'count' | 'bytes' | 'countHardLimit' | 'byteHardLimit'): bigint {
     return this.values.get(key) ?? -1n
   }
 
-  /** Changes one of the two numbers that are counted. */
+  /** Sets one of the two usage counts. */
   set(key: 'count' | 'bytes', value: bigint): void {
     this.values.set(key, value)
   }
@@ -84,7 +84,7 @@ export interface Excess {
   readonly path: string
   readonly counted: 'count' | 'bytes'
   readonly value: bigint
-  /** Which limit, as Java's log calls it. */
+  /** The name of the exceeded limit, as in Java's log. */
   readonly name: string
   readonly limit: bigint
 }
@@ -98,9 +98,9 @@ const KINDS = [
 export interface QuotaTree {
   /** The node at a path; undefined when there is none. */
   getNode(path: string): DataNode | undefined
-  /** Nodes of a subtree with its top, and bytes of their data. */
+  /** The number of nodes in a subtree, including its root, and the bytes of their data. */
   measure(path: string): { readonly count: bigint; readonly bytes: bigint }
-  /** Changes data without version, zxid or watch. */
+  /** Replaces the data without changing the version or zxid, and without firing watches. */
   overwrite(node: DataNode, data: Uint8Array): void
   /** Paths of all nodes of the subtree. */
   pathsBelow(path: string): Iterable<string>
@@ -200,8 +200,8 @@ export class Quotas {
   }
 
   /**
-   * The data of a node were replaced.
-   * @param growth by how many bytes they have grown
+   * Counts a change of a node's data.
+   * @param growth by how many bytes the data has grown
    */
   changed(path: string, growth: number): void {
     this.count(path, 0, growth)

@@ -21,7 +21,7 @@ export interface TxnResult {
   readonly path: string | null
   /** The node right after the change, if it was asked for and there is one. */
   readonly stat: Stat | null
-  /** Of a multi: the result of each operation. */
+  /** The result of each operation of a multi; null for other transactions. */
   readonly results: readonly TxnResult[] | null
   /** In the order in which watches fire. */
   readonly changes: readonly TreeChange[]

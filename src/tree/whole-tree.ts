@@ -72,7 +72,7 @@ export class TreeCursor {
   }
 }
 
-/** A copy of all nodes. Data, which never change in place, are shared. */
+/** Copies all nodes. Their data is shared, because it never changes in place. */
 export function cloneNodes(nodes: NodesByPath): NodesByPath {
   const copies = new NodesByPath()
   for (const [path, node] of nodes) {
@@ -85,9 +85,9 @@ export function cloneNodes(nodes: NodesByPath): NodesByPath {
 }
 
 /**
- * SHA-1 over everything that servers with the same history must have in common: paths, data, stats,
- * access control lists. Left out are what each server writes for itself, the node `local` and the
- * counts of quotas, and the numbers of the lists.
+ * A SHA-1 hash of everything that servers with the same history must have in common: paths, data,
+ * stats and ACLs. It leaves out the numbers of the ACLs, and the data that each server writes for
+ * itself: the node `local` and the counts of quotas.
  */
 export function hashNodes(nodes: NodesByPath, acls: AclTable, local: string): string {
   const lines: string[] = []

@@ -215,7 +215,7 @@ export class Watches {
   }
 }
 
-/** What the four-letter words about watches print. */
+/** The data for `wchs`, `wchc` and `wchp`. */
 export interface WatchesDescription {
   readonly connections: number
   readonly paths: number

@@ -21,7 +21,7 @@ export interface LeaderSettings {
   readonly myid: Sid
   /** The members of the ensemble and the rule for its quorums. */
   readonly configuration: EnsembleConfiguration
-  /** The same as text, for NEWLEADER. */
+  /** The configuration as text, for NEWLEADER. */
   readonly configurationText: string
   /**
    * A configuration that the previous leader proposed and that may not be in force. If it is set, a

@@ -58,8 +58,8 @@ export interface LearnerHandler {
   /** The last zxid that synchronization has sent. The broadcast skips everything up to here. */
   position: Zxid
   /**
-   * Up to here its disk will hold the history once it has acked NEWLEADER: `position`, or more if
-   * it has acked early.
+   * The last zxid that the learner has on disk once it has acked NEWLEADER. This is `position`, or
+   * a later zxid if the learner has acked proposals early.
    */
   durable: Zxid
   /**

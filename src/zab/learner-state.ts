@@ -83,7 +83,7 @@ export interface LearnerState {
   received: Zxid
   /** Received and not in the log yet. */
   readonly notLogged: Queue<EncodedTxn>
-  /** How many of notLogged, from its head, are committed. */
+  /** How many transactions at the head of notLogged are committed. */
   committedCount: number
   /** The log must be durable up to here before the history counts as logged. */
   historyEnd: Zxid

@@ -68,7 +68,7 @@ export interface HistoryInLog {
   readonly upTo: Zxid
 }
 
-/** What the learner lacks is in memory. */
+/** The leader can synchronize the learner from memory, without reading its log files. */
 export interface HistoryAtHand {
   readonly kind: 'DIFF' | 'TRUNC' | 'SNAP'
   /**

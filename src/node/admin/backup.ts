@@ -55,7 +55,7 @@ const NAMES: ReadonlyMap<string, Command> = new Map([
   ['shed', 'shed_connections'],
 ])
 
-/** A command that has changed nothing. It does not count for the rate limit. */
+/** Thrown by a command that has changed nothing, and so does not count towards the rate limit. */
 class Refused extends Error {
   readonly status: number
 
@@ -255,7 +255,7 @@ function explainUnreadable(message: string): string {
     : `This is not a snapshot: ${message}`
 }
 
-/** Writes a backup to a file. The server works on between the chunks. */
+/** Writes a backup to a file. The server keeps serving between the chunks. */
 async function write(backup: Backup, file: string): Promise<void> {
   const handle = await fs.promises.open(file, 'w')
   try {

@@ -96,7 +96,7 @@ export class DirectWriter {
     })
   }
 
-  /** The file was changed in another way. */
+  /** Call this when something other than this writer has changed the file. */
   forgetLastBlock(): void {
     this.end = null
   }

@@ -16,7 +16,7 @@ export class OpenLog extends OpenFile {
   private readonly hole: ZeroFill
   /** Null if all writes go through the cache. */
   private direct: DirectWriter | null
-  /** Whether everything that was done to the file is durable. */
+  /** True if all changes to the file are durable. */
   private isSynced = false
 
   /**

@@ -1,8 +1,8 @@
 /** How many zeros are written at a time. That takes a fraction of a millisecond. */
 const ZEROS_LENGTH = 512 << 10
 /**
- * If the writes have this many bytes on average, they gain too little to be worth writing their
- * blocks twice.
+ * From this average write length on, zero-filling saves too little to justify writing each block
+ * twice.
  */
 const LARGE_WRITE = 32 << 10
 
@@ -21,8 +21,8 @@ export class ZeroFill {
   /** The size to which the file has been grown. */
   private end: number
   /**
-   * The average length of the last few writes. Under load, short and long ones take turns, so one
-   * write alone says little.
+   * The average length of the last few writes. Under load, short and long writes alternate, so a
+   * single write says little.
    */
   private usualLength = 0
 

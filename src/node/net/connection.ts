@@ -42,7 +42,7 @@ export class Connection {
     this.login = login
   }
 
-  /** Hands what was queued to the socket. */
+  /** Writes the queued bytes to the socket. */
   flush(): void {
     this.write()
     this.notifyDrained()

@@ -74,7 +74,7 @@ export class Network {
     const server = net.createServer(options, (socket) =>
       acceptor === null ? this.onPlain(port, socket) : acceptor.admit(socket),
     )
-    // Not on other ports: a TLS handshake and a server's login read from the stream.
+    // Only for plain client ports: a TLS handshake and a server's login need the stream.
     if (clients && acceptor === null)
       server.once('listening', () => shareReadBuffer(server, options))
     server.on(
@@ -329,7 +329,7 @@ export class Network {
     socket.on('data', (bytes) => this.deliver({ kind: 'data', connection: id, bytes }))
   }
 
-  /** A connection is over and the peer did not close it itself. */
+  /** Handles the end of a connection that the peer did not close itself. */
   private lose(id: ConnectionId, connection: Connection, reason: string): void {
     if (this.connections.get(id) !== connection) return
     this.connections.delete(id)

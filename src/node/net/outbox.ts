@@ -6,16 +6,16 @@
  * clients get their replies, and the others come first in the next turn.
  */
 
-/** If more connections than this are waiting, they are a crowd. */
+/** If more connections than this are waiting, a turn may flush only some of them. */
 const CROWD = 100
 /**
- * At least this many clients of a crowd are flushed. That takes about a millisecond. Fewer would
- * make the log's batches too small.
+ * The minimum number of clients flushed per turn, about a millisecond of work. Fewer would make the
+ * log's batches too small.
  */
 const FEWEST_CLIENTS = 64
 /**
- * Of a large crowd, this share is flushed. So even the last of 10,000 clients is reached within 15
- * turns.
+ * The fraction of the waiting clients flushed per turn. Even the last of 10,000 clients is reached
+ * within 15 turns.
  */
 const SHARE = 1 / 3
 

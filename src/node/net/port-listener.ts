@@ -18,7 +18,7 @@ export const DEFAULT_SOCKETS: SocketSettings = {
   clientTcpKeepAlive: false,
 }
 
-/** Between two tries, in ms. Source: `QuorumCnxManager.Listener`. */
+/** The delay between two attempts to bind, in ms. Source: `QuorumCnxManager.Listener`. */
 const RETRY_DELAY = 1000
 
 /** Failures that may be temporary. */

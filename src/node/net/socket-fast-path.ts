@@ -17,7 +17,9 @@ type SocketWithHandle = net.Socket & {
   readonly encrypted?: boolean
 }
 
-/** Every read of this thread lands here. A stream would take this much new memory for each read. */
+/**
+ * The buffer that all reads of this thread share. A stream would allocate this much for each read.
+ */
 const landing = new Uint8Array(64 << 10)
 
 /**

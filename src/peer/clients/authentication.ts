@@ -70,7 +70,7 @@ export function saslIds(user: string, { saslSuperUsers }: ClientSettings): reado
   return saslSuperUsers.includes(user) ? [own, { scheme: 'super', id: '' }] : [own]
 }
 
-/** What the connection itself proves about its client. */
+/** The facts that the connection itself proves about its client. */
 interface Shown {
   readonly remoteAddress: string
   readonly subject: string | null

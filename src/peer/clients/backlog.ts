@@ -1,6 +1,6 @@
 import type { ConnectionId, PeerEffect } from '../boundary.ts'
 
-/** From this many unsent bytes on, the server asks the host to report when they have drained. */
+/** Once this many bytes are unsent, the server asks the host to report when they have drained. */
 const ASKED_FROM = 1 << 20
 /**
  * From this many unsent bytes on, the client's requests wait. Reads wait too: their replies are the

@@ -24,7 +24,7 @@ export interface ClientCnxn extends ConnectionLoad, Unsent {
   state: 'new' | 'connecting' | 'established' | 'admin'
   sessionId: SessionId
   sessionTimeout: Millis
-  /** Whether the client's ConnectRequest had the readOnly byte, so that the answer has it too. */
+  /** True if the client's ConnectRequest had the readOnly byte. The reply then has it too. */
   knowsReadOnly: boolean
   authInfo: readonly Id[]
   /** The SASL exchange, once the client has begun one. */

@@ -63,7 +63,7 @@ export interface ClientService {
   submit(request: Request, now: Now): void
   /** Records that the client of a session is alive. */
   touch(sessionId: SessionId, timeout: Millis, now: Now): void
-  /** Finds out whether a session lives, then calls `ClientPort.sessionReady`. */
+  /** Checks whether a session is still valid, then calls `ClientPort.sessionReady`. */
   revalidate(sessionId: SessionId, timeout: Millis, connection: ConnectionId, now: Now): void
 }
 
@@ -193,7 +193,7 @@ export class ClientPort implements Identities {
     return this.connections.get(id)?.authInfo ?? []
   }
 
-  /** The server no longer serves: its clients have to find another. */
+  /** Disconnects all clients when the server stops serving. They have to find another server. */
   closeAll(reason: string): void {
     for (const cnxn of [...this.connections.values()])
       if (cnxn.state !== 'new') this.close(cnxn.id, reason)
@@ -311,8 +311,8 @@ export class ClientPort implements Identities {
   }
 
   /**
-   * Ends connections that never asked for a session or have been silent longer than theirs may
-   * last.
+   * Closes connections that never requested a session, or have been silent for longer than their
+   * session timeout.
    */
   tick(now: Now): void {
     for (const cnxn of [...this.connections.values()]) {

@@ -53,20 +53,14 @@ export interface ClientSettings {
   readonly digestEnabled: boolean
   /** `DigestAuthenticationProvider.digestAlg` */
   readonly digestAlgorithm: DigestAlgorithm
-  /**
-   * `DigestAuthenticationProvider.superDigest`: the digest id that may do everything; null for
-   * nobody.
-   */
+  /** `DigestAuthenticationProvider.superDigest`: the digest id of the super user, or null. */
   readonly superDigest: string | null
   /** `secureClientPort`: where clients connect over TLS; null when there is no such port. */
   readonly secureClientPort: number | null
   readonly secureClientPortAddress: string
   /** Whether the scheme `x509` exists. It does if clients can connect over TLS. */
   readonly x509Enabled: boolean
-  /**
-   * `X509AuthenticationProvider.superUser`: the subject of a certificate that may do everything;
-   * null for nobody.
-   */
+  /** `X509AuthenticationProvider.superUser`: the certificate subject of the super user, or null. */
   readonly x509SuperUser: string | null
   /** Whether the scheme `sasl` exists. It does if `authProvider.<n>` names its provider. */
   readonly saslEnabled: boolean
@@ -104,13 +98,13 @@ export interface ClientSettings {
   /** `request_throttle_*`: how many requests are worked on at a time. */
   readonly requestThrottle: RequestThrottleSettings
   /**
-   * `enableEagerACLCheck`: a learner refuses writes that the ACL forbids by itself, before it asks
-   * the leader.
+   * `enableEagerACLCheck`: a learner checks the ACL itself, and does not forward a forbidden write
+   * to the leader.
    */
   readonly eagerAclCheck: boolean
   /**
-   * `maxGetChildrenResponseCacheSize`: for how many znodes the encoded list of children is kept;
-   * 400 when this is left out.
+   * `maxGetChildrenResponseCacheSize`: how many encoded lists of children are cached; 400 by
+   * default.
    */
   readonly cachedChildLists?: number
   /** `leaderServes=no`: a server takes no clients while it leads. */

@@ -41,8 +41,8 @@ export class RequestThrottle {
   private readonly unanswered: () => number
   private readonly waiting: Waiting[] = []
   /**
-   * Connections of which a request was dropped. Their later requests must be dropped too. Source:
-   * `ServerCnxn.setInvalid`.
+   * Connections that have had a request dropped. Their later requests must be dropped too.
+   * Source: `ServerCnxn.setInvalid`.
    */
   private readonly dropped = new WeakSet<ClientCnxn>()
 

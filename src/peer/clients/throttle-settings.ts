@@ -3,9 +3,9 @@ import type { Millis } from '../../kernel/index.ts'
 
 /** `connection_throttle_*`, by the names of the admin guide. */
 export interface ConnectionThrottleSettings {
-  /** How many tokens there are at most; 0 for no throttle. */
+  /** The capacity of the token bucket. 0 turns the throttle off. */
   readonly tokens: number
-  /** Every `fillTime` ms, `fillCount` tokens come back. */
+  /** Every `fillTime` ms, `fillCount` tokens are added to the bucket. */
   readonly fillTime: Millis
   readonly fillCount: number
   /** How often the drop probability may change, in ms. -1 turns random drops off. */

@@ -37,7 +37,7 @@ interface Reading {
  * whose socket is full does not delay the others.
  */
 export class LogRanges {
-  /** The first is being read. */
+  /** The first entry is the range that is being read. */
   private queue: Reading[] = []
   private readonly paused = new Map<LearnerConnection, Reading>()
   private readonly reader: LogReader

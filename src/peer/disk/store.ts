@@ -63,7 +63,7 @@ export interface StoreListener extends LogReader {
   recoveryRefused(message: string): void
 }
 
-/** `snapSizeLimitInKb` unless it is set. */
+/** The default of `snapSizeLimitInKb`, in bytes. */
 const DEFAULT_SNAP_SIZE_LIMIT = 2 ** 32
 
 /**
@@ -113,7 +113,7 @@ export class Store {
   private lastEpochToken = 0
   /** When the sync in flight began (`Now.elapsed`). */
   private syncBegan: Millis = 0
-  /** Transactions logged since the last sync was asked for. */
+  /** Transactions logged since the last sync was requested. */
   private unsynced = 0
   /** The last zxid of a durable batch that has not been reported yet. See {@link notifyFlushed}. */
   private pendingFlushZxid: Zxid | null = null
@@ -255,8 +255,8 @@ export class Store {
   }
 
   /**
-   * From where the log may be read for learners; null when it may not. Source:
-   * `ZKDatabase.isTxnLogSyncEnabled`.
+   * The zxid from which the log may be read for learners, or null if it must not be read.
+   * Source: `ZKDatabase.isTxnLogSyncEnabled`.
    */
   get logFrom(): Zxid | null {
     return this.settings.snapshotSizeFactor < 0 ? null : this.unbrokenFrom

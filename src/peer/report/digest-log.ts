@@ -8,8 +8,8 @@ const INTERVAL = 128n
 const LIMIT = 1024
 
 /**
- * What the digest of the tree was after every 128th transaction, so that operators can compare
- * servers. Source: `DataTree.digestLog`.
+ * Records the tree's digest after every 128th transaction, so that operators can compare servers.
+ * Source: `DataTree.digestLog`.
  */
 export class DigestLog {
   /** Oldest first. */

@@ -6,7 +6,7 @@ import { Prng } from '../../kernel/index.ts'
 import { type WatchEvent, type WatchedChange, Watches } from '../../watches/index.ts'
 import { OpCode, type OpCodeName } from '../../wire/index.ts'
 
-/** Goes up only, until it is reset. Source: `SimpleCounter`. */
+/** A number that only increases until it is reset. Source: `SimpleCounter`. */
 export class Counter {
   value = 0
 
@@ -117,7 +117,7 @@ export class Metrics {
       this.counters.get(name) ?? this.counter(name),
     ]),
   )
-  /** Watches that one change fired. */
+  /** The number of watches that one change has fired. */
   readonly nodeCreatedWatches = this.summary('node_created_watch_count')
   readonly nodeDeletedWatches = this.summary('node_deleted_watch_count')
   readonly nodeChangedWatches = this.summary('node_changed_watch_count')
@@ -238,7 +238,7 @@ export function ageOf(bytes: Uint8Array, wall: number): number {
   return Math.max(0, wall - time)
 }
 
-/** The watches of a server, counting what fires. Source: `WatchManager.triggerWatch`. */
+/** A server's watches, with metrics for how many fire. Source: `WatchManager.triggerWatch`. */
 export class CountedWatches extends Watches {
   private readonly metrics: Metrics
 

@@ -3,7 +3,7 @@ import type { Millis, Sid } from '../../kernel/index.ts'
 /** An election takes less than a second. After this long, the log says what is wrong. */
 const FIRST_WARNING = 5000
 
-/** Tracks which servers have been silent during an election, and words the warning about them. */
+/** Tracks which servers have been silent during an election, and formats the warning about them. */
 export class NoLeader {
   private since: Millis = 0
   private nextWarning: Millis = 0

@@ -8,7 +8,7 @@ import type { PeerEffect } from '../boundary.ts'
 export class QuotaWarnings {
   private known: ReadonlySet<string> = new Set()
 
-  /** Half a tick has passed. */
+  /** Called every half tick. */
   tick({ quotas }: DataTree, out: PeerEffect[]): void {
     const exceeded = new Set<string>()
     for (const { path, counted, value, name, limit } of quotas.exceeded()) {

@@ -20,7 +20,7 @@ export interface ServerView {
    * `QuorumPeer.getDetailedPeerState`.
    */
   readonly peerState: string
-  /** The leader that this server follows or is; null when there is none. */
+  /** The current leader, which may be this server. Null if there is none. */
   readonly leader: Sid | null
   /**
    * When the server began to serve, on the clock of `Now.elapsed`; meaningless while it does not.
@@ -47,7 +47,7 @@ export interface ServerView {
   readonly localSessions: number
   /** Connections on the client port, in the order in which they came. */
   readonly connections: readonly ConnectionView[]
-  /** Only while it leads. */
+  /** Null unless this server leads. */
   readonly leading: LeadingView | null
   /** The ensemble's configuration as text (`formatConfiguration`); null for a standalone server. */
   readonly membership: string | null
@@ -94,8 +94,8 @@ export interface ListsView {
 }
 
 /**
- * The table of data watches: of existence, of data, and this half of persistent ones. Source:
- * `DataTree.getWatches`.
+ * The table of data watches: those of exists and getData, and the data part of persistent watches.
+ * Source: `DataTree.getWatches`.
  */
 export interface WatchesView {
   readonly connections: number
@@ -135,7 +135,7 @@ export interface TrafficView {
   readonly nonMtlsRemote: number
   /** The probability with which the connection throttle drops a connection. */
   readonly dropProbability: number
-  /** Bytes of answers; -1 before the first. */
+  /** The sizes of replies in bytes; -1 before the first. */
   readonly responseSize: SizesView
 }
 
@@ -188,7 +188,7 @@ export interface ConnectionSessionView {
   readonly latency: LatencyView
 }
 
-/** What only a leader knows. */
+/** The statistics that only a leader has. */
 export interface LeadingView {
   /** When it began to lead, on the clock of `Now.elapsed`. */
   readonly since: Millis
@@ -197,7 +197,7 @@ export interface LeadingView {
   /** Connected learners of any kind, in sync or not. */
   readonly learners: number
   readonly syncedFollowers: number
-  /** Those of the followers that a reconfiguration has removed, or not added yet. */
+  /** The synced followers that a reconfiguration has removed, or has not added yet. */
   readonly syncedNonVotingFollowers: number
   readonly syncedObservers: number
   /** Sync requests that wait for a proposal. */

@@ -77,7 +77,7 @@ export class LearnerReconfig {
     } else if (transaction?.txn.kind === 'reconfig') {
       const configuration = configurationIn(transaction.txn.data)
       this.proposed.set(zxid, configuration)
-      // What comes before NEWLEADER is history.
+      // Packets before NEWLEADER belong to the history, and activate no configuration.
       if (this.first === null) return false
       // A leader proposes a change only when the one before it is in force.
       if (this.ensemble.activate(this.first, null, now)) return true

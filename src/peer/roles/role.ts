@@ -46,7 +46,7 @@ export type RoleTimer = 'halfTick' | 'initLimit' | 'leaderSilence' | 'connectRet
  * role ignores the event.
  */
 export abstract class Role {
-  /** What the role is called in `srvr`. */
+  /** The role's name in `srvr`. */
   abstract readonly mode: 'standalone' | 'leader' | 'follower' | 'observer' | 'read-only'
   /** Whether clients are served. */
   abstract readonly serving: boolean
@@ -64,7 +64,7 @@ export abstract class Role {
   /** Half a tick has passed. */
   abstract tick(now: Now): void
 
-  /** How far the server has come in Zab. Source: `QuorumPeer.getZabState`. */
+  /** The server's current Zab phase. Source: `QuorumPeer.getZabState`. */
   get zabState(): string {
     return 'election'
   }
@@ -74,7 +74,7 @@ export abstract class Role {
     return 0
   }
 
-  /** Everything that was ready has been delivered, and the log is about to be written. */
+  /** Called at the end of a turn, just before the log is written. */
   turn(_now: Now): void {}
 
   timeout(_timer: RoleTimer, _now: Now): void {}
@@ -91,7 +91,7 @@ export abstract class Role {
 
   data(_connection: ConnectionId, _bytes: Uint8Array, _now: Now): void {}
 
-  /** What was sent on a connection has left this host. */
+  /** Everything sent on a connection has left this host. */
   drained(_connection: ConnectionId, _now: Now): void {}
 
   closed(_connection: ConnectionId, _reason: string, _now: Now): void {}
@@ -127,6 +127,6 @@ export abstract class Role {
   /** The four-letter word `srst` resets the counters. */
   resetStats(): void {}
 
-  /** The role is over: close what it has opened. */
+  /** Closes the role's connections and ports when the role ends. */
   end(): void {}
 }

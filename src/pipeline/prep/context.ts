@@ -56,8 +56,8 @@ export function requirePermission(
 }
 
 /**
- * The version after the change; -1 matches every version. Source:
- * `PrepRequestProcessor.checkAndIncVersion`.
+ * Returns the version after the change. An expected version of -1 matches any version.
+ * Source: `PrepRequestProcessor.checkAndIncVersion`.
  */
 export function nextVersion(current: number, expected: number): number {
   if (expected !== -1 && expected !== current) refuse('BADVERSION')
@@ -65,8 +65,8 @@ export function nextVersion(current: number, expected: number): number {
 }
 
 /**
- * The parent of a path that a client gave, if it can have one. Source:
- * `PrepRequestProcessor.validatePathForCreate`.
+ * Returns the parent of a client's path. Refuses a path that cannot have one.
+ * Source: `PrepRequestProcessor.validatePathForCreate`.
  */
 export function requireParent(path: string): string {
   const slash = path.lastIndexOf('/')
