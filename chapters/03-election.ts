@@ -3,6 +3,7 @@
  * servers that follow a dead leader, and the number of votes that an election takes.
  */
 import { makeZxid } from '../src/kernel/index.ts'
+import { DEFAULT_TIMINGS } from '../src/peer/index.ts'
 import { broken } from './03-election/broken.ts'
 import {
   askingTimes,
@@ -250,12 +251,13 @@ class Polls extends Demo {
 
   private storm(): void {
     this.say('heading', 'storm', 'IS IT A STORM? How many votes are sent')
+    const longestWait = DEFAULT_TIMINGS.maxNotificationInterval
     const rows = [3, 5, 7, 9].map((count) =>
       [
         count,
         untilDecided(count),
         Math.ceil(count / 2) - 1,
-        ofAMinority(count, 60_000),
+        ofAMinority(count, longestWait),
         ofAMinority(count, 200),
       ].map(String),
     )
@@ -265,12 +267,12 @@ class Polls extends Demo {
         ...rows,
       ]),
     )
-    const times = askingTimes(60_000, 3_600_000)
+    const times = askingTimes(longestWait, 3_600_000)
     const waits = times.slice(0, 4).map((time, i) => inSeconds(time - (times[i - 1] ?? 0)))
     this.aside(
       `If a server gets no answer, it asks again after ${waits.join(' s, ')} s and so on. ` +
-        'The wait doubles until it reaches one ' +
-        `minute, so the server asks ${times.length} times in an hour. ` +
+        `The wait doubles until it reaches ${longestWait / 1000} s, ` +
+        `so the server asks ${times.length} times in an hour. ` +
         `Without back-off, it would ask ${askingTimes(200, 3_600_000).length} times.`,
     )
   }

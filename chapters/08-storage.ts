@@ -162,6 +162,10 @@ class Night {
       ],
       ['record 3: one bit is wrong', flipped(third + 44)],
       ['record 2: one bit is wrong', flipped(second + 44)],
+      [
+        'record 2: second half and end mark are zeros',
+        withBytes(bytes, second + 40, new Array(third - second - 40).fill(0)),
+      ],
       ['record 1: its length is negative', withBytes(bytes, first + 8, [0xff, 0xff, 0xff, 0xf0])],
       ['the first 16 bytes are not a header', flipped(0)],
       ['the file contains only zeros', new Uint8Array(bytes.length)],

@@ -13,7 +13,8 @@ export const broken: BrokenRules = {
     source: SYNC_DECISION,
     edits: [
       [
-        "  if (peerLastZxid > max && !isEpochStart && counterOf(max) !== 0n) return { kind: 'TRUNC', zxid: max, from: nothing, continueAfter: max }\n",
+        '  if (peerLastZxid > max && !isEpochStart && counterOf(max) !== 0n) return { kind: ' +
+          "'TRUNC', zxid: max, from: nothing, continueAfter: max }\n",
         '',
       ],
     ],

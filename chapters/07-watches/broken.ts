@@ -4,7 +4,8 @@ import type { BrokenRules } from '../support/broken.ts'
 const WATCH_TABLES = 'src/watches/watch-tables.ts'
 
 const TELL =
-  'for (const change of result.changes) for (const event of this.watches.fire(change)) this.notifyIfReadable(change, event, zxid)'
+  'for (const change of result.changes) for (const event of this.watches.fire(change)) ' +
+  'this.notifyIfReadable(change, event, zxid)'
 const ANSWER =
   'if (request !== null && request.connection !== 0) this.answerWrite(request, transaction, result)'
 
@@ -26,7 +27,8 @@ export const broken: BrokenRules = {
     source: WATCH_TABLES,
     edits: [
       [
-        "    for (const watcher of this.child.trigger(parent)) events.push({ watcher, type: 'NodeChildrenChanged', path: parent })\n",
+        '    for (const watcher of this.child.trigger(parent)) events.push({ watcher, type: ' +
+          "'NodeChildrenChanged', path: parent })\n",
         '',
       ],
     ],

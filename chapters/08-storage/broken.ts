@@ -1,4 +1,4 @@
-/** Lines that chapter 08 takes away. */
+/** The rules that `--broken` can remove in chapter 08. */
 import type { BrokenRules } from '../support/broken.ts'
 
 const TXN_LOG = 'src/storage/txn-log.ts'

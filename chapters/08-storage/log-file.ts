@@ -1,10 +1,17 @@
 /** Builds, prints, damages and reads the bytes of a log file. */
 import { concatBytes, hexOf, utf8, type Zxid } from '../../src/kernel/index.ts'
 import {
+  type DiskOperation,
+  type DiskResult,
   encodeLogRecord,
   LOG_HEADER_LENGTH,
-  LogReader,
+  logFile,
+  newRecovery,
   putLogHeader,
+  recovery,
+  SnapshotSerializer,
+  snapshotFile,
+  ZKDatabase,
 } from '../../src/storage/index.ts'
 import { encodeTransaction, OPEN_ACL_UNSAFE, OpCode } from '../../src/wire/index.ts'
 
@@ -27,19 +34,39 @@ export function logOf(owners: readonly string[]): {
   return { bytes: concatBytes([header, ...records, new Uint8Array(ZEROS)]), starts }
 }
 
-/** What recovery finds in a log file. */
-export function verdictOn(bytes: Uint8Array): {
+/** Runs the server's recovery on a disk with an empty snapshot and this log file. */
+export function verdictOn(log: Uint8Array): {
   readonly last: Zxid
   readonly damage: string | null
 } {
-  const reader = new LogReader('log.1', true)
-  reader.push(bytes)
-  reader.finish()
-  for (let last: Zxid = 0n; ; ) {
-    const item = reader.next()
-    if (item.kind === 'record') last = item.zxid
-    else return { last, damage: item.kind === 'damaged' ? item.message : null }
+  const snapshot = new SnapshotSerializer(new ZKDatabase(), 'file').next() as Uint8Array
+  const files = new Map([
+    [snapshotFile(0n), snapshot],
+    [logFile(1n), log],
+  ])
+  const state = newRecovery(new ZKDatabase(), 0)
+  const now = { elapsed: 0, wall: NOON }
+  const effects = [...recovery.step(state, { kind: 'start' }, now)]
+  for (const effect of effects) {
+    if (effect.kind === 'recovered') return { last: effect.lastZxid, damage: null }
+    if (effect.kind === 'failed') return { last: 0n, damage: effect.message }
+    if (effect.kind !== 'disk' || effect.token === 0) continue
+    const result = resultOf(effect.operation, files)
+    effects.push(...recovery.step(state, { kind: 'disk', token: effect.token, result }, now))
   }
+  throw new Error('the recovery has ended without a result')
+}
+
+/** A disk that answers reads, and ignores writes. */
+function resultOf(operation: DiskOperation, files: ReadonlyMap<string, Uint8Array>): DiskResult {
+  if (operation.kind === 'list')
+    return {
+      kind: 'listing',
+      files: [...files].map(([name, { length }]) => ({ name, size: length })),
+    }
+  if (operation.kind !== 'read') return { kind: 'done' }
+  const { file, offset = 0, length = Number.POSITIVE_INFINITY } = operation
+  return { kind: 'content', bytes: files.get(file)?.slice(offset, offset + length) ?? null }
 }
 
 /** A copy with some bytes replaced. */

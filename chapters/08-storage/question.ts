@@ -5,7 +5,7 @@ import { logOf, verdictOn, withBytes } from './log-file.ts'
 
 const REFUSES = 'it refuses to start'
 
-/** The seed picks the damage to a log file. The real log reader computes what is left. */
+/** The seed picks the damage to a log file. The real recovery computes what is left. */
 export function ask(seed: bigint): Question {
   const random = new Prng(seed)
   const count = 3 + random.below(3)
@@ -23,8 +23,8 @@ export function ask(seed: bigint): Question {
       bytes.slice(0, start + 1 + random.below(end - start - 1)),
     ],
     [
-      `Now the second half of ${which}, including its end mark, is all zeros.`,
-      withBytes(bytes, start + 40, new Array(end - start - 40).fill(0)),
+      `Now the file is all zeros from the middle of ${which} on.`,
+      withBytes(bytes, start + 40, new Array(bytes.length - start - 40).fill(0)),
     ],
     [
       `Now the file is all zeros from ${which} on.`,
@@ -57,7 +57,7 @@ export function ask(seed: bigint): Question {
     answer,
     because:
       damage === null
-        ? 'If a record has no end mark, it was still being written when the power failed. ' +
+        ? 'The last record has no end mark, so it was still being written at the power failure. ' +
           'The server had not yet confirmed this record or any later one, ' +
           'so it can safely ignore them all.'
         : `The server reports "${damage}". ` +

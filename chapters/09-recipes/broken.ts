@@ -24,7 +24,8 @@ export const broken: BrokenRules = {
     source: 'src/recipes/barrier.ts',
     edits: [
       [
-        '    await retryOnConnectionLoss(this.zk, () => this.zk.sync(this.path, options), options)\n',
+        '    await retryOnConnectionLoss(this.zk, () => this.zk.sync(this.path, options), ' +
+          'options)\n',
         '',
       ],
     ],

@@ -2,7 +2,8 @@
 import type { BrokenRules } from '../support/broken.ts'
 
 const TELL =
-  'for (const change of result.changes) for (const event of this.watches.fire(change)) this.notifyIfReadable(change, event, zxid)'
+  'for (const change of result.changes) for (const event of this.watches.fire(change)) ' +
+  'this.notifyIfReadable(change, event, zxid)'
 const ANSWER =
   'if (request !== null && request.connection !== 0) this.answerWrite(request, transaction, result)'
 
@@ -16,12 +17,14 @@ export const broken: BrokenRules = {
     source: 'src/pipeline/pipelines.ts',
     edits: [
       [
-        '  submit(request: Request): readonly PipelineEffect[] {\n    this.committer.process(request)\n',
+        '  submit(request: Request): readonly PipelineEffect[] {\n    ' +
+          'this.committer.process(request)\n',
         '  submit(request: Request): readonly PipelineEffect[] {\n',
       ],
       [
         "if (needsQuorum(request) || isSync) this.out.push({ kind: 'forward', request })",
-        "if (needsQuorum(request) || isSync) this.out.push({ kind: 'forward', request })\n    this.committer.process(request)",
+        "if (needsQuorum(request) || isSync) this.out.push({ kind: 'forward', " +
+          'request })\n    this.committer.process(request)',
       ],
     ],
   },

@@ -37,7 +37,7 @@ describe('the demo of chapter 03', { timeout: DEMO_TIMEOUT }, () => {
     const rows = [...(scenes[9] ?? '').matchAll(/^ {2}\d +\d+ +[2-4] +(\d+) +(\d+)$/gm)]
     expect(rows).toHaveLength(3)
     for (const [, backingOff, asking] of rows)
-      expect(Number(asking)).toBeGreaterThan(10 * Number(backingOff))
+      expect(Number(asking)).toBeGreaterThan(5 * Number(backingOff))
   })
 })
 
