@@ -29,6 +29,6 @@ export const broken: BrokenRules = {
         '',
       ],
     ],
-    script: 'recipes --only barrier --first 131 --seeds 1',
+    script: 'recipes --only barrier --seeds 5',
   },
 }

@@ -17,12 +17,15 @@ export class ScenarioError extends Error {
   override name = 'ScenarioError'
 }
 
+const COUNT_SETTING = /(tickTime|initLimit|syncLimit|snapCount|commitLogCount) [1-9]\d{0,5}/
+const FACTOR_SETTING = /snapshotSizeFactor -?\d+(\.\d+)?/
+
 /** For each verb, the pattern of the words after it, and a description for error messages. */
 export const SCENARIO_VERBS: Readonly<Record<string, readonly [RegExp, string]>> = {
   servers: [/^[1-9]$/, 'servers N, with N from 1 to 9'],
   seed: [/^-?\d+$/, 'seed N, with a whole number'],
   setting: [
-    /^((tickTime|initLimit|syncLimit|snapCount|commitLogCount) [1-9]\d{0,5}|snapshotSizeFactor -?\d+(\.\d+)?)$/,
+    new RegExp(`^(${COUNT_SETTING.source}|${FACTOR_SETTING.source})$`),
     'setting NAME N, for tickTime, initLimit, syncLimit, snapCount or commitLogCount ' +
       '(N from 1 to 999999), or for snapshotSizeFactor',
   ],

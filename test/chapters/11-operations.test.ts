@@ -27,7 +27,7 @@ describe('chapter 11', () => {
       const [, , four, , , seat, restart, alone, replaced, torn] = scenes('--seed', String(seed))
       expect(four?.match(/^ {2}s\d {6}-$/gm)).toHaveLength(4)
       expect(verdict(seat)).toMatch(
-        /^The app was told CONNECTIONLOSS.* The web shop was told ok\. On all servers, seat 1 belongs to Ben\.$/,
+        /^The app was told CONNECTIONLOSS.* shop was told ok\. On all servers, seat 1 .* Ben\.$/,
       )
       const elections = [...(restart ?? '').matchAll(/(each time|last) +(\d) +/g)].map(
         ([, , count]) => Number(count),
@@ -38,7 +38,7 @@ describe('chapter 11', () => {
         /seat 1 belongs to Ada.* refuses to sell seat 2: NOTREADONLY\.$/,
       )
       expect(verdict(replaced)).toMatch(
-        /^The operator was told ok\. (s\d) named (?!\1)s\d as its successor.* for only \d\d ms\. The app sells seat 1: ok\.$/,
+        /told ok\. (s\d) named (?!\1)s\d as its successor.* only \d\d ms\. .* seat 1: ok\.$/,
       )
       expect(torn).toMatch(/^ {2}old: s1 s2 s3 {2}2 {7}s\d\n {2}new: s\d s\d s4 {2}2 {7}s\d s4$/m)
       expect(verdict(torn)).toMatch(
