@@ -25,7 +25,7 @@ export const broken: BrokenRules = {
         '  return readNextLog(state)',
       ],
     ],
-    script: 'simulate --faults blackout,diskError --seed 39',
+    script: 'simulate --scenario chapters/08-storage/unsynced.txt',
   },
   'oldest-first': {
     source: 'src/storage/truncate.ts',

@@ -44,12 +44,9 @@ export async function crowdAt(
 /** Wraps a client to count its watch events and its reads of the children. */
 function counting(zk: ZooKeeper, seen: { wakeUps: number; reads: number }): ZooKeeper {
   const count = (watch: Promise<WatchedEvent> | undefined) => void watch?.then(() => seen.wakeUps++)
-  const known = new Set<string>()
-  const exists = async (path: string, options: { watch: true }) => {
-    const found = await zk.exists(path, options)
-    // A client that has just created its znode reads first. The others wait for that read.
-    if (known.has(path)) count(found.watch)
-    known.add(path)
+  const getData = async (path: string, options: { watch: true }) => {
+    const found = await zk.getData(path, options)
+    count(found.watch)
     return found
   }
   const getChildren = async (path: string, options: { watch: true }) => {
@@ -58,5 +55,5 @@ function counting(zk: ZooKeeper, seen: { wakeUps: number; reads: number }): ZooK
     count(found.watch)
     return found
   }
-  return Object.assign(Object.create(zk) as ZooKeeper, { exists, getChildren })
+  return Object.assign(Object.create(zk) as ZooKeeper, { getData, getChildren })
 }

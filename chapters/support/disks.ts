@@ -4,13 +4,13 @@ import type { TraceRecord } from '../../src/kernel/index.ts'
 import type { Ensemble } from '../../src/simulator/index.ts'
 import { STAGE } from './demo.ts'
 import { Logs } from './logs.ts'
-import type { TraceObserver } from './trace-hook.ts'
+import type { StageCamera } from './trace-hook.ts'
 
 const TITLE = 'on the disks; (in brackets): written, but not safe yet'
 
 type Disks = ReturnType<Logs['inWords']>
 
-export class DiskHistory implements TraceObserver {
+export class DiskHistory implements StageCamera {
   /** The disks after each step that changed them, oldest first. */
   private readonly frames: { readonly seq: number; readonly disks: Disks }[] = []
   /** The first demo that records a step. Other demos are side experiments, and are ignored. */

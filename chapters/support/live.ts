@@ -6,10 +6,7 @@
 const VOLATILE: readonly (readonly [RegExp, string])[] = [
   // Times of day, and dates.
   [/\b\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(?:[.,]\d+)?Z?(?:[+-]\d\d:?\d\d)?/g, '<time>'],
-  [
-    /\b(?:[A-Z][a-z]{2} +){2}\d+ \d\d:\d\d:\d\d \w+ \d{4}/g,
-    '<time>',
-  ],
+  [/\b(?:[A-Z][a-z]{2} +){2}\d+ \d\d:\d\d:\d\d \w+ \d{4}/g, '<time>'],
   [/\b\d\d:\d\d:\d\d(?:[.,]\d+)?\b/g, '<time>'],
   [/\b1[6-9]\d{11}\b/g, '<time>'],
   // Spans of time.
