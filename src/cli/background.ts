@@ -25,8 +25,8 @@ export class UnusablePidFile extends Error {
 }
 
 /**
- * Where a server's pid and output go: its data folder, unless the environment or a script beside
- * `zooCfg` says differently.
+ * The paths of a server's pid file and output file. They are in its data folder, unless the
+ * environment or a script beside `zooCfg` overrides them.
  */
 export function filesOf(
   zooCfg: string,
@@ -91,7 +91,7 @@ export async function startInBackground(
   try {
     writePid(pidFile, child.pid)
   } catch (error) {
-    // Without its pid, `stop` would never find it.
+    // Without a pid file, `stop` could never find the server.
     child.kill('SIGKILL')
     throw error
   }

@@ -11,7 +11,7 @@ import { serverArguments } from './server-command.ts'
 import { type Swap, swapEnvironment } from './swap.ts'
 
 const HOST = '127.0.0.1'
-/** An ensemble reserves a client port by listening on the port that is this much higher. */
+/** To reserve a client port, an ensemble listens on that port plus this offset. */
 const RESERVATION_OFFSET = 2707
 /** How long a server may take to stop before it is killed, in ms. */
 const STOP_TIMEOUT = 5_000
@@ -29,7 +29,9 @@ export interface EnsembleOptions {
   readonly swaps?: readonly Swap[]
   /** The servers that are Apache ZooKeeper in Java. */
   readonly java?: ReadonlySet<number>
-  /** The servers that run another program: Node's arguments, to which the zoo.cfg is added. */
+  /**
+   * Node's arguments for each server that runs another program. The path of zoo.cfg is appended.
+   */
   readonly programs?: ReadonlyMap<number, readonly string[]>
 }
 

@@ -92,7 +92,7 @@ function execute(
   }
 }
 
-/** Polls all servers and shows their state, until `isOver`. */
+/** Polls all servers and shows their state until `isOver` returns true. */
 async function watch(
   ensemble: LocalCluster,
   display: Display,

@@ -24,7 +24,7 @@ export async function observe(member: Member): Promise<Row> {
   const [srvr, mntr] = await Promise.all(
     ['srvr', 'mntr'].map((word) => askWord('127.0.0.1', member.clientPort, word, RESPONSE_TIMEOUT)),
   )
-  // It may have ended meanwhile.
+  // The process may have exited in the meantime.
   if (member.condition !== 'running') return { ...silent, role: member.condition }
   const zxid = valueOf(srvr ?? '', 'Zxid')
   const role = valueOf(srvr ?? '', 'Mode')

@@ -1,6 +1,6 @@
 /**
- * Finds out what a process is. This file holds everything about it that differs between Linux
- * (`/proc`), macOS (`ps` and `lsof`) and Windows.
+ * Identifies and signals processes. All the code for this that differs between Linux (`/proc`),
+ * macOS (`ps` and `lsof`) and Windows is in this file.
  *
  * A pid file proves nothing by itself: after a crash or a reboot, any program may have that pid.
  */
@@ -16,8 +16,8 @@ import { accepts } from './free-ports.ts'
 export const CAN_PAUSE = process.platform !== 'win32'
 
 /**
- * What a process is to a data folder: its `server`, a server of Apache ZooKeeper (`java`), some
- * `other` program or none at all, or `unknown` because the system does not let us see it.
+ * What a pid belongs to: the `server` of a data folder, Apache ZooKeeper (`java`), an `other`
+ * program or no process at all. It is `unknown` if the operating system hides the process from us.
  */
 export type Identity = 'server' | 'java' | 'other' | 'unknown'
 

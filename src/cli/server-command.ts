@@ -14,7 +14,7 @@ export function serverArguments(file: string): readonly string[] {
   return [...heapArguments(file), program, 'start-foreground', file]
 }
 
-/** Node's heap can be set only at its start. A size in `NODE_OPTIONS` wins over `-Xmx`. */
+/** Node's heap size can be set only at startup. A size in `NODE_OPTIONS` overrides `-Xmx`. */
 function heapArguments(file: string): readonly string[] {
   const megabytes = requestedHeap(withJavaEnv(file, process.env).environment)
   return megabytes === null || explicitHeapLimit() !== null

@@ -12,7 +12,7 @@ export interface Swap {
   /** File URLs of the replaced file and its replacement. */
   readonly from: string
   readonly to: string
-  /** The servers that run it; null: all. */
+  /** The servers that run the replacement, or null for all servers. */
   readonly sids: ReadonlySet<number> | null
 }
 
@@ -67,7 +67,7 @@ function passesItsChecks(file: string): boolean {
   return spawnSync(process.execPath, check, { cwd: packageRoot(), stdio: 'ignore' }).status === 0
 }
 
-/** Has `learn` carry an exercise over to today's source, if it was begun on an older version. */
+/** Runs `learn` to update an exercise that was started on an older version of the source. */
 function upToDateFile(name: string): string {
   const file = theFile(name)
   const written = fs.readFileSync(file, 'utf8')

@@ -36,7 +36,7 @@ export type Style = 'title' | 'faint' | 'good' | 'busy' | 'bad'
 export type Paint = (style: Style, text: string) => string
 
 const WIDTH = 78
-/** As many as fit into 24 lines, together with five servers. */
+/** With five servers, this many lines of a failure still fit on a screen of 24 lines. */
 const MAX_FAILURE_LINES = 10
 const HEADER = ' server  address               pid  role         epoch  last zxid      sessions'
 /** Roles in which a server is down until the user restarts or continues it. */

@@ -74,7 +74,8 @@ async function main(args: readonly string[]): Promise<number> {
 }
 
 /**
- * Looks for a bare name in the configuration folder if there is one, else in `.`, else in `conf`.
+ * Resolves a bare file name in the configuration folder, if there is one. Otherwise it tries `.`
+ * and then `conf`.
  */
 function locate(folder: string | undefined, file: string): string {
   if (path.dirname(file) !== '.' || file.startsWith('.')) return file
@@ -189,7 +190,7 @@ async function stop(file: string): Promise<number> {
       return 1
     }
     const ended = await waitForEnd(pid, STOP_TIMEOUT)
-    // The server may need longer: then the next `stop` has to find it.
+    // The server may still be stopping, and the next `stop` must be able to find it.
     if (ended) fs.rmSync(pidFile, { force: true })
     console.log(ended ? 'STOPPED' : `process ${pid} has not ended within ${STOP_TIMEOUT / 1000} s`)
     return ended ? 0 : 1

@@ -41,7 +41,7 @@ function isBytes(value: unknown): value is Uint8Array {
   return Object.prototype.toString.call(value) === '[object Uint8Array]'
 }
 
-/** Option names of other clients and likely slips, each with what to write instead. */
+/** Option names from other clients and likely typos, each with the correct name. */
 const MISTAKEN: ReadonlyMap<string, string> = new Map([
   ['ephemeral', "mode: 'EPHEMERAL'"],
   ['sequential', "mode: 'PERSISTENT_SEQUENTIAL' or mode: 'EPHEMERAL_SEQUENTIAL'"],

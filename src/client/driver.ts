@@ -127,7 +127,7 @@ export class Driver {
     const reason = `the client has failed: ${error instanceof Error ? error.stack : String(error)}`
     this.events.length = 0
     this.emitNote(note('client-failed', reason, 'ClientCnxn'))
-    // The clock may be what threw, and ending the session needs no time.
+    // Do not read the clock: it may have thrown, and ending the session does not use the time.
     this.step({ kind: 'broken', reason }, { elapsed: 0, wall: 0 })
     const outcome: Outcome = {
       ok: false,

@@ -76,7 +76,7 @@ export class KeeperError extends Error {
 }
 
 /**
- * A multi that failed: nothing of it was applied. The code is that of the operation that failed.
+ * The error of a failed multi. No operation was applied. `code` is that of the failed operation.
  */
 export class MultiError extends KeeperError {
   override name = 'MultiError'

@@ -112,7 +112,7 @@ export interface AddWatchOptions extends CallOptions {
    * and everything below it.
    */
   readonly mode?: 'PERSISTENT' | 'PERSISTENT_RECURSIVE' | undefined
-  /** How many events may wait for the reader (1000). */
+  /** How many events are buffered for a slow reader (default 1000). */
   readonly bound?: number | undefined
 }
 
@@ -123,14 +123,14 @@ export interface ReconfigureOptions extends CallOptions {
   readonly leaving?: string | undefined
   /** The complete new membership, instead of `joining` and `leaving`. */
   readonly members?: string | undefined
-  /** The version of the configuration that must still be in force; -1, the default, for any. */
+  /** The version that the current configuration must have. The default, -1, matches any version. */
   readonly fromConfig?: bigint | undefined
 }
 
 export interface RemoveWatchesOptions extends CallOptions {
   /**
-   * Which watches (Any, which means all kinds). Persistent and PersistentRecursive need a server
-   * from 3.9 on.
+   * The type of the watches to remove (default Any). Persistent and PersistentRecursive need a
+   * server from 3.9 on.
    */
   readonly type?: 'Children' | 'Data' | 'Any' | 'Persistent' | 'PersistentRecursive' | undefined
   /** Whether to forget the watches even without a connection (default false). */

@@ -2,7 +2,7 @@
 import { validatePath as errorOf } from '../kernel/index.ts'
 import { expectArgument } from './arguments.ts'
 
-/** Why a path is not valid, in ZooKeeper's words; `undefined` when it is. */
+/** Returns ZooKeeper's message for an invalid path, or `undefined` if the path is valid. */
 export function pathError(path: string): string | undefined {
   return errorOf(path) ?? undefined
 }

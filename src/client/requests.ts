@@ -151,7 +151,7 @@ export function keepPersistent(cnxn: Cnxn, out: Out, request: ClientRequest, now
   if (!isRecursive && !cnxn.watches.has(path, WatcherType.Persistent)) return
   const mode = isRecursive ? 1 : 0
   if (request.op === 'addWatch' && request.record.mode >= mode) return
-  // The reply to the last request in flight leads here again.
+  // This function runs again when the last request in flight gets its reply.
   if (!isConnected(cnxn) || isWatchInFlight(cnxn, path) || cnxn.closing.length > 0) return
   transmit(cnxn, out, encodeRequest(0, { op: 'addWatch', record: { path, mode } }), now)
 }

@@ -75,7 +75,7 @@ export interface Probe {
   answer: string
 }
 
-/** Plain data; the step changes it. Source: `ClientCnxn`. */
+/** The client's state: plain data that each step modifies in place. Source: `ClientCnxn`. */
 export interface Cnxn {
   readonly options: CnxnOptions
   /** In the order in which this client tries them. */
@@ -85,23 +85,25 @@ export interface Cnxn {
   readonly random: Prng
   connection: ConnectionState
   session: SessionState
-  /** The connection that is up or being made; 0 for none. */
+  /** The id of the connection that is open or being opened; 0 if there is none. */
   link: ConnectionNumber
   /** How many connections there have been. */
   links: number
   /** Index into `servers` of the one to try next. */
   nextServer: number
-  /** The server of the link. */
+  /** The server of the current connection. */
   server: ServerAddress | null
-  /** Connections lost or not made since a server last answered a request. */
+  /** The number of lost or failed connections since a server last answered a request. */
   failures: number
   sessionId: SessionId
   passwd: Uint8Array
-  /** The negotiated timeout; until there is one, the requested. */
+  /** The negotiated timeout. Before the first handshake, the requested timeout. */
   timeout: Millis
   /** Whether the current server is read-only. */
   readOnly: boolean
-  /** A session made by a read-only server alone exists nowhere else, so it cannot be resumed. */
+  /**
+   * A session that a read-only server created exists only on that server, so it cannot be resumed.
+   */
   seenReadWriteServer: boolean
   /** The highest zxid in a reply: a server that is behind it must refuse this client. */
   lastZxidSeen: Zxid

@@ -24,7 +24,7 @@ export async function listSubTree(
 }
 
 export interface DeleteSubTreeOptions extends CallOptions {
-  /** How many deletions go into one transaction (1000); each happens as a whole or not at all. */
+  /** The number of deletions in one transaction (default 1000). Each batch is atomic. */
   readonly batch?: number | undefined
 }
 

@@ -56,19 +56,19 @@ export class Transaction {
     return this
   }
 
-  /** Deletes a node of this version, -1 for any. */
+  /** Deletes a node if it has this version. -1 matches any version. */
   delete(path: string, version = -1): this {
     this.ops.push({ op: 'delete', path, version })
     return this
   }
 
-  /** Replaces the data of a node of this version, -1 for any. */
+  /** Replaces the data of a node if it has this version. -1 matches any version. */
   setData(path: string, data: Data, version = -1): this {
     this.ops.push({ op: 'setData', path, data, version })
     return this
   }
 
-  /** Changes nothing: the node must have this version. */
+  /** Makes the transaction fail unless the node has this version. */
   check(path: string, version: number): this {
     this.ops.push({ op: 'check', path, version })
     return this

@@ -11,7 +11,7 @@ import { parentOf } from './paths.ts'
 /** The first three kinds are one-shot watches, named after the read that sets them. */
 export type WatchKind = 'data' | 'exist' | 'child' | 'persistent' | 'recursive'
 
-/** Which watches removeWatches means. Source: `Watcher.WatcherType`. */
+/** The types of watches that removeWatches can select. Source: `Watcher.WatcherType`. */
 export const WatcherType = {
   Children: 1,
   Data: 2,
@@ -188,9 +188,7 @@ const eventTypes = new Map<number, EventTypeName>(
   Object.entries(EventType).map(([name, number]) => [number, name as EventTypeName]),
 )
 
-/**
- * The name of an event's number on the wire; `undefined` for one that ZooKeeper does not define.
- */
+/** The name of an event type on the wire, or `undefined` if ZooKeeper does not define it. */
 export function eventTypeName(type: number): EventTypeName | undefined {
   return eventTypes.get(type)
 }

@@ -32,8 +32,8 @@ export const nullableString: Codec<string | null> = {
   read: (r) => r.ustring(),
 }
 /**
- * A string; null on the wire is read as the empty string. Where null has a meaning of its own use
- * {@link nullableString}.
+ * A string. Null on the wire is read as the empty string. Use {@link nullableString} if null must
+ * be distinguished.
  */
 export const ustring: Codec<string> = {
   write: (w, v) => w.ustring(v),
@@ -84,7 +84,7 @@ export function record<F extends Record<string, Codec<unknown>>>(fields: F): Cod
  */
 const spare: JuteWriter[] = []
 
-/** The bytes that `write` puts into an empty writer. */
+/** Runs `write` on an empty writer, and returns the bytes. */
 export function bytesWritten(write: (writer: JuteWriter) => void): Uint8Array {
   const writer = spare.pop() ?? new JuteWriter()
   writer.reset()
@@ -99,8 +99,7 @@ export function encode<T>(codec: Pick<Codec<T>, 'write'>, value: T): Uint8Array 
 }
 
 /**
- * The value at the start of the bytes; bytes after it are ignored, as Java does. Throws
- * `JuteError`.
+ * Decodes one value. As in Java, trailing bytes are ignored. Throws a `JuteError` on invalid bytes.
  */
 export function decode<T>(codec: Codec<T>, bytes: Uint8Array): T {
   return codec.read(new JuteReader(bytes))

@@ -99,7 +99,7 @@ export class JuteWriter {
     this.view.setInt32(at, value)
   }
 
-  /** What was written from `at` on, as a view: valid until more is written. */
+  /** A view of the bytes from offset `at` on. It is valid until the next write. */
   written(at: number): Uint8Array {
     return this.bytes.subarray(at, this.length)
   }

@@ -23,7 +23,7 @@ export class Barrier {
   /** Sets the barrier, so that {@link wait} blocks. It may be set already. */
   async set(options: CallOptions = {}): Promise<void> {
     try {
-      // It does not look first: a lagging server may still show a barrier that has been removed.
+      // Do not check `exists` first: a lagging server may still show a removed barrier.
       await createPath(this.zk, this.path, waitingOptions(options))
     } catch (error) {
       // The server checks the permission to create before it checks whether the znode exists.

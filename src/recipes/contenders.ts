@@ -1,4 +1,4 @@
-/** Lists the clients that stand in a line. */
+/** Lists the clients that hold or wait for a lock or a leadership. */
 import {
   type CallOptions,
   isKeeperError,

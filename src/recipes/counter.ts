@@ -45,7 +45,7 @@ export class Counter {
     return (await this.change((found) => (found === expected ? value : null), options)) !== null
   }
 
-  /** Writes and returns what `next` computes from the number. Null means: write nothing. */
+  /** Writes and returns the result of `next`. If the result is null, nothing is written. */
   private change(next: (value: bigint) => bigint | null, options: CallOptions) {
     const { zk, path, marks } = this
     const swap = async () => {

@@ -111,7 +111,7 @@ export async function createOwned(
   }
 }
 
-/** Writes only if the data differs: after a lost reply to the create, it is right already. */
+/** Writes only if the data differs. After a lost reply to the create, it is already correct. */
 async function replaceData(zk: ZooKeeper, path: string, data: Data, options: CallOptions) {
   const empty = new Uint8Array(0)
   const { data: stored } = await zk.getData(path, options)

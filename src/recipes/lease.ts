@@ -46,7 +46,7 @@ export class Lease implements AsyncDisposable {
   private readonly deleteNodes = untilSucceeded(() => {
     // Another client may have taken the name of a lost znode. Pairs of znodes have unique names.
     const perhapsNotOurs = this.lost.aborted && this.nodes.length === 1
-    // In this order: the next client watches the last znode, and must find none of the others.
+    // The order matters: the next client watches the last znode, so the others must be gone first.
     return Promise.all(
       this.nodes.map((path) => deleteSurely(this.zk, path, perhapsNotOurs, this.isOurs)),
     )
@@ -69,7 +69,7 @@ export class Lease implements AsyncDisposable {
     this.lost = lost
     this.nodes = nodes
     this.isOurs = isOurs
-    // If one znode is deleted, the lock is free for one library, so it must be free for all.
+    // Losing one znode frees the lock for Curator or kazoo, so release it for all clients.
     if (nodes.length > 1) onAbort(lost, () => this.isReleased || inBackground(this.release()))
   }
 

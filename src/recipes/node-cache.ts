@@ -74,8 +74,8 @@ async function* readOnEvents(
 }
 
 /**
- * Yields the events of a persistent watch until the session ends. Null means "read everything". It
- * comes first, and again whenever a slow reader has made the watch overflow.
+ * Yields the events of a persistent watch until the session ends. It yields null when the caller
+ * must read everything: at the start, and whenever a slow reader has made the watch overflow.
  */
 export async function* lastingWatch(
   zk: ZooKeeper,

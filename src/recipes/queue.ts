@@ -112,7 +112,7 @@ export class Item implements AsyncDisposable {
       await retryOnConnectionLoss(this.zk, () => this.deleteAll(this.receipt, this.claim))
     } catch (error) {
       if (!isKeeperError(error, 'NONODE', 'SESSIONEXPIRED', 'AUTHFAILED')) throw error
-      // Another program has deleted the claim alone.
+      // Another program has deleted the claim, but not the receipt.
       if (error instanceof MultiError && error.index === 1)
         await deleteSurely(this.zk, this.receipt)
     }
@@ -125,7 +125,7 @@ export class Item implements AsyncDisposable {
 
 /** The options of {@link Queue.put}. */
 export interface PutOptions extends CallOptions {
-  /** From 0, which comes first, to 999 (default 500). */
+  /** The priority, from 0 (taken first) to 999 (default 500). */
   readonly priority?: number | undefined
 }
 

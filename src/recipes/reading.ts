@@ -51,7 +51,7 @@ export async function readWatching(
   }
 }
 
-/** The same without a watch. */
+/** Reads a node without setting a watch. */
 export async function read(
   zk: ZooKeeper,
   path: string,

@@ -57,7 +57,8 @@ export class TwoPhaseCommit {
         const cast = new Map(await Promise.all(children.map(read)))
         const decision = verdict(this.participants, cast, impatient)
         if (decision !== undefined) return this.createOrRead(this.outcome, decision, { signal })
-        // Only now a watch: after the last vote, it would stay until the session ends.
+        // Set the watch only now. A watch set after the last vote would stay until the session
+        // ends.
         const again = await zk.getChildren(votes, { signal, watch: true })
         if (again.children.every((name) => cast.has(name)))
           await untilFired([again.watch], { signal })

@@ -48,8 +48,8 @@ export const Stat = record({
 export type Stat = Infer<typeof Stat>
 
 /**
- * What is stored of a {@link Stat}: `cversion` is the raw counter of child creations. Order of
- * fields as in snapshots.
+ * The persisted part of a {@link Stat}, with its fields in snapshot order. `cversion` is the raw
+ * counter of child creations.
  */
 export const StatPersisted = record({
   czxid: long,

@@ -47,7 +47,7 @@ export type CheckedAction = z.output<typeof Action>
 export interface ServerState {
   readonly name: string
   readonly address: string
-  /** Such as `leader`. Without a reply, what is known about the process. */
+  /** Such as `leader`. If the server does not reply, the state of its process. */
   readonly role: string
   readonly zxid: string | null
   /** Null if the page does not know the leader. */

@@ -88,7 +88,7 @@ export class LiveSession {
   async logIn(login: Login | null): Promise<void> {
     const zk = this.connect(login)
     try {
-      // A request, because a server refuses credentials only after the handshake.
+      // Send a request, because a server refuses credentials only after the handshake.
       await zk.sync('/', { signal: AbortSignal.timeout(LOGIN_TIMEOUT) })
     } catch (error) {
       if (login !== null && !isKeeperError(error, 'NOTREADONLY')) {

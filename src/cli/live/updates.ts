@@ -49,7 +49,7 @@ export async function* updatesOf(
       if (sent.get(key) !== json) yield update
       sent.set(key, json)
     }
-    // A large and busy znode must not keep the server busy too: pause longer after slow reads.
+    // Pause longer after slow reads, so that a large, busy znode does not overload the server.
     await setTimeout(Math.min(POLL_INTERVAL, Math.max(MIN_PAUSE, 4 * (performance.now() - start))))
     await session.untilChanged(changes, POLL_INTERVAL)
   }

@@ -129,7 +129,7 @@ export const getEphemerals: Command = {
   },
 }
 
-/** What `-s` adds. */
+/** The Stat to print if `-s` was given. */
 export function statLines({ options }: CommandContext, stat: Stat): readonly string[] {
   return options.flags.has('s') ? [formatStat(stat)] : []
 }

@@ -17,7 +17,7 @@ export function toJson(fields: object): string {
       return TIMES.has(key) ? Number(value) : formatId(value)
     },
   )
-  // JSON allows the control characters above U+007E as they are, but terminals obey them.
+  // JSON does not escape the control characters above U+007E, but terminals interpret them.
   return escapeControls(json)
 }
 

@@ -1,4 +1,4 @@
-/** The shell without its terminal: lines or words in, text and an exit code out. */
+/** The shell without terminal I/O: it takes commands, and produces text and an exit code. */
 import {
   type ConnectionState,
   createClient,

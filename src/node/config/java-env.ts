@@ -34,14 +34,14 @@ const ASSIGNMENT = /^(\w+)(\+?)=(.*)$/s
 /** These words only add attributes to the assignments that follow them. */
 const DECLARATIONS = /^(export|readonly|declare|typeset|-x|-r)$/
 
-/** What became of a command. `unsafe` means that it was skipped and might have set a flag. */
+/** The result of a command. `unsafe` means that it was skipped and might have set a flag. */
 type Outcome = 'done' | 'skipped' | 'unsafe'
 
 class Script {
   readonly variables: Record<string, string | undefined>
   readonly warnings: string[] = []
   readonly errors: string[] = []
-  /** The files that are being read, so that a file that sources itself ends. */
+  /** The files that are being read. This stops the recursion if a file sources itself. */
   private readonly open = new Set<string>()
 
   constructor(variables: Record<string, string | undefined>) {

@@ -735,7 +735,7 @@ const MONITORING = {
   'metricsProvider.workerShutdownTimeoutMs': ignored(NO_METRICS_QUEUE),
 }
 
-/** The table by the headings of the manual. */
+/** The settings, grouped by the headings of the manual. */
 export const SECTIONS: Readonly<Record<string, SettingsTable>> = {
   Files: FILES,
   Clients: CLIENTS,

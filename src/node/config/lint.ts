@@ -7,7 +7,7 @@ import type { SystemProperties } from './system-properties.ts'
 
 const BY_NAME: ReadonlyMap<string, Setting> = new Map(Object.entries(KNOWN_SETTINGS))
 const NAMES = [...BY_NAME.keys()].filter((name) => !name.endsWith('*'))
-/** The names that end with `*`, without it. */
+/** The prefixes of the wildcard names, which end with `*`. */
 const PREFIXES = [...BY_NAME.keys()].flatMap((name) => /^(.*)\*$/.exec(name)?.[1] ?? [])
 
 /** Settings whose values may contain any character, and must not appear in a log. */
@@ -124,7 +124,7 @@ export function warnAboutWhitelist(whitelist: string, warn: Warn): void {
     )
 }
 
-/** The later line counts, as in Java. */
+/** The warning for a key that appears twice. As in Java, the later line wins. */
 function describeDuplicate(earlier: Property, later: Property): string {
   const show = ({ key, value, line }: Property) =>
     SECRET.test(key) ? `line ${line}` : `${value} in line ${line}`

@@ -48,7 +48,7 @@ export interface ServerConfiguration {
   /** The folders as configured; the files are in `version-2` below them. */
   readonly dataDir: string
   readonly dataLogDir: string
-  /** If false, a missing folder stops the start, because its disk may not be mounted. */
+  /** If false, the server does not start without its folders, because a disk may not be mounted. */
   readonly dataDirAutocreate: boolean
   /** If false, a server with an empty data folder needs a file `initialize` to count as new. */
   readonly dbAutocreate: boolean
@@ -393,7 +393,7 @@ function plainHost(host: string): string {
   return host.toLowerCase() === 'localhost' ? LOOPBACK : host
 }
 
-/** The same for clients that use TLS. */
+/** The address for clients that use TLS, by the same rules. */
 function secureClientAddress(
   { secureClientPort, secureClientPortAddress }: Settings,
   line: { readonly host: string; readonly port: number } | null,

@@ -1,4 +1,4 @@
-/** What a row of the table of settings consists of, and how a table is parsed. */
+/** The types of the table of settings, and its parser. */
 import * as z from 'zod'
 
 /** The type of a setting: how its text is parsed, and how the manual describes it. */

@@ -1,7 +1,7 @@
 /** Splits a shell script into commands, and expands their words. It runs nothing. */
 import type { Environment } from './system-properties.ts'
 
-/** Stands in a word for text that only a real shell could know, such as `$(hostname)`. */
+/** A placeholder for text that only a real shell can compute, such as `$(hostname)`. */
 export const UNKNOWN = '\0'
 
 export interface Command {

@@ -36,7 +36,7 @@ export class TlsMismatchDetector {
     this.log = dedupe(log)
   }
 
-  /** This server has connected to another. */
+  /** Called when this server has connected to another server. */
   onDialed(socket: net.Socket): void {
     const address = plainAddress(socket.remoteAddress ?? '')
     this.silent.set(socket, { address, where: formatPlace(address, socket.remotePort ?? 0) })

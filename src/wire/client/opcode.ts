@@ -38,7 +38,7 @@ export const OpCode = {
 export type OpCodeName = keyof typeof OpCode
 export type OpCode = (typeof OpCode)[OpCodeName]
 
-/** Request numbers with a meaning of their own. */
+/** Reserved request numbers (xids). */
 export const XID_NOTIFICATION = -1
 /** The request number of every ping, and of its reply. */
 export const XID_PING = -2

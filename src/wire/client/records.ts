@@ -20,7 +20,7 @@ import {
 } from '../../jute/index.ts'
 import { ACL, Stat } from '../data.ts'
 
-/** First frame of a client. `readOnly` is missing (undefined) in what clients before 3.4 send. */
+/** The first frame that a client sends. Clients before 3.4 omit `readOnly`. */
 export interface ConnectRequest {
   protocolVersion: number
   lastZxidSeen: bigint
@@ -31,8 +31,8 @@ export interface ConnectRequest {
 }
 
 /**
- * First frame of a server. `timeOut` 0 says that the session is over. `readOnly` is left out for a
- * client that left it out.
+ * The first frame that a server sends. A `timeOut` of 0 means that the session has expired. The
+ * server omits `readOnly` if the client did.
  */
 export interface ConnectResponse {
   protocolVersion: number
@@ -66,14 +66,14 @@ export const ConnectResponse: Codec<ConnectResponse> = record({
 })
 
 /**
- * What every request begins with: its number, counted up by the client, and the {@link OpCode} of
- * its operation.
+ * The header of every request: its sequence number (xid) and the {@link OpCode} of its operation.
  */
 export const RequestHeader = record({ xid: int, type: int })
 export type RequestHeader = Infer<typeof RequestHeader>
 /**
- * What every reply begins with: the number of its request, the zxid of its transaction or else the
- * last one that the server has applied, and a `KeeperErrorCode`, 0 for none.
+ * The header of every reply. `xid` identifies the request. `zxid` is that of the request's
+ * transaction, or else the last one that the server has applied. `err` is a `KeeperErrorCode`, or 0
+ * for success.
  */
 export const ReplyHeader = record({ xid: int, zxid: long, err: int })
 export type ReplyHeader = Infer<typeof ReplyHeader>
@@ -98,7 +98,7 @@ export type CreateTTLRequest = Infer<typeof CreateTTLRequest>
 /** The path that was created, sequence number included. */
 export const CreateResponse = record({ path: ustring })
 export type CreateResponse = Infer<typeof CreateResponse>
-/** The same with the new node's Stat: the answer to create2, createContainer and createTTL. */
+/** The reply to create2, createContainer and createTTL: the path and the new node's Stat. */
 export const Create2Response = record({ path: ustring, stat: Stat })
 export type Create2Response = Infer<typeof Create2Response>
 
@@ -131,7 +131,7 @@ export type GetDataResponse = Infer<typeof GetDataResponse>
 /** The names of the children, without their path, in no order. */
 export const GetChildrenResponse = record({ children: vector(ustring) })
 export type GetChildrenResponse = Infer<typeof GetChildrenResponse>
-/** The same with the Stat of the parent. */
+/** The names of the children, and the Stat of the parent. */
 export const GetChildren2Response = record({ children: vector(ustring), stat: Stat })
 export type GetChildren2Response = Infer<typeof GetChildren2Response>
 
@@ -175,8 +175,8 @@ export const SaslToken = record({ token: buffer })
 export type SaslToken = Infer<typeof SaslToken>
 
 /**
- * After a reconnection: the watches a client still has, and the last zxid that it saw. What
- * happened since then fires at once.
+ * Restores a client's watches after a reconnection. It carries the last zxid that the client saw,
+ * and a watch fires at once if its node has changed since.
  */
 export const SetWatches = record({
   relativeZxid: long,
@@ -185,7 +185,7 @@ export const SetWatches = record({
   childWatches: vector(ustring),
 })
 export type SetWatches = Infer<typeof SetWatches>
-/** The same with the watches of `addWatch`; since 3.6. */
+/** Like {@link SetWatches}, but also restores the watches of `addWatch`. Since 3.6. */
 export const SetWatches2 = record({
   relativeZxid: long,
   dataWatches: vector(ustring),
@@ -202,7 +202,7 @@ export type AddWatchRequest = Infer<typeof AddWatchRequest>
 /** The request of checkWatches and removeWatches. */
 export const WatchesRequest = record({ path: ustring, type: int })
 export type WatchesRequest = Infer<typeof WatchesRequest>
-/** The answer to an operation of a multi that was refused: a `KeeperErrorCode`. */
+/** The result of a failed operation in a multi: a `KeeperErrorCode`. */
 export const ErrorResponse = record({ err: int })
 export type ErrorResponse = Infer<typeof ErrorResponse>
 
@@ -212,11 +212,11 @@ export type WatcherEvent = Infer<typeof WatcherEvent>
 
 /** Asks for the session's ephemeral nodes below a path. */
 export const GetEphemeralsRequest = record({ prefixPath: nullableString })
-/** Their paths. */
+/** The paths of the ephemeral nodes. */
 export const GetEphemeralsResponse = record({ ephemerals: vector(ustring) })
 /** Asks how many nodes there are below a path, at any depth. */
 export const GetAllChildrenNumberRequest = record({ path: requiredString() })
-/** Their number. */
+/** The number of descendants. */
 export const GetAllChildrenNumberResponse = record({ totalNumber: int })
 /** The identities of the connection; the request has no body. */
 export const WhoAmIResponse = record({

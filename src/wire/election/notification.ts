@@ -20,7 +20,7 @@ export interface Notification {
   zxid: bigint
   electionEpoch: bigint
   peerEpoch: bigint
-  /** 0 in what servers before 3.5 send; 2 since then. */
+  /** The message format: 0 from servers before 3.5, and 2 from later servers. */
   version: number
   /** The sender's committed configuration as text; `null` in the short forms. */
   config: string | null
@@ -91,8 +91,8 @@ export function encodeInitialMessage({ sid, addresses }: InitialMessage): Uint8A
 }
 
 /**
- * Reads V1, V2 and the bare sid of servers before 3.5. Throws `JuteError`, `incomplete` when more
- * bytes are needed.
+ * Reads form V1, form V2, or the bare sid that servers before 3.5 send. Throws a `JuteError`, which
+ * is marked `incomplete` if more bytes are needed.
  */
 export function readInitialMessage(reader: JuteReader): InitialMessage {
   const first = reader.long()

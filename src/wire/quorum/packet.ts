@@ -53,8 +53,8 @@ const kinds = new Map<number, PacketKind>(
 )
 
 /**
- * One packet. `data` null and empty differ: a PING is answered with an empty buffer, never with
- * null.
+ * One packet. Null and empty `data` are different: the reply to a PING must be an empty buffer,
+ * never null.
  */
 export interface QuorumPacket {
   /** `UNKNOWN` stands for an unknown packet type. Receivers ignore such packets. */
@@ -116,7 +116,7 @@ export function quorumPacket(
   return { kind, zxid, data, authinfo: auth }
 }
 
-/** Data of FOLLOWERINFO and OBSERVERINFO; configVersion is missing in what old servers send. */
+/** Data of FOLLOWERINFO and OBSERVERINFO. Old servers omit `configVersion`. */
 export const LearnerInfo = record({ serverid: long, protocolVersion: int, configVersion: long })
 export type LearnerInfo = Infer<typeof LearnerInfo>
 
@@ -159,8 +159,8 @@ export function decodeLearnerRequest(data: Uint8Array): LearnerRequest {
 }
 
 /**
- * One entry of the answer to a PING: a session that its client has kept alive, with its timeout in
- * milliseconds.
+ * One entry of the reply to a PING: a session that its client has kept alive, and its timeout in
+ * ms.
  */
 export interface SessionTouch {
   sessionId: bigint

@@ -23,8 +23,8 @@ import { OpCode } from '../client/opcode.ts'
 import { ACL } from '../data.ts'
 
 /**
- * `time` is milliseconds since 1970 when the leader prepared the request; `cxid` the client's
- * request number.
+ * `time` is when the leader prepared the request, in ms since 1970. `cxid` is the client's request
+ * number.
  */
 export const TxnHeader = record({ clientId: long, cxid: int, zxid: long, time: long, type: int })
 export type TxnHeader = Infer<typeof TxnHeader>
@@ -34,8 +34,8 @@ export const TxnDigest = record({ version: int, treeDigest: long })
 export type TxnDigest = Infer<typeof TxnDigest>
 
 /**
- * `path` is final, sequence number included; `parentCVersion` the new raw cversion of the parent,
- * -1 for "one more".
+ * `path` includes the sequence number, if any. `parentCVersion` is the parent's new raw cversion,
+ * or -1 to increment it.
  */
 export const CreateTxn = record({
   path: ustring,
@@ -67,7 +67,7 @@ export const SetDataTxn = record({ path: ustring, data: buffer, version: int })
 export const SetACLTxn = record({ path: ustring, acl: vector(ACL), version: int })
 /** Changes nothing: an entry of a multi that has been checked already. */
 export const CheckVersionTxn = record({ path: ustring, version: int })
-/** A session begins, whose id is the header's `clientId`; `timeOut` is in milliseconds. */
+/** Creates a session. Its id is the header's `clientId`, and `timeOut` is in milliseconds. */
 export const CreateSessionTxn = record({ timeOut: int })
 const Paths = vector(ustring)
 /**
@@ -83,7 +83,7 @@ export const ErrorTxn = record({ err: int })
 /** One entry of a multi as bytes: the type and the encoded record of a transaction. */
 const SubTxn = record({ type: int, data: buffer })
 const SubTxns = vector(SubTxn)
-/** All or nothing; an entry of kind `error` says that the whole multi was refused. */
+/** An atomic list of changes. An entry of kind `error` means that the whole multi failed. */
 export interface MultiTxn {
   txns: readonly Txn[]
 }

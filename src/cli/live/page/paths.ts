@@ -28,9 +28,7 @@ export function pathInAddress(): string {
   }
 }
 
-/**
- * Shows invisible characters, and those that reverse the direction of writing, by their numbers.
- */
+/** Shows invisible characters, and those that reverse the text direction, as code points. */
 export function visible(text: string): string {
   return text.replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, (character) => {
     const hex = (character.codePointAt(0) ?? 0).toString(16).toUpperCase()
