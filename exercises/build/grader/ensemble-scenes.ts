@@ -47,7 +47,7 @@ const BROADCAST: readonly Check[] = [
       name: 'a write waits until a quorum has it on disk',
       rule:
         'A server acknowledges a proposal only after disk.sync has called back, and the leader ' +
-        'is no exception. The leader commits only what a quorum has acknowledged.',
+        'counts itself only then. The leader commits only what a quorum has acknowledged.',
     },
     (s) => {
       const ada = s.client('ada', s.leader)

@@ -1,4 +1,4 @@
-/** A second solution of stage 7, written from the pages alone. The grader must accept its design. */
+/** A second solution of stage 7, written from the pages alone. The grader must accept it. */
 import type { Kit, Program } from '../../../exercises/build/kit.ts'
 import { Election } from './election.ts'
 import { Follower } from './follower.ts'
