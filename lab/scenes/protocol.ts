@@ -99,7 +99,7 @@ export const election: DirectedScene = {
     d.untilServing('s1', 's2', 's3')
     d.act('kill s3')
     d.ask(
-      's3 has caught up, and is now being restarted. Its log is as good as any, and its id is ' +
+      's3 has caught up, and is now being restarted. Its log is complete, and its id is ' +
         'the highest. Which server will lead?',
       's2',
       's3',

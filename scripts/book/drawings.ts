@@ -1,21 +1,10 @@
 /** All diagrams of the book, each with its text and with what it is made from. */
+import type { Drawing } from '../diagrams/drawing.ts'
 import { folderDiagrams } from '../diagrams/folders.ts'
 import { ideaPictures, TOLD } from '../diagrams/ideas/all.ts'
 import { stateDiagrams } from '../diagrams/states.ts'
 import { chapters, fileAt } from './library.ts'
 import type { Outputs } from './outputs.ts'
-
-export interface Drawing {
-  /** The name of its files in `diagrams/`, without an extension. */
-  readonly name: string
-  /** What its text is made from: a command, or a file. */
-  readonly from: string
-  readonly text: string
-  /**
-   * The text is the picture itself, as SVG. Without this, Mermaid draws the picture from the text.
-   */
-  readonly isPicture?: true
-}
 
 /**
  * What each demo draws of itself, the states that are seen in runs, the folders of the source, and

@@ -1,7 +1,7 @@
 /** The diagram of the source's layers: which folder imports which. */
 import { sources } from '../../test/support/source.ts'
 import { importsBetween } from '../../test/tidy/import-rules.ts'
-import type { Drawing } from '../book/drawings.ts'
+import type { Drawing } from './drawing.ts'
 
 export function folderDiagrams(): Drawing[] {
   return [{ name: 'folders-layers', from: 'src', text: layers(importsBetween(sources('src'))) }]

@@ -22,7 +22,7 @@ import {
 import { SnapshotSerializer } from '../../src/storage/index.ts'
 import { ZKDatabase } from '../../src/tree/index.ts'
 import { nodesOf, type Source, sources } from '../../test/support/source.ts'
-import type { Drawing } from '../book/drawings.ts'
+import type { Drawing } from './drawing.ts'
 import { Transitions } from './transitions.ts'
 
 const SEEDS = [1n, 2n, 3n, 4n, 5n, 6n, 10n]

@@ -1,5 +1,5 @@
 /** All pictures of ideas, each with what it is made from. */
-import type { Drawing } from '../../book/drawings.ts'
+import type { Drawing } from '../drawing.ts'
 import { acceptors, sessionLine, snapshotAndLog, votes } from './machines.ts'
 import type { Picture } from './picture.ts'
 import { overlap, survival } from './proofs.ts'
