@@ -15,7 +15,7 @@ const isOutdated = built === undefined || built < newest('src', 'scripts/build.t
 if (isOutdated) process.exitCode = isWritable() ? build() : useAsItIs()
 // For a git URL, npm packs a temporary clone without running `prepack`.
 if (/[\\/]_cacache[\\/]tmp[\\/]git-clone/.test(process.cwd()))
-  process.exitCode ||= run(process.execPath, 'scripts/package-links.js', 'cut')
+  process.exitCode ||= runNode('scripts/package-links.js', 'cut')
 
 function build() {
   if (!fs.existsSync('node_modules/rollup-plugin-dts')) {
@@ -24,7 +24,10 @@ function build() {
     const installed = runNpm(['ci', ...flags])
     if (installed !== 0) return installed
   }
-  const args = ['--import', 'tsx', 'scripts/build.ts']
+  return runNode('--import', 'tsx', 'scripts/build.ts')
+}
+
+function runNode(...args) {
   return spawnSync(process.execPath, args, { stdio: 'inherit' }).status ?? 1
 }
 
