@@ -7,6 +7,7 @@ export const broken: BrokenRules = {
   'no-sync': {
     source: 'src/storage/log-writer.ts',
     edits: [["  if (log.options.forceSync) operations.push({ kind: 'sync', file })\n", '']],
+    test: 'test/storage/log-writer.test.ts',
   },
   'damage-is-an-end': {
     source: TXN_LOG,
