@@ -130,6 +130,8 @@ export class TestServer {
     const onExit = (code: number, message: string) => {
       log(code === 0 ? 'info' : 'error', message)
       if (code !== 0) run.failure = message
+      // After a failure, neither `stop` nor `kill` may come to close the files.
+      void host.release()
       end()
       this.#changed()
     }
