@@ -7,10 +7,7 @@ const results = process.env['ZK_RESULTS']
 /** For each suite that has property tests. */
 const setupFiles = ['./test/support/seed-properties.ts']
 
-/**
- * The suites: `unit` and `chapters`, which plays the book from its first page to its last, need nothing but Node; `museum` finds planted bugs
- * again; `lab` looks at the page in a browser; `package` installs and uses the package as other projects do; `versions` compares this version of Node with another one; `exercises` has wrong solutions caught; `build` grades the solutions of "Build your own ZooKeeper"; `interop` sets real ZooKeeper servers and clients beside ours.
- */
+/** The test suites. CONTRIBUTING.md says what each one checks, and what it needs. */
 export default defineConfig({
   test: {
     reporters: [
@@ -31,7 +28,7 @@ export default defineConfig({
       // A test takes a second or two; on a machine that is busy with other things, many times that.
       {
         plugins: [swapped()],
-        // The package's name means its source here, as the `paths` of tsconfig.json say to tsx and the compiler.
+        // Resolves the package's name to its source, like `paths` in tsconfig.json.
         resolve: {
           alias: [
             {
@@ -62,7 +59,7 @@ export default defineConfig({
             'test/lab/**',
             'test/simulator/other-node.test.ts',
           ],
-          // One import of the source for all files of a worker, instead of one for each: half the processor time.
+          // A worker imports the source once for all its files, which halves the processor time.
           isolate: false,
           testTimeout: 180_000,
           hookTimeout: 180_000,

@@ -3,7 +3,10 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 
-/** What the README shows is executed: a reader's first program must run. It lies in `my/`, as a reader's own files do. */
+/**
+ * What the README shows is executed: a reader's first program must run. It lies in `my/`, as a
+ * reader's own files do.
+ */
 test('the example of the README runs', () => {
   const example = /```js\n([\s\S]*?)```/.exec(readFileSync('README.md', 'utf8'))?.[1]
   mkdirSync('my', { recursive: true })

@@ -1,7 +1,7 @@
 /**
- * The definition of an exercise: a source file, the functions in it that the learner writes, and the
- * wrong and right solutions that test its checks. Each folder `exercises/<id>/` has `README.md`,
- * `hints.md`, `exercise.ts`, `checks.ts` and `variants.ts`.
+ * The definition of an exercise: a source file, the functions in it that the learner writes, and
+ * the wrong and right solutions that test its checks. Each folder `exercises/<id>/` has
+ * `README.md`, `hints.md`, `exercise.ts`, `checks.ts` and `variants.ts`.
  */
 
 /** One exercise. */
@@ -62,8 +62,8 @@ export interface WrongSolution extends Variant {
   /** The check that must fail on it. */
   readonly caughtBy: string
   /**
-   * Set if `npm run learn -- swap <id> simulate --seeds N` exposes the mistake: the N that it takes.
-   * 0 means that one of the exercise's own {@link Exercise.worlds} exposes it.
+   * Set if `npm run learn -- swap <id> simulate --seeds N` exposes the mistake: the N that it
+   * takes. 0 means that one of the exercise's own {@link Exercise.worlds} exposes it.
    */
   readonly visibleWithin?: number
 }

@@ -22,7 +22,7 @@
  * A machine must not ask its host for random numbers or checksums, because not every host has the
  * same ones. So they live here too:
  *
- * - {@link adler32}, {@link crc32}, {@link sha1}, {@link sha256}, {@link md5} and
+ * - {@link adler32}, {@link crc32}, `sha1`, `sha256`, `md5` and
  *   {@link javaRandomBytes}: the checksums in ZooKeeper's bytes. Node has the first five. A browser
  *   has some of them, but only as promises, and a machine cannot wait for a promise.
  * - {@link Prng}: random numbers with a seed. Two runs with the same seed are identical.

@@ -72,8 +72,7 @@ export function onCommit(state: LearnerState, out: LearnerEffect[], zxid: Zxid):
     return abandon(
       state,
       out,
-      `COMMIT of ${formatId(zxid)}, but ` +
-        `${txn === undefined ? 'nothing' : formatId(txn.zxid)} is next`,
+      `COMMIT of ${formatId(zxid)}, but ${txn ? formatId(txn.zxid) : 'nothing'} is next`,
     )
   }
   state.pendingTxns.shift()

@@ -25,7 +25,7 @@ describe.each(entries.map((entry) => [entry.id, entry] as const))('exercise %s',
     expect(hintsOf(entry)).toHaveLength(3)
   })
 
-  it('is cut out of the reference: the starter throws where the reader works, and nothing else of it is lost', () => {
+  it('has a starter that differs from the reference only in the cut bodies', () => {
     const starter = starterFor(entry)
     expect(starter.split("throw new Error('not solved yet')")).toHaveLength(entry.cut.length + 1)
     expect(starterFor(entry)).toBe(starter)

@@ -48,7 +48,7 @@ describe('the judge of exercises', () => {
     )
   })
 
-  it('shows a wrong answer as a picture, without a stack', async () => {
+  it("describes a wrong answer's case, without a stack trace", async () => {
     const told = formatVerdict(majority, await verdictOn('return sids.size > half')).join('\n')
     expect(told).toContain(
       '✗ servers without a vote do not count\n\n      given     servers with a vote: 1; ' +
@@ -57,7 +57,7 @@ describe('the judge of exercises', () => {
     expect(told).not.toMatch(/^ *at /m)
   })
 
-  it('tells an exception by its line in the reader’s file', async () => {
+  it("reports an exception with its line in the learner's file", async () => {
     const { results } = await verdictOn(
       'let nobody: Set<bigint> | undefined\n      return (nobody as unknown as ' +
         'Set<bigint>).size > 0',
@@ -73,14 +73,14 @@ describe('the judge of exercises', () => {
     })
   })
 
-  it('ends what does not end, and judges on', async () => {
+  it('stops an endless loop, and can judge the next file', async () => {
     const { results } = await verdictOn('while (sids.size < Infinity) {}\n      return true', 300)
     expect(results).toHaveLength(1)
     expect(results[0]?.outcome).toEqual({ kind: 'endless', told: 'stopped after 0.3 s' })
     expect((await verdictOn('return sids.size > half')).results).toHaveLength(5)
   })
 
-  it('says what an empty file, a broken one and one without the function lack', async () => {
+  it('explains an empty file, a syntax error and a missing function', async () => {
     const broken = async (text: string) =>
       (await runner.run(majority, scratch.write('broken.ts', text))).broken
     expect(await broken('')).toEqual({ message: 'it no longer exports majority', line: null })
@@ -90,7 +90,7 @@ describe('the judge of exercises', () => {
     })
   })
 
-  it('does not take a reader’s file that looks at what judges it', () => {
+  it('rejects a file that could tamper with its checks', () => {
     const objections = (text: string) =>
       objectionsTo(text, majority).map(({ line, message }) => `${line}: ${message}`)
     expect(objections(starterFor(majority))).toEqual([])
@@ -115,7 +115,7 @@ describe('the judge of exercises', () => {
 describe('the reader’s file', () => {
   const entry: Entry = { ...majority, mine: `${scratch.folder.slice(root.length)}/mine.ts` }
 
-  it('is the starter to the byte after a reset, and what was written is kept beside it', () => {
+  it('equals the starter after a reset, which keeps a backup', () => {
     expect(begin(entry)).toBe(true)
     expect(readFileSync(join(root, entry.mine), 'utf8')).toBe(starterFor(entry))
     expect(reset(entry)).toBeNull()
@@ -130,7 +130,7 @@ describe('the reader’s file', () => {
     }
   })
 
-  it('may be empty, or gone: it is said, and how to get a fresh one', async () => {
+  it('gets advice on a fresh starter if it is empty or missing', async () => {
     writeFileSync(join(root, entry.mine), '\n')
     expect(await judge(entry, runner)).toMatchObject({
       passed: false,
@@ -145,7 +145,7 @@ describe('the reader’s file', () => {
 })
 
 describe('a line in a terminal', () => {
-  it('is broken at blanks and goes on below where it began; commands and long words stay whole', () => {
+  it('wraps with a hanging indent, but keeps commands and long words whole', () => {
     expect(fitted('  ✗ a promise of many words', 16)).toEqual([
       '  ✗ a promise of',
       '    many words',
@@ -191,7 +191,7 @@ const outer = () => ({ inner: () => c })
 
   it('replaces bodies, leaves out helpers, and moves imports', () => {
     expect(
-      starterOf(text, '99a', exercise, fromHere).split('\n').slice(3).join('\n'),
+      starterOf(text, '99a', exercise, fromHere).split('\n').slice(5).join('\n'),
     ).toBe(`import { b } from '../../src/zab/b.ts'
 import { c } from "../../src/kernel/index.ts"
 
@@ -207,15 +207,15 @@ const outer = () => ({ inner: () => {
 `)
   })
 
-  it('finds a function by its path, and refuses what is not there or not one', () => {
+  it('finds a function by its path, and rejects a missing name or a class', () => {
     expect(bodiesOf(text, ['helper']).map(({ start, end }) => text.slice(start, end))).toEqual([
       '{\n  return 1\n}',
     ])
     expect(() => bodiesOf(text, ['nobody'])).toThrow('0 declarations are called nobody')
-    expect(() => bodiesOf(text, ['Class'])).toThrow('Class is no function')
+    expect(() => bodiesOf(text, ['Class'])).toThrow('Class is not a function')
   })
 
-  it('makes variants of texts that occur once', () => {
+  it('applies an edit only if its text occurs exactly once', () => {
     expect(changedSource(text, { name: 'v', edits: [['return 1', 'return 2']] })).toContain(
       'return 2',
     )
@@ -226,7 +226,7 @@ const outer = () => ({ inner: () => {
 })
 
 describe('mutants', () => {
-  it('are one small fault each', () => {
+  it('each contain one small mistake', () => {
     const text = `function f(a: number) {\n  if (a < 1 && !b) return g()\n  done = true\n  out.push(note('n', \`\${a > 2}\`, 's'))\n  return Math.max(a, 2)\n}`
     expect(mutantsOf(text, ['f']).map(({ name }) => name)).toEqual([
       'a < 1 && !b → true',
@@ -242,7 +242,7 @@ describe('mutants', () => {
     ])
   })
 
-  it('are made of the bodies alone', () => {
+  it('change only the cut bodies', () => {
     expect(
       mutantsOf(referenceOf(majority), majority.cut).every(({ text }) =>
         text.includes('Math.floor(votingMembers.size / 2)'),
@@ -284,7 +284,7 @@ describe('checks', () => {
 })
 
 describe('progress', () => {
-  it('is read in every format there has been, and keeps what it does not understand', () => {
+  it('reads every earlier format, and keeps unknown lines', () => {
     const text = readFileSync(new URL('./progress-1.txt', import.meta.url), 'utf8')
     const progress = parseProgress(text)
     expect(progress.standings.get('01a')).toEqual({ state: 'passed', day: '2026-11-25', hints: 1 })
@@ -298,7 +298,7 @@ function fromHere(path: string): string {
   return `../../${path}`
 }
 
-it('a reader who leaves need not wait for a check that never ends', async () => {
+it('quitting does not wait for an endless check', async () => {
   const endless = starterFor(majority).replace(
     "throw new Error('not solved yet')",
     'while (sids.size < Infinity) {}\n      return true',

@@ -16,7 +16,7 @@ describe('exercises cannot be passed with wrong code', () => {
     },
   )
 
-  it('there are enough of them: two or more for each chapter, each with wrong and right solutions', async () => {
+  it('each chapter has at least two exercises, with wrong and right solutions', async () => {
     const chapters = ['01', '02', '03', '04', '05', '06', '07', '08', '09']
     for (const chapter of chapters)
       expect(

@@ -15,7 +15,7 @@ const declared = (
   )
 ).flat()
 
-describe.concurrent('a wrong solution whose fault a running ensemble shows breaks a promise within the seeds it states', () => {
+describe.concurrent('the simulator exposes a wrong solution within its stated seeds', () => {
   it.each(declared.map((one) => [one.entry.id, one.wrong.name, one.seeds, one] as const))(
     '%s %s: %i',
     async (_id, _name, seeds, { entry, wrong }) => {

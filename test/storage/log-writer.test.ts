@@ -99,7 +99,7 @@ describe('TxnLog', () => {
     const log = newTxnLog(4n, logOptions)
     expect(() => append(log, 4n)).toThrow('append of 0x4 after 0x4')
     append(log, 5n)
-    expect(() => step(log, { kind: 'reset', lastZxid: 1n })).toThrow('on their way')
+    expect(() => step(log, { kind: 'reset', lastZxid: 1n })).toThrow('in flight')
   })
 
   it('reports a failure of any disk operation', () => {

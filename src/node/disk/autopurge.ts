@@ -14,7 +14,7 @@ import {
 import type { Log } from '../log.ts'
 import { NodeDisk } from './disk.ts'
 
-/** Like {@link purge}, for the folders of a server that may be stopped. */
+/** Like `purge`, for the folders of a server that may be stopped. */
 export async function purgeFolders(
   folders: { readonly log: string; readonly snap: string },
   retain: number,

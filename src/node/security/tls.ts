@@ -14,7 +14,7 @@ export interface PortTls {
   readonly options: tls.TlsOptions
   /** Whether the port also accepts connections without TLS (port unification). */
   readonly plainToo: boolean
-  /** Whether the other side's certificate must belong to its host. See {@link verifyHostname}. */
+  /** Whether the other side's certificate must belong to its host. See `verifyHostname`. */
   readonly verifyAddress: boolean
   /** The hosts in the `server` lines, on the ports for other servers. */
   readonly memberHosts?: readonly string[]
