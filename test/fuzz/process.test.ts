@@ -22,7 +22,8 @@ const alone = { 'group.1': '1:2', 'weight.1': 1, 'weight.2': 0 }
 
 it('a leader process survives malformed frames on all its ports', {
   timeout: 3_600_000,
-}, async () => {
+}, async ({ skip }) => {
+  skip(process.platform !== 'linux', 'reads the memory of the server from /proc')
   await using ensemble = await Ensemble.prepare(['ours', 'ours'], { extra: alone })
   const server = ensemble.server(1)
   server.start()

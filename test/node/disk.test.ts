@@ -60,7 +60,8 @@ describe('a disk over folders', () => {
     const [failure, success] = await Promise.all([write('log/log.1'), write('log/log.2')])
     expect(failure).toMatchObject({
       kind: 'failed',
-      message: expect.stringContaining('EISDIR') as string,
+      // Windows opens the folder, and then refuses the write.
+      message: expect.stringMatching(/EISDIR|EBADF/) as string,
     })
     expect(success).toEqual({ kind: 'done' })
     disk.dispose()

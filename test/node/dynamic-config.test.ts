@@ -21,7 +21,7 @@ function folderWith(lines: readonly string[]): {
 } {
   const folder = tempFolder('zk-dynamic-')
   folders.push(folder)
-  const file = path.join(folder, 'zoo.cfg')
+  const file = `${folder}/zoo.cfg`
   fs.writeFileSync(path.join(folder, 'myid'), '2\n')
   fs.writeFileSync(
     file,
