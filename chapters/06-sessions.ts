@@ -125,7 +125,7 @@ class Evening {
       `All is well: ${this.whoHolds()}. The app stays in touch with ${demo.serverOf(app)}. ` +
         `But ${before} has not heard from it since.`,
     )
-    await demo.until('somebody ends the session', () => !this.isHeld())
+    await demo.until('the session has ended', () => !this.isHeld())
     this.aside(
       `So ${before} has ended the session, even though the app never left: ${this.whoHolds()}.`,
     )

@@ -124,7 +124,10 @@ class NightShift {
     )
     const web = await demo.client('web', rest, { timeout: 20_000 })
     const other = await demo.outcome(web.create('/seat-1', { data: 'Ben' }))
-    await demo.until('the old leader is none', () => demo.ensemble.member(old)?.serving == null)
+    await demo.until(
+      'the old leader has stepped down',
+      () => demo.ensemble.member(old)?.serving == null,
+    )
     demo.say('heading', 'heals', 'THE NETWORK HEALS')
     demo.heal('fault', 'The network is repaired.')
     await demo.until('all serve', () => demo.ensemble.isWhole())

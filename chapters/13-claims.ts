@@ -1,8 +1,9 @@
 /** The demo of chapter 13: common claims about ZooKeeper, each checked by a run. */
 import { Prng } from '../src/kernel/index.ts'
 import { CLAIMS, claimOf, TOPICS } from './13-claims/catalogue.ts'
-import { type Claim, type Verdict, WORDS } from './13-claims/claim.ts'
+import type { Claim } from './13-claims/claim.ts'
 import { judge } from './13-claims/run.ts'
+import { type Verdict, WORDS } from './13-claims/verdict.ts'
 import { columns } from './support/columns.ts'
 import { Demo } from './support/demo.ts'
 import { type ChapterOptions, chapterOptions } from './support/options.ts'

@@ -11,7 +11,20 @@ import {
 import { AsyncDemo } from '../support/async-demo.ts'
 import { type Link, STAGE } from '../support/demo.ts'
 import { wrapped } from '../support/render.ts'
-import { type Claim, type Finding, type Verdict, verdictOf, WORDS } from './claim.ts'
+import { type Finding, type Verdict, verdictOf, WORDS } from './verdict.ts'
+
+/** The part of a claim that a run needs. */
+export interface Experiment {
+  readonly number: number
+  /** The claim, in a few words. */
+  readonly claim: string
+  /** The book's verdict. The run must reach the same one. */
+  readonly verdict: Verdict
+  /** The correct statement, or the reason. */
+  readonly truth: string
+  /** Runs the experiment and reports its findings. */
+  readonly evidence: (run: Run) => void | Promise<void>
+}
 
 /** Long enough for a commit to reach all servers on a quiet network, in ms. */
 const A_MOMENT = 50
@@ -28,7 +41,7 @@ export interface Judgement {
  * @param servers creates the servers, unless the experiment brings its own
  */
 export async function judge(
-  claim: Claim,
+  claim: Experiment,
   seed: bigint,
   servers: CreateServer = createPeer,
 ): Promise<Judgement> {
@@ -51,7 +64,7 @@ export class Run extends AsyncDemo {
   /** The next heading, or null once it has been printed. */
   private title: string | null
 
-  constructor(claim: Pick<Claim, 'number' | 'claim'>, seed: bigint, servers: CreateServer) {
+  constructor(claim: Pick<Experiment, 'number' | 'claim'>, seed: bigint, servers: CreateServer) {
     super(seed, { chapter: '13-claims', claim: claim.number })
     this.servers = servers
     this.title = `${claim.number} · ${claim.claim}`

@@ -2,35 +2,17 @@
  * Classic mistakes in implementations of Paxos. The machines stay unchanged: a mistake rewrites a
  * role's events, its effects, its disk, or the quorum rule.
  */
-import { note, type Sid } from '../../src/kernel/index.ts'
+import { note } from '../../src/kernel/index.ts'
 import {
   type Ballot,
   compareBallots,
   type LeaderEvent,
   type PaxosEffect,
   type PaxosMessage,
-  type PaxosRecord,
   type Value,
 } from '../../src/paxos/index.ts'
-import type { QuorumVerifier } from '../../src/quorum/index.ts'
 import { naiveQuorum } from './naive-quorums.ts'
-import type { PaxosServer, RoleName } from './paxos-world.ts'
-
-export interface Mistake {
-  /** What its author believed. */
-  readonly belief: string
-  /** Replaces an event before a role receives it. Null drops the event. */
-  readonly before?: (server: PaxosServer, role: RoleName, event: LeaderEvent) => LeaderEvent | null
-  /** Replaces an effect. */
-  readonly after?: (
-    server: PaxosServer,
-    role: RoleName,
-    effects: readonly PaxosEffect[],
-  ) => readonly PaxosEffect[]
-  /** Selects the records that a power failure loses although they were reported as durable. */
-  readonly forgets?: (record: PaxosRecord) => boolean
-  readonly verifier?: (sids: readonly Sid[]) => QuorumVerifier
-}
+import type { Mistake, PaxosServer } from './paxos-world.ts'
 
 /** Each under the name by which chapters and tests call it. */
 export const MISTAKES = {

@@ -28,7 +28,23 @@ import {
 } from '../../src/paxos/index.ts'
 import { majority, type QuorumVerifier } from '../../src/quorum/index.ts'
 import type { Link, StageMessage } from './demo.ts'
-import type { Mistake } from './paxos-mistakes.ts'
+
+/** A deviation from Paxos: see `paxos-mistakes.ts`. */
+export interface Mistake {
+  /** What its author believed. */
+  readonly belief: string
+  /** Replaces an event before a role receives it. Null drops the event. */
+  readonly before?: (server: PaxosServer, role: RoleName, event: LeaderEvent) => LeaderEvent | null
+  /** Replaces an effect. */
+  readonly after?: (
+    server: PaxosServer,
+    role: RoleName,
+    effects: readonly PaxosEffect[],
+  ) => readonly PaxosEffect[]
+  /** Selects the records that a power failure loses although they were reported as durable. */
+  readonly forgets?: (record: PaxosRecord) => boolean
+  readonly verifier?: (sids: readonly Sid[]) => QuorumVerifier
+}
 
 export interface PaxosWorldOptions {
   readonly seed: bigint

@@ -187,7 +187,7 @@ export const right: readonly RightSolution[] = [
 export const equivalent = {
   'sid === null → false': 'Nobody is called null, so it is not counted.',
   'after < oldest.txn.zxid → true': 'Counts from the oldest on: what it has acknowledged before.',
-  '1n → 2n': 'Who acknowledges a proposal has acknowledged the one before.',
+  '1n → 2n': 'An ACK of a proposal seems to imply an ACK of the one before.',
   '> → >=': 'Durable up to the same point.',
   '< → <=': 'What lies at `after` was counted when `after` was acknowledged.',
 }

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest'
-import { MISTAKES, type Mistake } from '../../chapters/support/paxos-mistakes.ts'
+import { MISTAKES } from '../../chapters/support/paxos-mistakes.ts'
 import { searchAllOrders } from '../../chapters/support/paxos-search.ts'
+import type { Mistake } from '../../chapters/support/paxos-world.ts'
 import { PaxosWorld, type PaxosWorldOptions } from '../../chapters/support/paxos-world.ts'
 import { afterFaults, contested, heal, settle } from './faults.ts'
 
