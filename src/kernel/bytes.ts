@@ -81,8 +81,8 @@ export function intAt(bytes: Uint8Array, at: number): number {
 }
 
 /**
- * One 64-bit integer, and the same memory as two halves. V8 converts through these arrays twice as
- * fast as through a DataView.
+ * Two views of the same eight bytes: as one bigint, and as two 32-bit integers. Converting a bigint
+ * this way is twice as fast in V8 as using a DataView.
  */
 const oneLong = BigInt64Array.of(1n)
 const halves = new Int32Array(oneLong.buffer)

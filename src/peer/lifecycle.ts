@@ -362,10 +362,11 @@ export class Lifecycle {
   }
 
   /**
-   * The configuration in `/zookeeper/config`. Null without `reconfigEnabled`, or if a super user
-   * has overwritten the znode. Also null if this server's own configuration has no version: the
-   * first leader assigns one before any reconfiguration, so the data must have been copied from
-   * another ensemble.
+   * The configuration in `/zookeeper/config`, or null if that znode must be ignored:
+   * - `reconfigEnabled` is off.
+   * - A super user has overwritten the znode with other data.
+   * - The data folder was copied from another ensemble. In that case this server's own
+   *   configuration still has version 0, which the first leader would have replaced.
    */
   private get recorded(): EnsembleConfiguration | null {
     const data = this.server.database.tree.getNode(CONFIG_NODE)?.data

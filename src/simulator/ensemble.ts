@@ -86,7 +86,7 @@ export interface ObservedServer extends HostedMachine {
   observer: Observer | null
 }
 
-/** Creates a server. The museum passes a function that creates a server with a planted bug. */
+/** A factory for servers. The museum uses its own factory to plant a bug in each server. */
 export type CreateServer = (settings: PeerSettings) => ObservedServer
 
 /**

@@ -162,8 +162,8 @@ function onInitLimit(state: LeaderState, out: LeaderEffect[]): void {
 }
 
 /**
- * Whether this learner is a voter that is receiving its history, or persisting a history that took
- * time to send.
+ * True if this learner is a voter in a long synchronization: either the leader is still sending
+ * the history, or the transfer took time and the learner is now writing it to disk.
  */
 function isCatchingUp({ settings, next }: LeaderState, learner: LearnerHandler): boolean {
   const sid = voterSid(learner)

@@ -20,7 +20,7 @@ async function seenWith(body: string, runTimeout = 600_000): Promise<string> {
 }
 
 describe('a failure', () => {
-  it("of a scene shows the rule, the student's own messages and the disks", async () => {
+  it("a failed scene shows the rule, the student's own messages and the disks", async () => {
     const report = await reportOn('the longer log counts as the more recent one')
     expect(report).toContain('An acknowledged write survives every change of leader.')
     expect(report).toContain('ada created /seat, and later ben created /seat too')
@@ -28,7 +28,7 @@ describe('a failure', () => {
     expect(report.match(/^ {4}disk s\d +\d+ transactions, acceptedEpoch/gm)).toHaveLength(3)
   })
 
-  it('of a random run is shrunk to a few faults, and is the same each time', async () => {
+  it('a failed random run is shrunk to a few faults, and is the same each time', async () => {
     const report = await reportOn('a follower never truncates its log', 'the leader fails')
     const faults = report.match(/^ +\d+\.\d{3} s: /gm) ?? []
     expect(faults.length).toBeGreaterThan(0)
@@ -43,7 +43,7 @@ describe('a failure', () => {
 })
 
 describe('a program', () => {
-  it('that throws is shown its own line', async () => {
+  it('an exception is reported with the line in the student’s program', async () => {
     expect(await seenWith('null.x')).toMatch(/^s1 threw: Cannot read .*\nat .*main\.ts:3$/)
   })
 
@@ -59,7 +59,7 @@ describe('a program', () => {
     expect(await seenWith(body)).toContain(message)
   })
 
-  it('that never returns is stopped', async () => {
+  it('an endless loop is stopped', async () => {
     expect(await seenWith('for (;;);', 300)).toContain('the run did not end')
   })
 

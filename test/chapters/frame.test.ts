@@ -190,7 +190,7 @@ describe('a question', () => {
     expect([judged(open, 'Two')?.right, judged(open, 'c')?.right]).toEqual([true, false])
   })
 
-  it('of chapter 04 has each choice as its answer for some seed', () => {
+  it('each choice of chapter 04’s question is right for some seed', () => {
     const questions = Array.from({ length: 200 }, (_, seed) => ask(BigInt(seed)))
     expect(questions.filter(({ choices, answer }) => !choices?.includes(answer))).toEqual([])
     expect(new Set(questions.map(({ answer }) => answer))).toEqual(

@@ -48,7 +48,7 @@ describe('watch registry', () => {
     return !children
   }
 
-  test('fires as the rules say, whatever was added and fired before', () => {
+  test('fires the same watches as a simple model, for random watches and events', () => {
     fc.assert(
       fc.property(fc.array(fc.oneof(add, event), { maxLength: 30 }), (actions) => {
         const registry = new WatchRegistry()

@@ -134,7 +134,7 @@ describe('sending the vote again', () => {
     expect(told(undelivered)).toEqual([])
   })
 
-  test('votes are counted again: those of servers that have settled in this round may complete a quorum', () => {
+  test('after a timeout, the votes of followers in this round count towards a quorum', () => {
     const one = server(1n, { configuration: FIVE })
     one.look()
     one.hear(2n, { leader: 2n })
@@ -346,7 +346,7 @@ describe('votes of servers that have a leader', () => {
     }
   })
 
-  test('of the present round they are compared by leader only', () => {
+  test('votes of the current round are compared by their leader only', () => {
     const three = server(3n)
     three.look()
     three.hear(1n, settled('FOLLOWING', 1n, 2n))

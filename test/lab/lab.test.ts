@@ -199,7 +199,7 @@ describe('the page', () => {
     await page.close()
   })
 
-  it('is used by keyboard alone', async () => {
+  it('a server can be selected and killed with the keyboard alone', async () => {
     const page = await lab.page('play=ensemble&servers=3')
     const host = () => page.evaluate("document.activeElement.getAttribute('data-host')")
     const before = await page.locator('output').first().innerText()

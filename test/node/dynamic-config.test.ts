@@ -102,7 +102,7 @@ describe('the dynamic configuration files', () => {
     ]).toEqual([2n, 2199, 3002])
   })
 
-  it('show a removed server as removed, to readiness probes and in the log', async () => {
+  it('a removed server is not listed as a participant, and logs a warning', async () => {
     const { file, read } = folderWith(['clientPort=2182', ...MEMBERS.split('\n')])
     const logged: string[] = []
     const own = '127.0.0.1:2002:3002:participant'

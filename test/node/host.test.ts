@@ -359,7 +359,7 @@ describe('the Node host', () => {
     expect(ends().map(({ kind }) => kind)).toEqual(['listening', 'listening'])
   })
 
-  it('connects again to the last address of a name when DNS is down', async () => {
+  it('while DNS is down, connects to the address that a host name had before', async () => {
     losesDns()
     const { port } = await hostOf(() => [])
     const connect = (connection: number): PeerEffect => ({

@@ -28,13 +28,13 @@ describe('every response', () => {
     )
   })
 
-  it('is one sentence for a command that does not exist', () => {
+  it('an unknown command gets an error of one sentence', () => {
     expect(run('bogus').body).toBe(
       '{\n  "command" : "bogus",\n  "error" : "Unknown command: bogus"\n}',
     )
   })
 
-  it('is one sentence from a server that does not serve, but for some commands', () => {
+  it('a server that is not serving refuses most commands in one sentence', () => {
     expect(JSON.parse(run('srvr', electing).body)).toEqual({
       command: 'srvr',
       error: 'This ZooKeeper instance is not currently serving requests',

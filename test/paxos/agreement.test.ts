@@ -159,7 +159,7 @@ describe('mistakes that only a longer schedule reveals', () => {
   }
 })
 
-test('with the mistake strictly-greater nothing is ever chosen', () => {
+test('no value is ever chosen if acceptors demand a strictly greater ballot', () => {
   const world = new PaxosWorld({
     seed: 1n,
     servers: 3,

@@ -59,14 +59,14 @@ describe('the highest accepted proposal', () => {
   const slow = (reports: readonly (Proposal | null)[]) =>
     reports.toSorted((a, b) => compareBallots(a?.ballot ?? null, b?.ballot ?? null)).at(-1) ?? null
 
-  test('of every three reports is that of the highest ballot', () => {
+  test('for any three reports, the proposal with the highest ballot wins', () => {
     for (const a of proposals)
       for (const b of proposals)
         for (const c of proposals) expect(highestAccepted([a, b, c])).toEqual(slow([a, b, c]))
     expect(highestAccepted([])).toBeNull()
   })
 
-  test('of many reports too, in any order', () => {
+  test('for many reports in any order, the proposal with the highest ballot wins', () => {
     fc.assert(
       fc.property(fc.array(fc.constantFrom(...proposals)), (reports) => {
         expect(highestAccepted(reports)).toEqual(slow(reports))

@@ -103,7 +103,7 @@ describe('a database that fills its share of the heap', () => {
     expect(server.peer.database.tree.getNode('/0')).toBeUndefined()
   })
 
-  it('counts ACLs, and gets all its memory back when the znodes are deleted', () => {
+  it('ACLs count towards the limit, and deleting the znodes frees their memory', () => {
     const { server, connection } = start(SMALL_HEAP)
     const empty = server.peer.database.tree.footprint
     const count = untilRefused((index) => {
@@ -123,14 +123,14 @@ describe('a database that fills its share of the heap', () => {
 describe('watches', () => {
   const name = 'x'.repeat(2000)
 
-  it('of one connection are refused when they take half of the room, but not those of others', () => {
+  it('one connection may use only half of the memory for watches', () => {
     const { server, watch } = start(SMALL_HEAP)
     expect(untilRefused((index) => watch(`/${name}${index}`), 1000)).toBeGreaterThan(300)
     expect(watch(`/${name}0`), 'a watch that it already has').toBe(NONODE)
     expect(watch('/other', server.connect().connection)).toBe(NONODE)
   })
 
-  it('that come back after a reconnect and do not fit close the connection', () => {
+  it('a reconnecting client is disconnected if its watches do not fit', () => {
     const { server, connection, warnings, watch } = start(SMALL_HEAP)
     const modest = server.connect().connection
     watch('/modest', modest)

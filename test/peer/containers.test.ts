@@ -126,7 +126,7 @@ describe('a container', () => {
     expect(left).toEqual([8, 6, 4, 2, 0])
   })
 
-  it('cannot be deleted by a client asking for what the server asks of itself', () => {
+  it('a client may not send the server’s internal deleteContainer request', () => {
     const { server, client, has } = start()
     server.create(client, 1, '/a')
     const zxid = server.peer.database.lastProcessedZxid

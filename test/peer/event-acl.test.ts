@@ -108,7 +108,7 @@ describe('an event', () => {
     expect(story.events(story.stranger)).toEqual([[4, '/a']])
   })
 
-  it('that is withheld still uses up its watch', () => {
+  it('a withheld event still uses up its watch', () => {
     const story = new Story()
     story.create('/a', open)
     story.server.request(story.stranger, 1, OpCode.getData, PathWatchRequest, {

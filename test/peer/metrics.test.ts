@@ -193,7 +193,7 @@ describe('an operator', () => {
     expect(server.peer.describe().traceMask).toBe(2n)
   })
 
-  it('receives the bytes after a four-letter word', () => {
+  it('the bytes after a four-letter word become the argument of the command', () => {
     const server = new LoneServer()
     const connection = server.accept()
     server.send(connection, utf8('stmk12345678'))

@@ -270,7 +270,7 @@ describe('a change of the members is refused', () => {
     expect(lone.reconfiguration).toBeUndefined()
   })
 
-  it('with the code that says why', () => {
+  it('the error code names the reason', () => {
     const changing = new Changing({ servers: 3 })
     expect(changing.reconfigure({ joiningServers: 'some thing' })).toBe('BADARGUMENTS')
     expect(changing.reconfigure({ leavingServers: '1,2' })).toBe('BADARGUMENTS')

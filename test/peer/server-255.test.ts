@@ -9,7 +9,7 @@ import {
 } from '../../src/wire/index.ts'
 import { createRequest, LoneServer, requestFrame } from '../support/lone-server.ts'
 
-it('deletes the ephemerals of a session of server 255, whose id looks like a TTL', () => {
+it('server 255 deletes ephemeral znodes, although its session ids look like TTLs', () => {
   const server = new LoneServer(undefined, { myid: 255n })
   const [owner, other] = [server.connect().connection, server.connect().connection]
   expect(

@@ -51,7 +51,7 @@ describe('the next configuration', () => {
     expect(() => next({ joiningServers })).toThrow(message)
   })
 
-  it('cannot be incremental with groups, and needs a voter', () => {
+  it('an incremental change is refused if there are groups, or if it removes all voters', () => {
     const grouped = parseConfiguration('server.1=a:1:2\nserver.2=b:1:2\ngroup.1=1:2')
     expect(() => next({ leavingServers: '1' }, grouped)).toThrow('listed again')
     expect(() => next({ leavingServers: '1,2,3' })).toThrow('nobody to elect')

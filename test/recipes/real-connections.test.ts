@@ -104,7 +104,7 @@ describe('a cache', () => {
     await changes.return()
   })
 
-  it('of a configuration yields the last value after an overflow', async ({ skip }) => {
+  it('a configuration yields the last value after an overflow', async ({ skip }) => {
     skip(IS_WINE, WINE_LIMITS_WRITES)
     await using reader = connect()
     const revisions = new Configuration(reader, '/settings', 0).revisions()
@@ -121,7 +121,7 @@ describe('a cache', () => {
     await revisions.return()
   })
 
-  it('of JSON reads and updates its node, and survives invalid data', async () => {
+  it('a JSON cache reads and updates its znode, and survives invalid data', async () => {
     await zk.create('/config', { data: '{"limit":5}' })
     const config = new JsonNode(zk, '/config', { limit: 0 })
     await config.update(({ limit }) => ({ limit: limit + 1 }))
@@ -281,7 +281,7 @@ describe('the end of a session', () => {
 })
 
 describe('a latch', () => {
-  it('whose node is deleted loses the leadership, and takes part again', async () => {
+  it('a leader whose znode is deleted loses the leadership, and takes part again', async () => {
     await using other = connect()
     await using mine = new LeaderLatch(zk, '/latch', { data: 'ada' })
     const first = await mine.leadership()
@@ -299,7 +299,7 @@ describe('a latch', () => {
     ])
   })
 
-  it('whose node is deleted while it waits stands in line again', async () => {
+  it('a waiting client whose znode is deleted joins the line again', async () => {
     await using other = connect()
     const election = new Election(other, '/waiting-latch')
     const leader = await election.lead()
@@ -430,7 +430,7 @@ describe('a lock', () => {
     await leaving
   })
 
-  it('of several paths does not deadlock if clients name them in different orders', async () => {
+  it('locking several paths in different orders does not deadlock', async () => {
     await using other = connect()
     let inside = 0
     const visit = async (one: ZooKeeper, paths: readonly string[]) => {

@@ -56,7 +56,7 @@ function newDisk(): MemoryDisk {
 }
 
 describe('a crash between any two operations', () => {
-  it('of the log loses nothing that was reported as flushed, and leaves no gap', () => {
+  it('the log keeps everything that was reported as flushed, and has no gap', () => {
     const operations = atEveryOperation((count, crash) => {
       const disk = newDisk()
       const { spent, mayPerform } = budget(count)
@@ -82,7 +82,7 @@ describe('a crash between any two operations', () => {
     expect(operations).toBeGreaterThan(12)
   })
 
-  it('of the log leaves a readable prefix when only part of the last write reached the disk', () => {
+  it('the log stays readable if only a part of the last write reached the disk', () => {
     const before = newDisk()
     logUp(before, 1n, 3n)
     for (const from of [4n, 1n]) {
@@ -100,7 +100,7 @@ describe('a crash between any two operations', () => {
     }
   })
 
-  it('of a snapshot leaves the history as it was', () => {
+  it('an interrupted snapshot leaves the history as it was', () => {
     const operations = atEveryOperation((count, crash) => {
       const disk = newDisk()
       logUp(disk, 1n, 6n)
@@ -124,7 +124,7 @@ describe('a crash between any two operations', () => {
     expect(operations).toBeGreaterThan(3)
   })
 
-  it('of a snapshot that came by SNAP leaves the former history or the new one', () => {
+  it('an interrupted SNAP leaves the former history or the new one', () => {
     const operations = atEveryOperation((count, crash) => {
       const disk = newDisk()
       logUp(disk, 1n, 6n)
@@ -151,7 +151,7 @@ describe('a crash between any two operations', () => {
     expect(operations).toBeGreaterThan(5)
   })
 
-  it('of a snapshot from SNAP never mixes the new history with a newer former snapshot', () => {
+  it('an interrupted SNAP never mixes the new history with a former snapshot', () => {
     atEveryOperation((count, crash) => {
       const disk = newDisk()
       for (const from of [1n, 5n, 9n]) logUp(disk, from, from + 3n, 2)
@@ -178,7 +178,7 @@ describe('a crash between any two operations', () => {
 
   for (const snapshots of [[3n, 7n, 11n], [3n], [1n], [7n]]) {
     for (const zxid of [1n, 2n, 4n, 6n]) {
-      it(`of a truncation to ${zxid} (snapshots 0,${snapshots}) leaves a prefix`, () => {
+      it(`an interrupted TRUNC to ${zxid} (snapshots 0,${snapshots}) leaves a prefix`, () => {
         const operations = atEveryOperation((count, crash) => {
           const disk = newDisk()
           for (const from of [1n, 5n, 9n]) logUp(disk, from, from + 3n, 2)

@@ -51,7 +51,7 @@ const failure = (disk: MemoryDisk) => {
 }
 
 describe('recovery', () => {
-  it('of an empty folder gives an empty database, and persists its snapshot', () => {
+  it('an empty folder gives an empty database, whose snapshot is persisted', () => {
     const disk = new MemoryDisk()
     expect(recover(disk)).toMatchObject({
       lastZxid: 0n,

@@ -203,7 +203,7 @@ describe('snapshots', () => {
     )
   })
 
-  it('that are written while transactions go on give the same database after the replay', () => {
+  it('a fuzzy snapshot and the replay of the log give the original database', () => {
     fc.assert(
       fc.property(
         fc.array(request, { minLength: 5, maxLength: 25 }),

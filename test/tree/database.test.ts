@@ -222,7 +222,7 @@ describe('multi', () => {
     })
   })
 
-  it('that failed changes nothing and says why', () => {
+  it('a failed multi changes nothing, and reports the reason', () => {
     const before = database.hash()
     const errors = [KeeperErrorCode.BADVERSION, KeeperErrorCode.RUNTIMEINCONSISTENCY].map(
       (err): Txn => ({ kind: 'error', err }),

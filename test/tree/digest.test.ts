@@ -23,7 +23,7 @@ function at(zxid: bigint, time: bigint, txn: Txn): Transaction {
 
 /** All values were captured from ZooKeeper 3.8.0. */
 describe('the digest of the tree', () => {
-  it('of a fresh one', () => {
+  it('an empty tree has the expected digest', () => {
     const none = {
       czxid: 0n,
       mzxid: 0n,

@@ -41,7 +41,7 @@ describe('an ACL of scheme x509', () => {
   it.each(names)('may name "%s"', (name) => expect(accepts(name)).toBe(true))
   it.each(others)('cannot name "%s"', (name) => expect(accepts(name)).toBe(false))
 
-  it('is not held up by a long one', () => {
+  it('a long distinguished name is checked quickly', () => {
     expect(accepts(`CN=${' '.repeat(500_000)}"`)).toBe(false)
     expect(accepts(`CN=${'a,CN='.repeat(100_000)}<`)).toBe(false)
   })

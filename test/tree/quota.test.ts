@@ -123,7 +123,7 @@ describe('the count of a quota', () => {
     t.delete('/zookeeper/quota/zookeeper_limits')
   })
 
-  it('is what counting all nodes gives, after any history', () => {
+  it('equals a recount of all znodes, after any history', () => {
     const path = fc.constantFrom('/a', '/a/b', '/a/b/c', '/a/d', '/e', '/a/b/c/f')
     const step = fc.record({
       kind: fc.constantFrom('create', 'create', 'delete', 'set'),

@@ -48,7 +48,7 @@ function fuzzyCopy(
 }
 
 describe('replay', () => {
-  it('of the transactions since its start turns a fuzzy snapshot into the exact tree', () => {
+  it('replaying the log from its start turns a fuzzy snapshot into the exact tree', () => {
     fc.assert(
       fc.property(
         history,
@@ -87,7 +87,7 @@ describe('replay', () => {
     )
   })
 
-  it('of any suffix over the tree that it led to changes nothing', () => {
+  it('replaying transactions that the tree already has changes nothing', () => {
     fc.assert(
       fc.property(history, fc.nat(), (wishes, from) => {
         const leader = new Leader()

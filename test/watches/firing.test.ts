@@ -116,7 +116,7 @@ const registrations: Registration[] = PATHS.flatMap((path) => [
 ])
 
 describe('what fires', () => {
-  it('is as the table says, for every two registrations and every two changes', () => {
+  it('any two watches and two changes fire as the table says', () => {
     const changes = TYPES.flatMap((type) => ['/p', '/p/n'].map((path) => ({ type, path })))
     for (const first of registrations) {
       for (const second of [
@@ -139,7 +139,7 @@ describe('what fires', () => {
     }
   })
 
-  it('is as the table says over long histories of many watchers', () => {
+  it('long histories with many watchers fire as the table says', () => {
     const registration = fc
       .record({ watcher: fc.nat(3), which: fc.constantFrom(...registrations) })
       .map(({ watcher, which }) => ({ ...which, watcher }))

@@ -41,7 +41,7 @@ describe('transactions', () => {
     expect(decodeTransaction(fromHex(CREATE_A))).toEqual(transaction)
   })
 
-  it('of a failed multi carry the reason of each operation', () => {
+  it('a failed multi carries the error of each operation', () => {
     const txns = [{ kind: 'error', err: -103 } as const, { kind: 'error', err: -2 } as const]
     const transaction: Transaction = {
       header: { ...header, type: OpCode.multi },
@@ -65,7 +65,7 @@ describe('transactions', () => {
     expect(() => decodeTransaction(bytes)).toThrow(JuteError)
   })
 
-  it('of a close session without a list, as servers before 3.6 write it, are read as such', () => {
+  it('a closeSession without a list of paths is read, as servers before 3.6 write it', () => {
     const bytes = encode(TxnHeader, { ...header, type: OpCode.closeSession })
     expect(decodeTransaction(bytes).txn).toEqual({ kind: 'closeSession', paths2Delete: null })
   })

@@ -48,7 +48,7 @@ describe('a learner older than committedLog', () => {
     ])
   })
 
-  test('is read for once more if the log ends early', () => {
+  test('the leader reads the log again if it ends early', () => {
     const leader = leaderWithLog()
     leader.join(3, 3n, at(3))
     leader.on(read(3, 4, 5))

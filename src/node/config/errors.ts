@@ -48,7 +48,7 @@ export class ConfigErrors {
     this.messages.push(`${file}:${line}: ${message}`)
   }
 
-  /** Throws this error together with the earlier ones. */
+  /** Throws this error together with all earlier errors. */
   fail(message: string, exitCode = 2): never {
     throw new InvalidConfiguration([...this.messages, message], exitCode)
   }

@@ -2,9 +2,11 @@
 const INTERVAL = 4
 
 /**
- * Makes a snapshot yield to the log. The server makes the next chunk as soon as one is written, so
- * without pauses it would make one in every turn, and slow down all writes. The pauses cannot make
- * the snapshot fall behind, because its chunks grow with the log (`nextBesideLog`).
+ * Pauses between the chunks of a snapshot while the log is busy. Without pauses, the server would
+ * serialize a chunk in every turn of the event loop, which slows down all writes.
+ *
+ * The snapshot still keeps up with the log: the faster the log grows, the larger each chunk is
+ * (see `nextBesideLog`).
  */
 export class SnapshotThrottle {
   /** When the last pause ended. */

@@ -26,7 +26,7 @@ export interface Dialer {
 /**
  * Connects to the first address of a server that responds. The addresses are tried in order: the
  * next one starts when one fails or is slow. An address in a partitioned network may stay silent
- * until the timeout. Meanwhile the failed ones are retried, because a new leader refuses
+ * until the timeout. Meanwhile failed addresses are retried, because a new leader refuses
  * connections until its port is open. Source: `MultipleAddresses`, `Learner.LeaderConnector`.
  */
 export class Dial {

@@ -12,13 +12,13 @@ export const MAX_WAITING_READS = 32
 
 /** The requests that one connection has in flight. */
 export interface ConnectionLoad {
-  /** Requests without an answer so far. */
+  /** The number of unanswered requests. */
   outstanding: number
-  /** How many of them are reads. */
+  /** The number of unanswered reads. */
   reads: number
-  /** The bytes of all of them. */
+  /** The total size of the unanswered requests. */
   requestBytes: number
-  /** The bytes of the large ones. */
+  /** The total size of the unanswered requests that exceed `largeRequestThreshold`. */
   largeBytes: number
 }
 

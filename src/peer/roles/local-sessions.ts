@@ -65,8 +65,8 @@ export class LocalSessionGate {
       return null
     }
     const { sessionId } = request
-    // The ensemble will not see the pending local closeSession, so the ephemeral znode would
-    // outlive its session.
+    // A session that is being closed must not become global. Its closeSession is local, so the
+    // other servers would keep the session and its ephemeral znodes.
     if (this.sessions.isClosing(sessionId)) {
       request.error = KeeperErrorCode.SESSIONEXPIRED
       return null

@@ -31,7 +31,7 @@ export class TreeHistory {
   /** For each path, all children that it has ever had. */
   private readonly families = new Map<string, string[]>()
 
-  /** @param transactions the committed ones, in order */
+  /** @param transactions the committed transactions, in order */
   constructor(transactions: readonly Transaction[]) {
     for (const { header, txn } of transactions) this.apply(txn, header.zxid, header.clientId)
   }

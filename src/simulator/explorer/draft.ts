@@ -22,7 +22,7 @@ export interface Bounds {
 export interface Link {
   readonly learner: number
   readonly leader: number
-  /** Which of the leader's connections to this learner it is. */
+  /** Numbers the connections between the same learner and leader, from 0. */
   readonly rank: number
   /** The interned numbers of the items in flight. */
   readonly toLearner: readonly number[]

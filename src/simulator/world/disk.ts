@@ -50,7 +50,7 @@ export type Outage =
 
 /** Bytes after the last record of a log that no server has written. */
 export type TrailingGarbage =
-  /** An incomplete record. A server reads up to it, and starts. */
+  /** An incomplete record. Recovery treats it as the end of the log, so the server starts. */
   | 'torn'
   /** Random bytes. They look like a corrupt record, so a server usually refuses to start. */
   | 'garbage'
