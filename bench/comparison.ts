@@ -9,7 +9,7 @@ import { type Measurement, memoryOf, type Period, start, underLoad } from './mea
 import type { Recovery, RecoveryPlan } from './recovery.ts'
 import { fill, type Workload } from './workloads.ts'
 
-export interface Contestant {
+export interface Candidate {
   readonly name: string
   readonly kind: Kind
   /** The folder of its source, if that is another checkout. */
@@ -35,11 +35,11 @@ export class Comparison {
    * row.
    */
   readonly failures: string[] = []
-  private readonly contestants: readonly Contestant[]
+  private readonly contestants: readonly Candidate[]
   private readonly plan: Plan
   private readonly report: (what: string) => void
 
-  constructor(contestants: readonly Contestant[], plan: Plan, report: (what: string) => void) {
+  constructor(contestants: readonly Candidate[], plan: Plan, report: (what: string) => void) {
     this.contestants = contestants
     this.plan = plan
     this.report = report
@@ -94,7 +94,7 @@ export class Comparison {
     round: number,
     progress: string,
     what: string,
-    measure: (contestant: Contestant, index: number) => Promise<Measurement>,
+    measure: (contestant: Candidate, index: number) => Promise<Measurement>,
   ): Promise<Round | null> {
     const turns = [...this.contestants.entries()]
     if (round % 2 === 0) turns.reverse()
@@ -147,7 +147,7 @@ export class Comparison {
   }
 }
 
-function prepare({ kind, checkout }: Contestant, size: number): Promise<Ensemble> {
+function prepare({ kind, checkout }: Candidate, size: number): Promise<Ensemble> {
   return Ensemble.prepare(new Array<Kind>(size).fill(kind), {
     tickTime: 2000,
     heap: JAVA_HEAP,

@@ -33,7 +33,7 @@ export class Family {
   }
 
   /** The requests that make the parent and its first children, one after the other. */
-  *birth(): Generator<Request, undefined> {
+  *setUp(): Generator<Request, undefined> {
     yield createRequest(this.parent)
     while (this.born < SIZE) yield this.create()
     return undefined

@@ -12,7 +12,7 @@ import { checkedOptions, withFiles } from '../scripts/command-line.ts'
 import { Progress } from '../scripts/progress.ts'
 import { java, missing } from '../test/support/oracle.ts'
 import { chartOf, type Part } from './chart.ts'
-import { Comparison, type Contestant, type Plan } from './comparison.ts'
+import { type Candidate, Comparison, type Plan } from './comparison.ts'
 import { doubtsAbout, type Row } from './figures.ts'
 import { RECOVERIES } from './recovery.ts'
 import { tableOfFigures, tableOfRatios } from './table.ts'
@@ -113,7 +113,7 @@ function errorIn({ vs, inside, only, chart }: Options): string | undefined {
 async function inside({ quick }: Options): Promise<Result> {
   const { measureInside } = await import('./inside.ts')
   const rows = await measureInside(quick ? 3 : 10, quick ? 500 : 1000, (what) =>
-    progress.tell(what),
+    progress.show(what),
   )
   printTable('inside the server', rows)
   return { parts: [{ title: 'inside the server', rows }], failures: [] }
@@ -127,11 +127,11 @@ async function outside({ quick, only, vs }: Options): Promise<Result> {
       Object.entries(WORKLOADS).filter(([name]) => names.includes(name)),
     ),
   }
-  const contestants: Contestant[] = [
+  const contestants: Candidate[] = [
     { name: 'this', kind: 'ours' },
     ...(vs === undefined ? [] : [otherOf(vs)]),
   ]
-  const comparison = new Comparison(contestants, plan, (what) => progress.tell(what))
+  const comparison = new Comparison(contestants, plan, (what) => progress.show(what))
   await comparison.rehearse()
   const parts: Part[] = []
   for (const size of Object.keys(plan.workloads).length > 0 ? SIZES : []) {
@@ -160,7 +160,7 @@ async function outside({ quick, only, vs }: Options): Promise<Result> {
   return { parts, failures: comparison.failures }
 }
 
-function otherOf(vs = ''): Contestant {
+function otherOf(vs = ''): Candidate {
   return vs === 'java'
     ? { name: 'Java', kind: 'java' }
     : { name: basename(resolve(vs)), kind: 'ours', checkout: resolve(vs) }

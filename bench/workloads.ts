@@ -20,25 +20,25 @@ export type Workload = (servers: readonly Address[], meter: Meter) => Promise<vo
  * and fires it with the next request.
  */
 export const WORKLOADS: Readonly<Record<string, Workload>> = {
-  create: asking((family) => family.create()),
-  set: asking((family) => family.set()),
-  get: asking((family) => family.get()),
-  'mix-80-20': asking((family, i) => (i % 5 === 0 ? family.set() : family.get())),
-  children: asking((family) => family.list()),
-  watches: asking((family, i) => (i % 2 === 0 ? family.watch() : family.fire())),
-  sessions: comingAndGoing,
+  create: requestLoad((family) => family.create()),
+  set: requestLoad((family) => family.set()),
+  get: requestLoad((family) => family.get()),
+  'mix-80-20': requestLoad((family, i) => (i % 5 === 0 ? family.set() : family.get())),
+  children: requestLoad((family) => family.list()),
+  watches: requestLoad((family, i) => (i % 2 === 0 ? family.watch() : family.fire())),
+  sessions: sessionLoad,
 }
 
 /** Creates this many znodes. */
 export function fill(servers: readonly Address[], znodes: number): Promise<void> {
   let left = znodes
-  return asking((family) => family.create())(servers, () => --left > 0)
+  return requestLoad((family) => family.create())(servers, () => --left > 0)
 }
 
 /** The parents that exist already, so that each load gets others. */
 let parents = 0
 
-function asking(next: (family: Family, i: number) => Request): Workload {
+function requestLoad(next: (family: Family, i: number) => Request): Workload {
   return async (servers, meter) => {
     const sessions = await Promise.all(
       Array.from({ length: SESSIONS }, (_, i) => Session.open(portAt(servers, i))),
@@ -46,7 +46,7 @@ function asking(next: (family: Family, i: number) => Request): Workload {
     try {
       const families = sessions.map(() => new Family(`/family-${++parents}`))
       await Promise.all(
-        sessions.map((session, i) => inTurn(session, (families[i] as Family).birth())),
+        sessions.map((session, i) => inTurn(session, (families[i] as Family).setUp())),
       )
       let isOn = true
       const load = (session: Session, i: number) => {
@@ -70,7 +70,7 @@ export function steadyWrites(rate: number): Workload {
     const session = await Session.open(portAt(servers, 0))
     try {
       const family = new Family(`/family-${++parents}`)
-      await inTurn(session, family.birth())
+      await inTurn(session, family.setUp())
       const begun = performance.now()
       let [sent, isOn] = [0, true]
       const isDue = () => isOn && sent < ((performance.now() - begun) / 1000) * rate
@@ -100,7 +100,7 @@ function inTurn(session: Session, requests: Generator<Request, undefined>): Prom
  * Clients that begin a session and end it. What is measured is how long it takes until the session
  * has begun.
  */
-async function comingAndGoing(servers: readonly Address[], meter: Meter): Promise<void> {
+async function sessionLoad(servers: readonly Address[], meter: Meter): Promise<void> {
   let isOn = true
   const client = async (_: unknown, i: number) => {
     while (isOn) {

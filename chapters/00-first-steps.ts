@@ -70,14 +70,14 @@ async function settled(demo: AsyncDemo): Promise<void> {
 }
 
 /** Hides the ACK that accepts a new leader, which chapter 04 explains. */
-function tells({ name, text }: Message): boolean {
+function shows({ name, text }: Message): boolean {
   return SHOWN.has(name) && !(name === 'ACK' && text.endsWith('00000000'))
 }
 
-function telling(): RenderOptions {
+function renderOptions(): RenderOptions {
   return {
     hosts: ['app', 's1', 's2', 's3'],
-    tells,
+    shows,
     notes: new Set(['flushed']),
     omits: new Set(['opening']),
   }
@@ -85,7 +85,7 @@ function telling(): RenderOptions {
 
 /** The diagram shows only the first write. */
 function drawing(): RenderOptions {
-  return { ...telling(), omits: new Set(['opening', 'failure']) }
+  return { ...renderOptions(), omits: new Set(['opening', 'failure']) }
 }
 
 const options = chapterOptions(
@@ -96,4 +96,4 @@ const options = chapterOptions(
   [],
 )
 if (options.variants.has('live')) await (await import('./00-first-steps/live.ts')).playLive()
-else runDemo({ play, telling, drawing, ask }, options)
+else runDemo({ play, renderOptions, drawing, ask }, options)

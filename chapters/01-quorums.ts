@@ -25,14 +25,14 @@ function play({ seed, variants }: ChapterOptions): readonly string[] {
   return new Lesson(seed, variants.has('count-observers')).play()
 }
 
-function telling(): RenderOptions {
-  return { hosts: ['app', ...NAMES], tells: () => true, notes: new Set(['counts']) }
+function renderOptions(): RenderOptions {
+  return { hosts: ['app', ...NAMES], shows: () => true, notes: new Set(['counts']) }
 }
 
 /** The diagram shows only the scenes that have messages. */
 function drawing(): RenderOptions {
   return {
-    ...telling(),
+    ...renderOptions(),
     omits: new Set(['half', 'outcomes', 'table', 'hierarchical', 'observers']),
   }
 }
@@ -221,9 +221,9 @@ class Lesson {
     for (const [name, rule] of Object.entries(rules))
       this.demo.say('aside', name, `${name}: ${rule.describe()}`)
     const facts = Object.values(rules).map((rule) => factsOf(rule, sids))
-    const row = (head: string, tell: (rule: QuorumVerifier) => string) => [
+    const row = (head: string, cell: (rule: QuorumVerifier) => string) => [
       head,
-      ...Object.values(rules).map(tell),
+      ...Object.values(rules).map(cell),
     ]
     const survives =
       (...failed: number[]) =>
@@ -272,11 +272,11 @@ class Lesson {
       `  s2 and s3 are ${other.containsQuorum(both) ? 'a quorum' : 'not a quorum'}: ` +
         `${other.describe()}`,
     ])
-    const told = office.confirmed.length > 0
+    const isConfirmed = office.confirmed.length > 0
     this.demo.say(
       'aside',
       'verdict',
-      told
+      isConfirmed
         ? 'They may sell seat-1 too, but Ada has already been told that it is hers.'
         : 'They may sell seat-1, but s1 may not.',
     )
@@ -293,7 +293,7 @@ function shuffled<T>(items: readonly T[], random: Prng): T[] {
 }
 
 runDemo(
-  { play, telling, drawing, ask },
+  { play, renderOptions, drawing, ask },
   chapterOptions(
     '01-quorums',
     'Quorums: how many servers must know about a sale before it is confirmed.',

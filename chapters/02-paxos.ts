@@ -107,10 +107,10 @@ function applied(world: PaxosWorld): string[] {
   )
 }
 
-function telling(): RenderOptions {
+function renderOptions(): RenderOptions {
   return {
     hosts: HOSTS,
-    tells: ({ name, from, to }) => !HIDDEN.has(name) && from !== to,
+    shows: ({ name, from, to }) => !HIDDEN.has(name) && from !== to,
     notes: SHOWN,
   }
 }
@@ -127,7 +127,7 @@ function drawing(): RenderOptions {
     'SNAP',
     'create2',
   ])
-  const tells: RenderOptions['tells'] = ({ name, from, to }) => drawn.has(name) && from !== to
+  const shows: RenderOptions['shows'] = ({ name, from, to }) => drawn.has(name) && from !== to
   const notes = new Set(['leads', 'proposed-again', 'chosen', 'sync-decided'])
   const omits = new Set([
     'first',
@@ -140,11 +140,11 @@ function drawing(): RenderOptions {
     'strict',
     'again',
   ])
-  return { ...telling(), hosts: HOSTS.slice(0, 4), tells, notes, omits }
+  return { ...renderOptions(), hosts: HOSTS.slice(0, 4), shows, notes, omits }
 }
 
 runDemo(
-  { play, telling, drawing, ask },
+  { play, renderOptions, drawing, ask },
   chapterOptions(
     '02-paxos',
     'Paxos: one value, a log of values, and Zab with the same failures.',

@@ -48,8 +48,8 @@ function play({ seed }: ChapterOptions): Promise<readonly string[]> {
   return new Polls(seed).play()
 }
 
-function telling(): RenderOptions {
-  return { hosts: HOSTS, tells: () => true, notes: SHOWN }
+function renderOptions(): RenderOptions {
+  return { hosts: HOSTS, shows: () => true, notes: SHOWN }
 }
 
 /** The diagram shows one election, and the server that starts late. */
@@ -57,7 +57,7 @@ function drawing(): RenderOptions {
   const omits = new Set(['first', 'wait', 'no-rounds', 'rounds', 'ghost', 'connections', 'storm'])
   return {
     hosts: HOSTS.slice(0, 3),
-    tells: () => true,
+    shows: () => true,
     notes: new Set(['quorum-of-votes', 'elected']),
     omits,
   }
@@ -168,13 +168,13 @@ class Polls extends Demo {
    */
   private rounds(name: 'no-rounds' | 'rounds', title: string): void {
     this.say('heading', name, title)
-    const [rules, tells] =
+    const [rules, shows] =
       name === 'rounds'
         ? ([{}, 'notes'] as const)
         : ([{ mistake: withoutRounds }, 'votes'] as const)
     const world = this.begin(
       { configuration: voters(3), delay: [2, 5], glance: SLOW_LEADER_CHECK, ...rules },
-      tells,
+      shows,
     )
     this.quietly(() => {
       world.start(1n)
@@ -220,17 +220,17 @@ class Polls extends Demo {
     this.afterTheLeader({}, null)
   }
 
-  private afterTheLeader(rules: Pick<WorldOptions, 'mistake'>, told: string | null): void {
+  private afterTheLeader(rules: Pick<WorldOptions, 'mistake'>, shown: string | null): void {
     const world = this.begin(
       { configuration: voters(5), delay: [2, 5], glance: SLOW_LEADER_CHECK, ...rules },
-      told === null ? 'notes' : 'votes',
+      shown === null ? 'notes' : 'votes',
     )
     this.quietly(() => {
       for (const sid of world.servers.keys()) world.start(sid)
       this.until('a leader is established', () => world.settled)
       world.run(world.now + 100)
     })
-    if (told !== null) this.say('fault', 'crash', told)
+    if (shown !== null) this.say('fault', 'crash', shown)
     world.crash(5n)
     world.crash(1n)
     world.start(1n)
@@ -283,18 +283,18 @@ class Polls extends Demo {
    */
   private begin(
     options: Omit<WorldOptions, 'seed'>,
-    tells: 'notes' | 'votes' | 'connections' = 'votes',
+    shows: 'notes' | 'votes' | 'connections' = 'votes',
   ): ElectionWorld {
     this.begun += this.world?.now ?? 0
     const world = new ElectionWorld({ seed: this.seed, ...options })
-    const isTold = ({ kind, name }: { readonly kind: string; readonly name?: string }) =>
-      tells === 'connections'
+    const isShown = ({ kind, name }: { readonly kind: string; readonly name?: string }) =>
+      shows === 'connections'
         ? kind === 'message' || kind === 'note'
-        : tells === 'votes' && name === 'VOTE'
+        : shows === 'votes' && name === 'VOTE'
     world.onStep = ({ host, machine, event, effects }) => {
-      const told =
-        machine === 'connections' ? effects.filter(isTold) : tells === 'connections' ? [] : effects
-      if (told.length > 0 || event.kind === 'start') this.step(host, machine, event, told)
+      const shown =
+        machine === 'connections' ? effects.filter(isShown) : shows === 'connections' ? [] : effects
+      if (shown.length > 0 || event.kind === 'start') this.step(host, machine, event, shown)
     }
     this.world = world
     return world
@@ -325,7 +325,7 @@ function inSeconds(time: number): string {
 }
 
 runDemo(
-  { play, telling, drawing, ask },
+  { play, renderOptions, drawing, ask },
   chapterOptions(
     '03-election',
     'Election: how servers choose a leader, and what can go wrong.',

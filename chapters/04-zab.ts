@@ -64,10 +64,10 @@ function hostsOf({ servers }: ChapterOptions): string[] {
   return [APP, ...Array.from({ length: servers }, (_, i) => `s${i + 1}`)]
 }
 
-function telling(options: ChapterOptions): RenderOptions {
+function renderOptions(options: ChapterOptions): RenderOptions {
   return {
     hosts: hostsOf(options),
-    tells: ({ name }) => !HIDDEN.has(name),
+    shows: ({ name }) => !HIDDEN.has(name),
     notes: SHOWN,
     headings: HEADINGS,
   }
@@ -75,11 +75,11 @@ function telling(options: ChapterOptions): RenderOptions {
 
 /** The diagram shows the packets, and only the decisive notes. */
 function drawing(options: ChapterOptions): RenderOptions {
-  const tells = ({ name }: Message) => !HIDDEN.has(name) && name !== 'REVALIDATE'
+  const shows = ({ name }: Message) => !HIDDEN.has(name) && name !== 'REVALIDATE'
   const notes = new Set([...HEADINGS.keys(), 'sync-decided', 'trunc-received', 'snap-received'])
   return {
-    ...telling(options),
-    tells,
+    ...renderOptions(options),
+    shows,
     notes,
     omits: new Set(['latecomer', 'session', 'last-write', 'end']),
   }
@@ -304,7 +304,7 @@ class Sale {
   private request(request: Operation['request']): void {
     this.clerk.ask(request)
     // Wake the client: by itself it polls its queue only a few times a second.
-    this.ensemble.world.tell(APP, { kind: 'timeout', timer: 'think' })
+    this.ensemble.world.inject(APP, { kind: 'timeout', timer: 'think' })
   }
 
   /** True if all running servers serve in the same epoch and have equal logs. */
@@ -347,7 +347,7 @@ function shuffled<T>(items: readonly T[], random: Prng): T[] {
 }
 
 runDemo(
-  { play, telling, drawing, ask },
+  { play, renderOptions, drawing, ask },
   chapterOptions(
     '04-zab',
     'Zab: a leader crashes in the middle of two writes, and comes back.',

@@ -44,14 +44,14 @@ function play({ seed }: ChapterOptions): readonly string[] {
   return new Lesson(seed).play()
 }
 
-function telling(): RenderOptions {
-  return { hosts: ['app', ...SERVERS], tells: () => true, notes: new Set() }
+function renderOptions(): RenderOptions {
+  return { hosts: ['app', ...SERVERS], shows: () => true, notes: new Set() }
 }
 
 /** The diagram shows the only scene that has messages. */
 function drawing(): RenderOptions {
   return {
-    ...telling(),
+    ...renderOptions(),
     omits: new Set(['first', 'stat', 'kinds', 'numbers', 'underWay', 'rights']),
   }
 }
@@ -121,11 +121,11 @@ class Lesson {
     const [s2, s3] = [new ZKDatabase(), new ZKDatabase()]
     const txns: Transaction[] = []
     const snapshot = this.inOrder(s3, (request) => {
-      demo.tell('app', 's1', 'request', formatRequest(request))
+      demo.recordMessage('app', 's1', 'request', formatRequest(request))
       const prepared = leader.prepare(APP, request)
       txns.push(decodeTransaction(prepared.bytes))
       for (const server of ['s2', 's3'])
-        demo.tell(
+        demo.recordMessage(
           's1',
           server,
           'PROPOSAL',
@@ -133,7 +133,7 @@ class Lesson {
         )
       const code = leader.commit(prepared)
       for (const database of [s2, s3]) database.apply(decodeTransaction(prepared.bytes))
-      demo.tell('s1', 'app', 'reply', formatCode(code))
+      demo.recordMessage('s1', 'app', 'reply', formatCode(code))
     })
     const restarted = this.restart(snapshot)
     for (const txn of txns.slice(SNAPSHOT_AFTER)) restarted.apply(txn)
@@ -331,13 +331,13 @@ class Lesson {
     this.carryOut(server, { op: 'create', path: '/free', data: '40' })
     const prepared = requests.map((request) => server.prepare(APP, request))
     for (const each of prepared) server.commit(each)
-    const told = prepared.flatMap(({ txn }, i) => [
+    const rows = prepared.flatMap(({ txn }, i) => [
       `  ${i + 1}  ${formatRequest(requests[i] as Request)}`,
       `     → ${formatTxn(txn)}`,
     ])
     const { tree } = server.database
     return [
-      ...told,
+      ...rows,
       `  then /free is "${dataOf(tree, '/free')}", version ${tree.getNode('/free')?.version}; ` +
         `/seat-1 is ${dataOf(tree, '/seat-1') ?? 'free'}`,
     ]
@@ -462,4 +462,4 @@ const options = chapterOptions(
   broken,
 )
 if (options.variants.has('live')) await (await import('./05-znodes/live.ts')).playLive()
-else runDemo({ play, telling, drawing, ask }, options)
+else runDemo({ play, renderOptions, drawing, ask }, options)

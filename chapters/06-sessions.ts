@@ -38,10 +38,10 @@ async function play({ seed }: ChapterOptions): Promise<readonly string[]> {
   return new Evening(seed).play()
 }
 
-function telling(): RenderOptions {
+function renderOptions(): RenderOptions {
   return {
     hosts: ['app', 'bob', 's1', 's2', 's3'],
-    tells: ({ name }: Message) => SHOWN.has(name),
+    shows: ({ name }: Message) => SHOWN.has(name),
     notes: new Set(),
     omits: new Set(['opening']),
   }
@@ -49,7 +49,7 @@ function telling(): RenderOptions {
 
 function drawing(): RenderOptions {
   return {
-    ...telling(),
+    ...renderOptions(),
     omits: new Set([
       'opening',
       'first',
@@ -384,7 +384,7 @@ function seconds(time: Millis): string {
 }
 
 runDemo(
-  { play, telling, drawing, ask },
+  { play, renderOptions, drawing, ask },
   chapterOptions(
     '06-sessions',
     'Sessions: which clients are still there, and which server decides.',

@@ -39,17 +39,20 @@ async function play({ seed }: ChapterOptions): Promise<readonly string[]> {
   return new Foyer(seed).play()
 }
 
-function telling(): RenderOptions {
+function renderOptions(): RenderOptions {
   return {
     hosts: ['app', 'board', 's1', 's2', 's3'],
-    tells: ({ name }: Message) => SHOWN.has(name),
+    shows: ({ name }: Message) => SHOWN.has(name),
     notes: new Set(),
     omits: new Set(['opening']),
   }
 }
 
 function drawing(): RenderOptions {
-  return { ...telling(), omits: new Set(['opening', 'polling', 'late', 'gap', 'recursive', 'acl']) }
+  return {
+    ...renderOptions(),
+    omits: new Set(['opening', 'polling', 'late', 'gap', 'recursive', 'acl']),
+  }
 }
 
 interface Cast {
@@ -252,7 +255,7 @@ class Foyer {
 }
 
 runDemo(
-  { play, telling, drawing, ask },
+  { play, renderOptions, drawing, ask },
   chapterOptions(
     '07-watches',
     'Watches: how clients hear of changes, and in which order.',

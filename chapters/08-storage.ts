@@ -23,10 +23,10 @@ async function play({ seed }: ChapterOptions): Promise<readonly string[]> {
   return new Night(seed).play()
 }
 
-function telling(): RenderOptions {
+function renderOptions(): RenderOptions {
   return {
     hosts: ['s1', 's2', 's3'],
-    tells: ({ name }: Message) => SHOWN.has(name),
+    shows: ({ name }: Message) => SHOWN.has(name),
     notes: NOTES,
     omits: new Set(['opening', 'away']),
   }
@@ -34,7 +34,7 @@ function telling(): RenderOptions {
 
 function drawing(): RenderOptions {
   return {
-    ...telling(),
+    ...renderOptions(),
     omits: new Set(['opening', 'away', 'first', 'rule', 'group', 'bytes', 'damage', 'snapshots']),
   }
 }
@@ -69,11 +69,11 @@ class Night {
     const { demo, seed } = this
     demo.say('heading', name, heading)
     const { operations } = oneSale(seed, forceSync, 'told')
-    const row = (when: string, { told, kept }: Sale) => [
+    const row = (when: string, { acknowledged, kept }: Sale) => [
       when,
-      told ? 'sold' : '·',
+      acknowledged ? 'sold' : '·',
       kept ? 'sold' : '·',
-      told && !kept ? '✗ LOST' : '',
+      acknowledged && !kept ? '✗ LOST' : '',
     ]
     const rows = operations.map((operation, i) =>
       row(formatOperation(operation), oneSale(seed, forceSync, i + 1)),
@@ -260,7 +260,7 @@ function formatOperation(operation: DiskOperation): string {
 }
 
 runDemo(
-  { play, telling, drawing, ask },
+  { play, renderOptions, drawing, ask },
   chapterOptions(
     '08-storage',
     'Storage: what is on the disk when the power fails, and how a server recovers.',

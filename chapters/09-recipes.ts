@@ -41,16 +41,16 @@ async function play({ seed }: ChapterOptions): Promise<readonly string[]> {
 }
 
 /** This chapter mostly prints tables. Packets appear only in the scenes with two printers. */
-function telling(): RenderOptions {
-  const tells = ({ name, from, to }: { name: string; from: string; to: string }) =>
+function renderOptions(): RenderOptions {
+  const shows = ({ name, from, to }: { name: string; from: string; to: string }) =>
     ['create2', 'createContainer', 'multi', 'delete', 'notification', 'EXPIRED'].includes(name) &&
     [from, to].some((host) => /^p\d$/.test(host))
-  return { hosts: ['p1', 'p2', ...SERVERS], tells, notes: new Set(), omits: new Set(['opening']) }
+  return { hosts: ['p1', 'p2', ...SERVERS], shows, notes: new Set(), omits: new Set(['opening']) }
 }
 
 function drawing(): RenderOptions {
   return {
-    ...telling(),
+    ...renderOptions(),
     omits: new Set(['opening', 'first', 'lost', 'herd', 'barrier', 'queue', 'told', 'others']),
   }
 }
@@ -407,7 +407,7 @@ function seconds(time: number): string {
 }
 
 runDemo(
-  { play, telling, drawing, ask },
+  { play, renderOptions, drawing, ask },
   chapterOptions(
     '09-recipes',
     'Recipes: locks, barriers, queues and elections, first wrong and then right.',

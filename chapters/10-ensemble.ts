@@ -51,17 +51,17 @@ async function play({ seed, variants }: ChapterOptions): Promise<readonly string
   return new Evening(seed, variants).play()
 }
 
-function telling(): RenderOptions {
+function renderOptions(): RenderOptions {
   return {
     hosts: ['app', 'web', 's1', 's2', 's3', 's4'],
-    tells: ({ name }) => SHOWN.has(name),
+    shows: ({ name }) => SHOWN.has(name),
     notes: new Set(),
     omits: new Set(['opening']),
   }
 }
 
 function drawing(): RenderOptions {
-  return { ...telling(), omits: new Set(['opening', 'read', 'race', 'move', 'cost']) }
+  return { ...renderOptions(), omits: new Set(['opening', 'read', 'race', 'move', 'cost']) }
 }
 
 class Evening {
@@ -164,7 +164,7 @@ class Evening {
     await this.settled()
     const { data, stat } = await demo.answer(web.getData('/sold'))
     const sold = fromUtf8(data ?? new Uint8Array(0))
-    const told =
+    const summary =
       `The app gets the answer ${outcomes[0]}, and the web shop gets ${outcomes[1]}. ` +
       `Now /sold is ${sold}, at version ${stat.version}.`
     const wins = outcomes.filter((outcome) => outcome === 'ok').length
@@ -172,8 +172,8 @@ class Evening {
       'aside',
       'verdict',
       wins === 1
-        ? `${told} ${outcomes[0] === 'ok' ? 'The web shop' : 'The app'} has to read /sold again.`
-        : `${told} BOTH SALES WERE COUNTED AS ONE: a sale is lost.`,
+        ? `${summary} ${outcomes[0] === 'ok' ? 'The web shop' : 'The app'} has to read /sold again.`
+        : `${summary} BOTH SALES WERE COUNTED AS ONE: a sale is lost.`,
     )
   }
 
@@ -256,7 +256,7 @@ class Evening {
 }
 
 runDemo(
-  { play, telling, drawing, ask },
+  { play, renderOptions, drawing, ask },
   chapterOptions(
     '10-ensemble',
     'The ensemble: follow one write through all layers of all servers.',

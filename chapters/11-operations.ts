@@ -35,11 +35,11 @@ async function play({ seed }: ChapterOptions): Promise<readonly string[]> {
   return new NightShift(seed).play()
 }
 
-function telling(): RenderOptions {
+function renderOptions(): RenderOptions {
   const hosts = ['app', 'web', 's1', 's2', 's3', 's4', 's5']
   return {
     hosts,
-    tells: ({ name }) => SHOWN.has(name),
+    shows: ({ name }) => SHOWN.has(name),
     notes: NOTES,
     omits: new Set(['opening', 'quiet']),
   }
@@ -47,7 +47,7 @@ function telling(): RenderOptions {
 
 function drawing(): RenderOptions {
   return {
-    ...telling(),
+    ...renderOptions(),
     omits: new Set(['opening', 'quiet', 'even', 'heals', 'restart', 'read-only', 'members']),
   }
 }
@@ -415,4 +415,4 @@ const options = chapterOptions(
 )
 // Imported lazily, because only the live demo needs the Node host.
 if (options.variants.has('live')) await (await import('./11-operations/live.ts')).playLive()
-else runDemo({ play, telling, drawing, ask }, options)
+else runDemo({ play, renderOptions, drawing, ask }, options)

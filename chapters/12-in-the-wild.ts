@@ -20,13 +20,13 @@ function play({ seed }: ChapterOptions): Promise<readonly string[]> {
 }
 
 /** The failover is shown message by message. The other scenes are tables. */
-function telling(): RenderOptions {
-  const tells = ({ name, from, to }: { name: string; from: string; to: string }) =>
+function renderOptions(): RenderOptions {
+  const shows = ({ name, from, to }: { name: string; from: string; to: string }) =>
     ['create2', 'setData', 'getData', 'notification'].includes(name) &&
     [from, to].some((host) => /^nn\d$/.test(host))
   return {
     hosts: ['nn1', 'nn2', 's1', 's2', 's3'],
-    tells,
+    shows,
     notes: new Set(),
     omits: new Set(['opening']),
   }
@@ -35,7 +35,7 @@ function telling(): RenderOptions {
 /** The diagram shows only the failover. */
 function drawing(): RenderOptions {
   return {
-    ...telling(),
+    ...renderOptions(),
     omits: new Set(['opening', 'hdfs', 'hbase', 'kafka', 'dubbo', 'registry']),
   }
 }
@@ -203,4 +203,4 @@ const options = chapterOptions(
 )
 // Imported lazily, because only the live demo needs the Node host.
 if (options.variants.has('live')) await (await import('./12-in-the-wild/live.ts')).playLive()
-else runDemo({ play, telling, drawing, ask }, options)
+else runDemo({ play, renderOptions, drawing, ask }, options)

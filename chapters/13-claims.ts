@@ -44,18 +44,18 @@ function list(seed: bigint): readonly string[] {
 }
 
 /** Shows packets only where they are the evidence. */
-function telling({ argument }: ChapterOptions): RenderOptions {
-  const told = new Set(claimOf(argument)?.told)
+function renderOptions({ argument }: ChapterOptions): RenderOptions {
+  const shown = new Set(claimOf(argument)?.shown)
   return {
-    hosts: told.size > 0 ? HOSTS : [],
-    tells: ({ name }) => told.has(name),
+    hosts: shown.size > 0 ? HOSTS : [],
+    shows: ({ name }) => shown.has(name),
     notes: new Set(),
     omits: new Set(['opening']),
   }
 }
 
 function drawing(options: ChapterOptions): RenderOptions {
-  return { ...telling(options), hosts: HOSTS }
+  return { ...renderOptions(options), hosts: HOSTS }
 }
 
 /** Asks for a verdict on the named claim, or on one that the seed picks. */
@@ -85,4 +85,4 @@ const options = chapterOptions(
         : null,
   },
 )
-runDemo({ play, telling, drawing, ask }, options)
+runDemo({ play, renderOptions, drawing, ask }, options)

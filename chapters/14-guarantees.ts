@@ -156,16 +156,16 @@ class Scenes {
   }
 }
 
-function telling(): RenderOptions {
+function renderOptions(): RenderOptions {
   return {
     hosts: ['app', 'board', 's1', 's2', 's3'],
-    tells: ({ name }) => SHOWN.has(name),
+    shows: ({ name }) => SHOWN.has(name),
     notes: new Set(),
     omits: new Set(['opening']),
   }
 }
 
 runDemo(
-  { play: ({ seed }: ChapterOptions) => new Scenes(seed).play(), telling, ask },
+  { play: ({ seed }: ChapterOptions) => new Scenes(seed).play(), renderOptions, ask },
   chapterOptions('14-guarantees', 'Guarantees: what a client may rely on.', {}, []),
 )

@@ -29,7 +29,7 @@ const options = new Command('diagrams')
   .opts<{ readonly check?: true; readonly all?: true }>()
 const outputs = new Outputs()
 const progress = new Progress()
-const all = await drawings(outputs, (what) => progress.tell(what))
+const all = await drawings(outputs, (what) => progress.show(what))
 progress.clear()
 outputs.close()
 const stale = all.filter((drawing) => !isCurrent(drawing))
@@ -68,7 +68,7 @@ function draw(wanted: readonly Drawing[]): void {
     )
     for (const drawing of mermaid) {
       const { name } = drawing
-      progress.tell(`drawing ${name} …`)
+      progress.show(`drawing ${name} …`)
       const [text, picture] = [join(temporary, `${name}.mmd`), join(folder, `${name}.svg`)]
       writeFileSync(text, fileTextOf(drawing))
       run(join(folder, 'node_modules/.bin/mmdc'), [

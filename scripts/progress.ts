@@ -8,7 +8,7 @@ export class Progress {
   }
 
   /** Replaces the line. */
-  tell(text: string): void {
+  show(text: string): void {
     if (!this.out.isTTY) return
     this.shown = true
     this.out.write(`\r${text}\x1b[K`)

@@ -62,7 +62,7 @@ async function tryOut(trial: Played): Promise<number> {
   const counts = new Map<string, number>()
   let failed = 0
   for (let seed = options.first; seed < options.first + BigInt(options.seeds); seed++) {
-    progress.tell(`  ${trial.name}: ${seed - options.first} of ${options.seeds} seeds`)
+    progress.show(`  ${trial.name}: ${seed - options.first} of ${options.seeds} seeds`)
     const outcome = await trial.play(seed)
     for (const [what, count] of outcome.counts) counts.set(what, (counts.get(what) ?? 0) + count)
     if (outcome.complaints.length === 0) continue

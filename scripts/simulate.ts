@@ -142,9 +142,9 @@ async function many(options: Options, watchdog: Watchdog): Promise<number> {
   }
   saveBlock(options, block)
   const explained = options.keepGoing || !options.picture ? null : found
-  const told = formatBatch(block)
+  const summary = formatBatch(block)
   // Statistics would distract from an explained violation, or from a learner's verdict.
-  console.log(`\n${(explained === null && !hasSwaps ? told : told.slice(0, 1)).join('\n')}`)
+  console.log(`\n${(explained === null && !hasSwaps ? summary : summary.slice(0, 1)).join('\n')}`)
   if (hasSwaps && block.violated.length + block.undecided === 0) console.log(ALL_KEPT)
   if (runs > 0)
     console.log(`${((runs * 1000) / (performance.now() - begun)).toFixed(1)} seeds per second.`)

@@ -47,7 +47,7 @@ export class Office {
    */
   sell(at: string, seat: string, owner: string): void {
     const { demo, names } = this
-    demo.tell(APP, at, 'SELL', `sell ${seat} to ${owner}`)
+    demo.recordMessage(APP, at, 'SELL', `sell ${seat} to ${owner}`)
     const answers = new Map(
       names
         .filter((name) => name === at || this.reaches(at, name))
@@ -55,13 +55,14 @@ export class Office {
     )
     for (const name of names) {
       if (name === at) continue
-      demo.tell(at, name, 'NOTE', `note: ${seat} is ${owner}'s`)
+      demo.recordMessage(at, name, 'NOTE', `note: ${seat} is ${owner}'s`)
       const answer = answers.get(name)
       if (answer !== undefined)
-        demo.tell(name, at, 'NOTED', answer === owner ? 'noted' : `no, it is ${answer}'s`)
+        demo.recordMessage(name, at, 'NOTED', answer === owner ? 'noted' : `no, it is ${answer}'s`)
     }
     const taken = [...answers.values()].find((answer) => answer !== owner)
-    if (taken !== undefined) return demo.tell(at, APP, 'TAKEN', `${seat} is taken, by ${taken}`)
+    if (taken !== undefined)
+      return demo.recordMessage(at, APP, 'TAKEN', `${seat} is taken, by ${taken}`)
     this.count(at, seat, owner, [...answers.keys()])
   }
 
@@ -80,7 +81,7 @@ export class Office {
     )
     if (!isQuorum) return
     this.confirmed.push({ seat, owner })
-    this.demo.tell(at, APP, 'SOLD', `${seat} is sold to ${owner}`)
+    this.demo.recordMessage(at, APP, 'SOLD', `${seat} is sold to ${owner}`)
   }
 
   /** Records a sale unless the seat is taken. Returns the seat's owner. */

@@ -28,7 +28,7 @@ export function staged(demo: Demo, options: PaxosWorldOptions): PaxosWorld {
 
 /** The application asks a server to propose a value. */
 export function want(demo: Demo, world: PaxosWorld, at: string, value: string): void {
-  demo.tell(APP, at, 'WANT', value)
+  demo.recordMessage(APP, at, 'WANT', value)
   world.ask(at, { kind: 'propose', value })
 }
 
@@ -61,18 +61,18 @@ export function firstComes(demo: Demo): void {
     'first',
     '"EACH SERVER TAKES THE FIRST NAME IT HEARS, AND MORE THAN HALF WINS"',
   )
-  const wishes = [
+  const proposals = [
     ['s1', 'Ada'],
     ['s2', 'Ben'],
     ['s3', 'Cleo'],
   ] as const
-  for (const [name, buyer] of wishes) {
-    demo.tell(APP, name, 'WANT', `seat-1 = ${buyer}`)
+  for (const [name, buyer] of proposals) {
+    demo.recordMessage(APP, name, 'WANT', `seat-1 = ${buyer}`)
     demo.think(name, 'takes', `${name} takes ${buyer}.`)
   }
-  for (const [name, buyer] of wishes)
-    for (const [other] of wishes)
-      if (other !== name) demo.tell(name, other, 'TAKEN', `${name} has taken ${buyer}`)
+  for (const [name, buyer] of proposals)
+    for (const [other] of proposals)
+      if (other !== name) demo.recordMessage(name, other, 'TAKEN', `${name} has taken ${buyer}`)
   demo.say(
     'aside',
     'stuck',

@@ -78,7 +78,7 @@ function whatStands(random: Prng): Question {
   const slot: Slot = 2 + random.below(2)
   const logs = ['s1', 's2'].map((name) => ({ name, log: someLog(random) }))
   const reports = logs.map(({ log }) => log.get(slot) ?? null)
-  const told = ({ name, log }: (typeof logs)[number]) => {
+  const formatLog = ({ name, log }: (typeof logs)[number]) => {
     const entries = [...log].map(
       ([at, { ballot, value }]) => `${at} = ${value} (${formatBallot(ballot)})`,
     )
@@ -89,7 +89,7 @@ function whatStands(random: Prng): Question {
     situation:
       'Three servers use Multi-Paxos, and s3 is down. ' +
       's1 becomes the leader, with promises from s2 and from itself. ' +
-      `The two servers report what they have accepted:\n\n${logs.map(told).join('\n')}\n\n` +
+      `The two servers report what they have accepted:\n\n${logs.map(formatLog).join('\n')}\n\n` +
       'Both servers have also reported a value for decree 4, which is not shown here.',
     question: `What does s1 propose as decree ${slot}?`,
     choices: [

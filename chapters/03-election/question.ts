@@ -108,10 +108,10 @@ function whatNext(random: Prng): Question {
   return {
     situation:
       `There are five servers. Server s2 is LOOKING in round ${round}. ` +
-      `Its current vote is for ${told(own)}. ` +
+      `Its current vote is for ${formatVote(own)}. ` +
       'No other server has sent a vote to s2 yet. ' +
       `Now a vote arrives from s4, which is LOOKING in round ${heard.round}. ` +
-      `This vote is for ${told(heard)}.`,
+      `This vote is for ${formatVote(heard)}.`,
     question: 'What does s2 do with this vote?',
     choices: [...OUTCOMES.values(), COUNTED],
     answer: OUTCOMES.get(seen ?? '') ?? COUNTED,
@@ -129,7 +129,7 @@ function someProposal(random: Prng, leader: bigint): Proposal {
   return { leader, peerEpoch, zxid: makeZxid(epoch, BigInt(1 + random.below(3))) }
 }
 
-function told({ leader, peerEpoch, zxid }: Proposal): string {
+function formatVote({ leader, peerEpoch, zxid }: Proposal): string {
   return `s${leader} (epoch ${peerEpoch}, zxid ${formatId(zxid)})`
 }
 

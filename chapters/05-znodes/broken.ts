@@ -28,7 +28,7 @@ export const broken: BrokenRules = {
   'number-of-children': {
     source: 'src/pipeline/prep/create.ts',
     edits: [
-      ['sequencePath(wish.path, parent.cversion)', 'sequencePath(wish.path, parent.childCount)'],
+      ['sequencePath(args.path, parent.cversion)', 'sequencePath(args.path, parent.childCount)'],
     ],
   },
 }

@@ -24,7 +24,7 @@ const WAIT_TIMEOUT: Millis = 60_000
 export interface Sale {
   /** The disk operations of the sale, in order. */
   readonly operations: readonly DiskOperation[]
-  readonly told: boolean
+  readonly acknowledged: boolean
   /** Whether the seat is sold after the restart. */
   readonly kept: boolean
 }
@@ -52,19 +52,19 @@ export function oneSale(seed: bigint, forceSync: boolean, cut: number | 'told'):
       for (const effect of effects) if (effect.kind === 'disk') operations.push(effect.operation)
   }
   till.sell()
-  world.tell(APP, { kind: 'timeout', timer: 'think' })
+  world.inject(APP, { kind: 'timeout', timer: 'think' })
   if (cut !== 'told') world.crashAtDisk(SERVER, cut, 'power', () => {})
   world.runWhile(() => till.outcome === null && world.isUp(SERVER), WAIT_TIMEOUT)
   const asked = [...operations]
   world.crash(SERVER, 'power')
-  const told = till.outcome === 'ok'
+  const acknowledged = till.outcome === 'ok'
   world.runUntil(world.now + A_WHILE)
   world.start(SERVER)
   world.runWhile(() => !ensemble.isWhole(), WAIT_TIMEOUT)
   const { server } = ensemble.members[0] ?? {}
   return {
     operations: asked,
-    told,
+    acknowledged,
     kept: server instanceof Peer && server.database.tree.getNode(SEAT) !== undefined,
   }
 }

@@ -82,7 +82,7 @@ async function control(
   zk: ZooKeeper,
   root: string,
   me: string,
-  tell: (broker: string, epoch: number, leader: string) => void,
+  notify: (broker: string, epoch: number, leader: string) => void,
   step: (name: string) => Promise<void>,
 ): Promise<never> {
   const { epoch, version } = await becomeController(zk, root, me)
@@ -102,7 +102,7 @@ async function control(
       await step('has written the new leader')
     }
     for (const broker of [...there].sort((a, b) => (a < b ? -1 : 1))) {
-      tell(broker, epoch, leader)
+      notify(broker, epoch, leader)
       await step('has told one broker')
     }
     await watch
@@ -119,14 +119,14 @@ export function controllerFails(rules: Rules = RULES): Direct {
     await ensurePath(zk, `${trial.root}/ids`)
     await zk.create(`${trial.root}/controller_epoch`, { data: '0' })
     await zk.create(`${trial.root}/state`, { data: 'b1' })
-    const tell = (name: string, epoch: number, leader: string) => {
+    const notify = (name: string, epoch: number, leader: string) => {
       if (trial.isRunning(name)) brokers.get(name)?.hear(epoch, leader, rules)
     }
     const broker =
       (name: string): Role =>
       async (own, step) => {
         await createOwned(own, `${trial.root}/ids/${name}`, null)
-        await control(own, trial.root, name, tell, step)
+        await control(own, trial.root, name, notify, step)
       }
     for (const name of IN_SYNC) {
       trial.start(name, broker(name), name !== 'b1')

@@ -98,21 +98,21 @@ export class Trial {
 
   /** Ends a process at once, as `kill -9` does. */
   crash(name: string): void {
-    this.tell(`${name} is killed with kill -9.`)
+    this.notify(`${name} is killed with kill -9.`)
     this.standing.delete(name)
     this.demo.ensemble.world.crash(this.hostOf(name), 'kill')
   }
 
   /** Pauses a process, as SIGSTOP does. */
   pause(name: string): void {
-    this.tell(`${name} freezes.`)
+    this.notify(`${name} freezes.`)
     this.standing.add(name)
     this.demo.ensemble.world.pause(this.hostOf(name))
   }
 
   resume(name: string): void {
     if (!this.standing.delete(name)) return
-    this.tell(`${name} goes on.`)
+    this.notify(`${name} goes on.`)
     this.demo.ensemble.world.resume(this.hostOf(name))
   }
 
@@ -131,7 +131,7 @@ export class Trial {
   }
 
   /** Prints a sentence, unless the trial has a tag. */
-  private tell(text: string): void {
+  private notify(text: string): void {
     if (this.tag === '') this.demo.say('fault', 'fault', text)
   }
 

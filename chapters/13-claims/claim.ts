@@ -5,7 +5,7 @@ export interface Claim extends Experiment {
   /** Set if the claim needs real processes, and therefore some seconds. */
   readonly live?: true
   /** The client packets to show. By default, no packet is shown. */
-  readonly told?: readonly string[]
+  readonly shown?: readonly string[]
 }
 
 /** The claims on one topic, in the chapter's order. */

@@ -17,21 +17,21 @@ const chosenLeader: Claim = {
   evidence: async (run) => {
     await run.open()
     const rows: string[][] = []
-    const tell = (what: string) =>
+    const report = (what: string) =>
       rows.push([what, ...run.ensemble.members.map(({ name }) => historyOf(run, name)), run.leader])
-    tell('all start with empty logs')
+    report('all start with empty logs')
     const [first, configuration] = [run.leader, run.ensemble.members[0]?.settings.ensemble]
     run.kill(first)
     await run.gathered()
     const app = await run.client('app', [run.leader])
     await run.answer(app.create('/seat-1'))
     await run.settled()
-    tell(`${first} is killed, a seat is sold`)
+    report(`${first} is killed, a seat is sold`)
     const second = run.leader
     run.kill(second)
     run.ensemble.world.start(first)
     await run.gathered()
-    tell(`${second} is killed, ${first} starts`)
+    report(`${second} is killed, ${first} starts`)
     run.show(columns([['', 'log of s1', 'log of s2', 'log of s3', 'leader'], ...rows]))
     const leaders = new Set([first, second, run.leader])
     const same = run.ensemble.members.every(({ settings }) => settings.ensemble === configuration)

@@ -92,10 +92,10 @@ export const twoLeaders: Claim = {
     const web = await run.client('web', rest)
     const other = await run.outcome(web.create('/seat-1', { data: 'Ben' }))
     await run.until('the app is told', () => sold.outcome !== null)
-    const told = sold.outcome
+    const outcome = sold.outcome
     run.found(
-      (told === 'ok') !== (other === 'ok'),
-      `a write sent to ${old} returns ${told}, ` +
+      (outcome === 'ok') !== (other === 'ok'),
+      `a write sent to ${old} returns ${outcome}, ` +
         `while a write sent to ${run.leader} returns ${other}`,
     )
     await run.until(

@@ -9,7 +9,7 @@ import {
   type Message,
 } from '../../src/simulator/index.ts'
 import { AsyncDemo } from '../support/async-demo.ts'
-import { type Link, STAGE } from '../support/demo.ts'
+import { type Link, SCRIPT_HOST } from '../support/demo.ts'
 import { wrapped } from '../support/render.ts'
 import { type Finding, type Verdict, verdictOf, WORDS } from './verdict.ts'
 
@@ -126,7 +126,7 @@ export class Run extends AsyncDemo {
     const conversation = new Conversation()
     const { records } = parseTrace(this.lines.join('\n'))
     const messages = records.flatMap((record) =>
-      record.machine === STAGE ? [] : conversation.hear(record),
+      record.machine === SCRIPT_HOST ? [] : conversation.hear(record),
     )
     return names.length === 0 ? messages : messages.filter(({ name }) => names.includes(name))
   }
@@ -174,7 +174,7 @@ export class Run extends AsyncDemo {
   /** Prints the pending heading before the first visible step. */
   override record(step: Omit<TraceRecord, 'seq' | 'at'>): void {
     const { title } = this
-    if (title !== null && step.host === STAGE && step.notes[0]?.name !== 'opening') {
+    if (title !== null && step.host === SCRIPT_HOST && step.notes[0]?.name !== 'opening') {
       this.title = null
       this.say('heading', 'claim', title)
     }

@@ -22,7 +22,7 @@ const logAndTransfer: Claim = {
       ...operations.map((_, i) => oneSale(1n, true, i + 1)),
       ...Array.from({ length: 10 }, (_, i) => oneSale(BigInt(i + 1), true, 'told')),
     ]
-    const lost = cuts.filter(({ told, kept }) => told && !kept).length
+    const lost = cuts.filter(({ acknowledged, kept }) => acknowledged && !kept).length
     run.found(
       lost === 0,
       `we cut the power after each of a sale’s ${operations.length} disk operations, ` +

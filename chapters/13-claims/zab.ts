@@ -19,7 +19,7 @@ const votes: Claim = {
   truth:
     'A follower logs each proposal and acknowledges it, but cannot refuse it. ' +
     'The leader has already decided whether the request is allowed.',
-  told: ['create2', 'PROPOSAL', 'ACK', 'COMMIT', 'reply'],
+  shown: ['create2', 'PROPOSAL', 'ACK', 'COMMIT', 'reply'],
   evidence: async (run) => {
     await run.open()
     const app = await run.client('app', [run.leader])
@@ -59,7 +59,7 @@ const orderByCommit: Claim = {
   truth:
     'The leader decides the order when it proposes the requests and gives them increasing ' +
     'zxids. COMMIT only says that the servers may now apply the next request.',
-  told: ['create2', 'PROPOSAL', 'COMMIT'],
+  shown: ['create2', 'PROPOSAL', 'COMMIT'],
   evidence: async (run) => {
     await run.open()
     const app = await run.client('app', [run.leader])

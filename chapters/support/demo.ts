@@ -14,13 +14,13 @@ import {
 import { traceHook } from './trace-hook.ts'
 
 /** The host name under which the script's own records appear in a trace. */
-export const STAGE = 'stage'
+export const SCRIPT_HOST = 'stage'
 
 /** One direction of a link between two hosts: from the first to the second. */
 export type Link = readonly [from: string, to: string]
 
 /** An action of the script, as an event in the trace. */
-export type StageEvent =
+export type ScriptEvent =
   /** Begins a scene. */
   | { readonly kind: 'heading' }
   /** A remark between steps. */
@@ -35,7 +35,7 @@ export type StageEvent =
   | { readonly kind: 'table'; readonly rows: readonly string[] }
 
 /** A message between hosts that are not in an ensemble. Views filter messages by `name`. */
-export interface StageMessage {
+export interface ScriptMessage {
   readonly kind: 'message'
   readonly to: string
   readonly name: string
@@ -95,7 +95,7 @@ export class Demo {
   think(host: string, name: string, text: string): void {
     this.record({
       host,
-      machine: STAGE,
+      machine: SCRIPT_HOST,
       event: { kind: 'thinks' },
       effects: [],
       notes: [note(name, text, 'the director')],
@@ -103,11 +103,11 @@ export class Demo {
   }
 
   /** Records a message between hosts that have no machines. */
-  tell(from: string, to: string, name: string, text: string): void {
-    const message: StageMessage = { kind: 'message', to, name, text }
+  recordMessage(from: string, to: string, name: string, text: string): void {
+    const message: ScriptMessage = { kind: 'message', to, name, text }
     this.record({
       host: from,
-      machine: STAGE,
+      machine: SCRIPT_HOST,
       event: { kind: 'tells' },
       effects: [message],
       notes: [],
@@ -122,10 +122,10 @@ export class Demo {
     traceHook.by?.recorded(this, record, line)
   }
 
-  private direct(event: StageEvent, name: string, text: string): void {
+  private direct(event: ScriptEvent, name: string, text: string): void {
     this.record({
-      host: STAGE,
-      machine: STAGE,
+      host: SCRIPT_HOST,
+      machine: SCRIPT_HOST,
       event,
       effects: [],
       notes: [note(name, text, 'the director')],

@@ -2,15 +2,15 @@
 
 import type { TraceRecord } from '../../src/kernel/index.ts'
 import type { Ensemble } from '../../src/simulator/index.ts'
-import { STAGE } from './demo.ts'
+import { SCRIPT_HOST } from './demo.ts'
 import { Logs } from './logs.ts'
-import type { StageCamera } from './trace-hook.ts'
+import type { TraceObserver } from './trace-hook.ts'
 
 const TITLE = 'on the disks; (in brackets): written, but not safe yet'
 
 type Disks = ReturnType<Logs['inWords']>
 
-export class DiskHistory implements StageCamera {
+export class DiskHistory implements TraceObserver {
   /** The disks after each step that changed them, oldest first. */
   private readonly frames: { readonly seq: number; readonly disks: Disks }[] = []
   /** The first demo that records a step. Other demos are side experiments, and are ignored. */
@@ -23,14 +23,14 @@ export class DiskHistory implements StageCamera {
     const logs = new Logs(ensemble.members.map(({ name }) => name))
     this.logs = logs
     this.changed = true
-    ensemble.onlookers.push((observed) => {
+    ensemble.listeners.push((observed) => {
       logs.observe(observed)
       this.changed ||= ['appended', 'flushed', 'truncated', 'restored'].includes(observed.fact.kind)
     })
   }
 
   recorded(demo: object, { seq, machine }: TraceRecord): void {
-    if (!this.isTold(demo) || machine === STAGE || machine === 'client') return
+    if (!this.isTold(demo) || machine === SCRIPT_HOST || machine === 'client') return
     // In a scene of single machines, such as acceptors, the disks of an earlier scene are
     // irrelevant.
     const hasDisks = machine === 'peer' && this.logs !== null

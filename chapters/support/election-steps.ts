@@ -8,14 +8,14 @@ import type {
 } from '../../src/election/index.ts'
 import { formatId, type Sid } from '../../src/kernel/index.ts'
 import type { Notification } from '../../src/wire/index.ts'
-import type { StageMessage } from './demo.ts'
+import type { ScriptMessage } from './demo.ts'
 
 /** One step of one machine. Packets to other servers appear as messages. */
 export interface ElectionStep {
   readonly host: string
   readonly machine: 'election' | 'connections'
   readonly event: ElectionEvent | CnxEvent | { readonly kind: 'start' }
-  readonly effects: readonly (ElectionEffect | CnxEffect | StageMessage)[]
+  readonly effects: readonly (ElectionEffect | CnxEffect | ScriptMessage)[]
 }
 
 /**
@@ -24,7 +24,7 @@ export interface ElectionStep {
 export function asMessage(
   effect: CnxEffect,
   otherEnd: (connection: ElectionConnection) => Sid | undefined,
-): CnxEffect | StageMessage {
+): CnxEffect | ScriptMessage {
   switch (effect.kind) {
     case 'connect':
       return message(effect.sid, 'CALL', `calls server ${effect.sid}`)
@@ -39,7 +39,7 @@ export function asMessage(
   }
 }
 
-function message(to: Sid | undefined, name: string, text: string): StageMessage {
+function message(to: Sid | undefined, name: string, text: string): ScriptMessage {
   return { kind: 'message', to: `s${to}`, name, text }
 }
 

@@ -94,7 +94,7 @@ function acceptorKey(
     .filter(({ proposer }) => proposer.stage === 'PREPARING')
     .map(({ proposer }) => reportOf(proposer.promises.get(sid)))
   const waiting = letters.filter(({ to }) => to === name).map(({ message }) => wordsOf(message))
-  const told = everything
+  const hostLines = everything
     .filter((line) => line.startsWith(`${name} `))
     .map((line) => line.slice(name.length))
   return JSON.stringify([
@@ -102,7 +102,7 @@ function acceptorKey(
     accepted,
     reported,
     waiting.sort(byText),
-    told.sort(byText),
+    hostLines.sort(byText),
   ])
 }
 

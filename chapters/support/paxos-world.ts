@@ -27,7 +27,7 @@ import {
   type Value,
 } from '../../src/paxos/index.ts'
 import { majority, type QuorumVerifier } from '../../src/quorum/index.ts'
-import type { Link, StageMessage } from './demo.ts'
+import type { Link, ScriptMessage } from './demo.ts'
 
 /** A deviation from Paxos: see `paxos-mistakes.ts`. */
 export interface Mistake {
@@ -104,7 +104,11 @@ export interface PaxosStep {
   readonly host: string
   readonly machine: RoleName
   readonly event: LeaderEvent
-  readonly effects: readonly (Exclude<PaxosEffect, { kind: 'send' } | Note> | Note | StageMessage)[]
+  readonly effects: readonly (
+    | Exclude<PaxosEffect, { kind: 'send' } | Note>
+    | Note
+    | ScriptMessage
+  )[]
 }
 
 export class PaxosWorld {
@@ -248,9 +252,9 @@ export class PaxosWorld {
 
   private step(server: PaxosServer, role: RoleName, event: LeaderEvent): void {
     const { mistake } = this.options
-    const told = mistake?.before ? mistake.before(server, role, event) : event
-    if (told === null) return
-    const effects = this.effectsOf(server, role, told)
+    const delivered = mistake?.before ? mistake.before(server, role, event) : event
+    if (delivered === null) return
+    const effects = this.effectsOf(server, role, delivered)
     const done = mistake?.after ? mistake.after(server, role, effects) : effects
     this.onStep?.({
       host: server.name,
@@ -307,7 +311,7 @@ export class PaxosWorld {
   }
 
   private witness(sid: Sid, { slot, ballot, value }: PaxosMessage & { kind: 'accepted' }): void {
-    const proposal = told(slot, { ballot, value })
+    const proposal = formatProposal(slot, { ballot, value })
     const acceptors = new Set(this.acceptances.get(proposal)?.acceptors).add(sid)
     this.acceptances.set(proposal, { slot, value, acceptors })
   }
@@ -345,7 +349,7 @@ export class PaxosWorld {
     }
   }
 
-  private asMessage({ to, message }: PaxosEffect & { kind: 'send' }): StageMessage {
+  private asMessage({ to, message }: PaxosEffect & { kind: 'send' }): ScriptMessage {
     return { kind: 'message', to: nameOf(to), name: message.kind, text: textOf(message) }
   }
 }
@@ -366,18 +370,20 @@ function textOf(message: PaxosMessage): string {
     case 'prepare':
       return `prepare ${ballot}`
     case 'promise': {
-      const accepted = [...message.accepted].map(([slot, proposal]) => told(slot, proposal))
+      const accepted = [...message.accepted].map(([slot, proposal]) =>
+        formatProposal(slot, proposal),
+      )
       return `promise ${ballot}; accepted: ${accepted.join(', ') || 'nothing'}`
     }
     case 'accept':
     case 'accepted':
-      return `${message.kind} ${told(message.slot, message)}`
+      return `${message.kind} ${formatProposal(message.slot, message)}`
     case 'reject':
       return `reject ${ballot}: promised ${formatBallot(message.promised)}`
   }
 }
 
-function told(slot: Slot, { ballot, value }: Proposal): string {
+function formatProposal(slot: Slot, { ballot, value }: Proposal): string {
   return `${slot} = ${value} (${formatBallot(ballot)})`
 }
 

@@ -2,12 +2,12 @@
 
 import { note, type Trace, type TraceRecord } from '../../src/kernel/index.ts'
 import { Conversation, type Message, Narrator, sequenceDiagram } from '../../src/simulator/index.ts'
-import { STAGE, type StageEvent, type StageMessage } from './demo.ts'
+import { SCRIPT_HOST, type ScriptEvent, type ScriptMessage } from './demo.ts'
 
 export interface RenderOptions {
   /** The hosts that get a column, from left to right. */
   readonly hosts: readonly string[]
-  readonly tells: (message: Message) => boolean
+  readonly shows: (message: Message) => boolean
   /** The names of the notes to show. The script's own notes are always shown. */
   readonly notes: ReadonlySet<string>
   /** Extra headings, keyed by the name of the note that each one precedes. */
@@ -17,7 +17,7 @@ export interface RenderOptions {
 }
 
 /** The rendered lines. `ends` holds the number of lines up to and including each event. */
-export interface Told {
+export interface Rendering {
   readonly lines: readonly string[]
   readonly ends: readonly number[]
   /** The number of the step in the trace that each event shows. */
@@ -30,27 +30,34 @@ export interface Told {
 export const WIDTH = 80
 
 /** The story in plain text, for a terminal of 80 columns. */
-export function story(trace: Trace, telling: RenderOptions, colours: boolean): string {
-  return `${told(trace, telling, colours).lines.join('\n')}\n`
+export function story(trace: Trace, renderOptions: RenderOptions, colours: boolean): string {
+  return `${renderTrace(trace, renderOptions, colours).lines.join('\n')}\n`
 }
 
 /** Renders a trace event by event. The width changes the lines, but not the events. */
-export function told(
+export function renderTrace(
   { records }: Trace,
-  telling: RenderOptions,
+  renderOptions: RenderOptions,
   colours: boolean,
   width = WIDTH,
-): Told {
-  const scenes = new Scenes(telling)
+): Rendering {
+  const scenes = new Scenes(renderOptions)
   const timed = records.some(({ at }) => at > 0)
-  const narrator = new Narrator({ hosts: telling.hosts, ...scenes.filters, width, colours, timed })
+  const narrator = new Narrator({
+    hosts: renderOptions.hosts,
+    ...scenes.filters,
+    width,
+    colours,
+    timed,
+  })
   const titles = narrator.head().trimEnd()
   const page = new Page(titles)
   const ends: number[] = []
   const steps: number[] = []
   for (const record of scenes.of(records)) {
-    if (record.host === STAGE) page.paragraph(direction(record, colours, width), isHeading(record))
-    else page.columns(narrator.tell(record))
+    if (record.host === SCRIPT_HOST)
+      page.paragraph(direction(record, colours, width), isHeading(record))
+    else page.columns(narrator.format(record))
     if (page.lines.length === (ends.at(-1) ?? 0)) continue
     ends.push(page.lines.length)
     steps.push(record.seq)
@@ -61,13 +68,13 @@ export function told(
 /**
  * The story as a Mermaid `sequenceDiagram`. Of the script's records, it shows headings and faults.
  */
-export function diagram({ records }: Trace, telling: RenderOptions): string {
-  const scenes = new Scenes(telling)
+export function diagram({ records }: Trace, renderOptions: RenderOptions): string {
+  const scenes = new Scenes(renderOptions)
   const steps = function* () {
     for (const record of scenes.of(records)) {
-      const { kind } = record.event as StageEvent
+      const { kind } = record.event as ScriptEvent
       if (
-        record.host !== STAGE ||
+        record.host !== SCRIPT_HOST ||
         kind === 'heading' ||
         kind === 'fault' ||
         kind === 'cut' ||
@@ -77,10 +84,10 @@ export function diagram({ records }: Trace, telling: RenderOptions): string {
     }
   }
   return sequenceDiagram(steps(), {
-    hosts: telling.hosts,
+    hosts: renderOptions.hosts,
     ...scenes.filters,
     notes: null,
-    stage: STAGE,
+    stage: SCRIPT_HOST,
   })
 }
 
@@ -96,70 +103,71 @@ export function wrapped(text: string, width = WIDTH): string[] {
 class Scenes {
   /** The filters for a renderer that reads the records in order. */
   readonly filters = {
-    tells: (message: Message) => !this.omitted && this.telling.tells(message),
+    shows: (message: Message) => !this.omitted && this.renderOptions.shows(message),
     lost: ({ from, to }: Message) => this.cuts.has(`${from}>${to}`),
     listener: { hear: (record: TraceRecord) => this.hear(record) },
   }
   /** Decodes the packets of real servers. The script's messages need no decoding. */
   private readonly servers: Conversation
-  private readonly telling: RenderOptions
+  private readonly renderOptions: RenderOptions
   private readonly cuts = new Set<string>()
   private omitted = false
 
-  constructor(telling: RenderOptions) {
-    this.telling = telling
-    this.servers = new Conversation(telling.hosts)
+  constructor(renderOptions: RenderOptions) {
+    this.renderOptions = renderOptions
+    this.servers = new Conversation(renderOptions.hosts)
   }
 
   *of(records: readonly TraceRecord[]): Generator<TraceRecord> {
-    const { headings, notes } = this.telling
+    const { headings, notes } = this.renderOptions
     for (const record of records) {
-      if (record.host === STAGE) {
+      if (record.host === SCRIPT_HOST) {
         this.follow(record)
         if (!this.omitted) yield record
         continue
       }
-      const told = this.omitted
+      const shown = this.omitted
         ? []
-        : record.notes.filter(({ name }) => record.machine === STAGE || notes.has(name))
-      const turn = told.findIndex(({ name }) => headings?.has(name))
-      const heading = headings?.get(told[turn]?.name ?? '')
+        : record.notes.filter(({ name }) => record.machine === SCRIPT_HOST || notes.has(name))
+      const turn = shown.findIndex(({ name }) => headings?.has(name))
+      const heading = headings?.get(shown[turn]?.name ?? '')
       if (heading === undefined) {
         yield {
           ...record,
           event: this.omitted ? withoutStart(record.event) : record.event,
-          notes: told,
+          notes: shown,
         }
         continue
       }
-      yield { ...record, effects: [], notes: told.slice(0, turn) }
-      const event: StageEvent = { kind: 'heading' }
+      yield { ...record, effects: [], notes: shown.slice(0, turn) }
+      const event: ScriptEvent = { kind: 'heading' }
       yield {
         ...record,
-        host: STAGE,
+        host: SCRIPT_HOST,
         event,
         effects: [],
         notes: [note('phase', heading, 'the director')],
       }
-      yield { ...record, notes: told.slice(turn) }
+      yield { ...record, notes: shown.slice(turn) }
     }
   }
 
   private hear(record: TraceRecord): readonly Message[] {
-    const messages = (record.effects as readonly StageMessage[]).filter(
+    const messages = (record.effects as readonly ScriptMessage[]).filter(
       ({ kind }) => kind === 'message',
     )
     if (messages.length > 0)
       return messages.map(({ to, name, text }) => ({ from: record.host, to, name, text }))
-    return record.machine === STAGE ? [] : this.servers.hear(record)
+    return record.machine === SCRIPT_HOST ? [] : this.servers.hear(record)
   }
 
   private follow({ event, notes }: TraceRecord): void {
-    const told = event as StageEvent
-    if (told.kind === 'heading')
-      this.omitted = this.telling.omits?.has(notes[0]?.name ?? '') ?? false
-    if (told.kind === 'cut') for (const [from, to] of told.links) this.cuts.add(`${from}>${to}`)
-    if (told.kind === 'mend') this.cuts.clear()
+    const scripted = event as ScriptEvent
+    if (scripted.kind === 'heading')
+      this.omitted = this.renderOptions.omits?.has(notes[0]?.name ?? '') ?? false
+    if (scripted.kind === 'cut')
+      for (const [from, to] of scripted.links) this.cuts.add(`${from}>${to}`)
+    if (scripted.kind === 'mend') this.cuts.clear()
   }
 }
 
@@ -173,14 +181,14 @@ function direction(
   colours: boolean,
   width: number,
 ): readonly string[] {
-  const told = event as StageEvent
+  const scripted = event as ScriptEvent
   const text = notes[0]?.text ?? ''
   const bold = (line: string) => (colours ? `\u001b[1m${line}\u001b[0m` : line)
-  switch (told.kind) {
+  switch (scripted.kind) {
     case 'heading':
       return [bold(`── ${text} ${'─'.repeat(Math.max(0, width - 4 - text.length))}`)]
     case 'table':
-      return told.rows
+      return scripted.rows
     case 'aside':
       return wrapped(text, width)
     default:
@@ -189,7 +197,7 @@ function direction(
 }
 
 function isHeading({ event }: TraceRecord): boolean {
-  return (event as StageEvent).kind === 'heading'
+  return (event as ScriptEvent).kind === 'heading'
 }
 
 /** Paragraphs with a blank line between them. Columns get their titles once below each heading. */

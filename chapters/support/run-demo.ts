@@ -6,7 +6,7 @@ import type { Broken } from './broken.ts'
 import { DiskHistory } from './disks.ts'
 import type { ChapterOptions } from './options.ts'
 import { asked, judged, type Question, type Verdict } from './question.ts'
-import { diagram, type RenderOptions, story, told } from './render.ts'
+import { diagram, type RenderOptions, renderTrace, story } from './render.ts'
 import { stepThrough } from './step.ts'
 import { traceHook } from './trace-hook.ts'
 
@@ -14,7 +14,7 @@ export interface Chapter {
   /** Plays the story and returns its trace, line by line. */
   readonly play: (options: ChapterOptions) => readonly string[] | Promise<readonly string[]>
   /** How to render the trace in a terminal. */
-  readonly telling: (options: ChapterOptions) => RenderOptions
+  readonly renderOptions: (options: ChapterOptions) => RenderOptions
   /** How to render the trace as a diagram. The default is the same as in the terminal. */
   readonly drawing?: (options: ChapterOptions) => RenderOptions
   /** A question about the chapter; each seed asks a different one. */
@@ -56,7 +56,7 @@ async function walk(chapter: Chapter, options: ChapterOptions): Promise<void> {
   const trace = parseTrace(`${(await chapter.play(options)).join('\n')}\n`)
   traceHook.by = null
   return stepThrough(
-    (width) => told(trace, chapter.telling(options), options.colours, width),
+    (width) => renderTrace(trace, chapter.renderOptions(options), options.colours, width),
     disks,
   )
 }
@@ -74,13 +74,13 @@ function offer({ chapter, seed, view }: ChapterOptions): void {
 
 function rendered(
   text: string,
-  { telling, drawing = telling }: Chapter,
+  { renderOptions, drawing = renderOptions }: Chapter,
   options: ChapterOptions,
 ): string {
   if (options.view === 'json') return text
   return options.view === 'diagram'
     ? diagram(parseTrace(text), drawing(options))
-    : story(parseTrace(text), telling(options), options.colours)
+    : story(parseTrace(text), renderOptions(options), options.colours)
 }
 
 /** Compares the output with a broken rule to `usual`, the normal output. */

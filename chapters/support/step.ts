@@ -5,7 +5,7 @@
  */
 import { createInterface } from 'node:readline'
 import type { DiskHistory } from './disks.ts'
-import { type Told, WIDTH } from './render.ts'
+import { type Rendering, WIDTH } from './render.ts'
 
 const HELP = 'n, space, Enter: next · b, p: back · g: first · G: last · h: help · q: quit'
 /** Shorter versions for the status line, from the widest to the narrowest. */
@@ -51,48 +51,51 @@ export function keysOf(typed: string): string[] {
   return typed.match(ONE_KEY) ?? []
 }
 
-/** Lets the reader step through a story until they quit. `tell` renders it for a given width. */
-export function stepThrough(tell: (width: number) => Told, disks: DiskHistory): Promise<void> {
+/** Lets the reader step through a story until they quit. `render` renders it for a given width. */
+export function stepThrough(
+  render: (width: number) => Rendering,
+  disks: DiskHistory,
+): Promise<void> {
   return process.stdin.isTTY && process.stdout.isTTY
-    ? onScreen(new Steps(tell), disks)
-    : byLines(new Steps(tell))
+    ? onScreen(new Steps(render), disks)
+    : byLines(new Steps(render))
 }
 
 /** A story and the current position in it. */
 class Steps {
   /** The last event that is shown, counted from 0. */
   at = 0
-  private readonly tell: (width: number) => Told
-  private told: Told
+  private readonly render: (width: number) => Rendering
+  private rendering: Rendering
   private width = WIDTH
 
-  constructor(tell: (width: number) => Told) {
-    this.tell = tell
-    this.told = tell(WIDTH)
+  constructor(render: (width: number) => Rendering) {
+    this.render = render
+    this.rendering = render(WIDTH)
   }
 
   /** Renders the story again for another width. */
   layOut(width: number): void {
     if (width === this.width) return
     this.width = width
-    this.told = this.tell(width)
+    this.rendering = this.render(width)
   }
 
   get titles(): string {
-    return this.told.titles
+    return this.rendering.titles
   }
 
   get place(): string {
-    return `event ${this.at + 1} of ${this.told.ends.length}`
+    return `event ${this.at + 1} of ${this.rendering.ends.length}`
   }
 
   /** The step of the trace that is shown. */
   get step(): number {
-    return this.told.steps[this.at] ?? 0
+    return this.rendering.steps[this.at] ?? 0
   }
 
   go(move: Move): void {
-    const last = this.told.ends.length - 1
+    const last = this.rendering.ends.length - 1
     const targets: Partial<Record<Move, number>> = {
       next: this.at + 1,
       back: this.at - 1,
@@ -104,18 +107,18 @@ class Steps {
 
   /** The lines of this event. */
   get own(): readonly string[] {
-    return this.told.lines.slice(this.begin, this.told.ends[this.at])
+    return this.rendering.lines.slice(this.begin, this.rendering.ends[this.at])
   }
 
   /** The story up to this event, which is bold. */
   untilNow(): string[] {
     const bold = (line: string) =>
       `\u001b[1m${line.replaceAll('\u001b[0m', '\u001b[0m\u001b[1m')}\u001b[0m`
-    return [...this.told.lines.slice(0, this.begin), ...this.own.map(bold)]
+    return [...this.rendering.lines.slice(0, this.begin), ...this.own.map(bold)]
   }
 
   private get begin(): number {
-    return this.at === 0 ? 0 : (this.told.ends[this.at - 1] ?? 0)
+    return this.at === 0 ? 0 : (this.rendering.ends[this.at - 1] ?? 0)
   }
 }
 

@@ -3,7 +3,7 @@
 import type { Millis, TraceRecord } from '../../src/kernel/index.ts'
 import type { Ensemble } from '../../src/simulator/index.ts'
 
-export interface StageCamera {
+export interface TraceObserver {
   /**
    * Called when a demo opens an ensemble, at `openedAt` on the demo's clock. `runUntil` advances
    * the ensemble's world and its programs.
@@ -19,4 +19,4 @@ export interface StageCamera {
 }
 
 /** The observer of this process, if any. */
-export const traceHook: { by: StageCamera | null } = { by: null }
+export const traceHook: { by: TraceObserver | null } = { by: null }

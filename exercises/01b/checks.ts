@@ -139,7 +139,7 @@ export const checks: Checks = {
     const given =
       'the only group contains servers 1, 2 and 3; server 3 is an observer; servers 1 and 3 agree'
     const because = 'an observer has no vote, even if the configuration gives it a weight'
-    same(observers.containsQuorum(new Set([1n, 3n])), false, { given, because }, tell)
+    same(observers.containsQuorum(new Set([1n, 3n])), false, { given, because }, formatAnswer)
     decides(
       CENTRES,
       EQUAL,
@@ -178,7 +178,7 @@ export const checks: Checks = {
         verifier.containsQuorum(new Set(all)),
         true,
         { given: `${verifier.describe()}; all the servers agree` },
-        tell,
+        formatAnswer,
       )
       for (const set of subsets(all).filter((one) => verifier.containsQuorum(new Set(one))))
         for (const sid of all) grows(verifier, set, sid)
@@ -212,7 +212,7 @@ function grows(verifier: QuorumVerifier, set: readonly bigint[], sid: bigint): v
   const given =
     `${verifier.describe()}; the set ${set.join(' ')} is a quorum; ` +
     `then server ${sid} agrees as well`
-  same(verifier.containsQuorum(new Set([...set, sid])), true, { given }, tell)
+  same(verifier.containsQuorum(new Set([...set, sid])), true, { given }, formatAnswer)
 }
 
 function decides(
@@ -235,11 +235,11 @@ function decides(
     verifier.containsQuorum(new Set(agreed.map(BigInt))),
     expected,
     { given: [`■ agrees: ${agreed.join(' ')}`, ...rows], because },
-    tell,
+    formatAnswer,
   )
 }
 
-function tell(answer: boolean): string {
+function formatAnswer(answer: boolean): string {
   return answer === true ? 'a quorum' : answer === false ? 'no quorum' : String(answer)
 }
 

@@ -18,7 +18,7 @@ export const checks: Checks = {
         tracker.hasAllQuorums(),
         agreed.length >= 2,
         { given: `${ONE}; ${listed(agreed)}` },
-        tell,
+        formatAnswer,
       )
     }
   },
@@ -37,7 +37,7 @@ export const checks: Checks = {
         tracker.hasAllQuorums(),
         old >= 2 && next >= 2,
         { given: `${CHANGE}; ${listed(agreed)}`, because },
-        tell,
+        formatAnswer,
       )
     }
   },
@@ -52,7 +52,7 @@ export const checks: Checks = {
           given: `${CHANGE}; server ${sid} agrees`,
           because: 'this server has a vote in at least one of the two configurations',
         },
-        told,
+        explainAnswer,
       )
     }
     same([...tracker.acks], [1n, 3n, 5n], {
@@ -63,7 +63,7 @@ export const checks: Checks = {
   'if a server has no vote in any configuration, ack ignores it and returns false'() {
     const tracker = new SyncedLearnerTracker([OLD, NEW])
     for (const sid of [6n, 7n, 0n])
-      same(tracker.ack(sid), false, { given: `${CHANGE}; observer ${sid} agrees` }, told)
+      same(tracker.ack(sid), false, { given: `${CHANGE}; observer ${sid} agrees` }, explainAnswer)
     same([...tracker.acks], [], {
       given: `${CHANGE}; observers 6, 7 and 0 have agreed; which servers are in acks?`,
       because:
@@ -75,11 +75,16 @@ export const checks: Checks = {
   'if a server agrees more than once, ack returns true each time, but counts the server only once'() {
     const tracker = new SyncedLearnerTracker([OLD])
     for (const sid of [1n, 1n, 1n])
-      same(tracker.ack(sid), true, { given: `${ONE}; server 1 agrees three times` }, told)
+      same(tracker.ack(sid), true, { given: `${ONE}; server 1 agrees three times` }, explainAnswer)
     same([...tracker.acks], [1n], {
       given: `${ONE}; server 1 has agreed three times; which servers are in acks?`,
     })
-    same(tracker.hasAllQuorums(), false, { given: `${ONE}; server 1 has agreed three times` }, tell)
+    same(
+      tracker.hasAllQuorums(),
+      false,
+      { given: `${ONE}; server 1 has agreed three times` },
+      formatAnswer,
+    )
   },
 }
 
@@ -89,11 +94,11 @@ function listed(agreed: readonly bigint[]): string {
     : `servers that have agreed: ${agreed.join(', ')}`
 }
 
-function tell(answer: boolean): string {
+function formatAnswer(answer: boolean): string {
   return answer === true ? 'decided' : answer === false ? 'not decided' : String(answer)
 }
 
-function told(answer: boolean): string {
+function explainAnswer(answer: boolean): string {
   return answer === true
     ? 'counted (true)'
     : answer === false

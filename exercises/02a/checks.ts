@@ -13,7 +13,7 @@ const BALLOTS: readonly Ballot[] = Array.from(
 )
 
 /** A message to the acceptor, in short notation. */
-type Told =
+type Received =
   | readonly ['prepare', ballot: Ballot]
   | readonly ['accept', ballot: Ballot, slot: number, value: string]
 
@@ -75,7 +75,7 @@ export const checks: Checks = {
   },
 
   'accepting a proposal also counts as promising its ballot'() {
-    const before: Told[] = [['accept', ballot(2, 1n), 1, 'Ada']]
+    const before: Received[] = [['accept', ballot(2, 1n), 1, 'Ada']]
     answers(
       before,
       ['prepare', ballot(1, 2n)],
@@ -97,10 +97,10 @@ export const checks: Checks = {
   },
 
   'when an acceptor makes a promise, it reports its last accepted proposal for each decree'() {
-    const ada: Told = ['accept', ballot(1, 1n), 1, 'Ada']
-    const ben: Told = ['accept', ballot(2, 1n), 1, 'Ben']
-    const cleo: Told = ['accept', ballot(1, 2n), 2, 'Cleo']
-    const next: Told = ['prepare', ballot(3, 1n)]
+    const ada: Received = ['accept', ballot(1, 1n), 1, 'Ada']
+    const ben: Received = ['accept', ballot(2, 1n), 1, 'Ben']
+    const cleo: Received = ['accept', ballot(1, 2n), 2, 'Cleo']
+    const next: Received = ['prepare', ballot(3, 1n)]
     answers(
       [ada],
       next,
@@ -133,8 +133,8 @@ export const checks: Checks = {
       'an acceptor writes two records: one to promise ballot 1.1, ' +
       'and one to accept Ada under that ballot'
     const sent = [
-      ...tell(state, ['prepare', ballot(1, 1n)]),
-      ...tell(state, ['accept', ballot(1, 1n), 1, 'Ada']),
+      ...deliver(state, ['prepare', ballot(1, 1n)]),
+      ...deliver(state, ['accept', ballot(1, 1n), 1, 'Ada']),
     ]
     same(sends(sent), [], {
       given: `${given}; nothing is on the disk yet`,
@@ -162,11 +162,11 @@ export const checks: Checks = {
       because: 'these answers have already been sent',
     })
     const other = acceptor()
-    for (const told of [
+    for (const received of [
       ['prepare', ballot(1, 1n)],
       ['accept', ballot(1, 1n), 1, 'Ada'],
     ] as const)
-      tell(other, told)
+      deliver(other, received)
     same(flushed(other, 2).length, 3, {
       given:
         `${given}; both records reach the disk at the same time; ` +
@@ -177,14 +177,14 @@ export const checks: Checks = {
   'after a restart, an acceptor remembers everything'() {
     for (const [a, b, last] of combinations(BALLOTS, BALLOTS, BALLOTS)) {
       const state = acceptor()
-      const steps: Told[] = [
+      const steps: Received[] = [
         ['prepare', a],
         ['accept', b, 1, 'Ada'],
       ]
-      const log = steps.flatMap((told) => records(tell(state, told)))
+      const log = steps.flatMap((received) => records(deliver(state, received)))
       flushed(state, log.length)
       const back = createAcceptor(state.options, log)
-      const question: Told = ['prepare', last]
+      const question: Received = ['prepare', last]
       const expected = answerOf(state, question)
       const given = [
         'an acceptor gets these messages:',
@@ -208,20 +208,25 @@ function acceptor(): AcceptorState {
 }
 
 /** Expects this reply from an acceptor that has already processed and persisted `before`. */
-function answers(before: readonly Told[], question: Told, expected: string, because: string): void {
+function answers(
+  before: readonly Received[],
+  question: Received,
+  expected: string,
+  because: string,
+): void {
   const state = acceptor()
-  for (const told of before) answerOf(state, told)
+  for (const received of before) answerOf(state, received)
   const given = [
-    ...before.map((told, i) => `${i + 1}. ${draw(told)}`),
+    ...before.map((received, i) => `${i + 1}. ${draw(received)}`),
     `${before.length + 1}. ${draw(question)}: how does the acceptor answer?`,
   ]
   same(answerOf(state, question), expected, { given, because })
 }
 
 /** The acceptor's replies once its writes are durable, including old replies that it repeats. */
-function answerOf(state: AcceptorState, told: Told): string {
+function answerOf(state: AcceptorState, received: Received): string {
   const effects = [
-    ...tell(state, told),
+    ...deliver(state, received),
     ...stepAcceptor(state, { kind: 'flushed', count: state.written }, NOW),
   ]
   const said = new Set(
@@ -230,8 +235,8 @@ function answerOf(state: AcceptorState, told: Told): string {
   return [...said].join('; then ') || 'nothing'
 }
 
-function tell(state: AcceptorState, told: Told): readonly PaxosEffect[] {
-  const [kind, one, slot = 1, value = ''] = told
+function deliver(state: AcceptorState, received: Received): readonly PaxosEffect[] {
+  const [kind, one, slot = 1, value = ''] = received
   const message: PaxosMessage =
     kind === 'prepare' ? { kind, ballot: one, from: 1 } : { kind, ballot: one, slot, value }
   const event: PaxosEvent = { kind: 'message', from: PROPOSER, message }
@@ -271,7 +276,7 @@ function describe(message: PaxosMessage): string {
   )
 }
 
-function draw([kind, one, slot = 1, value = '']: Told): string {
+function draw([kind, one, slot = 1, value = '']: Received): string {
   return kind === 'prepare'
     ? `prepare ${formatBallot(one)}`
     : `accept ${value} as decree ${slot} under ${formatBallot(one)}`

@@ -82,20 +82,20 @@ const ATTEMPTS: readonly Attempt[] = Array.from(
  */
 function play(schedule: readonly Attempt[]): void {
   const accepted = new Map<number, Proposal>()
-  const told: string[] = []
+  const lines: string[] = []
   let decree: string | null = null
   for (const [i, { quorum, reached }] of schedule.entries()) {
     const ballot: Ballot = { round: i + 1, proposer: BigInt(i + 1) }
     const reports = quorum.map((one) => accepted.get(one) ?? null)
     const value: string = highestAccepted(reports)?.value ?? (['Ada', 'Ben', 'Cleo'][i] as string)
-    told.push(
+    lines.push(
       `${i + 1}. acceptors ${quorum.join(' ')} promise ballot ${formatBallot(ballot)} and ` +
-        `report ${reports.map(tell).join(', ')}; the proposal reaches these acceptors: ` +
+        `report ${reports.map(formatReport).join(', ')}; the proposal reaches these acceptors: ` +
         `${reached.join(' ') || 'none'}`,
     )
     if (decree !== null) {
       same(value, decree, {
-        given: ['acceptors 1 2 3', ...told, `what does proposer ${i + 1} propose?`],
+        given: ['acceptors 1 2 3', ...lines, `what does proposer ${i + 1} propose?`],
         because:
           `a quorum has accepted ${decree} under the same ballot, ` +
           `so ${decree} has been chosen`,
@@ -115,14 +115,15 @@ function finds(
   expected: string | null,
   because: string,
 ): void {
-  const given = reports.length === 0 ? 'no reports' : [`reports  ${reports.map(tell).join(', ')}`]
+  const given =
+    reports.length === 0 ? 'no reports' : [`reports  ${reports.map(formatReport).join(', ')}`]
   const found = highestAccepted(reports)
-  const answer = found === null || found === undefined ? found : tell(found)
+  const answer = found === null || found === undefined ? found : formatReport(found)
   same<unknown>(answer, expected, { given, because }, (one) =>
     one === null ? 'the proposer may choose its own value' : String(one),
   )
 }
 
-function tell(report: Proposal | null): string {
+function formatReport(report: Proposal | null): string {
   return report === null ? 'nothing' : `${report.value} under ${formatBallot(report.ballot)}`
 }

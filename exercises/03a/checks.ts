@@ -115,10 +115,10 @@ export const checks: Checks = {
         {
           given: [
             'two servers get the votes in different orders:',
-            ...votes.map((vote) => `  ${tell(vote)}`),
+            ...votes.map((vote) => `  ${formatVote(vote)}`),
           ],
         },
-        (vote) => tell(vote as Proposal),
+        (vote) => formatVote(vote as Proposal),
       )
     }
   },
@@ -131,7 +131,7 @@ function wins(
   because: string,
   verifier = everybody,
 ): void {
-  const given = [`candidate  ${tell(candidate)}`, `current    ${tell(current)}`]
+  const given = [`candidate  ${formatVote(candidate)}`, `current    ${formatVote(current)}`]
   same(supersedes(candidate, current, verifier), expected, { given, because }, (answer) =>
     answer === true
       ? 'the candidate wins'
@@ -141,6 +141,6 @@ function wins(
   )
 }
 
-function tell({ leader, peerEpoch, zxid }: Proposal): string {
+function formatVote({ leader, peerEpoch, zxid }: Proposal): string {
   return `server ${leader}, epoch ${peerEpoch}, zxid ${formatId(zxid)}`
 }

@@ -167,7 +167,7 @@ export const checks: Checks = {
 }
 
 function compares(a: Vote, b: Vote, expected: boolean, because: string): void {
-  same(sameVote(a, b), expected, { given: [tell(a), tell(b)], because }, (answer) =>
+  same(sameVote(a, b), expected, { given: [formatVote(a), formatVote(b)], because }, (answer) =>
     answer === true ? 'the same vote' : answer === false ? 'different votes' : String(answer),
   )
 }
@@ -175,15 +175,15 @@ function compares(a: Vote, b: Vote, expected: boolean, because: string): void {
 function counts(votes: readonly (readonly [bigint, Vote])[], expected: readonly bigint[]): void {
   const given = [
     'only servers 1 to 5 may vote. Which servers agree with this vote?',
-    `         ${tell(BASE)}`,
-    ...votes.map(([sid, vote]) => `server ${sid} ${tell(vote)}`),
+    `         ${formatVote(BASE)}`,
+    ...votes.map(([sid, vote]) => `server ${sid} ${formatVote(vote)}`),
   ]
   same([...countVotes(new Map(votes), BASE, [majority([1n, 2n, 3n, 4n, 5n])]).acks], expected, {
     given,
   })
 }
 
-function tell({ leader, zxid, electionEpoch, peerEpoch, state, version }: Vote): string {
+function formatVote({ leader, zxid, electionEpoch, peerEpoch, state, version }: Vote): string {
   return (
     `${state.padEnd(9)} votes for server ${leader}, zxid ${formatId(zxid)}, ` +
     `round ${electionEpoch}, epoch ${peerEpoch}, version ${version}`

@@ -26,12 +26,12 @@ export const checks: Checks = {
         a.currentEpoch === b.currentEpoch
           ? a.lastZxid > b.lastZxid
           : a.currentEpoch > b.currentEpoch
-      const tell = ({ currentEpoch, lastZxid }: typeof a) =>
+      const formatHistory = ({ currentEpoch, lastZxid }: typeof a) =>
         `epoch ${currentEpoch}, last zxid ${formatId(lastZxid)}`
       same(isMoreRecent(a, b), expected, {
         given: [
-          `first   ${tell(a)}`,
-          `second  ${tell(b)}`,
+          `first   ${formatHistory(a)}`,
+          `second  ${formatHistory(b)}`,
           'is the first history more recent than the second?',
         ],
       })

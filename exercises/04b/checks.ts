@@ -226,7 +226,10 @@ export const checks: Checks = {
       same(
         result,
         wanted,
-        { given: draw(situation), because: `the leader decided: ${tell(decision, situation)}` },
+        {
+          given: draw(situation),
+          because: `the leader decided: ${formatDecision(decision, situation)}`,
+        },
         (history) => history,
       )
     }
@@ -270,7 +273,7 @@ function decides(
     continueAfter: after,
   }
   same<SyncDecision>(decision, expected, { given: draw(situation), because: WHY[kind] }, (answer) =>
-    tell(answer, situation),
+    formatDecision(answer, situation),
   )
 }
 
@@ -294,7 +297,7 @@ function readsLog(
     decide(situation),
     { kind: 'LOG', upTo },
     { given: draw(situation), because },
-    (answer) => tell(answer, situation),
+    (answer) => formatDecision(answer, situation),
   )
 }
 
@@ -438,7 +441,7 @@ function draw(situation: Situation): string[] {
   ]
 }
 
-function tell(decision: SyncDecision, situation: Situation): string {
+function formatDecision(decision: SyncDecision, situation: Situation): string {
   if (decision.kind === 'LOG') return `LOG: read the log files up to ${formatId(decision.upTo)}`
   const { kind, zxid, from, continueAfter } = decision
   const log = logOf(situation)

@@ -199,7 +199,7 @@ export const checks: Checks = {
       length: 25,
       draw,
       play,
-      tell: formatNext,
+      format: formatNext,
       given:
         'servers 1, 2 and 3 are voters, and server 1 leads; ' +
         'no server acknowledges a proposal that does not exist yet',
@@ -213,7 +213,7 @@ function ends(ops: readonly Op[], expected: readonly string[], because: string, 
   same(seen, expected, {
     given: [
       `servers ${voters === 5 ? '1 to 5' : '1, 2 and 3'} are voters, and server 1 leads`,
-      ...ops.map((op, i) => `${i + 1}. ${tell(op)}`),
+      ...ops.map((op, i) => `${i + 1}. ${format(op)}`),
     ],
     because,
   })
@@ -324,7 +324,7 @@ function play(ops: readonly Op[]): Deviation | null {
   return null
 }
 
-function tell({ kind, number, sid }: Op): string {
+function format({ kind, number, sid }: Op): string {
   if (kind === 'propose') return `the leader makes proposal ${number}`
   return kind === 'flush'
     ? `the leader’s disk has everything up to proposal ${number}`

@@ -184,7 +184,7 @@ export const checks: Checks = {
       length: 25,
       draw,
       play,
-      tell: ([kind, zxid]) =>
+      format: ([kind, zxid]) =>
         kind === 'durable' ? `new transactions on disk: ${zxid}` : `${zxid} × ${kind}`,
     })
   },

@@ -2,7 +2,7 @@ import { JuteError } from '../../src/jute/index.ts'
 import { newRequest } from '../../src/pipeline/request.ts'
 import { OpCode } from '../../src/wire/index.ts'
 import { same } from '../support/check.ts'
-import { outcomes, PreparingLeader, tellTxn } from '../support/check-requests.ts'
+import { formatTxn, outcomes, PreparingLeader } from '../support/check-requests.ts'
 import type { Checks } from '../support/exercise.ts'
 
 export const checks: Checks = {
@@ -135,13 +135,13 @@ export const checks: Checks = {
     const leader = new PreparingLeader()
     leader.ask({ create: '/a' })
     const request = newRequest(1n, 0, OpCode.multi, new Uint8Array([0, 0, 0, 5, 0]), [], 0, 0)
-    same(tellTxn(leader.prepare(request)), 'MARSHALLINGERROR', {
+    same(formatTxn(leader.prepare(request)), 'MARSHALLINGERROR', {
       given: 'the multi request is cut off in the middle of its first header',
     })
     let thrown = 'nothing'
     try {
       leader.ask({ multi: [{ create: '/b' }, { create: '/c', mode: 'PERSISTENT_WITH_TTL' }] })
-      thrown = tellTxn(leader.ask({ create: '/b' }) ?? { kind: 'error', err: 0 })
+      thrown = formatTxn(leader.ask({ create: '/b' }) ?? { kind: 'error', err: 0 })
     } catch (error) {
       thrown = error instanceof JuteError ? 'a JuteError that was not caught' : String(error)
     }
@@ -154,7 +154,7 @@ export const checks: Checks = {
     const txn = leader.ask({
       multi: [{ create: '/d' }, { create: '/e', mode: 'PERSISTENT_WITH_TTL' }],
     })
-    same(txn === null ? '' : tellTxn(txn), 'MARSHALLINGERROR', {
+    same(txn === null ? '' : formatTxn(txn), 'MARSHALLINGERROR', {
       given: 'a multi tries to create /d and a TTL znode, but the time to live is missing',
     })
   },

@@ -363,8 +363,8 @@ function prepared(
   const leader = new PreparingLeader()
   const txn = leader.prepare(newRequest(sessionOf('ada'), 0, type, payload, [], 0, 0))
   if (!('parentCVersion' in txn)) return { leader, txn: txn.kind }
-  const told = `${txn.kind} ${txn.path}, parentCVersion ${txn.parentCVersion}`
+  const text = `${txn.kind} ${txn.path}, parentCVersion ${txn.parentCVersion}`
   const ttl = 'ttl' in txn ? `, ttl ${txn.ttl}` : ''
   const ephemeral = 'ephemeral' in txn && txn.ephemeral ? ', ephemeral' : ''
-  return { leader, txn: told + ttl + ephemeral }
+  return { leader, txn: text + ttl + ephemeral }
 }

@@ -1,6 +1,6 @@
 import type { RightSolution, WrongSolution } from '../support/exercise.ts'
 
-const NAME = 'sequencePath(wish.path, parent.cversion)'
+const NAME = 'sequencePath(args.path, parent.cversion)'
 const PARENT =
   'context.changes.change(parent, zxid, { cversion: parentCVersion, childCount: ' +
   'parent.childCount + 1 })'
@@ -14,7 +14,7 @@ export const wrong: readonly WrongSolution[] = [
       'The next number seems to be the number of children. ' +
       'But after a deletion, the last number is given out again.',
     caughtBy: 'two children of the same parent never get the same number',
-    edits: [[NAME, 'sequencePath(wish.path, parent.childCount)']],
+    edits: [[NAME, 'sequencePath(args.path, parent.childCount)']],
     visibleWithin: 1,
   },
   {
@@ -27,7 +27,7 @@ export const wrong: readonly WrongSolution[] = [
     edits: [
       [
         NAME,
-        'sequencePath(wish.path, context.database.tree.getNode(parentPath)?.cversion ?? parent.cversion)',
+        'sequencePath(args.path, context.database.tree.getNode(parentPath)?.cversion ?? parent.cversion)',
       ],
     ],
     visibleWithin: 3,
@@ -39,7 +39,7 @@ export const wrong: readonly WrongSolution[] = [
       'The counter must be used first.',
     caughtBy:
       'sequential znodes are numbered in order, even while earlier requests are still waiting to be applied',
-    edits: [[NAME, 'sequencePath(wish.path, parent.cversion + 1)']],
+    edits: [[NAME, 'sequencePath(args.path, parent.cversion + 1)']],
   },
   {
     name: 'only-numbers-count',
@@ -78,7 +78,7 @@ export const wrong: readonly WrongSolution[] = [
     edits: [
       [
         "if (validatePath(path) !== null) refuse('BADARGUMENTS')",
-        "if (validatePath(wish.path) !== null) refuse('BADARGUMENTS')",
+        "if (validatePath(args.path) !== null) refuse('BADARGUMENTS')",
       ],
     ],
   },
@@ -90,8 +90,8 @@ export const wrong: readonly WrongSolution[] = [
     caughtBy: 'an ephemeral znode cannot have children',
     edits: [
       [
-        'const ephemeralOwner = ownerOf(type, ephemeral ? context.sessionId : 0n, wish.ttl)',
-        'const ephemeralOwner = ownerOf(type, 0n, wish.ttl)',
+        'const ephemeralOwner = ownerOf(type, ephemeral ? context.sessionId : 0n, args.ttl)',
+        'const ephemeralOwner = ownerOf(type, 0n, args.ttl)',
       ],
     ],
   },
@@ -139,26 +139,26 @@ export const right: readonly RightSolution[] = [
       'The owner comes from a table.',
     bodies: {
       prepareCreate: `
-        checkFlags(type, wish, context.rules.extendedTypes)
-        const ephemeral = isEphemeral(wish.flags)
+        checkFlags(type, args, context.rules.extendedTypes)
+        const ephemeral = isEphemeral(args.flags)
         const requireOwner = ephemeral ? requireGlobalSession : requireSession
         requireOwner(context)
-        const above = requireParent(wish.path)
-        const acl = context.rules.access.fixup(wish.acl, context.authInfo)
+        const above = requireParent(args.path)
+        const acl = context.rules.access.fixup(args.acl, context.authInfo)
         if (acl === null) return refuse('INVALIDACL')
         const parent = requireNode(context, above)
         requirePermission(context, parent.acl, Perms.CREATE)
-        const path = isSequential(wish.flags)
-          ? sequencePath(wish.path, parent.cversion)
-          : wish.path
+        const path = isSequential(args.flags)
+          ? sequencePath(args.path, parent.cversion)
+          : args.path
         if (validatePath(path) !== null) return refuse('BADARGUMENTS')
         if (context.changes.get(path)) return refuse('NODEEXISTS')
         if (isEphemeralOwner(parent.ephemeralOwner)) return refuse('NOCHILDRENFOREPHEMERALS')
-        const { data } = wish
+        const { data } = args
         const dataLength = data?.length ?? 0
         requireQuota(context, path, 1, dataLength)
         const { zxid } = context
-        const ephemeralOwner = ownerOf(type, ephemeral ? context.sessionId : 0n, wish.ttl)
+        const ephemeralOwner = ownerOf(type, ephemeral ? context.sessionId : 0n, args.ttl)
         context.changes.add({
           zxid,
           path,
@@ -180,7 +180,7 @@ export const right: readonly RightSolution[] = [
         context.changes.add(after)
         const common = { path, data, acl, parentCVersion: after.cversion }
         if (type === OpCode.createContainer) return { kind: 'createContainer', ...common }
-        if (type === OpCode.createTTL) return { kind: 'createTTL', ...common, ttl: wish.ttl }
+        if (type === OpCode.createTTL) return { kind: 'createTTL', ...common, ttl: args.ttl }
         return type === OpCode.create
           ? { kind: 'create', ...common, ephemeral }
           : { kind: 'create2', ...common, ephemeral }`,

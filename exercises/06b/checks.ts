@@ -177,7 +177,7 @@ export const checks: Checks = {
       length: 40,
       draw,
       play,
-      tell: formatOp,
+      format: formatOp,
       given: `the interval is ${TICK} ms`,
     })
   },
@@ -230,11 +230,11 @@ function play(ops: readonly Op[]): Deviation | null {
 }
 
 function formatOp(op: Op): string {
-  const told =
+  const text =
     op.kind === 'update'
       ? `${op.name}’s timeout is set to ${op.timeout} ms`
       : op.kind === 'remove'
         ? `${op.name} is removed`
         : 'poll'
-  return op.after === 0 ? told : `${op.after} ms later: ${told}`
+  return op.after === 0 ? text : `${op.after} ms later: ${text}`
 }

@@ -103,8 +103,8 @@ export const checks: Checks = {
       same(manager.remove('/a', ADA, removed), false, {
         given: [...given, '`remove` is called again: what does it return?'],
       })
-      told(manager.trigger('/a'), rest[0], { given: [...given, '/a changes'] })
-      told(manager.trigger('/a/b'), rest[1], { given: [...given, '/a/b changes'] })
+      expectNotified(manager.trigger('/a'), rest[0], { given: [...given, '/a changes'] })
+      expectNotified(manager.trigger('/a/b'), rest[1], { given: [...given, '/a/b changes'] })
     }
     const manager = managerOf([
       ['/a', ADA, 'PERSISTENT'],
@@ -116,7 +116,7 @@ export const checks: Checks = {
       'all of Ada’s watches on /a are removed, whatever their mode',
     ]
     same(manager.remove('/a', ADA), true, { given: [...given, 'what does `remove` return?'] })
-    told(manager.trigger('/a/b'), [BEN], { given: [...given, '/a/b changes'] })
+    expectNotified(manager.trigger('/a/b'), [BEN], { given: [...given, '/a/b changes'] })
     same(manager.remove('/c', ADA), false, {
       given: ['no client watches /c', 'what does `remove` return if you call it for Ada and /c?'],
     })
@@ -202,15 +202,15 @@ export const checks: Checks = {
       'Ada and Ben have standard watches on /a, and Cleo has a persistent one',
       '/a changes, and Ada and Cleo have already been told about it',
     ]
-    told(manager.trigger('/a', new Set([ADA, CLEO])), [BEN], {
+    expectNotified(manager.trigger('/a', new Set([ADA, CLEO])), [BEN], {
       given,
       because: 'a client must not be notified twice about the same change',
     })
-    told(manager.trigger('/a'), [CLEO], {
+    expectNotified(manager.trigger('/a'), [CLEO], {
       given: [...given, '/a changes once more'],
       because: 'Ada was told about the first change, so her standard watch is used up',
     })
-    told(manager.trigger('/a', new Set()), [CLEO], {
+    expectNotified(manager.trigger('/a', new Set()), [CLEO], {
       given: [...given, '/a changes two more times, and `suppress` is empty for the last change'],
     })
   },
@@ -246,18 +246,22 @@ export const checks: Checks = {
       { given: [...given, 'which paths does each client watch?'] },
     )
     manager.add('/a', ADA, 'STANDARD')
-    told(manager.trigger('/a'), [ADA], {
+    expectNotified(manager.trigger('/a'), [ADA], {
       given: [...given, 'Ada sets a new watch on /a, and then /a changes'],
     })
   },
 
   'every random sequence of watches and changes is handled correctly'() {
-    noSequenceFails({ seeds: 60, length: 25, draw, play, tell: formatOp })
+    noSequenceFails({ seeds: 60, length: 25, draw, play, format: formatOp })
   },
 }
 
 /** Expects these watchers. */
-function told(seen: readonly Watcher[], expected: readonly Watcher[], picture: Picture): void {
+function expectNotified(
+  seen: readonly Watcher[],
+  expected: readonly Watcher[],
+  picture: Picture,
+): void {
   same(seen, expected, picture, (list) => list.map(nameOf).join(', ') || 'nobody')
 }
 

@@ -4,16 +4,16 @@ const USED_UP = "this.remove(path, watcher, 'STANDARD')"
 const LEFT = 'const left = mode === undefined ? 0 : before & ~FLAG[mode]'
 const EMPTY = 'if (watchers.size === 0) this.watchersByPath.delete(path)\n    '
 const UP = 'for (let above = parentOf(path); above !== null; above = parentOf(above)) {'
-const SUPPRESSED = 'return told.filter((watcher) => !suppress.has(watcher))'
+const SUPPRESSED = 'return notified.filter((watcher) => !suppress.has(watcher))'
 const RECURSIVE = '(modes & FLAG.PERSISTENT_RECURSIVE) !== 0'
-const ABOVE = `if (${RECURSIVE}) told.add(watcher)`
+const ABOVE = `if (${RECURSIVE}) notified.add(watcher)`
 
 export const wrong: readonly WrongSolution[] = [
   {
     name: 'standard-stays',
-    tempts: 'In other systems, a client that watches something is told about every change.',
+    tempts: 'In other systems, a client that watches something is notified about every change.',
     caughtBy: 'a standard watch fires once',
-    edits: [[`for (const watcher of told) ${USED_UP}\n`, '']],
+    edits: [[`for (const watcher of notified) ${USED_UP}\n`, '']],
     visibleWithin: 1,
   },
   {
@@ -68,7 +68,7 @@ export const wrong: readonly WrongSolution[] = [
       'The nearest watch above covers the node, so the search can stop there. ' +
       'Others may have set theirs further up.',
     caughtBy: 'only recursive watches report changes below their znode',
-    edits: [[ABOVE, `${ABOVE}\n      if (told.size > 0) break`]],
+    edits: [[ABOVE, `${ABOVE}\n      if (notified.size > 0) break`]],
   },
   {
     name: 'begins-alike',
@@ -79,26 +79,29 @@ export const wrong: readonly WrongSolution[] = [
     edits: [
       [
         UP,
-        `for (const [at, watchers] of this.watchersByPath) {\n      if (path.startsWith(at)) for (const [watcher, modes] of watchers) if (${RECURSIVE}) told.add(watcher)\n    }\n    ${UP}`,
+        `for (const [at, watchers] of this.watchersByPath) {\n      if (path.startsWith(at)) for (const [watcher, modes] of watchers) if (${RECURSIVE}) notified.add(watcher)\n    }\n    ${UP}`,
       ],
     ],
   },
   {
-    name: 'all-above-are-told',
+    name: 'all-above-are-notified',
     tempts: 'A persistent watch on an ancestor seems to cover everything below that ancestor.',
     caughtBy: 'only recursive watches report changes below their znode',
     edits: [[RECURSIVE, 'modes !== FLAG.STANDARD']],
   },
   {
-    name: 'told-twice',
+    name: 'notified-twice',
     tempts:
       'You put the watchers of the path and of its ancestors into one list. ' +
       'But some watchers are in both groups.',
     caughtBy: 'each client is notified only once per change',
     edits: [
-      ['const told = new Set(this.triggerHere(path))', 'const told = [...this.triggerHere(path)]'],
-      ['told.add(watcher)', 'told.push(watcher)'],
-      ['return [...told]', 'return told'],
+      [
+        'const notified = new Set(this.triggerHere(path))',
+        'const notified = [...this.triggerHere(path)]',
+      ],
+      ['notified.add(watcher)', 'notified.push(watcher)'],
+      ['return [...notified]', 'return notified'],
     ],
   },
   {
@@ -110,8 +113,8 @@ export const wrong: readonly WrongSolution[] = [
       'a client in `suppress` is not notified again, but its standard watch is still used up',
     edits: [
       [
-        'const told = this.recursiveCount === 0',
-        "const spared = [...(suppress ?? [])].filter((watcher) => this.has(path, watcher, 'STANDARD'))\n    const told = this.recursiveCount === 0",
+        'const notified = this.recursiveCount === 0',
+        "const spared = [...(suppress ?? [])].filter((watcher) => this.has(path, watcher, 'STANDARD'))\n    const notified = this.recursiveCount === 0",
       ],
       [
         SUPPRESSED,
@@ -143,16 +146,16 @@ export const right: readonly RightSolution[] = [
     how: 'It goes once from the path up to the root, and looks at different modes on the way.',
     bodies: {
       'WatchManager.trigger': `
-        const told = new Set<Watcher>()
+        const notified = new Set<Watcher>()
         for (let at: string | null = path; at !== null; at = parentOf(at)) {
           for (const watcher of [...(this.watchersByPath.get(at)?.keys() ?? [])]) {
             if (at !== path && !this.has(at, watcher, 'PERSISTENT_RECURSIVE')) continue
-            told.add(watcher)
+            notified.add(watcher)
             if (at === path) this.remove(at, watcher, 'STANDARD')
           }
         }
-        for (const watcher of suppress ?? []) told.delete(watcher)
-        return [...told]`,
+        for (const watcher of suppress ?? []) notified.delete(watcher)
+        return [...notified]`,
       'WatchManager.triggerHere': "return path === '' ? NOBODY : NOBODY",
       'WatchManager.triggerWithAncestors': "return path === '' ? NOBODY : NOBODY",
     },

@@ -105,10 +105,10 @@ export const checks: Checks = {
         ['its transaction', start + 20],
         ['the last part of its transaction', end - 2],
       ] as const) {
-        const told = `damaged at offset ${start}`
+        const damage = `damaged at offset ${start}`
         reads(
           changed(WHOLE, at, ((WHOLE[at] as number) + 1) & 0xff),
-          [...SOUND.slice(0, i), told],
+          [...SOUND.slice(0, i), damage],
           `record ${i + 1} is complete, but one byte of ${what} is wrong`,
           PROMISED,
         )
@@ -127,10 +127,10 @@ export const checks: Checks = {
       )
     }
     const torn = new Uint8Array(12).fill(0xff)
-    const told = `damaged at offset ${WHOLE.length}`
+    const damage = `damaged at offset ${WHOLE.length}`
     reads(
       concatBytes([WHOLE, torn]),
-      [...SOUND.slice(0, 3), told],
+      [...SOUND.slice(0, 3), damage],
       'three records are followed by a length field of -1, and then the file ends',
       'an interrupted write cannot produce a length like this',
     )
@@ -161,13 +161,13 @@ export const checks: Checks = {
       ...[32, 48, 32].map((size) => encodeLogRecord(txn(1n, size))),
     ])
     for (const file of [WHOLE, torn, alike, changed(WHOLE, (ENDS[1] as number) + 20, 255)]) {
-      const expected = itemsOf([file]).map(tell)
+      const expected = itemsOf([file]).map(formatItem)
       for (const size of [1, 2, 7, 13, 16, 45, 60, 61, 100, 1000]) {
         const pieces = Array.from({ length: Math.ceil(file.length / size) }, (_, i) =>
           file.slice(i * size, (i + 1) * size),
         )
         const seen = itemsOf(pieces)
-        same(seen.map(tell), expected, {
+        same(seen.map(formatItem), expected, {
           given: `a ${file.length}-byte file, read in chunks of ${size} bytes`,
         })
         same(ends(seen), ends(itemsOf([file])), {
@@ -189,7 +189,7 @@ export const checks: Checks = {
       reader.finish()
       for (let item = reader.next(); item.kind === 'record'; item = reader.next());
       reader.push(RECORDS[0] as Uint8Array)
-      same([reader.next(), reader.next()].map(tell), ['end', 'end'], {
+      same([reader.next(), reader.next()].map(formatItem), ['end', 'end'], {
         given: `\`next\` has stopped returning records from ${what}. Now it is called twice more`,
       })
     }
@@ -219,7 +219,7 @@ function reads(
   because?: string,
 ): void {
   same(
-    itemsOf([file]).map(tell),
+    itemsOf([file]).map(formatItem),
     [...expected],
     { given, ...(because !== undefined && { because }) },
     (items) => items,
@@ -233,7 +233,7 @@ function ends(items: readonly LogItem[]): number[] {
 /**
  * Formats a result. For damage it gives only the offset, because the student chooses the message.
  */
-function tell(item: LogItem): string {
+function formatItem(item: LogItem): string {
   if (item.kind === 'damaged') return `damaged${/ at offset -?\d+$/.exec(item.message)?.[0] ?? ''}`
   return item.kind === 'record' ? `record ${formatId(item.zxid)}` : item.kind
 }

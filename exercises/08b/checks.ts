@@ -132,7 +132,8 @@ export const checks: Checks = {
       apply(tree, change, BigInt(20 + i))
       const stats = fromUtf8(tree.getNode(statPath('/a'))?.data ?? new Uint8Array())
       sizes.push(
-        `${tell(change)}: ${tree.approximateDataSize - empty} bytes in total; quota usage: ` +
+        `${formatChange(change)}: ${tree.approximateDataSize - empty} bytes in total; ` +
+          'quota usage: ' +
           `${stats}; session 7 owns ${[...tree.ephemeralsOf(7n)].join(' ') || 'no znodes'}`,
       )
     }
@@ -151,7 +152,7 @@ export const checks: Checks = {
           '/a has a quota',
           'after each change below, three things are checked: the total size (paths and data), ' +
             'the quota usage, and session 7’s ephemeral znodes',
-          ...changes.map(tell),
+          ...changes.map(formatChange),
         ],
       },
     )
@@ -173,7 +174,7 @@ export const checks: Checks = {
       const given = [
         `the tree keeps a digest, and these changes have been applied: ${changes
           .slice(0, i + 1)
-          .map(tell)
+          .map(formatChange)
           .join(', ')}`,
         'if the znodes are copied into a new tree, do both trees have the same digest?',
       ]
@@ -311,7 +312,7 @@ export const checks: Checks = {
       const fault = fuzzy(least, from, steps)
       throw new WrongAnswer(fault?.expected ?? '', fault?.seen ?? '', {
         given: [
-          ...least.map((change, i) => `${i + 1}. ${tell(change)}`),
+          ...least.map((change, i) => `${i + 1}. ${formatChange(change)}`),
           `the server starts a snapshot after ${Math.min(from, least.length)} of these changes`,
           'the remaining changes happen during the snapshot, ' +
             'and the server replays them after a restart',
@@ -330,7 +331,7 @@ export const checks: Checks = {
         for (const [i, change] of history.entries())
           if (i >= from) apply(tree, change, BigInt(i + 1))
         const given = [
-          ...history.map((change, i) => `${i + 1}. ${tell(change)}`),
+          ...history.map((change, i) => `${i + 1}. ${formatChange(change)}`),
           `then changes ${from + 1} to ${history.length} are applied again`,
         ]
         same(formatTree(tree), before, { given })
@@ -565,15 +566,15 @@ function describe(
   children: readonly string[],
 ): string {
   const { data, version, czxid, mzxid, created, pzxid } = node
-  const told = children.length === 0 ? 'none' : `[${children.join(', ')}]`
+  const names = children.length === 0 ? 'none' : `[${children.join(', ')}]`
   const content = `‘${data}’ (version ${version}, mzxid ${mzxid})`
   const text =
     `created by transaction ${czxid}; data: ${content}; children: ` +
-    `${told} (cversion ${created}, pzxid ${pzxid})`
+    `${names} (cversion ${created}, pzxid ${pzxid})`
   return path === '' ? text : `${path}: ${text}`
 }
 
-function tell(change: Change): string {
+function formatChange(change: Change): string {
   if (change.kind === 'create')
     return `create ${change.path}${change.owner === 0n ? '' : ` for session ${change.owner}`}`
   return change.kind === 'delete'

@@ -170,8 +170,8 @@ function listing(snapshots: readonly number[], logs: readonly number[]): DiskFil
 }
 
 function draw(files: readonly DiskFile[], retain: number, broken: readonly number[]): string[] {
-  const told = files.map(({ name }) =>
+  const names = files.map(({ name }) =>
     broken.some((zxid) => name === `snap/snapshot.${hex(zxid)}`) ? `${name} (incomplete)` : name,
   )
-  return [told.join(' ') || 'no files', `\`retain\` is ${retain}: which files may be deleted?`]
+  return [names.join(' ') || 'no files', `\`retain\` is ${retain}: which files may be deleted?`]
 }

@@ -109,10 +109,10 @@ function leaves(
   because: string,
 ): void {
   const given = [`members present: ${members.join(' ') || 'none'}`, `${mine} wants to leave`]
-  same(leaving(members, mine), expected, { given, because }, tell)
+  same(leaving(members, mine), expected, { given, because }, formatStep)
 }
 
-function tell(step: Leaving | undefined): string {
+function formatStep(step: Leaving | undefined): string {
   if (step?.kind === 'waitFor')
     return `${step.deleteMine ? 'delete my znode, then wait' : 'wait'} for ${step.other}`
   return step?.kind ?? 'nothing'
@@ -123,14 +123,14 @@ function play(seed: number, dies: boolean): void {
   const random = new Prng(BigInt(seed))
   let members = NAMES.slice(0, 2 + random.below(4))
   const waiting = new Map<string, string | null>(members.map((name) => [name, null]))
-  const told = [`members present: ${members.join(' ')}`]
+  const lines = [`members present: ${members.join(' ')}`]
   let victim = dies ? random.pick(members) : null
   const remove = (name: string) => {
     members = members.filter((other) => other !== name)
   }
   for (let turn = 0; waiting.size > 0; turn++) {
     if (victim !== null && turn > 0 && random.below(3) === 0) {
-      told.push(`${victim} dies, and its znode disappears`)
+      lines.push(`${victim} dies, and its znode disappears`)
       remove(victim)
       waiting.delete(victim)
       victim = null
@@ -146,19 +146,19 @@ function play(seed: number, dies: boolean): void {
           'all of them are waiting: ' +
             `${[...waiting].map(([name, other]) => `${name} for ${other}`).join(', ')}`,
           {
-            given: told,
+            given: lines,
           },
         )
       continue
     }
     const name = random.pick(ready)
     const step = leaving(members, name)
-    told.push(`${name} sees ${members.join(' ') || 'no member'}: ${tell(step)}`)
-    if (told.length > 100)
+    lines.push(`${name} sees ${members.join(' ') || 'no member'}: ${formatStep(step)}`)
+    if (lines.length > 100)
       throw new WrongAnswer(
         'in the end, all the members have left',
         'a member keeps repeating the same step',
-        { given: told.slice(0, 12) },
+        { given: lines.slice(0, 12) },
       )
     if (step.kind === 'deleteMine' || (step.kind === 'waitFor' && step.deleteMine)) remove(name)
     if (step.kind === 'waitFor') waiting.set(name, step.other)
@@ -166,7 +166,7 @@ function play(seed: number, dies: boolean): void {
     else {
       const others = members.filter((other) => other !== name)
       same(others, [], {
-        given: told,
+        given: lines,
         because: `${name} leaves while these members are still present`,
       })
       waiting.delete(name)

@@ -113,8 +113,8 @@ export function outcomes(
 ): void {
   const seen = asked
     .map((one) => leader.ask(one))
-    .flatMap((txn) => (txn === null ? [] : [tellTxn(txn)]))
-  const given = asked.map((one, i) => `${i + 1}. ${tellAsked(one)}`)
+    .flatMap((txn) => (txn === null ? [] : [formatTxn(txn)]))
+  const given = asked.map((one, i) => `${i + 1}. ${formatAsked(one)}`)
   same(seen, expected, { given, because }, (list) => (list.length === 0 ? 'nothing' : list))
 }
 
@@ -123,12 +123,12 @@ export function sessionOf(client: string): bigint {
 }
 
 /** A transaction in words; a list of paths is sorted. */
-export function tellTxn(txn: Txn): string {
+export function formatTxn(txn: Txn): string {
   switch (txn.kind) {
     case 'error':
       return nameOf(txn.err)
     case 'multi':
-      return `multi: ${txn.txns.map(tellTxn).join('; ') || 'nothing'}`
+      return `multi: ${txn.txns.map(formatTxn).join('; ') || 'nothing'}`
     case 'closeSession':
       return (
         'the session ends, deleting ' +
@@ -144,14 +144,14 @@ export function tellTxn(txn: Txn): string {
   }
 }
 
-function tellAsked(asked: Asked): string {
+function formatAsked(asked: Asked): string {
   const [client, ask] = isNamed(asked) ? asked : ['ada', asked]
-  return ask === 'apply' ? 'everything so far is applied' : `${client}: ${tellAsk(ask)}`
+  return ask === 'apply' ? 'everything so far is applied' : `${client}: ${formatAsk(ask)}`
 }
 
-function tellAsk(ask: Ask): string {
+function formatAsk(ask: Ask): string {
   if (ask === 'apply' || ask === 'close') return ask
-  if ('multi' in ask) return `multi: ${ask.multi.map(tellAsk).join('; ')}`
+  if ('multi' in ask) return `multi: ${ask.multi.map(formatAsk).join('; ')}`
   if ('create' in ask)
     return `create ${ask.create}${ask.mode === undefined ? '' : ` ${ask.mode.toLowerCase()}`}`
   const version = ask.version === undefined ? '' : ` if its version is ${ask.version}`

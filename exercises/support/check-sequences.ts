@@ -19,7 +19,7 @@ export interface Sequences<Op> {
   /** Plays a sequence from the beginning. Returns null if it passes. */
   readonly play: (ops: readonly Op[]) => Deviation | null
   /** An operation as one line. */
-  readonly tell: (op: Op) => string
+  readonly format: (op: Op) => string
   /** Describes the initial state. */
   readonly given?: string
 }
@@ -30,7 +30,7 @@ export function noSequenceFails<Op>({
   length,
   draw,
   play,
-  tell,
+  format,
   given,
 }: Sequences<Op>): void {
   for (let seed = 1; seed <= seeds; seed++) {
@@ -39,12 +39,12 @@ export function noSequenceFails<Op>({
     if (play(ops) === null) continue
     const least = shortest(ops, (candidate) => play(candidate) !== null)
     const { expected, seen, because } = play(least) as Deviation
-    const told = [
+    const lines = [
       ...(given === undefined ? [] : [given]),
-      ...least.map((op, i) => `${i + 1}. ${tell(op)}`),
+      ...least.map((op, i) => `${i + 1}. ${format(op)}`),
     ]
     throw new WrongAnswer(expected, seen, {
-      given: told,
+      given: lines,
       ...(because !== undefined && { because }),
     })
   }

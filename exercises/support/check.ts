@@ -26,15 +26,15 @@ export class WrongAnswer extends Error {
   }
 }
 
-/** Throws unless two answers are deeply equal. `tell` formats an answer. */
+/** Throws unless two answers are deeply equal. `format` formats an answer. */
 export function same<T>(
   seen: T,
   expected: T,
   picture: Picture | (() => Picture),
-  tell: (answer: T) => string | readonly string[] = show,
+  format: (answer: T) => string | readonly string[] = show,
 ): void {
   if (areEqual(seen, expected)) return
-  const [told, toldSeen] = [tell(expected), tell(seen)]
+  const [told, toldSeen] = [format(expected), format(seen)]
   const unlike =
     JSON.stringify(told) === JSON.stringify(toldSeen) ? `${show(seen)} (${kindOf(seen)})` : toldSeen
   throw new WrongAnswer(told, unlike, typeof picture === 'function' ? picture() : picture)

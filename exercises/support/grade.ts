@@ -39,7 +39,7 @@ export interface GradeReport {
 /** Grades each folder, which is a copy of a learner's `my/`, and reports the progress. */
 export async function grade(
   folders: readonly string[],
-  tell: (progress: string) => void = () => undefined,
+  onProgress: (progress: string) => void = () => undefined,
 ): Promise<GradeReport> {
   const entries = await allExercises()
   const runner = new Runner()
@@ -48,7 +48,7 @@ export async function grade(
   for (const folder of folders) {
     const exercises: Grade[] = []
     for (const entry of entries) {
-      tell(`${folder}: ${entry.id}`)
+      onProgress(`${folder}: ${entry.id}`)
       exercises.push(await gradeOne(entry, folder, runner, scratch))
     }
     report.push({

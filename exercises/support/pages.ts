@@ -28,7 +28,7 @@ export function formatList(entries: readonly Entry[], { standings }: Progress): 
       lines.push('', `  chapter ${chapter} · ${CHAPTERS[chapter] ?? ''}`)
     }
     const standing = standings.get(id)
-    const told =
+    const status =
       standing === undefined
         ? ''
         : standing.state === 'gave-up'
@@ -39,7 +39,7 @@ export function formatList(entries: readonly Entry[], { standings }: Progress): 
     const hints = standing === undefined || standing.hints === 0 ? '' : `  hints: ${standing.hints}`
     lines.push(
       `  ${standing === undefined ? ' ' : MARKS[standing.state]} ${id}  ${title.padEnd(44)} ` +
-        `${String(minutes).padStart(4)} min${told}${hints}`,
+        `${String(minutes).padStart(4)} min${status}${hints}`,
     )
   }
   const passed = entries.filter(({ id }) => standings.get(id)?.state === 'passed').length

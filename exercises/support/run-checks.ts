@@ -28,7 +28,7 @@ export type Outcome =
   | { readonly kind: 'unsolved' }
   /** The solution threw. `line` is in the learner's file, if the stack reaches it. */
   | { readonly kind: 'threw'; readonly message: string; readonly line: number | null }
-  | { readonly kind: 'endless'; readonly told: string }
+  | { readonly kind: 'endless'; readonly text: string }
 
 /** A message from the worker. */
 export type Report =
@@ -41,21 +41,21 @@ export type Report =
 
 const port = parentPort
 if (port === null) throw new Error('run-checks.ts runs in a worker')
-const tell = (report: Report) => port.postMessage(report)
+const post = (report: Report) => port.postMessage(report)
 
 port.on('message', (job: Job) => void run(job))
-tell({ kind: 'ready' })
+post({ kind: 'ready' })
 
 async function run(job: Job): Promise<void> {
   const checks = await load(job)
   for (const [name, check] of Object.entries(checks ?? {})) {
     if (!name.includes(job.only)) continue
-    tell({ kind: 'begun', name })
+    post({ kind: 'begun', name })
     const outcome = outcomeOf(check, job.to)
-    tell({ kind: 'ended', name, outcome })
+    post({ kind: 'ended', name, outcome })
     if (job.untilFailure && outcome.kind !== 'passed') break
   }
-  tell({ kind: 'done' })
+  post({ kind: 'done' })
 }
 
 async function load({ checks, from, to, run }: Job): Promise<Checks | null> {
@@ -65,7 +65,7 @@ async function load({ checks, from, to, run }: Job): Promise<Checks | null> {
   try {
     return ((await import(url.href)) as { checks: Checks }).checks
   } catch (error) {
-    tell({ kind: 'broken', message: messageOf(error), line: lineIn(to, error) })
+    post({ kind: 'broken', message: messageOf(error), line: lineIn(to, error) })
     return null
   }
 }

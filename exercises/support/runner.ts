@@ -101,7 +101,7 @@ function follow(worker: Worker, job: Job, timeout: number): Promise<Omit<Verdict
     }
     const stop = (why: string): void => {
       if (running === '') broken = { message: `${why} while it was loaded`, line: null }
-      else results.push({ name: running, outcome: { kind: 'endless', told: why } })
+      else results.push({ name: running, outcome: { kind: 'endless', text: why } })
       end()
     }
     // Loading modules gets a longer timeout. Only processor time counts, so that a busy machine

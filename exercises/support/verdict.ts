@@ -21,12 +21,12 @@ export function formatVerdict(entry: Entry, verdict: Verdict): string[] {
   const lines = [`${entry.id} · ${entry.title}`, '']
   if (broken !== null)
     return [...lines, `  ✗ it cannot be loaded: ${broken.message}`, ...quote(entry, broken.line)]
-  let told = false
+  let isExplained = false
   for (const { name, outcome } of results) {
     lines.push(`  ${MARKS[outcome.kind]} ${name}`)
-    if (told || outcome.kind === 'passed' || outcome.kind === 'unsolved') continue
-    told = true
-    lines.push('', ...tellOutcome(entry, outcome), '')
+    if (isExplained || outcome.kind === 'passed' || outcome.kind === 'unsolved') continue
+    isExplained = true
+    lines.push('', ...formatOutcome(entry, outcome), '')
     if (outcome.kind === 'wrong')
       lines.push(`      again     npm run learn -- check ${entry.id} --only "${name}"`, '')
   }
@@ -56,14 +56,14 @@ const MARKS: Readonly<Record<Outcome['kind'], string>> = {
   endless: '✗',
 }
 
-function tellOutcome(entry: Entry, outcome: Outcome): string[] {
+function formatOutcome(entry: Entry, outcome: Outcome): string[] {
   switch (outcome.kind) {
     case 'wrong':
       return outcome.picture.split('\n').map((line) => `      ${line}`.trimEnd())
     case 'threw':
       return [`      your code threw an error: ${outcome.message}`, ...quote(entry, outcome.line)]
     case 'endless':
-      return [`      ${outcome.told}. Is there an endless loop?`]
+      return [`      ${outcome.text}. Is there an endless loop?`]
     default:
       return []
   }

@@ -46,16 +46,17 @@ export async function firstSeedThatShows(
       stdio: ['ignore', 'ignore', 'pipe'],
       env,
     })
-    let told = ''
+    let stderr = ''
     child.stderr.setEncoding('utf8').on('data', (text: string) => {
-      told += text
+      stderr += text
     })
     const [code] = (await once(child, 'close')) as [number | null]
     if (code === 0) return null
     // A run that never ends also exposes the mistake.
-    const [, endless] = /the world of seed (\d+) does not/.exec(told) ?? []
+    const [, endless] = /the world of seed (\d+) does not/.exec(stderr) ?? []
     if (endless !== undefined) return Number(endless)
-    if (code !== 1 || told.includes('Error')) throw new Error(`the simulator has failed:\n${told}`)
+    if (code !== 1 || stderr.includes('Error'))
+      throw new Error(`the simulator has failed:\n${stderr}`)
     if (!existsSync(state)) return 0
     const { violated } = JSON.parse(readFileSync(state, 'utf8')) as { violated: readonly string[] }
     return Number(violated[0])

@@ -89,7 +89,7 @@ class Session {
 /** Says what comes after a pass, if the compiler agrees, and records it. */
 export function confirmPass(entry: Entry): boolean {
   const progress = new Progress(process.stdout)
-  progress.tell('  All checks pass. Now the compiler checks your types …')
+  progress.show('  All checks pass. Now the compiler checks your types …')
   const errors = judgeTypes(entry)
   progress.clear()
   if (errors.length > 0) {

@@ -2,7 +2,7 @@
  * Captions for the hosts of the chapters' small worlds. These hosts have no state that the lab
  * could read, so a caption is derived from the messages that a host sends.
  */
-import type { StageMessage } from '../../chapters/support/demo.ts'
+import type { ScriptMessage } from '../../chapters/support/demo.ts'
 import type { Millis } from '../../src/kernel/index.ts'
 import type { Caption } from './run-data.ts'
 
@@ -23,7 +23,7 @@ export class Captions {
     for (const host of hosts) this.set({ at, host, lines: [] })
   }
 
-  sent(at: Millis, host: string, { name, text }: StageMessage): void {
+  sent(at: Millis, host: string, { name, text }: ScriptMessage): void {
     const [, vote] = /^LOOKING: (\d+)/.exec(text) ?? []
     const [, ballot] = /(\d+\.\d+)/.exec(text) ?? []
     if (name === 'VOTE') {

@@ -1,5 +1,5 @@
 /** The narration beside the stage, in order of time. */
-import { STAGE, type StageEvent } from '../../chapters/support/demo.ts'
+import { SCRIPT_HOST, type ScriptEvent } from '../../chapters/support/demo.ts'
 import type { RenderOptions } from '../../chapters/support/render.ts'
 import type { TraceRecord } from '../../src/kernel/index.ts'
 import { type Action, formatAction } from '../../src/simulator/index.ts'
@@ -22,13 +22,13 @@ export type Notes = Pick<RenderOptions, 'notes' | 'headings' | 'omits'>
 export function paragraphsOf(
   { host, machine, event, notes }: TraceRecord,
   at: number,
-  telling: Notes,
+  renderOptions: Notes,
 ): Paragraph[] {
-  if (host === STAGE) return directed(event as StageEvent, at, notes[0]?.text ?? '')
+  if (host === SCRIPT_HOST) return directed(event as ScriptEvent, at, notes[0]?.text ?? '')
   return notes
-    .filter(({ name }) => machine === STAGE || telling.notes.has(name))
+    .filter(({ name }) => machine === SCRIPT_HOST || renderOptions.notes.has(name))
     .flatMap(({ name, text }): Paragraph[] => {
-      const heading = telling.headings?.get(name)
+      const heading = renderOptions.headings?.get(name)
       const note: Paragraph = { at, kind: 'note', host, name, text }
       return heading === undefined
         ? [note]
@@ -36,7 +36,7 @@ export function paragraphsOf(
     })
 }
 
-function directed(event: StageEvent, at: number, text: string): Paragraph[] {
+function directed(event: ScriptEvent, at: number, text: string): Paragraph[] {
   if (event.kind === 'table')
     return [{ at, kind: 'table', host: '', name: '', text: event.rows.join('\n') }]
   const kind = event.kind === 'heading' || event.kind === 'aside' ? event.kind : 'fault'

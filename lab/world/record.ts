@@ -182,8 +182,8 @@ async function recordChapter(scene: Scene, until: Millis, halt?: Millis): Promis
     servers: scene.servers || options.servers,
     ...endingOf(scene),
   }
-  const telling = chapter.telling(chosen)
-  const recorder = new Recorder(telling, scene.actions, allCheckers, halt)
+  const renderOptions = chapter.renderOptions(chosen)
+  const recorder = new Recorder(renderOptions, scene.actions, allCheckers, halt)
   traceHook.by = recorder
   try {
     const lines = await directed(recorder, until, () => chapter.play(chosen))
@@ -195,8 +195,8 @@ async function recordChapter(scene: Scene, until: Millis, halt?: Millis): Promis
   // If a chapter names no hosts, the stage shows its ensemble.
   const { members = [] } = recorder.open?.ensemble ?? {}
   const [hosts, isDrawn] =
-    telling.hosts.length > 0
-      ? [telling.hosts, telling.tells]
+    renderOptions.hosts.length > 0
+      ? [renderOptions.hosts, renderOptions.shows]
       : [members.map(({ name }) => name), isNotKeepAlive]
   return { recorder, run: runDataOf(recorder, isDrawn, { hosts, endings, counts }) }
 }

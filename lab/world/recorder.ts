@@ -1,7 +1,7 @@
 /** Records a run for the page: packets, server states, narration, and the lines of the trace. */
 
-import { STAGE, type StageEvent, type StageMessage } from '../../chapters/support/demo.ts'
-import type { StageCamera } from '../../chapters/support/trace-hook.ts'
+import { SCRIPT_HOST, type ScriptEvent, type ScriptMessage } from '../../chapters/support/demo.ts'
+import type { TraceObserver } from '../../chapters/support/trace-hook.ts'
 import type { Millis, TraceRecord } from '../../src/kernel/index.ts'
 import {
   type Action,
@@ -39,7 +39,7 @@ interface Elected {
 /** The flight time of a message in a world without a clock, in steps. */
 const FLIGHT = 0.9
 
-export class Recorder implements StageCamera {
+export class Recorder implements TraceObserver {
   readonly paragraphs: Paragraph[] = []
   readonly lines: string[] = []
   /** Messages of the chapters' small worlds, which do not send bytes. */
@@ -105,13 +105,13 @@ export class Recorder implements StageCamera {
     this.lines.push(line)
     const at = this.timeOf(step)
     this.now = at
-    if (step.host === STAGE && (step.event as StageEvent).kind === 'heading')
+    if (step.host === SCRIPT_HOST && (step.event as ScriptEvent).kind === 'heading')
       this.beginScene(step.notes[0]?.name ?? '', at)
     if (this.omitted === null) this.paragraphs.push(...paragraphsOf(step, at, this.notes))
-    if (step.host === STAGE) return this.follow(step, at)
+    if (step.host === SCRIPT_HOST) return this.follow(step, at)
     if (this.recordsContents) this.recordContents(step, at)
-    if (this.open !== null && step.machine !== STAGE) return this.camera.hear({ ...step, at })
-    for (const effect of step.effects as readonly (StageMessage | Elected)[]) {
+    if (this.open !== null && step.machine !== SCRIPT_HOST) return this.camera.hear({ ...step, at })
+    for (const effect of step.effects as readonly (ScriptMessage | Elected)[]) {
       if (effect.kind === 'elected') this.captions.elected(at, step.host, effect.state)
       if (effect.kind !== 'message') continue
       this.message(step.host, effect.to, effect.name, effect.text, at, FLIGHT)
@@ -198,7 +198,7 @@ export class Recorder implements StageCamera {
 
   /** Follows what a chapter's director does. */
   private follow(step: TraceRecord, at: Millis): void {
-    const event = step.event as StageEvent
+    const event = step.event as ScriptEvent
     if (event.kind === 'heading') this.captions.clear(at)
     // A server that a fault names may have crashed, so its caption cannot be trusted any more.
     if (event.kind === 'fault') this.captions.clear(at, step.notes[0]?.text.match(/\bs\d\b/g) ?? [])

@@ -149,7 +149,7 @@ async function withSources<T>(
       wanted.filter((quotation) => quotation.kind === kind).map(({ source }) => source)
     let done = 0
     const run = async (command: string) => {
-      progress.tell(
+      progress.show(
         `${done} of ${wanted.length} commands have been run; now: ${command.slice(0, 60)}`,
       )
       await outputs.run(command)

@@ -9,28 +9,28 @@ import type { Outputs } from './outputs.ts'
 /**
  * What each demo draws of itself, the states that are seen in runs, the folders of the source, and
  * the pictures of ideas.
- * @param tell receives progress messages
+ * @param report receives progress messages
  */
 export async function drawings(
   outputs: Outputs,
-  tell: (what: string) => void = () => undefined,
+  report: (what: string) => void = () => undefined,
 ): Promise<Drawing[]> {
   // Only the diagrams that a chapter shows: a long run is better watched in the lab.
   const names = chapters('.md').filter((name) =>
     fileAt(`chapters/${name}.md`).includes(`diagrams/${name}.mmd`),
   )
-  let told = 0
-  const count = () => tell(`${told} of ${names.length} chapters have told their stories …`)
+  let finished = 0
+  const count = () => report(`${finished} of ${names.length} chapters have told their stories …`)
   count()
   const stories = await Promise.all(
     names.map(async (chapter) => {
       const story = await storyOf(chapter, outputs)
-      told++
+      finished++
       count()
       return story
     }),
   )
-  tell('the states that are seen in runs …')
+  report('the states that are seen in runs …')
   const printed = await outputs.of(TOLD)
   return [
     ...stories,

@@ -69,9 +69,9 @@ function watchServers() {
     world.runUntil(FAULTY.duration)
     for (const { name } of members)
       if (world.isUp(name))
-        world.tell(name, { kind: 'administer', action: { kind: 'restore', history: EMPTY } })
+        world.inject(name, { kind: 'administer', action: { kind: 'restore', history: EMPTY } })
     world.runUntil(FAULTY.duration * 2)
-    for (const { name } of members) if (world.isUp(name)) world.tell(name, { kind: 'stop' })
+    for (const { name } of members) if (world.isUp(name)) world.inject(name, { kind: 'stop' })
     world.runUntil(FAULTY.duration * 3)
   }
   const alone = begin(ensembleOptions(1n, { servers: 1 }), (settings) =>
@@ -93,12 +93,12 @@ function watchServer(
     if (role instanceof Following) learner.watchField(role.machine, 'stage')
     return stateOf(peer)
   }
-  life.watch(state, [peer.life, 'phase'], [peer, 'role'])
+  life.watch(state, [peer.lifecycle, 'phase'], [peer, 'role'])
   return peer
 }
 
 /** The server's role, or its lifecycle phase if it has none; null just after a role has ended. */
-function stateOf({ life: { phase }, role }: Peer): string | null {
+function stateOf({ lifecycle: { phase }, role }: Peer): string | null {
   return phase === 'role' || role?.mode === 'read-only' ? role && ROLES[role.mode] : phase
 }
 

@@ -74,14 +74,14 @@ export class Excerpt {
         stage.say('fault', ahead[0].kind, formatFault(ahead[0]))
       now = at
       if (to === null) stage.think(host, 'turn', text)
-      else stage.tell(host, to, 'packet', text)
+      else stage.recordMessage(host, to, 'packet', text)
     }
     stage.say('aside', 'violation', `✗ ${ending}`)
     return parseTrace(`${stage.lines.join('\n')}\n`)
   }
 
   /** Gives each server a column, and each client that appears in the excerpt. */
-  telling(servers: readonly string[]): RenderOptions {
+  renderOptions(servers: readonly string[]): RenderOptions {
     const clients = new Set(
       this.moments
         .flatMap(({ host, to }) => (to === null ? [host] : [host, to]))
@@ -89,7 +89,7 @@ export class Excerpt {
     )
     return {
       hosts: [...servers, ...[...clients].sort((a, b) => (a < b ? -1 : 1))],
-      tells: () => true,
+      shows: () => true,
       notes: new Set(),
     }
   }

@@ -47,7 +47,7 @@ export function runOnce(
     hosts,
     width: process.stdout.columns ?? 80,
     colours: process.stdout.isTTY === true,
-    tells: isTelling,
+    shows: isTelling,
   })
   const file = trace === undefined ? null : openSync(trace, 'w')
   const steps: TraceRecord[] = []
@@ -57,14 +57,14 @@ export function runOnce(
     ...(file !== null && { trace: (line: string) => writeSync(file, `${line}\n`) }),
     ...((verbose || diagram !== undefined) && {
       onStep(step: TraceRecord) {
-        if (verbose) for (const line of narrator.tell(step)) console.log(line)
+        if (verbose) for (const line of narrator.format(step)) console.log(line)
         if (diagram !== undefined) steps.push(structuredClone(step))
       },
     }),
   })
   if (file !== null) closeSync(file)
   if (diagram !== undefined)
-    writeFileSync(diagram, sequenceDiagram(steps, { hosts, tells: isTelling, notes: null }))
+    writeFileSync(diagram, sequenceDiagram(steps, { hosts, shows: isTelling, notes: null }))
   return result
 }
 
@@ -100,7 +100,7 @@ export function explain(result: RunResult, again: string, out: string, watchdog:
   const progress = new Progress()
   let tries = 0
   const isSmaller = (candidate: RunResult) => {
-    progress.tell(
+    progress.show(
       `Seed ${options.seed} breaks a promise. ` +
         `Shrinking its run: try ${++tries} of at most ${budget} …`,
     )

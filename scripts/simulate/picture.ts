@@ -10,7 +10,7 @@ import {
   type Verdict,
 } from '../../src/simulator/index.ts'
 import { Excerpt } from './excerpt.ts'
-import { promiseOf } from './promises.ts'
+import { guaranteeOf } from './guarantees.ts'
 
 /** The width of the label column. */
 const MARGIN = 14
@@ -24,21 +24,21 @@ export function pictureOf(
   const excerpt = new Excerpt(verdict)
   runEnsemble(options, createPeer, { faults, onStep: (step) => excerpt.hear(step) })
   const trace = excerpt.trace(options.seed, faults, `${checker}: ${sentence}`)
-  const telling = excerpt.telling(
+  const renderOptions = excerpt.renderOptions(
     Array.from({ length: options.servers + options.observers }, (_, i) => `s${i + 1}`),
   )
   const colours = process.stdout.isTTY === true && process.env['NO_COLOR'] === undefined
-  const told = story(trace, telling, colours).replace(/^\n+/, '').trimEnd()
+  const narration = story(trace, renderOptions, colours).replace(/^\n+/, '').trimEnd()
   const lines = [
     `✗ ${checker}, in the world of seed ${options.seed}`,
     '',
-    ...row('promised', [promiseOf(checker)]),
+    ...row('promised', [guaranteeOf(checker)]),
     ...row('seen', [sentence, ...evidence.flatMap(withoutStack)]),
     ...row('it takes', faults.length === 0 ? ['no fault at all'] : faults.map(formatFault)),
     '',
-    ...told.split('\n'),
+    ...narration.split('\n'),
   ]
-  return { lines, mermaid: diagram(trace, telling) }
+  return { lines, mermaid: diagram(trace, renderOptions) }
 }
 
 function row(title: string, texts: readonly string[]): string[] {

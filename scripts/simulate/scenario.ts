@@ -12,7 +12,7 @@ import {
   ScenarioError,
   withBug,
 } from '../../src/simulator/index.ts'
-import { promiseOf } from './promises.ts'
+import { guaranteeOf } from './guarantees.ts'
 import type { Watchdog } from './watchdog.ts'
 
 /** Returns the exit code: 0 if all guarantees hold, 1 if one is violated, 2 for an invalid file. */
@@ -75,16 +75,16 @@ function play(scenario: Scenario, createServer: CreateServer, verbose: boolean):
     hosts: [...clients, ...Array.from({ length: scenario.servers }, (_, i) => `s${i + 1}`)],
     width: process.stdout.columns ?? 80,
     colours: process.stdout.isTTY === true,
-    tells: isTelling,
+    shows: isTelling,
   })
   if (verbose) console.log(narrator.head())
   const { transcript, broken } = playScenario(scenario, createServer, {
     onLine: (entry) => console.log(entry),
     onStep(step) {
-      if (verbose) for (const line of narrator.tell(step)) console.log(line)
+      if (verbose) for (const line of narrator.format(step)) console.log(line)
     },
   })
   console.log(`\n${transcript.slice(scenario.lines.length).join('\n')}`)
-  for (const checker of broken) console.log(`✗ the guarantee was: ${promiseOf(checker)}`)
+  for (const checker of broken) console.log(`✗ the guarantee was: ${guaranteeOf(checker)}`)
   return broken.length === 0
 }

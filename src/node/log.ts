@@ -38,7 +38,7 @@ export class WarnOnce {
   }
 
   /** Logs a warning, unless it was already logged for this peer. */
-  tell(peer: string, message: string): void {
+  warn(peer: string, message: string): void {
     const causes = this.causes.get(peer) ?? new Set()
     if (causes.has(message)) return
     this.causes.set(peer, causes.add(message))

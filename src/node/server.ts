@@ -217,11 +217,11 @@ async function openMetricsPort(
   const { host, port, exportJvmInfo } = settings
   const answer = (): HttpResponse => {
     const all = facts(readClock())
-    const told = exportJvmInfo ? all : { ...all, processGauges: [] }
+    const exported = exportJvmInfo ? all : { ...all, processGauges: [] }
     return {
       status: 200,
       type: 'text/plain; version=0.0.4; charset=utf-8',
-      body: prometheusReport(machine.describe(), told),
+      body: prometheusReport(machine.describe(), exported),
     }
   }
   try {

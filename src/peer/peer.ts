@@ -69,7 +69,7 @@ export class Peer implements LifecycleHost, ClientService, ElectionService, Stor
   private readonly quotaWarnings = new QuotaWarnings()
   readonly store: Store
   readonly clients: ClientPort
-  readonly life: Lifecycle
+  readonly lifecycle: Lifecycle
   readonly out: PeerEffect[] = []
   /** Receives the observations. The simulator's checkers set it. */
   observer: Observer | null = null
@@ -109,14 +109,14 @@ export class Peer implements LifecycleHost, ClientService, ElectionService, Stor
       this.membership,
       this.out,
     )
-    this.life = new Lifecycle(this, this.ports, this.electionPort, random)
+    this.lifecycle = new Lifecycle(this, this.ports, this.electionPort, random)
   }
 
   /**
    * Handles one event, and returns the effects in the order in which the host must carry them out.
    */
   step(event: PeerEvent, now: Now): readonly PeerEffect[] {
-    if (this.life.phase === 'ended') return NOTHING
+    if (this.lifecycle.phase === 'ended') return NOTHING
     this.dispatch(event, now)
     if (this.out.length === 0) return NOTHING
     const effects = takeAll(this.out)
@@ -136,7 +136,7 @@ export class Peer implements LifecycleHost, ClientService, ElectionService, Stor
       case 'administer':
         return this.administer(event.action, now)
       case 'stop':
-        return this.life.stop()
+        return this.lifecycle.stop()
       case 'listening':
         this.opened.add(event.port)
         return
@@ -167,7 +167,7 @@ export class Peer implements LifecycleHost, ClientService, ElectionService, Stor
 
   private onStart(now: Now): void {
     this.nextSessionId = initialSessionId(this.settings.myid, now.elapsed)
-    this.life.start(now)
+    this.lifecycle.start(now)
   }
 
   private administer(action: AdminAction, now: Now): void {
@@ -198,7 +198,7 @@ export class Peer implements LifecycleHost, ClientService, ElectionService, Stor
       case 'shedConnections':
         return this.clients.shed(action.count)
       case 'restore':
-        return this.life.restore(action.history, now)
+        return this.lifecycle.restore(action.history, now)
       default:
         unreachable(action)
     }
@@ -216,7 +216,7 @@ export class Peer implements LifecycleHost, ClientService, ElectionService, Stor
 
   /** True while a backup is replacing the database. */
   get isRestoring(): boolean {
-    return this.life.phase === 'restoring'
+    return this.lifecycle.phase === 'restoring'
   }
 
   /** Begins a backup of the database; see {@link Backup}. */
@@ -242,7 +242,7 @@ export class Peer implements LifecycleHost, ClientService, ElectionService, Stor
       ? ''
       : `. It is the port of server.${this.settings.myid}: ` +
         'check whether that is the right myid for this machine'
-    this.life.exit(
+    this.lifecycle.exit(
       isForClients ? 1 : 14,
       `Cannot listen on the ${port} port ${this.ports.numberOf(port)}: ${message}${hint}`,
     )
@@ -251,7 +251,7 @@ export class Peer implements LifecycleHost, ClientService, ElectionService, Stor
   private onTimeout(timer: PeerTimer, now: Now): void {
     switch (timer) {
       case 'tick':
-        this.life.setTick()
+        this.lifecycle.setTick()
         this.capacityWarnings.tick(this.database.tree, this.out)
         if (this.role?.mode === 'leader' || this.role?.mode === 'standalone')
           this.quotaWarnings.tick(this.database.tree, this.out)
@@ -267,9 +267,9 @@ export class Peer implements LifecycleHost, ClientService, ElectionService, Stor
       case 'handshake':
         return this.electionPort?.timeout(timer, now)
       case 'readOnly':
-        return this.life.serveReadOnly(now)
+        return this.lifecycle.serveReadOnly(now)
       case 'observerDelay':
-        return this.life.look(now)
+        return this.lifecycle.look(now)
     }
   }
 
@@ -278,13 +278,13 @@ export class Peer implements LifecycleHost, ClientService, ElectionService, Stor
     this.clients.turn(now)
     this.role?.turn(now)
     this.store.turn(now)
-    this.life.turn(now)
+    this.lifecycle.turn(now)
   }
 
   // StoreListener
 
   recovered(result: Recovered, now: Now): void {
-    this.life.recovered(result, now)
+    this.lifecycle.recovered(result, now)
   }
 
   /** Transactions are durable up to and including this one. */
@@ -295,7 +295,7 @@ export class Peer implements LifecycleHost, ClientService, ElectionService, Stor
   /** An epoch file is durable. */
   epochWritten(file: EpochFile, epoch: Epoch, now: Now): void {
     this.whenConfigured((at) => {
-      if (!this.role?.epochWritten(file, epoch, at)) this.life.epochWritten(file)
+      if (!this.role?.epochWritten(file, epoch, at)) this.lifecycle.epochWritten(file)
     }, now)
   }
 
@@ -308,7 +308,7 @@ export class Peer implements LifecycleHost, ClientService, ElectionService, Stor
   }
 
   snapshotTaken(now: Now): void {
-    if (!this.role?.snapshotTaken(now)) this.life.installed()
+    if (!this.role?.snapshotTaken(now)) this.lifecycle.installed()
   }
 
   logRead(connection: ConnectionId, txns: readonly EncodedTxn[], now: Now): boolean {
@@ -320,16 +320,16 @@ export class Peer implements LifecycleHost, ClientService, ElectionService, Stor
   }
 
   truncateFailed(message: string): void {
-    this.life.leaveRole(`the log cannot be cut (${message}): a snapshot is needed`, [], false)
+    this.lifecycle.leaveRole(`the log cannot be cut (${message}): a snapshot is needed`, [], false)
   }
 
   diskFailed(message: string): void {
     this.metrics.unrecoverableErrors.add()
-    this.life.exit(1, `The disk has failed: ${message}`)
+    this.lifecycle.exit(1, `The disk has failed: ${message}`)
   }
 
   recoveryRefused(message: string): void {
-    this.life.exit(1, `The data cannot be recovered: ${message}`)
+    this.lifecycle.exit(1, `The data cannot be recovered: ${message}`)
   }
 
   // ElectionService
@@ -339,11 +339,11 @@ export class Peer implements LifecycleHost, ClientService, ElectionService, Stor
   }
 
   elected(state: Exclude<ServerState, 'LOOKING'>, vote: Vote, now: Now): void {
-    this.life.elected(state, vote, now)
+    this.lifecycle.elected(state, vote, now)
   }
 
   learned(configuration: EnsembleConfiguration, now: Now): void {
-    this.life.learned(configuration, now)
+    this.lifecycle.learned(configuration, now)
   }
 
   // ClientService
@@ -410,11 +410,11 @@ export class Peer implements LifecycleHost, ClientService, ElectionService, Stor
   }
 
   startServing(now: Now): void {
-    this.life.startServing(now)
+    this.lifecycle.startServing(now)
   }
 
   leaveRole(reason: string, logged: readonly EncodedTxn[], reload: boolean): void {
-    this.life.leaveRole(reason, logged, reload)
+    this.lifecycle.leaveRole(reason, logged, reload)
   }
 
   observe(observation: Parameters<Observer>[0]): void {

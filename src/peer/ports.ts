@@ -120,7 +120,7 @@ export class Ports implements QuorumPorts {
     this.out.push({ kind: 'unlisten', port: 'quorum' })
   }
 
-  callQuorumPort(sid: Sid, timeout: Millis): ConnectionId | null {
+  connectToQuorumPort(sid: Sid, timeout: Millis): ConnectionId | null {
     const addresses = this.addressesOf(sid).map(({ host, quorumPort }) => ({
       host,
       port: quorumPort,

@@ -13,7 +13,7 @@ export function createsEphemeral(type: number, payload: Uint8Array): boolean {
       return isEphemeral(decode(CreateRequest, payload).flags)
     if (type !== OpCode.multi) return false
     return decodeMulti(payload).some(
-      (operation) => operation.type === 'create' && isEphemeral(operation.wish.flags),
+      (operation) => operation.type === 'create' && isEphemeral(operation.args.flags),
     )
   } catch (error) {
     if (!(error instanceof JuteError)) throw error

@@ -142,7 +142,7 @@ export class Ensemble {
   /** Called with everything that is observed. */
   onObserved: ((observed: Observed) => void) | null = null
   /** Further listeners, such as the lab. */
-  readonly onlookers: ((observed: Observed) => void)[] = []
+  readonly listeners: ((observed: Observed) => void)[] = []
   /** The random source for anything else that runs in this world. */
   readonly random: Prng
   /** Faults have their own random source, so that replacing the schedule changes nothing else. */
@@ -238,8 +238,8 @@ export class Ensemble {
   /** Shuts a server down cleanly, as SIGTERM does. */
   stop(name: string): void {
     if (!this.world.isUp(name)) return
-    this.tell({ at: this.world.now, host: name, fact: { kind: 'toldToStop' } })
-    this.world.tell(name, { kind: 'stop' })
+    this.notify({ at: this.world.now, host: name, fact: { kind: 'toldToStop' } })
+    this.world.inject(name, { kind: 'stop' })
   }
 
   get connectString(): string {
@@ -283,11 +283,11 @@ export class Ensemble {
       name: member.name,
       address: member.address.host,
       machine: 'peer',
-      boot: (life) => {
+      boot: (incarnation) => {
         // Each start of the process gets a new seed, like a real process.
         const server = createServer({
           ...settingsAsWritten(member),
-          seed: member.settings.seed + BigInt(life),
+          seed: member.settings.seed + BigInt(incarnation),
         })
         server.observer = (fact) =>
           this.observed({ at: world.now, host: member.name, fact }, member)
@@ -323,7 +323,7 @@ export class Ensemble {
       member.serving = null
       member.server = null
     }
-    this.tell({ at: this.world.now, host, fact: { kind: change } })
+    this.notify({ at: this.world.now, host, fact: { kind: change } })
   }
 
   private observed(observed: Observed, member: Member): void {
@@ -333,12 +333,12 @@ export class Ensemble {
     else if (fact.kind === 'stoppedServing') member.serving = null
     if (fact.kind === 'serving' || fact.kind === 'applied' || fact.kind === 'restored')
       member.lastZxid = fact.zxid
-    this.tell(observed)
+    this.notify(observed)
   }
 
-  private tell(observed: Observed): void {
+  private notify(observed: Observed): void {
     this.onObserved?.(observed)
-    for (const look of this.onlookers) look(observed)
+    for (const look of this.listeners) look(observed)
   }
 }
 

@@ -54,7 +54,7 @@ export function playScenario(
 export class QueuedWorkload implements Workload {
   private readonly requests: ClientRequest[] = []
 
-  tell(request: ClientRequest): void {
+  enqueue(request: ClientRequest): void {
     this.requests.push(request)
   }
 
@@ -73,8 +73,8 @@ interface NamedClient {
 
 class Player {
   readonly ensemble: Ensemble
-  /** Without `steadiness`, because scenarios disturb the ensemble on purpose. */
-  private readonly checkers = allCheckers().filter(({ name }) => name !== 'steadiness')
+  /** Without `stability`, because scenarios disturb the ensemble on purpose. */
+  private readonly checkers = allCheckers().filter(({ name }) => name !== 'stability')
   private readonly names = new Map<string, string>()
   private readonly clients = new Map<string, NamedClient>()
   private readonly transcript: string[] = []
@@ -224,7 +224,7 @@ class Player {
     const client = this.clients.get(name)
     if (client === undefined)
       throw new ScenarioError(`there is no client ${name}; create it with ‘client ${name} at s1’`)
-    client.workload.tell(request)
+    client.workload.enqueue(request)
     const find = () => history.operations.findLast((operation) => operation.request === request)
     if (waits) world.runWhile(() => (find()?.outcome ?? 'pending') === 'pending', LINE_TIMEOUT)
     return find()

@@ -137,10 +137,10 @@ export class WatchManager {
    * but their watches are still used up
    */
   trigger(path: string, suppress?: ReadonlySet<Watcher>): readonly Watcher[] {
-    const told =
+    const notified =
       this.recursiveCount === 0 ? this.triggerHere(path) : this.triggerWithAncestors(path)
-    if (suppress === undefined || suppress.size === 0 || told.length === 0) return told
-    return told.filter((watcher) => !suppress.has(watcher))
+    if (suppress === undefined || suppress.size === 0 || notified.length === 0) return notified
+    return notified.filter((watcher) => !suppress.has(watcher))
   }
 
   /** The watched paths with their watchers. */
@@ -189,18 +189,18 @@ export class WatchManager {
   private triggerHere(path: string): readonly Watcher[] {
     const watchers = this.watchersByPath.get(path)
     if (watchers === undefined) return NOBODY
-    const told = [...watchers.keys()]
-    for (const watcher of told) this.remove(path, watcher, 'STANDARD')
-    return told
+    const notified = [...watchers.keys()]
+    for (const watcher of notified) this.remove(path, watcher, 'STANDARD')
+    return notified
   }
 
   private triggerWithAncestors(path: string): readonly Watcher[] {
-    const told = new Set(this.triggerHere(path))
+    const notified = new Set(this.triggerHere(path))
     for (let above = parentOf(path); above !== null; above = parentOf(above)) {
       for (const [watcher, modes] of this.watchersByPath.get(above) ?? [])
-        if ((modes & FLAG.PERSISTENT_RECURSIVE) !== 0) told.add(watcher)
+        if ((modes & FLAG.PERSISTENT_RECURSIVE) !== 0) notified.add(watcher)
     }
-    return [...told]
+    return [...notified]
   }
 
   private charge(watcher: Watcher, bytes: number): void {

@@ -123,11 +123,11 @@ export class Watches {
    */
   fire({ type, path }: WatchedChange): readonly WatchEvent[] {
     const events: WatchEvent[] = []
-    const told = this.data.trigger(path)
-    for (const watcher of told) events.push({ watcher, type, path })
+    const notified = this.data.trigger(path)
+    for (const watcher of notified) events.push({ watcher, type, path })
     if (type === 'NodeDataChanged') return events
     if (type === 'NodeDeleted') {
-      for (const watcher of this.child.trigger(path, new Set(told)))
+      for (const watcher of this.child.trigger(path, new Set(notified)))
         events.push({ watcher, type, path })
     }
     const parent = parentPath(path)

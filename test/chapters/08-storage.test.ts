@@ -44,8 +44,8 @@ describe('chapter 08', () => {
     const { operations } = oneSale(7n, true, 'told')
     const cuts = [...operations.map((_, i) => i + 1), 'told' as const]
     for (const cut of cuts) {
-      const { told, kept } = oneSale(7n, true, cut)
-      expect(!told || kept, `cut ${cut}`).toBe(true)
+      const { acknowledged, kept } = oneSale(7n, true, cut)
+      expect(!acknowledged || kept, `cut ${cut}`).toBe(true)
     }
   })
 

@@ -7,7 +7,7 @@ import { Demo } from '../../chapters/support/demo.ts'
 import { DiskHistory } from '../../chapters/support/disks.ts'
 import { asked, judged, type Question } from '../../chapters/support/question.ts'
 import { QueuedClient } from '../../chapters/support/queued-client.ts'
-import { diagram, type RenderOptions, story, told } from '../../chapters/support/render.ts'
+import { diagram, type RenderOptions, renderTrace, story } from '../../chapters/support/render.ts'
 import { clipped, keysOf } from '../../chapters/support/step.ts'
 import { note, parseTrace } from '../../src/kernel/index.ts'
 import { createPeer } from '../../src/peer/index.ts'
@@ -28,10 +28,10 @@ function run(options: string, input = '') {
 describe('a story without an ensemble', () => {
   const demo = new Demo(7n, { chapter: 'none' })
   demo.say('heading', 'begin', 'TWO CASHIERS')
-  demo.tell('alice', 'bob', 'QUESTION', 'is seat 1 free?')
+  demo.recordMessage('alice', 'bob', 'QUESTION', 'is seat 1 free?')
   demo.think('bob', 'looks', 'There is nobody in seat 1.')
   demo.cut([['bob', 'alice']], 'fault', 'The line goes dead.')
-  demo.tell('bob', 'alice', 'ANSWER', 'yes')
+  demo.recordMessage('bob', 'alice', 'ANSWER', 'yes')
   demo.step('bob', 'counter', { kind: 'count' }, [
     { kind: 'send' },
     note('counted', 'One.', 'nowhere'),
@@ -39,14 +39,14 @@ describe('a story without an ensemble', () => {
   ])
   demo.show(['  a table'])
   const trace = parseTrace(demo.lines.join('\n'))
-  const telling: RenderOptions = {
+  const renderOptions: RenderOptions = {
     hosts: ['alice', 'bob'],
-    tells: () => true,
+    shows: () => true,
     notes: new Set(['counted']),
   }
 
   it('is printed in columns as wide as the names, without times', () => {
-    expect(story(trace, telling, false)).toBe(
+    expect(story(trace, renderOptions, false)).toBe(
       [
         `── TWO CASHIERS ${'─'.repeat(64)}`,
         '  alice bob',
@@ -65,7 +65,7 @@ describe('a story without an ensemble', () => {
   })
 
   it('is drawn', () => {
-    expect(diagram(trace, telling).split('\n').slice(3, -1)).toEqual([
+    expect(diagram(trace, renderOptions).split('\n').slice(3, -1)).toEqual([
       '  Note over alice,bob: TWO CASHIERS',
       '  alice->>bob: is seat 1 free?',
       '  Note over bob: There is nobody in seat 1.',
@@ -102,12 +102,15 @@ describe('going through a story', () => {
 
   it('has the same events in a narrow terminal', () => {
     const trace = parseTrace(run('--json').stdout)
-    const telling: RenderOptions = {
+    const renderOptions: RenderOptions = {
       hosts: ['app', 's1', 's2', 's3'],
-      tells: () => true,
+      shows: () => true,
       notes: new Set(['elected', 'committed']),
     }
-    const [wide, narrow] = [told(trace, telling, false), told(trace, telling, false, 60)]
+    const [wide, narrow] = [
+      renderTrace(trace, renderOptions, false),
+      renderTrace(trace, renderOptions, false, 60),
+    ]
     expect(narrow.steps).toEqual(wide.steps)
     expect(narrow.lines.length).toBeGreaterThan(wide.lines.length)
   })

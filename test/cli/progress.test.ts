@@ -10,8 +10,8 @@ it('shows progress on one line of a terminal, and nothing in a file', () => {
     }
     const progress = new Progress({ isTTY, write: print })
     progress.clear()
-    progress.tell('1 of 2')
-    progress.tell('2 of 2')
+    progress.show('1 of 2')
+    progress.show('2 of 2')
     progress.clear()
     progress.clear()
     return printed

@@ -28,7 +28,7 @@ function two() {
         (effect) => !effect.kind.endsWith('Timer'),
       )
     },
-    tell: (sid: bigint, round: bigint) => step({ kind: 'toSend', sid, notification: say(round) }),
+    send: (sid: bigint, round: bigint) => step({ kind: 'toSend', sid, notification: say(round) }),
   }
 }
 
@@ -46,7 +46,7 @@ const kinds = (effects: readonly CnxEffect[]) => effects.map(({ kind }) => kind)
 describe('the challenge', () => {
   test('keeps an outgoing connection to a smaller server, and sends the queued vote', () => {
     const server = two()
-    expect(server.tell(1n, 1n)).toEqual([{ kind: 'connect', sid: 1n, addresses: [] }])
+    expect(server.send(1n, 1n)).toEqual([{ kind: 'connect', sid: 1n, addresses: [] }])
     expect(server.step({ kind: 'connected', sid: 1n, connection: -1 })).toEqual([
       { kind: 'introduce', connection: -1, message: { sid: 2n, addresses: [ADDRESS] } },
       { kind: 'send', connection: -1, notification: say(1n) },
@@ -55,7 +55,7 @@ describe('the challenge', () => {
 
   test('closes an outgoing connection to a larger server after the initial message', () => {
     const server = two()
-    server.tell(3n, 1n)
+    server.send(3n, 1n)
     expect(kinds(server.step({ kind: 'connected', sid: 3n, connection: -1 }))).toEqual([
       'introduce',
       'close',
@@ -65,7 +65,7 @@ describe('the challenge', () => {
 
   test('closes a connection from a smaller server, and connects back to its address', () => {
     const server = two()
-    server.tell(1n, 1n)
+    server.send(1n, 1n)
     server.step({ kind: 'connected', sid: 1n, connection: -1 })
     const effects = server.called(1, 1n, ['0.0.0.0:3888', '10.0.0.1:3888', '[::]:3888'])
     expect(kinds(effects)).toEqual(['close', 'close', 'connect'])
@@ -88,7 +88,7 @@ describe('the challenge', () => {
     const server = two()
     expect(server.called(1, 3n)).toEqual([])
     expect(server.called(2, 3n)).toMatchObject([{ kind: 'close', connection: 1 }])
-    expect(server.tell(3n, 1n)).toEqual([{ kind: 'send', connection: 2, notification: say(1n) }])
+    expect(server.send(3n, 1n)).toEqual([{ kind: 'send', connection: 2, notification: say(1n) }])
   })
 
   test('closes a connection with its own sid or an invalid address', () => {
@@ -101,8 +101,8 @@ describe('the challenge', () => {
 describe('sending', () => {
   test('a newer notification replaces the queued one while there is no connection', () => {
     const server = two()
-    server.tell(1n, 1n)
-    expect(server.tell(1n, 2n)).toEqual([])
+    server.send(1n, 1n)
+    expect(server.send(1n, 2n)).toEqual([])
     const effects = server.step({ kind: 'connected', sid: 1n, connection: -1 })
     expect(effects.filter(({ kind }) => kind === 'send')).toEqual([
       { kind: 'send', connection: -1, notification: say(2n) },
@@ -112,18 +112,18 @@ describe('sending', () => {
   test('repeats the last notification on a new connection, unless a newer one is queued', () => {
     const server = two()
     server.called(1, 3n)
-    server.tell(3n, 1n)
+    server.send(3n, 1n)
     server.step({ kind: 'closed', connection: 1 })
     expect(server.called(2, 3n)).toEqual([{ kind: 'send', connection: 2, notification: say(1n) }])
     server.step({ kind: 'closed', connection: 2 })
-    server.tell(3n, 5n)
+    server.send(3n, 5n)
     expect(server.called(3, 3n)).toEqual([{ kind: 'send', connection: 3, notification: say(5n) }])
   })
 
   test('haveDelivered: no queue, a full one, one empty one', () => {
     const server = two()
     expect(haveDelivered(server.state)).toBe(false)
-    server.tell(1n, 1n)
+    server.send(1n, 1n)
     expect(haveDelivered(server.state)).toBe(false)
     server.called(1, 3n)
     expect(haveDelivered(server.state)).toBe(true)
@@ -133,7 +133,7 @@ describe('sending', () => {
 describe('connecting', () => {
   test('makes one attempt at a time, and another one after a failure', () => {
     const server = two()
-    expect(kinds(server.tell(1n, 1n))).toEqual(['connect'])
+    expect(kinds(server.send(1n, 1n))).toEqual(['connect'])
     expect(server.step({ kind: 'connectAll' })).toEqual([])
     server.step({ kind: 'connectFailed', sid: 1n, reason: 'refused' })
     expect(kinds(server.step({ kind: 'connectAll' }))).toEqual(['connect'])

@@ -277,7 +277,7 @@ describe('checks', () => {
         length: 30,
         draw: (random) => random.below(8),
         play,
-        tell: String,
+        format: String,
       })
     expect(act).toThrow(new WrongAnswer('a', 'b', { given: ['1. 3', '2. 5'] }))
   })

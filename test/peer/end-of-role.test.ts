@@ -62,7 +62,7 @@ describe('SIGTERM', () => {
     const { server } = ensemble.member(name) as Member & { server: Peer }
     const { elected } = server
     server.elected = (...args) => {
-      if (!told) server.life.stop()
+      if (!told) server.lifecycle.stop()
       told = true
       elected.apply(server, args)
     }

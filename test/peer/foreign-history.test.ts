@@ -65,7 +65,7 @@ it('keeps its members when a backup of another ensemble is restored while the se
     new SnapshotSerializer(foreign(), 'stream', Number.POSITIVE_INFINITY).next() as Uint8Array,
   ]
   for (const { name } of members)
-    world.tell(name, {
+    world.inject(name, {
       kind: 'administer',
       action: { kind: 'restore', history: { zxid: LAST, stream } },
     })

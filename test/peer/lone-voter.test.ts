@@ -73,6 +73,6 @@ test('keeps running if it cannot open the client port that a reconfig gives it',
   server.live(3000)
   server.takenPort = 2182
   server.move('server.1=127.0.0.1:2888:3888:participant;2182')
-  expect(server.peer.life.phase).toBe('role')
+  expect(server.peer.lifecycle.phase).toBe('role')
   expect(server.peer.serving).toBe(true)
 })

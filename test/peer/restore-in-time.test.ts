@@ -28,7 +28,7 @@ test.each(['receiving', 'installing'])(
           Number.POSITIVE_INFINITY,
         ).next() as Uint8Array,
       ]
-      world.tell(name, {
+      world.inject(name, {
         kind: 'administer',
         action: { kind: 'restore', history: { zxid: last, stream } },
       })

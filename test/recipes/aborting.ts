@@ -352,7 +352,10 @@ function planFaults(targets: FaultTargets, end: Millis): void {
       if (kind === 0 && sessionId !== 0n) {
         count('sessions ended')
         terminated.add(sessionId)
-        world.tell(server, { kind: 'administer', action: { kind: 'terminateSession', sessionId } })
+        world.inject(server, {
+          kind: 'administer',
+          action: { kind: 'terminateSession', sessionId },
+        })
       } else if (kind === 1) {
         count('programs paused')
         paused.add(name)

@@ -72,7 +72,7 @@ const STEPS = [
     ],
   ),
 ]
-const OPTIONS = { hosts: ['s1', 's2'], tells: isTelling }
+const OPTIONS = { hosts: ['s1', 's2'], shows: isTelling }
 
 /** The same steps after having been written and read back. */
 function throughTheTrace(): readonly TraceRecord[] {
@@ -86,7 +86,7 @@ describe('a run', () => {
   ])('is drawn as text lanes, %s', (_, steps) => {
     const narrator = new Narrator({ ...OPTIONS, width: 60, colours: false })
     expect(
-      [narrator.head(), ...steps.flatMap((one) => narrator.tell(one))]
+      [narrator.head(), ...steps.flatMap((one) => narrator.format(one))]
         .map((line) => line.trimEnd())
         .join('\n'),
     ).toBe(
@@ -123,9 +123,9 @@ describe('a run', () => {
       hosts: ['s1', 's2'],
       width: 80,
       colours: true,
-      tells: (message) => told.push(message) > 0,
+      shows: (message) => told.push(message) > 0,
     })
-    const lines = STEPS.flatMap((one) => narrator.tell(one))
+    const lines = STEPS.flatMap((one) => narrator.format(one))
     expect(told.map(({ name }) => name)).toEqual(['FOLLOWERINFO', 'PING', 'COMMIT'])
     expect(lines[0]).toContain('\u001b[33ms2 starts\u001b[0m')
   })

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { Excerpt } from '../../scripts/simulate/excerpt.ts'
+import { guaranteeOf } from '../../scripts/simulate/guarantees.ts'
 import { pictureOf } from '../../scripts/simulate/picture.ts'
-import { promiseOf } from '../../scripts/simulate/promises.ts'
 import { createPeer } from '../../src/peer/index.ts'
 import {
   allCheckers,
@@ -62,6 +62,6 @@ describe('the report of a violation', () => {
   })
 
   it("has a description of each checker's guarantee", () => {
-    for (const { name } of allCheckers()) expect(promiseOf(name)).not.toBe(name)
+    for (const { name } of allCheckers()) expect(guaranteeOf(name)).not.toBe(name)
   })
 })

@@ -183,7 +183,7 @@ describe('a world', () => {
     world.start('sink')
     world.runUntil(1000)
     expect(pieces).toBeLessThan(3)
-    world.tell('sink', { kind: 'administer', action: { kind: 'resetServerStats' } })
+    world.inject('sink', { kind: 'administer', action: { kind: 'resetServerStats' } })
     world.runUntil(2000)
     expect(pieces).toBeGreaterThan(10)
   })

@@ -114,7 +114,7 @@ describe('an ensemble', () => {
     const result = runEnsemble(options, createPeer)
     expect(violations(result)).toEqual([])
     expect(result.faults.length).toBeGreaterThan(2)
-    expect(result.verdicts.find(({ checker }) => checker === 'steadiness')?.sentence).toMatch(
+    expect(result.verdicts.find(({ checker }) => checker === 'stability')?.sentence).toMatch(
       /^One leader, and \d+ requests/,
     )
   })

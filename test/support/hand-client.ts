@@ -125,7 +125,7 @@ export class HandClient implements HostedMachine {
 
   private act(effect: HostEffect): void {
     this.effects.push(effect)
-    this.ensemble.world.tell(this.name, { kind: 'timeout', timer: 'act' })
+    this.ensemble.world.inject(this.name, { kind: 'timeout', timer: 'act' })
   }
 
   private nextFrame(connection: number): Uint8Array | undefined {

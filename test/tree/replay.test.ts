@@ -18,7 +18,7 @@ const history = fc.array(command, { minLength: 20, maxLength: 60, size: 'max' })
  */
 function fuzzyCopy(
   leader: Leader,
-  wishes: readonly Command[],
+  commands: readonly Command[],
   steps: readonly number[],
   newcomers?: number,
 ): ZKDatabase {
@@ -29,7 +29,7 @@ function fuzzyCopy(
   const acls = database.tree.acls.entries()
   const cursor = database.tree.cursor(newcomers)
   const entries: TreeEntry[] = []
-  wishes.forEach((wanted, i) => {
+  commands.forEach((wanted, i) => {
     for (let step = steps[i % steps.length] ?? 0; step > 0; step--) {
       const entry = cursor.next()
       if (entry !== undefined) entries.push(entry)
@@ -89,11 +89,11 @@ describe('replay', () => {
 
   it('replaying transactions that the tree already has changes nothing', () => {
     fc.assert(
-      fc.property(history, fc.nat(), (wishes, from) => {
+      fc.property(history, fc.nat(), (commands, from) => {
         const leader = new Leader()
-        for (const wanted of wishes) leader.propose(wanted)
+        for (const wanted of commands) leader.propose(wanted)
         const again = leader.database.clone()
-        for (const transaction of leader.transactions.slice(from % wishes.length))
+        for (const transaction of leader.transactions.slice(from % commands.length))
           again.apply(transaction)
         expectSame(again, leader.database)
       }),
@@ -161,9 +161,9 @@ describe('counters over a tree that is ahead', () => {
 describe('the running totals', () => {
   it('digest, size and counts equal those of a recount', () => {
     fc.assert(
-      fc.property(history, (wishes) => {
+      fc.property(history, (commands) => {
         const leader = new Leader()
-        for (const wanted of wishes) leader.propose(wanted)
+        for (const wanted of commands) leader.propose(wanted)
         const { tree } = leader.database
         let digest = 0n
         let size = 0
@@ -192,9 +192,9 @@ describe('the running totals', () => {
 
   it('the indexes of special znodes and the ACL table match the znodes', () => {
     fc.assert(
-      fc.property(history, (wishes) => {
+      fc.property(history, (commands) => {
         const leader = new Leader()
-        for (const wanted of wishes) leader.propose(wanted)
+        for (const wanted of commands) leader.propose(wanted)
         const { tree } = leader.database
         const paths: Record<string, string[]> = { ephemeral: [], container: [], ttl: [] }
         const lists = new Set<bigint>()

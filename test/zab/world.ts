@@ -329,10 +329,10 @@ export class World {
     const last = server.unflushed.at(-1)
     for (const txn of server.unflushed) this.makeDurable(server, txn)
     server.unflushed = []
-    if (last !== undefined && !this.options.lyingDisk) this.tellFlushed(server, last.zxid)
+    if (last !== undefined && !this.options.lyingDisk) this.reportFlushed(server, last.zxid)
   }
 
-  tellFlushed(server: Server, upTo: bigint): void {
+  reportFlushed(server: Server, upTo: bigint): void {
     if (server.leader !== null) this.stepLeader(server, { kind: 'flushed', upTo })
     if (server.learner !== null) this.stepLearner(server, { kind: 'flushed', upTo })
   }
@@ -632,7 +632,7 @@ export class World {
 
   private append(server: Server, txn: EncodedTxn): void {
     server.unflushed.push(txn)
-    if (this.options.lyingDisk) this.tellFlushed(server, txn.zxid)
+    if (this.options.lyingDisk) this.reportFlushed(server, txn.zxid)
   }
 
   private sendToLearner(connection: number, item: Item): void {

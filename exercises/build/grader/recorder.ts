@@ -31,7 +31,7 @@ export class Recorder {
   attach(ensemble: Ensemble): void {
     this.ensemble = ensemble
     this.servers = ensemble.members.map(({ name }) => name)
-    ensemble.onlookers.push((observed) => this.observe(observed))
+    ensemble.listeners.push((observed) => this.observe(observed))
     ensemble.world.onStep = (step) => this.onStep(step)
   }
 

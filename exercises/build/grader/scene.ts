@@ -298,7 +298,7 @@ export class Actor {
   /** Sends a request without waiting for the reply. */
   send(request: ClientRequest): Call {
     this.unsent.push(request)
-    this.scene.world.tell(this.name, { kind: 'timeout', timer: 'think' })
+    this.scene.world.inject(this.name, { kind: 'timeout', timer: 'think' })
     return new Call(this.scene, this.name, request, () => this.ended.get(request))
   }
 

@@ -2,7 +2,7 @@
  * A world is a random run: busy clients, and faults that the seed draws. The simulator's checkers
  * judge it. Each world is made for the mistakes of its stage.
  */
-import { promiseOf } from '../../../scripts/simulate/promises.ts'
+import { guaranteeOf } from '../../../scripts/simulate/guarantees.ts'
 import {
   allCheckers,
   drawFaults,
@@ -93,7 +93,7 @@ function explain(subject: Subject, seed: number, result: RunResult, name: string
   const onOpen = (ensemble: Ensemble) => {
     const { world } = ensemble
     recorder.attach(ensemble)
-    ensemble.onlookers.push(({ fact }) => {
+    ensemble.listeners.push(({ fact }) => {
       const hasThrown = name === 'no-crash' && fact.kind === 'ended'
       // The world notes an exception only after it has reported the end of the process.
       if (hasThrown) world.plan(world.now, () => isAnyThrown() && recorder.stop())
@@ -114,7 +114,7 @@ function explain(subject: Subject, seed: number, result: RunResult, name: string
   const load = clients === 1 ? 'one client' : `${clients} clients`
   const isThrown = name === 'no-crash'
   return {
-    rule: isThrown ? 'A server never throws an exception.' : asSentence(promiseOf(name)),
+    rule: isThrown ? 'A server never throws an exception.' : asSentence(guaranteeOf(name)),
     seen: isThrown ? (evidence[0] ?? '').split('\n') : [sentence, ...evidence.slice(0, 3)],
     needs: [`${load} for ${(duration / 1000).toFixed(1)} s`, ...faults.map(formatFault)],
     recorder,

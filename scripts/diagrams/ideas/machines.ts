@@ -30,7 +30,7 @@ export function acceptors(): Picture {
     { size: 'title' },
   )
   const memories = [1n, 2n, 3n].map((myid) => createAcceptor({ myid, learners: [] }))
-  const tell = (from: Sid, message: PaxosMessage, ...to: readonly number[]) => {
+  const send = (from: Sid, message: PaxosMessage, ...to: readonly number[]) => {
     for (const i of to)
       stepAcceptor(
         memories[i] as AcceptorState,
@@ -42,19 +42,19 @@ export function acceptors(): Picture {
   const rows: readonly (readonly [says: string, happens: () => void])[] = [
     [
       's1 asks all three for a promise',
-      () => tell(1n, { kind: 'prepare', ballot: first, from: 1 }, 0, 1, 2),
+      () => send(1n, { kind: 'prepare', ballot: first, from: 1 }, 0, 1, 2),
     ],
     [
       's1 proposes Ada, but only s1 hears it',
-      () => tell(1n, { kind: 'accept', ballot: first, slot: 1, value: 'Ada' }, 0),
+      () => send(1n, { kind: 'accept', ballot: first, slot: 1, value: 'Ada' }, 0),
     ],
     [
       's2 asks s1 and s2 for a promise',
-      () => tell(2n, { kind: 'prepare', ballot: second, from: 1 }, 0, 1),
+      () => send(2n, { kind: 'prepare', ballot: second, from: 1 }, 0, 1),
     ],
     [
       's1 reports Ada, so s2 proposes Ada',
-      () => tell(2n, { kind: 'accept', ballot: second, slot: 1, value: 'Ada' }, 0, 1),
+      () => send(2n, { kind: 'accept', ballot: second, slot: 1, value: 'Ada' }, 0, 1),
     ],
   ]
   for (const [i, { options }] of memories.entries()) {

@@ -234,7 +234,7 @@ export class Network {
       (address, reason) => {
         const message = `${port} port: ${reason}`
         if (warnings === null) this.log('warn', message)
-        else warnings.tell(address, message)
+        else warnings.warn(address, message)
       },
     )
     this.tlsAcceptors.set(acceptor, port)

@@ -22,7 +22,7 @@ export interface Describable {
   readonly settings: PeerSettings
   readonly membership: Pick<Membership, 'configuration'> | null
   readonly role: Role | null
-  readonly life: Pick<Lifecycle, 'phase' | 'servingSince'>
+  readonly lifecycle: Pick<Lifecycle, 'phase' | 'servingSince'>
   readonly database: ZKDatabase
   readonly watches: Watches
   readonly clients: ClientPort
@@ -42,7 +42,7 @@ export function describePeer(peer: Describable): ServerView {
     mode: role?.serving ? role.mode : null,
     peerState: peerState(peer),
     leader: role?.leader ?? null,
-    servingSince: peer.life.servingSince,
+    servingSince: peer.lifecycle.servingSince,
     lastZxid: database.lastProcessedZxid,
     epochs: { accepted: peer.store.acceptedEpoch, current: peer.store.currentEpoch },
     tree: {
@@ -156,10 +156,10 @@ const DOING = {
 
 /** Source: `QuorumPeer.getDetailedPeerState`. */
 function peerState(peer: Describable): string {
-  const { role, settings, life } = peer
+  const { role, settings, lifecycle } = peer
   if (settings.ensemble === null) return 'standalone'
   if (role !== null && role.leader !== null) return `${DOING[role.mode]} - ${role.zabState}`
-  return life.phase === 'LOOKING' ? 'looking - election' : life.phase
+  return lifecycle.phase === 'LOOKING' ? 'looking - election' : lifecycle.phase
 }
 
 /** Source: `QuorumPeer.getZabState`. */

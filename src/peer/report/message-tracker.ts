@@ -30,7 +30,7 @@ export class MessageTracker {
   }
 
   /** Logs the last packets of a connection that has broken. */
-  tell(connection: ConnectionId, now: Now, out: PeerEffect[]): void {
+  logMessages(connection: ConnectionId, now: Now, out: PeerEffect[]): void {
     const messages = this.messages.get(connection)
     if (messages === undefined) return
     this.messages.delete(connection)

@@ -18,7 +18,7 @@ export interface QuorumPorts {
   openQuorumPort(): void
   closeQuorumPort(): void
   /** Connects to a server's quorum port. Returns null if no configuration lists that server. */
-  callQuorumPort(sid: Sid, timeout: Millis): ConnectionId | null
+  connectToQuorumPort(sid: Sid, timeout: Millis): ConnectionId | null
   /** The leader of this epoch, this server or the one it follows, is established. */
   established(epoch: Epoch, now: Now): void
 }

@@ -313,7 +313,7 @@ export class Following extends Role implements PipelineRouter {
   private connect(leader: Sid, now: Now): void {
     const { initLimit, tickTime, timings = DEFAULT_TIMINGS } = this.server.settings
     this.incoming = new FrameDecoder()
-    this.connection = this.ensemble.callQuorumPort(
+    this.connection = this.ensemble.connectToQuorumPort(
       leader,
       (timings.connectToLearnerMasterLimit ?? initLimit) * tickTime,
     )

@@ -228,7 +228,7 @@ export class Leading extends Role implements PipelineRouter {
         level: 'warn',
         message: `Server ${sid} is no longer connected`,
       })
-    this.messages.tell(connection, now, this.server.out)
+    this.messages.logMessages(connection, now, this.server.out)
     this.step({ kind: 'learnerClosed', connection }, now)
   }
 
@@ -440,7 +440,7 @@ export class Leading extends Role implements PipelineRouter {
       level: 'warn',
       message: `Closing a learner's connection: ${reason}`,
     })
-    this.messages.tell(connection, now, this.server.out)
+    this.messages.logMessages(connection, now, this.server.out)
     this.server.out.push({ kind: 'close', connection, reason })
   }
 

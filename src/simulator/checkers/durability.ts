@@ -128,12 +128,12 @@ function differences(audits: ReadonlyMap<string, readonly Operation[]>): string[
   const [first, ...rest] = audits
   if (first === undefined) return []
   const found: string[] = []
-  const told = first[1].map(tellAnswer)
+  const expected = first[1].map(formatReply)
   for (const [server, answers] of rest) {
     answers.forEach((answer, i) => {
       const other = first[1][i]
-      if (other !== undefined && tellAnswer(answer) !== told[i] && !hasExpired(other, answer))
-        found.push(`${first[0]}: ${tellAnswer(other)} – ${server}: ${tellAnswer(answer)}`)
+      if (other !== undefined && formatReply(answer) !== expected[i] && !hasExpired(other, answer))
+        found.push(`${first[0]}: ${formatReply(other)} – ${server}: ${formatReply(answer)}`)
     })
   }
   return found
@@ -149,7 +149,7 @@ function hasExpired(earlier: Operation, later: Operation): boolean {
   )
 }
 
-function tellAnswer({ request, error, answer }: Operation): string {
+function formatReply({ request, error, answer }: Operation): string {
   const path = 'path' in request ? request.path : ''
   if (error !== 0) return `${path} error ${error}`
   const { stat, data } = answer

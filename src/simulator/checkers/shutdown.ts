@@ -7,20 +7,22 @@ import { type Checker, type FinishedRun, holds, type Verdict, violated } from '.
 const SHUTDOWN_TIMEOUT: Millis = 40_000
 
 export class CleanShutdown implements Checker {
-  readonly name = 'obedience'
-  private readonly told = new Map<string, Millis>()
+  readonly name = 'shutdown'
+  private readonly signalledAt = new Map<string, Millis>()
   private stopped = 0
   private deaf: { readonly host: string; readonly at: Millis; readonly text: string } | null = null
 
   observe({ at, host, fact }: Observed): void {
-    const told = this.told.get(host)
-    if (fact.kind === 'toldToStop') this.told.set(host, told ?? at)
-    if (told === undefined) return
+    const signalledAt = this.signalledAt.get(host)
+    if (fact.kind === 'toldToStop') this.signalledAt.set(host, signalledAt ?? at)
+    if (signalledAt === undefined) return
     const hasDone = (what: string) =>
       (this.deaf ??= {
         host,
         at,
-        text: `${host} received SIGTERM at ${told.toFixed(1)} ms and ${what} ${at.toFixed(1)} ms`,
+        text:
+          `${host} received SIGTERM at ${signalledAt.toFixed(1)} ms ` +
+          `and ${what} ${at.toFixed(1)} ms`,
       })
     if (fact.kind === 'serving') hasDone('began to serve at')
     // A process that was paused first handles the events from before the signal. It may begin to
@@ -28,9 +30,9 @@ export class CleanShutdown implements Checker {
     if (fact.kind === 'stoppedServing' && this.deaf?.host === host && this.deaf.at === at)
       this.deaf = null
     if (fact.kind !== 'ended') return
-    this.told.delete(host)
+    this.signalledAt.delete(host)
     this.stopped++
-    if (at - told > SHUTDOWN_TIMEOUT) hasDone('ran until')
+    if (at - signalledAt > SHUTDOWN_TIMEOUT) hasDone('ran until')
   }
 
   judge(_run: FinishedRun): Verdict {

@@ -25,7 +25,7 @@ const MAX_LATENCY: Millis = 2000
 const JOIN_TIMEOUT: Millis = 30_000
 
 export class Stability implements Checker {
-  readonly name = 'steadiness'
+  readonly name = 'stability'
   private readonly changes: {
     readonly at: Millis
     readonly host: string

@@ -34,14 +34,14 @@ export class Watches implements Checker {
       ])
     }
     const tree = new TreeHistory(this.order.transactions())
-    const told = answersBySession(history)
+    const replies = answersBySession(history)
     let [fired, missed] = [0, 0]
     for (const watch of history.watches) {
       const { read, event } = watch
       const path = pathOf(watch)
       const change = tree.firstChange(path, changesFor(read), read.zxid)
       const seen = lastBefore(
-        told.get(read.sessionId) ?? [],
+        replies.get(read.sessionId) ?? [],
         Math.min(event?.place ?? Number.POSITIVE_INFINITY, watch.forgottenAt),
       )
       if (event !== null) {
@@ -70,7 +70,7 @@ export class Watches implements Checker {
   private groundless(watch: WatchRecord): Verdict {
     const { type, path } = watch.event as NonNullable<WatchRecord['event']>
     return violated(this.name, `A watch fired without a change: ${type} of ${path}.`, [
-      tellWatch(watch),
+      formatWatch(watch),
     ])
   }
 
@@ -79,7 +79,7 @@ export class Watches implements Checker {
     return violated(
       this.name,
       `A watch ${what} of ${formatId(change)}, of which its client saw the effects.`,
-      [tellWatch(watch), formatOperation(seen)],
+      [formatWatch(watch), formatOperation(seen)],
     )
   }
 }
@@ -104,15 +104,15 @@ function pathOf({ read: { request } }: Pick<WatchRecord, 'read'>): string {
 
 /** The answers of each session, in the order in which they came. */
 function answersBySession({ operations }: History): Map<SessionId, Operation[]> {
-  const told = new Map<SessionId, Operation[]>()
+  const replies = new Map<SessionId, Operation[]>()
   for (const operation of operations) {
     if (operation.place < 0) continue
-    const answers = told.get(operation.sessionId)
-    if (answers === undefined) told.set(operation.sessionId, [operation])
+    const answers = replies.get(operation.sessionId)
+    if (answers === undefined) replies.set(operation.sessionId, [operation])
     else answers.push(operation)
   }
-  for (const answers of told.values()) answers.sort((a, b) => a.place - b.place)
-  return told
+  for (const answers of replies.values()) answers.sort((a, b) => a.place - b.place)
+  return replies
 }
 
 /** The last reply that the client received before this position in the history. */
@@ -127,7 +127,7 @@ function lastBefore(answers: readonly Operation[], place: number): Operation | u
   return answers[low - 1]
 }
 
-function tellWatch({ read, event }: WatchRecord): string {
+function formatWatch({ read, event }: WatchRecord): string {
   return (
     `set by ${formatOperation(read)}; ` +
     `${event === null ? 'never fired' : `${event.type} at ${event.at.toFixed(1)} ms`}`

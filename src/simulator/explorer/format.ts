@@ -30,11 +30,11 @@ export function formatMove(
       return `${name(from)} → ${name(to)}: ${formatItem(itemOf(queue[0] as number))}`
     }
     case 'step':
-      return tellStep(serverOf(move.server), move)
+      return formatStep(serverOf(move.server), move)
   }
 }
 
-function tellStep(
+function formatStep(
   server: SmallServer,
   { server: index, input }: SmallWorldMove & { kind: 'step' },
 ): string {

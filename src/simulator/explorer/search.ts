@@ -12,7 +12,7 @@ export interface Model<State, Move> {
   /** Two states have the same key if and only if they are equivalent. */
   keyOf(state: State): string
   /** Describes a move in one line. `state` is the state before it. */
-  tell(state: State, move: Move): string
+  describe(state: State, move: Move): string
 }
 
 /** A violated invariant. */
@@ -70,7 +70,7 @@ export function explore<State, Move>(
         steps++
         for (const mark of taken.marks) marks.set(mark, (marks.get(mark) ?? 0) + 1)
         if (taken.breach !== null) {
-          const way = tellWay(model, [...ways.to(number), index])
+          const way = formatPath(model, [...ways.to(number), index])
           return { ...summary(), exhausted: false, breach: { ...taken.breach, way } }
         }
         const key = model.keyOf(taken.state)
@@ -115,12 +115,12 @@ class Predecessors {
   }
 }
 
-function tellWay<State, Move>(model: Model<State, Move>, way: readonly number[]): string[] {
+function formatPath<State, Move>(model: Model<State, Move>, way: readonly number[]): string[] {
   const lines: string[] = []
   let state = model.initial
   for (const index of way) {
     const move = model.moves(state)[index] as Move
-    lines.push(model.tell(state, move))
+    lines.push(model.describe(state, move))
     state = model.take(state, move).state
   }
   return lines

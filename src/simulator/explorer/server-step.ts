@@ -352,12 +352,12 @@ class ServerStep {
       | (LeaderState & LearnerState & MachineInternals)
       | null
     if (machine === null) return
-    for (const told of bug?.events?.(machine, event) ?? [event]) {
+    for (const delivered of bug?.events?.(machine, event) ?? [event]) {
       if ((server.leading ?? server.following) !== machine) return
       const effects = (
         server.leading === null
-          ? stepLearner(server.following as LearnerState, told as LearnerEvent, NOW)
-          : stepLeader(server.leading, told as LeaderEvent, NOW)
+          ? stepLearner(server.following as LearnerState, delivered as LearnerEvent, NOW)
+          : stepLeader(server.leading, delivered as LeaderEvent, NOW)
       ) as readonly EventOrEffect[]
       for (const effect of bug?.effects?.(machine, effects) ?? effects) {
         if ((server.leading ?? server.following) === machine)
@@ -421,7 +421,7 @@ class ServerStep {
         this.marks.push(effect.name)
         return
       default:
-        if ((effect as EventOrEffect).kind === 'tell')
+        if ((effect as EventOrEffect).kind === 'inject')
           this.afterwards.push((effect as EventOrEffect).event as EventOrEffect)
     }
   }

@@ -121,7 +121,7 @@ export class SmallWorld implements Model<SmallWorldState, SmallWorldMove> {
     return this.catalogue.keyOf(state)
   }
 
-  tell(state: SmallWorldState, move: SmallWorldMove): string {
+  describe(state: SmallWorldState, move: SmallWorldMove): string {
     return formatMove(
       move,
       (server) => this.server(state, server),

@@ -1,7 +1,7 @@
 /**
  * Benign faults affect one server and must not disturb the others: a follower is down for a while,
  * or a disk is busy with something other than the log. In a run with only such faults, the leader
- * stays and requests are answered promptly (checker `steadiness`).
+ * stays and requests are answered promptly (checker `stability`).
  */
 import type { Millis, Prng } from '../../kernel/index.ts'
 import { QUIET } from '../world/world-options.ts'

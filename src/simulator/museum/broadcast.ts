@@ -4,7 +4,7 @@ import type { Peer } from '../../peer/index.ts'
 import { quorumPacket } from '../../wire/index.ts'
 import { type Exhibit, LEADERS_LOST } from './exhibit.ts'
 import { type EncodedTxn, type EventOrEffect, onServing, replaceMethod } from './patch.ts'
-import { tell } from './role-bug.ts'
+import { inject } from './role-bug.ts'
 
 const DIVERGED = ['committed-order', 'durability', 'no-crash', 'liveness']
 
@@ -53,7 +53,7 @@ export const broadcastExhibits: readonly Exhibit[] = [
           return [
             ...effects,
             ...logged.map(({ zxid }) =>
-              tell({ kind: 'packet', packet: quorumPacket('COMMIT', zxid) }),
+              inject({ kind: 'packet', packet: quorumPacket('COMMIT', zxid) }),
             ),
           ]
         },

@@ -11,7 +11,7 @@ import {
   rewriteEffects,
   rewriteEvents,
 } from './patch.ts'
-import { tell } from './role-bug.ts'
+import { inject } from './role-bug.ts'
 
 const LOST = ['durability', 'committed-order']
 
@@ -121,7 +121,7 @@ export const durabilityExhibits: readonly Exhibit[] = [
       learner: {
         effects: (_, effects) =>
           effects.flatMap((effect) =>
-            effect.kind === 'takeSnapshot' ? [effect, tell({ kind: 'snapshotTaken' })] : [effect],
+            effect.kind === 'takeSnapshot' ? [effect, inject({ kind: 'snapshotTaken' })] : [effect],
           ),
       },
     },
@@ -241,7 +241,7 @@ export const durabilityExhibits: readonly Exhibit[] = [
 /** The log answers at once that it is durable. */
 function flushedAtOnce(effects: readonly EventOrEffect[]): readonly EventOrEffect[] {
   const upTo = lastAppended(effects)
-  return upTo === null ? effects : [...effects, tell({ kind: 'flushed', upTo })]
+  return upTo === null ? effects : [...effects, inject({ kind: 'flushed', upTo })]
 }
 
 function forgetLogged(effect: EventOrEffect): EventOrEffect {

@@ -66,7 +66,7 @@ export const membershipExhibits: readonly Exhibit[] = [
     patch(peer) {
       const afterwards = new EndOfTurn(peer)
       // The server does not look for the new configuration in its log either.
-      Object.defineProperty(peer.life, 'recorded', { value: null })
+      Object.defineProperty(peer.lifecycle, 'recorded', { value: null })
       onConfiguration(peer, (original) => (configuration, next, now) => {
         original(configuration, next, now)
         peer.out.pop()

@@ -33,7 +33,7 @@ export const hastyExhibits: readonly Exhibit[] = [
     story: 'The log and snapshots share one disk queue, so writes wait while a snapshot is synced.',
     ticket: null,
     world: { ...THREE, ...SNAPSHOTTING },
-    checkers: ['steadiness'],
+    checkers: ['stability'],
     patch: oneWayToTheDisk,
   },
   {
@@ -41,7 +41,7 @@ export const hastyExhibits: readonly Exhibit[] = [
     story: 'A leader serializes a whole snapshot in one step, and sends no pings meanwhile.',
     ticket: null,
     world: { ...THREE, ...JOINING },
-    checkers: ['steadiness'],
+    checkers: ['stability'],
     patch: (peer) =>
       onRole(peer, 'leader', (role) =>
         replaceMethod<[number], boolean>(
@@ -62,7 +62,7 @@ export const hastyExhibits: readonly Exhibit[] = [
       'so it has to read its log again and again. The follower joins only when clients pause.',
     ticket: null,
     world: { ...THREE, ...CATCHING_UP, duration: 45_000 },
-    checkers: ['steadiness'],
+    checkers: ['stability'],
     patch: (peer) => onRole(peer, 'leader', (role) => keepNoBacklog(peer, role)),
   },
   {
@@ -70,7 +70,7 @@ export const hastyExhibits: readonly Exhibit[] = [
     story: 'Sessions that expire together all end in one step of the leader.',
     ticket: null,
     world: { ...THREE, ...EXPIRING },
-    checkers: ['steadiness'],
+    checkers: ['stability'],
     patch: (peer) =>
       onServing(peer, 'leader', ({ sessions }) => {
         if (sessions === null) return
@@ -87,7 +87,7 @@ export const hastyExhibits: readonly Exhibit[] = [
     story: 'A server builds all replies for a client in one step, although the client reads none.',
     ticket: null,
     world: { ...THREE, ...FLOODED },
-    checkers: ['steadiness'],
+    checkers: ['stability'],
     patch: ({ clients }) => replaceMethod<[], boolean>(clients, 'mustWait', () => () => false),
   },
   {

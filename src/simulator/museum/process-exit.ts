@@ -51,10 +51,10 @@ export const survivalExhibits: readonly Exhibit[] = [
     story: 'A server forgets SIGTERM when its election ends in the same turn.',
     ticket: null,
     faults: ['stop'],
-    checkers: ['obedience'],
-    patch: ({ life }) =>
-      replaceMethod<unknown[], void>(life, 'elected', (original) => (...result) => {
-        if (life.phase === 'stopping') life.phase = 'LOOKING'
+    checkers: ['shutdown'],
+    patch: ({ lifecycle }) =>
+      replaceMethod<unknown[], void>(lifecycle, 'elected', (original) => (...result) => {
+        if (lifecycle.phase === 'stopping') lifecycle.phase = 'LOOKING'
         original(...result)
       }),
   },

@@ -27,8 +27,8 @@ export interface RoleBugs {
 }
 
 /** An effect that only bugs use: it delivers `event` to the machine after the current step. */
-export function tell(event: EventOrEffect): EventOrEffect {
-  return { kind: 'tell', event }
+export function inject(event: EventOrEffect): EventOrEffect {
+  return { kind: 'inject', event }
 }
 
 /** Plants a bug in the roles that a server will have. */

@@ -3,7 +3,7 @@ import type { Zxid } from '../../kernel/index.ts'
 import { quorumPacket } from '../../wire/index.ts'
 import { COMING_AND_GOING, type Exhibit, LEADERS_LOST } from './exhibit.ts'
 import { type EventOrEffect, replaceMethod } from './patch.ts'
-import { tell } from './role-bug.ts'
+import { inject } from './role-bug.ts'
 
 const DIVERGED = ['committed-order', 'durability', 'no-crash', 'liveness']
 
@@ -17,7 +17,7 @@ export const synchronizationExhibits: readonly Exhibit[] = [
       learner: {
         effects: (_, effects) =>
           effects.map((effect) =>
-            effect.kind === 'truncate' ? tell({ kind: 'truncated' }) : effect,
+            effect.kind === 'truncate' ? inject({ kind: 'truncated' }) : effect,
           ),
       },
     },
@@ -120,7 +120,7 @@ export const synchronizationExhibits: readonly Exhibit[] = [
           const hasAcked =
             stage === 'SYNCHRONIZED' && effects.some(({ packet }) => packet?.kind === 'ACK')
           return hasAcked
-            ? [...effects, tell({ kind: 'packet', packet: quorumPacket('UPTODATE', -1n) })]
+            ? [...effects, inject({ kind: 'packet', packet: quorumPacket('UPTODATE', -1n) })]
             : effects
         },
       },

@@ -39,8 +39,8 @@ export class ManualClient implements Workload {
   }
 
   /** Adds a request to what the client has to do. */
-  tell(request: ClientRequest): void {
-    this.pending.push({ request, onEnd: (operation) => this.say(tellEnd(operation)) })
+  enqueue(request: ClientRequest): void {
+    this.pending.push({ request, onEnd: (operation) => this.say(formatOutcome(operation)) })
   }
 
   /** Queues for the lock at this path, and creates the path if it is missing. */
@@ -138,7 +138,7 @@ export class ManualClient implements Workload {
   }
 }
 
-function tellEnd({ request, outcome, answer, error }: Operation): string {
+function formatOutcome({ request, outcome, answer, error }: Operation): string {
   if (request.kind === 'closeSession')
     return outcome === 'ok'
       ? 'has closed its session'

@@ -93,7 +93,7 @@ export class Player {
       case 'unlock':
         return this.have(action.client, (client) => client[action.do](action.path))
       default:
-        this.have(action.client, (client) => client.tell(requestOf(action)))
+        this.have(action.client, (client) => client.enqueue(requestOf(action)))
     }
   }
 
@@ -109,7 +109,7 @@ export class Player {
   private have(name: string, does: (client: ManualClient) => void): void {
     does(this.clients.get(name) ?? this.newClient(name))
     // Wakes the client, which would otherwise check its queue only a few times a second.
-    this.ensemble.world.tell(name, { kind: 'timeout', timer: 'think' })
+    this.ensemble.world.inject(name, { kind: 'timeout', timer: 'think' })
   }
 
   private newClient(name: string): ManualClient {

@@ -107,7 +107,7 @@ export class TraceRecorder implements Recording {
     this.latest.clear()
     this.known.clear()
     this.checkers = this.watchers()
-    ensemble.onlookers.push((observed) => this.observe(observed))
+    ensemble.listeners.push((observed) => this.observe(observed))
     for (const { name } of ensemble.members) this.look(name, openedAt)
     // Marks the servers of the previous ensemble as gone.
     for (const name of gone) this.take(name, null, openedAt)

@@ -139,17 +139,17 @@ function details(type: number, reader: JuteReader): string {
 
 /** Describes the operations of a multi, up to the first that cannot be decoded. */
 function operationsIn(reader: JuteReader): string[] {
-  const told: string[] = []
+  const operations: string[] = []
   for (
     let { type, done } = MultiHeader.read(reader);
     !done;
     { type, done } = MultiHeader.read(reader)
   ) {
-    told.push(`${opNames.get(type)}${details(type, reader)}`)
-    if (type === OpCode.createTTL) return [...told, '…']
+    operations.push(`${opNames.get(type)}${details(type, reader)}`)
+    if (type === OpCode.createTTL) return [...operations, '…']
     if (VERSIONED.has(type)) reader.int()
   }
-  return told
+  return operations
 }
 
 /** Describes the body of a successful reply. */

@@ -6,7 +6,7 @@ export interface DiagramOptions {
   /** The participants, from left to right. */
   readonly hosts: readonly string[]
   /** Which messages are drawn. */
-  readonly tells: (message: Message) => boolean
+  readonly shows: (message: Message) => boolean
   /** Names of the notes that are drawn; null: all. */
   readonly notes: ReadonlySet<string> | null
   /** A host without a lifeline, such as the narrator of a demo. Its notes span all participants. */
@@ -20,7 +20,7 @@ export interface DiagramOptions {
 /** The text of the diagram, without a fence around it. Source: Mermaid's `sequenceDiagram`. */
 export function sequenceDiagram(
   steps: Iterable<TraceRecord>,
-  { hosts, tells, notes, stage, lost, listener = new Conversation(hosts) }: DiagramOptions,
+  { hosts, shows, notes, stage, lost, listener = new Conversation(hosts) }: DiagramOptions,
 ): string {
   const lines = ['sequenceDiagram', ...hosts.map((host) => `  participant ${host}`)]
   for (const step of steps) {
@@ -30,7 +30,7 @@ export function sequenceDiagram(
     for (const { name, text } of step.notes)
       if (notes === null || notes.has(name)) lines.push(`  Note over ${over}: ${escape(text)}`)
     for (const message of messages) {
-      if (!hosts.includes(message.to) || !tells(message)) continue
+      if (!hosts.includes(message.to) || !shows(message)) continue
       lines.push(
         `  ${message.from}${lost?.(message) ? '-x' : '->>'}${message.to}: ${escape(message.text)}`,
       )

@@ -133,14 +133,14 @@ function packets(bytes: Uint8Array): Said[] {
     if (length < 0) break
     const packet = QuorumPacket.read(new JuteReader(bytes, at))
     if (packet.kind === 'UNKNOWN') break
-    found.push([packet.kind, tellPacket(packet), fieldsOf(packet)])
+    found.push([packet.kind, formatPacket(packet), fieldsOf(packet)])
     if (packet.kind === 'SNAP') break
     at += length
   }
   return found
 }
 
-function tellPacket({ kind, zxid, data }: QuorumPacket): string {
+function formatPacket({ kind, zxid, data }: QuorumPacket): string {
   switch (kind) {
     case 'FOLLOWERINFO':
     case 'OBSERVERINFO':
@@ -158,7 +158,7 @@ function tellPacket({ kind, zxid, data }: QuorumPacket): string {
       return kind
     case 'PROPOSAL':
     case 'INFORM':
-      return `${kind} ${formatId(zxid)}${data === null ? '' : ` ${tellTransaction(data)}`}`
+      return `${kind} ${formatId(zxid)}${data === null ? '' : ` ${formatTransaction(data)}`}`
     default:
       return `${kind} ${formatId(zxid)}`
   }
@@ -173,12 +173,12 @@ function fieldsOf({ kind, zxid, data }: QuorumPacket): Fields {
     ...fields,
     clientId: formatId(header.clientId),
     cxid: String(header.cxid),
-    txn: tellTransaction(data),
+    txn: formatTransaction(data),
     type: `${kind} (${txn.kind})`,
   }
 }
 
-function tellTransaction(bytes: Uint8Array): string {
+function formatTransaction(bytes: Uint8Array): string {
   const { txn } = decodeTransaction(bytes)
   if (txn.kind === 'error') return `error ${keeperErrorName(txn.err) ?? txn.err}`
   if (txn.kind === 'reconfig')

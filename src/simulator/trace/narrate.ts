@@ -14,7 +14,7 @@ export interface NarratorOptions {
   /** Whether lines begin with the time; they do, unless this is false. */
   readonly timed?: boolean
   /** Which messages are shown. Notes are always shown. */
-  readonly tells: (message: Message) => boolean
+  readonly shows: (message: Message) => boolean
   /** The messages that never arrive; their arrows end in a cross. By default, none. */
   readonly lost?: (message: Message) => boolean
   /** Decodes the messages in the steps. The default knows the ports of an ensemble. */
@@ -55,9 +55,9 @@ export class Narrator {
   }
 
   /** Formats one step as zero or more lines. */
-  tell(step: TraceRecord): string[] {
+  format(step: TraceRecord): string[] {
     const lines: string[] = []
-    const { hosts, tells } = this.options
+    const { hosts, shows } = this.options
     const event = step.event as { readonly kind: string }
     const messages = this.listener.hear(step)
     if (event.kind === 'start' && hosts.includes(step.host))
@@ -65,7 +65,7 @@ export class Narrator {
     for (const note of step.notes)
       if (hosts.includes(step.host)) lines.push(...this.line(step.at, step.host, null, note.text))
     for (const message of messages) {
-      if (!hosts.includes(message.from) || !hosts.includes(message.to) || !tells(message)) continue
+      if (!hosts.includes(message.from) || !hosts.includes(message.to) || !shows(message)) continue
       lines.push(
         ...this.line(step.at, message.from, message.to, message.text, this.options.lost?.(message)),
       )
@@ -81,9 +81,9 @@ export class Narrator {
   private line(at: number, from: string, to: string | null, text: string, lost = false): string[] {
     const { hosts, width } = this.options
     const lanes = hosts.length * this.lane
-    const told = wrap(text, Math.max(20, width - this.margin - lanes))
+    const wrapped = wrap(text, Math.max(20, width - this.margin - lanes))
     const time = this.margin === TIME ? `${(at / 1000).toFixed(4).padStart(TIME - 1)} ` : ''
-    return told.map((part, i) => {
+    return wrapped.map((part, i) => {
       const picture =
         i === 0
           ? this.picture(from, to, lost)

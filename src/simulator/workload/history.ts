@@ -129,11 +129,11 @@ export class History {
 
   /** The number of watch events that clients received, including stray ones. */
   events = 0
-  private told = 0
+  private received = 0
 
   /** The position of the next reply or watch event. */
   nextPlace(): number {
-    return this.told++
+    return this.received++
   }
 
   /** A client sends a request. Returns its record, which is filled in when the answer comes. */

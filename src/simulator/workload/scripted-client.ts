@@ -249,11 +249,11 @@ export class ScriptedClient implements HostedMachine {
 
   private onNote(name: string, text: string): void {
     const { history, name: client, trueTime } = this.options
-    const told = { at: trueTime(), client, what: text }
-    if (name === 'reply-rejected') history.protocolErrors.push(told)
+    const entry = { at: trueTime(), client, what: text }
+    if (name === 'reply-rejected') history.protocolErrors.push(entry)
     else if (name === 'event-without-watch') {
       history.events++
-      history.strayEvents.push(told)
+      history.strayEvents.push(entry)
     } else if (name === 'session-expired-by-server' && this.session !== null)
       this.session.state = 'expired'
   }

@@ -26,9 +26,9 @@ import type { World } from './world.ts'
 /**
  * The code of a process. It creates its clients on `host`, and awaits only their calls and their
  * `sleep`. If it rejects, the process ends (`World.endings` has the reason). If it resolves, its
- * background work continues. `life` counts the starts of the process, from 1.
+ * background work continues. `incarnation` counts the starts of the process, from 1.
  */
-export type Program = (host: ClientHost, life: number) => Promise<void>
+export type Program = (host: ClientHost, incarnation: number) => Promise<void>
 
 /**
  * After this many rounds of microtasks without a call to a host, all programs count as idle. A
@@ -58,8 +58,15 @@ export class Programs {
       name,
       address: clientAddress(name),
       machine: 'client',
-      boot: (life) =>
-        new Process(program, life, queues, random, () => world.clockOf(name).now(world.now), name),
+      boot: (incarnation) =>
+        new Process(
+          program,
+          incarnation,
+          queues,
+          random,
+          () => world.clockOf(name).now(world.now),
+          name,
+        ),
     })
     world.start(name)
   }
@@ -95,7 +102,7 @@ export class Programs {
       queues.arrived.shift()?.()
       await this.untilQuiet()
       // Effects that were requested outside a step are collected by the next step.
-      for (const name of queues.asking) world.tell(name, { kind: 'turn' })
+      for (const name of queues.asking) world.inject(name, { kind: 'turn' })
       queues.asking.clear()
     } while (queues.arrived.length > 0)
   }
@@ -123,7 +130,7 @@ interface Queues {
 /** One run of a program, from its start to its exit. */
 class Process implements HostedMachine, ClientHost {
   private readonly program: Program
-  private readonly life: number
+  private readonly incarnation: number
   private readonly queues: Queues
   private readonly prng: Prng
   private readonly clock: () => Now
@@ -135,14 +142,14 @@ class Process implements HostedMachine, ClientHost {
 
   constructor(
     program: Program,
-    life: number,
+    incarnation: number,
     queues: Queues,
     random: Prng,
     clock: () => Now,
     name: string,
   ) {
     this.program = program
-    this.life = life
+    this.incarnation = incarnation
     this.queues = queues
     this.prng = random
     this.clock = clock
@@ -163,8 +170,8 @@ class Process implements HostedMachine, ClientHost {
   private handle(event: HostEvent): void {
     switch (event.kind) {
       case 'start':
-        void this.program(this, this.life).catch((error: unknown) =>
-          this.ask({ kind: 'exit', code: 1, message: tell(error) }),
+        void this.program(this, this.incarnation).catch((error: unknown) =>
+          this.ask({ kind: 'exit', code: 1, message: formatError(error) }),
         )
         return
       case 'connected':
@@ -227,6 +234,6 @@ class Process implements HostedMachine, ClientHost {
   }
 }
 
-function tell(error: unknown): string {
+function formatError(error: unknown): string {
   return error instanceof Error ? (error.stack ?? error.message) : String(error)
 }

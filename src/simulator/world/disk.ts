@@ -270,9 +270,9 @@ export class SimulatedDisk {
 
   private settleLies(at: number): void {
     if (this.lies.length === 0) return
-    const told = this.lies.filter((lie) => lie.trueAt <= at)
-    for (const { file, mark } of told) file.sync(mark)
-    if (told.length > 0) this.lies = this.lies.filter((lie) => lie.trueAt > at)
+    const due = this.lies.filter((lie) => lie.trueAt <= at)
+    for (const { file, mark } of due) file.sync(mark)
+    if (due.length > 0) this.lies = this.lies.filter((lie) => lie.trueAt > at)
   }
 
   private open(name: string): SimulatedFile {

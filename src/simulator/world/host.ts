@@ -17,8 +17,8 @@ export interface HostSpec {
   readonly address: string
   /** What kind of machine it is, for the trace. */
   readonly machine: string
-  /** Creates the machine each time the process starts. `life` counts the starts, from 1. */
-  boot(life: number): HostedMachine
+  /** Creates the machine each time the process starts. `incarnation` counts the starts, from 1. */
+  boot(incarnation: number): HostedMachine
   /** Stores the persisted configuration for the next start. */
   configure?(written: WrittenConfiguration): void
 }
@@ -32,7 +32,7 @@ export interface Host {
   readonly disk: SimulatedDisk
   readonly timers: Timers
   /** How many processes have run here. */
-  life: number
+  incarnation: number
   /** Null: no process runs. */
   machine: HostedMachine | null
   paused: boolean
@@ -73,7 +73,7 @@ export function newHost(
     clock,
     disk,
     timers,
-    life: 0,
+    incarnation: 0,
     machine: null,
     paused: false,
     crashAfter: null,

@@ -273,7 +273,7 @@ export class SimulatedNetwork {
             { kind: 'end', at: 0, reason: 'connection reset by peer' },
             end.delay,
           )
-        return this.tellClosed(end, wakeup.reason)
+        return this.notifyClosed(end, wakeup.reason)
       case 'arrive':
         return this.handOver(end)
       case 'drained':
@@ -282,7 +282,7 @@ export class SimulatedNetwork {
         return
       case 'reset':
         end.incoming = []
-        return this.tellClosed(end, wakeup.reason)
+        return this.notifyClosed(end, wakeup.reason)
     }
   }
 
@@ -388,13 +388,13 @@ export class SimulatedNetwork {
             this.world.wake(toMicros(now + end.delay), { kind: 'drained', end: end.other })
           break
         case 'end':
-          this.tellClosed(end, segment.reason)
+          this.notifyClosed(end, segment.reason)
           break
       }
     }
   }
 
-  private tellClosed(end: End, reason: string): void {
+  private notifyClosed(end: End, reason: string): void {
     if (end.state === 'closed') return
     this.drop(end)
     this.world.deliver(end.host, { kind: 'closed', connection: end.id, reason })

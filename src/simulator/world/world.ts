@@ -39,20 +39,30 @@ export interface ProcessExit {
 }
 
 type Wakeup =
-  | { readonly kind: 'turn'; readonly host: Host; readonly life: number }
-  | { readonly kind: 'timer'; readonly host: Host; readonly life: number; readonly timer: string }
-  | { readonly kind: 'disk'; readonly host: Host; readonly life: number; readonly token: number }
+  | { readonly kind: 'turn'; readonly host: Host; readonly incarnation: number }
+  | {
+      readonly kind: 'timer'
+      readonly host: Host
+      readonly incarnation: number
+      readonly timer: string
+    }
+  | {
+      readonly kind: 'disk'
+      readonly host: Host
+      readonly incarnation: number
+      readonly token: number
+    }
   | {
       readonly kind: 'configured'
       readonly host: Host
-      readonly life: number
+      readonly incarnation: number
       readonly written: WrittenConfiguration
     }
   | { readonly kind: 'network'; readonly wakeup: NetworkWakeup }
   | {
       readonly kind: 'worked'
       readonly host: Host
-      readonly life: number
+      readonly incarnation: number
       readonly goOn: () => void
     }
   | { readonly kind: 'plan'; readonly action: () => void }
@@ -112,7 +122,7 @@ export class World {
   /** Adds a host. Its process does not run before {@link start}. */
   add(spec: HostSpec): void {
     const host = newHost(spec, this.hostRandom.split(), this.options, (at, timer) => {
-      this.queue.add(at, { kind: 'timer', host, life: host.life, timer })
+      this.queue.add(at, { kind: 'timer', host, incarnation: host.incarnation, timer })
     })
     this.hosts.set(spec.name, host)
     this.network.attach(spec.name, spec.address)
@@ -126,8 +136,8 @@ export class World {
   start(name: string): void {
     const host = this.host(name)
     if (host.machine !== null) return
-    host.life++
-    host.machine = host.spec.boot(host.life)
+    host.incarnation++
+    host.machine = host.spec.boot(host.incarnation)
     this.network.boot(name)
     this.onLife?.(name, 'started')
     this.deliver(host, { kind: 'start' })
@@ -175,7 +185,7 @@ export class World {
   }
 
   /** Delivers an event from outside the world, such as `stop`. */
-  tell(name: string, event: HostEvent): void {
+  inject(name: string, event: HostEvent): void {
     this.deliver(this.host(name), event)
   }
 
@@ -274,7 +284,7 @@ export class World {
       return
     host.turnPlanned = true
     const wait = this.schedulingRandom.float() * this.options.schedulingMax
-    this.queue.add(toMicros(this.at + wait), { kind: 'turn', host, life: host.life })
+    this.queue.add(toMicros(this.at + wait), { kind: 'turn', host, incarnation: host.incarnation })
   }
 
   /** Delivers all ready events, and then `turn`. */
@@ -328,7 +338,12 @@ export class World {
       host.busy = false
       then()
     }
-    this.queue.add(toMicros(this.at + took), { kind: 'worked', host, life: host.life, goOn })
+    this.queue.add(toMicros(this.at + took), {
+      kind: 'worked',
+      host,
+      incarnation: host.incarnation,
+      goOn,
+    })
   }
 
   /** Runs one step and returns its effects, or null if the process has ended. */
@@ -353,10 +368,10 @@ export class World {
 
   /** Carries out the effects of a step. Returns false if the process has ended. */
   private finish(host: Host, event: HostEvent, effects: readonly HostEffect[]): boolean {
-    const { life } = host
+    const { incarnation } = host
     for (const effect of effects) {
       this.carryOut(host, effect)
-      if (host.machine === null || host.life !== life) return false
+      if (host.machine === null || host.incarnation !== incarnation) return false
     }
     // The bytes belong to the machine only during the step. Overwriting them exposes a machine that
     // keeps them.
@@ -395,13 +410,18 @@ export class World {
         return host.timers.cancel(effect.timer)
       case 'disk': {
         const doneAt = toMicros(host.disk.submit(effect.operation, effect.token, this.at) + 0.001)
-        return this.queue.add(doneAt, { kind: 'disk', host, life: host.life, token: effect.token })
+        return this.queue.add(doneAt, {
+          kind: 'disk',
+          host,
+          incarnation: host.incarnation,
+          token: effect.token,
+        })
       }
       case 'configure':
         return this.queue.add(toMicros(this.at + CONFIGURE * host.disk.slowness), {
           kind: 'configured',
           host,
-          life: host.life,
+          incarnation: host.incarnation,
           written: effect,
         })
       case 'exit':
@@ -453,10 +473,10 @@ export class World {
 /** Events that were scheduled for one process must not reach the next one. */
 function isForCurrentProcess({
   host,
-  life,
+  incarnation,
 }: {
   readonly host: Host
-  readonly life: number
+  readonly incarnation: number
 }): boolean {
-  return host.machine !== null && host.life === life
+  return host.machine !== null && host.incarnation === incarnation
 }

@@ -14,15 +14,15 @@ const GUARANTEES: Readonly<Record<string, string>> = {
   watches: 'a watch fires once, for a change that happened, before its client sees the change',
   sequence: 'sequential names are given once and rise, and so do versions',
   ephemerals: 'an ephemeral znode lives exactly as long as its session',
-  expiry: 'a session expires only when nobody has heard of its client for its timeout',
+  expiry: 'a session expires only when no server has heard from its client for its timeout',
   liveness:
     'once everything is healed, the ensemble serves again and every client can finish its work',
-  steadiness:
+  stability:
     'work on one server delays no request and ends no leadership, ' +
     'and a follower joins under load',
-  obedience: 'a server that is told to stop ends, at whatever moment it is told so',
+  shutdown: 'a server exits after a stop signal, whenever the signal arrives',
 }
 
-export function promiseOf(checker: string): string {
+export function guaranteeOf(checker: string): string {
   return GUARANTEES[checker] ?? checker
 }
