@@ -46,7 +46,7 @@ export function packetsOfAWrite({
   const conversation = new Conversation()
   let heard: string[] = []
   world.onStep = (step) => {
-    for (const { name } of conversation.hear(step)) heard.push(name)
+    for (const { name } of conversation.observe(step)) heard.push(name)
   }
   for (const { name } of members) world.start(name)
   world.runWhile(() => !ensemble.isWhole(), 60_000)

@@ -126,7 +126,7 @@ export class Run extends AsyncDemo {
     const conversation = new Conversation()
     const { records } = parseTrace(this.lines.join('\n'))
     const messages = records.flatMap((record) =>
-      record.machine === SCRIPT_HOST ? [] : conversation.hear(record),
+      record.machine === SCRIPT_HOST ? [] : conversation.observe(record),
     )
     return names.length === 0 ? messages : messages.filter(({ name }) => names.includes(name))
   }

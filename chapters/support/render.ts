@@ -105,7 +105,7 @@ class Scenes {
   readonly filters = {
     shows: (message: Message) => !this.omitted && this.renderOptions.shows(message),
     lost: ({ from, to }: Message) => this.cuts.has(`${from}>${to}`),
-    listener: { hear: (record: TraceRecord) => this.hear(record) },
+    listener: { observe: (record: TraceRecord) => this.observe(record) },
   }
   /** Decodes the packets of real servers. The script's messages need no decoding. */
   private readonly servers: Conversation
@@ -152,13 +152,13 @@ class Scenes {
     }
   }
 
-  private hear(record: TraceRecord): readonly Message[] {
+  private observe(record: TraceRecord): readonly Message[] {
     const messages = (record.effects as readonly ScriptMessage[]).filter(
       ({ kind }) => kind === 'message',
     )
     if (messages.length > 0)
       return messages.map(({ to, name, text }) => ({ from: record.host, to, name, text }))
-    return record.machine === SCRIPT_HOST ? [] : this.servers.hear(record)
+    return record.machine === SCRIPT_HOST ? [] : this.servers.observe(record)
   }
 
   private follow({ event, notes }: TraceRecord): void {

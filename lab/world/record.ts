@@ -249,8 +249,8 @@ function serverOf(exhibit: Exhibit | undefined, { variant }: Scene): CreateServe
   return exhibit === undefined || variant === 'right' ? createPeer : withBug(exhibit)
 }
 
-function bugOf({ story, ticket }: Exhibit): string {
-  return ticket === null ? story : `${story} ZooKeeper had this bug: ${ticket}.`
+function bugOf({ description, ticket }: Exhibit): string {
+  return ticket === null ? description : `${description} ZooKeeper had this bug: ${ticket}.`
 }
 
 /** Five seconds with all kinds of faults. The seed also decides the size of the ensemble. */

@@ -110,7 +110,8 @@ export class Recorder implements TraceObserver {
     if (this.omitted === null) this.paragraphs.push(...paragraphsOf(step, at, this.notes))
     if (step.host === SCRIPT_HOST) return this.follow(step, at)
     if (this.recordsContents) this.recordContents(step, at)
-    if (this.open !== null && step.machine !== SCRIPT_HOST) return this.camera.hear({ ...step, at })
+    if (this.open !== null && step.machine !== SCRIPT_HOST)
+      return this.camera.observe({ ...step, at })
     for (const effect of step.effects as readonly (ScriptMessage | Elected)[]) {
       if (effect.kind === 'elected') this.captions.elected(at, step.host, effect.state)
       if (effect.kind !== 'message') continue

@@ -54,7 +54,7 @@ export class Excerpt {
 
   hear(step: TraceRecord): void {
     const { at, host, notes } = step
-    const said = this.conversation.hear(step)
+    const said = this.conversation.observe(step)
     if (at > this.end) return
     for (const { name, text } of notes)
       if (TURNS.has(name) || this.isNamed(text)) this.keep({ at, host, to: null, text })

@@ -8,7 +8,7 @@ import {
   eventsOf,
   type Fault,
   formatFault,
-  isTelling,
+  isNotable,
   Narrator,
   type RunResult,
   runEnsemble,
@@ -47,7 +47,7 @@ export function runOnce(
     hosts,
     width: process.stdout.columns ?? 80,
     colours: process.stdout.isTTY === true,
-    shows: isTelling,
+    shows: isNotable,
   })
   const file = trace === undefined ? null : openSync(trace, 'w')
   const steps: TraceRecord[] = []
@@ -64,7 +64,7 @@ export function runOnce(
   })
   if (file !== null) closeSync(file)
   if (diagram !== undefined)
-    writeFileSync(diagram, sequenceDiagram(steps, { hosts, shows: isTelling, notes: null }))
+    writeFileSync(diagram, sequenceDiagram(steps, { hosts, shows: isNotable, notes: null }))
   return result
 }
 

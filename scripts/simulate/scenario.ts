@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import { createPeer } from '../../src/peer/index.ts'
 import {
   type CreateServer,
-  isTelling,
+  isNotable,
   MUSEUM,
   Narrator,
   parseScenario,
@@ -30,7 +30,7 @@ export function runScenario(file: string, verbose: boolean, watchdog: Watchdog):
     watchdog.begin(scenario.seed)
     const holds = play(scenario, createPeer, verbose)
     if (exhibit !== undefined) {
-      console.log(`\nAgain, with the bug ${exhibit.name}. ${exhibit.story}\n`)
+      console.log(`\nAgain, with the bug ${exhibit.name}. ${exhibit.description}\n`)
       watchdog.begin(scenario.seed)
       play(scenario, withBug(exhibit), verbose)
     }
@@ -75,7 +75,7 @@ function play(scenario: Scenario, createServer: CreateServer, verbose: boolean):
     hosts: [...clients, ...Array.from({ length: scenario.servers }, (_, i) => `s${i + 1}`)],
     width: process.stdout.columns ?? 80,
     colours: process.stdout.isTTY === true,
-    shows: isTelling,
+    shows: isNotable,
   })
   if (verbose) console.log(narrator.head())
   const { transcript, broken } = playScenario(scenario, createServer, {

@@ -64,7 +64,7 @@ export interface ElectionState {
 /** The most replies that a LOOKING server sends to one other server between two broadcasts. */
 const MAX_REPLIES = 100
 const MIN_VALUE: bigint = NO_SID
-const NOBODY: Proposal = { leader: NO_SID, zxid: MIN_VALUE, peerEpoch: MIN_VALUE }
+const NO_PROPOSAL: Proposal = { leader: NO_SID, zxid: MIN_VALUE, peerEpoch: MIN_VALUE }
 
 /** A server that has not yet begun its first election. */
 export function createElection(options: ElectionOptions): ElectionState {
@@ -90,8 +90,8 @@ export function createElection(options: ElectionOptions): ElectionState {
     role: 'LOOKING',
     currentVote: null,
     logicalclock: 0n,
-    initial: NOBODY,
-    proposal: NOBODY,
+    initial: NO_PROPOSAL,
+    proposal: NO_PROPOSAL,
     recvset: new Map(),
     outofelection: new Map(),
     notTimeout: minNotificationInterval,

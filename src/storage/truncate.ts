@@ -34,7 +34,7 @@ export interface TruncateState {
   keptLength: number
   lastKept: Zxid
   /** Files to delete; the last one goes next. */
-  doomed: string[]
+  toRemove: string[]
   token: number
 }
 
@@ -70,7 +70,7 @@ export function newTruncate(zxid: Zxid, maxLength = DEFAULT_MAX_LENGTH): Truncat
     offset: 0,
     keptLength: -1,
     lastKept: -1n,
-    doomed: [],
+    toRemove: [],
     token: 0,
   }
 }
@@ -194,13 +194,13 @@ function cutAfter(state: TruncateState): TruncateEffect[] {
   const logs = logFiles(state.files).filter(({ zxid }) => zxid > state.zxid)
   // Delete the newest first, snapshots before logs, and truncate last. A crash in between then
   // leaves a prefix of the old history, never a gap.
-  state.doomed = [...logs, ...snapshots].map(({ name }) => name)
+  state.toRemove = [...logs, ...snapshots].map(({ name }) => name)
   state.phase = 'deleting'
   return deleteNext(state)
 }
 
 function deleteNext(state: TruncateState): TruncateEffect[] {
-  const file = state.doomed.pop()
+  const file = state.toRemove.pop()
   if (file !== undefined) return [ask(state, { kind: 'delete', file })]
   state.phase = 'truncating'
   if (state.log === null || state.keptLength === -1)

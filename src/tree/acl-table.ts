@@ -8,7 +8,7 @@ import { type ACL, OPEN_ACL_UNSAFE } from '../wire/index.ts'
 export const OPEN_ACL_ID = -1n
 
 /** The ACL for a number that is not in the table. It admits only a super user. */
-const NOBODY: readonly ACL[] = [{ perms: 0, id: { scheme: 'world', id: 'anyone' } }]
+const NO_PERMISSIONS: readonly ACL[] = [{ perms: 0, id: { scheme: 'world', id: 'anyone' } }]
 
 interface Entry {
   readonly acl: readonly ACL[]
@@ -57,7 +57,7 @@ export class AclTable {
    * `convertLong`.
    */
   get(id: bigint): readonly ACL[] {
-    return id === OPEN_ACL_ID ? OPEN_ACL_UNSAFE : (this.byId.get(id)?.acl ?? NOBODY)
+    return id === OPEN_ACL_ID ? OPEN_ACL_UNSAFE : (this.byId.get(id)?.acl ?? NO_PERMISSIONS)
   }
 
   /**

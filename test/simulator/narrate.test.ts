@@ -7,7 +7,7 @@ import {
   traceHeaderToJson,
   traceRecordToJson,
 } from '../../src/kernel/index.ts'
-import { isTelling, type Message, Narrator, sequenceDiagram } from '../../src/simulator/index.ts'
+import { isNotable, type Message, Narrator, sequenceDiagram } from '../../src/simulator/index.ts'
 import { QuorumPacket, quorumPacket } from '../../src/wire/index.ts'
 
 function packet(...packets: QuorumPacket[]): Uint8Array {
@@ -72,7 +72,7 @@ const STEPS = [
     ],
   ),
 ]
-const OPTIONS = { hosts: ['s1', 's2'], shows: isTelling }
+const OPTIONS = { hosts: ['s1', 's2'], shows: isNotable }
 
 /** The same steps after having been written and read back. */
 function throughTheTrace(): readonly TraceRecord[] {

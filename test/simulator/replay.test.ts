@@ -86,7 +86,7 @@ describe('packets', () => {
   it('arrive after they were sent, unless their connection ended', async () => {
     const { ensemble } = opened(4n)
     const packets = new Packets()
-    ensemble.world.onStep = (step) => packets.hear(step)
+    ensemble.world.onStep = (step) => packets.observe(step)
     await new Player(ensemble, [{ at: 5000, do: 'kill', server: 'leader' }]).runUntil(10_000)
     const open = packets.all.filter(
       ({ arrived, lost, sent }) => arrived === null && lost === null && sent < 9990,
@@ -106,7 +106,7 @@ describe('a recording', () => {
     const { ensemble } = opened(1n)
     const camera = new TraceRecorder(allCheckers)
     camera.point(ensemble)
-    ensemble.world.onStep = (step) => camera.hear(step)
+    ensemble.world.onStep = (step) => camera.observe(step)
     await new Player(ensemble, [
       { at: 2000, do: 'create', client: 'you', path: '/mine', data: '' },
     ]).runUntil(3000)

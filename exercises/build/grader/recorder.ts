@@ -59,7 +59,7 @@ export class Recorder {
   }
 
   private onStep(step: TraceRecord): void {
-    for (const { from, to, port, name, text } of this.conversation.hear(step)) {
+    for (const { from, to, port, name, text } of this.conversation.observe(step)) {
       if (port !== 'client') {
         if (!this.traced.has(from) && name !== 'INITIAL') this.said(from, to, withKitNames(text))
       } else if (name !== 'ping') this.add(from, to, withKitNames(text), false)

@@ -7,7 +7,7 @@
  */
 
 /** If more connections than this are waiting, a turn may flush only some of them. */
-const CROWD = 100
+const MANY_CLIENTS = 100
 /**
  * The minimum number of clients flushed per turn, about a millisecond of work. Fewer would make the
  * log's batches too small.
@@ -45,7 +45,7 @@ export class Outbox {
     const due = this.waiting
     const left: Flushable[] = []
     let clients =
-      isLogBusy && due.length > CROWD
+      isLogBusy && due.length > MANY_CLIENTS
         ? Math.max(FEWEST_CLIENTS, Math.ceil(due.length * SHARE))
         : due.length
     this.waiting = []

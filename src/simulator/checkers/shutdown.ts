@@ -10,14 +10,15 @@ export class CleanShutdown implements Checker {
   readonly name = 'shutdown'
   private readonly signalledAt = new Map<string, Millis>()
   private stopped = 0
-  private deaf: { readonly host: string; readonly at: Millis; readonly text: string } | null = null
+  private failure: { readonly host: string; readonly at: Millis; readonly text: string } | null =
+    null
 
   observe({ at, host, fact }: Observed): void {
     const signalledAt = this.signalledAt.get(host)
     if (fact.kind === 'toldToStop') this.signalledAt.set(host, signalledAt ?? at)
     if (signalledAt === undefined) return
     const hasDone = (what: string) =>
-      (this.deaf ??= {
+      (this.failure ??= {
         host,
         at,
         text:
@@ -27,8 +28,8 @@ export class CleanShutdown implements Checker {
     if (fact.kind === 'serving') hasDone('began to serve at')
     // A process that was paused first handles the events from before the signal. It may begin to
     // serve then, provided that it stops again in the same turn.
-    if (fact.kind === 'stoppedServing' && this.deaf?.host === host && this.deaf.at === at)
-      this.deaf = null
+    if (fact.kind === 'stoppedServing' && this.failure?.host === host && this.failure.at === at)
+      this.failure = null
     if (fact.kind !== 'ended') return
     this.signalledAt.delete(host)
     this.stopped++
@@ -36,8 +37,8 @@ export class CleanShutdown implements Checker {
   }
 
   judge(_run: FinishedRun): Verdict {
-    if (this.deaf !== null)
-      return violated(this.name, 'A server did not stop after SIGTERM.', [this.deaf.text])
+    if (this.failure !== null)
+      return violated(this.name, 'A server did not stop after SIGTERM.', [this.failure.text])
     return holds(this.name, `${this.stopped} servers stopped after SIGTERM.`)
   }
 }

@@ -11,7 +11,8 @@ const DIVERGED = ['committed-order', 'durability', 'no-crash', 'liveness']
 export const broadcastExhibits: readonly Exhibit[] = [
   {
     name: 'half-is-a-majority',
-    story: 'The leader commits when half of the voters, rounded down, have a proposal: off by one.',
+    description:
+      'The leader commits when half of the voters, rounded down, have a proposal: off by one.',
     ticket: null,
     checkers: [...DIVERGED, 'write-order', 'client-order'],
     bugs: {
@@ -32,7 +33,7 @@ export const broadcastExhibits: readonly Exhibit[] = [
   },
   {
     name: 'proposal-served-at-once',
-    story: 'A follower applies a proposal when it is logged, without waiting for COMMIT.',
+    description: 'A follower applies a proposal when it is logged, without waiting for COMMIT.',
     ticket: null,
     checkers: [...DIVERGED, 'client-order'],
     bugs: {
@@ -62,7 +63,7 @@ export const broadcastExhibits: readonly Exhibit[] = [
   },
   {
     name: 'commit-out-of-order',
-    story: 'Of every five commits a follower applies the fourth after the fifth.',
+    description: 'Of every five commits a follower applies the fourth after the fifth.',
     ticket: null,
     checkers: [...DIVERGED, 'client-order'],
     bugs: {
@@ -82,7 +83,8 @@ export const broadcastExhibits: readonly Exhibit[] = [
   },
   {
     name: 'learner-ahead-accepted',
-    story: 'Neither the election nor discovery checks whether a follower has a longer history.',
+    description:
+      'Neither the election nor discovery checks whether a follower has a longer history.',
     ticket: null,
     checkers: [...DIVERGED, 'epochs'],
     bugs: {
@@ -97,14 +99,16 @@ export const broadcastExhibits: readonly Exhibit[] = [
   },
   {
     name: 'vote-by-sid-alone',
-    story: 'Votes ignore the zxid, so the highest id keeps winning and its followers reject it.',
+    description:
+      'Votes ignore the zxid, so the highest id keeps winning and its followers reject it.',
     ticket: null,
     checkers: [...DIVERGED],
     patch: voteBySidAlone,
   },
   {
     name: 'settled-server-is-silent',
-    story: 'A server that has found its leader does not answer servers that are still looking.',
+    description:
+      'A server that has found its leader does not answer servers that are still looking.',
     ticket: null,
     checkers: ['liveness'],
     patch(peer) {
@@ -121,7 +125,7 @@ export const broadcastExhibits: readonly Exhibit[] = [
   },
   {
     name: 'vote-not-sent-again',
-    story: 'A server that adopts a better vote does not send it to the others.',
+    description: 'A server that adopts a better vote does not send it to the others.',
     ticket: null,
     checkers: ['liveness'],
     patch(peer) {
@@ -140,7 +144,7 @@ export const broadcastExhibits: readonly Exhibit[] = [
   },
   {
     name: 'leader-without-followers',
-    story: 'The leader does not count its followers, and never steps down.',
+    description: 'The leader does not count its followers, and never steps down.',
     ticket: null,
     checkers: ['liveness', 'synced-reads'],
     bugs: {
@@ -162,7 +166,8 @@ export const broadcastExhibits: readonly Exhibit[] = [
   },
   {
     name: 'leader-forgets-its-promise',
-    story: 'The leader chooses its epoch without regard to the epochs that were accepted before.',
+    description:
+      'The leader chooses its epoch without regard to the epochs that were accepted before.',
     ticket: null,
     checkers: [...DIVERGED, 'epochs'],
     bugs: {
@@ -179,7 +184,7 @@ export const broadcastExhibits: readonly Exhibit[] = [
   },
   {
     name: 'ack-counted-twice-as-far',
-    story: 'The leader counts each ACK for the next transaction too.',
+    description: 'The leader counts each ACK for the next transaction too.',
     ticket: null,
     faults: LEADERS_LOST,
     checkers: DIVERGED,
@@ -197,7 +202,7 @@ export const broadcastExhibits: readonly Exhibit[] = [
   },
   {
     name: 'outstanding-changes-ignored',
-    story: 'A request is checked against the tree alone, without the outstanding proposals.',
+    description: 'A request is checked against the tree alone, without the outstanding proposals.',
     ticket: null,
     checkers: ['sequence', 'client-order', 'durability', 'no-crash'],
     patch: (peer) =>

@@ -16,7 +16,7 @@ const READS: ReadonlySet<number> = new Set([3, 4, 8, 12])
 export const clientExhibits: readonly Exhibit[] = [
   {
     name: 'sync-answered-by-the-follower',
-    story: 'A follower answers sync by itself, without asking the leader.',
+    description: 'A follower answers sync by itself, without asking the leader.',
     ticket: 'ZOOKEEPER-108',
     faults: LAGGING,
     checkers: ['synced-reads'],
@@ -35,7 +35,7 @@ export const clientExhibits: readonly Exhibit[] = [
   },
   {
     name: 'read-overtakes-write',
-    story: "A read does not wait behind its own session's writes.",
+    description: "A read does not wait behind its own session's writes.",
     ticket: 'ZOOKEEPER-1863',
     checkers: ['client-order'],
     patch: (peer) => {
@@ -58,7 +58,7 @@ export const clientExhibits: readonly Exhibit[] = [
   },
   {
     name: 'client-ahead-is-welcome',
-    story: 'A server accepts a client that has seen a later zxid than its own.',
+    description: 'A server accepts a client that has seen a later zxid than its own.',
     ticket: null,
     // A follower has caught up before it accepts a session, because the leader's reply follows all
     // COMMITs. So the bug only shows on a paused leader, which accepts clients before it learns
@@ -83,7 +83,7 @@ export const clientExhibits: readonly Exhibit[] = [
   },
   {
     name: 'session-expires-early',
-    story: 'Sessions are given a quarter of their timeout.',
+    description: 'Sessions are given a quarter of their timeout.',
     ticket: null,
     checkers: ['expiry', 'ephemerals'],
     patch: (peer) =>
@@ -97,7 +97,7 @@ export const clientExhibits: readonly Exhibit[] = [
   },
   {
     name: 'session-never-expires',
-    story: 'The sessions of dead clients never expire.',
+    description: 'The sessions of dead clients never expire.',
     ticket: null,
     checkers: ['ephemerals'],
     patch: (peer) =>
@@ -111,7 +111,7 @@ export const clientExhibits: readonly Exhibit[] = [
   },
   {
     name: 'owner-not-set',
-    story: 'A session that has moved still belongs to the server it came from.',
+    description: 'A session that has moved still belongs to the server it came from.',
     ticket: null,
     faults: LEADERS_LOST,
     checkers: ['liveness', 'client-order'],
@@ -126,7 +126,7 @@ export const clientExhibits: readonly Exhibit[] = [
   },
   {
     name: 'ephemerals-left-over',
-    story: 'The end of a session does not delete its ephemeral znodes.',
+    description: 'The end of a session does not delete its ephemeral znodes.',
     ticket: null,
     checkers: ['ephemerals'],
     patch: (peer) =>
@@ -142,7 +142,7 @@ export const clientExhibits: readonly Exhibit[] = [
   },
   {
     name: 'sequence-from-child-count',
-    story: 'The number of a sequential znode is the number of its siblings.',
+    description: 'The number of a sequential znode is the number of its siblings.',
     ticket: null,
     checkers: ['sequence', 'client-order'],
     patch: (peer) =>
@@ -164,7 +164,7 @@ export const clientExhibits: readonly Exhibit[] = [
   },
   {
     name: 'session-ids-again',
-    story: 'After each restart, a server numbers its sessions from the same id.',
+    description: 'After each restart, a server numbers its sessions from the same id.',
     ticket: null,
     checkers: ['client-order', 'liveness', 'ephemerals'],
     patch: (peer) =>

@@ -18,7 +18,7 @@ const LOST = ['durability', 'committed-order']
 export const durabilityExhibits: readonly Exhibit[] = [
   {
     name: 'ack-before-fsync',
-    story: 'The log is written but not synced before it is acknowledged.',
+    description: 'The log is written but not synced before it is acknowledged.',
     ticket: null,
     faults: POWER_CUTS,
     checkers: LOST,
@@ -26,7 +26,7 @@ export const durabilityExhibits: readonly Exhibit[] = [
   },
   {
     name: 'follower-acks-at-once',
-    story: 'A follower acknowledges a proposal before its log is durable.',
+    description: 'A follower acknowledges a proposal before its log is durable.',
     ticket: null,
     faults: POWER_CUTS,
     checkers: LOST,
@@ -38,7 +38,7 @@ export const durabilityExhibits: readonly Exhibit[] = [
   },
   {
     name: 'leader-counts-itself-at-once',
-    story: 'The leader counts its own acknowledgement before its disk has the transaction.',
+    description: 'The leader counts its own acknowledgement before its disk has the transaction.',
     ticket: null,
     faults: POWER_CUTS,
     checkers: LOST,
@@ -46,7 +46,7 @@ export const durabilityExhibits: readonly Exhibit[] = [
   },
   {
     name: 'newleader-acked-before-flush',
-    story: 'A follower acks NEWLEADER before the history that it received is durable.',
+    description: 'A follower acks NEWLEADER before the history that it received is durable.',
     ticket: 'ZOOKEEPER-4646',
     world: COMING_AND_GOING,
     checkers: LOST,
@@ -58,7 +58,7 @@ export const durabilityExhibits: readonly Exhibit[] = [
   },
   {
     name: 'epoch-before-history',
-    story: 'At NEWLEADER, a follower writes currentEpoch before the history of that epoch.',
+    description: 'At NEWLEADER, a follower writes currentEpoch before the history of that epoch.',
     ticket: 'ZOOKEEPER-4643',
     world: COMING_AND_GOING,
     checkers: LOST,
@@ -75,7 +75,7 @@ export const durabilityExhibits: readonly Exhibit[] = [
   },
   {
     name: 'no-epoch-persisted',
-    story: 'The epoch files are not written, so a restarted server promises an epoch twice.',
+    description: 'The epoch files are not written, so a restarted server promises an epoch twice.',
     ticket: null,
     checkers: ['epochs', 'liveness', ...LOST],
     patch(peer) {
@@ -94,7 +94,7 @@ export const durabilityExhibits: readonly Exhibit[] = [
   },
   {
     name: 'accepted-epoch-not-persisted',
-    story: 'acceptedEpoch is kept in memory only.',
+    description: 'acceptedEpoch is kept in memory only.',
     ticket: null,
     checkers: ['epochs', 'liveness'],
     patch(peer) {
@@ -114,7 +114,7 @@ export const durabilityExhibits: readonly Exhibit[] = [
   },
   {
     name: 'snapshot-not-synced',
-    story: 'After SNAP a follower acks NEWLEADER before the snapshot is durable.',
+    description: 'After SNAP a follower acks NEWLEADER before the snapshot is durable.',
     ticket: 'ZOOKEEPER-2872',
     checkers: [...LOST, 'liveness'],
     bugs: {
@@ -128,7 +128,7 @@ export const durabilityExhibits: readonly Exhibit[] = [
   },
   {
     name: 'recovery-overlooks-the-last-log',
-    story: 'Recovery reads every log file but the newest.',
+    description: 'Recovery reads every log file but the newest.',
     ticket: null,
     checkers: [...LOST, 'liveness'],
     patch: (peer) =>
@@ -140,7 +140,8 @@ export const durabilityExhibits: readonly Exhibit[] = [
   },
   {
     name: 'recovery-does-not-sync',
-    story: 'Recovery does not sync the last log file, so a power cut can still lose what it read.',
+    description:
+      'Recovery does not sync the last log file, so a power cut can still lose what it read.',
     ticket: null,
     faults: POWER_CUTS,
     checkers: [...LOST, 'no-crash', 'liveness'],
@@ -160,7 +161,7 @@ export const durabilityExhibits: readonly Exhibit[] = [
   },
   {
     name: 'disk-error-ignored',
-    story: 'A failed write or sync is treated as a success.',
+    description: 'A failed write or sync is treated as a success.',
     ticket: 'ZOOKEEPER-4882',
     checkers: [...LOST, 'liveness', 'no-crash'],
     patch: (peer) =>
@@ -168,7 +169,7 @@ export const durabilityExhibits: readonly Exhibit[] = [
   },
   {
     name: 'uncommitted-log-forgotten',
-    story:
+    description:
       'When a role ends, the server forgets its uncommitted proposals, ' +
       'so its next vote has a lower zxid than its disk.',
     ticket: 'ZOOKEEPER-2845',
@@ -181,7 +182,8 @@ export const durabilityExhibits: readonly Exhibit[] = [
   },
   {
     name: 'memory-ahead-of-disk',
-    story: 'After an aborted SNAP or TRUNC, the server keeps a database that is not on its disk.',
+    description:
+      'After an aborted SNAP or TRUNC, the server keeps a database that is not on its disk.',
     ticket: 'ZOOKEEPER-3642, ZOOKEEPER-5094',
     faults: LEADERS_LOST,
     checkers: [...LOST, 'no-crash', 'liveness'],
@@ -204,7 +206,7 @@ export const durabilityExhibits: readonly Exhibit[] = [
   },
   {
     name: 'position-before-quorum',
-    story:
+    description:
       'A prospective leader moves its zxid to the new epoch before a quorum supports it, ' +
       'and later votes with that zxid.',
     ticket: 'ZOOKEEPER-790',
@@ -224,7 +226,7 @@ export const durabilityExhibits: readonly Exhibit[] = [
   },
   {
     name: 'position-from-diff',
-    story: 'A learner adopts the zxid of the DIFF packet before it has the transactions.',
+    description: 'A learner adopts the zxid of the DIFF packet before it has the transactions.',
     ticket: 'ZOOKEEPER-2355',
     faults: LEADERS_LOST,
     checkers: [...LOST, 'no-crash', 'liveness'],

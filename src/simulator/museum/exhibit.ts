@@ -12,7 +12,7 @@ export interface Exhibit {
   /** Short and stable, in kebab case. */
   readonly name: string
   /** What the server does wrong, in one line. */
-  readonly story: string
+  readonly description: string
   /** ZooKeeper's ticket for this bug, or null if none is known. */
   readonly ticket: string | null
   /** The names of the checkers that may catch the bug. */

@@ -24,7 +24,7 @@ const CHANGING = {
 export const membershipExhibits: readonly Exhibit[] = [
   {
     name: 'new-members-decide-alone',
-    story: 'During a reconfiguration, the leader waits for a quorum of the new members only.',
+    description: 'During a reconfiguration, the leader waits for a quorum of the new members only.',
     ticket: null,
     ...CHANGING,
     checkers: DIVERGED,
@@ -34,7 +34,8 @@ export const membershipExhibits: readonly Exhibit[] = [
   },
   {
     name: 'former-voters-still-count',
-    story: 'The leader still counts the acknowledgements of followers that have lost their vote.',
+    description:
+      'The leader still counts the acknowledgements of followers that have lost their vote.',
     ticket: null,
     ...CHANGING,
     checkers: DIVERGED,
@@ -59,7 +60,8 @@ export const membershipExhibits: readonly Exhibit[] = [
   },
   {
     name: 'configuration-forgotten',
-    story: 'A server does not persist a reconfiguration, so it restarts with its first members.',
+    description:
+      'A server does not persist a reconfiguration, so it restarts with its first members.',
     ticket: null,
     ...CHANGING,
     checkers: ['membership'],
@@ -76,7 +78,7 @@ export const membershipExhibits: readonly Exhibit[] = [
   },
   {
     name: 'proposed-configuration-in-force',
-    story:
+    description:
       'A server acts on a new configuration as soon as it is proposed, ' +
       'without waiting for the commit.',
     ticket: 'ZOOKEEPER-2212',

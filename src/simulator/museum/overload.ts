@@ -21,7 +21,7 @@ const THREE = { servers: 3, observers: 0, duration: 30_000 }
 export const hastyExhibits: readonly Exhibit[] = [
   {
     name: 'snapshot-beside-a-cut',
-    story:
+    description:
       'A snapshot that is due is written while the log is being cut, and holds what is cut off.',
     ticket: null,
     faults: LEADERS_LOST,
@@ -30,7 +30,8 @@ export const hastyExhibits: readonly Exhibit[] = [
   },
   {
     name: 'log-waits-for-a-snapshot',
-    story: 'The log and snapshots share one disk queue, so writes wait while a snapshot is synced.',
+    description:
+      'The log and snapshots share one disk queue, so writes wait while a snapshot is synced.',
     ticket: null,
     world: { ...THREE, ...SNAPSHOTTING },
     checkers: ['stability'],
@@ -38,7 +39,7 @@ export const hastyExhibits: readonly Exhibit[] = [
   },
   {
     name: 'database-in-one-piece',
-    story: 'A leader serializes a whole snapshot in one step, and sends no pings meanwhile.',
+    description: 'A leader serializes a whole snapshot in one step, and sends no pings meanwhile.',
     ticket: null,
     world: { ...THREE, ...JOINING },
     checkers: ['stability'],
@@ -57,7 +58,7 @@ export const hastyExhibits: readonly Exhibit[] = [
   },
   {
     name: 'follower-chases-the-log',
-    story:
+    description:
       'A leader keeps no commits for a follower that is catching up, ' +
       'so it has to read its log again and again. The follower joins only when clients pause.',
     ticket: null,
@@ -67,7 +68,7 @@ export const hastyExhibits: readonly Exhibit[] = [
   },
   {
     name: 'all-sessions-end-at-once',
-    story: 'Sessions that expire together all end in one step of the leader.',
+    description: 'Sessions that expire together all end in one step of the leader.',
     ticket: null,
     world: { ...THREE, ...EXPIRING },
     checkers: ['stability'],
@@ -84,7 +85,8 @@ export const hastyExhibits: readonly Exhibit[] = [
   },
   {
     name: 'all-answers-at-once',
-    story: 'A server builds all replies for a client in one step, although the client reads none.',
+    description:
+      'A server builds all replies for a client in one step, although the client reads none.',
     ticket: null,
     world: { ...THREE, ...FLOODED },
     checkers: ['stability'],
@@ -92,7 +94,8 @@ export const hastyExhibits: readonly Exhibit[] = [
   },
   {
     name: 'a-hole-is-damage',
-    story: 'A record that a power cut has torn counts as corrupt, so the server does not start.',
+    description:
+      'A record that a power cut has torn counts as corrupt, so the server does not start.',
     ticket: null,
     faults: POWER_CUTS,
     world: {
@@ -134,14 +137,14 @@ function snapshotBesideCut(peer: Peer): void {
   let begun: DiskEffect | null = null
   replaceMethod<[Zxid, Now], void>(store, 'truncate', (original) => (zxid, now) => {
     const serializer = new SnapshotSerializer(database, 'file')
-    const pieces: Uint8Array[] = []
-    for (let piece = serializer.next(); piece !== null; piece = serializer.next())
-      pieces.push(piece)
+    const chunks: Uint8Array[] = []
+    for (let chunk = serializer.next(); chunk !== null; chunk = serializer.next())
+      chunks.push(chunk)
     const file = snapshotFile(database.lastProcessedZxid)
     begun = {
       kind: 'disk',
       token: 0,
-      operation: { kind: 'replace', file, bytes: concatBytes(pieces) },
+      operation: { kind: 'replace', file, bytes: concatBytes(chunks) },
     }
     original(zxid, now)
   })

@@ -24,7 +24,7 @@ const QUIET_EPOCHS = {
 export const survivalExhibits: readonly Exhibit[] = [
   {
     name: 'cut-to-the-start-of-an-epoch',
-    story:
+    description:
       'The leader sends TRUNC to the start of an epoch. No log has such a record, ' +
       'so the follower exits.',
     ticket: null,
@@ -34,7 +34,8 @@ export const survivalExhibits: readonly Exhibit[] = [
   },
   {
     name: 'unknown-transaction-is-fatal',
-    story: 'A follower exits on a proposal of an unknown type, instead of closing the connection.',
+    description:
+      'A follower exits on a proposal of an unknown type, instead of closing the connection.',
     ticket: null,
     faults: ['unknownProposal', 'crash'],
     checkers: ['no-crash'],
@@ -48,7 +49,7 @@ export const survivalExhibits: readonly Exhibit[] = [
   },
   {
     name: 'election-overrules-stop',
-    story: 'A server forgets SIGTERM when its election ends in the same turn.',
+    description: 'A server forgets SIGTERM when its election ends in the same turn.',
     ticket: null,
     faults: ['stop'],
     checkers: ['shutdown'],

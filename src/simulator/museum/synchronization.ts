@@ -10,7 +10,7 @@ const DIVERGED = ['committed-order', 'durability', 'no-crash', 'liveness']
 export const synchronizationExhibits: readonly Exhibit[] = [
   {
     name: 'trunc-forgotten',
-    story: 'A learner acknowledges TRUNC, but keeps the stale end of its log.',
+    description: 'A learner acknowledges TRUNC, but keeps the stale end of its log.',
     ticket: null,
     checkers: DIVERGED,
     bugs: {
@@ -24,21 +24,21 @@ export const synchronizationExhibits: readonly Exhibit[] = [
   },
   {
     name: 'trunc-one-too-few',
-    story: 'TRUNC keeps one transaction too many.',
+    description: 'TRUNC keeps one transaction too many.',
     ticket: 'ZOOKEEPER-1156',
     checkers: DIVERGED,
     bugs: { learner: { effects: (_, effects) => moveCut(effects, 1n) } },
   },
   {
     name: 'trunc-one-too-many',
-    story: 'TRUNC removes one transaction too many.',
+    description: 'TRUNC removes one transaction too many.',
     ticket: 'ZOOKEEPER-1156',
     checkers: DIVERGED,
     bugs: { learner: { effects: (_, effects) => moveCut(effects, -1n) } },
   },
   {
     name: 'diff-instead-of-trunc',
-    story:
+    description:
       'The leader knows that the learner has what never was committed, and sends a plain DIFF.',
     ticket: 'ZOOKEEPER-1154',
     checkers: DIVERGED,
@@ -55,7 +55,8 @@ export const synchronizationExhibits: readonly Exhibit[] = [
   },
   {
     name: 'diff-of-one-is-empty',
-    story: 'A learner that lacks exactly one transaction does not get it: the DIFF is off by one.',
+    description:
+      'A learner that lacks exactly one transaction does not get it: the DIFF is off by one.',
     ticket: 'ZOOKEEPER-508',
     checkers: DIVERGED,
     bugs: {
@@ -76,7 +77,8 @@ export const synchronizationExhibits: readonly Exhibit[] = [
   },
   {
     name: 'newleader-before-history',
-    story: 'The leader sends NEWLEADER before the DIFF, so a learner acks a history that it lacks.',
+    description:
+      'The leader sends NEWLEADER before the DIFF, so a learner acks a history that it lacks.',
     ticket: 'ZOOKEEPER-1136',
     world: COMING_AND_GOING,
     checkers: ['committed-order', 'durability'],
@@ -94,7 +96,8 @@ export const synchronizationExhibits: readonly Exhibit[] = [
   },
   {
     name: 'leader-serves-alone',
-    story: 'The leader serves before a quorum has acked NEWLEADER: its history may still be lost.',
+    description:
+      'The leader serves before a quorum has acked NEWLEADER: its history may still be lost.',
     ticket: null,
     faults: LEADERS_LOST,
     checkers: DIVERGED,
@@ -107,7 +110,8 @@ export const synchronizationExhibits: readonly Exhibit[] = [
   },
   {
     name: 'serves-before-uptodate',
-    story: 'A learner serves as soon as it has acked NEWLEADER, before the history is committed.',
+    description:
+      'A learner serves as soon as it has acked NEWLEADER, before the history is committed.',
     ticket: null,
     // An observer is not part of the quorum, so nothing preserves what it has shown to clients.
     world: { ...COMING_AND_GOING, observers: 1 },
@@ -128,7 +132,7 @@ export const synchronizationExhibits: readonly Exhibit[] = [
   },
   {
     name: 'session-of-the-history-not-tracked',
-    story: 'A learner ignores the sessions that are created by the transactions of its DIFF.',
+    description: 'A learner ignores the sessions that are created by the transactions of its DIFF.',
     ticket: 'ZOOKEEPER-1367',
     faults: LEADERS_LOST,
     checkers: ['expiry', 'ephemerals', 'liveness', 'durability'],

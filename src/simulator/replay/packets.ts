@@ -46,7 +46,7 @@ export class Packets {
   /** Maps each end of a connection to the other end. */
   private readonly others = new Map<string, string>()
 
-  hear(step: TraceRecord): void {
+  observe(step: TraceRecord): void {
     const { host, at } = step
     const event = step.event as Bytes
     if (event.kind === 'start') this.startAgain(host, at)
@@ -56,9 +56,9 @@ export class Packets {
     // The other side has closed first, so it reads no more either.
     if (event.kind === 'closed')
       for (const end of [other, `${host} ${event.connection}`]) this.lose(end, at)
-    this.conversation.hear({ ...step, effects: [] })
+    this.conversation.observe({ ...step, effects: [] })
     for (const effect of step.effects as readonly Bytes[]) {
-      const messages = this.conversation.hear({
+      const messages = this.conversation.observe({
         ...step,
         event: { kind: 'effect' },
         effects: [effect],

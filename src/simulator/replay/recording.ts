@@ -107,23 +107,23 @@ export class TraceRecorder implements Recording {
     this.latest.clear()
     this.known.clear()
     this.checkers = this.watchers()
-    ensemble.listeners.push((observed) => this.observe(observed))
+    ensemble.listeners.push((observed) => this.onFact(observed))
     for (const { name } of ensemble.members) this.look(name, openedAt)
     // Marks the servers of the previous ensemble as gone.
     for (const name of gone) this.take(name, null, openedAt)
   }
 
   /** Records a step, whose time is already that of the recording. */
-  hear(step: TraceRecord): void {
+  observe(step: TraceRecord): void {
     const { at, host, notes } = step
     const { kind } = step.event as { readonly kind: string }
-    this.heard.hear(step)
+    this.heard.observe(step)
     for (const { name, text } of notes) this.sayings.push({ at, host, name, text })
     if (notes.length > 0 || kind === 'data') this.changed.add(host)
     if (kind === 'turn' && this.changed.delete(host)) this.look(host, at)
   }
 
-  private observe(observed: Observed): void {
+  private onFact(observed: Observed): void {
     const { host, fact } = observed
     const at = this.openedAt + observed.at
     this.logs.observe(observed)

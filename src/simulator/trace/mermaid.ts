@@ -24,7 +24,7 @@ export function sequenceDiagram(
 ): string {
   const lines = ['sequenceDiagram', ...hosts.map((host) => `  participant ${host}`)]
   for (const step of steps) {
-    const messages = listener.hear(step)
+    const messages = listener.observe(step)
     const over = step.host === stage ? `${hosts[0]},${hosts.at(-1)}` : step.host
     if (step.host !== stage && !hosts.includes(step.host)) continue
     for (const { name, text } of step.notes)

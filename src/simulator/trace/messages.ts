@@ -28,7 +28,7 @@ export interface Message {
 /** Decodes the messages of a run. It must be given every step, in order. */
 export interface Listener {
   /** The messages that were sent in this step. */
-  hear(step: TraceRecord): readonly Message[]
+  observe(step: TraceRecord): readonly Message[]
 }
 
 interface Line {
@@ -62,7 +62,7 @@ export class Conversation implements Listener {
     this.hosts = hosts && new Set(hosts)
   }
 
-  hear(step: TraceRecord): Message[] {
+  observe(step: TraceRecord): Message[] {
     const event = step.event as Effect
     if (event.kind === 'start') this.forget(step.host)
     if (event.kind === 'accepted') {

@@ -22,7 +22,7 @@ export interface NarratorOptions {
 }
 
 /** Leaves out pings. */
-export function isTelling({ name, port }: Message): boolean {
+export function isNotable({ name, port }: Message): boolean {
   return name !== 'PING' && name !== 'ping' && name !== 'INITIAL' && port !== 'client'
 }
 
@@ -59,7 +59,7 @@ export class Narrator {
     const lines: string[] = []
     const { hosts, shows } = this.options
     const event = step.event as { readonly kind: string }
-    const messages = this.listener.hear(step)
+    const messages = this.listener.observe(step)
     if (event.kind === 'start' && hosts.includes(step.host))
       lines.push(...this.line(step.at, step.host, null, `${step.host} starts`))
     for (const note of step.notes)

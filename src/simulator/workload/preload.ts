@@ -68,7 +68,7 @@ function snapshotOf({ znodes, size, sessions, ephemerals, sessionTimeout }: Plan
   }
   database.lastProcessedZxid = EPOCH
   const serializer = new SnapshotSerializer(database, 'file')
-  const pieces: Uint8Array[] = []
-  for (let piece = serializer.next(); piece !== null; piece = serializer.next()) pieces.push(piece)
-  return concatBytes(pieces)
+  const chunks: Uint8Array[] = []
+  for (let chunk = serializer.next(); chunk !== null; chunk = serializer.next()) chunks.push(chunk)
+  return concatBytes(chunks)
 }

@@ -243,15 +243,15 @@ export class SimulatedDisk {
 
   /** An operation that was in flight during a crash is done, not done, or half done. */
   private interrupt(operation: DiskOperation): void {
-    const fate = this.random.below(3)
-    if (fate === 0) return
+    const outcome = this.random.below(3)
+    if (outcome === 0) return
     // A partial sync leaves holes, which the power cut already models.
     if (operation.kind === 'sync' && this.options.holes > 0) return
     if (operation.kind === 'write') {
       const length =
-        fate === 1 ? operation.bytes.length : this.random.below(operation.bytes.length + 1)
+        outcome === 1 ? operation.bytes.length : this.random.below(operation.bytes.length + 1)
       this.open(operation.file).write(operation.position, operation.bytes.subarray(0, length))
-    } else if (operation.kind === 'replace' && fate === 2) {
+    } else if (operation.kind === 'replace' && outcome === 2) {
       // The temporary file is there, the rename has not happened.
       this.files.set(
         `${operation.file}.tmp`,
