@@ -187,7 +187,7 @@ export const failover: DirectedScene = {
 
 export const lostReply: DirectedScene = {
   play: 'scene-13',
-  title: 'Does an error mean that a write failed?',
+  title: 'A write that ends with an error',
   rule: 'After a lost connection, the outcome of a write is unknown. Read before you retry.',
   servers: 3,
   panels: ['tree'],

@@ -233,7 +233,7 @@ export const operations: DirectedScene = {
   direct(d) {
     d.start({ app: 's4' })
     d.request('create app /seat-1 Ada')
-    d.highlight({ A: ['s1', 's2'], B: ['s3', 's4'] })
+    d.highlight({ 'data centre A': ['s1', 's2'], 'data centre B': ['s3', 's4'] })
     d.ask(
       'An operator has put two servers into each of the data centres A and B. s4 leads. ' +
         'The link between the data centres is about to fail. Which side will keep serving?',

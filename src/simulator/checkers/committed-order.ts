@@ -168,7 +168,7 @@ export class CommittedOrder implements Checker {
     if (lost.length > 0)
       return this.fail(
         place,
-        `leads without ${lost.length} committed transactions.`,
+        `leads without ${lost.length} committed transaction${lost.length === 1 ? '' : 's'}.`,
         lost.map(formatId),
       )
     for (let i = 0; i < copy.applied; i++) if (!this.deliver(copy, i, place)) return
