@@ -49,12 +49,12 @@ describe('the judge of exercises', () => {
   })
 
   it("describes a wrong answer's case, without a stack trace", async () => {
-    const told = formatVerdict(majority, await verdictOn('return sids.size > half')).join('\n')
-    expect(told).toContain(
+    const verdict = formatVerdict(majority, await verdictOn('return sids.size > half')).join('\n')
+    expect(verdict).toContain(
       '✗ servers without a vote do not count\n\n      given     servers with a vote: 1; ' +
         'servers that agree: 7\n      expected  no quorum\n      seen      a quorum\n',
     )
-    expect(told).not.toMatch(/^ *at /m)
+    expect(verdict).not.toMatch(/^ *at /m)
   })
 
   it("reports an exception with its line in the learner's file", async () => {
@@ -76,7 +76,7 @@ describe('the judge of exercises', () => {
   it('stops an endless loop, and can judge the next file', async () => {
     const { results } = await verdictOn('while (sids.size < Infinity) {}\n      return true', 300)
     expect(results).toHaveLength(1)
-    expect(results[0]?.outcome).toEqual({ kind: 'endless', told: 'stopped after 0.3 s' })
+    expect(results[0]?.outcome).toEqual({ kind: 'endless', text: 'stopped after 0.3 s' })
     expect((await verdictOn('return sids.size > half')).results).toHaveLength(5)
   })
 
