@@ -16,6 +16,7 @@ function server(myid: bigint, options: Partial<ElectionOptions> = {}) {
     myid,
     learnerType: 'participant',
     configuration: parseConfiguration(TEXT),
+    finalizeWait: 200,
     ...options,
   })
   const step = (event: ElectionEvent) => stepElection(state, event, { elapsed: 0, wall: 0 })
@@ -24,7 +25,7 @@ function server(myid: bigint, options: Partial<ElectionOptions> = {}) {
     step,
     look: (zxid = 0n, peerEpoch = 0n, leader = myid) =>
       step({ kind: 'lookForLeader', leader, zxid, peerEpoch }),
-    hear: (from: bigint, what: Partial<Notification>) =>
+    receive: (from: bigint, what: Partial<Notification>) =>
       step({ kind: 'notification', from, notification: { ...notification, ...what } }),
     timeout: (timer: 'notification' | 'finalizeWait', delivered = true) =>
       step({ kind: 'timeout', timer, delivered }),
@@ -46,7 +47,7 @@ function sent(effects: readonly ElectionEffect[]) {
 }
 
 /** The notifications sent, as [to, state, leader, zxid, round, peerEpoch]. */
-function told(effects: readonly ElectionEffect[]) {
+function votesSent(effects: readonly ElectionEffect[]) {
   return sent(effects).map(({ to, notification: n }) => [
     to,
     n.state,
@@ -67,7 +68,7 @@ const timers = (effects: readonly ElectionEffect[]) =>
 describe('beginning', () => {
   test('proposes itself to all other voters, and waits 200 ms', () => {
     const effects = server(2n).look(5n, 1n)
-    expect(told(effects)).toEqual([
+    expect(votesSent(effects)).toEqual([
       [1n, 'LOOKING', 2n, 5n, 1n, 1n],
       [3n, 'LOOKING', 2n, 5n, 1n, 1n],
     ])
@@ -114,7 +115,7 @@ describe('beginning', () => {
   })
 
   test('does not reply before its first election', () => {
-    expect(server(1n).hear(2n, {})).toEqual([])
+    expect(server(1n).receive(2n, {})).toEqual([])
   })
 })
 
@@ -128,17 +129,19 @@ describe('sending the vote again', () => {
         timers(one.timeout('notification')).map((timer) => (timer as { delay: number }).delay),
       )
     expect(delays.flat()).toEqual([400, 800, 1600, 3200, 6400, 12800, 25600, 51200, 60000, 60000])
-    expect(told(one.timeout('notification', true))).toHaveLength(2)
+    expect(votesSent(one.timeout('notification', true))).toHaveLength(2)
     const undelivered = one.timeout('notification', false)
     expect(undelivered).toContainEqual({ kind: 'connectAll' })
-    expect(told(undelivered)).toEqual([])
+    expect(votesSent(undelivered)).toEqual([])
   })
 
   test('after a timeout, the votes of followers in this round count towards a quorum', () => {
     const one = server(1n, { configuration: FIVE })
     one.look()
-    one.hear(2n, { leader: 2n })
-    expect(notes(one.hear(3n, { state: 'FOLLOWING', leader: 2n }))).toContain('leader-check-failed')
+    one.receive(2n, { leader: 2n })
+    expect(notes(one.receive(3n, { state: 'FOLLOWING', leader: 2n }))).toContain(
+      'leader-check-failed',
+    )
     expect(one.state.finalizing).toBe(false)
     expect(notes(one.timeout('notification'))).toContain('quorum-of-votes')
   })
@@ -154,7 +157,7 @@ describe('sending the vote again', () => {
     const one = server(1n)
     one.look()
     one.timeout('notification')
-    expect(timers(one.hear(2n, { electionEpoch: 0n }))).toEqual([
+    expect(timers(one.receive(2n, { electionEpoch: 0n }))).toEqual([
       { kind: 'setTimer', timer: 'notification', delay: 400 },
     ])
   })
@@ -164,8 +167,8 @@ describe('a vote of a LOOKING server', () => {
   test('a better one is adopted, broadcast and counted, and wins 200 ms later', () => {
     const one = server(1n)
     one.look()
-    const effects = one.hear(2n, { leader: 2n })
-    expect(told(effects).map(([to, , leader]) => [to, leader])).toEqual([
+    const effects = one.receive(2n, { leader: 2n })
+    expect(votesSent(effects).map(([to, , leader]) => [to, leader])).toEqual([
       [2n, 2n],
       [3n, 2n],
     ])
@@ -190,7 +193,7 @@ describe('a vote of a LOOKING server', () => {
   test('a worse one is recorded, and its sender gets the better one', () => {
     const two = server(2n)
     two.look()
-    expect(told(two.hear(1n, { leader: 1n }))).toEqual([[1n, 'LOOKING', 2n, 0n, 1n, 0n]])
+    expect(votesSent(two.receive(1n, { leader: 1n }))).toEqual([[1n, 'LOOKING', 2n, 0n, 1n, 0n]])
     expect(two.state.recvset.get(1n)).toMatchObject({ leader: 1n })
     expect(two.state.finalizing).toBe(false)
   })
@@ -198,9 +201,9 @@ describe('a vote of a LOOKING server', () => {
   test('a later round clears the votes and is compared with the initial vote', () => {
     const one = server(1n, { configuration: FIVE })
     one.look(5n)
-    one.hear(3n, { leader: 3n, zxid: 9n })
+    one.receive(3n, { leader: 3n, zxid: 9n })
     expect(one.state.proposal.leader).toBe(3n)
-    expect(told(one.hear(2n, { leader: 2n, zxid: 4n, electionEpoch: 7n }))[0]).toEqual([
+    expect(votesSent(one.receive(2n, { leader: 2n, zxid: 4n, electionEpoch: 7n }))[0]).toEqual([
       2n,
       'LOOKING',
       1n,
@@ -209,8 +212,8 @@ describe('a vote of a LOOKING server', () => {
       0n,
     ])
     expect([...one.state.recvset.keys()]).toEqual([1n, 2n])
-    one.hear(3n, { leader: 3n, zxid: 9n, electionEpoch: 7n })
-    expect(told(one.hear(4n, { leader: 4n, zxid: 6n, electionEpoch: 8n }))[0]).toEqual([
+    one.receive(3n, { leader: 3n, zxid: 9n, electionEpoch: 7n })
+    expect(votesSent(one.receive(4n, { leader: 4n, zxid: 6n, electionEpoch: 8n }))[0]).toEqual([
       2n,
       'LOOKING',
       4n,
@@ -224,17 +227,19 @@ describe('a vote of a LOOKING server', () => {
     const one = server(1n)
     one.look()
     one.look()
-    const effects = one.hear(3n, { leader: 3n, electionEpoch: 1n })
-    expect(told(effects)).toEqual([[3n, 'LOOKING', 1n, 0n, 2n, 0n]])
+    const effects = one.receive(3n, { leader: 3n, electionEpoch: 1n })
+    expect(votesSent(effects)).toEqual([[3n, 'LOOKING', 1n, 0n, 2n, 0n]])
     expect(one.state.recvset.has(3n)).toBe(false)
   })
 
   test('is ignored if the sender or the candidate is not a voter', () => {
     const one = server(1n)
     one.look()
-    one.hear(2n, { leader: 9n, zxid: 99n })
+    one.receive(2n, { leader: 9n, zxid: 99n })
     expect(one.state.proposal.leader).toBe(1n)
-    expect(told(one.hear(9n, { leader: 3n, zxid: 99n }))).toEqual([[9n, 'LOOKING', 1n, 0n, 1n, 0n]])
+    expect(votesSent(one.receive(9n, { leader: 3n, zxid: 99n }))).toEqual([
+      [9n, 'LOOKING', 1n, 0n, 1n, 0n],
+    ])
     expect(one.state.proposal.leader).toBe(1n)
   })
 
@@ -242,11 +247,11 @@ describe('a vote of a LOOKING server', () => {
     const empty = server(1n)
     empty.look(-1n)
     expect(empty.state.recvset.size).toBe(0)
-    expect(notes(empty.hear(2n, { leader: 2n }))).toContain('empty-server-ignored')
+    expect(notes(empty.receive(2n, { leader: 2n }))).toContain('empty-server-ignored')
     expect(empty.state.recvset.size).toBe(0)
     const other = server(2n)
     other.look()
-    other.hear(1n, { leader: 1n, zxid: -1n, electionEpoch: 8n })
+    other.receive(1n, { leader: 1n, zxid: -1n, electionEpoch: 8n })
     expect(other.state).toMatchObject({ logicalclock: 1n })
     expect(other.state.recvset.has(1n)).toBe(false)
   })
@@ -257,7 +262,7 @@ describe('the last 200 ms', () => {
     const two = server(2n)
     two.look()
     two.look()
-    two.hear(1n, { leader: 2n, electionEpoch: 2n })
+    two.receive(1n, { leader: 2n, electionEpoch: 2n })
     expect(two.state.finalizing).toBe(true)
     return two
   }
@@ -265,7 +270,7 @@ describe('the last 200 ms', () => {
   test('a better vote of this round or a later one interrupts them', () => {
     for (const electionEpoch of [2n, 3n]) {
       const two = finalizing()
-      const effects = two.hear(3n, { leader: 3n, electionEpoch })
+      const effects = two.receive(3n, { leader: 3n, electionEpoch })
       expect(timers(effects)).toContainEqual({ kind: 'cancelTimer', timer: 'finalizeWait' })
       expect(two.state.proposal.leader).toBe(3n)
       expect(two.state.recvset.get(3n)).toMatchObject({ leader: 3n })
@@ -279,7 +284,7 @@ describe('the last 200 ms', () => {
       { leader: 9n, electionEpoch: 2n },
     ]) {
       const two = finalizing()
-      const effects = two.hear(3n, { leader: 3n, peerEpoch: 5n, ...stale })
+      const effects = two.receive(3n, { leader: 3n, peerEpoch: 5n, ...stale })
       expect(timers(effects)).toEqual([{ kind: 'setTimer', timer: 'finalizeWait', delay: 200 }])
       expect(elected(two.timeout('finalizeWait'))).toMatchObject({ state: 'LEADING' })
     }
@@ -287,7 +292,7 @@ describe('the last 200 ms', () => {
 
   test('any other vote only restarts them, and is forgotten', () => {
     const two = finalizing()
-    const effects = two.hear(3n, { leader: 1n, electionEpoch: 5n })
+    const effects = two.receive(3n, { leader: 1n, electionEpoch: 5n })
     expect(timers(effects)).toEqual([{ kind: 'setTimer', timer: 'finalizeWait', delay: 200 }])
     expect(two.state.recvset.has(3n)).toBe(false)
     expect(two.state.logicalclock).toBe(2n)
@@ -317,8 +322,8 @@ describe('votes of servers that have a leader', () => {
     for (const round of [-1n, 1n, 7n]) {
       const three = server(3n)
       three.look(100n)
-      expect(elected(three.hear(1n, settled('FOLLOWING', round)))).toBeUndefined()
-      expect(elected(three.hear(2n, settled('LEADING', round)))).toMatchObject({
+      expect(elected(three.receive(1n, settled('FOLLOWING', round)))).toBeUndefined()
+      expect(elected(three.receive(2n, settled('LEADING', round)))).toMatchObject({
         state: 'FOLLOWING',
         vote: { leader: 2n, zxid: 4n, electionEpoch: round, peerEpoch: 3n },
       })
@@ -329,19 +334,19 @@ describe('votes of servers that have a leader', () => {
   test('they may have joined through different elections', () => {
     const three = server(3n)
     three.look()
-    three.hear(1n, { ...settled('FOLLOWING', 9n), zxid: 77n })
-    expect(elected(three.hear(2n, settled('LEADING', 7n)))).toBeDefined()
+    three.receive(1n, { ...settled('FOLLOWING', 9n), zxid: 77n })
+    expect(elected(three.receive(2n, settled('LEADING', 7n)))).toBeDefined()
   })
 
   test('votes from before the current election are forgotten', () => {
     for (const round of [1n, 7n]) {
       const three = server(3n)
       three.look()
-      three.hear(1n, settled('FOLLOWING', round))
-      expect(elected(three.hear(2n, settled('LEADING', round)))).toBeDefined()
+      three.receive(1n, settled('FOLLOWING', round))
+      expect(elected(three.receive(2n, settled('LEADING', round)))).toBeDefined()
       three.look()
       expect(
-        elected(three.hear(1n, settled('FOLLOWING', three.state.logicalclock))),
+        elected(three.receive(1n, settled('FOLLOWING', three.state.logicalclock))),
       ).toBeUndefined()
     }
   })
@@ -349,23 +354,23 @@ describe('votes of servers that have a leader', () => {
   test('votes of the current round are compared by their leader only', () => {
     const three = server(3n)
     three.look()
-    three.hear(1n, settled('FOLLOWING', 1n, 2n))
-    expect(elected(three.hear(2n, settled('LEADING', 1n, 3n)))).toBeDefined()
+    three.receive(1n, settled('FOLLOWING', 1n, 2n))
+    expect(elected(three.receive(2n, settled('LEADING', 1n, 3n)))).toBeDefined()
   })
 
   test('different epochs of the same leader do not add up', () => {
     const three = server(3n)
     three.look()
-    three.hear(1n, settled('FOLLOWING', 7n, 2n))
-    expect(elected(three.hear(2n, settled('LEADING', 7n, 3n)))).toBeUndefined()
+    three.receive(1n, settled('FOLLOWING', 7n, 2n))
+    expect(elected(three.receive(2n, settled('LEADING', 7n, 3n)))).toBeUndefined()
   })
 
   test('a leader is not followed until it confirms that it leads (ZOOKEEPER-975)', () => {
     const five = server(5n, { configuration: FIVE })
     five.look()
-    five.hear(1n, settled('FOLLOWING'))
-    five.hear(3n, settled('FOLLOWING'))
-    const effects = five.hear(4n, settled('FOLLOWING'))
+    five.receive(1n, settled('FOLLOWING'))
+    five.receive(3n, settled('FOLLOWING'))
+    const effects = five.receive(4n, settled('FOLLOWING'))
     expect(notes(effects)).toContain('leader-check-failed')
     expect(elected(effects)).toBeUndefined()
   })
@@ -374,8 +379,8 @@ describe('votes of servers that have a leader', () => {
     const outcome = (round: bigint) => {
       const two = server(2n)
       two.look()
-      two.hear(1n, settled('FOLLOWING', round))
-      return elected(two.hear(3n, settled('FOLLOWING', round)))
+      two.receive(1n, settled('FOLLOWING', round))
+      return elected(two.receive(3n, settled('FOLLOWING', round)))
     }
     expect([7n, 0n].map(outcome)).toEqual([undefined, undefined])
     expect(outcome(1n)).toMatchObject({ state: 'LEADING' })
@@ -389,8 +394,8 @@ describe('votes of servers that have a leader', () => {
     ] as const) {
       const two = server(2n, { configuration })
       two.look(zxid)
-      two.hear(1n, settled('FOLLOWING', 1n))
-      expect(notes(two.hear(3n, settled('FOLLOWING', 1n)))).toContain('leader-check-failed')
+      two.receive(1n, settled('FOLLOWING', 1n))
+      expect(notes(two.receive(3n, settled('FOLLOWING', 1n)))).toContain('leader-check-failed')
       expect(two.state.role).toBe('LOOKING')
     }
   })
@@ -398,9 +403,9 @@ describe('votes of servers that have a leader', () => {
   test('a settled vote of this round counts together with equal LOOKING votes, the own one too', () => {
     const three = server(3n)
     three.look(0n)
-    three.hear(1n, { leader: 2n, zxid: 4n })
+    three.receive(1n, { leader: 2n, zxid: 4n })
     expect(three.state.proposal.leader).toBe(2n)
-    expect(elected(three.hear(2n, settled('LEADING', 1n, 0n)))).toMatchObject({
+    expect(elected(three.receive(2n, settled('LEADING', 1n, 0n)))).toMatchObject({
       state: 'FOLLOWING',
     })
   })
@@ -408,18 +413,18 @@ describe('votes of servers that have a leader', () => {
   test('they also count during the last 200 ms', () => {
     const three = server(3n)
     three.look()
-    three.hear(1n, { leader: 3n })
+    three.receive(1n, { leader: 3n })
     expect(three.state.finalizing).toBe(true)
-    three.hear(1n, settled('FOLLOWING'))
+    three.receive(1n, settled('FOLLOWING'))
     expect(three.state.finalizing).toBe(true)
-    expect(elected(three.hear(2n, settled('LEADING')))).toBeDefined()
+    expect(elected(three.receive(2n, settled('LEADING')))).toBeDefined()
   })
 
   test('a voter that follows another leader no longer counts for the quorum', () => {
     const two = server(2n)
     two.look()
-    two.hear(1n, { leader: 2n })
-    const effects = two.hear(1n, { state: 'FOLLOWING', leader: 3n })
+    two.receive(1n, { leader: 2n })
+    const effects = two.receive(1n, { state: 'FOLLOWING', leader: 3n })
     expect(notes(effects)).toContain('quorum-lost')
     expect(timers(effects)).toEqual([
       { kind: 'cancelTimer', timer: 'finalizeWait' },
@@ -430,8 +435,8 @@ describe('votes of servers that have a leader', () => {
   test('votes of observers are ignored', () => {
     const three = server(3n)
     three.look()
-    three.hear(1n, settled('OBSERVING'))
-    three.hear(2n, settled('OBSERVING'))
+    three.receive(1n, settled('OBSERVING'))
+    three.receive(2n, settled('OBSERVING'))
     expect(three.state.outofelection.size).toBe(0)
   })
 })
@@ -440,7 +445,7 @@ describe('a server that has a leader', () => {
   function following() {
     const one = server(1n)
     one.look(3n)
-    one.hear(2n, { leader: 2n, zxid: 4n })
+    one.receive(2n, { leader: 2n, zxid: 4n })
     one.timeout('finalizeWait')
     expect(one.state.role).toBe('FOLLOWING')
     return one
@@ -448,17 +453,17 @@ describe('a server that has a leader', () => {
 
   test('answers a LOOKING voter with its vote and that vote’s round, and keeps silent otherwise', () => {
     const one = following()
-    expect(told(one.hear(3n, { leader: 3n, zxid: 99n, electionEpoch: 6n }))).toEqual([
+    expect(votesSent(one.receive(3n, { leader: 3n, zxid: 99n, electionEpoch: 6n }))).toEqual([
       [3n, 'FOLLOWING', 2n, 4n, 1n, 0n],
     ])
-    expect(one.hear(3n, { state: 'FOLLOWING', leader: 2n })).toEqual([])
+    expect(one.receive(3n, { state: 'FOLLOWING', leader: 2n })).toEqual([])
     expect(one.state.logicalclock).toBe(1n)
   })
 
   test('sends the epoch of the established leader, with the elected zxid and round', () => {
     const one = following()
     one.step({ kind: 'established', epoch: 4n })
-    expect(told(one.hear(3n, {}))).toEqual([[3n, 'FOLLOWING', 2n, 4n, 1n, 4n]])
+    expect(votesSent(one.receive(3n, {}))).toEqual([[3n, 'FOLLOWING', 2n, 4n, 1n, 4n]])
   })
 
   test('ignores late timeouts', () => {
@@ -469,7 +474,7 @@ describe('a server that has a leader', () => {
   test('while LOOKING again, replies to non-voters with the old result and the new round', () => {
     const one = following()
     one.look(3n)
-    expect(told(one.hear(9n, {}))).toEqual([[9n, 'LOOKING', 2n, 4n, 2n, 0n]])
+    expect(votesSent(one.receive(9n, {}))).toEqual([[9n, 'LOOKING', 2n, 4n, 2n, 0n]])
   })
 })
 
@@ -478,20 +483,20 @@ describe('configurations in notifications', () => {
   one.look()
 
   test('a newer one is noted, an older or equal one is not', () => {
-    expect(notes(one.hear(2n, { config: `${TEXT}\nversion=5`, electionEpoch: 0n }))).toContain(
+    expect(notes(one.receive(2n, { config: `${TEXT}\nversion=5`, electionEpoch: 0n }))).toContain(
       'newer-configuration',
     )
     expect(
-      notes(one.hear(2n, { config: `${TEXT}\nserver.4=a:1:2\nversion=0`, electionEpoch: 0n })),
+      notes(one.receive(2n, { config: `${TEXT}\nserver.4=a:1:2\nversion=0`, electionEpoch: 0n })),
     ).not.toContain('newer-configuration')
   })
 
   test('adopts the version of a newer one only if it has the same members', () => {
     const two = server(1n)
     two.look()
-    two.hear(2n, { config: `${TEXT}\nserver.4=a:1:2\nversion=6`, electionEpoch: 0n })
+    two.receive(2n, { config: `${TEXT}\nserver.4=a:1:2\nversion=6`, electionEpoch: 0n })
     expect(two.state.configuration.version).toBe(0n)
-    two.hear(2n, {
+    two.receive(2n, {
       config: `${TEXT.replaceAll(/$/gm, ';2181')}\nversion=100000000`,
       electionEpoch: 0n,
     })
@@ -500,7 +505,7 @@ describe('configurations in notifications', () => {
   })
 
   test('a malformed one only causes a note', () => {
-    const effects = one.hear(2n, { config: '\u0000garbage', leader: 2n })
+    const effects = one.receive(2n, { config: '\u0000garbage', leader: 2n })
     expect(notes(effects)).toContain('configuration-unreadable')
     expect(one.state.proposal.leader).toBe(2n)
   })
