@@ -10,6 +10,8 @@ import { askWord } from '../../src/cli/four-letter-word.ts'
 import { freePorts, until } from '../support/servers.ts'
 import { root } from '../support/source.ts'
 
+const DESCRIPTORS = 100
+
 /** On SIGUSR2, a server that runs as root switches to a user id without a name. */
 const BECOME_NOBODY = `process.on('SIGUSR2', () => {
   if (process.getuid() === 0) process.setuid(12345)
@@ -43,7 +45,7 @@ it('a server without a user name or free file descriptors still answers monitori
   ]
   const args = [
     '-c',
-    'ulimit -n 100; exec "$@"',
+    `ulimit -n ${DESCRIPTORS}; exec "$@"`,
     'sh',
     process.execPath,
     ...command,
@@ -78,16 +80,21 @@ it('a server without a user name or free file descriptors still answers monitori
   // Connect these before the descriptors run out. Later connections are closed.
   const asking = await Promise.all(words.map(() => connect(port)))
   const overHttp = await connect(admin)
-  const tooMany = await Promise.all(Array.from({ length: 100 }, () => connect(port)))
-  await Promise.any(tooMany.map((socket) => once(socket.resume(), 'close')))
+  await Promise.all(Array.from({ length: DESCRIPTORS }, () => connect(port)))
+  await once((await connect(port)).resume(), 'close')
+  // An inherited descriptor may have a number above the limit.
+  const isExhausted = () =>
+    fs.readdirSync(`/proc/${server.pid}/fd`).filter((fd) => Number(fd) < DESCRIPTORS).length ===
+    DESCRIPTORS
   server.kill('SIGUSR2')
   await logged('now as user')
   const answers = new Map<string, string>()
   for (const [index, word] of words.entries()) {
+    await until('no descriptor is left', isExhausted)
     answers.set(word, await answerTo(asking[index] as net.Socket, word))
-    // Use up the freed descriptor. When the second connection is closed, none is left.
+    // The client sees the end of the connection before the server frees its descriptor.
+    await until('the descriptor is free', () => !isExhausted())
     await connect(port)
-    await once((await connect(port)).resume(), 'close')
   }
   expect(answers.get('ruok')).toBe('imok')
   expect(answers.get('srvr')).toContain('Mode: standalone')
