@@ -32,7 +32,10 @@ if (unknown.length > 0) {
   console.error(`There is no chapter ‘${unknown.join('’, ‘')}’.`)
   process.exitCode = 2
 } else if (first === 'renew') {
-  for (const { path, text } of await renew(numbers())) writeFileSync(join(root, path), text)
+  const { pages, faults } = await renew(numbers())
+  for (const { path, text } of pages) writeFileSync(join(root, path), text)
+  for (const fault of faults) console.error(fault)
+  process.exitCode = faults.length > 0 ? 1 : 0
 } else if (first === 'check') {
   const { report, faults } = await check(numbers())
   console.log(report)

@@ -16,12 +16,26 @@ interface Page {
   readonly text: string
 }
 
-/** The chapters whose numbers are given, or all, with everything that they quote as it is now. */
-export async function renew(numbers: readonly string[] = []): Promise<Page[]> {
-  const pages = pagesOf(numbers)
-  return withSources(pages, isRun, (sources) =>
-    pages.map(({ path, text }) => ({ path, text: renewed(text, sources) })),
-  )
+/**
+ * The chapters whose numbers are given, or all, with everything that they quote as it is now. A
+ * page whose quotation no longer finds its lines is left out, and named in `faults`.
+ */
+export async function renew(
+  numbers: readonly string[] = [],
+): Promise<{ pages: Page[]; faults: string[] }> {
+  const old = pagesOf(numbers)
+  return withSources(old, isRun, (sources) => {
+    const pages: Page[] = []
+    const faults: string[] = []
+    for (const { path, text } of old) {
+      try {
+        pages.push({ path, text: renewed(text, sources) })
+      } catch (error) {
+        faults.push(`${path} is not renewed: ${(error as Error).message}`)
+      }
+    }
+    return { pages, faults }
+  })
 }
 
 /**
