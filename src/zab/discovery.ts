@@ -73,28 +73,21 @@ export function onLaterPromise(
   promised: Epoch,
 ): void {
   const { outsiders, elapsed, settings } = state
-  closeLearner(
-    state,
-    out,
-    learner,
-    `it has promised epoch ${formatId(promised)}, and this is epoch ${formatId(state.epoch)}`,
-  )
-  const outsider = outsiders.get(sid)
-  if (outsider?.promised !== promised) outsiders.set(sid, { promised, since: elapsed })
-  else if (
-    elapsed - outsider.since >= settings.tickTime &&
-    promised > (state.higherEpochSeen ?? 0n)
-  ) {
-    const text =
-      `Server ${sid} has promised epoch ${formatId(promised)}, which is later than this one. ` +
-      'A new election will agree on an epoch that every server can accept.'
-    out.push(note('overtaken', text, 'LearnerHandler.run'), {
-      kind: 'writeEpoch',
-      file: 'acceptedEpoch',
-      epoch: promised,
-    })
-    state.higherEpochSeen = promised
+  if (outsiders.get(sid)?.promised !== promised) outsiders.set(sid, { promised, since: elapsed })
+  const since = outsiders.get(sid)?.since ?? elapsed
+  if (elapsed - since < settings.tickTime) {
+    const epochs = `epoch ${formatId(promised)}, and this is epoch ${formatId(state.epoch)}`
+    return closeLearner(state, out, learner, `it has promised ${epochs}`)
   }
+  // The connection stays open until the leader steps down. If it were closed now, the voter would
+  // try to follow this leader again, and would miss the election.
+  if (promised <= (state.higherEpochSeen ?? 0n)) return
+  state.higherEpochSeen = promised
+  const text =
+    `Server ${sid} has promised epoch ${formatId(promised)}, which is later than this one. ` +
+    'A new election will agree on an epoch that every server can accept.'
+  out.push(note('overtaken', text, 'LearnerHandler.run'))
+  out.push({ kind: 'writeEpoch', file: 'acceptedEpoch', epoch: promised })
 }
 
 /** One of the leader's own epoch files is durable. */

@@ -79,8 +79,7 @@ describe('discovery', () => {
     leader.elapsed += TICK / 2
     expect(leader.connect(3, 3n, 8n)).toEqual([turnedAway])
     leader.elapsed += TICK / 2
-    expect(leader.connect(3, 3n, 8n)).toEqual([turnedAway, 'acceptedEpoch = 8'])
-    expect(leader.connect(3, 3n, 8n)).toEqual([turnedAway])
+    expect(leader.connect(3, 3n, 8n)).toEqual(['acceptedEpoch = 8'])
     expect(leader.connect(5, 77n, 9n), 'a server that is not a member ends no epoch').toEqual([
       '5: LEADERINFO 0x200000000',
     ])
