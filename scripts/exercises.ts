@@ -18,7 +18,7 @@ const command = new Command('npm run exercises --')
   .option('--record', 'write exercises/record.json')
   .option(
     '--simulate <seeds>',
-    'instead, find the first seed whose simulation exposes each wrong solution (visibleWithin)',
+    'instead, find the first seed whose simulation exposes each wrong solution (for visibleIn)',
     Number,
   )
   .action(main)

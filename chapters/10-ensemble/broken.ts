@@ -1,7 +1,7 @@
 /** The rules that `--broken` can remove in chapter 10. */
 import type { BrokenRules } from '../support/broken.ts'
 
-const TELL =
+const FIRE =
   'for (const change of result.changes) for (const event of this.watches.fire(change)) ' +
   'this.notifyIfReadable(change, event, zxid)'
 const ANSWER =
@@ -11,7 +11,7 @@ export const broken: BrokenRules = {
   'any-request': {
     source: 'src/pipeline/commit-processor.ts',
     edits: [['oldest.cxid !== cxid || ', '']],
-    script: 'simulate --seed 11',
+    script: 'simulate --seeds 40',
   },
   'forward-first': {
     source: 'src/pipeline/pipelines.ts',
@@ -31,9 +31,9 @@ export const broken: BrokenRules = {
   'answer-first': {
     source: 'src/pipeline/final-processor.ts',
     edits: [
-      [`    ${TELL}\n`, ''],
-      [ANSWER, `${ANSWER}\n    ${TELL}`],
+      [`    ${FIRE}\n`, ''],
+      [ANSWER, `${ANSWER}\n    ${FIRE}`],
     ],
-    script: 'simulate --seed 1',
+    script: 'simulate --seeds 40',
   },
 }

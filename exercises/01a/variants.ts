@@ -15,7 +15,7 @@ export const wrong: readonly WrongSolution[] = [
         for (const sid of sids) if (votingMembers.has(sid)) count++
         return 2 * count >= votingMembers.size`,
     },
-    visibleWithin: 0,
+    visibleIn: 'own worlds',
   },
   {
     name: 'half-rounded-down-is-enough',
@@ -29,7 +29,7 @@ export const wrong: readonly WrongSolution[] = [
         for (const sid of sids) if (votingMembers.has(sid)) count++
         return count >= half`,
     },
-    visibleWithin: 1,
+    visibleIn: 'random worlds',
   },
   {
     name: 'counts-everybody',
@@ -49,7 +49,7 @@ export const wrong: readonly WrongSolution[] = [
         for (const sid of sids) if (votingMembers.has(sid)) count++
         return count > sids.size / 2`,
     },
-    visibleWithin: 1,
+    visibleIn: 'random worlds',
   },
   {
     name: 'one-more-than-needed',

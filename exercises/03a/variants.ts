@@ -44,7 +44,7 @@ export const wrong: readonly WrongSolution[] = [
           candidate.leader > current.leader
         )`,
     },
-    visibleWithin: 3,
+    visibleIn: 'random worlds',
   },
   {
     name: 'sid-before-zxid',
@@ -64,7 +64,7 @@ export const wrong: readonly WrongSolution[] = [
       'Each equal vote is then adopted and sent to everybody again, for ever.',
     caughtBy: 'if two votes are equal, neither is better',
     edits: [[BY_SID, 'return candidate.leader >= current.leader']],
-    visibleWithin: 1,
+    visibleIn: 'random worlds',
   },
   {
     name: 'smaller-sid',
@@ -88,7 +88,7 @@ export const wrong: readonly WrongSolution[] = [
       'But without a tie-break, each server keeps its own vote.',
     caughtBy: 'if two votes have the same epoch and zxid, the higher server number wins',
     edits: [[BY_SID, 'return false']],
-    visibleWithin: 1,
+    visibleIn: 'random worlds',
   },
 ]
 

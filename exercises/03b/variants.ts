@@ -89,7 +89,7 @@ export const wrong: readonly WrongSolution[] = [
         'if (sameVote(vote, cast)) tracker.ack(sid > 0n ? cast.leader : sid)',
       ],
     ],
-    visibleWithin: 1,
+    visibleIn: 'random worlds',
   },
 ]
 

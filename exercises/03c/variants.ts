@@ -74,7 +74,7 @@ export const wrong: readonly WrongSolution[] = [
         "return checker.logicalclock === electionEpoch && votes.get(leader)?.state === 'LEADING'",
       ],
     ],
-    visibleWithin: 3,
+    visibleIn: 'random worlds',
   },
 ]
 

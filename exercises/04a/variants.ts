@@ -15,7 +15,7 @@ export const wrong: readonly WrongSolution[] = [
       'But a server may have promised exactly this epoch (ZOOKEEPER-1343).',
     caughtBy: 'the new epoch is the highest reported epoch plus one',
     edits: [[RAISE, RAISE.replace('>=', '>')]],
-    visibleWithin: 1,
+    visibleIn: 'random worlds',
   },
   {
     name: 'the-highest-itself',
@@ -24,7 +24,7 @@ export const wrong: readonly WrongSolution[] = [
       'But it was promised to another leader.',
     caughtBy: 'the new epoch is the highest reported epoch plus one',
     edits: [[RAISE, 'if (acceptedEpoch >= state.epoch) state.epoch = acceptedEpoch']],
-    visibleWithin: 1,
+    visibleIn: 'random worlds',
   },
   {
     name: 'counts-the-reports',
@@ -87,7 +87,7 @@ export const wrong: readonly WrongSolution[] = [
       'must persist its promise (ZOOKEEPER-1291).',
     caughtBy: 'when the epoch is decided, the leader writes its own promise to disk exactly once',
     edits: [["out.push({ kind: 'writeEpoch', file: 'acceptedEpoch', epoch: state.epoch })\n", '']],
-    visibleWithin: 1,
+    visibleIn: 'random worlds',
   },
   {
     name: 'recent-by-either',

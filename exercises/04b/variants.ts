@@ -19,7 +19,7 @@ export const wrong: readonly WrongSolution[] = [
         "if (peerLastZxid > max && !isEpochStart && counterOf(max) !== 0n) return { kind: 'DIFF', zxid: max, from: nothing, continueAfter: peerLastZxid }",
       ],
     ],
-    visibleWithin: 0,
+    visibleIn: 'own worlds',
   },
   {
     name: 'unknown-inside-the-window',
@@ -37,7 +37,7 @@ export const wrong: readonly WrongSolution[] = [
         ),
       ],
     ],
-    visibleWithin: 0,
+    visibleIn: 'own worlds',
   },
   {
     name: 'own-proposal-cut-off',
@@ -57,7 +57,7 @@ export const wrong: readonly WrongSolution[] = [
     tempts: 'It is easy to send the transactions from P on, instead of those after P.',
     caughtBy: 'a learner that is slightly behind gets exactly the transactions that it is missing',
     edits: [[SEND_AFTER, SEND_AFTER.replace('from + 1', 'from')]],
-    visibleWithin: 10,
+    visibleIn: 'random worlds',
   },
   {
     name: 'epoch-start-is-cut-off',
@@ -93,7 +93,6 @@ export const wrong: readonly WrongSolution[] = [
         'if (peerLastZxid < 0n && min <= peerLastZxid && peerLastZxid <= max && committedLog.size > 0) {',
       ],
     ],
-    visibleWithin: 2,
   },
   {
     name: 'old-learner-gets-a-diff',
@@ -109,7 +108,7 @@ export const wrong: readonly WrongSolution[] = [
       ],
       ['if (isEpochStart) return', 'if (isEpochStart || peerLastZxid < min) return'],
     ],
-    visibleWithin: 0,
+    visibleIn: 'own worlds',
   },
   {
     name: 'log-files-believed-to-be-whole',

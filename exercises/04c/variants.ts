@@ -16,7 +16,7 @@ export const wrong: readonly WrongSolution[] = [
       'But it has it only in memory, and its disk may be the slowest.',
     caughtBy: 'the leader’s own disk counts like any other disk',
     edits: [[COUNT, `${COUNT}\n  countAcks(state, state.settings.myid, zxid - 1n, zxid)`]],
-    visibleWithin: 0,
+    visibleIn: 'own worlds',
   },
   {
     name: 'the-leader-must-have-it',
@@ -73,7 +73,7 @@ export const wrong: readonly WrongSolution[] = [
         'if (proposal === undefined) return',
       ],
     ],
-    visibleWithin: 0,
+    visibleIn: 'own worlds',
   },
   {
     name: 'counter-as-place',
@@ -82,7 +82,7 @@ export const wrong: readonly WrongSolution[] = [
       'That is true only until the first commit.',
     caughtBy: 'an acknowledgement applies only to the transaction with the same zxid',
     edits: [[START, 'for (let index = Number(after & 0xffffffffn); ; index++) {']],
-    visibleWithin: 1,
+    visibleIn: 'random worlds',
   },
   {
     name: 'late-is-for-the-oldest',

@@ -18,7 +18,7 @@ export const wrong: readonly WrongSolution[] = [
         "out.push({ kind: 'append', txn }, { kind: 'send', packet: quorumPacket('ACK', txn.zxid) })",
       ],
     ],
-    visibleWithin: 0,
+    visibleIn: 'own worlds',
   },
   {
     name: 'one-ack-for-all',
@@ -39,7 +39,7 @@ export const wrong: readonly WrongSolution[] = [
         }
         if (last !== null) out.push({ kind: 'send', packet: quorumPacket('ACK', last) })`,
     },
-    visibleWithin: 2,
+    visibleIn: 'random worlds',
   },
   {
     name: 'all-that-waits-is-durable',
@@ -48,7 +48,7 @@ export const wrong: readonly WrongSolution[] = [
       'But more may have been appended since the flush began.',
     caughtBy: 'once transactions are on disk, the follower acknowledges them one by one, in order',
     edits: [['zxid !== undefined && zxid <= upTo', 'zxid !== undefined']],
-    visibleWithin: 0,
+    visibleIn: 'own worlds',
   },
   {
     name: 'acks-again',

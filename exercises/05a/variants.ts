@@ -15,7 +15,7 @@ export const wrong: readonly WrongSolution[] = [
         'const newVersion = nextVersion(context.database.tree.getNode(path)?.version ?? node.version, version)\n  context.changes.change(node, context.zxid',
       ],
     ],
-    visibleWithin: 1,
+    visibleIn: 'random worlds',
   },
   {
     name: 'nothing-is-noted',
@@ -24,7 +24,7 @@ export const wrong: readonly WrongSolution[] = [
       'But until then, the next request sees the old version.',
     caughtBy: 'a write is checked against the results of all earlier writes',
     edits: [[SET, '']],
-    visibleWithin: 1,
+    visibleIn: 'random worlds',
   },
   {
     name: 'deleted-and-still-there',
@@ -44,7 +44,7 @@ export const wrong: readonly WrongSolution[] = [
         "return { kind: 'setData', path, data, version: version + 1 }",
       ],
     ],
-    visibleWithin: 1,
+    visibleIn: 'random worlds',
   },
   {
     name: 'only-the-version-is-noted',
@@ -54,7 +54,7 @@ export const wrong: readonly WrongSolution[] = [
     caughtBy:
       'the transaction contains the new data, and the next request sees the updated dataLength',
     edits: [[SET, 'context.changes.add({ ...node, version: newVersion })']],
-    visibleWithin: 2,
+    visibleIn: 'random worlds',
   },
   {
     name: 'the-parent-keeps-the-child',

@@ -15,7 +15,7 @@ export const wrong: readonly WrongSolution[] = [
       'But after a deletion, the last number is given out again.',
     caughtBy: 'two children of the same parent never get the same number',
     edits: [[NAME, 'sequencePath(args.path, parent.childCount)']],
-    visibleWithin: 1,
+    visibleIn: 'random worlds',
   },
   {
     name: 'the-counter-in-the-tree',
@@ -30,7 +30,7 @@ export const wrong: readonly WrongSolution[] = [
         'sequencePath(args.path, context.database.tree.getNode(parentPath)?.cversion ?? parent.cversion)',
       ],
     ],
-    visibleWithin: 3,
+    visibleIn: 'random worlds',
   },
   {
     name: 'counted-before',
@@ -59,7 +59,7 @@ export const wrong: readonly WrongSolution[] = [
     caughtBy:
       'sequential znodes are numbered in order, even while earlier requests are still waiting to be applied',
     edits: [[PARENT, '']],
-    visibleWithin: 3,
+    visibleIn: 'random worlds',
   },
   {
     name: 'is-it-in-the-tree',

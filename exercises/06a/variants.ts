@@ -62,7 +62,7 @@ export const wrong: readonly WrongSolution[] = [
     tempts: 'It is easy to swap `min` and `max` when clamping a value.',
     caughtBy: 'a client gets the timeout that it asks for, within the server’s limits',
     edits: [['Math.min(Math.max(asked, min), max)', 'Math.max(Math.min(asked, min), max)']],
-    visibleWithin: 1,
+    visibleIn: 'random worlds',
   },
 ]
 

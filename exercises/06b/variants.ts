@@ -35,7 +35,7 @@ export const wrong: readonly WrongSolution[] = [
       'That shows only when the old bucket is due.',
     caughtBy: 'an update can make the deadline later or earlier',
     edits: [['if (former !== undefined) this.leave(element, former)', '']],
-    visibleWithin: 10,
+    visibleIn: 'random worlds',
   },
   {
     name: 'only-prolongs',

@@ -21,7 +21,7 @@ export const wrong: readonly WrongSolution[] = [
       'so they seem to hold everything.',
     caughtBy: 'the session’s existing ephemeral znodes are deleted',
     edits: [[TREE, 'new Set<string>()']],
-    visibleWithin: 1,
+    visibleIn: 'random worlds',
   },
   {
     name: 'deleted-and-named',
@@ -52,7 +52,7 @@ export const wrong: readonly WrongSolution[] = [
       "But it describes a znode, and a field names that znode's owner.",
     caughtBy: 'znodes of other sessions are not deleted',
     edits: [[OWN, 'changes.records()']],
-    visibleWithin: 2,
+    visibleIn: 'random worlds',
   },
   {
     name: 'everything-ephemeral',

@@ -19,7 +19,7 @@ export const wrong: readonly WrongSolution[] = [
     caughtBy:
       'a data watch reports NodeDataChanged if data was written while the client was disconnected',
     edits: [[DATA, DATA.replace('mzxid', 'pzxid')]],
-    visibleWithin: 2,
+    visibleIn: 'random worlds',
   },
   {
     name: 'at-or-after',
@@ -75,7 +75,7 @@ export const wrong: readonly WrongSolution[] = [
         'this.addData(path, watcher)\n      if (missed !== null) events.push',
       ],
     ],
-    visibleWithin: 1,
+    visibleIn: 'random worlds',
   },
   {
     name: 'exists-in-the-child-table',
@@ -88,7 +88,7 @@ export const wrong: readonly WrongSolution[] = [
         'if (lookup(path) === undefined) this.addChild(path, watcher)',
       ],
     ],
-    visibleWithin: 1,
+    visibleIn: 'random worlds',
   },
   {
     name: 'persistent-forgotten',

@@ -14,7 +14,7 @@ export const wrong: readonly WrongSolution[] = [
     tempts: 'In other systems, a client that watches something is notified about every change.',
     caughtBy: 'a standard watch fires once',
     edits: [[`for (const watcher of notified) ${USED_UP}\n`, '']],
-    visibleWithin: 1,
+    visibleIn: 'random worlds',
   },
   {
     name: 'everything-is-used-up',
@@ -44,7 +44,7 @@ export const wrong: readonly WrongSolution[] = [
     tempts: 'You use the wrong mask, so you keep the mode that you meant to remove.',
     caughtBy: 'a standard watch fires once',
     edits: [[LEFT, 'const left = mode === undefined ? 0 : before & FLAG[mode]']],
-    visibleWithin: 1,
+    visibleIn: 'random worlds',
   },
   {
     name: 'still-counted',

@@ -59,7 +59,7 @@ export const wrong: readonly WrongSolution[] = [
       'But these zeros are only padding (ZOOKEEPER-1489).',
     caughtBy: 'an intact log is read all the way to the end',
     edits: [[ZERO, "if (length === 0) return this.damage(offset, 'CRC check failed')"]],
-    visibleWithin: 1,
+    visibleIn: 'random worlds',
   },
   {
     name: 'negative-length-is-the-end',

@@ -105,7 +105,7 @@ export const wrong: readonly WrongSolution[] = [
         'node.version = Math.max(version, node.version + 1)\n    node.mzxid',
       ],
     ],
-    visibleWithin: 0,
+    visibleIn: 'own worlds',
   },
   {
     name: 'size-counted-again',

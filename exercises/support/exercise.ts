@@ -62,10 +62,10 @@ export interface WrongSolution extends Variant {
   /** The check that must fail on it. */
   readonly caughtBy: string
   /**
-   * Set if `npm run learn -- swap <id> simulate --seeds N` exposes the mistake: the N that it
-   * takes. 0 means that one of the exercise's own {@link Exercise.worlds} exposes it.
+   * Set if `npm run learn -- swap <id> simulate` exposes the mistake: in one of the exercise's own
+   * {@link Exercise.worlds}, or in the random worlds that follow them.
    */
-  readonly visibleWithin?: number
+  readonly visibleIn?: 'own worlds' | 'random worlds'
 }
 
 /** A right solution that is not the reference. */

@@ -8,17 +8,17 @@ const declared = (
     entries.map(async (entry) =>
       (
         await variantsOf(entry)
-      ).wrong.flatMap((wrong) =>
-        wrong.visibleWithin === undefined ? [] : [{ entry, wrong, seeds: wrong.visibleWithin }],
-      ),
+      ).wrong.flatMap((wrong) => (wrong.visibleIn === undefined ? [] : [{ entry, wrong }])),
     ),
   )
 ).flat()
 
-describe.concurrent('the simulator exposes a wrong solution within its stated seeds', () => {
-  it.each(declared.map((one) => [one.entry.id, one.wrong.name, one.seeds, one] as const))(
-    '%s %s: %i',
-    async (_id, _name, seeds, { entry, wrong }) => {
+describe.concurrent('the simulator exposes a wrong solution', () => {
+  it.each(declared.map((one) => [one.entry.id, one.wrong.name, one.wrong.visibleIn, one] as const))(
+    '%s %s, in %s',
+    async (_id, _name, visibleIn, { entry, wrong }) => {
+      // A change of timing moves the first seed that fails, so the limit is generous.
+      const seeds = visibleIn === 'own worlds' ? 0 : 100
       expect((await firstSeedThatShows(entry, wrong, seeds)) ?? Infinity).toBeLessThanOrEqual(seeds)
     },
   )
