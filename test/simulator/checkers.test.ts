@@ -533,10 +533,10 @@ describe('what clients see', () => {
     )
     expect(verdict(false, 1n).outcome).toBe('holds')
     expect(verdict(false, 2n).sentence).toBe(
-      'A watch did not tell of 0x2, of which its client saw the effects.',
+      'A client saw the change 0x2, but its watch did not fire.',
     )
     expect(verdict(true, 2n, true).sentence).toBe(
-      'A watch told too late of 0x2, of which its client saw the effects.',
+      'A client saw the change 0x2, but its watch fired too late.',
     )
     const stray = new History()
     stray.strayEvents.push({ at: 1, client: 'c1', what: 'NodeCreated of /a' })

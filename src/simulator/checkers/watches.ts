@@ -75,10 +75,10 @@ export class Watches implements Checker {
   }
 
   private late(watch: WatchRecord, change: Zxid, seen: Operation): Verdict {
-    const what = watch.event === null ? 'did not tell' : 'told too late'
+    const what = watch.event === null ? 'did not fire' : 'fired too late'
     return violated(
       this.name,
-      `A watch ${what} of ${formatId(change)}, of which its client saw the effects.`,
+      `A client saw the change ${formatId(change)}, but its watch ${what}.`,
       [formatWatch(watch), formatOperation(seen)],
     )
   }
