@@ -81,20 +81,22 @@ it('a server without a user name or free file descriptors still answers monitori
   const asking = await Promise.all(words.map(() => connect(port)))
   const overHttp = await connect(admin)
   await Promise.all(Array.from({ length: DESCRIPTORS }, () => connect(port)))
-  await once((await connect(port)).resume(), 'close')
-  // An inherited descriptor may have a number above the limit.
-  const isExhausted = () =>
-    fs.readdirSync(`/proc/${server.pid}/fd`).filter((fd) => Number(fd) < DESCRIPTORS).length ===
-    DESCRIPTORS
+  const open = () => openDescriptors(server.pid as number)
   server.kill('SIGUSR2')
   await logged('now as user')
   const answers = new Map<string, string>()
   for (const [index, word] of words.entries()) {
-    await until('no descriptor is left', isExhausted)
+    const before = await until('no descriptor is left', async () => {
+      const now = open()
+      if (now.length === DESCRIPTORS) return now
+      await connect(port)
+    })
     answers.set(word, await answerTo(asking[index] as net.Socket, word))
     // The client sees the end of the connection before the server frees its descriptor.
-    await until('the descriptor is free', () => !isExhausted())
-    await connect(port)
+    await until('the server has closed the socket', () => {
+      const now = open()
+      return before.some((target) => target.startsWith('socket:') && !now.includes(target))
+    })
   }
   expect(answers.get('ruok')).toBe('imok')
   expect(answers.get('srvr')).toContain('Mode: standalone')
@@ -108,6 +110,17 @@ it('a server without a user name or free file descriptors still answers monitori
   expect(await answerTo(await connect(port), 'ruok')).toBe('imok')
   expect(server.exitCode).toBeNull()
 })
+
+/** What a process has open. An inherited descriptor above the limit does not count. */
+function openDescriptors(pid: number): string[] {
+  return Array.from({ length: DESCRIPTORS }).flatMap((_, fd) => {
+    try {
+      return [fs.readlinkSync(`/proc/${pid}/fd/${fd}`)]
+    } catch {
+      return []
+    }
+  })
+}
 
 /** Sends a request, and reads until the connection is closed. */
 async function answerTo(socket: net.Socket, question: string): Promise<string> {
