@@ -90,6 +90,7 @@ it('a server without a user name or free file descriptors still answers monitori
       const now = open()
       if (now.length === DESCRIPTORS) return now
       await connect(port)
+      return false
     })
     answers.set(word, await answerTo(asking[index] as net.Socket, word))
     // The client sees the end of the connection before the server frees its descriptor.
