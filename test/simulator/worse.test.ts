@@ -64,6 +64,19 @@ describe('the stability checker', () => {
     expect(checker.judge({ ...RUN, healedAt: 40_000 }).sentence).toMatch(/^s1 did not join/)
   })
 
+  it('does not count the time in which the disk of a joining server hangs', () => {
+    const checker = served()
+    checker.observe({ at: 2000, host: 's1', fact: { kind: 'ended' } })
+    checker.observe({ at: 3000, host: 's1', fact: { kind: 'started' } })
+    const withHangOf = (server: string, at: number) => {
+      const faults = [{ kind: 'hang', at, lasts: 5000, server, work: 'snapshot' }] as const
+      return checker.judge({ ...RUN, faults, healedAt: 37_000 }).outcome
+    }
+    expect(withHangOf('s1', 10_000)).toBe('holds')
+    expect(withHangOf('s1', 0)).toBe('violated')
+    expect(withHangOf('s3', 10_000)).toBe('violated')
+  })
+
   it('requires a prompt reply to every request', () => {
     const history = new History()
     for (const waits of [100, 2500]) {

@@ -7,6 +7,7 @@
 import { formatId, type Millis } from '../../kernel/index.ts'
 import type { Observed } from '../ensemble.ts'
 import { isBenign } from '../faults/benign.ts'
+import type { Fault } from '../faults/fault.ts'
 import { formatOperation } from '../workload/history.ts'
 import {
   type Checker,
@@ -19,9 +20,7 @@ import {
 
 /** No request may wait longer. */
 const MAX_LATENCY: Millis = 2000
-/**
- * A server must serve this soon after its start, although a disk may hang for a part of that time.
- */
+/** A server must serve this soon after its start. The time that its disk hangs does not count. */
 const JOIN_TIMEOUT: Millis = 30_000
 
 export class Stability implements Checker {
@@ -72,7 +71,10 @@ export class Stability implements Checker {
       if (leads) leader = host
       if (serving.size === servers.length) wholeAt = Math.min(wholeAt, at)
     }
-    const slow = this.starts.find(({ at, until }) => Math.min(until, healedAt) - at > JOIN_TIMEOUT)
+    const slow = this.starts.find(({ host, at, until }) => {
+      const end = Math.min(until, healedAt)
+      return end - at - hangingTime(faults, host, at, end) > JOIN_TIMEOUT
+    })
     if (slow !== undefined)
       return violated(
         this.name,
@@ -94,4 +96,14 @@ export class Stability implements Checker {
       `One leader, and ${answered.length} requests, none of which waited long.`,
     )
   }
+}
+
+/** The total length of a server's disk hangs between two times. */
+function hangingTime(faults: readonly Fault[], host: string, from: Millis, to: Millis): Millis {
+  let total = 0
+  for (const fault of faults) {
+    if (fault.kind !== 'hang' || fault.server !== host) continue
+    total += Math.max(0, Math.min(to, fault.at + fault.lasts) - Math.max(from, fault.at))
+  }
+  return total
 }
