@@ -38,10 +38,8 @@ it('a server without a user name or free file descriptors still answers monitori
   )
   const command = [
     '--import',
-    'tsx',
-    '--import',
     `data:text/javascript,${encodeURIComponent(BECOME_NOBODY)}`,
-    'src/cli/zk-server.ts',
+    'bin/zk-server.js',
   ]
   const args = [
     '-c',
@@ -76,6 +74,8 @@ it('a server without a user name or free file descriptors still answers monitori
 
   const srvr = () => askWord('127.0.0.1', port, 'srvr', 1_000)
   await until('the server serves', async () => (await srvr())?.includes('Mode: '))
+  // The AdminServer starts after the client port.
+  await logged('AdminServer at')
   const words = ['ruok', 'srvr', 'stat', 'mntr', 'conf', 'cons', 'envi', 'dirs', 'isro']
   // Connect these before the descriptors run out. Later connections are closed.
   const asking = await Promise.all(words.map(() => connect(port)))

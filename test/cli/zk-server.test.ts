@@ -1,5 +1,5 @@
 /** The command `zk-server`: its messages, its exit codes, and servers in the background. */
-import { type ChildProcess, spawn } from 'node:child_process'
+import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import fs from 'node:fs'
 import net from 'node:net'
@@ -21,6 +21,7 @@ afterAll(() => {
 })
 
 const isWindows = process.platform === 'win32'
+const PROGRAM = path.join(root, 'bin/zk-server.js')
 
 /** Writes a zoo.cfg for a standalone server into a new folder, and appends `more` to it. */
 async function setUp(more = ''): Promise<{
@@ -51,14 +52,10 @@ function launch(...args: string[]): {
   readonly child: ChildProcess
   readonly result: Promise<Result>
 } {
-  const child = spawn(
-    process.execPath,
-    ['--import', 'tsx', path.join(root, 'src/cli/zk-server.ts'), ...args],
-    {
-      cwd: root,
-      env: { ...process.env, ZOO_LOG_DIR: undefined },
-    },
-  )
+  const child = spawn(process.execPath, [PROGRAM, ...args], {
+    cwd: root,
+    env: { ...process.env, ZOO_LOG_DIR: undefined },
+  })
   let stdout = ''
   let stderr = ''
   child.stdout.on('data', (text: Buffer) => {
@@ -138,14 +135,7 @@ describe('zk-server', { timeout: 300_000 }, () => {
 
   it('exits if its parent is gone before it has started', async () => {
     const { cfg } = await setUp()
-    const program = [
-      '--import',
-      'tsx',
-      path.join(root, 'src/cli/zk-server.ts'),
-      'start-foreground',
-      cfg,
-    ]
-    const child = spawn(process.execPath, program, {
+    const child = spawn(process.execPath, [PROGRAM, 'start-foreground', cfg], {
       cwd: root,
       stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
     })
@@ -277,14 +267,7 @@ describe('zk-server', { timeout: 300_000 }, () => {
     'stops and starts a server whose parent never reaps it',
     async () => {
       const { cfg, folder, port, pidFile } = await setUp()
-      const program = [
-        process.execPath,
-        '--import',
-        'tsx',
-        path.join(root, 'src/cli/zk-server.ts'),
-        'start-foreground',
-        cfg,
-      ]
+      const program = [process.execPath, PROGRAM, 'start-foreground', cfg]
       const parent = spawn(
         'sh',
         ['-c', '"$@" > "$0" & echo $!; exec sleep 1000', path.join(folder, 'log'), ...program],
@@ -379,6 +362,12 @@ describe('zk-server', { timeout: 300_000 }, () => {
       code: 1,
       stderr: expect.stringContaining('my id 4 is not in the list of servers') as string,
     })
+  })
+
+  it('also runs from its TypeScript source', () => {
+    const command = ['--import', 'tsx', 'src/cli/zk-server.ts', 'version']
+    const { stdout } = spawnSync(process.execPath, command, { cwd: root, encoding: 'utf8' })
+    expect(stdout).toMatch(/^zookeeper-from-scratch, version /)
   })
 
   it('prints its usage and its version', async () => {

@@ -25,7 +25,7 @@ async function start(
     cfg,
     `dataDir=${folder}/data\nclientPort=${port}\nclientPortAddress=127.0.0.1\nadmin.enableServer=false\n`,
   )
-  const command = ['--import', 'tsx', 'src/cli/zk-server.ts', 'start-foreground', cfg]
+  const command = ['bin/zk-server.js', 'start-foreground', cfg]
   const child = spawn(process.execPath, command, { cwd: root, stdio: ['ignore', output, output] })
   onTestFinished(() => {
     child.kill('SIGKILL')

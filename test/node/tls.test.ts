@@ -126,13 +126,7 @@ describe('TLS', () => {
       [],
     )
     cleanups.push(() => end(running))
-    const words = [
-      '--import',
-      'tsx',
-      path.join(root, 'src/cli/zk-server.ts'),
-      'status',
-      path.join(data, 'zoo.cfg'),
-    ]
+    const words = [path.join(root, 'bin/zk-server.js'), 'status', path.join(data, 'zoo.cfg')]
     const status = await new Promise((resolve) =>
       execFile(process.execPath, words, (error, said) => resolve({ code: error?.code ?? 0, said })),
     )
