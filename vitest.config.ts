@@ -7,6 +7,34 @@ const results = process.env['ZK_RESULTS']
 /** For each suite that has property tests. */
 const setupFiles = ['./test/support/seed-properties.ts']
 
+/** Resolves the package's name to its source, like `paths` in tsconfig.json. */
+const resolve = {
+  alias: [
+    {
+      find: /^zookeeper-from-scratch$/,
+      replacement: `${import.meta.dirname}/src/index.ts`,
+    },
+    {
+      find: /^zookeeper-from-scratch\/recipes$/,
+      replacement: `${import.meta.dirname}/src/recipes/index.ts`,
+    },
+    {
+      find: /^zookeeper-from-scratch\/testing$/,
+      replacement: `${import.meta.dirname}/src/testing.ts`,
+    },
+  ],
+}
+
+/** Long random runs, and checks of the whole source. With them, `npm test` is too slow. */
+const SLOW = [
+  'test/election/world.test.ts',
+  'test/peer/log-beside-snapshot.test.ts',
+  'test/recipes/recipes.test.ts',
+  'test/simulator/{determinism,jobs}.test.ts',
+  'test/tidy/*.test.ts',
+  'test/zab/random-schedules.test.ts',
+]
+
 /** The test suites. CONTRIBUTING.md says what each one checks, and what it needs. */
 export default defineConfig({
   test: {
@@ -28,23 +56,7 @@ export default defineConfig({
       // A test takes a second or two; on a machine that is busy with other things, many times that.
       {
         plugins: [swapped()],
-        // Resolves the package's name to its source, like `paths` in tsconfig.json.
-        resolve: {
-          alias: [
-            {
-              find: /^zookeeper-from-scratch$/,
-              replacement: `${import.meta.dirname}/src/index.ts`,
-            },
-            {
-              find: /^zookeeper-from-scratch\/recipes$/,
-              replacement: `${import.meta.dirname}/src/recipes/index.ts`,
-            },
-            {
-              find: /^zookeeper-from-scratch\/testing$/,
-              replacement: `${import.meta.dirname}/src/testing.ts`,
-            },
-          ],
-        },
+        resolve,
         test: {
           name: 'unit',
           setupFiles,
@@ -58,12 +70,18 @@ export default defineConfig({
             'test/exercises/{optional-helpers,released,table,visible}.test.ts',
             'test/lab/**',
             'test/simulator/other-node.test.ts',
+            ...SLOW,
           ],
           // A worker imports the source once for all its files, which halves the processor time.
           isolate: false,
           testTimeout: 180_000,
           hookTimeout: 180_000,
         },
+      },
+      {
+        plugins: [swapped()],
+        resolve,
+        test: { name: 'slow', setupFiles, include: SLOW, isolate: false, testTimeout: 180_000 },
       },
       {
         test: {
