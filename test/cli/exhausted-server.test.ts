@@ -72,10 +72,9 @@ it('a server without a user name or free file descriptors still answers monitori
     return socket
   }
 
-  const srvr = () => askWord('127.0.0.1', port, 'srvr', 1_000)
-  await until('the server serves', async () => (await srvr())?.includes('Mode: '))
-  // The AdminServer starts after the client port.
-  await logged('AdminServer at')
+  // A server takes a snapshot after its start, and exits if it loses its folder before the end.
+  const mntr = () => askWord('127.0.0.1', port, 'mntr', 1_000)
+  await until('the snapshot', async () => (await mntr())?.includes('zk_cnt_snapshottime\t1'))
   const words = ['ruok', 'srvr', 'stat', 'mntr', 'conf', 'cons', 'envi', 'dirs', 'isro']
   // Connect these before the descriptors run out. Later connections are closed.
   const asking = await Promise.all(words.map(() => connect(port)))
