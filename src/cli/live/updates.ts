@@ -30,12 +30,15 @@ export async function* updatesOf(
 ): AsyncGenerator<Update> {
   const sent = new Map<string, string>()
   let znode: ZnodeUpdate | undefined
+  // The client that read `znode`. Its successor may have another user, who may not read it.
+  let reader = session.zk
   while (!signal.aborted) {
     const { changes } = session
     const start = performance.now()
     const updates: Update[] = []
     if (session.describe().status !== 'connecting') {
-      const known = sent.get('session') === JSON.stringify(session.describe()) ? znode : undefined
+      const known = reader === session.zk ? znode : undefined
+      reader = session.zk
       const reads = await Promise.all([
         readZnode(session, view.selected, known),
         ...view.folders.map((folder) => readFolder(session, folder, view.selected)),
