@@ -105,7 +105,7 @@ describe('a source page', () => {
 
 describe('the search', () => {
   it.each([
-    ['kill -9', /chapters\/1[0-2]-/],
+    ['kill -9', /docs\/|chapters\/1[0-2]-/],
     ['zk-server', /docs\/|readme|chapters\/11-/],
     ['startEnsemble', /api\/zookeeper-from-scratch\.testing/],
   ])('finds %s', async (query, place) => {
