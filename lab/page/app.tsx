@@ -2,7 +2,7 @@
  * The page: the stage with its controls and panels, and the text beside it. The page only displays
  * recorded runs. After each action of the reader, the worker records the run again.
  */
-import { useEffect, useMemo, useRef, useState } from 'preact/hooks'
+import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks'
 import { directedScene } from '../scenes/index.ts'
 import { SANDBOX } from '../world/catalogue.ts'
 import { addressOf } from '../world/scene.ts'
@@ -181,7 +181,8 @@ function useWaitingClock(clock: Clock) {
 
 /** Space plays and pauses, the arrows go from event to event, and Escape closes the card. */
 function useKeys(clock: Clock, playback: Playback, close: () => void): void {
-  useEffect(() => {
+  // A plain effect runs a frame later, and until then a key would act on the previous position.
+  useLayoutEffect(() => {
     const onKey = (event: KeyboardEvent) => {
       const { target, key } = event
       const isTyping = target instanceof HTMLInputElement || target instanceof HTMLSelectElement
@@ -203,12 +204,13 @@ function useKeys(clock: Clock, playback: Playback, close: () => void): void {
 function useSize() {
   const element = useRef<HTMLDivElement>(null)
   const [size, setSize] = useState<Size>({ width: 0, height: 0 })
-  useEffect(() => {
+  useLayoutEffect(() => {
     const { current } = element
     if (current === null) return
-    const observer = new ResizeObserver(() =>
-      setSize({ width: current.clientWidth, height: current.clientHeight }),
-    )
+    const measure = () => setSize({ width: current.clientWidth, height: current.clientHeight })
+    // The observer's first report comes frames later, and the stage would be empty until then.
+    measure()
+    const observer = new ResizeObserver(measure)
     observer.observe(current)
     return () => observer.disconnect()
   }, [])

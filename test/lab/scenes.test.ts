@@ -112,6 +112,9 @@ const EARLY_FRAMES = `{
   globalThis.requestAnimationFrame = (draw) => request((now) => draw(now - 50))
 }`
 
+/** Withholds the reports of an element's size, which can come frames after it appears. */
+const NO_SIZE_REPORTS = 'ResizeObserver.prototype.observe = () => {}; undefined'
+
 describe('a directed scene', () => {
   it.each([...LESSONS, ...CHAPTER_SCENES])('$play shows what its text says', async (scene) => {
     await page.getByLabel('Scene').selectOption(scene.play)
@@ -131,6 +134,15 @@ describe('a directed scene', () => {
       await guide.getByRole('button', { name: /Continue|Just show me/ }).dispatchEvent('click')
     }
     expect(checks).toEqual([])
+  })
+
+  it('draws the stage together with the text of its first step', async () => {
+    const page = await lab.page('play=agreed')
+    await page.evaluate(NO_SIZE_REPORTS)
+    await page.getByLabel('Scene').selectOption('scene-11')
+    await page.getByLabel('Guide').getByText('s4 leads').waitFor()
+    expect(await page.locator(LEADERS).allTextContents()).toEqual(['s4'])
+    await page.close()
   })
 
   it('plays from step to step, judges a guess, and leads to the next scene', async () => {
