@@ -4,6 +4,7 @@ import {
   type Epoch,
   hexOf,
   type Millis,
+  makeZxid,
   type Now,
   Prng,
   type SessionId,
@@ -382,6 +383,10 @@ export class Peer implements LifecycleHost, ClientService, ElectionService, Stor
 
   get sessionCount(): number {
     return this.database.sessions.size + (this.role?.localSessions ?? 0)
+  }
+
+  get epochStart(): Zxid {
+    return makeZxid(this.store.currentEpoch, 0n)
   }
 
   newSessionId(): SessionId {

@@ -3,6 +3,13 @@ import { OpCode, type Transaction } from '../wire/index.ts'
 import type { FinalRequestProcessor } from './final-processor.ts'
 import { needsQuorum, type Request } from './request.ts'
 
+const CREATES: ReadonlySet<number> = new Set([
+  OpCode.create,
+  OpCode.create2,
+  OpCode.createContainer,
+  OpCode.createTTL,
+])
+
 /**
  * Enforces the ordering guarantees. Committed transactions are applied in the order in which they
  * arrive, which is zxid order. The requests of one session are answered in the order in which it
@@ -43,25 +50,18 @@ export class CommitProcessor {
 
   /** The next transaction in zxid order is committed. */
   commit(transaction: Transaction, zxid: Zxid, bytes: Uint8Array): void {
-    const { clientId, cxid } = transaction.header
+    const { clientId } = transaction.header
     const queue = this.waiting.get(clientId)
-    const oldest = queue?.[0]
 
     // On a learner, most transactions answer no request: their clients are on other servers.
-    if (
-      queue === undefined ||
-      oldest === undefined ||
-      oldest.cxid !== cxid ||
-      oldest.type === OpCode.sync
-    ) {
+    if (queue === undefined || !isResultOf(queue[0]!, transaction)) {
       this.next.apply(transaction, zxid, bytes, null)
       return
     }
 
     // The reads behind this write must be answered now: the next commit may be a later write of the
     // same session, which they must not see.
-    queue.shift()
-    this.next.apply(transaction, zxid, bytes, oldest)
+    this.next.apply(transaction, zxid, bytes, queue.shift()!)
     this.drain(clientId, queue)
   }
 
@@ -90,4 +90,14 @@ export class CommitProcessor {
       needsQuorum(request) || (this.syncWaits && request.type === OpCode.sync && !request.synced)
     )
   }
+}
+
+/**
+ * The cxid alone does not decide. The leader expires a session with the cxid 0, which some clients
+ * use too, and a client that has moved away may use the same cxid again at its new server.
+ */
+function isResultOf(request: Request, { header }: Transaction): boolean {
+  if (request.cxid !== header.cxid || request.type === OpCode.sync) return false
+  if (header.type === request.type || header.type === OpCode.error) return true
+  return CREATES.has(header.type) && CREATES.has(request.type)
 }

@@ -43,3 +43,11 @@ export function notificationFrame(type: EventTypeName, path: string, zxid: Zxid)
   const event = { type: EventType[type], state: KeeperState.SyncConnected, path }
   return replyFrame(XID_NOTIFICATION, zxid, 0, WatcherEvent, event)
 }
+
+/** A copy of a reply's frame, with another zxid in its header. */
+export function withZxid(frame: Uint8Array, zxid: Zxid): Uint8Array {
+  const copy = new Uint8Array(frame)
+  // The zxid follows the frame's length and the xid.
+  new DataView(copy.buffer).setBigInt64(8, zxid)
+  return copy
+}

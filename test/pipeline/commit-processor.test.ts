@@ -128,3 +128,10 @@ it('a sync waits for the leader, and later requests wait for the sync', () => {
   processor.syncAnswered()
   expect(answers()).toEqual(['1: 1 at 2', '1: 2 at 2'])
 })
+
+it('the expiry of a session does not answer its request with the xid 0', () => {
+  const { processor, commit, answers } = learner()
+  processor.process(write(0))
+  commit(ME, 0, { kind: 'closeSession', paths2Delete: [] })
+  expect(answers()).toEqual([])
+})

@@ -20,6 +20,7 @@ import {
 
 const now = { elapsed: 0, wall: 0 }
 const session = 7n
+const otherSession = 8n
 const rules = {
   extendedTypes: false,
   enforceQuota: false,
@@ -37,6 +38,7 @@ interface Command {
   readonly path: string
   readonly flags: number
   readonly version: number
+  readonly by?: bigint
 }
 
 const command: fc.Arbitrary<Command> = fc.record({
@@ -44,16 +46,17 @@ const command: fc.Arbitrary<Command> = fc.record({
   path: fc.constantFrom('/a', '/b', '/a/a', '/a/b', '/a/a/a'),
   flags: fc.constantFrom(0, 0, 1, 2, 3),
   version: fc.constantFrom(-1, -1, 0, 1),
+  by: fc.constantFrom(session, otherSession),
 })
 
-function requestOf({ type, path, flags, version }: Command, cxid: number): Request {
+function requestOf({ type, path, flags, version, by = session }: Command, cxid: number): Request {
   const record = {
     create: () => encode(CreateRequest, { path, data: null, acl: OPEN_ACL_UNSAFE, flags }),
     delete: () => encode(DeleteRequest, { path, version }),
     setData: () => encode(SetDataRequest, { path, data: new Uint8Array(1), version }),
     closeSession: () => new Uint8Array(0),
   }[type]()
-  return newRequest(session, cxid, OpCode[type], record, [], 0, 0)
+  return newRequest(by, cxid, OpCode[type], record, [], 0, 0)
 }
 
 /**
@@ -62,7 +65,8 @@ function requestOf({ type, path, flags, version }: Command, cxid: number): Reque
  */
 function run(commands: readonly Command[], inFlight: number): { hash: string; txns: string[] } {
   const database = new ZKDatabase()
-  const sessions = new SessionTracker(2000, new Map([[session, 10_000]]), 0)
+  const timeouts = new Map([session, otherSession].map((id) => [id, 10_000]))
+  const sessions = new SessionTracker(2000, timeouts, 0)
   const pipeline = new PreparingPipeline(database, new Watches(), sessions, 0n, rules, {
     authInfoOf: () => [],
   })
@@ -162,4 +166,14 @@ describe('outstanding changes', () => {
     expect(changes.size).toBe(0)
     expect(changes.get('/')?.childCount).toBe(1)
   })
+})
+
+it("deletes a parent while the end of its last child's session is in flight", () => {
+  const commands: Command[] = [
+    { type: 'create', path: '/a', flags: 0, version: -1 },
+    { type: 'create', path: '/a/a', flags: 1, version: -1 },
+    { type: 'closeSession', path: '/', flags: 0, version: -1 },
+    { type: 'delete', path: '/a', flags: 0, version: -1, by: otherSession },
+  ]
+  expect(run(commands, commands.length)).toEqual(run(commands, 0))
 })

@@ -13,6 +13,7 @@ export function refusalOf(
     readonly serving: boolean
     readonly readOnly: boolean
     readonly sessionCount: number
+    readonly epochStart: Zxid
     readonly database: { readonly lastProcessedZxid: Zxid }
   },
   throttle: ConnectionThrottle,
@@ -22,13 +23,17 @@ export function refusalOf(
   if (!service.serving) return 'not serving'
   if (service.readOnly && readOnly !== true)
     return 'this server can only be read from at the moment'
+
+  // A new leader replies with the start of its epoch. A learner has everything before that zxid,
+  // although its last transaction has a lower one. Java refuses such a client until the next write.
   const { lastProcessedZxid } = service.database
-  if (lastZxidSeen > lastProcessedZxid) {
+  if (lastZxidSeen > lastProcessedZxid && lastZxidSeen > service.epochStart) {
     return (
       `client has seen zxid ${formatId(lastZxidSeen)}, ` +
       `our last zxid is ${formatId(lastProcessedZxid)}`
     )
   }
+
   if (sessionId === 0n && service.sessionCount >= memoryBudget(heapLimit).sessions)
     return `the heap has no room for more than ${service.sessionCount} sessions`
   const kind =

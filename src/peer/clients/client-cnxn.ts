@@ -24,6 +24,8 @@ export interface ClientCnxn extends ConnectionLoad, Unsent {
   state: 'new' | 'connecting' | 'established' | 'admin'
   sessionId: SessionId
   sessionTimeout: Millis
+  /** From the client's ConnectRequest. */
+  lastZxidSeen: Zxid
   /** True if the client's ConnectRequest had the readOnly byte. The reply then has it too. */
   knowsReadOnly: boolean
   authInfo: readonly Id[]
@@ -58,6 +60,7 @@ export function newClientCnxn(
     state: 'new',
     sessionId: 0n,
     sessionTimeout: 0,
+    lastZxidSeen: 0n,
     knowsReadOnly: false,
     sasl: null,
     lastHeard: elapsed,

@@ -1,5 +1,5 @@
 import { decode, encode, JuteError, JuteReader } from '../../jute/index.ts'
-import { formatId, type Millis, type Now, type SessionId } from '../../kernel/index.ts'
+import { formatId, type Millis, type Now, type SessionId, type Zxid } from '../../kernel/index.ts'
 import {
   type Identities,
   type MemoryBudget,
@@ -7,6 +7,7 @@ import {
   newRequest,
   type Request,
   roomForWatches,
+  withZxid,
 } from '../../pipeline/index.ts'
 import { checkPassword, generatePassword, negotiateTimeout } from '../../sessions/index.ts'
 import type { ZKDatabase } from '../../tree/index.ts'
@@ -54,6 +55,8 @@ export interface ClientService {
   readonly readOnly: boolean
   /** Global and local sessions. */
   readonly sessionCount: number
+  /** The zxid at which this server's current epoch starts. */
+  readonly epochStart: Zxid
   newSessionId(): SessionId
   /** Returns an unpredictable string that is never repeated. */
   newNonce(): string
@@ -234,7 +237,10 @@ export class ClientPort implements Identities {
       if (cnxn.unsentBytes > MAX_BACKLOG_BYTES)
         return this.evict(cnxn, `it leaves more than ${MAX_BACKLOG_BYTES} bytes unread`)
     }
-    this.send(id, bytes)
+
+    // A client that has seen the start of the epoch must not see its zxids go back (`refusalOf`).
+    const isAhead = request !== null && cnxn.lastZxidSeen > this.service.database.lastProcessedZxid
+    this.send(id, isAhead ? withZxid(bytes, cnxn.lastZxidSeen) : bytes)
   }
 
   /** True if the server must stop handling this client's requests for now. */
@@ -458,6 +464,7 @@ export class ClientPort implements Identities {
       return this.close(cnxn.id, refusal)
     }
     cnxn.state = 'connecting'
+    cnxn.lastZxidSeen = request.lastZxidSeen
     cnxn.knowsReadOnly = request.readOnly !== undefined
     cnxn.sessionTimeout = negotiateTimeout(
       request.timeOut,

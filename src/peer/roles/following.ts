@@ -39,6 +39,7 @@ import { DEFAULT_TIMINGS } from '../timings.ts'
 import { backlogLimitOf, LogBacklog } from './backlogs.ts'
 import type { QuorumPorts } from './ensemble.ts'
 import { LearnerReconfig } from './learner-reconfig.ts'
+import { ResumedSessions } from './resumed-sessions.ts'
 import { Role, type RoleTimer, type Server } from './role.ts'
 import { type PipelineRouter, ServingPipeline } from './serving-pipeline.ts'
 
@@ -71,6 +72,7 @@ export class Following extends Role implements PipelineRouter {
   private pipeline: ServingPipeline | null = null
   /** Clients that wait for the leader to revalidate their sessions, oldest first. */
   private readonly revalidating: ConnectionId[] = []
+  private readonly resumed = new ResumedSessions()
   private over = false
   /** True if this server has reported a position that forces a SNAP. See `failed-truncate.ts`. */
   private needsSnapshot = false
@@ -147,6 +149,8 @@ export class Following extends Role implements PipelineRouter {
   }
 
   submit(request: Request, now: Now): void {
+    const sync = this.resumed.syncBefore(request)
+    if (sync !== null) this.pipeline?.submit(sync, now)
     this.pipeline?.submit(request, now)
   }
 
@@ -273,6 +277,7 @@ export class Following extends Role implements PipelineRouter {
 
   sessionClosed(sessionId: SessionId): void {
     this.sessions.removeSession(sessionId)
+    this.resumed.remove(sessionId)
   }
 
   private step(event: LearnerEvent, now: Now): void {
@@ -315,6 +320,7 @@ export class Following extends Role implements PipelineRouter {
       case 'commit':
         return this.commit(effect.txn, now)
       case 'revalidated': {
+        if (effect.valid) this.resumed.add(effect.sessionId)
         const connection = this.revalidating.shift()
         if (connection !== undefined) this.server.sessionReady(connection, effect.valid, now)
         return

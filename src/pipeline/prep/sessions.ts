@@ -1,3 +1,4 @@
+import { parentPath } from '../../kernel/index.ts'
 import type { Txn } from '../../wire/index.ts'
 import type { PrepContext } from './context.ts'
 
@@ -34,4 +35,16 @@ export function prepareCloseSession(context: PrepContext): Txn {
   // An ephemeral node prepared after this list would outlive its session (ZOOKEEPER-1208).
   context.sessions.setSessionClosing(sessionId)
   return { kind: 'closeSession', paths2Delete: [...paths] }
+}
+
+/**
+ * Records that the parents of a closed session's nodes lose these children. Java omits this, and
+ * refuses to delete an empty parent for as long as writes to that parent overlap.
+ */
+export function lowerChildCounts({ changes, zxid }: PrepContext, txn: Txn): void {
+  if (txn.kind !== 'closeSession') return
+  for (const path of txn.paths2Delete ?? []) {
+    const parent = changes.get(parentPath(path))
+    if (parent !== undefined) changes.change(parent, zxid, { childCount: parent.childCount - 1 })
+  }
 }
