@@ -3,6 +3,7 @@
  */
 import { fileURLToPath } from 'node:url'
 import type { Checks } from './exercise.ts'
+import { messageOf, outcomeOf } from './outcome.ts'
 import type { Outcome, Reporter } from './reports.ts'
 
 export interface ExerciseTask {
@@ -26,13 +27,14 @@ export async function run(job: ExerciseTask, reporter: Reporter): Promise<void> 
     return { frames: line === null ? [] : [`${fileURLToPath(job.to)}:${line}`] }
   }
   const checks = await load(job, post)
+  const lineOf = (error: unknown) => lineIn(job.to, error)
   let isOver = false
   for (const [name, check] of Object.entries(checks ?? {})) {
     if (!name.includes(job.only)) continue
     post({ kind: 'begun', name })
     const outcome: Outcome = isOver
       ? { kind: 'skipped' }
-      : await outcomeOf(() => check(() => post({ kind: 'progress' })), job.to)
+      : await outcomeOf(() => check(() => post({ kind: 'progress' })), lineOf)
     post({ kind: 'ended', name, outcome })
     isOver = job.untilFailure && outcome.kind !== 'passed'
   }
@@ -51,27 +53,6 @@ async function load(
     post({ kind: 'broken', message: messageOf(error), line: lineIn(to, error) })
     return null
   }
-}
-
-async function outcomeOf(check: () => unknown, file: string): Promise<Outcome> {
-  try {
-    await check()
-    return { kind: 'passed' }
-  } catch (error) {
-    if (error instanceof Error && error.name === 'WrongAnswer')
-      return { kind: 'wrong', picture: error.message }
-    if (error instanceof Error && error.message.startsWith('not solved yet'))
-      return { kind: 'unsolved' }
-    return { kind: 'threw', message: messageOf(error), line: lineIn(file, error) }
-  }
-}
-
-function messageOf(error: unknown): string {
-  if (!(error instanceof Error)) return `it threw ${String(error)}, which is not an Error`
-  const [, name] = /does not provide an export named '(\w+)'/.exec(error.message) ?? []
-  if (name !== undefined) return `it no longer exports ${name}`
-  const [, syntax] = /ERROR: (.*)/.exec(error.message) ?? []
-  return syntax ?? error.message.replace(/\n[\s\S]*/, '').replaceAll(/\?swap=\S*/g, '')
 }
 
 /**

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import { relative, resolve, sep } from 'node:path'
 import { type Entry, root } from './catalogue.ts'
 import type { Objection } from './guard.ts'
-import type { Outcome } from './reports.ts'
+import { formatOutcome, MARKS } from './outcome.ts'
 import type { Verdict } from './runner.ts'
 
 /** More type errors than this would push the failure off the screen. */
@@ -38,7 +38,7 @@ export function formatVerdict(
     lines.push(`  ${MARKS[outcome.kind]} ${name}`)
     if (!isFirst || MARKS[outcome.kind] !== '✗') continue
     isFirst = false
-    lines.push('', ...formatOutcome(entry, outcome), '')
+    lines.push('', ...formatOutcome(outcome, (line) => quote(entry, line)), '')
     if (outcome.kind === 'wrong')
       lines.push(`      again     npm run learn -- check ${entry.id} --only "${name}"`, '')
   }
@@ -73,31 +73,6 @@ export function formatTypeErrors(errors: readonly (Objection & { file: string })
     ...(more > 0 ? [`  … and ${more} more, which npx tsc -p my lists`] : []),
     '',
   ]
-}
-
-const MARKS: Readonly<Record<Outcome['kind'], string>> = {
-  passed: '✔',
-  wrong: '✗',
-  unsolved: '·',
-  skipped: '·',
-  threw: '✗',
-  endless: '✗',
-}
-
-function formatOutcome(entry: Entry, outcome: Outcome): string[] {
-  switch (outcome.kind) {
-    case 'wrong':
-      return outcome.picture.split('\n').map((line) => `      ${line}`.trimEnd())
-    case 'threw':
-      return [`      your code threw an error: ${outcome.message}`, ...quote(entry, outcome.line)]
-    case 'endless': {
-      const [, line] = /:(\d+)$/.exec(outcome.frames[0] ?? '') ?? []
-      const place = quote(entry, line === undefined ? null : Number(line))
-      return [`      ${outcome.text}. Is there an endless loop?`, ...place]
-    }
-    default:
-      return []
-  }
 }
 
 /** Quotes a line of the learner's file, with its path and number. */
