@@ -22,6 +22,7 @@ import { Epochs } from './checkers/epochs.ts'
 import { NoCrash } from './checkers/no-crash.ts'
 import { type Checker, type Observed, type Verdict, ViolationError } from './checkers/verdict.ts'
 import type { FaultOptions } from './faults/fault.ts'
+import { type ClientLibrary, HABITS, type Habits } from './workload/habits.ts'
 import { History } from './workload/history.ts'
 import { type Planted, plantTree } from './workload/preload.ts'
 import { Administrator, type MemberRole } from './workload/reconfig-client.ts'
@@ -43,6 +44,8 @@ export interface EnsembleOptions extends WorldOptions {
    */
   readonly newcomers?: number
   readonly clients: number
+  /** Each client of the load draws the habits of one of these. The default is our own client. */
+  readonly libraries?: readonly ClientLibrary[]
   /** How long the faults and the load last. */
   readonly duration: Millis
   /** How clients spend their time. */
@@ -183,8 +186,14 @@ export class Ensemble {
         this.options.dataMax,
       )
       const depth = 1 + this.clientRandom.below(this.options.depthMax)
-      this.load.push({ name, workload, client: this.addClient(name, workload, undefined, depth) })
+      const client = this.addClient(name, workload, undefined, depth, this.drawHabits())
+      this.load.push({ name, workload, client })
     }
+  }
+
+  drawHabits(): Habits {
+    const { libraries } = this.options
+    return HABITS[libraries === undefined ? 'ours' : this.clientRandom.pick(libraries)]
   }
 
   /**
@@ -196,6 +205,7 @@ export class Ensemble {
     workload: Workload,
     servers = this.members.map(({ address }) => address),
     depth = 1,
+    habits: Habits = HABITS.ours,
   ): () => ScriptedClient | null {
     const random = this.clientRandom.split()
     const { history, world } = this
@@ -211,6 +221,7 @@ export class Ensemble {
           servers,
           sessionTimeout,
           depth,
+          habits,
           random,
           workload,
           history,

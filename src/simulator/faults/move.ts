@@ -18,11 +18,14 @@ export function move(ensemble: Ensemble, { lasts, held }: Extract<Fault, { kind:
   const { world, members, history } = ensemble
   const name = `mover-${world.now}`
   const until = world.now + lasts
-  const paths = Array.from({ length: WRITES }, (_, i) => `/${name}-${i}`)
-  const requests = paths.map(
-    (path): ClientRequest => ({
+  const habits = ensemble.drawHabits()
+
+  // The extra write is the first request on the next connection, and repeats an xid in flight.
+  const requests = Array.from(
+    { length: habits.restartsXids ? WRITES + 1 : WRITES },
+    (_, i): ClientRequest => ({
       kind: 'create',
-      path,
+      path: `/${name}-${i}`,
       data: utf8(name),
       mode: CreateMode.PERSISTENT,
     }),
@@ -49,6 +52,6 @@ export function move(ensemble: Ensemble, { lasts, held }: Extract<Fault, { kind:
       requests.push({ kind: 'sync', path: request.path }, { kind: 'exists', path: request.path })
     },
   }
-  ensemble.addClient(name, workload, undefined, WRITES)
+  ensemble.addClient(name, workload, undefined, WRITES, habits)
   world.plan(until + LINGER, () => world.crash(name, 'kill'))
 }

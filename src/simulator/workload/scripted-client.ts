@@ -1,14 +1,13 @@
 /**
- * A simulated client: the unchanged machine of `src/client`, a workload that chooses its requests,
- * and a history that records the replies. When its session ends, it opens a new one, as a program
- * would.
+ * A simulated client: the machine of `src/client` with the habits of some library, a workload that
+ * chooses its requests, and a history that records the replies. When its session ends, it opens a
+ * new one, as a program would.
  */
 import {
   type ClientEffect,
   type ClientEvent,
   type ClientTimer,
   type Cnxn,
-  clientCnxn,
   type ClientRequest as MachineRequest,
   newCnxn,
   type Outcome,
@@ -18,6 +17,7 @@ import {
 import type { Millis, Now, Prng, SessionId } from '../../kernel/index.ts'
 import { KeeperErrorCode, OPEN_ACL_UNSAFE } from '../../wire/index.ts'
 import type { HostEffect, HostEvent, HostedMachine } from '../world/boundary.ts'
+import { type Habits, stepWithHabits } from './habits.ts'
 import type {
   Answer,
   ClientRequest,
@@ -48,6 +48,7 @@ export interface ScriptedClientOptions {
   readonly sessionTimeout: Millis
   /** The maximum number of requests in flight. */
   readonly depth: number
+  readonly habits: Habits
   readonly random: Prng
   readonly workload: Workload
   readonly history: History
@@ -146,7 +147,8 @@ export class ScriptedClient implements HostedMachine {
   }
 
   private drive(event: ClientEvent, now: Now): void {
-    for (const effect of clientCnxn.step(this.cnxn, event, now)) this.carryOut(effect)
+    for (const effect of stepWithHabits(this.options.habits, this.cnxn, event, now))
+      this.carryOut(effect)
   }
 
   private carryOut(effect: ClientEffect): void {
@@ -243,6 +245,7 @@ export class ScriptedClient implements HostedMachine {
 
   private onSessionEvent({ state }: WatchedEvent): void {
     if (state === 'SyncConnected') return this.onConnected()
+    if (state === 'Disconnected' && this.options.habits.setWatches === 'never') this.forgetWatches()
     if (state !== 'Expired') return
     this.endSession(this.session?.state === 'expired' ? 'expired' : 'given up')
     this.begin(0n, NO_PASSWORD)
@@ -288,10 +291,9 @@ export class ScriptedClient implements HostedMachine {
 
   // Sessions.
 
-  /** If no server has confirmed the close, the client resumes the session and closes it again. */
   private onCloseSettled(answered: boolean): void {
-    if (answered) {
-      this.endSession('closed')
+    if (answered || !this.options.habits.retriesClose) {
+      this.endSession(answered ? 'closed' : 'given up')
       this.done = true
     } else if (this.session !== null) this.begin(this.session.sessionId, this.cnxn.passwd)
   }
@@ -304,13 +306,17 @@ export class ScriptedClient implements HostedMachine {
 
   /** Creates the machine for a new or resumed session, after a pause. The old watches are lost. */
   private begin(sessionId: SessionId, passwd: Uint8Array): void {
-    const forgottenAt = this.options.history.nextPlace()
-    for (const record of this.watches.values()) record.forgottenAt = forgottenAt
-    this.watches.clear()
+    this.forgetWatches()
     this.earlierLinks += this.cnxn.links
     this.cnxn = this.newSession(sessionId, passwd)
     this.isResting = true
     this.perform({ kind: 'setTimer', timer: 'again', delay: this.options.random.below(300) })
+  }
+
+  private forgetWatches(): void {
+    const forgottenAt = this.options.history.nextPlace()
+    for (const record of this.watches.values()) record.forgottenAt = forgottenAt
+    this.watches.clear()
   }
 
   private newSession(sessionId: SessionId, passwd: Uint8Array): Cnxn {
