@@ -1,4 +1,4 @@
-# The README's commands, on the systems and Node versions that readers have.
+# The linter, the type checker, and the README's commands on the systems that readers have.
 name: laptops
 
 on:
@@ -10,6 +10,17 @@ permissions:
   contents: read
 
 jobs:
+  static:
+    runs-on: ubuntu-latest
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 20
+      - run: npm run lint
+      - run: npm run typecheck
+
   readme:
     strategy:
       fail-fast: false
