@@ -73,6 +73,12 @@ describe('a script', () => {
     )
   })
 
+  it('is not blamed if the servers have no first leader in time', async () => {
+    await expect(simulate(async () => {}, { timeLimit: 1 })).rejects.toThrow(
+      /timeLimit\)\n {2}the script has not begun: .* first leader.*\n {2}the servers: s1 not serving/,
+    )
+  })
+
   it.each<[RegExp, (sim: Simulation) => unknown, object?]>([
     [/servers: a whole number from 1 to 9/, () => {}, { servers: 10 }],
     [/no option sede:/, () => {}, { sede: 3 }],

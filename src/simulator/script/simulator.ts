@@ -38,6 +38,8 @@ const SCRIPT_TIMEOUT: Millis = 10_000
 const MAX_SESSION_TIMEOUT: Millis = 3_600_000
 /** The time that `recovered` gives a program to reconnect, and to repair what it has lost. */
 const REACTION: Millis = 2000
+const NOT_BEGUN =
+  'the script has not begun: it waits for the servers to elect their first leader, and to serve'
 
 export class Simulator extends Controls implements Simulation {
   readonly loop: EventLoop
@@ -55,6 +57,7 @@ export class Simulator extends Controls implements Simulation {
   private readonly script: Context
   /** Each is called after every event, until it removes itself. */
   private readonly checks = new Set<() => void>()
+  private hasBegun = false
   private outcome: { readonly value: unknown } | { readonly error: unknown } | null = null
 
   constructor(runtime: Runtime, options: SimulatorOptions) {
@@ -78,7 +81,10 @@ export class Simulator extends Controls implements Simulation {
     await this.runtime
       .enter(this.script, async () => {
         this.when(() => this.areServing())
-          .then(() => script(this))
+          .then(() => {
+            this.hasBegun = true
+            return script(this)
+          })
           .then((value) => {
             this.outcome ??= { value }
           }, this.script.fail)
@@ -312,11 +318,13 @@ export class Simulator extends Controls implements Simulation {
           `${name} has ended ${all.length} times, last with ${all.at(-1)}`,
       )
     const lines = [...waits.pendingOf(SCRIPT), ...programs, ...crashLoops]
+    if (lines.length === 0) lines.push(this.hasBegun ? waits.lastOf(SCRIPT) : NOT_BEGUN)
+
     const stateOf = ({ name, mode, isRunning }: ServerControls) =>
       `${name} ${isRunning ? (world.isPaused(name) ? 'paused' : (mode ?? 'not serving')) : 'down'}`
     return [
       `still waiting after ${Math.round(this.now / 1000)} simulated seconds (the option timeLimit)`,
-      ...(lines.length > 0 ? lines : [waits.lastOf(SCRIPT)]),
+      ...lines,
       `the servers: ${this.servers.map(stateOf).join(', ')}`,
       ...world.endings
         .filter(({ code }) => code !== 0)
