@@ -86,12 +86,12 @@ export async function runServer(
   const disk = new NodeDisk({ log: logs, snap }, configuration.peer.forceSync)
   // On a full disk, the first write would end the server before a purge had made room.
   if (autopurge !== null) await purge(disk, autopurge.retain, log)
-  await makeReadable(
-    snap,
-    logs,
-    configuration.properties.get('zookeeper.snapshot.trust.empty')?.toLowerCase() === 'true',
-    log,
-  )
+  const trustsEmpty =
+    configuration.properties.get('zookeeper.snapshot.trust.empty')?.toLowerCase() === 'true'
+  await makeReadable(snap, logs, trustsEmpty, log).catch(({ message }: Error) => {
+    close()
+    throw new UnusableFolder(`${message}: check the free space and the permissions in ${snap}`)
+  })
   const isNew = takeInitializeFile(configuration)
   const machine = createMachine({
     ...configuration.peer,

@@ -254,6 +254,15 @@ export class Lifecycle {
       this.server.observe({ kind: 'serving', role: mode, epoch: currentEpoch, zxid })
     this.log('info', `Serving as ${mode}, epoch ${currentEpoch}, zxid ${formatId(zxid)}`)
 
+    if (mode === 'leader' && store.standaloneMark.isSet) {
+      store.standaloneMark.clear()
+      this.log(
+        'warn',
+        "This server's history was written standalone, and is now the ensemble's. If other " +
+          'servers took writes in the meantime, those writes are lost (see docs/recovery.md)',
+      )
+    }
+
     // A leader serves the history with which it was elected. A learner may have been sent another.
     const hasBackup = mode === 'leader' || zxid === this.restorer.zxid
     if (mode !== 'read-only') this.restorer.end(hasBackup ? 'inForce' : 'replaced')

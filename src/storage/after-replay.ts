@@ -46,6 +46,7 @@ export function finish(state: RecoveryState): RecoveryEffect[] {
     currentEpoch: epochs.get('currentEpoch') ?? null,
     acceptedEpoch: epochs.get('acceptedEpoch') ?? null,
     currentEpochTmp: epochs.get('currentEpoch.tmp') ?? null,
+    standaloneEpoch: epochs.get('standaloneEpoch') ?? null,
   }
   return [
     ...emptyLogs(state.files).flatMap(deleteEmptyLog),

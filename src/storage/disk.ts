@@ -71,10 +71,7 @@ export function laneOf(operation: DiskOperation): Lane {
   if (operation.kind === 'list') return operation.behind ?? 'reading'
   if (operation.kind === 'read') return 'reading'
   if (operation.file.startsWith('log/')) return 'log'
-  return operation.file.startsWith('snap/currentEpoch') ||
-    operation.file.startsWith('snap/acceptedEpoch')
-    ? 'epoch'
-    : 'snapshot'
+  return /^snap\/(current|accepted|standalone)Epoch/.test(operation.file) ? 'epoch' : 'snapshot'
 }
 
 /** The result of an operation. After `failed`, the disk cannot be trusted, and the server stops. */

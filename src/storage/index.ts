@@ -64,8 +64,8 @@
  *   takes them for the present one. Java leaves them where they are.
  * - If loading a snapshot fails halfway, no sessions of it are left when the next older one is
  *   tried.
- * - Compressed snapshots are refused with a message. Falling back to an older one could lose
- *   transactions.
+ * - Snapshots are written without compression. Before recovery, the host decompresses the newest
+ *   complete one that Java has compressed (`node/disk/import-snapshots.ts`).
  *
  * Chapter: `chapters/08-storage.md`.
  * Source: `org.apache.zookeeper.server.persistence`, `SyncRequestProcessor`, `ZKDatabase`.

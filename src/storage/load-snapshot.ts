@@ -16,13 +16,10 @@ import { SnapshotSerializer } from './snapshot-serializer.ts'
 export function tryNextSnapshot(state: RecoveryState): RecoveryEffect[] {
   const candidate = state.candidates.pop()
   if (candidate === undefined) return onNoSnapshot(state)
-  if (isCompressed(candidate)) {
-    const remedy = 'Let Apache ZooKeeper write an uncompressed snapshot first'
-    return fail(state, `${candidate.name} is compressed, and could not be decompressed`, remedy)
-  }
+  state.file = candidate
+  if (isCompressed(candidate)) return skip(state, 'the file has not been decompressed')
 
   // The last bytes show whether the file was finished, before gigabytes are read for nothing.
-  state.file = candidate
   state.phase = 'snapshotTail'
   const offset = Math.max(0, candidate.size - SNAPSHOT_TAIL_LENGTH)
   return [ask(state, { kind: 'read', file: candidate.name, offset, length: SNAPSHOT_TAIL_LENGTH })]

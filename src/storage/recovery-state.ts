@@ -10,7 +10,12 @@ import { READ_LENGTH } from './reading.ts'
 import type { SnapshotReader } from './snapshot-reader.ts'
 
 /** The epoch files, in the order in which they are read. */
-export const EPOCH_FILES = ['currentEpoch', 'acceptedEpoch', 'currentEpoch.tmp'] as const
+export const EPOCH_FILES = [
+  'currentEpoch',
+  'acceptedEpoch',
+  'currentEpoch.tmp',
+  'standaloneEpoch',
+] as const
 export type EpochFileName = (typeof EPOCH_FILES)[number]
 
 /** What recovery found. */
@@ -36,11 +41,12 @@ export interface Recovered {
   readonly replayed: { readonly count: number; readonly size: number }
   /**
    * The contents of the epoch files; null for a missing file. The temporary file is left over from
-   * an interrupted write, or holds the 0 of a standalone server.
+   * an interrupted write. `standaloneEpoch` marks a member that has run standalone.
    */
   readonly currentEpoch: Epoch | null
   readonly acceptedEpoch: Epoch | null
   readonly currentEpochTmp: Epoch | null
+  readonly standaloneEpoch: Epoch | null
 }
 
 /** Plain data: the database that is being filled, and what is still to be read. */

@@ -99,9 +99,15 @@ function deleteUnfinished({ name: file }: DiskFile): RecoveryEffect[] {
 function readNextEpoch(state: RecoveryState, index: number): RecoveryEffect[] {
   const name = EPOCH_FILES[index]
   if (name === undefined) return tryNextSnapshot(state)
+
+  // Few folders have the mark of a standalone server, so the listing saves that read.
+  const file = `snap/${name}`
+  const isListed = state.files.some((listed) => listed.name === file)
+  if (name === 'standaloneEpoch' && !isListed) return readNextEpoch(state, index + 1)
+
   state.phase = 'epochs'
   state.offset = index
-  return [ask(state, { kind: 'read', file: `snap/${name}` })]
+  return [ask(state, { kind: 'read', file })]
 }
 
 /** Source: `QuorumPeer.readLongFromFile`. */

@@ -51,10 +51,29 @@ it('snappy: literals, and copies that overlap their own output', () => {
   expect(() => decompressSnappy(Buffer.from('text'))).toThrow('it does not begin as Snappy does')
 })
 
-it('decompresses the newest snapshot', async () => {
-  const folder = folderWith({ 'snapshot.9.gz': 'older', 'snapshot.1f.gz': gzipSync('newest') })
+const COMPLETE = 'it ends with a seal\0\0\0\x01/'
+
+it('decompresses only the newest snapshot', async () => {
+  const packed = gzipSync(COMPLETE)
+  const folder = folderWith({ 'snapshot.9.gz': packed, 'snapshot.1f.gz': packed })
   expect((await readable(folder)).names).toEqual(['snapshot.1f', 'snapshot.9.gz'])
-  expect(fs.readFileSync(path.join(folder, 'snapshot.1f'), 'utf8')).toBe('newest')
+  expect(fs.readFileSync(path.join(folder, 'snapshot.1f'), 'utf8')).toBe(COMPLETE)
+})
+
+it.each([
+  ['snapshot.1f.gz', gzipSync(COMPLETE).subarray(0, 20)],
+  ['snapshot.1f.snappy', stream(1, 0, 0x61)],
+  ['snapshot.1f.snappy', ''],
+  ['snapshot.1f', 'it ends with'],
+])('decompresses the snapshot before a torn %s', async (name, torn) => {
+  const folder = folderWith({ 'snapshot.9.gz': gzipSync(COMPLETE), [name]: torn })
+  expect((await readable(folder)).names).toEqual([expect.stringContaining('.1f'), 'snapshot.9'])
+})
+
+it('does not take an error of the file system for a damaged snapshot', async () => {
+  const folder = folderWith({})
+  fs.mkdirSync(path.join(folder, 'snapshot.1.gz'))
+  await expect(readable(folder)).rejects.toThrow('snapshot.1.gz cannot be decompressed')
 })
 
 it('a compressed snapshot that cannot be read stays, and the log says why', async () => {

@@ -120,6 +120,15 @@ describe('the data files of a Java server', () => {
       { 'snapshot.16.gz': gzipSync(java('snapshot.16')), 'log.17': java('log.17') },
     ],
     [
+      'with a compressed snapshot that a crash has torn',
+      '',
+      {
+        'snapshot.16.gz': gzipSync(java('snapshot.16')),
+        'snapshot.17.gz': gzipSync(java('snapshot.16')).subarray(0, 100),
+        'log.17': java('log.17'),
+      },
+    ],
+    [
       'without a snapshot, with snapshot.trust.empty=true',
       'snapshot.trust.empty=true',
       { 'log.1': java('log.1'), 'log.17': java('log.17') },

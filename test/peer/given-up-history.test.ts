@@ -26,10 +26,13 @@ function threeServers(createServer: CreateServer = createPeer) {
   ensemble.start()
   world.runWhile(() => !ensemble.isWhole(), 60_000)
   const reports: string[] = []
+  const warnings: string[] = []
   world.onStep = ({ effects }) => {
-    for (const one of effects)
-      if (one.kind === 'log' && /kept as/.test(one.message))
-        reports.push(`${one.level} ${one.message}`)
+    for (const one of effects) {
+      if (one.kind !== 'log') continue
+      if (/kept as/.test(one.message)) reports.push(`${one.level} ${one.message}`)
+      if (one.level === 'warn') warnings.push(one.message)
+    }
   }
   const leader = ensemble.leader()!.name
   const client = new HandClient(ensemble)
@@ -37,6 +40,7 @@ function threeServers(createServer: CreateServer = createPeer) {
     ensemble,
     world,
     reports,
+    warnings,
     verdict: () => checker.judge({ faults: [] } as unknown as FinishedRun).outcome,
     client,
     leader,
@@ -134,43 +138,165 @@ describe('TRUNC and SNAP', () => {
 })
 
 describe('a member that has run standalone', () => {
-  /** s1 acknowledges `/alone` as a standalone server, and all three servers are down. */
-  function scaledDown(hasQuietEpoch = false) {
+  const MARK = 'snap/standaloneEpoch'
+  const OLD_MARK = 'snap/currentEpoch.tmp'
+
+  /** Three servers, of which s1 can leave. */
+  function withStray() {
     let isAlone = false
     const servers = threeServers((settings) =>
       createPeer(isAlone ? { ...settings, ensemble: null } : settings),
     )
-    const { ensemble, client, connect, write, kill, start } = servers
+    const { ensemble, world, client, write, kill, start } = servers
+    ensemble.allowDamage()
+
+    /** s1 is down before and afterwards. */
+    function writeAlone(...paths: string[]) {
+      isAlone = true
+      start('s1')
+      for (const path of paths)
+        expect(write(client.connect(ensemble.member('s1')!).connection, path)?.err).toBe(0)
+      kill('s1')
+      isAlone = false
+    }
+
+    const disk = world.diskOf('s1')
+    const marks = () => [MARK, OLD_MARK].filter((file) => disk.peek(file))
+    return { ...servers, writeAlone, disk, marks }
+  }
+
+  /** s1 acknowledges `/alone` as a standalone server, and all three servers are down. */
+  function scaledDown(hasQuietEpoch = false) {
+    const servers = withStray()
+    const { connect, write, kill, start, writeAlone } = servers
     write(connect(), '/together')
     if (hasQuietEpoch) {
       kill('s1', 's2', 's3')
       start('s1', 's2', 's3')
     }
     kill('s1', 's2', 's3')
-    ensemble.allowDamage()
-    isAlone = true
-    start('s1')
-    expect(write(client.connect(ensemble.member('s1')!).connection, '/alone')?.err).toBe(0)
-    kill('s1')
-    isAlone = false
+    writeAlone('/alone')
     return servers
   }
 
+  /** s1 makes two writes and the ensemble `count`, with the same zxids. s1 is down. */
+  function diverged(count: number) {
+    const servers = withStray()
+    const { connect, write, kill, writeAlone, leader } = servers
+    expect(leader).not.toBe('s1')
+    write(connect(), '/together')
+    kill('s1')
+    writeAlone('/alone', '/alone-too')
+    for (let i = 0; i < count; i++) write(connect(), `/meanwhile${i}`)
+
+    const writesOn = (name: string) =>
+      ['/alone', '/meanwhile0'].filter((path) => servers.has(name, path))
+    return { ...servers, writesOn }
+  }
+
+  it.each([1, 2, 3])("gets the leader's tree, after 2 writes against %i", (count) => {
+    const { start, reports, writesOn, filesWith, marks } = diverged(count)
+    expect(marks()).toEqual([MARK])
+
+    start('s1')
+    expect(writesOn('s1')).toEqual(['/meanwhile0'])
+    expect(reports).toEqual([expect.stringMatching(/^warn .* a standalone server wrote/)])
+    expect(filesWith('s1', '/alone')).toMatch(/replaced-.*-keep.log./)
+    expect(marks()).toEqual([])
+  })
+
+  it('counts for the quorum of a new leader at the first attempt', () => {
+    const { kill, start, writesOn, disk } = diverged(2)
+    kill('s2', 's3')
+    start('s1', 's2')
+    expect(writesOn('s1')).toEqual(['/meanwhile0'])
+    expect(fromUtf8(disk.peek('snap/currentEpoch')!)).toBe('2')
+  })
+
+  it('joins a leader that has no transaction', () => {
+    const { kill, start, writeAlone, has } = withStray()
+    kill('s1', 's2', 's3')
+    writeAlone('/alone')
+    start('s2', 's3')
+    kill('s2', 's3')
+    start('s1', 's2')
+    expect(has('s1', '/alone')).toBe(false)
+  })
+
+  it('sends its whole tree, and warns, if it wins the election', () => {
+    const { kill, start, writesOn, filesWith, warnings } = diverged(1)
+    kill('s2', 's3')
+    start('s1', 's2')
+    start('s3')
+    for (const name of ['s2', 's3']) {
+      expect(writesOn(name)).toEqual(['/alone'])
+      expect(filesWith(name, '/meanwhile0')).toContain('replaced-')
+    }
+    expect(warnings).toContainEqual(expect.stringContaining('was written standalone'))
+  })
+
+  it('keeps its mark if it enters an epoch as the leader, but never serves', () => {
+    const { world, ensemble, kill, start, writesOn } = diverged(1)
+    kill('s2', 's3')
+    for (const name of ['s1', 's2']) world.start(name)
+    world.runWhile(() => (ensemble.member('s1')!.server as Peer).store.currentEpoch < 2n, 60_000)
+    for (const name of ['s1', 's2']) world.crash(name, 'kill')
+
+    start('s2', 's3')
+    start('s1')
+    expect(writesOn('s1')).toEqual(['/meanwhile0'])
+  })
+
+  it.each(['standalone', 'as a member'])('converts the mark of 0.4.0 when it starts %s', (how) => {
+    const { world, kill, start, writeAlone, writesOn, disk, marks } = diverged(3)
+    kill('s2', 's3')
+    const files = disk.list().map(({ name }) => ({ name, bytes: disk.peek(name)! }))
+    disk.wipe()
+    for (const { name, bytes } of files) if (name !== MARK) disk.plant(name, bytes)
+    disk.plant(OLD_MARK, utf8('0'))
+
+    if (how === 'standalone') {
+      writeAlone()
+    } else {
+      world.start('s1')
+      world.runWhile(() => marks().includes(OLD_MARK), 60_000)
+      kill('s1')
+    }
+    expect(marks()).toEqual([MARK])
+
+    start('s1', 's2')
+    expect(writesOn('s1')).toEqual(['/meanwhile0'])
+  })
+
+  it('deletes a mark that Apache ZooKeeper has carried into a later epoch', () => {
+    const { connect, write, kill, start, reports, disk, marks } = withStray()
+    kill('s1', 's2', 's3')
+    start('s1', 's2', 's3')
+    write(connect(), '/together')
+    kill('s1')
+    disk.plant(MARK, utf8('1'))
+    reports.length = 0
+
+    start('s1')
+    expect(reports).toEqual([])
+    expect(marks()).toEqual([])
+  })
+
   it.each([
-    ['truncated', false],
-    ['replaced', false],
-    ['replaced', true],
-  ])('warns if its writes are %s (after an epoch without writes: %s)', (how, hasQuietEpoch) => {
+    { hasNewWrite: false, hasQuietEpoch: false },
+    { hasNewWrite: true, hasQuietEpoch: false },
+    { hasNewWrite: true, hasQuietEpoch: true },
+  ])('warns if the others have returned without it: %o', ({ hasNewWrite, hasQuietEpoch }) => {
     const { connect, write, start, reports, filesWith } = scaledDown(hasQuietEpoch)
     start('s2', 's3')
-    if (how === 'replaced') write(connect(), '/meanwhile')
+    if (hasNewWrite) write(connect(), '/meanwhile')
     start('s1')
     expect(reports).toEqual([expect.stringMatching(/^warn .* a standalone server wrote/)])
-    expect(filesWith('s1', '/alone')).toMatch(new RegExp(`${how}-.*-keep.log.`))
+    expect(filesWith('s1', '/alone')).toMatch(/replaced-.*-keep.log./)
   })
 
   it('is an ordinary member again once the ensemble has adopted its writes', () => {
-    const { world, client, connect, kill, start, reports, has } = scaledDown()
+    const { world, client, connect, kill, start, reports, has, marks } = scaledDown()
     start('s1', 's2')
     start('s3')
     expect(has('s3', '/alone')).toBe(true)
@@ -183,7 +309,7 @@ describe('a member that has run standalone', () => {
     world.resume('s1')
     world.runUntil(world.now + 30_000)
     expect(reports.at(-1)).toMatch(/^info The leader lacks/)
-    expect(world.diskOf('s1').peek('snap/currentEpoch.tmp')).toBeFalsy()
+    expect(marks()).toEqual([])
   })
 })
 

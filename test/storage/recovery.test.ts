@@ -192,9 +192,15 @@ describe('recovery', () => {
     bad[30] = 0xff
     disk.put('snap/snapshot.2', bad)
     expect(failure(disk)).toMatch(/^Not able to find valid snapshots/)
-    const compressed = diskWith(5n, 2n)
-    compressed.put('snap/snapshot.3.gz', new Uint8Array([0x1f, 0x8b]))
-    expect(failure(compressed)).toMatch(/snapshot\.3\.gz is compressed/)
+  })
+
+  it('skips a snapshot that is still compressed, if the log reaches its zxid', () => {
+    const disk = diskWith(5n, 2n)
+    disk.put('snap/snapshot.3.gz', new Uint8Array([0x1f, 0x8b]))
+    expect(recoveredZxid(disk)).toBe(5n)
+
+    disk.put('snap/snapshot.6.gz', new Uint8Array([0x1f, 0x8b]))
+    expect(failure(disk)).toMatch(/snapshot\.6\.gz cannot be loaded .* in no other file/)
   })
 
   it('refuses files in the wrong folder', () => {

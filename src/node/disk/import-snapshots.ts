@@ -7,16 +7,21 @@ import { Duplex, PassThrough } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 import { pipeline } from 'node:stream/promises'
 import { createGunzip } from 'node:zlib'
-import { SnapshotSerializer, ZKDatabase } from '../../storage/index.ts'
+import {
+  looksValid,
+  SNAPSHOT_TAIL_LENGTH,
+  SnapshotSerializer,
+  ZKDatabase,
+} from '../../storage/index.ts'
 import type { Log } from '../log.ts'
 import { decompressSnappy } from './snappy.ts'
 
 const SNAPSHOT = /^snapshot\.([0-9a-f]{1,16})(\.gz|\.snappy)?$/i
 
 /**
- * - With `snapshot.compression.method`, Java writes compressed snapshots. If the newest snapshot is
- *   compressed, this function decompresses it. An unreadable file stays as it is, and recovery then
- *   refuses to start.
+ * - With `snapshot.compression.method`, Java writes compressed snapshots. This function
+ *   decompresses them, newest first, until it has a complete one. An unreadable file stays as it
+ *   is, and recovery treats it like any other damaged snapshot.
  * - ZooKeeper 3.4 wrote no snapshot at its first start. With `snapshot.trust.empty=true`, a log
  *   alone counts as the whole history, and this function writes the empty snapshot that precedes
  *   it.
@@ -44,14 +49,28 @@ export async function makeReadable(
     )
     return
   }
-  const newest = found.sort((a, b) =>
-    a.zxid < b.zxid ? 1 : a.zxid > b.zxid ? -1 : a.suffix.length - b.suffix.length,
-  )[0]
-  if (newest === undefined || newest.suffix === '') return
-  const [packed, plain] = [
-    path.join(snap, newest.name),
-    path.join(snap, newest.name.slice(0, -newest.suffix.length)),
-  ]
+
+  found.sort((a, b) => Number(b.zxid - a.zxid) || a.suffix.length - b.suffix.length)
+  for (const { name, suffix } of found) {
+    const plain = path.join(snap, path.basename(name, suffix))
+    if (suffix !== '') await decompress(path.join(snap, name), plain, log)
+    if (await isComplete(plain)) return
+  }
+}
+
+/** False also for a file that cannot be opened. Recovery reports that. */
+async function isComplete(file: string): Promise<boolean> {
+  try {
+    const { size } = fs.statSync(file)
+    const start = Math.max(0, size - SNAPSHOT_TAIL_LENGTH)
+    return looksValid({ name: file, size }, await buffer(fs.createReadStream(file, { start })))
+  } catch {
+    return false
+  }
+}
+
+async function decompress(packed: string, plain: string, log: Log): Promise<void> {
+  const name = path.basename(packed)
   try {
     // A snapshot holds every znode, so the copy must be as private as the original.
     const options = { flush: true, mode: fs.statSync(packed).mode }
@@ -62,13 +81,13 @@ export async function makeReadable(
     )
     fs.renameSync(`${plain}.tmp`, plain)
     fs.rmSync(packed)
-    log(
-      'info',
-      `${newest.name} is written again without compression, as this server writes its snapshots`,
-    )
+    log('info', `${name} is written again without compression, as this server writes its snapshots`)
   } catch (error) {
     fs.rmSync(`${plain}.tmp`, { force: true })
-    log('warn', `${newest.name} cannot be read: ${(error as Error).message}`)
+    const { message, syscall } = error as NodeJS.ErrnoException
+    // A full disk or a missing permission is not damage, so recovery must not discard the file.
+    if (syscall !== undefined) throw new Error(`${name} cannot be decompressed: ${message}`)
+    log('warn', `${name} cannot be read: ${message}`)
   }
 }
 

@@ -18,7 +18,7 @@ export interface HistoryChange {
   /** The last zxid that this process knows to be committed. */
   readonly committed: Zxid
   readonly leaderEpoch: Epoch
-  /** True if this server has run standalone since it last entered an epoch. */
+  /** See `standalone-mark.ts`. */
   readonly wasStandalone: boolean
 }
 

@@ -45,6 +45,7 @@ import { DiskTokens, type Task } from './disk-tokens.ts'
 import { givenUpHistory, type HistoryChange } from './given-up-history.ts'
 import { LogRanges, type LogReader } from './log-ranges.ts'
 import { SnapshotSchedule } from './snapshot-schedule.ts'
+import { StandaloneMark } from './standalone-mark.ts'
 import { type Job, transitionFor } from './store-transitions.ts'
 
 /** The store's callbacks. Any disk result may trigger any of them. */
@@ -107,8 +108,9 @@ export class Store {
   private unbrokenFrom: Zxid = 0n
   /** The last zxid that this process knew to be committed when it stopped serving. */
   committedZxid: Zxid = 0n
-  /** True if this server has run standalone since it last entered an epoch. */
-  private wasStandalone = false
+  readonly standaloneMark = new StandaloneMark((operation) =>
+    this.disk('epoch', { kind: 'disk', token: 0, operation }),
+  )
   /** What to log once the running truncation or installation changes the history. */
   private report: readonly PeerEffect[] = []
   private readonly tokens = new DiskTokens()
@@ -241,7 +243,8 @@ export class Store {
 
   /** Returns the prefix for the files that the change removes from the history. */
   private prepareCopy(by: HistoryChange['by'], after: Zxid, now: Now): string {
-    const { log, committedZxid: committed, acceptedEpoch: leaderEpoch, wasStandalone } = this
+    const { log, committedZxid: committed, acceptedEpoch: leaderEpoch } = this
+    const wasStandalone = this.standaloneMark.isSet
     const change = { by, before: log.lastZxid, after, committed, leaderEpoch, wasStandalone }
     const { prefix, report } = givenUpHistory(change, now.wall)
     this.report = report
@@ -328,6 +331,9 @@ export class Store {
 
   /** Writes an epoch file durably; `epochWritten` follows. */
   writeEpoch(file: EpochFile, epoch: Epoch): void {
+    // A leader enters its epoch before a quorum has its history, so the mark must stay valid.
+    if (file === 'currentEpoch' && this.standaloneMark.isSet) this.standaloneMark.set(epoch)
+
     const token = ++this.lastEpochToken
     this.epochWrites.push({ token, file, epoch })
     this.disk('epoch', {
@@ -476,23 +482,17 @@ export class Store {
     this.metrics.databaseInitTime.add(now.elapsed - this.activity.since)
     this.activity = { kind: 'idle' }
     this.startLog(result.lastZxid)
-    this.unbrokenFrom = result.logFrom
-    this.wasStandalone = result.currentEpochTmp === 0n
-    if (this.settings.ensemble === null && result.currentEpoch !== null) this.markStandalone()
     if (this.settings.countsReplayed)
       this.schedule.recovered(result.replayed.count, result.replayed.size)
-    this.listener.observe({ kind: 'restored', from: 'disk', zxid: result.lastZxid })
-    this.listener.recovered(result, now)
-  }
 
-  /**
-   * In a former member's folder, a standalone server continues the ensemble's epoch, so its zxids
-   * do not show who wrote them. It leaves epoch 0 in the temporary file of currentEpoch, which
-   * disappears when any server, also Apache's, enters an epoch with this folder.
-   */
-  private markStandalone(): void {
-    const operation = { kind: 'replace', file: 'snap/currentEpoch.tmp', bytes: utf8('0') } as const
-    this.disk('epoch', { kind: 'disk', token: 0, operation })
+    // A learner may have other transactions under the zxids that a standalone server has logged.
+    this.standaloneMark.recovered(result, this.settings.ensemble === null)
+    const isMarked = this.standaloneMark.isSet
+    this.unbrokenFrom = isMarked ? result.lastZxid : result.logFrom
+    const recent = isMarked ? [] : result.recent
+
+    this.listener.observe({ kind: 'restored', from: 'disk', zxid: result.lastZxid })
+    this.listener.recovered({ ...result, recent }, now)
   }
 
   private stepSnapshot(machine: SnapshotWriterState, event: SnapshotWriterEvent, now: Now): void {
@@ -540,7 +540,6 @@ export class Store {
     const write = this.epochWrites.shift()
     assert(write?.token === token, 'epoch files are written one after the other')
     this[write.file] = write.epoch
-    if (write.file === 'currentEpoch') this.wasStandalone = false
     this.listener.observe({ kind: 'epochWritten', file: write.file, epoch: write.epoch })
     this.listener.epochWritten(write.file, write.epoch, now)
   }

@@ -33,6 +33,7 @@ import {
 import type { ConnectionId } from '../boundary.ts'
 import type { ClientPort } from '../clients/client-port.ts'
 import { positionForSnapshot } from '../disk/failed-truncate.ts'
+import { BEFORE_EVERY_HISTORY } from '../disk/standalone-mark.ts'
 import { FrameDecoder } from '../frames.ts'
 import { ageOf } from '../report/metrics.ts'
 import { DEFAULT_TIMINGS } from '../timings.ts'
@@ -74,7 +75,7 @@ export class Following extends Role implements PipelineRouter {
   private readonly revalidating: ConnectionId[] = []
   private readonly resumed = new ResumedSessions()
   private over = false
-  /** True if this server has reported a position that forces a SNAP. See `failed-truncate.ts`. */
+  /** True if this server has reported a position that forces a SNAP. */
   private needsSnapshot = false
   /** When this role began to connect (`Now.elapsed`). */
   private since: Millis = 0
@@ -119,11 +120,13 @@ export class Following extends Role implements PipelineRouter {
     const role = this.mode === 'follower' ? 'FOLLOWING' : 'OBSERVING'
     const { store, database } = this.server
     const { acceptedEpoch, currentEpoch } = store
-    this.needsSnapshot = store.hasFailedTruncate
+
+    let lastZxid = database.lastProcessedZxid
+    if (store.standaloneMark.isSet) lastZxid = BEFORE_EVERY_HISTORY
+    else if (store.hasFailedTruncate) lastZxid = positionForSnapshot(lastZxid)
+    this.needsSnapshot = lastZxid !== database.lastProcessedZxid
     store.hasFailedTruncate = false
-    const lastZxid = this.needsSnapshot
-      ? positionForSnapshot(database.lastProcessedZxid)
-      : database.lastProcessedZxid
+
     this.step(
       { kind: 'follow', leader: this.leader, role, acceptedEpoch, currentEpoch, lastZxid, pause },
       now,
@@ -196,6 +199,7 @@ export class Following extends Role implements PipelineRouter {
   }
 
   override snapshotTaken(now: Now): boolean {
+    this.server.store.standaloneMark.clear()
     this.step({ kind: 'snapshotTaken' }, now)
     return true
   }
