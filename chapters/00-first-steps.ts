@@ -3,7 +3,8 @@
  * failed. Run it with `npx tsx chapters/00-first-steps.ts`, and try `--step` and `--help`.
  */
 import { about, showDiskWrites } from './00-first-steps/about.ts'
-import { stableLeader, stateOf } from './support/servers.ts'
+import * as explain from './00-first-steps/explanations.ts'
+import { stableLeader } from './support/servers.ts'
 import { chapter, outcomeOf, story } from './support/story.ts'
 
 const crash = story('Three servers and a crash', async (sim, narration) => {
@@ -25,28 +26,21 @@ const crash = story('Three servers and a crash', async (sim, narration) => {
   heading('THE SECOND SALE')
   old.powerOff()
   const failedAt = sim.now
-  const [atOnce, later, no] = ['Yes, at once', 'Yes, after a pause', 'No']
-  ask('Can the app still sell seat 2?', [atOnce, later, no], `${old}`)
+  ask('Can the app still sell seat 2?', ['Yes, at once', 'Yes, after a pause', 'No'], `${old}`)
 
   const leader = await quietly(() => stableLeader(sim))
   await quietly(() => app.connected())
   const outcome = await outcomeOf(app.create('/seat-2', { data: 'Ben' }))
-  const seconds = ((sim.now - failedAt) / 1000).toFixed(1)
+  const { choice, reason } = explain.secondSale(outcome, sim.now - failedAt, old, leader)
   await sim.sleep(50)
-  const [yes, reason] =
-    leader === old
-      ? [atOnce, `A majority still follows ${old}.`]
-      : [later, `The other servers are a majority, so they could elect a new leader, ${leader}.`]
-  const result = `The app hears "${outcome}" after ${seconds} seconds.`
-  answer(outcome === 'ok' ? yes : no, `${reason} ${result}`, 'app')
+  answer(choice, reason, 'app', 'containsQuorum')
 
   // The old leader returns, whether it was dead, frozen or cut off.
   old.start()
   old.resume()
   old.heal()
   await quietly(() => stableLeader(sim))
-  const seats = ['/seat-1', '/seat-2'].filter((seat) => old.dataOf(seat) !== null)
-  say(`${stateOf(sim, old)}, and has ${seats.join(' and ') || 'no seat'}.`, `log ${old}`)
+  say(explain.seatsOn(sim, old), `log ${old}`)
 })
 
 export default chapter(import.meta.url, [crash], about)

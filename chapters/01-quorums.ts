@@ -6,6 +6,7 @@
  *     npm run lab -- chapters/01-quorums.ts       in the lab
  */
 import { about } from './01-quorums/about.ts'
+import * as explain from './01-quorums/explanations.ts'
 import { tables } from './01-quorums/tables.ts'
 import { observers, rules } from './01-quorums/toy-replicas.ts'
 import { awake, names, stableLeader } from './support/servers.ts'
@@ -24,7 +25,8 @@ const overlap = story('Two quorums of five servers', { servers: 5 }, async (sim,
   await sim.sleep(20)
   const stored = sim.servers.filter((server) => server.hasLogged('/seat-1'))
   highlight({ 'stored the sale': stored })
-  say(`The sale is stored on ${names(stored)}, and Ada hears "${first}".`, 'log * Ada')
+  const sale = `The sale is stored on ${names(stored)}, and Ada hears "${first}".`
+  say(sale, 'log * Ada', 'containsQuorum')
 
   // The second quorum is what a power cut leaves.
   for (const server of servers(4, 5)) server.powerOff()
@@ -39,16 +41,8 @@ const overlap = story('Two quorums of five servers', { servers: 5 }, async (sim,
   const ben = await quietly(() => sim.client('Ben', { servers: running }))
   const second = await outcomeOf(ben.create('/seat-1', { data: 'Ben' }))
   const shared = running.filter((server) => stored.includes(server))
-  const sets = `The servers with the sale and the running servers have ${names(shared)} in common`
-  const reason =
-    leader.dataOf('/seat-1') === 'Ada'
-      ? `${sets}, so the leader knows that the seat is sold.`
-      : `${sets}. Ada’s sale had not reached a quorum, so the next quorum could miss it.`
-  answer(
-    second === 'ok' ? 'Yes' : 'No',
-    `Ben hears "${second}". ${reason}`,
-    `${shared[0] ?? 'Ben'}`,
-  )
+  const reason = explain.overlap(second, shared, leader)
+  answer(second === 'ok' ? 'Yes' : 'No', reason, `${shared[0] ?? 'Ben'}`, 'containsQuorum')
 })
 
 export default chapter(import.meta.url, [overlap, ...rules, ...tables, observers], about)

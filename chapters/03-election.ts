@@ -7,15 +7,17 @@
  */
 import { about } from './03-election/about.ts'
 import { finalWait, storm } from './03-election/counting.ts'
-import { firstVoteOf, whyItWon } from './03-election/first-votes.ts'
+import * as explain from './03-election/explanations.ts'
 import { highestNumber } from './03-election/full-ensemble.ts'
 import { voteStories } from './03-election/votes.ts'
-import { connected, names, stableLeader, workingLeader } from './support/servers.ts'
+import { connected, stableLeader, workingLeader } from './support/servers.ts'
 import { chapter, story } from './support/story.ts'
 
 const twoElections = story('Who votes for whom', { notes: [] }, async (sim, narration) => {
   const { say, ask, answer, quietly } = narration
-  const [s1, s2, s3] = [sim.server(1), sim.server(2), sim.server(3)]
+  const s1 = sim.server(1)
+  const s2 = sim.server(2)
+  const s3 = sim.server(3)
   const app = await quietly(() => sim.client('app', { servers: [s1, s2] }))
 
   await sell('/seat-1', 'Ada')
@@ -37,23 +39,17 @@ const twoElections = story('Who votes for whom', { notes: [] }, async (sim, narr
       await sim.sleep(20)
       return stableLeader(sim)
     })
-    const holders = names(sim.servers.filter((server) => server.hasLogged(seat)))
-    const term = `${leader} leads, and its term of office is called epoch ${leader.currentEpoch}.`
-    say(`${term} It has sold ${seat} to ${buyer}, and the sale is on ${holders}.`, `log * ${buyer}`)
+    say(explain.sale(sim, leader, seat, buyer), `log * ${buyer}`)
   }
 
   async function predictLeader() {
     const candidates = connected(sim)
     await sim.until(() => !!workingLeader(sim) || candidates.every(({ mode }) => mode === null))
-    const incumbent = workingLeader(sim)
-    const votes = candidates.map(firstVoteOf)
-    const facts = votes.map(({ text }) => text).join(' ')
-    const start = incumbent ? '' : 'At first, each server votes for itself. '
-    ask(`${start}${facts} Which server will lead?`, candidates.map(String), 'log *')
+    const { start, whyItLeads } = explain.election(sim, candidates)
+    ask(`${start} Which server will lead?`, candidates.map(String), 'log *')
 
     const leader = await stableLeader(sim)
-    const reason = leader === incumbent ? 'It has never stopped leading.' : whyItWon(leader, votes)
-    answer(`${leader}`, reason, `${leader}`)
+    answer(`${leader}`, whyItLeads(leader), `${leader}`, 'supersedes')
   }
 })
 

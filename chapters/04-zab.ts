@@ -7,10 +7,10 @@
  *
  * `docs/testing.md` lists what a story can do.
  */
-import { retryOnConnectionLoss } from '../src/client/index.ts'
 import { about } from './04-zab/about.ts'
+import * as explain from './04-zab/explanations.ts'
 import { oneSale } from './04-zab/one-sale.ts'
-import { names, stableLeader, stateOf } from './support/servers.ts'
+import { stableLeader } from './support/servers.ts'
 import { chapter, outcomeOf, story } from './support/story.ts'
 
 const crash = story('A leader dies with two writes in flight', async (sim, narration) => {
@@ -39,37 +39,25 @@ const crash = story('A leader dies with two writes in flight', async (sim, narra
   old.powerOff()
   showLogs()
   const choices = ['Neither', 'Only Ben’s', 'Both']
-  const holders = (seat: string) => names(sim.servers.filter((one) => one.hasLogged(seat)))
-  const logs = `Ben’s sale is on ${holders('/seat-2')}, and Cleo’s on ${holders('/seat-3')}.`
-  ask(`${logs} Which of these two sales will survive?`, choices, `log ${old}`)
+  const question = `${explain.whereTheSalesAre(sim)} Which of these two sales will survive?`
+  ask(question, choices, `log ${old}`, 'narrated')
 
   // No message announces a power cut. The followers give up after two seconds of silence.
   await sim.until(() => sim.followers.length === 0)
   heading('ELECTION: the latest currentEpoch wins, and then the longest log')
   const leader = await stableLeader(sim)
   const kept = ['/seat-2', '/seat-3'].filter((seat) => leader.dataOf(seat) !== null)
-  const reason = [
-    'Its log has neither sale, so neither was confirmed.',
-    'It cannot know whether Ben’s sale was confirmed, so it commits its whole log. ' +
-      'Cleo’s sale is not in that log.',
-    'It cannot know whether the two sales were confirmed, so it commits its whole log.',
-  ][kept.length]
-  const winner = `The voters are in the same epoch, so the longest of their logs wins: ${leader}.`
-  answer(choices[kept.length]!, `${winner} ${reason}`, `log ${leader}`)
+  answer(choices[kept.length]!, explain.survivors(leader, kept), `log ${leader}`, 'narrated')
 
   heading('THE APP LOOKS UP its sales')
   remark(`Ben’s sale has ended with ${await ben}, and Cleo’s with ${await cleo}.`)
-  const ownerOf = async (seat: string) => {
-    const { stat } = await retryOnConnectionLoss(app, () => app.exists(seat))
-    return stat ? `${seat} belongs to ${(await app.getData(seat)).data}` : `${seat} is free`
-  }
-  say(`The app reads that ${await ownerOf('/seat-2')}, and ${await ownerOf('/seat-3')}.`, 'app')
+  say(await explain.whatTheAppReads(app), 'app')
 
   const sellToDan = async () => {
     heading('THE NEXT SALE: Dan wants seat 3')
     const outcome = await sell('/seat-3', 'Dan')
     await sim.sleep(20)
-    say(outcome === 'ok' ? 'Seat 3 is sold to Dan.' : `Dan gets ${outcome}.`, 'app')
+    say(outcome === 'ok' ? 'Seat 3 is sold to Dan.' : `Dan gets ${outcome}.`, 'app', 'narrated')
     showLogs()
   }
   if (flags.has('late')) await sellToDan()
@@ -81,10 +69,7 @@ const crash = story('A leader dies with two writes in flight', async (sim, narra
   old.resume()
   await stableLeader(sim)
   showLogs()
-  const dropped = before.filter(({ zxid }) => !old.log.some((entry) => entry.zxid === zxid))
-  const what = dropped.map(({ paths }) => `its sale of ${paths}`).join(' and ')
-  const loss = what ? `${what}, which the leader’s log lacks` : 'nothing'
-  say(`${stateOf(sim, old)}, and has dropped ${loss}.`, `log ${old}`)
+  say(explain.whatWasDropped(sim, old, before), `log ${old}`, 'narrated')
 
   if (!flags.has('late')) await sellToDan()
 })

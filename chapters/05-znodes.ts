@@ -5,6 +5,7 @@
  *     npx tsx chapters/05-znodes.ts --story 1
  */
 import { about } from './05-znodes/about.ts'
+import * as explain from './05-znodes/explanations.ts'
 import { kinds, permissions, stat } from './05-znodes/metadata.ts'
 import { outstanding } from './05-znodes/outstanding.ts'
 import { replayRequests, replayTransactions } from './05-znodes/replay.ts'
@@ -28,31 +29,22 @@ const queue = story('The leader works out names and versions', async (sim, narra
 
   const ada = await enqueue('Ada')
   const ben = await enqueue('Ben')
-  say(`Ada has ${ada}, and Ben has ${ben}.`, `tree * ${ben}`)
+  say(`Ada has ${ada}, and Ben has ${ben}.`, `tree * ${ben}`, 'prepareCreate')
 
   await app.delete(ben)
   await sim.serving()
-  const waiting = [ada, ben].flatMap((path) => leader.dataOf(path) ?? []).join(' and ')
-  const left = `The queue now holds ${waiting || 'no customer'}.`
+  const left = explain.whoWaits(leader, [ada, ben])
   ask(`${left} Which number will Cleo get?`, ['0', '1', '2'], 'tree * /queue')
   const cleo = await enqueue('Cleo')
-  const reason =
-    cleo > ben
-      ? '/queue counts every child that was ever created in it, also the deleted ones.'
-      : '/queue does not know that this number was given out before.'
-  answer(`${Number(cleo.slice(-10))}`, `Cleo has ${cleo}. ${reason}`, `tree * ${cleo}`)
+  const number = Number(cleo.slice(-10))
+  answer(`${number}`, explain.cleosNumber(cleo, ben), `tree * ${cleo}`, 'prepareCreate')
 
   // Both sales have read 40, at version 0.
   await quietly(() => app.create('/free', { data: '40' }).then(() => sim.serving()))
   const lower = () => outcomeOf(app.setData('/free', '39', { version: 0 }))
   const outcomes = await Promise.all([lower(), lower()])
   await sim.serving()
-  const refusal = ' Both expected version 0, but the first write raised the version.'
-  say(
-    `Two sales tried to lower /free at once, and got ${outcomes.join(' and ')}. ` +
-      `It is now ${leader.dataOf('/free')}.${outcomes.join() === 'ok,BADVERSION' ? refusal : ''}`,
-    'tree * /free',
-  )
+  say(explain.race(leader, outcomes), 'tree * /free', 'nextVersion')
 })
 
 const others = [replayRequests, replayTransactions, stat, kinds, outstanding, permissions]

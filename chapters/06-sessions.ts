@@ -4,11 +4,11 @@
  *
  *     npx tsx chapters/06-sessions.ts --story 1
  */
-import { formatId } from '../src/kernel/index.ts'
 import { about } from './06-sessions/about.ts'
 import { deadline, givesUp, isolated } from './06-sessions/deadlines.ts'
+import * as explain from './06-sessions/explanations.ts'
 import { firstVersion, secondVersion } from './06-sessions/first-versions.ts'
-import { seconds, serverOf, whoHolds } from './06-sessions/hold.ts'
+import { deletionsOfHold, seconds, serverOf, whoHolds } from './06-sessions/hold.ts'
 import { ids, local, password } from './06-sessions/ids.ts'
 import { chapter, outcomeOf, story } from './support/story.ts'
 
@@ -29,43 +29,26 @@ const tunnel = story('A client falls silent', async (sim, narration) => {
   phone.disconnect()
   await sim.sleep(2000)
   const where = `The app is ${app.state().session} at ${serverOf(app)}, and ${whoHolds(sim)}.`
-  say(`A session does not end with its connection. ${where}`, 'app')
+  say(`A session does not end with its connection. ${where}`, 'app', 'touchSession')
 
   // The app sends a last request, and the phone enters a tunnel.
   await quietly(() => app.exists('/hold-7'))
   const lastMessage = sim.now
   phone.partition()
-  const choices = ['At once', 'When the timer runs out', 'Not at all']
-  ask('When does /hold-7 go?', choices, 'timer app')
+  ask('When does /hold-7 go?', ['At once', 'When the timer runs out', 'Not at all'], 'timer app')
 
-  const rows = [['', 'deleted /hold-7 at', 'in transaction']]
-  let silence: number | undefined
-  const deletions = sim.servers.map(async (server) => {
-    await sim.until(() => server.isRunning && server.dataOf('/hold-7') === null)
-    silence ??= sim.now - lastMessage
-    rows.push([server.name, (sim.now / 1000).toFixed(4), formatId(server.member.lastZxid)])
-  })
   // The tunnel ends when the hold is gone, or after six seconds.
-  await Promise.race([Promise.all(deletions), sim.sleep(6000)])
-  if (silence === undefined) answer('Not at all', 'The timer has not run out so far.', 'tree *')
-  else {
-    const deletion = `That deleted /hold-7, ${seconds(silence)} after the last message.`
-    if (silence < 500) answer('At once', `The session was closed. ${deletion}`, 'tree *')
-    else
-      answer(choices[1]!, `No ping came, so the leader closed the session. ${deletion}`, 'tree *')
-    table(rows)
-  }
+  const deletions = await deletionsOfHold(sim, 6000)
+  const { choice, reason } = explain.endOfHold(deletions, lastMessage)
+  answer(choice, reason, 'tree *', 'update')
+  if (deletions.length > 0) table(explain.deletionTable(deletions))
 
   const bob = await quietly(() => sim.client('bob'))
   const outcome = await outcomeOf(bob.create('/hold-7', { mode: 'EPHEMERAL', data: 'bob' }))
   phone.heal()
   phone.resume()
   await sim.sleep(1000)
-  const state = phone.isRunning ? app.state().session : 'not running'
-  say(
-    `Bob asked for the seat, and got ${outcome}. The app is ${state}, and ${whoHolds(sim)}.`,
-    'app',
-  )
+  say(`Bob asked for the seat, and got ${outcome}. ${explain.stateOfApp(sim, app)}`, 'app')
 })
 
 const others = [firstVersion, secondVersion, deadline, givesUp, isolated, password, ids, local]

@@ -6,6 +6,7 @@
  */
 import { serverOf } from './06-sessions/hold.ts'
 import { about } from './07-watches/about.ts'
+import * as explain from './07-watches/explanations.ts'
 import { eventFirst, eventLate } from './07-watches/order.ts'
 import { gap, persistent, polling } from './07-watches/other-ways.ts'
 import { chapter, story } from './support/story.ts'
@@ -42,35 +43,25 @@ const once = story('One watch, two changes', async (sim, { say, ask, answer, qui
   ask(question, ['0', '1', '2'], 'tree * /seat-1')
   await sell('Ben')
   await sell('Cleo')
-  const because = (reason: string) => answer(`${events.length}`, reason, 'board')
-  if (events.length === 0) because('No watch was set when the seat changed.')
-  else if (events.length === sales) because('A watch fires once, but each read has set a new one.')
-  else
-    because(
-      'The first change fired the watch, and used it up. The board had not read again, so no ' +
-        'watch was left for the next change.',
-    )
+  answer(`${events.length}`, explain.eventCount(events.length, sales), 'board', 'triggerHere')
   await read()
   say(`An event carries no data. So far, the board has read ${shown.join(', then ')}.`, 'board')
 
   // Only the board's server knows the watch. The client's library sets it again on the next one.
   events = []
-  const [screen, home] = [sim.process('board'), serverOf(board)]
+  const screen = sim.process('board')
+  const home = serverOf(board)
   screen.pause()
   sim.followers[0]!.kill()
   await sell('Dan')
   screen.resume()
   screen.heal()
+
   // A server that falls silent is given up only after two thirds of the session timeout.
   const deadline = sim.now + 15_000
   await sim.until(() => events.length > 0 || sim.now > deadline)
   if (events.length > 0) await read()
-  const result = `This time the board got ${events[0] ?? 'no event'}, and shows ${shown.at(-1)}.`
-  const move =
-    `It has moved to ${serverOf(board)}, and has set its watch again there, with the last ` +
-    'zxid that it had seen. A later change fires such a watch at once.'
-  if (!screen.isRunning) say('The board is not running, so it gets no event.', 'board')
-  else say(events.length > 0 && serverOf(board) !== home ? `${result} ${move}` : result, 'board')
+  say(explain.missedChange(screen, board, home, events, shown), 'board', 'missedByData')
 })
 
 const others = [polling, eventLate, eventFirst, gap, persistent]

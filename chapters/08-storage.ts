@@ -6,6 +6,7 @@
  */
 import { about } from './08-storage/about.ts'
 import { bytes, damage } from './08-storage/damage.ts'
+import * as explain from './08-storage/explanations.ts'
 import { catchingUp, snapshots } from './08-storage/snapshots.ts'
 import { groupCommit, withoutSync, withSync } from './08-storage/syncs.ts'
 import { stableLeader } from './support/servers.ts'
@@ -27,10 +28,8 @@ const blackout = story('The power fails everywhere', view, async (sim, narration
 
   const ada = await sell('/seat-1', 'Ada')
   await sim.sleep(20)
-  say(
-    `Ada’s sale has ended with ${ada}, and is synced on ${disksWith('/seat-1')} disks.`,
-    'log * Ada',
-  )
+  const first = `Ada’s sale has ended with ${ada}, and is synced on ${disksWith('/seat-1')} disks.`
+  say(first, 'log * Ada', 'onDisk')
 
   // Ben's sale reaches only the leader, so no quorum has it before the power fails.
   servers[0]!.partition()
@@ -48,15 +47,10 @@ const blackout = story('The power fails everywhere', view, async (sim, narration
   for (const server of servers) server.resume()
   await sim.sleep(100)
   ask(`${synced} Which sales will survive?`, choices, 'log * Ben')
+
   const leader = await stableLeader(sim)
   const kept = ['/seat-1', '/seat-2'].filter((seat) => leader.dataOf(seat) !== null)
-  const winner = down.includes(leader)
-    ? `The servers rebuild their trees from their logs, and elect the longest log: ${leader} leads.`
-    : `${leader} leads.`
-  const reason = kept.includes('/seat-2')
-    ? 'A leader commits its whole log, and this one has Ben’s sale'
-    : 'Its log lacks Ben’s sale'
-  answer(choices[kept.length]!, `${winner} ${reason}, which had ended with ${outcome}.`, 'tree *')
+  answer(choices[kept.length]!, explain.recovery(leader, down, outcome), 'tree *', 'supersedes')
 })
 
 const others = [withoutSync, withSync, groupCommit, bytes, damage, snapshots, ...catchingUp]

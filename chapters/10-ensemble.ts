@@ -5,6 +5,7 @@
  *     npx tsx chapters/10-ensemble.ts --story 1
  */
 import { about, showDisksAndTrees, withBugs } from './10-ensemble/about.ts'
+import * as explain from './10-ensemble/explanations.ts'
 import { race, readAfterWrite } from './10-ensemble/order.ts'
 import { cost } from './10-ensemble/packets.ts'
 import { names, stableLeader } from './support/servers.ts'
@@ -30,22 +31,18 @@ const sale = story('One write, from socket to socket', { observers: 1 }, async (
   const reply = outcomeOf(app.create('/seat-1', { data: 'Ada' }))
   await sim.until(() => disks().length > 0)
   const progress = `The sale is on the disk of ${disks()[0]}, and in ${trees().length} trees.`
-  say(`${progress} A server applies a write to its tree only after the commit.`, 'log * Ada')
+  const rule = 'A server applies a write to its tree only after the commit.'
+  say(`${progress} ${rule}`, 'log * Ada', 'narrated')
 
   await sim.until(() => trees().includes(leader))
   const choices = [...new Set([home.name, leader.name, 'None'])]
   const commit = `A majority of the voters has the sale on disk, so ${leader} has committed it.`
-  ask(`${commit} Which server will reply to the app?`, choices, `count ${leader}`)
+  ask(`${commit} Which server will reply to the app?`, choices, `count ${leader}`, 'narrated')
 
   const outcome = await reply
   if (outcome !== 'ok') await stableLeader(sim)
-  const because = (choice: string, text: string, focus: string) =>
-    answer(choice, `Only ${home} had the app’s connection. ${text}`, focus)
-  const where = disks().includes(home) ? 'and on its disk' : 'though not yet on its own disk'
-  if (outcome === 'ok')
-    because(home.name, `It replied when it had the sale in its own tree, ${where}.`, `${home}`)
-  else
-    because('None', `The app gets ${outcome}, and the sale is in ${trees().length} trees.`, 'app')
+  const { choice, reason, focus } = explain.reply(home, outcome, trees().length)
+  answer(choice, reason, focus, 'commit')
   await sim.sleep(20)
 })
 

@@ -6,10 +6,11 @@
  */
 import { listOf } from '../src/simulator/index.ts'
 import { about } from './11-operations/about.ts'
+import * as explain from './11-operations/explanations.ts'
 import { halfChanged, leaderReplaced } from './11-operations/members.ts'
 import { readOnly, twoLeaders } from './11-operations/partitions.ts'
 import { restarts } from './11-operations/restarts.ts'
-import { awake, stableLeader } from './support/servers.ts'
+import { stableLeader } from './support/servers.ts'
 import { chapter, story } from './support/story.ts'
 
 const size = { servers: 4 }
@@ -25,21 +26,10 @@ const twoSites = story('Servers in two data centres', size, async (sim, narratio
   say(`Data centre A has ${listOf(a)}, and B has ${listOf(b)}. ${old} leads.`, `${old}`)
 
   sim.partition(...a)
-  const choices = ['Neither', 'A', 'B', 'Both']
-  ask('Which data centre will keep serving?', choices, 'side *')
+  ask('Which data centre will keep serving?', ['Neither', 'A', 'B', 'Both'], 'side *')
   await sim.sleep(4000)
-
-  const serving = awake(sim).filter(({ mode }) => mode !== null)
-  const [inA, inB] = [a, b].map((site) => site.some((server) => serving.includes(server)))
-  const voters = sim.servers.slice(0, size.servers)
-  const [ofA, ofB] = [a, b].map((site) => site.filter((server) => voters.includes(server)).length)
-  const majority = Math.floor(voters.length / 2) + 1
-  const quorum = `A leader needs ${majority} of the ${voters.length} votes.`
-  const split = sim.cuts.length > 0 ? `A has ${ofA}, and B has ${ofB}.` : 'No link is cut.'
-  const result = `Of the ${awake(sim).length} running servers, ${serving.length} serve clients.`
-  answer(choices[(inA ? 1 : 0) + (inB ? 2 : 0)]!, `${quorum} ${split} ${result}`, 'side *')
-  const modeOf = (server: typeof old) => (serving.includes(server) ? server.mode : '-')
-  table([['server', 'serves as'], ...sim.servers.map((server) => [server, modeOf(server)])])
+  answer(explain.whichServes(sim, a, b), explain.votes(sim, a, b), 'side *', 'containsQuorum')
+  table(explain.roleTable(sim))
 
   sim.heal()
   const leader = await quietly(() => stableLeader(sim))

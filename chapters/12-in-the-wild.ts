@@ -7,6 +7,7 @@
  */
 import { about } from './12-in-the-wild/about.ts'
 import { withoutRegistry } from './12-in-the-wild/dubbo.ts'
+import * as explain from './12-in-the-wild/explanations.ts'
 import { becomeActive, RULES } from './12-in-the-wild/hdfs.ts'
 import { searches } from './12-in-the-wild/searches.ts'
 import { chapter, story } from './support/story.ts'
@@ -50,12 +51,7 @@ const failover = story('Two NameNodes, one log', async (sim, { say, ask, answer,
   writers.clear()
   sim.process('nn1').resume()
   await sim.sleep(200)
-  const [writer = 'Neither'] = writers
-  const because = (reason: string) => answer(writers.size > 1 ? 'Both' : writer, reason, 'nn1')
-  const takeover = 'The session of nn1 ended, so nn2 got the lock, and found nn1 in the breadcrumb.'
-  if (breadcrumb() === 'nn1') because('The session of nn1 has survived, so nn2 still waits.')
-  else if (sim.process('nn1').isRunning) because(`${takeover} But nn1 is still running.`)
-  else because(`${takeover} As nn1 might write again, nn2 first made sure that it is dead.`)
+  answer(explain.whoWrites(writers), explain.takeover(sim, breadcrumb()), 'nn1', 'becomeActive')
 })
 
 export default chapter(import.meta.url, [failover, ...searches, withoutRegistry], about)

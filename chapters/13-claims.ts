@@ -9,6 +9,7 @@
 import { about } from './13-claims/about.ts'
 import { claimOf, list } from './13-claims/catalogue.ts'
 import { storiesOf } from './13-claims/claim.ts'
+import * as explain from './13-claims/explanations.ts'
 import { type Choices, chapter, outcomeOf, story } from './support/story.ts'
 
 const lostReply = story('A write that ends with an error', async (sim, narration) => {
@@ -25,14 +26,7 @@ const lostReply = story('A write that ends with an error', async (sim, narration
 
   await board.sync('/seat-1')
   const { stat } = await board.exists('/seat-1')
-  const because = (reason: string) => answer(stat ? 'Yes' : 'No', reason, 'app')
-  if (outcome === 'ok') because('The app got its reply, so this run does not test the claim.')
-  else if (!stat) because(`The app got ${outcome}, and this write did not happen. Another may.`)
-  else
-    because(
-      `The app got ${outcome}, but only the reply was lost. The request had arrived and was ` +
-        'committed, and another client has just found the znode. So the claim is false.',
-    )
+  answer(stat ? 'Yes' : 'No', explain.verdict(outcome, stat !== null), 'app', 'narrated')
 })
 
 function stories({ argument }: Choices) {

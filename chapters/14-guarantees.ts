@@ -6,6 +6,7 @@
  *     npm run lab -- chapters/14-guarantees.ts       in the lab
  */
 import { about } from './14-guarantees/about.ts'
+import * as explain from './14-guarantees/explanations.ts'
 import { deposed, fiveHistories, pipelined } from './14-guarantees/more-histories.ts'
 import { recorder } from './14-guarantees/recorder.ts'
 import { chapter, story } from './support/story.ts'
@@ -31,12 +32,7 @@ const staleRead = story('Does a read return the latest write?', async (sim, narr
   const question = 'The app has sold the seat to Ada, and has its reply. What does the board read?'
   ask(question, ['Ada', 'free'], 'board')
   const seen = await board.read()
-  const memory = `${board.server} has replied from its own memory, without asking another server.`
-  const reason =
-    seen === 'Ada'
-      ? 'The sale had reached it already.'
-      : 'The leader has committed the sale with a quorum, which does not include this server.'
-  answer(seen, `${memory} ${reason}`, `tree ${board.server} /seat-1`)
+  answer(seen, explain.firstRead(board, seen), `tree ${board.server} /seat-1`, 'getData')
   judge()
 
   // A session's requests are carried out in order, so the read waits behind the sync.
@@ -45,11 +41,9 @@ const staleRead = story('Does a read return the latest write?', async (sim, narr
   let again = ''
   const reading = board.read().then((value) => (again = value))
   await sim.sleep(1000)
-  const sent = `The board has sent ${board.syncs > 0 ? 'a sync, and then ' : ''}another read.`
-  say(`${sent} After a second, it ${again ? 'has' : 'still waits for'} its answer.`, 'board')
+  say(explain.wait(board, again), 'board', 'process')
   sim.heal()
-  const rule = ` A sync returns only when ${board.server} has caught up with the leader.`
-  say(`The second read has returned "${await reading}".${board.syncs > 0 ? rule : ''}`, 'board')
+  say(explain.secondRead(board, await reading), 'board', 'syncAnswered')
 })
 
 export default chapter(import.meta.url, [staleRead, fiveHistories, pipelined, deposed], about)

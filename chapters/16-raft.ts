@@ -6,15 +6,17 @@
  *     npm run lab -- chapters/16-raft.ts       in the lab
  */
 import { about, customer, raftStory } from './16-raft/about.ts'
+import * as explain from './16-raft/explanations.ts'
 import { comparisons } from './16-raft/side-by-side.ts'
-import { names, stableLeader, stateOf } from './support/servers.ts'
+import { names, stableLeader } from './support/servers.ts'
 import { chapter } from './support/story.ts'
 
 const crash = raftStory('What Raft does with an inherited write', async (sim, probe, narration) => {
   const { say, ask, answer, quietly } = narration
   const old = await sim.leader()
   // Of the two followers, s2 has the shorter election timeout.
-  const [heir, other] = [sim.server(2), sim.server(1)]
+  const heir = sim.server(2)
+  const other = sim.servers.find((server) => server !== old && server !== heir)!
   const ben = await customer('Ben', old, sim, narration)
   const cleo = await customer('Cleo', old, sim, narration)
   await quietly(() => sim.sleep(50))
@@ -31,32 +33,24 @@ const crash = raftStory('What Raft does with an inherited write', async (sim, pr
   cleo.buy()
   await sim.sleep(50)
   old.powerOff()
-  const [alone, together] = ['By itself', 'With a newer entry']
   const holders = names(sim.servers.filter((server) => server.hasLogged('/Ben')))
   const question = 'How is it committed: by itself, once a majority has it, or with a newer entry?'
-  ask(`Ben’s entry is on ${holders}. ${question}`, [alone, together], `log ${heir}`)
+  const choices = ['By itself', 'With a newer entry']
+  ask(`Ben’s entry is on ${holders}. ${question}`, choices, `log ${heir}`)
 
   const committed = () => probe.logOf(heir).filter(({ isCommitted }) => isCommitted)
   await sim.until(() => committed().some(({ name }) => name === 'Ben'))
-  const { name, position } = committed().at(-1)!
+  const last = committed().at(-1)!
   const leader = await stableLeader(sim)
-  const commit = `The commit came when a majority had entry ${position} (${name}).`
-  const because = (choice: string, reason: string) =>
-    answer(choice, `${leader} leads now. ${reason} ${commit}`, `log ${leader}`)
-  const danger =
-    'An election compares the terms of the logs’ last entries. So a server with an entry of a ' +
-    'later term than Ben’s could still win, and overwrite Ben’s even on a majority.'
-  const remedy = `To rule that out, ${leader} has added an empty entry of its own term.`
-  if (name !== 'no-op') because(alone, `${old} could count the copies of an entry of its own term.`)
-  else because(together, `${danger} ${remedy}`)
+  const { choice, reason } = explain.commit(last, old, leader)
+  answer(choice, reason, `log ${leader}`, 'advanceCommit')
 
   sim.heal()
   old.start()
   old.resume()
   await stableLeader(sim)
   await sim.sleep(50)
-  const fate = old.hasLogged('/Cleo') ? 'has' : 'no longer has'
-  say(`${stateOf(sim, old)}, and ${fate} Cleo’s sale.`, `log ${old}`)
+  say(explain.cleosSale(sim, old), `log ${old}`, 'onAppendEntries')
 })
 
 export default chapter(import.meta.url, [crash, ...comparisons], about)

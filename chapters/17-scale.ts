@@ -8,6 +8,7 @@
 import { listOf, type SimulatedServer } from '../src/simulator/index.ts'
 import { about } from './17-scale/about.ts'
 import { distances } from './17-scale/distance.ts'
+import * as explain from './17-scale/explanations.ts'
 import { type Layout, nearestQuorum, place, roundTrip, sizeOf, timeOf } from './17-scale/regions.ts'
 import { shards } from './17-scale/shards.ts'
 import { moreServers } from './17-scale/throughput.ts'
@@ -34,11 +35,8 @@ const worldwide = story('Servers on three continents', sizeOf(layout), async (si
   ask(`${route} How long does a sale take?`, waits, 'app')
   const took = await sell('/seat-1', 'Ada')
   const { size, farthest, wait } = nearestQuorum(regionOf(leader), voters.map(regionOf))
-  const reason =
-    wait > 0
-      ? `To get a quorum, the leader waits ${wait} ms for an ACK from ${farthest}.`
-      : `The leader has a quorum within ${farthest}, and waits for no other region.`
-  answer(waits[took < trip + 40 ? 0 : 1]!, `It takes ${took} ms. ${reason}`, 'log * Ada')
+  const reason = `It takes ${took} ms. ${explain.waitForQuorum(farthest, wait)}`
+  answer(waits[took < trip + 40 ? 0 : 1]!, reason, 'log * Ada', 'containsQuorum')
   await sim.sleep(200)
 
   const lost = 'Europe'
@@ -47,13 +45,14 @@ const worldwide = story('Servers on three continents', sizeOf(layout), async (si
   await quietly(() => sim.sleep(5000))
   const left = voters.filter((server) => regionOf(server) !== lost).length
   const count = `A quorum is ${size} voters, and the regions outside ${lost} have ${left}.`
-  const state = local.isRunning ? 'does not serve' : 'is down'
-  if (local.mode === null) return answer('No', `The app’s server ${state}. ${count}`, `${local}`)
+  if (local.mode === null)
+    return answer('No', `${explain.outage(local)} ${count}`, `${local}`, 'containsQuorum')
 
   await quietly(() => app.connected())
   const again = await sell('/seat-2', 'Ben')
   const next = named(await sim.leader())
-  answer('Yes', `${count} ${next} leads, and a sale takes ${again} ms.`, 'log * Ben')
+  const result = `${next} leads, and a sale takes ${again} ms.`
+  answer('Yes', `${count} ${result}`, 'log * Ben', 'containsQuorum')
 })
 
 export default chapter(import.meta.url, [worldwide, moreServers, distances, ...shards], about)

@@ -2,8 +2,8 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join, posix, sep } from 'node:path'
 import ts from 'typescript'
+import type { CodeLocation } from '../chapters/support/deciding-code.ts'
 import { nodesOf, parse, type Source } from '../tools/source.ts'
-import type { NamedCode } from './scenes/step-code.ts'
 
 export interface DecidingLines {
   readonly note: string
@@ -67,7 +67,7 @@ export function decidingLines(root: string): DecidingLines[] {
 }
 
 /** Null if a reader has edited the file so that it no longer has this function or statement. */
-export function linesOfFunction(root: string, [path, name, start]: NamedCode) {
+export function linesOfFunction(root: string, name: string, [path, start]: CodeLocation) {
   const { tree } = parse(path, readFileSync(join(root, path), 'utf8'))
   const node = [...nodesOf(tree)].find(
     (one) =>

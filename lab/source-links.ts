@@ -3,10 +3,10 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { normalizePath, type Plugin } from 'vite'
+import { DECIDING_CODE } from '../chapters/support/deciding-code.ts'
 import { anchorOf } from '../tools/anchors.ts'
 import { type DecidingLines, decidingLines, linesOfFunction } from './deciding-lines.ts'
 import { EXHIBIT_STORIES, type ExhibitStory } from './scenes/exhibits.ts'
-import { type NamedCode, STEP_CODE } from './scenes/step-code.ts'
 
 /** URLs relative to the lab's page. */
 export interface NoteLinks extends Omit<DecidingLines, 'path' | 'first' | 'last'> {
@@ -14,9 +14,8 @@ export interface NoteLinks extends Omit<DecidingLines, 'path' | 'first' | 'last'
   readonly chapter: string | null
 }
 
-/** {@link STEP_CODE}, with a URL in place of each function. */
-export type StepLinks = Readonly<Record<string, Readonly<Record<number, StepLink>>>>
-type StepLink = 'narrated' | Pick<NoteLinks, 'code' | 'function'> | null
+/** The URL of each function of {@link DECIDING_CODE}. Null if a reader has removed it. */
+export type StepLinks = Readonly<Record<string, string | null>>
 
 /** An edit that has the same effect as an exhibit's bug. `wrong` is null for a deleted line. */
 export interface Change {
@@ -80,18 +79,11 @@ function patchOf(root: string, exhibit: string): string | undefined {
 }
 
 export function stepLinks(root: string): StepLinks {
-  const linkOf = (code: NamedCode): StepLink => {
-    const lines = linesOfFunction(root, code)
-    return lines && { function: lines.function, code: urlOf(lines) }
-  }
-  const scenes = Object.entries(STEP_CODE).map(([play, steps]) => {
-    const links = Object.entries(steps).map(([step, code]) => [
-      step,
-      code === 'narrated' ? code : linkOf(code),
-    ])
-    return [play, Object.fromEntries(links)]
+  const links = Object.entries(DECIDING_CODE).map(([name, location]) => {
+    const lines = linesOfFunction(root, name, location)
+    return [name, lines && urlOf(lines)]
   })
-  return Object.fromEntries(scenes)
+  return Object.fromEntries(links)
 }
 
 function urlOf({ path, first, last }: Pick<DecidingLines, 'path' | 'first' | 'last'>): string {

@@ -1,5 +1,6 @@
 /** What the stories of chapter 06 share. */
 import type { ZooKeeper } from '../../src/client/index.ts'
+import type { Millis, Zxid } from '../../src/kernel/index.ts'
 import { hostAt, type Simulator } from '../../src/simulator/index.ts'
 
 /** Connects the app to a follower, and holds seat 7. */
@@ -8,6 +9,24 @@ export async function holdSeat(sim: Simulator): Promise<ZooKeeper> {
   await app.create('/hold-7', { mode: 'EPHEMERAL', data: 'app' })
   await sim.serving()
   return app
+}
+
+export interface Deletion {
+  readonly server: string
+  readonly at: Millis
+  readonly zxid: Zxid
+}
+
+/** Waits until every server has deleted /hold-7, but no longer than `limit`. */
+export async function deletionsOfHold(sim: Simulator, limit: Millis): Promise<Deletion[]> {
+  const deletions: Deletion[] = []
+  const waits = sim.servers.map(async (server) => {
+    await sim.until(() => server.isRunning && server.dataOf('/hold-7') === null)
+    deletions.push({ server: server.name, at: sim.now, zxid: server.member.lastZxid })
+  })
+
+  await Promise.race([Promise.all(waits), sim.sleep(limit)])
+  return deletions
 }
 
 export function whoHolds({ currentLeader }: Simulator): string {

@@ -12,6 +12,7 @@ import {
   traceRecordToJson,
 } from '../../src/kernel/index.ts'
 import type { Described } from '../../src/simulator/index.ts'
+import type { DecidingCode } from './deciding-code.ts'
 
 /** The host name under which the script's own records appear in a trace. */
 export const SCRIPT_HOST = 'stage'
@@ -51,6 +52,8 @@ export interface Step {
    * place of the server means every server.
    */
   readonly focus: string
+  /** The function that decides what the sentence says. */
+  readonly code?: DecidingCode | undefined
   /** Makes the step a question. The next step has the answer. */
   readonly choices?: readonly string[]
   /** What really happened, as one of the previous step's choices. */

@@ -2,6 +2,7 @@
 import type { Millis } from '../../src/kernel/index.ts'
 import type { Simulator } from '../../src/simulator/index.ts'
 import { columns } from './columns.ts'
+import type { DecidingCode } from './deciding-code.ts'
 import type { Caption, Demo, Step } from './demo.ts'
 import { logTable } from './log-table.ts'
 
@@ -24,16 +25,21 @@ export class Narration {
     this.flags = flags
   }
 
-  /** A sentence or two. The lab stops here, and highlights `focus` (see {@link Step}). */
-  readonly say = (text: string, focus = ''): void => this.step(text, { focus })
+  /** A sentence or two. The lab stops here, highlights `focus` and links to `code`: {@link Step}. */
+  readonly say = (text: string, focus = '', code?: DecidingCode): void =>
+    this.step(text, { focus, code })
 
   /** Asks for a prediction. The next step must be its {@link answer}. */
-  readonly ask = (text: string, choices: readonly string[], focus = ''): void =>
-    this.step(text, { focus, choices })
+  readonly ask = (
+    text: string,
+    choices: readonly string[],
+    focus = '',
+    code?: DecidingCode,
+  ): void => this.step(text, { focus, choices, code })
 
   /** Says which choice came true. Compute it from the run: the reader may edit the story. */
-  readonly answer = (choice: string, text: string, focus = ''): void =>
-    this.step(text, { focus, answer: choice })
+  readonly answer = (choice: string, text: string, focus = '', code?: DecidingCode): void =>
+    this.step(text, { focus, answer: choice, code })
 
   /** A paragraph at which the lab does not stop. */
   readonly remark = (text: string): void => this.trace.direct({ kind: 'aside' }, text)

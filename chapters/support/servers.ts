@@ -5,7 +5,7 @@
 import type { Simulator } from '../../src/simulator/index.ts'
 import { listOf } from '../../src/simulator/script/controls.ts'
 
-type Server = Simulator['servers'][number]
+export type Server = Simulator['servers'][number]
 
 /** The servers that are running and not frozen. */
 export function awake(sim: Simulator): Server[] {

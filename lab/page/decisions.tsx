@@ -55,11 +55,13 @@ export function DecisionLink({ playback, play, clock: { beat, isPlaying } }: Dec
 function decisionsAt(playback: Playback, play: string, beat: number) {
   const isExhibit = EXHIBITS.some((one) => one.play === play)
   if (!play.startsWith('scene-') && !isExhibit) return narratedAt(playback, beat)
-  const answer = playback.run.steps.findIndex((step) => step.answer !== undefined)
-  const named = answer < 0 ? undefined : STEP_LINKS[play]?.[playback.stepAt(beat) - answer]
-  if (named === 'narrated') return narratedAt(playback, beat)
-  const decisions = named
-    ? [{ ...named, url: new URL(named.code, location.href).href, text: '' }]
+
+  const code = playback.run.steps[playback.stepAt(beat)]?.code
+  if (code === 'narrated') return narratedAt(playback, beat)
+
+  const link = code && STEP_LINKS[code]
+  const decisions = link
+    ? [{ function: code, url: new URL(link, location.href).href, text: '' }]
     : []
   return { decisions, chosen: 0 }
 }

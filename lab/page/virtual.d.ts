@@ -2,7 +2,7 @@
 declare module 'virtual:source-links' {
   /** For each note of a machine: the lines that decide, and the section that teaches the rule. */
   export const NOTE_LINKS: readonly import('../source-links.ts').NoteLinks[]
-  /** For the steps of the chapters' scenes: the lines that decide them. */
+  /** The lines of each function that a story's sentence can name. */
   export const STEP_LINKS: import('../source-links.ts').StepLinks
   /** The changed lines of each exhibit in the menu. */
   export const CHANGES: Readonly<Record<string, import('../source-links.ts').Change | null>>

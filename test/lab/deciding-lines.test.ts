@@ -1,6 +1,5 @@
 import { expect, it } from 'vitest'
 import { decidingLines, RULES } from '../../lab/deciding-lines.ts'
-import { STEP_CODE } from '../../lab/scenes/step-code.ts'
 import { stepLinks } from '../../lab/source-links.ts'
 import { record } from '../../lab/world/record.ts'
 import { sceneAt } from '../../lab/world/scene.ts'
@@ -41,13 +40,11 @@ it('finds the lines of every rule and every note, and never in a notes.ts', () =
   expect(all.filter((one) => one.path.endsWith('/notes.ts') || one.function === '')).toEqual([])
 })
 
-const links = stepLinks(root)
+it('finds each function that a sentence can name', () => {
+  expect(Object.entries(stepLinks(root)).filter(([, url]) => url === null)).toEqual([])
+})
 
-it.each(Object.keys(STEP_CODE))('finds each step and each function that %s names', async (play) => {
-  const { steps } = (await record(sceneAt(`play=${play}`), 0)).run
-  const answer = steps.findIndex((step) => step.answer !== undefined)
-  for (const [distance, link] of Object.entries(links[play]!)) {
-    expect(steps[answer + Number(distance)], distance).toBeDefined()
-    expect(link, distance).not.toBeNull()
-  }
+it('keeps the code with the sentence that names it', async () => {
+  const { steps } = (await record(sceneAt('play=scene-05'), 0)).run
+  expect(steps.find(({ code }) => code === 'nextVersion')?.text).toContain('BADVERSION')
 })

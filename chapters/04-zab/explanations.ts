@@ -1,0 +1,35 @@
+/** The sentences of chapter 04's first story that depend on how the run went. */
+import { retryOnConnectionLoss, type ZooKeeper } from '../../src/client/index.ts'
+import type { Simulator } from '../../src/simulator/index.ts'
+import { names, type Server, stateOf } from '../support/servers.ts'
+
+export function whereTheSalesAre(sim: Simulator): string {
+  const holders = (seat: string) => names(sim.servers.filter((one) => one.hasLogged(seat)))
+  return `Ben’s sale is on ${holders('/seat-2')}, and Cleo’s on ${holders('/seat-3')}.`
+}
+
+/** Why the new leader has kept these seats. */
+export function survivors(leader: Server, kept: readonly string[]): string {
+  const winner = `The voters are in the same epoch, so the longest of their logs wins: ${leader}.`
+  if (kept.length === 0) return `${winner} Its log has neither sale, so neither was confirmed.`
+
+  const doubt = `${winner} It cannot know whether`
+  const rule = 'so it commits its whole log.'
+  if (kept.length === 2) return `${doubt} the two sales were confirmed, ${rule}`
+  return `${doubt} Ben’s sale was confirmed, ${rule} Cleo’s sale is not in that log.`
+}
+
+export async function whatTheAppReads(app: ZooKeeper): Promise<string> {
+  const ownerOf = async (seat: string) => {
+    const { stat } = await retryOnConnectionLoss(app, () => app.exists(seat))
+    return stat ? `${seat} belongs to ${(await app.getData(seat)).data}` : `${seat} is free`
+  }
+  return `The app reads that ${await ownerOf('/seat-2')}, and ${await ownerOf('/seat-3')}.`
+}
+
+export function whatWasDropped(sim: Simulator, server: Server, before: Server['log']): string {
+  const dropped = before.filter(({ zxid }) => !server.log.some((entry) => entry.zxid === zxid))
+  const sales = dropped.map(({ paths }) => `its sale of ${paths}`).join(' and ')
+  const loss = sales ? `${sales}, which the leader’s log lacks` : 'nothing'
+  return `${stateOf(sim, server)}, and has dropped ${loss}.`
+}

@@ -1,0 +1,24 @@
+/** The sentences of chapter 05's first story that depend on how the run went. */
+import type { SimulatedServer } from '../../src/simulator/index.ts'
+
+export function whoWaits(leader: SimulatedServer, paths: readonly string[]): string {
+  const waiting = paths.flatMap((path) => leader.dataOf(path) ?? []).join(' and ')
+  return `The queue now holds ${waiting || 'no customer'}.`
+}
+
+export function cleosNumber(cleo: string, ben: string): string {
+  const reason =
+    cleo > ben
+      ? '/queue counts every child that was ever created in it, also the deleted ones.'
+      : '/queue does not know that this number was given out before.'
+  return `Cleo has ${cleo}. ${reason}`
+}
+
+export function race(leader: SimulatedServer, outcomes: readonly string[]): string {
+  const result =
+    `Two sales tried to lower /free at once, and got ${outcomes.join(' and ')}. ` +
+    `It is now ${leader.dataOf('/free')}.`
+
+  if (outcomes.join() !== 'ok,BADVERSION') return result
+  return `${result} Both expected version 0, but the first write raised the version.`
+}

@@ -1,0 +1,27 @@
+/** The sentences of chapter 09's first story that depend on how the run went. */
+import { formatId } from '../../src/kernel/index.ts'
+import type { Ticket } from './gate.ts'
+
+export function question(tickets: readonly Ticket[]): string {
+  const isSent = tickets.some(({ printer, number }) => printer === 'p1' && number === 2)
+  return isSent
+    ? 'p1 has sent its second ticket already. What has become of it?'
+    : 'p1 was about to send its second ticket. What will become of it?'
+}
+
+export function secondTicket(ticket: Ticket | undefined) {
+  if (ticket === undefined) return { choice: 'It is never sent', reason: 'p1 is not running.' }
+
+  const token = formatId(ticket.token)
+  const seen = formatId(ticket.seen)
+  const reason =
+    ticket.seen > ticket.token
+      ? `p1 sends its old token, ${token}, but the gate has seen the higher ${seen} from p2.`
+      : `When the ticket came, the gate had seen no token higher than p1’s, ${token}.`
+  return { choice: `It is ${ticket.outcome}`, reason }
+}
+
+export function ticketTable(tickets: readonly Ticket[]): unknown[][] {
+  const rows = tickets.map((one) => [one.printer, one.number, formatId(one.token), one.outcome])
+  return [['printer', 'ticket', 'token', ''], ...rows]
+}

@@ -1,0 +1,15 @@
+/** The sentences of chapter 10's first story that depend on how the run went. */
+import type { SimulatedServer } from '../../src/simulator/index.ts'
+
+/** Which server has replied to the app, which was connected to `home`. */
+export function reply(home: SimulatedServer, outcome: string, trees: number) {
+  const connection = `Only ${home} had the app’s connection.`
+  if (outcome !== 'ok') {
+    const reason = `${connection} The app gets ${outcome}, and the sale is in ${trees} trees.`
+    return { choice: 'None', reason, focus: 'app' }
+  }
+
+  const disk = home.hasLogged('/seat-1') ? 'and on its disk' : 'though not yet on its own disk'
+  const reason = `${connection} It replied when it had the sale in its own tree, ${disk}.`
+  return { choice: home.name, reason, focus: home.name }
+}

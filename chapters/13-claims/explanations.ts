@@ -1,0 +1,10 @@
+/** The sentences of chapter 13's first story that depend on how the run went. */
+
+export function verdict(outcome: string, exists: boolean): string {
+  if (outcome === 'ok') return 'The app got its reply, so this run does not test the claim.'
+  if (!exists) return `The app got ${outcome}, and this write did not happen. Another may.`
+  return (
+    `The app got ${outcome}, but only the reply was lost. The request had arrived and was ` +
+    'committed, and another client has just found the znode. So the claim is false.'
+  )
+}
