@@ -1,10 +1,16 @@
 /**
- * Parses the input of `npm start`, such as `kill 1` or `k 1`. A line counts only as a whole, so
+ * Parses the input of `npm start`, such as `kill s1` or `k 1`. A line counts only as a whole, so
  * that a line that was meant for another terminal does nothing.
  */
 import { stripVTControlCharacters } from 'node:util'
 
 const ACTIONS = ['kill', 'pause', 'continue', 'restart'] as const
+
+/** The simulator's names for the same actions, which readers know from the chapters' scripts. */
+const SYNONYMS = new Map([
+  ['start', 'restart'],
+  ['resume', 'continue'],
+])
 
 export type Command =
   | { readonly kind: 'quit' }
@@ -12,11 +18,11 @@ export type Command =
   | { readonly kind: (typeof ACTIONS)[number]; readonly sid: number }
 
 const HELP = [
-  'kill 1      ends server 1 at once, as a crash would',
-  'restart 1   starts it again, with its data',
-  'pause 1     freezes it, while its connections stay open',
-  'continue 1  lets it run again',
-  'quit        stops all servers; the first letter of a command is enough',
+  'kill s1      ends server 1 at once, as a crash would',
+  'restart s1   starts it again, with its data; so does start s1',
+  'pause s1     freezes it, while its connections stay open',
+  'continue s1  lets it run again; so does resume s1',
+  'quit         stops all servers; the first letter of a command is enough',
 ].join('\n')
 
 const SHORT_COMMANDS = /^\s*(([kpcr] *[1-9]|q)\s*)+$/i
@@ -54,12 +60,15 @@ function parseLine(typed: string): Command[] {
 function parseCommand(text: string): Command {
   if (['q', 'quit', 'exit'].includes(text)) return { kind: 'quit' }
   if (['h', 'help', '?'].includes(text)) return { kind: 'say', message: HELP }
-  const [, word, sid] = /^([a-z]+)(?: +-9)? *(\d+)?$/.exec(text) ?? []
+
+  const [, typed = '', sid] = /^([a-z]+)(?: +-9)?(?:(?: *| +s)(\d+))?$/.exec(text) ?? []
+  const word = SYNONYMS.get(typed) ?? typed
   const kind = ACTIONS.find((action) => word === action || word === action[0])
   if (kind !== undefined && sid !== undefined) return { kind, sid: Number(sid) }
+
   const message =
     kind === undefined
       ? 'unknown command: type help, or use another terminal for zk and npm'
-      : `${kind} needs the number of a server, as in: ${kind} 1`
+      : `${kind} needs the number of a server, as in: ${kind} s1`
   return { kind: 'say', message }
 }

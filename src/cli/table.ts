@@ -103,7 +103,7 @@ export function picture(
       ? []
       : ['', ` ${paint('faint', 'see and change it in a browser')}`, `   ${page}`]),
     '',
-    ` ${paint('faint', 'type, then Enter:')} kill 1   restart 1   pause 1   continue 1   help   quit`,
+    ` ${paint('faint', 'type, then Enter:')} kill s1  restart s1  pause s1  continue s1  help  quit`,
     ` > ${typed !== '' || isLong ? typed.slice(3 - WIDTH) : `    ${message.slice(0, WIDTH - 7)}`}`,
   ]
   return lines.length <= height ? lines : lines.filter((text) => text !== '')

@@ -22,6 +22,16 @@ describe('the commands of npm start', () => {
     },
   )
 
+  it.each([
+    ['kill s3', 'kill'],
+    ['k S3', 'kill'],
+    ['start s3', 'restart'],
+    ['start 3', 'restart'],
+    ['resume s3', 'continue'],
+  ])('include the words of the book: %s', (line, kind) => {
+    expect(typedIn(`${line}\r`)).toEqual([{ kind, sid: 3 }])
+  })
+
   it('need no end of line in a pipe, if they are short', () => {
     expect(piped('k 1p2c  3R4\r\nq')).toEqual([
       { kind: 'kill', sid: 1 },
@@ -41,7 +51,7 @@ describe('the commands of npm start', () => {
   )
 
   it('explain themselves', () => {
-    expect(typedIn('help\r')).toEqual(says('restart 1'))
+    expect(typedIn('help\r')).toEqual(says('restart s1'))
     expect(typedIn('kill\r')).toEqual(says('kill needs the number of a server'))
   })
 

@@ -55,7 +55,7 @@ describe('the screen of npm start', () => {
        see and change it in a browser
          http://127.0.0.1:39715/e7a8a61f1065d4d3e7a8a61f1065d4d3/
 
-       type, then Enter: kill 1   restart 1   pause 1   continue 1   help   quit
+       type, then Enter: kill s1  restart s1  pause s1  continue s1  help  quit
        >     server 3: killed"
     `)
   })
