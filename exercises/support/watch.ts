@@ -1,10 +1,7 @@
 /** Watch mode, for exercises and stages: a verdict at each save, and a few keys. */
-import { watch } from 'node:fs'
 import { Interrupted, Runner } from './runner.ts'
+import { onSave } from './saves.ts'
 import { say } from './say.ts'
-
-/** Editors save a file in several writes, so it is read this many ms after the last one. */
-const SAVE_DELAY = 60
 
 const KEYS = '  h a hint · t the task · enter check again · q quit'
 
@@ -35,6 +32,7 @@ export async function watchSaves(watched: Watched): Promise<never> {
   let current: Runner | null = null
   let rounds = 0
   let queue: Promise<void> = Promise.resolve()
+
   const judge = async (round: number) => {
     if (round < rounds) return
     next ??= prepare()
@@ -56,21 +54,16 @@ export async function watchSaves(watched: Watched): Promise<never> {
     void current?.close()
     queue = queue.then(() => judge(round))
   }
-  let timer: NodeJS.Timeout | undefined
-  const judgeSoon = () => {
-    clearTimeout(timer)
-    timer = setTimeout(judgeNow, SAVE_DELAY)
-  }
-  watch(watched.folder, { recursive: true }, (_event, name) => {
-    if (name === null || /\.[tj]s$/.test(name)) judgeSoon()
-  })
+
+  onSave(watched.folder, judgeNow)
   clear()
   say([...watched.task, ''])
   const quit = readKeys((key) => {
     if (key === 'h') say(watched.hint())
     if (key === 't') say(['', ...watched.task])
-    if (key === '\r' || key === '\n') judgeSoon()
+    if (key === '\r' || key === '\n') judgeNow()
   })
+
   judgeNow()
   await quit
   process.exit()
