@@ -18,7 +18,8 @@ const command = new Command('npm run lab --')
     'Serves a page with a ZooKeeper ensemble that you can watch, stop, break and rewind.',
   )
   .argument('[file]', 'a chapter’s script or a story of your own, such as chapters/04-zab.ts')
-  .option('--port <n>', 'the first port to try', wholeNumber, 8080)
+  // The book's port must stay free: a browser stores the reader's edits under that address.
+  .option('--port <n>', 'the first port to try', wholeNumber, 8090)
   .option(
     '--servers <numbers>',
     'after `npm run learn -- swap 04b lab`: the servers that run your file, such as 1,3; ' +

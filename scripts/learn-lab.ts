@@ -16,7 +16,7 @@ export async function openLab(folder: string, stage: number, run: RunName): Prom
   const built = mkdtempSync(join(tmpdir(), 'zookeeper-lab-'))
   await buildLab(built)
   const pages = withOwnRuns(labPages(built), folder, stage, new Runner())
-  const server = await serve(pages, { port: 8080, home: 'lab/' })
+  const server = await serve(pages, { port: 8090, home: 'lab/' })
   const query = new URLSearchParams({ play: OWN_PLAY, seed: String(run.seed), variant: run.check })
   console.log(`\nThe lab is open: ${server.address}?${query}`)
   console.log('After a change to your program, reload the page. Ctrl-C closes the lab.')
