@@ -6,14 +6,13 @@
  * - `.mjs` and `.d.ts`: the same exports again, for `import`. A second copy of the code would have
  *   other classes, and a program could not mix their objects.
  * - `.js`: ES modules for bundlers, which use them for both. They share chunks with the programs.
+ *
+ * `--no-types` leaves out the type declarations, which take most of the time.
  */
 import fs from 'node:fs'
 import { isBuiltin } from 'node:module'
 import path from 'node:path'
 import { type BuildOptions, build, type Metafile, type Plugin } from 'esbuild'
-import { rollup } from 'rollup'
-import { dts } from 'rollup-plugin-dts'
-import ts from 'typescript'
 import { bundlePage } from '../src/cli/live/assets.ts'
 
 const ENTRIES = {
@@ -47,7 +46,7 @@ const draft = `dist-${process.pid}`
 try {
   await writeCommonJs(await writePrograms())
   await writeLivePage()
-  await writeDeclarations()
+  if (!process.argv.includes('--no-types')) await writeDeclarations()
   fs.rmSync('dist', { recursive: true, force: true })
   fs.renameSync(draft, 'dist')
 } finally {
@@ -167,6 +166,11 @@ function licenses(inputs: readonly string[]): string {
 
 /** Emits a declaration file for each source file, and bundles those that the entries need. */
 async function writeDeclarations(): Promise<void> {
+  // These are slow to load, so a build without types does not import them.
+  const { default: ts } = await import('typescript')
+  const { rollup } = await import('rollup')
+  const { dts } = await import('rollup-plugin-dts')
+
   const parts = path.join(draft, 'parts')
   const { config } = ts.readConfigFile('tsconfig.json', ts.sys.readFile)
   const { options } = ts.parseJsonConfigFileContent(
@@ -185,6 +189,7 @@ async function writeDeclarations(): Promise<void> {
     outDir: parts,
   }
   ts.createProgram(Object.values(ENTRIES), { ...options, ...emitting }).emit()
+
   const input = Object.fromEntries(
     Object.entries(ENTRIES).map(([name, source]) => [
       name,
@@ -194,10 +199,12 @@ async function writeDeclarations(): Promise<void> {
   // `banner` puts the introduction at the top of the bundle instead.
   for (const file of Object.values(input))
     fs.writeFileSync(file, fs.readFileSync(file, 'utf8').replace(INTRODUCTION, ''))
+
   const bundle = await rollup({
     input,
     plugins: [dts()],
-    external: [/^node:/],
+    external: [/^node:/, '#hashes'],
+    treeshake: { moduleSideEffects: 'no-external' },
     onwarn: failOnWarning,
   })
   await bundle.write({

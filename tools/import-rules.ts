@@ -46,6 +46,13 @@ const TOP_LEVEL = 'src tools examples exercises chapters lab bench scripts site 
 /** Wire's tables of numbers: constants, no behaviour, so they go with the types. */
 const numberTables = /^(OpCode|KeeperErrorCode|CreateMode|EventType|KeeperState|[A-Z]+_[A-Z0-9_]+)$/
 
+/** The kernel's only imports from outside. */
+const hashImports: Readonly<Record<string, RegExp>> = {
+  'src/kernel/checksums.ts': /^#hashes$/,
+  'src/kernel/hashes.ts': /^@noble\/hashes\//,
+  'src/kernel/hashes-of-node.ts': /^node:crypto$/,
+}
+
 /** Where Node and other packages may be used. */
 const outside = ['node', 'cli']
 /** Where promises may be used besides: public APIs, and the world that drives them. */
@@ -209,7 +216,7 @@ function valuesAmong(specifiers: readonly (ts.ImportSpecifier | ts.ExportSpecifi
 function violationOf(file: Source, { node, specifier, target, values }: Import): string[] {
   const from = folderOf(file.path)
   const violation = (what: string) => [`${place(file, node)}: ${what}`]
-  if (file.path === 'src/kernel/checksums.ts' && specifier.startsWith('@noble/hashes/')) return []
+  if (hashImports[file.path]?.test(specifier)) return []
   if (target === undefined)
     return outside.includes(from) ? [] : violation(`${from} imports the package ${specifier}`)
   if (!target.startsWith('src/')) return violation(`${specifier} lies outside of src/`)

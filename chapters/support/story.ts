@@ -6,6 +6,13 @@ import type { Message, Simulator, SimulatorOptions } from '../../src/simulator/i
 import type { Narration } from './narration.ts'
 import type { Argument } from './options.ts'
 
+// Without this function, a script cannot tell that Node was started with it, and would do nothing.
+if (globalThis.process?.versions?.node && !process.getBuiltinModule) {
+  const { node } = process.versions
+  console.error(`error: you need Node 20.19, or 22.3 or later, but this is Node ${node}`)
+  process.exit(1)
+}
+
 /** What is shown of a run. A story's view overrides that of its chapter. */
 export interface View {
   /** The hosts that get a column. The default is all of them, with the clients first. */
@@ -95,11 +102,19 @@ export function chapter(
   about: About = {},
 ): Chapter {
   const whole = { ...about, url, stories: typeof stories === 'function' ? stories : () => stories }
-  // The path is a variable, so that the lab's bundle leaves the terminal out.
-  const terminal = './terminal.ts'
-  if (isMain(url))
-    void import(/* @vite-ignore */ terminal).then(({ runChapter }) => runChapter(whole))
+  if (isMain(url)) void playInTerminal(whole)
   return whole
+}
+
+/** A script may be the first command in a clone, so it imports no package before this point. */
+async function playInTerminal(whole: Chapter): Promise<void> {
+  // The paths are variables, so that the lab's bundle leaves these files out.
+  const setup = '../../scripts/setup.js'
+  const terminal = './terminal.ts'
+
+  await import(/* @vite-ignore */ setup)
+  const { runChapter } = await import(/* @vite-ignore */ terminal)
+  await runChapter(whole)
 }
 
 /** Waits for a call. Returns `ok`, or the code of its error, such as `CONNECTIONLOSS`. */

@@ -2,10 +2,10 @@
  * Loads the course's TypeScript as modules, with the reader's edits in place of their files.
  * Sucrase keeps each statement on its line, so a stack trace names the lines that the reader sees.
  */
-import * as legacy from '@noble/hashes/legacy.js'
-import * as sha2 from '@noble/hashes/sha2.js'
+
 import { transform } from 'sucrase'
 import type { Edits } from '../../lab/world/edits.ts'
+import * as hashes from '../../src/kernel/hashes.ts'
 
 /** The files that a scene can import, by their paths. */
 export interface Sources {
@@ -16,10 +16,7 @@ export interface Sources {
 
 type Factory = (require: (name: string) => unknown, exports: object) => void
 
-const LIBRARIES = new Map<string, unknown>([
-  ['@noble/hashes/legacy.js', legacy],
-  ['@noble/hashes/sha2.js', sha2],
-])
+const LIBRARIES = new Map<string, unknown>([['#hashes', hashes]])
 
 /** The latest version of each file. Only an edited file is compiled again for the next run. */
 const compiled = new Map<string, { readonly text: string; readonly factory: Factory }>()

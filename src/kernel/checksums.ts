@@ -1,13 +1,12 @@
 /**
- * The checksums in ZooKeeper's bytes, in plain JavaScript so that they also run in a browser.
+ * The checksums in ZooKeeper's bytes. They are synchronous, and also run in a browser.
  * Adler-32 guards log records and snapshots, and the tree's digest is a sum of CRC-32s. SHA-1 or
  * SHA-256 hashes the passwords of the `digest` ACL scheme, SASL uses MD5, and Java's `Random`
  * generates session passwords.
  */
 import { utf8 } from './bytes.ts'
 
-export { md5, sha1 } from '@noble/hashes/legacy.js'
-export { sha256 } from '@noble/hashes/sha2.js'
+export { md5, sha1, sha256 } from '#hashes'
 
 /**
  * The number of bytes that Adler-32 can add before its sums exceed 31 bits. Below that, V8 uses

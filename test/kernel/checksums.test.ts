@@ -1,17 +1,14 @@
-import { createHash } from 'node:crypto'
 import * as zlib from 'node:zlib'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
+import * as ofLibrary from '../../src/kernel/hashes.ts'
+import * as ofNode from '../../src/kernel/hashes-of-node.ts'
 import {
   adler32,
   crc32,
   crc32OfText,
   fromHex,
-  hexOf,
   javaRandomBytes,
-  md5,
-  sha1,
-  sha256,
   utf8,
 } from '../../src/kernel/index.ts'
 
@@ -72,12 +69,11 @@ describe('checksums', () => {
     )
   })
 
-  it('sha1, sha256 and md5 are those of Node, at every length around a block', () => {
+  it('sha1, sha256 and md5 are the same with and without the library, at every length around a block', () => {
     for (let length = 0; length < 200; length++) {
       const input = Uint8Array.from({ length }, (_, i) => (i * 37 + length) & 255)
-      expect(hexOf(sha1(input))).toBe(createHash('sha1').update(input).digest('hex'))
-      expect(hexOf(sha256(input))).toBe(createHash('sha256').update(input).digest('hex'))
-      expect(hexOf(md5(input))).toBe(createHash('md5').update(input).digest('hex'))
+      for (const name of ['sha1', 'sha256', 'md5'] as const)
+        expect(ofNode[name](input)).toEqual(ofLibrary[name](input))
     }
   })
 
