@@ -403,9 +403,9 @@ export class ZooKeeper implements AsyncDisposable {
   /**
    * Waits for a connection, and returns true if its server reports a version from 3.6 on. An older
    * server closes the connection after {@link addWatch}. So the client sends the four-letter word
-   * `srvr` on a second connection, and remembers the version until it reconnects. The result is
-   * false if that fails, and a call a second later asks again. It is also false once this server
-   * has refused an `addWatch`.
+   * `srvr` on a second connection, and remembers the reply until it reconnects. The result is
+   * false if the server does not reply or is not serving, and a call a second later asks again. It
+   * is also false once this server has refused an `addWatch`.
    */
   async hasPersistentWatches(options: o.CallOptions = {}): Promise<boolean> {
     const { signal } = optionsOf(options, AN_OBJECT)

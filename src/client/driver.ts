@@ -120,10 +120,15 @@ export class Driver {
       const stop = new AbortController()
       this.srvr = { reply: this.host.srvr(server.host, server.port, stop.signal), stop }
     }
+
     const { srvr } = this
+    const reply = await srvr.reply
+    // Any other reply is final, such as the version of another product.
+    const hasFailed = reply === '' || reply.includes('not currently serving')
+    if (hasFailed) srvr.retryAt ??= this.host.now().elapsed + SRVR_PAUSE
+
     const [, major = 0, minor = 0] =
-      /^Zookeeper version: (\d+)\.(\d+)/.exec(await srvr.reply)?.map(Number) ?? []
-    if (major === 0) srvr.retryAt ??= this.host.now().elapsed + SRVR_PAUSE
+      /^Zookeeper version: (\d+)\.(\d+)/.exec(reply)?.map(Number) ?? []
     return srvr.stop.signal.aborted ? undefined : major > 3 || (major === 3 && minor >= 6)
   }
 

@@ -256,6 +256,24 @@ it.each(['Zookeeper version: 3.5.10-1, built on', ''])(
   },
 )
 
+it.each([
+  ['ClickHouse Keeper version: v24.3', 1],
+  ['srvr is not executed because it is not in the whitelist.', 1],
+  ['This ZooKeeper instance is not currently serving requests', 2],
+  ['', 2],
+])('after the reply %j and a second, a client has sent srvr %i times', async (reply, times) => {
+  const host = nodeClientHost()
+  const srvr = vi.fn(async () => reply)
+  let skipped = 0
+  const now = () => ({ ...host.now(), elapsed: host.now().elapsed + skipped })
+  await using client = createClientOn({ ...host, srvr, now }, { servers: proxy.connectString })
+
+  expect(await client.hasPersistentWatches()).toBe(false)
+  skipped = 1000
+  expect(await client.hasPersistentWatches()).toBe(false)
+  expect(srvr).toHaveBeenCalledTimes(times)
+})
+
 it('queues and caches work before srvr has a reply, and then set persistent watches', async () => {
   const reply = withResolvers<string>()
   const host = { ...nodeClientHost(), srvr: () => reply.promise }
