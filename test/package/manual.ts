@@ -64,15 +64,27 @@ export function describeManual(project: () => string): void {
     })
     afterAll(() => ensemble?.close())
 
+    async function outputAndCodeOf(program: string) {
+      fs.writeFileSync(path.join(project(), 'manual.mjs'), program)
+      const running = new Running(project(), 'manual.mjs')
+      const [code] = await once(running.child, 'close')
+      return [running.output, code]
+    }
+
     const programs = ['docs/client.md', 'docs/recipes.md'].flatMap(programsIn)
     it.each(programs)('%s: the program prints what the page says', async (_, program, output) => {
       const text = program
         .replaceAll('127.0.0.1:2181', ensemble.connectString)
         .replaceAll('127.0.0.1:2281', `127.0.0.1:${securePort}`)
-      fs.writeFileSync(path.join(project(), 'manual.mjs'), text)
-      const running = new Running(project(), 'manual.mjs')
-      const [code] = await once(running.child, 'close')
-      expect([running.output, code]).toEqual([output, 0])
+      expect(await outputAndCodeOf(text)).toEqual([output, 0])
+    })
+
+    it('has a program on node-zookeeper-client that closes its client, and passes', async () => {
+      const [, program] = programsIn('docs/testing.md').find(([title]) =>
+        title.endsWith('node-zookeeper-client'),
+      )!
+      const shortSearch = program.replace(/}\)\n$/, '}, { runs: 40 })')
+      expect(await outputAndCodeOf(shortSearch)).toEqual(['', 0])
     })
 
     it('has a live page that `zk lab` serves without any build tool', async () => {

@@ -191,6 +191,16 @@ describe('process.exit', () => {
     ])
   })
 
+  it.each([
+    [1, 'the second start'],
+    [0, undefined],
+  ])('with the code %i is not a return, even if the program catches it', async (code, result) => {
+    let starts = 0
+    const main = async () => (++starts === 1 ? process.exit(code) : 'the second start')
+    const script = (sim: Simulation) => sim.run('app', () => main().catch(() => 'caught'), restart)
+    expect(await simulate(script, alone)).toBe(result)
+  })
+
   it('fails the run with another code, in a crash loop, and in the script', async () => {
     await expect(simulate(exiting([3]), alone)).rejects.toThrow(
       /^app ended with process.exit\(3\), at .*containment/,
@@ -200,6 +210,38 @@ describe('process.exit', () => {
       /app has ended \d+ times, last with process.exit\(1\)/,
     )
     await expect(simulate(async () => process.exit(), alone)).rejects.toThrow('the script called')
+  })
+})
+
+describe("a program's listener on the process", () => {
+  it.each(['SIGTERM', 'uncaughtException', 'unhandledRejection'])(
+    'for %s ends with its run',
+    async (event) => {
+      const before = process.listenerCount(event)
+      await inProgram(() => process.on(event, () => {}).once(event, () => {}))
+      expect(process.listenerCount(event)).toBe(before)
+    },
+  )
+
+  it('gets a signal that the script emits', () =>
+    simulate(async (sim) => {
+      const signalled = sim.run('app', () => once(process, 'SIGHUP'))
+      await sim.sleep(1)
+      process.emit('SIGHUP', 'SIGHUP')
+      expect(await signalled).toEqual(['SIGHUP'])
+    }, alone))
+
+  it('does not keep Ctrl-C from ending the real process', async () => {
+    const program = `
+      import { simulate } from './src/testing.ts'
+      await simulate((sim) => sim.run('app', async (connect) => {
+        process.on('SIGINT', () => process.exit())
+        process.kill(process.pid, 'SIGINT')
+        await connect().exists('/')
+      }))`
+    const args = ['--import', 'tsx', '--input-type=module', '--eval', program]
+    const ending = process.platform === 'win32' ? [1, null] : [null, 'SIGINT']
+    expect(await once(execFile(process.execPath, args), 'close')).toEqual(ending)
   })
 })
 
@@ -228,6 +270,19 @@ describe('an endless loop', () => {
     )
     expect(await simulate(batch, alone)).toHaveLength(11_000)
   })
+
+  it('is not a poll that sleeps between its rejected requests', async () => {
+    const poll = afterExpiry(async (zk) => {
+      for (let i = 0; i < 10_100; i++) await zk.exists('/a').catch(() => sleep(1))
+      return 'done'
+    })
+    expect(await simulate(poll, alone)).toBe('done')
+  })
+
+  it('is not a long loop of promises that awaits a timer now and then', () =>
+    inProgram(async () => {
+      for (let i = 1; i <= 600_000; i++) await (i % 100_000 === 0 ? sleep(1) : Promise.resolve())
+    }))
 
   const tick = () => process.nextTick(tick)
   const spin = async () => {

@@ -71,6 +71,65 @@ describe('a service', () => {
     const hasty = judged(wrong, (sim) => sim.sleep(500))
     expect((await withEachFault(hasty, expiry)).summary).toContain(hint)
   })
+
+  it('that lives in callbacks gets that hint with a failure', async () => {
+    const inCallbacks = async (connect: Connect) => void right(connect)
+    const script = judged(inCallbacks, (sim) => sim.sleep(3500))
+    await expect(withEachFault(script, expiry)).rejects.toThrow('sim.recovered()')
+  })
+
+  it('gets that hint after an earlier recovery too', async () => {
+    const script = async (sim: Simulation) => {
+      await sim.recovered()
+      await judged(right, () => sim.sleep(3500))(sim)
+    }
+    await expect(withEachFault(script, expiry)).rejects.toThrow('sim.recovered()')
+  })
+})
+
+describe('a search whose faults cannot happen', () => {
+  const read = (zk: ZooKeeper, path: string) => zk.exists(path).catch(() => {})
+  const losses = { ...alone, faults: ['lost-reply'], runs: 20 } as const
+
+  it.each([[[]], [['/own']]])('names a cached request, beside requests for %j', async (paths) => {
+    let cached: Promise<unknown> | undefined
+    const script = (sim: Simulation) =>
+      sim.run('app', async (connect) => {
+        cached ??= read(connect(), '/settings')
+        await cached
+        for (const path of paths) await read(connect(), path)
+      })
+    await expect(withEachFault(script, losses)).rejects.toThrow(
+      /^app sent exists \/settings in the first run, but .* keeps state/,
+    )
+  })
+
+  it.each(['lag', 'crash-in-flight'] as const)('fails with %s for a read', async (fault) => {
+    const script = (sim: Simulation) => sim.run('app', (connect) => read(connect(), '/'))
+    await expect(withEachFault(script, { ...alone, faults: [fault] })).rejects.toThrow(
+      'No fault could happen',
+    )
+  })
+
+  it('fails if each fault is impossible at its moment', async () => {
+    const script = async (sim: Simulation) => {
+      sim.followers[0]!.kill()
+      await sim.run('app', (connect) => read(connect({ servers: sim.followers }), '/'))
+    }
+    await expect(withEachFault(script, { faults: ['lag'], runs: 10 })).rejects.toThrow(
+      'No fault could happen',
+    )
+  })
+
+  it('is not one whose requests only vary from run to run', async () => {
+    let runs = 0
+    const script = (sim: Simulation) =>
+      sim.run('app', async (connect) => {
+        await read(connect(), '/always')
+        if (runs++ % 4 === 0) await read(connect(), '/sometimes')
+      })
+    expect((await withEachFault(script, losses)).summary).toContain('could not happen')
+  })
 })
 
 describe('a write in flight', () => {

@@ -7,7 +7,7 @@ import { bareFrame, requestFrame } from '../../src/client/frames.ts'
 import { createClient } from '../../src/client/index.ts'
 import { nodeClientHost } from '../../src/node/client.ts'
 import { type Simulation, simulate, withEachFault } from '../../src/testing.ts'
-import { ConnectRequest, CreateRequest, OpCode } from '../../src/wire/index.ts'
+import { ConnectRequest, CreateRequest, OpCode, PathWatchRequest } from '../../src/wire/index.ts'
 
 const alone = { servers: 1 }
 /** Even if the simulation let a socket through, that socket would get no address. */
@@ -76,3 +76,50 @@ it('gives a socket its usual events, on the simulated clock', () =>
     sim.server(1).kill()
     expect(await once(open(sim), 'error')).toMatchObject([{ code: 'ECONNREFUSED' }])
   }, alone))
+
+/** A frame that consists of these ints. A request begins with its xid and its opcode. */
+function frameOf(...ints: number[]): Buffer {
+  const frame = Buffer.alloc(4 + 4 * ints.length)
+  for (const [i, int] of [4 * ints.length, ...ints].entries()) frame.writeInt32BE(int, 4 * i)
+  return frame
+}
+
+const readRoot = (xid: number, type: number) =>
+  requestFrame(xid, type, PathWatchRequest, { path: '/', watch: false })
+
+it.each<[string, Uint8Array[], number]>([
+  ['a closeSession before the handshake', [frameOf(1, OpCode.closeSession), HANDSHAKE], 0],
+  ['an empty frame', [frameOf()], 0],
+  ['a refused handshake with a long timeout', [frameOf(0, 99, 0, 2 ** 30, 0, 0, 0)], 0],
+  ['half a header', [HANDSHAKE, frameOf(1)], 0],
+  ['a create without a body', [HANDSHAKE, frameOf(1, OpCode.create)], 0],
+  ['an unknown opcode', [HANDSHAKE, frameOf(1, 999)], 0],
+  ['the xid of a notification', [HANDSHAKE, frameOf(-1, OpCode.closeSession)], 0],
+  ['one xid twice', [HANDSHAKE, readRoot(1, OpCode.exists), readRoot(1, OpCode.getData)], 2],
+  ['a four-letter word', [Buffer.from('srvr')], 0],
+])('leaves it to the server to judge %s', async (_, frames, requests) => {
+  const bytesUntilClose = async (sim: Simulation) => {
+    const socket = open(sim)
+    socket.write(Buffer.concat(frames))
+    return Buffer.concat(await socket.toArray()).length
+  }
+  const script = async (sim: Simulation) => {
+    // Nothing decodes the bytes of the script's own sockets.
+    const expected = await bytesUntilClose(sim)
+    expect(await sim.run('app', () => bytesUntilClose(sim))).toBe(expected)
+    await sim.recovered()
+  }
+  expect(await withEachFault(script, { ...alone, repeat: 'seed 1' })).toMatchObject({ requests })
+})
+
+it("says that a fault may have hit the script's own socket", async () => {
+  const script = async (sim: Simulation) => {
+    const socket = open(sim).resume()
+    await sim.run('app', (connect) => Promise.allSettled([connect().exists('/')]))
+    await sim.sleep(100)
+    expect(socket.closed).toBe(false)
+  }
+  await expect(withEachFault(script, { ...alone, faults: ['outage'] })).rejects.toThrow(
+    'Check the result with sim.client',
+  )
+})

@@ -30,6 +30,8 @@ const REAL_IO: readonly (readonly [RegExp, string])[] = [
 const MOST_TURNS = 100
 /** After this many promises and ticks in one turn of the event loop, a loop counts as endless. */
 const MOST_MICROTASKS = 1_000_000
+/** A listener for one of these events keeps a process from ending. */
+const FATAL_EVENTS = /^(SIG[A-Z\d]+|uncaughtException|unhandledRejection)$/
 
 const storage = new AsyncLocalStorage<Store | undefined>()
 const hook = createHook({
@@ -50,6 +52,7 @@ export async function withNodeRuntime<T>(use: (runtime: Runtime) => Promise<T>):
     replaceGlobals(replacements)
     refuseRealIo(replacements)
     markWebCrypto()
+    confineListeners()
     syncBuiltinESMExports()
     hook.enable()
   }
@@ -77,11 +80,25 @@ function markWebCrypto(): void {
   }
 }
 
+/** A program's listeners on `process` must swallow neither Ctrl-C nor the failure of the test. */
+function confineListeners(): void {
+  replacements.replace(process, 'emit', (_context, [event, name, listener], original) => {
+    const isFatal = event === 'newListener' && typeof name === 'string' && FATAL_EVENTS.test(name)
+    if (!isFatal) return original()
+
+    storage.getStore()!.runtime.listeners.push([name, listener as () => void])
+    // Node begins to catch a real signal at this event. `process.emit` still reaches the listener.
+    return name.startsWith('SIG') || original()
+  })
+}
+
 function outside<T>(code: () => T): T {
   return storage.run(undefined, code)
 }
 
 class NodeRuntime implements Runtime {
+  /** The listeners that this run has added to `process` for {@link FATAL_EVENTS}. */
+  readonly listeners: [event: string, listener: () => void][] = []
   private readonly timers = new Set<NodeJS.Timeout>()
   /** Those that were set since the last turn of the real event loop began. */
   private immediates: NodeJS.Immediate[] = []
@@ -112,6 +129,7 @@ class NodeRuntime implements Runtime {
   endRun(): void {
     for (const timer of this.timers) clearTimeout(timer)
     for (const immediate of this.immediates) clearImmediate(immediate)
+    for (const [event, listener] of this.listeners.splice(0)) process.off(event, listener)
     this.timers.clear()
   }
 
@@ -150,7 +168,8 @@ class NodeRuntime implements Runtime {
 function endlessLoop({ name }: Context): Error {
   return new Error(
     `${name} loops for ever${placeOf(callSite())}: it has made a million promises or ticks ` +
-      'without waiting for a reply or a timer. Does it retry on a client whose session has ended?',
+      'without waiting for a reply or a timer. Does it retry on a client whose session has ended? ' +
+      'If the loop is only long, let it await a timer now and then.',
   )
 }
 

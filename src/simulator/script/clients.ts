@@ -11,9 +11,9 @@ import {
 } from '../../client/index.ts'
 import { JuteReader } from '../../jute/index.ts'
 import type { Millis } from '../../kernel/index.ts'
-import { ConnectRequest } from '../../wire/index.ts'
+import { ConnectResponse } from '../../wire/index.ts'
 import { type Controls, expectProcesses, type ServerControls } from './controls.ts'
-import { inFrames, isFrame } from './frames.ts'
+import { inFrames } from './frames.ts'
 import type { Interceptor } from './interceptor.ts'
 import type { Process } from './processes.ts'
 import type { Runtime } from './runtime.ts'
@@ -30,12 +30,14 @@ export interface ClientsOwner extends Controls {
   fail(error: unknown): void
 }
 
-/** After this many failures in a row that take no time, a retry counts as endless. */
+/** After this many failures at one moment of simulated time, a retry counts as endless. */
 const MOST_RETRIES = 10_000
 
 export class Clients {
-  /** The longest session timeout that a program has asked for. */
+  /** The longest session timeout that a server has granted to a program. */
   longestTimeout: Millis = 0
+  /** True once the script itself has used a client of another library. */
+  hasScriptDialed = false
   private readonly sim: ClientsOwner
 
   constructor(sim: ClientsOwner) {
@@ -83,6 +85,8 @@ export class Clients {
   dial(process: Process, ...args: Parameters<ClientHost['connect']>): ClientConnection | null {
     const [host, port] = args
     if (this.serverAt(host, port) === undefined) return null
+    if (!this.sim.programs.has(process.name)) this.hasScriptDialed = true
+
     const { send, close } = this.open(process, ...args)
     return { send: inFrames(send), close }
   }
@@ -98,18 +102,25 @@ export class Clients {
     const host = this.serverAt(name, port)?.member.address.host ?? name
     if (!programs.has(process.name)) return process.connect(host, port, handlers)
 
-    const connection =
-      interceptor?.connect(process, host, port, handlers) ?? process.connect(host, port, handlers)
-    let hasGreeted = false
-    const send = (frame: Uint8Array) => {
-      if (!hasGreeted && isFrame(frame)) {
-        const { timeOut } = ConnectRequest.read(new JuteReader(frame.subarray(4)))
-        this.longestTimeout = Math.max(this.longestTimeout, timeOut)
-      }
-      hasGreeted = true
-      connection.send(frame)
+    const noting = this.noteTimeout(handlers)
+    return interceptor?.connect(process, host, port, noting) ?? process.connect(host, port, noting)
+  }
+
+  /** Takes the timeout from the server's first frame. A program's first frame can be anything. */
+  private noteTimeout(handlers: ConnectionHandlers): ConnectionHandlers {
+    let response: ConnectResponse | undefined
+    const read = inFrames((frame) => {
+      response ??= ConnectResponse.read(new JuteReader(frame.subarray(4)))
+      this.longestTimeout = Math.max(this.longestTimeout, response.timeOut)
+    })
+
+    return {
+      ...handlers,
+      data(bytes) {
+        if (response === undefined) read(bytes)
+        handlers.data(bytes)
+      },
     }
-    return { send, close: () => connection.close() }
   }
 
   private serverAt(host: string, port: number): ServerControls | undefined {
@@ -141,7 +152,10 @@ export class Clients {
     const { sim } = this
     let retries = 0
     let failure: { readonly error: unknown } | null = null
+    let lastAttempt = sim.now
     return async (request, send) => {
+      if (sim.now > lastAttempt) retries = 0
+      lastAttempt = sim.now
       if (failure !== null && ++retries >= MOST_RETRIES) {
         const message =
           `${process.name} repeats ${request} for ever${placeOf(callSite())}. Its client has ` +
@@ -149,16 +163,15 @@ export class Clients {
         if (!process.hasEnded) sim.fail(new Error(message, { cause: failure.error }))
         return never()
       }
+
       failure = null
-      const begun = sim.now
       // A second handler on the reply would cut the caller's line from the stack of its error.
       try {
         const reply = await send()
         retries = 0
         return reply
       } catch (error) {
-        if (sim.now > begun) retries = 0
-        else failure = { error }
+        failure = { error }
         throw error
       }
     }

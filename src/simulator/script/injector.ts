@@ -52,6 +52,8 @@ export class Injector implements Interceptor {
   readonly requests: Request[] = []
   readonly events: ProgramEvent[] = []
   faultsEnd = Number.NEGATIVE_INFINITY
+  /** True if a fault has hit a program after its function had returned. */
+  hasHitAfterReturn = false
   private readonly sim: Simulator
   private readonly faults: readonly ProgramFault[]
   private readonly counts = new Map<string, number>()
@@ -109,6 +111,7 @@ export class Injector implements Interceptor {
     const inFlight = new Map<number, Request>()
     let session: ConnectResponse | undefined
     let isOpen = true
+    let hasBadHandshake: boolean | undefined
 
     const close = () => {
       isOpen = false
@@ -122,15 +125,17 @@ export class Injector implements Interceptor {
     const drop = () => closed('connection reset')
 
     const onReply = (body: Uint8Array) => {
-      const reply = talk.reply(body)
-      if (reply.kind === 'connected') {
+      const reply = decoded(() => talk.reply(body))
+      if (reply?.kind === 'connected') {
         session = ConnectResponse.read(new JuteReader(body))
         this.sessions.set(session.sessionId, program)
       }
-      if (reply.kind !== 'reply') return
+      if (reply?.kind !== 'reply') return
       const request = inFlight.get(reply.xid)
       if (request === undefined) return
-      const error = reply.error ?? (request.record.op === 'multi' ? errorOfMulti(body) : null)
+
+      const isMulti = request.record.op === 'multi'
+      const error = reply.error ?? (isMulti ? decoded(() => errorOfMulti(body)) : null)
       request.reply = { error, text: error ?? formatResult(reply) }
       this.inject('reply', request, drop)
       this.sim.after(IDLE, () => {
@@ -140,7 +145,11 @@ export class Injector implements Interceptor {
     }
 
     const onRequest = (body: Uint8Array) => {
-      const record = talk.request(body)
+      const record = decoded(() => talk.request(body))
+      // After a bad handshake, the server closes the connection and reads no request.
+      hasBadHandshake ??= record === null
+      if (record === null || hasBadHandshake) return
+
       // Pings and credentials have negative xids.
       if (record.kind !== 'request' || record.xid < 0) return
       const request = this.log(program, server, record, session?.timeOut ?? 0)
@@ -198,14 +207,30 @@ export class Injector implements Interceptor {
     if (fault === undefined) return
     const kind = PROGRAM_FAULTS[fault.name]
     if (kind.moment !== moment || (kind.hitsServers && this.shielded > 0)) return
+
     const { ms } = fault
+    const { hasFinished } = sim.programs.get(program)!
     const end = sim.now + ms + CATCH_UP_TIMEOUT
     const confine = (server: string) => this.confined.set(program, { server, until: sim.now + ms })
     const sentence = kind.inject({ sim, program, server, request: text, ms, drop, confine })
     if (sentence === null) return
+
     request.fault = { ...fault, sentence }
+    this.hasHitAfterReturn ||= hasFinished
     sim.timeLimit += ms
     this.faultsEnd = Math.max(this.faultsEnd, end)
     if (kind.hitsServers) this.serverFaultsEnd = Math.max(this.serverFaultsEnd, end)
+  }
+}
+
+/**
+ * Returns null for a frame that cannot be decoded. It passes without a fault, and its receiver
+ * judges it. A program can send any bytes, and a reused xid makes us misread a reply too.
+ */
+function decoded<T>(decode: () => T): T | null {
+  try {
+    return decode()
+  } catch {
+    return null
   }
 }

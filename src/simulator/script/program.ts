@@ -28,7 +28,7 @@ export class Program {
   /** Why the supervisor has had to start it again, for each time. */
   readonly failures: string[] = []
   private readonly sim: Owner
-  private readonly main: (connect: Connect) => Promise<void>
+  private readonly main: (connect: Connect, process: Process) => Promise<void>
   private readonly giveUp: () => void
   private hasStarted = false
 
@@ -60,10 +60,11 @@ export class Program {
           context.fail(error)
         }
       })
+
+    const connect: Connect = (options) =>
+      clients.connect(process, { timeout: SESSION_TIMEOUT, ...options })
     process.post(() =>
-      this.main((options) =>
-        clients.connect(process, { timeout: SESSION_TIMEOUT, ...options }),
-      ).then(() => {
+      this.main(connect, process).then(() => {
         this.hasFinished = true
       }, context.fail),
     )

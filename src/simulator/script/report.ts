@@ -19,6 +19,8 @@ export interface Attempt extends Plan {
   readonly failure: { readonly error: unknown } | null
   /** True if the script gave its verdict on a running program while a fault still lasted. */
   readonly hasEndedEarly: boolean
+  /** True if the script used a client of another library, and a fault hit the servers. */
+  readonly hasExposedScript: boolean
 }
 
 /**
@@ -28,17 +30,24 @@ export interface Attempt extends Plan {
  */
 const SHOWN = { before: 3, after: 6, recovery: 2, events: 3, last: 4 }
 
-export const AWAIT_RECOVERY = 'To judge a service, first await sim.recovered().'
+export const AWAIT_RECOVERY =
+  'To judge a service, first await sim.recovered(), and again after each change that you make.'
+
+export const KEPT_STATE =
+  'something keeps state from one run to the next, such as a client or a queue in a module. ' +
+  'A simulated crash does not reset a module either. Create such objects, or load their library ' +
+  'afresh, inside the function that you give to sim.run (see "State in modules" in docs/testing.md).'
+
+const USE_SIM_CLIENT =
+  "The fault may also have hit the script's own client, which is from another library. " +
+  'Check the result with sim.client, which is spared.'
 
 /** The reasons why a failure may not be the work of its faults. */
 const DOUBTS = {
   passesAgain:
     'The same run passed at a second attempt. Does the script keep state ' +
     'from one run to the next, or use a clock or random numbers that are not simulated?',
-  firstRunFails:
-    'The first run had passed, but it fails when it is repeated now. So something keeps state ' +
-    'from one run to the next, such as a client or a queue in a module. A simulated crash does ' +
-    'not reset a module either. Create such objects inside the function that you give to sim.run.',
+  firstRunFails: `The first run had passed, but it fails when it is repeated now. So ${KEPT_STATE}`,
 }
 
 /** A script has failed in the search. `cause` is its own error. */
@@ -58,13 +67,10 @@ export class SearchFailure extends Error {
     const faults = run.requests.flatMap(({ fault }) => fault?.sentence ?? [])
     const story = faults.length === 0 ? 'Without any fault' : `${faults.join('; ')}, and then`
     const excerpt = excerptOf(run)
-    const hint = run.hasEndedEarly ? `\nThe fault was not over yet. ${AWAIT_RECOVERY}` : ''
     const paragraphs = [
       `${story}: ${message.trimEnd()}`,
       excerpt.join('\n'),
-      doubt === null
-        ? `To repeat this run, add the option { repeat: '${formatPlan(run)}' }${hint}`
-        : DOUBTS[doubt],
+      doubt === null ? adviceOn(run) : DOUBTS[doubt],
     ]
     super(paragraphs.filter((text) => text !== '').join('\n\n'), { cause })
     this.repeat = formatPlan(run)
@@ -74,6 +80,13 @@ export class SearchFailure extends Error {
     const frames = cause instanceof StuckError ? [] : (stack.match(/^ +at .*$/gm) ?? [])
     this.stack = [`${this.name}: ${this.message}`, ...frames].join('\n')
   }
+}
+
+function adviceOn(run: Attempt): string {
+  const lines = [`To repeat this run, add the option { repeat: '${formatPlan(run)}' }`]
+  if (run.hasEndedEarly) lines.push(`The fault was not over yet. ${AWAIT_RECOVERY}`)
+  if (run.hasExposedScript) lines.push(USE_SIM_CLIENT)
+  return lines.join('\n')
 }
 
 function excerptOf({ requests, events }: Attempt): string[] {

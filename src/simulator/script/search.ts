@@ -6,7 +6,14 @@ import { expectArgument } from '../../client/index.ts'
 import { type Millis, Prng } from '../../kernel/index.ts'
 import { Injector, type Request } from './injector.ts'
 import { type FaultName, PROGRAM_FAULTS, type ProgramFault } from './program-faults.ts'
-import { type Attempt, AWAIT_RECOVERY, type Plan, parsePlan, SearchFailure } from './report.ts'
+import {
+  type Attempt,
+  AWAIT_RECOVERY,
+  KEPT_STATE,
+  type Plan,
+  parsePlan,
+  SearchFailure,
+} from './report.ts'
 import { isWrite } from './requests.ts'
 import type { Runtime } from './runtime.ts'
 import type { SimulationOptions } from './simulation.ts'
@@ -46,6 +53,8 @@ const MOST_FAULTS = 3
 const SEEDS = 3
 /** The search tries all faults on at most one seed for this many runs of its budget. */
 const RUNS_PER_SEED = 125
+/** A request that is missing from this many replays of its run is not missing by chance. */
+const MOST_REPLAYS = 20
 
 /** Runs a script once, with these faults. */
 export async function attempt(
@@ -70,11 +79,28 @@ export async function attempt(
       () => null,
       (error: unknown) => ({ error }),
     )
+
   const { requests, events, faultsEnd } = injector
   const faults = requests.flatMap(({ fault }) => fault ?? [])
   const isAnyRunning = [...sim.programs.values()].some(({ hasFinished }) => !hasFinished)
-  const hasEndedEarly = hasScriptEnded && isAnyRunning && sim.now < faultsEnd && !sim.awaitsRecovery
-  return { seed: plan.seed, faults, requests, events, duration: sim.now, failure, hasEndedEarly }
+  // A service can live on in callbacks. After a pass, the hint needs better evidence: a fault can
+  // always begin while a script makes its last checks.
+  const mayNeedRecovery =
+    failure === null
+      ? isAnyRunning && !sim.awaitsRecovery
+      : isAnyRunning || injector.hasHitAfterReturn
+  const hasHitServers = faults.some(({ name }) => PROGRAM_FAULTS[name].hitsServers)
+
+  return {
+    seed: plan.seed,
+    faults,
+    requests,
+    events,
+    duration: sim.now,
+    failure,
+    hasEndedEarly: hasScriptEnded && sim.now < faultsEnd && mayNeedRecovery,
+    hasExposedScript: sim.clients.hasScriptDialed && hasHitServers,
+  }
 }
 
 /** Throws a {@link SearchFailure} for the first run that fails. */
@@ -169,6 +195,8 @@ class Search {
   private readonly counts = { runs: 0, single: 0, combined: 0, missed: 0, early: 0 }
   /** How long the script takes without faults. */
   private duration: Millis = 0
+  /** True if two runs with the same seed and no fault have had different numbers of requests. */
+  private hasDiverged = false
 
   constructor(play: Search['play'], names: readonly FaultName[], budget: number, seed: bigint) {
     this.play = play
@@ -182,11 +210,12 @@ class Search {
     const { budget, clean, counts } = this
     while (clean.length < Math.min(SEEDS, Math.ceil(budget / 10))) await this.addSeed()
     const requests = clean[0]!.requests.length
-    if (requests === 0)
+    if (requests === 0) {
       throw new Error(
         'No program sent a request, so no fault was tried. ' +
-          'Start the code under test with sim.run, and await it.',
+          `Start the code under test with sim.run, and await it. If you do, perhaps ${KEPT_STATE}`,
       )
+    }
 
     // The first round has all faults on the first seed, and some of them on the next seeds.
     const firstSeeds = clean.length
@@ -196,6 +225,7 @@ class Search {
       this.singleFaults(run, i === 0 ? this.names : onEachSeed, i),
     )
     const leftOut = await this.round(singles, COMBINATIONS.firstSeed)
+    if (this.hasDiverged) await this.expectSameRequests(clean[0]!)
 
     // Each seed has another order of events. A small script need not use up the budget.
     for (let i = 1; i < budget / RUNS_PER_SEED && counts.runs < budget; i++) {
@@ -207,6 +237,14 @@ class Search {
     }
 
     const { runs, single, combined, missed, early } = counts
+    const isBudgetTooSmall = single === 0 && leftOut > 0
+    if (missed === single && !isBudgetTooSmall) {
+      throw new Error(
+        'No fault could happen, so the search proves nothing. Give it more faults or more runs: ' +
+          'some faults need several running servers, a write or an idle program.',
+      )
+    }
+
     const needed = Math.ceil((singles.length + SEEDS) / (1 - COMBINED_SHARE))
     const summary =
       `No failure in ${runs} runs: ${clean.length} without faults, ` +
@@ -233,7 +271,13 @@ class Search {
     const most = Math.ceil((budget - spent) * (1 - COMBINED_SHARE)) - clean.length
     const tried = chosen(singles, Math.max(0, most), random)
     counts.single += tried.length
-    for (const plan of tried) if ((await this.check(plan)).faults.length === 0) counts.missed++
+    for (const plan of tried) {
+      const { faults, requests } = await this.check(plan)
+      if (faults.length > 0) continue
+      counts.missed++
+      const original = clean.find(({ seed }) => seed === plan.seed)!
+      this.hasDiverged ||= requests.length !== original.requests.length
+    }
 
     const wanted = Math.ceil((singles.length * combinations * budget) / DEFAULT_BUDGET)
     const end = Math.min(budget, counts.runs + wanted)
@@ -286,6 +330,26 @@ class Search {
     if (run.faults.length === plan.faults.length)
       for (let i = 0; i < Math.min(count, 20); i++) this.extend(run)
     return run
+  }
+
+  /** Throws if a request of the first run never comes again, as when a module caches its result. */
+  private async expectSameRequests(first: Attempt): Promise<void> {
+    let missing = first.requests
+    for (let i = 0; i < MOST_REPLAYS; i++) {
+      const replay = await this.play(first)
+      if (replay.failure !== null) throw new SearchFailure(replay, 'firstRunFails')
+
+      const shapeOf = shapesIn([first, replay])
+      const sent = new Set(replay.requests.map(shapeOf))
+      missing = missing.filter((request) => !sent.has(shapeOf(request)))
+      if (missing.length === 0) return
+    }
+
+    const { program, text } = missing[0]!
+    throw new Error(
+      `${program} sent ${text} in the first run, but does not send it when that run is repeated, ` +
+        `so no fault can hit it. Probably ${KEPT_STATE}`,
+    )
   }
 
   /** State that outlives a run makes later runs fail, whatever their faults are. */

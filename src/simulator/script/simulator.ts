@@ -143,7 +143,11 @@ export class Simulator extends Controls implements Simulation {
     const program = new Program(
       this,
       { name, restarts: restart },
-      async (connect) => resolve(await main(connect)),
+      async (connect, process) => {
+        const result = await main(connect)
+        // A simulated `process.exit` throws, so a program that catches it can return after its end.
+        return process.hasEnded ? never() : resolve(result)
+      },
       () => this.script.post(() => resolve(undefined)),
     )
     this.addHost(name, (process) => program.start(process))
