@@ -27,6 +27,11 @@ export const STAGE_7: readonly Rule[] = [
     'a.epoch === b.epoch ? a.zxid > b.zxid : a.epoch > b.epoch',
     'a.zxid > b.zxid',
   ]),
+  rule('currentEpoch is compared before the id', 'between equal zxids', [
+    'election.ts',
+    'isAhead(a, b) || (!isAhead(b, a) && a.leader > b.leader)',
+    'a.zxid === b.zxid ? a.leader > b.leader : isAhead(a, b)',
+  ]),
   rule('A vote holds an epoch', 'the later currentEpoch', [
     'election.ts',
     'epoch: disk.currentEpoch',
@@ -87,6 +92,16 @@ export const STAGE_7: readonly Rule[] = [
     'leader.ts',
     'isAhead(theirs, ours)',
     'false',
+  ]),
+  rule('In the same epoch, a higher zxid makes the leader give up', 'a higher zxid alone', [
+    'leader.ts',
+    'isAhead(theirs, ours)',
+    'theirs.epoch > ours.epoch',
+  ]),
+  rule('A later epoch makes the leader give up, whatever the zxid', 'a later currentEpoch alone', [
+    'leader.ts',
+    'isAhead(theirs, ours)',
+    'theirs.epoch >= ours.epoch && theirs.zxid > ours.zxid',
   ]),
   rule('Only new promises count', 'never share an epoch', [
     'leader.ts',
@@ -214,6 +229,10 @@ export const STAGE_7: readonly Rule[] = [
   harmless(
     'The leader waits for a quorum before it chooses the epoch',
     'An epoch that is too low gets no quorum of new promises, so that leader gives up.',
+  ),
+  harmless(
+    'Of two candidates, only one is better than the other',
+    'If each beats the other, the wrong one can win a round. It then gives up in discovery.',
   ),
   harmless(
     'The leader keeps sending PING during these steps',

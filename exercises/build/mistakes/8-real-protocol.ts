@@ -46,6 +46,11 @@ export const STAGE_8: readonly Rule[] = [
     'this.service?.tree.zxid ?? lastZxid',
     'lastZxid',
   ]),
+  rule('The shared zxid is a committed one', 'still in flight', [
+    'leader.ts',
+    'zxid <= theirs && zxid <= committed',
+    'zxid <= theirs',
+  ]),
   rule('The proposals in flight come right after NEWLEADER', 'gets the writes in flight', [
     'leader.ts',
     'of logAfter(this.kit, committed)',

@@ -78,6 +78,64 @@ function electOutdatedWinner(s: Scene): void {
   expectSold(s)
 }
 
+/** A winner is paused, and its voter returns to the old leader, which sells a seat in its epoch. */
+function outdateWinnerByZxid(s: Scene): void {
+  const { leader: old, followers } = s
+  s.pass(200)
+  s.pause(old)
+  s.cutPower(...followers)
+  s.start(...followers)
+
+  const winner = s.nextLink()?.to ?? followers[0]!
+  const witness = allExcept(s, old, winner)[0]!
+  s.pause(winner)
+  s.kill(witness)
+  s.start(witness)
+  s.pass(150)
+  s.resume(old)
+  s.untilAllServe([old, witness])
+  s.session('ada', s.leader).create('/seat', 'Ada').ok()
+
+  s.kill(old, witness)
+  s.start(witness)
+  s.resume(winner)
+  s.pass(500)
+  s.untilAllServe()
+  expectSold(s)
+}
+
+/** A server wins with a proposal that only it has, and is paused. The others begin an epoch. */
+function outdateWinnerByEpoch(s: Scene): void {
+  const { leader: winner, followers } = s
+  const witness = followers[0]!
+  const ada = s.session('ada', winner)
+  s.pass(200)
+  s.partition(winner)
+  ada.create('/dropped')
+  s.pass(100)
+  s.cutPower(...followers)
+  s.kill(winner)
+  s.heal()
+  s.pass(200)
+
+  s.start(winner, witness)
+  s.nextLink()
+  s.pause(winner)
+  s.kill(witness)
+  s.start(...followers)
+  // No client comes, so the new epoch has no transaction, and the winner keeps the highest zxid.
+  s.untilAllServe(followers)
+  // In another design, the winner may have passed its proposal on before the pause.
+  if (s.disk(witness).log.some((txn) => txn.kind === 'create')) return
+
+  s.kill(...followers)
+  s.start(witness)
+  s.resume(winner)
+  s.pass(500)
+  s.untilAllServe()
+  s.client('ben', s.leader).exists('/dropped').gives('NONODE')
+}
+
 export const RECOVERY: readonly Check[] = [
   scene(
     {
@@ -307,6 +365,30 @@ export const RECOVERY: readonly Check[] = [
   scene(
     {
       stage: 7,
+      name: 'a higher zxid alone makes a winner give up',
+      rule:
+        'An old leader can go on committing after another server has won an election. If a ' +
+        "follower has the winner's currentEpoch and a higher last zxid, the winner gives up.",
+      seeds: 2,
+      own: ALL,
+    },
+    outdateWinnerByZxid,
+  ),
+  scene(
+    {
+      stage: 7,
+      name: 'a later currentEpoch alone makes a winner give up',
+      rule:
+        'If a follower has a later currentEpoch, the winner gives up, even if its own last zxid ' +
+        'is higher. A proposal that a later epoch has dropped must never return.',
+      seeds: 2,
+      own: ALL,
+    },
+    outdateWinnerByEpoch,
+  ),
+  scene(
+    {
+      stage: 7,
       name: 'two leaders never share an epoch',
       rule:
         'Two winners can choose the same epoch. Each server promises it only once, so only ' +
@@ -374,6 +456,28 @@ export const RECOVERY: readonly Check[] = [
       s.pass(500)
       s.untilAllServe()
       write(s, s.leader, '/a')
+    },
+  ),
+  scene(
+    {
+      stage: 7,
+      name: 'between equal zxids, currentEpoch alone decides the election',
+      rule:
+        'The id decides only if both currentEpoch and the last zxid are equal. Otherwise the ' +
+        'same server wins each election, and gives up each time in discovery.',
+      own: ALL,
+    },
+    (s) => {
+      write(s, s.leader, '/a')
+
+      // The server with the highest id misses an epoch that has no transaction.
+      s.kill(...s.servers)
+      s.start('s1', 's2')
+      s.untilAllServe()
+
+      s.kill('s1', 's2')
+      s.start('s1', 's3')
+      s.untilAllServe()
     },
   ),
   scene(

@@ -15,13 +15,20 @@ import {
 } from './steps.ts'
 
 /** A follower joins while a write is on no disk but its own, and a client resumes there. */
-function joinWithWriteInFlight(s: Scene): void {
-  const [ada, ben] = [s.session('ada', s.leader), s.session('ben', 's1')]
+function joinWithWriteInFlight(s: Scene, hasLoggedIt = false): void {
+  const ada = s.session('ada', s.leader)
+  const ben = s.session('ben', 's1')
   s.pass(100)
-  s.kill('s1')
+
+  if (!hasLoggedIt) s.kill('s1')
   s.stallDisks(allExcept(s, 's1'), 1800)
   const end = s.world.now + 1750
   const call = ada.create('/seat')
+  if (hasLoggedIt) {
+    s.pass(100)
+    s.kill('s1')
+  }
+
   s.start('s1')
   if (s.aimAt(() => s.isServing('s1'), 1500)) {
     const again = s.reconnect(ben)
@@ -29,6 +36,7 @@ function joinWithWriteInFlight(s: Scene): void {
     const read = again.exists('/seat')
     s.never('ben saw /seat while only s1 had it', () => read.hasSucceeded, end - s.world.now)
   }
+
   if (call.outcome() !== 'ok') return
   s.untilAllServe()
   expectZnodes(s, 's1', '/seat')
@@ -211,6 +219,20 @@ export const JOINING: readonly Check[] = [
     (s) => {
       makeLeader(s, 's3')
       joinWithWriteInFlight(s)
+    },
+  ),
+  scene(
+    {
+      stage: 8,
+      name: 'a follower returns with a proposal that is still in flight',
+      rule:
+        'All servers are yours. A follower takes all that DIFF leaves in its log as committed. ' +
+        'So send TRUNC to the last committed zxid, even if your own log has the proposal too.',
+      own: ALL,
+    },
+    (s) => {
+      makeLeader(s, 's3')
+      joinWithWriteInFlight(s, true)
     },
   ),
   scene(
