@@ -12,16 +12,24 @@ const EACH_FAULT = ['lost-request', 'lost-reply', 'delay', 'crash', 'pause'] as 
 const OLD_SESSION = 300
 /** In simulated ms, one way. Three round trips of the master take about as long as one job. */
 const DISTANCE = 10
+/** A single run, in which only the script causes faults. */
+const ONE_RUN = { repeat: 'seed 1' }
 const CRASHED = 'ann has crashed with job1, and a new master and ben start'
 
 export const checks: Checks = {
-  'without faults, the master shares the jobs among the workers': check(manyJobs, {
-    repeat: 'seed 1',
-  }),
+  'without faults, the master shares the jobs among the workers': check(manyJobs, ONE_RUN),
   'a request may be lost': check(twoJobs, { faults: ['lost-request'] }),
   'a reply may be lost': check(twoJobs, { faults: ['lost-reply'] }),
   'a program may crash and restart': check(twoJobs, { faults: ['crash'] }),
   'a worker may crash and never return': check((run) => twoJobs(run, false), { faults: ['crash'] }),
+  'a worker may crash a second time': check(repeatedCrashes, ONE_RUN, [
+    'ann, ben and ann again each start, get jobs, and crash before they finish one',
+    'each session ends before the next worker starts, and in the end only ben returns',
+  ]),
+  'one worker may replace another': check(replacement, ONE_RUN, [
+    'ann has crashed with job1, and never returns',
+    'her session ends and ben registers, both between two reads of the master',
+  ]),
   'a worker may return while the master takes its job back': check(
     lateReturn,
     { faults: ['delay', 'lost-reply'], runs: 70 },
@@ -58,8 +66,8 @@ const RULES = {
     'A sequential create succeeds each time that it is repeated. Keep a job in one place at a ' +
     'time, and record its result in a transaction with an operation that can succeed only once.',
   orphaned:
-    'A worker may never return. When its ephemeral znode is gone, the master must take its ' +
-    'jobs back. A master that has just started must look for such jobs too.',
+    'A worker may never return. Each time that its ephemeral znode is gone, the master must take ' +
+    'its jobs back. A master that has just started must look for such jobs too.',
   waiting:
     'The master must move each job, and its worker must finish and delete it. A watch fires ' +
     'only once, so read again after each event. Do not catch SESSIONEXPIRED: that client is dead.',
@@ -111,6 +119,33 @@ async function twoJobs(run: Run, annRestarts = true): Promise<void> {
   run.startWorker('ben')
   await run.sim.sleep(100)
   await run.submit()
+  await run.verify()
+}
+
+/** One master sees all crashes, so it must not rely on what it remembers of the first. */
+async function repeatedCrashes(run: Run): Promise<void> {
+  const { sim } = run
+  run.startMaster()
+  for (const [i, name] of ['ann', 'ben', 'ann'].entries()) {
+    await run.submit()
+    await sim.expireSession(await run.crashWorker(name, `${name}-${i + 1}`))
+    await sim.sleep(300)
+  }
+
+  run.startWorker('ben')
+  await run.verify()
+}
+
+/** The master never sees the number of workers change, because its read arrives late. */
+async function replacement(run: Run): Promise<void> {
+  const { sim } = run
+  await run.submit()
+  run.startMaster()
+  const oldSession = await run.crashWorker('ann', 'old-ann')
+
+  sim.setLatency(sim.process('master'), sim.server(1), 100)
+  await sim.expireSession(oldSession)
+  run.startWorker('ben')
   await run.verify()
 }
 
@@ -186,6 +221,8 @@ const QUEUES = ['/jobs', ...WORKERS.map((name) => `/assigned/${name}`)]
 const VERIFY = { every: 4000, rounds: 15 }
 const READS_PER_JOB = 75
 
+const neverFinish = () => new Promise<string>(() => {})
+
 /** The programs and jobs of one simulated run. */
 class Run {
   readonly sim: Simulation
@@ -233,14 +270,28 @@ class Run {
   async crashWithJobs(name: string): Promise<bigint> {
     const { sim } = this
     const hosts = ['old-master', `old-${name}`] as const
-    const [masterClient, client] = [await sim.client(hosts[0]), await sim.client(hosts[1])]
-    const neverFinish = () => new Promise<string>(() => {})
+    const masterClient = await sim.client(hosts[0])
+    const client = await sim.client(hosts[1])
+
     const programs = [
       master(this.counted(masterClient)),
       worker(this.counted(client), name, neverFinish),
     ]
     await Promise.race([Promise.all(programs), sim.sleep(300)])
+
     for (const host of hosts) sim.process(host).kill()
+    return client.state().sessionId
+  }
+
+  /** Kills a new worker when it has had time to begin a job. Returns its session, still open. */
+  async crashWorker(name: string, host: string): Promise<bigint> {
+    const { sim } = this
+    const client = await sim.client(host)
+    const time = sim.sleep(300)
+    // A worker that lives in callbacks may return at once. Only an error ends its time early.
+    await Promise.race([worker(this.counted(client), name, neverFinish).then(() => time), time])
+
+    sim.process(host).kill()
     return client.state().sessionId
   }
 

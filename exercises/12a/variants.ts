@@ -63,6 +63,26 @@ export const wrong: readonly WrongSolution[] = [
     edits: [['if (workers.children.includes(name)) continue', 'continue']],
   },
   {
+    name: 'takes-back-once-from-each-worker',
+    tempts: 'A dead worker gets no more jobs. But it can return, and crash again.',
+    caughtBy: 'a worker may crash a second time',
+    edits: [
+      ['let turn = 0', 'let turn = 0\nconst emptied = new Set<string>()'],
+      ['workers.children.includes(name)', 'workers.children.includes(name) || emptied.has(name)'],
+      [TAKE_BACK, `${TAKE_BACK}.then(() => emptied.add(name))`],
+    ],
+  },
+  {
+    name: 'counts-the-workers',
+    tempts: 'A crash makes the list shorter. But one event can stand for several changes.',
+    caughtBy: 'one worker may replace another',
+    edits: [
+      ['let turn = 0', 'let turn = 0\nlet count = Infinity'],
+      ['.includes(name)', '.includes(name) || workers.children.length >= count'],
+      ['const jobs =', 'count = workers.children.length\nconst jobs ='],
+    ],
+  },
+  {
     name: 'swallows-the-expiry',
     tempts: 'Retrying after every error seems safest. But an expired client never works again.',
     caughtBy: 'a session may expire',
