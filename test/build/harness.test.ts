@@ -1,9 +1,8 @@
 /** The worker, the guard and the grading that the stages share with the exercises. */
-import { execFileSync } from 'node:child_process'
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join, relative } from 'node:path'
-import { afterAll, describe, expect, it, onTestFinished } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { gradeStages } from '../../exercises/build/commands/grade.ts'
 import { runOf, Submission } from '../../exercises/build/commands/judge.ts'
 import { referenceOf } from '../../exercises/build/commands/stages.ts'
@@ -15,6 +14,7 @@ import type { Job } from '../../exercises/support/reports.ts'
 import { Interrupted, type JobOptions, Runner } from '../../exercises/support/runner.ts'
 import { isPassed } from '../../exercises/support/verdict.ts'
 import { root } from '../../tools/root.ts'
+import { fileAt, git, RELEASES, VERSIONS } from '../support/releases.ts'
 import { failureOf, summaryOf } from './support.ts'
 
 /** Waits only one second for an endless loop. */
@@ -154,18 +154,32 @@ describe('the grades of a class', () => {
   })
 })
 
+const WITH_STAGES = VERSIONS.slice(VERSIONS.indexOf('0.2.0'))
+/** Most programs are the same in several releases, and need to run only once. */
+const passed = new Set<string>()
+
 /** Needs the Git history. The references of stages 4, 7 and 8 use all of the kit. */
-it.each([4, 7, 8])('a my/build/ of stage %i that was saved at 02d144a1 passes', async (stage) => {
-  const release = join(scratch, 'release')
-  const git = (...words: string[]) => execFileSync('git', words, { cwd: root, encoding: 'utf8' })
-  const folders = ['exercises/build/reference', 'exercises/build/stages']
-  for (const file of git('ls-tree', '-r', '--name-only', '02d144a1', ...folders)
-    .trim()
-    .split('\n')) {
-    mkdirSync(dirname(join(release, file)), { recursive: true })
-    writeFileSync(join(release, file), git('show', `02d144a1:${file}`))
-  }
-  const saved = handIn(`saved-${stage}`, flatten(relative(root, join(release, referenceOf(stage)))))
-  await expect(Submission.load(saved, stage, runner)).resolves.toBeDefined()
-  expect(summaryOf(failureOf(await loadProgram(saved), stage, { seeds: 1 }))).toBe('passed')
+describe.each(WITH_STAGES)('a my/build/ that was saved with %s', (version) => {
+  const commit = RELEASES[version]
+  const release = join(scratch, commit)
+
+  beforeAll(() => {
+    const folders = ['exercises/build/reference', 'exercises/build/stages']
+    const listing = git('ls-tree', '-r', '--name-only', commit, ...folders)
+    for (const file of listing.trim().split('\n')) {
+      mkdirSync(dirname(join(release, file)), { recursive: true })
+      writeFileSync(join(release, file), fileAt(version, file))
+    }
+  })
+
+  it.each([4, 7, 8])('passes stage %i', async (stage) => {
+    const files = flatten(relative(root, join(release, referenceOf(stage))))
+    const text = [...files.values()].join('')
+    if (passed.has(text)) return
+
+    const saved = handIn(`saved-${commit}-${stage}`, files)
+    await expect(Submission.load(saved, stage, runner)).resolves.toBeDefined()
+    expect(summaryOf(failureOf(await loadProgram(saved), stage, { seeds: 1 }))).toBe('passed')
+    passed.add(text)
+  })
 })

@@ -1,14 +1,14 @@
 /** Solutions that were saved with a released version must pass today. Needs the Git history. */
-import { execFileSync } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import { afterAll, describe, expect, it } from 'vitest'
-import { allExercises, root } from '../../exercises/support/catalogue.ts'
+import { allExercises } from '../../exercises/support/catalogue.ts'
 import { objectionsTo } from '../../exercises/support/guard.ts'
 import { Runner } from '../../exercises/support/runner.ts'
 import { typeErrors } from '../../exercises/support/types.ts'
 import { upToDate } from '../../exercises/support/workspace.ts'
 import { variantOf } from '../../tools/cut.ts'
 import { fromWorkspace, Scratch } from '../../tools/scratch.ts'
+import { fileAt, RELEASES, VERSIONS } from '../support/releases.ts'
 
 const entries = await allExercises()
 const runner = new Runner()
@@ -19,27 +19,37 @@ afterAll(async () => {
   await runner.close()
 })
 
-function fileAt(release: string, path: string): string {
-  return execFileSync('git', ['show', `${release}:${path}`], { cwd: root, encoding: 'utf8' })
-}
+const KEEP_THE_NAME =
+  "Learners' files use this name. Keep it, with its type, where their functions can reach it"
 
-const RELEASES = ['8e5b152', '16fdb9a', '02d144a1', 'ad39b7ec', '69c468e4']
+/** Most solutions are the same in several releases, and need to run only once. */
+const passed = new Set<string>()
 
-describe.each(RELEASES)('a solution that was saved at %s', (release) => {
-  const folders = fileAt(release, 'exercises').split('\n')
+for (const version of VERSIONS) {
+  const release = version === VERSIONS.at(-1) ? `${version}, the latest release,` : version
+  const folders = fileAt(version, 'exercises').split('\n')
   const released = entries.filter(({ id }) => folders.includes(`${id}/`))
 
-  it.each(released.map((entry) => [entry.id, entry] as const))('passes %s', async (id, entry) => {
-    const [, source = ''] =
-      /source: '(.+)'/.exec(fileAt(release, `${entry.folder}/exercise.ts`)) ?? []
-    const saved = variantOf(fileAt(release, source), source, { name: id }, fromWorkspace)
-    const updated = upToDate(saved, entry)
-    expect(updated).not.toBe(saved)
-    expect(objectionsTo(updated, entry)).toEqual([])
-    const file = scratch.write(`${release}-${id}.ts`, updated)
-    const { results, broken } = await runner.run(entry, file)
-    expect(broken).toBeNull()
-    expect(results.filter(({ outcome }) => outcome.kind !== 'passed')).toEqual([])
-    expect(typeErrors(fileURLToPath(file))).toEqual([])
+  describe(`a solution that was saved with ${release}`, () => {
+    it.each(released.map((entry) => [entry.id, entry] as const))('passes %s', async (id, entry) => {
+      const [, source = ''] =
+        /source: '(.+)'/.exec(fileAt(version, `${entry.folder}/exercise.ts`)) ?? []
+      const saved = variantOf(fileAt(version, source), source, { name: id }, fromWorkspace)
+      const updated = upToDate(saved, entry)
+      const isCarriedOver = updated !== saved
+      expect(isCarriedOver, `Keep the names that learners' files have for ${entry.cut}`).toBe(true)
+      if (passed.has(updated)) return
+
+      // The compiler comes first, because it says which name is missing.
+      const file = scratch.write(`${RELEASES[version]}-${id}.ts`, updated)
+      const errors = typeErrors(fileURLToPath(file)).map(({ message }) => message)
+      expect(errors, `${errors[0]}\n${KEEP_THE_NAME}`).toEqual([])
+      expect(objectionsTo(updated, entry)).toEqual([])
+
+      const { results, broken } = await runner.run(entry, file)
+      expect(broken).toBeNull()
+      expect(results.filter(({ outcome }) => outcome.kind !== 'passed')).toEqual([])
+      passed.add(updated)
+    })
   })
-})
+}

@@ -1,17 +1,18 @@
-/** Runs the clients and recipes of earlier releases, taken from git, side by side with today's. */
+/** Runs the clients and recipes of earlier releases beside today's, and opens their data. */
 import { execFileSync } from 'node:child_process'
 import fs from 'node:fs'
 import os from 'node:os'
 import path from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { build } from 'esbuild'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { createClient as createClientOn } from '../../src/client/index.ts'
 import * as client from '../../src/index.ts'
 import * as recipes from '../../src/recipes/index.ts'
 import * as testing from '../../src/testing.ts'
 import { root } from '../../tools/root.ts'
 import { until } from '../../tools/servers.ts'
+import { git, RELEASES, VERSIONS, type Version, versionsBefore } from '../support/releases.ts'
 import { observe } from './behaviour.ts'
 
 const today = { client, recipes, testing, createClientOn }
@@ -19,12 +20,6 @@ const today = { client, recipes, testing, createClientOn }
 type Release = typeof today
 type Take = (r: Release['recipes'], zk: client.ZooKeeper, path: string) => Promise<recipes.Lease>
 
-const FIRST = '8e5b152'
-const SECOND = '16fdb9a'
-const THIRD = '02d144a1'
-const FOURTH = 'ad39b7ec'
-const FIFTH = '69c468e4'
-const ALL = [FIRST, SECOND, THIRD, FOURTH, FIFTH]
 const releases = new Map<string, Release>([['today', today]])
 const clients: client.ZooKeeper[] = []
 let folder = ''
@@ -34,9 +29,7 @@ let paths = 0
 async function load(commit: string): Promise<Release> {
   const source = path.join(folder, commit)
   fs.mkdirSync(source)
-  execFileSync('git', ['archive', '-o', `${source}.tar`, commit, 'src', 'package.json'], {
-    cwd: root,
-  })
+  git('archive', '-o', `${source}.tar`, commit, 'src', 'package.json')
   execFileSync('tar', ['-xf', `../${commit}.tar`], { cwd: source })
   const contents = `export * as client from './src/index.ts'
     export { createClient as createClientOn } from './src/client/index.ts'
@@ -65,7 +58,7 @@ function programOf(name: string) {
 
 beforeAll(async () => {
   folder = fs.mkdtempSync(path.join(os.tmpdir(), 'zk-releases-'))
-  for (const commit of ALL) releases.set(commit, await load(commit))
+  for (const version of VERSIONS) releases.set(version, await load(RELEASES[version]))
   const settings = { 'znode.container.checkIntervalMs': 20 }
   ensemble = await testing.startEnsemble({ servers: 1, settings })
 })
@@ -96,10 +89,10 @@ const LATER_CONFLICTS: typeof CONFLICTS = [
   ["a semaphore in kazoo's layout", kazooLease, kazooLease],
 ]
 
-const PAIRS = ALL.flatMap((commit) => [[commit, 'today'] as const, ['today', commit] as const])
+const PAIRS = VERSIONS.flatMap((old) => [[old, 'today'] as const, ['today', old] as const])
 
 describe.each(PAIRS)('a program of %s, and then one of %s', (one, two) => {
-  const conflicts = [one, two].includes(FIRST) ? CONFLICTS : [...CONFLICTS, ...LATER_CONFLICTS]
+  const conflicts = [one, two].includes('0.1.0') ? CONFLICTS : [...CONFLICTS, ...LATER_CONFLICTS]
   it.each(conflicts)('take turns at %s', async (_, hold, wait) => {
     const [a, b, at] = [programOf(one), programOf(two), `/path-${++paths}`]
     const held = await hold(a.r, a.zk, at)
@@ -149,7 +142,7 @@ describe.each(PAIRS)('a program of %s, and then one of %s', (one, two) => {
   })
 })
 
-it.each([FIRST, 'today'])('a program for the first release sees the same on %s', async (name) => {
+it.each(['0.1.0', 'today'])('a program for the first release sees the same on %s', async (name) => {
   const [{ r, zk }, at] = [programOf(name), `/path-${++paths}`]
   const held = await new r.Lock(zk, `${at}/lock`).acquire()
   await zk.setData(`${at}/lock`, 'job 41 is done')
@@ -183,13 +176,12 @@ it('the earlier names of methods do what they did', async () => {
 
 /** The names of methods that are declared `private`, and so were never part of the API. */
 function privateNamesOf(commit: string): Set<string> {
-  const args = ['grep', '-hoE', 'private (async )?\\*?[a-zA-Z]+\\(', commit, '--', 'src']
-  const found = execFileSync('git', args, { cwd: root, encoding: 'utf8' })
+  const found = git('grep', '-hoE', 'private (async )?\\*?[a-zA-Z]+\\(', commit, '--', 'src')
   return new Set(found.match(/\w+(?=\()/g))
 }
 
-it.each(ALL)('every export of %s still exists, with its methods', (commit) => {
-  const privateNames = privateNamesOf(commit)
+it.each(VERSIONS)('every export of %s still exists, with its methods', (version) => {
+  const privateNames = privateNamesOf(RELEASES[version])
   const namesOf = (release: Release) =>
     Object.entries(release).flatMap(([entry, exports]) =>
       Object.entries(exports).flatMap(([name, value]) => {
@@ -208,10 +200,13 @@ it.each(ALL)('every export of %s still exists, with its methods', (commit) => {
       }),
     )
   const current = new Set(namesOf(today))
-  const earlier = namesOf(releases.get(commit) as Release)
+  const earlier = namesOf(releases.get(version) as Release)
   expect(earlier.length).toBeGreaterThan(100)
   expect(earlier.filter((name) => !current.has(name))).toEqual([])
 })
+
+const FOURTH = '0.2.0, second release'
+const FIFTH = '0.3.0'
 
 /** Faults of the fourth release. In these observations, today's client is like the earlier ones. */
 const FAULTS_OF_FOURTH = [
@@ -234,11 +229,11 @@ const FAULTS_OF_FIFTH = [
   'bytes of failedProbe',
   'bytes of watchedRoot',
 ]
-const BEFORE_FOURTH = [FIRST, SECOND, THIRD]
-const BEFORE_FIFTH = [...BEFORE_FOURTH, FOURTH]
+const BEFORE_FOURTH = versionsBefore(FOURTH)
+const BEFORE_FIFTH = versionsBefore(FIFTH)
 
 /** Each observation in which today's client differs on purpose, from which releases, and why. */
-const INTENDED: readonly (readonly [string, readonly string[], string])[] = [
+const INTENDED: readonly (readonly [string, readonly Version[], string])[] = [
   ['an idle leader sends requests', BEFORE_FOURTH, 'only a committed write proves a lease'],
   ['a member that has checked sends requests', BEFORE_FOURTH, 'it has asked for that proof'],
   ['data that was left out', BEFORE_FOURTH, 'Curator and kazoo fail to read null'],
@@ -277,11 +272,11 @@ describe('the same seeded programs', () => {
     current = await observe(today, SEEDS)
   })
 
-  it.each(ALL)(
+  it.each(VERSIONS)(
     'observe the same on %s as today, except for the listed differences',
-    async (commit) => {
-      const earlier = await observe(releases.get(commit)!, SEEDS)
-      const intended = INTENDED.filter(([, commits]) => commits.includes(commit))
+    async (version) => {
+      const earlier = await observe(releases.get(version)!, SEEDS)
+      const intended = INTENDED.filter(([, versions]) => versions.includes(version))
       const reasons = new Map(intended.map(([name, , why]) => [name, why]))
       const names = [...earlier.seen.keys(), ...current.seen.keys(), ...reasons.keys()]
       for (const name of new Set(names.filter((name) => !current.bytes.has(name)))) {
@@ -297,4 +292,78 @@ describe('the same seeded programs', () => {
       }
     },
   )
+})
+
+/** Starts servers of a release. Returns them with the folders that hold their logs. */
+async function serversOf(release: Release, servers: number) {
+  // An ensemble does not show its temporary folder.
+  const mkdtemp = vi.spyOn(fs, 'mkdtempSync')
+  const started = await release.testing.startEnsemble({ servers })
+  const parent: string = mkdtemp.mock.results[0]!.value
+  mkdtemp.mockRestore()
+  onTestFinished(() => started[Symbol.asyncDispose]())
+
+  // Before 0.2.0, a test server kept its logs directly in its folder.
+  const subfolder = fs.existsSync(path.join(parent, '1', 'version-2')) ? 'version-2' : ''
+  const folders = started.servers.map(({ id }) => path.join(parent, `${id}`, subfolder))
+  return { started, folders }
+}
+
+function clientOf(servers: string): client.ZooKeeper {
+  const zk = client.createClient({ servers, timeout: 60_000 })
+  onTestFinished(() => zk.close())
+  return zk
+}
+
+async function writeEachKind(zk: client.ZooKeeper, at: string): Promise<void> {
+  await zk.create(at, { data: new Uint8Array([0, 255, 10]) })
+  for (const mode of ['PERSISTENT_SEQUENTIAL', 'EPHEMERAL', 'CONTAINER'] as const) {
+    await zk.create(`${at}/${mode}`, { mode, data: mode })
+  }
+
+  await zk.transaction().create(`${at}/größe`).create(`${at}/deleted`).commit()
+  await zk.delete(`${at}/deleted`)
+  await zk.setData(`${at}/größe`, 'changed')
+  await zk.setACL(`${at}/größe`, [{ perms: 1, id: { scheme: 'world', id: 'anyone' } }])
+}
+
+/** The data, Stat and ACL of each znode in a subtree. */
+async function subtreeOf(zk: client.ZooKeeper, at: string): Promise<object[]> {
+  const { data, stat } = await zk.getData(at)
+  const { acl } = await zk.getACL(at)
+  const { children } = await zk.getChildren(at)
+  const below = await Promise.all(children.toSorted().map((name) => subtreeOf(zk, `${at}/${name}`)))
+  return [{ at, data, stat, acl }, ...below.flat()]
+}
+
+describe.each(VERSIONS)('the data folders of %s', (version) => {
+  it.each([1, 3])('open whole and take new writes (servers: %i)', async (count) => {
+    const old = await serversOf(releases.get(version)!, count)
+    const writer = clientOf(old.started.connectString)
+    await writer.create('/old')
+    await writeEachKind(writer, '/old/before')
+
+    // A standalone server writes a snapshot at its start, and an ensemble begins a second epoch.
+    await Promise.all(old.started.servers.map((server) => server.restart()))
+    await old.started.serving()
+    await client.retryOnConnectionLoss(writer, () => writer.sync())
+    await writeEachKind(writer, '/old/after')
+    const written = await subtreeOf(writer, '/old')
+    await Promise.all(old.started.servers.map((server) => server.kill()))
+
+    const { started, folders } = await serversOf(today, count)
+    await Promise.all(started.servers.map((server) => server.kill()))
+    for (const [i, folder] of folders.entries()) {
+      fs.rmSync(folder, { recursive: true })
+      fs.cpSync(old.folders[i]!, folder, { recursive: true })
+    }
+    for (const server of started.servers) server.start()
+    await started.serving()
+
+    for (const { id, address } of started.servers) {
+      const zk = clientOf(address)
+      expect(await subtreeOf(zk, '/old')).toEqual(written)
+      await zk.create(`/new-${id}`)
+    }
+  })
 })

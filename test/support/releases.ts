@@ -1,0 +1,30 @@
+/** The tests of old programs, data and solutions take these releases from the Git history. */
+import { execFileSync } from 'node:child_process'
+import { root } from '../../tools/root.ts'
+
+/** The commit of each version, oldest first. The versions are named as in `docs/upgrading.md`. */
+export const RELEASES = {
+  '0.1.0': '8e5b1520',
+  '0.1.0, second release': '16fdb9ab',
+  '0.2.0': '02d144a1',
+  '0.2.0, second release': 'ad39b7ec',
+  '0.3.0': '69c468e4',
+  '0.4.0': 'a8a566a6',
+}
+
+export type Version = keyof typeof RELEASES
+
+export const VERSIONS = Object.keys(RELEASES) as Version[]
+
+export function versionsBefore(version: Version): Version[] {
+  return VERSIONS.slice(0, VERSIONS.indexOf(version))
+}
+
+export function git(...args: string[]): string {
+  return execFileSync('git', args, { cwd: root, encoding: 'utf8' })
+}
+
+/** The text of a file in a release. For a folder, it has a line for each entry. */
+export function fileAt(version: Version, path: string): string {
+  return git('show', `${RELEASES[version]}:${path}`)
+}
