@@ -2,6 +2,7 @@
  * First steps: one write passes through three servers, and another follows after the leader has
  * failed. Run it with `npx tsx chapters/00-first-steps.ts`, and try `--step` and `--help`.
  */
+import { retryOnConnectionLoss } from '../src/client/index.ts'
 import { about, showDiskWrites } from './00-first-steps/about.ts'
 import * as explain from './00-first-steps/explanations.ts'
 import { stableLeader } from './support/servers.ts'
@@ -30,7 +31,8 @@ const crash = story('Three servers and a crash', async (sim, narration) => {
 
   const leader = await quietly(() => stableLeader(sim))
   await quietly(() => app.connected())
-  const outcome = await outcomeOf(app.create('/seat-2', { data: 'Ben' }))
+  const sell = () => app.create('/seat-2', { data: 'Ben' })
+  const outcome = await outcomeOf(retryOnConnectionLoss(app, sell))
   const { choice, reason } = explain.secondSale(outcome, sim.now - failedAt, old, leader)
   await sim.sleep(50)
   answer(choice, reason, 'app', 'containsQuorum')

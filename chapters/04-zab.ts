@@ -7,7 +7,7 @@
  *
  * `docs/testing.md` lists what a story can do.
  */
-import { about } from './04-zab/about.ts'
+import { about, showWhyItStepsDown } from './04-zab/about.ts'
 import * as explain from './04-zab/explanations.ts'
 import { oneSale } from './04-zab/one-sale.ts'
 import { stableLeader } from './support/servers.ts'
@@ -45,9 +45,11 @@ const crash = story('A leader dies with two writes in flight', async (sim, narra
   // No message announces a power cut. The followers give up after two seconds of silence.
   await sim.until(() => sim.followers.length === 0)
   heading('ELECTION: the latest currentEpoch wins, and then the longest log')
+  const longest = explain.longestLogOfVoters(sim)
   const leader = await stableLeader(sim)
   const kept = ['/seat-2', '/seat-3'].filter((seat) => leader.dataOf(seat) !== null)
-  answer(choices[kept.length]!, explain.survivors(leader, kept), `log ${leader}`, 'narrated')
+  const reason = explain.survivors(leader, longest, kept)
+  answer(choices[kept.length]!, reason, `log ${leader}`, 'narrated')
 
   heading('THE APP LOOKS UP its sales')
   remark(`Ben’s sale has ended with ${await ben}, and Cleo’s with ${await cleo}.`)
@@ -64,6 +66,7 @@ const crash = story('A leader dies with two writes in flight', async (sim, narra
 
   heading(leader === old ? `${old} STAYS THE LEADER` : `THE OLD LEADER ${old} RETURNS`)
   const before = old.log
+  showWhyItStepsDown(old, sim, narration)
   sim.heal()
   old.start()
   old.resume()

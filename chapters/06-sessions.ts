@@ -39,7 +39,7 @@ const tunnel = story('A client falls silent', async (sim, narration) => {
 
   // The tunnel ends when the hold is gone, or after six seconds.
   const deletions = await deletionsOfHold(sim, 6000)
-  const { choice, reason } = explain.endOfHold(deletions, lastMessage)
+  const { choice, reason } = explain.endOfHold(sim, app, deletions, lastMessage)
   answer(choice, reason, 'tree *', 'update')
   if (deletions.length > 0) table(explain.deletionTable(deletions))
 

@@ -30,6 +30,7 @@ const printers = story('Two printers, one lock', async (sim, narration) => {
   await sim.until(() => holder !== '')
 
   void sim.run('p2', async (connect) => {
+    // p2 waits here for as long as p1 holds the lock.
     const { token } = await new Lock(connect(), '/lock').acquire()
     holder = 'p2'
     print('p2', 2, token)

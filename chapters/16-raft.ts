@@ -41,8 +41,9 @@ const crash = raftStory('What Raft does with an inherited write', async (sim, pr
   const committed = () => probe.logOf(heir).filter(({ isCommitted }) => isCommitted)
   await sim.until(() => committed().some(({ name }) => name === 'Ben'))
   const last = committed().at(-1)!
+  const isInherited = probe.termOf(heir) > probe.termOf(old)
   const leader = await stableLeader(sim)
-  const { choice, reason } = explain.commit(last, old, leader)
+  const { choice, reason } = explain.commit(last, isInherited, old, leader)
   answer(choice, reason, `log ${leader}`, 'advanceCommit')
 
   sim.heal()

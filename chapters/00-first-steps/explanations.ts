@@ -3,7 +3,7 @@ import type { Simulator } from '../../src/simulator/index.ts'
 import { type Server, stateOf } from '../support/servers.ts'
 
 export function secondSale(outcome: string, ms: number, old: Server, leader: Server) {
-  const yes = leader === old ? 'Yes, at once' : 'Yes, after a pause'
+  const yes = ms < 100 ? 'Yes, at once' : 'Yes, after a pause'
   const majority =
     leader === old
       ? `A majority still follows ${old}.`

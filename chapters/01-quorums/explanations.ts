@@ -14,5 +14,7 @@ export function overlap(
 
   if (leader.dataOf('/seat-1') === 'Ada')
     return `${facts}, so the leader knows that the seat is sold.`
+  if (shared.length > 0)
+    return `${facts}, but the leader, ${leader}, has taken over without the sale.`
   return `${facts}. Ada’s sale had not reached a quorum, so the next quorum could miss it.`
 }

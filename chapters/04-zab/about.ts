@@ -1,4 +1,8 @@
 /** The options of chapter 04, and what it shows of a run. */
+
+import type { PeerEffect } from '../../src/peer/index.ts'
+import type { SimulatedServer, Simulator } from '../../src/simulator/index.ts'
+import type { Narration } from '../support/narration.ts'
 import type { About } from '../support/story.ts'
 
 const PHASES = ['discovery', 'histories-checked', 'leader-serves']
@@ -28,4 +32,26 @@ export const about: About = {
       'The new leader’s log becomes the history. Followers get what they lack (DIFF) ' +
       'and drop what it lacks (TRUNC).',
   },
+}
+
+/** If this server still believes that it leads, shows what it logs as it gives up. */
+export function showWhyItStepsDown(
+  old: SimulatedServer,
+  sim: Simulator,
+  { remark }: Narration,
+): void {
+  if (old.mode !== 'leader') return
+
+  const { world } = sim.ensemble
+  const record = world.onStep
+  world.onStep = (step) => {
+    record?.(step)
+    if (step.host !== old.name || old.mode === 'leader') return
+
+    world.onStep = record
+    for (const effect of step.effects as readonly PeerEffect[]) {
+      if (effect.kind === 'log' && effect.level === 'warn')
+        remark(`${old} logs "${effect.message}".`)
+    }
+  }
 }

@@ -1,15 +1,25 @@
 /** The sentences of chapter 04's first story that depend on how the run went. */
 import { retryOnConnectionLoss, type ZooKeeper } from '../../src/client/index.ts'
 import type { Simulator } from '../../src/simulator/index.ts'
-import { names, type Server, stateOf } from '../support/servers.ts'
+import { connected, names, type Server, stateOf } from '../support/servers.ts'
 
 export function whereTheSalesAre(sim: Simulator): string {
   const holders = (seat: string) => names(sim.servers.filter((one) => one.hasLogged(seat)))
   return `Ben’s sale is on ${holders('/seat-2')}, and Cleo’s on ${holders('/seat-3')}.`
 }
 
+/** The length of the longest log among the servers that can take part in an election now. */
+export function longestLogOfVoters(sim: Simulator): number {
+  return Math.max(...connected(sim).map(({ log }) => log.length))
+}
+
 /** Why the new leader has kept these seats. */
-export function survivors(leader: Server, kept: readonly string[]): string {
+export function survivors(leader: Server, longest: number, kept: readonly string[]): string {
+  if (leader.log.length < longest) {
+    const loss = 'The sales that its own log lacks are lost, whether or not they were confirmed.'
+    return `${leader} leads, although another voter had a longer log. ${loss}`
+  }
+
   const winner = `The voters are in the same epoch, so the longest of their logs wins: ${leader}.`
   if (kept.length === 0) return `${winner} Its log has neither sale, so neither was confirmed.`
 

@@ -8,7 +8,8 @@ export function recovery(
   outcome: string,
 ): string {
   const winner = down.includes(leader)
-    ? `The servers rebuild their trees from their logs, and elect the longest log: ${leader} leads.`
+    ? 'The running servers rebuild their trees from their logs, and elect the longest of these ' +
+      `logs: ${leader} leads.`
     : `${leader} leads.`
 
   const reason =

@@ -12,13 +12,18 @@ export function question(tickets: readonly Ticket[]): string {
 export function secondTicket(ticket: Ticket | undefined) {
   if (ticket === undefined) return { choice: 'It is never sent', reason: 'p1 is not running.' }
 
+  return { choice: `It is ${ticket.outcome}`, reason: decisionOfGate(ticket) }
+}
+
+function decisionOfGate(ticket: Ticket): string {
   const token = formatId(ticket.token)
-  const seen = formatId(ticket.seen)
-  const reason =
-    ticket.seen > ticket.token
-      ? `p1 sends its old token, ${token}, but the gate has seen the higher ${seen} from p2.`
-      : `When the ticket came, the gate had seen no token higher than p1’s, ${token}.`
-  return { choice: `It is ${ticket.outcome}`, reason }
+  if (ticket.seen <= ticket.token)
+    return `When the ticket came, the gate had seen no token higher than p1’s, ${token}.`
+
+  const sent = `p1 sends its old token, ${token}`
+  const seen = `has seen the higher ${formatId(ticket.seen)} from p2`
+  if (ticket.outcome === 'refused') return `${sent}, but the gate ${seen}.`
+  return `${sent}. The gate accepts it, although it ${seen}.`
 }
 
 export function ticketTable(tickets: readonly Ticket[]): unknown[][] {

@@ -25,17 +25,23 @@ const zabIsPaxos: Claim = {
         'and crashes too. Then s1 takes over. With Multi-Paxos, the logs look like this:',
     )
     show(tableOf(world))
+
+    // An orphan is a seat on a balcony that was never opened.
     const log = executed(world.server('s1').delivered)
     const orphan = log.find(({ result }) => result.startsWith('IMPOSSIBLE'))
     const zab = await quietly(() => zabOnTheSameSchedule(sim))
-    const hasOrphan = zab.includes('/balcony/seat-1') && !zab.includes('/balcony')
-    const seen = `Multi-Paxos executes "${orphan?.value}" (${orphan?.result})`
-    found(hasOrphan === !!orphan, `${seen}; after the same failures, Zab has ${zab.join(' and ')}`)
+    const paxosHasOrphan = orphan !== undefined
+    const zabHasOrphan = zab.includes('/balcony/seat-1') && !zab.includes('/balcony')
+
+    // The claim holds if both protocols behave alike.
+    const paxosResult = `Multi-Paxos executes "${orphan?.value}" (${orphan?.result})`
+    const zabResult = `after the same failures, Zab has ${zab.join(' and ')}`
+    found(paxosHasOrphan === zabHasOrphan, `${paxosResult}; ${zabResult}`)
 
     const behind = { leader: 2n, zxid: 0n, peerEpoch: 1n }
     const ahead = { leader: 1n, zxid: 0x100000001n, peerEpoch: 1n }
-    const wins = [leadsWithEmptyLog(), supersedes(behind, ahead, majority([1n, 2n, 3n]))]
-    const [inPaxos, inZab] = wins.map((can) => (can ? 'can' : 'cannot'))
+    const inPaxos = leadsWithEmptyLog() ? 'can' : 'cannot'
+    const inZab = supersedes(behind, ahead, majority([1n, 2n, 3n])) ? 'can' : 'cannot'
     const late = 'a server that missed the last change'
     found(inPaxos === inZab, `${late} ${inPaxos} win in Paxos, and ${inZab} in ZooKeeper`)
   },

@@ -5,12 +5,15 @@ import { type Server, stateOf } from '../support/servers.ts'
 /** How Ben's entry was committed. `last` is the newest entry of that commit. */
 export function commit(
   last: { readonly name: string; readonly position: string },
+  isInherited: boolean,
   old: Server,
   leader: Server,
 ) {
   const when = `The commit came when a majority had entry ${last.position} (${last.name}).`
   if (last.name !== 'no-op') {
-    const count = `${old} could count the copies of an entry of its own term.`
+    const count = isInherited
+      ? 'It has counted the copies of an entry of an earlier term, which Raft forbids.'
+      : `${old} could count the copies of an entry of its own term.`
     return { choice: 'By itself', reason: `${leader} leads now. ${count} ${when}` }
   }
 

@@ -23,7 +23,7 @@ export const distances = plainStory(
         single.push([name, region, read, sync, write])
       }
       const { inTurn, inFlight } = await manyWrites(layout, 'Asia', seed)
-      many.push([name, inTurn, inFlight])
+      many.push([name, `${inTurn} ms`, `${inFlight} ms`])
       const row = [name]
       for (const region of REGIONS)
         row.push((await survives(layout, region, seed)) ? 'serves' : 'STOPS')

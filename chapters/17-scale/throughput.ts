@@ -40,27 +40,23 @@ const DATA = new Uint8Array(1024)
 const TIMEOUTS = { tickTime: 10_000, timeLimit: 10_000_000 }
 
 export const moreServers = plainStory(
-  'MORE SERVERS: rates relative to 3 voters',
+  `MORE SERVERS: rates relative to ${SETUPS[0]!.name}`,
   async ({ seed, table, heading }) => {
     // A browser has no stderr.
     const progress = globalThis.process?.stderr && new Progress()
     const curves = await curvesOf(seed, (text) => progress?.show(text))
     progress?.clear()
 
-    const base = SETUPS[0]!.paper!
-    const cell = (rate: number, first: number) => `${rate},000 (${(rate / first).toFixed(2)})`
-    table([
-      ['', 'reads: paper', 'ours', 'writes: paper', 'ours'],
-      ...curves.flatMap(({ name, paper, ratios }) => {
-        if (paper === undefined) return []
-        const [reads, writes] = [ratios.at(-1)!.toFixed(2), ratios[0]!.toFixed(2)]
-        return [
-          [name, cell(paper.reads, base.reads), reads, cell(paper.writes, base.writes), writes],
-        ]
-      }),
-    ])
+    const base = SETUPS[0]!.paper
+    const rows = curves.flatMap(({ name, paper, ratios }) => {
+      if (paper === undefined) return []
+      const reads = [paperCell(paper.reads, base?.reads), ratios.at(-1)!.toFixed(2)]
+      const writes = [paperCell(paper.writes, base?.writes), ratios[0]!.toFixed(2)]
+      return [[name, ...reads, ...writes]]
+    })
+    table([['', 'reads: paper', 'ours', 'writes: paper', 'ours'], ...rows])
 
-    heading('MIXED LOADS: rates relative to 3 voters')
+    heading(`MIXED LOADS: rates relative to ${SETUPS[0]!.name}`)
     table([
       ['share of reads', ...MIXES.map((mix) => `${mix} %`), 'ahead from'],
       ...curves.slice(1).map(({ name, ratios }) => {
@@ -70,6 +66,11 @@ export const moreServers = plainStory(
     ])
   },
 )
+
+/** A rate from the paper. It has a ratio only if the paper has measured the first setup too. */
+function paperCell(rate: number, base: number | undefined): string {
+  return base === undefined ? `${rate},000` : `${rate},000 (${(rate / base).toFixed(2)})`
+}
 
 /** For each setup, its rate in each mix, divided by the rate of the first setup in that mix. */
 export async function curvesOf(seed: bigint, report = (_progress: string) => {}) {

@@ -147,14 +147,14 @@ export class Demo {
     this.onRecord(record, line)
   }
 
-  /** Records an action of the script. */
-  direct(event: ScriptEvent, text = ''): void {
+  /** Records an action of the script. A reader's script is not type-checked, and may say 42. */
+  direct(event: ScriptEvent, text: unknown = ''): void {
     this.record({
       host: SCRIPT_HOST,
       machine: SCRIPT_HOST,
       event,
       effects: [],
-      notes: [note(event.kind, text, 'the script')],
+      notes: [note(event.kind, String(text), 'the script')],
     })
   }
 }

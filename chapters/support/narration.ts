@@ -82,7 +82,7 @@ export class Narration {
   private step(text: string, step: Step): void {
     if (this.sim?.isAbandoned) return
     this.passInstant()
-    this.trace.direct({ kind: 'aside', step }, text)
+    this.trace.direct({ kind: 'aside', step: { ...step, focus: String(step.focus) } }, text)
     this.passInstant()
   }
 

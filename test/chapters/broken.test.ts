@@ -29,6 +29,21 @@ describe.each(breaking)('chapter %s', (chapter) => {
   })
 })
 
+it.each([
+  ['01-quorums', 'half-is-enough', 'has taken over without the sale'],
+  ['04-zab', 'nobody-turned-away', 's2 leads, although another voter had a longer log'],
+  ['06-sessions', 'rounded-down', 'closed the session too early'],
+  ['09-recipes', 'any-token', 'The gate accepts it, although'],
+  ['16-raft', 'earlier-terms', 'an entry of an earlier term, which Raft forbids'],
+])(
+  'the story of %s explains its run with %s',
+  { timeout: DEMO_TIMEOUT },
+  async (name, rule, why) => {
+    const output = await demoOf(name).printed(`--story 1 --broken ${rule}`)
+    expect(output.replaceAll('\n', ' ')).toContain(why)
+  },
+)
+
 describe('breaking a rule', { timeout: DEMO_TIMEOUT }, () => {
   const { run, printed } = demoOf('01-quorums')
 
