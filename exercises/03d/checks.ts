@@ -1,6 +1,7 @@
 import type { Proposal } from '../../src/election/index.ts'
 import { WrongAnswer } from '../support/check.ts'
 import type { Checks } from '../support/exercise.ts'
+import { clearPrints } from '../support/prints.ts'
 import { faultIn, type Order } from './fault-in.ts'
 
 const LARGER: Order = (a, b) => a.leader > b.leader
@@ -129,6 +130,7 @@ function rank({ leader }: Proposal): number {
 }
 
 function accepts(story: string, order: Order): void {
+  clearPrints()
   const fault = faultIn(order)
   if (fault === null) return
   const because =
@@ -140,6 +142,7 @@ function accepts(story: string, order: Order): void {
 }
 
 function accuses(story: string, order: Order, because: string): void {
+  clearPrints()
   if (typeof faultIn(order) === 'string') return
   throw new WrongAnswer('your test finds a fault', 'your test finds no fault', {
     given: `this comparison function is wrong: ${story}`,

@@ -1,6 +1,7 @@
 import { exclusive, type Rule, readersTogether, type Waiter } from '../../src/recipes/rules/turn.ts'
 import { WrongAnswer } from '../support/check.ts'
 import type { Checks } from '../support/exercise.ts'
+import { clearPrints } from '../support/prints.ts'
 import { faultIn } from './fault-in.ts'
 
 const isWriter = ({ kind }: Waiter) => kind === 'write'
@@ -117,12 +118,14 @@ export const checks: Checks = {
 }
 
 function accepts(story: string, rule: Rule): void {
+  clearPrints()
   const fault = faultIn(rule)
   if (fault === null) return
   throw new WrongAnswer('no fault', String(fault), { given: `a correct rule: ${story}` })
 }
 
 function accuses(story: string, rule: Rule, because: string): void {
+  clearPrints()
   if (typeof faultIn(rule) === 'string') return
   throw new WrongAnswer('a fault', 'no fault', { given: `a wrong rule: ${story}`, because })
 }

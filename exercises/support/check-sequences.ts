@@ -1,6 +1,7 @@
 /** Checks with long random sequences of operations, which are shrunk when they fail. */
 import { Prng } from '../../src/kernel/index.ts'
 import { WrongAnswer } from './check.ts'
+import { clearPrints } from './prints.ts'
 
 /** Where a sequence went wrong. */
 export interface Deviation {
@@ -36,7 +37,9 @@ export function noSequenceFails<Op>({
   for (let seed = 1; seed <= seeds; seed++) {
     const random = new Prng(BigInt(seed))
     const ops = Array.from({ length }, () => draw(random))
+    clearPrints()
     if (play(ops) === null) continue
+
     const least = shortest(ops, (candidate) => play(candidate) !== null)
     const { expected, seen, because } = play(least) as Deviation
     const lines = [
@@ -70,5 +73,8 @@ export function shortest<T>(
       else at += size
     }
   }
+
+  // The caller plays the result again, and only the prints of that run belong to the failing case.
+  clearPrints()
   return least
 }

@@ -1,4 +1,5 @@
 /** How a check reports a wrong answer: it describes the failing case, and shows no stack trace. */
+import { markRightAnswer } from './prints.ts'
 
 /** One case, in the words of the domain. */
 export interface Picture {
@@ -33,8 +34,13 @@ export function same<T>(
   picture: Picture | (() => Picture),
   format: (answer: T) => string | readonly string[] = show,
 ): void {
-  if (areEqual(seen, expected)) return
-  const [told, toldSeen] = [format(expected), format(seen)]
+  if (areEqual(seen, expected)) {
+    markRightAnswer()
+    return
+  }
+
+  const told = format(expected)
+  const toldSeen = format(seen)
   const unlike =
     JSON.stringify(told) === JSON.stringify(toldSeen) ? `${show(seen)} (${kindOf(seen)})` : toldSeen
   throw new WrongAnswer(told, unlike, typeof picture === 'function' ? picture() : picture)
@@ -107,7 +113,8 @@ export function* combinations<T extends readonly unknown[]>(
     for (const others of combinations(...rest)) yield [one, ...others] as unknown as T
 }
 
-function row(title: string, lines: string | readonly string[]): string[] {
+/** Lines with a title before the first. */
+export function row(title: string, lines: string | readonly string[]): string[] {
   return (typeof lines === 'string' ? lines.split('\n') : lines).map(
     (line, i) => `${(i === 0 ? title : '').padEnd(9)} ${line}`,
   )

@@ -1,4 +1,6 @@
 /** Runs one check, and says how it has ended. The website does the same, so this needs no Node. */
+import { row } from './check.ts'
+import { clearPrints, printsSoFar } from './prints.ts'
 import type { Outcome } from './reports.ts'
 
 export const MARKS: Readonly<Record<Outcome['kind'], string>> = {
@@ -15,16 +17,21 @@ export async function outcomeOf(
   check: () => unknown,
   lineOf: (error: unknown) => number | null,
 ): Promise<Outcome> {
+  clearPrints()
   try {
     await check()
-    return { kind: 'passed' }
+    return { kind: 'passed', ...printsSoFar() }
   } catch (error) {
-    if (error instanceof Error && error.name === 'WrongAnswer')
-      return { kind: 'wrong', picture: error.message }
-    if (error instanceof Error && error.message.startsWith('not solved yet'))
-      return { kind: 'unsolved' }
-    return { kind: 'threw', message: messageOf(error), line: lineOf(error) }
+    return { ...failureOf(error, lineOf), ...printsSoFar() }
   }
+}
+
+function failureOf(error: unknown, lineOf: (error: unknown) => number | null): Outcome {
+  if (error instanceof Error && error.name === 'WrongAnswer')
+    return { kind: 'wrong', picture: error.message }
+  if (error instanceof Error && error.message.startsWith('not solved yet'))
+    return { kind: 'unsolved' }
+  return { kind: 'threw', message: messageOf(error), line: lineOf(error) }
 }
 
 export function messageOf(error: unknown): string {
@@ -40,6 +47,14 @@ export function formatOutcome(
   outcome: Outcome,
   quote: (line: number | null) => string[],
 ): string[] {
+  return [...formatFailure(outcome, quote), ...formatPrints(outcome)]
+}
+
+export function formatPrints({ printed = [] }: Outcome): string[] {
+  return row('printed', printed).map((line) => `      ${line}`)
+}
+
+function formatFailure(outcome: Outcome, quote: (line: number | null) => string[]): string[] {
   switch (outcome.kind) {
     case 'wrong':
       return outcome.picture.split('\n').map((line) => `      ${line}`.trimEnd())

@@ -14,7 +14,7 @@ export interface Reporter {
 }
 
 /** Where a check is busy. */
-export interface Place {
+export interface Place extends Printed {
   /** The learner's files and lines on the stack, innermost first, such as `my/build/main.ts:7`. */
   readonly frames: readonly string[]
   /** For a stage: the run's seed, and the number of the program's step within that run. */
@@ -22,8 +22,15 @@ export interface Place {
   readonly step?: number
 }
 
+interface Printed {
+  /** The last lines that the learner's code has printed during an exercise's check. */
+  readonly printed?: readonly string[]
+}
+
+export type Outcome = Ending & Printed
+
 /** How a check ended. */
-export type Outcome =
+type Ending =
   | { readonly kind: 'passed' }
   /** The answer is wrong; the picture shows the case. A stage's check also names the seed. */
   | { readonly kind: 'wrong'; readonly picture: string; readonly seed?: number }

@@ -1,9 +1,11 @@
 /**
  * Inside the worker: runs the checks of an exercise on a file, each time with modules of their own.
  */
+import { Console } from 'node:console'
 import { fileURLToPath } from 'node:url'
 import type { Checks } from './exercise.ts'
 import { messageOf, outcomeOf } from './outcome.ts'
+import { printsSoFar, recordPrint } from './prints.ts'
 import type { Outcome, Reporter } from './reports.ts'
 
 export interface ExerciseTask {
@@ -24,10 +26,16 @@ export async function run(job: ExerciseTask, reporter: Reporter): Promise<void> 
   const { post } = reporter
   reporter.locate = (stack) => {
     const line = lineIn(job.to, stack)
-    return { frames: line === null ? [] : [`${fileURLToPath(job.to)}:${line}`] }
+    return { frames: line === null ? [] : [`${fileURLToPath(job.to)}:${line}`], ...printsSoFar() }
   }
+
   const checks = await load(job, post)
   const lineOf = (error: unknown) => lineIn(job.to, error)
+
+  // For a single check, the learner gets every line.
+  const realConsole = console
+  if (job.only === '') globalThis.console = recordingConsole()
+
   let isOver = false
   for (const [name, check] of Object.entries(checks ?? {})) {
     if (!name.includes(job.only)) continue
@@ -38,6 +46,14 @@ export async function run(job: ExerciseTask, reporter: Reporter): Promise<void> 
     post({ kind: 'ended', name, outcome })
     isOver = job.untilFailure && outcome.kind !== 'passed'
   }
+
+  globalThis.console = realConsole
+}
+
+function recordingConsole(): Console {
+  // A real stream would schedule callbacks, which the simulator takes for the learner's.
+  const stdout = { write: (text: string) => recordPrint(text.replace(/\n$/, '')) }
+  return new Console({ stdout: stdout as NodeJS.WriteStream, ignoreErrors: false })
 }
 
 async function load(

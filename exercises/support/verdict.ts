@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import { relative, resolve, sep } from 'node:path'
 import { type Entry, root } from './catalogue.ts'
 import type { Objection } from './guard.ts'
-import { formatOutcome, MARKS } from './outcome.ts'
+import { formatOutcome, formatPrints, MARKS } from './outcome.ts'
 import type { Verdict } from './runner.ts'
 
 /** More type errors than this would push the failure off the screen. */
@@ -33,15 +33,24 @@ export function formatVerdict(
   const lines = [`${entry.id} · ${entry.title}`, '', ...preface]
   if (broken !== null)
     return [...lines, `  ✗ it cannot be loaded: ${broken.message}`, ...quote(entry, broken.line)]
-  let isFirst = true
-  for (const { name, outcome } of results) {
+
+  const failed = results.find(({ outcome }) => MARKS[outcome.kind] === '✗')
+  // If no failing case has printed anything, the learner still wants to see the prints.
+  const printing = [failed, ...results].find((result) => result?.outcome.printed)
+  for (const result of results) {
+    const { name, outcome } = result
     lines.push(`  ${MARKS[outcome.kind]} ${name}`)
-    if (!isFirst || MARKS[outcome.kind] !== '✗') continue
-    isFirst = false
-    lines.push('', ...formatOutcome(outcome, (line) => quote(entry, line)), '')
-    if (outcome.kind === 'wrong')
-      lines.push(`      again     npm run learn -- check ${entry.id} --only "${name}"`, '')
+
+    if (result === failed)
+      lines.push('', ...formatOutcome(outcome, (line) => quote(entry, line)), '')
+    else if (result === printing) lines.push('', ...formatPrints(outcome), '')
+
+    if (result === printing || (result === failed && outcome.kind === 'wrong')) {
+      const title = result === printing ? 'print all' : 'again    '
+      lines.push(`      ${title} npm run learn -- check ${entry.id} --only "${name}"`, '')
+    }
   }
+
   const passed = results.filter(({ outcome }) => outcome.kind === 'passed').length
   const unsolved = results.some(({ outcome }) => outcome.kind === 'unsolved')
     ? `, not solved yet: ${entry.mine}`

@@ -57,6 +57,30 @@ describe('the judge of exercises', () => {
     expect(verdict).not.toMatch(/^ *at /m)
   })
 
+  it('shows the last prints with the failing case, and marks where that case begins', async () => {
+    const body = `console.log('agreeing:', sids.size)
+      return sids.size < 3 && [...sids].filter((sid) => votingMembers.has(sid)).length > half`
+    const verdict = formatVerdict(majority, await verdictOn(body)).join('\n')
+
+    expect(verdict).toMatch(/printed +── earlier lines: \d+ ──\n/)
+    expect(verdict).toMatch(/right up to here ──\n +agreeing: 3\n\n +print all npm run learn/)
+    expect(verdict.match(/agreeing:/g)).toHaveLength(4)
+  })
+
+  it.each([
+    "throw new Error('not solved yet')",
+    "throw new Error('oops')",
+    'while (true) {}',
+    'return [...sids].filter((sid) => votingMembers.has(sid)).length > half',
+  ])('shows the prints of one check before: %s', async (rest) => {
+    const timeout = rest.startsWith('while') ? 300 : undefined
+    const result = await verdictOn(`console.error({ a: 1n }); ${rest}`, timeout)
+    const verdict = formatVerdict({ ...majority, mine: majority.source }, result).join('\n')
+
+    expect(verdict).toContain('{ a: 1n }')
+    expect(verdict.match(/printed/g)).toHaveLength(1)
+  })
+
   it("reports an exception with its line in the learner's file", async () => {
     const { results } = await verdictOn(
       'let nobody: Set<bigint> | undefined\n      return (nobody as unknown as ' +
