@@ -1,7 +1,7 @@
 /** `npm run lab -- FILE`, with a file that changes between the loads of the page. */
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
@@ -27,7 +27,9 @@ const second = story('Another', async (_, { say }) => say('The second story.'))
 export default chapter(import.meta.url, [first, second])`
 
 async function show(source: string, selector: string): Promise<string> {
-  writeFileSync(file, source)
+  // Many editors save by replacing the file.
+  writeFileSync(`${file}~`, source)
+  renameSync(`${file}~`, file)
   await page.reload()
   return page.locator(selector).innerText()
 }
