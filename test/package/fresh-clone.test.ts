@@ -1,13 +1,17 @@
 /** A reader's first command, in a clone in which nothing is installed. */
-import { execFileSync, spawnSync } from 'node:child_process'
+import { execFileSync, spawn, spawnSync } from 'node:child_process'
+import { once } from 'node:events'
 import fs from 'node:fs'
 import os from 'node:os'
 import path from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { freePort } from '../../tools/servers.ts'
+import { freePort, until } from '../../tools/servers.ts'
 import { envWithoutNpm } from './npm-env.ts'
 
 const ROOT = path.resolve(import.meta.dirname, '../..')
+/** The tsx of this checkout stands for one that is installed globally. */
+const CHAPTER = [path.join(ROOT, 'node_modules/tsx/dist/cli.mjs'), 'chapters/04-zab.ts']
+
 let area = ''
 let clone = ''
 
@@ -24,10 +28,62 @@ function npm(args: readonly string[], env: NodeJS.ProcessEnv = {}) {
   return spawnSync('npm', ['--silent', ...args], options)
 }
 
+/** Starts a command in a process group of its own, as a shell does. */
+function start(program: string, args: readonly string[], env: NodeJS.ProcessEnv = {}) {
+  const child = spawn(program, args, {
+    cwd: clone,
+    env: { ...envWithoutNpm, ...env },
+    detached: true,
+  })
+  const command = {
+    output: '',
+    status: once(child, 'close').then(([status]) => status),
+    signal: (name: NodeJS.Signals) => process.kill(-child.pid!, name),
+    prints: (text: string) =>
+      until(
+        text,
+        () => command.output.includes(text),
+        () => command.output,
+      ),
+  }
+
+  for (const stream of [child.stdout, child.stderr])
+    stream.setEncoding('utf8').on('data', (text) => (command.output += text))
+  return command
+}
+
+const exists = (file: string) => fs.existsSync(path.join(clone, file))
+
+/** The installations that have unpacked tsx, but have not ended. */
+function halfInstallations(): string[] {
+  const names = exists('node_modules') ? fs.readdirSync(path.join(clone, 'node_modules')) : []
+  return names.filter((name) => exists(`node_modules/${name}/node_modules/tsx/package.json`))
+}
+
 it('every command installs the packages if they are missing', () => {
   const { scripts } = JSON.parse(fs.readFileSync(path.join(ROOT, 'package.json'), 'utf8'))
-  const without = Object.keys(scripts).filter((name) => !scripts[name].includes('scripts/setup.js'))
+  const without = Object.keys(scripts).filter(
+    (name) => !/scripts\/(setup|with-tsx)\.js/.test(scripts[name]),
+  )
   expect(without).toEqual(['prepare', 'prepack', 'postpack'])
+})
+
+it('Node 18 gets one line that names the version needed', () => {
+  const fetch = ['--yes', 'node@18', '--print', 'process.execPath']
+  const node = String(execFileSync('npx', fetch, { cwd: area, env: envWithoutNpm })).trim()
+  const { scripts } = JSON.parse(fs.readFileSync(path.join(clone, 'package.json'), 'utf8'))
+
+  for (const args of [CHAPTER, scripts.start.split(' ').slice(1), ['bin/zk.js']]) {
+    const { status, stderr } = spawnSync(node, args, { cwd: clone, encoding: 'utf8' })
+    expect(stderr).toMatch(/^error: you need Node 20\.19.*this is Node 18\S+\n$/)
+    expect(status).toBe(1)
+  }
+})
+
+it('pnpm, like npm, is told to skip the install scripts, because it fails otherwise', () => {
+  const read = (file: string) => fs.readFileSync(path.join(clone, file), 'utf8')
+  for (const name of Object.keys(JSON.parse(read('package.json')).allowScripts))
+    expect(read('pnpm-workspace.yaml')).toContain(`  ${name}: false`)
 })
 
 it('without a network, npm start fails with one message', async () => {
@@ -43,13 +99,56 @@ it('without a network, npm start fails with one message', async () => {
   expect(status).toBe(1)
 })
 
-it('npm test installs and builds once, also for a user who omits scripts and dev packages', () => {
-  const env = { npm_config_ignore_scripts: 'true', NODE_ENV: 'production' }
-  const first = npm(['test', '--', 'test/quorum/quorums.test.ts'], env)
-  expect(first.stderr).toContain('Packages are missing')
-  expect(first.stdout).toMatch(/^[1-9]\d* passed, 0 failed/m)
-  expect(fs.existsSync(path.join(clone, 'dist/zk.js'))).toBe(true)
-  expect(execFileSync('git', ['status', '--porcelain'], { cwd: clone, encoding: 'utf8' })).toBe('')
+it.each(['SIGINT', 'SIGKILL'] as const)(
+  '%s during the installation leaves no package',
+  async (signal) => {
+    const earlier = halfInstallations()
+    const chapter = start(process.execPath, CHAPTER)
+    await until('a package', () => halfInstallations().some((name) => !earlier.includes(name)))
 
+    chapter.signal(signal)
+    await chapter.status
+    expect(exists('node_modules/tsx')).toBe(false)
+  },
+)
+
+it('npm test then installs, whatever npm is set to omit, while a chapter waits for it', async () => {
+  const env = { npm_config_ignore_scripts: 'true', NODE_ENV: 'production' }
+  const test = start('npm', ['test', '--', 'test/quorum/quorums.test.ts'], env)
+  await test.prints('Packages are missing')
+
+  // The installation must not end before the chapter has loaded.
+  test.signal('SIGSTOP')
+  const chapter = start(process.execPath, CHAPTER)
+  await chapter.prints('Another command is installing').finally(() => test.signal('SIGCONT'))
+
+  expect(await chapter.status, chapter.output).toBe(0)
+  expect(chapter.output).toContain('loses power')
+  expect(chapter.output).not.toContain('Packages are missing')
+
+  expect(await test.status, test.output).toBe(0)
+  expect(test.output).toMatch(/^[1-9]\d* passed, 0 failed/m)
+  expect(halfInstallations()).toEqual([])
+  expect(execFileSync('git', ['status', '--porcelain'], { cwd: clone, encoding: 'utf8' })).toBe('')
   expect(npm(['start', '--', '--help'])).toMatchObject({ status: 0, stderr: '' })
+})
+
+it('the first command has built what the examples import, without the types', () => {
+  const program = "import('zookeeper-from-scratch/testing')"
+  expect(spawnSync(process.execPath, ['--eval', program], { cwd: clone }).status).toBe(0)
+  expect(exists('dist/index.d.ts')).toBe(false)
+})
+
+it('npx zk runs a changed source without building the package again', () => {
+  const builtAt = () => fs.statSync(path.join(clone, 'dist')).mtimeMs
+  const before = builtAt()
+  fs.appendFileSync(path.join(clone, 'src/kernel/index.ts'), "console.log('changed source')")
+
+  const env = { npm_config_cache: path.join(area, 'cache of npx') }
+  expect(npm(['exec', '--no', '--', 'zk', '--help'], env).stdout).toContain('changed source')
+  expect(builtAt()).toBe(before)
+})
+
+it("the lab leaves the book's port free, under which a browser stores the reader's edits", () => {
+  expect(npm(['run', 'lab', '--', '--help']).stdout).toContain('(default: 8090)')
 })
