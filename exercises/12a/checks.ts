@@ -3,6 +3,7 @@ import type { SearchFailure } from '../../src/simulator/script/report.ts'
 import { type SearchOptions, type Simulation, withEachFault } from '../../src/testing.ts'
 import { WrongAnswer } from '../support/check.ts'
 import type { Checks } from '../support/exercise.ts'
+import { clearPrints } from '../support/prints.ts'
 import { master, worker } from './jobs.ts'
 
 const WORKERS = ['ann', 'ben']
@@ -188,6 +189,7 @@ function check(
   return async (onProgress) => {
     const play = async (sim: Simulation) => {
       onProgress()
+      clearPrints()
       const admin = await sim.client('admin')
       const setup = admin.transaction()
       for (const path of ['/workers', '/results', '/assigned', ...QUEUES]) setup.create(path)
