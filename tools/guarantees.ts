@@ -14,6 +14,8 @@ const GUARANTEES: Readonly<Record<string, string>> = {
   'write-order':
     'there is one order of all writes that agrees with real time and explains every answer',
   'synced-reads': 'a read after a sync shows every write that was acknowledged before it',
+  specification: 'every reply, event and tree is that of one server that does one thing at a time',
+  admission: 'a server refuses a client only if that client has seen more than the server',
   reads: 'a read shows the tree as it was after one of the committed transactions',
   watches: 'a watch fires once, for a change that happened, before its client sees the change',
   sequence: 'sequential names are given once and rise, and so do versions',

@@ -208,7 +208,7 @@ const reusedNumber: ExhibitStory = {
     await sim.serving()
     if (outcome === 'ok') return say('Cleo has number 2, and stands behind Ben.', 'app')
     say('Cleo cannot join the queue.', 'app')
-    violation(trace, 'sequence', 'Cleo was given number 1, which Ben has.')
+    violation(trace, 'specification', 'Cleo was given number 1, which Ben has.')
   },
 }
 

@@ -8,6 +8,7 @@ import {
   type FaultKind,
   LONG_RUN,
   variedOptions,
+  withVariedClients,
   worseOptions,
 } from '../../src/simulator/index.ts'
 
@@ -78,7 +79,7 @@ export function worldOf(
     ...(worse && { countsReplayed: true }),
     ...options.settings,
   }
-  return { ...options, disk: { ...options.disk, lieFor: lie }, settings }
+  return withVariedClients({ ...options, disk: { ...options.disk, lieFor: lie }, settings })
 }
 
 /** The command that reruns this seed, with only the options that differ from the defaults. */

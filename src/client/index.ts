@@ -115,11 +115,12 @@ export { createClient, ZooKeeper } from './client.ts'
 export { clientCnxn } from './cnxn.ts'
 export { isKeeperError, KeeperError, MultiError, WatchOverflowError } from './errors.ts'
 export { EventQueue, withResolvers } from './event-queue.ts'
+export { FrameReader } from './frames.ts'
 export type { ClientConnection, ClientHost, ConnectionHandlers } from './host.ts'
 export { type ConnectString, parseConnectString, type ServerAddress } from './host-list.ts'
 export { digestId } from './identity.ts'
 export type { MultiOp, MultiResult } from './multi.ts'
-export type { ClientRequest, OperationName } from './operations.ts'
+export { type ClientRequest, type OperationName, operations } from './operations.ts'
 export type {
   AddWatchOptions,
   Advice,
@@ -187,6 +188,7 @@ export {
   type TransactionResults,
 } from './transaction.ts'
 export {
+  eventTypeName,
   SET_WATCHES_MAX_LENGTH,
   WatcherType,
   type WatchKind,

@@ -22,11 +22,13 @@ import { Epochs } from './checkers/epochs.ts'
 import { NoCrash } from './checkers/no-crash.ts'
 import { type Checker, type Observed, type Verdict, ViolationError } from './checkers/verdict.ts'
 import type { FaultOptions } from './faults/fault.ts'
+import { ContendingWorkload, type Contention } from './workload/contending-workload.ts'
 import { type ClientLibrary, HABITS, type Habits } from './workload/habits.ts'
 import { History } from './workload/history.ts'
 import { type Planted, plantTree } from './workload/preload.ts'
 import { Administrator, type MemberRole } from './workload/reconfig-client.ts'
 import { ScriptedClient, type ServerAddress, type Workload } from './workload/scripted-client.ts'
+import { withTranscripts } from './workload/transcript.ts'
 import { MixedWorkload, type Pace } from './workload/workload.ts'
 import type { HostedMachine } from './world/boundary.ts'
 import type { WrittenConfiguration } from './world/host.ts'
@@ -46,6 +48,8 @@ export interface EnsembleOptions extends WorldOptions {
   readonly clients: number
   /** Each client of the load draws the habits of one of these. The default is our own client. */
   readonly libraries?: readonly ClientLibrary[]
+  /** What the clients contend for. By default, they send only the basic load. */
+  readonly contention?: Contention
   /** How long the faults and the load last. */
   readonly duration: Millis
   /** How clients spend their time. */
@@ -179,12 +183,7 @@ export class Ensemble {
       this.world.plan(this.random.below(100), () => this.world.start(name))
     for (let i = 1; i <= this.options.clients; i++) {
       const name = `c${i}`
-      const workload = new MixedWorkload(
-        name,
-        this.clientRandom.split(),
-        this.options.pace,
-        this.options.dataMax,
-      )
+      const workload = this.newWorkload(name)
       const depth = 1 + this.clientRandom.below(this.options.depthMax)
       const client = this.addClient(name, workload, undefined, depth, this.drawHabits())
       this.load.push({ name, workload, client })
@@ -227,7 +226,7 @@ export class Ensemble {
           history,
           trueTime: () => world.now,
         })
-        return client
+        return withTranscripts(client, name, history.transcripts, () => world.now)
       },
     })
     world.start(name)
@@ -294,6 +293,13 @@ export class Ensemble {
       epoch !== undefined &&
       members.every(({ name, serving }, i) => serving?.epoch === epoch || !isDue(name, i))
     )
+  }
+
+  private newWorkload(name: string): MixedWorkload {
+    const { options, world } = this
+    const random = this.clientRandom.split()
+    if (!options.contention) return new MixedWorkload(name, random, options.pace, options.dataMax)
+    return new ContendingWorkload(name, random, options, options.contention, () => world.now)
   }
 
   private settle(member: Member, createServer: CreateServer): void {

@@ -4,6 +4,8 @@ import { type EnsembleOptions, ensembleOptions } from './ensemble.ts'
 import { CATCHING_UP, EXPIRING, JOINING, SNAPSHOTTING } from './faults/benign.ts'
 import { WORSE_FAULT_KINDS } from './faults/fault.ts'
 import { LONG_RUN, RESTORING, SHORT_OF_MEMORY } from './faults/special-worlds.ts'
+import { LOAD_FEATURES } from './workload/contended-requests.ts'
+import { CLIENT_LIBRARIES } from './workload/habits.ts'
 
 /**
  * Draws every option that `fixed` does not set. Limits are low, so that runs exceed all of them.
@@ -82,5 +84,28 @@ export function worseOptions(
     disk: { ...disk, holes },
     dataMax: random.pick([0, 0, 12_000]),
     settings: { ...random.pick([{}, { backlogLimit: 4000 }]), ...settings },
+  }
+}
+
+/**
+ * Gives a world clients that contend, with the habits of several libraries. The seed decides which
+ * features they use, and whether they mostly read.
+ */
+export function withVariedClients(options: EnsembleOptions): EnsembleOptions {
+  const random = new Prng(options.seed ^ 0xc0_47e4dn)
+  // A world with reconfigurations runs with `skipACL`.
+  const usable = LOAD_FEATURES.filter(
+    (feature) => feature !== 'acls' || !options.faults.kinds.includes('reconfig'),
+  )
+  const features = usable.filter(() => random.below(2) === 0)
+  const mostlyReads = random.below(6) === 0
+
+  return {
+    ...options,
+    libraries: CLIENT_LIBRARIES,
+    contention: { features, mostlyReads },
+    // The end of a session is a write, so the readers' sessions must survive the elections.
+    sessionTimeout: mostlyReads ? 20_000 : options.sessionTimeout,
+    settings: { containerCheckInterval: 500, ...options.settings },
   }
 }

@@ -9,7 +9,8 @@ import { type CreateServer, Ensemble, ensembleOptions } from './ensemble.ts'
 import { conclude, violations, watch } from './run.ts'
 import { type Scenario, ScenarioError } from './scenario-file.ts'
 import { Controls, type ServerControls } from './script/controls.ts'
-import type { ClientRequest, Operation } from './workload/history.ts'
+import type { ClientRequest } from './specification/requests.ts'
+import type { Operation } from './workload/history.ts'
 import type { ScriptedClient, Workload } from './workload/scripted-client.ts'
 
 /** How long a line may wait for its condition, in ms. */

@@ -1,16 +1,14 @@
 /** The recipes' tests on Apache's servers: Debian's 3.8, and 3.9.5 from Maven Central. */
-import { type ChildProcess, execFile, spawn } from 'node:child_process'
+import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { join } from 'node:path'
-import { promisify } from 'node:util'
 import { afterAll, beforeAll, expect, it, vi } from 'vitest'
 import { createClient } from '../../src/index.ts'
 import { Group, Lock, nodeChanges, Queue, ServiceRegistry } from '../../src/recipes/index.ts'
 import { java, maven, python } from '../../tools/oracle.ts'
-import { root } from '../../tools/root.ts'
 import { Ensemble, until } from '../../tools/servers.ts'
 import { recipesOnAnyServer } from '../recipes/any-server.ts'
 import { describeWith } from '../support/describe-with.ts'
+import { useApache39 } from './apache-3.9/server.ts'
 
 const OPTIONS = { tickTime: 2000, extra: { forceSync: 'no' } }
 
@@ -98,25 +96,6 @@ describeWith([java], "a lease on Apache's ensemble", () => {
 })
 
 describeWith([maven], 'recipes on Apache ZooKeeper 3.9.5', () => {
-  let ensemble: Ensemble
-  let server: ChildProcess | undefined
-  beforeAll(async () => {
-    ensemble = await Ensemble.prepare(['java'], OPTIONS)
-    const { folder, configFile } = ensemble.server(1)
-    const pom = join(root, 'test/interop/apache-3.9/pom.xml')
-    const goal = ['dependency:copy-dependencies', `-DoutputDirectory=${folder}/lib`]
-    await promisify(execFile)('mvn', ['-q', '-B', '-f', pom, ...goal])
-    const main = 'org.apache.zookeeper.server.quorum.QuorumPeerMain'
-    server = spawn('java', ['-cp', `${folder}/lib/*`, main, configFile], { stdio: 'ignore' })
-    await until('3.9.5 serves', async () => {
-      return /version: 3\.9\.5.*Mode: standalone/s.test(
-        await ensemble.server(1).fourLetterWord('srvr'),
-      )
-    })
-  }, 300_000)
-  afterAll(async () => {
-    if (server?.kill('SIGKILL')) await once(server, 'exit')
-    await ensemble?.[Symbol.asyncDispose]()
-  })
-  recipesOnAnyServer(() => ensemble.connectString)
+  const ensemble = useApache39(OPTIONS)
+  recipesOnAnyServer(() => ensemble().connectString)
 })

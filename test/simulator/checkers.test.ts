@@ -1,6 +1,9 @@
 import { describe, expect, it } from 'vitest'
+import { Reads } from '../../exercises/build/grader/checkers/reads.ts'
+import { Sequence } from '../../exercises/build/grader/checkers/sequence.ts'
 import { utf8 } from '../../src/kernel/index.ts'
 import {
+  Admission,
   type Checker,
   ClientOrder,
   CommittedOrder,
@@ -15,8 +18,6 @@ import {
   NoCrash,
   type Observed,
   type Operation,
-  Reads,
-  Sequence,
   SessionOrder,
   SyncedReads,
   Timeliness,
@@ -720,6 +721,7 @@ describe('what clients see', () => {
 
 describe('session-order', () => {
   const write = (zxid: bigint, cxid: number): Txn => [zxid, CHANGED[1], cxid]
+  const set = { kind: 'setData', path: '/a', data: utf8('new'), version: -1 } as const
   const lost = { outcome: 'unknown', xid: 1 } as const
   const sync = { kind: 'sync', path: '/' } as const
 
@@ -731,10 +733,18 @@ describe('session-order', () => {
     return new SessionOrder(committed(...txns)).judge(run(history))
   }
 
-  it('demands that writes take effect once, and in the order of their xids', () => {
-    expect(verdict([write(1n, 1), write(2n, 3)]).outcome).toBe('holds')
-    expect(verdict([write(1n, 2), write(2n, 1)]).sentence).toContain('after a later one')
-    expect(verdict([write(1n, 1), write(2n, 1)]).sentence).toContain('twice')
+  const twoLost = (xid: number, ...txns: Txn[]) =>
+    verdict(txns, [set, -1n, lost], [set, -1n, { ...lost, xid }])
+
+  it('demands that writes take effect once, and in the order in which they were sent', () => {
+    expect(twoLost(2, write(1n, 1), write(2n, 2)).outcome).toBe('holds')
+    expect(twoLost(2, write(1n, 2), write(2n, 1)).sentence).toContain('after a later one')
+    expect(twoLost(2, write(1n, 1), write(2n, 1)).sentence).toContain('twice')
+  })
+
+  it('allows a client to use an xid again', () => {
+    expect(twoLost(1, write(1n, 1), write(2n, 1)).outcome).toBe('holds')
+    expect(twoLost(1, write(1n, 1), write(2n, 1), write(3n, 1)).sentence).toContain('twice')
   })
 
   it('demands that a refused write does not take effect', () => {
@@ -742,12 +752,12 @@ describe('session-order', () => {
     expect(
       verdict([[1n, { kind: 'error', err: -101 }, 1]], [create('/a'), 1n, refused]).outcome,
     ).toBe('holds')
-    expect(verdict([write(1n, 1)], [create('/a'), 1n, refused]).sentence).toContain('refused')
+    expect(verdict([write(1n, 1)], [set, 1n, refused]).sentence).toContain('refused')
   })
 
   it('demands that a sync settles a write without a reply, except under a replaced leader', () => {
     const synced = (committedAs: bigint, syncedAt: bigint) =>
-      verdict([write(committedAs, 1)], [create('/a'), -1n, lost], [sync, syncedAt, { xid: 2 }])
+      verdict([write(committedAs, 1)], [set, -1n, lost], [sync, syncedAt, { xid: 2 }])
     expect(synced(2n, 2n).sentence).toContain('1 writes without a reply took effect')
     expect(synced(2n, 1n).sentence).toContain('A sync overtook')
     expect(synced(0x100000001n, 1n).outcome).toBe('holds')
@@ -758,6 +768,17 @@ describe('session-order', () => {
     expect(verdict([opening], [read('/a'), 2n, {}]).outcome).toBe('holds')
     expect(verdict([opening], [read('/a'), 1n, {}]).sentence).toContain('before it was opened')
   })
+})
+
+it('admission: a server refuses only a client that has seen more than the server', () => {
+  const outcome = (zxid: bigint, lastZxidSeen: bigint) =>
+    watch(new Admission(committed(CREATED, CHANGED)), [
+      ['s2', serving('follower', zxid)],
+      ['s2', { kind: 'clientRefused', lastZxidSeen }],
+    ]).outcome
+  expect(outcome(1n, 2n)).toBe('holds')
+  expect(outcome(2n, 0x2_0000_0000n)).toBe('holds')
+  expect(outcome(2n, 0x1_0000_0000n)).toBe('violated')
 })
 
 it('timeliness: a server stops serving soon after a later epoch begins, unless it is paused', () => {

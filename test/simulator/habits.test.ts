@@ -2,12 +2,12 @@
 import { expect, it } from 'vitest'
 import { createPeer } from '../../src/peer/index.ts'
 import { Ensemble, ensembleOptions } from '../../src/simulator/index.ts'
+import type { ClientRequest } from '../../src/simulator/specification/requests.ts'
 import {
   CLIENT_LIBRARIES,
   type ClientLibrary,
   HABITS,
 } from '../../src/simulator/workload/habits.ts'
-import type { ClientRequest } from '../../src/simulator/workload/history.ts'
 import { OpCode } from '../../src/wire/index.ts'
 
 /** The client sets a watch, loses its connection, reads, and loses the reply to its close. */

@@ -3,16 +3,15 @@
  * make no sense.
  */
 import { expect, it } from 'vitest'
+import { availableCheckers } from '../../exercises/build/grader/checkers/index.ts'
+import { WriteReplies } from '../../exercises/build/grader/checkers/write-replies.ts'
+import { isAnswer, write } from '../../exercises/build/grader/checkers/write-results.ts'
 import { Prng, utf8 } from '../../src/kernel/index.ts'
 import {
-  allCheckers,
   type FinishedRun,
   History,
-  isAnswer,
   type Operation,
   type Verdict,
-  WriteOrder,
-  write,
 } from '../../src/simulator/index.ts'
 
 const data = utf8('x')
@@ -161,7 +160,7 @@ it('write-order agrees with a brute-force search on 4,000 small histories', () =
   const count = { holds: 0, violated: 0, unknown: 0, skipped: 0 }
   for (let i = 0; i < 4000; i++) {
     const history = drawHistory(random)
-    const { outcome } = new WriteOrder().judge(run(history))
+    const { outcome } = new WriteReplies().judge(run(history))
     count[outcome]++
     expect(
       outcome,
@@ -182,7 +181,7 @@ it('every checker returns a verdict on a nonsensical history', () => {
     random.pick([0n, -1n, 1n, 0x1_0000_0000n, 0x2_0000_0001n, BigInt(random.below(50))])
   const bytes = () => Uint8Array.from({ length: random.below(80) }, () => random.below(256))
   for (let i = 0; i < 400; i++) {
-    const checkers = allCheckers()
+    const checkers = availableCheckers()
     const history = new History()
     for (let j = random.below(40); j > 0; j--) {
       const operation = history.invoke(

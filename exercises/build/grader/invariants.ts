@@ -2,7 +2,6 @@
 
 import { formatId, type Zxid } from '../../../src/kernel/index.ts'
 import {
-  allCheckers,
   type Checker,
   holds,
   type Observed,
@@ -10,26 +9,30 @@ import {
   violated,
 } from '../../../src/simulator/index.ts'
 import { guaranteeOf } from '../../../tools/guarantees.ts'
+import { availableCheckers } from './checkers/index.ts'
 
-/** The stage from which each of the simulator's checkers counts. */
+/** The stage from which each checker counts. Their violations are reported in this order. */
 const FIRST_STAGES: Readonly<Record<string, number>> = {
   'no-crash': 2,
   'committed-order': 2,
+  epochs: 7,
   durability: 2,
   'client-order': 2,
   'write-order': 2,
   'synced-reads': 2,
   reads: 2,
+  watches: 4,
   sequence: 2,
-  liveness: 2,
   ephemerals: 3,
   expiry: 3,
-  watches: 4,
-  epochs: 7,
+  liveness: 2,
 }
 
 export function checkersOf(stage: number, servers: number): Checker[] {
-  const checkers = allCheckers().filter(({ name }) => (FIRST_STAGES[name] ?? Infinity) <= stage)
+  const available = availableCheckers()
+  const checkers = Object.keys(FIRST_STAGES)
+    .filter((name) => FIRST_STAGES[name]! <= stage)
+    .map((name) => available.find((checker) => checker.name === name)!)
   if (stage >= 2) checkers.push(new OnQuorum(servers))
   if (stage >= 7) checkers.push(new EpochOnQuorum(servers))
   return checkers

@@ -427,7 +427,7 @@ export class Actor extends Sender {
   private readonly addresses: ServerAddress[]
   private readonly machine: () => ScriptedClient | null
   private readonly unsent: ClientRequest[] = []
-  private readonly ended = new Map<ClientRequest, Operation>()
+  private readonly ended = new Map<Operation['request'], Operation>()
 
   constructor(scene: Scene, name: string, server: string) {
     super(name)

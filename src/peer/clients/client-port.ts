@@ -23,6 +23,7 @@ import {
 import type { ConnectionId, PeerEffect } from '../boundary.ts'
 import { framed } from '../frames.ts'
 import type { Metrics } from '../report/metrics.ts'
+import type { Observation } from '../report/observation.ts'
 import type { PeerSettings } from '../settings.ts'
 import { Addresses, FOUR_LETTER_WORDS, refusalOf, tooManyConnections } from './admission.ts'
 import { auditLines } from './audit.ts'
@@ -57,6 +58,7 @@ export interface ClientService {
   readonly sessionCount: number
   /** The zxid at which this server's current epoch starts. */
   readonly epochStart: Zxid
+  observe(observation: Observation): void
   newSessionId(): SessionId
   /** Returns an unpredictable string that is never repeated. */
   newNonce(): string
@@ -459,8 +461,10 @@ export class ClientPort implements Identities {
     this.service.metrics.connectionRequests.add()
     const refusal = refusalOf(request, this.service, this.connectionThrottle, this.settings, now)
     if (refusal !== null) {
-      if (this.service.serving)
+      if (this.service.serving) {
         this.log(`Refusing session request, ${refusal}; it must try another server`)
+        this.service.observe({ kind: 'clientRefused', lastZxidSeen: request.lastZxidSeen })
+      }
       return this.close(cnxn.id, refusal)
     }
     cnxn.state = 'connecting'

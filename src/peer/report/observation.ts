@@ -45,6 +45,8 @@ export type Observation =
   | { readonly kind: 'applied'; readonly zxid: Zxid; readonly bytes: Uint8Array }
   /** After this transaction, the tree's digest was not the expected one. */
   | { readonly kind: 'digestMismatch'; readonly zxid: Zxid }
+  /** This server serves, but has refused a client's ConnectRequest. */
+  | { readonly kind: 'clientRefused'; readonly lastZxidSeen: Zxid }
   /** This server has stopped serving. It looks for a leader again, or exits. */
   | { readonly kind: 'stoppedServing' }
   /** A restore is over. `isInForce` is true if the operator is told that it has succeeded. */

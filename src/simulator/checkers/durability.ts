@@ -4,7 +4,13 @@
  */
 import { formatId, fromUtf8, type Zxid } from '../../kernel/index.ts'
 import { KeeperErrorCode } from '../../wire/index.ts'
-import { formatOperation, type History, isWrite, type Operation } from '../workload/history.ts'
+import {
+  formatOperation,
+  type History,
+  isContended,
+  isWrite,
+  type Operation,
+} from '../workload/history.ts'
 import { MEMBERS } from './membership.ts'
 import {
   type Checker,
@@ -85,7 +91,7 @@ export function expectationsOf(history: History): Map<string, Expectation> {
   }
   for (const operation of history.operations) {
     const { request, outcome, answer, zxid } = operation
-    if (!isWrite(operation) || request.kind === 'closeSession') continue
+    if (!isWrite(operation) || !('path' in request) || isContended(request.path)) continue
     if (request.kind === 'delete') {
       const expectation = of(request.path)
       if (outcome === 'ok') expectation.deleted = operation

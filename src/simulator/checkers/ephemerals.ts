@@ -6,7 +6,7 @@
  */
 import { formatId, type SessionId } from '../../kernel/index.ts'
 import { CreateMode, KeeperErrorCode, type Transaction } from '../../wire/index.ts'
-import type { Operation } from '../workload/history.ts'
+import { isContended, type Operation } from '../workload/history.ts'
 import type { CommittedOrder } from './committed-order.ts'
 import {
   type Checker,
@@ -31,7 +31,7 @@ export class Ephemerals implements Checker {
     const created = new Map<string, Operation>()
     for (const operation of history.operations) {
       const { request, outcome, answer, sessionId, error } = operation
-      if (request.kind === 'create' && outcome === 'ok') {
+      if (request.kind === 'create' && outcome === 'ok' && !isContended(request.path)) {
         if (
           request.mode === CreateMode.EPHEMERAL ||
           request.mode === CreateMode.EPHEMERAL_SEQUENTIAL
@@ -70,6 +70,7 @@ function errorIn(
   const owned = new Map<SessionId, Set<string>>()
   const ended = new Set<SessionId>()
   for (const { header, txn } of transactions) {
+    if ('path' in txn && isContended(txn.path)) continue
     const { clientId } = header
     if ((txn.kind === 'create' || txn.kind === 'create2') && txn.ephemeral) {
       if (ended.has(clientId)) {

@@ -1,5 +1,6 @@
 /** The checkers. Each one observes a run and checks one of ZooKeeper's guarantees. */
-import type { Ensemble } from '../ensemble.ts'
+import type { Ensemble, Member } from '../ensemble.ts'
+import { Admission } from './admission.ts'
 import { ClientOrder } from './client-order.ts'
 import { CommittedOrder } from './committed-order.ts'
 import { Durability } from './durability.ts'
@@ -11,11 +12,10 @@ import { Liveness } from './liveness.ts'
 import { Membership } from './membership.ts'
 import { Memory } from './memory.ts'
 import { NoCrash } from './no-crash.ts'
-import { Reads } from './reads.ts'
 import { Restores } from './restores.ts'
-import { Sequence } from './sequence.ts'
 import { SessionOrder } from './session-order.ts'
 import { CleanShutdown } from './shutdown.ts'
+import { Specification } from './specification.ts'
 import { Stability } from './stability.ts'
 import { SyncedReads } from './synced-reads.ts'
 import { Timeliness } from './timeliness.ts'
@@ -23,8 +23,10 @@ import type { Checker } from './verdict.ts'
 import { Watches } from './watches.ts'
 import { WriteOrder } from './write-order.ts'
 
+export * from './admission.ts'
 export * from './client-order.ts'
 export * from './committed-order.ts'
+export * from './comparison.ts'
 export * from './durability.ts'
 export * from './ephemerals.ts'
 export * from './epochs.ts'
@@ -33,11 +35,10 @@ export * from './liveness.ts'
 export * from './membership.ts'
 export * from './memory.ts'
 export * from './no-crash.ts'
-export * from './reads.ts'
 export * from './restores.ts'
-export * from './sequence.ts'
 export * from './session-order.ts'
 export * from './shutdown.ts'
+export * from './specification.ts'
 export * from './stability.ts'
 export * from './synced-reads.ts'
 export * from './timeliness.ts'
@@ -45,7 +46,6 @@ export * from './tree-history.ts'
 export * from './verdict.ts'
 export * from './watches.ts'
 export * from './write-order.ts'
-export * from './write-results.ts'
 
 /** Creates the checkers that apply to this ensemble's run. */
 export function checkersFor(ensemble: Ensemble): Checker[] {
@@ -54,7 +54,7 @@ export function checkersFor(ensemble: Ensemble): Checker[] {
   if (faults.kinds.includes('restore'))
     return [new NoCrash(), new Restores(ensemble), new Liveness(), new CleanShutdown()]
   const checkers = [
-    ...allCheckers(),
+    ...allCheckers(ensemble.members),
     new KeptHistory(ensemble),
     new Timeliness(ensemble.members[0]!.settings),
   ]
@@ -62,8 +62,11 @@ export function checkersFor(ensemble: Ensemble): Checker[] {
   return [...checkers, new Memory(ensemble, settings.backlogLimit)]
 }
 
-/** Creates a new instance of every checker that applies to an ordinary run. */
-export function allCheckers(): Checker[] {
+/**
+ * Creates a new instance of every checker that applies to an ordinary run.
+ * @param members the servers whose trees are compared with the specification
+ */
+export function allCheckers(members: readonly Member[] = []): Checker[] {
   const order = new CommittedOrder()
   return [
     new NoCrash(),
@@ -75,10 +78,10 @@ export function allCheckers(): Checker[] {
     new SessionOrder(order),
     new WriteOrder(),
     new SyncedReads(),
-    new Reads(order),
     new Watches(order),
-    new Sequence(),
     new Ephemerals(order),
+    new Specification(order, members),
+    new Admission(order),
     new Expiry(),
     new Liveness(),
     new Stability(),

@@ -6,7 +6,8 @@
 import { type Millis, utf8 } from '../../kernel/index.ts'
 import { CreateMode } from '../../wire/index.ts'
 import type { Ensemble } from '../ensemble.ts'
-import type { ClientRequest } from '../workload/history.ts'
+import type { ClientRequest } from '../specification/requests.ts'
+import type { Operation } from '../workload/history.ts'
 import type { Fault } from './fault.ts'
 
 const WRITES = 2
@@ -47,7 +48,7 @@ export function move(ensemble: Ensemble, { lasts, held }: Extract<Fault, { kind:
       if (++sent === 1) world.plan(world.now, holdAndBreak)
       return { request, after: 0 }
     },
-    ended({ request }: { readonly request: ClientRequest }) {
+    ended({ request }: Operation) {
       if (request.kind !== 'create') return
       requests.push({ kind: 'sync', path: request.path }, { kind: 'exists', path: request.path })
     },

@@ -180,7 +180,7 @@ export const broadcastExhibits: readonly Exhibit[] = [
     name: 'outstanding-changes-ignored',
     description: 'A request is checked against the tree alone, without the outstanding proposals.',
     ticket: null,
-    checkers: ['sequence', 'client-order', 'durability', 'no-crash'],
+    checkers: ['specification', 'client-order', 'durability', 'no-crash'],
     patch: (peer) =>
       onServing(peer, 'leader', (role) => {
         prepOf(role).changes.add = () => {}

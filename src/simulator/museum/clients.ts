@@ -79,6 +79,18 @@ export const clientExhibits: readonly Exhibit[] = [
       }),
   },
   {
+    name: 'moved-session-not-synced',
+    description: 'A follower answers a renumbered request with the result of an older write.',
+    ticket: null,
+    faults: ['move'],
+    world: { libraries: ['kazoo'] },
+    checkers: ['specification'],
+    patch: (peer) =>
+      onServing(peer, 'learner', (role) => {
+        role['resumed'].add = () => {}
+      }),
+  },
+  {
     name: 'missed-change-not-reported',
     description: 'A client that moves gets no event for a change that it has missed.',
     ticket: null,
@@ -168,7 +180,7 @@ export const clientExhibits: readonly Exhibit[] = [
     name: 'sequence-from-child-count',
     description: 'The number of a sequential znode is the number of its siblings.',
     ticket: null,
-    checkers: ['sequence', 'client-order'],
+    checkers: ['specification', 'client-order'],
     patch: (peer) =>
       onServing(peer, 'leader', (role) => {
         const { changes } = prepOf(role)

@@ -19,7 +19,7 @@ export const hastyExhibits: readonly Exhibit[] = [
       'A snapshot that is due is written while the log is being cut, and holds what is cut off.',
     ticket: null,
     faults: LEADERS_LOST,
-    checkers: ['committed-order', 'durability', 'no-crash', 'reads'],
+    checkers: ['committed-order', 'durability', 'no-crash', 'specification'],
     patch: snapshotBesideCut,
   },
   {

@@ -5,7 +5,8 @@
 import { fromUtf8, utf8 } from '../../kernel/index.ts'
 import { exclusive, lineOf } from '../../recipes/index.ts'
 import { CreateMode, KeeperErrorCode } from '../../wire/index.ts'
-import type { ClientRequest, History, Operation } from '../workload/history.ts'
+import type { ClientRequest } from '../specification/requests.ts'
+import type { History, Operation } from '../workload/history.ts'
 import type { Workload } from '../workload/scripted-client.ts'
 
 /** A queued request, and the callback for its result. */
@@ -28,7 +29,7 @@ export class ManualClient implements Workload {
   private readonly history: History
   private readonly say: (text: string) => void
   private readonly pending: PendingRequest[] = []
-  private readonly waiting = new Map<ClientRequest, PendingRequest['onEnd']>()
+  private readonly waiting = new Map<Operation['request'], PendingRequest['onEnd']>()
   private readonly locks = new Map<string, LockAttempt>()
 
   /** @param say receives a sentence for each result */
@@ -40,7 +41,10 @@ export class ManualClient implements Workload {
 
   /** Adds a request to what the client has to do. */
   enqueue(request: ClientRequest): void {
-    this.pending.push({ request, onEnd: (operation) => this.say(formatOutcome(operation)) })
+    this.pending.push({
+      request,
+      onEnd: (operation) => this.say(formatOutcome(request, operation)),
+    })
   }
 
   /** Queues for the lock at this path, and creates the path if it is missing. */
@@ -138,7 +142,7 @@ export class ManualClient implements Workload {
   }
 }
 
-function formatOutcome({ request, outcome, answer, error }: Operation): string {
+function formatOutcome(request: ClientRequest, { outcome, answer, error }: Operation): string {
   if (request.kind === 'closeSession') {
     return outcome === 'ok'
       ? 'has closed its session'

@@ -3,7 +3,7 @@ import { type Millis, utf8 } from '../../kernel/index.ts'
 import { CreateMode } from '../../wire/index.ts'
 import type { Ensemble } from '../ensemble.ts'
 import { Controls, type ProcessControls, type ServerControls } from '../script/controls.ts'
-import type { ClientRequest } from '../workload/history.ts'
+import type { ClientRequest } from '../specification/requests.ts'
 import { type Action, ActionError } from './action.ts'
 import { ManualClient } from './manual-client.ts'
 

@@ -1,36 +1,8 @@
 /** The clients' requests and replies: the outside view of an ensemble, which most checkers use. */
 import type { Millis, SessionId, Zxid } from '../../kernel/index.ts'
-import type { EventTypeName, Stat } from '../../wire/index.ts'
-
-export type ClientRequest =
-  | {
-      readonly kind: 'create'
-      readonly path: string
-      readonly data: Uint8Array
-      readonly mode: number
-    }
-  | {
-      readonly kind: 'setData'
-      readonly path: string
-      readonly data: Uint8Array
-      readonly version: number
-    }
-  | { readonly kind: 'delete'; readonly path: string; readonly version: number }
-  | {
-      readonly kind: 'exists' | 'getData' | 'getChildren2'
-      readonly path: string
-      readonly watch?: boolean
-    }
-  | { readonly kind: 'sync'; readonly path: string }
-  | { readonly kind: 'closeSession' }
-
-/** The body of a reply. Which fields are set depends on the operation. */
-export interface Answer {
-  readonly path?: string
-  readonly data?: Uint8Array | null
-  readonly stat?: Stat
-  readonly children?: readonly string[]
-}
+import type { EventTypeName } from '../../wire/index.ts'
+import type { Answer, MultiPart, SpecifiedRequest } from '../specification/requests.ts'
+import type { Transcript } from './transcript.ts'
 
 /** One request of one client. */
 export interface Operation {
@@ -38,7 +10,7 @@ export interface Operation {
   readonly id: number
   readonly client: string
   readonly sessionId: SessionId
-  readonly request: ClientRequest
+  readonly request: SpecifiedRequest
   /** Its number on the wire, which its transaction keeps as `cxid`. */
   xid: number
   readonly invokedAt: Millis
@@ -68,16 +40,34 @@ export interface Operation {
 }
 
 /** The writes, each of which is a transaction when it succeeds. */
-export const WRITES: ReadonlySet<ClientRequest['kind']> = new Set([
+export const WRITES: ReadonlySet<SpecifiedRequest['kind']> = new Set([
   'create',
   'setData',
   'delete',
+  'setACL',
+  'multi',
   'closeSession',
 ])
 
 /** Whether the request is a transaction when it succeeds. */
 export function isWrite({ request }: Operation): boolean {
   return WRITES.has(request.kind)
+}
+
+/** The top of the subtree in which clients contend. */
+export const CONTENDED = '/contended'
+
+/**
+ * Any client may delete, replace or protect such a znode at any time. Only the specification can
+ * tell what a client must see there, so the checkers of single znodes leave it out.
+ */
+export function isContended(path: string): boolean {
+  return path.startsWith(CONTENDED)
+}
+
+export function pathsOf(request: SpecifiedRequest): string[] {
+  if (request.kind === 'multi') return request.parts.map(({ path }) => path)
+  return 'path' in request ? [request.path] : []
 }
 
 /** A one-shot watch that was set. */
@@ -119,6 +109,7 @@ export interface SessionRecord {
 /** All requests, replies and watch events of a run. */
 export class History {
   readonly operations: Operation[] = []
+  readonly transcripts: Transcript[] = []
   readonly sessions = new Map<SessionId, SessionRecord>()
   readonly watches: WatchRecord[] = []
   /** Watch events that came although their client had no such watch. */
@@ -145,7 +136,7 @@ export class History {
     client: string,
     sessionId: SessionId,
     server: string,
-    request: ClientRequest,
+    request: SpecifiedRequest,
     at: Millis,
   ): Operation {
     const connection = this.sessions.get(sessionId)?.moves ?? 0
@@ -175,13 +166,18 @@ export class History {
   }
 }
 
+export function formatRequest(request: SpecifiedRequest | MultiPart): string {
+  if (request.kind === 'multi') return `multi (${request.parts.map(formatRequest).join(', ')})`
+  if (!('path' in request)) return request.kind
+  const isConditional = 'version' in request && request.version !== -1
+  return `${request.kind} ${request.path}${isConditional ? ` if version ${request.version}` : ''}`
+}
+
 /** Describes an operation in one line, for verdicts. */
 export function formatOperation(operation: Operation): string {
   const { request, client, outcome, zxid, invokedAt, endedAt, server } = operation
-  const what =
-    request.kind === 'closeSession'
-      ? 'closeSession'
-      : `${request.kind} ${operation.answer.path ?? request.path}`
+  const { path } = operation.answer
+  const what = path === undefined ? formatRequest(request) : `${request.kind} ${path}`
   const when = Number.isFinite(endedAt)
     ? `${invokedAt.toFixed(1)}–${endedAt.toFixed(1)} ms`
     : `from ${invokedAt.toFixed(1)} ms`

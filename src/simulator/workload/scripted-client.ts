@@ -8,31 +8,29 @@ import {
   type ClientEvent,
   type ClientTimer,
   type Cnxn,
-  type ClientRequest as MachineRequest,
   newCnxn,
   type Outcome,
   type Token,
   type WatchedEvent,
 } from '../../client/index.ts'
-import type { Millis, Now, Prng, SessionId } from '../../kernel/index.ts'
-import { KeeperErrorCode, OPEN_ACL_UNSAFE } from '../../wire/index.ts'
+import { type Millis, type Now, type Prng, type SessionId, utf8 } from '../../kernel/index.ts'
+import { KeeperErrorCode } from '../../wire/index.ts'
+import type { Answer, SpecifiedRequest } from '../specification/requests.ts'
 import type { HostEffect, HostEvent, HostedMachine } from '../world/boundary.ts'
+import { forMachine } from './encoding.ts'
 import { type Habits, stepWithHabits } from './habits.ts'
-import type {
-  Answer,
-  ClientRequest,
-  History,
-  Operation,
-  SessionRecord,
-  WatchRecord,
-} from './history.ts'
+import type { History, Operation, SessionRecord, WatchRecord } from './history.ts'
 
 /** Decides what a client does next. */
 export interface Workload {
   /** The next request and the delay before it, in ms; null if there is none for now. */
-  next(): { readonly request: ClientRequest; readonly after: Millis } | null
+  next(): { readonly request: SpecifiedRequest; readonly after: Millis } | null
   /** An operation has ended, in whatever way. */
   ended(operation: Operation): void
+  /** The `user:password` with which the client authenticates, if it does. */
+  readonly credentials?: string
+  /** Whether the client opens a new session after the close that is in flight. */
+  readonly reopens?: boolean
 }
 
 /** A server as a client knows it. */
@@ -73,7 +71,7 @@ export class ScriptedClient implements HostedMachine {
   private readonly pending = new Map<Token, Operation>()
   private readonly watches = new Map<Token, WatchRecord>()
   /** The workload's next request, which has not been sent yet. */
-  private upcoming: ClientRequest | null = null
+  private upcoming: SpecifiedRequest | null = null
   private upcomingReady = false
   /** True between two sessions. A connection attempt in progress belongs to the old session. */
   private isResting = false
@@ -209,8 +207,10 @@ export class ScriptedClient implements HostedMachine {
       : outcome.code !== KeeperErrorCode.CONNECTIONLOSS
     if (answered) this.onAnswer(token, operation, outcome)
     else operation.outcome = 'unknown'
+
+    const { reopens = false } = this.options.workload
     this.options.workload.ended(operation)
-    if (operation.request.kind === 'closeSession') this.onCloseSettled(answered)
+    if (operation.request.kind === 'closeSession') this.onCloseSettled(answered, reopens)
   }
 
   private onAnswer(token: Token, operation: Operation, outcome: Outcome): void {
@@ -291,10 +291,11 @@ export class ScriptedClient implements HostedMachine {
 
   // Sessions.
 
-  private onCloseSettled(answered: boolean): void {
-    if (answered || !this.options.habits.retriesClose) {
+  private onCloseSettled(answered: boolean, reopens: boolean): void {
+    if (answered || reopens || !this.options.habits.retriesClose) {
       this.endSession(answered ? 'closed' : 'given up')
-      this.done = true
+      if (reopens) this.begin(0n, NO_PASSWORD)
+      else this.done = true
     } else if (this.session !== null) this.begin(this.session.sessionId, this.cnxn.passwd)
   }
 
@@ -331,6 +332,10 @@ export class ScriptedClient implements HostedMachine {
       seed: BigInt(random.next()),
       ...limits,
     })
+
+    const { credentials } = this.options.workload
+    if (credentials) cnxn.credentials.push({ scheme: 'digest', auth: utf8(credentials) })
+
     // Keeps the caller's list, which a demo may still change, and starts at a random server.
     return Object.assign(cnxn, { servers, nextServer: random.below(servers.length) })
   }
@@ -359,7 +364,7 @@ export class ScriptedClient implements HostedMachine {
     }
   }
 
-  private invoke(request: ClientRequest, now: Now): void {
+  private invoke(request: SpecifiedRequest, now: Now): void {
     const { history, name, servers, trueTime } = this.options
     const server = servers.find(({ host }) => host === this.cnxn.server?.host)?.name ?? ''
     const token = ++this.lastToken
@@ -372,25 +377,6 @@ export class ScriptedClient implements HostedMachine {
       now,
     )
     operation.xid = this.cnxn.lastXid
-  }
-}
-
-function forMachine(request: Exclude<ClientRequest, { kind: 'closeSession' }>): MachineRequest {
-  const { path } = request
-  switch (request.kind) {
-    case 'create':
-      return {
-        op: 'create2',
-        record: { path, data: request.data, acl: OPEN_ACL_UNSAFE, flags: request.mode },
-      }
-    case 'setData':
-      return { op: 'setData', record: { path, data: request.data, version: request.version } }
-    case 'delete':
-      return { op: 'delete', record: { path, version: request.version } }
-    case 'sync':
-      return { op: 'sync', record: { path } }
-    default:
-      return { op: request.kind, record: { path, watch: request.watch === true } }
   }
 }
 

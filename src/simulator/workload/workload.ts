@@ -1,7 +1,8 @@
 /** The requests that simulated clients send. */
 import { type Millis, type Prng, utf8 } from '../../kernel/index.ts'
 import { CreateMode } from '../../wire/index.ts'
-import { type ClientRequest, type Operation, WRITES } from './history.ts'
+import type { SpecifiedRequest } from '../specification/requests.ts'
+import { isContended, type Operation, WRITES } from './history.ts'
 import type { Workload } from './scripted-client.ts'
 
 /** The znode that all clients write. */
@@ -33,8 +34,8 @@ export class MixedWorkload implements Workload {
   /** How many writes were acknowledged. */
   writes = 0
   private readonly name: string
-  private readonly random: Prng
-  private pace: Pace
+  protected readonly random: Prng
+  protected pace: Pace
   private readonly dataMax: number
   private readonly own: string[] = []
   private readonly ephemerals: string[] = []
@@ -61,7 +62,7 @@ export class MixedWorkload implements Workload {
     this.ending = close ? 'close' : 'idle'
   }
 
-  next(): { request: ClientRequest; after: Millis } | null {
+  next(): { request: SpecifiedRequest; after: Millis } | null {
     if (this.ending === 'close') {
       this.ending = 'closing'
       return { request: { kind: 'closeSession' }, after: 0 }
@@ -72,22 +73,32 @@ export class MixedWorkload implements Workload {
 
   ended({ request, outcome }: Operation): void {
     if (outcome === 'ok' && WRITES.has(request.kind)) this.writes++
-    const isOwn =
-      request.kind === 'create' && request.mode === CreateMode.PERSISTENT && request.path !== SHARED
-    if (isOwn && outcome === 'ok') this.own.push(request.path)
-    if (request.kind === 'create' && request.mode === CreateMode.EPHEMERAL && outcome === 'ok')
-      this.ephemerals.push(request.path)
     if (request.kind === 'closeSession' && outcome === 'unknown') this.ending = 'close'
+
+    if (request.kind !== 'create' || outcome !== 'ok') return
+    if (request.path === SHARED || isContended(request.path)) return
+    if (request.mode === CreateMode.PERSISTENT) this.own.push(request.path)
+    if (request.mode === CreateMode.EPHEMERAL) this.ephemerals.push(request.path)
   }
 
   private pause(): Millis {
     if (this.burst-- > 0) return this.random.below(this.pace.thinkMax + 1)
     this.burst = this.random.below(this.pace.burstMax ?? BURST_MAX)
+    return this.rest()
+  }
+
+  /** The time until the next burst. */
+  protected rest(): Millis {
     return this.random.below(this.pace.restMax + 1)
   }
 
-  private draw(): ClientRequest {
-    const data = utf8(`${this.name} ${++this.count}`.padEnd(this.length()))
+  /** No two writes have the same data. */
+  protected nextData(): Uint8Array {
+    return utf8(`${this.name} ${++this.count}`.padEnd(this.length()))
+  }
+
+  protected draw(): SpecifiedRequest {
+    const data = this.nextData()
     const dice = this.random.below(100)
     if (this.count === 1) return { kind: 'create', path: SHARED, data, mode: CreateMode.PERSISTENT }
     if (dice < 22) {
@@ -143,15 +154,15 @@ export class MixedWorkload implements Workload {
 export class ListedWorkload implements Workload {
   /** Whether every request has been answered. */
   finished = false
-  private readonly requests: ClientRequest[]
-  private readonly asked: ClientRequest[] = []
+  private readonly requests: SpecifiedRequest[]
+  private readonly asked: SpecifiedRequest[] = []
 
-  constructor(requests: readonly ClientRequest[]) {
+  constructor(requests: readonly SpecifiedRequest[]) {
     this.requests = [...requests].reverse()
     this.finished = requests.length === 0
   }
 
-  next(): { request: ClientRequest; after: Millis } | null {
+  next(): { request: SpecifiedRequest; after: Millis } | null {
     const request = this.requests.pop()
     if (request === undefined) return null
     this.asked.push(request)

@@ -3,8 +3,9 @@
  * order. An unanswered write takes effect at some point after it was sent, or never. The search
  * tries the next answered write first, so it does not backtrack on a correct history.
  */
-import { KeeperErrorCode } from '../../wire/index.ts'
-import type { ClientRequest, Operation } from '../workload/history.ts'
+
+import type { Operation, SpecifiedRequest } from '../../../../src/simulator/index.ts'
+import { KeeperErrorCode } from '../../../../src/wire/index.ts'
 
 /** `unknown` means that the search ran out of its budget. */
 export type Explanation = 'explained' | 'unexplained' | 'unknown'
@@ -75,7 +76,7 @@ export function explain(
 }
 
 interface Unanswered {
-  readonly request: ClientRequest
+  readonly request: SpecifiedRequest
   /** How many of the answered writes had ended before this one was asked for. */
   readonly notBefore: number
 }
@@ -101,7 +102,7 @@ function groupsOf(
 
 /** Applies a write to the model. Source: `PrepRequestProcessor.pRequest2Txn`. */
 export function write(
-  request: ClientRequest,
+  request: SpecifiedRequest,
   znode: Znode,
 ): { readonly znode: Znode; readonly error: number } {
   if (request.kind === 'create')

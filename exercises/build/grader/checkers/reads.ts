@@ -3,12 +3,18 @@
  * the reply. A server may be behind, but it never returns a mixture of states, or uncommitted data.
  * Source: Programmer's Guide, "Consistency Guarantees".
  */
-import { equalBytes, formatId } from '../../kernel/index.ts'
-import { KeeperErrorCode } from '../../wire/index.ts'
-import type { Operation } from '../workload/history.ts'
-import type { CommittedOrder } from './committed-order.ts'
-import { TreeHistory } from './tree-history.ts'
-import { type Checker, type FinishedRun, holds, type Verdict, violated } from './verdict.ts'
+import { equalBytes, formatId } from '../../../../src/kernel/index.ts'
+import {
+  type Checker,
+  type CommittedOrder,
+  type FinishedRun,
+  holds,
+  type Operation,
+  TreeHistory,
+  type Verdict,
+  violated,
+} from '../../../../src/simulator/index.ts'
+import { KeeperErrorCode } from '../../../../src/wire/index.ts'
 
 export class Reads implements Checker {
   readonly name = 'reads'

@@ -3,9 +3,16 @@
  * increases its version.
  * Source: `PrepRequestProcessor` (the parent's cversion, and `checkAndIncVersion`).
  */
-import { CreateMode, KeeperErrorCode } from '../../wire/index.ts'
-import type { Operation } from '../workload/history.ts'
-import { type Checker, type FinishedRun, holds, type Verdict, violated } from './verdict.ts'
+
+import {
+  type Checker,
+  type FinishedRun,
+  holds,
+  type Operation,
+  type Verdict,
+  violated,
+} from '../../../../src/simulator/index.ts'
+import { CreateMode, KeeperErrorCode } from '../../../../src/wire/index.ts'
 
 export class Sequence implements Checker {
   readonly name = 'sequence'
