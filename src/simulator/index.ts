@@ -45,13 +45,13 @@
  *   {@link Epochs} (an epoch has one leader, and no epoch on a disk decreases), {@link Durability}
  *   (acknowledged writes survive the last restart), {@link Membership} (so does the last
  *   reconfiguration).
- * - Writes and reads: {@link WriteOrder} (writes are linearizable), {@link Reads} (a read shows a
- *   state that really existed), {@link SyncedReads} (a read after a sync is not stale),
- *   {@link Sequence} (sequence numbers and versions count correctly).
+ * - Writes and reads: {@link Specification} (every reply, event and tree is that of one
+ *   {@link SequentialZooKeeper}), {@link WriteOrder} (the order of the writes agrees with real
+ *   time), {@link SyncedReads} (a read after a sync is not stale).
  * - Sessions: {@link ClientOrder} (no client goes back in time), {@link SessionOrder} (a write
  *   without a reply keeps its place), {@link Watches} (a watch fires once, before any newer data),
  *   {@link Ephemerals} (they live as long as their session), {@link Expiry} (no session expires
- *   early).
+ *   early), {@link Admission} (only a server that is behind refuses a client).
  * - The whole ensemble: {@link Liveness} (after the faults, it serves all clients again),
  *   {@link Timeliness} (no server outlives its epoch for long), {@link NoCrash} (no server throws).
  * - In some worlds: {@link Restores} (a successful restore stays), {@link Memory} (a slow server
@@ -69,6 +69,9 @@
  * ({@link MixedWorkload}). Limits such as the length of committedLog are low, and each world draws
  * its settings from its seed ({@link variedOptions}). {@link BatchSummary} adds up the results of
  * many seeds.
+ *
+ * **A checker sees only what the load does.** So the clients of `npm run simulate` also contend for
+ * a few nested znodes ({@link ContendedRequests}), with the habits of other client libraries.
  *
  * **When a guarantee is violated**, the run is shrunk for as long as the violation remains
  * ({@link shrinkRun}): less load, an earlier end, fewer and shorter faults. What is left is what

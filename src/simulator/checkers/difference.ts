@@ -14,7 +14,9 @@ export function differenceOf(seen: unknown, expected: unknown, field = ''): stri
   }
   if (field === 'children') return differenceOfNames(Object.values(seen), Object.values(expected))
 
-  for (const key of new Set([...Object.keys(expected), ...Object.keys(seen)])) {
+  const extra = Object.keys(seen).filter((key) => !(key in expected))
+  for (const key of Object.keys(expected).concat(extra)) {
+    if (seen[key] === expected[key]) continue
     const difference = differenceOf(seen[key], expected[key], field ? `${field}.${key}` : key)
     if (difference !== null) return difference
   }

@@ -253,11 +253,11 @@ export class SequentialZooKeeper {
   }
 }
 
-class Refusal extends Error {
+/** It is not an `Error`, because a refusal is an ordinary result and needs no stack trace. */
+class Refusal {
   readonly code: KeeperErrorName
 
   constructor(code: KeeperErrorName) {
-    super(code)
     this.code = code
   }
 }

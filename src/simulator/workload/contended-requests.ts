@@ -31,6 +31,8 @@ type Write = Exclude<MultiPart, { kind: 'check' }>
 
 export class ContendedRequests {
   private readonly user: ACL['id']
+  /** No other client writes here, so the damage from a wrong replay stays until it is seen. */
+  private readonly home: string
   private readonly features: readonly LoadFeature[]
   private readonly random: Prng
   private readonly nextData: () => Uint8Array
@@ -42,6 +44,7 @@ export class ContendedRequests {
     nextData: () => Uint8Array,
   ) {
     this.user = digestId(name, PASSWORD)
+    this.home = `${CONTENDED}-${name}`
     this.features = features
     this.random = random
     this.nextData = nextData
@@ -53,9 +56,10 @@ export class ContendedRequests {
     if (dice < 35) return [this.read()]
     if (dice < 40 && this.has('acls'))
       return [{ kind: 'setACL', path: this.path(), acl: this.acl(), version: this.version() }]
-    if (dice < 75) return [this.write()]
-    if (dice < 85) return this.together(this.replaceParent())
-    if (dice < 90 && this.has('ephemerals')) return [this.join(), { kind: 'closeSession' }]
+    if (dice < 70) return [this.write()]
+    if (dice < 77) return this.together(this.replace(this.home))
+    if (dice < 85) return this.together(this.replace(PARENT))
+    if (dice < 90 && this.has('ephemerals')) return this.joinAndLeave()
     return this.together([this.write(), this.write()])
   }
 
@@ -78,19 +82,24 @@ export class ContendedRequests {
     return { kind, path, data: this.nextData(), version: this.version() }
   }
 
-  /** A snapshot that is written meanwhile may hold the new znodes, beside a log of the old ones. */
-  private replaceParent(): Write[] {
+  /** A snapshot that is written meanwhile may hold the new znodes, and the log deletes the old. */
+  private replace(parent: string): Write[] {
+    const child = `${parent}/x`
     return [
-      { kind: 'delete', path: CHILD, version: -1 },
-      { kind: 'delete', path: PARENT, version: -1 },
-      this.create(PARENT),
-      this.create(CHILD),
+      { kind: 'delete', path: child, version: -1 },
+      { kind: 'delete', path: parent, version: -1 },
+      this.create(parent),
+      this.create(child),
     ]
   }
 
-  /** Creates an ephemeral child of the parent that other clients keep deleting. */
-  private join(): Create {
-    return { kind: 'create', path: CHILD, data: this.nextData(), mode: CreateMode.EPHEMERAL }
+  /** Ends the session while writes to its ephemeral znode, and to the parent, may be in flight. */
+  private joinAndLeave(): SpecifiedRequest[] {
+    return [
+      { kind: 'create', path: CHILD, data: this.nextData(), mode: CreateMode.EPHEMERAL },
+      ...(this.random.below(2) === 0 ? this.together(this.replace(PARENT)) : []),
+      { kind: 'closeSession' },
+    ]
   }
 
   private together(writes: Write[]): SpecifiedRequest[] {

@@ -54,7 +54,7 @@ export function isWrite({ request }: Operation): boolean {
   return WRITES.has(request.kind)
 }
 
-/** The top of the subtree in which clients contend. */
+/** The paths of the contended load begin with this. */
 export const CONTENDED = '/contended'
 
 /**
