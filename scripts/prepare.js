@@ -3,7 +3,7 @@
  * packs, and when another project installs this folder or its git URL. It is JavaScript because it
  * may run in a clone in which nothing is installed yet.
  */
-import './node-version.js'
+import '../src/cli/node-version.js'
 import { spawnSync } from 'node:child_process'
 import fs from 'node:fs'
 import path from 'node:path'

@@ -5,7 +5,7 @@
  * The commands load this file themselves, because npm skips `prestart` and its like for a user who
  * has set `ignore-scripts`.
  */
-import './node-version.js'
+import '../src/cli/node-version.js'
 import { spawnSync } from 'node:child_process'
 import fs from 'node:fs'
 import path from 'node:path'

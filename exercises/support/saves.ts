@@ -1,6 +1,6 @@
 /**
  * Notices saves by polling. `fs.watch` misses too many: on Linux before Node 24, its recursive mode
- * loses a file that an editor has replaced, and a folder that WSL shares with Windows has no events.
+ * loses a file that an editor has replaced, and some shared folders send no events at all.
  */
 import { readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'

@@ -26,11 +26,20 @@ let building = 0
 export async function runProgram(entry) {
   // As in `signals.ts`, which is not loaded yet.
   process.on('SIGUSR1', () => undefined)
+  await setUpFreshClone()
+
   const file = await asOneFile(entry)
   if (file === entry.href) (await import('tsx/esm/api')).register()
   // Makes stack traces name the sources instead of the bundle.
   process.setSourceMapsEnabled(true)
   await import(file)
+}
+
+/** A server does not need all of the course's packages, so only a clone without any gets them. */
+async function setUpFreshClone() {
+  const setup = path.join(ROOT, 'scripts/setup.js')
+  const isFresh = fs.existsSync(setup) && !fs.existsSync(path.join(ROOT, 'node_modules/esbuild'))
+  if (isFresh) await import(pathToFileURL(setup).href)
 }
 
 /**

@@ -149,6 +149,18 @@ it('npx zk runs a changed source without building the package again', () => {
   expect(builtAt()).toBe(before)
 })
 
+it("a server's commands do not need the course's other files and packages", () => {
+  const vitest = path.join(clone, 'node_modules/vitest')
+  const scripts = path.join(clone, 'scripts')
+
+  for (const folder of [vitest, scripts]) {
+    fs.renameSync(folder, `${folder}.away`)
+    const help = spawnSync(process.execPath, ['bin/zk.js', '--help'], { cwd: clone })
+    expect([help.status, String(help.stderr)]).toEqual([0, ''])
+    fs.renameSync(`${folder}.away`, folder)
+  }
+})
+
 it("the lab leaves the book's port free, under which a browser stores the reader's edits", () => {
   expect(npm(['run', 'lab', '--', '--help']).stdout).toContain('(default: 8090)')
 })

@@ -43,7 +43,9 @@ it("no chapter's script needs a package before it can install one", async () => 
     .filter((name) => name.endsWith('.ts'))
     .map((name) => `./chapters/${name}`)
 
-  expect(await packagesOf([...scripts, './bin/zk.js', './scripts/prepare.js'])).toEqual([])
+  expect(
+    await packagesOf([...scripts, './bin/zk.js', './scripts/setup.js', './scripts/prepare.js']),
+  ).toEqual([])
 })
 
 it('a package is found behind other imports', async () => {
