@@ -10,6 +10,7 @@
 import { about, showWhyItStepsDown } from './04-zab/about.ts'
 import * as explain from './04-zab/explanations.ts'
 import { oneSale } from './04-zab/one-sale.ts'
+import { promise } from './04-zab/promise.ts'
 import { stableLeader } from './support/servers.ts'
 import { chapter, outcomeOf, story } from './support/story.ts'
 
@@ -77,4 +78,4 @@ const crash = story('A leader dies with two writes in flight', async (sim, narra
   if (!flags.has('late')) await sellToDan()
 })
 
-export default chapter(import.meta.url, [crash, oneSale], about)
+export default chapter(import.meta.url, [crash, oneSale, promise], about)

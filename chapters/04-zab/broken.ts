@@ -9,6 +9,12 @@ const NUMBER_DECIDES: Broken = {
 }
 
 export const broken: BrokenRules = {
+  'no-promise': {
+    source: 'src/zab/learner.ts',
+    edits: [
+      ['  if (epoch < acceptedEpoch) return abandon(state, out, notes.epochTooLow(state))\n', ''],
+    ],
+  },
   'no-trunc': {
     source: SYNC_DECISION,
     edits: [

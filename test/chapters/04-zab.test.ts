@@ -61,10 +61,18 @@ describe('the demo of chapter 04', { timeout: DEMO_TIMEOUT }, () => {
 
   it('plays one story, with or without its messages', async () => {
     const [all, second] = [await printed(), await printed('--story 2')]
-    expect(scenesOf(second).slice(1)).toEqual(scenesOf(all).slice(-1))
+    expect(scenesOf(second).slice(1)).toEqual(scenesOf(all).slice(-2, -1))
     const brief = await printed('--story 1 --brief')
     expect(brief).toContain('Seat 3 is sold to Dan.')
     expect(brief).not.toMatch(/●|For comparison/)
+  })
+
+  it('refuses an older leader because of the line that keeps the promise', async () => {
+    expect(await printed('--story 3')).toContain('s2 refuses: epoch 0x1 is below 0x2')
+
+    const broken = await printed('--story 3 --broken no-promise')
+    expect(broken).toMatch(/NEWLEADER epoch 1\n.*An assertion stops s2/)
+    expect(broken).not.toContain('refuses')
   })
 
   it('states the rule for TRUNC before the rule for SNAP', async () => {
@@ -72,7 +80,7 @@ describe('the demo of chapter 04', { timeout: DEMO_TIMEOUT }, () => {
   })
 
   it.each([
-    ['--story 3', /there is no story 3.*\n +1 +A leader dies/],
+    ['--story 4', /there is no story 4.*\n +1 +A leader dies/],
     ['--story x', /the number of a story/],
     ['--story 1 --ask', /cannot be used with/],
     ['--servers 4', /--servers/],
@@ -96,7 +104,7 @@ function positions(names: readonly string[], wanted: readonly string[]): number[
 
 /** The rows of the last table of a story, without blanks: one mark for each transaction. */
 function lastTable(story: string): string[] {
-  const scene = scenesOf(story).at(-2) ?? ''
+  const scene = scenesOf(story).at(-3) ?? ''
   return scene
     .split('\n')
     .flatMap((line) => /^ {2}s\d +(.*) 2$/.exec(line)?.[1]?.replaceAll(' ', '') ?? [])

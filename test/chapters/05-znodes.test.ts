@@ -1,6 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import { ask } from '../../chapters/05-znodes/question.ts'
-import { demoOf } from './demo.ts'
+import { Outputs } from '../../scripts/book/outputs.ts'
+import { startEnsemble } from '../../src/testing.ts'
+import { DEMO_TIMEOUT, demoOf } from './demo.ts'
 
 const { scenes } = demoOf('05-znodes')
 
@@ -46,4 +48,13 @@ describe('chapter 05', () => {
     expect(new Set(questions.map(({ answer }) => answer)).size).toBeGreaterThan(3)
     expect(questions.every(({ choices = [] }) => choices.length > 1)).toBe(true)
   })
+})
+
+it('the listed client works on a real server, also twice', { timeout: DEMO_TIMEOUT }, async () => {
+  await using ensemble = await startEnsemble({ servers: 1 })
+  const command = `npx tsx chapters/05-znodes/client.ts ${ensemble.connectString}`
+  const success = { status: 0, stdout: '39 tickets are left\n' }
+
+  expect(await new Outputs().run(command)).toMatchObject(success)
+  expect(await new Outputs().run(command)).toMatchObject(success)
 })

@@ -1,8 +1,11 @@
 import { describe, expect, it } from 'vitest'
+import { lock } from '../../chapters/09-recipes/lock.ts'
 import { ask } from '../../chapters/09-recipes/question.ts'
 import chapter from '../../chapters/09-recipes.ts'
 import type { ScriptEvent } from '../../chapters/support/demo.ts'
 import { DEFAULT_CHOICES, playStory } from '../../chapters/support/play.ts'
+import { runtime } from '../../chapters/support/runtime.ts'
+import { Simulator } from '../../src/simulator/index.ts'
 import { DEMO_TIMEOUT, demoOf } from './demo.ts'
 
 describe('chapter 09', { timeout: DEMO_TIMEOUT }, () => {
@@ -49,4 +52,52 @@ describe('chapter 09', { timeout: DEMO_TIMEOUT }, () => {
     expect(waiting).toBeGreaterThan(10)
     expect(waiting).toBeLessThan(60)
   })
+})
+
+describe('the lock that chapter 09 lists', () => {
+  it.each([
+    { crashes: 'p1', expected: 'p1 locks, p2 locks, p2 unlocks, p3 locks, p3 unlocks' },
+    { crashes: 'p2', expected: 'p1 locks, p1 unlocks, p3 locks, p3 unlocks' },
+  ])('serves three contenders in turn if $crashes crashes', ({ crashes, expected }) =>
+    new Simulator(runtime, {}).play(async (sim) => {
+      await (await sim.client('app')).create('/lock')
+      const events: string[] = []
+      const tokens: bigint[] = []
+      const contend = (name: string) =>
+        sim.run(name, async (connect) => {
+          const zk = connect()
+          const { token, unlock } = await lock(zk, '/lock')
+          events.push(`${name} locks`)
+          tokens.push(token)
+          // The session of a crashed waiter expires meanwhile.
+          await zk.sleep(5000)
+          events.push(`${name} unlocks`)
+          await unlock()
+        })
+
+      const programs: Promise<void>[] = []
+      for (const name of ['p1', 'p2', 'p3']) {
+        programs.push(contend(name))
+        await sim.sleep(100)
+      }
+      sim.process(crashes).kill()
+      await Promise.all(programs)
+
+      expect(events.join(', ')).toBe(expected)
+      for (const [i, token] of tokens.entries()) expect(token).toBeGreaterThan(tokens[i - 1] ?? 0n)
+    }),
+  )
+
+  it('does not wait for a znode that has gone since it read the list', () =>
+    new Simulator(runtime, {}).play(async (sim) => {
+      const zk = await sim.client('app')
+      await zk.create('/lock')
+      const first = await lock(zk, '/lock')
+
+      // A session's requests run in order, so the delete comes between getChildren and exists.
+      const second = lock(zk, '/lock')
+      await zk.sync('/lock')
+      await first.unlock()
+      expect((await second).token).toBeGreaterThan(first.token)
+    }))
 })

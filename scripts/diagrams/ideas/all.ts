@@ -5,6 +5,7 @@ import type { Drawing } from '../drawing.ts'
 import { balcony, histories } from './comparisons.ts'
 import { shrinking, zabBesideRaft } from './last-chapters.ts'
 import { acceptors, sessionLine, snapshotAndLog, votes } from './machines.ts'
+import { processors } from './processors.ts'
 import { overlap, survival } from './proofs.ts'
 import { lockLine, positions, quorums, znodes } from './rules.ts'
 import { latencyPlot, throughputPlot } from './scale.ts'
@@ -44,6 +45,7 @@ export async function ideaPictures(printed: Printed): Promise<Drawing[]> {
       snapshot: snapshotAndLog(),
     }),
     ...from('scripts/diagrams/ideas/proofs.ts', { overlap: overlap(), survival: survival() }),
+    ...from('scripts/diagrams/ideas/processors.ts', { processors: processors() }),
     ...from(write, { write: oneWrite(printed) }),
     ...from(logs, { logs: threeLogs(printed) }),
     ...from(event, { event: eventFirst(printed) }),

@@ -11,14 +11,15 @@ interface Disk {
 }
 
 const VERIFIER = majority([1n, 2n, 3n, 4n, 5n])
-const CONFIRMED = 'Ben'
+/** Not Ben, whose sale is the unconfirmed one in chapter 04. */
+const CONFIRMED = 'Eve'
 
 const SHORT: Disk = { epoch: 1n, sales: ['Ada'] }
-const WITH_BEN: Disk = { epoch: 1n, sales: ['Ada', CONFIRMED] }
+const WITH_SALE: Disk = { epoch: 1n, sales: ['Ada', CONFIRMED] }
 const AT_FIRST: readonly Disk[] = [
   { epoch: 1n, sales: ['Ada', CONFIRMED, 'Cleo'] },
-  WITH_BEN,
-  WITH_BEN,
+  WITH_SALE,
+  WITH_SALE,
   SHORT,
   SHORT,
 ]
@@ -45,11 +46,11 @@ export function overlap(): Picture {
     .text(360, 28, 'The best server of any quorum has every confirmed sale', { size: 'title' })
     .box(x(1) - 56, 72, x(3) - x(1) + 112, 160, '', 'one')
     .box(x(3) - 56, 88, x(5) - x(3) + 112, 160, '', 'two')
-    .text(x(2), 62, "this quorum has stored Ben's sale", { tone: 'one' })
+    .text(x(2), 62, "this quorum has stored Eve's sale", { tone: 'one' })
     .text(x(5) + 56, 78, 'this quorum votes later', { tone: 'two', anchor: 'end' })
   for (const [i, { epoch, sales }] of AT_FIRST.entries()) {
     picture.text(x(i + 1), 112, `s${i + 1}${i < 2 ? ' (down)' : ''}`, { size: 'title' })
-    picture.text(x(i + 1), 130, `currentEpoch ${epoch}`, { size: 'small' })
+    picture.text(x(i + 1), 130, `in epoch ${epoch}`, { size: 'small' })
     for (const [row, sale] of sales.entries()) {
       picture.box(
         x(i + 1) - 36,
@@ -75,7 +76,7 @@ export function overlap(): Picture {
     .text(
       360,
       322,
-      `currentEpoch decides first. Here it is equal, so the last zxid decides for s${winner}.`,
+      `The epoch decides first. Here it is equal, so the last zxid decides for s${winner}.`,
     )
 }
 
@@ -93,7 +94,7 @@ export function survival(): Picture {
       disks: AT_FIRST,
       quorum: [1, 2, 3],
       leader: 1,
-      caption: ["A quorum has Ben's", 'sale on disk.'],
+      caption: ["A quorum has Eve's", 'sale on disk.'],
     },
     {
       title: 'Epoch 2: discovery',
@@ -114,11 +115,11 @@ export function survival(): Picture {
       disks: synchronized,
       quorum: [1, 2, 5],
       leader: third,
-      caption: ['The later epoch beats the', 'longer log. Cleo is dropped,', 'but Ben is kept.'],
+      caption: ['The later epoch beats the', 'longer log. Cleo is dropped,', 'but Eve is kept.'],
     },
   ]
   const y = (sid: number) => 82 + 44 * (sid - 1)
-  picture.text(390, 28, 'A confirmed sale (Ben) survives every change of leader', { size: 'title' })
+  picture.text(390, 28, 'A confirmed sale (Eve) survives every change of leader', { size: 'title' })
   for (let sid = 1; sid <= 5; sid++) picture.text(24, y(sid) + 22, `s${sid}`)
   for (const [column, { title, disks, quorum, leader, caption }] of steps.entries()) {
     const x = 46 + 182 * column
@@ -131,7 +132,7 @@ export function survival(): Picture {
     for (const [row, line] of caption.entries())
       picture.text(x + 86, 316 + 17 * row, line, { size: 'small' })
   }
-  const legend = '★ the leader · green: in the quorum, has Ben · orange: in the quorum, lacks Ben'
+  const legend = '★ the leader · green: in the quorum, has Eve · orange: in the quorum, lacks Eve'
   return picture.text(390, 390, `${legend} · grey: not in the quorum`, {
     tone: 'faint',
     size: 'small',
