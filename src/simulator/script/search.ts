@@ -43,16 +43,20 @@ export interface SearchReport {
 type Script = (sim: Simulator) => Promise<unknown>
 
 const FAULT_NAMES = Object.keys(PROGRAM_FAULTS) as FaultName[]
+const DEFAULT_BUDGET = 500
 /** The share of the budget that single faults leave to combinations. */
 const COMBINED_SHARE = 0.2
-/** The most combinations for each single fault. A larger budget than the default has more. */
+/** The most combinations for each single fault, with the default budget. */
 const COMBINATIONS = { firstSeed: 2, furtherSeeds: 0.5 }
-const DEFAULT_BUDGET = 500
+/** In how many ways a run is extended by one more fault: with the default budget, and with any. */
+const EXTENSIONS = { byDefault: 4, most: 20 }
 const MOST_FAULTS = 3
 /** In this many seeds, each program starts once on each of three servers. */
 const SEEDS = 3
-/** The search tries all faults on at most one seed for this many runs of its budget. */
-const RUNS_PER_SEED = 125
+/** A small budget begins with fewer seeds: one for this many runs. */
+const RUNS_PER_FIRST_SEED = 10
+/** On how many seeds the search tries all faults, if the default budget lasts. */
+const FULL_SEEDS = 4
 /** A request that is missing from this many replays of its run is not missing by chance. */
 const MOST_REPLAYS = 20
 
@@ -208,7 +212,9 @@ class Search {
 
   async run(): Promise<SearchReport> {
     const { budget, clean, counts } = this
-    while (clean.length < Math.min(SEEDS, Math.ceil(budget / 10))) await this.addSeed()
+    const firstSeeds = Math.min(SEEDS, Math.ceil(budget / RUNS_PER_FIRST_SEED))
+    while (clean.length < firstSeeds) await this.addSeed()
+
     const requests = clean[0]!.requests.length
     if (requests === 0) {
       throw new Error(
@@ -218,7 +224,6 @@ class Search {
     }
 
     // The first round has all faults on the first seed, and some of them on the next seeds.
-    const firstSeeds = clean.length
     const onEachSeed = this.names.filter((name) => PROGRAM_FAULTS[name].dependsOnServer)
     const others = this.names.filter((name) => !onEachSeed.includes(name))
     const singles = clean.flatMap((run, i) =>
@@ -228,7 +233,7 @@ class Search {
     if (this.hasDiverged) await this.expectSameRequests(clean[0]!)
 
     // Each seed has another order of events. A small script need not use up the budget.
-    for (let i = 1; i < budget / RUNS_PER_SEED && counts.runs < budget; i++) {
+    for (let i = 1; i < this.scaledToBudget(FULL_SEEDS) && counts.runs < budget; i++) {
       const more = this.singleFaults(
         clean[i] ?? (await this.addSeed()),
         i < firstSeeds ? others : this.names,
@@ -279,7 +284,7 @@ class Search {
       this.hasDiverged ||= requests.length !== original.requests.length
     }
 
-    const wanted = Math.ceil((singles.length * combinations * budget) / DEFAULT_BUDGET)
+    const wanted = this.scaledToBudget(singles.length * combinations)
     const end = Math.min(budget, counts.runs + wanted)
     while (counts.runs < end && extensions.length > 0) {
       const index = random.below(extensions.length)
@@ -322,14 +327,24 @@ class Search {
     this.duration ||= run.duration
     if (run.failure !== null) throw await this.explain(run)
     if (run.hasEndedEarly) this.counts.early++
-    // Pairs find more than triples do.
-    const count =
-      run.faults.length < MOST_FAULTS - 1
-        ? Math.ceil(this.budget / 125)
-        : MOST_FAULTS - run.faults.length
-    if (run.faults.length === plan.faults.length)
-      for (let i = 0; i < Math.min(count, 20); i++) this.extend(run)
+
+    if (run.faults.length === plan.faults.length) {
+      for (let i = 0; i < this.extensionCount(run); i++) this.extend(run)
+    }
     return run
+  }
+
+  /** How many plans with one more fault a run adds to those from which combinations are drawn. */
+  private extensionCount({ faults }: Attempt): number {
+    if (faults.length === MOST_FAULTS) return 0
+    // Pairs find more than triples do, so a pair adds only one triple.
+    if (faults.length === MOST_FAULTS - 1) return 1
+    return Math.min(this.scaledToBudget(EXTENSIONS.byDefault), EXTENSIONS.most)
+  }
+
+  /** Turns a count that suits the default budget into one for this search's budget. */
+  private scaledToBudget(count: number): number {
+    return Math.ceil((count * this.budget) / DEFAULT_BUDGET)
   }
 
   /** Throws if a request of the first run never comes again, as when a module caches its result. */
