@@ -29,7 +29,8 @@ export function afterRestart(
   leader: SimulatedServer,
 ): string {
   const owners = sim.servers.map((server) => server.dataOf('/seat-2') ?? 'free')
-  const seen = `Seat 2 is ${owners.map((owner, i) => `"${owner}" on ${sim.servers[i]}`).join(', ')}.`
+  const views = owners.map((owner, i) => `"${owner}" on ${sim.servers[i]}`)
+  const seen = `Seat 2 is ${views.join(', ')}.`
 
   const kept = `${seen} With the bug, the log of ${old} has kept a sale that the leader lacks`
   if (new Set(owners).size > 1) return `${kept}, and a restart rebuilds the tree from the log.`

@@ -25,7 +25,7 @@ export class Narration {
     this.flags = flags
   }
 
-  /** A sentence or two. The lab stops here, highlights `focus` and links to `code`: {@link Step}. */
+  /** The lab stops at this text, highlights `focus`, and links to `code` (see {@link Step}). */
   readonly say = (text: string, focus = '', code?: DecidingCode): void =>
     this.step(text, { focus, code })
 
