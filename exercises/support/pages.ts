@@ -65,14 +65,19 @@ export function formatTask({ id, title, minutes, task, folder, mine }: Entry): s
   ]
 }
 
+/** The hints of an exercise, in Markdown. */
+export function hintsOf({ folder }: Entry): string[] {
+  const text = readFileSync(join(root, folder, 'hints.md'), 'utf8')
+  return text.trim().split(/\n+---\n+/)
+}
+
 /** The next hint after the first `read` ones; the last one again when there are no more. */
 export function formatHint(
-  { id, folder }: Entry,
+  entry: Entry,
   read: number,
 ): { readonly lines: string[]; readonly number: number } {
-  const hints = readFileSync(join(root, folder, 'hints.md'), 'utf8')
-    .trim()
-    .split(/\n+---\n+/)
+  const { id } = entry
+  const hints = hintsOf(entry)
   const number = Math.min(read + 1, hints.length)
   const more = number < hints.length ? '' : ' (the last one)'
   return {

@@ -8,7 +8,7 @@ import type { Branch } from './branches.ts'
 import type { Clock } from './clock.ts'
 import { DecisionLink } from './decisions.tsx'
 import { plainNumbers } from './labels.ts'
-import { IS_EMBEDDED } from './mode.ts'
+import { IS_EMBEDDED, IS_TRIAL } from './mode.ts'
 import { prefersReducedMotion } from './reveal.ts'
 import { Terms } from './terms.tsx'
 import type { Lab } from './use-lab.ts'
@@ -55,7 +55,8 @@ export function Guide({ branch: { scene, playback }, clock, open }: GuideProps) 
     // The first step has no such button.
     if (index === 1) button.current?.focus({ preventScroll: true })
   }
-  const isAsking = step.choices !== undefined && !clock.isPlaying
+  // Beside a trial, the code pane shows the whole story with its answers.
+  const isAsking = step.choices !== undefined && !clock.isPlaying && !IS_TRIAL
   return (
     <section class="guide" aria-label="Guide">
       <p class="progress">

@@ -2,6 +2,7 @@
 import { useEffect, useRef } from 'preact/hooks'
 import type { Violation } from '../../src/simulator/index.ts'
 import { guaranteeOf } from '../../tools/guarantees.ts'
+import type { EditedRun } from '../world/edits.ts'
 import type { RunData } from '../world/run-data.ts'
 import { addressOf } from '../world/scene.ts'
 import { inPlainWords } from './labels.ts'
@@ -25,7 +26,7 @@ export function useTrial({ branches, number, error, clock }: Lab): void {
     const step =
       run.violations.length > original.current.violations.length
         ? run.steps.at(-1)
-        : run.steps.find(({ at }) => since !== undefined && at >= since)
+        : run.steps.find(({ at, choices }) => since !== undefined && at >= since && !choices)
     if (step !== undefined) clock.seek(playback.beatAt(step.at))
     report(result)
   }
@@ -36,15 +37,26 @@ export function useTrial({ branches, number, error, clock }: Lab): void {
   }, [branch, error])
 }
 
-function resultOf(run: RunData, original: RunData): TrialResult {
-  const known = new Set(linesOf(original).map(({ text }) => text))
+function resultOf(run: RunData & EditedRun, original: RunData & EditedRun): TrialResult {
+  const known = linesOf(original).map(({ text }) => text)
+  const lines = linesOf(run).map((line) => ({ ...line, isNew: !known.includes(line.text) }))
+  const prints = (run.printed ?? [])
+    .filter((text) => !original.printed?.includes(text))
+    .map((text) => ({ at: run.until, kind: 'row', text, isNew: true }) as const)
   return {
     applied: run.edited.applied,
-    lines: linesOf(run).map((line) => ({ ...line, isNew: !known.has(line.text) })),
+    lines: [...lines, ...prints],
+    story: compared(lines, known),
     violations: run.violations.map((violation) => sentenceOf(violation, run)),
     isChecked: run.live,
     failure: run.failure,
   }
+}
+
+function compared(lines: readonly SceneLine[], known: readonly string[]): TrialResult['story'] {
+  if (lines.some(({ isNew }) => isNew)) return 'new'
+  if (lines.length < known.length) return 'shorter'
+  return lines.every(({ text }, i) => text === known[i]) ? 'same' : 'rearranged'
 }
 
 function sentenceOf({ checker, sentence, evidence }: Violation, run: RunData): string {
@@ -77,7 +89,14 @@ function linesOf({ steps, paragraphs }: RunData): Omit<SceneLine, 'isNew'>[] {
 }
 
 function reportFailure(failure: string): void {
-  report({ applied: editedPaths(), lines: [], violations: [], isChecked: false, failure })
+  report({
+    applied: editedPaths(),
+    lines: [],
+    story: null,
+    violations: [],
+    isChecked: false,
+    failure,
+  })
 }
 
 function report(detail: TrialResult): void {

@@ -2,7 +2,7 @@
 import { EDITING_WORKER, type Edits } from '../world/edits.ts'
 import type { Question, Reply, Results } from '../world/questions.ts'
 import { ACCEPTS_EDITS, IS_TRIAL } from './mode.ts'
-import { readEdits } from './stored-edits.ts'
+import { editsToRun } from './stored-edits.ts'
 
 interface Waiting {
   readonly resolve: (answer: never) => void
@@ -14,7 +14,7 @@ const RUN_TIMEOUT = 60_000
 /** In ms. A reader who has written an endless loop should not wait for a minute. */
 const EDITED_RUN_TIMEOUT = 15_000
 
-let edits: Edits = ACCEPTS_EDITS ? readEdits('applied') : {}
+let edits: Edits = ACCEPTS_EDITS ? editsToRun() : {}
 let worker: Worker | null = null
 const waiting = new Map<number, Waiting>()
 let asked = 0
@@ -22,6 +22,11 @@ let asked = 0
 /** The paths of the files whose edits are sent with each request. */
 export function editedPaths(): string[] {
   return Object.keys(edits)
+}
+
+/** The path in `my/` of the solution that runs in the place of a file, if there is one. */
+export function solutionPath(): string | undefined {
+  return Object.values(edits)[0]?.solution
 }
 
 /** Sends these edits with all later requests. Returns whether the scene must run again. */
@@ -56,9 +61,14 @@ function newWorker(): Worker {
     ? new Worker(EDITING_WORKER, { type: 'module' })
     : new Worker(new URL('../world/worker.ts', import.meta.url), { type: 'module' })
   type Message = { id: number } & (Reply | { hasStarted: true })
+  let timer: number | undefined
   made.addEventListener('message', ({ data }: MessageEvent<Message>) => {
-    // The editing worker is large, and the time for its download must not count.
-    if ('hasStarted' in data) return limit(data.id, EDITED_RUN_TIMEOUT)
+    // The editing worker is large, and the time to download and compile must not count.
+    if ('hasStarted' in data) {
+      clearTimeout(timer)
+      timer = limit(data.id, EDITED_RUN_TIMEOUT)
+      return
+    }
     const one = waiting.get(data.id)
     waiting.delete(data.id)
     if ('error' in data) one?.reject(new Error(data.error))
@@ -71,10 +81,10 @@ function newWorker(): Worker {
   return made
 }
 
-function limit(id: number, timeout: number): void {
+function limit(id: number, timeout: number): number {
   const advice = editedPaths().length > 0 ? ' Look for an endless loop in your changes.' : ''
   const reason = `This run does not end. It was stopped after ${timeout / 1000} s.${advice}`
-  setTimeout(() => waiting.has(id) && stop(reason), timeout)
+  return window.setTimeout(() => waiting.has(id) && stop(reason), timeout)
 }
 
 /** Ends the worker. Pending requests are rejected with the reason, or else never settle. */

@@ -9,6 +9,20 @@ export interface CodeIndex {
   readonly related: Readonly<Record<string, readonly Link[]>>
   /** True if a scene can run on a changed version of the file. */
   readonly isEditable: boolean
+  /** The ids of the exercises whose checks load the file, the most relevant first. */
+  readonly checkedBy: readonly string[]
+  /** Set if the file is a starter. Its path is then that of the learner's file in `my/`. */
+  readonly exercise?: WebExercise
+}
+
+export interface WebExercise {
+  readonly id: string
+  /** The file of `src/` that a solution replaces. */
+  readonly source: string
+  /** The lab's address of the chapter's scene; null if that scene would not run a solution. */
+  readonly scene: string | null
+  /** In HTML. */
+  readonly hints: readonly string[]
 }
 
 /** What a "Try it" button does: it makes these changes, and plays this address of the lab. */

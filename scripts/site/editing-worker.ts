@@ -1,9 +1,10 @@
-/** Builds the worker that runs a reader's edits: one file, with all sources that scenes import. */
+/** Builds the worker that runs a reader's edits: one file, with all sources that it can run. */
 import { join, posix } from 'node:path'
 import { build, transformSync } from 'esbuild'
 import { CHAPTER_SCENES } from '../../lab/world/catalogue.ts'
 import { EDITING_WORKER } from '../../lab/world/edits.ts'
 import { fileAt, root } from '../book/library.ts'
+import { WEB_EXERCISES } from './exercises.ts'
 
 /** A relative import that is not only a type. */
 const IMPORT = /(?:^(?:import|export) (?!type )[^'=]*? from |(?<!typeof )\bimport\()'(\.[^']+)'/gm
@@ -11,8 +12,27 @@ const IMPORT = /(?:^(?:import|export) (?!type )[^'=]*? from |(?<!typeof )\bimpor
 /** The texts of the files that the lab's scenes import, by their paths. */
 export function sceneSources(): Map<string, string> {
   const scripts = CHAPTER_SCENES.map(({ script }) => `chapters/${script}.ts`)
+  return withImports(['lab/world/questions.ts', 'lab/world/record.ts', ...scripts])
+}
+
+/** Finds the exercises whose checks load a file: first its own, and then those of its folder. */
+export function checksByFile(): (path: string) => string[] {
+  const exercises = WEB_EXERCISES.map(({ id, source, folder }) => ({
+    id,
+    source,
+    files: withImports([`${folder}/checks.ts`]),
+  }))
+  return (path) => {
+    const loading = exercises.filter(({ files }) => files.has(path))
+    const own = loading.filter(({ source }) => source === path)
+    const near = loading.filter(({ source }) => source.startsWith(posix.dirname(path)))
+    return [...new Set([...own, ...near, ...loading])].map(({ id }) => id)
+  }
+}
+
+function withImports(entries: readonly string[]): Map<string, string> {
   // A Set's iterator also visits what is added on the way.
-  const paths = new Set(['lab/world/questions.ts', 'lab/world/record.ts', ...scripts])
+  const paths = new Set(entries)
   const texts = new Map<string, string>()
   for (const path of paths) {
     const text = fileAt(path)
@@ -29,7 +49,8 @@ export function editableFiles(): Set<string> {
 
 /** @param folder the built lab */
 export async function buildEditingWorker(folder: string): Promise<void> {
-  const texts = sceneSources()
+  const checks = WEB_EXERCISES.map(({ folder }) => `${folder}/checks.ts`)
+  const texts = withImports([...sceneSources().keys(), 'exercises/support/outcome.ts', ...checks])
   // Sucrase leaves `using` as it is, and Safari does not know it.
   const lowered = [...texts]
     .filter(([, text]) => /^ *(await )?using \w+ =/m.test(text))

@@ -5,10 +5,12 @@
 import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join, posix } from 'node:path'
 import MarkdownIt from 'markdown-it'
+import { starterFor } from '../../exercises/support/workspace.ts'
 import { CHAPTER_SCENES } from '../../lab/world/catalogue.ts'
 import { fileAt, root } from '../book/library.ts'
 import { type CodeIndex, urlOfPlace } from './code-index.ts'
-import { editableFiles } from './editing-worker.ts'
+import { checksByFile, editableFiles } from './editing-worker.ts'
+import { starterIndex, WEB_EXERCISES, withExercises } from './exercises.ts'
 import { coursePlugin } from './markdown.ts'
 import { Names } from './names.ts'
 import { documents } from './navigation.ts'
@@ -52,7 +54,17 @@ export async function writePages(
     markdown.parse(text, { relativePath: placeOf(path) })
     writeFileSync(prepared(join(folder, placeOf(path))), text)
   }
+  writeStarters(folder)
   return wanted.size - sources.length + writeSources(folder, sources)
+}
+
+/** A starter is cut from `src/`. Nothing is read from `my/`. */
+function writeStarters(folder: string): void {
+  for (const entry of WEB_EXERCISES) {
+    const file = prepared(join(folder, 'public/code', entry.mine))
+    writeFileSync(`${file}.txt`, starterFor(entry))
+    writeFileSync(`${file}.json`, JSON.stringify(starterIndex(entry)))
+  }
 }
 
 /**
@@ -62,6 +74,7 @@ export async function writePages(
 function writeSources(folder: string, linked: readonly string[]): number {
   const related = new Related()
   const editable = editableFiles()
+  const checks = checksByFile()
   const names = new Names([
     ...linked,
     ...editable,
@@ -74,6 +87,7 @@ function writeSources(folder: string, linked: readonly string[]): number {
       ...names.of(path),
       related: related.of(path),
       isEditable: editable.has(path),
+      checkedBy: checks(path),
     }
     copyFileSync(join(root, path), `${file}.txt`)
     writeFileSync(`${file}.json`, JSON.stringify(index))
@@ -108,7 +122,7 @@ async function pageOf(path: string): Promise<string | null> {
   if (kindOf(path) === 'folder') return folderPage(path)
   const chapter = CHAPTER_SCENES.find(({ script }) => path === `chapters/${script}.md`)
   if (chapter !== undefined) return await withTryButtons(chapter.script, fileAt(path))
-  if (path.endsWith('.md')) return fileAt(path)
+  if (path.endsWith('.md')) return withExercises(path, fileAt(path))
   const theory = theoryOf(path)
   if (theory === null) return null
   const folder = posix.dirname(path)

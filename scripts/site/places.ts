@@ -27,7 +27,7 @@ export const PUBLISHED = new Set([
   'src',
   'test',
 ])
-/** `npm run learn` gives hints one by one, so a reader should not come across them here. */
+/** Hints come one by one, on request, so a reader should not come across their file. */
 const HIDDEN = /(^|\/)(hints\.md|node_modules)(\/|$)/
 
 export function isPicture(path: string): boolean {

@@ -7,7 +7,7 @@ import { transform } from 'sucrase'
 import type { Edits } from '../../lab/world/edits.ts'
 import * as hashes from '../../src/kernel/hashes.ts'
 
-/** The files that a scene can import, by their paths. */
+/** The files that scenes and checks can import, by their paths. */
 export interface Sources {
   readonly texts: Readonly<Record<string, string>>
   /** Replacements for the texts whose syntax not every browser knows. */
@@ -18,6 +18,8 @@ type Factory = (require: (name: string) => unknown, exports: object) => void
 
 const LIBRARIES = new Map<string, unknown>([['#hashes', hashes]])
 
+const PLACE = /\b((?:src|chapters|my)\/[\w./-]+):(\d+)/g
+
 /** The latest version of each file. Only an edited file is compiled again for the next run. */
 const compiled = new Map<string, { readonly text: string; readonly factory: Factory }>()
 
@@ -27,34 +29,59 @@ export class Loader {
   private readonly modules = new Map<string, object>()
   private readonly sources: Sources
   private readonly edits: Edits
+  private readonly onLoad: () => void
 
-  constructor(sources: Sources, edits: Edits) {
+  constructor(sources: Sources, edits: Edits, onLoad: () => void) {
     this.sources = sources
     this.edits = edits
+    this.onLoad = onLoad
   }
 
   load<Module extends object>(path: string): Module {
     if (!this.modules.has(path)) {
+      this.onLoad()
+      const file = this.fileOf(path)
       const text = this.textOf(path)
       const isJson = path.endsWith('.json')
       const exports = isJson ? JSON.parse(text) : {}
       this.modules.set(path, exports)
-      if (!isJson) factoryOf(path, text)((name) => this.require(name, path), exports)
+      if (!isJson) factoryOf(file, text)((name) => this.require(name, file), exports)
     }
     return this.modules.get(path) as Module
+  }
+
+  /** The innermost line of an edited file that an error names, or has passed through. */
+  placeOf(error: unknown): { path: string; line: number } | null {
+    if (!(error instanceof Error)) return null
+    const edited = this.edited.applied.map((path) => this.fileOf(path))
+    const places = [...`${error.message} ${error.stack}`.matchAll(PLACE)]
+    const [, path, line] = places.find(([, file]) => edited.includes(file!)) ?? []
+    return path === undefined ? null : { path, line: Number(line) }
+  }
+
+  /** The message of an error, with its place. */
+  messageOf(error: unknown): string {
+    if (!(error instanceof Error)) return String(error)
+    const place = this.placeOf(error)
+    if (error instanceof SyntaxError || place === null) return error.message
+    return `Error at ${place.path}:${place.line}: ${error.message}`
+  }
+
+  private fileOf(path: string): string {
+    return this.edits[path]?.solution ?? path
   }
 
   private require(name: string, importer: string): unknown {
     if (LIBRARIES.has(name)) return LIBRARIES.get(name)
     const path = new URL(name, `file:///${importer}`).pathname.slice(1)
     if (Object.hasOwn(this.sources.texts, path)) return this.load(path)
-    throw new Error(`${name} cannot be imported: the book has only the files that its scenes use`)
+    throw new Error(`${name} cannot be imported: the book has only the files that it runs`)
   }
 
   private textOf(path: string): string {
     const { texts, lowered } = this.sources
     const edit = this.edits[path]
-    if (edit !== undefined && edit.base === texts[path]) {
+    if (edit !== undefined && (edit.solution !== undefined || edit.base === texts[path])) {
       this.edited.applied.push(path)
       return edit.text
     }

@@ -1,46 +1,36 @@
-/** Answers the lab's requests like `lab/world/worker.ts`, but on the reader's edits. */
+/** Runs the reader's code: it answers the lab like `lab/world/worker.ts`, and runs checks. */
 import type { Edits } from '../../lab/world/edits.ts'
-import type * as questions from '../../lab/world/questions.ts'
-import type * as recording from '../../lab/world/record.ts'
-import type { RunData } from '../../lab/world/run-data.ts'
+import type { Question } from '../../lab/world/questions.ts'
+import { runChecks } from './checks.ts'
 import { Loader, type Sources } from './loader.ts'
+import { replyTo } from './scenes.ts'
 
 /** Defined in `scripts/site/editing-worker.ts`. */
 declare const SOURCES: Sources
 
-interface Request {
-  readonly id: number
-  readonly question: questions.Question
-  readonly edits: Edits
-}
+type Request =
+  | { readonly id: number; readonly question: Question; readonly edits: Edits }
+  | { readonly exercise: string; readonly edits: Edits }
 
 // One request at a time, so that the page's time limit measures only that request.
 let last = Promise.resolve()
 
-addEventListener('message', ({ data: { id, question, edits } }: MessageEvent<Request>) => {
-  last = last.then(async () => {
-    postMessage({ id, hasStarted: true })
-    const loader = new Loader(SOURCES, edits)
-    try {
-      postMessage({ id, answer: await answer(question, loader) })
-    } catch (error) {
-      postMessage({ id, error: messageOf(error, loader.edited.applied) })
-    }
-  })
+addEventListener('message', ({ data }: MessageEvent<Request>) => {
+  last = last.then(() => serve(data))
 })
 
-async function answer(question: questions.Question, loader: Loader) {
-  const { resultOf } = loader.load<typeof questions>('lab/world/questions.ts')
-  const { record } = loader.load<typeof recording>('lab/world/record.ts')
-  const result = await resultOf(question, record)
-  return question.kind === 'run' ? { ...(result as RunData), edited: loader.edited } : result
-}
+/** Each module that is loaded restarts the page's time limit, so compiling does not count. */
+async function serve(request: Request): Promise<void> {
+  if ('exercise' in request) {
+    const loader = new Loader(SOURCES, request.edits, () => postMessage({ kind: 'progress' }))
+    return runChecks(request.exercise, loader, (report) => postMessage(report))
+  }
 
-/** Adds the innermost line of an edited file that the error has passed through. */
-function messageOf(error: unknown, edited: readonly string[]): string {
-  if (!(error instanceof Error)) return String(error)
-  const frames = [...(error.stack ?? '').matchAll(/\/((?:src|chapters)\/[\w./-]+):(\d+)/g)]
-  const [, path, line] = frames.find(([, file]) => edited.includes(file!)) ?? []
-  const hasPlace = error instanceof SyntaxError || path === undefined
-  return hasPlace ? error.message : `Error at ${path}:${line}: ${error.message}`
+  const { id, question, edits } = request
+  const loader = new Loader(SOURCES, edits, () => postMessage({ id, hasStarted: true }))
+  try {
+    postMessage({ id, answer: await replyTo(question, loader) })
+  } catch (error) {
+    postMessage({ id, error: loader.messageOf(error) })
+  }
 }

@@ -2,15 +2,18 @@
 import { defineComponent, h, onMounted, onUnmounted, ref, watch } from 'vue'
 import type { Place } from '../../../scripts/site/code-index.ts'
 import type { Editor } from './editor.ts'
-import { change, edits, notice } from './edits.ts'
+import { notice } from './edits.ts'
 import { mistake } from './trial.ts'
 
 interface Props {
   /** Its lines are those of the book's version. */
   place: Place
-  base: string
-  /** Set if the reader has pressed Edit: the line that gets the cursor, and with it the focus. */
+  /** The text against which changes are marked; null marks nothing. */
+  base: string | null
+  text: string
+  /** Set if the reader has come to type: the line that gets the cursor, and with it the focus. */
   cursor: number | undefined
+  change: (text: string) => void
   run: () => void
 }
 
@@ -19,7 +22,7 @@ export const CodeEditor = defineComponent(
     const { base } = props
     const { path } = props.place
     const element = ref<HTMLElement>()
-    const textNow = () => edits.applied[path]?.text ?? base
+    const textNow = () => props.text
     let editor: Editor | undefined
 
     const showPlace = () => {
@@ -32,7 +35,7 @@ export const CodeEditor = defineComponent(
       const { path: where, line = 0 } = mistake.value ?? {}
       if (where === path) editor?.goTo(line, line, 'mistake')
     }
-    const onChange = (text: string) => text === textNow() || change(path, base, text)
+    const onChange = (text: string) => text === textNow() || props.change(text)
     onMounted(async () => {
       const module = await import('./editor.ts').catch(() => null)
       if (module === null) notice.value = 'The editor cannot be loaded. Reload the page.'
@@ -51,5 +54,5 @@ export const CodeEditor = defineComponent(
     watch(mistake, showMistake, { flush: 'post' })
     return () => h('div', { ref: element, class: 'code-editor' })
   },
-  { props: ['place', 'base', 'cursor', 'run'] },
+  { props: ['place', 'base', 'text', 'cursor', 'change', 'run'] },
 )

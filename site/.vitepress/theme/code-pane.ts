@@ -6,10 +6,12 @@ import type { Link, Place, Suggestion } from '../../../scripts/site/code-index.t
 import { connectRouter, isSideBySide, placeOfLink, show, shown } from './code-address.ts'
 import { CodeEditor } from './code-editor.ts'
 import { editBar, offer } from './edit-bar.ts'
-import { connectStorage, edits, notice, setAsideOutdated, suggest } from './edits.ts'
+import { change, connectStorage, edits, notice, setAsideOutdated, suggest } from './edits.ts'
+import { ExercisePane } from './exercise-pane.ts'
+import { connectSolutions } from './solutions.ts'
 import { lineInView, SourceCode } from './source-code.ts'
 import { loadFile, type SourceFile } from './source-files.ts'
-import { endTrial, hideStage, isStageShown, Result, run, sceneFor } from './trial.ts'
+import { connectFrames, endTrial, hideStage, isStageShown, Result, run, sceneFor } from './trial.ts'
 
 /** The unchanged file that is open in the editor. A changed file always opens there. */
 const editing = shallowRef<{ path: string; cursor?: number } | null>(null)
@@ -44,11 +46,18 @@ export const CodePane = defineComponent(() => {
     // A reader who steps through a scene keeps the keyboard there.
     const isStepping = step.value?.place === place
     if (isStepping && (isSideBySide() || pane.value?.contains(focused))) return
-    const target = pane.value?.querySelector<HTMLElement>('.marked') ?? pane.value
+    const selector = file?.exercise ? '.cm-content' : '.marked'
+    const target = pane.value?.querySelector<HTMLElement>(selector) ?? pane.value
     target?.focus({ preventScroll: true })
   })
 
-  watch(() => router.route.path, endTrial)
+  watch(
+    () => router.route.path,
+    () => {
+      endTrial()
+      edits.suggested = {}
+    },
+  )
 
   const showDecision = (request: CodeRequest) => {
     const decision = request.decisions[request.chosen]
@@ -63,6 +72,8 @@ export const CodePane = defineComponent(() => {
 
   onMounted(() => {
     connectStorage()
+    connectSolutions()
+    connectFrames()
     connectRouter(router)
     addEventListener('click', trySuggestion)
     addEventListener('click', openListing)
@@ -105,6 +116,9 @@ export const CodePane = defineComponent(() => {
 /** The file, to read or to edit, with what belongs above and below it. */
 function body(place: Place, file: SourceFile) {
   const { path } = place
+  const { exercise } = file
+  if (exercise) return h(ExercisePane, { key: path, place, starter: file.text, exercise })
+
   const runScene = () => run(sceneFor(path, file))
   const stay = () => {
     editing.value = { path }
@@ -120,7 +134,9 @@ function body(place: Place, file: SourceFile) {
           key: path,
           place,
           base: file.text,
+          text: edits.applied[path]?.text ?? file.text,
           cursor,
+          change: (text) => change(path, file.text, text),
           run: runScene,
           onFocusin: () => editing.value?.path === path || stay(),
         })
@@ -131,7 +147,7 @@ function body(place: Place, file: SourceFile) {
   ]
 }
 
-/** Exercises are solved in the reader's own editor, so their pages have no Edit. */
+/** Beside an exercise, the reader writes a solution, and does not edit the book's files. */
 function editButton(path: string, { isEditable }: SourceFile) {
   if (!isEditable || path in edits.applied || location.pathname.includes('/exercises/')) return null
   const onClick = () => {

@@ -2,7 +2,8 @@
 import { h } from 'vue'
 import type { Edits } from '../../../lab/world/edits.ts'
 import { show } from './code-address.ts'
-import { discard, edits, notice, reset, restore } from './edits.ts'
+import { action, download, Offer, runButton } from './controls.ts'
+import { change, discard, edits, notice, reset } from './edits.ts'
 import { runAgain } from './trial.ts'
 
 interface BarActions {
@@ -26,7 +27,7 @@ export function editBar(path: string, { run, stay }: BarActions) {
       other,
     )
   return h('div', { class: 'edit-bar' }, [
-    h('button', { type: 'button', class: 'primary', title: 'Ctrl+Enter', onClick: run }, 'Run'),
+    runButton(run),
     action('Reset', resetting([path]), path in edits.applied),
     action('Reset all', resetting(changed), changed.length > 0),
     action('Copy as patch', () => copy(edits.applied), changed.length > 0),
@@ -35,20 +36,13 @@ export function editBar(path: string, { run, stay }: BarActions) {
 }
 
 export function offer(path: string, base: string) {
-  const edit = edits['set-aside'][path]
-  if (edit === undefined) return null
-  const apply = async () => {
-    const text = (await import('./patch.ts')).rebased(edit, base)
-    if (text !== null) return restore(path, base, text)
-    notice.value = 'The lines that you changed are different now. Copy the patch to see your text.'
-  }
-  const reason = edit.base === base ? '' : ', because the book has a newer version of it'
-  return h('div', { class: 'edit-bar offer' }, [
-    h('span', `Your earlier changes to this file are not applied${reason}.`),
-    action('Apply', apply),
-    action('Copy', () => copy({ [path]: edit })),
-    action('Discard', () => discard(path)),
-  ])
+  return h(Offer, {
+    versions: edits.setAside[path] ?? [],
+    base,
+    replace: (text) => reset([path]) && change(path, base, text),
+    save: { label: 'Copy', act: (edit) => copy({ [path]: edit }) },
+    discard: (edit) => discard(path, edit),
+  })
 }
 
 /** The clipboard needs HTTPS or this machine. Elsewhere, the patch is a download. */
@@ -58,14 +52,7 @@ async function copy(some: Edits): Promise<void> {
     await navigator.clipboard.writeText(patch)
     notice.value = 'Copied. Save it as my.patch in your clone, and type: git apply my.patch'
   } catch {
-    const href = `data:text/x-diff,${encodeURIComponent(patch)}`
-    Object.assign(document.createElement('a'), { href, download: 'my.patch' }).click()
+    download('my.patch', patch)
     notice.value = 'Downloaded. Move my.patch to your clone, and type: git apply my.patch'
   }
-}
-
-/** A `disabled` button would lose the keyboard's focus at the moment when it has done its work. */
-function action(label: string, act: () => unknown, isEnabled = true) {
-  const onClick = () => isEnabled && act()
-  return h('button', { type: 'button', 'aria-disabled': !isEnabled, onClick }, label)
 }

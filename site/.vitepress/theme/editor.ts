@@ -1,7 +1,12 @@
 /** CodeMirror, for one file. It marks changed lines, and shows deleted ones. Loaded on demand. */
 import { defaultKeymap, history, historyKeymap } from '@codemirror/commands'
 import { typescriptLanguage } from '@codemirror/lang-javascript'
-import { bracketMatching, HighlightStyle, syntaxHighlighting } from '@codemirror/language'
+import {
+  bracketMatching,
+  HighlightStyle,
+  indentOnInput,
+  syntaxHighlighting,
+} from '@codemirror/language'
 import { diff, getChunks, unifiedMergeView } from '@codemirror/merge'
 import { searchKeymap } from '@codemirror/search'
 import { Compartment, Text } from '@codemirror/state'
@@ -10,8 +15,8 @@ import { tags } from '@lezer/highlight'
 
 export interface EditorOptions {
   readonly path: string
-  /** The book's version of the file. */
-  readonly base: string
+  /** The book's version of the file; null if changes are not to be marked. */
+  readonly base: string | null
   readonly text: string
   readonly onChange: (text: string) => void
   readonly onRun: () => void
@@ -33,7 +38,7 @@ export class Editor {
   private readonly marks = new Compartment()
 
   constructor(parent: Element, { path, base, text, onChange, onRun }: EditorOptions) {
-    this.base = Text.of(base.split('\n'))
+    this.base = Text.of((base ?? text).split('\n'))
     const run = () => {
       onRun()
       return true
@@ -47,9 +52,16 @@ export class Editor {
         history(),
         lineNumbers(),
         bracketMatching(),
+        indentOnInput(),
         typescriptLanguage,
         syntaxHighlighting(SYNTAX),
-        unifiedMergeView({ original: this.base, mergeControls: false, highlightChanges: false }),
+        base === null
+          ? []
+          : unifiedMergeView({
+              original: this.base,
+              mergeControls: false,
+              highlightChanges: false,
+            }),
         this.marks.of([]),
         EditorView.lineWrapping,
         EditorView.contentAttributes.of({ 'aria-label': `Edit ${path}`, tabindex: '0' }),

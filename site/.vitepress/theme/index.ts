@@ -2,6 +2,7 @@ import type { Theme } from 'vitepress'
 import DefaultTheme from 'vitepress/theme-without-fonts'
 import { h } from 'vue'
 import { CodePane } from './code-pane.ts'
+import { ExerciseHints, PassMark, SolveButton } from './exercise-page.ts'
 import { useFiguresInView } from './figures.ts'
 import { useMovedAnchors } from './moved.ts'
 import { Stage } from './trial.ts'
@@ -11,6 +12,11 @@ import './code-editor.css'
 
 export default {
   extends: DefaultTheme,
+  enhanceApp({ app }) {
+    app.component('ExerciseHints', ExerciseHints)
+    app.component('PassMark', PassMark)
+    app.component('SolveButton', SolveButton)
+  },
   setup() {
     useMovedAnchors()
     useFiguresInView()

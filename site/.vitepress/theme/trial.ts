@@ -1,11 +1,13 @@
 /** Runs a scene on the reader's edits. Its stage covers the chapter; the pane has its result. */
 import { withBase } from 'vitepress'
 import { h, ref, shallowRef } from 'vue'
-import { requestRun } from '../../../lab/page/stored-edits.ts'
+import { readEdits, requestRun } from '../../../lab/page/stored-edits.ts'
 import { RESULT_EVENT, type TrialResult } from '../../../lab/page/trial-result.ts'
 import { CHAPTER_SCENES } from '../../../lab/world/catalogue.ts'
+import type { Edits } from '../../../lab/world/edits.ts'
 import { isSideBySide, show, shown } from './code-address.ts'
-import { edits } from './edits.ts'
+import { checkEdits, clearFinding, findingView } from './edit-checks.ts'
+import { edits, reset } from './edits.ts'
 import type { SourceFile } from './source-files.ts'
 
 /** The lab's address of the scene; null before the first run on this page. */
@@ -15,12 +17,23 @@ export const isStageShown = ref(false)
 const result = shallowRef<TrialResult | null>(null)
 /** The edits that the latest run was started with. */
 const ranEdits = shallowRef(edits.applied)
+/** Set while the stage plays the solution of an exercise, in the place of all edits. */
+const solution = shallowRef<Edits | null>(null)
 
 /** A line that a failure names. It counts in the edited text. */
 export const mistake = shallowRef<{ path: string; line: number } | null>(null)
 
 /** A story runs with the checkers of Zab's safety, not with all checkers. */
-const CHECKED = 'One order of commits, one leader per epoch, and no server has thrown.'
+const CHECKED =
+  'This was one run, checked only for commit order, one leader per epoch and exceptions.'
+const UNCHECKED = 'This was one run, without checkers.'
+
+const STORIES: Readonly<Record<NonNullable<TrialResult['story']>, string>> = {
+  same: 'The story says the same as before.',
+  new: 'What is new is marked.',
+  shorter: 'The story leaves out some of the book’s sentences.',
+  rearranged: 'The story repeats or reorders the book’s sentences.',
+}
 
 const PLACE = /((?:src|chapters)\/[\w./-]+\.ts:\d+)/
 
@@ -33,7 +46,27 @@ export function sceneFor(path: string, { related }: SourceFile): string {
   return address.value?.startsWith(scene) ? address.value : scene
 }
 
+/** Tells the labs in this page's frames what to run. */
+export function connectFrames(): void {
+  window.editingPage = {
+    editsToRun: (stored) => solution.value ?? { ...edits.suggested, ...stored },
+    reset(paths) {
+      reset(paths)
+      runAgain()
+    },
+  }
+}
+
+/** The scene is an ordinary figure: it asks its questions, and reports no result. */
+export function playSolution(scene: string, solved: Edits): void {
+  solution.value = solved
+  address.value = scene
+  isStageShown.value = true
+  requestRun()
+}
+
 export function run(scene: string): void {
+  solution.value = null
   address.value = scene
   isStageShown.value = isSideBySide()
   runAgain()
@@ -42,7 +75,9 @@ export function run(scene: string): void {
 /** Brings all pictures up to date, without opening the stage. */
 export function runAgain(): void {
   result.value = mistake.value = null
-  ranEdits.value = edits.applied
+  // An edit that the browser has refused to store does not reach the frames.
+  ranEdits.value = { ...edits.suggested, ...readEdits() }
+  clearFinding()
   requestRun()
 }
 
@@ -51,7 +86,8 @@ export function hideStage(): void {
 }
 
 export function endTrial(): void {
-  address.value = result.value = mistake.value = null
+  address.value = result.value = mistake.value = solution.value = null
+  clearFinding()
   hideStage()
 }
 
@@ -65,6 +101,7 @@ export function Stage() {
     hideStage()
     document.querySelector<HTMLElement>('.code-pane')?.focus()
   }
+  const query = `${address.value}&embed=1${solution.value === null ? '&trial=1' : ''}`
   const classes = ['trial-stage', { shown: isStageShown.value }]
   return h('section', { class: classes, 'aria-label': 'Scene' }, [
     h('header', [
@@ -72,9 +109,9 @@ export function Stage() {
       h('button', { type: 'button', onClick: close }, 'Hide the scene'),
     ]),
     h('iframe', {
-      key: address.value,
+      key: query,
       title: 'The scene on your code',
-      src: withBase(`/lab/index.html?${address.value}&embed=1&trial=1`),
+      src: withBase(`/lab/index.html?${query}`),
       [`on:${RESULT_EVENT}`]: ({ detail }: CustomEvent<TrialResult>) => take(detail),
     }),
   ])
@@ -85,6 +122,9 @@ function take(detail: TrialResult): void {
   const places = [detail.failure, ...detail.violations].join('\n').split(PLACE)
   const named = places.filter((_, i) => i % 2 === 1).map(mistakeAt)
   mistake.value = named.find(({ path }) => path === shown.value?.path) ?? null
+
+  // Code that does not load, or does not end, would fail the checks for the same reason.
+  if (detail.story !== null) void checkEdits(ranEdits.value)
 }
 
 function mistakeAt(place: string) {
@@ -94,7 +134,7 @@ function mistakeAt(place: string) {
 
 /** The verdict, and below it the scene's sentences. */
 export function Result() {
-  if (address.value === null) return null
+  if (address.value === null || solution.value !== null) return null
   const { lines = [], failure = '', violations = [] } = result.value ?? {}
   const showStage = () => {
     isStageShown.value = true
@@ -105,11 +145,12 @@ export function Result() {
   )
   const problems = [...violations.map((text) => `✗ ${text}`), failure].filter(Boolean)
   return h('section', { class: 'trial-result', 'aria-label': 'Result' }, [
-    h('header', [
+    h('header', { tabindex: 0 }, [
       !isStageShown.value && lines.length > 0 && watchButton,
       h('div', { role: 'status' }, [
         problems.map((text) => h('p', { class: 'problem' }, linked(text))),
         h('p', summary()),
+        findingView(problems.length > 0),
       ]),
     ]),
     lines.length > 0 &&
@@ -121,12 +162,18 @@ function summary(): string {
   if (result.value === null) return 'The scene runs …'
   if (JSON.stringify(ranEdits.value) !== JSON.stringify(edits.applied))
     return 'You have changed the code since this run.'
-  const { applied, lines, violations, isChecked, failure } = result.value
-  if (failure !== '') return ''
-  const verdict = isChecked && violations.length === 0 ? `✓ ${CHECKED} ` : ''
-  if (applied.length === 0) return `${verdict}This is the book’s own run.`
-  const isSame = !lines.some(({ isNew }) => isNew)
-  return verdict + (isSame ? 'The story says the same as before.' : 'What is new is marked.')
+
+  const { applied, story, violations, isChecked, failure } = result.value
+  const changed = Object.keys(ranEdits.value)
+  if (failure !== '' || story === null) return ''
+  if (changed.length === 0) return 'This is the book’s own run.'
+  if (applied.length === 0) return 'This scene does not load the files that you have changed.'
+
+  const sentences = [STORIES[story]]
+  if (story === 'same' && applied.some((path) => path.startsWith('chapters/')))
+    sentences.push('Run plays only the chapter’s first story, which may not use what you changed.')
+  if (violations.length === 0) sentences.push(isChecked ? CHECKED : UNCHECKED)
+  return sentences.join(' ')
 }
 
 function revealNew({ el }: { el: unknown }): void {

@@ -1,0 +1,51 @@
+/** The components that `scripts/site/exercises.ts` puts into the pages of the exercises. */
+import { defineComponent, h, ref } from 'vue'
+import { show } from './code-address.ts'
+import { action } from './controls.ts'
+import { solutionOf } from './solutions.ts'
+import { loadFile } from './source-files.ts'
+
+export const PassMark = defineComponent(
+  (props: { id: string }) => () => h('b', solutionOf(props.id).hasPassed ? '✔ passed' : ''),
+  { props: ['id'] },
+)
+
+export const SolveButton = defineComponent(
+  (props: { path: string }) => () =>
+    action('Solve it here', () => show({ path: props.path, first: 0, last: 0 })),
+  { props: ['path'] },
+)
+
+/** The hints are fetched on request, so neither the site's search nor the browser's finds them. */
+export const ExerciseHints = defineComponent(
+  (props: { path: string; count: number }) => {
+    const shown = ref<readonly string[]>([])
+    const hasFailed = ref(false)
+    const showNext = async () => {
+      const number = shown.value.length + 1
+      const hints = (await loadFile(props.path))?.exercise?.hints
+      hasFailed.value = hints === undefined
+      shown.value = hints?.slice(0, number) ?? []
+    }
+
+    return () => {
+      const next = shown.value.length + 1
+      const hasMore = next <= props.count
+      return h('div', { class: 'hints' }, [
+        h(
+          'ol',
+          { 'aria-live': 'polite' },
+          shown.value.map((innerHTML) => h('li', { innerHTML })),
+        ),
+        action(
+          hasMore ? `Show hint ${next} of ${props.count}` : 'No more hints',
+          showNext,
+          hasMore,
+        ),
+        hasFailed.value &&
+          h('p', { role: 'alert' }, 'The hint cannot be loaded. Check your connection.'),
+      ])
+    }
+  },
+  { props: ['path', 'count'] },
+)

@@ -1,0 +1,50 @@
+/** The reader's solutions of exercises. They are stored apart from edits, so no figure runs them. */
+import { shallowRef } from 'vue'
+import { readStored } from '../../../lab/page/stored-edits.ts'
+import type { Edit } from '../../../lab/world/edits.ts'
+import { tryToStore } from './edits.ts'
+
+interface Solution {
+  /** Its base is the starter with which the reader began. Null if nothing is typed. */
+  readonly current: Edit | null
+  /** What Reset has set aside, the latest first. */
+  readonly earlier: readonly Edit[]
+  /** As in the terminal, a pass stays when the reader goes on to experiment. */
+  readonly hasPassed: boolean
+}
+
+const KEY = 'zookeeper-solutions'
+const NOT_BEGUN: Solution = { current: null, earlier: [], hasPassed: false }
+
+/** By the exercise's id. */
+const solutions = shallowRef<Readonly<Record<string, Solution>>>({})
+
+/** Reads the stored solutions, and again whenever another tab changes them. */
+export function connectSolutions(): void {
+  const read = () => {
+    solutions.value = readStored<Solution>(KEY)
+  }
+  read()
+  addEventListener('storage', ({ key }) => key === KEY && read())
+}
+
+export function solutionOf(id: string): Solution {
+  return solutions.value[id] ?? NOT_BEGUN
+}
+
+/** Returns whether the browser has stored the change. */
+export function updateSolution(id: string, change: Partial<Solution>): boolean {
+  solutions.value = { ...solutions.value, [id]: { ...solutionOf(id), ...change } }
+  return tryToStore(() => localStorage.setItem(KEY, JSON.stringify(solutions.value)))
+}
+
+/** Sets the current text aside. */
+export function replaceSolution(id: string, next: Edit | null): boolean {
+  const { current, earlier } = solutionOf(id)
+  const others = earlier.filter(({ text }) => text !== current?.text)
+  return updateSolution(id, { current: next, earlier: current ? [current, ...others] : others })
+}
+
+export function discardSolution(id: string, edit: Edit): void {
+  updateSolution(id, { earlier: solutionOf(id).earlier.filter(({ text }) => text !== edit.text) })
+}
