@@ -3,71 +3,23 @@ import { execFileSync } from 'node:child_process'
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import type { Browser, Locator, Page } from 'playwright-core'
-import {
-  afterAll,
-  afterEach,
-  beforeAll,
-  beforeEach,
-  describe,
-  expect,
-  it,
-  onTestFinished,
-} from 'vitest'
+import type { Locator } from 'playwright-core'
+import { describe, expect, it, onTestFinished } from 'vitest'
 import { EXHIBIT_STORIES } from '../../lab/scenes/exhibits.ts'
 import { EDITING_WORKER, type Edits } from '../../lab/world/edits.ts'
 import { EDIT } from '../../scripts/book/audit.ts'
 import { chapters, fileAt } from '../../scripts/book/library.ts'
-import { openBrowser } from '../../scripts/lab/browser.ts'
-import type { PageServer } from '../../scripts/lab/server.ts'
 import { BROKEN_RUN } from '../../scripts/site/try-it.ts'
 import { onRun, PHONE, seriousViolations } from '../lab/page.ts'
-import { serveSite } from './built-site.ts'
+import { button, errors, open, PATIENT, page, reach, result, server, squeezed, stage, storyTeller, useReader } from './reader.ts'
 
 const SCRIPT = 'chapters/04-zab.ts'
 const SYNC = 'src/zab/sync-decision.ts'
 const CUT = 'sim.cut(old, heir)'
 const ZAB = 'chapters/04-zab.html'
-const PATIENT = { timeout: 120_000 }
 
-let server: PageServer
-let browser: Browser
-let page: Page
-let errors: string[]
+useReader()
 
-beforeAll(async () => {
-  server = await serveSite()
-  browser = await openBrowser()
-})
-afterAll(async () => {
-  await browser?.close()
-  server?.close()
-})
-beforeEach(async () => {
-  page = await browser.newPage({
-    viewport: { width: 1366, height: 650 },
-    reducedMotion: 'reduce',
-    permissions: ['clipboard-read', 'clipboard-write'],
-  })
-  page.setDefaultTimeout(PATIENT.timeout)
-  errors = []
-  page.on('pageerror', ({ message }) => errors.push(message))
-  page.on('response', (response) => response.ok() || errors.push(response.url()))
-})
-afterEach(async () => {
-  await page.close()
-  expect(errors).toEqual([])
-})
-
-async function open(path: string): Promise<void> {
-  await page.goto(server.address + path)
-  await page.waitForFunction("document.querySelector('#app')?.__vue_app__")
-}
-
-const button = (name: string) => page.getByRole('button', { name, exact: true })
-const result = () => page.getByRole('region', { name: 'Result' })
-const stage = () => page.frameLocator('.trial-stage iframe')
-const squeezed = (text: string) => text.replace(/\s+/g, ' ').trim()
 const lineOf = (path: string, code: string) =>
   fileAt(path)
     .split('\n')
@@ -84,15 +36,6 @@ async function edit(path: string, code: string): Promise<void> {
 async function type(code: string): Promise<void> {
   await page.keyboard.press('Shift+End')
   await page.keyboard.insertText(code)
-}
-
-/** Presses a key until this element has the focus. */
-async function reach(target: Locator, key: string): Promise<void> {
-  for (let presses = 0; presses < 400; presses++) {
-    if (await target.evaluate((element) => element === document.activeElement)) return
-    await page.keyboard.press(key)
-  }
-  throw new Error(`${key} does not reach ${target}`)
 }
 
 function store(edits: Edits): Promise<void> {
@@ -164,7 +107,7 @@ describe('"Try it"', () => {
     const press = async (one: Locator, promised: readonly string[]) => {
       await one.click()
       await result()
-        .getByText(/What is new|says the same|cannot go on|rror/)
+        .getByText(/What is new|The story|cannot go on|rror/)
         .first()
         .waitFor()
       const sent = await stage().locator('html').evaluate('globalThis.sent')
@@ -187,6 +130,19 @@ describe('"Try it"', () => {
     expect(presses).toBe(await button('Try it').count())
   })
 
+  it('ends when the reader leaves its page', async () => {
+    await open(ZAB)
+    await button('Try it').first().click()
+    await stage().locator('.edited').waitFor()
+    await button('Close the code (Esc)').click()
+    await page.locator('.pager-link.next').click()
+    await page.locator('.pager-link.prev[href*="04-zab"]').click()
+    await page.getByText('See the idea first: A leader dies').click()
+    const figure = page.frameLocator('.watch iframe').first()
+    await figure.locator('.guide').waitFor()
+    expect(await figure.locator('.edited').count()).toBe(0)
+  })
+
   it('sets aside what the reader has typed, and offers it again', async () => {
     await edit(SCRIPT, CUT)
     await type("say('My own step.')")
@@ -198,6 +154,39 @@ describe('"Try it"', () => {
     await page.locator('.cm-content', { hasText: 'My own step.' }).waitFor()
     await button('Run').click()
     await result().getByText('My own step.').waitFor()
+  })
+})
+
+describe('the result', () => {
+  const resultOf = async (path: string, line: string, code: string) => {
+    await edit(path, line)
+    await type(code)
+    await button('Run').click()
+    await result().getByRole('status').filter({ hasNotText: /runs? …/ }).waitFor()
+    return squeezed(await result().innerText())
+  }
+
+  it('names the rule that an edit has changed, although the scene shows no harm', async () => {
+    const early = "out.push({ kind: 'send', packet: quorumPacket('ACK', txn.zxid) })"
+    const said = await resultOf('src/zab/learner-broadcast.ts', 'state.unacked.push(', early)
+    expect(said).toMatch(/one run.*decides differently.*04d.*given.*expected.*seen/)
+    expect(said).not.toContain('✓')
+  })
+
+  it('names a command if no check covers the change', async () => {
+    const line = 'state.lastHeard = state.elapsed'
+    const said = await resultOf('src/zab/learner-sync.ts', line, `${line} + 1`)
+    expect(said).toMatch(/No check of the exercises covers.*npm run simulate/)
+  })
+
+  it('does not call half a story the same, and shows prints', async () => {
+    const said = await resultOf(SCRIPT, CUT, "return console.log('seats', [1, 2])")
+    expect(said).toMatch(/leaves out some.*seats \[1, 2\]/)
+  })
+
+  it('shows a request that fails without an await', async () => {
+    const said = await resultOf(SCRIPT, CUT, `app.delete('/none'); ${CUT}`)
+    expect(said).toMatch(/without await failed: .*\/none/)
   })
 })
 
@@ -215,6 +204,7 @@ describe('a mistake', () => {
       ['sim.cut(old, , heir)', /Syntax error/],
       ['const old = 1', /already been declared/],
       ['sim.cutt(old, heir)', /sim.cutt is not a function/],
+      ['void (async () => sim.kut())()', /sim.kut is not a function/],
       ['await sim.until(() => false)', /cannot go on/],
     ] as const) {
       await type(code)
@@ -273,6 +263,29 @@ describe('an edit', () => {
     }
   })
 
+  it('of version 0.4.0 opens, and no Reset loses a version', async () => {
+    const earlier = { [SCRIPT]: { base, text: `// The first evening.\n${base}` } }
+    const suggested = { base: fileAt(SYNC), text: `${fileAt(SYNC)}\n`, isSuggested: true }
+    await open(ZAB)
+    await store({ [SCRIPT]: { base, text }, [SYNC]: suggested })
+    await page.evaluate((json) => localStorage.setItem('zookeeper-edits-set-aside', json), JSON.stringify(earlier))
+
+    await page.goto(`${server.address}lab/index.html?play=scene-04`)
+    expect(await page.locator('.edited a').innerText()).toBe(SCRIPT)
+    await button('Reset').click()
+    await page.locator('.edited').waitFor({ state: 'detached' })
+
+    await open(`${ZAB}?code=${SCRIPT}`)
+    const versions = page.getByLabel('Earlier changes')
+    await versions.selectOption('2 of 2: // The first evening.')
+    await button('Apply').click()
+    await page.locator('.cm-content', { hasText: 'The first evening' }).waitFor()
+    await button('Run').click()
+    await stage().getByRole('button', { name: 'Reset' }).click()
+    await result().getByText('This is the book’s own run').waitFor()
+    expect(await versions.innerText()).toMatch(/The first evening.*My own step/s)
+  })
+
   it('of a file that has changed since is offered, not applied', async () => {
     await open(ZAB)
     await store({ [SCRIPT]: { base: `// Older.\n${base}`, text: `// Older.\n${text}` } })
@@ -302,6 +315,8 @@ describe('the editor', () => {
     )
     const hasEditor = async () =>
       (await Promise.all(scripts)).some((one) => one.includes('cm-line'))
+    await open('exercises/04c/index.html')
+    expect(await hasEditor()).toBe(false)
     await open(`${ZAB}?code=${SYNC}`)
     await page.getByText('See the idea first').click()
     await page.frameLocator('.watch iframe').first().locator('.guide').waitFor()
@@ -331,20 +346,7 @@ describe('the lines that an exhibit shows', () => {
   it('give the same story as the patch that really runs', async () => {
     await page.goto(`${server.address}lab/index.html?play=trunc-forgotten`)
     await page.getByText('the source is unchanged').waitFor()
-    const worker = await page.evaluateHandle(
-      (url) => new Worker(url, { type: 'module' }),
-      EDITING_WORKER,
-    )
-    const storyOf = (address: string, edits: Edits) =>
-      worker.evaluate(
-        (one, request) =>
-          new Promise((resolve) => {
-            one.onmessage = ({ data: { hasStarted, error, answer } }) =>
-              hasStarted || resolve(error ?? answer.steps.map(({ text }: { text: string }) => text))
-            one.postMessage(request)
-          }),
-        { question: { kind: 'run', address, until: 0 }, edits },
-      )
+    const storyOf = await storyTeller()
     for (const [play, { change }] of Object.entries(EXHIBIT_STORIES)) {
       const base = fileAt(change.file)
       const lines = base.split('\n')
