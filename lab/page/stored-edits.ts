@@ -24,8 +24,15 @@ const CHANNEL = 'zookeeper-edits'
 const APPLIED = `${CHANNEL}-applied`
 const SET_ASIDE = `${CHANNEL}-set-aside`
 
-/** Undefined if the lab has a tab of its own, or is framed by another site. */
-const editingPage = () => (frameElement === null ? undefined : parent.editingPage)
+/** The page that frames this lab, or whose figure has opened it. */
+function editingPage(): EditingPage | undefined {
+  try {
+    return (window.opener ?? window).parent?.editingPage
+  } catch {
+    // That page belongs to another site.
+    return undefined
+  }
+}
 
 /**
  * Empty if the browser forbids storage.

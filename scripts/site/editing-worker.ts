@@ -50,7 +50,7 @@ export function editableFiles(): Set<string> {
 /** @param folder the built lab */
 export async function buildEditingWorker(folder: string): Promise<void> {
   const checks = WEB_EXERCISES.map(({ folder }) => `${folder}/checks.ts`)
-  const texts = withImports([...sceneSources().keys(), 'exercises/support/outcome.ts', ...checks])
+  const texts = withImports([...sceneSources().keys(), ...checks])
   // Sucrase leaves `using` as it is, and Safari does not know it.
   const lowered = [...texts]
     .filter(([, text]) => /^ *(await )?using \w+ =/m.test(text))

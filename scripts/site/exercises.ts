@@ -33,7 +33,8 @@ export function withExercises(path: string, text: string): string {
   const { id, mine } = entry
   const offer =
     `<p class="solve"><SolveButton path="${mine}" /> <PassMark id="${id}" /> ` +
-    'The same checks run in your browser. Only the terminal checks types and gives marks.</p>'
+    'The same checks run in your browser, and hints are below the task. ' +
+    'Only the terminal checks types and gives marks.</p>'
   const hints = `<div><ExerciseHints path="${mine}" :count="${hintsOf(entry).length}" /></div>`
   return `${text.replace(/^Time: .*$/m, `$&\n\n${offer}`)}\n## Hints\n\n${hints}\n`
 }

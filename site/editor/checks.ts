@@ -1,11 +1,13 @@
 /** Inside the worker: runs the checks of exercises on the reader's code. */
 import type { Checks } from '../../exercises/support/exercise.ts'
-import type * as outcomes from '../../exercises/support/outcome.ts'
+import { messageOf, outcomeOf } from '../../exercises/support/outcome.ts'
+import { recordPrint } from '../../exercises/support/prints.ts'
 import type { Report } from '../../exercises/support/reports.ts'
+import { redirectConsole } from './console.ts'
 import type { Loader } from './loader.ts'
 
 export async function runChecks(id: string, loader: Loader, post: (report: Report) => void) {
-  const { messageOf, outcomeOf } = loader.load<typeof outcomes>('exercises/support/outcome.ts')
+  redirectConsole(recordPrint)
   const lineOf = (error: unknown) => loader.placeOf(error)?.line ?? null
 
   try {

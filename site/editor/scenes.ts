@@ -1,10 +1,10 @@
-/** Inside the worker: plays a scene on the reader's code, and collects what a terminal would show. */
-import { show } from '../../exercises/support/check.ts'
+/** Inside the worker: plays a scene on the reader's code, with its prints and its errors. */
 import type { EditedRun } from '../../lab/world/edits.ts'
 import type * as questions from '../../lab/world/questions.ts'
 import type * as recording from '../../lab/world/record.ts'
 import type { RunData } from '../../lab/world/run-data.ts'
 import type * as errors from '../../src/client/errors.ts'
+import { redirectConsole } from './console.ts'
 import type { Loader } from './loader.ts'
 
 /** A server's code may print for each message. */
@@ -12,12 +12,11 @@ const MAX_PRINTS = 200
 
 export async function replyTo(question: questions.Question, loader: Loader) {
   const printed: string[] = []
-  for (const method of ['log', 'info', 'warn', 'error', 'debug'] as const) {
-    console[method] = (...values) => {
-      if (printed.length === MAX_PRINTS) printed.push(`Only ${MAX_PRINTS} prints are shown.`)
-      if (printed.length < MAX_PRINTS) printed.push(values.map(show).join(' '))
-    }
-  }
+  redirectConsole((text) => {
+    if (printed.length === MAX_PRINTS) printed.push(`Only ${MAX_PRINTS} prints are shown.`)
+    if (printed.length < MAX_PRINTS) printed.push(text)
+  })
+
   const rejections: unknown[] = []
   self.onunhandledrejection = (event) => {
     event.preventDefault()

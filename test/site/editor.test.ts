@@ -11,7 +11,20 @@ import { EDIT } from '../../scripts/book/audit.ts'
 import { chapters, fileAt } from '../../scripts/book/library.ts'
 import { BROKEN_RUN } from '../../scripts/site/try-it.ts'
 import { onRun, PHONE, seriousViolations } from '../lab/page.ts'
-import { button, errors, open, PATIENT, page, reach, result, server, squeezed, stage, storyTeller, useReader } from './reader.ts'
+import {
+  button,
+  errors,
+  open,
+  PATIENT,
+  page,
+  reach,
+  result,
+  server,
+  squeezed,
+  stage,
+  storyTeller,
+  useReader,
+} from './reader.ts'
 
 const SCRIPT = 'chapters/04-zab.ts'
 const SYNC = 'src/zab/sync-decision.ts'
@@ -130,10 +143,13 @@ describe('"Try it"', () => {
     expect(presses).toBe(await button('Try it').count())
   })
 
-  it('ends when the reader leaves its page', async () => {
+  it('opens in the lab, and ends when the reader leaves its page', async () => {
     await open(ZAB)
     await button('Try it').first().click()
-    await stage().locator('.edited').waitFor()
+    const popup = page.waitForEvent('popup')
+    await stage().getByText('Open in the lab').click()
+    await (await popup).getByText(`your changes to ${SCRIPT}`).waitFor(PATIENT)
+
     await button('Close the code (Esc)').click()
     await page.locator('.pager-link.next').click()
     await page.locator('.pager-link.prev[href*="04-zab"]').click()
@@ -162,7 +178,10 @@ describe('the result', () => {
     await edit(path, line)
     await type(code)
     await button('Run').click()
-    await result().getByRole('status').filter({ hasNotText: /runs? …/ }).waitFor()
+    await result()
+      .getByRole('status')
+      .filter({ hasNotText: /runs? …/ })
+      .waitFor()
     return squeezed(await result().innerText())
   }
 
@@ -181,7 +200,7 @@ describe('the result', () => {
 
   it('does not call half a story the same, and shows prints', async () => {
     const said = await resultOf(SCRIPT, CUT, "return console.log('seats', [1, 2])")
-    expect(said).toMatch(/leaves out some.*seats \[1, 2\]/)
+    expect(said).toMatch(/leaves out some.*seats \[ 1, 2 \]/)
   })
 
   it('shows a request that fails without an await', async () => {
@@ -268,7 +287,10 @@ describe('an edit', () => {
     const suggested = { base: fileAt(SYNC), text: `${fileAt(SYNC)}\n`, isSuggested: true }
     await open(ZAB)
     await store({ [SCRIPT]: { base, text }, [SYNC]: suggested })
-    await page.evaluate((json) => localStorage.setItem('zookeeper-edits-set-aside', json), JSON.stringify(earlier))
+    await page.evaluate(
+      (json) => localStorage.setItem('zookeeper-edits-set-aside', json),
+      JSON.stringify(earlier),
+    )
 
     await page.goto(`${server.address}lab/index.html?play=scene-04`)
     expect(await page.locator('.edited a').innerText()).toBe(SCRIPT)

@@ -11,7 +11,18 @@ import { filesBelow } from '../../scripts/site/places.ts'
 import { changedSource, type Variant, variantOf } from '../../tools/cut.ts'
 import { fromWorkspace, Scratch } from '../../tools/scratch.ts'
 import { PHONE, seriousViolations } from '../lab/page.ts'
-import { button, open, PATIENT, page, reach, result, squeezed, stage, storyTeller, useReader } from './reader.ts'
+import {
+  button,
+  open,
+  PATIENT,
+  page,
+  reach,
+  result,
+  squeezed,
+  stage,
+  storyTeller,
+  useReader,
+} from './reader.ts'
 
 useReader()
 
@@ -41,7 +52,9 @@ async function write(text: string): Promise<void> {
 
 async function run(): Promise<string> {
   await page.keyboard.press('Control+Enter')
-  await result().filter({ hasNotText: /The checks run …|since this run/ }).waitFor()
+  await result()
+    .filter({ hasNotText: /The checks run …|since this run/ })
+    .waitFor()
   return squeezed(await result().innerText())
 }
 
@@ -66,7 +79,8 @@ describe('the checks', () => {
     await write(mistaken)
     const said = await run()
     expect(said).toContain(squeezed(formatOutcome(failed.outcome, () => []).join(' ')))
-    for (const { name, outcome } of results) expect(said).toContain(`${MARKS[outcome.kind]} ${name}`)
+    for (const { name, outcome } of results)
+      expect(said).toContain(`${MARKS[outcome.kind]} ${name}`)
     expect(await page.locator('.solve').innerText()).not.toContain('passed')
 
     await write(textOf(entry, right[0]!))
@@ -130,7 +144,11 @@ describe('a solution', () => {
   it('can be downloaded after the starter has changed, and moved into the new one', async () => {
     const older = (text: string) => text.replace(/(Version of the source: )\w+/, '$1old')
     const text = withBody('return true')
-    await page.route(`**/${election.mine}.txt`, (route) => route.fulfill({ body: older(starterFor(election)) }), { times: 1 })
+    await page.route(
+      `**/${election.mine}.txt`,
+      (route) => route.fulfill({ body: older(starterFor(election)) }),
+      { times: 1 },
+    )
     await begin(election)
     await write(older(text))
 
@@ -149,7 +167,9 @@ describe('a solution', () => {
     for (const entry of WEB_EXERCISES) {
       const address = `play=scene-${entry.id.slice(0, 2)}`
       const text = starterFor(entry)
-      const unsolved = await storyOf(address, { [entry.source]: { base: text, text, solution: entry.mine } })
+      const unsolved = await storyOf(address, {
+        [entry.source]: { base: text, text, solution: entry.mine },
+      })
       const isCalled = String(unsolved) !== String(await storyOf(address, {}))
       expect.soft(starterIndex(entry).exercise!.scene, entry.id).toBe(isCalled ? address : null)
     }

@@ -15,29 +15,29 @@ export let errors: string[]
 
 /** Gives each test of the calling file a fresh `page`, and fails the test if that page throws. */
 export function useReader(): void {
-beforeAll(async () => {
-  server = await serveSite()
-  browser = await openBrowser()
-})
-afterAll(async () => {
-  await browser?.close()
-  server?.close()
-})
-beforeEach(async () => {
-  page = await browser.newPage({
-    viewport: { width: 1366, height: 650 },
-    reducedMotion: 'reduce',
-    permissions: ['clipboard-read', 'clipboard-write'],
+  beforeAll(async () => {
+    server = await serveSite()
+    browser = await openBrowser()
   })
-  page.setDefaultTimeout(PATIENT.timeout)
-  errors = []
-  page.on('pageerror', ({ message }) => errors.push(message))
-  page.on('response', (response) => response.ok() || errors.push(response.url()))
-})
-afterEach(async () => {
-  await page.close()
-  expect(errors).toEqual([])
-})
+  afterAll(async () => {
+    await browser?.close()
+    server?.close()
+  })
+  beforeEach(async () => {
+    page = await browser.newPage({
+      viewport: { width: 1366, height: 650 },
+      reducedMotion: 'reduce',
+      permissions: ['clipboard-read', 'clipboard-write'],
+    })
+    page.setDefaultTimeout(PATIENT.timeout)
+    errors = []
+    page.on('pageerror', ({ message }) => errors.push(message))
+    page.on('response', (response) => response.ok() || errors.push(response.url()))
+  })
+  afterEach(async () => {
+    await page.close()
+    expect(errors).toEqual([])
+  })
 }
 
 export async function open(path: string): Promise<void> {
@@ -61,19 +61,19 @@ export async function reach(target: Locator, key: string): Promise<void> {
 
 /** Returns a function that plays a scene in the editing worker, and gives its sentences. */
 export async function storyTeller() {
-await open('exercises/index.html')
-    const worker = await page.evaluateHandle(
-      (url) => new Worker(url, { type: 'module' }),
-      `${server.address}lab/${EDITING_WORKER}`,
+  await open('exercises/index.html')
+  const worker = await page.evaluateHandle(
+    (url) => new Worker(url, { type: 'module' }),
+    `${server.address}lab/${EDITING_WORKER}`,
+  )
+  return (address: string, edits: Edits) =>
+    worker.evaluate(
+      (one, request) =>
+        new Promise((resolve) => {
+          one.onmessage = ({ data: { hasStarted, error, answer } }) =>
+            hasStarted || resolve(error ?? answer.steps.map(({ text }: { text: string }) => text))
+          one.postMessage(request)
+        }),
+      { question: { kind: 'run', address, until: 0 }, edits },
     )
-    return (address: string, edits: Edits) =>
-      worker.evaluate(
-        (one, request) =>
-          new Promise((resolve) => {
-            one.onmessage = ({ data: { hasStarted, error, answer } }) =>
-              hasStarted || resolve(error ?? answer.steps.map(({ text }: { text: string }) => text))
-            one.postMessage(request)
-          }),
-        { question: { kind: 'run', address, until: 0 }, edits },
-      )
 }

@@ -49,7 +49,7 @@ function follow(running: Worker): Promise<Checked> {
     running.onmessage = ({ data: report }: MessageEvent<Report>) => {
       if (running !== worker) return
       if (report.kind === 'begun') name = report.name
-      if (report.kind === 'ended') results.push(report)
+      if (report.kind === 'ended') results.push({ name, outcome: report.outcome })
       if (report.kind === 'broken') broken = report
 
       clearTimeout(timer)

@@ -17,6 +17,9 @@ interface Props {
   run: () => void
 }
 
+/** The room above the empty body of a starter, for the function's name and comment, in px. */
+const SIGNATURE_HEIGHT = 220
+
 export const CodeEditor = defineComponent(
   (props: Props) => {
     const { base } = props
@@ -45,7 +48,7 @@ export const CodeEditor = defineComponent(
       showPlace()
       showMistake()
       if (props.cursor === undefined) return
-      editor.goTo(props.cursor, props.cursor, '')
+      editor.goTo(props.cursor, props.cursor, '', base === null ? SIGNATURE_HEIGHT : undefined)
       editor.focus()
     })
     onUnmounted(() => editor?.destroy())

@@ -92,7 +92,7 @@ export class Editor {
   }
 
   /** Puts the cursor on the first line, and gives the lines this class until the text changes. */
-  goTo(first: number, last: number, className: string): void {
+  goTo(first: number, last: number, className: string, yMargin = 90): void {
     const { doc } = this.view.state
     const lineAt = (number: number) => doc.line(Math.max(1, Math.min(number, doc.lines)))
     const marks = Array.from({ length: last - first + 1 }, (_, i) =>
@@ -104,7 +104,7 @@ export class Editor {
       selection: { anchor },
       effects: [
         this.marks.reconfigure(EditorView.decorations.of(Decoration.set(marks))),
-        EditorView.scrollIntoView(anchor, { y: 'start', yMargin: 90 }),
+        EditorView.scrollIntoView(anchor, { y: 'start', yMargin }),
       ],
     })
   }

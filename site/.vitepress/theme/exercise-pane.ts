@@ -1,6 +1,7 @@
 /** The code pane while it shows the reader's file of an exercise. */
 import { defineComponent, h, onUnmounted, shallowRef } from 'vue'
 import { MARKS } from '../../../exercises/support/outcome.ts'
+import type { Result } from '../../../exercises/support/runner.ts'
 import type { Edit } from '../../../lab/world/edits.ts'
 import type { Place, WebExercise } from '../../../scripts/site/code-index.ts'
 import { type Checked, cancelChecks, runChecks } from './check-runner.ts'
@@ -52,15 +53,13 @@ export const ExercisePane = defineComponent(
 
     const save = ({ text }: Edit) => {
       download(path.split('/').at(-1)!, text)
-      notice.value = `Save the download as ${path} in your clone, and type: npm run learn -- check ${id}`
+      notice.value =
+        `Save the download as ${path} in your clone, ` + `and type: npm run learn -- check ${id}`
     }
 
     return () => {
       const { earlier, hasPassed } = solutionOf(id)
       const { base, text } = current()
-      const firstGap = text
-        .split('\n')
-        .findIndex((line) => line.includes("Error('not solved yet')"))
       return [
         h('div', { class: 'edit-bar' }, [
           runButton(run),
@@ -86,7 +85,7 @@ export const ExercisePane = defineComponent(
           place: props.place,
           base: null,
           text,
-          cursor: firstGap + 1,
+          cursor: unsolvedLines(text)[0] ?? 1,
           change: (next) => updateSolution(id, { current: { base, text: next } }),
           run,
         }),
@@ -96,6 +95,10 @@ export const ExercisePane = defineComponent(
   },
   { props: ['place', 'starter', 'exercise'] },
 )
+
+function unsolvedLines(text: string): number[] {
+  return text.split('\n').flatMap((line, i) => (line.includes("('not solved yet')") ? i + 1 : []))
+}
 
 function isPassed({ results, broken }: Checked): boolean {
   return broken === null && results.every(({ outcome }) => outcome.kind === 'passed')
@@ -113,20 +116,27 @@ function lineOfError(checked: Checked): number | null {
 /** The pane is low, so the failing case comes before the list of checks. */
 function verdictView({ text, checked }: Run, textNow: string) {
   const failure = checked && firstFailure(checked)
+  const printing = [failure, ...(checked?.results ?? [])].find((one) => one?.outcome.printed)
+  const cases = [...new Set([failure, printing])].map((one) => one && caseView(one))
   const rows = checked?.results.map(({ name, outcome }) =>
     h('li', `${MARKS[outcome.kind]} ${name}`),
   )
   const changed = text === textNow ? '' : ' You have changed the code since this run.'
   return h('section', { class: 'trial-result checks', 'aria-label': 'Result', tabindex: 0 }, [
     h('div', { role: 'status' }, [
-      h('p', { class: { problem: checked?.broken } }, summaryOf(checked) + changed),
-      failure && [h('p', { class: 'problem' }, `✗ ${failure.name}`), failingCase(failure.outcome)],
+      h('p', { class: { problem: checked?.broken } }, summaryOf(checked, text) + changed),
+      cases,
     ]),
     h('ul', rows),
   ])
 }
 
-function summaryOf(checked: Checked | null): string {
+function caseView({ name, outcome }: Result) {
+  const mark = MARKS[outcome.kind]
+  return [h('p', { class: { problem: mark === '✗' } }, `${mark} ${name}`), failingCase(outcome)]
+}
+
+function summaryOf(checked: Checked | null, text: string): string {
   if (checked === null) return 'The checks run …'
   if (checked.broken !== null) return `✗ it cannot be loaded: ${checked.broken.message}`
 
@@ -135,5 +145,6 @@ function summaryOf(checked: Checked | null): string {
 
   const count = `${kinds.filter((kind) => kind === 'passed').length} of ${kinds.length} checks pass`
   if (isPassed(checked)) return `✔ ${count}. Only the terminal checks your types and gives marks.`
-  return kinds.includes('unsolved') ? `${count}, not solved yet.` : `${count}.`
+  if (!kinds.includes('unsolved')) return `${count}.`
+  return `${count}, not solved yet: line ${unsolvedLines(text).join(', line ')}.`
 }
