@@ -5,7 +5,7 @@ import { hintsOf } from '../../exercises/support/pages.ts'
 import type { CodeIndex } from './code-index.ts'
 
 /** The scene of their chapter calls none of their functions. `test/site/` checks this list. */
-const NOT_IN_SCENE = ['01b', '08c', '09b']
+const NOT_IN_SCENE = ['01b', '03c', '05b', '08c', '09b']
 
 const ALL = await allExercises()
 export const WEB_EXERCISES = ALL.filter(({ source }) => source.startsWith('src/'))

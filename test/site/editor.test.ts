@@ -308,6 +308,15 @@ describe('an edit', () => {
     expect(await versions.innerText()).toMatch(/The first evening.*My own step/s)
   })
 
+  it('opens whole if the book has changed the same lines', async () => {
+    await open(ZAB)
+    await store({ [SCRIPT]: { base: base.replace(CUT, 'older()'), text } })
+    await open(`${ZAB}?code=${SCRIPT}:${lineOf(SCRIPT, CUT)}`)
+    await button('Apply').click()
+    await page.getByText('your whole earlier file').waitFor()
+    await page.locator('.cm-content', { hasText: 'My own step.' }).waitFor()
+  })
+
   it('of a file that has changed since is offered, not applied', async () => {
     await open(ZAB)
     await store({ [SCRIPT]: { base: `// Older.\n${base}`, text: `// Older.\n${text}` } })

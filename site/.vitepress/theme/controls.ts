@@ -15,6 +15,10 @@ interface OfferProps {
   discard: (edit: Edit) => void
 }
 
+const CONFLICT =
+  'The book has changed the same lines as you. So this is your whole earlier file, ' +
+  'without the book’s newer changes.'
+
 /** Offers the versions of a file that were set aside. */
 export const Offer = defineComponent(
   (props: OfferProps) => {
@@ -29,10 +33,9 @@ export const Offer = defineComponent(
 
     const apply = async (edit: Edit) => {
       const text = (await import('./patch.ts')).rebased(edit, props.base)
-      if (text === null) {
-        const advice = `"${props.save.label}" gives you your text.`
-        notice.value = `The lines that you changed are different now. ${advice}`
-      } else if (props.replace(text)) props.discard(edit)
+      if (!props.replace(text ?? edit.text)) return
+      if (text === null) notice.value = CONFLICT
+      else props.discard(edit)
     }
 
     return () => {

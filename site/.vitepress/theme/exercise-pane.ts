@@ -85,7 +85,7 @@ export const ExercisePane = defineComponent(
           place: props.place,
           base: null,
           text,
-          cursor: unsolvedLines(text)[0] ?? 1,
+          cursor: unsolvedLines(text)[0] ?? firstChangedLine(current()),
           change: (next) => updateSolution(id, { current: { base, text: next } }),
           run,
         }),
@@ -98,6 +98,11 @@ export const ExercisePane = defineComponent(
 
 function unsolvedLines(text: string): number[] {
   return text.split('\n').flatMap((line, i) => (line.includes("('not solved yet')") ? i + 1 : []))
+}
+
+function firstChangedLine({ base, text }: Edit): number {
+  const lines = base.split('\n')
+  return text.split('\n').findIndex((line, i) => line !== lines[i]) + 1
 }
 
 function isPassed({ results, broken }: Checked): boolean {

@@ -1,4 +1,4 @@
-/** The reader's solutions of exercises. They are stored apart from edits, so no figure runs them. */
+/** The reader's solutions. They are stored apart from edits, so no figure runs them. */
 import { shallowRef } from 'vue'
 import { readStored } from '../../../lab/page/stored-edits.ts'
 import type { Edit } from '../../../lab/world/edits.ts'

@@ -149,7 +149,7 @@ export function Result() {
       !isStageShown.value && lines.length > 0 && watchButton,
       h('div', { role: 'status' }, [
         problems.map((text) => h('p', { class: 'problem' }, linked(text))),
-        h('p', summary()),
+        h('p', { class: 'summary' }, summary()),
         findingView(problems.length > 0),
       ]),
     ]),
