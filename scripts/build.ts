@@ -153,13 +153,14 @@ await import(isClone ? '../bin/${name}.js' : './programs/${name}.js')
 
 /** The licences of the bundled packages, which must be distributed with them. */
 function licenses(inputs: readonly string[]): string {
+  // The last `node_modules` of a path counts, because pnpm nests them.
   const folders = new Set(
-    inputs.flatMap((input) => /^node_modules\/(?:@[^/]+\/)?[^/]+/.exec(input)?.[0] ?? []),
+    inputs.flatMap((input) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(input)?.[0] ?? []),
   )
   return [...folders]
     .map((folder) => {
       const text = fs.readFileSync(path.join(folder, 'LICENSE'), 'utf8')
-      return `${folder.slice('node_modules/'.length)}\n\n${text}`
+      return `${folder.split('node_modules/').at(-1)}\n\n${text}`
     })
     .join('\n')
 }
