@@ -8,9 +8,9 @@ const ANSWER = 'if (isAnswered) this.answerWrite(request, transaction, result)'
 
 export const broken: BrokenRules = {
   'any-request': {
-    source: 'src/pipeline/commit-processor.ts',
-    edits: [['oldest.cxid !== cxid || ', '']],
-    script: 'simulate --seeds 40',
+    source: 'src/peer/roles/resumed-sessions.ts',
+    edits: [['this.unsynced.add(sessionId)', '']],
+    script: 'simulate --seeds 40 --faults move --minutes 0.2',
   },
   'forward-first': {
     source: 'src/pipeline/pipelines.ts',

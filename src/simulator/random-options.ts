@@ -100,12 +100,12 @@ export function withVariedClients(options: EnsembleOptions): EnsembleOptions {
   const features = usable.filter(() => random.below(2) === 0)
   const mostlyReads = random.below(6) === 0
 
-  // A slow disk lets many writes happen during one snapshot.
-  const isSlow = random.below(3) === 0 && !options.faults.gentle
+  // A slow snapshot spans a burst of writes, so a restart replays writes that it already holds.
+  const isSlow = random.below(2) === 0 && !options.faults.gentle
 
   return {
     ...options,
-    disk: isSlow ? { ...options.disk, accessMax: 8 } : options.disk,
+    disk: isSlow ? { ...options.disk, snapshotDelay: 300 } : options.disk,
     libraries: CLIENT_LIBRARIES,
     contention: { features, mostlyReads },
     // The end of a session is a write, so the readers' sessions must survive the elections.

@@ -57,8 +57,8 @@ export class ContendedRequests {
     if (dice < 40 && this.has('acls'))
       return [{ kind: 'setACL', path: this.path(), acl: this.acl(), version: this.version() }]
     if (dice < 70) return [this.write()]
-    if (dice < 77) return this.together(this.replace(this.home))
-    if (dice < 85) return this.together(this.replace(PARENT))
+    if (dice < 77) return this.replace(this.home, [`${this.home}/x`, `${this.home}/y`])
+    if (dice < 85) return this.replace(PARENT, [CHILD])
     if (dice < 90 && this.has('ephemerals')) return this.joinAndLeave()
     return this.together([this.write(), this.write()])
   }
@@ -82,22 +82,21 @@ export class ContendedRequests {
     return { kind, path, data: this.nextData(), version: this.version() }
   }
 
-  /** A snapshot that is written meanwhile may hold the new znodes, and the log deletes the old. */
-  private replace(parent: string): Write[] {
-    const child = `${parent}/x`
-    return [
-      { kind: 'delete', path: child, version: -1 },
-      { kind: 'delete', path: parent, version: -1 },
-      this.create(parent),
-      this.create(child),
-    ]
+  /**
+   * Deletes a parent with its children, and creates it again with one of them. A snapshot that is
+   * written meanwhile may hold the new child, beside a log that deletes the old parent.
+   */
+  private replace(parent: string, children: readonly string[]): SpecifiedRequest[] {
+    const remove = (path: string): Write => ({ kind: 'delete', path, version: -1 })
+    const renewal = [remove(parent), this.create(parent), this.create(this.random.pick(children))]
+    return [...children.map(remove), ...this.together(renewal)]
   }
 
   /** Ends the session while writes to its ephemeral znode, and to the parent, may be in flight. */
   private joinAndLeave(): SpecifiedRequest[] {
     return [
       { kind: 'create', path: CHILD, data: this.nextData(), mode: CreateMode.EPHEMERAL },
-      ...(this.random.below(2) === 0 ? this.together(this.replace(PARENT)) : []),
+      ...(this.random.below(2) === 0 ? this.replace(PARENT, [CHILD]) : []),
       { kind: 'closeSession' },
     ]
   }

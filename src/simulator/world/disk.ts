@@ -31,6 +31,8 @@ export interface DiskOptions {
   readonly syncMax: number
   /** Bytes per millisecond. */
   readonly throughput: number
+  /** If set, the log has priority: a snapshot's operation waits this long after the log's last. */
+  readonly snapshotDelay?: number
   /**
    * `sync` returns at once, but the data becomes durable only this many ms later. With 0, the disk
    * is honest.
@@ -117,9 +119,14 @@ export class SimulatedDisk {
 
   /** Queues an operation. Returns the time at which it will be done. */
   submit(operation: DiskOperation, token: number, at: number): number {
-    const backlog = this.backlogOf(laneOf(operation))
-    const doneAt =
-      Math.max(at, backlog.busyUntil, backlog.hangsUntil) + this.duration(operation) * this.slowness
+    const lane = laneOf(operation)
+    const backlog = this.backlogOf(lane)
+    let startAt = Math.max(at, backlog.busyUntil, backlog.hangsUntil)
+    const { snapshotDelay } = this.options
+    if (lane === 'snapshot' && snapshotDelay !== undefined)
+      startAt = Math.max(startAt, this.backlogOf('log').busyUntil + snapshotDelay)
+
+    const doneAt = startAt + this.duration(operation) * this.slowness
     backlog.busyUntil = doneAt
     backlog.pending.push({ operation, token, doneAt })
     return doneAt
