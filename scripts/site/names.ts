@@ -40,7 +40,7 @@ export class Names {
   }
 
   /** A file in another language has no names. */
-  of(path: string): Omit<CodeIndex, 'related' | 'isEditable'> {
+  of(path: string): Pick<CodeIndex, 'names' | 'definitions' | 'implementations'> {
     const file = this.files.get(path)
     if (file === undefined) return { names: [], definitions: [], implementations: {} }
     const names: Name[] = []
