@@ -128,7 +128,9 @@ class Comparison {
     this.checkEvents(caller, events, at)
     const [missing] = this.due.get(caller) ?? []
     if (missing === undefined) return
-    const sentence = `${caller.client} got no ${formatEvent(missing)} before the reply to its ${title}.`
+
+    const event = formatEvent(missing)
+    const sentence = `${caller.client} got no ${event} before the reply to its ${title}.`
     throw new Mismatch(sentence, { ...about, names: [missing.path, ...names] })
   }
 

@@ -18,7 +18,7 @@ import type { Caller, Reply, SpecifiedRequest, WatchEvent } from '../specificati
 import type { HostedMachine } from '../world/boundary.ts'
 import { readAnswer, readRequest } from './encoding.ts'
 
-/** A request, and its reply if one has arrived. */
+/** A request and its reply, which may have been lost. */
 export interface Exchange {
   readonly caller: DecodedTranscript
   readonly xid: number

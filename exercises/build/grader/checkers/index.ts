@@ -1,6 +1,6 @@
 /**
  * The simulator compares replies with a specification of all of ZooKeeper, down to the root's Stat.
- * The stages ask for less, so the grader has three checkers that demand only what their pages state.
+ * The stages ask for less, so the grader has three checkers that demand only that.
  */
 import { allCheckers, type Checker, CommittedOrder } from '../../../../src/simulator/index.ts'
 import { Reads } from './reads.ts'
