@@ -4,7 +4,7 @@
  */
 
 import { expectArgument } from '../../client/index.ts'
-import { counterOf, fromUtf8, type Zxid } from '../../kernel/index.ts'
+import { counterOf, fromUtf8, listOf, type Zxid } from '../../kernel/index.ts'
 import { Peer } from '../../peer/index.ts'
 import { decodeTransaction } from '../../wire/index.ts'
 import type { Observed } from '../checkers/verdict.ts'
@@ -287,10 +287,8 @@ export class ServerControls extends ProcessControls implements SimulatedServer {
   }
 }
 
-/** Such as "s1, s2 and s3". */
-export function listOf(items: readonly unknown[], conjunction = 'and'): string {
-  return items.join(', ').replace(/, (?=[^,]*$)/, ` ${conjunction} `)
-}
+// Readers' stories import it with the simulator.
+export { listOf }
 
 export function expectProcesses(verb: string, given: readonly SimulatedProcess[]): void {
   const expected = "a server, such as await sim.leader(), or sim.process('name'),"
